@@ -2,10 +2,11 @@
 import { parseIpAddress } from '../../src/service/access/address.js'
 import type { Network } from '../../src/shell/host.js'
 import type { Socket } from '../../src/shell/host/socket.js'
-import type { Kernel } from './tcp-socket.js'
-import { LONGEST_RETRANSMIT_MS, systemError, TcpSocket } from './tcp-socket.js'
+import type { Kernel, Route } from './tcp-socket.js'
+import { systemError, TcpSocket } from './tcp-socket.js'
 import type { EventLoop, Process } from './event-loop.js'
 import { USUAL_FACTOR } from './event-loop.js'
+import { Link } from './link.js'
 
 interface Listener {
   readonly owner: Process
@@ -26,11 +27,18 @@ export class Node {
   hasMissedOwnName = false
   /** For each other machine, the time until which a packet or a lookup was unusually late, in either direction. */
   readonly lateUntilMs = new Map<Node, number>()
+  private readonly links = new Map<Node, Link>()
 
   constructor(
     readonly name: string,
     public ip: string,
   ) {}
+
+  linkTo(other: Node): Link {
+    const link = this.links.get(other) ?? new Link()
+    this.links.set(other, link)
+    return link
+  }
 
   /** Closes the ports and connections of a process that has died. */
   closeAll(): void {
@@ -46,12 +54,19 @@ export type Slowdown = (from: Node, to: Node, port: number) => number
 
 /** The first port that the system chooses for a connection, or for a listener on port 0. */
 const FIRST_FREE_PORT = 32_768
-const SYN_INTERVAL_MS = 1000
+/** Linux doubles the wait for the response to a SYN, and gives up after about two minutes. */
+const SYN = { firstMs: 1000, longestMs: 64_000 } as const
+/** Node runs two lookups at once, on half of its threads. */
+const LOOKUP_THREADS = 2
+/** Half of the shortest tick. */
+const LONG_WAIT_MS = 100
 
 export class SimulatedNetwork {
   slowdown: Slowdown = () => 1
   /** The behaviour of all name servers. */
   readonly dns = { delayMs: 1, isFailing: false }
+  /** The long times that bytes have needed from a write to their arrival, unless a packet was lost. */
+  readonly waits: { readonly untilMs: number; readonly forMs: number }[] = []
   private readonly nodes: Node[] = []
   private nextPort = FIRST_FREE_PORT
 
@@ -68,12 +83,26 @@ export class SimulatedNetwork {
     return node
   }
 
-  /** Returns the delay of a packet, or Infinity if the packet is lost. */
+  /** Returns the delay of a packet on an empty link, or Infinity if the packet is lost. */
   delayOf(from: Node, to: Node, port: number): number {
-    const delayMs = to.isOn ? this.loop.latency(this.latencyMs) * this.slowdown(from, to, port) : Infinity
-    if (delayMs > USUAL_FACTOR * this.latencyMs)
-      this.noteLate(from, to, delayMs === Infinity ? LONGEST_RETRANSMIT_MS : delayMs)
-    return delayMs
+    if (!to.isOn) return Infinity
+    return this.loop.latency(this.latencyMs) * this.slowdown(from, to, port) + from.linkTo(to).distanceMs
+  }
+
+  /** Returns one direction of a connection. Both directions share the firewall's `entry`. */
+  private routeOf(from: Node, to: Node, port: number, entry: { usedAtMs: number }): Route {
+    const link = from.linkTo(to)
+    return (kernelBytes, processBytes, retryMs) => {
+      const { nowMs } = this.loop
+      const latencyMs = nowMs - entry.usedAtMs > link.idleLimitMs ? Infinity : this.delayOf(from, to, port)
+      if (latencyMs === Infinity) return void this.noteLate(from, to, retryMs)
+      entry.usedAtMs = nowMs
+      const { bytes, delayMs } = link.enqueue(kernelBytes, nowMs)
+      const waitMs = latencyMs + delayMs + link.durationOf(Math.max(0, kernelBytes - bytes) + processBytes)
+      if (waitMs > USUAL_FACTOR * this.latencyMs) this.noteLate(from, to, waitMs)
+      if (waitMs > LONG_WAIT_MS) this.waits.push({ untilMs: nowMs + waitMs, forMs: waitMs })
+      return { bytes, delayMs: latencyMs + delayMs }
+    }
   }
 
   /** Records that the link between two machines stays disturbed for this long. */
@@ -85,16 +114,21 @@ export class SimulatedNetwork {
 
   /** Returns the network as a process on the machine sees it. */
   viewOf(node: Node, owner: Process): Network {
+    const threadsBusyUntilMs = Array.from({ length: LOOKUP_THREADS }, () => 0)
     const hostLookup = async (name: string): Promise<readonly string[]> => {
+      if (parseIpAddress(name) !== undefined) return [name]
+      const { dns, loop } = this
+      const delayMs = Math.max(0, (threadsBusyUntilMs.shift() ?? 0) - loop.nowMs) + dns.delayMs
+      threadsBusyUntilMs.push(loop.nowMs + delayMs)
       const target = this.nodes.find((each) => each.name === name)
-      if (target !== undefined && (this.dns.isFailing || this.dns.delayMs > 1))
-        this.noteLate(node, target, this.dns.delayMs)
-      const ips = await this.lookup(name).catch((error: unknown) => {
+      if (target !== undefined && (dns.isFailing || delayMs > 1)) this.noteLate(node, target, delayMs)
+      await loop.sleep(delayMs)
+      if (dns.isFailing || target === undefined) {
         if (name === node.name) node.hasMissedOwnName = true
-        throw error
-      })
+        throw systemError(target ? 'EAI_AGAIN' : 'ENOTFOUND', name)
+      }
       node.resolved.add(name)
-      return ips
+      return [target.ip]
     }
     return {
       lookup: hostLookup,
@@ -118,19 +152,8 @@ export class SimulatedNetwork {
         )
         return socket
       },
-      reset: (socket) => {
-        if (socket instanceof TcpSocket) socket.close('RST')
-        socket.destroy()
-      },
+      reset,
     }
-  }
-
-  private readonly lookup = async (name: string): Promise<readonly string[]> => {
-    if (parseIpAddress(name) !== undefined) return [name]
-    await this.loop.sleep(this.dns.delayMs)
-    const found = this.nodes.find((node) => node.name === name)
-    if (this.dns.isFailing || found === undefined) throw systemError(found ? 'EAI_AGAIN' : 'ENOTFOUND', name)
-    return [found.ip]
   }
 
   private kernelOf(owner: Process): Kernel {
@@ -142,23 +165,36 @@ export class SimulatedNetwork {
     }
   }
 
-  /** Repeats the handshake until it succeeds, is refused, or the caller closes the socket. */
-  private connect(socket: TcpSocket, node: Node, ip: string | undefined): void {
+  /** Repeats the handshake until it succeeds, is refused or times out, or the caller closes the socket. */
+  private connect(socket: TcpSocket, node: Node, ip: string | undefined, retryMs: number = SYN.firstMs): void {
     const { loop } = this
     const { kernel, port } = socket
+    const fail = (code: string): void => kernel.wake(() => socket.destroy(systemError(code, `${ip}:${port}`)))
     const target = this.nodes.find((each) => each.ip === ip)
     if (socket.isClosed || target === undefined) return
+    if (retryMs > SYN.longestMs) return fail('ETIMEDOUT')
     const roundTripMs = this.delayOf(node, target, port) + this.delayOf(target, node, port)
-    loop.schedule(loop.main, Math.min(roundTripMs, SYN_INTERVAL_MS), () => {
-      if (roundTripMs > SYN_INTERVAL_MS || socket.isClosed || !target.isOn) return this.connect(socket, node, ip)
+    const waitMs = Math.min(roundTripMs, retryMs)
+    if (waitMs > 2 * USUAL_FACTOR * this.latencyMs) this.noteLate(node, target, waitMs)
+    loop.schedule(loop.main, waitMs, () => {
+      if (roundTripMs > retryMs || socket.isClosed || !target.isOn) return this.connect(socket, node, ip, 2 * retryMs)
       const listener = target.listeners.get(port)
-      if (listener === undefined) return kernel.wake(() => socket.destroy(systemError('ECONNREFUSED', `${ip}:${port}`)))
+      if (listener === undefined) return fail('ECONNREFUSED')
       const accepted = new TcpSocket(this.kernelOf(listener.owner), target, port)
       kernel.wake(() => socket.destroyed || socket.emit('connect'))
-      accepted.kernel.wake(() => listener.accepted(accepted))
-      socket.attach(accepted, target.ip, port, () => this.delayOf(node, target, port))
+      // The kernel completes the handshake even for a paused process, and resets it if the listener closes first.
+      accepted.kernel.wake(() =>
+        target.listeners.get(port) === listener ? listener.accepted(accepted) : reset(accepted),
+      )
+      const entry = { usedAtMs: loop.nowMs }
+      socket.attach(accepted, target.ip, port, this.routeOf(node, target, port, entry))
       const source = listener.isDualStack ? `::ffff:${node.ip}` : node.ip
-      accepted.attach(socket, source, this.nextPort++, () => this.delayOf(target, node, port))
+      accepted.attach(socket, source, this.nextPort++, this.routeOf(target, node, port, entry))
     })
   }
+}
+
+const reset = (socket: Socket): void => {
+  if (socket instanceof TcpSocket) socket.close('RST')
+  socket.destroy()
 }

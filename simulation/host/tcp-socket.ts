@@ -19,34 +19,50 @@ export interface Kernel {
 export const systemError = (code: string, subject: string): Error =>
   Object.assign(new Error(`${code} ${subject}`), { code })
 
+/**
+ * Sends packets to the peer. Returns how many bytes they carry at most, and their delay, or undefined if they are lost.
+ * @param kernelBytes the bytes that the kernel holds
+ * @param processBytes the bytes that wait behind them in the process
+ * @param retryMs the time until the kernel would repeat a lost packet
+ */
+export type Route = (
+  kernelBytes: number,
+  processBytes: number,
+  retryMs: number,
+) => { readonly bytes: number; readonly delayMs: number } | undefined
+
 type Segment = Uint8Array | 'FIN' | 'RST'
 
 /** The bytes that the kernels accept before the receiver reads. It is small, so that back-pressure is common. */
 const WINDOW_BYTES = 16_384
 /** Node reads at most this many bytes at once. */
 const READ_BYTES = 65_536
-const FIRST_RETRANSMIT_MS = 200
-export const LONGEST_RETRANSMIT_MS = 3200
+/** Linux doubles the wait for each retransmission, and gives up after about 15 minutes. */
+const RETRANSMIT = { firstMs: 200, longestMs: 120_000, limit: 15 } as const
+
+const bytesIn = (segments: readonly Segment[]): number =>
+  segments.reduce((sum, each) => sum + (typeof each === 'string' ? 0 : each.length), 0)
 
 /** One end of a connection. The stream belongs to the process, and `outbox` and `inbox` to the kernel. */
 export class TcpSocket extends Duplex {
-  remoteAddress: string | undefined
-  remotePort: number | undefined
   bytesRead = 0
   peer: TcpSocket | undefined
   /** True once the process has closed the socket or died. */
   isClosed = false
   /** True once the kernel has received a FIN or a reset. */
   hasEnded = false
-  /** Returns the delay of a packet to the peer, or Infinity if the packet is lost. */
-  private nextDelayMs = (): number => 0
+  private route: Route = () => ({ bytes: Infinity, delayMs: 0 })
+  private remote: { readonly address: string; readonly port: number; isCached: boolean } | undefined
+  /** The error that has ended the connection in the kernel. The process notices it only when it reads or writes. */
+  private failure: 'ECONNRESET' | 'ETIMEDOUT' | undefined
+  private isInputOver = false
   private acceptedBytes = 0
   private outbox: Segment[] = []
   private readonly inbox: Segment[] = []
   private isTransmitting = false
   private isReading = false
-  /** Completes the write that has filled the window. */
-  private unblock: { readonly bytes: number; readonly done: () => void } | undefined
+  /** The write in progress. `rest` is still the caller's memory, because the kernel has had no room for it. */
+  private writing: { readonly bytes: number; rest: Uint8Array; readonly done: (error?: Error) => void } | undefined
 
   /** @param port the listening port of the connection */
   constructor(
@@ -55,18 +71,28 @@ export class TcpSocket extends Duplex {
     readonly port: number,
   ) {
     // The default buffer size depends on Node's version.
-    super({ allowHalfOpen: false, highWaterMark: WINDOW_BYTES })
+    super({ allowHalfOpen: false, emitClose: false, highWaterMark: WINDOW_BYTES })
     node.sockets.add(this)
   }
 
   get bytesWritten(): number {
-    return this.acceptedBytes - (this.unblock?.bytes ?? 0) + this.writableLength
+    const { bytes = 0, rest = [] } = this.writing ?? {}
+    return this.acceptedBytes + this.writableLength - (bytes - rest.length)
+  }
+
+  get remoteAddress(): string | undefined {
+    return this.peerName()?.address
+  }
+
+  get remotePort(): number | undefined {
+    return this.peerName()?.port
   }
 
   /** Establishes the connection. Like Node's sockets, this one reads ahead even without a consumer. */
-  attach(peer: TcpSocket, remoteAddress: string, remotePort: number, nextDelayMs = this.nextDelayMs): void {
-    Object.assign(this, { peer, remoteAddress, remotePort, nextDelayMs })
+  attach(peer: TcpSocket, address: string, port: number, route = this.route): void {
+    Object.assign(this, { peer, remote: { address, port, isCached: false }, route })
     this.read(0)
+    if (this.writing !== undefined) this.kernel.wake(() => this.continueWriting())
     this.transmit()
   }
 
@@ -81,17 +107,16 @@ export class TcpSocket extends Duplex {
     if (last !== undefined) this.send(last)
   }
 
-  /** Makes this end fail, as if a firewall had reset the connection. */
-  abort(): void {
+  /** Makes this end fail, by default as if a firewall had reset the connection. */
+  abort(failure: typeof this.failure = 'ECONNRESET'): void {
+    this.failure ??= failure
     this.close(undefined)
     this.receive(['RST'])
   }
 
-  override _write(chunk: Uint8Array, _encoding: string, done: () => void): void {
-    this.acceptedBytes += chunk.length
-    for (let at = 0; at < chunk.length; at += READ_BYTES) this.send(new Uint8Array(chunk.subarray(at, at + READ_BYTES)))
-    if (this.hasRoom()) done()
-    else this.unblock = { bytes: chunk.length, done }
+  override _write(chunk: Uint8Array, _encoding: string, done: (error?: Error) => void): void {
+    this.writing = { bytes: chunk.length, rest: chunk, done }
+    this.continueWriting()
   }
 
   override _final(done: () => void): void {
@@ -106,11 +131,43 @@ export class TcpSocket extends Duplex {
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
     this.close('FIN')
-    this.kernel.wake(() => done(error))
+    done(error)
+    this.kernel.wake(() => {
+      // Node reports no error for a write that it has only begun.
+      this.finishWriting(this.peer ? undefined : systemError('ERR_SOCKET_CLOSED_BEFORE_CONNECTION', 'write'))
+      this.emit('close', error !== null)
+    })
+  }
+
+  /** Node asks the kernel at the first use, and the kernel knows the peer only while the connection lasts. */
+  private peerName(): typeof this.remote {
+    const { remote } = this
+    if (remote !== undefined && !this.destroyed && this.failure === undefined) remote.isCached = true
+    return remote?.isCached ? remote : undefined
   }
 
   private hasRoom(): boolean {
-    return this.acceptedBytes - (this.peer?.bytesRead ?? 0) < WINDOW_BYTES
+    return this.peer !== undefined && this.acceptedBytes - this.peer.bytesRead < WINDOW_BYTES
+  }
+
+  /** Copies as much of the write in progress as the kernel takes. */
+  private continueWriting(): void {
+    const { writing, failure } = this
+    if (writing === undefined || this.destroyed) return
+    if (failure !== undefined) return this.finishWriting(systemError(this.isInputOver ? 'EPIPE' : failure, 'write'))
+    while (writing.rest.length > 0 && this.hasRoom()) {
+      const segment = new Uint8Array(writing.rest.subarray(0, READ_BYTES))
+      writing.rest = writing.rest.subarray(segment.length)
+      this.acceptedBytes += segment.length
+      this.send(segment)
+    }
+    if (this.hasRoom()) this.finishWriting()
+  }
+
+  private finishWriting(error?: Error): void {
+    const { writing } = this
+    this.writing = undefined
+    writing?.done(error)
   }
 
   private send(segment: Segment): void {
@@ -118,53 +175,58 @@ export class TcpSocket extends Duplex {
     this.transmit()
   }
 
-  /** Delivers the outbox, or a part of it. While the link is cut, retries with exponential backoff. */
-  private transmit(retryMs = FIRST_RETRANSMIT_MS): void {
+  /** Delivers the outbox, or a part of it. While its packets are lost, retries with exponential backoff. */
+  private transmit(losses = 0): void {
     const { kernel, node, peer } = this
     if (peer === undefined || this.isTransmitting || this.outbox.length === 0) return
+    if (losses > RETRANSMIT.limit) return this.abort('ETIMEDOUT')
     this.isTransmitting = true
-    const delayMs = this.nextDelayMs()
-    kernel.schedule(delayMs === Infinity ? retryMs : delayMs, () => {
+    const retryMs = Math.min(RETRANSMIT.firstMs * 2 ** losses, RETRANSMIT.longestMs)
+    const packets = this.route(bytesIn(this.outbox), this.bytesWritten - this.acceptedBytes, retryMs)
+    kernel.schedule(packets?.delayMs ?? retryMs, () => {
       this.isTransmitting = false
       if (!node.isOn) this.outbox = []
-      if (delayMs === Infinity) return this.transmit(Math.min(2 * retryMs, LONGEST_RETRANSMIT_MS))
-      const segments = this.takeSegments()
+      if (packets === undefined) return this.transmit(losses + 1)
+      const segments = this.takeSegments(packets.bytes)
       if (!peer.isClosed) peer.receive(segments)
-      else if (peer.node.isOn && segments.some((each) => typeof each !== 'string')) peer.send('RST')
+      else if (peer.node.isOn && bytesIn(segments) > 0) peer.send('RST')
       this.transmit()
     })
   }
 
-  /** Empties the outbox, except that one time in ten it takes only a part of the first segment. */
-  private takeSegments(): readonly Segment[] {
-    const { random } = this.kernel
-    const [first] = this.outbox
-    if (!(first instanceof Uint8Array) || first.length < 2 || random?.below(10) !== 0) return this.outbox.splice(0)
-    const length = random.between(1, first.length - 1)
-    this.outbox[0] = first.subarray(length)
-    return [first.subarray(0, length)]
+  /** Takes at most `limit` bytes from the outbox. One time in ten, it takes only a part of the first segment. */
+  private takeSegments(limit: number): readonly Segment[] {
+    const { kernel, outbox } = this
+    const [first] = outbox
+    const isSplit = first instanceof Uint8Array && first.length > 1 && kernel.random?.below(10) === 0
+    let room = isSplit ? Math.min(limit, kernel.random.between(1, first.length - 1)) : limit
+    const count = outbox.findIndex((each) => typeof each !== 'string' && (room -= each.length) < 0)
+    const last = outbox[count]
+    if (!(last instanceof Uint8Array)) return outbox.splice(0)
+    outbox[count] = last.subarray(room)
+    return [...outbox.splice(0, count), last.subarray(0, room)].filter(({ length }) => length > 0)
   }
 
   private receive(segments: readonly Segment[]): void {
     for (const segment of segments) this.inbox.push(segment)
     this.hasEnded ||= typeof segments.at(-1) === 'string'
+    if (segments.includes('RST')) this.failure ??= 'ECONNRESET'
     this.kernel.wake(() => this.poll())
   }
 
   /** Passes one chunk of the received bytes to the process, or else the end of the connection. */
   private poll(): void {
-    const { inbox, peer } = this
-    if (this.destroyed || inbox.length === 0) return
-    if (inbox.includes('RST') && !(this.isReading && inbox[0] instanceof Uint8Array))
-      return void this.destroy(systemError('ECONNRESET', 'read'))
-    if (!this.isReading) return
+    const { inbox, peer, failure } = this
+    if (failure !== undefined) this.continueWriting()
+    if (this.destroyed || inbox.length === 0 || !this.isReading || this.isInputOver) return
+    if (inbox[0] === 'RST') return void this.destroy(systemError(failure ?? 'ECONNRESET', 'read'))
+    if (inbox[0] === 'FIN') return this.endInput()
     const bytes = this.takeInput()
-    if (bytes.length === 0) return this.endInput()
     this.bytesRead += bytes.length
     this.isReading = false
     this.push(bytes)
     if (inbox.length > 0) this.receive([])
-    if (peer?.unblock !== undefined) peer.kernel.wake(() => peer.resumeWriting())
+    if (peer?.writing !== undefined) peer.kernel.wake(() => peer.continueWriting())
   }
 
   /** Removes as many leading bytes from the inbox as one read returns. */
@@ -181,15 +243,8 @@ export class TcpSocket extends Duplex {
 
   /** Ends the stream. The empty read emits `end` even without a consumer, unless bytes are buffered. */
   private endInput(): void {
-    this.inbox.splice(0)
-    if (!this.readableEnded) this.push(null)
+    this.isInputOver = true
+    this.push(null)
     this.read(0)
-  }
-
-  private resumeWriting(): void {
-    const { unblock } = this
-    if (unblock === undefined || !this.hasRoom()) return
-    this.unblock = undefined
-    unblock.done()
   }
 }

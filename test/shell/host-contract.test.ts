@@ -60,6 +60,13 @@ const connect = async (host: Fixture, { early = '', isWildcard = false } = {}) =
   return { bound, near, far }
 }
 
+/** Waits until the packets in flight have arrived. */
+const settle = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 50))
+
+/** Resolves to the error code with which a write completes. */
+const outcomeOf = (socket: Socket, bytes: string | Uint8Array): Promise<string | undefined> =>
+  new Promise((resolve) => socket.write(bytes, (error) => resolve(error ? codeOf(error) : 'written')))
+
 const CONTRACT: Readonly<Record<string, Test>> = {
   'creates, updates or empties a file, depending on the mode': async ({ files, root }) => {
     await expectIoError(files.open(`${root}/a`, 'update'), 'ENOENT')
@@ -195,6 +202,71 @@ const CONTRACT: Readonly<Record<string, Test>> = {
     await once(far, 'readable')
     far.destroy()
     expect(['ECONNRESET', 'EPIPE']).toContain((await eventsOf(near)).at(-1))
+  },
+  'copies a blocked write only when the kernel has room, and reads at most 64 KiB at once': async (host) => {
+    const { near, far } = await connect(host)
+    const bytes = Buffer.alloc(UNBUFFERED_BYTES, 1)
+    near.end(bytes)
+    bytes.fill(2)
+    const chunks: Buffer[] = []
+    await once(
+      far.on('data', (chunk: Buffer) => chunks.push(chunk)),
+      'end',
+    )
+    expect([chunks[0]?.at(0), chunks.at(-1)?.at(-1)]).toEqual([1, 2])
+    expect(chunks.filter(({ length }) => length > 65_536)).toEqual([])
+  },
+  'loses the rest of a blocked write if its socket is destroyed': async (host) => {
+    const { near, far } = await connect(host)
+    const outcome = outcomeOf(near, Buffer.alloc(UNBUFFERED_BYTES))
+    near.destroy()
+    expect((await buffer(far)).length).toBeLessThan(UNBUFFERED_BYTES)
+    // Depending on its version, Node even reports success.
+    expect(['written', 'ECANCELED']).toContain(await outcome)
+  },
+  'completes no write before the connection is established': async (host) => {
+    const { bound } = await connect(host)
+    bound.close()
+    const socket = host.dial({ host: host.ip, port: bound.port }).on('error', () => undefined)
+    expect(await outcomeOf(socket, 'a')).toBe('ERR_SOCKET_CLOSED_BEFORE_CONNECTION')
+  },
+  'fails a write after its own end, and after the end of its peer': async (host) => {
+    const { near, far } = await connect(host)
+    const events = Promise.all([near, far].map(eventsOf))
+    const late = once(far, 'end')
+      .then(settle)
+      .then(() => outcomeOf(far, 'a'))
+    expect(await outcomeOf(near.end(), 'a')).toBe('ERR_STREAM_WRITE_AFTER_END')
+    expect(await events).toEqual([['ERR_STREAM_WRITE_AFTER_END'], ['end']])
+    expect(['EPIPE', 'ERR_STREAM_WRITE_AFTER_END']).toContain(await late)
+  },
+  'accepts one write to a closed peer, and fails the next': async (host) => {
+    const { near, far } = await connect(host)
+    near.allowHalfOpen = true
+    const events = eventsOf(near)
+    far.destroy()
+    await once(near, 'end')
+    expect(await outcomeOf(near, 'a')).toBe('written')
+    await settle()
+    expect([near.destroyed, await outcomeOf(near, 'b'), await events]).toEqual([false, 'EPIPE', ['end', 'EPIPE']])
+  },
+  'notices no reset while its input is full, and loses that input at the next write': async (host) => {
+    const { near, far } = await connect(host)
+    far.write(Buffer.alloc(UNBUFFERED_BYTES))
+    await settle()
+    host.reset(far)
+    await settle()
+    expect([near.on('error', () => undefined).destroyed, near.remoteAddress]).toEqual([false, undefined])
+    expect([await outcomeOf(near, 'a'), near.destroyed]).toEqual(['ECONNRESET', true])
+  },
+  'emits an error at once and the close later, and keeps only an address that was read before': async (host) => {
+    const { near, far } = await connect(host)
+    const events = [near.remoteAddress]
+    near.on('error', () => events.push('error')).on('close', () => events.push('close'))
+    near.destroy(new Error('injected'))
+    far.destroy()
+    await new Promise((resolve) => process.nextTick(resolve))
+    expect([events, near.remoteAddress, far.remoteAddress]).toEqual([[host.ip, 'error'], host.ip, undefined])
   },
   'returns different random bytes at each call': async ({ randomBytes }) => {
     expect(randomBytes(16)).toHaveLength(16)
