@@ -5,6 +5,7 @@ import { makeLinks, MAX_DELAY_MS } from '../world/network/links.js'
 import type { EventLoop } from './event-loop.js'
 import type { Membership } from './installation.js'
 import { hostNameOf, install, membersOf, PORTS } from './installation.js'
+import type { Link } from './link.js'
 import { type Hardware, Machine } from './machine.js'
 import type { Node, SimulatedNetwork } from './network.js'
 import type { HostHooks } from './observe.js'
@@ -64,6 +65,15 @@ export class Ensemble {
   /** Writes a server's configuration, with the current members. */
   install({ id, machine }: Server): Promise<void> {
     return install(machine, this.schedule, { id, domain: this.domain, membership: this.membership })
+  }
+
+  /** Returns the links from and to a server, or by default those between all servers. */
+  linksOf(id?: ServerId): readonly Link[] {
+    return this.servers.flatMap((from) =>
+      this.servers
+        .filter((to) => to !== from && (id === undefined || id === from.id || id === to.id))
+        .map((to) => from.machine.node.linkTo(to.machine.node)),
+    )
   }
 
   /** The network's `Slowdown`. Faults affect only the links between two servers. */

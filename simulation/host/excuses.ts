@@ -18,6 +18,11 @@ export const excuses = {
     page: 'proofs/README.md',
     sentence: 'It can mistake a power failure for damage,',
   },
+  waitingPackets: {
+    page: 'docs/guarantees.md',
+    sentence:
+      'A server loses contact while packets wait for it for more than half a tick, because of a pause, an overload or a slow network.',
+  },
 } as const satisfies Readonly<Record<string, Quotation>>
 
 export type Excuse = keyof typeof excuses

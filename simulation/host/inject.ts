@@ -6,12 +6,13 @@ import type { HostCommand } from './schedule.js'
 import type { Server } from './server.js'
 
 type NetworkKind = 'cut' | 'isolate' | 'partition' | 'slowLink' | 'heal' | 'slowDns' | 'failDns' | 'reset'
+type LinkKind = 'relocate' | 'narrowLinks' | 'firewall'
 type MachineCommand = Extract<HostCommand, { readonly kind: 'pause' | 'slowDisk' | 'failDisk' | 'repair' }>
 
 /** Executes a command on the network or on a machine. */
 export const inject = (
   ensemble: Ensemble,
-  command: Extract<HostCommand, { readonly kind: NetworkKind }> | MachineCommand,
+  command: Extract<HostCommand, { readonly kind: NetworkKind | LinkKind }> | MachineCommand,
 ): void => {
   const { links, loop, network, servers } = ensemble
   const ids = servers.map(({ id }) => id)
@@ -24,7 +25,20 @@ export const inject = (
     case 'heal':
       noteDisturbance(ensemble, servers)
       network.dns.isFailing = false
+      for (const link of ensemble.linksOf()) link.narrowBytesPerSecond = Infinity
       return links.heal()
+    case 'relocate':
+      for (const link of ensemble.linksOf(command.server)) {
+        link.distanceMs = command.ms
+        link.bytesPerSecond = command.bytesPerSecond ?? Infinity
+      }
+      return
+    case 'narrowLinks':
+      for (const link of ensemble.linksOf(command.server)) link.narrowBytesPerSecond = command.bytesPerSecond
+      return
+    case 'firewall':
+      for (const link of ensemble.linksOf()) link.idleLimitMs = command.idleMs
+      return
     case 'slowDns':
       network.dns.delayMs = command.ms
       return

@@ -95,7 +95,10 @@ export class SimulatedNetwork {
     return (kernelBytes, processBytes, retryMs) => {
       const { nowMs } = this.loop
       const latencyMs = nowMs - entry.usedAtMs > link.idleLimitMs ? Infinity : this.delayOf(from, to, port)
-      if (latencyMs === Infinity) return void this.noteLate(from, to, retryMs)
+      if (latencyMs === Infinity) {
+        this.noteLate(from, to, retryMs)
+        return undefined
+      }
       entry.usedAtMs = nowMs
       const { bytes, delayMs } = link.enqueue(kernelBytes, nowMs)
       const waitMs = latencyMs + delayMs + link.durationOf(Math.max(0, kernelBytes - bytes) + processBytes)

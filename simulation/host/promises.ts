@@ -8,11 +8,12 @@ import type { Server } from './server.js'
 
 /**
  * Returns the servers that must serve without an operator. They are the members that can reach a majority of running,
- * intact voters. Nothing is promised while a partition is only partial. While DNS fails, a server counts only if it has
- * resolved all members since its start.
+ * intact voters. Nothing is promised while a partition is only partial, or a link is too narrow. While DNS fails, a
+ * server counts only if it has resolved all members since its start.
  */
 export const serversThatMustServe = (ensemble: Ensemble): readonly Server[] => {
   const { links, network } = ensemble
+  if (ensemble.linksOf().some((link) => link.narrowBytesPerSecond < Infinity)) return []
   const members = ensemble.select(ensemble.memberships().flatMap(membersOf))
   const knowsAddresses = ({ machine }: Server): boolean =>
     !network.dns.isFailing || members.every((member) => machine.node.resolved.has(member.machine.node.name))

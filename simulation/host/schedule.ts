@@ -62,6 +62,12 @@ export type HostCommand =
   | { readonly kind: 'slowDns'; readonly ms: number }
   /** Fails every lookup until `heal`. */
   | { readonly kind: 'failDns' }
+  /** Moves a server to another site for the rest of the run. Its links are slower or narrower, but they suffice. */
+  | { readonly kind: 'relocate'; readonly server: ServerId; readonly ms: number; readonly bytesPerSecond?: number }
+  /** Limits the bandwidth between a server and each other server until `heal`. */
+  | { readonly kind: 'narrowLinks'; readonly server: ServerId; readonly bytesPerSecond: number }
+  /** From now on, firewalls between the servers silently forget each connection that is idle for this long. */
+  | { readonly kind: 'firewall'; readonly idleMs: number }
   /** An operator replaces the membership, and retries until that succeeds. At least three voters must remain. */
   | { readonly kind: 'setMembers'; readonly voters: readonly ServerId[]; readonly observers: readonly ServerId[] }
   /** Damages files. A running server is killed first, unless the damage is live. */
@@ -114,6 +120,12 @@ export const faultsOf = (command: HostCommand): readonly AnyFault[] => {
       return ['slowDns']
     case 'failDns':
       return ['failingDns']
+    case 'relocate':
+      return ['distantServer']
+    case 'narrowLinks':
+      return ['busyLink']
+    case 'firewall':
+      return ['firewall']
     case 'setMembers':
       return ['reconfigure']
     case 'replaceData':
@@ -166,6 +178,15 @@ export const showHostCommand = (command: HostCommand): string => {
       return `every DNS lookup takes ${command.ms} ms from now on`
     case 'failDns':
       return 'every DNS lookup fails until the links heal'
+    case 'relocate': {
+      const bandwidth =
+        command.bytesPerSecond === undefined ? '' : ` and carry ${command.bytesPerSecond} bytes per second`
+      return `the links of server ${command.server} take ${command.ms} ms longer${bandwidth} from now on`
+    }
+    case 'narrowLinks':
+      return `the links of server ${command.server} carry ${command.bytesPerSecond} bytes per second until they heal`
+    case 'firewall':
+      return `from now on, firewalls forget connections that are idle for ${command.idleMs} ms`
     case 'setMembers':
       return `reconfigure to voters ${command.voters.join(', ')} and observers ${command.observers.join(', ') || 'none'}`
     case 'damage':
@@ -229,6 +250,10 @@ export const hostCommand = taggedUnion<HostCommand, 'kind'>('a command', 'kind',
   check: { orStartAll: flag },
   slowDns: { ms: wholeNumber(1, 10_000) },
   failDns: {},
+  // These bounds keep the links sufficient, and the heartbeats more frequent than the firewall's limit.
+  relocate: { server, ms: wholeNumber(0, 20), bytesPerSecond: optional(wholeNumber(1_000_000, MAX_NUMBER)) },
+  firewall: { idleMs: wholeNumber(10_000, MAX_NUMBER) },
+  narrowLinks: { server, bytesPerSecond: wholeNumber(100, MAX_NUMBER) },
   setMembers: { voters: servers, observers: servers },
   damage: { server, files: listOf(damage, 'files'), isLive: flag },
   replaceData: { server, foreignEpoch: optional(wholeNumber(1, 100)), peer: optional(server) },

@@ -36,7 +36,9 @@ export const hostSchedules = ({ voters, observers, faults }: HostConstraints): f
   swarm(faults).chain((enabled) =>
     setups(voters, observers, enabled).chain((setup) =>
       casts(setup, enabled)
-        .chain((cast) => absences(cast).chain((each) => all([firstWrite, each.map((absent) => round(cast, absent))])))
+        .chain((cast) =>
+          absences(cast).chain((each) => all([lasting(cast), firstWrite, each.map((absent) => round(cast, absent))])),
+        )
         .map((commands) => commands.filter((command) => isEnabled(command, enabled)))
         .map((commands) => ({ ...setup, commands: setup.checksRefinement ? commands.map(withFewWrites) : commands })),
     ),
@@ -58,15 +60,28 @@ const COMMON: readonly AnyFault[] = [
   ...(['shutdown', 'kill', 'crash', 'crashAtEffect'] as const),
   ...(['liveDamage', 'multipleDamage', 'oldFileDamage', 'drop'] as const),
 ]
-/** These faults last for the rest of a run, or erase all traces of other damage. */
-const RARE: readonly AnyFault[] = ['slowDns', 'foreignDisk', 'emptyDisk']
-/** Locks are at risk only when these faults strike. */
-const CUTS: readonly AnyFault[] = ['isolation', 'asymmetry', 'partition', 'pause']
+/**
+ * These faults have their chance divided by this number. They last for the rest of a run, need long waits, or erase all
+ * traces of other damage.
+ */
+const RARITY: Partial<Readonly<Record<AnyFault, number>>> = {
+  slowDns: 4,
+  distantServer: 4,
+  busyLink: 4,
+  firewall: 8,
+  foreignDisk: 4,
+  emptyDisk: 4,
+}
+/** Locks are at risk only when these faults strike, and late heartbeats matter only to short sessions. */
+const COMPANIONS: Partial<Readonly<Record<AnyFault, readonly AnyFault[]>>> = {
+  shortSession: ['isolation', 'asymmetry', 'partition', 'pause'],
+  busyLink: ['shortSession', 'isolation', 'asymmetry', 'partition', 'pause'],
+}
 const DAMAGE: readonly AnyFault[] = [...hostFaultGroups.damage, 'emptyDisk']
 
 /** The percentage of the schedules that concentrate on damage. */
 const DAMAGE_THEME_PERCENT = 60
-/** The chance that a schedule has a fault, in percent. A `RARE` fault has a quarter of its chance. */
+/** The chance that a schedule has a fault, in percent. */
 const PERCENT = { common: 85, favored: 50, other: 8 }
 /** A list of at most this many faults is the user's own selection. */
 const SHORT_LIST = 10
@@ -79,12 +94,13 @@ const swarm = (faults: readonly AnyFault[]): fc.Arbitrary<Enabled> =>
     const isAboutDamage = theme < DAMAGE_THEME_PERCENT
     const isFavored = (name: AnyFault): boolean => name === 'reconfigure' || DAMAGE.includes(name) === isAboutDamage
     const percentOf = (name: AnyFault): number =>
-      COMMON.includes(name)
-        ? PERCENT.common
-        : (isFavored(name) ? PERCENT.favored : PERCENT.other) / (RARE.includes(name) ? 4 : 1)
+      COMMON.includes(name) ? PERCENT.common : (isFavored(name) ? PERCENT.favored : PERCENT.other) / (RARITY[name] ?? 1)
     const least = faults.length <= SHORT_LIST ? (100 * FAULTS_OF_SHORT_LIST) / faults.length : 0
     const chosen = faults.filter((name, index) => (rolls[index] ?? 0) < Math.max(percentOf(name), least))
-    return new Set([...chosen, ...faults.filter((name) => chosen.includes('shortSession') && CUTS.includes(name))])
+    return new Set([
+      ...chosen,
+      ...chosen.flatMap((name) => COMPANIONS[name] ?? []).filter((name) => faults.includes(name)),
+    ])
   })
 
 // --- Settings
@@ -219,6 +235,18 @@ const write = objects({ kind: 'write' }, sizes)
 const load = objects({ kind: 'write', isBackground: true }, sizes)
 const roam = objects({ kind: 'roam' }, { count: fc.constantFrom(2, 6) })
 
+/** The conditions that last for the whole run. They excuse nothing. */
+const lasting = ({ servers }: Cast): HostSteps => [
+  merged(
+    objects({ kind: 'relocate' }, { server: fc.constantFrom(...servers), ms: fc.constantFrom(0, 5, 20) }),
+    fc.constantFrom({}, { bytesPerSecond: 1_000_000 }),
+  ),
+  { kind: 'firewall', idleMs: FIREWALL_IDLE_MS },
+]
+
+/** Real firewalls wait for minutes, which would only cost more heartbeats. */
+const FIREWALL_IDLE_MS = 20_000
+
 /** Stops the absent servers and perhaps more, starts the others, checks them and writes. */
 const round = (cast: Cast, absent: readonly ServerId[]): HostSteps => {
   const { enabled, servers, victims } = cast
@@ -341,7 +369,9 @@ const disturbance = (cast: Cast): HostSteps => {
       'failingDns',
       [{ kind: 'failDns' }, server.chain((id) => all([stop(cast, [id]), { kind: 'start', group: [id] }]))],
     ],
-    // Three copies make these two faults three times as likely.
+    ['firewall', [wait(FIREWALL_IDLE_MS + 5000), server.chain((id) => all(stop(cast, [id]))), { kind: 'check' }]],
+    // Copies make these faults more likely.
+    ...[1, 2].map(() => ['busyLink', [congestion(server), wait(longMs, 2 * longMs)]] as const),
     ...[1, 2, 3].map(() => ['shortSession', server.chain((id) => all(isolation(cast, id, longMs)))] as const),
     ...[1, 2, 3].map(() => ['reconfigure', [reconfiguration(cast), sometimes(50, damageSoon)]] as const),
   ]
@@ -370,6 +400,12 @@ const isolation = ({ servers }: Cast, server: ServerId, longMs: number): HostSte
     { kind: 'partition', group: [server, (server % servers.length) + 1] },
   ),
   wait(longMs + 1000),
+]
+
+/** Narrows the links of a server, and sends a burst of writes that needs seconds or minutes to pass them. */
+const congestion = (server: fc.Arbitrary<ServerId>): HostSteps => [
+  objects({ kind: 'narrowLinks' }, { server, bytesPerSecond: fc.constantFrom(1500, 3000, 10_000) }),
+  objects({ kind: 'write', bytes: 600, isBackground: true }, { count: fc.constantFrom(30, 100) }),
 ]
 
 /** Gives every server a random role. Most stay voters. */

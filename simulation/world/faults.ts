@@ -12,7 +12,7 @@ export const faultGroups = {
 
 /** The faults that only whole servers can meet. simulation/host/schedule.ts describes their commands. */
 export const hostFaultGroups = {
-  network: ['slowDns', 'failingDns'],
+  network: ['slowDns', 'failingDns', 'distantServer', 'busyLink', 'firewall'],
   process: ['shutdown', 'kill'],
   clients: ['shortSession'],
   damage: [
@@ -23,6 +23,9 @@ export const hostFaultGroups = {
 
 /** A fault of either level of simulation. */
 export type AnyFault = FaultName | (typeof hostFaultGroups)[keyof typeof hostFaultGroups][number]
+
+/** The faults that expose a bug which is not fixed yet. `--faults all,-known` omits them. */
+export const knownFaults: readonly AnyFault[] = ['busyLink', 'firewall']
 
 export type FaultName = (typeof faultGroups)[keyof typeof faultGroups][number]
 

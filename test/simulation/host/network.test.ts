@@ -1,0 +1,111 @@
+/** Tests narrow links, firewalls and the kernel's timeouts, and the known bugs of the server that they expose. */
+import { once } from 'node:events'
+import { buffer } from 'node:stream/consumers'
+import { describe, expect, it } from 'vitest'
+import { EventLoop } from '../../../simulation/host/event-loop.js'
+import { SimulatedNetwork } from '../../../simulation/host/network.js'
+import { runHostSchedule } from '../../../simulation/host/run.js'
+import type { HostCommand, HostSchedule } from '../../../simulation/host/schedule.js'
+import type { Socket } from '../../../src/shell/host/socket.js'
+import { codeOf } from '../../../src/shell/runtime/problem.js'
+
+/** Two machines. The far one listens, and `accepted` holds its sockets. */
+const twoMachines = () => {
+  const loop = new EventLoop(1)
+  const network = new SimulatedNetwork(loop, 0.1)
+  const [near, far] = [network.addNode('near'), network.addNode('far')]
+  const view = network.viewOf(near, loop.main)
+  const accepted: Socket[] = []
+  const dial = () => view.dial({ host: far.ip, port: 1 })
+  const run = (test: () => Promise<void>) =>
+    loop.run(async () => {
+      const listener = network.viewOf(far, loop.main)
+      await listener.listen({ ip: far.ip, port: 1 }, (socket) => accepted.push(socket), loop.main.onUncaught)
+      await test()
+    })
+  const secondsUntil = (event: Promise<unknown>) => event.then(() => Math.round(loop.nowMs / 1000))
+  return { accepted, dial, far, link: near.linkTo(far), loop, network, run, secondsUntil, view }
+}
+
+describe('the simulated network', () => {
+  it('shares the bandwidth of a link among its connections', () => {
+    const { accepted, dial, link, loop, run, secondsUntil } = twoMachines()
+    link.narrowBytesPerSecond = 10_000
+    return run(async () => {
+      for (const bytes of [10_000, 50_000]) dial().end(Buffer.alloc(bytes))
+      await loop.waitFor(() => accepted.length === 2, 1000)
+      const seconds = await Promise.all(accepted.map((socket) => secondsUntil(buffer(socket))))
+      expect(seconds.toSorted((one, other) => one - other)).toEqual([2, 6])
+    })
+  })
+
+  it('forgets only an idle connection, whose writer fails after 15 minutes', () => {
+    const { accepted, dial, link, loop, run, secondsUntil } = twoMachines()
+    link.idleLimitMs = 10_000
+    return run(async () => {
+      const socket = dial()
+      for (const idleMs of [9000, 9000, 11_000]) await loop.sleep(idleMs).then(() => socket.write('a'))
+      const failure = once(socket, 'error')
+      expect([await secondsUntil(failure), codeOf((await failure)[0])]).toEqual([29 + 925, 'ETIMEDOUT'])
+      expect(accepted.map(({ bytesRead, destroyed }) => [bytesRead, destroyed])).toEqual([[2, false]])
+    })
+  })
+
+  it('gives up a handshake after two minutes', () => {
+    const { dial, far, run, secondsUntil } = twoMachines()
+    far.isOn = false
+    return run(async () => expect(await secondsUntil(once(dial(), 'error'))).toBe(127))
+  })
+
+  it('runs two lookups of a process at once', () => {
+    const { network, run, secondsUntil, view } = twoMachines()
+    network.dns.delayMs = 1000
+    return run(async () =>
+      expect(await Promise.all([1, 2, 3].map(() => secondsUntil(view.lookup('far'))))).toEqual([1, 1, 2]),
+    )
+  })
+})
+
+const runOf = (commands: readonly HostCommand[], setup: Partial<HostSchedule> = {}) =>
+  runHostSchedule({ level: 'host', seed: 1, voters: 3, observers: 0, settings: [], commands, ...setup })
+
+const wait = (ms: number): HostCommand => ({ kind: 'advance', ms })
+const burst: HostCommand = { kind: 'write', count: 60, bytes: 600, isBackground: true }
+
+describe('whole servers on a real network', { tags: 'gate' }, () => {
+  it.each<readonly [string, HostCommand, string | undefined]>([
+    [
+      'a known bug gives a lock to two clients on a narrow link',
+      { kind: 'narrowLinks', server: 1, bytesPerSecond: 3000 },
+      'TWO-HOLDERS',
+    ],
+    [
+      'a lock has one holder on a sufficient link',
+      { kind: 'relocate', server: 1, ms: 20, bytesPerSecond: 1_000_000 },
+      undefined,
+    ],
+    // The observer sends nothing while its PINGs wait, so the leader disconnects it.
+    [
+      'a holder may notice late that its server has lost contact',
+      { kind: 'narrowLinks', server: 4, bytesPerSecond: 3000 },
+      undefined,
+    ],
+  ])('%s', async (_, link, clause) => {
+    const { violation } = await runOf([wait(500), link, burst, wait(10_000)], { observers: 1, hasLocks: true })
+    expect(violation?.clause).toBe(clause)
+  })
+
+  it.each([
+    ['a known bug prevents a failover after a firewall has forgotten the election links', 11_000, 'NO-RECOVERY'],
+    ['a failover succeeds before a firewall has forgotten them', 5000, undefined],
+  ])('%s', async (_, idleMs, clause) => {
+    const firewall: HostCommand = { kind: 'firewall', idleMs: 10_000 }
+    const { violation } = await runOf([
+      firewall,
+      wait(idleMs),
+      { kind: 'stop', group: [3], how: 'kill' },
+      { kind: 'check' },
+    ])
+    expect(violation?.clause).toBe(clause)
+  })
+})
