@@ -70,13 +70,13 @@ const runOf = (commands: readonly HostCommand[], setup: Partial<HostSchedule> = 
   runHostSchedule({ level: 'host', seed: 1, voters: 3, observers: 0, settings: [], commands, ...setup })
 
 const wait = (ms: number): HostCommand => ({ kind: 'advance', ms })
-const burst: HostCommand = { kind: 'write', count: 60, bytes: 600, isBackground: true }
+const burst: HostCommand = { kind: 'write', count: 100, bytes: 600, isBackground: true }
 
 describe('whole servers on a real network', { tags: 'gate' }, () => {
   it.each<readonly [string, HostCommand, string | undefined]>([
     [
       'a known bug gives a lock to two clients on a narrow link',
-      { kind: 'narrowLinks', server: 1, bytesPerSecond: 3000 },
+      { kind: 'narrowLinks', server: 1, bytesPerSecond: 1500 },
       'TWO-HOLDERS',
     ],
     [
@@ -87,7 +87,7 @@ describe('whole servers on a real network', { tags: 'gate' }, () => {
     // The observer sends nothing while its PINGs wait, so the leader disconnects it.
     [
       'a holder may notice late that its server has lost contact',
-      { kind: 'narrowLinks', server: 4, bytesPerSecond: 3000 },
+      { kind: 'narrowLinks', server: 4, bytesPerSecond: 1500 },
       undefined,
     ],
   ])('%s', async (_, link, clause) => {
