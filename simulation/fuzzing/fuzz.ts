@@ -54,6 +54,8 @@ export interface CampaignSummary {
   readonly levels?: Readonly<Partial<Record<Level, number>>>
   /** The world's other runs exercise service features, and have no refinement check. Absent without the world. */
   readonly checkedRuns?: CheckedRuns
+  /** The number of times that the checks of whole servers have used each excuse. Absent without that level. */
+  readonly excuses?: Readonly<Record<string, number>>
   readonly reached: CampaignCoverage
 }
 
@@ -65,7 +67,7 @@ export interface Search<R extends Checked> {
   /** Runs the next schedule. May abandon it once `isOver` returns true, and then resolves to undefined. */
   readonly next: (isOver: () => boolean) => Promise<R | undefined>
   readonly progress: () => Progress
-  readonly coverage: () => Pick<CampaignSummary, 'levels' | 'checkedRuns' | 'reached'>
+  readonly coverage: () => Pick<CampaignSummary, 'levels' | 'checkedRuns' | 'excuses' | 'reached'>
 }
 
 /**
@@ -96,6 +98,7 @@ export const makeServerCampaign = (
       return {
         levels: Object.fromEntries(levels.map((level) => [level, campaigns[level].progress().cases])),
         ...(levels.includes('world') && { checkedRuns: countingChecker.checkedRuns() }),
+        ...(levels.includes('host') && { excuses: host.excuses() }),
         reached: { ...reached, probes: new Map(levels.flatMap((level) => [...probes[level]])) },
       }
     },

@@ -1,4 +1,5 @@
 /** A fuzzing campaign for whole servers (simulation/host). */
+import { excuses } from '../host/excuses.js'
 import type { HostRun } from '../host/run.js'
 import { runHostSchedule } from '../host/run.js'
 import { hostProbes } from '../host/run-log.js'
@@ -15,21 +16,25 @@ export interface HostCampaign {
   readonly progress: () => Progress
   /** Returns the number of cases that reached each probe. A prefix distinguishes the names from the world's. */
   readonly probes: () => CampaignCoverage['probes']
+  /** Returns the number of uses of every excuse. */
+  readonly excuses: () => Readonly<Record<string, number>>
 }
 
 /** Creates a campaign whose cases depend only on its arguments. */
 export const makeHostCampaign = (seed: number, shard: Shard, constraints: HostConstraints): HostCampaign => {
   const arbitrary = hostSchedules(constraints)
   const counts = new Map(hostProbes.map(([name]) => [name, 0]))
+  const uses = new Map(Object.keys(excuses).map((name) => [name, 0]))
   let progress = NO_PROGRESS
   const next = async (): Promise<HostRun> => {
     const caseNumber = progress.cases * shard.count + shard.index - 1
     const run = await runHostSchedule(sample(arbitrary, seedOfCase(seed, caseNumber)))
-    const { commits, reached, report } = run
+    const { commits, excused, reached, report } = run
     progress = addProgress(progress, { cases: 1, steps: report.steps, commits, simulatedMs: report.durationMs })
     for (const name of reached) counts.set(name, (counts.get(name) ?? 0) + 1)
+    for (const [name, count] of excused) uses.set(name, (uses.get(name) ?? 0) + count)
     return run
   }
   const probes = () => new Map([...counts].map(([name, count]) => [`whole servers: ${name}`, count]))
-  return { next, progress: () => progress, probes }
+  return { next, progress: () => progress, probes, excuses: () => Object.fromEntries(uses) }
 }

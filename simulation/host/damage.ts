@@ -1,6 +1,6 @@
 /**
  * Damages the files of a server. The damage knows no file format. It stays within the promise of
- * docs/data-directory.md: it affects a minority of the voters, and avoids the exceptions that the page lists.
+ * docs/data-directory.md, and avoids the exceptions that the page lists.
  */
 import { basename, dirname } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
@@ -15,14 +15,15 @@ import { decodeTransaction } from '../../src/wire/transaction.js'
 import { makeRandom } from '../world/random.js'
 import { hashOf } from '../world/reports/fingerprint.js'
 import type { SimulatedDisk } from './disk.js'
+import { SECTOR_BYTES } from './disk.js'
 import type { Ensemble } from './ensemble.js'
+import type { Excuse } from './excuses.js'
 import type { Membership } from './installation.js'
 import { isDataFile, ZOO_CFG } from './installation.js'
 import type { Machine } from './machine.js'
 import type { Damage } from './schedule.js'
 import type { Server } from './server.js'
 
-const BLOCK_BYTES = 512
 const NEWLINE = 10
 
 /** Returns whether the damaged servers, and `others`, are a minority of the voters. */
@@ -30,45 +31,58 @@ export const isMinority = ({ servers }: Ensemble, { voters }: Membership, others
   2 * servers.filter(({ id, isDamaged }) => (isDamaged || others.includes(id)) && voters.includes(id)).length <
   voters.length
 
-/**
- * Returns whether the promise covers damage to this server now. During a reconfiguration, both memberships count. An
- * observer that is being promoted, and a new voter that is still empty, count as damaged (docs/reconfiguration.md).
- */
-export const canDamage = (ensemble: Ensemble, server: Server): boolean => {
-  const empty = ensemble.servers.flatMap(({ hasServed, id }) =>
-    id > ensemble.schedule.voters && !hasServed ? [id] : [],
-  )
-  const others = [server.id, ...ensemble.membership.observers, ...empty]
-  return ensemble.memberships().every((each) => isMinority(ensemble, each, others))
+/** Returns the reason why the promise does not cover damage to this server now, if there is one. */
+export const excuseForServer = (ensemble: Ensemble, { id }: Server): Excuse | undefined => {
+  const isCovered = (others: readonly ServerId[]): boolean =>
+    ensemble.memberships().every((each) => isMinority(ensemble, each, others))
+  const empty = ensemble.servers.filter(({ hasServed }) => !hasServed).map((each) => each.id)
+  if (!isCovered([id])) return 'damagedMajority'
+  return isCovered([id, ...ensemble.membership.observers, ...empty]) ? undefined : 'damagedNewVoters'
+}
+
+/** Returns the reason why the promise does not cover a new directory for this server, if there is one. */
+export const excuseForReplacement = (server: Server, peer: Server | undefined): Excuse | undefined => {
+  if (server.lostConfiguration.size > 0) return 'changedConfiguration'
+  // The peer may still have a copy of this server's data.
+  return peer !== undefined && superblockOf(peer.machine.disk)?.server === server.id ? 'rolledBack' : undefined
+}
+
+/** Damage to the bytes of a file from `start` up to `end`. */
+interface Change {
+  readonly how: Damage['how']
+  readonly path: string
+  readonly start: number
+  readonly end: number
 }
 
 /** Damages the files, and returns a description of each one that has changed. */
-export const damageFiles = async (server: Server, all: readonly Damage[]): Promise<readonly string[]> => {
+export const damageFiles = async (
+  { log }: Ensemble,
+  server: Server,
+  all: readonly Damage[],
+): Promise<readonly string[]> => {
   const { machine } = server
   const { disk } = machine
   // Otherwise a later power cut could undo the last update of the superblock.
   disk.writeBack()
-  const recorded = superblockOf(disk)?.committed ?? Zxids.ZERO
   const descriptions: string[] = []
-  for (const [path, damage] of new Map(all.map((each) => [select(machine, each), each]))) {
-    // A flipped bit in the configuration can leave any other valid setting, which a server must obey.
-    if (path === undefined || (damage.how === 'flip' && !isDataFile(path))) continue
-    const { how, permille = 0 } = damage
+  for (const [path, { how, permille = 0 }] of new Map(all.map((each) => [select(machine, each), each]))) {
+    if (path === undefined) continue
     const content = disk.read(path)
     const position = Math.floor(((content.findLastIndex((byte) => byte !== 0) + 1) * permille) / 1000)
     // A text file is shortened to whole lines, because a parser rejects most other cuts.
     const cut = isDataFile(path) ? position : content.lastIndexOf(NEWLINE, position) + 1
-    const start = { zero: position - (position % BLOCK_BYTES), shorten: cut, empty: 0, delete: 0, flip: position }[how]
+    const start = { zero: position - (position % SECTOR_BYTES), shorten: cut, empty: 0, delete: 0, flip: position }[how]
     const bytes = overwrite(how, content.subarray(start), permille)
-    if (losesOnlyUnrecordedEnd(disk, path, [start, start + (bytes?.length ?? Infinity)], recorded)) continue
-    if (how === 'shorten' && looksLikePlannedChange(disk, content.subarray(cut))) continue
-    if (hidesLostLines(server, path, how)) continue
+    const change = { how, path, start, end: start + (bytes?.length ?? Infinity) }
+    const excuse = isDataFile(path) ? excuseForData(server, change) : excuseForConfiguration(server, change)
+    if (excuse !== undefined && log.excuse(excuse)) continue
     if (how === 'delete') await removeDurably(disk, dirname(path), basename(path))
     else
       await withFile(disk, path, (file) =>
         bytes === undefined ? file.truncate(start) : file.write(bytes, bytes.length, start),
       )
-    server.isDamaged = true
+    server.noteDamage(path)
     if (!isDataFile(path) && !server.lostConfiguration.has(path)) server.lostConfiguration.set(path, content)
     descriptions.push(describe(how, basename(path), start, content.length))
   }
@@ -79,7 +93,7 @@ export const damageFiles = async (server: Server, all: readonly Damage[]): Promi
 /** Returns the bytes that replace the start of `content`, or undefined if the damage removes all of it. */
 const overwrite = (how: Damage['how'], content: Uint8Array, permille: number): Uint8Array | undefined => {
   if (how === 'flip') return Uint8Array.from(content.subarray(0, 1), (byte) => byte ^ (1 << (permille % 8)))
-  return how === 'zero' ? new Uint8Array(Math.min(BLOCK_BYTES, content.length)) : undefined
+  return how === 'zero' ? new Uint8Array(Math.min(SECTOR_BYTES, content.length)) : undefined
 }
 
 const describe = (how: Damage['how'], name: string, start: number, length: number): string => {
@@ -110,42 +124,36 @@ const select = ({ disk, written }: Machine, { family, age = 0, isConfiguration }
 export const superblockOf = (disk: SimulatedDisk): Superblock | undefined =>
   decodeSuperblock(disk.read(disk.paths().find((each) => basename(each) === SUPERBLOCK) ?? ''))
 
-/**
- * The documented exception: "a server notices missing server lines only while it has its superblock". Returns true if
- * the damage would leave the server with neither.
- */
-const hidesLostLines = (server: Server, path: string, how: Damage['how']): boolean => {
-  if (isDataFile(path)) return basename(path) === SUPERBLOCK && server.lostConfiguration.size > 0
-  return how === 'shorten' && (server.hasForeignData || superblockOf(server.machine.disk)?.server !== server.id)
-}
-
-/**
- * The documented exception: "a log that lost its end before the superblock recorded that end". Returns true if the file
- * is the last log with records, no intact record follows the damaged bytes, and all lost records are unrecorded.
- */
-const losesOnlyUnrecordedEnd = (
-  disk: SimulatedDisk,
-  path: string,
-  [start, end]: readonly [number, number],
-  recorded: Zxid,
-): boolean => {
+/** Returns the reason why a server need not notice this damage to a data file, if there is one. */
+const excuseForData = (server: Server, { how, path, start, end }: Change): Excuse | undefined => {
+  const { disk } = server.machine
+  if (basename(path) === SUPERBLOCK) return server.lostConfiguration.size > 0 ? 'changedConfiguration' : undefined
+  // A running server may yet replace a damaged superblock.
+  const recorded = superblockOf(disk)?.committed ?? (server.isRunning ? Zxids.ZERO : undefined)
+  // No crash flips a bit or destroys the superblock, so the result is no earlier valid state.
+  if (how === 'flip' || recorded === undefined) return undefined
   const names = disk.paths().map((each) => basename(each))
   const logs = filesOf('log', names).map(({ name }) => `${dirname(path)}/${name}`)
-  if (logs.findLast((log) => recordsOf(disk.read(log)).length > 0) !== path) return false
+  if (logs.findLast((log) => recordsOf(disk.read(log)).length > 0) !== path) return undefined
   const affected = recordsOf(disk.read(path)).filter(({ next }) => next > start)
-  return affected.length > 0 && affected.every(({ offset, zxid }) => offset < end && Zxids.isAfter(zxid, recorded))
+  const last = affected.at(-1)
+  if (last === undefined || last.offset >= end) return undefined
+  if (!affected.every(({ zxid }) => Zxids.isAfter(zxid, recorded))) return undefined
+  return last.next > end ? 'zeroedLastRecord' : 'unrecordedEnd'
 }
 
-/**
- * The documented exception: without reconfiguration, an operator removes observers, or one voter, by deleting their
- * lines. Returns true if the lost end of a file consists of such lines.
- */
-const looksLikePlannedChange = (disk: SimulatedDisk, lost: Uint8Array): boolean => {
+/** Returns the reason why a server need not notice this damage to its configuration, if there is one. */
+const excuseForConfiguration = (server: Server, { how, path, start }: Change): Excuse | undefined => {
+  const { disk } = server.machine
+  if (how === 'flip') return 'changedConfiguration'
+  if (how !== 'shorten') return undefined
+  if (server.hasForeignData || superblockOf(disk)?.server !== server.id) return 'changedConfiguration'
   const text = new TextDecoder()
-  const lines = text.decode(lost).trimEnd().split('\n')
-  const isStatic = disk.paths().includes(ZOO_CFG) && text.decode(disk.read(ZOO_CFG)).includes('reconfigEnabled=false')
-  const voters = lines.filter((line) => !line.includes(':observer'))
-  return isStatic && lines.every((line) => line.startsWith('server.')) && voters.length <= 1
+  const lost = text.decode(disk.read(path).subarray(start)).trimEnd().split('\n')
+  const isStatic = text.decode(disk.read(ZOO_CFG)).includes('reconfigEnabled=false')
+  const voters = lost.filter((line) => !line.includes(':observer'))
+  const isPlanned = lost.every((line) => line.startsWith('server.')) && voters.length <= 1
+  return isStatic && isPlanned ? 'plannedChange' : undefined
 }
 
 /** Returns the positions and zxids of the valid records at the start of a log. */

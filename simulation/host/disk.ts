@@ -64,10 +64,14 @@ export const SECTOR_BYTES = 512
 export interface SimulatedFile extends File {
   /** The second half of a durable write. Unlike `sync`, it stores only the last write. Faults name it `sync` too. */
   readonly syncLastWrite: () => Promise<void>
+  /** Returns a `sync` that covers only the changes so far, because an fsync may miss those that overlap it. */
+  readonly beginSync: () => () => Promise<void>
 }
 
 export interface SimulatedDisk extends FileSystem {
   readonly open: (path: string, mode: OpenMode) => Promise<SimulatedFile>
+  /** Like `beginSync`, for a directory. */
+  readonly beginSyncDirectory: (directory: string) => () => Promise<void>
   /** Returns the path and size of each file. */
   readonly listing: () => readonly string[]
   readonly paths: () => readonly string[]
@@ -99,6 +103,7 @@ const resize = (content: Content, size: number): Content => {
 /** Returns the content after the surviving part of a write. */
 const overwrite = (content: Content, bytes: Uint8Array, position: number, kept: Kept): Content => {
   const length = typeof kept === 'number' ? Math.floor(bytes.length * kept) : bytes.length
+  if (bytes.length === 0) return content
   const end = position + length
   const result = resize(content, Math.max(content.length, end))
   result.set(bytes.subarray(0, length), position)
@@ -110,9 +115,11 @@ const overwrite = (content: Content, bytes: Uint8Array, position: number, kept: 
   return kept() ? result : result.subarray(0, content.length)
 }
 
-const syncContent = (inode: Inode): void => {
-  inode.durable = inode.pending.reduce((content, { apply }) => apply(content, 1), inode.durable)
-  inode.pending = []
+/** Makes the `covered` changes durable, if they are still pending. */
+const syncContent = (inode: Inode, covered = inode.pending): void => {
+  const stored = inode.pending.filter((each) => covered.includes(each))
+  inode.durable = stored.reduce((content, { apply }) => apply(content, 1), inode.durable)
+  inode.pending = inode.pending.slice(stored.length)
 }
 
 const syncLastChange = (inode: Inode): void => {
@@ -122,9 +129,10 @@ const syncLastChange = (inode: Inode): void => {
   last.isStored = true
 }
 
-const syncEntries = (directory: Directory): void => {
-  directory.durable = new Map(directory.current)
-  directory.pending = []
+const syncEntries = (directory: Directory, covered = directory.pending): void => {
+  const stored = directory.pending.filter((each) => covered.includes(each))
+  for (const apply of stored) apply(directory.durable)
+  directory.pending = directory.pending.slice(stored.length)
 }
 
 /** Creates a disk. It is empty unless it continues an earlier one. */
@@ -146,8 +154,9 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
 
   const directoryOf = (location: string): Directory => {
     const directory = directories.get(location)
-    if (directory === undefined) throw ioFailure('open', location, { code: 'ENOENT', message: 'no such directory' })
-    return directory
+    if (directory !== undefined) return directory
+    const code = inodeAt(location) === undefined ? 'ENOENT' : 'ENOTDIR'
+    throw ioFailure('open', location, { code, message: 'no such directory' })
   }
 
   const change = (directory: Directory, apply: (entries: Map<string, Inode>) => void): void => {
@@ -195,8 +204,24 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
       truncate: (size) => perform('truncate', location, () => alter((content) => resize(content, size))),
       sync: () => flush(syncContent),
       syncLastWrite: () => flush(syncLastChange),
+      beginSync: () => {
+        const covered = [...inode.pending]
+        return () => flush(() => syncContent(inode, covered))
+      },
       close: () => Promise.resolve(),
     }
+  }
+
+  const beginSyncDirectory = (location: string): (() => Promise<void>) => {
+    const covered = [...(directories.get(location)?.pending ?? [])]
+    return () =>
+      perform('syncDirectory', location, () => {
+        if (!ignoredSyncs.has('directories')) syncEntries(directoryOf(location), covered)
+      })
+  }
+
+  const refuseDirectory = (operation: string, location: string, code = 'EISDIR'): void => {
+    if (directories.has(location)) throw ioFailure(operation, location, { code, message: 'is a directory' })
   }
 
   return {
@@ -212,7 +237,7 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
     writeBack: () => {
       for (const directory of directories.values()) {
         syncEntries(directory)
-        directory.current.forEach(syncContent)
+        for (const inode of directory.current.values()) syncContent(inode)
       }
     },
     ignoreSync: (what) => void ignoredSyncs.add(what),
@@ -226,6 +251,8 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
       const directory = directoryOf(path.dirname(location))
       directory.current.set(path.basename(location), inode)
       directory.durable.set(path.basename(location), inode)
+      // An earlier change of this name must not undo the new file.
+      if (directory.pending.length > 0) change(directory, (entries) => entries.set(path.basename(location), inode))
     },
     nextProcess: () => makeDisk(directories),
     restart: (survival) => {
@@ -264,7 +291,7 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
       }),
     open: (location, mode) =>
       perform('open', location, () => {
-        if (directories.has(location)) throw ioFailure('open', location, { code: 'EISDIR', message: 'is a directory' })
+        refuseDirectory('open', location)
         const existing = inodeAt(location)
         if (mode === 'update' && existing === undefined) {
           throw ioFailure('open', location, { code: 'ENOENT', message: 'no such file' })
@@ -289,6 +316,7 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
       perform('rename', from, () => {
         const inode = inodeAt(from)
         if (inode === undefined) throw ioFailure('rename', from, { code: 'ENOENT', message: 'no such file' })
+        refuseDirectory('rename', to)
         const [source, target] = [directoryOf(path.dirname(from)), directoryOf(path.dirname(to))]
         // Only a rename within one directory is atomic in a crash.
         if (source !== target) change(source, (entries) => entries.delete(path.basename(from)))
@@ -299,13 +327,12 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
       }),
     remove: (location) =>
       perform('remove', location, () => {
+        refuseDirectory('remove', location, 'ERR_FS_EISDIR')
         const directory = directories.get(path.dirname(location))
         if (directory === undefined || inodeAt(location) === undefined) return
         change(directory, (entries) => entries.delete(path.basename(location)))
       }),
-    syncDirectory: (directory) =>
-      perform('syncDirectory', directory, () => {
-        if (!ignoredSyncs.has('directories')) syncEntries(directoryOf(directory))
-      }),
+    syncDirectory: (directory) => beginSyncDirectory(directory)(),
+    beginSyncDirectory,
   }
 }

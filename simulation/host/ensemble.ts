@@ -11,6 +11,7 @@ import type { Node, SimulatedNetwork } from './network.js'
 import type { HostHooks } from './observe.js'
 import type { Recorder } from './run-log.js'
 import type { HostSchedule } from './schedule.js'
+import { STEADY_SLOW_SYNC_MS } from './schedule.js'
 import type { HostPatch } from './server.js'
 import { Server } from './server.js'
 
@@ -39,12 +40,17 @@ export class Ensemble {
   ) {
     const { voters, observers, joiners = 0, syncMicros = 1000, memoryKiB = 1 << 20 } = schedule
     const hardware = (this.hardware = { syncMs: syncMicros / 1000, memoryBytes: 1024 * memoryKiB })
+    const hardwareOf = (id: ServerId): Hardware => ({
+      ...hardware,
+      ...(id === schedule.slowDiskOf && { syncMs: STEADY_SLOW_SYNC_MS }),
+      tearsSectors: schedule.tearsSectors === true,
+    })
     this.loop = network.loop
     this.links = makeLinks(this.loop.random)
     this.membership = { voters: countTo(voters), observers: countTo(voters + observers).slice(voters) }
     this.recentMemberships = [this.membership]
     this.servers = countTo(voters + observers + joiners).map(
-      (id) => new Server(id, new Machine(network, hostNameOf(id, domain), hardware), this, patch),
+      (id) => new Server(id, new Machine(network, hostNameOf(id, domain), hardwareOf(id)), this, patch),
     )
   }
 

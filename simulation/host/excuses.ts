@@ -10,10 +10,118 @@ interface Quotation {
 }
 
 export const excuses = {
+  // --- Damage that the fuzzer does not inject
+  damagedMajority: {
+    page: 'docs/data-directory.md',
+    sentence: 'During a reconfiguration, the damaged servers must be a minority of both the old and the new voters.',
+  },
+  damagedNewVoters: {
+    page: 'docs/data-directory.md',
+    sentence:
+      'During a reconfiguration, at least half of the new voters are damaged, are still empty, or are observers that are being promoted.',
+  },
   unrecordedEnd: {
     page: 'docs/data-directory.md',
     sentence: 'It is also a log that lost its end before the superblock recorded that end.',
   },
+  zeroedLastRecord: {
+    page: 'docs/data-directory.md',
+    sentence: 'Zeroed blocks in such an end look like an interrupted write, unless an intact record follows them.',
+  },
+  rolledBack: {
+    page: 'docs/data-directory.md',
+    sentence: 'That is a disk that was rolled back, for example to a virtual machine snapshot.',
+  },
+  changedConfiguration: {
+    page: 'docs/data-directory.md',
+    sentence:
+      'A server notices missing server lines only while it has its superblock, and cannot notice a changed address or setting.',
+  },
+  plannedChange: {
+    page: 'docs/data-directory.md',
+    sentence:
+      "Without reconfiguration, it takes the loss of observers' lines, or of one voter's, for a planned change.",
+  },
+
+  // --- Reconfigurations that the operator does not request
+  unknownVoters: {
+    page: 'docs/reconfiguration.md',
+    sentence: 'A server accepts a new configuration only from a peer in its current configuration or its `zoo.cfg`.',
+  },
+  promotedMajority: {
+    page: 'docs/reconfiguration.md',
+    sentence: 'Observers do not count, so promote only a minority of the new voters at a time.',
+  },
+
+  // --- Servers that need not serve
+  damagedVoter: {
+    page: 'docs/data-directory.md',
+    sentence: 'While the other voters are healthy, a damaged server returns without an operator.',
+  },
+  emptyVoter: { page: 'docs/data-directory.md', sentence: 'A damaged or empty server is *incomplete*.' },
+  needsOperator: {
+    page: 'docs/data-directory.md',
+    sentence:
+      "A server has another ensemble's data, a `myid` that names another server, a damaged zoo.cfg, or files that it may not access.",
+  },
+  newVoter: {
+    page: 'docs/reconfiguration.md',
+    sentence: 'Before that, an election may need a majority of both configurations among the old voters alone.',
+  },
+  unresolvedPeers: {
+    page: 'docs/operate.md',
+    sentence: 'Addresses are not stored on disk, so a server that starts needs working DNS',
+  },
+  faultyDisk: {
+    page: 'docs/operate.md',
+    sentence: 'A server does not count if its disk is full, fails, or takes more than 100 ms for a typical fsync.',
+  },
+  partialPartition: {
+    page: 'docs/operate.md',
+    sentence: 'The ensemble may have no leader until such a partial partition ends.',
+  },
+  narrowLink: {
+    page: 'docs/operate.md',
+    sentence: 'The same holds while a link is too narrow for the writes, because heartbeats then wait behind them.',
+  },
+
+  // --- Alarms and exits
+  damagedFiles: {
+    page: 'docs/data-directory.md',
+    sentence: 'It logs each finding as `storage.damaged`, and keeps the history that it can verify.',
+  },
+  tornBatch: {
+    page: 'spec/clauses/recovery.md',
+    sentence: 'an invalid record counts as damage (RECV-15) if it is complete, or if valid records follow it.',
+  },
+  foreignData: {
+    page: 'docs/monitoring.md',
+    sentence: 'This server and a peer have the data of different ensembles, so they ignore each other.',
+  },
+  failedDisk: { page: 'docs/monitoring.md', sentence: 'A disk operation failed or timed out, so the server exits.' },
+  unreadableData: { page: 'docs/install.md', sentence: '| 14 | The data cannot be read or written. |' },
+  unresolvedSelf: {
+    page: 'docs/operate.md',
+    sentence: 'A starting server exits with code 13 if its own name does not resolve for 120 s.',
+  },
+  slowRecovery: { page: 'docs/configuration.md', sentence: 'The timeouts do not cover the recovery at startup.' },
+  slowShutdown: { page: 'docs/configuration.md', sentence: '| Graceful shutdown | 10 s | exits |' },
+
+  // --- The content of a disk
+  lostCopy: {
+    page: 'docs/data-directory.md',
+    sentence: 'If the data files of a minority of the voters are damaged, no acknowledged write is lost',
+  },
+  unwrittenZxid: { page: 'docs/monitoring.md', sentence: 'The server could not record its last committed zxid.' },
+  damagedHistory: {
+    page: 'docs/operate.md',
+    sentence: 'Damaged snapshots do not count toward that number, so a damaged server may keep more files.',
+  },
+  skippedSnapshot: {
+    page: 'docs/operate.md',
+    sentence: 'A server skips a snapshot while it still writes the previous one, and takes the next after more writes.',
+  },
+  noPurge: { page: 'docs/operate.md', sentence: 'Both need more for the files that accumulate between two purges.' },
   tornWrite: {
     page: 'proofs/README.md',
     sentence: 'It can mistake a power failure for damage,',

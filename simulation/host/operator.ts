@@ -5,8 +5,10 @@ import type { Network } from '../../src/shell/host.js'
 import { Client } from './clients.js'
 import { isMinority, replaceData } from './damage.js'
 import type { Ensemble } from './ensemble.js'
+import type { Excuse } from './excuses.js'
 import type { Membership } from './installation.js'
 import { ADMIN, isListed, membersOf, serverLinesOf } from './installation.js'
+import { reportUnless } from './run-log.js'
 import type { HostCommand } from './schedule.js'
 import type { Server } from './server.js'
 
@@ -38,29 +40,28 @@ export const stop = async (
   if (remaining === 0 || !(await loop.waitFor(() => remaining === 0, OPERATIONS_LIMIT_MS))) stopNow()
   for (const server of servers) {
     if (await loop.waitFor(() => !server.isRunning, EXIT_LIMIT_MS)) continue
-    // A server that is still opening its storage waits for a slow disk, until the service manager kills it.
-    if (server.machine.diskSlowdown > 1) server.stop('kill')
-    else log.report('NO-EXIT', `server ${server.id} still runs ${EXIT_LIMIT_MS / 1000} s after SIGTERM`)
+    const excuse = server.isStarting && server.machine.diskSlowdown > 1 ? 'slowRecovery' : undefined
+    reportUnless(log, excuse, 'NO-EXIT', `server ${server.id} still runs ${EXIT_LIMIT_MS / 1000} s after SIGTERM`)
+    server.stop('kill')
   }
 }
 
-/**
- * Returns whether the operator may request this membership. Each server must know a voter from its first zoo.cfg, and
- * the new voters must have a majority without the current observers (docs/reconfiguration.md).
- */
+/** Returns whether the operator may request this membership now. */
 export const canReconfigure = (ensemble: Ensemble, wanted: Membership): boolean => {
   const members = membersOf(wanted)
+  if (ensemble.requested !== undefined || wanted.voters.length < 3) return false
+  if (ensemble.select(members).length < members.length) return false
+  const excuse = excuseForMembers(ensemble, wanted)
+  return excuse === undefined || !ensemble.log.excuse(excuse)
+}
+
+const excuseForMembers = (ensemble: Ensemble, wanted: Membership): Excuse | undefined => {
   const initial = wanted.voters.filter((id) => id <= ensemble.schedule.voters)
   const promoted = wanted.voters.filter((id) => ensemble.membership.observers.includes(id))
-  return (
-    ensemble.requested === undefined &&
-    ensemble.select(members).length === members.length &&
-    ensemble.servers.every(({ needsOperator }) => !needsOperator) &&
-    wanted.voters.length >= 3 &&
-    initial.length >= 2 &&
-    2 * promoted.length < wanted.voters.length &&
-    isMinority(ensemble, wanted)
-  )
+  if (ensemble.servers.some(({ needsOperator }) => needsOperator)) return 'needsOperator'
+  if (initial.length < 2) return 'unknownVoters'
+  if (2 * promoted.length >= wanted.voters.length) return 'promotedMajority'
+  return isMinority(ensemble, wanted) ? undefined : 'damagedMajority'
 }
 
 /** Follows docs/reconfiguration.md: starts the new servers, repeats the request, and finally updates every zoo.cfg. */

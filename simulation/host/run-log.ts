@@ -46,6 +46,12 @@ const WEIGHTS: Partial<Readonly<Record<LogEvent, Weight>>> = {
 /** The part of a `RunLog` to which the servers and the checkers write. */
 export type Recorder = Pick<RunLog, 'excuse' | 'note' | 'noteLine' | 'report'>
 
+/** Reports a violation, unless it has an excuse. */
+export const reportUnless = (log: Recorder, excuse: Excuse | undefined, clause: string, what: string): void => {
+  if (excuse === undefined) log.report(clause, what)
+  else log.excuse(excuse)
+}
+
 export class RunLog {
   readonly items: JournalItem[] = []
   /** The names of the `hostProbes` that the run has reached. */

@@ -11,18 +11,20 @@ import { hashOf } from '../world/reports/fingerprint.js'
 import { renderNarrative } from '../world/reports/narrative.js'
 import type { Violation } from '../world/state.js'
 import { checkContract } from './contract/contract.js'
-import { canDamage, damageFiles, replaceData } from './damage.js'
+import { damageFiles, excuseForReplacement, excuseForServer, replaceData } from './damage.js'
 import { Ensemble } from './ensemble.js'
 import { EventLoop, TooLong } from './event-loop.js'
+import type { Excuse } from './excuses.js'
 import { inject } from './inject.js'
 import { competeForLocks } from './lock.js'
 import type { Machine } from './machine.js'
 import { SimulatedNetwork } from './network.js'
 import { canReconfigure, intervene, reconfigure, stop } from './operator.js'
-import { describeWrongFiles, recoveryLimitMs, serversThatMustServe } from './promises.js'
+import { excuseForSilence, findWrongFiles, recoveryLimitMs, serversThatMustServe } from './promises.js'
+import { checkRecordedCommits } from './recorded-commits.js'
 import { Roaming } from './roaming.js'
 import type { Recorder } from './run-log.js'
-import { RunLog } from './run-log.js'
+import { reportUnless, RunLog } from './run-log.js'
 import type { HostCommand, HostSchedule } from './schedule.js'
 import { showHostCommand, showServers } from './schedule.js'
 import type { HostPatch, Server } from './server.js'
@@ -36,6 +38,8 @@ export interface HostRun {
   readonly commits: number
   /** The names of the `hostProbes` that the run has reached. */
   readonly reached: ReadonlySet<string>
+  /** The number of times that the run has used each excuse. */
+  readonly excused: ReadonlyMap<Excuse, number>
   readonly report: RunReport
 }
 
@@ -50,7 +54,7 @@ export const runHostSchedule = async (schedule: HostSchedule, patch?: HostPatch)
   const ensemble = new Ensemble(network, schedule, log, 'example', patch)
   network.slowdown = ensemble.slowdown
   const clients = network.addNode('client')
-  ensemble.hooks.push(checkContract(ensemble, clients))
+  ensemble.hooks.push(checkContract(ensemble, clients), checkRecordedCommits(ensemble))
   const runner = new Runner(ensemble, network.viewOf(clients, loop.main))
   await loop
     .run(() => runner.play())
@@ -64,7 +68,7 @@ export const runHostSchedule = async (schedule: HostSchedule, patch?: HostPatch)
       log.report(verdict.clause, [verdict.what, ...verdict.calls.map(showCall)].join('\n'))
     if (verdict.kind === 'Inconclusive') log.report('UNKNOWN', verdict.why)
   }
-  const { items, reached, violation } = log
+  const { excused, items, reached, violation } = log
   const { descriptions, workload } = runner
   const servers = ensemble.servers.map(({ id }) => id)
   const report: RunReport = {
@@ -81,7 +85,7 @@ export const runHostSchedule = async (schedule: HostSchedule, patch?: HostPatch)
     diagram: diagram(servers, items),
   }
   const executed = { ...schedule, commands: schedule.commands.slice(0, descriptions.length) }
-  return { schedule: executed, violation, commits: workload.acknowledged.size, reached, report }
+  return { schedule: executed, violation, commits: workload.acknowledged.size, reached, excused, report }
 }
 
 /** The time for which a check waits for a server that need not serve. It suffices for an election. */
@@ -185,25 +189,30 @@ class Runner {
   private async damage(
     command: Extract<HostCommand, { readonly kind: 'damage' | 'replaceData' }>,
   ): Promise<string | undefined> {
-    const [server] = this.ensemble.select([command.server])
-    if (server === undefined || !canDamage(this.ensemble, server)) return undefined
+    const { ensemble } = this
+    const [server] = ensemble.select([command.server])
+    if (server === undefined || this.isExcused(excuseForServer(ensemble, server))) return undefined
     if (command.kind === 'replaceData') {
-      // Without its superblock, the server could not notice that its configuration has lost lines.
-      if (server.lostConfiguration.size > 0) return undefined
+      const [peer] = ensemble.select(command.peer === undefined ? [] : [command.peer])
+      if (command.peer !== undefined && (peer === undefined || peer === server)) return undefined
+      if (this.isExcused(excuseForReplacement(server, peer))) return undefined
       const foreign = command.foreignEpoch === undefined ? undefined : await this.runOtherEnsemble(command.foreignEpoch)
-      const [peer] = this.ensemble.select(command.peer === undefined ? [] : [command.peer])
-      if (command.peer !== undefined && (peer === undefined || peer === server || peer.isDamaged)) return undefined
       server.stop('kill')
-      server.isDamaged = true
-      server.hasForeignData = foreign !== undefined
+      server.hasForeignData = foreign !== undefined || peer?.hasForeignData === true
+      server.noteDamage()
       await replaceData(server, foreign ?? peer?.machine)
       return showHostCommand(command)
     }
     const state = server.isRunning ? (command.isLive ? 'running' : 'killed') : 'stopped'
     if (command.isLive !== true) server.stop('kill')
-    const changes = await damageFiles(server, command.files)
+    const changes = await damageFiles(ensemble, server, command.files)
     if (changes.length > 0) return `on the ${state} server ${server.id}, ${changes.join(' and ')}`
     return state === 'killed' ? `kill server ${server.id}` : undefined
+  }
+
+  /** Counts the excuse, if there is one. */
+  private isExcused(excuse: Excuse | undefined): boolean {
+    return excuse !== undefined && this.ensemble.log.excuse(excuse)
   }
 
   /** Runs an ensemble of two servers until it reaches an epoch, and returns the machine of its first server. */
@@ -239,11 +248,11 @@ class Runner {
     )
     if (members.every((each) => results[running.indexOf(each)]))
       ensemble.recentMemberships = ensemble.recentMemberships.slice(ensemble.recentMemberships.lastIndexOf(membership))
-    // Recovery may have found that a power cut has made a voter incomplete.
+    // A server that has restarted meanwhile may have lost the addresses of its peers.
     const promised = required.length === members.length ? required : serversThatMustServe(ensemble)
-    const silent = running.filter(
-      (each, index) => !results[index] && required.includes(each) && promised.includes(each),
-    )
+    const failed = running.filter((_, index) => !results[index])
+    for (const each of failed) if (!promised.includes(each)) this.isExcused(excuseForSilence(ensemble, each))
+    const silent = failed.filter((each) => required.includes(each) && promised.includes(each))
     if (silent.length > 0)
       ensemble.log.report(
         'NO-RECOVERY',
@@ -276,14 +285,20 @@ class Runner {
   /** Waits until each member has only the files that it needs. */
   private async checkDisks(): Promise<void> {
     const { ensemble } = this
+    const { log, loop } = ensemble
     const acknowledged = [...this.workload.acknowledged.values()]
     for (const server of ensemble.members()) {
-      const describe = () => describeWrongFiles(ensemble, server, acknowledged)
-      const isTidy = () => ensemble.loop.waitFor(() => describe() === undefined, PURGE_LIMIT_MS)
-      if (await isTidy()) continue
-      // A server skips a snapshot while it writes another, and then waits for more writes.
-      await this.workload.write(SNAPSHOT_WRITES, 1, 1)
-      if (!(await isTidy())) ensemble.log.report('DISK-USE', `server ${server.id} ${describe()}`)
+      const find = () => findWrongFiles(ensemble, server, acknowledged)
+      // A skipped snapshot is excused only until the next writes.
+      const lasting = (excuse?: Excuse) => (excuse === 'skippedSnapshot' ? undefined : excuse)
+      const isAcceptable = (wrong = find()): boolean => wrong === undefined || lasting(wrong.excuse) !== undefined
+      await loop.waitFor(isAcceptable, PURGE_LIMIT_MS)
+      if (find()?.excuse === 'skippedSnapshot' && log.excuse('skippedSnapshot')) {
+        await this.workload.write(SNAPSHOT_WRITES, 1, 1)
+        await loop.waitFor(isAcceptable, PURGE_LIMIT_MS)
+      }
+      const wrong = find()
+      if (wrong !== undefined) reportUnless(log, lasting(wrong.excuse), 'DISK-USE', `server ${server.id} ${wrong.what}`)
     }
   }
 }

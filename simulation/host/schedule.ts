@@ -28,12 +28,19 @@ export interface HostSchedule {
   readonly networkMicros?: number
   /** The typical duration of an fsync. */
   readonly syncMicros?: number
+  /** The server whose fsync takes `STEADY_SLOW_SYNC_MS` for the whole run. No promise excepts it. */
+  readonly slowDiskOf?: ServerId
+  /** Lets a power cut keep any sectors of a write, and not only a prefix. */
+  readonly tearsSectors?: true
   /** The memory of each server, from which it derives its limits. */
   readonly memoryKiB?: number
   readonly commands: readonly HostCommand[]
   /** The fingerprint of the original run. A mismatch on replay means that the code has changed. */
   readonly fingerprint?: number
 }
+
+/** The typical duration of an fsync on a disk that is slow but sufficient. */
+export const STEADY_SLOW_SYNC_MS = 50
 
 /** The commands that mean the same as in the world. */
 type SharedCommand = Extract<Command, { readonly kind: 'advance' | keyof typeof sharedFields }>
@@ -101,9 +108,10 @@ export const DAMAGE_FAULTS = {
   flip: 'flippedBit',
 } as const
 
+const when = (condition: unknown, fault: AnyFault): readonly AnyFault[] => (condition ? [fault] : [])
+
 /** Returns the faults that must all be enabled for a command. */
 export const faultsOf = (command: HostCommand): readonly AnyFault[] => {
-  const when = (condition: unknown, fault: AnyFault): readonly AnyFault[] => (condition ? [fault] : [])
   switch (command.kind) {
     case 'start':
     case 'write':
@@ -146,8 +154,13 @@ export const faultsOf = (command: HostCommand): readonly AnyFault[] => {
 }
 
 /** Returns the faults of a schedule, each once. */
-export const faultsIn = ({ commands, hasLocks }: HostSchedule): readonly AnyFault[] => [
-  ...new Set([...commands.flatMap(faultsOf), ...(hasLocks ? (['shortSession'] as const) : [])]),
+export const faultsIn = (schedule: HostSchedule): readonly AnyFault[] => [
+  ...new Set([
+    ...schedule.commands.flatMap(faultsOf),
+    ...when(schedule.hasLocks, 'shortSession'),
+    ...when(schedule.slowDiskOf, 'steadySlowDisk'),
+    ...when(schedule.tearsSectors, 'tornSectors'),
+  ]),
 ]
 
 /** Formats ids, as in `server 1` or `servers 1, 3`. */
@@ -212,6 +225,8 @@ export const describeHostSettings = (schedule: HostSchedule): readonly string[] 
     hasLocks && 'one client per server holds a lock, with the shortest session timeout',
     networkMicros && `a packet takes about ${networkMicros / 1000} ms`,
     syncMicros && `an fsync takes about ${syncMicros / 1000} ms`,
+    schedule.slowDiskOf && `an fsync of server ${schedule.slowDiskOf} takes about ${STEADY_SLOW_SYNC_MS} ms`,
+    schedule.tearsSectors && 'a power cut keeps any sectors of an unfinished write',
     memoryKiB && `each server has ${memoryKiB} KiB of memory`,
   ].filter((line) => typeof line === 'string')
 }
@@ -271,6 +286,8 @@ export const hostSchedule = record<HostSchedule>('a schedule', {
   checksRefinement: flag,
   networkMicros: optional(wholeNumber(1, 50_000)),
   syncMicros: optional(wholeNumber(1, 50_000)),
+  slowDiskOf: optional(server),
+  tearsSectors: flag,
   memoryKiB: optional(wholeNumber(1024, MAX_NUMBER)),
   commands: t.readonlyArray(hostCommand, 'a list of commands'),
   fingerprint: optional(number),

@@ -1,4 +1,5 @@
 /** The production server on a simulated machine, under a service manager that restarts it after a failure. */
+import { basename } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { exitCode } from '../../src/configuration/limits.js'
 import type { ServerId } from '../../src/core/configuration.js'
@@ -8,26 +9,29 @@ import { readStartConfiguration } from '../../src/shell/configuration/read.js'
 import type { Host } from '../../src/shell/host.js'
 import { startServer } from '../../src/shell/server/running-server.js'
 import type { EventLoop } from './event-loop.js'
-import { ZOO_CFG } from './installation.js'
+import type { Excuse } from './excuses.js'
+import { isDataFile, ZOO_CFG } from './installation.js'
 import type { Machine } from './machine.js'
 import type { HostHooks } from './observe.js'
 import { observed } from './observe.js'
 import type { Recorder } from './run-log.js'
+import { reportUnless } from './run-log.js'
 
 /** As in the systemd unit. */
 const RESTART_MS = 2000
 
-/** Only a bug, or damage to some server, causes these events. */
-const DIVERGENCES: readonly LogEvent[] = [
-  'history.gap',
-  'history.differs',
-  'data.differs',
-  'snapshot.differs',
-  'ensemble.differs',
+/** Only a bug or a fault causes these events. */
+const ALARMS: readonly LogEvent[] = [
+  ...(['storage.damaged', 'snapshot.unusable', 'snapshot.differs'] as const),
+  ...(['history.gap', 'history.differs', 'data.differs', 'ensemble.differs'] as const),
 ]
 
 /** After these events, a server takes no further step. */
 const FAILURES: readonly LogEvent[] = ['storage.failed', 'server.fails', 'data.suspect']
+
+const UNEXPLAINED = 'and no fault explains that'
+
+const isHistory = (path: string): boolean => isDataFile(path) && /^(?:log|snapshot)\./.test(basename(path))
 
 /** Changes the operating system of a server. Tests inject bugs with it. */
 export type HostPatch = (host: Host) => Host
@@ -43,16 +47,22 @@ interface Surroundings {
 export class Server {
   /** True from `start` until the operator stops the server, even while it waits for a restart. */
   isEnabled = false
-  /** True once any of its files were damaged. The server then counts toward the faulty minority for the whole run. */
-  isDamaged = false
   /** The former content of the damaged configuration files, by path. */
   readonly lostConfiguration = new Map<string, Uint8Array>()
   hasForeignData = false
-  /** True from a report of damage until the server serves again. A power cut can also cause such a report. */
-  isIncomplete = false
   hasServed = false
   /** True from SIGTERM or a fatal failure until the next start. */
   isStopping = false
+  /** True while the process has not finished its startup. */
+  isStarting = false
+  /** True from the arrival of foreign data until the server serves again. Its peers may report that data so long. */
+  private wasForeign = false
+  /** True from a power cut that may have torn sectors until the server serves again. */
+  private mayBeTorn = false
+  /** The next start finds `unread` damage, and the server has repaired `found` damage once it serves. */
+  private damage: 'none' | 'unread' | 'found' = 'none'
+  /** The logs and snapshots that existed when one of them was damaged. Together, they may still have a gap. */
+  private damagedHistory: readonly string[] = []
   private shutdown = new AbortController()
   private readonly loop: EventLoop
   private readonly log: Recorder
@@ -65,6 +75,7 @@ export class Server {
   ) {
     this.loop = ensemble.loop
     this.log = ensemble.log
+    machine.onMisuse = (what) => this.log.report('TOTAL', `server ${id} ${what}`)
   }
 
   get isRunning(): boolean {
@@ -76,11 +87,40 @@ export class Server {
     return this.hasForeignData || this.lostConfiguration.size > 0
   }
 
+  /**
+   * True from any damage until the server has restarted and served, and no longer has the damaged history. So long, its
+   * recovery may admit a loss, and it counts toward the faulty minority.
+   */
+  get isDamaged(): boolean {
+    if (this.damage !== 'none') return true
+    return (
+      this.damagedHistory.length > 0 && this.machine.disk.paths().some((each) => this.damagedHistory.includes(each))
+    )
+  }
+
+  /** Records damage to a file, or by default the replacement of all data files. */
+  noteDamage(path?: string): void {
+    this.damage = 'unread'
+    this.wasForeign ||= this.hasForeignData
+    if (path === undefined) this.damagedHistory = []
+    else if (isHistory(path)) this.damagedHistory = this.machine.disk.paths().filter(isHistory)
+  }
+
+  /** Describes the open files, or returns undefined if the only one is the log that the server appends to. */
+  describeOpenFiles(): string | undefined {
+    const open = [...(this.machine.files?.descriptors ?? [])]
+    const current = open.findLast(([{ path }, mode]) => mode !== 'update' && basename(path).startsWith('log.'))
+    const leaked = open.filter((each) => each !== current).map(([{ path }]) => path)
+    return leaked.length > 0 ? `has not closed ${leaked.join(', ')}` : undefined
+  }
+
   start(): void {
     this.isEnabled = true
     if (this.isRunning) return
     this.shutdown = new AbortController()
     this.isStopping = false
+    this.isStarting = true
+    if (this.damage === 'unread') this.damage = 'found'
     this.machine.spawn(
       async (host) =>
         this.exit(await this.main(this.patch(observed(host, this.id, this.ensemble.hooks)), this.shutdown.signal)),
@@ -103,6 +143,7 @@ export class Server {
   /** Ends the process at once, if one runs. */
   private end(how: 'kill' | 'powerCut'): void {
     if (this.isRunning) for (const hooks of this.ensemble.hooks) hooks.stopped?.(this.id)
+    this.mayBeTorn ||= how === 'powerCut' && this.machine.hardware.tearsSectors === true
     if (how === 'powerCut') this.machine.cutPower()
     else this.machine.kill()
   }
@@ -117,6 +158,7 @@ export class Server {
     const write = (text: string, event: LogEvent): void => this.observe(text, event)
     const log = { info: write, warn: write, error: write }
     const started = await startServer(host, loaded.right.configuration, log, shutdown)
+    this.isStarting = false
     if (isLeft(started)) return started.left
     const stop = (): void => void started.right.stop()
     if (shutdown.aborted) stop()
@@ -130,29 +172,48 @@ export class Server {
     log.noteLine(id, text, event)
     if (FAILURES.includes(event)) this.isStopping = true
     if (text.includes('internal error')) log.report('TOTAL', `server ${id} logs: ${text}`)
-    if (this.isUnexplained(text, event)) log.report('ALARM', `server ${id} logs ${event}, and no fault explains that`)
-    if (event === 'storage.damaged' || event === 'disk.empty') this.isIncomplete = true
+    if (ALARMS.includes(event) || (event === 'disk.empty' && this.hasServed))
+      reportUnless(log, this.excuseForAlarm(text, event), 'ALARM', `server ${id} logs ${event}, ${UNEXPLAINED}`)
     if (!['election.leads', 'election.follows', 'election.observes'].includes(event)) return
     this.hasServed = true
-    this.isIncomplete = false
+    this.mayBeTorn = false
+    if (this.damage !== 'found' || this.needsOperator) return
+    this.damage = 'none'
+    this.wasForeign = false
+    // A new file may later get the name of one that the repair has set aside.
+    if (!this.isDamaged) this.damagedHistory = []
   }
 
-  private isUnexplained(text: string, event: LogEvent): boolean {
-    if (DIVERGENCES.includes(event)) return !this.ensemble.servers.some(({ isDamaged }) => isDamaged)
-    if (this.isDamaged) return false
-    // A power cut or a disk error can corrupt only the last records of a log.
-    if (event === 'storage.damaged') return !(this.machine.mayHaveTornWrites && text.includes('corrupt record'))
-    return event === 'snapshot.unusable' || (event === 'disk.empty' && this.hasServed)
+  private excuseForAlarm(text: string, event: LogEvent): Excuse | undefined {
+    if (event === 'ensemble.differs')
+      return this.ensemble.servers.some(({ wasForeign }) => wasForeign) ? 'foreignData' : undefined
+    if (!['storage.damaged', 'snapshot.unusable', 'snapshot.differs', 'disk.empty'].includes(event)) return undefined
+    if (this.isDamaged) return 'damagedFiles'
+    return event === 'storage.damaged' && this.mayBeTorn && text.includes('corrupt record') ? 'tornBatch' : undefined
   }
 
   private exit(code: number): void {
-    const lacksAddress = code === exitCode.cannotListen && this.machine.node.hasMissedOwnName
+    const { id, log, machine } = this
+    const excuse = this.excuseForExit(code)
     this.end('kill')
-    if (code === exitCode.stopped) return
-    this.log.note('helpful', `exits with code ${code}`, this.id)
-    if (!this.isDamaged && !this.machine.hasDiskFault && !lacksAddress)
-      this.log.report('TOTAL', `server ${this.id} exits with code ${code}, although its disk has no fault`)
+    if (code === exitCode.stopped) {
+      const open = this.describeOpenFiles()
+      const slow = machine.files?.faults.has('stall') === true ? 'slowShutdown' : undefined
+      if (open !== undefined) reportUnless(log, slow, 'DISK-USE', `server ${id} stops, and ${open}`)
+      return
+    }
+    log.note('helpful', `exits with code ${code}`, id)
+    reportUnless(log, excuse, 'ALARM', `server ${id} exits with code ${code}, ${UNEXPLAINED}`)
     if (code !== exitCode.misconfigured)
       this.loop.schedule(this.loop.main, RESTART_MS, () => this.isEnabled && this.start())
+  }
+
+  private excuseForExit(code: number): Excuse | undefined {
+    const { files, node } = this.machine
+    if (this.needsOperator) return 'needsOperator'
+    if (code === exitCode.cannotListen) return node.hasMissedOwnName ? 'unresolvedSelf' : undefined
+    if (code !== exitCode.storage) return undefined
+    if (files?.faults.has('error') === true || files?.faults.has('hang') === true) return 'failedDisk'
+    return this.isDamaged ? 'unreadableData' : undefined
   }
 }

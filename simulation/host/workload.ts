@@ -12,8 +12,8 @@ import { historyOf, makeClientLog } from '../world/clients/client-log.js'
 import { pick } from '../world/random.js'
 import { askConfiguration, Client, create } from './clients.js'
 import type { Ensemble } from './ensemble.js'
-import type { Membership } from './installation.js'
 import { isListed } from './installation.js'
+import { reportUnless } from './run-log.js'
 import type { Server } from './server.js'
 
 /** Each write creates a child of this node, and no request deletes one. */
@@ -101,11 +101,15 @@ export class Workload {
     const path = `${PARENT}/${name}`
     // The length precedes a stored path, and tells /data/n1 from /data/n10.
     const stored = String.fromCharCode(path.length) + path
-    const copies = ensemble.servers.filter(({ isDamaged, machine }) => isDamaged || machine.disk.hasDurably(stored))
-    const hasMajority = ({ voters }: Membership): boolean =>
-      2 * copies.filter(({ id }) => voters.includes(id)).length > voters.length
-    if (ensemble.memberships().some(hasMajority)) return
-    ensemble.log.report('Q2', `${showWrite([name, zxid])} is acknowledged before a majority has synced it`)
+    const isMajority = (servers: readonly Server[]): boolean =>
+      ensemble
+        .memberships()
+        .some(({ voters }) => 2 * servers.filter(({ id }) => voters.includes(id)).length > voters.length)
+    const copies = ensemble.servers.filter(({ machine }) => machine.disk.hasDurably(stored))
+    if (isMajority(copies)) return
+    const isExcused = isMajority(ensemble.servers.filter((each) => each.isDamaged || copies.includes(each)))
+    const what = `${showWrite([name, zxid])} is acknowledged before a majority has synced it`
+    reportUnless(ensemble.log, isExcused ? 'lostCopy' : undefined, 'Q2', what)
   }
 
   /**

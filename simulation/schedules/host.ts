@@ -36,9 +36,8 @@ export const hostSchedules = ({ voters, observers, faults }: HostConstraints): f
   swarm(faults).chain((enabled) =>
     setups(voters, observers, enabled).chain((setup) =>
       casts(setup, enabled)
-        .chain((cast) =>
-          absences(cast).chain((each) => all([lasting(cast), firstWrite, each.map((absent) => round(cast, absent))])),
-        )
+        .chain(absences)
+        .chain((rounds) => all([lasting(setup), firstWrite, rounds.map((each) => round(...each))]))
         .map((commands) => commands.filter((command) => isEnabled(command, enabled)))
         .map((commands) => ({ ...setup, commands: setup.checksRefinement ? commands.map(withFewWrites) : commands })),
     ),
@@ -154,6 +153,8 @@ const setups = (voters: number | undefined, observers: number, enabled: Enabled)
     [enabled.has('shortSession') ? { hasLocks: true } : {}],
     [{}, { networkMicros: 100 }, { networkMicros: 5000 }],
     [{}, { syncMicros: 200 }, { syncMicros: 10_000 }],
+    enabled.has('steadySlowDisk') ? [1, 2, 3].map((slowDiskOf) => ({ slowDiskOf })) : [{}],
+    [enabled.has('tornSectors') ? { tearsSectors: true } : {}],
     [{}, {}, {}, { memoryKiB: 16_384 }],
     // Damage ends the check of refinement. About one schedule in 25 has that check.
     DAMAGE.some((name) => enabled.has(name) && !COMMON.includes(name)) ? [{}] : [{}, {}, { checksRefinement: true }],
@@ -172,7 +173,7 @@ const setups = (voters: number | undefined, observers: number, enabled: Enabled)
 
 // --- Rounds
 
-/** The choices that all rounds of a schedule share. */
+/** The choices that several rounds of a schedule share. */
 interface Cast {
   readonly enabled: Enabled
   readonly tickMs: number
@@ -186,33 +187,43 @@ interface Cast {
 /** Returns the size of the largest minority. */
 const minorityOf = (voters: number): number => (voters - 1) >> 1
 
-const casts = (setup: Setup, enabled: Enabled): fc.Arbitrary<Cast> => {
+/** Generates the cast of each round. The victims may change halfway, because a repaired server counts as intact. */
+const casts = (setup: Setup, enabled: Enabled): fc.Arbitrary<readonly Cast[]> => {
   const { voters, observers, joiners = 0 } = setup
   const zooCfg = zooCfgOf(setup)
   const [tickMs, syncLimit] = [Number(zooCfg['tickTime']), Number(zooCfg['syncLimit'])]
   const servers = Array.from({ length: voters + observers + joiners }, (_, index) => index + 1)
   const sizes = { minLength: 1, maxLength: Math.max(1, minorityOf(voters)) }
-  return objects(
+  const cast: fc.Arbitrary<Cast> = objects(
     { enabled, tickMs, syncLimit, voters, servers },
     { victims: fc.shuffledSubarray(servers.slice(0, voters), sizes) },
   )
+  return fc
+    .tuple(cast, cast, fc.constantFrom(ROUNDS, ROUNDS / 2))
+    .map(([first, second, change]) => Array.from({ length: ROUNDS }, (_, index) => (index < change ? first : second)))
 }
 
 /**
  * Generates the servers that are absent from each round. Usually the absent servers return in the next round and others
  * leave, while the victims stay. Two consecutive majorities then overlap as little as possible.
  */
-const absences = ({ servers, voters, victims }: Cast): fc.Arbitrary<readonly (readonly ServerId[])[]> => {
-  const order = fc.shuffledSubarray([...servers], { minLength: servers.length })
-  const draw = fc.tuple(order, fc.constantFrom('none', 'any', 'rotate', 'rotate', 'rotate'))
-  return fc.array(draw, { minLength: ROUNDS, maxLength: ROUNDS }).map((draws) => {
+const absences = (rounds: readonly Cast[]): fc.Arbitrary<readonly (readonly [Cast, readonly ServerId[]])[]> => {
+  const draw = (cast: Cast) =>
+    fc.tuple(
+      fc.constant(cast),
+      fc.shuffledSubarray([...cast.servers], { minLength: cast.servers.length }),
+      fc.constantFrom('none', 'any', 'rotate', 'rotate', 'rotate'),
+    )
+  return fc.tuple(...rounds.map(draw)).map((draws) => {
     let absent: readonly ServerId[] = []
-    /** Servers with 1 are the last to leave: the absent ones, the victims and the non-voters. */
-    const reluctance = (id: ServerId): number => Number(absent.includes(id) || victims.includes(id) || id > voters)
-    return draws.map(([shuffled, way]) => {
+    return draws.map(([cast, shuffled, way]) => {
+      const { victims, voters } = cast
+      /** Servers with 1 are the last to leave: the absent ones, the victims and the non-voters. */
+      const reluctance = (id: ServerId): number => Number(absent.includes(id) || victims.includes(id) || id > voters)
       const sorted =
         way === 'rotate' ? shuffled.toSorted((one, other) => reluctance(one) - reluctance(other)) : shuffled
-      return (absent = way === 'none' ? [] : sorted.slice(0, minorityOf(voters)))
+      absent = way === 'none' ? [] : sorted.slice(0, minorityOf(voters))
+      return [cast, absent] as const
     })
   })
 }
@@ -236,9 +247,9 @@ const load = objects({ kind: 'write', isBackground: true }, sizes)
 const roam = objects({ kind: 'roam' }, { count: fc.constantFrom(2, 6) })
 
 /** The conditions that last for the whole run. They excuse nothing. */
-const lasting = ({ servers }: Cast): HostSteps => [
+const lasting = ({ voters, observers }: Setup): HostSteps => [
   merged(
-    objects({ kind: 'relocate' }, { server: fc.constantFrom(...servers), ms: fc.constantFrom(0, 5, 20) }),
+    objects({ kind: 'relocate' }, { server: between(1, voters + observers), ms: fc.constantFrom(0, 5, 20) }),
     fc.constantFrom({}, { bytesPerSecond: 1_000_000 }),
   ),
   { kind: 'firewall', idleMs: FIREWALL_IDLE_MS },
@@ -373,6 +384,7 @@ const disturbance = (cast: Cast): HostSteps => {
     // Copies make these faults more likely.
     ...[1, 2].map(() => ['busyLink', [congestion(server), wait(longMs, 2 * longMs)]] as const),
     ...[1, 2, 3].map(() => ['shortSession', server.chain((id) => all(isolation(cast, id, longMs)))] as const),
+    ...[1, 2, 3].map(() => ['tornSectors', powerCutUnderLoad(cast)] as const),
     ...[1, 2, 3].map(() => ['reconfigure', [reconfiguration(cast), sometimes(50, damageSoon)]] as const),
   ]
   const faults = choices.filter(([name]) => enabled.has(name)).map(([, steps]) => steps)
@@ -390,6 +402,15 @@ const disturbance = (cast: Cast): HostSteps => {
     ]),
   )
 }
+
+/** Cuts the power of some servers while they write batches that span several sectors. */
+const powerCutUnderLoad = ({ servers }: Cast): HostSteps => [
+  { kind: 'write', count: 16, bytes: 600, isBackground: true },
+  objects(
+    { kind: 'stop', how: 'powerCut' },
+    { group: fc.subarray([...servers], { minLength: 1 }), operations: between(1, 30) },
+  ),
+]
 
 /** Isolates a server, perhaps with a neighbor. It may freeze too, and later read the packets that have waited. */
 const isolation = ({ servers }: Cast, server: ServerId, longMs: number): HostSteps => [

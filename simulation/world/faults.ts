@@ -14,6 +14,7 @@ export const faultGroups = {
 export const hostFaultGroups = {
   network: ['slowDns', 'failingDns', 'distantServer', 'busyLink', 'firewall'],
   process: ['shutdown', 'kill'],
+  disk: ['steadySlowDisk', 'tornSectors'],
   clients: ['shortSession'],
   damage: [
     ...(['zeroedBlock', 'shortenedFile', 'emptiedFile', 'deletedFile', 'flippedBit', 'foreignDisk'] as const),
@@ -25,7 +26,7 @@ export const hostFaultGroups = {
 export type AnyFault = FaultName | (typeof hostFaultGroups)[keyof typeof hostFaultGroups][number]
 
 /** The faults that expose a bug which is not fixed yet. `--faults all,-known` omits them. */
-export const knownFaults: readonly AnyFault[] = ['busyLink', 'firewall']
+export const knownFaults: readonly AnyFault[] = ['busyLink', 'firewall', 'tornSectors']
 
 export type FaultName = (typeof faultGroups)[keyof typeof faultGroups][number]
 
@@ -41,6 +42,7 @@ export const hostFaultNames: readonly AnyFault[] = [
 /** On whole servers, these faults only vary a stop or a damaged file. Alone, they inject nothing. */
 export const hostFaultModifiers: readonly AnyFault[] = [
   'crashAtEffect',
+  'tornSectors',
   'liveDamage',
   'multipleDamage',
   'oldFileDamage',

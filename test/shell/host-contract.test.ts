@@ -126,6 +126,27 @@ const CONTRACT: Readonly<Record<string, Test>> = {
       expect(await operation(`${root}/a`).catch(codeOf)).toBe('ENOENT')
     expect(await files.readFile(root).catch(codeOf)).toBe('EISDIR')
   },
+  'refuses to treat a file as a directory, or a directory as a file': async ({ files, root }) => {
+    await files.makeDirectory(`${root}/d`)
+    await files.open(`${root}/f`, 'create')
+    await expectIoError(files.list(`${root}/f`), 'ENOTDIR')
+    await expectIoError(files.open(`${root}/f/a`, 'create'), 'ENOTDIR')
+    await expectIoError(files.rename(`${root}/f`, `${root}/d`), 'EISDIR')
+    await expectIoError(files.remove(`${root}/d`), 'ERR_FS_EISDIR')
+    await expectIoError(files.rename(`${root}/f`, `${root}/missing/f`), 'ENOENT')
+  },
+  'rejects a length beyond the buffer, and does not extend a file by an empty write': async ({ files, root }) => {
+    const file = await files.open(`${root}/a`, 'create')
+    for (const transfer of [file.read, file.write]) await expect(transfer(Buffer.of(1), 2, 0)).rejects.toBeDefined()
+    await file.write(Buffer.of(1), 0, 5)
+    expect(await file.size()).toBe(0)
+  },
+  'rejects every operation on a closed file': async ({ files, root }) => {
+    const file = await files.open(`${root}/a`, 'create')
+    await file.close()
+    for (const operation of [file.size, file.sync, () => file.truncate(0), () => file.read(Buffer.of(1), 1, 0)])
+      await expectIoError(operation(), 'EBADF')
+  },
   'locks all directories or none, until the release': async ({ files, lock, root }) => {
     const [first, second] = [`${root}/a`, `${root}/b`]
     await expectIoError(lock([first]), 'ENOENT')

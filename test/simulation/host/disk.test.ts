@@ -56,3 +56,13 @@ it('can keep any subset of the sectors of a write, with or without the new size'
   const subsets = ['111', '112', '121', '122'].flatMap((start) => ['0', '2', '-'].map((last) => start + last))
   expect(new Set(samples)).toEqual(new Set(subsets))
 })
+
+it('stores only the changes that precede the start of an fsync', async () => {
+  const { disk, file } = await preallocated()
+  const syncs = [file.beginSync(), disk.beginSyncDirectory('/data')]
+  await file.truncate(7)
+  await disk.rename(file.path, '/data/renamed')
+  for (const sync of syncs) await sync()
+  expect(disk.restart(loseUnsynced).listing()).toEqual(['/data/log 6'])
+  expect(disk.restart(keepAll).listing()).toEqual(['/data/renamed 7'])
+})

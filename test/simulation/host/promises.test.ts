@@ -15,7 +15,7 @@ describe('the servers that must serve after reconfigurations', () => {
     const idsOf = (digits: string) => [...digits].map(Number)
     ensemble.recentMemberships = memberships.split(' ').map((voters) => ({ voters: idsOf(voters), observers: [] }))
     ensemble.membership = ensemble.recentMemberships.at(-1) ?? expect.fail()
-    for (const server of ensemble.select(idsOf(running))) Object.assign(server, { isEnabled: true, isDamaged: false })
+    for (const server of ensemble.select(idsOf(running))) Object.assign(server, { isEnabled: true, hasServed: true })
     expect(serversThatMustServe(ensemble).map(({ id }) => id)).toEqual(idsOf(expected))
   })
 })

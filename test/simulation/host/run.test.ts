@@ -125,13 +125,13 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
       })),
     ],
     [
-      'TOTAL',
+      'ALARM',
       'storage stops a server without a fault',
       scheduleOf([stop(1), start(1)]),
       withFiles(({ list }) => ({ list: (path) => list(performance.now() < OPENED_MS ? path : '/missing') })),
     ],
     [
-      'TOTAL',
+      'ALARM',
       'a server cannot listen although DNS works',
       scheduleOf([stop(1), start(1)]),
       (host) => ({

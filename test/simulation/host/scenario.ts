@@ -79,12 +79,11 @@ export class Scenario {
         this.log.push({ id, line })
         this.server(id).isEnabled = false
       },
-      report: (_, what) => this.loop.end({ error: new Error(what) }),
+      // A script may change any file, so it must check the reports of damage and the exit codes itself.
+      report: (clause, what) => (clause === 'ALARM' ? undefined : this.loop.end({ error: new Error(what) })),
     }
     const schedule = { level: 'host', seed: 1, voters, observers, settings: overrides, commands: [] } as const
     this.ensemble = new Ensemble(network, schedule, log, 'example', patch)
-    // A script may change any file, so it must check the reports of damage and the exit codes itself.
-    for (const server of this.ensemble.servers) server.isDamaged = true
     this.network = network.viewOf(network.addNode('client'), this.loop.main)
   }
 

@@ -44,6 +44,7 @@ describe('the levels of zab fuzz', () => {
     expect([both.levels, world.levels]).toEqual([{ world: 2, host: 1 }, { world: 2 }])
     expect(both.reached).toMatchObject(world.reached)
     expect(both.reached.probes).toHaveProperty(['whole servers: a disk fails'], 0)
+    expect([both.excuses.failedDisk, world.excuses]).toEqual([0, undefined])
   })
 })
 

@@ -1,0 +1,234 @@
+/** The files of one simulated process. It adds delays, faults, descriptors and the lock to the disk of its machine. */
+import type { Files, Host } from '../../src/shell/host.js'
+import type { File, OpenMode } from '../../src/shell/host/file-system.js'
+import { StorageFailure } from '../../src/shell/storage/error.js'
+import { ioFailure, withDurableWrites } from '../../src/shell/storage/file-operations.js'
+import { VERSION_DIRECTORY } from '../../src/shell/storage/names.js'
+import type { SimulatedDisk, SimulatedFile } from './disk.js'
+import type { EventLoop, Process } from './event-loop.js'
+import { TooLong, USUAL_FACTOR } from './event-loop.js'
+import { systemError } from './tcp-socket.js'
+
+/** The parts of a `Machine` that its files use. */
+interface Device {
+  readonly disk: SimulatedDisk
+  readonly hardware: { readonly syncMs: number }
+  readonly diskSlowdown: number
+  diskError: 'EIO' | 'ENOSPC' | undefined
+  readonly written: Set<string>
+  readonly noteSlowDisk: (forMs: number) => void
+  operations: number
+  readonly onOperation: ReadonlySet<() => void>
+  readonly onMisuse: (what: string) => void
+}
+
+/** The typical duration of a disk operation other than an fsync. */
+const OPERATION_MS = 0.1
+/** The number of files that a process may have open. */
+export const DESCRIPTORS = 1024
+/** The simulated disk keeps several copies of each file in memory. */
+const MAX_FILE_BYTES = 16 << 20
+/** The shortest stall after which a server may exit is 10 s, and the server measures it in whole seconds. */
+const HANG_MS = 9000
+
+export class ProcessFiles implements Files {
+  /** The faults that the process has met: a failed operation, a slow fsync, and one that took `HANG_MS`. */
+  readonly faults = new Set<'error' | 'stall' | 'hang'>()
+  /** The files that the process has not closed, with the modes in which it opened them. */
+  readonly descriptors = new Map<File, OpenMode>()
+  private readonly locked = new Set<string>()
+  private readonly disk: SimulatedDisk
+
+  constructor(
+    private readonly device: Device,
+    private readonly loop: EventLoop,
+    private readonly process: Process,
+  ) {
+    this.disk = device.disk
+  }
+
+  readonly list: Files['list'] = async (directory) => {
+    const names = await this.perform(() => this.disk.list(directory))
+    const shuffled: string[] = []
+    for (const name of names) shuffled.splice(this.loop.random.below(shuffled.length + 1), 0, name)
+    return shuffled
+  }
+
+  readonly makeDirectory: Files['makeDirectory'] = (directory) => this.perform(() => this.disk.makeDirectory(directory))
+
+  readonly open: Files['open'] = async (path, mode) => {
+    const file = await this.perform(async () => {
+      if (this.descriptors.size >= DESCRIPTORS) throw ioFailure('open', path, systemError('EMFILE', path))
+      if (mode !== 'update') this.prepareEntry('open', path)
+      return this.disk.open(path, mode === 'createDurable' ? 'create' : mode)
+    })
+    this.descriptors.set(file, mode)
+    return this.wrap(file, mode)
+  }
+
+  readonly rename: Files['rename'] = (from, to) =>
+    this.perform(async () => {
+      this.prepareEntry('rename', from)
+      await this.disk.rename(from, to)
+      this.touch(to)
+    })
+
+  readonly remove: Files['remove'] = (path) =>
+    this.perform(() => {
+      this.checkLock('remove', path)
+      return this.disk.remove(path)
+    })
+
+  readonly syncDirectory: Files['syncDirectory'] = (directory) => {
+    const sync = this.disk.beginSyncDirectory(directory)
+    return this.durably(() => this.flush('syncDirectory', directory, sync))
+  }
+
+  readonly readFile: Files['readFile'] = (path) =>
+    this.perform(async () => ((await this.stat(path)) === 'file' ? this.disk.read(path).slice() : fail('EISDIR', path)))
+
+  readonly isDirectory: Files['isDirectory'] = (path) => this.perform(async () => (await this.stat(path)) !== 'file')
+
+  /** The lock's own files are not simulated, but it takes time, and a missing directory fails. */
+  readonly lock: Host['lock'] = async (directories) => {
+    for (const directory of directories) await this.list(directory)
+    const held = directories.find((directory) => this.locked.has(directory))
+    if (held !== undefined) throw new StorageFailure({ kind: 'Locked', path: held })
+    for (const directory of directories) this.locked.add(directory)
+    const release = () => this.perform(async () => directories.forEach((directory) => this.locked.delete(directory)))
+    return { check: () => Promise.resolve(), release }
+  }
+
+  private wrap(file: SimulatedFile, mode: OpenMode): File {
+    const { path } = file
+    // A real system may have given the number of a closed descriptor to another file.
+    const ifOpen =
+      <A>(operation: string, act: () => Promise<A>) =>
+      (): Promise<A> => {
+        if (this.descriptors.has(file)) return act()
+        this.device.onMisuse(`calls ${operation} on ${path}, which it has closed`)
+        return Promise.reject(ioFailure(operation, path, { code: 'EBADF', message: 'the file is closed' }))
+      }
+    const read: File['read'] = async (target, length, position) => file.read(within(target, length), length, position)
+    const wrapped: File = {
+      path,
+      size: () => this.perform(ifOpen('stat', file.size)),
+      read: (...request) => this.perform(ifOpen('read', () => read(...request))),
+      write: (...request) => this.perform(ifOpen('write', () => this.write(file, ...request))),
+      truncate: (size) =>
+        this.perform(ifOpen('truncate', () => this.prepareSize(path, size).then(() => file.truncate(size)))),
+      sync: () => {
+        const sync = file.beginSync()
+        return this.durably(ifOpen('fdatasync', () => this.flush('sync', path, sync)))
+      },
+      close: () => this.perform(ifOpen('close', async () => void this.descriptors.delete(file))),
+    }
+    // A durable write takes two steps here, so that a crash can interrupt it.
+    const flush = () => this.durably(ifOpen('write', () => this.flush('sync', path, file.syncLastWrite)))
+    return mode === 'createDurable' ? withDurableWrites(wrapped, flush) : wrapped
+  }
+
+  /**
+   * Runs an operation. It uses its buffer and takes effect after a delay. Its result may take longer still, so results
+   * can overtake each other, and a process can die without learning of an effect.
+   */
+  private async perform<A>(act: () => Promise<A>, typicalMs = OPERATION_MS): Promise<A> {
+    const { device, loop } = this
+    const delayMs = loop.latency(typicalMs)
+    if (delayMs > USUAL_FACTOR * device.hardware.syncMs) device.noteSlowDisk(delayMs)
+    const resultMs = loop.random.below(8) === 0 ? 0.9 * delayMs : 0
+    await loop.sleep(delayMs - resultMs)
+    return act().finally(() => {
+      device.operations += 1
+      for (const each of device.onOperation) each()
+      if (this.process.isDead) return new Promise(() => undefined)
+      return resultMs > 0 ? loop.sleep(resultMs) : undefined
+    })
+  }
+
+  private durably(act: () => Promise<void>): Promise<void> {
+    const { diskSlowdown, hardware } = this.device
+    return diskSlowdown === 1 ? this.perform(act, hardware.syncMs) : this.stall().then(() => this.perform(act))
+  }
+
+  /** Waits for a slow disk, or until it is repaired. */
+  private async stall(): Promise<void> {
+    const { device, loop } = this
+    const delayMs = loop.latency(device.hardware.syncMs * device.diskSlowdown)
+    const isRepaired = (): boolean => device.diskSlowdown === 1
+    this.faults.add('stall')
+    if (!(await loop.waitFor(isRepaired, Math.min(delayMs, HANG_MS))) && delayMs > HANG_MS) {
+      this.faults.add('hang')
+      await loop.waitFor(isRepaired, delayMs - HANG_MS)
+    }
+    device.noteSlowDisk(0)
+  }
+
+  private async stat(path: string): Promise<'file' | 'directory'> {
+    if (this.disk.paths().includes(path)) return 'file'
+    await this.disk.list(path).catch(() => fail('ENOENT', path))
+    return 'directory'
+  }
+
+  /** On a full disk, writes a random prefix and fails. */
+  private async write(file: File, source: Uint8Array, length: number, position: number): Promise<void> {
+    this.touch(file.path)
+    await this.prepareSize(file.path, position + length)
+    if (this.device.diskError !== 'ENOSPC') return file.write(within(source, length), length, position)
+    await file.write(source, this.loop.random.below(length), position)
+    throw this.noSpace('write', file.path)
+  }
+
+  /** Runs an fsync. It can fail on a full disk too, because a file system may allocate blocks only then. */
+  private async flush(operation: 'sync' | 'syncDirectory', path: string, sync: () => Promise<void>): Promise<void> {
+    const { diskError } = this.device
+    if (diskError === undefined || (diskError === 'ENOSPC' && !this.lacksSpace())) return sync()
+    if (diskError === 'EIO') this.device.diskError = undefined
+    this.faults.add('error')
+    await sync().finally(this.disk.refuse(operation, path, diskError))
+  }
+
+  /** Precedes an operation that adds a name to a directory. */
+  private prepareEntry(operation: string, path: string): void {
+    this.checkLock(operation, path)
+    if (this.lacksSpace()) throw this.noSpace(operation, path)
+  }
+
+  /** Precedes a write or a truncation. Ends the run, and never resolves, if the file would grow too large. */
+  private async prepareSize(path: string, size: number): Promise<void> {
+    this.checkLock('write', path)
+    if (size <= MAX_FILE_BYTES) return
+    this.loop.end({ error: new TooLong(`${path} exceeds ${MAX_FILE_BYTES} bytes`) })
+    await new Promise(() => undefined)
+  }
+
+  /** Without the lock, a second server could be using the data files. */
+  private checkLock(operation: string, path: string): void {
+    const [directory = '', name] = path.split(`/${VERSION_DIRECTORY}/`)
+    if (name !== undefined && !this.locked.has(directory))
+      this.device.onMisuse(`calls ${operation} on ${path} without the lock of ${directory}`)
+  }
+
+  /** On a full disk, only some changes to metadata need a new block. */
+  private lacksSpace(): boolean {
+    return this.device.diskError === 'ENOSPC' && this.loop.random.below(2) === 0
+  }
+
+  private noSpace(operation: string, path: string): StorageFailure {
+    this.faults.add('error')
+    return ioFailure(operation, path, { code: 'ENOSPC', message: 'no space left on device' })
+  }
+
+  private touch(path: string): void {
+    this.device.written.delete(path)
+    this.device.written.add(path)
+  }
+}
+
+const fail = (code: string, path: string): Promise<never> => Promise.reject(systemError(code, path))
+
+/** Returns the buffer of a read or a write. As in Node, it must have `length` bytes. */
+const within = (buffer: Uint8Array, length: number): Uint8Array => {
+  if (length < 0 || length > buffer.length) throw new RangeError(`${length} bytes exceed a buffer of ${buffer.length}`)
+  return buffer
+}

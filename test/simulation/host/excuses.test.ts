@@ -1,0 +1,133 @@
+/** Tests that each excuse has its sentence, and that the checks excuse no more than that sentence does. */
+import { readFileSync } from 'node:fs'
+import { describe, expect, it } from 'vitest'
+import { excuses } from '../../../simulation/host/excuses.js'
+import { runHostSchedule } from '../../../simulation/host/run.js'
+import type { Damage, HostCommand, HostSchedule } from '../../../simulation/host/schedule.js'
+import type { HostPatch } from '../../../simulation/host/server.js'
+import type { Files } from '../../../src/shell/host.js'
+import { ioFailure } from '../../../src/shell/storage/file-operations.js'
+
+it.each(Object.entries(excuses))('finds the sentence of the excuse %s in its page', (_, { page, sentence }) => {
+  const text = readFileSync(new URL(`../../../${page}`, import.meta.url), 'utf8')
+  expect(text.replaceAll(/\[([^\]]*)\]\([^)]*\)/g, '$1').replaceAll(/\s+/g, ' ')).toContain(sentence)
+})
+
+/** Returns the violated clause or `held`, followed by the excuses that the run has used. */
+const outcomeOf = async (commands: readonly HostCommand[], setup: Partial<HostSchedule> = {}, patch?: HostPatch) => {
+  const schedule = { level: 'host', seed: 1, voters: 3, observers: 0, settings: [], commands, ...setup } as const
+  const { excused, violation } = await runHostSchedule(schedule, patch)
+  return [violation?.clause ?? 'held', ...excused.keys()]
+}
+
+const write = { kind: 'write', count: 8, bytes: 600 } as const
+const check: HostCommand = { kind: 'check' }
+const wait = (ms: number): HostCommand => ({ kind: 'advance', ms })
+const start = (...group: readonly number[]): HostCommand => ({ kind: 'start', group })
+const stop = (...group: readonly number[]): HostCommand => ({ kind: 'stop', group })
+const damage = (server: number, file: Damage): HostCommand => ({ kind: 'damage', server, files: [file] })
+const wipe = (server: number): HostCommand => ({ kind: 'replaceData', server })
+
+const withFiles =
+  (change: (files: Files) => Partial<Files>): HostPatch =>
+  (host) => ({ ...host, files: { ...host.files, ...change(host.files) } })
+
+/** By this simulated time, a new ensemble has served its first reads. */
+const SERVED_MS = 900
+
+describe('the excuses for damage', { tags: 'gate' }, () => {
+  it('cover a shortened end of a log that is not recorded yet, but no flipped bit in it', async () => {
+    const withDamage = (how: Damage['how']) => outcomeOf([write, damage(1, { how, family: 'log', permille: 990 })])
+    expect(await withDamage('shorten')).toEqual(['held', 'unrecordedEnd'])
+    expect(await withDamage('flip')).toEqual(['held', 'damagedFiles'])
+  })
+
+  it('cover no end that a server fails to record within a second (RECV-15)', async () => {
+    const skipsUpdates = withFiles(({ rename }) => ({
+      rename: async (from, to) =>
+        to.endsWith('superblock') && performance.now() > SERVED_MS ? undefined : rename(from, to),
+    }))
+    const commands = [wait(SERVED_MS), write, wait(3000)]
+    expect([await outcomeOf(commands, {}, skipsUpdates), await outcomeOf(commands)]).toEqual([['RECV-15'], ['held']])
+  })
+
+  it('end when the server is repaired, so that another server may be damaged', async () => {
+    expect(await outcomeOf([write, wipe(1), wipe(2)])).toContain('damagedMajority')
+    expect(await outcomeOf([write, wipe(1), start(1), check, wipe(2)])).toEqual(['held', 'damagedFiles'])
+  })
+
+  it('last while the server keeps a damaged log that its recovery does not read', async () => {
+    const oldLog = damage(1, { how: 'flip', family: 'log', age: 2, permille: 500 })
+    const commands = [write, write, write, write, oldLog, start(1), check, wipe(2)]
+    const settings = ['snapCount=5 autopurge.purgeInterval=0']
+    expect(await outcomeOf(commands, { settings })).toContain('damagedMajority')
+  })
+})
+
+describe('a slow disk', { tags: 'gate' }, () => {
+  it('excuses an exit only after a long stall', async () => {
+    const slow = (factor: number) => [wait(SERVED_MS), { kind: 'slowDisk', server: 1, factor }, write] as const
+    const failsAfterStall = withFiles(({ syncDirectory }) => ({
+      syncDirectory: async (path) => {
+        const startMs = performance.now()
+        await syncDirectory(path)
+        if (performance.now() - startMs > 50) throw ioFailure('fsync', path, { code: 'EIO', message: 'injected' })
+      },
+    }))
+    expect(await outcomeOf([...slow(300), wait(5000)], { settings: ['snapCount=5'] }, failsAfterStall)).toEqual([
+      'ALARM',
+    ])
+    expect(await outcomeOf([...slow(500_000), wait(32_000)])).toEqual(['held', 'failedDisk'])
+  })
+
+  it('needs no excuse in a bare majority if it is sufficient', async () => {
+    expect(await outcomeOf([stop(3), check, write, wait(2500)], { slowDiskOf: 1 })).toEqual(['held'])
+  })
+})
+
+describe('a power cut during a write', { tags: 'gate' }, () => {
+  const commands: readonly HostCommand[] = [
+    ...[stop(3), check, { ...write, count: 16, isBackground: true } as const],
+    ...[{ kind: 'stop', how: 'powerCut', group: [1, 2], operations: 12 } as const, start(1, 2), check],
+  ]
+  const setup = { seed: 11, settings: ['initLimit=10'] }
+
+  // This is a known bug of the server. With its fix, remove `tornSectors` from `knownFaults`, and the excuse.
+  it('stops a healthy majority if the disk keeps only later sectors', async () => {
+    expect(await outcomeOf(commands, { ...setup, tearsSectors: true })).toEqual(['NO-RECOVERY', 'tornBatch'])
+  })
+
+  it('is harmless if the disk keeps a prefix', async () => {
+    expect(await outcomeOf(commands, setup)).toEqual(['held'])
+  })
+})
+
+describe('the files of a process', { tags: 'gate' }, () => {
+  const closing = (close: (real: () => Promise<void>) => Promise<void>): HostPatch =>
+    withFiles(({ open }) => ({
+      open: (path, mode) => open(path, mode).then((file) => ({ ...file, close: () => close(file.close) })),
+    }))
+  const leak = closing(async () => {})
+  const releaseEarly: HostPatch = (host) => ({
+    ...host,
+    lock: (directories) => host.lock(directories).then((lock) => lock.release().then(() => lock)),
+  })
+
+  it.each<[string, string, readonly HostCommand[], HostPatch]>([
+    ['DISK-USE', 'an idle server has leaked a descriptor', [], leak],
+    ['DISK-USE', 'a server stops with a leaked descriptor', [stop(1)], leak],
+    [
+      'TOTAL',
+      'a server closes a file twice',
+      [],
+      closing((close) =>
+        close()
+          .then(close)
+          .catch(() => {}),
+      ),
+    ],
+    ['TOTAL', 'a server writes without the lock', [], releaseEarly],
+  ])('cause %s if %s', async (clause, _, commands, patch) => {
+    expect(await outcomeOf(commands, {}, patch)).toEqual([clause])
+  })
+})
