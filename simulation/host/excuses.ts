@@ -32,6 +32,10 @@ export const excuses = {
     page: 'docs/data-directory.md',
     sentence: 'That is a disk that was rolled back, for example to a virtual machine snapshot.',
   },
+  outdatedCopy: {
+    page: 'docs/data-directory.md',
+    sentence: "A server with a `dynamicConfigFile` gets a peer's directory from before the removal of voters.",
+  },
   changedConfiguration: {
     page: 'docs/data-directory.md',
     sentence:

@@ -195,7 +195,7 @@ class Runner {
     if (command.kind === 'replaceData') {
       const [peer] = ensemble.select(command.peer === undefined ? [] : [command.peer])
       if (command.peer !== undefined && (peer === undefined || peer === server)) return undefined
-      if (this.isExcused(excuseForReplacement(server, peer))) return undefined
+      if (this.isExcused(excuseForReplacement(ensemble, server, peer))) return undefined
       const foreign = command.foreignEpoch === undefined ? undefined : await this.runOtherEnsemble(command.foreignEpoch)
       server.stop('kill')
       server.hasForeignData = foreign !== undefined || peer?.hasForeignData === true

@@ -55,7 +55,7 @@ export class Server {
   isStopping = false
   /** True while the process has not finished its startup. */
   isStarting = false
-  /** True from the arrival of foreign data until the server serves again. Its peers may report that data so long. */
+  /** True from the arrival of foreign data until the server serves again. Until then, peers may report it. */
   private wasForeign = false
   /** True from a power cut that may have torn sectors until the server serves again. */
   private mayBeTorn = false
@@ -88,7 +88,7 @@ export class Server {
   }
 
   /**
-   * True from any damage until the server has restarted and served, and no longer has the damaged history. So long, its
+   * True from any damage until the server has restarted and served, and no longer has the damaged history. Until then, its
    * recovery may admit a loss, and it counts toward the faulty minority.
    */
   get isDamaged(): boolean {
