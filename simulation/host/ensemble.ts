@@ -21,7 +21,6 @@ export class Ensemble {
   readonly loop: EventLoop
   readonly servers: readonly Server[]
   readonly links: Links
-  readonly hardware: Hardware
   /** The checkers that watch the servers from inside. Add them before the first server starts. */
   readonly hooks: HostHooks[] = []
   membership: Membership
@@ -39,10 +38,9 @@ export class Ensemble {
     patch: HostPatch = (host) => host,
   ) {
     const { voters, observers, joiners = 0, syncMicros = 1000, memoryKiB = 1 << 20 } = schedule
-    const hardware = (this.hardware = { syncMs: syncMicros / 1000, memoryBytes: 1024 * memoryKiB })
     const hardwareOf = (id: ServerId): Hardware => ({
-      ...hardware,
-      ...(id === schedule.slowDiskOf && { syncMs: STEADY_SLOW_SYNC_MS }),
+      syncMs: id === schedule.slowDiskOf ? STEADY_SLOW_SYNC_MS : syncMicros / 1000,
+      memoryBytes: 1024 * memoryKiB,
       tearsSectors: schedule.tearsSectors === true,
     })
     this.loop = network.loop

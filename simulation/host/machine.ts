@@ -72,7 +72,8 @@ export class Machine {
   /** Returns the operating system of a process on this machine. */
   hostOf(process: Process): Host {
     const { memoryBytes } = this.hardware
-    const files = (this.files = new ProcessFiles(this, this.loop, process))
+    const files = new ProcessFiles(this, this.loop, process)
+    if (process === this.process) this.files = files
     return {
       ...this.network.viewOf(this.node, process),
       files,

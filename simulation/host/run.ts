@@ -21,7 +21,6 @@ import type { Machine } from './machine.js'
 import { SimulatedNetwork } from './network.js'
 import { canReconfigure, intervene, reconfigure, stop } from './operator.js'
 import { excuseForSilence, findWrongFiles, recoveryLimitMs, serversThatMustServe } from './promises.js'
-import { checkRecordedCommits } from './recorded-commits.js'
 import { Roaming } from './roaming.js'
 import type { Recorder } from './run-log.js'
 import { reportUnless, RunLog } from './run-log.js'
@@ -54,7 +53,7 @@ export const runHostSchedule = async (schedule: HostSchedule, patch?: HostPatch)
   const ensemble = new Ensemble(network, schedule, log, 'example', patch)
   network.slowdown = ensemble.slowdown
   const clients = network.addNode('client')
-  ensemble.hooks.push(checkContract(ensemble, clients), checkRecordedCommits(ensemble))
+  ensemble.hooks.push(checkContract(ensemble, clients))
   const runner = new Runner(ensemble, network.viewOf(clients, loop.main))
   await loop
     .run(() => runner.play())

@@ -34,13 +34,10 @@ const PERIOD_MS = 40
 export class Obligations {
   readonly health: HostHealth
   private readonly all = new Map<Obligation, Wait>()
-  /** The time for an fsync and a round trip, and for many reads. */
-  private readonly limitMs: number
 
   constructor(private readonly ensemble: Ensemble) {
-    const { loop, network, hardware } = ensemble
+    const { loop } = ensemble
     this.health = healthOf(ensemble)
-    this.limitMs = PERIOD_MS + USUAL_FACTOR * (hardware.syncMs + 2 * network.latencyMs)
     const checkAll = (): void => {
       for (const [obligation, wait] of this.all) this.check(obligation, wait)
       loop.schedule(loop.main, PERIOD_MS, checkAll)
@@ -59,7 +56,7 @@ export class Obligations {
   }
 
   private check(obligation: Obligation, wait: Wait): void {
-    const { log, loop } = this.ensemble
+    const { log, loop, network } = this.ensemble
     const { clause, outstanding, servers } = obligation
     const work = outstanding()
     const operations = servers.reduce((sum, { machine }) => sum + machine.operations, 0)
@@ -67,7 +64,10 @@ export class Obligations {
     if (progress === undefined || progress !== wait.progress)
       return void Object.assign(wait, { progress, sinceMs: loop.nowMs })
     const idleMs = Math.round(loop.nowMs - Math.max(wait.sinceMs, this.healthySinceMs(obligation)))
-    if (idleMs > this.limitMs) log.report(clause, `${work}, although it has been idle for ${idleMs} ms`)
+    // The time for an fsync and a round trip, and for many reads.
+    const syncMs = Math.max(...servers.map(({ machine }) => machine.hardware.syncMs))
+    const limitMs = PERIOD_MS + USUAL_FACTOR * (syncMs + 2 * network.latencyMs)
+    if (idleMs > limitMs) log.report(clause, `${work}, although it has been idle for ${idleMs} ms`)
   }
 
   private healthySinceMs({ servers, healthySinceMs }: Obligation): number {

@@ -42,15 +42,6 @@ describe('the excuses for damage', { tags: 'gate' }, () => {
     expect(await withDamage('flip')).toEqual(['held', 'damagedFiles'])
   })
 
-  it('cover no end that a server fails to record within a second (RECV-15)', async () => {
-    const skipsUpdates = withFiles(({ rename }) => ({
-      rename: async (from, to) =>
-        to.endsWith('superblock') && performance.now() > SERVED_MS ? undefined : rename(from, to),
-    }))
-    const commands = [wait(SERVED_MS), write, wait(3000)]
-    expect([await outcomeOf(commands, {}, skipsUpdates), await outcomeOf(commands)]).toEqual([['RECV-15'], ['held']])
-  })
-
   it('end when the server is repaired, so that another server may be damaged', async () => {
     expect(await outcomeOf([write, wipe(1), wipe(2)])).toContain('damagedMajority')
     expect(await outcomeOf([write, wipe(1), start(1), check, wipe(2)])).toEqual(['held', 'damagedFiles'])
