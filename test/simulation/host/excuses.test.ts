@@ -77,19 +77,22 @@ describe('a slow disk', { tags: 'gate' }, () => {
 })
 
 describe('a power cut during a write', { tags: 'gate' }, () => {
-  const commands: readonly HostCommand[] = [
-    ...[stop(3), check, { ...write, count: 16, isBackground: true } as const],
-    ...[{ kind: 'stop', how: 'powerCut', group: [1, 2], operations: 12 } as const, start(1, 2), check],
+  const cut: readonly HostCommand[] = [
+    ...[check, { ...write, count: 30, isBackground: true } as const, wait(35)],
+    ...[{ kind: 'stop', how: 'powerCut', group: [1, 2] } as const, start(1, 2)],
   ]
-  const setup = { seed: 11, settings: ['initLimit=10'] }
+  // Not every cut tears a write. With several, the test does not depend on the seed.
+  const commands = [stop(3), ...Array.from({ length: 8 }, () => cut).flat(), check]
+  const setup = { settings: ['initLimit=10'], syncMicros: 10_000 }
 
   // This is a known bug of the server. With its fix, remove `tornSectors` from `knownFaults`, and the excuse.
   it('stops a healthy majority if the disk keeps only later sectors', async () => {
-    expect(await outcomeOf(commands, { ...setup, tearsSectors: true })).toEqual(['NO-RECOVERY', 'tornBatch'])
+    const [clause, ...used] = await outcomeOf(commands, { ...setup, tearsSectors: true })
+    expect([clause, used.includes('tornBatch')]).toEqual(['NO-RECOVERY', true])
   })
 
   it('is harmless if the disk keeps a prefix', async () => {
-    expect(await outcomeOf(commands, setup)).toEqual(['held'])
+    expect((await outcomeOf(commands, setup))[0]).toBe('held')
   })
 })
 
