@@ -88,8 +88,8 @@ export class Server {
   }
 
   /**
-   * True from any damage until the server has restarted and served, and no longer has the damaged history. Until then, its
-   * recovery may admit a loss, and it counts toward the faulty minority.
+   * True from any damage until the server has restarted and served, and no longer has the damaged history. Until then,
+   * its recovery may admit a loss, and it counts toward the faulty minority.
    */
   get isDamaged(): boolean {
     if (this.damage !== 'none') return true

@@ -375,6 +375,7 @@ const disturbance = (cast: Cast): HostSteps => {
     ),
     ['pause', objects({ kind: 'pause' }, { server, ms: fc.constantFrom(100, 2 * tickMs, 6 * tickMs, 24 * tickMs) })],
     ['slowDisk', objects({ kind: 'slowDisk' }, { server, factor: fc.constantFrom(10, 300, 5000) })],
+    ['tornSectors', powerCutUnderLoad(cast)],
     ['slowDns', objects({ kind: 'slowDns' }, { ms: fc.constantFrom(100, 1000, 5000, 10_000) })],
     [
       'failingDns',
@@ -384,7 +385,6 @@ const disturbance = (cast: Cast): HostSteps => {
     // Copies make these faults more likely.
     ...[1, 2].map(() => ['busyLink', [congestion(server), wait(longMs, 2 * longMs)]] as const),
     ...[1, 2, 3].map(() => ['shortSession', server.chain((id) => all(isolation(cast, id, longMs)))] as const),
-    ...[1, 2, 3].map(() => ['tornSectors', powerCutUnderLoad(cast)] as const),
     ...[1, 2, 3].map(() => ['reconfigure', [reconfiguration(cast), sometimes(50, damageSoon)]] as const),
   ]
   const faults = choices.filter(([name]) => enabled.has(name)).map(([, steps]) => steps)

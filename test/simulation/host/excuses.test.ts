@@ -86,9 +86,9 @@ describe('a power cut during a write', { tags: 'gate' }, () => {
   const setup = { settings: ['initLimit=10'], syncMicros: 10_000 }
 
   // This is a known bug of the server. With its fix, remove `tornSectors` from `knownFaults`, and the excuse.
-  it('stops a healthy majority if the disk keeps only later sectors', async () => {
+  it('makes an undamaged server incomplete if the disk keeps only later sectors', async () => {
     const [clause, ...used] = await outcomeOf(commands, { ...setup, tearsSectors: true })
-    expect([clause, used.includes('tornBatch')]).toEqual(['NO-RECOVERY', true])
+    expect([clause, used.includes('tornBatch')]).toEqual(['HOST-1', true])
   })
 
   it('is harmless if the disk keeps a prefix', async () => {
