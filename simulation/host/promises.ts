@@ -42,7 +42,8 @@ const hasCondition = (ensemble: Ensemble, server: Server, condition: Condition):
  */
 export const serversThatMustServe = (ensemble: Ensemble, waived: readonly Excuse[] = []): readonly Server[] => {
   const { links } = ensemble
-  if (!waived.includes('narrowLink') && ensemble.linksOf().some((link) => link.narrowBytesPerSecond < Infinity)) return []
+  if (!waived.includes('narrowLink') && ensemble.linksOf().some((link) => link.narrowBytesPerSecond < Infinity))
+    return []
   const hasAny = (server: Server, conditions: readonly Condition[]): boolean =>
     conditions.some((each) => !waived.includes(each) && hasCondition(ensemble, server, each))
   const running = ensemble.servers.filter(({ isEnabled }) => isEnabled)

@@ -33,7 +33,7 @@ const verdictOf = async (patch?: HostPatch, changes: Partial<HostSchedule> = {})
 /** Puts a change between the checkers and the server. It stands for a bug in the pure server, or in `perform`. */
 const below =
   (change: (driver: Driver) => Partial<Driver>): HostPatch =>
-  (host) => ({ ...host, wrapDriver: (driver) => (host.wrapDriver ?? expect.fail)({ ...driver, ...change(driver) }) })
+  (host) => ({ ...host, wrapDriver: (driver) => host.wrapDriver?.({ ...driver, ...change(driver) }) ?? expect.fail() })
 
 /** Puts a change between the engine and the checkers. It stands for a bug in the engine, or in the source of an event. */
 const above =
