@@ -20,6 +20,12 @@ const FP_TS = {
   message: "Plain Node cannot load this form: import 'fp-ts/lib/X.js', 'io-ts' or 'io-ts/lib/X.js'.",
 }
 
+const DEFAULT_LIMITS = {
+  regex: '/(limits|core/config|core/index)\\.js$',
+  importNames: ['baseLimits', 'defaultLimits', 'limits', 'limitsFor', 'serverLimits'],
+  message: 'The fuzzer cannot shrink a default limit. Use `host.limits`.',
+}
+
 const NODE = { regex: '^node:', message: 'This folder is pure. Move side effects to src/shell.' }
 
 const GLOBALS = [
@@ -246,6 +252,11 @@ export default tseslint.config(
       'no-restricted-properties': ['error', { object: 'Math', property: 'random', message: HOST }],
       'no-restricted-syntax': ['error', DYNAMIC_PATTERN, SPREAD, RECURSIVE, ...UNSIMULATED],
     },
+  },
+  {
+    files: ['src/shell/**/*.ts'],
+    ignores: ['src/shell/{client,node}/**'],
+    rules: { 'no-restricted-imports': ['error', { patterns: [FP_TS, DEFAULT_LIMITS] }] },
   },
   {
     // Tests inject faults and inspect untyped JSON.

@@ -1,5 +1,6 @@
 /** A simulated machine: a disk, a network interface and at most one process, which sees them as a `Host`. */
 import { gunzipSync, gzipSync } from 'node:zlib'
+import { limitsFor } from '../../src/configuration/limits.js'
 import type { Compressor, Host } from '../../src/shell/host.js'
 import { keepSectors, keepSome, makeDisk } from './disk.js'
 import type { EventLoop, Process } from './event-loop.js'
@@ -80,7 +81,8 @@ export class Machine {
       lock: files.lock,
       randomBytes: (count) => Uint8Array.from({ length: count }, () => this.loop.random.below(256)),
       compressors: { gz: gzip, snappy: { compress: lacksSnappy, decompress: lacksSnappy } },
-      machine: { memoryBytes, heapBytes: memoryBytes, usableBytes: memoryBytes, descriptors: DESCRIPTORS },
+      machine: { memoryBytes, heapBytes: memoryBytes, descriptors: DESCRIPTORS },
+      limits: limitsFor(memoryBytes),
     }
   }
 

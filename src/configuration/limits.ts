@@ -1,12 +1,16 @@
 /**
- * The fixed limits of the shell, all derived from `baseLimits`. Configurable limits, such as `jute.maxbuffer` and
- * `maxClientCnxns`, are part of StartConfiguration. src/shell/runtime/memory.ts derives the limits on memory.
+ * The default limits of the shell, all derived from `baseLimits` and the machine's memory. A running server takes its
+ * limits from its Host, so that the fuzzer can shrink them. Configurable limits, such as `jute.maxbuffer` and
+ * `maxClientCnxns`, are part of StartConfiguration.
  */
+import { defaultLimits } from '../core/config.js'
 import { CLOSING_OVERHEAD_BYTES } from '../server/config.js'
-import { baseLimits } from '../server/limits.js'
+import { baseLimits, ENTRY_BYTES, type ServerLimits, serverLimits } from '../server/limits.js'
+import { SESSION_BYTES } from '../service/footprint.js'
 
-const { bufferBytes, connections, intervalMs, queueItems, sliceBytes, timeoutMs } = baseLimits
+const { bufferBytes, connections, intervalMs, queueItems, sliceBytes, sliceMs, timeoutMs } = baseLimits
 
+/** The limits that are the same on every machine. */
 export const limits = {
   ...baseLimits,
 
@@ -16,12 +20,25 @@ export const limits = {
   smallBytes: sliceBytes / 4,
   /** Input or output in transit on one connection or file. Beyond it, back-pressure applies. */
   transitBytes: 16 * sliceBytes,
-  /** The size of a group commit, and the snapshot data written between two fsyncs. */
+  /** The input of all clients together per event loop turn. Beyond it, clients with large requests are throttled. */
+  turnInputBytes: 32 * sliceBytes,
+  /** A snapshot or log transfer times out unless it moves this many bytes per initLimit period. */
+  progressBytes: 4 * sliceBytes,
+  /**
+   * The size of a group commit, apart from its last record, and the snapshot data written between two fsyncs. Recovery
+   * assumes that no group was larger, when it recognizes a torn write (RECV-11) and when it repeats the last write
+   * (RECV-12). This limit must therefore never decrease for an existing data directory.
+   */
   syncBytes: bufferBytes / 16,
-  /** The longest string or buffer in a quorum packet or snapshot, regardless of `jute.maxbuffer`. */
+  /**
+   * The longest string or buffer in a quorum packet or snapshot, regardless of `jute.maxbuffer`. It must be the same on
+   * every host, because each server must be able to read every transaction that any leader has accepted.
+   */
   fieldBytes: 4 * bufferBytes,
   /** The length at which a log line or an audit value is truncated. */
   lineCharacters: sliceBytes / 16,
+  /** The committed records that recovery keeps in memory for a DIFF. */
+  replayRecords: defaultLimits.committedWindow,
 
   // --- Connections. At the limit, the oldest or least useful one is evicted.
 
@@ -32,12 +49,16 @@ export const limits = {
 
   // --- Times
 
+  /** The duration from which an event loop turn is too long to delay the output for peers until its end. */
+  longTurnMs: 5 * sliceMs,
   /** Time for a new client to request a session. This equals ZooKeeper's `nio.sessionlessCnxnTimeout`. */
   sessionlessTimeoutMs: 2 * timeoutMs,
   /** Time to wait for a host name or address to become available, for example while a container starts. */
   addressWaitMs: 120 * intervalMs,
   /** Time after which a connection uses a name's last known addresses, instead of waiting for the lookup. */
   slowLookupMs: intervalMs / 10,
+  /** The interval at which all host names are refreshed, so that an outage finds recent addresses. */
+  nameRefreshMs: 6 * timeoutMs,
   /** Time after which the process exits even if its graceful shutdown is incomplete. */
   stopTimeoutMs: 2 * timeoutMs,
   /** Time after which a disk operation is reported, and the server is no longer ready. */
@@ -67,6 +88,43 @@ export const limits = {
   /** Maximum length of the Authorization header. */
   httpCredentialCharacters: sliceBytes / 64,
 } as const
+
+/** All limits of a running server. */
+export interface Limits extends Readonly<Record<keyof typeof limits, number>>, ServerLimits {
+  /** The transactions that wait for the disk or to be applied. */
+  readonly backlogBytes: number
+  /** The transactions that a learner buffers while it synchronizes. */
+  readonly learnerInbox: number
+  /** The hard limits on buffers are multiples of this size, or of `jute.maxbuffer` if that is larger. */
+  readonly bufferUnitBytes: number
+}
+
+/** The heap that a server without data needs. */
+const IDLE_BYTES = 16 * 1024 * 1024
+
+/**
+ * Returns the default limits, and divides the memory for long-lived objects. The tree gets a quarter, because a server
+ * can hold three trees that share nothing: the one that it loaded at startup, the current one, and a snapshot that it
+ * receives. It has no clients while it receives one, so the watches use that snapshot's quarter.
+ */
+export const limitsFor = (usableBytes: number): Limits => {
+  const free = Math.max(usableBytes - IDLE_BYTES, usableBytes / 4)
+  return {
+    ...limits,
+    ...serverLimits,
+    // The messages of one step stay in memory until the turn ends.
+    applyCredit: Math.min(serverLimits.applyCredit, Math.ceil(free / sliceBytes)),
+    treeBytes: Math.floor(free / 4),
+    watchBytes: Math.floor(free / 4),
+    sessions: Math.floor(free / 16 / SESSION_BYTES),
+    windowBytes: Math.min(serverLimits.windowBytes, Math.floor(free / 16)),
+    backlogBytes: Math.min(bufferBytes, Math.floor(free / 8)),
+    // A larger tree takes longer to transfer, and more writes arrive meanwhile.
+    learnerInbox: Math.max(defaultLimits.learnerInbox, Math.floor(free / 4 / ENTRY_BYTES)),
+    // One connection's output must still fit into one typed array.
+    bufferUnitBytes: Math.max(bufferBytes, Math.min(8 * bufferBytes, Math.floor(free / 32))),
+  }
+}
 
 /** Larger values of `jute.maxbuffer` are clamped with a warning, so that every transaction fits in `fieldBytes`. */
 export const LARGEST_MAX_BUFFER_BYTES = limits.fieldBytes / 2 - limits.transitBytes

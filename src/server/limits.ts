@@ -99,7 +99,7 @@ export interface ServerLimits {
   readonly watchBytes: number
 }
 
-/** The limits without a machine. A running server replaces those on memory (src/shell/runtime/memory.ts). */
+/** The limits without a machine. A running server takes them from its host (src/configuration/limits.ts). */
 export const serverLimits: ServerLimits = {
   answersPerStep: sliceItems,
   answerBytesPerStep: 4 * sliceBytes,

@@ -4,6 +4,7 @@
  *
  * Timers and clocks stay global, because simulation/host/simulated-time.ts replaces them.
  */
+import type { Limits } from '../configuration/limits.js'
 import type { ServerEffect } from '../server/effect.js'
 import type { step } from '../server/server.js'
 import type { Extras } from './host/extras.js'
@@ -21,6 +22,7 @@ export interface Host extends Network {
   /** The formats of compressed snapshots. */
   readonly compressors: Readonly<Record<'gz' | 'snappy', Compressor>>
   readonly machine: MachineLimits
+  readonly limits: Limits
   /** Without them, a server refuses to start with TLS, an HTTP port or an audit log. */
   readonly extras?: Extras
   /** Wraps the driver at each start of a server. The fuzzer sees every event and effect through this hook. */
@@ -82,8 +84,6 @@ export interface MachineLimits {
   readonly memoryBytes: number
   /** The limit of the JavaScript heap. */
   readonly heapBytes: number
-  /** The memory for long-lived objects. It is at most `memoryBytes` and `heapBytes`. */
-  readonly usableBytes: number
   /** The limit on file descriptors, or -1 if it is unknown. */
   readonly descriptors: number
 }

@@ -257,9 +257,9 @@ const writePacket = <A>(writer: Writer, layouts: Union<A>, packet: A, ids = NO_I
   for (const id of ids) identity.write(writer, id)
 }
 
-/** Yields the snapshot that follows a SNAP packet, in chunks of about 64 KiB. */
-export function* encodeSnapshotStream(items: SnapshotItems): Generator<Uint8Array, void> {
-  yield* encodeSnapshot(items)
+/** Yields the snapshot that follows a SNAP packet, in chunks like those of `encodeSnapshot`. */
+export function* encodeSnapshotStream(items: SnapshotItems, chunkBytes?: number): Generator<Uint8Array, void> {
+  yield* encodeSnapshot(items, chunkBytes)
   yield string.encode(SNAP_SIGNATURE)
 }
 

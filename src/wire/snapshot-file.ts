@@ -101,16 +101,17 @@ export class SnapshotSealer {
   }
 }
 
-/** Yields a snapshot file in chunks of about 64 KiB. `SnapshotSealer.trailers` explains `digest` and `lastZxid`. */
+/** Yields a snapshot file in chunks. `SnapshotSealer.trailers` explains `digest` and `lastZxid`. */
 export function* encodeSnapshotFile(
   items: SnapshotItems,
   digest: SnapshotDigest | undefined,
   lastZxid: Zxid | undefined,
   isMarked = false,
+  chunkBytes?: number,
 ): Generator<Uint8Array, void> {
   const sealer = new SnapshotSealer(isMarked)
   yield sealer.header
-  for (const chunk of encodeSnapshot(items)) yield sealer.add(chunk)
+  for (const chunk of encodeSnapshot(items, chunkBytes)) yield sealer.add(chunk)
   yield sealer.trailers(digest, lastZxid)
 }
 

@@ -25,8 +25,8 @@ const aclHeader = struct<{ readonly id: number; readonly length: number }>({ id:
 
 // --- encoding
 
-/** The target chunk size in bytes. The last record of a chunk can overshoot it. */
-const CHUNK_SIZE = 1 << 16
+/** The default chunk size. The last record of a chunk can overshoot it. */
+const CHUNK_BYTES = 1 << 16
 
 /** The encoder yields to the event loop after scanning this many nodes, sessions and new ACL entries. */
 const ITEMS_PER_PAUSE = 5_000
@@ -35,20 +35,20 @@ const ITEMS_PER_PAUSE = 5_000
 type AclIds = ReadonlyMap<readonly Acl[], number>
 
 /**
- * Yields a snapshot in chunks of about 64 KiB, interleaved with empty PAUSE chunks.
+ * Yields a snapshot in chunks of about `chunkBytes`, interleaved with empty PAUSE chunks.
  *
  * The session and ACL tables precede the nodes, so items without `tables` take two passes. A single-use iterable, such
  * as a generator, is first copied to an array.
  */
-export function* encodeSnapshot(items: SnapshotItems): Generator<Uint8Array, void> {
+export function* encodeSnapshot(items: SnapshotItems, chunkBytes = CHUNK_BYTES): Generator<Uint8Array, void> {
   // A single-use iterable is its own iterator.
   const source = Object.is(items[Symbol.iterator](), items) ? [...items] : items
   const { sessions, aclIds } = yield* collectTables(source)
-  const writer = new Writer(2 * CHUNK_SIZE)
+  const writer = new Writer(2 * chunkBytes)
   count.write(writer, sessions.length)
   for (const each of sessions) {
     session.write(writer, each)
-    if (writer.length >= CHUNK_SIZE) yield writer.take()
+    if (writer.length >= chunkBytes) yield writer.take()
   }
   // The table omits the open ACL.
   count.write(writer, aclIds.size - 1)
@@ -56,10 +56,10 @@ export function* encodeSnapshot(items: SnapshotItems): Generator<Uint8Array, voi
     if (id === OPEN_ACL_ID) continue
     aclHeader.write(writer, { id, length: acl.length })
     for (const entry of acl) aclEntry.write(writer, entry)
-    if (writer.length >= CHUNK_SIZE) yield writer.take()
+    if (writer.length >= chunkBytes) yield writer.take()
   }
   const nodes = source[Symbol.iterator]()
-  while (writeNodes(writer, nodes, aclIds)) yield writer.take()
+  while (writeNodes(writer, nodes, aclIds, chunkBytes)) yield writer.take()
   string.write(writer, END_OF_NODES)
   yield writer.take()
 }
@@ -86,8 +86,8 @@ function* collectTables(items: SnapshotItems): Generator<Uint8Array, { sessions:
  * Writes nodes until the chunk is full. Returns false when no nodes remain. If this loop were inside the generator, V8
  * would recompile it for every chunk.
  */
-const writeNodes = (writer: Writer, items: Iterator<SnapshotItem>, aclIds: AclIds): boolean => {
-  while (writer.length < CHUNK_SIZE) {
+const writeNodes = (writer: Writer, items: Iterator<SnapshotItem>, aclIds: AclIds, chunkBytes: number): boolean => {
+  while (writer.length < chunkBytes) {
     const item = items.next()
     if (item.done === true) return false
     if (item.value.kind === 'session') continue

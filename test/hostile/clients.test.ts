@@ -11,8 +11,9 @@ import { bufferLimitsOf } from '../../src/shell/runtime/memory.js'
 import { type ClientServer, CountingClient, startClientServer } from './support/client-server.js'
 import { eventLine } from '../support/messages.js'
 import { inFullRun } from '../support/campaign.js'
+import { hostLimits } from '../support/limits.js'
 
-const { clientsInputBytes } = bufferLimitsOf(0, 0)
+const { clientsInputBytes } = bufferLimitsOf(hostLimits, 0)
 const MIB = 1 << 20
 const MEGABYTE = 1_000_000
 const big = { op: 'setData', path: '/big', data: new Uint8Array(MEGABYTE), version: -1 } as const

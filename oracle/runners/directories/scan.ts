@@ -227,7 +227,7 @@ const scanFile = async (
   try {
     end = await withFile(fileSystem, location, async (file) => {
       bytes = await file.size()
-      return scanLog(file, (record) => {
+      return scanLog(file, nodeHost.limits, (record) => {
         decodeError = addRecord(location, record.payload, record.offset)
         if (decodeError !== undefined) return false
         first ??= record.zxid
@@ -284,7 +284,7 @@ export const readEntries = async (
     if (readable === 0) continue
     let count = 0
     await withFile(fileSystem, log.path, (file) =>
-      scanLog(file, (record) => {
+      scanLog(file, nodeHost.limits, (record) => {
         count += 1
         if (Zxids.isBefore(record.zxid, first)) return count < readable
         const decoded = decodeTransaction(record.payload.slice())

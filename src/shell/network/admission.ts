@@ -6,13 +6,14 @@
  * they cannot displace members. A non-member receives all data, so a client's certificate must not admit it.
  */
 import type { ServerId } from '../../core/configuration.js'
+import type { Limits } from '../../configuration/limits.js'
 import { isLoopbackHost } from '../../service/configuration/host.js'
 import { type Admission, admissionOf } from '../../server/admission.js'
 import { type AddressesOf, isWildcard } from './address.js'
 import type { Connection } from './connection.js'
 import { plainIp } from './listener.js'
 import type { Ips } from './name-cache.js'
-import { makePendingConnections } from './pending.js'
+import { makePendingConnections, type PendingConnections } from './pending.js'
 import type { Lookup } from '../host/socket.js'
 import type { TlsPeer, Transport } from '../host/transport.js'
 
@@ -123,6 +124,7 @@ export interface PeerAdmissionOptions {
   readonly admissionControl: Pick<AdmissionControl, 'check'>
   /** The time within which an accepted connection must identify itself. */
   readonly handshakeTimeoutMs: number
+  readonly limits: Limits
 }
 
 /** Closes a connection if its peer would no longer be admitted. */
@@ -130,7 +132,7 @@ export type Readmission = (connection: Connection) => void
 
 /** The incoming connections of a quorum or election port, until they are admitted. */
 export class PeerAdmission {
-  private readonly pending = makePendingConnections<Connection>((connection, reason) => connection.close(reason))
+  private readonly pending: PendingConnections<Connection>
   private isStopped = false
 
   /**
@@ -141,7 +143,9 @@ export class PeerAdmission {
     private readonly options: PeerAdmissionOptions,
     private readonly logRefusal: (remote: string, reason: string) => void,
     private readonly logProbe: (remote: string) => void = () => undefined,
-  ) {}
+  ) {
+    this.pending = makePendingConnections(options.limits, (connection, reason) => connection.close(reason))
+  }
 
   /** Limits the time and the number of connections that have not identified themselves. Sets `onClose`. */
   expect(connection: Connection): void {

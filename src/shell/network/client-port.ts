@@ -17,7 +17,7 @@ import type { ConnectionView } from '../../admin/view.js'
 import type { FourLetterResponse } from '../../admin/commands.js'
 import { ARGUMENT_BYTES, type FourLetterWord, TELNET_CLOSE, wordOf } from '../../admin/four-letter-words.js'
 import type { Backlog } from '../runtime/backlog.js'
-import { limits } from '../../configuration/limits.js'
+import type { Limits } from '../../configuration/limits.js'
 import { type Log, throttleMessages } from '../runtime/log.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
 import type { BufferLimits } from '../runtime/memory.js'
@@ -43,6 +43,7 @@ export interface ClientPortOptions {
   /** While it is full, only pings are dispatched. */
   readonly backlog: Backlog
   readonly buffers: BufferLimits
+  readonly limits: Limits
   readonly turn: LoopTurn
   readonly statistics: StatisticsRecorder
   readonly log: Log
@@ -75,7 +76,8 @@ export class ClientPort {
     socket.once('close', () => this.countSocket(host, -1))
     transport.accept(socket, (ready) => {
       const id = this.nextId++
-      const connection = new Connection(ready, { turn: this.options.turn, budgets: this.budgets })
+      const { limits, turn } = this.options
+      const connection = new Connection(ready, { limits, turn, budgets: this.budgets })
       this.connections.set(id, new ClientConnection(id, connection, transport.tlsPeerOf?.(ready), this.options))
       ready.once('close', () => this.connections.delete(id))
     })
@@ -155,7 +157,7 @@ class ClientConnection {
     private readonly tlsPeer: TlsPeer | undefined,
     private readonly options: ClientPortOptions,
   ) {
-    const { dispatch, log, maxFrameBytes, statistics, turn } = options
+    const { dispatch, limits, log, maxFrameBytes, statistics, turn } = options
     this.statistics = new ConnectionStatistics(statistics, () => turn.now().monotonicMs)
     this.splitter = new FrameSplitter(maxFrameBytes, Math.min(maxFrameBytes, limits.sliceBytes))
     this.establishedAtMs = turn.now().wallMs
@@ -184,7 +186,8 @@ class ClientConnection {
    */
   send(message: ClientMessage): void {
     const { connection, statistics } = this
-    if (connection.unsentBytes > this.options.buffers.clientOutputBytes)
+    const { buffers, limits } = this.options
+    if (connection.unsentBytes > buffers.clientOutputBytes)
       connection.close('the client has left too many responses unread')
     if (!connection.isOpen) return
     statistics.recordSent(message)
@@ -287,7 +290,7 @@ class ClientConnection {
 
   /** Queues and dispatches the frames of one socket read. `chunkBytes` is the size of that read. */
   private readFrames(frames: readonly Uint8Array[], chunkBytes: number): void {
-    const { turn } = this.options
+    const { limits, turn } = this.options
     // Without throttling, clients that send megabytes would delay small requests.
     if (!turn.countInput(chunkBytes) && chunkBytes > limits.smallBytes && !this.isThrottled) {
       this.isThrottled = true
@@ -300,9 +303,10 @@ class ClientConnection {
 
   /** Resumes a throttled client as soon as a turn has input budget left. */
   private endThrottling(): void {
-    const { turn } = this.options
+    const { limits, turn } = this.options
     // Charge one socket read in advance, so that throttled clients do not all resume in the same event loop turn.
-    if (!turn.countInput(limits.sliceBytes)) return turn.later(() => this.endThrottling())
+    const readBytes = Math.min(limits.sliceBytes, limits.turnInputBytes)
+    if (!turn.countInput(readBytes)) return turn.later(() => this.endThrottling())
     this.isThrottled = false
     this.dispatchFrames()
   }
@@ -338,7 +342,7 @@ class ClientConnection {
    * A large frame is slow to process, so it needs a slice of its own.
    */
   private spendAllowance(frame: Uint8Array, isSlice: boolean): boolean {
-    const { turn } = this.options
+    const { limits, turn } = this.options
     // `now()` returns one object per turn, so a different object means a new turn and a fresh allowance of requests.
     // In a long turn, the client gets only its ping, and otherwise waits for a slice.
     if (turn.now() !== this.allowanceTurn) {

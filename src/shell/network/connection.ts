@@ -10,7 +10,7 @@
 import { type Either, isLeft } from 'fp-ts/lib/Either.js'
 import { showWireError, type WireError } from '../../wire/error.js'
 import { Writer } from '../../wire/jute.js'
-import { limits } from '../../configuration/limits.js'
+import type { Limits } from '../../configuration/limits.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
 import { problemOf } from '../runtime/problem.js'
 import { type Address, showAddress } from './address.js'
@@ -21,6 +21,7 @@ import type { Transport } from '../host/transport.js'
 
 export interface ConnectionOptions {
   readonly turn: Pick<LoopTurn, 'add' | 'later'>
+  readonly limits: Limits
   readonly budgets?: Budgets
 }
 
@@ -111,7 +112,7 @@ export class Connection {
     const socket = transport.dial(address, connected, () => ips)
     const connection = new Connection(socket, options, showAddress(address))
     const startDeadline = (): void => {
-      if (connection.isOpen) connection.setDeadline(limits.timeoutMs, () => connection.close('timeout'))
+      if (connection.isOpen) connection.setDeadline(options.limits.timeoutMs, () => connection.close('timeout'))
     }
     ips.then(startDeadline, startDeadline)
     return connection
@@ -178,7 +179,7 @@ export class Connection {
 
   /** True while the peer is too far behind for the caller to produce optional output. */
   get isCongested(): boolean {
-    return this.streams.length > 0 || this.unsentBytes > limits.transitBytes
+    return this.streams.length > 0 || this.unsentBytes > this.options.limits.transitBytes
   }
 
   /** Encodes a message, which is sent at the end of this event loop turn. */
@@ -186,7 +187,7 @@ export class Connection {
     if (!this.isOpen) return
     encode(this.batch)
     // A small batch is charged to the budget later, when it is flushed.
-    if (this.batch.length > limits.sliceBytes) this.chargeOutput()
+    if (this.batch.length > this.options.limits.sliceBytes) this.chargeOutput()
     if (this.isFlushScheduled) return
     this.isFlushScheduled = true
     // The event loop turn calls `flush` when it ends.
@@ -237,7 +238,7 @@ export class Connection {
     if (this.batch.length === 0) return
     this.socket.write(this.batch.subarray())
     // Reuse the buffer only if the socket no longer references it and an idle connection can afford to keep it.
-    if (this.socket.writableLength === 0 && this.batch.capacity <= limits.sliceBytes) this.batch.reset()
+    if (this.socket.writableLength === 0 && this.batch.capacity <= this.options.limits.sliceBytes) this.batch.reset()
     else this.batch = new Writer()
   }
 
@@ -324,7 +325,7 @@ export class Connection {
   private closeWhenStalled(): void {
     const { socket } = this
     const before = this.sentBytes
-    this.setDeadline(2 * limits.intervalMs, () => {
+    this.setDeadline(2 * this.options.limits.intervalMs, () => {
       const isWaitingForPeer = socket.writableNeedDrain || socket.writableEnded
       if (isWaitingForPeer && this.sentBytes === before) this.close()
       else this.closeWhenStalled()

@@ -15,7 +15,6 @@ import type { ServerId } from '../../core/configuration.js'
 import { decodeHandshake, encodeHandshake, MAXIMUM_NOTIFICATION_LENGTH } from '../../wire/election.js'
 import { showWireError } from '../../wire/error.js'
 import { FrameSplitter } from '../../wire/frame.js'
-import { limits } from '../../configuration/limits.js'
 import type { Log } from '../runtime/log.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
 import { type Address, isWildcard, parseAddress, roundRobin, showAddress } from './address.js'
@@ -82,7 +81,6 @@ class Peer {
 
 /** A peer may have its open link replaced this often per period, so that an impostor cannot keep breaking it. */
 const MAX_REPLACEMENTS = 3
-const REPLACEMENT_PERIOD_MS = 2 * limits.timeoutMs
 
 export class ElectionPort {
   /** All members that have been contacted, and a bounded number of non-members in the order of their handshakes. */
@@ -162,7 +160,7 @@ export class ElectionPort {
     this.peers.delete(server)
     const others = [...this.peers.values()].filter(({ id }) => !this.isMember(id))
     const evicted = others.find(({ isIdle }) => isIdle) ?? others[0]
-    if (evicted !== undefined && others.length >= limits.unverifiedPeers) {
+    if (evicted !== undefined && others.length >= this.options.limits.unverifiedPeers) {
       evicted.close()
       this.peers.delete(evicted.id)
     }
@@ -176,7 +174,8 @@ export class ElectionPort {
   private handleLinkRequest(peer: Peer, request: Connection): void {
     const nowMs = performance.now()
     if (peer.links.size > 0) {
-      const recent = peer.replacedAtMs.filter((atMs) => nowMs - atMs < REPLACEMENT_PERIOD_MS)
+      const periodMs = 2 * this.options.limits.timeoutMs
+      const recent = peer.replacedAtMs.filter((atMs) => nowMs - atMs < periodMs)
       if (recent.length >= MAX_REPLACEMENTS)
         return request.close(`the link to server ${peer.id} was already replaced ${MAX_REPLACEMENTS} times recently`)
       peer.replacedAtMs = [...recent, nowMs]
@@ -194,7 +193,7 @@ export class ElectionPort {
     const links = [...peer.links]
     const evicted = links.find(({ hasReceived }) => !hasReceived) ?? links[0]
     // Only incoming links of a member may share an id, because one of them may come from an impostor.
-    const maxLinks = peer.id > this.options.self && this.isMember(peer.id) ? limits.unverifiedPeers : 1
+    const maxLinks = peer.id > this.options.self && this.isMember(peer.id) ? this.options.limits.unverifiedPeers : 1
     if (evicted !== undefined && links.length >= maxLinks) peer.drop(evicted)
     const link: Link = { connection, sent: undefined, hasReceived: false }
     peer.links.add(link)
@@ -276,6 +275,7 @@ export class ElectionPort {
     if (this.isStopped || server === this.options.self || !this.isMember(server)) return
     const peer = this.peerOf(server)
     if (peer.redialTimer !== undefined || peer.links.size > 0) return
+    const { limits } = this.options
     if (peer.redials * limits.intervalMs >= limits.addressWaitMs) return
     peer.redialTimer = setTimeout(() => {
       peer.redialTimer = undefined

@@ -1,7 +1,7 @@
 /** Listens on all addresses of a host. Every port of a server is opened here. */
 import { once } from 'node:events'
 import { type Either, isLeft, isRight, left, right } from 'fp-ts/lib/Either.js'
-import { limits } from '../../configuration/limits.js'
+import type { Limits } from '../../configuration/limits.js'
 import type { Bound, Network } from '../host.js'
 import type { Log } from '../runtime/log.js'
 import { codeOf, problemOf } from '../runtime/problem.js'
@@ -101,6 +101,7 @@ export const listenWithRetry = async (
   open: () => Promise<Either<ListenProblem, Listener>>,
   stopping: AbortSignal,
   log: Log,
+  limits: Limits,
   sleep = (ms: number): Promise<unknown> => sleepUnlessAborted(ms, stopping),
 ): Promise<Either<string, Listener> | undefined> => {
   const period = `${limits.addressWaitMs / 1000} s`

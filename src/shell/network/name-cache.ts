@@ -8,7 +8,7 @@
  * most one lookup in flight, and names whose last lookup was slow take turns.
  */
 import ipaddr from 'ipaddr.js'
-import { limits } from '../../configuration/limits.js'
+import type { Limits } from '../../configuration/limits.js'
 import type { Log } from '../runtime/log.js'
 import { waitAtMost } from '../runtime/wait.js'
 import { codeOf } from '../runtime/problem.js'
@@ -25,10 +25,8 @@ export interface NameCacheOptions {
   readonly lookup: Lookup
   readonly log: Pick<Log, 'warn'>
   readonly nowMs: () => number
+  readonly limits: Limits
 }
-
-/** The interval at which all names are refreshed, so that an outage finds recent addresses. */
-export const REFRESH_INTERVAL_MS = 6 * limits.timeoutMs
 
 /** A lookup in flight. */
 interface Refresh {
@@ -58,7 +56,7 @@ export class NameCache {
   /** Looks up all hosts, now and periodically. */
   start(): void {
     for (const host of this.options.hosts()) this.ipsOf(host)
-    this.timer = setTimeout(() => this.start(), REFRESH_INTERVAL_MS).unref()
+    this.timer = setTimeout(() => this.start(), this.options.limits.nameRefreshMs).unref()
   }
 
   /** Drops the queued lookups, because each would delay the exit of the process. */
@@ -71,7 +69,7 @@ export class NameCache {
   readonly ipsOf = (host: string): Ips => {
     if (isIpAddress(host)) return [host]
     const entry = this.entryOf(host)
-    if (this.options.nowMs() - entry.refreshedAtMs >= limits.intervalMs) this.refresh(host, entry)
+    if (this.options.nowMs() - entry.refreshedAtMs >= this.options.limits.intervalMs) this.refresh(host, entry)
     return entry.ips
   }
 
@@ -107,12 +105,13 @@ export class NameCache {
     const result = entry.wasSlow ? this.slowLookups.then(resolve) : resolve()
     const ended = result.catch(() => undefined).then(() => (entry.refresh = undefined))
     if (entry.wasSlow) this.slowLookups = ended
-    return (entry.refresh = { result, endedOrSlow: waitAtMost(limits.slowLookupMs, (done) => void ended.then(done)) })
+    const { slowLookupMs } = this.options.limits
+    return (entry.refresh = { result, endedOrSlow: waitAtMost(slowLookupMs, (done) => void ended.then(done)) })
   }
 
   /** Runs one lookup, and records its outcome. */
   private async resolve(host: string, entry: Entry): Promise<readonly string[]> {
-    const { log, lookup, nowMs } = this.options
+    const { limits, log, lookup, nowMs } = this.options
     if (this.isStopped) throw new Error('the server is stopping')
     const startedAtMs = nowMs()
     try {

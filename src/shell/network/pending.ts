@@ -2,7 +2,7 @@
  * Connections that have not identified themselves yet, limited per address and in total. The oldest is evicted at the
  * limit, so idle connections cannot lock out a member.
  */
-import { limits } from '../../configuration/limits.js'
+import type { Limits } from '../../configuration/limits.js'
 
 export interface PendingConnections<A> {
   readonly add: (connection: A, address: string | undefined) => void
@@ -12,7 +12,10 @@ export interface PendingConnections<A> {
 }
 
 /** Creates an empty set. `evict` must close the connection, which has already been removed from the set. */
-export const makePendingConnections = <A>(evict: (connection: A, reason: string) => void): PendingConnections<A> => {
+export const makePendingConnections = <A>(
+  limits: Pick<Limits, 'connections' | 'pendingPerAddress'>,
+  evict: (connection: A, reason: string) => void,
+): PendingConnections<A> => {
   /** In insertion order, oldest first. */
   const addresses = new Map<A, string>()
   /** Makes room for one more connection if `candidates`, oldest first, have reached the limit. */

@@ -26,7 +26,7 @@ import { Writer } from '../../wire/jute.js'
 import type { LearnerView } from '../../admin/view.js'
 import type { Host, MachineLimits } from '../host.js'
 import type { Backlog } from '../runtime/backlog.js'
-import { limits } from '../../configuration/limits.js'
+import type { Limits } from '../../configuration/limits.js'
 import type { Log } from '../runtime/log.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
 import type { BufferLimits } from '../runtime/memory.js'
@@ -68,7 +68,7 @@ export class QuorumPort {
   private steps = 0
 
   constructor(private readonly options: QuorumPortOptions) {
-    const { buffers, log, turn } = options
+    const { buffers, limits, log, turn } = options
     this.nextAddress = roundRobin(options.addressesOf)
     this.admission = new PeerAdmission(
       options,
@@ -79,6 +79,7 @@ export class QuorumPort {
       // Make `later` run at the end of the turn, instead of queuing behind deferred client work. A snapshot transfer
       // has priority, because the quorum may depend on that learner.
       turn: { add: turn.add, later: (slice) => turn.add({ flush: slice }) },
+      limits,
       budgets: makeBudgets(buffers.learnersInputBytes, buffers.learnersOutputBytes),
     }
   }
@@ -194,10 +195,10 @@ export class QuorumPort {
 
   /** Routes the events of a connection to the server. */
   private register(link: Link, from: ServerId): void {
-    const { backlog, dispatch, log, snapshots, turn } = this.options
+    const { dispatch, log, snapshots, turn } = this.options
     const { connection, side } = link
     this.links[side].set(from, link)
-    const receive = withBackPressure(link, backlog, from, dispatch)
+    const receive = withBackPressure(link, from, this.options)
     const readmit = this.admission.readmission(from)
     link.onPackets = (packets) => {
       readmit(connection)
@@ -241,7 +242,7 @@ export class QuorumPort {
     const nonMembers = [...this.links.learner].flatMap(([server, link]) =>
       link.isNonMember && this.options.addressesOf(server).length === 0 ? [link] : [],
     )
-    if (nonMembers.length >= limits.unverifiedPeers)
+    if (nonMembers.length >= this.options.limits.unverifiedPeers)
       nonMembers[0]?.connection.close('evicted because too many non-members are connected')
   }
 }
@@ -253,9 +254,8 @@ export class QuorumPort {
  */
 const withBackPressure = (
   { connection, side }: Link,
-  backlog: Backlog,
   from: ServerId,
-  dispatch: QuorumPortOptions['dispatch'],
+  { backlog, dispatch, limits }: QuorumPortOptions,
 ): ((packet: Packet) => void) => {
   const held: Packet[] = []
   const release = (): void => {
@@ -283,9 +283,6 @@ const withBackPressure = (
 const sessionOf = (packet: Packet): SessionId | undefined =>
   packet.type === 'REQUEST' ? packet.request.sessionId : 'sessionId' in packet ? packet.sessionId : undefined
 
-/** A snapshot or log transfer times out unless it moves this many bytes per initLimit period. */
-const PROGRESS_BYTES = 4 * limits.sliceBytes
-
 /** Encodes and decodes the packets of one quorum connection. */
 class Link {
   onPackets: (packets: readonly DecodedPacket[]) => void = () => undefined
@@ -303,19 +300,21 @@ class Link {
   /** Bytes transferred since the last call to `onProgress`. */
   private transferredBytes = 0
   private readonly decoder: QuorumDecoder
+  private readonly limits: Limits
 
   /** @param side the role of the remote end */
   constructor(
     readonly connection: Connection,
     readonly side: ConnectionSide,
-    { host, snapshots }: QuorumPortOptions,
+    { host, limits, snapshots }: QuorumPortOptions,
   ) {
+    this.limits = limits
     this.decoder = new QuorumDecoder({
       sender: side,
       maximumLength: limits.fieldBytes,
       // A correct learner sends large packets only after it starts serving clients.
       ...(side === 'learner' ? { maximumFirstLength: limits.sliceBytes } : {}),
-      held: memoryForPeer(host.machine),
+      held: memoryForPeer(host.machine, limits),
       fold: host.extras?.snapshotFold ?? databaseFold,
       copySnapshot: (zxid) => snapshots.receiveSnapshot(zxid, connection.socket),
     })
@@ -330,7 +329,8 @@ class Link {
   send(packet: Packet, context: PacketContext): void {
     this.packetsSent += 1
     this.connection.write((writer) => encodePacket(writer, packet, context))
-    if (packet.type === 'SNAP') this.connection.stream(encodeSnapshotStream(itemsOf(packet.snapshot)))
+    if (packet.type === 'SNAP')
+      this.connection.stream(encodeSnapshotStream(itemsOf(packet.snapshot), this.limits.sliceBytes))
     if (packet.type === 'NEWLEADER') this.phase = 'Synchronizing'
     if (packet.type === 'UPTODATE') {
       this.phase = 'Synced'
@@ -359,10 +359,10 @@ class Link {
     if (this.side === 'leader' && !this.decoder.isSyncComplete) this.countProgress(chunkBytes)
   }
 
-  /** Counts synchronization traffic, and calls `onProgress` after every `PROGRESS_BYTES`. */
+  /** Counts synchronization traffic, and calls `onProgress` after every `progressBytes`. */
   private countProgress(bytes: number): void {
     this.transferredBytes += bytes
-    if (this.transferredBytes < PROGRESS_BYTES || !this.connection.isOpen) return
+    if (this.transferredBytes < this.limits.progressBytes || !this.connection.isOpen) return
     this.transferredBytes = 0
     this.onProgress()
   }
@@ -395,7 +395,7 @@ async function* encodeLog(slices: AsyncIterable<readonly LoggedTransaction[]>): 
  * Returns the memory that a peer's packets may occupy: until UPTODATE mainly the snapshot, and later the uncommitted
  * proposals. Records count against the heap, and their data against the memory of the machine or container.
  */
-const memoryForPeer = ({ heapBytes, memoryBytes }: MachineLimits): Amount => {
+const memoryForPeer = ({ heapBytes, memoryBytes }: MachineLimits, limits: Limits): Amount => {
   const share = limits.memoryPercent / 100
   return {
     records: (share * heapBytes) / RECORD_BYTES,

@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { readFile, stat } from 'node:fs/promises'
 import { getHeapStatistics } from 'node:v8'
+import { limitsFor } from '../../configuration/limits.js'
 import type { Host } from '../host.js'
 import { openAuditFile } from './audit-file.js'
 import { environmentProperties } from './environment.js'
@@ -28,7 +29,6 @@ export const nodeHost: Host = {
   compressors,
   machine: {
     heapBytes: getHeapStatistics().heap_size_limit,
-    usableBytes: usableBytes(),
     // An operator can change these two limits while the process runs.
     get memoryBytes() {
       return machineBytes()
@@ -37,6 +37,7 @@ export const nodeHost: Host = {
       return maxFileDescriptors()
     },
   },
+  limits: limitsFor(usableBytes()),
   extras: {
     readKeyFiles,
     openTransports,

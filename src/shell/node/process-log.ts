@@ -83,5 +83,6 @@ export const makeLog = (
       error: (text, event) => logger.error({ event }, plain(text)),
     },
     () => performance.now(),
+    { perLevel: limits.logLines, perEvent: 0.4 * limits.logLines },
   )
 }

@@ -1,6 +1,5 @@
 /** Rate-limits the log per level and per event. */
 import type { LogEvent, LogLevel } from '../../server/log-event.js'
-import { limits } from '../../configuration/limits.js'
 import type { Log, LogAtLevel } from './log.js'
 
 /** Maximum log lines per second. */
@@ -11,16 +10,14 @@ export interface LineLimits {
   readonly perEvent: number
 }
 
-const LIMITS: LineLimits = { perLevel: limits.logLines, perEvent: 0.4 * limits.logLines }
-
 const NONE: Readonly<Record<LogLevel, number>> = { info: 0, warn: 0, error: 0 }
 
 /** Returns a log that drops lines above the limits. It logs the number of dropped lines at the end of each second. */
 export const rateLimitLog = (
   log: Log,
   nowMs: () => number,
+  maxLines: LineLimits,
   setTimer = (run: () => void, afterMs: number): unknown => setTimeout(run, afterMs).unref(),
-  maxLines: LineLimits = LIMITS,
 ): Log => {
   const limiter = new LineLimiter(log, nowMs, setTimer, maxLines)
   return {

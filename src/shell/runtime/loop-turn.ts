@@ -9,7 +9,7 @@
  * starve small requests.
  */
 import type { Now } from '../../server/event.js'
-import { limits } from '../../configuration/limits.js'
+import type { Limits } from '../../configuration/limits.js'
 
 export interface Flushable {
   readonly flush: () => void
@@ -28,19 +28,14 @@ export interface LoopTurn {
   readonly now: () => Now
 }
 
-/** The input budget of all clients together. */
-const INPUT_PER_TURN_BYTES = 2 * limits.transitBytes
-
-/** The duration from which a turn counts as long. */
-const LONG_TURN_MS = 5 * limits.sliceMs
-
 const readClocks = (): Now => ({ wallMs: Date.now(), monotonicMs: performance.now() })
 
 /** Creates the scheduler. `schedule` must run its argument at the end of the current turn. */
 export const makeLoopTurn = (
+  limits: Limits,
   schedule: (run: () => void) => unknown = setImmediate,
   clocks: () => Now = readClocks,
-): LoopTurn => new Scheduler(schedule, clocks)
+): LoopTurn => new Scheduler(limits, schedule, clocks)
 
 class Scheduler implements LoopTurn {
   private outputs: Flushable[] = []
@@ -50,6 +45,7 @@ class Scheduler implements LoopTurn {
   private isEndScheduled = false
 
   constructor(
+    private readonly limits: Limits,
     private readonly schedule: (run: () => void) => unknown,
     private readonly clocks: () => Now,
   ) {}
@@ -68,10 +64,10 @@ class Scheduler implements LoopTurn {
   readonly countInput = (bytes: number): boolean => {
     this.inputBytes += bytes
     this.scheduleTurnEnd()
-    return this.inputBytes <= INPUT_PER_TURN_BYTES
+    return this.inputBytes <= this.limits.turnInputBytes
   }
 
-  readonly isLong = (): boolean => this.clocks().monotonicMs - this.now().monotonicMs > LONG_TURN_MS
+  readonly isLong = (): boolean => this.clocks().monotonicMs - this.now().monotonicMs >= this.limits.longTurnMs
 
   /** Reads the clocks on the first call of a turn, and returns the same time until the turn ends. */
   readonly now = (): Now => {
@@ -104,7 +100,7 @@ class Scheduler implements LoopTurn {
   private runSlices(): void {
     const waiting = this.slices
     this.slices = []
-    const endMs = this.clocks().monotonicMs + limits.sliceMs
+    const endMs = this.clocks().monotonicMs + this.limits.sliceMs
     let done = 0
     do waiting[done++]?.()
     while (done < waiting.length && this.clocks().monotonicMs < endMs)

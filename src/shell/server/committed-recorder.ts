@@ -3,7 +3,7 @@
  * missing log tail, and to protect the log from truncation. Also passes the state to storage if that needs a snapshot.
  */
 import type { Server } from '../../server/server.js'
-import { limits } from '../../configuration/limits.js'
+import type { Limits } from '../../configuration/limits.js'
 import { digestOf } from '../../service/database.js'
 import type { Storage } from '../storage/storage.js'
 
@@ -18,6 +18,7 @@ export interface CommittedRecorder {
 export const startCommittedRecorder = (
   server: () => Pick<Server, 'database' | 'service'>,
   disk: Pick<Storage, 'needsSnapshot' | 'noteCommitted' | 'saveSnapshot'>,
+  limits: Limits,
 ): CommittedRecorder => {
   /** Passes on the last applied zxid. A zxid with counter 0 marks an epoch's start, not a transaction. */
   const record = (): void => {

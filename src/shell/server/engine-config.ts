@@ -6,7 +6,6 @@ import { sha3_224, sha3_256, sha3_384, sha3_512 } from '@noble/hashes/sha3.js'
 import { defaultTiming } from '../../core/config.js'
 import { rules } from '../../core/rules.js'
 import type { ServerConfig } from '../../server/server.js'
-import { serverLimits } from '../../server/limits.js'
 import { toBase64 } from '../../service/base64.js'
 import { sessionKeysOf } from '../../service/session-key.js'
 import { encodeTransaction } from '../../wire/transaction.js'
@@ -14,7 +13,7 @@ import { ephemeralLimitBytes, maximumTransactionBytes } from '../../configuratio
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
 import { renderConfigurationText } from '../../service/configuration/text.js'
 import type { Host } from '../host.js'
-import { bufferLimitsOf, memoryLimitsOf } from '../runtime/memory.js'
+import { bufferLimitsOf } from '../runtime/memory.js'
 import { isReconfigurable } from './membership.js'
 
 /**
@@ -38,11 +37,7 @@ export const engineConfigOf = (host: Host, configuration: StartConfiguration, st
   isAudited: configuration.auditFile !== undefined,
   configurationText: configurationTextOf(configuration),
   encodeTransaction,
-  limits: {
-    ...serverLimits,
-    ...memoryLimitsOf(host.machine.usableBytes),
-    ...bufferLimitsOf(host.machine.usableBytes, configuration.maxBufferBytes),
-  },
+  limits: { ...host.limits, ...bufferLimitsOf(host.limits, configuration.maxBufferBytes) },
   maximumTransactionBytes: maximumTransactionBytes(configuration.maxBufferBytes),
   ephemeralLimitBytes: ephemeralLimitBytes(configuration.maxBufferBytes, configuration.ephemeralLimitBytes),
 })
@@ -50,7 +45,7 @@ export const engineConfigOf = (host: Host, configuration: StartConfiguration, st
 /** Returns the configuration of the replication protocol. */
 const coreConfigOf = (host: Host, configuration: StartConfiguration): ServerConfig['core'] => {
   const { self, ensemble, tickTimeMs, initLimit, syncLimit, leaderSyncLimit, commitLogCount } = configuration
-  const { learnerInbox } = memoryLimitsOf(host.machine.usableBytes)
+  const { learnerInbox } = host.limits
   const snapshotSizeFactor = shareOf(configuration)
   return {
     self,

@@ -11,7 +11,7 @@ import { shutdownVoteOf } from '../../core/election/shutdown-vote.js'
 import { allVoters } from '../../core/membership.js'
 import type { Notification } from '../../core/message.js'
 import type { Server } from '../../server/server.js'
-import { limits } from '../../configuration/limits.js'
+import type { Limits } from '../../configuration/limits.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
 import { waitAtMost } from '../runtime/wait.js'
 import type { ServerEngine } from './engine.js'
@@ -36,6 +36,7 @@ export interface HandOver {
 export const makeHandOver = (
   engine: Pick<ServerEngine, 'drain' | 'server'>,
   turn: Pick<LoopTurn, 'later'>,
+  limits: Limits,
   notify: (to: ServerId, notification: Notification) => void,
 ): HandOver => {
   /** Ends the wait in `drain`. Set once draining begins. */

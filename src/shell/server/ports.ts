@@ -55,8 +55,9 @@ const MIN_HANDSHAKE_TIMEOUT_MS = 6000
 export const makePorts = (context: PortsContext): ServerPorts => {
   const { backlog, configuration, config, engine, host, turn, log, statistics, transports } = context
   const { self, ensemble } = configuration
-  const buffers = bufferLimitsOf(host.machine.usableBytes, configuration.maxBufferBytes)
-  const shared = { self, dispatch: engine.dispatch, backlog, buffers, turn, log, statistics }
+  const { limits } = host
+  const buffers = bufferLimitsOf(limits, configuration.maxBufferBytes)
+  const shared = { self, dispatch: engine.dispatch, backlog, buffers, limits, turn, log, statistics }
   const member = ensemble.members.find(({ id }) => id === self)
   const addresses = memberAddresses(() => knownConfigurations(context))
   const names = startNameCache(context, addresses('quorumPort'))
@@ -91,7 +92,7 @@ export const makePorts = (context: PortsContext): ServerPorts => {
       ...shared,
       maxFrameBytes: Math.min(configuration.maxBufferBytes, LARGEST_MAX_BUFFER_BYTES),
       maxConnectionsPerHost: configuration.maxClientCnxns,
-      maxConnections: descriptorShares(host.machine.descriptors, configuration.maxCnxns).clients,
+      maxConnections: descriptorShares(host.machine.descriptors, configuration.maxCnxns, limits).clients,
       respondToWord: context.respondToWord,
       isServing: context.isServing,
     }),
@@ -115,7 +116,8 @@ const startNameCache = (context: PortsContext, addressesOf: AddressesOf): NameCa
     return [...new Set([configuration.self, ...ids])].flatMap(addressesOf).map((address) => address.host)
   }
   const isOwn = (name: string): boolean => addressesOf(configuration.self).some((address) => address.host === name)
-  const names = new NameCache({ hosts, isOwn, lookup: host.lookup, log, nowMs: () => performance.now() })
+  const { limits, lookup } = host
+  const names = new NameCache({ hosts, isOwn, limits, lookup, log, nowMs: () => performance.now() })
   names.start()
   return names
 }
@@ -137,7 +139,7 @@ export const listenOnPorts = async (
   const network = { listen: host.listen, lookup: names.lookup }
   for (const { name, address, accept } of endpointsOf(context)) {
     if (address === undefined) continue
-    const opened = await listenWithRetry(() => listen(network, address, accept, log), stopping, log)
+    const opened = await listenWithRetry(() => listen(network, address, accept, log), stopping, log, host.limits)
     if (opened === undefined) return exitCode.stopped
     if (isLeft(opened)) {
       log.error(opened.left, 'port.refused')

@@ -24,11 +24,11 @@ import type { AuditFile, HttpPorts } from '../host/extras.js'
 import { needsExtras } from '../host/extras.js'
 import type { Driver, Host } from '../host.js'
 import type { Listener } from '../network/listener.js'
-import { exitCode, limits } from '../../configuration/limits.js'
+import { exitCode } from '../../configuration/limits.js'
 import type { Transports } from '../host/transport.js'
 import { plaintextTransports } from '../host/transport.js'
 import { type Log, logAtLevel } from '../runtime/log.js'
-import { makeLoopTurn } from '../runtime/loop-turn.js'
+import { type LoopTurn, makeLoopTurn } from '../runtime/loop-turn.js'
 import { Meter } from '../../admin/meter.js'
 import { StatisticsRecorder } from '../../admin/client-statistics.js'
 import { showStorageError } from '../storage/error.js'
@@ -116,7 +116,7 @@ const ENSEMBLE_ID_BYTES = 8
 
 /** The components of one server. */
 class Shell {
-  private readonly turn = makeLoopTurn()
+  private readonly turn: LoopTurn
   private readonly listeners = new Map<PortName, Listener>()
   private readonly protocol = new ProtocolMeters(() => performance.now())
   /** Time taken to open storage, in milliseconds. */
@@ -167,7 +167,8 @@ class Shell {
   ) {
     const { auditFile, dataDir, fourLetterWords, readOnlyMode, zooCfgToRewrite } = configuration
     const { durable, found } = data.disk.recovered
-    const { turn } = this
+    const { limits } = host
+    const turn = (this.turn = makeLoopTurn(limits))
     this.loadingTime.add(performance.now() - startedAtMs)
     const statistics = (this.statistics = new StatisticsRecorder(startedAtMs))
     const config = (this.config = engineConfigOf(host, { ...configuration, ensemble: data.listed }, Date.now()))
@@ -213,16 +214,17 @@ class Shell {
     })
     if (found.isInitialized && durable.currentEpoch === 0)
       this.checkOverride = makeOverrideCheck(dataDir, engine.server().peer, log)
-    this.handOver = makeHandOver(engine, turn, (to, notification) => this.notify(to, notification))
+    this.handOver = makeHandOver(engine, turn, limits, (to, notification) => this.notify(to, notification))
     this.stalls = new StallWatch({
       config: config.core,
+      limits,
       peer: () => engine.server().peer,
       quorum: this.ports.quorum,
       isOtherImplementation: (id) => this.identity.isOtherImplementation(id),
       expire: () => engine.dispatch({ kind: 'TimerFired', timer: 'phase.limit' }),
     })
-    this.waiting = makeWaitReporter(() => this.describeWait(), log, showStatus)
-    this.committed = startCommittedRecorder(engine.server, data.disk)
+    this.waiting = makeWaitReporter(() => this.describeWait(), log, showStatus, limits)
+    this.committed = startCommittedRecorder(engine.server, data.disk, limits)
     if (auditFile !== undefined) this.audit = host.extras?.openAuditFile(auditFile, log)
     if (zooCfgToRewrite !== undefined)
       this.dynamicFile = makeDynamicFileWriter(zooCfgToRewrite, configuration, host.files, log)
@@ -513,6 +515,7 @@ class Shell {
     this.ports.election.stop()
     this.ports.names.stop()
     this.transports.stop()
+    const { limits } = this.host
     const waitMs = this.data.disk.watch.isStalled ? limits.intervalMs : limits.stopTimeoutMs
     await Promise.race([saved, new Promise((resolve) => setTimeout(resolve, waitMs).unref())])
     this.audit?.close()

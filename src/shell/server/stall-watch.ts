@@ -16,11 +16,12 @@ import type { Notification } from '../../core/message.js'
 import type { Peer } from '../../core/state.js'
 import { leaderSyncLimitMs } from '../../core/timer.js'
 import type { Round } from '../../core/vote.js'
-import { limits } from '../../configuration/limits.js'
+import type { Limits } from '../../configuration/limits.js'
 import type { QuorumPort } from '../network/quorum-port.js'
 
 export interface StallWatchOptions {
   readonly config: CoreConfig
+  readonly limits: Limits
   readonly peer: () => Peer<unknown>
   readonly quorum: Pick<QuorumPort, 'isInputPaused' | 'transferredBytes'>
   readonly isOtherImplementation: (id: ServerId) => boolean
@@ -93,7 +94,7 @@ export class StallWatch {
 
   /** Returns the time for which the first attempt may make no progress. */
   private limitMs(peer: Peer<unknown>, { isVoterStuck }: Attempt): number {
-    const { config, isOtherImplementation } = this.options
+    const { config, isOtherImplementation, limits } = this.options
     const { timing } = config
     if (isVoterStuck || lacksQuorum(config, peer))
       return Math.max(timing.syncLimit * timing.tickTimeMs, limits.intervalMs)

@@ -1,7 +1,7 @@
 /** Periodically logs why a server is not serving. */
 import { waitingFor, type WaitingPeer } from '../../server/waiting.js'
 import type { ServiceState } from '../../core/effect.js'
-import { limits } from '../../configuration/limits.js'
+import type { Limits } from '../../configuration/limits.js'
 import type { Log } from '../runtime/log.js'
 
 interface WaitingServer {
@@ -23,23 +23,21 @@ export interface WaitReporter {
   readonly stop: () => void
 }
 
-/** The time without serving after which the first line is logged, and the interval of the later ones. */
-export const FIRST_REPORT_MS = limits.timeoutMs
-export const REPORT_INTERVAL_MS = 6 * limits.timeoutMs
-
 /**
- * Logs why the server is not serving. The first line has info level, and the later ones are warnings.
+ * Logs why the server is not serving. The first line follows after `timeoutMs` and has info level. The later ones are
+ * warnings, and less frequent.
  * @param showStatus also receives each line, for the service manager
  */
 export const makeWaitReporter = (
   describe: () => string | undefined,
   log: Log,
   showStatus: (text: string) => void,
+  { timeoutMs }: Limits,
 ): WaitReporter => {
   let timer: NodeJS.Timeout | undefined
   /** Logs the current reason, if there is one, and schedules the next report. */
   const report = (isFirst: boolean): void => {
-    timer = setTimeout(report, REPORT_INTERVAL_MS, false).unref()
+    timer = setTimeout(report, 6 * timeoutMs, false).unref()
     const text = describe()
     if (text === undefined) return
     if (isFirst) log.info(text, 'quorum.awaited')
@@ -52,7 +50,7 @@ export const makeWaitReporter = (
   }
   return {
     changed: (service) => {
-      if (service.kind === 'NotServing') timer ??= setTimeout(report, FIRST_REPORT_MS, true).unref()
+      if (service.kind === 'NotServing') timer ??= setTimeout(report, timeoutMs, true).unref()
       else stop()
     },
     stop,

@@ -16,7 +16,6 @@ import { setPreviousZxid } from '../../wire/log.js'
 import { removeDurably, replaceFile } from './file-operations.js'
 import { IncomingSnapshot } from './incoming-snapshot.js'
 import { makeRecordBatch } from './log-writer.js'
-import type { WindowLimits } from './replay-window.js'
 import { showStorageError, StorageFailure, toStorageError } from './error.js'
 import { type LogDirectory, planTruncation, truncateLogs } from './logs.js'
 import { fileName, filesOf, type NamedFile } from './names.js'
@@ -32,7 +31,7 @@ import {
 } from './snapshots.js'
 
 /** `directory` holds the logs, and `dataDirectory` holds the snapshots and epochs. They may be the same directory. */
-export type Directories = LogDirectory & SnapshotDirectory & { readonly replayWindow?: WindowLimits }
+export type Directories = LogDirectory & SnapshotDirectory
 
 /**
  * Truncates the history after `point` (SYNC-9, RECV-7). Deletes later snapshots first and then later records, newest

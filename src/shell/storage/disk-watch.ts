@@ -2,7 +2,7 @@
  * Detects a disk that does not respond (RECV-14). Each file operation is timed by itself, so a task of many operations,
  * such as a snapshot, may take any time while it makes progress.
  */
-import { limits } from '../../configuration/limits.js'
+import type { Limits } from '../../configuration/limits.js'
 import type { LogAtLevel } from '../runtime/log.js'
 import type { File, FileSystem } from '../host/file-system.js'
 import { ioFailure } from './file-operations.js'
@@ -22,7 +22,10 @@ export class DiskWatch {
   private readonly operations: Operation[] = []
   private checks = 0
 
-  constructor(private readonly log: LogAtLevel) {}
+  constructor(
+    private readonly log: LogAtLevel,
+    private readonly limits: Limits,
+  ) {}
 
   /** The age of the oldest operation in progress, or 0 if the disk is idle. */
   get ageMs(): number {
@@ -45,10 +48,10 @@ export class DiskWatch {
    */
   check(timeoutMs: number): void {
     const [oldest] = this.operations
-    const waitedMs = oldest === undefined ? 0 : (this.checks - oldest.checks) * limits.intervalMs
+    const waitedMs = oldest === undefined ? 0 : (this.checks - oldest.checks) * this.limits.intervalMs
     this.checks += 1
     const wasStalled = this.isStalled
-    this.isStalled = waitedMs >= limits.diskStallMs
+    this.isStalled = waitedMs >= this.limits.diskStallMs
     if (wasStalled && !this.isStalled) this.log('info', 'the disk responds again', 'disk.resumed')
     if (oldest === undefined || !this.isStalled) return
     const message = `the disk has not responded for ${waitedMs / 1000} s`

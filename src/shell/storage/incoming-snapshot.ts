@@ -8,7 +8,6 @@ import type { Zxid } from '../../core/zxid.js'
 import { type Database, digestOf } from '../../service/database.js'
 import type { SnapshotCopy } from '../../wire/quorum.js'
 import { SnapshotSealer } from '../../wire/snapshot-file.js'
-import { limits } from '../../configuration/limits.js'
 import { fileName } from './names.js'
 import { type SnapshotDirectory, writeSnapshotBytes } from './snapshots.js'
 
@@ -25,7 +24,7 @@ export class IncomingSnapshot implements SnapshotCopy {
   private readonly temporary: string
   private readonly sealer = new SnapshotSealer(true)
   /** The bytes that wait for the disk. */
-  private readonly waiting = new Readable({ highWaterMark: limits.syncBytes, read: () => this.source.resume() })
+  private readonly waiting: Readable
   private written: Promise<void> = Promise.resolve()
 
   constructor(
@@ -34,6 +33,7 @@ export class IncomingSnapshot implements SnapshotCopy {
     private readonly source: SnapshotSource,
   ) {
     this.temporary = path.join(directory.dataDirectory, fileName('receiving-snapshot', zxid))
+    this.waiting = new Readable({ highWaterMark: directory.host.limits.syncBytes, read: () => source.resume() })
     this.waiting.push(this.sealer.header)
   }
 

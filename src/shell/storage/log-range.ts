@@ -9,7 +9,6 @@ import * as path from 'node:path'
 import { type FoundLog, type LogExtent, type LogRange, NOT_FOUND } from '../../core/log-range.js'
 import type { Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
-import { limits } from '../../configuration/limits.js'
 import type { Directories } from './cleaning.js'
 import { isDamage, showDamage } from './error.js'
 import { withFile } from './file-operations.js'
@@ -27,9 +26,6 @@ export interface LoggedTransaction {
    */
   readonly bytes: Uint8Array
 }
-
-/** The size limit of a slice. The last record of a slice may exceed it. */
-const SLICE_BYTES = limits.transitBytes / 2
 
 /** What the server knows about its log. */
 export interface KnownLog {
@@ -50,8 +46,13 @@ export const readLogRange = async function* (
   range: LogRange,
   known: KnownLog,
 ): AsyncGenerator<readonly LoggedTransaction[], void> {
-  const { fileSystem, directory } = directories
-  const scanner = new RangeScanner(new LogSequence(directories, range.after), range, known)
+  const { fileSystem, directory, host } = directories
+  const scanner = new RangeScanner(
+    new LogSequence(directories, range.after),
+    range,
+    known,
+    host.limits.transitBytes / 2,
+  )
   // Start one zxid early, so that the files include the record `after` itself.
   const beforeRange = { epoch: range.after.epoch, counter: range.after.counter - 1 }
   for (const file of logsAfter(beforeRange, await fileSystem.list(directory))) {
@@ -81,6 +82,8 @@ class RangeScanner {
     readonly history: LogSequence,
     private readonly range: LogRange,
     private readonly known: KnownLog,
+    /** The size limit of a slice. The last record of a slice may exceed it. */
+    private readonly sliceBytes: number,
   ) {}
 
   isComplete(): boolean {
@@ -95,10 +98,10 @@ class RangeScanner {
     const collect = (record: ScannedRecord): boolean => {
       if (this.isNextInRange(record)) transactions.push({ zxid: record.zxid, bytes: record.payload })
       scannedBytes += record.payload.length
-      return scannedBytes < SLICE_BYTES && !this.isComplete()
+      return scannedBytes < this.sliceBytes && !this.isComplete()
     }
     const { offset } = await this.history.scan(file, collect, from)
-    return { transactions, resumeOffset: scannedBytes >= SLICE_BYTES ? offset : undefined }
+    return { transactions, resumeOffset: scannedBytes >= this.sliceBytes ? offset : undefined }
   }
 
   /** Rethrows the failure of a scan. Reports it as damage, unless a purge, a SNAP or a concurrent write explains it. */

@@ -18,20 +18,19 @@ import {
   scanRecord,
 } from '../../wire/log.js'
 import { intAt } from '../../wire/jute.js'
-import { limits } from '../../configuration/limits.js'
+import type { Limits } from '../../configuration/limits.js'
 import { StorageFailure } from './error.js'
 import type { File } from '../host/file-system.js'
 import { classifyTail } from './tail.js'
 
-/** The initial and maximum read sizes, as in snapshots.ts. A larger record is still read whole. */
+/** The initial read size, as in snapshots.ts. It grows to `transitBytes`. A larger record is still read whole. */
 const FIRST_WINDOW_BYTES = 4096
-const WINDOW_BYTES = limits.transitBytes
 
 /**
  * The maximum number of bytes examined after a bad record. A crash can tear only one write, so this limit covers one
  * batch that ends with the largest possible record.
  */
-const MAX_TAIL_BYTES = limits.fieldBytes + 4 * limits.syncBytes
+const maxTailBytes = ({ fieldBytes, syncBytes }: Limits): number => fieldBytes + 4 * syncBytes
 
 export interface ScannedRecord {
   readonly zxid: Zxid
@@ -57,15 +56,20 @@ export type LogEnd =
  *
  * @param from the offset at which to resume an earlier scan
  */
-export const scanLog = async (file: File, onRecord: (record: ScannedRecord) => boolean, from = 0): Promise<LogEnd> => {
+export const scanLog = async (
+  file: File,
+  limits: Limits,
+  onRecord: (record: ScannedRecord) => boolean,
+  from = 0,
+): Promise<LogEnd> => {
   const size = await file.size()
-  const window = makeWindow(file, size)
-  if (from > 0) return scanRecords(file, size, window, from, onRecord)
+  const window = makeWindow(file, size, limits.transitBytes)
+  if (from > 0) return scanRecords(file, limits, size, window, from, onRecord)
   const header = await window(0, LOG_HEADER_SIZE)
   // If the first write was torn, the header is short or still zero. Test the last byte of the version, which precedes
   // the database id and is never zero in a complete header.
   if (header.length < LOG_HEADER_SIZE || header[LOG_HEADER_SIZE - 1 - DATABASE_ID_SIZE] === 0) {
-    return endAt(file, size, 0)
+    return endAt(file, limits, size, 0)
   }
   if (isLeft(decodeLogHeader(header))) {
     throw new StorageFailure({
@@ -75,12 +79,13 @@ export const scanLog = async (file: File, onRecord: (record: ScannedRecord) => b
       reason: 'not a version 2 transaction log',
     })
   }
-  return scanRecords(file, size, window, LOG_HEADER_SIZE, onRecord)
+  return scanRecords(file, limits, size, window, LOG_HEADER_SIZE, onRecord)
 }
 
 /** Passes the records from offset `from` to `onRecord`, one window at a time. Returns where and how the scan ended. */
 const scanRecords = async (
   file: File,
+  limits: Limits,
   size: number,
   window: Window,
   from: number,
@@ -93,7 +98,7 @@ const scanRecords = async (
     offset += at
     // A window ends on a record only if `onRecord` stopped the scan.
     if (scan.kind === 'Record') return { kind: 'Clean', offset }
-    if (scan.kind !== 'NeedMore') return endAt(file, size, offset)
+    if (scan.kind !== 'NeedMore') return endAt(file, limits, size, offset)
     // Bound the read by the file size, so that a corrupt length cannot cause a huge allocation.
     needed = Math.min(scan.end - at, size - offset)
   }
@@ -136,10 +141,10 @@ const zxidOf = (payload: Uint8Array): Zxid =>
   payload.length < 20 ? Zxids.ZERO : Zxids.zxid(intAt(payload, 12), intAt(payload, 16) >>> 0)
 
 /** Classifies the bytes from `offset` to the end of the file. Rejects if they are corrupt. */
-const endAt = async (file: File, size: number, offset: number): Promise<LogEnd> => {
-  const rest = await readTail(file, offset, size)
+const endAt = async (file: File, limits: Limits, size: number, offset: number): Promise<LogEnd> => {
+  const rest = await readTail(file, limits, offset, size)
   if (rest === undefined) {
-    const reason = `more than ${MAX_TAIL_BYTES} bytes follow the invalid record`
+    const reason = `more than ${maxTailBytes(limits)} bytes follow the invalid record`
     throw new StorageFailure({ kind: 'CorruptLog', path: file.path, offset, reason })
   }
   const tail = classifyTail(rest, offset)
@@ -163,8 +168,8 @@ const endAt = async (file: File, size: number, offset: number): Promise<LogEnd> 
  * Returns the last zxid that a damaged file held, or undefined if its end has no valid record. Bytes after the last
  * valid record count as one more record.
  */
-export const lastZxidIn = async (file: File): Promise<Zxid | undefined> => {
-  const end = await endOfContent(file, 0, await file.size())
+export const lastZxidIn = async (file: File, limits: Limits): Promise<Zxid | undefined> => {
+  const end = await endOfContent(file, limits, 0, await file.size())
   const bytes = new Uint8Array(Math.min(end, 2 * MAXIMUM_LOG_PAYLOAD))
   await file.read(bytes, bytes.length, end - bytes.length)
   let last: { readonly zxid: Zxid; readonly next: number } | undefined
@@ -186,32 +191,31 @@ export const previousZxidOf = async (file: File): Promise<Zxid> => {
   return previousZxidIn(header)
 }
 
-/** Reads from `offset` to the last non-zero byte. Returns undefined if that exceeds MAX_TAIL_BYTES. */
-const readTail = async (file: File, offset: number, size: number): Promise<Uint8Array | undefined> => {
-  const length = (await endOfContent(file, offset, size)) - offset
-  if (length > MAX_TAIL_BYTES) return undefined
+/** Reads from `offset` to the last non-zero byte. Returns undefined if that exceeds `maxTailBytes`. */
+const readTail = async (file: File, limits: Limits, offset: number, size: number): Promise<Uint8Array | undefined> => {
+  const length = (await endOfContent(file, limits, offset, size)) - offset
+  if (length > maxTailBytes(limits)) return undefined
   const tail = new Uint8Array(length)
   await file.read(tail, length, offset)
   return tail
 }
 
 /** Returns the position after the last non-zero byte between `offset` and `size`, or `offset` if all are zero. */
-const endOfContent = async (file: File, offset: number, size: number): Promise<number> => {
-  const chunk = new Uint8Array(Math.min(WINDOW_BYTES, size - offset))
+const endOfContent = async (file: File, limits: Limits, offset: number, size: number): Promise<number> => {
+  const chunk = new Uint8Array(Math.min(limits.transitBytes, size - offset))
+  const zeros = Buffer.alloc(chunk.length)
   for (let end = size; end > offset; end -= chunk.length) {
     const start = Math.max(offset, end - chunk.length)
-    const lastUsed = lastNonZero(chunk, await file.read(chunk, end - start, start))
+    const lastUsed = lastNonZero(chunk, await file.read(chunk, end - start, start), zeros)
     if (lastUsed >= 0) return start + lastUsed + 1
   }
   return offset
 }
 
-const ZEROS = Buffer.alloc(WINDOW_BYTES)
-
 /** Returns the index of the last non-zero byte among the first `length`, or -1 if all are zero. */
-const lastNonZero = (bytes: Uint8Array, length: number): number => {
+const lastNonZero = (bytes: Uint8Array, length: number, zeros: Buffer): number => {
   // Most chunks are preallocated zeros, and a native comparison is much faster than a loop.
-  if (ZEROS.subarray(0, length).equals(bytes.subarray(0, length))) return -1
+  if (zeros.subarray(0, length).equals(bytes.subarray(0, length))) return -1
   let index = length - 1
   while (index >= 0 && bytes[index] === 0) index -= 1
   return index
@@ -224,19 +228,19 @@ const lastNonZero = (bytes: Uint8Array, length: number): number => {
  */
 type Window = (offset: number, needed: number) => Promise<Uint8Array>
 
-/** Creates a read buffer over a file. The read size doubles with each refill, up to `WINDOW_BYTES`. */
-const makeWindow = (file: File, size: number): Window => {
+/** Creates a read buffer over a file. The read size doubles with each refill, up to `maxBytes`. */
+const makeWindow = (file: File, size: number, maxBytes: number): Window => {
   let bytes = new Uint8Array(0)
   let from = 0
   let filled = 0
-  let length = FIRST_WINDOW_BYTES
+  let length = Math.min(FIRST_WINDOW_BYTES, maxBytes)
   return async (offset, needed) => {
     // The buffer holds `filled` bytes from file offset `from`. Refill it if the request extends beyond them.
     if (offset + needed > from + filled) {
       bytes = new Uint8Array(Math.max(needed, Math.min(length, size - offset)))
       from = offset
       filled = await file.read(bytes, bytes.length, offset)
-      length = Math.min(2 * length, WINDOW_BYTES)
+      length = Math.min(2 * length, maxBytes)
     }
     return bytes.subarray(offset - from, filled)
   }

@@ -7,7 +7,6 @@ import * as path from 'node:path'
 import type { Zxid } from '../../core/zxid.js'
 import { Writer } from '../../wire/jute.js'
 import { encodeLogHeader, encodeLogRecord, LOG_HEADER_SIZE, setPreviousZxid } from '../../wire/log.js'
-import { limits } from '../../configuration/limits.js'
 import type { File, FileSystem } from '../host/file-system.js'
 import { fileName } from './names.js'
 import type { StorageStatistics } from './statistics.js'
@@ -28,7 +27,7 @@ export interface RecordBatch {
 
 /** Creates an empty batch. */
 export const makeRecordBatch = (): RecordBatch => {
-  const writer = new Writer(limits.sliceBytes)
+  const writer = new Writer()
   let count = 0
   /** Empties the batch, except for the file header. */
   const reset = (): void => {

@@ -5,7 +5,7 @@ import { isNext } from '../../core/history.js'
 import type { Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
 import { LOG_HEADER_SIZE } from '../../wire/log.js'
-import { limits } from '../../configuration/limits.js'
+import type { Host } from '../host.js'
 import { type Damage, isDamage, StorageFailure } from './error.js'
 import type { File, FileSystem } from '../host/file-system.js'
 import { removeDurably, withFile } from './file-operations.js'
@@ -13,6 +13,7 @@ import { lastZxidIn, type LogEnd, previousZxidOf, scanLog, type ScannedRecord } 
 import { filesOf, type NamedFile } from './names.js'
 
 export interface LogDirectory {
+  readonly host: Pick<Host, 'limits'>
   readonly fileSystem: FileSystem
   readonly directory: string
   readonly log: LogAtLevel
@@ -92,10 +93,11 @@ const replayFile = async (
 }
 
 /** Returns the last zxid that the logs held, despite any damage. Undefined if the newest log is unreadable. */
-export const lastLoggedZxid = async ({ fileSystem, directory }: LogDirectory): Promise<Zxid | undefined> => {
+export const lastLoggedZxid = async ({ fileSystem, directory, host }: LogDirectory): Promise<Zxid | undefined> => {
   const newest = filesOf('log', await fileSystem.list(directory)).at(-1)
   if (newest === undefined) return undefined
-  return withFile(fileSystem, path.join(directory, newest.name), lastZxidIn).catch((thrown: unknown) => {
+  const read = (file: File) => lastZxidIn(file, host.limits)
+  return withFile(fileSystem, path.join(directory, newest.name), read).catch((thrown: unknown) => {
     if (!isDamage(thrown)) throw thrown
     return undefined
   })
@@ -135,7 +137,7 @@ export class LogSequence {
         const reason = `its first record is ${Zxids.show(record.zxid)}, which does not match its name`
         throw new StorageFailure({ kind: 'CorruptFile', path: file.path, reason })
       }
-      return scanLog(file, onNamedRecord, from)
+      return scanLog(file, this.logs.host.limits, onNamedRecord, from)
     })
   }
 
@@ -174,9 +176,10 @@ const repairTail = async (logs: LogDirectory, { location, end, last }: FileEnd, 
     logs.log('info', `${location}: deleting this log file because it has no records`, 'log.removed')
     return logs.fileSystem.remove(location)
   }
+  const { syncBytes } = logs.host.limits
   await withFile(logs.fileSystem, location, async (file) => {
     if (end.kind === 'Torn') await file.truncate(end.offset)
-    if (isNewest) await rewrite(file, Math.max(0, last.offset - limits.syncBytes - LOG_HEADER_SIZE), end.offset)
+    if (isNewest) await rewrite(file, Math.max(0, last.offset - syncBytes - LOG_HEADER_SIZE), end.offset)
     await file.sync()
   })
 }

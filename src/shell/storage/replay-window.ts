@@ -21,8 +21,6 @@ import * as Zxids from '../../core/zxid.js'
 import { applyToDraft } from '../../service/apply.js'
 import { type Database, draftOf, finish } from '../../service/database.js'
 import type { Transaction } from '../../service/transaction.js'
-import type { MachineLimits } from '../host.js'
-import { memoryLimitsOf } from '../runtime/memory.js'
 import type { ScannedRecord } from './log-reader.js'
 
 /**
@@ -33,12 +31,6 @@ export interface WindowLimits {
   readonly records: number
   readonly bytes: number
 }
-
-/** Returns the default limits for a machine. */
-export const windowLimitsOf = ({ usableBytes }: MachineLimits): WindowLimits => ({
-  records: 500,
-  bytes: memoryLimitsOf(usableBytes).windowBytes / 2,
-})
 
 export interface ReplayWindow {
   readonly add: (record: ScannedRecord) => void

@@ -13,7 +13,7 @@ import {
   isCompleteSnapshotFile,
   SnapshotFileDecoder,
 } from '../../wire/snapshot-file.js'
-import { limits } from '../../configuration/limits.js'
+import type { Limits } from '../../configuration/limits.js'
 import type { Host } from '../host.js'
 import { type Compression, compressionOf, detectCompression, withoutSuffix, withSuffix } from './compression.js'
 import { StorageFailure } from './error.js'
@@ -22,7 +22,7 @@ import { type DataDirectory, withFile } from './file-operations.js'
 import { fileName, filesOf, type NamedFile } from './names.js'
 
 export interface SnapshotDirectory extends DataDirectory {
-  readonly host: Pick<Host, 'compressors' | 'extras' | 'machine'>
+  readonly host: Pick<Host, 'compressors' | 'extras' | 'limits'>
   /** The compression for new snapshots. All formats can be read. */
   readonly compression?: Compression
   /** True for a directory of backups. Their snapshots are not marked, because they have no superblock. */
@@ -39,7 +39,7 @@ export const listSnapshots = (names: readonly string[]): readonly NamedFile[] =>
 export const isSnapshotName = (name: string): boolean => listSnapshots([name]).length > 0
 
 /**
- * Writes and fsyncs a snapshot file, yielding to the event loop about every 64 KiB. The caller must sync the directory.
+ * Writes and fsyncs a snapshot file, yielding to the event loop after every slice. The caller must sync the directory.
  * A cancelled write leaves an unusable file.
  *
  * The database is immutable, so the snapshot is never fuzzy. Its name, digest and last zxid all describe the same
@@ -52,8 +52,9 @@ export const writeSnapshot = (
   database: Database,
   isCancelled = (): boolean => false,
 ): Promise<void> => {
-  const chunks = snapshotChunks(zxid, database, directory.isBackup !== true)
-  return writeSnapshotBytes(directory, location, paced(chunks, isCancelled), isCancelled)
+  const { sliceBytes } = directory.host.limits
+  const chunks = snapshotChunks(zxid, database, directory.isBackup !== true, sliceBytes)
+  return writeSnapshotBytes(directory, location, paced(chunks, sliceBytes, isCancelled), isCancelled)
 }
 
 /** Compresses, writes and fsyncs the chunks of an encoded snapshot file. The caller must sync the directory. */
@@ -63,8 +64,8 @@ export const writeSnapshotBytes = (
   chunks: AsyncIterable<Uint8Array>,
   isCancelled = (): boolean => false,
 ): Promise<void> => {
-  const write = (file: File): Promise<void> =>
-    writeInBatches(file, compression === 'none' ? chunks : host.compressors[compression].compress(chunks), isCancelled)
+  const content = () => (compression === 'none' ? chunks : host.compressors[compression].compress(chunks))
+  const write = (file: File): Promise<void> => writeInBatches(file, content(), host.limits, isCancelled)
   return withFile(fileSystem, location, write, 'replace')
 }
 
@@ -75,6 +76,7 @@ export const writeSnapshotBytes = (
 const writeInBatches = async (
   file: File,
   chunks: AsyncIterable<Uint8Array>,
+  limits: Limits,
   isCancelled: () => boolean,
 ): Promise<void> => {
   let batch = new Writer()
@@ -106,12 +108,21 @@ const writeInBatches = async (
   if (!isCancelled()) await store(batch.subarray())
 }
 
-/** Encodes a snapshot in chunks of about 64 KiB. On an empty chunk, the caller should yield to the event loop. */
-export const snapshotChunks = (zxid: Zxid, database: Database, isMarked = false): Generator<Uint8Array, void> =>
-  encodeSnapshotFile(itemsOf(database), { zxid, digest: digestOf(database) }, zxid, isMarked)
+/** Encodes a snapshot in chunks. On an empty chunk, the caller should yield to the event loop. */
+export const snapshotChunks = (
+  zxid: Zxid,
+  database: Database,
+  isMarked = false,
+  chunkBytes?: number,
+): Generator<Uint8Array, void> =>
+  encodeSnapshotFile(itemsOf(database), { zxid, digest: digestOf(database) }, zxid, isMarked, chunkBytes)
 
 /** Yields the non-empty chunks of a snapshot, and stops early if cancelled. */
-async function* paced(chunks: Iterable<Uint8Array>, isCancelled: () => boolean): AsyncGenerator<Uint8Array, void> {
+async function* paced(
+  chunks: Iterable<Uint8Array>,
+  sliceBytes: number,
+  isCancelled: () => boolean,
+): AsyncGenerator<Uint8Array, void> {
   let bytesInTurn = 0
   for (const chunk of chunks) {
     if (isCancelled()) return
@@ -119,7 +130,7 @@ async function* paced(chunks: Iterable<Uint8Array>, isCancelled: () => boolean):
     bytesInTurn += chunk.length
     // Yield to the event loop after `sliceBytes` of output, or on an empty chunk, by which the encoder requests a
     // pause.
-    if (chunk.length > 0 && bytesInTurn < limits.sliceBytes) continue
+    if (chunk.length > 0 && bytesInTurn < sliceBytes) continue
     await new Promise((resolve) => setImmediate(resolve))
     bytesInTurn = 0
   }
@@ -151,9 +162,9 @@ export const readSnapshot = (
     const size = await file.size()
     const compression = compressionOf(name)
     if (!(await isComplete(file, size, compression))) return left(INCOMPLETE[compression])
-    const { compressors, extras } = directory.host
+    const { compressors, extras, limits } = directory.host
     const fold = extras?.snapshotFold ?? databaseFold
-    const content = contentOf(file, size, compression)
+    const content = contentOf(file, size, compression, limits)
     // The size of a compressed file gives no bound on the length of a field.
     const decoder = new SnapshotFileDecoder(fold, compression === 'none' ? size : limits.fieldBytes)
     try {
@@ -170,9 +181,14 @@ export const readSnapshot = (
   })
 
 /** Yields the file's raw bytes in chunks of growing size. A chunk of an uncompressed file is valid until the next. */
-async function* contentOf(file: File, size: number, compression: Compression): AsyncGenerator<Uint8Array, void> {
+async function* contentOf(
+  file: File,
+  size: number,
+  compression: Compression,
+  limits: Limits,
+): AsyncGenerator<Uint8Array, void> {
   const sharedBuffer = new Uint8Array(Math.min(limits.transitBytes, size))
-  let length = FIRST_READ_BYTES
+  let length = Math.min(FIRST_READ_BYTES, limits.transitBytes)
   for (let position = 0; position < size; ) {
     // The decoder consumes each chunk immediately, so it can reuse one buffer. A decompressor may read ahead and needs
     // new buffers.

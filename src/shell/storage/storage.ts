@@ -23,9 +23,7 @@ import type { Transaction } from '../../service/transaction.js'
 import type { SnapshotCopy } from '../../wire/quorum.js'
 import type { Host } from '../host.js'
 import { Backlog } from '../runtime/backlog.js'
-import { limits } from '../../configuration/limits.js'
 import type { LogAtLevel } from '../runtime/log.js'
-import { memoryLimitsOf } from '../runtime/memory.js'
 import {
   type Directories,
   disposalOf,
@@ -54,7 +52,6 @@ import {
   rewriteHistory,
 } from './recovery.js'
 import { damageOf } from './verified-history.js'
-import type { WindowLimits } from './replay-window.js'
 import { Snapshotter } from './snapshotter.js'
 import { StorageStatistics } from './statistics.js'
 import { type Identity, type RecordedLoss, SuperblockWriter } from './superblock.js'
@@ -69,8 +66,6 @@ export interface StorageOptions {
   readonly snapRetainCount: number
   /** Old files are purged at startup and at this interval. 0 disables purging. */
   readonly purgeIntervalMs: number
-  /** Overrides `windowLimitsOf` in tests. */
-  readonly replayWindow?: WindowLimits
   /** If false, a machine crash may lose records that were reported as durable. */
   readonly forceSync: boolean
   /** `db.autocreate`: treats an empty directory as new, even without an `initialize` file. */
@@ -142,11 +137,11 @@ export class Storage {
     options: StorageOptions,
     private readonly on: StorageEvents,
     lock: Lock,
-    backlogBytes: number,
   ) {
-    this.backlog = new Backlog(backlogBytes)
+    const { limits } = unwatched.host
+    this.backlog = new Backlog(limits.backlogBytes)
     const { directory, log } = unwatched
-    const watch = (this.watch = new DiskWatch(log))
+    const watch = (this.watch = new DiskWatch(log, limits))
     const fileSystem = watchedFileSystem(unwatched.fileSystem, watch)
     const directories = (this.directories = { ...unwatched, fileSystem })
     this.lock = {
@@ -278,6 +273,7 @@ export class Storage {
    * overload the disk. Returns NOT_FOUND if too many are queued or if the search times out.
    */
   seekLog(range: LogRange, limit: LogExtent): Promise<FoundLog> {
+    const { limits } = this.directories.host
     // With NOT_FOUND, the learner receives a snapshot instead.
     if (this.searches >= limits.connections / 4) return Promise.resolve(NOT_FOUND)
     this.searches += 1
@@ -380,7 +376,7 @@ export class Storage {
   /** Adds the request's remaining entries to the batch. Returns false if the batch fills up before the last one. */
   private addToBatch(append: Append): boolean {
     for (let entry = append.entries[append.next]; entry !== undefined; entry = append.entries[append.next]) {
-      if (this.batch.length() >= limits.syncBytes) return false
+      if (this.batch.length() >= this.directories.host.limits.syncBytes) return false
       // Never write a log that recovery would reject.
       if (!isNext(this.end, entry.zxid)) throw outOfOrder(this.end, entry.zxid)
       this.batch.add(entry.transaction.bytes)
@@ -400,6 +396,7 @@ export class Storage {
 
   /** Reports a stalled disk, and fails if the stall lasts too long. */
   private checkDisk({ decidesAlone }: StorageOptions): void {
+    const { limits } = this.directories.host
     try {
       this.watch.check(this.backlog.isFull && !decidesAlone ? limits.fullBacklogTimeoutMs : limits.diskTimeoutMs)
     } catch (thrown) {
@@ -536,7 +533,7 @@ const checkStillHeld = (lock: Lock): Promise<void> =>
 // --- Opening
 
 /** The part of a host that storage uses. */
-export type StorageHost = Pick<Host, 'compressors' | 'extras' | 'lock' | 'machine'> & { readonly files: FileSystem }
+export type StorageHost = Pick<Host, 'compressors' | 'extras' | 'limits' | 'lock'> & { readonly files: FileSystem }
 
 /** Locks the directories and recovers their contents. On failure, releases the lock and returns the error as a Left. */
 export const openStorage = async (
@@ -561,8 +558,7 @@ export const openStorage = async (
     const statistics = new StorageStatistics()
     // A damaged file may not even have a size, which only leaves the metrics at zero.
     await statistics.measureDirectories(directories).catch(damageOf)
-    const { backlogBytes } = memoryLimitsOf(host.machine.usableBytes)
-    return right(new Storage(recovered, statistics, directories, options, on, lock, backlogBytes))
+    return right(new Storage(recovered, statistics, directories, options, on, lock))
   } catch (thrown) {
     await lock?.release()
     return left(toStorageError(thrown))
@@ -583,5 +579,4 @@ const directoriesOf = (host: StorageHost, options: StorageOptions): Directories 
   dataDirectory: path.join(path.resolve(options.dataDir), VERSION_DIRECTORY),
   log: options.log,
   compression: options.compression ?? 'none',
-  ...(options.replayWindow === undefined ? {} : { replayWindow: options.replayWindow }),
 })

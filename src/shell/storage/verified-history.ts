@@ -22,7 +22,7 @@ import { isDamage, showDamage, StorageFailure } from './error.js'
 import type { ScannedRecord } from './log-reader.js'
 import { lastLoggedZxid, type ReplayedLogs, replayLogs } from './logs.js'
 import type { NamedFile } from './names.js'
-import { makeReplayWindow, type Replayed, windowLimitsOf } from './replay-window.js'
+import { makeReplayWindow, type Replayed } from './replay-window.js'
 import { contentEnd, hasWrongDigest, listSnapshots, readSnapshot, syncSnapshot } from './snapshots.js'
 
 export interface Snapshot {
@@ -116,7 +116,8 @@ export const replayHistory = async (
   hasPeers: boolean,
 ): Promise<VerifiedHistory> => {
   const { database, base } = snapshot
-  const windowLimits = directories.replayWindow ?? windowLimitsOf(directories.host.machine)
+  const { replayRecords, windowBytes } = directories.host.limits
+  const windowLimits = { records: replayRecords, bytes: windowBytes / 2 }
   const window = makeReplayWindow(database, base, decoderOf(snapshot), windowLimits, committed)
   try {
     const { failure, ...logs } = await replayLogs(directories, base, window.add)

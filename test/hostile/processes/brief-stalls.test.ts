@@ -2,7 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, it } from 'vitest'
 import { GENERATED_TIMING } from '../../../src/configuration/generated.js'
-import { memoryLimitsOf } from '../../../src/shell/runtime/memory.js'
+import { limitsFor } from '../../../src/configuration/limits.js'
 import { connect } from '../../support/client.js'
 import { makeEnsemble } from '../../support/ensemble.js'
 import { get, withHttp } from '../../support/http.js'
@@ -60,7 +60,7 @@ it.each([
   const releases = await Promise.all(stalled.map(hangDisk))
   await client.create('/node')
   await untilAbove(stalled, 'zab_disk_operation_age_seconds', 0.2)
-  const { backlogBytes } = memoryLimitsOf(SMALL_HEAP_MIB * 2 ** 20)
+  const { backlogBytes } = limitsFor(SMALL_HEAP_MIB * 2 ** 20)
   const value = 'x'.repeat(1_000_000)
   const count = fillsBacklog ? Math.ceil((2 * backlogBytes) / value.length) : 1
   const writes = Promise.allSettled(Array.from({ length: count }, () => client.setData('/node', value)))

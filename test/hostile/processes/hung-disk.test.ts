@@ -1,6 +1,6 @@
 /** A server whose disk hangs warns, is not ready, bounds its memory, and ends if the stall continues (RECV-14). */
 import { expect, it } from 'vitest'
-import { memoryLimitsOf } from '../../../src/shell/runtime/memory.js'
+import { limitsFor } from '../../../src/configuration/limits.js'
 import { connect } from '../../support/client.js'
 import { makeEnsemble } from '../../support/ensemble.js'
 import { get, withHttp } from '../../support/http.js'
@@ -8,7 +8,7 @@ import { untilTrue } from '../../support/wait.js'
 import { hangDisk, ONE_DISK_THREAD } from './support/hang-disk.js'
 
 const HEAP_MIB = 80
-const { backlogBytes } = memoryLimitsOf(HEAP_MIB * 2 ** 20)
+const { backlogBytes } = limitsFor(HEAP_MIB * 2 ** 20)
 
 /** Starts three servers, hangs the disk of one, and connects a client to a healthy follower. */
 const start = async (role: 'leader' | 'follower') => {

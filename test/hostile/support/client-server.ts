@@ -25,6 +25,7 @@ import { withoutSecrets } from '../../../src/service/settings.js'
 import type { LogEvent } from '../../../src/server/log-event.js'
 import { tagged } from '../../support/messages.js'
 import { RawConnection } from '../../support/raw.js'
+import { hostLimits } from '../../support/limits.js'
 
 export interface Counters {
   /** The highest number of responses in one step. `maxBytes` is the highest number of response bytes in one step. */
@@ -53,7 +54,7 @@ export const startClientServer = async (limits: Partial<ServerLimits> = {}): Pro
     warn: (text: string, event: LogEvent) => warnings.put(tagged(text, event)),
     error: (text: string, event: LogEvent) => warnings.put(tagged(text, event)),
   }
-  const turn = makeLoopTurn()
+  const turn = makeLoopTurn(hostLimits)
   let responses = 0
   let bytes = 0
 
@@ -133,8 +134,9 @@ export const startClientServer = async (limits: Partial<ServerLimits> = {}): Pro
     engine.dispatch(event)
   }
   const clients = new ClientPort({
+    limits: hostLimits,
     backlog: new Backlog(Infinity),
-    buffers: bufferLimitsOf(0, 0),
+    buffers: bufferLimitsOf(hostLimits, 0),
     maxFrameBytes: 1_048_575,
     maxConnectionsPerHost: 0,
     maxConnections: Infinity,

@@ -10,6 +10,7 @@ import { NameCache } from '../../../src/shell/network/name-cache.js'
 import { hasHost, isValidForHost } from '../../../src/shell/node/tls/names.js'
 import { Authority } from '../../support/certificates.js'
 import { recordingLog } from './support.js'
+import { hostLimits } from '../../support/limits.js'
 
 interface Setting {
   readonly allowsNonMembers?: boolean
@@ -27,6 +28,7 @@ const open = ({ allowsNonMembers = false, names = new Map([['one', ['10.0.0.1']]
   const log = recordingLog()
   const lookups: string[] = []
   const { ipsOf } = new NameCache({
+    limits: hostLimits,
     hosts: () => [...hosts.values()],
     isOwn: () => false,
     log,

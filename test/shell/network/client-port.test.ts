@@ -25,6 +25,7 @@ import {
   replyOf,
 } from './support.js'
 import { eventLine } from '../../support/messages.js'
+import { hostLimits } from '../../support/limits.js'
 
 interface Setup {
   readonly port: ClientPort
@@ -46,8 +47,9 @@ const start = async (
   const events = new Mailbox<ServerEvent>()
   const log = recordingLog()
   const port: ClientPort = new ClientPort({
+    limits: hostLimits,
     backlog: options.backlog ?? new Backlog(Infinity),
-    buffers: bufferLimitsOf(0, 0),
+    buffers: bufferLimitsOf(hostLimits, 0),
     maxFrameBytes: 1 << 20,
     maxConnectionsPerHost: 0,
     maxConnections: options.maxConnections ?? Infinity,
@@ -57,7 +59,7 @@ const start = async (
     },
     isServing: () => true,
     respondToWord: options.respondToWord ?? ((word) => `answer to ${word}`),
-    turn: options.turn ?? makeLoopTurn(),
+    turn: options.turn ?? makeLoopTurn(hostLimits),
     statistics: new StatisticsRecorder(0),
     log,
   })
@@ -264,7 +266,7 @@ it.each(['a pause', 'a full backlog'])(
 
 it('dispatches only pings in a long turn, and leaves other requests to a slice', async () => {
   const slices = new Mailbox<() => void>()
-  const turn = { ...makeLoopTurn(), isLong: () => true, later: (slice: () => void) => slices.put(slice) }
+  const turn = { ...makeLoopTurn(hostLimits), isLong: () => true, later: (slice: () => void) => slices.put(slice) }
   const { number, events } = await start(undefined, { turn })
   const socket = await open(number)
   socket.write(hello)
@@ -281,7 +283,7 @@ it('dispatches only pings in a long turn, and leaves other requests to a slice',
 it('limits total input per event loop turn and eventually reads all of it', async () => {
   const clients = 20
   const read: number[] = [0]
-  const loop = makeLoopTurn((run) =>
+  const loop = makeLoopTurn(hostLimits, (run) =>
     setImmediate(() => {
       read.push(0)
       run()

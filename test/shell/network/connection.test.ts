@@ -5,6 +5,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { Connection, makeBudgets } from '../../../src/shell/network/connection.js'
 import { limits } from '../../../src/configuration/limits.js'
 import { makeLoopTurn } from '../../../src/shell/runtime/loop-turn.js'
+import { hostLimits } from '../../support/limits.js'
 
 /** A socket without a network. While `isStuck` is set, a write keeps its reference to the bytes until `drain`. */
 class FakeSocket extends Socket {
@@ -47,10 +48,11 @@ const setup = (budgets = makeBudgets(Infinity, Infinity)) => {
   // A clock that jumps makes every turn run exactly one slice.
   let nowMs = 0
   const turn = makeLoopTurn(
+    hostLimits,
     (run) => turns.push(run),
     () => ({ wallMs: 0, monotonicMs: (nowMs += limits.sliceMs) }),
   )
-  const connection = new Connection(socket, { turn, budgets })
+  const connection = new Connection(socket, { limits: hostLimits, turn, budgets })
   const reasons: (string | undefined)[] = []
   connection.onClose = (reason) => reasons.push(reason)
   const send = (text: string): void => connection.write((writer) => writer.raw(Buffer.from(text)))

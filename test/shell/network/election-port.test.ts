@@ -21,6 +21,7 @@ import {
 } from './support.js'
 import { makeLoopTurn } from '../../../src/shell/runtime/loop-turn.js'
 import { eventLine, integersIn, lineWith } from '../../support/messages.js'
+import { hostLimits } from '../../support/limits.js'
 
 interface Node {
   readonly id: ServerId
@@ -57,6 +58,7 @@ const start = async (id: ServerId, choices: Choices = {}): Promise<Node> => {
     },
   }
   const links = new ElectionPort({
+    limits: hostLimits,
     self: id,
     // The advertised port 0 cannot be dialled, so peers must use `addressesOf`.
     address: { host: '127.0.0.1', port: 0 },
@@ -64,7 +66,7 @@ const start = async (id: ServerId, choices: Choices = {}): Promise<Node> => {
       const port = ports.get(server)
       return port === undefined ? [] : (choices.hosts ?? ['127.0.0.1']).map((host) => ({ host, port }))
     },
-    turn: makeLoopTurn(),
+    turn: makeLoopTurn(hostLimits),
     transport: choices.transport ?? plaintext,
     lookup: nodeNetwork.lookup,
     admissionControl: {

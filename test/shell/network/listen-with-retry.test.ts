@@ -6,6 +6,7 @@ import { listenWithRetry } from '../../../src/shell/network/listener.js'
 import { limits } from '../../../src/configuration/limits.js'
 import type { LogEvent } from '../../../src/server/log-event.js'
 import { eventLine, tagged, lineWith } from '../../support/messages.js'
+import { hostLimits } from '../../support/limits.js'
 
 const notYet: E.Either<ListenProblem, Listener> = E.left({ kind: 'NotYet', reason: 'no address' })
 const never: E.Either<ListenProblem, Listener> = E.left({ kind: 'Never', reason: 'in use' })
@@ -23,6 +24,7 @@ const run = async (
     () => Promise.resolve(outcomeOf(++attempts)),
     stopping.signal,
     { info: record, warn: record, error: record },
+    hostLimits,
     () => {
       slept(attempts, () => stopping.abort())
       return Promise.resolve()
@@ -61,7 +63,7 @@ describe('listenWithRetry', () => {
   it('stops on shutdown even if a DNS lookup hangs', async () => {
     const stopping = new AbortController()
     const silence = { info: () => undefined, warn: () => undefined, error: () => undefined }
-    const waiting = listenWithRetry(() => new Promise(() => undefined), stopping.signal, silence)
+    const waiting = listenWithRetry(() => new Promise(() => undefined), stopping.signal, silence, hostLimits)
     stopping.abort()
     expect(await waiting).toEqual(undefined)
   })

@@ -1,8 +1,9 @@
 // Tests which lookups the cache of host names starts, and when it responds.
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { limits } from '../../../src/configuration/limits.js'
-import { NameCache, REFRESH_INTERVAL_MS } from '../../../src/shell/network/name-cache.js'
+import { NameCache } from '../../../src/shell/network/name-cache.js'
 import { recordingLog } from './support.js'
+import { hostLimits } from '../../support/limits.js'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
@@ -28,7 +29,14 @@ const open = async () => {
     return [dns.ip]
   }
   const isOwn = (host: string) => host === 'three'
-  const names = new NameCache({ hosts: () => HOSTS, isOwn, lookup, log: recordingLog(), nowMs: () => Date.now() })
+  const names = new NameCache({
+    limits: hostLimits,
+    hosts: () => HOSTS,
+    isOwn,
+    lookup,
+    log: recordingLog(),
+    nowMs: () => Date.now(),
+  })
   names.start()
   await vi.advanceTimersByTimeAsync(1)
   /** Returns the outcome of a lookup after some time. */
@@ -56,7 +64,7 @@ it('returns the last known address during a slow lookup, and its result afterwar
 it('keeps the most recent address of an unused name for an outage', async () => {
   const { dns, outcomeAfter } = await open()
   dns.ip = '10.0.0.2'
-  await vi.advanceTimersByTimeAsync(REFRESH_INTERVAL_MS + 1)
+  await vi.advanceTimersByTimeAsync(limits.nameRefreshMs + 1)
   dns.isFailing = true
   expect(await outcomeAfter(1, 'one')).toEqual(['10.0.0.2'])
 })

@@ -2,10 +2,11 @@
 import { describe, expect, it } from 'vitest'
 import { makePendingConnections } from '../../../src/shell/network/pending.js'
 import { limits } from '../../../src/configuration/limits.js'
+import { hostLimits } from '../../support/limits.js'
 
 const open = () => {
   const evicted: number[] = []
-  return { evicted, pending: makePendingConnections<number>((connection) => void evicted.push(connection)) }
+  return { evicted, pending: makePendingConnections<number>(hostLimits, (connection) => void evicted.push(connection)) }
 }
 
 describe('the set of pending connections', () => {

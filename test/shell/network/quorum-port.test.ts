@@ -17,6 +17,7 @@ import { entries, open } from '../storage/support/harness.js'
 import { listenOnLoopback, Mailbox, recordingLog, type RecordingLog } from './support.js'
 import { eventLine } from '../../support/messages.js'
 import { makeDisk } from '../../../simulation/host/disk.js'
+import { hostLimits } from '../../support/limits.js'
 
 interface End {
   readonly port: QuorumPort
@@ -37,9 +38,10 @@ const start = async (
   const events = new Mailbox<ServerEvent>()
   const log = recordingLog()
   const port: QuorumPort = new QuorumPort({
+    limits: hostLimits,
     host: nodeHost,
     backlog: new Backlog(Infinity),
-    buffers: bufferLimitsOf(0, 0),
+    buffers: bufferLimitsOf(hostLimits, 0),
     snapshots: (await open(makeDisk())).storage,
     self,
     addressesOf: (server) => {
@@ -58,7 +60,7 @@ const start = async (
       handle(event, port)
       events.put(event)
     },
-    turn: makeLoopTurn(),
+    turn: makeLoopTurn(hostLimits),
     log,
   })
   const listener = await listenOnLoopback((socket) => port.accept(socket))

@@ -1,8 +1,9 @@
 /** The limits that derive from the heap size. */
 import { expect, it } from 'vitest'
 import { oldSpaceOptionBytes } from '../../../src/shell/node/memory.js'
+import { limitsFor } from '../../../src/configuration/limits.js'
 import { costOf } from '../../../src/service/watch.js'
-import { bufferLimitsOf, memoryLimitsOf } from '../../../src/shell/runtime/memory.js'
+import { bufferLimitsOf } from '../../../src/shell/runtime/memory.js'
 
 const MIB = 2 ** 20
 
@@ -16,7 +17,7 @@ it.each([
 })
 
 it.each([16, 40, 4096])('leaves room for three trees and the backlog in %i MiB', (size) => {
-  const { backlogBytes, sessions, treeBytes } = memoryLimitsOf(size * MIB)
+  const { backlogBytes, sessions, treeBytes } = limitsFor(size * MIB)
   expect(3 * treeBytes + backlogBytes).toBeLessThan(size * MIB)
   expect(Math.min(backlogBytes, sessions, treeBytes)).toBeGreaterThan(0)
 })
@@ -24,13 +25,13 @@ it.each([16, 40, 4096])('leaves room for three trees and the backlog in %i MiB',
 it('lets the watches grow with the heap', () => {
   // Apache ZooKeeper keeps these watches in a heap of 1,000 MB.
   const watches = costOf({ size: 490_000, pathLength: 490_000 * 60 })
-  expect(memoryLimitsOf(1000 * MIB).watchBytes).toBeGreaterThan(watches)
-  expect(memoryLimitsOf(100 * MIB).watchBytes).toBeLessThan(watches)
+  expect(limitsFor(1000 * MIB).watchBytes).toBeGreaterThan(watches)
+  expect(limitsFor(100 * MIB).watchBytes).toBeLessThan(watches)
 })
 
 it('lets every buffer grow with the heap, and hold the largest request', () => {
-  const [small, large] = [bufferLimitsOf(512 * MIB, MIB), bufferLimitsOf(8192 * MIB, MIB)]
+  const [small, large] = [bufferLimitsOf(limitsFor(512 * MIB), MIB), bufferLimitsOf(limitsFor(8192 * MIB), MIB)]
   expect(large.clientsOutputBytes).toBeGreaterThan(small.clientsOutputBytes)
-  for (const bytes of Object.values(bufferLimitsOf(512 * MIB, 100 * MIB)))
+  for (const bytes of Object.values(bufferLimitsOf(limitsFor(512 * MIB), 100 * MIB)))
     expect(bytes).toBeGreaterThanOrEqual(100 * MIB)
 })

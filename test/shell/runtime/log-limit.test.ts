@@ -30,7 +30,7 @@ const noisy = (maxLines: { readonly perLevel: number; readonly perEvent: number 
     lines,
     events,
     timers,
-    log: rateLimitLog(inner, () => nowMs, setTimer, maxLines),
+    log: rateLimitLog(inner, () => nowMs, maxLines, setTimer),
     /** Moves the clock without firing timers. */
     at: (ms: number) => (nowMs = ms),
     /** Advances the clock and fires expired timers. */
@@ -43,7 +43,7 @@ const noisy = (maxLines: { readonly perLevel: number; readonly perEvent: number 
 
 describe('the log rate limiter', () => {
   it('does not retain message text', { tags: 'gate' }, () => {
-    const log = rateLimitLog(silentLog, () => 5_000)
+    const log = rateLimitLog(silentLog, () => 5_000, { perLevel: 100, perEvent: 40 })
     const length = 1_000_000
     const before = usedBytes()
     for (const letter of 'abcdefghijklmnopqrst') logAt(log, 'warn', Buffer.alloc(length, letter).toString())

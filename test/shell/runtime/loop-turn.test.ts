@@ -2,11 +2,13 @@
 import { expect, it } from 'vitest'
 import { limits } from '../../../src/configuration/limits.js'
 import { makeLoopTurn } from '../../../src/shell/runtime/loop-turn.js'
+import { hostLimits } from '../../support/limits.js'
 
 const setup = () => {
   const scheduled: (() => void)[] = []
   let readings = 0
   const turn = makeLoopTurn(
+    hostLimits,
     (run) => scheduled.push(run),
     () => ({ wallMs: ++readings, monotonicMs: readings }),
   )
@@ -37,6 +39,7 @@ it('defers outputs added during a flush to the next event loop turn', () => {
 it('reports a turn as long once it has taken several slices', () => {
   let monotonicMs = 0
   const turn = makeLoopTurn(
+    hostLimits,
     () => undefined,
     () => ({ wallMs: 0, monotonicMs }),
   )

@@ -5,12 +5,13 @@ import { zxid } from '../../../src/core/zxid.js'
 import type { Server } from '../../../src/server/server.js'
 import { startCommittedRecorder } from '../../../src/shell/server/committed-recorder.js'
 import { databaseAt } from '../storage/support/harness.js'
+import { hostLimits } from '../../support/limits.js'
 
 const recorderOf = (service: Server['service']) => {
   const noted: Zxid[] = []
   const server = { service, database: databaseAt(zxid(1, 3)) }
   const disk = { needsSnapshot: false, noteCommitted: (each: Zxid) => noted.push(each), saveSnapshot: vi.fn() }
-  return { disk, noted, ...startCommittedRecorder(() => server, disk) }
+  return { disk, noted, ...startCommittedRecorder(() => server, disk, hostLimits) }
 }
 
 it('passes the state of a serving server to storage only if that needs a snapshot', () => {

@@ -1,14 +1,13 @@
 // A server without a quorum periodically logs why it is waiting.
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import {
-  describeWait,
-  FIRST_REPORT_MS,
-  makeWaitReporter,
-  REPORT_INTERVAL_MS,
-} from '../../../src/shell/server/waiting.js'
+import { describeWait, makeWaitReporter } from '../../../src/shell/server/waiting.js'
 import { looking, peer } from '../../server/waiting-peer.js'
 import type { LogEvent } from '../../../src/server/log-event.js'
 import { eventLine, tagged } from '../../support/messages.js'
+import { hostLimits } from '../../support/limits.js'
+
+const FIRST_REPORT_MS = 5000
+const REPORT_INTERVAL_MS = 30_000
 
 describe('log messages while waiting for a quorum', () => {
   const start = (leaderRefusal?: string) => {
@@ -21,6 +20,7 @@ describe('log messages while waiting for a quorum', () => {
       () => describeWait({ peer: peer(looking([1])), leaderRefusal }),
       { info: record, warn: record, error: record },
       (text) => void statuses.push(text),
+      hostLimits,
     )
     /** Fires the pending timer and returns its delay in milliseconds. */
     const fire = (): number => {

@@ -5,7 +5,6 @@ import { zxid } from '../../../src/core/zxid.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import { limits } from '../../../src/configuration/limits.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
-import { memoryLimitsOf } from '../../../src/shell/runtime/memory.js'
 import type { FileSystem } from '../../../src/shell/host/file-system.js'
 import { databaseAt, entries, errorOf, open } from './support/harness.js'
 import { makeDisk } from '../../../simulation/host/disk.js'
@@ -86,7 +85,7 @@ it('continues after a stall that ends before the timeout', async () => {
 it('fails sooner if the backlog is full', async () => {
   const { failure, persist, storage } = await openSlow(['write'], HOUR_MS)
   void errorOf(persist(APPEND))
-  storage.backlog.add(memoryLimitsOf(nodeHost.machine.usableBytes).backlogBytes)
+  storage.backlog.add(nodeHost.limits.backlogBytes)
   await vi.advanceTimersByTimeAsync(limits.fullBacklogTimeoutMs + 2 * limits.intervalMs)
   expect(failure()).toMatchObject({ kind: 'Io', code: 'ETIMEDOUT' })
 })

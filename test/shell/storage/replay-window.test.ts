@@ -77,13 +77,13 @@ describe('the replay window', () => {
     const each = await open(disk)
     await each.append([...entries(1, 1, 30), ...entries(2, 1, 3)])
     await each.storage.close()
-    const again = await open(disk.nextProcess(), { replayWindow: { records: 5, bytes: 1_000_000 } })
+    const again = await open(disk.nextProcess(), {}, { replayRecords: 5 })
     expect(again.names()).toEqual(['1:29', '1:30', '2:1', '2:2', '2:3'])
     expect(again.storage.recovered).toMatchObject({ applied: 28, durable: { base: Zxids.zxid(1, 28) } })
     await again.append([entry(2, 4)])
   })
 
-  const few = { records: 5, bytes: 1_000_000 }
+  const few = { replayRecords: 5 }
 
   test('uses the recorded committed zxid, which a truncation keeps', async () => {
     const disk = makeDisk()
@@ -92,11 +92,11 @@ describe('the replay window', () => {
     each.storage.noteCommitted(Zxids.zxid(1, 30))
     await each.append([entry(1, 41)])
     await each.storage.close()
-    const again = await open(disk.nextProcess(), { replayWindow: few })
+    const again = await open(disk.nextProcess(), {}, few)
     expect(again.storage.recovered).toMatchObject({ applied: 30, durable: { base: Zxids.zxid(1, 30) } })
     await again.persist({ kind: 'Truncate', zxid: Zxids.zxid(1, 35) })
     await again.storage.close()
-    const third = await open(disk.nextProcess(), { replayWindow: few })
+    const third = await open(disk.nextProcess(), {}, few)
     expect(third.storage.recovered).toMatchObject({ applied: 30, durable: { base: Zxids.zxid(1, 30) } })
     expect(third.names()).toHaveLength(5)
   })
@@ -106,13 +106,13 @@ describe('the replay window', () => {
     const each = await open(disk)
     await each.append(entries(1, 1, 40))
     await each.storage.close()
-    const options = { replayWindow: few, decidesAlone: true }
-    const own = await open(disk.nextProcess(), options)
+    const options = { decidesAlone: true }
+    const own = await open(disk.nextProcess(), options, few)
     expect(own.storage.recovered.applied).toBe(0)
     await own.storage.close()
     const unmarked = Array.from(snapshotChunks(Zxids.ZERO, Databases.empty, false), (chunk) => chunk.slice())
     disk.put('/data/version-2/snapshot.0', Buffer.concat(unmarked))
-    const again = await open(disk.nextProcess(), options)
+    const again = await open(disk.nextProcess(), options, few)
     expect(again.storage.recovered).toMatchObject({ applied: 35, durable: { base: Zxids.zxid(1, 35) } })
   })
 

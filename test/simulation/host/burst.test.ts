@@ -8,20 +8,20 @@ import { create } from '../../../simulation/host/clients.js'
 import type { HostPatch } from '../../../simulation/host/server.js'
 import { ENTRY_BYTES } from '../../../src/server/limits.js'
 import { addWatchMode } from '../../../src/service/watcher-type.js'
-import { memoryLimitsOf } from '../../../src/shell/runtime/memory.js'
+import { limitsFor } from '../../../src/configuration/limits.js'
 import { alarmsIn, simulate } from './scenario.js'
 
 const USABLE_BYTES = 6 << 20
 const WRITES = 3000
 const IN_FLIGHT = 500
 
-const withSmallHeap: HostPatch = (host) => ({ ...host, machine: { ...host.machine, usableBytes: USABLE_BYTES } })
+const withSmallHeap: HostPatch = (host) => ({ ...host, limits: limitsFor(USABLE_BYTES) })
 
 it('bounds the transactions that a leader has not applied, and keeps its followers', () =>
   simulate({ patch: withSmallHeap, settings: 'maxClientCnxns=0' }, async (zab) => {
     await zab.serve(1, 2, 3)
     await zab.logs(3, 'election.leads')
-    const { applyCredit, backlogBytes } = memoryLimitsOf(USABLE_BYTES)
+    const { applyCredit, backlogBytes } = limitsFor(USABLE_BYTES)
     // With this many watchers, the leader applies one transaction per turn.
     const watchers = Array.from({ length: applyCredit }, () => zab.connect(3))
     await Promise.all(watchers.map((each) => each.request({ op: 'addWatch', path: '/', mode: addWatchMode.recursive })))

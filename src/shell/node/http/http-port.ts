@@ -55,7 +55,7 @@ export interface HttpPort {
 /** Starts the HTTP server. Returns Left if it cannot listen on the address. */
 export const openHttpPort = async (options: HttpPortOptions): Promise<Either<ListenProblem, HttpPort>> => {
   /** The oldest idle connection is evicted at the limit. Otherwise idle clients could make a liveness probe fail. */
-  const pending = makePendingConnections<Socket>((socket) => socket.destroy())
+  const pending = makePendingConnections<Socket>(limits, (socket) => socket.destroy())
   const active: ActiveConnections = new Map()
   const server = makeServer(options, active)
   /** Waits for the TLS handshake and the request headers, within a timeout. Then passes the socket to Node's server. */

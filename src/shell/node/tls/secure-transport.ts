@@ -65,7 +65,9 @@ class Handshakes {
   readonly server: Server
   /** Keyed by both endpoints, because Node does not expose the TCP socket underneath a TLS socket. */
   private readonly handshakes = new Map<string, PendingHandshake>()
-  private readonly pending = makePendingConnections<string>((endpoints, reason) => this.refuse(endpoints, reason))
+  private readonly pending = makePendingConnections<string>(limits, (endpoints, reason) =>
+    this.refuse(endpoints, reason),
+  )
   /** Connections that are queued for a handshake, with the first bytes that they have sent. */
   private readonly waiting: { readonly accepted: Socket; readonly endpoints: string; readonly head: Uint8Array }[] = []
   private readonly warn: (text: string) => void

@@ -18,6 +18,7 @@ import { databaseFold } from '../../../../src/service/snapshot.js'
 import { silentLog } from '../../../../src/shell/runtime/log.js'
 import { makeLoopTurn } from '../../../../src/shell/runtime/loop-turn.js'
 import type { Ports } from './ports.js'
+import { hostLimits } from '../../../support/limits.js'
 
 /** The impostor's behaviour after a learner has sent ACKEPOCH. */
 export type Behaviour = (learner: Socket, epoch: number) => void
@@ -66,10 +67,11 @@ export const impersonate = async (
     links.send(to, encodeNotification({ state, vote, round, configurationVersion: ZERO }, 'version=0'))
   }
   const links = new ElectionPort({
+    limits: hostLimits,
     self: id,
     address: own.election,
     addressesOf: (server) => [others.get(server) ?? []].flat(),
-    turn: makeLoopTurn(),
+    turn: makeLoopTurn(hostLimits),
     handshakeTimeoutMs: 5_000,
     lookup: nodeNetwork.lookup,
     received: (from, payload) => {

@@ -10,6 +10,7 @@ import { get } from '../../../support/http.js'
 import { untilTrue } from '../../../support/wait.js'
 import { closed, open, recordingLog } from '../../network/support.js'
 import { messageWith } from '../../../support/messages.js'
+import { hostLimits } from '../../../support/limits.js'
 
 /** Enough chunks to fill the socket buffers. */
 const PIECES = 400
@@ -28,7 +29,7 @@ const start = async (handle: HttpPortOptions['handle'], port = 0, idleTimeoutMs 
     transport: plaintext,
     idleTimeoutMs,
     handle,
-    turn: makeLoopTurn(),
+    turn: makeLoopTurn(hostLimits),
     log,
   })
   if (isLeft(http)) throw new Error(http.left.reason)

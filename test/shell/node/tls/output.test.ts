@@ -11,6 +11,7 @@ import { limits } from '../../../../src/configuration/limits.js'
 import { makeLoopTurn } from '../../../../src/shell/runtime/loop-turn.js'
 import { Authority, storeAt } from '../../../support/certificates.js'
 import { settingsFor } from './support.js'
+import { hostLimits } from '../../../support/limits.js'
 
 const directory = mkdtempSync(join(tmpdir(), 'zab-tls-output-'))
 afterAll(() => rmSync(directory, { recursive: true, force: true }))
@@ -32,7 +33,7 @@ const messages = Array.from({ length: MESSAGES }, (_, number) => message(number)
 
 /** Sends one to three messages per turn, with back-pressure. Every fiftieth message is sent as a stream. */
 const sendAll = (socket: TLSSocket): void => {
-  const output = new Connection(socket, { turn: makeLoopTurn() })
+  const output = new Connection(socket, { limits: hostLimits, turn: makeLoopTurn(hostLimits) })
   let next = 0
   const sendNext = (): void => {
     for (let more = 1 + (next % 3); more > 0 && next < MESSAGES && output.unsentBytes < MAX_PENDING_BYTES; more--) {

@@ -10,6 +10,7 @@ import type { Database } from '../../../../src/service/database.js'
 import * as Databases from '../../../../src/service/database.js'
 import { itemsOf } from '../../../../src/service/snapshot.js'
 import type { Transaction } from '../../../../src/service/transaction.js'
+import type { Limits } from '../../../../src/configuration/limits.js'
 import { nodeHost } from '../../../../src/shell/node/host.js'
 import type { StorageError } from '../../../../src/shell/storage/error.js'
 import { StorageFailure, toStorageError } from '../../../../src/shell/storage/error.js'
@@ -139,9 +140,14 @@ export const watch = (): {
 const NO_LOCK: Lock = { check: () => Promise.resolve(), release: () => Promise.resolve() }
 
 /** Opens storage without a lock. Rejects with a StorageFailure. */
-export const open = async (fileSystem: FileSystem, options: Partial<StorageOptions> = {}): Promise<Opened> => {
+export const open = async (
+  fileSystem: FileSystem,
+  options: Partial<StorageOptions> = {},
+  overrides: Partial<Limits> = {},
+): Promise<Opened> => {
   const { on, bind } = watch()
-  const host = { ...nodeHost, files: fileSystem, lock: () => Promise.resolve(NO_LOCK) }
+  const limits = { ...nodeHost.limits, ...overrides }
+  const host = { ...nodeHost, limits, files: fileSystem, lock: () => Promise.resolve(NO_LOCK) }
   const opened = await openStorage(host, { ...defaultOptions, ...options }, on)
   if (isLeft(opened)) throw new StorageFailure(opened.left)
   return bind(opened.right)
