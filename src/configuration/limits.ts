@@ -39,6 +39,11 @@ export const limits = {
   lineCharacters: sliceBytes / 16,
   /** The committed records that recovery keeps in memory for a DIFF. */
   replayRecords: defaultLimits.committedWindow,
+  /**
+   * The number of new log records after which a failed snapshot is retried (1% of the default `snapCount`). An idle
+   * server does not retry, so it does not keep logging the error.
+   */
+  snapshotRetryRecords: 1000,
 
   // --- Connections. At the limit, the oldest or least useful one is evicted.
 

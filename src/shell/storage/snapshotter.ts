@@ -10,12 +10,6 @@ import { renameToSnapshot, writeSnapshot } from './snapshots.js'
 import type { StorageStatistics } from './statistics.js'
 import type { SuperblockWriter } from './superblock.js'
 
-/**
- * The number of new log records after which a failed snapshot is retried (1% of the default `snapCount`). An idle
- * server does not retry, so it does not keep logging the error.
- */
-export const SNAPSHOT_RETRY_RECORDS = 1000
-
 interface Job {
   readonly zxid: Zxid
   readonly database: Database
@@ -114,7 +108,7 @@ export class Snapshotter {
     const { directories, statistics } = this
     statistics.failedSnapshots += 1
     statistics.failedSnapshotsInARow += 1
-    this.retry = { job, records: statistics.records + SNAPSHOT_RETRY_RECORDS }
+    this.retry = { job, records: statistics.records + directories.host.limits.snapshotRetryRecords }
     const count =
       statistics.failedSnapshotsInARow > 1 ? ` (${statistics.failedSnapshotsInARow} consecutive failures)` : ''
     const reason = showStorageError(toStorageError(thrown))

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import * as Zxids from '../../../src/core/zxid.js'
 import { remedyFor, showStorageError } from '../../../src/shell/storage/error.js'
-import { SNAPSHOT_RETRY_RECORDS } from '../../../src/shell/storage/snapshotter.js'
+import { limits } from '../../../src/configuration/limits.js'
 import { messageWith } from '../../support/messages.js'
 import type { LoggedLine } from './support/harness.js'
 import { databaseAt, entries, errorOf, open } from './support/harness.js'
@@ -94,8 +94,8 @@ describe('RECV-14: storage after an I/O error', () => {
     each.storage.saveSnapshot(Zxids.zxid(1, 2), databaseAt(Zxids.zxid(1, 2)))
     await each.persist({ kind: 'AcceptedEpoch', epoch: 1 })
     for (let round = 0; round < 3; round += 1) {
-      const from = 3 + round * SNAPSHOT_RETRY_RECORDS
-      await each.append(entries(1, from, from + SNAPSHOT_RETRY_RECORDS - 1))
+      const from = 3 + round * limits.snapshotRetryRecords
+      await each.append(entries(1, from, from + limits.snapshotRetryRecords - 1))
       for (let epoch = 2; epoch < 9; epoch += 1)
         await each.persist({ kind: 'AcceptedEpoch', epoch: epoch + 10 * round })
     }
@@ -106,7 +106,7 @@ describe('RECV-14: storage after an I/O error', () => {
     expect(each.storage.statistics).toMatchObject({ failedSnapshots: 4, failedSnapshotsInARow: 4, snapshots: 0 })
     expect(disk.listing()).toEqual(expect.arrayContaining([...before]))
     await each.storage.close()
-    expect((await open(disk.nextProcess())).names()).toHaveLength(2 + 3 * SNAPSHOT_RETRY_RECORDS)
+    expect((await open(disk.nextProcess())).names()).toHaveLength(2 + 3 * limits.snapshotRetryRecords)
   })
 
   test('skips fsync when forceSync is off, so a crash can lose records', async () => {
