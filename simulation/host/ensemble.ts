@@ -42,6 +42,7 @@ export class Ensemble {
       syncMs: id === schedule.slowDiskOf ? STEADY_SLOW_SYNC_MS : syncMicros / 1000,
       memoryBytes: 1024 * memoryKiB,
       tearsSectors: schedule.tearsSectors === true,
+      limits: schedule.limits,
     })
     this.loop = network.loop
     this.links = makeLinks(this.loop.random)

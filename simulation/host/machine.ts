@@ -6,6 +6,7 @@ import { keepSectors, keepSome, makeDisk } from './disk.js'
 import type { EventLoop, Process } from './event-loop.js'
 import type { Node, SimulatedNetwork } from './network.js'
 import { DESCRIPTORS, ProcessFiles } from './process-files.js'
+import type { SmallLimits } from './small-limits.js'
 
 export interface Hardware {
   /** The typical duration of an fsync. */
@@ -13,6 +14,7 @@ export interface Hardware {
   readonly memoryBytes: number
   /** True if a power cut may keep any sectors of a write, and not only a prefix. */
   readonly tearsSectors?: boolean
+  readonly limits?: SmallLimits | undefined
 }
 
 export class Machine {
@@ -82,7 +84,7 @@ export class Machine {
       randomBytes: (count) => Uint8Array.from({ length: count }, () => this.loop.random.below(256)),
       compressors: { gz: gzip, snappy: { compress: lacksSnappy, decompress: lacksSnappy } },
       machine: { memoryBytes, heapBytes: memoryBytes, descriptors: DESCRIPTORS },
-      limits: limitsFor(memoryBytes),
+      limits: { ...limitsFor(memoryBytes), ...this.hardware.limits },
     }
   }
 

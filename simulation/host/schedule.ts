@@ -8,6 +8,7 @@ import { showCommand } from '../world/command.js'
 import type { AnyFault } from '../world/faults.js'
 import { faultOf } from '../world/faults.js'
 import { MAX_NUMBER, serverFaultFields } from '../world/scenario/command-codec.js'
+import { type SmallLimits, smallLimits } from './small-limits.js'
 
 export interface HostSchedule {
   readonly level: 'host'
@@ -34,6 +35,7 @@ export interface HostSchedule {
   readonly tearsSectors?: true
   /** The memory of each server, from which it derives its limits. */
   readonly memoryKiB?: number
+  readonly limits?: SmallLimits
   readonly commands: readonly HostCommand[]
   /** The fingerprint of the original run. A mismatch on replay means that the code has changed. */
   readonly fingerprint?: number
@@ -228,6 +230,7 @@ export const describeHostSettings = (schedule: HostSchedule): readonly string[] 
     schedule.slowDiskOf && `an fsync of server ${schedule.slowDiskOf} takes about ${STEADY_SLOW_SYNC_MS} ms`,
     schedule.tearsSectors && 'a power cut keeps any sectors of an unfinished write',
     memoryKiB && `each server has ${memoryKiB} KiB of memory`,
+    ...Object.entries(schedule.limits ?? {}).map(([name, value]) => `the limit ${name} is ${value}`),
   ].filter((line) => typeof line === 'string')
 }
 
@@ -289,6 +292,7 @@ export const hostSchedule = record<HostSchedule>('a schedule', {
   slowDiskOf: optional(server),
   tearsSectors: flag,
   memoryKiB: optional(wholeNumber(1024, MAX_NUMBER)),
+  limits: optional(smallLimits),
   commands: t.readonlyArray(hostCommand, 'a list of commands'),
   fingerprint: optional(number),
 })

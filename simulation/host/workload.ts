@@ -25,6 +25,8 @@ const SESSION_TIMEOUT_MS = 10_000
 /** The time after which a writer gives up, counted from its last request. */
 const WRITE_LIMIT_MS = 5000
 
+const PIPELINED_READS = 8
+
 const showWrite = ([name, zxid]: readonly [string, Zxid]): string => `${PARENT}/${name} at ${Zxids.show(zxid)}`
 
 export class Workload {
@@ -214,6 +216,12 @@ export class Workload {
       [create(`${path}/child`), { op: 'delete', path: `${path}/child`, version: -1 }],
       [{ op: 'getData', path: SHARED, watch: false }],
       [{ op: 'sync', path: '/' }],
+      // These reads wait for the creation, so the server has their large and small replies at once.
+      Array.from({ length: PIPELINED_READS }, (_, nth) => ({
+        op: nth % 3 === 2 ? 'exists' : 'getData',
+        path,
+        watch: false,
+      })),
     ])
   }
 }

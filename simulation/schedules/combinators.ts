@@ -21,6 +21,14 @@ export const merged = <A extends object, B extends object>(
   second: fc.Arbitrary<B>,
 ): fc.Arbitrary<A & B> => fc.tuple(first, second).map(([one, other]) => ({ ...one, ...other }))
 
+/** Generates a subset that includes each element with probability 1/`oneIn`. */
+export const subset = <A>(
+  elements: readonly (readonly [oneIn: number, element: fc.Arbitrary<A>])[],
+): fc.Arbitrary<A[]> =>
+  fc
+    .tuple(...elements.map(([oneIn, element]) => fc.tuple(between(1, oneIn), element)))
+    .map((all) => all.filter(([roll]) => roll === 1).map(([, element]) => element))
+
 /** Returns the value that the arbitrary generates from this seed. */
 export const sample = <A>(arbitrary: fc.Arbitrary<A>, seed: number): A => {
   const [value] = fc.sample(arbitrary, { seed, numRuns: 1, unbiased: true })

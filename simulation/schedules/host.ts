@@ -13,9 +13,10 @@ import { zooCfgOf } from '../host/installation.js'
 import { FREQUENT_PURGES } from '../host/promises.js'
 import type { Damage, HostCommand, HostSchedule } from '../host/schedule.js'
 import { DAMAGE_FAULTS, faultsOf, hostCommand, hostSchedule } from '../host/schedule.js'
+import { SMALL_LIMITS } from '../host/small-limits.js'
 import type { AnyFault } from '../world/faults.js'
 import { hostFaultGroups } from '../world/faults.js'
-import { between, merged, objects, weighted } from './combinators.js'
+import { between, merged, objects, subset, weighted } from './combinators.js'
 import type { Steps } from './episodes.js'
 import { sequence } from './episodes.js'
 import { faults as worldFaults, targetsOf } from './faults.js'
@@ -143,6 +144,19 @@ const SETTINGS: readonly (readonly string[])[] = [
   ['', '', '', 'globalOutstandingLimit=2'],
 ]
 
+/** Shrinks few, half or all of the limits. Some paths need several small limits, and a small one can block others. */
+const smallLimits: fc.Arbitrary<Partial<Setup>> = fc
+  .constantFrom(4, 2, 2, 1)
+  .chain((oneIn) =>
+    subset(
+      Object.entries(SMALL_LIMITS).map(([name, values]) => [
+        oneIn,
+        fc.tuple(fc.constant(name), fc.constantFrom<number>(...values)),
+      ]),
+    ),
+  )
+  .map((pairs) => ({ limits: Object.fromEntries(pairs) }))
+
 const setups = (voters: number | undefined, observers: number, enabled: Enabled): fc.Arbitrary<Setup> => {
   const reconfiguration = enabled.has('reconfigure') ? [] : [['', '', '', 'reconfigEnabled=false']]
   const settings = fc.tuple(timings, ...[...SETTINGS, ...reconfiguration].map((values) => fc.constantFrom(...values)))
@@ -168,7 +182,8 @@ const setups = (voters: number | undefined, observers: number, enabled: Enabled)
       settings: settings.map((all) => all.filter((pairs) => pairs !== '')),
     },
   )
-  return options.reduce<fc.Arbitrary<Setup>>((setup, each) => merged(setup, fc.constantFrom(...each)), required)
+  const limited = merged(required, weighted([1, fc.constant({})], [2, smallLimits]))
+  return options.reduce<fc.Arbitrary<Setup>>((setup, each) => merged(setup, fc.constantFrom(...each)), limited)
 }
 
 // --- Rounds

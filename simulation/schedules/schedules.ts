@@ -14,7 +14,7 @@ import type { Schedule } from '../checks/schedule.js'
 import type { ServiceProfile } from '../world/service-profile.js'
 import { features, limitNames, limitRanges } from '../world/service-profile.js'
 import type { Groups } from '../world/quorums.js'
-import { between, merged, objects, weighted } from './combinators.js'
+import { between, merged, objects, subset, weighted } from './combinators.js'
 import type { WorkloadName } from './workloads/workloads.js'
 import { COMMANDS_PER_SCHEDULE, workloads } from './workloads/workloads.js'
 
@@ -148,12 +148,6 @@ const highEpochs = (): Conditions => {
   const countersUsed = weighted([2, between(2 ** 31 - 9, 2 ** 31 - 2)], [1, between(MAX_COUNTER - 20, MAX_COUNTER - 5)])
   return weighted([1, objects({}, { epochsUsed })], [3, objects({}, { epochsUsed, countersUsed })])
 }
-
-/** Generates a subset that includes each element with probability 1/`oneIn`. */
-const subset = <A>(elements: readonly (readonly [oneIn: number, element: fc.Arbitrary<A>])[]): fc.Arbitrary<A[]> =>
-  fc
-    .tuple(...elements.map(([oneIn, element]) => fc.tuple(between(1, oneIn), element)))
-    .map((all) => all.filter(([roll]) => roll === 1).map(([, element]) => element))
 
 /** The features that change how sessions work. They are drawn more often than the others. */
 const SESSION_FEATURES: ServiceProfile['features'] = ['localSessions', 'upgradedSessions', 'readOnlyMode']
