@@ -15,6 +15,7 @@ import { damageFiles, excuseForReplacement, excuseForServer, replaceData } from 
 import { Ensemble } from './ensemble.js'
 import { EventLoop, TooLong } from './event-loop.js'
 import type { Excuse } from './excuses.js'
+import { connectIdly } from './idle.js'
 import { inject } from './inject.js'
 import { competeForLocks } from './lock.js'
 import type { Machine } from './machine.js'
@@ -167,6 +168,7 @@ class Runner {
       case 'roam':
         return void this.roaming.roam(command.count)
       case 'check':
+        for (const server of ensemble.servers) connectIdly(ensemble, this.network, server)
         if ((await this.read(serversThatMustServe(ensemble))) || command.orStartAll !== true) return
         ensemble.log.note('essential', 'no server serves, so the operator starts all')
         for (const server of ensemble.members()) server.start()

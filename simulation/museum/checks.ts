@@ -44,6 +44,7 @@ const invariantTitles: Readonly<Record<string, string>> = {
   TIMER: 'A timer fires when it is due, unless it was cancelled.',
   NOTIFICATION: 'The last notification arrives, and no stale vote does.',
   'CLIENT-PORT': 'The client port passes on every request and response.',
+  IDLE: 'A server closes a connection that never sends a byte.',
   'NO-EXIT': 'A server exits after SIGTERM.',
   'DISK-USE': 'An idle server has the snapshots and logs that it needs, and no others.',
 }

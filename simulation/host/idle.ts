@@ -1,0 +1,25 @@
+/** Opens connections that never send a byte, as a port scanner does, and checks that the server closes them. */
+import type { Network } from '../../src/shell/host.js'
+import type { Ensemble } from './ensemble.js'
+import { PORTS } from './installation.js'
+import type { Server } from './server.js'
+import { TcpSocket } from './tcp-socket.js'
+
+/** Exceeds the time to request a session, and the three ticks in which a peer must identify itself. */
+const LIMIT_MS = 11_000
+
+/** Connects to every port of a server, and returns at once. */
+export const connectIdly = ({ log, loop }: Ensemble, network: Network, { id, machine }: Server): void => {
+  for (const [name, port] of Object.entries(PORTS)) {
+    const socket = network.dial({ host: machine.node.ip, port }, () => {
+      const sinceMs = loop.nowMs
+      loop.schedule(loop.main, LIMIT_MS, () => {
+        const isOpen = socket instanceof TcpSocket && socket.peer?.isClosed === false
+        const wasPaused = (machine.process?.pausedUntilMs ?? 0) > sinceMs
+        if (isOpen && !wasPaused) log.report('IDLE', `server ${id} keeps a silent connection to its ${name} port`)
+        socket.destroy()
+      })
+    })
+    socket.on('error', () => undefined)
+  }
+}
