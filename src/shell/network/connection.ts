@@ -177,9 +177,13 @@ export class Connection {
     return this.socket.writableLength + this.encodedBytes + this.batch.length
   }
 
-  /** True while the peer is too far behind for the caller to produce optional output. */
+  /**
+   * True while the peer is too far behind for the caller to produce optional output. `onDrain` follows when this ends.
+   * The socket's own buffer therefore counts only if the socket will report that it has drained.
+   */
   get isCongested(): boolean {
-    return this.streams.length > 0 || this.unsentBytes > this.options.limits.transitBytes
+    const bytes = this.socket.writableNeedDrain ? this.unsentBytes : this.batch.length
+    return this.streams.length > 0 || bytes > this.options.limits.transitBytes
   }
 
   /** Encodes a message, which is sent at the end of this event loop turn. */

@@ -42,7 +42,7 @@ class FakeSocket extends Socket {
   }
 }
 
-const setup = (budgets = makeBudgets(Infinity, Infinity)) => {
+const setup = (budgets = makeBudgets(Infinity, Infinity), transitBytes = limits.transitBytes) => {
   const turns: (() => void)[] = []
   const socket = new FakeSocket()
   // A clock that jumps makes every turn run exactly one slice.
@@ -52,7 +52,7 @@ const setup = (budgets = makeBudgets(Infinity, Infinity)) => {
     (run) => turns.push(run),
     () => ({ wallMs: 0, monotonicMs: (nowMs += limits.sliceMs) }),
   )
-  const connection = new Connection(socket, { limits: hostLimits, turn, budgets })
+  const connection = new Connection(socket, { limits: { ...hostLimits, transitBytes }, turn, budgets })
   const reasons: (string | undefined)[] = []
   connection.onClose = (reason) => reasons.push(reason)
   const send = (text: string): void => connection.write((writer) => writer.raw(Buffer.from(text)))
@@ -85,6 +85,15 @@ describe('messages', () => {
     await endTurn()
     connection.write(({ capacity }) => expect(capacity).toBeLessThanOrEqual(limits.sliceBytes))
     expect.assertions(1)
+  })
+
+  it('cause no congestion whose end the socket would not report', async () => {
+    const { connection, socket, send, endTurn } = setup(undefined, 10)
+    socket.isStuck = true
+    send('x'.repeat(11))
+    expect(connection.isCongested).toBe(true)
+    await endTurn()
+    expect([socket.writableNeedDrain, connection.isCongested]).toEqual([false, false])
   })
 
   it('cause congestion and are charged to the budget until the socket drains', async () => {
