@@ -125,10 +125,8 @@ export const excuses = {
     sentence: 'A server skips a snapshot while it still writes the previous one, and takes the next after more writes.',
   },
   noPurge: { page: 'docs/operate.md', sentence: 'Both need more for the files that accumulate between two purges.' },
-  tornWrite: {
-    page: 'proofs/README.md',
-    sentence: 'It can mistake a power failure for damage,',
-  },
+
+  // --- Locks
   waitingPackets: {
     page: 'docs/guarantees.md',
     sentence:

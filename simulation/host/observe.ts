@@ -33,8 +33,6 @@ export interface HostHooks extends Pick<WorldHooks, 'beforeEffect' | 'stopped'> 
   readonly stepped?: (step: HostStep) => void
   /** Called when a process has dialled a socket, or has passed an accepted one to its server. */
   readonly opened?: (id: ServerId, socket: TcpSocket) => void
-  /** Called when a schedule has damaged or replaced files of the server. */
-  readonly damaged?: (id: ServerId) => void
 }
 
 /** Returns the host of one process, whose driver and network call the hooks. */

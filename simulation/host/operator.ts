@@ -95,13 +95,12 @@ const tryToReconfigure = async (ensemble: Ensemble, network: Network, wanted: Me
 }
 
 /** Repairs what no server can: it restores a damaged configuration, and wipes foreign data. */
-export const intervene = async ({ hooks, log }: Ensemble, server: Server): Promise<void> => {
+export const intervene = async ({ log }: Ensemble, server: Server): Promise<void> => {
   if (!server.needsOperator) return
   const action = server.hasForeignData ? 'wipes' : 'restores the configuration of'
   log.note('essential', `the operator ${action} server ${server.id}`)
   server.stop('kill')
   if (server.hasForeignData) await replaceData(server)
-  for (const each of hooks) each.damaged?.(server.id)
   for (const [path, content] of server.lostConfiguration) server.machine.disk.put(path, content)
   server.hasForeignData = false
   server.lostConfiguration.clear()

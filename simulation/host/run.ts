@@ -142,9 +142,7 @@ class Runner {
   private async perform(command: HostCommand): Promise<void> {
     const { ensemble } = this
     if (command.kind === 'damage' || command.kind === 'replaceData') {
-      const effect = await this.damage(command)
-      if (effect !== undefined) for (const each of ensemble.hooks) each.damaged?.(command.server)
-      this.record(command, effect)
+      this.record(command, await this.damage(command))
       return
     }
     const isRefused = command.kind === 'setMembers' && !canReconfigure(ensemble, command)

@@ -55,6 +55,8 @@ export class Server {
   isStopping = false
   /** True while the process has not finished its startup. */
   isStarting = false
+  /** The number of damages so far, and the number before the latest start. */
+  readonly damages = { total: 0, beforeStart: 0 }
   /** True from the arrival of foreign data until the server serves again. Until then, peers may report it. */
   private wasForeign = false
   /** True from a power cut that may have torn sectors until the server serves again. */
@@ -101,6 +103,7 @@ export class Server {
   /** Records damage to a file, or by default the replacement of all data files. */
   noteDamage(path?: string): void {
     this.damage = 'unread'
+    this.damages.total += 1
     this.wasForeign ||= this.hasForeignData
     if (path === undefined) this.damagedHistory = []
     else if (isHistory(path)) this.damagedHistory = this.machine.disk.paths().filter(isHistory)
@@ -120,6 +123,7 @@ export class Server {
     this.shutdown = new AbortController()
     this.isStopping = false
     this.isStarting = true
+    this.damages.beforeStart = this.damages.total
     if (this.damage === 'unread') this.damage = 'found'
     this.machine.spawn(
       async (host) =>

@@ -17,6 +17,9 @@ export interface Context {
   /** Reports a violation by this server. `what` continues the words "server 1". */
   readonly report: (clause: string, what: string) => void
   promised: PromisedDisk
-  /** True from damage to the server's files until its next start. */
-  isTampered: boolean
+  /** The number of the server's damages that `promised` reflects, because a later start has reported their result. */
+  knownDamages: number
 }
+
+/** Returns whether damage may have changed the server's files since storage last reported them. */
+export const isTampered = ({ knownDamages, server }: Context): boolean => server.damages.total > knownDamages

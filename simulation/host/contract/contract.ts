@@ -32,7 +32,7 @@ export const checkContract = (ensemble: Ensemble, clients: Node): HostHooks => {
   const notifications = new NotificationCheck(ensemble, shared.obligations)
   const contextOf = (server: Server): Context => {
     const report = (clause: string, what: string): void => ensemble.log.report(clause, `server ${server.id} ${what}`)
-    const context = { ...shared, server, report, promised: newDisk(shared.logs), isTampered: false }
+    const context = { ...shared, server, report, promised: newDisk(shared.logs), knownDamages: 0 }
     server.machine.onOperation.add(() => copies.afterOperation(context))
     return context
   }
@@ -64,11 +64,6 @@ export const checkContract = (ensemble: Ensemble, clients: Node): HostHooks => {
       processes.delete(id)
       notifications.stopped(id)
       shared.obligations.stopped(id)
-    },
-    damaged: (id) => {
-      const context = contexts.get(id)
-      if (context !== undefined) context.isTampered = true
-      refinement.damaged?.(id)
     },
   }
 }

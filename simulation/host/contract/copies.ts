@@ -4,18 +4,18 @@
  */
 import { basename } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import * as Zxids from '../../../src/core/zxid.js'
 import { showError } from '../../../src/service/configuration/error.js'
 import { readStartConfiguration } from '../../../src/shell/configuration/read.js'
 import type { Host } from '../../../src/shell/host.js'
 import { openServerData } from '../../../src/shell/server/server-data.js'
-import { fileName, filesOf } from '../../../src/shell/storage/names.js'
+import { filesOf } from '../../../src/shell/storage/names.js'
 import type { Random } from '../../world/random.js'
 import { makeRandom, pick } from '../../world/random.js'
 import type { SimulatedDisk } from '../disk.js'
 import { keepSectors, keepSome, loseUnsynced } from '../disk.js'
 import { isDataFile, ZOO_CFG } from '../installation.js'
-import type { Context } from './context.js'
+import { systemError } from '../tcp-socket.js'
+import { type Context, isTampered } from './context.js'
 import type { Recovered } from './promised-disk.js'
 import { findBrokenPromise } from './promised-disk.js'
 
@@ -30,6 +30,8 @@ export class Copies {
   private readonly counts = new Map<string, number>()
   /** The number of each server's disk operations at its last report. */
   private readonly reportedAt = new Map<Context, number>()
+  /** The parsed configurations by the content of their files. Parsing is slower than most recoveries. */
+  private readonly configurations = new Map<string, Awaited<ReturnType<typeof readStartConfiguration>>>()
 
   constructor(seed: number) {
     this.random = makeRandom(~seed)
@@ -52,30 +54,48 @@ export class Copies {
     this.recover(context, `uses its disk with ${work} pending`, cut)
   }
 
-  private isChosen({ isTampered, server }: Context, kind: string, rarity: number): boolean {
-    if (isTampered || server.needsOperator) return false
+  private isChosen(context: Context, kind: string, rarity: number): boolean {
+    if (isTampered(context) || context.server.needsOperator) return false
     const count = (this.counts.get(kind) ?? 0) + 1
     this.counts.set(kind, count)
     return this.random.below(rarity * count) === 0
   }
 
+  /** Copies the disk now, and checks the copy in the background. */
   private recover(context: Context, moment: string, cut: keyof typeof CUTS): void {
     const { ensemble, logs, promised, report, server } = context
     const { loop, log } = ensemble
-    const copy = server.machine.disk.restart(CUTS[cut].survival(this.random.below(2 ** 32)))
+    const { effect, survival } = CUTS[cut]
+    const copy = server.machine.disk.restart(survival(this.random.below(2 ** 32)))
     const flipped = cut === 'bit' ? flipBit(copy, this.random) : undefined
-    const check = (result: Recovered | string): void => {
-      const isTorn = cut === 'sectors' && typeof result !== 'string' && result.durable.loss !== undefined
-      const harm =
-        flipped !== undefined || (isTorn && promised.durable.loss === undefined && log.excuse('tornWrite'))
-          ? 'Flaw'
-          : 'None'
-      const problem = typeof result === 'string' ? result : findBrokenPromise(logs, promised, result, harm)
-      const fault = `a power cut that ${CUTS[cut].effect}${flipped === undefined ? '' : `, and ${flipped}`}`
+    const findProblem = (result: Recovered): string | undefined => {
+      const problem = findBrokenPromise(logs, promised, result, flipped !== undefined)
+      const isTornBatch = problem !== undefined && cut === 'sectors' && !findBrokenPromise(logs, promised, result, true)
+      return isTornBatch && log.excuse('tornBatch') ? undefined : problem
+    }
+    const check = async (): Promise<void> => {
+      const result = await this.startFrom(hostWith(copy, server.machine.hostOf(loop.main)), copy)
+      const problem = typeof result === 'string' ? `the error "${result}"` : findProblem(result)
+      const fault = `a power cut that ${effect}${flipped === undefined ? '' : `, and ${flipped}`}`
       if (problem !== undefined) report('RECOVERABLE', `${moment}. After ${fault}, it would start with ${problem}`)
     }
-    const host = server.machine.hostOf(loop.main)
-    loop.schedule(loop.main, 0, () => void startFrom(host, copy).then(check))
+    loop.schedule(loop.main, 0, () => void check())
+  }
+
+  /** Runs the start of a server until it would open its ports. Returns its state, or why it refuses to start. */
+  private async startFrom(host: Host, disk: SimulatedDisk): Promise<Recovered | string> {
+    const files = disk.paths().filter((path) => !isDataFile(path))
+    const key = files.map((path) => `${path}\n${Buffer.from(disk.read(path)).toString()}`).join('\n')
+    const loaded = this.configurations.get(key) ?? (await readStartConfiguration(host, ZOO_CFG))
+    this.configurations.set(key, loaded)
+    if (isLeft(loaded)) return loaded.left.map(showError).join(' ')
+    let error = ''
+    const ignore = (): void => undefined
+    const log = { info: ignore, warn: ignore, error: (text: string) => void (error = text) }
+    const data = await openServerData(host, loaded.right.configuration, log)
+    if (isLeft(data)) return error
+    await data.right.disk.close()
+    return data.right
   }
 }
 
@@ -86,39 +106,25 @@ const CUTS = {
   sectors: { survival: keepSectors, effect: 'keeps some unsynced sectors' },
 }
 
-/** Runs the start of a server on a disk, until it would open its ports. Returns its state, or why it refuses. */
-const startFrom = async (machine: Host, disk: SimulatedDisk): Promise<Recovered | string> => {
+/** Returns a host whose files are this disk, without delays or faults. */
+const hostWith = (disk: SimulatedDisk, host: Host): Host => {
   const done = (): Promise<void> => Promise.resolve()
   const isFile = (path: string): boolean => disk.paths().includes(path)
-  const host: Host = {
-    ...machine,
+  const readFile = (path: string): Promise<Uint8Array> =>
+    isFile(path) ? Promise.resolve(disk.read(path)) : Promise.reject(systemError('ENOENT', path))
+  return {
+    ...host,
     lock: () => Promise.resolve({ check: done, release: done }),
-    files: {
-      ...disk,
-      readFile: (path) => (isFile(path) ? Promise.resolve(disk.read(path)) : machine.files.readFile('/missing')),
-      isDirectory: (path) => Promise.resolve(!isFile(path)),
-    },
+    files: { ...disk, readFile, isDirectory: (path) => Promise.resolve(!isFile(path)) },
   }
-  const loaded = await readStartConfiguration(host, ZOO_CFG)
-  if (isLeft(loaded)) return `the error "${loaded.left.map(showError).join(' ')}"`
-  let error = ''
-  const ignore = (): void => undefined
-  const log = { info: ignore, warn: ignore, error: (text: string) => void (error = text) }
-  const data = await openServerData(host, loaded.right.configuration, log)
-  if (isLeft(data)) return `the error "${error}"`
-  await data.right.disk.close()
-  return data.right
 }
 
 /** Flips one bit of a data file, and describes that. The end of the newest log is hardest to tell from a torn write. */
 const flipBit = (disk: SimulatedDisk, random: Random): string | undefined => {
   const paths = disk.paths().filter(isDataFile)
-  const newest =
-    filesOf(
-      'log',
-      paths.map((path) => basename(path)),
-    ).at(-1)?.zxid ?? Zxids.ZERO
-  const newestLog = paths.find((path) => basename(path) === fileName('log', newest))
+  const names = paths.map((path) => basename(path))
+  const newest = filesOf('log', names).at(-1)?.name
+  const newestLog = paths.find((path) => basename(path) === newest)
   const path = (random.below(2) === 0 ? newestLog : undefined) ?? paths[random.below(paths.length)] ?? ''
   const bytes = disk.read(path).slice()
   const length = bytes.findLastIndex((byte) => byte !== 0) + 1

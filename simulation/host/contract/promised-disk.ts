@@ -108,17 +108,14 @@ const coversLoss = (promised: Loss | undefined, found: Loss | undefined): boolea
 }
 
 /**
- * What has happened to the files apart from a crash. After a `Flaw` in one file, recovery may admit a loss, but keeps its
- * promised epoch. After any other `Damage`, it may have lost that too.
+ * Describes how the recovered state breaks the promise, or returns undefined.
+ * @param mayAdmitLoss true if more than a crash has happened to the files
  */
-export type Harm = 'None' | 'Flaw' | 'Damage'
-
-/** Describes how the recovered state breaks the promise, or returns undefined. */
 export const findBrokenPromise = (
   logs: Logs,
   promised: PromisedDisk,
   recovered: Recovered,
-  harm: Harm,
+  mayAdmitLoss: boolean,
 ): string | undefined => {
   const found = diskOf(logs, recovered)
   if (found === undefined) return 'a log that no server has written'
@@ -127,8 +124,7 @@ export const findBrokenPromise = (
   const label = Zxids.show(applied.zxid)
   if (!logs.isDelivered(applied)) return `a state machine at ${label}, which no server has delivered`
   if (!isStateOf(recovered.database, applied)) return `a state machine that is not the result of the log up to ${label}`
-  const keepsEpoch = found.acceptedEpoch >= promised.durable.acceptedEpoch
-  if (found.loss !== undefined && (harm === 'Damage' || (harm === 'Flaw' && keepsEpoch))) return undefined
+  if (found.loss !== undefined && mayAdmitLoss) return undefined
   if (survivingWrites(promised, found) !== undefined) return undefined
   const pending = promised.unsynced.length === 0 ? '' : `, and its pending writes lead to ${show(latest(promised))}`
   return `${show(found)}, although storage has reported ${show(promised.durable)} as durable${pending}`

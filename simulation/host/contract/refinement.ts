@@ -43,7 +43,8 @@ export const checkRefinement = (ensemble: Ensemble, contexts: ReadonlyMap<Server
     beforeEffects: (step) => {
       const { config, event, id } = step
       const context = contexts.get(id)
-      if (event.kind === 'Persisted') isOver ||= (writes += 1) > MAX_WRITES
+      if (event.kind === 'Persisted') writes += 1
+      isOver ||= writes > MAX_WRITES || ensemble.servers.some(({ damages }) => damages.total > 0)
       if (isOver || context === undefined) return
       core ??= startRefinement(ensemble, config.core)
       if (event.kind === 'Started') restart(context, event)
@@ -52,7 +53,6 @@ export const checkRefinement = (ensemble: Ensemble, contexts: ReadonlyMap<Server
       if (started.has(id)) hooks.beforeEffects?.(step)
     },
     beforeEffect: (id, effect) => hooks.beforeEffect?.(id, effect),
-    damaged: () => (isOver = true),
   }
 }
 

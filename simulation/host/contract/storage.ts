@@ -8,7 +8,7 @@ import type { ServerEvent } from '../../../src/server/event.js'
 import { filesOf } from '../../../src/shell/storage/names.js'
 import { superblockOf } from '../damage.js'
 import type { HostHooks, HostStep } from '../observe.js'
-import type { Context } from './context.js'
+import { type Context, isTampered } from './context.js'
 import type { Copies } from './copies.js'
 import { entriesAfter, upTo } from './logs.js'
 import type { Recovered } from './promised-disk.js'
@@ -59,14 +59,15 @@ export class StorageCheck implements HostHooks {
 
   private start(recovered: Recovered): void {
     const { context } = this
-    const { isTampered, logs, promised } = context
-    const problem = findBrokenPromise(logs, promised, recovered, isTampered ? 'Damage' : 'None')
+    const { logs, promised, server } = context
+    const wasTampered = isTampered(context)
+    const problem = findBrokenPromise(logs, promised, recovered, wasTampered)
     if (problem !== undefined) context.report('HOST-1', `starts with ${problem}`)
     context.promised = { durable: diskOf(logs, recovered) ?? promised.durable, unsynced: [] }
-    context.isTampered = false
+    context.knownDamages = server.damages.beforeStart
     this.wholeSince = recovered.durable.base
     this.hasStarted = true
-    this.copies.afterReport(context, `its ${isTampered ? 'damaged ' : ''}state at the start`)
+    this.copies.afterReport(context, `its ${wasTampered ? 'damaged ' : ''}state at the start`)
   }
 
   private complete(token: Token): void {
@@ -84,7 +85,7 @@ export class StorageCheck implements HostHooks {
 
   /** A wrong "yes" is unsafe. A wrong "no" costs a snapshot. */
   private checkSearch({ found, learner, range }: Extract<ServerEvent, { readonly kind: 'LogSought' }>): void {
-    const { isTampered, obligations, promised, report, server } = this.context
+    const { obligations, promised, report, server } = this.context
     const index = this.searches.findIndex(({ search }) => search.learner === learner && search.range === range)
     const [request] = index < 0 ? [] : this.searches.splice(index, 1)
     if (request === undefined) return report('HOST-7', `answers a search for server ${learner} that is not pending`)
@@ -99,7 +100,7 @@ export class StorageCheck implements HostHooks {
       report('HOST-7', `claims ${found.transactions} transactions in ${what}, which is not its history`)
     const isHealthy =
       Math.max(obligations.health.disk(server.id), obligations.health.process(server.id)) < request.sinceMs
-    if (!found.isWhole && hasStart && isHealthy && !isTampered && !server.isDamaged && this.isLogged(range.after))
+    if (!found.isWhole && hasStart && isHealthy && !server.isDamaged && this.isLogged(range.after))
       report('SYNC-4', `does not find ${what}, so server ${learner} needlessly gets a snapshot`)
   }
 
@@ -118,10 +119,13 @@ export class StorageCheck implements HostHooks {
   }
 
   private describeUnrecorded(): string | undefined {
-    const { ensemble, isTampered, server } = this.context
+    const { ensemble, server } = this.context
     const { unrecorded } = this
     if (unrecorded === undefined || ensemble.loop.nowMs < unrecorded.sinceMs + RECORD_LIMIT_MS) return undefined
-    if (!isTampered && Zxids.isBefore(superblockOf(server.machine.disk)?.committed ?? Zxids.ZERO, unrecorded.zxid))
+    if (
+      !isTampered(this.context) &&
+      Zxids.isBefore(superblockOf(server.machine.disk)?.committed ?? Zxids.ZERO, unrecorded.zxid)
+    )
       return `server ${server.id} has not recorded within a second that ${Zxids.show(unrecorded.zxid)} is committed`
     this.unrecorded = undefined
     return undefined
