@@ -3,10 +3,10 @@ import type { Peer } from '../../src/core/peer.js'
 import type { Vote } from '../../src/core/vote.js'
 import * as Votes from '../../src/core/vote.js'
 import * as Zxids from '../../src/core/zxid.js'
-import type { Checker, WorldOptions } from '../world/options.js'
+import type { VotingOptions } from '../world/options.js'
 import { votersOf } from '../world/options.js'
 import { quorumPredicateOf } from '../world/quorums.js'
-import type { Report } from '../world/world-hooks.js'
+import type { Report, WorldHooks } from '../world/world-hooks.js'
 
 /**
  * Checks that a server is elected with votes from its current round (ELEC-7). With three or more voters, a server that
@@ -46,7 +46,7 @@ const compareVotes = (first: Vote, second: Vote): number =>
  * Checks a server that sends a promise which counts. If it is incomplete, all other voters must have reported, and the
  * complete ones must not form a quorum (ELEC-10.2, ELEC-10.3). A violation loses data only if a report is outdated.
  */
-const checkSupport = <T>(options: WorldOptions, { self, incomplete }: Peer<T>, report: Report): void => {
+const checkSupport = <T>(options: VotingOptions, { self, incomplete }: Peer<T>, report: Report): void => {
   if (incomplete === undefined || options.reconfiguration === true) return
   const voters = votersOf(options)
   const silent = voters.filter((id) => id !== self && !incomplete.reports.has(id))
@@ -58,7 +58,7 @@ const checkSupport = <T>(options: WorldOptions, { self, incomplete }: Peer<T>, r
 }
 
 /** Applies `checkWinningRound` and `checkSupport` to every step of a run. */
-export const checkElections: Checker = (options, report) => ({
+export const checkElections = (options: VotingOptions, report: Report): WorldHooks => ({
   beforeEffects: ({ before, after, effects }) => {
     checkWinningRound(before.peer, after.peer, options.voters, report)
     for (const effect of effects)
@@ -68,6 +68,6 @@ export const checkElections: Checker = (options, report) => ({
 })
 
 /** Applies `checkVoteOrder` to every step of a run. */
-export const checkVotes: Checker = (_options, report) => ({
+export const checkVotes = (_options: VotingOptions, report: Report): WorldHooks => ({
   beforeEffects: ({ before, after }) => checkVoteOrder(before.peer, after.peer, report),
 })

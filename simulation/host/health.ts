@@ -7,10 +7,8 @@ import type { Health } from '../checks/budgets/health.js'
 import type { Ensemble } from './ensemble.js'
 import type { Server } from './server.js'
 
-export type HostHealth = Pick<Health, 'disk' | 'link' | 'process'>
-
 /** Each function returns the time from which its component is healthy. During a fault, that time is in the future. */
-export const healthOf = ({ links, servers }: Ensemble): HostHealth => {
+export const healthOf = ({ links, servers }: Ensemble): Health => {
   const serverOf = (id: ServerId): Server | undefined => servers[id - 1]
   const isCut = (from: ServerId, to: ServerId): boolean =>
     links.isCut(from, to, 'quorum') || links.isCut(from, to, 'election')

@@ -28,6 +28,9 @@ export type PersistentFault = (typeof persistentFaults)[number]
 /** Creates the hooks of a checker, a monitor or a recorder for one run. */
 export type Checker = (options: WorldOptions, report: Report) => WorldHooks
 
+/** The options that decide who votes. Whole servers have them too. */
+export type VotingOptions = Pick<WorldOptions, 'groups' | 'reconfiguration' | 'voters'>
+
 export interface WorldOptions extends EnsembleAge {
   readonly seed: number
   readonly voters: number
@@ -126,7 +129,7 @@ export const serversOf = ({ voters, observers, joiners = 0 }: WorldOptions): rea
   countTo(voters + observers + joiners)
 
 /** Returns the voter ids of the initial configuration. */
-export const votersOf = ({ voters }: WorldOptions): readonly ServerId[] => countTo(voters)
+export const votersOf = ({ voters }: VotingOptions): readonly ServerId[] => countTo(voters)
 
 /** Returns a member whose quorum and election ports are derived from its id. */
 export const memberOf = (id: ServerId, role: Member['role']): Member => ({

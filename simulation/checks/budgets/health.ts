@@ -7,6 +7,7 @@ import type { ServerId } from '../../../src/core/configuration.js'
 import { timerNames } from '../../../src/core/timer.js'
 import type { Command } from '../../world/command.js'
 import type { MachineNode } from '../../world/machines/node.js'
+import type { Links } from '../../world/network/links.js'
 import { MAX_DELAY_MS } from '../../world/network/links.js'
 import type { Network } from '../../world/network/network.js'
 
@@ -28,6 +29,10 @@ export interface Health {
   readonly disk: (server: ServerId) => number
   /** A link is healthy only if it works in both directions and on both ports. */
   readonly link: (first: ServerId, second: ServerId) => number
+}
+
+/** The world's health, which it derives from its commands. */
+export interface WorldHealth extends Health {
   /**
    * Returns the time from which all processes, disks and links are healthy. Links that are still partitioned are
    * ignored.
@@ -64,7 +69,7 @@ const makeTable = (): ((key: number) => Part) => {
  * which those components are healthy, or Infinity during a fault that lasts until it is repaired. `record` takes each
  * command before it runs, and returns whether it injects or repairs a fault.
  */
-export const makeHealth = (host: HealthHost): Health => {
+export const makeHealth = (host: HealthHost): WorldHealth => {
   const links = makeTable()
   const parts: Parts = {
     ...host,
@@ -79,7 +84,9 @@ export const makeHealth = (host: HealthHost): Health => {
     process: (server) => healthySinceMs(parts.process(server)),
     disk: (server) => healthySinceMs(parts.disk(server)),
     link: (first, second) =>
-      cutsBetween(host, first, second).includes(true) ? Infinity : healthySinceMs(parts.link(first, second)),
+      cutsBetween(host.network.links, first, second).includes(true)
+        ? Infinity
+        : healthySinceMs(parts.link(first, second)),
     all: () =>
       Math.max(
         ...host.servers
@@ -108,11 +115,7 @@ const WORKLOAD: readonly Command['kind'][] = [
 ]
 
 /** Returns whether traffic between two servers is blocked, for each direction and port. */
-export const cutsBetween = (
-  { network: { links } }: HealthHost,
-  first: ServerId,
-  second: ServerId,
-): readonly boolean[] => [
+export const cutsBetween = (links: Pick<Links, 'isCut'>, first: ServerId, second: ServerId): readonly boolean[] => [
   links.isCut(first, second, 'quorum'),
   links.isCut(second, first, 'quorum'),
   links.isCut(first, second, 'election'),
@@ -185,7 +188,8 @@ const recordLinkFault = (parts: Parts, command: Command): void => {
         for (const second of servers.filter((id) => id >= first)) {
           const part = link(first, second)
           // A link that was slow or partitioned needs one more round trip to deliver its delayed traffic.
-          if (part.factor !== 1 || cutsBetween(parts, first, second).includes(true)) extendByRoundTrip(part)
+          if (part.factor !== 1 || cutsBetween(parts.network.links, first, second).includes(true))
+            extendByRoundTrip(part)
           part.factor = 1
         }
       return

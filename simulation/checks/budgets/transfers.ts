@@ -97,7 +97,7 @@ const checkObservers = ({ report }: Context, { own, after, effects }: ObservedSt
  * `last`, and the leader's committed window starts after `history.base`. The log on disk must cover that gap.
  */
 const canSendLog = (
-  { nodeOf }: Context,
+  { seekLog }: Context,
   { own, before, event }: ObservedStep,
   { core }: ServerConfig,
   last: Zxid,
@@ -106,8 +106,7 @@ const canSendLog = (
   // Counter 0 names no log record. Entries after `ownAck` are not on the leader's disk yet.
   if (last.counter === 0 || role.kind !== 'Leading' || Zxids.isAfter(history.base, role.ownAck)) return false
   // Use the server's own search result if this step delivers one. Otherwise search its disk directly.
-  const found =
-    event.kind === 'LogSought' ? event.found : nodeOf(own.id)?.disk.seek({ after: last, upTo: history.base })
+  const found = event.kind === 'LogSought' ? event.found : seekLog(own.id, { after: last, upTo: history.base })
   return (
     found?.isWhole === true &&
     // `share` is the size of the gap as a fraction of a snapshot's size.
@@ -132,7 +131,9 @@ const checkWindow = (
   const isTrimmed = after.service.kind !== 'NotServing' && !Zxids.equals(base, before.peer.history.base)
   // A byte limit below the default may legitimately shorten the window.
   const hasDefaultByteLimit = limits.windowBytes >= serverLimits.windowBytes
-  if (delivered > committedWindow || (delivered < committedWindow && isTrimmed && hasDefaultByteLimit))
+  // Recovery may load a longer window, which the next delivery trims.
+  const isTooLong = delivered > committedWindow && before.peer.history.delivered !== delivered
+  if (isTooLong || (delivered < committedWindow && isTrimmed && hasDefaultByteLimit))
     report('SYNC-4', `server ${own.id} keeps ${delivered} committed entries in memory instead of ${committedWindow}`)
 }
 
@@ -141,25 +142,29 @@ const checkWindow = (
  * Also records the latest snapshot.
  */
 const checkSnapshots = (
-  { report, checks }: Context,
+  { report, committed }: Context,
   { own, after, effects }: ObservedStep,
-  { snapCount }: ServerConfig,
+  { snapCount, snapSizeBytes }: ServerConfig,
 ): void => {
   // The number of committed transactions up to and including `zxid`.
-  const positionOf = (zxid: Zxid): number => firstIndex(checks.committed(), (entry) => Zxids.isAfter(entry.zxid, zxid))
-  /** Checks that between `least` and `snapCount` transactions lie between the latest snapshot and `zxid`. */
-  const check = (zxid: Zxid, least: number): void => {
-    const count = positionOf(zxid) - positionOf(own.snapshot)
-    if (count < least || count > Math.max(1, snapCount))
-      report('SM-2', `server ${own.id} applied ${count} transactions between snapshots; snapCount is ${snapCount}`)
+  const positionOf = (zxid: Zxid): number => firstIndex(committed(), (entry) => Zxids.isAfter(entry.zxid, zxid))
+  const countUpTo = (zxid: Zxid): number => positionOf(zxid) - positionOf(own.snapshot)
+  const reportCount = (count: number): void =>
+    report('SM-2', `server ${own.id} applied ${count} transactions between snapshots; snapCount is ${snapCount}`)
+  const restart = (zxid: Zxid): void => {
+    own.snapshot = zxid
+    own.replayed = 0
   }
   for (const effect of effects) {
     // A snapshot received from the leader restarts the count, and may come at any time.
-    if (effect.kind === 'Persist' && effect.durable.kind === 'Snapshot') own.snapshot = effect.durable.zxid
+    if (effect.kind === 'Persist' && effect.durable.kind === 'Snapshot') restart(effect.durable.zxid)
     if (effect.kind !== 'SaveSnapshot') continue
-    check(effect.zxid, Math.floor(snapCount / 2))
-    own.snapshot = effect.zxid
+    const count = own.replayed + countUpTo(effect.zxid)
+    // A limit on the bytes may cause an earlier snapshot.
+    if (count < Math.floor(snapCount / 2) && snapSizeBytes === undefined) reportCount(count)
+    restart(effect.zxid)
   }
-  // No snapshot may be overdue. Only the upper bound applies here.
-  check(after.database.lastProcessed, 0)
+  // A snapshot follows the step in which it becomes due, so none may be overdue now.
+  const unsaved = countUpTo(after.database.lastProcessed)
+  if (unsaved > Math.max(1, snapCount - own.replayed)) reportCount(own.replayed + unsaved)
 }

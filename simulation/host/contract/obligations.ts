@@ -5,7 +5,7 @@
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Ensemble } from '../ensemble.js'
 import { USUAL_FACTOR } from '../event-loop.js'
-import type { HostHealth } from '../health.js'
+import type { Health } from '../../checks/budgets/health.js'
 import { healthOf } from '../health.js'
 import type { Server } from '../server.js'
 
@@ -32,7 +32,7 @@ interface Wait {
 const PERIOD_MS = 40
 
 export class Obligations {
-  readonly health: HostHealth
+  readonly health: Health
   private readonly all = new Map<Obligation, Wait>()
 
   constructor(private readonly ensemble: Ensemble) {
