@@ -132,6 +132,28 @@ export const excuses = {
     sentence:
       'A server loses contact while packets wait for it for more than half a tick, because of a pause, an overload or a slow network.',
   },
+
+  // --- Slow joins and lost connections
+  leaderWithoutQuorum: {
+    page: 'docs/operate.md',
+    sentence: 'A returning server cannot join such a leader, and waits until it has stepped down.',
+  },
+  laterPromise: {
+    page: 'spec/clauses/discovery.md',
+    sentence: 'keeps serving until its next check of joining learners, which runs once per `initLimit`.',
+  },
+  activeConnection: {
+    page: 'spec/clauses/edge.md',
+    sentence: 'The old connection has been sent its sync batch, and has sent data within the last tick.',
+  },
+  replacedLink: {
+    page: 'spec/clauses/edge.md',
+    sentence: 'A server that restarts more often after power cuts must wait before it can join.',
+  },
+  unreadableLog: {
+    page: 'spec/clauses/synchronization.md',
+    sentence: 'If a file is damaged or purged during the transfer, the leader closes the connection.',
+  },
 } as const satisfies Readonly<Record<string, Quotation>>
 
 export type Excuse = keyof typeof excuses

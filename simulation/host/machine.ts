@@ -29,6 +29,8 @@ export class Machine {
   diskError: 'EIO' | 'ENOSPC' | undefined
   /** The end of the latest disk operation that took longer than a usual fsync. */
   diskSlowUntilMs = 0
+  /** The end of the latest disk operation. */
+  diskBusyUntilMs = 0
   /** The number of disk operations so far. */
   operations = 0
   /** Called after each disk operation, before the process learns its result. */

@@ -15,6 +15,7 @@ interface Device {
   readonly hardware: { readonly syncMs: number }
   readonly diskSlowdown: number
   diskError: 'EIO' | 'ENOSPC' | undefined
+  diskBusyUntilMs: number
   readonly written: Set<string>
   readonly noteSlowDisk: (forMs: number) => void
   operations: number
@@ -136,6 +137,7 @@ export class ProcessFiles implements Files {
     const { device, loop } = this
     const delayMs = loop.latency(typicalMs)
     if (delayMs > USUAL_FACTOR * device.hardware.syncMs) device.noteSlowDisk(delayMs)
+    device.diskBusyUntilMs = Math.max(device.diskBusyUntilMs, loop.nowMs + delayMs)
     const resultMs = loop.random.below(8) === 0 ? 0.9 * delayMs : 0
     await loop.sleep(delayMs - resultMs)
     return act().finally(() => {

@@ -77,6 +77,13 @@ export class RunLog {
     this.note(weight ?? 'detail', `${text.split(/\. (?:Remedy|This|Keep)\b/, 1)[0] ?? ''} [${event}]`, server)
   }
 
+  /** Returns whether a server has logged a line with this text since `sinceMs`. */
+  hasLogged(server: ServerId, text: string, sinceMs: number): boolean {
+    return this.items.some(
+      (item) => item.kind === 'note' && item.server === server && item.atMs + 1 >= sinceMs && item.text.includes(text),
+    )
+  }
+
   /** Counts a use of an excuse, and returns true. Call it only where the excuse changes the outcome of a check. */
   excuse(name: Excuse): true {
     this.excused.set(name, (this.excused.get(name) ?? 0) + 1)

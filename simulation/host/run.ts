@@ -21,6 +21,7 @@ import { competeForLocks } from './lock.js'
 import type { Machine } from './machine.js'
 import { SimulatedNetwork } from './network.js'
 import { canReconfigure, intervene, reconfigure, stop } from './operator.js'
+import { checkProgress } from './progress/progress.js'
 import { excuseForSilence, findWrongFiles, recoveryLimitMs, serversThatMustServe } from './promises.js'
 import { Roaming } from './roaming.js'
 import type { Recorder } from './run-log.js'
@@ -54,7 +55,7 @@ export const runHostSchedule = async (schedule: HostSchedule, patch?: HostPatch)
   const ensemble = new Ensemble(network, schedule, log, 'example', patch)
   network.slowdown = ensemble.slowdown
   const clients = network.addNode('client')
-  ensemble.hooks.push(checkContract(ensemble, clients))
+  ensemble.hooks.push(checkContract(ensemble, clients), checkProgress(ensemble, log))
   const runner = new Runner(ensemble, network.viewOf(clients, loop.main))
   await loop
     .run(() => runner.play())

@@ -81,11 +81,12 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
     ],
     [
       'NO-RECOVERY',
-      'servers cannot dial after the first second',
-      scheduleOf([wait(1000), stop(3), check]),
+      'a restarted server listens on another client port',
+      scheduleOf([wait(1000), stop(3), start(3), check]),
       (host) => ({
         ...host,
-        dial: (to, ready, lookup) => host.dial(performance.now() < 1000 ? to : { ...to, port: 1 }, ready, lookup),
+        listen: (at, ...rest) =>
+          host.listen(performance.now() > 1000 && at.port === PORTS.client ? { ...at, port: 1 } : at, ...rest),
       }),
     ],
     [
