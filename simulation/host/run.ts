@@ -1,6 +1,7 @@
 /**
- * Runs a schedule against whole production servers, and checks only what their users can see: the replies to clients,
- * exit codes, log events, the names of files and the data that a power cut would leave.
+ * Runs a schedule against whole production servers. This file checks what their users can see: the replies to clients,
+ * exit codes, log events and the names of files. Replication hides one server's mistakes from its users, so contract/ and
+ * progress/ also check every step inside each server.
  */
 import type { Network } from '../../src/shell/host.js'
 import type { RunReport } from '../checks/report.js'
@@ -47,15 +48,20 @@ export interface HostRun {
 /**
  * Runs the commands, ends all faults and checks the ensemble. The result depends only on the arguments.
  * Only one run may be active in a process.
+ * @param view `outside` omits the checks inside the servers. They find most bugs first, so tests of the others need that.
  */
-export const runHostSchedule = async (schedule: HostSchedule, patch?: HostPatch): Promise<HostRun> => {
+export const runHostSchedule = async (
+  schedule: HostSchedule,
+  patch?: HostPatch,
+  view: 'inside' | 'outside' = 'inside',
+): Promise<HostRun> => {
   const loop = new EventLoop(schedule.seed)
   const log = new RunLog(loop)
   const network = new SimulatedNetwork(loop, (schedule.networkMicros ?? 500) / 1000)
   const ensemble = new Ensemble(network, schedule, log, 'example', patch)
   network.slowdown = ensemble.slowdown
   const clients = network.addNode('client')
-  ensemble.hooks.push(checkContract(ensemble, clients), checkProgress(ensemble, log))
+  if (view === 'inside') ensemble.hooks.push(checkContract(ensemble, clients), checkProgress(ensemble, log))
   const runner = new Runner(ensemble, network.viewOf(clients, loop.main))
   await loop
     .run(() => runner.play())

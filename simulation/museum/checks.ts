@@ -32,7 +32,10 @@ const invariantTitles: Readonly<Record<string, string>> = {
   'TWO-HOLDERS': 'Two connected clients never hold the same lock.',
   'WRONG-MEMBERS': 'A server that serves uses the configured members.',
   'NO-RECOVERY': 'Servers serve in time while a healthy majority runs.',
-  ALARM: 'A server logs damage, a gap or a divergence only after a fault that explains it.',
+  ALARM: 'A server exits, or logs damage, a gap or a divergence, only after a fault that explains it.',
+  IDLE: 'A server closes a connection that never sends a byte.',
+  'NO-EXIT': 'A server exits after SIGTERM.',
+  'DISK-USE': 'An idle server has the snapshots and logs that it needs, and no others.',
   'HOST-1': 'A server starts with a disk that a crash could have left.',
   'HOST-2': 'A server executes all effects of a step in order, before the next step.',
   'HOST-3': 'Storage reports each write once, in order and promptly.',
@@ -44,9 +47,6 @@ const invariantTitles: Readonly<Record<string, string>> = {
   TIMER: 'A timer fires when it is due, unless it was cancelled.',
   NOTIFICATION: 'The last notification arrives, and no stale vote does.',
   'CLIENT-PORT': 'The client port passes on every request and response.',
-  IDLE: 'A server closes a connection that never sends a byte.',
-  'NO-EXIT': 'A server exits after SIGTERM.',
-  'DISK-USE': 'An idle server has the snapshots and logs that it needs, and no others.',
 }
 
 /** Returns the requirement that a check enforces. `check` names an invariant, a clause or a refinement failure. */

@@ -69,20 +69,20 @@ export class ClientCheck implements HostHooks {
   beforeEffects({ event }: HostStep): void {
     if (!('connection' in event)) return
     const client = this.clients.get(event.connection)
-    const report = (what: string): void =>
+    const fail = (what: string): void =>
       this.context.report('CLIENT-PORT', `${what} client connection ${event.connection}`)
     if (client === undefined || (client.state === 'unknown') !== (event.kind === 'ClientOpened'))
-      return report(`reports ${event.kind} for the unknown`)
+      return fail(`reports ${event.kind} for the unknown`)
     if (event.kind === 'ClientOpened') client.state = 'reading'
     if (event.kind === 'ClientReady') client.awaitsReady = false
     if (event.kind === 'ClientConnect') client.receivedBytes += this.sizeOf(encodeConnectRequest, event.request)
     if (event.kind === 'ClientRequested') {
       client.receivedBytes += LENGTH_BYTES + event.bytes
-      if (client.state !== 'reading') report(`reads from the ${client.state}`)
-      if (client.receivedBytes > client.socket.bytesRead) report('invents a request on')
+      if (client.state !== 'reading') fail(`reads from the ${client.state}`)
+      if (client.receivedBytes > client.socket.bytesRead) fail('invents a request on')
     }
     if (event.kind === 'ClientClosed') {
-      if (!client.socket.hasEnded) report('needlessly closes')
+      if (!client.socket.hasEnded) fail('needlessly closes')
       client.state = 'closed'
     }
   }

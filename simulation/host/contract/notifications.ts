@@ -9,6 +9,7 @@ import { isSameValue } from '../../world/equality.js'
 import type { Ensemble } from '../ensemble.js'
 import { PORTS } from '../installation.js'
 import type { HostHooks, HostStep } from '../observe.js'
+import type { Server } from '../server.js'
 import type { TcpSocket } from '../tcp-socket.js'
 import type { Obligations } from './obligations.js'
 
@@ -24,6 +25,10 @@ interface Sent {
 
 const isSame = (one: Notification, other: Notification): boolean =>
   one.state === other.state && one.round === other.round && isSameValue(one.vote, other.vote)
+
+/** Returns false for a socket that is still being dialled, and for one whose other end on these servers is gone. */
+const mayWork = ({ peer }: TcpSocket, servers: readonly Server[]): boolean =>
+  peer !== undefined && !(peer.isClosed && servers.some(({ machine }) => machine.node === peer.node))
 
 export class NotificationCheck implements HostHooks {
   private readonly sent: Sent[] = []
@@ -74,13 +79,12 @@ export class NotificationCheck implements HostHooks {
     const { ensemble, obligations } = this
     const { nowMs } = ensemble.loop
     const servers = ensemble.select([from, to])
-    const node = servers.find(({ id }) => id === to)?.machine.node
     this.sent.findLast((each) => each.from === from && each.to === to)?.end()
     const isReliable =
       this.startedAtMs.has(to) &&
       // A server ignores the votes for data without its ensemble's id (RECV-16).
       ensemble.servers.every(({ hasServed, id, isDamaged }) => !isDamaged && (hasServed || id !== from)) &&
-      this.openSockets(from).every(({ peer }) => peer !== undefined && (peer.node !== node || !peer.isClosed))
+      [from, to].every((id) => this.openSockets(id).every((socket) => mayWork(socket, servers)))
     const end = obligations.add({
       clause: 'NOTIFICATION',
       servers,

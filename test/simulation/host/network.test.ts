@@ -91,8 +91,12 @@ describe('whole servers on a real network', { tags: 'gate' }, () => {
       undefined,
     ],
   ])('%s', async (_, link, clause) => {
-    const { violation } = await runOf([wait(500), link, burst, wait(10_000)], { observers: 1, hasLocks: true })
-    expect(violation?.clause).toBe(clause)
+    const clauseOf = async (seed: number) =>
+      (await runOf([wait(500), link, burst, wait(10_000)], { observers: 1, hasLocks: true, seed })).violation?.clause
+    // The known bug depends on timing, and about two seeds of three show it.
+    let found: string | undefined
+    for (let seed = 1; seed <= (clause === undefined ? 1 : 8); seed += 1) found ??= await clauseOf(seed)
+    expect(found).toBe(clause)
   })
 
   it.each([

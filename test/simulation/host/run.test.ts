@@ -25,8 +25,9 @@ const scheduleOf = (commands: readonly HostCommand[], setup: Partial<HostSchedul
   ...setup,
 })
 
+/** The checks inside a server would report an injected bug first. */
 const verdictOf = async (schedule: HostSchedule, patch?: HostPatch): Promise<string> =>
-  (await runHostSchedule(schedule, patch)).violation?.clause ?? 'held'
+  (await runHostSchedule(schedule, patch, patch ? 'outside' : 'inside')).violation?.clause ?? 'held'
 
 const write = { kind: 'write', count: 8, bytes: 600 } as const
 const check: HostCommand = { kind: 'check' }
