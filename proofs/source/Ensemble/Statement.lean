@@ -26,7 +26,8 @@ Comments marked **Rule 1** to **Rule 7** match the caller's contract in src/core
 6. The theorem
 
 If you know Raft: an *epoch* is a term, to *deliver* an entry is to apply it, and the message SNAP is InstallSnapshot.
-The word *state* always means that of the state machine. The state of the core is called `peer`.
+The word *state* always means that of the state machine. The state of the core is called `peer`. A real application may
+apply an entry some time after its delivery, and the claims cover that too (`Host.MayApply`).
 
 ## How to read Lean
 
@@ -138,7 +139,7 @@ structure Host where
   /-- The writes that the host has not yet reported as durable, newest first. Each has its token, and the disk as it
   was before that write. -/
   unsynced : List (Int × Disk) := []
-  /-- The state machine. -/
+  /-- The state machine, with every entry that the core has delivered so far. -/
   state : Log := []
   /-- The snapshot that came with the last SNAP. -/
   snapshot : Log := []
@@ -238,6 +239,13 @@ def Host.run (host : Host) : Effect → Host
   | .proposed entry => { host with proposals := host.proposals ++ [⟨entry, host.state⟩] }
   -- `SendLog` changes nothing itself. `Moves.effect` replaces it with the messages of `Host.expand`.
   | .sendLog .. => host
+
+/--
+**Rule 6: the state machine.** The application may postpone deliveries, and apply them later in their order. It then
+holds only a prefix of `host.state`. So these are all the states that it can ever have had. SNAP still carries the whole
+of `host.state`.
+-/
+def Host.MayApply (host : Host) (applied : Log) : Prop := ∃ state ∈ [] :: host.states, applied <+: state
 
 /-- A PROPOSAL and a COMMIT for each entry. -/
 def withCommits (entries : Log) : List V := entries.flatMap fun entry =>
@@ -420,10 +428,10 @@ inductive Moves (quorums : V) (world : World) (id : Int) (server : Server) : Ser
   /-- **Rule 1: the start.** The server starts, or it crashes between any two effects and restarts, perhaps with other
   settings. It loses the remaining effects and the state of the core. The restored state machine must be empty, or hold
   a prefix of a state that some server had before this restart. The host ensures this, usually by loading its own
-  snapshot. -/
+  snapshot. It may also rely on `Safe.olderEpochsAreDelivered`. -/
   | restart config event disk snapshot applied rest :
     Settings quorums id config → server.host.MayLeave disk → Recovers event disk snapshot applied rest →
-    (∃ other, ∃ state ∈ [] :: (world other).host.states, snapshot ++ applied <+: state) →
+    (∃ other, (world other).host.MayApply (snapshot ++ applied)) →
     Moves quorums world id server
       (.afterStep config (Core.Peer.initial config) event (server.host.restart disk (snapshot ++ applied)))
 
@@ -456,16 +464,21 @@ restart or a SNAP. Nothing is claimed about the states from which an application
 structure Safe (quorums : V) (world : World) : Prop where
   /-- Of a state that `m` has ever had and a state that `n` has ever had, one is a prefix of the other. So once any
   server has applied an entry, that entry keeps its position forever, also across crashes and changes of leader. -/
-  agreement : ∀ m n, ∀ a ∈ (world m).host.states, ∀ b ∈ (world n).host.states, a <+: b ∨ b <+: a
+  agreement : ∀ m n a b, (world m).host.MayApply a → (world n).host.MayApply b → a <+: b ∨ b <+: a
   /-- The zxids in each state increase, so no state contains an entry twice. -/
-  order : ∀ m, ∀ state ∈ (world m).host.states, Sorted state
+  order : ∀ m state, (world m).host.MayApply state → Sorted state
   /-- Once any server has applied an entry, some quorum keeps it through any crash, at every later moment. -/
-  durability : ∀ m, ∀ state ∈ (world m).host.states, ∀ entry ∈ state,
+  durability : ∀ m state, (world m).host.MayApply state → ∀ entry ∈ state,
     ∃ isMember, Core.Quorum.isQuorum quorums isMember ∧
       ∀ n disk, isMember n → (world n).host.MayLeave disk → entry ∈ disk.log
-  /-- Between two steps, the state machine holds a prefix of its own server's log, including the unsynced writes. So a
+  /-- Between two steps, the application holds a prefix of its own server's log, including the unsynced writes. So a
   real host may store a snapshot in place of that prefix, if the snapshot becomes durable only after those writes. -/
-  appliedIsLogged : ∀ n, (world n).todo = [] → (world n).host.state <+: (world n).host.disk.log
+  appliedIsLogged : ∀ n applied, (world n).todo = [] → applied <+: (world n).host.state →
+    applied <+: (world n).host.disk.log
+  /-- If a log has an entry of a later epoch after the prefix `older`, then some server has delivered that prefix. So
+  rule 1 allows a host to apply it at a restart. -/
+  olderEpochsAreDelivered : ∀ n disk older, (world n).host.MayLeave disk → older <+: disk.log →
+    ∀ entry ∈ disk.log, (last older).epoch < (zxidOf entry).epoch → ∃ m, (world m).host.MayApply older
   /-- When the host is about to install or store a snapshot, the effect has the right zxid. Section 3 ignores that zxid,
   but a real host labels its snapshot with it. -/
   snapshotZxid : ∀ n effect later zxid, (world n).todo = effect :: later →

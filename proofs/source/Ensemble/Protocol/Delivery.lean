@@ -32,6 +32,8 @@ theorem Sorted.precedes_of_lt (sorted : Sorted H) (part : A <+: H) (known : t �
 
 /-! ## The properties that follow from `Safe` -/
 
+theorem Host.MayApply.of {h : Host} (state : A ∈ h.states) : h.MayApply A := ⟨A, .tail _ state, List.prefix_rfl⟩
+
 namespace Safe
 variable {w : World} (safe : Safe quorums w)
 include safe
@@ -39,13 +41,13 @@ include safe
 /-- If any server delivers `t`, then every server delivers `t` before each entry with a greater zxid. -/
 theorem delivers_before : (w m).host.Delivers t → zxidOf t < zxidOf u → (w n).host.AlwaysDeliversBefore t u := by
   intro ⟨A, stateA, hasT⟩ lt B stateB hasU
-  rcases safe.agreement m n A stateA B stateB with shorter | longer
-  · exact (safe.order n B stateB).precedes_of_lt List.prefix_rfl (shorter.subset hasT) hasU lt
-  · exact (safe.order m A stateA).precedes_of_lt longer hasT hasU lt
+  rcases safe.agreement m n A B (.of stateA) (.of stateB) with shorter | longer
+  · exact (safe.order n B (.of stateB)).precedes_of_lt List.prefix_rfl (shorter.subset hasT) hasU lt
+  · exact (safe.order m A (.of stateA)).precedes_of_lt longer hasT hasU lt
 
 theorem totalOrder : (w m).host.OnceDeliversBefore t u → (w n).host.AlwaysDeliversBefore t u :=
   fun ⟨A, state, before⟩ =>
-    safe.delivers_before ⟨A, state, before.subset (.head _)⟩ ((safe.order m A state).lt_of_precedes before)
+    safe.delivers_before ⟨A, state, before.subset (.head _)⟩ ((safe.order m A (.of state)).lt_of_precedes before)
 
 theorem globalPrimaryOrder (earlier : epochOf t < epochOf u) (delivers : (w n).host.Delivers t) :
     (w n).host.AlwaysDeliversBefore t u :=
@@ -55,7 +57,7 @@ theorem globalPrimaryOrder (earlier : epochOf t < epochOf u) (delivers : (w n).h
 theorem deliveryAgreement :
     (w m).host.Delivers t → (w n).host.Delivers u → (w m).host.Delivers u ∨ (w n).host.Delivers t := by
   intro ⟨A, stateA, hasT⟩ ⟨B, stateB, hasU⟩
-  rcases safe.agreement m n A stateA B stateB with shorter | longer
+  rcases safe.agreement m n A B (.of stateA) (.of stateB) with shorter | longer
   · exact .inr ⟨B, stateB, shorter.subset hasT⟩
   · exact .inl ⟨A, stateA, longer.subset hasU⟩
 

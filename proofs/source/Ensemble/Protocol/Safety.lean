@@ -67,6 +67,52 @@ theorem Inv.initially : Inv Q .empty (fun _ => {}) (fun _ => {}) where
 theorem Inv.committed {w n state} (inv : Inv Q g w cs) (member : state ∈ (w n).states) : g.Committed state :=
   (inv.hosts n).states state (.tail _ member)
 
+theorem Inv.applied {w n state} (inv : Inv Q g w cs) : (w n).MayApply state → g.Committed state
+  | ⟨_, member, part⟩ => .prefix part ((List.mem_cons.1 member).elim .inl inv.committed)
+
+/-- If an entry follows a log of earlier epochs, then the leader that proposed it had delivered that log. -/
+theorem Inv.delivered_before {w e older entry} (inv : Inv Q g w cs) (part : older <+: g.history e)
+    (member : entry ∈ g.history e) (earlier : (last older).epoch < epochOf entry) :
+    ∃ m, ∃ proposal ∈ (w m).proposals, older <+: proposal.state := by
+  have ⟨B, C, split⟩ := List.append_of_mem member
+  have upToEntry : B ++ [entry] <+: g.history e := ⟨C, by simp [split]⟩
+  have origin := inv.ghost.origin e B entry upToEntry
+  have known : entry ∈ g.history (epochOf entry) := origin.subset (by simp)
+  have shorter : last older ≤ last (B ++ [entry]) := Zxid.le_iff.2 (.inl (by simpa [epochOf] using earlier))
+  have within := (inv.ghost.prefix_of_le part upToEntry shorter).trans origin
+  have inherited : older <+: g.initial (epochOf entry) := by
+    rcases log_cases older with rfl | ⟨A, x, rfl⟩
+    · exact List.nil_prefix
+    have old := (inv.ghost.inherited _ x).2 ⟨within.subset (by simp), by simpa [epochOf] using earlier⟩
+    have initial := inv.ghost.initial (epochOf entry)
+    exact inv.ghost.prefix_of_le within initial (by simpa using ((inv.ghost.sorted _).prefix initial).le_last old)
+  have own := inv.hosts (g.leader (epochOf entry))
+  have notInherited : entry ∉ g.initial (epochOf entry) := by simp [inv.ghost.inherited]
+  rw [own.broadcasts _ ⟨inv.ghost.started_of_mem known, rfl⟩] at known
+  have broadcast : entry ∈ (w (g.leader (epochOf entry))).broadcasts := by simpa [notInherited] using known
+  have ⟨proposal, recorded, same⟩ := List.mem_map.1 broadcast
+  exact ⟨_, proposal, recorded, inherited.trans (inv.ghost.chosen_initial (same ▸ (own.proposals _ recorded).right))⟩
+
+/-- The host has recorded its state, and the state at each of its proposals. -/
+def Host.IsRecorded (h : Host) : Prop := h.state ∈ [] :: h.states ∧ ∀ each ∈ h.proposals, each.state ∈ [] :: h.states
+
+theorem Moves.isRecorded {quorums w n server next} (moves : Moves quorums w n server next)
+    (recorded : server.host.IsRecorded) : next.host.IsRecorded := by
+  cases moves with
+  | event _ _ _ reports => cases reports <;> exact recorded
+  | effect effect => cases effect <;> grind [Host.run, Host.IsRecorded]
+  | trim => exact recorded
+  | restart => grind [Server.afterStep, Host.restart, Host.IsRecorded]
+
+theorem Reachable.isRecorded {quorums w} (reachable : Reachable quorums w) (n) : (w n).host.IsRecorded := by
+  induction reachable generalizing n with
+  | initially => exact ⟨.head _, nofun⟩
+  | step _ moves _ ih =>
+    dsimp only
+    split
+    · exact moves.isRecorded (ih _)
+    · exact ih n
+
 theorem Inv.at {w} (inv : Inv Q g w cs) (n) : At Q w cs n g (w n) (cs n) := by rwa [At, put_old, put_old]
 
 /-- The core obeys the contract under all settings that the theorem allows. -/
@@ -107,9 +153,7 @@ theorem move {n next} (ok : WorldOk Q g w cs) (q : IsQuorumSystem Q) (implemente
     exact ⟨g, c, inv, Coupled, code, idle ▸ code.trim _ _ _ _ _ coupled⟩
   | restart config event disk snapshot applied rest settings possible recovers earlier =>
     have ⟨Coupled, code⟩ := implemented n config settings
-    have ⟨_, state, member, part⟩ := earlier
-    have committed : g.Committed state := (List.mem_cons.1 member).elim .inl ok.inv.committed
-    exact ⟨g, _, (ok.inv.at n).restart q possible (committed.prefix part),
+    exact ⟨g, _, (ok.inv.at n).restart q possible (earlier.elim fun _ => ok.inv.applied),
       Coupled, code, code.restart _ _ _ _ _ _ recovers⟩
 
 /-- If every server obeys the contract, every reachable world satisfies the invariant. -/
@@ -128,25 +172,29 @@ theorem of_reachable (q : IsQuorumSystem Q) (implemented : IsImplemented Q quoru
     · simpa [put, same] using ok.obeys m
 
 /-- A world that satisfies the invariant is safe, if the core's `isQuorum` accepts the quorums of `Q`. -/
-theorem safe (ok : WorldOk Q g w cs) (q : IsQuorumSystem Q)
+theorem safe (ok : WorldOk Q g w cs) (q : IsQuorumSystem Q) (reachable : Reachable quorums w)
     (members : ∀ {p}, Q p → ∃ isMember, Core.Quorum.isQuorum quorums isMember ∧ ∀ n, isMember n → p n) :
     Safe quorums w where
-  agreement _ _ _ first _ second := ok.inv.ghost.agreement q (ok.inv.committed first) (ok.inv.committed second)
+  agreement _ _ _ _ first second := ok.inv.ghost.agreement q (ok.inv.applied first) (ok.inv.applied second)
   order _ _ member :=
-    have ⟨e, part⟩ := ok.inv.ghost.committed_history q (ok.inv.committed member)
+    have ⟨e, part⟩ := ok.inv.ghost.committed_history q (ok.inv.applied member)
     (ok.inv.ghost.sorted e).prefix part
   -- A quorum has acknowledged a chosen log that contains the entry, and each disk keeps what its server acknowledged.
   durability _ state recorded entry member := by
-    obtain rfl | ⟨e, log, chosen, part⟩ := ok.inv.committed recorded
+    obtain rfl | ⟨e, log, chosen, part⟩ := ok.inv.applied recorded
     · cases member
     have ⟨isMember, quorum, holds⟩ := members (ok.inv.ghost.chosen_quorum chosen)
     refine ⟨isMember, quorum, fun n disk inQuorum possible => ?_⟩
     have valid := (ok.inv.hosts n).afterCrash possible
     exact (part.trans (valid.keeps e log (ok.inv.ghost.chosen_alive q chosen) (.inl (holds n inQuorum)))).subset member
-  appliedIsLogged n idle := by
+  appliedIsLogged n _ idle part := by
     have ⟨_, code, pending⟩ := ok.obeys n
     have ⟨_, _, _, coupled⟩ := (ok.inv.at n).advance q (idle ▸ pending) (ok.small n) (todo := [])
-    exact code.applied _ _ _ coupled
+    exact part.trans (code.applied _ _ _ coupled)
+  olderEpochsAreDelivered n disk older possible part entry member earlier :=
+    have ⟨_, source⟩ := ((ok.inv.hosts n).afterCrash possible).source
+    have ⟨m, _, proposed, within⟩ := ok.inv.delivered_before (part.trans source.log) (source.log.subset member) earlier
+    ⟨m, _, (reachable.isRecorded m).right _ proposed, within⟩
   -- The contract allows the next effect, and its rules for both effects demand this zxid.
   snapshotZxid n effect later zxid first isSnapshot := by
     have ⟨_, _, pending⟩ := ok.obeys n
