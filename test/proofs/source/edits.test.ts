@@ -46,7 +46,7 @@ it.each([['a bug in vote.ts', [CHEAP_BUG]] as const, ...inFullRun(...BUILDS)])('
   expect(missed, problems.map(showProblem).join('\n')).toEqual([])
 })
 
-it('rejects the witness if the core is safe because it proposes nothing', async () => {
+it('rejects the witness if the core is safe because it proposes nothing', { tags: 'full' }, async () => {
   const edit = { file: 'rules.ts', from: 'last.counter < Zxids.MAX_COUNTER - 1', to: 'last.counter < 0' }
   const { problems } = await checkSource(ROOT, { jobs: 2, targets: ['Ensemble.Witness'] }, applied([edit]))
   expect(problems[0]).toMatchObject({ declaration: '#guard', theorems: ['Ensemble.Witness.isReachable'] })

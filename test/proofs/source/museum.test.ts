@@ -11,7 +11,6 @@ import { showProblem } from '../../../proofs/source/verdict.js'
 import type { Variation } from '../../../simulation/museum/bug.js'
 import type { CatalogueId } from '../../../simulation/museum/catalogue.js'
 import { addLeanToPath } from '../../groups/lean.js'
-import { inFullRun } from '../../support/campaign.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 import { ROOT } from '../../support/server-process.js'
 import * as Conflict from './conflict.js'
@@ -31,19 +30,18 @@ interface MuseumEdit {
   readonly culprit: string
 }
 
-/** The bug for which the gate runs Lean. The learner reports its last commit instead of the end of its log. */
-const STALE_ZXID: MuseumEdit = {
-  id: 'ZK-2845',
-  edits: [
-    { file: 'discovery.ts', from: 'import { lastZxid }', to: 'import { committedZxid }' },
-    { file: 'discovery.ts', from: '? lastZxid(peer.history) :', to: '? committedZxid(peer.history) :' },
-  ],
-  variation: { schedule: 'uncommittedTails' },
-  module: 'Ensemble.Handlers.Learner.Discovery',
-  culprit: 'discovery.ts onLearnerPromiseStored',
-}
-
-const OTHERS: readonly MuseumEdit[] = [
+const BUGS: readonly MuseumEdit[] = [
+  // The learner reports its last commit instead of the end of its log.
+  {
+    id: 'ZK-2845',
+    edits: [
+      { file: 'discovery.ts', from: 'import { lastZxid }', to: 'import { committedZxid }' },
+      { file: 'discovery.ts', from: '? lastZxid(peer.history) :', to: '? committedZxid(peer.history) :' },
+    ],
+    variation: { schedule: 'uncommittedTails' },
+    module: 'Ensemble.Handlers.Learner.Discovery',
+    culprit: 'discovery.ts onLearnerPromiseStored',
+  },
   // The leader checks only the range of its window before it sends DIFF.
   {
     id: 'ZK-1154',
@@ -119,14 +117,14 @@ const loadWith = async (edits: readonly Edit[]): Promise<typeof Conflict> => {
   return (await import(pathToFileURL(file).href)) as typeof Conflict
 }
 
-it.each([STALE_ZXID, ...OTHERS])('finds a conflict that only $id causes', async ({ edits, variation }) => {
+it.each(BUGS)('finds a conflict that only $id causes', async ({ edits, variation }) => {
   const edited = await loadWith(edits)
   const seed = SEEDS.find((each) => edited.hasConflict(variation, each))
   expect(seed).toBeDefined()
   expect(Conflict.hasConflict(variation, seed ?? 0), `the unedited core, with seed ${seed}`).toBe(false)
 })
 
-it.each([STALE_ZXID, ...inFullRun(...OTHERS)])('rejects $id in Lean', async ({ edits, module, culprit }) => {
+it.each(BUGS)('rejects $id in Lean', { tags: 'full' }, async ({ edits, module, culprit }) => {
   const { problems } = await checkSource(ROOT, { jobs: 2, targets: [module] }, applied(edits))
   const functions = problems.flatMap((problem) =>
     problem.kind === 'Rejected' && problem.theorems.includes('Ensemble.isSafe') ? problem.functions : [],
