@@ -206,16 +206,7 @@ export class Storage {
   /** Rolls the log and writes this snapshot in the background. Skipped while another one is being written. */
   saveSnapshot(zxid: Zxid, database: Database): void {
     this.needsSnapshot = false
-    this.enqueue(async () => {
-      const skipping = `skipping snapshot ${Zxids.show(zxid)}: another snapshot is in progress`
-      if (this.snapshotter.isBusy) {
-        this.directories.log('info', skipping, 'snapshot.skipped')
-        return
-      }
-      await checkStillHeld(this.lock)
-      await this.writer.roll()
-      this.snapshotter.start(zxid, database)
-    })
+    this.enqueue(() => this.startSnapshot(zxid, database))
   }
 
   /**
@@ -348,9 +339,10 @@ export class Storage {
     if (this.batchStart !== undefined) await this.writer.append(this.batch, this.batchStart, previous)
     if (token !== undefined) this.report(token)
     this.backlog.remove(this.batchWeight)
-    // A failed snapshot is retried after a number of new records, so check after each group.
+    // A failed snapshot is retried after a number of new records, so check after each group. The retry does not
+    // join the queue, because a request in there may replace the history.
     const retry = this.snapshotter.takeDueRetry()
-    if (retry !== undefined) this.saveSnapshot(retry.zxid, retry.database)
+    if (retry !== undefined) await this.startSnapshot(retry.zxid, retry.database)
   }
 
   /**
@@ -439,6 +431,17 @@ export class Storage {
         if (snapshot === undefined) throw misused('a Snapshot request has no snapshot data to install')
         return this.install(durable.zxid, snapshot, durable.entries)
     }
+  }
+
+  private async startSnapshot(zxid: Zxid, database: Database): Promise<void> {
+    const skipping = `skipping snapshot ${Zxids.show(zxid)}: another snapshot is in progress`
+    if (this.snapshotter.isBusy) {
+      this.directories.log('info', skipping, 'snapshot.skipped')
+      return
+    }
+    await checkStillHeld(this.lock)
+    await this.writer.roll()
+    this.snapshotter.start(zxid, database)
   }
 
   /** Truncates the history after `zxid`. Rejects if that would remove a committed transaction (SYNC-9). */

@@ -109,6 +109,22 @@ describe('RECV-14: storage after an I/O error', () => {
     expect((await open(disk.nextProcess())).names()).toHaveLength(2 + 3 * limits.snapshotRetryRecords)
   })
 
+  test('does not retry a snapshot of a history that a queued request replaces', async () => {
+    const disk = makeDisk()
+    const each = await open(disk)
+    await each.append(entries(1, 1, 2))
+    const endRefusal = disk.refuse('write', 'saving-snapshot', 'ENOSPC')
+    each.storage.saveSnapshot(Zxids.zxid(1, 2), databaseAt(Zxids.zxid(1, 2)))
+    while (each.storage.statistics.failedSnapshots === 0) await new Promise((resolve) => setImmediate(resolve))
+    endRefusal()
+    const zxid = Zxids.zxid(2, 1)
+    void each.append(entries(1, 3, 2 + limits.snapshotRetryRecords))
+    await each.persist({ kind: 'Snapshot', zxid, entries: [] }, databaseAt(zxid))
+    for (let round = 0; round < 20; round += 1) await each.storage.inOrder(() => undefined)
+    await each.storage.close()
+    expect(disk.paths().filter((name) => name.includes('/snapshot.'))).toEqual(['/data/version-2/snapshot.200000001'])
+  })
+
   test('skips fsync when forceSync is off, so a crash can lose records', async () => {
     const disk = makeDisk()
     const each = await open(disk, { forceSync: false })
