@@ -84,6 +84,7 @@ export class Machine {
       files,
       lock: files.lock,
       randomBytes: (count) => Uint8Array.from({ length: count }, () => this.loop.random.below(256)),
+      hasExpensiveAssertions: true,
       compressors: { gz: gzip, snappy: { compress: lacksSnappy, decompress: lacksSnappy } },
       machine: { memoryBytes, heapBytes: memoryBytes, descriptors: DESCRIPTORS },
       limits: { ...limitsFor(memoryBytes), ...this.hardware.limits },

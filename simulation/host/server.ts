@@ -7,6 +7,7 @@ import type { LogEvent } from '../../src/server/log-event.js'
 import { showError } from '../../src/service/configuration/error.js'
 import { readStartConfiguration } from '../../src/shell/configuration/read.js'
 import type { Host } from '../../src/shell/host.js'
+import { AssertionFailure } from '../../src/shell/runtime/assert.js'
 import { startServer } from '../../src/shell/server/running-server.js'
 import type { EventLoop } from './event-loop.js'
 import type { Excuse } from './excuses.js'
@@ -130,7 +131,8 @@ export class Server {
         this.exit(await this.main(this.patch(observed(host, this.id, this.ensemble.hooks)), this.shutdown.signal)),
       (error) => {
         const [first, ...stack] = (error instanceof Error ? (error.stack ?? '') : String(error)).split('\n')
-        this.log.report('TOTAL', [`server ${this.id} has an uncaught exception: ${first}`, ...stack].join('\n'))
+        const clause = error instanceof AssertionFailure ? 'ASSERTION' : 'TOTAL'
+        this.log.report(clause, [`server ${this.id} has an uncaught exception: ${first}`, ...stack].join('\n'))
       },
     )
   }

@@ -34,6 +34,7 @@ const invariantTitles: Readonly<Record<string, string>> = {
   'NO-RECOVERY': 'Servers serve in time while a healthy majority runs.',
   ALARM: 'A server exits, or logs damage, a gap or a divergence, only after a fault that explains it.',
   IDLE: 'A server closes a connection that never sends a byte.',
+  ASSERTION: 'No assertion in the code of a server fails.',
   'NO-EXIT': 'A server exits after SIGTERM.',
   'DISK-USE': 'An idle server has the snapshots and logs that it needs, and no others.',
   'HOST-1': 'A server starts with a disk that a crash could have left.',

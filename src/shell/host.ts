@@ -25,6 +25,8 @@ export interface Host extends Network {
   readonly limits: Limits
   /** Without them, a server refuses to start with TLS, an HTTP port or an audit log. */
   readonly extras?: Extras
+  /** Enables the assertions that are too slow for production. */
+  readonly hasExpensiveAssertions?: boolean
   /** Wraps the driver at each start of a server. The fuzzer sees every event and effect through this hook. */
   readonly wrapDriver?: (driver: Driver) => Driver
 }

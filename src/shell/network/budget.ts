@@ -2,10 +2,12 @@
  * A memory budget that connections share. At the limit, the connection that uses the most memory is evicted, so that it
  * cannot starve the others.
  */
+import { assert } from '../runtime/assert.js'
 
 export interface Budget<H> {
   /** Sets the number of bytes that the holder currently uses. */
   readonly set: (holder: H, bytes: number) => void
+  readonly has: (holder: H) => boolean
   readonly total: () => number
 }
 
@@ -24,6 +26,7 @@ export const makeBudget = <H>(maximumBytes: number, exceeded: (largest: H) => vo
     total += bytes - before
     if (bytes === 0) held.delete(holder)
     else held.set(holder, bytes)
+    assert(bytes >= 0 && total >= bytes && (held.size > 0 || total === 0), 'a budget is the sum of its shares')
     if (total > maximumBytes && bytes > before) evictLargest()
   }
 
@@ -37,5 +40,5 @@ export const makeBudget = <H>(maximumBytes: number, exceeded: (largest: H) => vo
     exceeded(largest)
   }
 
-  return { set, total: () => total }
+  return { set, has: (holder) => held.has(holder), total: () => total }
 }

@@ -16,6 +16,7 @@ import { FrameSplitter } from '../../wire/frame.js'
 import type { ConnectionView } from '../../admin/view.js'
 import type { FourLetterResponse } from '../../admin/commands.js'
 import { ARGUMENT_BYTES, type FourLetterWord, TELNET_CLOSE, wordOf } from '../../admin/four-letter-words.js'
+import { assert } from '../runtime/assert.js'
 import type { Backlog } from '../runtime/backlog.js'
 import type { Limits } from '../../configuration/limits.js'
 import { type Log, throttleMessages } from '../runtime/log.js'
@@ -120,6 +121,9 @@ export class ClientPort {
     if (fromHost > 0) this.socketsPerHost.set(host, fromHost)
     else this.socketsPerHost.delete(host)
     this.sockets += change
+    const hosts = this.socketsPerHost.size
+    assert(fromHost >= 0 && fromHost <= this.sockets, 'the sockets of one address are among all sockets')
+    assert(hosts <= this.sockets && (hosts > 0 || this.sockets === 0), 'each socket counts for one address')
   }
 }
 
@@ -384,6 +388,7 @@ class ClientConnection {
   private dispatchRequest(frame: Uint8Array): void {
     const request = this.decode(decodeClientRequest, frame)
     if (request === undefined) return
+    assert(this.connection.isOpen && !this.isPausedByServer, 'a closed or paused client sends no request')
     this.statistics.recordRequest(request.xid, opcodeOf(frame))
     this.options.dispatch({ kind: 'ClientRequested', connection: this.id, request, bytes: frame.length })
   }

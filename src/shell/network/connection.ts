@@ -11,6 +11,7 @@ import { type Either, isLeft } from 'fp-ts/lib/Either.js'
 import { showWireError, type WireError } from '../../wire/error.js'
 import { Writer } from '../../wire/jute.js'
 import type { Limits } from '../../configuration/limits.js'
+import { assert } from '../runtime/assert.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
 import { problemOf } from '../runtime/problem.js'
 import { type Address, showAddress } from './address.js'
@@ -239,6 +240,7 @@ export class Connection {
 
   /** Passes the batch of encoded messages to the socket, and starts an empty batch. */
   private writeBatch(): void {
+    assert(this.streams.length === 0, 'no message overtakes a stream')
     if (this.batch.length === 0) return
     this.socket.write(this.batch.subarray())
     // Reuse the buffer only if the socket no longer references it and an idle connection can afford to keep it.
@@ -263,17 +265,20 @@ export class Connection {
     } catch (error) {
       return fail(error)
     }
-    if (next instanceof Promise) next.then((result) => this.writeChunk(result), fail)
-    else this.writeChunk(next)
+    if (next instanceof Promise) next.then((result) => this.writeChunk(stream, result), fail)
+    else this.writeChunk(stream, next)
   }
 
   /** Writes one chunk of the first stream, or advances to the next stream if the first has ended. */
-  private writeChunk(result: IteratorResult<Uint8Array, unknown>): void {
+  private writeChunk(stream: Stream, result: IteratorResult<Uint8Array, unknown>): void {
     if (this.state === 'closed') return
+    assert(stream === this.streams[0], 'only the first stream produces output')
     if (result.done === true) {
-      const finished = this.streams.shift()
-      this.encodedBytes -= finished?.encodedBytes ?? 0
-      this.retainedBytes -= finished?.retainedBytes ?? 0
+      this.streams.shift()
+      this.encodedBytes -= stream.encodedBytes
+      this.retainedBytes -= stream.retainedBytes
+      const isReleased = this.encodedBytes === 0 && this.retainedBytes === 0
+      assert(isReleased || this.streams.length > 0, 'finished streams occupy no memory')
       return this.fetchChunk()
     }
     if (result.value.length > 0) this.socket.write(result.value)
@@ -314,6 +319,9 @@ export class Connection {
     this.streams.length = 0
     this.chargeOutput()
     this.socket.destroy()
+    const { budgets } = this.options
+    const isCharged = budgets !== undefined && (budgets.input.has(this) || budgets.output.has(this))
+    assert(!isCharged, 'a closed connection has no share of a budget')
     this.onClose(reason)
   }
 

@@ -15,6 +15,7 @@ import type { ServerId } from '../../core/configuration.js'
 import { decodeHandshake, encodeHandshake, MAXIMUM_NOTIFICATION_LENGTH } from '../../wire/election.js'
 import { showWireError } from '../../wire/error.js'
 import { FrameSplitter } from '../../wire/frame.js'
+import { assert } from '../runtime/assert.js'
 import type { Log } from '../runtime/log.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
 import { type Address, isWildcard, parseAddress, roundRobin, showAddress } from './address.js'
@@ -247,6 +248,7 @@ export class ElectionPort {
     if (address === undefined) return
     const readmit = this.admission.readmission(peer.id)
     const connection = Connection.dial(this.options, address, this.options, () => {
+      assert(peer.dialling === connection && !this.isStopped, 'only the current attempt to dial succeeds')
       peer.dialling = undefined
       // For a larger id, the handshake is only a request to dial back.
       if (peer.id > self) connection.end()

@@ -25,6 +25,7 @@ import {
 import { Writer } from '../../wire/jute.js'
 import type { LearnerView } from '../../admin/view.js'
 import type { Host, MachineLimits } from '../host.js'
+import { assert } from '../runtime/assert.js'
 import type { Backlog } from '../runtime/backlog.js'
 import type { Limits } from '../../configuration/limits.js'
 import type { Log } from '../runtime/log.js'
@@ -197,11 +198,14 @@ export class QuorumPort {
   private register(link: Link, from: ServerId): void {
     const { dispatch, log, snapshots, turn } = this.options
     const { connection, side } = link
+    assert(!this.links[side].has(from), 'a connection is closed before another takes its place')
     this.links[side].set(from, link)
+    assert(this.links.leader.size <= 1, 'a learner has one leader')
     const receive = withBackPressure(link, from, this.options)
     const readmit = this.admission.readmission(from)
     link.onPackets = (packets) => {
       readmit(connection)
+      assert(!connection.isOpen || this.links[side].get(from) === link, 'a replaced connection delivers nothing')
       for (const [index, { packet }] of packets.entries())
         if (connection.isOpen && !isRedundantAck(packet, packets[index + 1]?.packet)) receive(packet)
       // Node reads up to 2 MiB from a socket per turn. Handling them could take seconds, without a heartbeat.

@@ -5,6 +5,7 @@
 import type { Now, ServerEvent } from '../../server/event.js'
 import { initial, type Server, type ServerConfig } from '../../server/server.js'
 import type { Driver } from '../host.js'
+import { assert } from '../runtime/assert.js'
 
 export interface ServerEngine {
   /** Processes the event synchronously. An event raised by an effect waits until the current step ends. */
@@ -46,6 +47,7 @@ class Engine implements ServerEngine {
   readonly dispatch = (event: ServerEvent): void => {
     if (this.isStopped || (this.isDraining && isClientRequest(event))) return
     if (this.isStepping) return void this.raised.push(event)
+    assert(this.raised.length === 0, 'no event overtakes one that an effect has raised')
     this.isStepping = true
     this.runStep(event)
     for (let next = this.raised.shift(); next !== undefined && !this.isStopped; next = this.raised.shift())
@@ -71,6 +73,7 @@ class Engine implements ServerEngine {
     for (const effect of effects) {
       // The server must send nothing after a Fatal effect, or after `observe` has stopped it.
       if (this.isStopped) return
+      assert(this.state === server, 'no step starts before all effects of the last one')
       this.driver.perform(effect)
     }
   }

@@ -9,6 +9,7 @@ import { isComplete } from '../../core/election/incomplete.js'
 import { allVoters } from '../../core/membership.js'
 import type { Notification } from '../../core/message.js'
 import type { Peer } from '../../core/state.js'
+import { assert } from '../runtime/assert.js'
 import type { Log } from '../runtime/log.js'
 import type { Storage } from '../storage/storage.js'
 import type { Identity } from '../storage/superblock.js'
@@ -119,6 +120,7 @@ export class EnsembleIdentity {
   }
 
   private store(identity: Identity): Promise<void> {
+    assert(!this.isForeign(identity) && stageOf(identity) >= stageOf(this.own), 'a server keeps its ensemble id')
     this.own = identity
     return this.options.storage.setIdentity(identity)
   }

@@ -4,7 +4,7 @@
  */
 import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { Configuration, ServerId } from '../../core/configuration.js'
-import type { ServiceState } from '../../core/effect.js'
+import type { ServiceState, Token } from '../../core/effect.js'
 import { notifyOne } from '../../core/election/notify.js'
 import type { Notification } from '../../core/message.js'
 import { isAfter, type Zxid } from '../../core/zxid.js'
@@ -27,6 +27,7 @@ import type { Listener } from '../network/listener.js'
 import { exitCode } from '../../configuration/limits.js'
 import type { Transports } from '../host/transport.js'
 import { plaintextTransports } from '../host/transport.js'
+import { assert } from '../runtime/assert.js'
 import { type Log, logAtLevel } from '../runtime/log.js'
 import { type LoopTurn, makeLoopTurn } from '../runtime/loop-turn.js'
 import { Meter } from '../../admin/meter.js'
@@ -179,6 +180,8 @@ class Shell {
       const loss = this.suspicion.check(server)
       if (loss !== undefined) return this.markSuspect(loss, server)
       if (server.service.kind !== 'NotServing' && server.deferredBytes > this.deferredBytes) this.chargeDeferred()
+      const { backlog, isIdle } = data.disk
+      assert(!isIdle || backlog.bytes === this.deferredBytes, 'only deferred transactions remain in an idle backlog')
       this.protocol.stepped(event, server)
       this.handOver.onStep(server)
       this.ports.quorum.onStep()
@@ -238,7 +241,7 @@ class Shell {
     const { host } = this
     const ended = new Promise<number>((resolve) => (this.onEnd = resolve))
     data.listen({
-      persisted: (token) => engine.dispatch({ kind: 'Persisted', token }),
+      persisted: (token) => this.onPersisted(token),
       failed: (error) => {
         log.error(`storage failed: ${showStorageError(error)}`, 'storage.failed')
         void this.shutDown(exitCode.storage)
@@ -326,6 +329,13 @@ class Shell {
     }
   }
 
+  private onPersisted(token: Token): void {
+    const { peer } = this.engine.server()
+    const isLast = token === peer.nextToken - 1
+    assert(!isLast || this.data.disk.matches(peer), 'after its last write, the disk has the state of the core')
+    this.engine.dispatch({ kind: 'Persisted', token })
+  }
+
   private continue(): void {
     this.engine.dispatch({ kind: 'Continued' })
     this.chargeDeferred()
@@ -333,7 +343,8 @@ class Shell {
 
   /** Updates the deferred transactions' share of the backlog. It is 0 until the server serves, so that a catch-up reads on. */
   private chargeDeferred(): void {
-    const { deferredBytes, service } = this.engine.server()
+    const { deferred, deferredBytes, service } = this.engine.server()
+    assert(deferred.length > 0 || deferredBytes === 0, 'applied transactions do not count as deferred')
     const { backlog } = this.data.disk
     const before = this.deferredBytes
     this.deferredBytes = service.kind === 'NotServing' ? 0 : deferredBytes

@@ -1,5 +1,6 @@
 /** Runs the timers of the server state machine. */
 import type { ServerTimer } from '../../server/event.js'
+import { assert } from '../runtime/assert.js'
 
 /** A timer that fires later than this indicates that the process was paused or overloaded. */
 const ON_TIME_MS = 10
@@ -36,7 +37,11 @@ export class Timers {
 
   private start(timer: ServerTimer, afterMs: number, onExpiry: () => void): void {
     clearTimeout(this.running.get(timer))
-    this.running.set(timer, setTimeout(onExpiry, afterMs))
+    const timeout = setTimeout(() => {
+      assert(this.running.get(timer) === timeout, 'a cancelled or restarted timer does not expire')
+      onExpiry()
+    }, afterMs)
+    this.running.set(timer, timeout)
   }
 
   /** Fires after the event loop has read the sockets, unless that input restarts or cancels the timer. */

@@ -8,6 +8,7 @@ import type { Zxid } from '../../core/zxid.js'
 import { type Database, digestOf } from '../../service/database.js'
 import type { SnapshotCopy } from '../../wire/quorum.js'
 import { SnapshotSealer } from '../../wire/snapshot-file.js'
+import { assert } from '../runtime/assert.js'
 import { fileName } from './names.js'
 import { type SnapshotDirectory, writeSnapshotBytes } from './snapshots.js'
 
@@ -59,6 +60,7 @@ export class IncomingSnapshot implements SnapshotCopy {
 
   /** Waits until the content is durable, and renames the file. The caller must sync the directory. */
   async moveTo(location: string): Promise<void> {
+    assert(this.database !== undefined, 'only a complete snapshot is installed')
     await this.written
     await this.directory.fileSystem.rename(this.temporary, location)
   }

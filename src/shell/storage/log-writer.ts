@@ -4,10 +4,14 @@
  * A new file is started after every restart, roll and truncation. Each file is named after its first zxid.
  */
 import * as path from 'node:path'
-import type { Zxid } from '../../core/zxid.js'
+import { isLeft } from 'fp-ts/lib/Either.js'
+import { isNext } from '../../core/history.js'
+import { equals, type Zxid } from '../../core/zxid.js'
 import { Writer } from '../../wire/jute.js'
-import { encodeLogHeader, encodeLogRecord, LOG_HEADER_SIZE, setPreviousZxid } from '../../wire/log.js'
+import { encodeLogHeader, encodeLogRecord, LOG_HEADER_SIZE, scanRecord, setPreviousZxid } from '../../wire/log.js'
+import { decodeTransaction } from '../../wire/transaction.js'
 import type { File, FileSystem } from '../host/file-system.js'
+import { assert } from '../runtime/assert.js'
 import { fileName } from './names.js'
 import type { StorageStatistics } from './statistics.js'
 
@@ -49,6 +53,21 @@ export const makeRecordBatch = (): RecordBatch => {
   }
 }
 
+/** True if recovery can decode all records of the batch, and they lead from `previous` to `last` without a gap. */
+export const isReadable = (batch: RecordBatch, previous: Zxid, last: Zxid): boolean => {
+  const bytes = batch.records()
+  let zxid = previous
+  for (let offset = 0; offset < bytes.length; ) {
+    const scan = scanRecord(bytes, offset, true, bytes.length)
+    if (scan.kind !== 'Record') return false
+    const entry = decodeTransaction(scan.payload)
+    if (isLeft(entry) || !isNext(zxid, entry.right.zxid)) return false
+    zxid = entry.right.zxid
+    offset = scan.next
+  }
+  return equals(zxid, last)
+}
+
 export interface LogWriterOptions {
   readonly directory: string
   /** The preallocation increment. 0 disables preallocation. */
@@ -58,6 +77,8 @@ export interface LogWriterOptions {
 }
 
 export interface LogWriter {
+  /** True from an append until the next roll. */
+  readonly isOpen: boolean
   /** Writes the batch and, with `forceSync`, makes it durable. Its first record is `first`, and follows `previous`. */
   readonly append: (batch: RecordBatch, first: Zxid, previous: Zxid) => Promise<void>
   /** Closes the current file. The next append starts a new one. */
@@ -84,6 +105,8 @@ export const makeLogWriter = (
 
 class FileLogWriter implements LogWriter {
   private current: OpenLog | undefined
+  /** Stays true after a failed append, because the end of the file is then unknown. */
+  private isAppending = false
 
   constructor(
     private readonly fileSystem: FileSystem,
@@ -91,14 +114,21 @@ class FileLogWriter implements LogWriter {
     private readonly statistics: StorageStatistics,
   ) {}
 
+  get isOpen(): boolean {
+    return this.current !== undefined
+  }
+
   /** Writes the batch and, with `forceSync`, makes it durable. Its first record is `first`, and follows `previous`. */
   async append(batch: RecordBatch, first: Zxid, previous: Zxid): Promise<void> {
     const { directory, forceSync } = this.options
+    assert(!this.isAppending, 'an append follows a finished one')
+    this.isAppending = true
     const isNewFile = this.current === undefined
     const log = (this.current ??= await this.createLog(first))
     const bytes = isNewFile ? batch.withHeader() : batch.records()
     if (isNewFile && first.epoch > previous.epoch) setPreviousZxid(bytes, previous)
     if (this.needsPreallocation(log, bytes.length)) await this.preallocate(log, bytes.length)
+    assert(this.options.preAllocBytes === 0 || log.position + bytes.length < log.size, 'a batch fits the preallocation')
     const startedMs = performance.now()
     await log.file.write(bytes, bytes.length, log.position)
     if (forceSync) this.statistics.fsyncTimes.add(performance.now() - startedMs)
@@ -109,13 +139,16 @@ class FileLogWriter implements LogWriter {
     if (log.position > log.size) this.recordSize(log, log.position)
     this.statistics.records += batch.count()
     this.statistics.groupSizes.add(batch.count())
+    this.isAppending = false
   }
 
   /** Closes the current file. The next append starts a new one. */
   async roll(): Promise<void> {
+    assert(!this.isAppending, 'a roll follows a finished append')
     const log = this.current
     if (log === undefined) return
     this.current = undefined
+    assert(log.position <= log.size, 'the records end within their file')
     // Trim the preallocated space. This needs no fsync, because the records are already durable.
     if (log.size > log.position) await log.file.truncate(log.position)
     this.recordSize(log, log.position)

@@ -21,6 +21,7 @@ import * as Zxids from '../../core/zxid.js'
 import { applyToDraft } from '../../service/apply.js'
 import { type Database, draftOf, finish } from '../../service/database.js'
 import type { Transaction } from '../../service/transaction.js'
+import { assert } from '../runtime/assert.js'
 import type { ScannedRecord } from './log-reader.js'
 
 /**
@@ -130,6 +131,7 @@ class RecordQueue {
     this.removedCount += 1
     const isBatchFull = this.removedCount >= this.limit.records || this.removedBytes >= this.limit.bytes
     const isEmpty = this.removedCount === this.records.length
+    assert(!isEmpty || this.queuedBytes === 0, 'an empty queue has no bytes')
     if (!isBatchFull && !isEmpty) return
     this.records = this.toArray()
     this.removedCount = 0

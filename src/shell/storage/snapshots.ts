@@ -15,6 +15,7 @@ import {
 } from '../../wire/snapshot-file.js'
 import type { Limits } from '../../configuration/limits.js'
 import type { Host } from '../host.js'
+import { assert } from '../runtime/assert.js'
 import { type Compression, compressionOf, detectCompression, withoutSuffix, withSuffix } from './compression.js'
 import { StorageFailure } from './error.js'
 import type { File } from '../host/file-system.js'
@@ -22,7 +23,7 @@ import { type DataDirectory, withFile } from './file-operations.js'
 import { fileName, filesOf, type NamedFile } from './names.js'
 
 export interface SnapshotDirectory extends DataDirectory {
-  readonly host: Pick<Host, 'compressors' | 'extras' | 'limits'>
+  readonly host: Pick<Host, 'compressors' | 'extras' | 'hasExpensiveAssertions' | 'limits'>
   /** The compression for new snapshots. All formats can be read. */
   readonly compression?: Compression
   /** True for a directory of backups. Their snapshots are not marked, because they have no superblock. */
@@ -82,10 +83,14 @@ const writeInBatches = async (
   let batch = new Writer()
   let spare = new Writer()
   let position = 0
+  let isStoring = false
   const store = async (bytes: Uint8Array): Promise<void> => {
+    assert(!isStoring, 'one batch of a snapshot is written at a time')
+    isStoring = true
     await file.write(bytes, bytes.length, position)
     position += bytes.length
     await file.sync()
+    isStoring = false
   }
   let storing = Promise.resolve()
   try {

@@ -3,6 +3,7 @@ import * as path from 'node:path'
 import type { Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
 import type { Database } from '../../service/database.js'
+import { assert } from '../runtime/assert.js'
 import type { Directories } from './cleaning.js'
 import { showStorageError, toStorageError } from './error.js'
 import { fileName } from './names.js'
@@ -28,7 +29,7 @@ export class Snapshotter {
   constructor(
     private readonly directories: Directories,
     private readonly statistics: StorageStatistics,
-    private readonly superblock: Pick<SuperblockWriter, 'allowSnapshot'>,
+    private readonly superblock: Pick<SuperblockWriter, 'allowSnapshot' | 'durable'>,
     private readonly enqueue: (task: () => Promise<void>) => void,
   ) {}
 
@@ -36,8 +37,15 @@ export class Snapshotter {
     return this.job !== undefined
   }
 
+  /** True if a snapshot may still be published, now or by a retry. */
+  get isPending(): boolean {
+    return this.job?.isCancelled === false || this.retry !== undefined
+  }
+
   /** Writes a snapshot under a temporary name, and then enqueues its rename. */
   start(zxid: Zxid, database: Database): void {
+    assert(!this.isBusy, 'one snapshot is written at a time')
+    assert(Zxids.equals(zxid, database.lastProcessed), 'a snapshot is named after its last transaction')
     const temporary = path.join(this.directories.dataDirectory, fileName('saving-snapshot', zxid))
     const job = { zxid, database, temporary, isCancelled: false }
     this.job = job
@@ -74,6 +82,8 @@ export class Snapshotter {
     if (job.isCancelled) return this.discard(job)
     const { directories, statistics } = this
     const name = Zxids.show(job.zxid)
+    const { snapshotLimit = Zxids.ZERO } = this.superblock.durable
+    assert(!Zxids.isAfter(job.zxid, snapshotLimit), 'the superblock allows a snapshot before it is visible')
     await renameToSnapshot(directories, job.temporary, job.zxid)
     await directories.fileSystem.syncDirectory(directories.dataDirectory)
     this.job = undefined

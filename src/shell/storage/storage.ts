@@ -11,10 +11,11 @@ import * as path from 'node:path'
 import { type Either, left, right } from 'fp-ts/lib/Either.js'
 import type { Configuration, ServerId } from '../../core/configuration.js'
 import type { Durable, Token } from '../../core/effect.js'
-import { isNext } from '../../core/history.js'
+import { isNext, lastZxid } from '../../core/history.js'
 import { type FoundLog, type LogExtent, type LogRange, NOT_FOUND } from '../../core/log-range.js'
 import type { Entry } from '../../core/message.js'
 import { last } from '../../core/sequence.js'
+import type { Peer } from '../../core/state.js'
 import type { Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
 import { ENTRY_BYTES } from '../../server/limits.js'
@@ -22,6 +23,7 @@ import type { Database } from '../../service/database.js'
 import type { Transaction } from '../../service/transaction.js'
 import type { SnapshotCopy } from '../../wire/quorum.js'
 import type { Host } from '../host.js'
+import { assert } from '../runtime/assert.js'
 import { Backlog } from '../runtime/backlog.js'
 import type { LogAtLevel } from '../runtime/log.js'
 import {
@@ -41,7 +43,7 @@ import type { FileSystem } from '../host/file-system.js'
 import { IncomingSnapshot, type SnapshotSource } from './incoming-snapshot.js'
 import type { Lock } from '../host/lock.js'
 import { type KnownLog, type LoggedTransaction, readLogRange, seekLogRange } from './log-range.js'
-import { type LogWriter, makeLogWriter, makeRecordBatch } from './log-writer.js'
+import { isReadable, type LogWriter, makeLogWriter, makeRecordBatch } from './log-writer.js'
 import { ACCEPTED_EPOCH, CURRENT_EPOCH, VERSION_DIRECTORY } from './names.js'
 import {
   type LastEnsemble,
@@ -110,7 +112,7 @@ export class Storage {
   /** The leader's snapshot, from its first byte until `persist` takes it. */
   private incoming: IncomingSnapshot | undefined
   private readonly batch = makeRecordBatch()
-  /** The zxid of the first record in `batch`. Undefined if the batch is empty. */
+  /** The zxid of the first record in `batch`. Undefined if the batch is empty or written. */
   private batchStart: Zxid | undefined
   /** The share of `backlog` that is in `batch`. */
   private batchWeight = 0
@@ -118,6 +120,9 @@ export class Storage {
   /** Set while the queue is being processed. Resolves when it is empty. */
   private working: Promise<void> | undefined
   private state: 'open' | 'failed' | 'closed' = 'open'
+  /** The tokens of the last request, and of the last report. */
+  private requested: Token = -1
+  private reported: Token = -1
   /** The last zxid of the history, including the group that is being written. */
   private end: Zxid
   /** A committed zxid at which the history starts. The superblock may not have recorded one yet. */
@@ -163,8 +168,22 @@ export class Storage {
     ]
   }
 
+  /** True if storage works, and has completed all requests. */
+  get isIdle(): boolean {
+    return this.state === 'open' && this.working === undefined
+  }
+
+  /** True if the durable epochs and the end of the history are those of the core. */
+  matches({ acceptedEpoch, currentEpoch, history }: Peer<Transaction>): boolean {
+    const { durable } = this.superblock
+    const hasEpochs = durable.acceptedEpoch === acceptedEpoch && durable.currentEpoch === currentEpoch
+    return hasEpochs && Zxids.equals(this.end, lastZxid(history))
+  }
+
   /** Enqueues a write. Tokens complete in order. `snapshot` is required if `durable.kind` is Snapshot. */
   persist(token: Token, durable: Durable<Transaction>, snapshot: Database | undefined): void {
+    assert(token > this.requested, 'tokens increase')
+    this.requested = token
     this.replaceDamagedFiles(durable.kind)
     if (durable.kind !== 'Append') {
       const content = snapshot && (this.takeIncoming(snapshot) ?? snapshot)
@@ -301,6 +320,7 @@ export class Storage {
     // The queue may have started a snapshot, which in turn enqueues its rename.
     await this.snapshotter.written
     await this.working
+    assert(this.state !== 'open' || !this.snapshotter.isBusy, 'no snapshot outlives the lock')
     // Leave the log alone after a failure. Its state is unknown, and the device may hang.
     if (this.state === 'open') await this.writer.roll().catch((thrown: unknown) => this.fail(thrown))
     this.state = 'closed'
@@ -325,7 +345,10 @@ export class Storage {
       for (let item = this.queue[0]; item !== undefined; item = this.queue[0]) {
         if (typeof item === 'function') this.queue.shift()
         await (typeof item === 'function' ? item() : this.commitGroup())
+        const { committed, loss } = this.superblock.content
+        assert(loss !== undefined || !Zxids.isAfter(committed, this.end), 'a complete history has the committed zxid')
       }
+      assert(this.state !== 'open' || this.reported === this.requested, 'every request is reported')
     } catch (thrown) {
       this.fail(thrown)
     }
@@ -336,7 +359,10 @@ export class Storage {
   private async commitGroup(): Promise<void> {
     const previous = this.end
     const token = this.takeGroup()
+    if (this.directories.host.hasExpensiveAssertions === true)
+      assert(isReadable(this.batch, previous, this.end), 'recovery can read the batch')
     if (this.batchStart !== undefined) await this.writer.append(this.batch, this.batchStart, previous)
+    this.batchStart = undefined
     if (token !== undefined) this.report(token)
     this.backlog.remove(this.batchWeight)
     // A failed snapshot is retried after a number of new records, so check after each group. The retry does not
@@ -351,7 +377,6 @@ export class Storage {
    */
   private takeGroup(): Token | undefined {
     this.batch.reset()
-    this.batchStart = undefined
     this.batchWeight = 0
     let token: Token | undefined
     let completed = 0
@@ -382,6 +407,9 @@ export class Storage {
 
   /** Acknowledges all requests up to `token` as durable, unless storage has failed or closed. */
   private report(token: Token): void {
+    assert(token > this.reported && token <= this.requested, 'requests are reported once and in order')
+    assert(this.batchStart === undefined, 'a report follows the write of its batch')
+    this.reported = token
     // If the lock was lost during the write, another process may now own the directory.
     if (this.state === 'open') this.on.persisted(token)
   }
@@ -415,10 +443,13 @@ export class Storage {
     const { directories, superblock } = this
     switch (durable.kind) {
       case 'AcceptedEpoch': {
+        assert(durable.epoch >= superblock.content.acceptedEpoch, 'acceptedEpoch never decreases')
         const change = { acceptedEpoch: durable.epoch }
         return writeEpoch(directories, ACCEPTED_EPOCH, durable.epoch, () => superblock.update(change))
       }
       case 'CurrentEpoch': {
+        assert(durable.epoch >= superblock.content.currentEpoch, 'currentEpoch never decreases')
+        assert(this.toRewrite === undefined, 'a loss ends only after the damaged files are replaced')
         // RECV-15.4
         const change = { currentEpoch: durable.epoch, loss: undefined, isSuspect: false }
         return writeEpoch(directories, CURRENT_EPOCH, durable.epoch, () => superblock.update(change))
@@ -441,6 +472,7 @@ export class Storage {
     }
     await checkStillHeld(this.lock)
     await this.writer.roll()
+    assert(!Zxids.isAfter(zxid, this.end), 'a snapshot contains only logged transactions')
     this.snapshotter.start(zxid, database)
   }
 
@@ -452,6 +484,7 @@ export class Storage {
     await this.prepareToDiscard()
     logTruncation(this.directories, this.end, zxid)
     await truncateHistory(this.directories, zxid)
+    this.assertDetached()
     this.end = zxid
   }
 
@@ -471,6 +504,7 @@ export class Storage {
     // The leader's tree may differ from the recorded one, and a snapshot of Apache ZooKeeper may be fuzzy.
     await Promise.all([superblock.update({ digest: undefined }), superblock.allowSnapshot(zxid)])
     await installSnapshot(directories, zxid, snapshot, entries, disposal)
+    this.assertDetached()
     if (disposal === 'Keep') await lowerCommitted(superblock, zxid)
     await superblock.update({ differsAt: undefined })
     this.needsSnapshot = false
@@ -494,6 +528,10 @@ export class Storage {
     this.snapshotter.cancel()
     await checkStillHeld(this.lock)
     await this.writer.roll()
+  }
+
+  private assertDetached(): void {
+    assert(!this.writer.isOpen && !this.snapshotter.isPending, 'no log or snapshot continues a discarded history')
   }
 
   /** Resolves when the purge has run. It is a barrier, so it cannot overlap a truncation or an installation. */
@@ -536,7 +574,9 @@ const checkStillHeld = (lock: Lock): Promise<void> =>
 // --- Opening
 
 /** The part of a host that storage uses. */
-export type StorageHost = Pick<Host, 'compressors' | 'extras' | 'limits' | 'lock'> & { readonly files: FileSystem }
+export type StorageHost = Pick<Host, 'compressors' | 'extras' | 'hasExpensiveAssertions' | 'limits' | 'lock'> & {
+  readonly files: FileSystem
+}
 
 /** Locks the directories and recovers their contents. On failure, releases the lock and returns the error as a Left. */
 export const openStorage = async (

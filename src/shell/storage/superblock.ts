@@ -13,6 +13,8 @@ import type { Epoch, Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
 import { configurationFrom, MAX_TEXT_LENGTH, renderConfigurationText } from '../../service/configuration/text.js'
 import { crc32OfText } from '../../service/digest.js'
+import type { Host } from '../host.js'
+import { assert } from '../runtime/assert.js'
 import { isDamage } from './error.js'
 import { type DataDirectory, replaceFile, temporaryOf, withFile } from './file-operations.js'
 import { SUPERBLOCK } from './names.js'
@@ -200,21 +202,28 @@ const importOldFiles = async (directory: DataDirectory): Promise<Superblock> => 
 export class SuperblockWriter {
   /** Resolves when all requested writes have succeeded or failed. */
   idle: Promise<unknown> = Promise.resolve()
+  /** The content of the last successful write, or the initial content. */
+  durable: Superblock
   /** The content of the file, if it is known. */
   private written: Buffer | undefined
+  private isWriting = false
 
   /** @param content includes every requested change. `isStored` is true if the file already has it. */
   constructor(
-    private readonly directory: DataDirectory,
+    private readonly directory: DataDirectory & { readonly host?: Pick<Host, 'hasExpensiveAssertions'> },
     public content: Superblock,
     isStored: boolean,
   ) {
+    this.durable = content
     if (isStored) this.written = encodeSuperblock(content)
   }
 
   /** Resolves when the change is durable. Writes nothing if the file already has the result. */
   update(change: Partial<Superblock>): Promise<void> {
-    this.content = { ...this.content, ...change }
+    const before = this.content
+    this.content = { ...before, ...change }
+    const { committed, loss } = this.content
+    assert(loss !== undefined || !Zxids.isBefore(committed, before.committed), 'only a loss lowers the committed zxid')
     const done = this.idle.then(() => this.write())
     this.idle = done.catch(() => undefined)
     return done
@@ -226,10 +235,17 @@ export class SuperblockWriter {
   }
 
   private async write(): Promise<void> {
-    const bytes = encodeSuperblock(this.content)
+    const { content } = this
+    const { dataDirectory, fileSystem, host } = this.directory
+    const bytes = encodeSuperblock(content)
+    assert(!this.isWriting, 'one write of the superblock runs at a time')
     if (this.written?.equals(bytes) === true) return
+    if (host?.hasExpensiveAssertions === true)
+      assert(decodeSuperblock(bytes) !== undefined, 'recovery can read the superblock')
     this.written = undefined
-    await replaceFile(this.directory.fileSystem, this.directory.dataDirectory, SUPERBLOCK, bytes)
+    this.isWriting = true
+    await replaceFile(fileSystem, dataDirectory, SUPERBLOCK, bytes).finally(() => (this.isWriting = false))
     this.written = bytes
+    this.durable = content
   }
 }
