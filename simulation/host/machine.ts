@@ -31,8 +31,6 @@ export class Machine {
   diskSlowUntilMs = 0
   /** The end of the latest disk operation. */
   diskBusyUntilMs = 0
-  /** The number of disk operations so far. */
-  operations = 0
   /** Called after each disk operation, before the process learns its result. */
   readonly onOperation = new Set<() => void>()
   /** Called when a process does something that can corrupt files on a real system, even if nothing fails there. */

@@ -18,7 +18,6 @@ interface Device {
   diskBusyUntilMs: number
   readonly written: Set<string>
   readonly noteSlowDisk: (forMs: number) => void
-  operations: number
   readonly onOperation: ReadonlySet<() => void>
   readonly onMisuse: (what: string) => void
 }
@@ -141,7 +140,6 @@ export class ProcessFiles implements Files {
     const resultMs = loop.random.below(8) === 0 ? 0.9 * delayMs : 0
     await loop.sleep(delayMs - resultMs)
     return act().finally(() => {
-      device.operations += 1
       for (const each of device.onOperation) each()
       if (this.process.isDead) return new Promise(() => undefined)
       return resultMs > 0 ? loop.sleep(resultMs) : undefined

@@ -56,6 +56,9 @@ export class Server {
   isStopping = false
   /** True while the process has not finished its startup. */
   isStarting = false
+  /** The times at which the latest process started, and at which one last ended. */
+  startedAtMs = 0
+  stoppedAtMs = -Infinity
   /** The number of damages so far, and the number before the latest start. */
   readonly damages = { total: 0, beforeStart: 0 }
   /** True from the arrival of foreign data until the server serves again. Until then, peers may report it. */
@@ -124,6 +127,7 @@ export class Server {
     this.shutdown = new AbortController()
     this.isStopping = false
     this.isStarting = true
+    this.startedAtMs = this.loop.nowMs
     this.damages.beforeStart = this.damages.total
     if (this.damage === 'unread') this.damage = 'found'
     this.machine.spawn(
@@ -148,6 +152,7 @@ export class Server {
 
   /** Ends the process at once, if one runs. */
   private end(how: 'kill' | 'powerCut'): void {
+    this.stoppedAtMs = this.loop.nowMs
     if (this.isRunning) for (const hooks of this.ensemble.hooks) hooks.stopped?.(this.id)
     this.mayBeTorn ||= how === 'powerCut' && this.machine.hardware.tearsSectors === true
     if (how === 'powerCut') this.machine.cutPower()

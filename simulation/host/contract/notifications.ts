@@ -32,8 +32,6 @@ const mayWork = ({ peer }: TcpSocket, servers: readonly Server[]): boolean =>
 
 export class NotificationCheck implements HostHooks {
   private readonly sent: Sent[] = []
-  /** The time at which each running server has started. */
-  private readonly startedAtMs = new Map<ServerId, number>()
   private readonly sockets = new Map<ServerId, readonly TcpSocket[]>()
 
   constructor(
@@ -46,13 +44,11 @@ export class NotificationCheck implements HostHooks {
   }
 
   stopped(id: ServerId): void {
-    this.startedAtMs.delete(id)
     this.sockets.delete(id)
     this.makeStale(id)
   }
 
   beforeEffects({ id, event }: HostStep): void {
-    if (event.kind === 'Started') this.startedAtMs.set(id, this.ensemble.loop.nowMs)
     if (event.kind === 'Notified') this.receive(event.from, id, event.notification)
   }
 
@@ -81,7 +77,7 @@ export class NotificationCheck implements HostHooks {
     const servers = ensemble.select([from, to])
     this.sent.findLast((each) => each.from === from && each.to === to)?.end()
     const isReliable =
-      this.startedAtMs.has(to) &&
+      servers.every(({ id, isRunning, isStarting }) => id === from || (isRunning && !isStarting)) &&
       // A server ignores the votes for data without its ensemble's id (RECV-16).
       ensemble.servers.every(({ hasServed, id, isDamaged }) => !isDamaged && (hasServed || id !== from)) &&
       [from, to].every((id) => this.openSockets(id).every((socket) => mayWork(socket, servers)))
@@ -104,9 +100,10 @@ export class NotificationCheck implements HostHooks {
       (each) => each.from === from && each.to === to && isSame(each.notification, notification),
     )
     sent?.end()
-    const [sender] = ensemble.select([from])
-    if (notification.state !== 'LOOKING' || sender?.isStopping === true) return
-    if (sent === undefined || sent.staleAtMs < (this.startedAtMs.get(to) ?? 0) - 100)
+    const [sender, receiver] = [from, to].map((id) => ensemble.select([id])[0])
+    if (notification.state !== 'LOOKING' || sender === undefined || receiver === undefined) return
+    const mayBeLastVote = sender.isStopping || sender.stoppedAtMs >= receiver.startedAtMs
+    if (!mayBeLastVote && (sent === undefined || sent.staleAtMs < receiver.startedAtMs))
       ensemble.log.report('NOTIFICATION', `server ${to} receives a vote that is not a recent one of server ${from}`)
   }
 }

@@ -16,7 +16,7 @@ export interface Obligation {
   readonly servers: readonly Server[]
   /** Describes the work that is outstanding now, if there is any. */
   readonly outstanding: () => string | undefined
-  /** Returns a number that changes whenever the work advances. Any disk operation of the servers counts too. */
+  /** Returns a number that changes whenever the work advances. */
   readonly progress: () => number
   /** Returns the time since which anything else that the work needs is healthy. */
   readonly healthySinceMs?: () => number
@@ -57,22 +57,23 @@ export class Obligations {
 
   private check(obligation: Obligation, wait: Wait): void {
     const { log, loop, network } = this.ensemble
-    const { clause, outstanding, servers } = obligation
+    const { clause, outstanding } = obligation
     const work = outstanding()
-    const operations = servers.reduce((sum, { machine }) => sum + machine.operations, 0)
-    const progress = work === undefined ? undefined : operations + obligation.progress()
+    const progress = work === undefined ? undefined : obligation.progress()
     if (progress === undefined || progress !== wait.progress)
       return void Object.assign(wait, { progress, sinceMs: loop.nowMs })
-    const idleMs = Math.round(loop.nowMs - Math.max(wait.sinceMs, this.healthySinceMs(obligation)))
-    // The time for an fsync and a round trip, and for many reads.
-    const syncMs = Math.max(...servers.map(({ machine }) => machine.hardware.syncMs))
-    const limitMs = PERIOD_MS + USUAL_FACTOR * (syncMs + 2 * network.latencyMs)
+    const idleMs = Math.round(loop.nowMs - Math.max(wait.sinceMs, this.idleSinceMs(obligation)))
+    const limitMs = PERIOD_MS + 2 * USUAL_FACTOR * network.latencyMs
     if (idleMs > limitMs) log.report(clause, `${work}, although it has been idle for ${idleMs} ms`)
   }
 
-  private healthySinceMs({ servers, healthySinceMs }: Obligation): number {
+  /** Returns the time since which the servers and their links have been healthy, and their disks idle. */
+  private idleSinceMs({ servers, healthySinceMs }: Obligation): number {
     const { disk, link, process } = this.health
-    const timesMs = servers.flatMap(({ id }) => [process(id), disk(id), ...servers.map((other) => link(id, other.id))])
+    const timesMs = servers.flatMap(({ id, machine }) => [
+      ...[process(id), disk(id), machine.diskBusyUntilMs],
+      ...servers.map((other) => link(id, other.id)),
+    ])
     return Math.max(...timesMs, healthySinceMs?.() ?? 0)
   }
 }

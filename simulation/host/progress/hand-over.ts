@@ -47,10 +47,11 @@ const lacksFinalVote = (
   leader: ServerId,
   stoppedAtMs: number,
 ): boolean => {
-  const { configuration, incomplete, role, round } = peer
+  const { configuration, incomplete, role, round, self } = peer
   if (options.reconfiguration === true || role.kind !== 'Looking' || incomplete !== undefined) return false
   if (role.proposal.leader === leader || role.received.has(leader) || !role.finalizing) return false
   const others = votersIn(configuration.committed).filter((id) => id !== leader)
+  if (!others.includes(self)) return false
   return others.every((id) => {
     const voter = activities.get(id)
     const votedAtMs = voter?.votedAtMs[0] ?? Infinity
