@@ -97,8 +97,8 @@ export const runHostSchedule = async (
 
 /** The time for which a check waits for a server that need not serve. It suffices for an election. */
 const ATTEMPT_MS = 3000
-/** Several periods of `FREQUENT_PURGES`, because a closing session may cause another snapshot. */
-const PURGE_LIMIT_MS = 10_000
+/** Closing sessions may cause more snapshots, which take seconds with small limits. A purge then follows. */
+const PURGE_LIMIT_MS = 60_000
 /** Exceeds every `snapCount` for which a run is long enough to miss three snapshots. */
 const SNAPSHOT_WRITES = 100
 /** The number of clients that share the writes of a command in the background. */

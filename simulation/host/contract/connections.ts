@@ -4,6 +4,7 @@
  */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { ConnectionSide } from '../../../src/core/message.js'
+import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
 import type { ServerEvent } from '../../../src/server/event.js'
@@ -13,11 +14,13 @@ import { describeDifferences } from '../../world/differences.js'
 import { isSameValue } from '../../world/equality.js'
 import { PORTS } from '../installation.js'
 import type { HostHooks, HostStep } from '../observe.js'
+import { reportUnless } from '../run-log.js'
 import type { Server } from '../server.js'
 import type { TcpSocket } from '../tcp-socket.js'
 import type { Context } from './context.js'
 import { entriesAfter, isSameEntry, upTo } from './logs.js'
 import { latest } from './promised-disk.js'
+import { hasLogFrom } from './storage.js'
 
 /** For each socket, the packets that its server has sent, and that the other server has not yet received. */
 export type InFlight = WeakMap<TcpSocket, Packet[]>
@@ -26,8 +29,8 @@ export type InFlight = WeakMap<TcpSocket, Packet[]>
 interface Link {
   readonly socket: TcpSocket
   readonly ends: readonly (() => void)[]
-  /** Set once the server has streamed its log, which fails if a purge or damage interferes. */
-  hasSentLog?: true
+  /** The zxid after which the server has streamed its log, if it has. */
+  logStart?: Zxid
 }
 
 export class ConnectionCheck implements HostHooks {
@@ -131,13 +134,15 @@ export class ConnectionCheck implements HostHooks {
     this.links[side].delete(from)
   }
 
-  /** The shell may report any loss. If it has closed the connection itself, it causes a needless retry. */
+  /** The shell may report any loss. If it has closed the connection itself, other than for a new one, it causes a retry. */
   private checkLoss(from: ServerId, side: ConnectionSide): void {
-    const { report, server } = this.context
+    const { ensemble, server } = this.context
     const link = this.links[side].get(from)
-    const isReplaced = this.newSocketsOf(from, side).length > 0
-    if (link?.socket.hasEnded === false && !isReplaced && !(link.hasSentLog === true && server.isDamaged))
-      report('LIVE-4', `closes its connection to server ${from} without cause`)
+    if (link?.socket.hasEnded === false && this.newSocketsOf(from, side).length === 0) {
+      const hasLostLog = link.logStart !== undefined && (server.isDamaged || !hasLogFrom(server, link.logStart))
+      const what = `server ${server.id} closes its connection to server ${from} without cause`
+      reportUnless(ensemble.log, hasLostLog ? 'unreadableLog' : undefined, 'LIVE-4', what)
+    }
     this.close(from, side)
   }
 
@@ -147,7 +152,7 @@ export class ConnectionCheck implements HostHooks {
 
   private sendLog({ to, range }: Extract<ServerEffect, { readonly kind: 'SendLog' }>): void {
     const link = this.links.learner.get(to)
-    if (link !== undefined) link.hasSentLog = true
+    if (link !== undefined) link.logStart = range.after
     for (const entry of entriesAfter(upTo(latest(this.context.promised).log, range.upTo), range.after))
       this.send(link, [
         { type: 'PROPOSAL', entry },

@@ -8,6 +8,7 @@ import type { ServerEvent } from '../../../src/server/event.js'
 import { filesOf } from '../../../src/shell/storage/names.js'
 import { superblockOf } from '../damage.js'
 import type { HostHooks, HostStep } from '../observe.js'
+import type { Server } from '../server.js'
 import { type Context, isTampered } from './context.js'
 import type { Copies } from './copies.js'
 import { entriesAfter, upTo } from './logs.js'
@@ -18,6 +19,12 @@ type Search = Extract<ServerEffect, { readonly kind: 'SeekLog' }>
 
 /** docs/data-directory.md: "The server records a write within a second of learning that it is committed." */
 const RECORD_LIMIT_MS = 1000
+
+/** Returns whether a log file starts at or before the zxid. A purge deletes the oldest files. */
+export const hasLogFrom = ({ machine }: Server, zxid: Zxid): boolean => {
+  const names = machine.disk.paths().map((path) => basename(path))
+  return filesOf('log', names).some((file) => !Zxids.isAfter(file.zxid, zxid))
+}
 
 export class StorageCheck implements HostHooks {
   /** The log on disk has every entry after this zxid, unless a purge has deleted it. */
@@ -100,16 +107,9 @@ export class StorageCheck implements HostHooks {
       report('HOST-7', `claims ${found.transactions} transactions in ${what}, which is not its history`)
     const isHealthy =
       Math.max(obligations.health.disk(server.id), obligations.health.process(server.id)) < request.sinceMs
-    if (!found.isWhole && hasStart && isHealthy && !server.isDamaged && this.isLogged(range.after))
+    const isLogged = Zxids.isAfter(range.after, this.wholeSince) && hasLogFrom(server, range.after)
+    if (!found.isWhole && hasStart && isHealthy && !server.isDamaged && isLogged)
       report('SYNC-4', `does not find ${what}, so server ${learner} needlessly gets a snapshot`)
-  }
-
-  private isLogged(zxid: Zxid): boolean {
-    const [oldest] = filesOf(
-      'log',
-      this.context.server.machine.disk.paths().map((path) => basename(path)),
-    )
-    return Zxids.isAfter(zxid, this.wholeSince) && oldest !== undefined && !Zxids.isAfter(oldest.zxid, zxid)
   }
 
   private describeUnreported(): string | undefined {
