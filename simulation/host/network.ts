@@ -76,6 +76,10 @@ export class SimulatedNetwork {
     readonly latencyMs: number,
   ) {}
 
+  get isDnsImpaired(): boolean {
+    return this.dns.isFailing || this.dns.delayMs > 1
+  }
+
   /** Connects a new machine. DNS resolves its name. */
   addNode(name: string): Node {
     const node = new Node(name, `10.0.0.${this.nodes.length + 1}`)

@@ -2,6 +2,7 @@
  * Checks the quorum connections of one process (rules 4, 5 and 7). The simulated sockets show which two ends belong
  * together, and which end has closed first.
  */
+import { limits } from '../../../src/configuration/limits.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { ConnectionSide } from '../../../src/core/message.js'
 import type { Zxid } from '../../../src/core/zxid.js'
@@ -68,14 +69,20 @@ export class ConnectionCheck implements HostHooks {
     if (effect.kind === 'Connect') for (const former of this.links.leader.keys()) this.close(former, 'leader')
   }
 
+  /** A slow name server may delay a dial only briefly, unless the server has never resolved that name. */
   private dial(to: ServerId): void {
     const { ensemble, obligations, server } = this.context
+    const { loop, network } = ensemble
+    const others = ensemble.select([to])
+    const isKnown = others.every(({ machine }) => server.machine.node.resolved.has(machine.node.name))
+    const resolvedAtMs = isKnown ? loop.nowMs + limits.slowLookupMs : Infinity
     this.endDial()
     this.endDial = obligations.add({
       clause: 'HOST-4',
-      servers: [server, ...ensemble.select([to])],
+      servers: [server, ...others],
       outstanding: () => `server ${server.id} has not reported whether it is connected to server ${to}`,
       progress: () => 0,
+      healthySinceMs: () => (network.isDnsImpaired ? resolvedAtMs : 0),
     })
   }
 

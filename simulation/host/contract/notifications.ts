@@ -85,7 +85,7 @@ export class NotificationCheck implements HostHooks {
       clause: 'NOTIFICATION',
       servers,
       outstanding: () =>
-        isReliable && obligations.health.link(from, to) < nowMs
+        isReliable && !ensemble.network.isDnsImpaired && obligations.health.link(from, to) < nowMs
           ? `server ${to} has not received the last notification of server ${from}`
           : void end(),
       progress: () => this.openSockets(to).length,

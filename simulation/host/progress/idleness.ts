@@ -49,7 +49,7 @@ export const measuredHealthOf = (ensemble: Ensemble): Health => {
     // After a pause, a server gives its peers one more tick (LIVE-3).
     process: (id) => (process(id) === 0 ? 0 : process(id) + tickMs),
     // Slow lookups take turns, so a server may wait for those of other names.
-    link: (one, other) => (network.dns.isFailing || network.dns.delayMs > 1 ? Infinity : link(one, other)),
+    link: (one, other) => (network.isDnsImpaired ? Infinity : link(one, other)),
   }
 }
 
