@@ -22,6 +22,7 @@ interface Event {
   readonly atMs: number
   readonly order: number
   readonly owner: Process
+  readonly isTimer: boolean
   /** Undefined after cancellation. */
   task: (() => void) | undefined
 }
@@ -60,8 +61,8 @@ export class EventLoop {
   }
 
   /** Runs a task in a process after a delay. Returns a function that cancels it. */
-  schedule(owner: Process, afterMs: number, task: () => void): () => void {
-    const event: Event = { atMs: this.nowMs + afterMs, order: this.order++, owner, task }
+  schedule(owner: Process, afterMs: number, task: () => void, isTimer = false): () => void {
+    const event: Event = { atMs: this.nowMs + afterMs, order: this.order++, owner, isTimer, task }
     this.queue.push(event)
     return () => (event.task = undefined)
   }
@@ -98,7 +99,7 @@ export class EventLoop {
    * `TooLong`. Only one run may be active, because a run receives all uncaught exceptions.
    */
   async run(program: () => Promise<void>): Promise<void> {
-    const setTimer = (afterMs: number, task: () => void) => this.schedule(this.current, afterMs, task)
+    const setTimer = (afterMs: number, task: () => void) => this.schedule(this.current, afterMs, task, true)
     const time = { nowMs: () => this.nowMs, setTimer, random: this.random, immediateMs: IMMEDIATE_MS }
     this.schedule(this.main, 0, () => void program().then(() => this.end(), this.main.onUncaught))
     const restore = interceptUncaught((error) => this.current.onUncaught(error))
@@ -119,7 +120,9 @@ export class EventLoop {
       const { atMs, owner, task } = event
       if (task === undefined || owner.isDead) continue
       if (owner.pausedUntilMs > atMs) {
-        this.queue.push(Object.assign(event, { atMs: owner.pausedUntilMs, order: this.order++ }))
+        // After a pause, Node runs the timers that have expired before it reads the input that has waited.
+        const resumeMs = owner.pausedUntilMs + (event.isTimer ? 0 : IMMEDIATE_MS / 2)
+        this.queue.push(Object.assign(event, { atMs: resumeMs, order: this.order++ }))
         continue
       }
       if (++this.steps > MAX_STEPS) return this.end({ error: new TooLong(`the run exceeds ${MAX_STEPS} events`) })

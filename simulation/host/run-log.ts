@@ -44,7 +44,7 @@ const WEIGHTS: Partial<Readonly<Record<LogEvent, Weight>>> = {
 }
 
 /** The part of a `RunLog` to which the servers and the checkers write. */
-export type Recorder = Pick<RunLog, 'excuse' | 'note' | 'noteLine' | 'report'>
+export type Recorder = Pick<RunLog, 'excuse' | 'hasLogged' | 'note' | 'noteLine' | 'report'>
 
 /** Reports a violation, unless it has an excuse. */
 export const reportUnless = (log: Recorder, excuse: Excuse | undefined, clause: string, what: string): void => {

@@ -61,7 +61,7 @@ export const runHostSchedule = async (
   const ensemble = new Ensemble(network, schedule, log, 'example', patch)
   network.slowdown = ensemble.slowdown
   const clients = network.addNode('client')
-  if (view === 'inside') ensemble.hooks.push(checkContract(ensemble, clients), checkProgress(ensemble, log))
+  if (view === 'inside') ensemble.hooks.push(checkContract(ensemble, clients), checkProgress(ensemble))
   const runner = new Runner(ensemble, network.viewOf(clients, loop.main))
   await loop
     .run(() => runner.play())
@@ -225,7 +225,13 @@ class Runner {
   private async runOtherEnsemble(epoch: number): Promise<Machine | undefined> {
     const { network, schedule } = this.ensemble
     const ignore = (): void => undefined
-    const silent: Recorder = { excuse: () => true, note: ignore, noteLine: ignore, report: ignore }
+    const silent: Recorder = {
+      excuse: () => true,
+      hasLogged: () => false,
+      note: ignore,
+      noteLine: ignore,
+      report: ignore,
+    }
     const other = new Ensemble(
       network,
       { ...schedule, voters: 2, observers: 0, joiners: 0 },

@@ -44,7 +44,8 @@ export const hostSchedules = ({ voters, observers, faults }: HostConstraints): f
     ),
   )
 
-const ROUNDS = 6
+/** More rounds would reach older ensembles, but fewer try more settings and limits per minute. */
+const ROUNDS = 4
 
 type Enabled = ReadonlySet<AnyFault>
 
@@ -65,6 +66,7 @@ const COMMON: readonly AnyFault[] = [
  * traces of other damage.
  */
 const RARITY: Partial<Readonly<Record<AnyFault, number>>> = {
+  tornSectors: 2,
   slowDns: 4,
   distantServer: 4,
   busyLink: 4,
@@ -80,7 +82,7 @@ const COMPANIONS: Partial<Readonly<Record<AnyFault, readonly AnyFault[]>>> = {
 const DAMAGE: readonly AnyFault[] = [...hostFaultGroups.damage, 'emptyDisk']
 
 /** The percentage of the schedules that concentrate on damage. */
-const DAMAGE_THEME_PERCENT = 60
+const DAMAGE_THEME_PERCENT = 50
 /** The chance that a schedule has a fault, in percent. */
 const PERCENT = { common: 85, favored: 50, other: 8 }
 /** A list of at most this many faults is the user's own selection. */
@@ -88,7 +90,7 @@ const SHORT_LIST = 10
 /** On average, a schedule has at least this many faults of a short list. */
 const FAULTS_OF_SHORT_LIST = 4
 
-/** Selects the faults of one schedule. Most schedules concentrate on damage, and the others on the rest. */
+/** Selects the faults of one schedule. Half of the schedules concentrate on damage, and the others on the rest. */
 const swarm = (faults: readonly AnyFault[]): fc.Arbitrary<Enabled> =>
   fc.tuple(fc.nat(99), ...faults.map(() => fc.nat(99))).map(([theme, ...rolls]) => {
     const isAboutDamage = theme < DAMAGE_THEME_PERCENT
@@ -158,7 +160,7 @@ const smallLimits: fc.Arbitrary<Partial<Setup>> = fc
   .map((pairs) => ({ limits: Object.fromEntries(pairs) }))
 
 const setups = (voters: number | undefined, observers: number, enabled: Enabled): fc.Arbitrary<Setup> => {
-  const reconfiguration = enabled.has('reconfigure') ? [] : [['', '', '', 'reconfigEnabled=false']]
+  const reconfiguration = enabled.has('reconfigure') ? [] : [['', 'reconfigEnabled=false', 'reconfigEnabled=false']]
   const settings = fc.tuple(timings, ...[...SETTINGS, ...reconfiguration].map((values) => fc.constantFrom(...values)))
   const dynamic = { hasDynamicFile: true } as const
   const options: readonly (readonly Partial<Setup>[])[] = [
@@ -296,7 +298,7 @@ const round = (cast: Cast, absent: readonly ServerId[]): HostSteps => {
     // The absent servers miss more than one epoch.
     sometimes(55, stopSome(false), start, write),
     sometimes(30, roam, wait(100)),
-    sometimes(enabled.has('shortSession') ? 80 : 50, disturbance(cast)),
+    [sometimes(80, disturbance(cast)), sometimes(40, disturbance(cast)), sometimes(35, drill(cast))],
     victims.map((server) => sometimes(80, { kind: 'repair', server })),
     // A server records its progress every second.
     sometimes(60, wait(1200)),
@@ -416,6 +418,40 @@ const disturbance = (cast: Cast): HostSteps => {
       sometimes(85, { kind: 'heal' }, injected.flatMap(repairs)),
     ]),
   )
+}
+
+/** Starts all servers, and repeats one kind of fault. Some bugs show only the second time within a process. */
+const drill = (cast: Cast): HostSteps => {
+  const { enabled, servers, syncLimit, tickMs } = cast
+  const start = (...group: readonly ServerId[]): HostCommand => ({ kind: 'start', group })
+  const startAll: HostSteps = [start(...servers), { kind: 'check' }]
+  const rollingRestart = servers.map((id) => [stop(cast, [id]), wait(1, 100, 300), start(id), wait(100, 400)])
+  /** A peer of the survivor loses its power during discovery or synchronization. The others return meanwhile or later. */
+  const stalls = fc.shuffledSubarray([...servers], { minLength: servers.length }).chain(([, peer = 1, ...others]) => {
+    const absent = others.slice(0, Math.max(1, minorityOf(cast.voters)))
+    const powerCut = objects({ kind: 'stop', how: 'powerCut', group: [peer] }, { operations: between(1, 24) })
+    const stall = [stop(cast, [peer, ...absent]), start(peer), wait(150), powerCut, wait(100, 4000, 12_000), startAll]
+    return all([stall, stall])
+  })
+  const briefPauses = fc.constantFrom(...servers).chain((server) => {
+    const ms = between((syncLimit - 1) * tickMs, syncLimit * tickMs)
+    return all(
+      Array.from({ length: 8 }, () => [objects({ kind: 'pause', server }, { ms }), wait((syncLimit + 1) * tickMs)]),
+    )
+  })
+  /** Only the work in the background meets this error, so the server survives it. */
+  const idleError = fc.constantFrom(...servers).chain((server) => {
+    const error: HostCommand = { kind: 'failDisk', server, error: 'ENOSPC' }
+    return all([write, wait(1, 10, 100), error, wait(10, 1200), { kind: 'repair', server }, write])
+  })
+  const choices: readonly (readonly [AnyFault, HostSteps])[] = [
+    ['shutdown', rollingRestart],
+    ['crashAtEffect', stalls],
+    ['pause', briefPauses],
+    ['full', idleError],
+  ]
+  const drills = choices.filter(([name]) => enabled.has(name)).map(([, steps]) => steps)
+  return drills.length === 0 ? [] : [startAll, either(...drills)]
 }
 
 /** Cuts the power of some servers while they write batches that span several sectors. */

@@ -8,7 +8,7 @@ import { showError } from '../../../src/service/configuration/error.js'
 import { readStartConfiguration } from '../../../src/shell/configuration/read.js'
 import type { Host } from '../../../src/shell/host.js'
 import { openServerData } from '../../../src/shell/server/server-data.js'
-import { filesOf } from '../../../src/shell/storage/names.js'
+import { filesOf, SUPERBLOCK } from '../../../src/shell/storage/names.js'
 import type { Random } from '../../world/random.js'
 import { makeRandom, pick } from '../../world/random.js'
 import type { SimulatedDisk } from '../disk.js'
@@ -50,7 +50,7 @@ export class Copies {
     const work = promised.unsynced[0]?.write.kind ?? 'nothing'
     const kind = `${work} ${promised.durable.loss === undefined} ${number}`
     if (!this.isChosen(context, kind, RARITY.operation)) return
-    const cut = pick(this.random, ['unsynced', 'writes', 'writes', 'sectors', 'bit'] as const)
+    const cut = pick(this.random, ['unsynced', 'writes', 'writes', 'sectors', 'bit', 'bit'] as const)
     this.recover(context, `uses its disk with ${work} pending`, cut)
   }
 
@@ -68,9 +68,11 @@ export class Copies {
     const { effect, survival } = CUTS[cut]
     const copy = server.machine.disk.restart(survival(this.random.below(2 ** 32)))
     const flipped = cut === 'bit' ? flipBit(copy, this.random) : undefined
+    const harm = flipped === undefined ? 'None' : flipped.endsWith(SUPERBLOCK) ? 'Damage' : 'Flaw'
     const findProblem = (result: Recovered): string | undefined => {
-      const problem = findBrokenPromise(logs, promised, result, flipped !== undefined)
-      const isTornBatch = problem !== undefined && cut === 'sectors' && !findBrokenPromise(logs, promised, result, true)
+      const problem = findBrokenPromise(logs, promised, result, harm)
+      const isTornBatch =
+        problem !== undefined && cut === 'sectors' && !findBrokenPromise(logs, promised, result, 'Flaw')
       return isTornBatch && log.excuse('tornBatch') ? undefined : problem
     }
     const check = async (): Promise<void> => {

@@ -80,7 +80,7 @@ export class NotificationCheck implements HostHooks {
       servers.every(({ id, isRunning, isStarting }) => id === from || (isRunning && !isStarting)) &&
       // A server ignores the votes for data without its ensemble's id (RECV-16).
       ensemble.servers.every(({ hasServed, id, isDamaged }) => !isDamaged && (hasServed || id !== from)) &&
-      [from, to].every((id) => this.openSockets(id).every((socket) => mayWork(socket, servers)))
+      this.openSockets(from).every((socket) => mayWork(socket, servers))
     const end = obligations.add({
       clause: 'NOTIFICATION',
       servers,
@@ -89,6 +89,8 @@ export class NotificationCheck implements HostHooks {
           ? `server ${to} has not received the last notification of server ${from}`
           : void end(),
       progress: () => this.openSockets(to).length,
+      excuse: () =>
+        ensemble.log.hasLogged(to, `server ${from} was already replaced`, nowMs) ? 'replacedLink' : undefined,
     })
     this.sent.push({ from, to, notification, staleAtMs: Infinity, end })
   }

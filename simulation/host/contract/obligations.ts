@@ -6,7 +6,9 @@ import type { ServerId } from '../../../src/core/configuration.js'
 import type { Ensemble } from '../ensemble.js'
 import { USUAL_FACTOR } from '../event-loop.js'
 import type { Health } from '../../checks/budgets/health.js'
+import type { Excuse } from '../excuses.js'
 import { healthOf } from '../health.js'
+import { reportUnless } from '../run-log.js'
 import type { Server } from '../server.js'
 
 /** A recurring kind of work, such as the messages of one connection. */
@@ -20,6 +22,8 @@ export interface Obligation {
   readonly progress: () => number
   /** Returns the time since which anything else that the work needs is healthy. */
   readonly healthySinceMs?: () => number
+  /** Returns the excuse for overdue work, if it has one. The obligation then ends. */
+  readonly excuse?: () => Excuse | undefined
 }
 
 /** The progress of outstanding work at the last check, and the time at which it last changed. */
@@ -64,7 +68,9 @@ export class Obligations {
       return void Object.assign(wait, { progress, sinceMs: loop.nowMs })
     const idleMs = Math.round(loop.nowMs - Math.max(wait.sinceMs, this.idleSinceMs(obligation)))
     const limitMs = PERIOD_MS + 2 * USUAL_FACTOR * network.latencyMs
-    if (idleMs > limitMs) log.report(clause, `${work}, although it has been idle for ${idleMs} ms`)
+    if (idleMs <= limitMs) return
+    reportUnless(log, obligation.excuse?.(), clause, `${work}, although it has been idle for ${idleMs} ms`)
+    this.all.delete(obligation)
   }
 
   /** Returns the time since which the servers and their links have been healthy, and their disks idle. */

@@ -108,14 +108,17 @@ const coversLoss = (promised: Loss | undefined, found: Loss | undefined): boolea
 }
 
 /**
- * Describes how the recovered state breaks the promise, or returns undefined.
- * @param mayAdmitLoss true if more than a crash has happened to the files
+ * What has happened to the files apart from a crash. After any harm, recovery may admit a loss. A `Flaw` spares the
+ * superblock, so that loss must still include the one that the server has recorded.
  */
+export type Harm = 'None' | 'Flaw' | 'Damage'
+
+/** Describes how the recovered state breaks the promise, or returns undefined. */
 export const findBrokenPromise = (
   logs: Logs,
   promised: PromisedDisk,
   recovered: Recovered,
-  mayAdmitLoss: boolean,
+  harm: Harm,
 ): string | undefined => {
   const found = diskOf(logs, recovered)
   if (found === undefined) return 'a log that no server has written'
@@ -124,7 +127,8 @@ export const findBrokenPromise = (
   const label = Zxids.show(applied.zxid)
   if (!logs.isDelivered(applied)) return `a state machine at ${label}, which no server has delivered`
   if (!isStateOf(recovered.database, applied)) return `a state machine that is not the result of the log up to ${label}`
-  if (found.loss !== undefined && mayAdmitLoss) return undefined
+  const recorded = harm === 'Flaw' ? latest(promised).loss : undefined
+  if (harm !== 'None' && found.loss !== undefined && coversLoss(recorded ?? found.loss, found.loss)) return undefined
   if (survivingWrites(promised, found) !== undefined) return undefined
   const pending = promised.unsynced.length === 0 ? '' : `, and its pending writes lead to ${show(latest(promised))}`
   return `${show(found)}, although storage has reported ${show(promised.durable)} as durable${pending}`

@@ -40,9 +40,10 @@ export class StorageCheck implements HostHooks {
     private readonly copies: Copies,
   ) {
     const { obligations, server } = context
+    const excuse = () => (server.machine.files?.faults.has('error') === true ? 'unwrittenZxid' : undefined)
     const shared = { servers: [server], progress: () => this.responses }
     obligations.add({ ...shared, clause: 'HOST-3', outstanding: () => this.describeUnreported() })
-    obligations.add({ ...shared, clause: 'RECV-15', outstanding: () => this.describeUnrecorded() })
+    obligations.add({ ...shared, clause: 'RECV-15', outstanding: () => this.describeUnrecorded(), excuse })
   }
 
   beforeEffects({ event, before, after }: HostStep): void {
@@ -68,7 +69,7 @@ export class StorageCheck implements HostHooks {
     const { context } = this
     const { logs, promised, server } = context
     const wasTampered = isTampered(context)
-    const problem = findBrokenPromise(logs, promised, recovered, wasTampered)
+    const problem = findBrokenPromise(logs, promised, recovered, wasTampered ? 'Damage' : 'None')
     if (problem !== undefined) context.report('HOST-1', `starts with ${problem}`)
     context.promised = { durable: diskOf(logs, recovered) ?? promised.durable, unsynced: [] }
     context.knownDamages = server.damages.beforeStart

@@ -12,7 +12,7 @@ import type { Ensemble } from '../ensemble.js'
 import { zooCfgOf } from '../installation.js'
 import type { HostHooks, HostStep } from '../observe.js'
 import { FREQUENT_PURGES } from '../promises.js'
-import type { RunLog } from '../run-log.js'
+import type { Recorder } from '../run-log.js'
 import { measuredHealthOf } from './idleness.js'
 
 /** The facts about one process that the monitor does not record. */
@@ -32,7 +32,7 @@ class Attempts {
 }
 
 /** Returns the checker for one run. */
-export const checkAttempts = (ensemble: Ensemble, log: RunLog, shared: Context): HostHooks => {
+export const checkAttempts = (ensemble: Ensemble, log: Recorder, shared: Context): HostHooks => {
   const context: Context = { ...shared, health: measuredHealthOf(ensemble) }
   const records = new Map<ServerId, Attempts>()
   return {
@@ -71,7 +71,7 @@ const record = ({ budgets, health, nowMs }: Context, own: Activity, attempts: At
 /** Checks that a learner loses its connection only if its leader has decided so, or a fault has struck. */
 const checkLoss = (
   { schedule, servers }: Ensemble,
-  log: RunLog,
+  log: Recorder,
   { activities, budgets, health, report }: Context,
   own: Activity,
   leader: ServerId,

@@ -12,11 +12,11 @@ import { isQuorum, isVoter } from '../../checks/budgets/context.js'
 import { showExcess } from '../../checks/budgets/deadlines.js'
 import type { Ensemble } from '../ensemble.js'
 import type { HostHooks } from '../observe.js'
-import type { RunLog } from '../run-log.js'
+import type { Recorder } from '../run-log.js'
 import { measuredHealthOf } from './idleness.js'
 
 /** Returns the checker for one run. */
-export const checkJoining = (ensemble: Ensemble, log: RunLog, context: Context): HostHooks => {
+export const checkJoining = (ensemble: Ensemble, log: Recorder, context: Context): HostHooks => {
   // An election needs no disk, so work in progress does not excuse it.
   const electing: Context = { ...context, health: measuredHealthOf(ensemble) }
   return {
@@ -85,7 +85,7 @@ const checkElection = (context: Context, own: Activity): void => {
 }
 
 /** Checks that a LOOKING member finds an established leader. */
-const checkSearch = (log: RunLog, context: Context, own: Activity, leader: Activity): void => {
+const checkSearch = (log: Recorder, context: Context, own: Activity, leader: Activity): void => {
   const { activities, budgets, health, nowMs, options, report } = context
   if (!leader.server.peer.configuration.committed.members.some(({ id }) => id === own.id)) return
   const serving = [...activities.values()].filter((each) => leaderOf(each) === leader.id && isServing(each))
@@ -108,7 +108,7 @@ const checkSearch = (log: RunLog, context: Context, own: Activity, leader: Activ
 }
 
 /** Checks that discovery and synchronization advance, once a quorum has chosen the same leader. */
-const checkSynchronization = (log: RunLog, context: Context, own: Activity): void => {
+const checkSynchronization = (log: Recorder, context: Context, own: Activity): void => {
   const { activities, budgets, nowMs, report } = context
   const leader = isServing(own) ? undefined : activities.get(leaderOf(own) ?? 0)
   const role = leader?.server.peer.role

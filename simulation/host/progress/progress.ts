@@ -14,7 +14,6 @@ import type { Ensemble } from '../ensemble.js'
 import { USUAL_FACTOR } from '../event-loop.js'
 import { membersOf, zooCfgOf } from '../installation.js'
 import type { HostHooks } from '../observe.js'
-import type { RunLog } from '../run-log.js'
 import type { HostSchedule } from '../schedule.js'
 import { checkAttempts } from './attempts.js'
 import { checkHandOver } from './hand-over.js'
@@ -25,7 +24,8 @@ import { checkJoining } from './joining.js'
 const CHECK_INTERVAL_MS = 1000
 
 /** Returns the checker for one run. */
-export const checkProgress = (ensemble: Ensemble, log: RunLog): HostHooks => {
+export const checkProgress = (ensemble: Ensemble): HostHooks => {
+  const { log } = ensemble
   const committed: { readonly zxid: Zxids.Zxid }[] = []
   const idleness = makeIdleness(ensemble)
   const level = levelOf(ensemble, { committed: () => committed, health: idleness.health })

@@ -74,6 +74,7 @@ export class Scenario {
     const overrides = [`${DEFAULTS} ${settings}`.trim()]
     const log: Ensemble['log'] = {
       excuse: () => true,
+      hasLogged: () => false,
       noteLine: (id, line, event) => void this.log.push({ id, line: tagged(line, event), event }),
       note: (_, line, id = 0) => {
         this.log.push({ id, line })
