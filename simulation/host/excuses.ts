@@ -116,6 +116,7 @@ export const excuses = {
     page: 'docs/data-directory.md',
     sentence: 'If the data files of a minority of the voters are damaged, no acknowledged write is lost',
   },
+  unwrittenZxid: { page: 'docs/monitoring.md', sentence: 'The server could not record its last committed zxid.' },
   damagedHistory: {
     page: 'docs/operate.md',
     sentence: 'Damaged snapshots do not count toward that number, so a damaged server may keep more files.',

@@ -29,7 +29,7 @@ export const hasLogFrom = ({ machine }: Server, zxid: Zxid): boolean => {
 export class StorageCheck implements HostHooks {
   /** The log on disk has every entry after this zxid, unless a purge has deleted it. */
   private wholeSince = Zxids.ZERO
-  private readonly searches: { readonly search: Search; readonly sinceMs: number }[] = []
+  private readonly searches: { readonly search: Search; readonly sinceMs: number; readonly durable: Zxid }[] = []
   /** A zxid that the server has applied while it served, and that the superblock may lack. */
   private unrecorded: { readonly zxid: Zxid; readonly sinceMs: number } | undefined
   private responses = 0
@@ -56,7 +56,8 @@ export class StorageCheck implements HostHooks {
 
   beforeEffect(_: number, effect: ServerEffect): void {
     const { ensemble, logs, promised, report } = this.context
-    if (effect.kind === 'SeekLog') this.searches.push({ search: effect, sinceMs: ensemble.loop.nowMs })
+    if (effect.kind === 'SeekLog')
+      this.searches.push({ search: effect, sinceMs: ensemble.loop.nowMs, durable: promised.durable.log.zxid })
     if (effect.kind !== 'Persist') return
     const { durable: write, token } = effect
     const disk = afterWrite(logs, latest(promised), write)
@@ -108,7 +109,10 @@ export class StorageCheck implements HostHooks {
       report('HOST-7', `claims ${found.transactions} transactions in ${what}, which is not its history`)
     const isHealthy =
       Math.max(obligations.health.disk(server.id), obligations.health.process(server.id)) < request.sinceMs
-    const isLogged = Zxids.isAfter(range.after, this.wholeSince) && hasLogFrom(server, range.after)
+    const isLogged =
+      Zxids.isAfter(range.after, this.wholeSince) &&
+      !Zxids.isAfter(range.upTo, request.durable) &&
+      hasLogFrom(server, range.after)
     if (!found.isWhole && hasStart && isHealthy && !server.isDamaged && isLogged)
       report('SYNC-4', `does not find ${what}, so server ${learner} needlessly gets a snapshot`)
   }

@@ -77,7 +77,9 @@ const checkLoss = (
   leader: ServerId,
   atLeader: Attempts | undefined,
 ): void => {
-  if (atLeader === undefined) return
+  // During a reconfiguration, a learner may elect a new voter whose address it does not know yet.
+  const { committed, lastSeen } = own.server.peer.configuration
+  if (atLeader === undefined || ![...committed.members, ...lastSeen.members].some(({ id }) => id === leader)) return
   const { droppedAtMs, receivedAtMs } = atLeader
   const startedAtMs = activities.get(leader)?.startedAtMs ?? Infinity
   const faultsAtMs = [startedAtMs + budgets.joinMs, health.process(own.id), health.process(leader)]

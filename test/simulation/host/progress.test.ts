@@ -34,7 +34,7 @@ const verdictOf = async (schedule: HostSchedule, patch?: HostPatch): Promise<str
   const loop = new EventLoop(schedule.seed)
   const [log, network] = [new RunLog(loop), new SimulatedNetwork(loop, 0.5)]
   const ensemble = new Ensemble(network, schedule, log, 'example', patch)
-  ensemble.hooks.push(checkProgress(ensemble, log))
+  ensemble.hooks.push(checkProgress(ensemble))
   const workload = new Workload(ensemble, network.viewOf(network.addNode('client'), loop.main))
   await loop.run(async () => {
     for (const server of ensemble.servers) await ensemble.install(server)
