@@ -23,8 +23,8 @@ export class Node {
   readonly sockets = new Set<TcpSocket>()
   /** The names that the current process has resolved. */
   readonly resolved = new Set<string>()
-  /** True if the current process has failed to resolve the machine's own name. */
-  hasMissedOwnName = false
+  /** The time at which a lookup of the machine's own name last failed. */
+  missedOwnNameAtMs = -Infinity
   /** For each other machine, the time until which a packet or a lookup was unusually late, in either direction. */
   readonly lateUntilMs = new Map<Node, number>()
   private readonly links = new Map<Node, Link>()
@@ -44,7 +44,6 @@ export class Node {
   closeAll(): void {
     this.listeners.clear()
     this.resolved.clear()
-    this.hasMissedOwnName = false
     for (const socket of this.sockets) socket.close(this.isOn ? 'FIN' : undefined)
   }
 }
@@ -131,7 +130,7 @@ export class SimulatedNetwork {
       if (target !== undefined && (dns.isFailing || delayMs > 1)) this.noteLate(node, target, delayMs)
       await loop.sleep(delayMs)
       if (dns.isFailing || target === undefined) {
-        if (name === node.name) node.hasMissedOwnName = true
+        if (name === node.name) node.missedOwnNameAtMs = loop.nowMs
         throw systemError(target ? 'EAI_AGAIN' : 'ENOTFOUND', name)
       }
       node.resolved.add(name)

@@ -1,7 +1,7 @@
 /** The production server on a simulated machine, under a service manager that restarts it after a failure. */
 import { basename } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import { exitCode } from '../../src/configuration/limits.js'
+import { exitCode, limits } from '../../src/configuration/limits.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { LogEvent } from '../../src/server/log-event.js'
 import { showError } from '../../src/service/configuration/error.js'
@@ -222,7 +222,9 @@ export class Server {
   private excuseForExit(code: number): Excuse | undefined {
     const { files, node } = this.machine
     if (this.needsOperator) return 'needsOperator'
-    if (code === exitCode.cannotListen) return node.hasMissedOwnName ? 'unresolvedSelf' : undefined
+    // The server exits directly after its last lookup, unless its shutdown waits for the disk.
+    const lacksAddress = node.missedOwnNameAtMs >= this.loop.nowMs - limits.stopTimeoutMs
+    if (code === exitCode.cannotListen) return lacksAddress ? 'unresolvedSelf' : undefined
     if (code !== exitCode.storage) return undefined
     if (files?.faults.has('error') === true || files?.faults.has('hang') === true) return 'failedDisk'
     return this.isDamaged ? 'unreadableData' : undefined

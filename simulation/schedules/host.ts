@@ -427,12 +427,17 @@ const drill = (cast: Cast): HostSteps => {
   const startAll: HostSteps = [start(...servers), { kind: 'check' }]
   const rollingRestart = servers.map((id) => [stop(cast, [id]), wait(1, 100, 300), start(id), wait(100, 400)])
   /** A peer of the survivor loses its power during discovery or synchronization. The others return meanwhile or later. */
-  const stalls = fc.shuffledSubarray([...servers], { minLength: servers.length }).chain(([, peer = 1, ...others]) => {
-    const absent = others.slice(0, Math.max(1, minorityOf(cast.voters)))
-    const powerCut = objects({ kind: 'stop', how: 'powerCut', group: [peer] }, { operations: between(1, 24) })
-    const stall = [stop(cast, [peer, ...absent]), start(peer), wait(150), powerCut, wait(100, 4000, 12_000), startAll]
-    return all([stall, stall])
-  })
+  const stalls = fc
+    .tuple(
+      fc.shuffledSubarray([...servers], { minLength: servers.length }),
+      fc.constantFrom(100, 24 * tickMs, 24 * tickMs),
+    )
+    .chain(([[, peer = 1, ...others], ms]) => {
+      const absent = others.slice(0, Math.max(1, minorityOf(cast.voters)))
+      const powerCut = objects({ kind: 'stop', how: 'powerCut', group: [peer] }, { operations: between(1, 16) })
+      const stall = [stop(cast, [peer, ...absent]), start(peer), wait(150), powerCut, wait(ms), startAll]
+      return all([stall, stall])
+    })
   const briefPauses = fc.constantFrom(...servers).chain((server) => {
     const ms = between((syncLimit - 1) * tickMs, syncLimit * tickMs)
     return all(

@@ -45,7 +45,7 @@ export const checkAttempts = (ensemble: Ensemble, log: Recorder, shared: Context
         checkLoss(ensemble, log, context, own, event.from, records.get(event.from))
       const { kind } = own.server.peer.role
       if (own.server.peer.service.kind === 'NotServing' && kind !== 'Looking' && kind !== 'Stopped')
-        checkStall(shared, own, attempts, event.kind === 'TimerFired' && event.timer === 'phase.limit')
+        checkStall(ensemble, shared, own, attempts, event.kind === 'TimerFired' && event.timer === 'phase.limit')
       record(context, own, attempts, step)
     },
   }
@@ -98,19 +98,28 @@ const checkLoss = (
 }
 
 /** Checks that a server ends a stalled attempt at the times that docs/operate.md gives (LIVE-2). */
-const checkStall = (context: Context, own: Activity, attempts: Attempts, isExpired: boolean): void => {
+const checkStall = (
+  ensemble: Ensemble,
+  context: Context,
+  own: Activity,
+  attempts: Attempts,
+  isExpired: boolean,
+): void => {
   const { budgets, health, nowMs, report } = context
   const { doublings } = attempts
   const { pending, role } = own.server.peer
   const { least, most } = stallLimitsOf(context, own, attempts)
   const learners = [...own.learners.values()]
-  const peers = 'leader' in role ? [role.leader] : [...own.learners.keys()]
+  // A slow link may still bring progress, but a peer without power does not.
+  const peers = ensemble
+    .select('leader' in role ? [role.leader] : [...own.learners.keys()])
+    .filter(({ machine }) => machine.node.isOn)
   const stalledMs =
     nowMs() -
     Math.max(
       ...[own.roleAtMs, own.receivedAtMs, attempts.changedAtMs, health.process(own.id), health.disk(own.id)],
       ...learners.map(({ receivedAtMs }) => receivedAtMs),
-      ...peers.map((id) => health.link(own.id, id)),
+      ...peers.map(({ id }) => health.link(own.id, id)),
     )
   const latestMs = most * 2 ** doublings.most + budgets.timing.tickTimeMs + budgets.joinMs
   if (stalledMs > latestMs)
