@@ -6,7 +6,8 @@
  * - A record from a later epoch follows it. Only an established leader proposes, and its initial history is committed
  *   (SYNC-12) and includes the record (SYNC-11).
  * - The committed zxid in the superblock covers it.
- * - This server alone is a quorum, and its files were imported, so they have no committed zxid.
+ * - This server alone is a quorum. The theorem does not cover this case, so it applies only to imported files, which have
+ *   no committed zxid, and to records that exceed the limit on bytes.
  *
  * Applying these records early is safe. A correct leader never truncates them (SYNC-9). Snapshots still contain only
  * committed transactions (SYNC-4, SYNC-8), and any applied reconfiguration is in force (RECFG-4). The last zxid, by
@@ -58,6 +59,7 @@ export type DecodeRecord = (record: ScannedRecord) => Entry<Transaction>
  *
  * @param snapshot the initial state
  * @param committed the highest zxid known to be committed
+ * @param decidesAlone true if this server alone is a quorum
  */
 export const makeReplayWindow = (
   snapshot: Database,
@@ -65,6 +67,7 @@ export const makeReplayWindow = (
   decode: DecodeRecord,
   window: WindowLimits,
   committed: Zxid = Zxids.ZERO,
+  decidesAlone = false,
 ): ReplayWindow => {
   const draft = draftOf(snapshot)
   const unapplied = new RecordQueue(window)
@@ -86,7 +89,7 @@ export const makeReplayWindow = (
     unapplied.push(record)
     for (let oldest = unapplied.oldest(); oldest !== undefined; oldest = unapplied.oldest()) {
       const isCommitted = oldest.zxid.epoch < record.zxid.epoch || !Zxids.isAfter(oldest.zxid, committed)
-      if (!unapplied.isOverLimit() || !isCommitted) break
+      if (!(isCommitted ? unapplied.isOverLimit() : decidesAlone && unapplied.isTooLarge())) break
       applyOldest(oldest)
     }
   }
@@ -121,7 +124,11 @@ class RecordQueue {
   }
 
   isOverLimit(): boolean {
-    return this.records.length - this.removedCount > this.limit.records || this.queuedBytes > this.limit.bytes
+    return this.records.length - this.removedCount > this.limit.records || this.isTooLarge()
+  }
+
+  isTooLarge(): boolean {
+    return this.queuedBytes > this.limit.bytes
   }
 
   /** Removes the record that `oldest` returned. Releases removed records at a limit, or once the queue is empty. */

@@ -118,7 +118,7 @@ export const replayHistory = async (
   const { database, base } = snapshot
   const { replayRecords, windowBytes } = directories.host.limits
   const windowLimits = { records: replayRecords, bytes: windowBytes / 2 }
-  const window = makeReplayWindow(database, base, decoderOf(snapshot), windowLimits, committed)
+  const window = makeReplayWindow(database, base, decoderOf(snapshot), windowLimits, committed, !hasPeers)
   try {
     const { failure, ...logs } = await replayLogs(directories, base, window.add)
     const history = { ...logs, ...window.end(), damage: [], reached: logs.last }

@@ -47,6 +47,16 @@ describe('the replay window', () => {
     expect(window.end().entries).toHaveLength(2)
   })
 
+  test.each([
+    [true, 2],
+    [false, 50],
+  ])('if deciding alone is %s, keeps %i large records without a recorded commit', (decidesAlone, kept) => {
+    const limits = { records: 1, bytes: 10_000 }
+    const window = makeReplayWindow(Databases.empty, Zxids.ZERO, decode, limits, Zxids.ZERO, decidesAlone)
+    for (let counter = 1; counter <= 50; counter += 1) window.add(scanned(entry(1, counter, 4000)))
+    expect(window.end().entries).toHaveLength(kept)
+  })
+
   test('releases applied records when they reach the byte limit', () => {
     const window = makeReplayWindow(Databases.empty, Zxids.ZERO, decode, { records: 10_000, bytes: 100_000 })
     for (let epoch = 1; epoch <= 200; epoch += 1) window.add(scanned(entry(epoch, 1, 10_000)))
