@@ -23,7 +23,7 @@ export interface HostCampaign {
 /** Creates a campaign whose cases depend only on its arguments. */
 export const makeHostCampaign = (seed: number, shard: Shard, constraints: HostConstraints): HostCampaign => {
   const arbitrary = hostSchedules(constraints)
-  const counts = new Map(hostProbes.map(([name]) => [name, 0]))
+  const counts = new Map(hostProbes.map((name) => [name, 0]))
   const uses = new Map(Object.keys(excuses).map((name) => [name, 0]))
   let progress = NO_PROGRESS
   const next = async (): Promise<HostRun> => {

@@ -59,8 +59,8 @@ export const excuses = {
 
   // --- Servers that need not serve
   damagedVoter: {
-    page: 'docs/data-directory.md',
-    sentence: 'While the other voters are healthy, a damaged server returns without an operator.',
+    page: 'docs/operate.md',
+    sentence: 'An incomplete server counts again once a leader has repaired it.',
   },
   emptyVoter: { page: 'docs/data-directory.md', sentence: 'A damaged or empty server is *incomplete*.' },
   needsOperator: {
@@ -94,6 +94,7 @@ export const excuses = {
     page: 'docs/data-directory.md',
     sentence: 'It logs each finding as `storage.damaged`, and keeps the history that it can verify.',
   },
+  // This hides a known bug from the copies of a disk. A real start after `tornSectors` reports it.
   tornBatch: {
     page: 'spec/clauses/recovery.md',
     sentence: 'an invalid record counts as damage (RECV-15) if it is complete, or if valid records follow it.',
@@ -103,7 +104,11 @@ export const excuses = {
     sentence: 'This server and a peer have the data of different ensembles, so they ignore each other.',
   },
   failedDisk: { page: 'docs/monitoring.md', sentence: 'A disk operation failed or timed out, so the server exits.' },
-  unreadableData: { page: 'docs/install.md', sentence: '| 14 | The data cannot be read or written. |' },
+  unreadableData: {
+    page: 'docs/data-directory.md',
+    sentence:
+      'If it needs a damaged file to change its history, it exits with code 14, and repairs itself after the restart.',
+  },
   unresolvedSelf: {
     page: 'docs/operate.md',
     sentence: 'A starting server exits with code 13 if its own name does not resolve for 120 s.',
@@ -135,6 +140,7 @@ export const excuses = {
   },
 
   // --- Slow joins and lost connections
+  // This is a known bug.
   leaderWithoutQuorum: {
     page: 'docs/operate.md',
     sentence: 'A returning server cannot join such a leader, and waits until it has stepped down.',

@@ -5,6 +5,7 @@
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Health } from '../checks/budgets/health.js'
 import type { Ensemble } from './ensemble.js'
+import { zooCfgOf } from './installation.js'
 import type { Server } from './server.js'
 
 /** Each function returns the time from which its component is healthy. During a fault, that time is in the future. */
@@ -26,5 +27,19 @@ export const healthOf = ({ links, servers }: Ensemble): Health => {
       if (one === undefined || other === undefined || isCut(first, second) || isCut(second, first)) return Infinity
       return one.machine.node.lateUntilMs.get(other.machine.node) ?? 0
     },
+  }
+}
+
+/** Like `healthOf`, but adds the effects that outlast their faults. */
+export const lastingHealthOf = (ensemble: Ensemble): Health => {
+  const { network, schedule } = ensemble
+  const { process, disk, link } = healthOf(ensemble)
+  const tickMs = Number(zooCfgOf(schedule)['tickTime'])
+  return {
+    disk,
+    // After a pause, a server gives its peers one more tick (LIVE-3).
+    process: (id) => (process(id) === 0 ? 0 : process(id) + tickMs),
+    // Slow lookups take turns, so a server may wait for those of other names.
+    link: (one, other) => (network.isDnsImpaired ? Infinity : link(one, other)),
   }
 }

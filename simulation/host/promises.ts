@@ -11,7 +11,7 @@ import type { Server } from './server.js'
 const SUFFICIENT_SYNC_MS = 100
 
 /** The excuses for which a server neither serves nor counts toward a majority. */
-const UNFIT = ['needsOperator', 'faultyDisk', 'unresolvedPeers'] as const
+const UNFIT = ['needsOperator', 'faultyDisk', 'unresolvedPeers', 'narrowLink'] as const
 /** The excuses for which a server does not count toward a majority, but must serve if the others are one. */
 const INCOMPLETE = ['damagedVoter', 'emptyVoter'] as const
 
@@ -28,6 +28,14 @@ const hasCondition = (ensemble: Ensemble, server: Server, condition: Condition):
       const members = ensemble.select(ensemble.memberships().flatMap(membersOf))
       return ensemble.network.dns.isFailing && members.some(({ machine }) => !node.resolved.has(machine.node.name))
     }
+    case 'narrowLink':
+      // A voter may be the leader, or may be needed for its quorum.
+      return ensemble.servers.some(
+        ({ id, isEnabled }) =>
+          isEnabled &&
+          (id === server.id || ensemble.memberships().some(({ voters }) => voters.includes(id))) &&
+          ensemble.linksOf(id).every((link) => link.narrowBytesPerSecond < Infinity),
+      )
     case 'damagedVoter':
       return server.isDamaged
     case 'emptyVoter':
@@ -42,8 +50,6 @@ const hasCondition = (ensemble: Ensemble, server: Server, condition: Condition):
  */
 export const serversThatMustServe = (ensemble: Ensemble, waived: readonly Excuse[] = []): readonly Server[] => {
   const { links } = ensemble
-  if (!waived.includes('narrowLink') && ensemble.linksOf().some((link) => link.narrowBytesPerSecond < Infinity))
-    return []
   const hasAny = (server: Server, conditions: readonly Condition[]): boolean =>
     conditions.some((each) => !waived.includes(each) && hasCondition(ensemble, server, each))
   const running = ensemble.servers.filter(({ isEnabled }) => isEnabled)
@@ -76,7 +82,7 @@ export const serversThatMustServe = (ensemble: Ensemble, waived: readonly Excuse
 
 /** Returns an excuse that frees this server from serving, or undefined if it has no majority anyway. */
 export const excuseForSilence = (ensemble: Ensemble, server: Server): Excuse | undefined => {
-  const all = [...UNFIT, ...INCOMPLETE, 'newVoter', 'partialPartition', 'narrowLink'] as const
+  const all = [...UNFIT, ...INCOMPLETE, 'newVoter', 'partialPartition'] as const
   return all.find((_, index) => serversThatMustServe(ensemble, all.slice(0, index + 1)).includes(server))
 }
 

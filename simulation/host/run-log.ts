@@ -7,7 +7,7 @@ import type { EventLoop } from './event-loop.js'
 import type { Excuse } from './excuses.js'
 
 /** The situations that a campaign should reach, each with the log line that shows it. */
-export const hostProbes: readonly (readonly [name: string, event: LogEvent, text?: string])[] = [
+const LOGGED_PROBES: readonly (readonly [name: string, event: LogEvent, text?: string])[] = [
   ['a learner receives a DIFF', 'learner.synchronized', 'DIFF'],
   ['a learner receives a DIFF from disk', 'learner.synchronized', 'from the log'],
   ['a learner receives a snapshot', 'learner.synchronized', 'SNAP'],
@@ -19,6 +19,11 @@ export const hostProbes: readonly (readonly [name: string, event: LogEvent, text
   ['a disk fails', 'storage.failed'],
   ['a leader loses its quorum', 'quorum.lost'],
 ]
+
+/** The checkers that run only at some moments, or in some runs. */
+const CHECKER_PROBES = ['a copy of a disk is recovered', 'refinement checks a restart'] as const
+
+export const hostProbes: readonly string[] = [...LOGGED_PROBES.map(([name]) => name), ...CHECKER_PROBES]
 
 /** The log lines that a summary may show. The others appear only in the event log of a report. */
 const WEIGHTS: Partial<Readonly<Record<LogEvent, Weight>>> = {
@@ -44,7 +49,7 @@ const WEIGHTS: Partial<Readonly<Record<LogEvent, Weight>>> = {
 }
 
 /** The part of a `RunLog` to which the servers and the checkers write. */
-export type Recorder = Pick<RunLog, 'excuse' | 'hasLogged' | 'note' | 'noteLine' | 'report'>
+export type Recorder = Pick<RunLog, 'excuse' | 'hasLogged' | 'note' | 'noteLine' | 'reach' | 'report'>
 
 /** Reports a violation, unless it has an excuse. */
 export const reportUnless = (log: Recorder, excuse: Excuse | undefined, clause: string, what: string): void => {
@@ -70,11 +75,16 @@ export class RunLog {
 
   /** Adds a line of a server's log. */
   noteLine(server: ServerId, text: string, event: LogEvent): void {
-    for (const [name, wanted, part = ''] of hostProbes)
+    for (const [name, wanted, part = ''] of LOGGED_PROBES)
       if (event === wanted && text.includes(part)) this.reached.add(name)
     // A refused connection only repeats that a server is down.
     const weight = text.includes('ECONNREFUSED') ? undefined : WEIGHTS[event]
     this.note(weight ?? 'detail', `${text.split(/\. (?:Remedy|This|Keep)\b/, 1)[0] ?? ''} [${event}]`, server)
+  }
+
+  /** Records that a checker has run. */
+  reach(probe: (typeof CHECKER_PROBES)[number]): void {
+    this.reached.add(probe)
   }
 
   /** Returns whether a server has logged a line with this text since `sinceMs`. */

@@ -16,7 +16,7 @@ import { damageFiles, excuseForReplacement, excuseForServer, replaceData } from 
 import { Ensemble } from './ensemble.js'
 import { EventLoop, TooLong } from './event-loop.js'
 import type { Excuse } from './excuses.js'
-import { connectIdly } from './idle.js'
+import { connectIdly } from './silent-connections.js'
 import { inject } from './inject.js'
 import { competeForLocks } from './lock.js'
 import type { Machine } from './machine.js'
@@ -230,6 +230,7 @@ class Runner {
       hasLogged: () => false,
       note: ignore,
       noteLine: ignore,
+      reach: ignore,
       report: ignore,
     }
     const other = new Ensemble(

@@ -23,13 +23,13 @@ export interface HostSchedule {
   readonly hasDynamicFile?: true
   /** Adds one client per server, which compete for locks. They ask for the shortest session timeout. */
   readonly hasLocks?: true
-  /** Checks each step against the specification, which makes a run several times slower. */
+  /** Checks the steps against the specification, until the first damage or until the logs are long. That is slow. */
   readonly checksRefinement?: true
   /** The typical delay of a packet. */
   readonly networkMicros?: number
   /** The typical duration of an fsync. */
   readonly syncMicros?: number
-  /** The server whose fsync takes `STEADY_SLOW_SYNC_MS` for the whole run. No promise excepts it. */
+  /** The server whose fsync takes `STEADY_SLOW_SYNC_MS` for the whole run. Every promise still applies. */
   readonly slowDiskOf?: ServerId
   /** Lets a power cut keep any sectors of a write, and not only a prefix. */
   readonly tearsSectors?: true

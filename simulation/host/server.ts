@@ -221,10 +221,10 @@ export class Server {
 
   private excuseForExit(code: number): Excuse | undefined {
     const { files, node } = this.machine
-    if (this.needsOperator) return 'needsOperator'
     // The server exits directly after its last lookup, unless its shutdown waits for the disk.
     const lacksAddress = node.missedOwnNameAtMs >= this.loop.nowMs - limits.stopTimeoutMs
     if (code === exitCode.cannotListen) return lacksAddress ? 'unresolvedSelf' : undefined
+    if (this.needsOperator && code !== exitCode.fatal) return 'needsOperator'
     if (code !== exitCode.storage) return undefined
     if (files?.faults.has('error') === true || files?.faults.has('hang') === true) return 'failedDisk'
     return this.isDamaged ? 'unreadableData' : undefined

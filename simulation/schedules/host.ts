@@ -66,11 +66,10 @@ const COMMON: readonly AnyFault[] = [
  * traces of other damage.
  */
 const RARITY: Partial<Readonly<Record<AnyFault, number>>> = {
-  tornSectors: 2,
   slowDns: 4,
   distantServer: 4,
-  busyLink: 4,
-  firewall: 8,
+  busyLink: 2,
+  firewall: 16,
   foreignDisk: 4,
   emptyDisk: 4,
 }

@@ -54,7 +54,7 @@ export class ConnectionCheck implements HostHooks {
   beforeEffects(step: HostStep): void {
     const { event } = step
     if (event.kind === 'Connected') this.connect(event.from, event.side)
-    if (event.kind === 'Disconnected') this.checkLoss(event.from, event.side)
+    if (event.kind === 'Disconnected') this.checkClosing(event.from, event.side)
     if (event.kind === 'Received') this.receive(step, event)
   }
 
@@ -142,7 +142,7 @@ export class ConnectionCheck implements HostHooks {
   }
 
   /** The shell may report any loss. If it has closed the connection itself, other than for a new one, it causes a retry. */
-  private checkLoss(from: ServerId, side: ConnectionSide): void {
+  private checkClosing(from: ServerId, side: ConnectionSide): void {
     const { ensemble, server } = this.context
     const link = this.links[side].get(from)
     if (link?.socket.hasEnded === false && this.newSocketsOf(from, side).length === 0) {
@@ -174,10 +174,15 @@ export class ConnectionCheck implements HostHooks {
     const { report } = this.context
     const socket = this.links[side].get(from)?.socket
     if (socket === undefined) return report('HOST-4', `reports a ${packet.type} of server ${from} without a connection`)
-    // A learner that does not read makes up its leader's PINGs (LIVE-3).
+    // A learner that does not read synthesizes its leader's PINGs (LIVE-3).
     if (packet.type === 'PING' && side === 'leader' && socket.isPaused() && Zxids.equals(packet.zxid, Zxids.ZERO))
       return
-    if (socket.peer === undefined || !this.inFlight.has(socket.peer)) return
+    // A server with another ensemble's data has no checker that records its packets.
+    if (
+      this.context.ensemble.select([from])[0]?.hasForeignData === true ||
+      (socket.peer?.isClosed && !this.inFlight.has(socket.peer))
+    )
+      return
     const packets = this.packetsFor(socket)
     const index = packets.findIndex((earlier) => side === 'leader' || !mayOvertake(packet, earlier))
     const sent = packets[index]

@@ -1,6 +1,7 @@
 /**
  * Checks that each whole server is a host of the theorem. proofs/source/Ensemble/Statement.lean assumes seven rules, and
- * HOST-1 to HOST-7 check each of them at the moment when a server could break it. README.md has the overview.
+ * HOST-1 to HOST-7 check each of them at the moment when a server could break it.
+ * spec/clauses/invariants.md describes the checks.
  */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Ensemble } from '../ensemble.js'

@@ -77,6 +77,7 @@ export class Copies {
     }
     const check = async (): Promise<void> => {
       const result = await this.startFrom(hostWith(copy, server.machine.hostOf(loop.main)), copy)
+      log.reach('a copy of a disk is recovered')
       const problem = typeof result === 'string' ? `the error "${result}"` : findProblem(result)
       const fault = `a power cut that ${effect}${flipped === undefined ? '' : `, and ${flipped}`}`
       if (problem !== undefined) report('RECOVERABLE', `${moment}. After ${fault}, it would start with ${problem}`)

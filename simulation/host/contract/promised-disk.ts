@@ -109,7 +109,7 @@ const coversLoss = (promised: Loss | undefined, found: Loss | undefined): boolea
 
 /**
  * What has happened to the files apart from a crash. After any harm, recovery may admit a loss. A `Flaw` spares the
- * superblock, so that loss must still include the one that the server has recorded.
+ * superblock, so the server must not look new, and that loss must include the one that it has recorded.
  */
 export type Harm = 'None' | 'Flaw' | 'Damage'
 
@@ -127,8 +127,9 @@ export const findBrokenPromise = (
   const label = Zxids.show(applied.zxid)
   if (!logs.isDelivered(applied)) return `a state machine at ${label}, which no server has delivered`
   if (!isStateOf(recovered.database, applied)) return `a state machine that is not the result of the log up to ${label}`
-  const recorded = harm === 'Flaw' ? latest(promised).loss : undefined
-  if (harm !== 'None' && found.loss !== undefined && coversLoss(recorded ?? found.loss, found.loss)) return undefined
+  const recorded = latest(promised).loss ?? { kind: 'Bounded', upTo: Zxids.ZERO }
+  if (found.loss !== undefined && (harm === 'Damage' || (harm === 'Flaw' && coversLoss(recorded, found.loss))))
+    return undefined
   if (survivingWrites(promised, found) !== undefined) return undefined
   const pending = promised.unsynced.length === 0 ? '' : `, and its pending writes lead to ${show(latest(promised))}`
   return `${show(found)}, although storage has reported ${show(promised.durable)} as durable${pending}`

@@ -33,6 +33,7 @@ export const checkRefinement = (ensemble: Ensemble, contexts: ReadonlyMap<Server
     isOver ||= survivors === undefined
     for (const write of survivors ?? []) hooks.stored?.(id, write)
     if (started.has(id)) hooks.stopped?.(id)
+    if (started.has(id) && !isOver) ensemble.log.reach('refinement checks a restart')
     started.add(id)
     // The first voters are complete in the specification, although they cannot know that.
     const loss = id <= ensemble.schedule.voters ? undefined : event.durable.loss

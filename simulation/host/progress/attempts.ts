@@ -9,11 +9,11 @@ import type { Context } from '../../checks/budgets/context.js'
 import { isQuorum } from '../../checks/budgets/context.js'
 import { showExcess } from '../../checks/budgets/deadlines.js'
 import type { Ensemble } from '../ensemble.js'
+import { lastingHealthOf } from '../health.js'
 import { zooCfgOf } from '../installation.js'
 import type { HostHooks, HostStep } from '../observe.js'
 import { FREQUENT_PURGES } from '../promises.js'
 import type { Recorder } from '../run-log.js'
-import { measuredHealthOf } from './idleness.js'
 
 /** The facts about one process that the monitor does not record. */
 class Attempts {
@@ -33,7 +33,7 @@ class Attempts {
 
 /** Returns the checker for one run. */
 export const checkAttempts = (ensemble: Ensemble, log: Recorder, shared: Context): HostHooks => {
-  const context: Context = { ...shared, health: measuredHealthOf(ensemble) }
+  const context: Context = { ...shared, health: lastingHealthOf(ensemble) }
   const records = new Map<ServerId, Attempts>()
   return {
     beforeEffects: (step) => {
@@ -132,7 +132,7 @@ const checkStall = (
   const isOld = (atMs: number): boolean => nowMs() - atMs >= earliestMs
   const isQuiet = learners.every(({ openedAtMs, receivedAtMs }) => !isOld(openedAtMs) || isOld(receivedAtMs))
   if (!isOld(own.roleAtMs) || !isOld(own.receivedAtMs) || !isQuiet || pending.length > 0)
-    report('LIVE-2', `server ${own.id} gives up an attempt that has not stalled for long enough`)
+    report('LIVE-2', `server ${own.id} abandons an attempt that has not stalled for long enough`)
   doublings.least += 1
 }
 

@@ -5,13 +5,13 @@ import type { Context } from '../../checks/budgets/context.js'
 import { votersIn } from '../../checks/budgets/context.js'
 import { isSameValue } from '../../world/equality.js'
 import type { Ensemble } from '../ensemble.js'
+import { lastingHealthOf } from '../health.js'
 import { PORTS } from '../installation.js'
 import type { HostHooks } from '../observe.js'
-import { measuredHealthOf } from './idleness.js'
 
 /** Returns the checker for one run. */
 export const checkHandOver = (ensemble: Ensemble, shared: Context): HostHooks => {
-  const context: Context = { ...shared, health: measuredHealthOf(ensemble) }
+  const context: Context = { ...shared, health: lastingHealthOf(ensemble) }
   const { activities, budgets, nowMs, report } = context
   /** The latest leader that has stopped, and the time since which it has had no outstanding proposal. */
   let stopping: { readonly leader: Activity; readonly atMs: number } | undefined

@@ -8,8 +8,8 @@ import type { ServerId } from '../../../src/core/configuration.js'
 import type { Health } from '../../checks/budgets/health.js'
 import type { Step } from '../../world/world-hooks.js'
 import type { Ensemble } from '../ensemble.js'
-import { healthOf } from '../health.js'
-import { PORTS, zooCfgOf } from '../installation.js'
+import { lastingHealthOf } from '../health.js'
+import { PORTS } from '../installation.js'
 
 export interface Idleness {
   /** A disk is healthy once its server has no work left. A link needs that at both ends, because of back-pressure. */
@@ -22,7 +22,7 @@ export interface Idleness {
 const BUSY_BYTES = 1024
 
 export const makeIdleness = (ensemble: Ensemble): Idleness => {
-  const measured = measuredHealthOf(ensemble)
+  const measured = lastingHealthOf(ensemble)
   const transferredAtMs = makeTransferClock(ensemble)
   const workedAtMs = new Map<ServerId, number>()
   const disk = (id: ServerId): number =>
@@ -36,20 +36,6 @@ export const makeIdleness = (ensemble: Ensemble): Idleness => {
     record: ({ id, event }) => {
       if (event.kind === 'Continued' || event.kind === 'ClientReady') workedAtMs.set(id, ensemble.loop.nowMs)
     },
-  }
-}
-
-/** Returns the health that the devices have measured, and adds the effects that outlast their faults. */
-export const measuredHealthOf = (ensemble: Ensemble): Health => {
-  const { network, schedule } = ensemble
-  const { process, disk, link } = healthOf(ensemble)
-  const tickMs = Number(zooCfgOf(schedule)['tickTime'])
-  return {
-    disk,
-    // After a pause, a server gives its peers one more tick (LIVE-3).
-    process: (id) => (process(id) === 0 ? 0 : process(id) + tickMs),
-    // Slow lookups take turns, so a server may wait for those of other names.
-    link: (one, other) => (network.isDnsImpaired ? Infinity : link(one, other)),
   }
 }
 

@@ -11,14 +11,14 @@ import type { Context } from '../../checks/budgets/context.js'
 import { isQuorum, isVoter } from '../../checks/budgets/context.js'
 import { showExcess } from '../../checks/budgets/deadlines.js'
 import type { Ensemble } from '../ensemble.js'
+import { lastingHealthOf } from '../health.js'
 import type { HostHooks } from '../observe.js'
 import type { Recorder } from '../run-log.js'
-import { measuredHealthOf } from './idleness.js'
 
 /** Returns the checker for one run. */
 export const checkJoining = (ensemble: Ensemble, log: Recorder, context: Context): HostHooks => {
   // An election needs no disk, so work in progress does not excuse it.
-  const electing: Context = { ...context, health: measuredHealthOf(ensemble) }
+  const electing: Context = { ...context, health: lastingHealthOf(ensemble) }
   return {
     beforeEffects: ({ id, event }) => {
       if (event.kind.startsWith('Client')) return
@@ -98,7 +98,8 @@ const checkSearch = (log: Recorder, context: Context, own: Activity, leader: Act
   if (!reached.includes(leader) || !hasQuorum(context, own, isAlone ? [own, ...reached] : reached)) return
   const sinceMs = Math.max(...[own, ...reached].map((each) => steadySinceMs(context, each, [own])))
   const waitedMs = nowMs() - repeatedAtMs(own, sinceMs)
-  if (waitedMs <= budgets.joinMs || (isAlone && log.excuse('leaderWithoutQuorum'))) return
+  if (waitedMs <= budgets.joinMs) return
+  if (isAlone && waitedMs <= budgets.dropMs + budgets.joinMs && log.excuse('leaderWithoutQuorum')) return
   if (reached.some(({ id }) => log.hasLogged(id, `server ${own.id} was already replaced`, own.roleAtMs)))
     return void log.excuse('replacedLink')
   report(
@@ -127,13 +128,9 @@ const checkSynchronization = (log: Recorder, context: Context, own: Activity): v
     (each) => leaderOf(each) === leader.id && waitedMs(each) > budgetMs && counts(each),
   )
   if (!hasQuorum(context, own, group)) return
-  if (
-    own.server.peer.acceptedEpoch > leader.server.peer.acceptedEpoch &&
-    isServing(leader) &&
-    log.excuse('laterPromise')
-  )
-    return
   const idleMs = Math.min(...[own, ...group].map(waitedMs))
+  const hasLaterPromise = own.server.peer.acceptedEpoch > leader.server.peer.acceptedEpoch && isServing(leader)
+  if (hasLaterPromise && idleMs <= budgets.initMs + budgetMs && log.excuse('laterPromise')) return
   report(
     'LIVE-2',
     `server ${own.id} and its healthy leader ${leader.id} have made no progress for ${showExcess(idleMs, budgetMs)}`,

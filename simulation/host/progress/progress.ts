@@ -74,7 +74,9 @@ const levelOf = (ensemble: Ensemble, parts: Pick<Level, 'committed' | 'health'>)
     seekLog: () => undefined,
     mayBeIgnored: (id) => memberships.some((each) => !membersOf(each).includes(id)),
     report: (clause, what) => {
-      const isExcused = servers.some(({ needsOperator }) => needsOperator) && log.excuse('needsOperator')
+      // The vote of a server with foreign data can stall an election (docs/data-directory.md).
+      const isExcused =
+        clause.startsWith('LIVE-') && servers.some(({ needsOperator }) => needsOperator) && log.excuse('needsOperator')
       if (!isExcused) log.report(clause, what)
     },
   }
@@ -103,7 +105,7 @@ const hostBudgetsOf = ({ network, schedule }: Ensemble): Budgets => {
   const syncMs = (USUAL_FACTOR * (schedule.syncMicros ?? 1000)) / 1000
   const packetMs = TRANSMISSIONS * USUAL_FACTOR * network.latencyMs
   const budgets = budgetsOf(timing, { packetMs, syncMs, timerMs: TIMER_MS })
-  // Only the idle time of a join counts, and attempts.ts checks when a server may give up before initLimit.
+  // Only the idle time of a join counts, and attempts.ts checks when a server may abandon one before initLimit.
   return { ...budgets, joinMs: 3 * budgets.roundTripMs + LOOKUPS_MS, attemptMs: 0 }
 }
 

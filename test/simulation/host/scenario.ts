@@ -75,6 +75,7 @@ export class Scenario {
     const log: Ensemble['log'] = {
       excuse: () => true,
       hasLogged: () => false,
+      reach: () => undefined,
       noteLine: (id, line, event) => void this.log.push({ id, line: tagged(line, event), event }),
       note: (_, line, id = 0) => {
         this.log.push({ id, line })

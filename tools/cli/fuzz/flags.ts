@@ -60,12 +60,15 @@ const faultsOfWord = (word: string): readonly AnyFault[] => {
   const faults = word === 'known' ? knownFaults : faultsByWord.get(word)
   if (faults !== undefined) return faults
   throw new InvalidArgumentError(
-    `Unknown fault "${word}". Choose all, none, a group (${groups.join(', ')}) or a single fault (${allFaults.join(', ')}).`,
+    `Unknown fault "${word}". Choose all, none, known, a group (${groups.join(', ')}) or a single fault (${allFaults.join(', ')}).`,
   )
 }
 
 /** Returns the `--faults` option, which defaults to `all`. */
 export const faultsOption = (): Option =>
-  new Option('--faults <list>', `faults to inject: all, none, names, -names to omit, or groups (${groups.join(',')})`)
+  new Option(
+    '--faults <list>',
+    `faults to inject: all, none, known, names, -names to omit, or groups (${groups.join(',')})`,
+  )
     .argParser(faultsOf)
     .default(allFaults, 'all')
