@@ -9,7 +9,7 @@
  * - A valid record follows the bad one. A crash explains this only if a sector before that record is zero.
  * - The record is complete, but some of its bytes are wrong.
  */
-import { adler32, LOG_RECORD_OVERHEAD, resynchronize, scanRecord } from '../../wire/log.js'
+import { checksumsIn, LOG_RECORD_OVERHEAD, resynchronize, scanRecord } from '../../wire/log.js'
 
 export type Tail =
   | { readonly kind: 'Empty' }
@@ -64,12 +64,14 @@ const describeBadRecord = (bytes: Uint8Array): string => {
 const damageOfWholeRecord = (bytes: Uint8Array, offset: number): string | undefined => {
   if (bytes.length <= LOG_RECORD_OVERHEAD) return undefined
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
-  // The header is four zero bytes, the Adler-32 of the payload (seed 1), and the payload length at offset 8.
+  // The header is four zero bytes, the Adler-32 of the payload, and the payload length at offset 8.
+  const checksumOf = checksumsIn(bytes)
   const checksumFits = (end: number): boolean =>
-    view.getUint32(0) === 0 && view.getUint32(4) === adler32(bytes, 1, PAYLOAD_START, end)
+    view.getUint32(0) === 0 && view.getUint32(4) === checksumOf(PAYLOAD_START, end)
   const last = bytes.length - 1
-  // The checksum matches the remaining bytes, so the length field must be wrong.
-  if (bytes[last] === END_MARK && checksumFits(last)) return 'its length does not match its content'
+  // The checksum matches the bytes up to some end marker, so the length field must be wrong. A torn record may follow.
+  for (let at = bytes.indexOf(END_MARK, LOG_RECORD_OVERHEAD); at >= 0; at = bytes.indexOf(END_MARK, at + 1))
+    if (checksumFits(at)) return 'its length does not match its content'
   const end = PAYLOAD_START + view.getUint32(8)
   // Missing bytes or a zeroed sector show an interrupted write, not damage.
   if (end > last || hasZeroSector(bytes, offset, end, SECTOR / 2)) return undefined

@@ -208,4 +208,9 @@ describe('classifyTail', () => {
     expect(classify(flipped(bytes, 8 * 11))).toBe('Damaged')
     expect(classify(Uint8Array.from([...bytes.subarray(0, 300), ...bytes]))).toBe('Damaged')
   })
+
+  test('reports a wrong length as damage even if a torn record follows', () => {
+    const withTornRecord = (first: Uint8Array) => classify(Uint8Array.from([...first, ...bytes.subarray(0, 300)]))
+    expect([8 * 11, 8 * 10 + 3].map((bit) => withTornRecord(flipped(bytes, bit)))).toEqual(['Damaged', 'Damaged'])
+  })
 })
