@@ -7,6 +7,7 @@ import type { LogEvent } from '../../src/server/log-event.js'
 import { showError } from '../../src/service/configuration/error.js'
 import { readStartConfiguration } from '../../src/shell/configuration/read.js'
 import type { Host } from '../../src/shell/host.js'
+import type { OpenMode } from '../../src/shell/host/file-system.js'
 import { AssertionFailure } from '../../src/shell/runtime/assert.js'
 import { startServer } from '../../src/shell/server/running-server.js'
 import type { EventLoop } from './event-loop.js'
@@ -114,8 +115,8 @@ export class Server {
   }
 
   /** Describes the open files, or returns undefined if the only one is the log that the server appends to. */
-  describeOpenFiles(): string | undefined {
-    const open = [...(this.machine.files?.descriptors ?? [])]
+  describeOpenFiles(counts: (mode: OpenMode) => boolean = () => true): string | undefined {
+    const open = [...(this.machine.files?.descriptors ?? [])].filter(([, mode]) => counts(mode))
     const current = open.findLast(([{ path }, mode]) => mode !== 'update' && basename(path).startsWith('log.'))
     const leaked = open.filter((each) => each !== current).map(([{ path }]) => path)
     return leaked.length > 0 ? `has not closed ${leaked.join(', ')}` : undefined
@@ -208,7 +209,8 @@ export class Server {
     const excuse = this.excuseForExit(code)
     this.end('kill')
     if (code === exitCode.stopped) {
-      const open = this.describeOpenFiles()
+      // The exit may interrupt a read of the log for a learner.
+      const open = this.describeOpenFiles((mode) => mode !== 'update')
       const slow = machine.files?.faults.has('stall') === true ? 'slowShutdown' : undefined
       if (open !== undefined) reportUnless(log, slow, 'DISK-USE', `server ${id} stops, and ${open}`)
       return
@@ -224,7 +226,7 @@ export class Server {
     // The server exits directly after its last lookup, unless its shutdown waits for the disk.
     const lacksAddress = node.missedOwnNameAtMs >= this.loop.nowMs - limits.stopTimeoutMs
     if (code === exitCode.cannotListen) return lacksAddress ? 'unresolvedSelf' : undefined
-    if (this.needsOperator && code !== exitCode.fatal) return 'needsOperator'
+    if (this.needsOperator) return 'needsOperator'
     if (code !== exitCode.storage) return undefined
     if (files?.faults.has('error') === true || files?.faults.has('hang') === true) return 'failedDisk'
     return this.isDamaged ? 'unreadableData' : undefined

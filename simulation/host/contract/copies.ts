@@ -62,11 +62,11 @@ export class Copies {
   }
 
   /** Copies the disk now, and checks the copy in the background. */
-  private recover(context: Context, moment: string, cut: keyof typeof CUTS): void {
+  private recover(context: Context, moment: string, cut: keyof typeof SURVIVALS): void {
     const { ensemble, logs, promised, report, server } = context
     const { loop, log } = ensemble
-    const { effect, survival } = CUTS[cut]
-    const copy = server.machine.disk.restart(survival(this.random.below(2 ** 32)))
+    const copy = server.machine.disk.restart(SURVIVALS[cut](this.random.below(2 ** 32)))
+    const changes = describeChanges(server.machine.disk, copy)
     const flipped = cut === 'bit' ? flipBit(copy, this.random) : undefined
     const harm = flipped === undefined ? 'None' : flipped.endsWith(SUPERBLOCK) ? 'Damage' : 'Flaw'
     const findProblem = (result: Recovered): string | undefined => {
@@ -79,7 +79,7 @@ export class Copies {
       const result = await this.startFrom(hostWith(copy, server.machine.hostOf(loop.main)), copy)
       log.reach('a copy of a disk is recovered')
       const problem = typeof result === 'string' ? `the error "${result}"` : findProblem(result)
-      const fault = `a power cut that ${effect}${flipped === undefined ? '' : `, and ${flipped}`}`
+      const fault = `a power cut that ${changes}${flipped === undefined ? '' : `, and ${flipped}`}`
       if (problem !== undefined) report('RECOVERABLE', `${moment}. After ${fault}, it would start with ${problem}`)
     }
     loop.schedule(loop.main, 0, () => void check())
@@ -102,11 +102,17 @@ export class Copies {
   }
 }
 
-const CUTS = {
-  unsynced: { survival: () => loseUnsynced, effect: 'loses all unsynced changes' },
-  bit: { survival: () => loseUnsynced, effect: 'loses all unsynced changes' },
-  writes: { survival: keepSome, effect: 'keeps some unsynced changes' },
-  sectors: { survival: keepSectors, effect: 'keeps some unsynced sectors' },
+const SURVIVALS = { unsynced: () => loseUnsynced, bit: () => loseUnsynced, writes: keepSome, sectors: keepSectors }
+
+/** Names the files that the power cut has affected. They show which fsync is missing. */
+const describeChanges = (disk: SimulatedDisk, copy: SimulatedDisk): string => {
+  const [before, after] = [disk.paths(), copy.paths()]
+  const changes = [...new Set([...before, ...after])].flatMap((path) => {
+    if (!after.includes(path)) return [`loses the name ${basename(path)}`]
+    if (!before.includes(path)) return [`restores the name ${basename(path)}`]
+    return Buffer.compare(disk.read(path), copy.read(path)) === 0 ? [] : [`loses changes to ${basename(path)}`]
+  })
+  return changes.join(', ') || 'changes no file'
 }
 
 /** Returns a host whose files are this disk, without delays or faults. */

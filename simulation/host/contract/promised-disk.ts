@@ -131,14 +131,17 @@ export const findBrokenPromise = (
   if (found.loss !== undefined && (harm === 'Damage' || (harm === 'Flaw' && coversLoss(recorded, found.loss))))
     return undefined
   if (survivingWrites(promised, found) !== undefined) return undefined
-  const pending = promised.unsynced.length === 0 ? '' : `, and its pending writes lead to ${show(latest(promised))}`
-  return `${show(found)}, although storage has reported ${show(promised.durable)} as durable${pending}`
+  const [reported, actual] = [fieldsOf(promised.durable), fieldsOf(found)]
+  const differences = reported.flatMap((field, index) => (field === actual[index] ? [] : [index]))
+  const show = (disk: Disk): string => differences.map((index) => fieldsOf(disk)[index]).join(' and ')
+  const pending = promised.unsynced.length === 0 ? '' : `. Its pending writes lead to ${show(latest(promised))}`
+  return `${show(found)}, although storage has reported ${show(promised.durable)}${pending}`
 }
 
-const show = ({ acceptedEpoch, currentEpoch, log, loss, configurationVersion }: Disk): string => {
-  const bound = loss?.kind === 'Bounded' ? ` by ${Zxids.show(loss.upTo)}` : ''
-  return (
-    `(acceptedEpoch ${acceptedEpoch}, currentEpoch ${currentEpoch}, last zxid ${Zxids.show(log.zxid)}, ` +
-    `configuration ${Zxids.show(configurationVersion)}, loss ${loss?.kind ?? 'none'}${bound})`
-  )
-}
+const fieldsOf = ({ acceptedEpoch, currentEpoch, log, loss, configurationVersion }: Disk): readonly string[] => [
+  `acceptedEpoch ${acceptedEpoch}`,
+  `currentEpoch ${currentEpoch}`,
+  `the last zxid ${Zxids.show(log.zxid)}`,
+  `the configuration ${Zxids.show(configurationVersion)}`,
+  loss?.kind === 'Bounded' ? `a loss up to ${Zxids.show(loss.upTo)}` : ((loss && `the loss ${loss.kind}`) ?? 'no loss'),
+]
