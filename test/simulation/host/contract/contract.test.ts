@@ -99,7 +99,7 @@ describe('the contract of a host', { tags: 'gate' }, () => {
     ['HOST-4', 'a connection stays open', without('Disconnect')],
     ['HOST-4', 'a dial has no result', without('Connect')],
     ['HOST-5', 'an ACK is sent twice', onEffects((effect) => (isPacket(effect, 'ACK') ? [effect, effect] : [effect]))],
-    ['HOST-5', 'a COMMIT is lost', onEvents((event) => (isPacket(event, 'COMMIT') ? undefined : event))],
+    ['HOST-5', 'a PING is lost', onEvents((event) => (isPacket(event, 'PING') ? undefined : event))],
     ['HOST-4', 'a loss is not reported', onEvents((event) => (event.kind === 'Disconnected' ? undefined : event))],
     [
       'HOST-6',

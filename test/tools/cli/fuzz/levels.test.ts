@@ -61,7 +61,7 @@ describe('a schedule of whole servers', () => {
   })
 
   it('shrinks to a token that reproduces its violation', async () => {
-    // Without fsync, a server acknowledges writes that are not durable.
+    // Without fsync, a server reports its first write as durable too early, so the failure needs no command.
     const failed = await runHostSchedule({
       ...idle,
       settings: ['forceSync=no', 'commitLogCount=10'],
@@ -74,7 +74,7 @@ describe('a schedule of whole servers', () => {
     const host = { nowMs: () => 0, pause: () => Promise.resolve(), isStopped: () => false }
     const { simplest, shrinking } = await shrinkHostFailure(failed, 1, host)
     expect(simplest.schedule.settings).toEqual(['forceSync=no'])
-    expect(simplest.schedule.commands.map(({ kind }) => kind)).toEqual(['write'])
+    expect(simplest.schedule.commands).toEqual([])
     const { token } = hostFailureOf(simplest, shrinking)
     const { status, stdout } = await fuzz('--replay', token, '--html', html)
     expect(status).toBe(1)
@@ -82,6 +82,6 @@ describe('a schedule of whole servers', () => {
       violation: simplest.violation,
       isAnotherRun: false,
     })
-    for (const part of [token, 'Q2', 'forceSync=no']) expect(readFileSync(html, 'utf8')).toContain(part)
+    for (const part of [token, 'RECOVERABLE', 'forceSync=no']) expect(readFileSync(html, 'utf8')).toContain(part)
   })
 })
