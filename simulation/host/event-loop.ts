@@ -40,6 +40,9 @@ const MAX_STEPS = 5_000_000
 /** A usual `latency` is at most this multiple of the typical one. */
 export const USUAL_FACTOR = 1.2
 
+/** The interval at which `waitFor` tests its condition. */
+export const POLL_MS = 20
+
 /** The error of a run that exceeds a limit of the simulator. */
 export class TooLong extends Error {}
 
@@ -77,7 +80,7 @@ export class EventLoop {
     const endMs = this.nowMs + limitMs
     while (!condition()) {
       if (this.nowMs >= endMs) return false
-      await this.sleep(20)
+      await this.sleep(POLL_MS)
     }
     return true
   }

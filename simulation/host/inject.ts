@@ -1,6 +1,7 @@
 /** Starts and ends the faults of the network and the machines. These commands take no time. */
 import { impair } from '../world/network/links.js'
 import type { Ensemble } from './ensemble.js'
+import { POLL_MS } from './event-loop.js'
 import type { Machine } from './machine.js'
 import type { HostCommand } from './schedule.js'
 import type { Server } from './server.js'
@@ -78,7 +79,8 @@ const impairMachine = (machine: Machine, command: MachineCommand, nowMs: number)
       machine.diskError = command.error
       return
     case 'repair':
-      if (machine.diskSlowdown !== 1 || machine.diskError !== undefined) machine.noteSlowDisk(0)
+      // A stalled operation notices the repair a little later.
+      if (machine.diskSlowdown !== 1 || machine.diskError !== undefined) machine.noteSlowDisk(POLL_MS)
       machine.diskSlowdown = 1
       machine.diskError = undefined
   }
