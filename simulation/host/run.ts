@@ -1,7 +1,7 @@
 /**
  * Runs a schedule against whole production servers. This file checks what their users can see: the replies to clients,
- * exit codes, log events and the names of files. Replication hides one server's mistakes from its users, so contract/ and
- * progress/ also check every step inside each server.
+ * exit codes, log events and the names of files. Replication hides one server's mistakes from its users, so contract/
+ * and progress/ also check every step inside each server.
  */
 import type { Network } from '../../src/shell/host.js'
 import type { RunReport } from '../checks/report.js'
@@ -48,7 +48,7 @@ export interface HostRun {
 /**
  * Runs the commands, ends all faults and checks the ensemble. The result depends only on the arguments.
  * Only one run may be active in a process.
- * @param view `outside` omits the checks inside the servers. They find most bugs first, so tests of the others need that.
+ * @param view `outside` omits the checks inside the servers, which would preempt a test of the other checks
  */
 export const runHostSchedule = async (
   schedule: HostSchedule,

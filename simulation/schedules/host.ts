@@ -425,7 +425,7 @@ const drill = (cast: Cast): HostSteps => {
   const start = (...group: readonly ServerId[]): HostCommand => ({ kind: 'start', group })
   const startAll: HostSteps = [start(...servers), { kind: 'check' }]
   const rollingRestart = servers.map((id) => [stop(cast, [id]), wait(1, 100, 300), start(id), wait(100, 400)])
-  /** A peer of the survivor loses its power during discovery or synchronization. The others return meanwhile or later. */
+  /** A peer of the survivor loses its power during discovery or synchronization. The others return soon or late. */
   const stalls = fc
     .tuple(
       fc.shuffledSubarray([...servers], { minLength: servers.length }),

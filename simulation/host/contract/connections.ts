@@ -4,13 +4,14 @@
  */
 import { limits } from '../../../src/configuration/limits.js'
 import type { ServerId } from '../../../src/core/configuration.js'
-import type { ConnectionSide } from '../../../src/core/message.js'
+import type { ConnectionSide, QuorumMessage } from '../../../src/core/message.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
 import type { ServerEvent } from '../../../src/server/event.js'
 import type { Packet } from '../../../src/server/packet.js'
 import { digestOf } from '../../../src/service/database.js'
+import type { Transaction } from '../../../src/service/transaction.js'
 import { describeDifferences } from '../../world/differences.js'
 import { isSameValue } from '../../world/equality.js'
 import { PORTS } from '../installation.js'
@@ -141,7 +142,7 @@ export class ConnectionCheck implements HostHooks {
     this.links[side].delete(from)
   }
 
-  /** The shell may report any loss. If it has closed the connection itself, other than for a new one, it causes a retry. */
+  /** The theorem allows any loss. But a shell that closes a connection, other than for a new one, causes a retry. */
   private checkClosing(from: ServerId, side: ConnectionSide): void {
     const { ensemble, server } = this.context
     const link = this.links[side].get(from)
@@ -171,29 +172,25 @@ export class ConnectionCheck implements HostHooks {
     { core }: HostStep,
     { from, side, packet }: Extract<ServerEvent, { readonly kind: 'Received' }>,
   ): void {
-    const { report } = this.context
+    const { ensemble, report } = this.context
     const socket = this.links[side].get(from)?.socket
     if (socket === undefined) return report('HOST-4', `reports a ${packet.type} of server ${from} without a connection`)
     // A learner that does not read synthesizes its leader's PINGs (LIVE-3).
     if (packet.type === 'PING' && side === 'leader' && socket.isPaused() && Zxids.equals(packet.zxid, Zxids.ZERO))
       return
-    // A server with another ensemble's data has no checker that records its packets.
-    if (
-      this.context.ensemble.select([from])[0]?.hasForeignData === true ||
-      (socket.peer?.isClosed && !this.inFlight.has(socket.peer))
-    )
-      return
+    // A server with another ensemble's data has no checker that records its packets. They may outlive that server.
+    const isForeign = ensemble.select([from])[0]?.hasForeignData === true
+    if (isForeign || (socket.peer?.isClosed === true && !this.inFlight.has(socket.peer))) return
     const packets = this.packetsFor(socket)
     const index = packets.findIndex((earlier) => side === 'leader' || !mayOvertake(packet, earlier))
     const sent = packets[index]
     const given = core[0]?.event
     const isTranslated = given?.kind !== 'Received' || given.message.type === 'PING' || given.message.type === 'SNAP'
     const seen = isTranslated ? packet : given.message
-    if (sent === undefined || !isSamePacket(sent, seen))
-      report(
-        'HOST-5',
-        `receives a ${packet.type} that is not the next packet of server ${from}: ${describeDifferences(summaryOf(sent), summaryOf(seen))}`,
-      )
+    if (sent === undefined || !isSamePacket(sent, seen)) {
+      const differences = describeDifferences(summaryOf(sent), summaryOf(seen))
+      report('HOST-5', `receives a ${packet.type} that is not the next packet of server ${from}: ${differences}`)
+    }
     packets.splice(0, index + 1, ...packets.slice(0, index).filter(({ type }) => type !== 'ACK'))
   }
 }
@@ -210,7 +207,8 @@ const mayOvertake = (packet: Packet, earlier: Packet): boolean => {
   return packet.type !== 'REQUEST' && (packet.type !== 'REVALIDATE' || packet.sessionId !== sessionId)
 }
 
-type Seen = Packet | Extract<HostStep['core'][number]['event'], { readonly kind: 'Received' }>['message']
+/** The core sees the message of a packet, and the server sees the other packets. */
+type Seen = Packet | QuorumMessage<Transaction>
 
 const isSamePacket = (sent: Packet, seen: Seen): boolean =>
   'entry' in sent && 'entry' in seen

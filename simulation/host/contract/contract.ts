@@ -1,7 +1,7 @@
 /**
- * Checks that each whole server is a host of the theorem. proofs/source/Ensemble/Statement.lean assumes seven rules, and
- * HOST-1 to HOST-7 check each of them at the moment when a server could break it.
- * spec/clauses/invariants.md describes the checks.
+ * Checks that each whole server is a host of the theorem. proofs/source/Ensemble/Statement.lean assumes seven rules.
+ * HOST-1 to HOST-7 check each of them at the moment when a server could break it. spec/clauses/invariants.md describes
+ * all checks of this folder.
  */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Ensemble } from '../ensemble.js'

@@ -1,6 +1,6 @@
 /**
- * Recovers copies of a server's disk, as a power cut would leave it at this moment. A real power cut tests one moment per
- * restart, and replication hides what it loses. A run tests about a hundred copies, and continues undisturbed.
+ * Recovers copies of a server's disk, as a power cut would leave it at this moment. A real power cut tests one moment
+ * per restart, and replication hides what it loses. A run tests many copies, and continues undisturbed.
  */
 import { basename } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'

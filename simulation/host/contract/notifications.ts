@@ -70,7 +70,7 @@ export class NotificationCheck implements HostHooks {
     }
   }
 
-  /** The latest notification must arrive if the receiver runs, and if no link to it is broken or still being dialled. */
+  /** The latest notification must arrive if the receiver runs, unless a link to it is broken or being dialled. */
   private send(from: ServerId, to: ServerId, notification: Notification): void {
     const { ensemble, obligations } = this
     const { nowMs } = ensemble.loop
@@ -84,10 +84,12 @@ export class NotificationCheck implements HostHooks {
     const end = obligations.add({
       clause: 'NOTIFICATION',
       servers,
-      outstanding: () =>
-        isReliable && !ensemble.network.isDnsImpaired && obligations.health.link(from, to) < nowMs
-          ? `server ${to} has not received the last notification of server ${from}`
-          : void end(),
+      outstanding: () => {
+        if (isReliable && !ensemble.network.isDnsImpaired && obligations.health.link(from, to) < nowMs)
+          return `server ${to} has not received the last notification of server ${from}`
+        end()
+        return undefined
+      },
       progress: () => this.openSockets(to).length,
       excuse: () =>
         ensemble.log.hasLogged(to, `server ${from} was already replaced`, nowMs) ? 'replacedLink' : undefined,

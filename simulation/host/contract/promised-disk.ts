@@ -69,7 +69,7 @@ export const diskOf = (logs: Logs, { durable }: Recovered): Disk | undefined => 
   return log && { acceptedEpoch, currentEpoch, log, loss, configurationVersion: configuration?.version ?? Zxids.ZERO }
 }
 
-/** Returns the unsynced writes that lead to the disk, or undefined if none do. The last one may have been interrupted. */
+/** Returns the unsynced writes that lead to the disk, or undefined if none do. The last one may be partial. */
 export const survivingWrites = ({ durable, unsynced }: PromisedDisk, found: Disk): readonly Write[] | undefined => {
   const writes: Write[] = []
   let before = durable

@@ -29,7 +29,7 @@ export class StepCheck implements HostHooks {
   private executed = 0
   /** The entries that the core has delivered. The server may apply them later. */
   private delivered: Log
-  /** For each channel, the effects of the core that the server has postponed, with the entries delivered before each. */
+  /** For each channel, the core's effects that the server has postponed, with the entries delivered before each. */
   private readonly postponed = new Map<string, { readonly effect: Effect<Transaction>; readonly delivered: Log }[]>()
 
   constructor(private readonly context: Context) {

@@ -1,4 +1,4 @@
-/** Checks what one process reports about its disk: at its start (rule 1), after writes (rule 3) and searches (rule 7). */
+/** Checks what one process reports about its disk: its start (rule 1), writes (rule 3) and searches (rule 7). */
 import { basename } from 'node:path'
 import type { Token } from '../../../src/core/effect.js'
 import type { Zxid } from '../../../src/core/zxid.js'

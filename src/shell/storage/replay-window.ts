@@ -6,8 +6,8 @@
  * - A record from a later epoch follows it. Only an established leader proposes, and its initial history is committed
  *   (SYNC-12) and includes the record (SYNC-11).
  * - The committed zxid in the superblock covers it.
- * - This server alone is a quorum. The theorem does not cover this case, so it applies only to imported files, which have
- *   no committed zxid, and to records that exceed the limit on bytes.
+ * - This server alone is a quorum. The theorem does not cover this case, so it applies only to imported files, which
+ *   have no committed zxid, and to records that exceed the limit on bytes.
  *
  * Applying these records early is safe. A correct leader never truncates them (SYNC-9). Snapshots still contain only
  * committed transactions (SYNC-4, SYNC-8), and any applied reconfiguration is in force (RECFG-4). The last zxid, by

@@ -60,7 +60,8 @@ const faultsOfWord = (word: string): readonly AnyFault[] => {
   const faults = word === 'known' ? knownFaults : faultsByWord.get(word)
   if (faults !== undefined) return faults
   throw new InvalidArgumentError(
-    `Unknown fault "${word}". Choose all, none, known, a group (${groups.join(', ')}) or a single fault (${allFaults.join(', ')}).`,
+    `Unknown fault "${word}". Choose all, none, known, a group (${groups.join(', ')}) ` +
+      `or a single fault (${allFaults.join(', ')}).`,
   )
 }
 

@@ -35,7 +35,7 @@ const below =
   (change: (driver: Driver) => Partial<Driver>): HostPatch =>
   (host) => ({ ...host, wrapDriver: (driver) => host.wrapDriver?.({ ...driver, ...change(driver) }) ?? expect.fail() })
 
-/** Puts a change between the engine and the checkers. It stands for a bug in the engine, or in the source of an event. */
+/** Puts a change between the engine and the checkers. It stands for a bug in the engine, or in an event's source. */
 const above =
   (change: (driver: Driver) => Partial<Driver>): HostPatch =>
   (host) => ({
