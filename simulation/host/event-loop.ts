@@ -122,9 +122,9 @@ export class EventLoop {
       if (event === undefined) return this.end({ error: new Error('the program waits, but no event is pending') })
       const { atMs, owner, task } = event
       if (task === undefined || owner.isDead) continue
-      if (owner.pausedUntilMs > atMs) {
-        // After a pause, Node runs the timers that have expired before it reads the input that has waited.
-        const resumeMs = owner.pausedUntilMs + (event.isTimer ? 0 : IMMEDIATE_MS / 2)
+      // After a pause, Node runs the timers that have expired before it reads any input.
+      const resumeMs = owner.pausedUntilMs + (event.isTimer || owner.pausedUntilMs === 0 ? 0 : IMMEDIATE_MS / 2)
+      if (resumeMs > atMs) {
         this.queue.push(Object.assign(event, { atMs: resumeMs, order: this.order++ }))
         continue
       }
