@@ -4,7 +4,7 @@ import type { Node } from '../network.js'
 import type { Server } from '../server.js'
 import type { Logs } from './logs.js'
 import type { Obligations } from './obligations.js'
-import type { PromisedDisk } from './promised-disk.js'
+import type { Harm, PromisedDisk } from './promised-disk.js'
 
 /** The checkers' record of one server. It outlives the server's processes. */
 export interface Context {
@@ -19,6 +19,12 @@ export interface Context {
   promised: PromisedDisk
   /** The number of the server's damages that `promised` reflects, because a later start has reported their result. */
   knownDamages: number
+}
+
+/** Returns the harm that recovery may find. It can read a damaged file that an earlier start did not need. */
+export const harmOf = (context: Context): Harm => {
+  if (isTampered(context)) return 'Damage'
+  return context.server.isDamaged ? 'Flaw' : 'None'
 }
 
 /** Returns whether damage may have changed the server's files since storage last reported them. */

@@ -15,7 +15,7 @@ import type { SimulatedDisk } from '../disk.js'
 import { keepSectors, keepSome, loseUnsynced } from '../disk.js'
 import { isDataFile, ZOO_CFG } from '../installation.js'
 import { systemError } from '../tcp-socket.js'
-import { type Context, isTampered } from './context.js'
+import { type Context, harmOf, isTampered } from './context.js'
 import type { Recovered } from './promised-disk.js'
 import { findBrokenPromise } from './promised-disk.js'
 
@@ -68,7 +68,7 @@ export class Copies {
     const copy = server.machine.disk.restart(SURVIVALS[cut](this.random.below(2 ** 32)))
     const changes = describeChanges(server.machine.disk, copy)
     const flipped = cut === 'bit' ? flipBit(copy, this.random) : undefined
-    const harm = flipped === undefined ? 'None' : flipped.endsWith(SUPERBLOCK) ? 'Damage' : 'Flaw'
+    const harm = flipped === undefined ? harmOf(context) : flipped.endsWith(SUPERBLOCK) ? 'Damage' : 'Flaw'
     const findProblem = (result: Recovered): string | undefined => {
       const problem = findBrokenPromise(logs, promised, result, harm)
       const isTornBatch =

@@ -9,7 +9,7 @@ import { filesOf } from '../../../src/shell/storage/names.js'
 import { superblockOf } from '../damage.js'
 import type { HostHooks, HostStep } from '../observe.js'
 import type { Server } from '../server.js'
-import { type Context, isTampered } from './context.js'
+import { type Context, harmOf, isTampered } from './context.js'
 import type { Copies } from './copies.js'
 import { entriesAfter, upTo } from './logs.js'
 import type { Recovered } from './promised-disk.js'
@@ -70,7 +70,7 @@ export class StorageCheck implements HostHooks {
     const { context } = this
     const { logs, promised, server } = context
     const wasTampered = isTampered(context)
-    const problem = findBrokenPromise(logs, promised, recovered, wasTampered ? 'Damage' : 'None')
+    const problem = findBrokenPromise(logs, promised, recovered, harmOf(context))
     if (problem !== undefined) context.report('HOST-1', `starts with ${problem}`)
     context.promised = { durable: diskOf(logs, recovered) ?? promised.durable, unsynced: [] }
     context.knownDamages = server.damages.beforeStart
