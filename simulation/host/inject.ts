@@ -70,7 +70,9 @@ const resetConnections = (pair: readonly Server[]): void => {
 const impairMachine = (machine: Machine, command: MachineCommand, nowMs: number): void => {
   switch (command.kind) {
     case 'pause':
-      if (machine.process !== undefined) machine.process.pausedUntilMs = nowMs + command.ms
+      // A second pause never shortens the first, because new input would then overtake the input that has waited.
+      if (machine.process !== undefined)
+        machine.process.pausedUntilMs = Math.max(machine.process.pausedUntilMs, nowMs + command.ms)
       return
     case 'slowDisk':
       machine.diskSlowdown = command.factor
