@@ -10,6 +10,6 @@ if (isMainThread) register(import.meta.url)
 
 /** The module resolution hook. It needs the compiled modules, because a module in the bundle cannot be replaced. */
 export const resolve = (specifier, context, next) =>
-  specifier.endsWith('/server/server.js') && context.parentURL?.endsWith('/shell/server/engine.js')
+  specifier.endsWith('/server/server.js') && context.parentURL?.endsWith('/shell/server/running-server.js')
     ? { url: new URL('program.mjs', import.meta.url).href, shortCircuit: true }
     : next(specifier, context)

@@ -6,4 +6,4 @@ import * as server from '../../../dist/src/server/server.js'
 const { variation } = catalogue[process.env.ZAB_BUG]
 Object.assign(rules.premises, variation.rules?.premises)
 
-export const { initial, step } = variation.program ?? server
+export const { step } = variation.program ?? server
