@@ -103,6 +103,11 @@ export const excuses = {
     page: 'docs/monitoring.md',
     sentence: 'This server and a peer have the data of different ensembles, so they ignore each other.',
   },
+  // This is a known bug, which the copies of a disk have found.
+  forgottenVoters: {
+    page: 'docs/data-directory.md',
+    sentence: 'It takes that file for an unsafe edit, and refuses to start.',
+  },
   failedDisk: { page: 'docs/monitoring.md', sentence: 'A disk operation failed or timed out, so the server exits.' },
   unreadableData: {
     page: 'docs/data-directory.md',

@@ -75,9 +75,13 @@ export class Copies {
         problem !== undefined && cut === 'sectors' && !findBrokenPromise(logs, promised, result, 'Flaw')
       return isTornBatch && log.excuse('tornBatch') ? undefined : problem
     }
+    /** The server has rebuilt its superblock from zoo.cfg, so it has stored no version of the configuration. */
+    const hasForgottenVoters = server.isDamaged && promised.durable.configurationVersion.epoch === 0
     const check = async (): Promise<void> => {
       const result = await this.startFrom(hostWith(copy, server.machine.hostOf(loop.main)), copy)
       log.reach('a copy of a disk is recovered')
+      if (typeof result === 'string' && hasForgottenVoters && result.includes('last ran with the voters'))
+        return void log.excuse('forgottenVoters')
       const problem = typeof result === 'string' ? `the error "${result}"` : findProblem(result)
       const fault = `a power cut that ${changes}${flipped === undefined ? '' : `, and ${flipped}`}`
       if (problem !== undefined) report('RECOVERABLE', `${moment}. After ${fault}, it would start with ${problem}`)
