@@ -67,6 +67,13 @@ const onRestart = (change: (event: Extract<ServerEvent, { readonly kind: 'Starte
 const isPacket = (each: ServerEffect | ServerEvent, type: string): boolean =>
   'packet' in each && each.packet.type === type
 
+const premises = { ...rules.premises, 'BCAST-5.quorum': () => true }
+
+/** A leader commits without a quorum. */
+const commitsAlone = below(({ step }) => ({
+  step: (config, ...rest) => step({ ...config, core: { ...config.core, rules: { ...rules, premises } } }, ...rest),
+}))
+
 describe('the contract of a host', { tags: 'gate' }, () => {
   it.each<[string, string, HostPatch]>([
     [
@@ -120,6 +127,18 @@ describe('the contract of a host', { tags: 'gate' }, () => {
       ),
     ],
     [
+      'SYNC-4',
+      'a search misses the log',
+      onEvents((event) =>
+        event.kind === 'LogSought' ? { ...event, found: { ...event.found, isWhole: false } } : event,
+      ),
+    ],
+    [
+      'RECV-15',
+      'the committed zxid is recorded late',
+      (host) => ({ ...host, limits: { ...host.limits, intervalMs: 3000 } }),
+    ],
+    [
       'LIVE-4',
       'the port reports a loss without cause',
       onEvents((event) =>
@@ -161,6 +180,11 @@ describe('the contract of a host', { tags: 'gate' }, () => {
     expect(await verdictOf(patch)).toBe(clause)
   })
 
+  it('reports TOTAL-ORDER if an isolated leader and its successor deliver different transactions', async () => {
+    const commands = [{ kind: 'isolate', server: 3 } as const, check]
+    expect(await verdictOf(commitsAlone, { commands })).toBe('TOTAL-ORDER')
+  })
+
   it.each<[string, HostPatch]>([
     ['nothing is changed', (host) => host],
     ['a notification is sent twice', onEffects((effect) => (effect.kind === 'Notify' ? [effect, effect] : [effect]))],
@@ -191,10 +215,6 @@ describe('the refinement check on whole servers', { tags: 'gate' }, () => {
   })
 
   it('rejects a leader that commits without a quorum', async () => {
-    const premises = { ...rules.premises, 'BCAST-5.quorum': () => true }
-    const patch = below(({ step }) => ({
-      step: (config, ...rest) => step({ ...config, core: { ...config.core, rules: { ...rules, premises } } }, ...rest),
-    }))
-    expect(await verdictOf(patch, changes)).toBe('commit')
+    expect(await verdictOf(commitsAlone, changes)).toBe('commit')
   })
 })
