@@ -60,14 +60,12 @@ export class Server {
   /** The times at which the latest process started, and at which one last ended. */
   startedAtMs = 0
   stoppedAtMs = -Infinity
-  /** The number of damages so far, and the number before the latest start. */
-  readonly damages = { total: 0, beforeStart: 0 }
+  /** The number of damages so far, before the latest start, and before the latest start that has led to service. */
+  readonly damages = { total: 0, beforeStart: 0, repaired: 0 }
   /** True from the arrival of foreign data until the server serves again. Until then, peers may report it. */
   private wasForeign = false
   /** True from a power cut that may have torn sectors until the server serves again. */
   private mayBeTorn = false
-  /** The next start finds `unread` damage, and the server has repaired `found` damage once it serves. */
-  private damage: 'none' | 'unread' | 'found' = 'none'
   /** The logs and snapshots that existed when one of them was damaged. Together, they may still have a gap. */
   private damagedHistory: readonly string[] = []
   private shutdown = new AbortController()
@@ -99,7 +97,7 @@ export class Server {
    * its recovery may admit a loss, and it counts toward the faulty minority.
    */
   get isDamaged(): boolean {
-    if (this.damage !== 'none') return true
+    if (this.damages.repaired < this.damages.total) return true
     return (
       this.damagedHistory.length > 0 && this.machine.disk.paths().some((each) => this.damagedHistory.includes(each))
     )
@@ -107,7 +105,6 @@ export class Server {
 
   /** Records damage to a file, or by default the replacement of all data files. */
   noteDamage(path?: string): void {
-    this.damage = 'unread'
     this.damages.total += 1
     this.wasForeign ||= this.hasForeignData
     if (path === undefined) this.damagedHistory = []
@@ -130,7 +127,6 @@ export class Server {
     this.isStarting = true
     this.startedAtMs = this.loop.nowMs
     this.damages.beforeStart = this.damages.total
-    if (this.damage === 'unread') this.damage = 'found'
     this.machine.spawn(
       async (host) =>
         this.exit(await this.main(this.patch(observed(host, this.id, this.ensemble.hooks)), this.shutdown.signal)),
@@ -189,8 +185,8 @@ export class Server {
     if (!['election.leads', 'election.follows', 'election.observes'].includes(event)) return
     this.hasServed = true
     this.mayBeTorn = false
-    if (this.damage !== 'found' || this.needsOperator) return
-    this.damage = 'none'
+    if (this.damages.beforeStart < this.damages.total || this.needsOperator) return
+    this.damages.repaired = this.damages.total
     this.wasForeign = false
     // A new file may later get the name of one that the repair has set aside.
     if (!this.isDamaged) this.damagedHistory = []
