@@ -10,14 +10,12 @@ import { isQuorum } from '../../checks/budgets/context.js'
 import { showExcess } from '../../checks/budgets/deadlines.js'
 import type { Ensemble } from '../ensemble.js'
 import { lastingHealthOf } from '../health.js'
-import { zooCfgOf } from '../installation.js'
 import type { HostHooks, HostStep } from '../observe.js'
-import { FREQUENT_PURGES } from '../promises.js'
 import type { Recorder } from '../run-log.js'
 
 /** The facts about one process that the monitor does not record. */
 class Attempts {
-  /** When this server last closed a learner's connection. */
+  /** When a learner's connection last ended here. contract/connections.ts checks why the shell has closed one. */
   readonly droppedAtMs = new Map<ServerId, number>()
   /** When each learner last sent a packet. */
   readonly receivedAtMs = new Map<ServerId, number>()
@@ -42,7 +40,7 @@ export const checkAttempts = (ensemble: Ensemble, log: Recorder, shared: Context
       const [own, attempts] = [context.activities.get(id), records.get(id)]
       if (own === undefined || attempts === undefined) return
       if (event.kind === 'Disconnected' && event.side === 'leader')
-        checkLoss(ensemble, log, context, own, event.from, records.get(event.from))
+        checkLoss(log, context, own, event.from, records.get(event.from))
       const { kind } = own.server.peer.role
       if (own.server.peer.service.kind === 'NotServing' && kind !== 'Looking' && kind !== 'Stopped')
         checkStall(ensemble, shared, own, attempts, event.kind === 'TimerFired' && event.timer === 'phase.limit')
@@ -55,6 +53,7 @@ const record = ({ budgets, health, nowMs }: Context, own: Activity, attempts: At
   const { event, effects } = step
   if (event.kind === 'Notified' && event.notification.state === 'LOOKING') attempts.askedAtMs = nowMs()
   if (event.kind === 'Connected' || event.kind === 'Disconnected') attempts.changedAtMs = nowMs()
+  if (event.kind === 'Disconnected' && event.side === 'learner') attempts.droppedAtMs.set(event.from, nowMs())
   if (event.kind === 'Received' && event.side === 'learner') attempts.receivedAtMs.set(event.from, nowMs())
   for (const effect of effects) {
     if (effect.kind === 'SetTimer' && effect.timer === 'phase.limit') attempts.limitedAtMs = nowMs()
@@ -70,7 +69,6 @@ const record = ({ budgets, health, nowMs }: Context, own: Activity, attempts: At
 
 /** Checks that a learner loses its connection only if its leader has decided so, or a fault has struck. */
 const checkLoss = (
-  { schedule, servers }: Ensemble,
   log: Recorder,
   { activities, budgets, health, report }: Context,
   own: Activity,
@@ -90,10 +88,6 @@ const checkLoss = (
   const isAnswered = own.receivedAtMs > own.dialledAtMs
   const wasActive = (receivedAtMs.get(own.id) ?? -Infinity) > own.dialledAtMs - budgets.timing.tickTimeMs
   if (!isAnswered && wasActive && log.excuse('activeConnection')) return
-  const mayLackLog =
-    servers[leader - 1]?.isDamaged === true || zooCfgOf(schedule)['autopurge.purgeInterval'] === FREQUENT_PURGES
-  if (mayLackLog && log.hasLogged(leader, 'cannot generate the output', own.dialledAtMs))
-    return void log.excuse('unreadableLog')
   report('LIVE-4', `server ${own.id} loses its connection to leader ${leader}, and no fault explains that`)
 }
 
