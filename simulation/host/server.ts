@@ -60,7 +60,10 @@ export class Server {
   /** The times at which the latest process started, and at which one last ended. */
   startedAtMs = 0
   stoppedAtMs = -Infinity
-  /** The number of damages so far, before the latest start, and before the latest start that has led to service. */
+  /**
+   * Counts the injected damage. `beforeStart` is the total at the latest start. That damage counts as `repaired` once
+   * the server serves, unless more has followed.
+   */
   readonly damages = { total: 0, beforeStart: 0, repaired: 0 }
   /** True from the arrival of foreign data until the server serves again. Until then, peers may report it. */
   private wasForeign = false
