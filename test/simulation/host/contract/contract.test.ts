@@ -1,5 +1,6 @@
 /** Shows each check of the contract a shell that breaks it, and harmless variations that it must accept. */
 import { describe, expect, it } from 'vitest'
+import { PORTS } from '../../../../simulation/host/installation.js'
 import { runHostSchedule } from '../../../../simulation/host/run.js'
 import type { HostCommand, HostSchedule } from '../../../../simulation/host/schedule.js'
 import type { HostPatch } from '../../../../simulation/host/server.js'
@@ -144,6 +145,20 @@ describe('the contract of a host', { tags: 'gate' }, () => {
       onEvents((event) =>
         event.kind === 'Received' && isPacket(event, 'PING') ? { ...event, kind: 'Disconnected' } : event,
       ),
+    ],
+    [
+      'LIVE-4',
+      'a leader closes a connection without cause',
+      (host) => ({
+        ...host,
+        listen: (address, accepted, failed) => {
+          const acceptBriefly: typeof accepted = (socket) => {
+            accepted(socket)
+            if (address.port === PORTS.quorum) setTimeout(() => socket.destroy(), 1000)
+          }
+          return host.listen(address, acceptBriefly, failed)
+        },
+      }),
     ],
     [
       'RECOVERABLE',
