@@ -2,10 +2,10 @@
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Links } from '../world/network/links.js'
 import { makeLinks, MAX_DELAY_MS } from '../world/network/links.js'
-import type { EventLoop } from './event-loop.js'
+import { type EventLoop, USUAL_FACTOR } from './event-loop.js'
 import type { Membership } from './installation.js'
 import { hostNameOf, install, membersOf, PORTS } from './installation.js'
-import type { Link } from './link.js'
+import { type Link, usualDelayMs } from './link.js'
 import { type Hardware, Machine } from './machine.js'
 import type { Node, SimulatedNetwork } from './network.js'
 import type { HostHooks } from './observe.js'
@@ -21,6 +21,8 @@ export class Ensemble {
   readonly loop: EventLoop
   readonly servers: readonly Server[]
   readonly links: Links
+  /** The longest time that a packet needs without a fault, on the slowest link of the run. */
+  readonly packetMs: number
   /** The checkers that watch the servers from inside. Add them before the first server starts. */
   readonly hooks: HostHooks[] = []
   membership: Membership
@@ -46,6 +48,9 @@ export class Ensemble {
     })
     this.loop = network.loop
     this.links = makeLinks(this.loop.random)
+    const relocations = schedule.commands.filter((command) => command.kind === 'relocate')
+    const distanceMs = Math.max(0, ...relocations.map(({ ms, bytesPerSecond }) => usualDelayMs(ms, bytesPerSecond)))
+    this.packetMs = USUAL_FACTOR * network.latencyMs + distanceMs
     this.membership = { voters: countTo(voters), observers: countTo(voters + observers).slice(voters) }
     this.recentMemberships = [this.membership]
     this.servers = countTo(voters + observers + joiners).map(

@@ -85,6 +85,13 @@ export class EventLoop {
     return true
   }
 
+  /** Returns the times at which the timers of a process expire. */
+  expiriesOf(process: Process): readonly number[] {
+    return this.queue.data
+      .filter(({ isTimer, owner, task }) => isTimer && owner === process && task)
+      .map(({ atMs }) => atMs)
+  }
+
   /** Returns a random delay around `typicalMs`. One delay in a hundred is much longer. */
   latency(typicalMs: number): number {
     return (

@@ -94,6 +94,10 @@ export const excuses = {
     page: 'docs/data-directory.md',
     sentence: 'It logs each finding as `storage.damaged`, and keeps the history that it can verify.',
   },
+  divergedTree: {
+    page: 'spec/clauses/state-machine.md',
+    sentence: 'A replica that computes a different digest has diverged',
+  },
   // This hides a known bug from the copies of a disk. A real start after `tornSectors` reports it.
   tornBatch: {
     page: 'spec/clauses/recovery.md',

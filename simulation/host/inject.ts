@@ -1,6 +1,7 @@
 /** Starts and ends the faults of the network and the machines. These commands take no time. */
 import { impair } from '../world/network/links.js'
 import type { Ensemble } from './ensemble.js'
+import type { EventLoop } from './event-loop.js'
 import { POLL_MS } from './event-loop.js'
 import type { Machine } from './machine.js'
 import type { HostCommand } from './schedule.js'
@@ -8,7 +9,11 @@ import type { Server } from './server.js'
 
 type NetworkKind = 'cut' | 'isolate' | 'partition' | 'slowLink' | 'heal' | 'slowDns' | 'failDns' | 'reset'
 type LinkKind = 'relocate' | 'narrowLinks' | 'firewall'
-type MachineCommand = Extract<HostCommand, { readonly kind: 'pause' | 'slowDisk' | 'failDisk' | 'repair' }>
+type MachineKind = 'pause' | 'pauseUntilTimer' | 'slowDisk' | 'failDisk' | 'failFile' | 'repair'
+type MachineCommand = Extract<HostCommand, { readonly kind: MachineKind }>
+
+/** A pause that ends just after a timer keeps the order of all timers that have expired. */
+const AFTER_TIMER_MS = 0.001
 
 /** Executes a command on the network or on a machine. */
 export const inject = (
@@ -50,7 +55,7 @@ export const inject = (
       noteDisturbance(ensemble, ensemble.select([command.first, command.second]))
       return resetConnections(ensemble.select([command.first, command.second]))
     default:
-      for (const { machine } of ensemble.select([command.server])) impairMachine(machine, command, loop.nowMs)
+      for (const { machine } of ensemble.select([command.server])) impairMachine(machine, command, loop)
   }
 }
 
@@ -67,18 +72,29 @@ const resetConnections = (pair: readonly Server[]): void => {
 }
 
 /** Starts or ends a fault of a machine. A pause ends only by itself. */
-const impairMachine = (machine: Machine, command: MachineCommand, nowMs: number): void => {
+const impairMachine = (machine: Machine, command: MachineCommand, loop: EventLoop): void => {
   switch (command.kind) {
     case 'pause':
+    case 'pauseUntilTimer': {
+      const { process } = machine
+      if (process === undefined) return
+      const endMs = loop.nowMs + command.ms
+      const expiries = command.kind === 'pause' ? [] : loop.expiriesOf(process)
+      const nextMs = Math.min(...expiries.filter((atMs) => atMs >= endMs && atMs < endMs + command.ms))
       // A second pause never shortens the first, because new input would then overtake the input that has waited.
-      if (machine.process !== undefined)
-        machine.process.pausedUntilMs = Math.max(machine.process.pausedUntilMs, nowMs + command.ms)
+      process.pausedUntilMs = Math.max(process.pausedUntilMs, nextMs < Infinity ? nextMs + AFTER_TIMER_MS : endMs)
       return
+    }
     case 'slowDisk':
       machine.diskSlowdown = command.factor
       return
     case 'failDisk':
       machine.diskError = command.error
+      machine.failingPart = ''
+      return
+    case 'failFile':
+      machine.diskError = 'ENOSPC'
+      machine.failingPart = command.part
       return
     case 'repair':
       // A stalled operation notices the repair a little later.

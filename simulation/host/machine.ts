@@ -27,14 +27,20 @@ export class Machine {
   diskSlowdown = 1
   /** With EIO, the next fsync or durable write fails. With ENOSPC, writes fail, and other operations may. */
   diskError: 'EIO' | 'ENOSPC' | undefined
+  /** `diskError` affects only the paths that contain this text. */
+  failingPart = ''
   /** The end of the latest disk operation that took longer than a usual fsync. */
   diskSlowUntilMs = 0
   /** The end of the latest disk operation. */
   diskBusyUntilMs = 0
+  /** The time until which a client of this machine reads slowly, so that its server cannot respond in time. */
+  slowReadUntilMs = 0
   /** Called after each disk operation, before the process learns its result. */
   readonly onOperation = new Set<() => void>()
   /** Called when a process does something that can corrupt files on a real system, even if nothing fails there. */
   onMisuse: (what: string) => void = () => undefined
+  /** Called when an fsync has taken long enough for a warning, and again when the server must give up. */
+  onHang: (path: string, waitedMs: number) => void = () => undefined
   /** The paths that processes have written, the most recent one last. */
   readonly written = new Set<string>()
   readonly node: Node

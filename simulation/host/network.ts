@@ -105,7 +105,7 @@ export class SimulatedNetwork {
       entry.usedAtMs = nowMs
       const { bytes, delayMs } = link.enqueue(kernelBytes, nowMs)
       const waitMs = latencyMs + delayMs + link.durationOf(Math.max(0, kernelBytes - bytes) + processBytes)
-      if (waitMs > USUAL_FACTOR * this.latencyMs) this.noteLate(from, to, waitMs)
+      if (waitMs > USUAL_FACTOR * this.latencyMs + link.usualMs) this.noteLate(from, to, waitMs)
       if (waitMs > LONG_WAIT_MS) this.waits.push({ untilMs: nowMs + waitMs, forMs: waitMs })
       return { bytes, delayMs: latencyMs + delayMs }
     }
@@ -181,7 +181,7 @@ export class SimulatedNetwork {
     if (retryMs > SYN.longestMs) return fail('ETIMEDOUT')
     const roundTripMs = this.delayOf(node, target, port) + this.delayOf(target, node, port)
     const waitMs = Math.min(roundTripMs, retryMs)
-    if (waitMs > 2 * USUAL_FACTOR * this.latencyMs) this.noteLate(node, target, waitMs)
+    if (waitMs > 2 * (USUAL_FACTOR * this.latencyMs + node.linkTo(target).usualMs)) this.noteLate(node, target, waitMs)
     loop.schedule(loop.main, waitMs, () => {
       if (roundTripMs > retryMs || socket.isClosed || !target.isOn) return this.connect(socket, node, ip, 2 * retryMs)
       const listener = target.listeners.get(port)
@@ -189,9 +189,11 @@ export class SimulatedNetwork {
       const accepted = new TcpSocket(this.kernelOf(listener.owner), target, port)
       kernel.wake(() => socket.destroyed || socket.emit('connect'))
       // The kernel completes the handshake even for a paused process, and resets it if the listener closes first.
-      accepted.kernel.wake(() =>
-        target.listeners.get(port) === listener ? listener.accepted(accepted) : reset(accepted),
-      )
+      accepted.kernel.wake(() => {
+        if (target.listeners.get(port) !== listener) return reset(accepted)
+        node.linkTo(target).accepted.push({ port, atMs: loop.nowMs })
+        listener.accepted(accepted)
+      })
       const entry = { usedAtMs: loop.nowMs }
       socket.attach(accepted, target.ip, port, this.routeOf(node, target, port, entry))
       const source = listener.isDualStack ? `::ffff:${node.ip}` : node.ip

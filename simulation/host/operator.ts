@@ -7,7 +7,8 @@ import { isMinority, replaceData } from './damage.js'
 import type { Ensemble } from './ensemble.js'
 import type { Excuse } from './excuses.js'
 import type { Membership } from './installation.js'
-import { ADMIN, isListed, membersOf, serverLinesOf } from './installation.js'
+import { ADMIN, isListed, membersOf, PORTS, serverLinesOf } from './installation.js'
+import type { HostHooks } from './observe.js'
 import { reportUnless } from './run-log.js'
 import type { HostCommand } from './schedule.js'
 import type { Server } from './server.js'
@@ -44,6 +45,32 @@ export const stop = async (
     reportUnless(log, excuse, 'NO-EXIT', `server ${server.id} still runs ${EXIT_LIMIT_MS / 1000} s after SIGTERM`)
     server.stop('kill')
   }
+}
+
+/** Resolves directly after the disk operation or the packet with which a server's join has advanced far enough. */
+export const awaitJoin = async (
+  ensemble: Ensemble,
+  { server: id, count, unit }: Extract<HostCommand, { readonly kind: 'awaitJoin' }>,
+): Promise<void> => {
+  const { hooks, loop } = ensemble
+  const [server] = ensemble.select([id])
+  if (server === undefined) return
+  let remaining = count
+  let finish = (): void => undefined
+  const advance = (amount: number): void => {
+    if (remaining > 0 && (remaining -= amount) <= 0) loop.schedule(loop.main, 0, finish)
+  }
+  const onOperation = (): void => advance(Number(unit === 'disk operation' && !server.isStarting))
+  const opened: HostHooks['opened'] = (owner, socket) => {
+    if (unit === 'byte' && owner === id && socket.port === PORTS.quorum)
+      socket.on('data', ({ length }: Uint8Array) => advance(length))
+  }
+  const watcher = { opened }
+  hooks.push(watcher)
+  server.machine.onOperation.add(onOperation)
+  await new Promise<void>((resolve) => loop.schedule(loop.main, OPERATIONS_LIMIT_MS, (finish = resolve)))
+  hooks.splice(hooks.indexOf(watcher), 1)
+  server.machine.onOperation.delete(onOperation)
 }
 
 /** Returns whether the operator may request this membership now. */

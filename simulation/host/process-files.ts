@@ -15,11 +15,13 @@ interface Device {
   readonly hardware: { readonly syncMs: number }
   readonly diskSlowdown: number
   diskError: 'EIO' | 'ENOSPC' | undefined
+  readonly failingPart: string
   diskBusyUntilMs: number
   readonly written: Set<string>
   readonly noteSlowDisk: (forMs: number) => void
   readonly onOperation: ReadonlySet<() => void>
   readonly onMisuse: (what: string) => void
+  readonly onHang: (path: string, waitedMs: number) => void
 }
 
 /** The typical duration of a disk operation other than an fsync. */
@@ -30,6 +32,8 @@ export const DESCRIPTORS = 1024
 const MAX_FILE_BYTES = 16 << 20
 /** The shortest stall after which a server may exit is 10 s, and the server measures it in whole seconds. */
 const HANG_MS = 9000
+/** A server must stop after a stall of 30 s. */
+const FAILURE_MS = 33_000
 
 export class ProcessFiles implements Files {
   /** The faults that the process has met: a failed operation, a slow fsync, and one that took `HANG_MS`. */
@@ -81,7 +85,7 @@ export class ProcessFiles implements Files {
 
   readonly syncDirectory: Files['syncDirectory'] = (directory) => {
     const sync = this.disk.beginSyncDirectory(directory)
-    return this.durably(() => this.flush('syncDirectory', directory, sync))
+    return this.durably(directory, () => this.flush('syncDirectory', directory, sync))
   }
 
   readonly readFile: Files['readFile'] = (path) =>
@@ -119,12 +123,19 @@ export class ProcessFiles implements Files {
         this.perform(ifOpen('truncate', () => this.prepareSize(path, size).then(() => file.truncate(size)))),
       sync: () => {
         const sync = file.beginSync()
-        return this.durably(ifOpen('fdatasync', () => this.flush('sync', path, sync)))
+        return this.durably(
+          path,
+          ifOpen('fdatasync', () => this.flush('sync', path, sync)),
+        )
       },
       close: () => this.perform(ifOpen('close', async () => void this.descriptors.delete(file))),
     }
     // A durable write takes two steps here, so that a crash can interrupt it.
-    const flush = () => this.durably(ifOpen('write', () => this.flush('sync', path, file.syncLastWrite)))
+    const flush = () =>
+      this.durably(
+        path,
+        ifOpen('write', () => this.flush('sync', path, file.syncLastWrite)),
+      )
     return mode === 'createDurable' ? withDurableWrites(wrapped, flush) : wrapped
   }
 
@@ -146,20 +157,23 @@ export class ProcessFiles implements Files {
     })
   }
 
-  private durably(act: () => Promise<void>): Promise<void> {
+  private durably(path: string, act: () => Promise<void>): Promise<void> {
     const { diskSlowdown, hardware } = this.device
-    return diskSlowdown === 1 ? this.perform(act, hardware.syncMs) : this.stall().then(() => this.perform(act))
+    return diskSlowdown === 1 ? this.perform(act, hardware.syncMs) : this.stall(path).then(() => this.perform(act))
   }
 
   /** Waits for a slow disk, or until it is repaired. */
-  private async stall(): Promise<void> {
+  private async stall(path: string): Promise<void> {
     const { device, loop } = this
     const delayMs = loop.latency(device.hardware.syncMs * device.diskSlowdown)
     const isRepaired = (): boolean => device.diskSlowdown === 1
     this.faults.add('stall')
-    if (!(await loop.waitFor(isRepaired, Math.min(delayMs, HANG_MS))) && delayMs > HANG_MS) {
+    let waitedMs = 0
+    for (const limitMs of [HANG_MS, FAILURE_MS, Infinity]) {
+      if ((await loop.waitFor(isRepaired, Math.min(delayMs, limitMs) - waitedMs)) || delayMs <= limitMs) break
+      waitedMs = limitMs
       this.faults.add('hang')
-      await loop.waitFor(isRepaired, delayMs - HANG_MS)
+      device.onHang(path, waitedMs)
     }
     device.noteSlowDisk(0)
   }
@@ -174,15 +188,15 @@ export class ProcessFiles implements Files {
   private async write(file: File, source: Uint8Array, length: number, position: number): Promise<void> {
     this.touch(file.path)
     await this.prepareSize(file.path, position + length)
-    if (this.device.diskError !== 'ENOSPC') return file.write(within(source, length), length, position)
+    if (this.errorOn(file.path) !== 'ENOSPC') return file.write(within(source, length), length, position)
     await file.write(source, this.loop.random.below(length), position)
     throw this.noSpace('write', file.path)
   }
 
   /** Runs an fsync. It can fail on a full disk too, because a file system may allocate blocks only then. */
   private async flush(operation: 'sync' | 'syncDirectory', path: string, sync: () => Promise<void>): Promise<void> {
-    const { diskError } = this.device
-    if (diskError === undefined || (diskError === 'ENOSPC' && !this.lacksSpace())) return sync()
+    const diskError = this.errorOn(path)
+    if (diskError === undefined || (diskError === 'ENOSPC' && !this.lacksSpace(path))) return sync()
     if (diskError === 'EIO') this.device.diskError = undefined
     this.faults.add('error')
     await sync().finally(this.disk.refuse(operation, path, diskError))
@@ -191,7 +205,7 @@ export class ProcessFiles implements Files {
   /** Precedes an operation that adds a name to a directory. */
   private prepareEntry(operation: string, path: string): void {
     this.checkLock(operation, path)
-    if (this.lacksSpace()) throw this.noSpace(operation, path)
+    if (this.lacksSpace(path)) throw this.noSpace(operation, path)
   }
 
   /** Precedes a write or a truncation. Ends the run, and never resolves, if the file would grow too large. */
@@ -210,8 +224,12 @@ export class ProcessFiles implements Files {
   }
 
   /** On a full disk, only some changes to metadata need a new block. */
-  private lacksSpace(): boolean {
-    return this.device.diskError === 'ENOSPC' && this.loop.random.below(2) === 0
+  private lacksSpace(path: string): boolean {
+    return this.errorOn(path) === 'ENOSPC' && this.loop.random.below(2) === 0
+  }
+
+  private errorOn(path: string): Device['diskError'] {
+    return path.includes(this.device.failingPart) ? this.device.diskError : undefined
   }
 
   private noSpace(operation: string, path: string): StorageFailure {

@@ -1,10 +1,12 @@
 /** What the documentation promises about availability and disk use, in terms that an operator can observe. */
 import { basename } from 'node:path'
+import { limits } from '../../src/configuration/limits.js'
+import type { ServerId } from '../../src/core/configuration.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { filesOf } from '../../src/shell/storage/names.js'
 import type { Ensemble } from './ensemble.js'
 import type { Excuse } from './excuses.js'
-import { isDataFile, membersOf, zooCfgOf } from './installation.js'
+import { isDataFile, membersOf, PORTS, zooCfgOf } from './installation.js'
 import type { Server } from './server.js'
 
 /** The longest typical fsync with which a server counts toward a majority. */
@@ -84,6 +86,19 @@ export const serversThatMustServe = (ensemble: Ensemble, waived: readonly Excuse
 export const excuseForSilence = (ensemble: Ensemble, server: Server): Excuse | undefined => {
   const all = [...UNFIT, ...INCOMPLETE, 'newVoter', 'partialPartition'] as const
   return all.find((_, index) => serversThatMustServe(ensemble, all.slice(0, index + 1)).includes(server))
+}
+
+/** EDGE-1 allows three replacements in 10 s. The handshake of the first may have been 5 s late. */
+const REPLACEMENTS = { count: 3, periodMs: 15_000 }
+
+/** Returns whether a server has refused to replace its election link since `sinceMs`, and was allowed to. */
+export const isRateLimited = (ensemble: Ensemble, from: ServerId, to: ServerId, sinceMs: number): boolean => {
+  const [one, other] = [from, to].map((id) => ensemble.servers[id - 1]?.machine.node)
+  const requests = (other && one?.linkTo(other).accepted.filter(({ port }) => port === PORTS.election)) ?? []
+  const isExcess = ({ atMs }: { readonly atMs: number }, index: number): boolean =>
+    atMs >= sinceMs - limits.timeoutMs &&
+    atMs - (requests[index - REPLACEMENTS.count]?.atMs ?? -Infinity) < REPLACEMENTS.periodMs
+  return requests.some(isExcess) && ensemble.log.hasLogged(to, `server ${from} was already replaced`, sinceMs)
 }
 
 /** Returns the time that recovery may take: a pause of the election's backoff, and several attempts to synchronize. */

@@ -16,6 +16,7 @@ const LOGGED_PROBES: readonly (readonly [name: string, event: LogEvent, text?: s
   ['recovery finds damage', 'storage.damaged'],
   ['a server repairs its files', 'storage.set-aside'],
   ['a purge deletes files', 'history.purged'],
+  ['a snapshot fails', 'snapshot.failed'],
   ['a disk fails', 'storage.failed'],
   ['a leader loses its quorum', 'quorum.lost'],
 ]

@@ -16,12 +16,11 @@ import { damageFiles, excuseForReplacement, excuseForServer, replaceData } from 
 import { Ensemble } from './ensemble.js'
 import { EventLoop, TooLong } from './event-loop.js'
 import type { Excuse } from './excuses.js'
-import { connectIdly } from './silent-connections.js'
 import { inject } from './inject.js'
 import { competeForLocks } from './lock.js'
 import type { Machine } from './machine.js'
 import { SimulatedNetwork } from './network.js'
-import { canReconfigure, intervene, reconfigure, stop } from './operator.js'
+import { awaitJoin, canReconfigure, intervene, reconfigure, stop } from './operator.js'
 import { checkProgress } from './progress/progress.js'
 import { excuseForSilence, findWrongFiles, recoveryLimitMs, serversThatMustServe } from './promises.js'
 import { Roaming } from './roaming.js'
@@ -30,6 +29,8 @@ import { reportUnless, RunLog } from './run-log.js'
 import type { HostCommand, HostSchedule } from './schedule.js'
 import { showHostCommand, showServers } from './schedule.js'
 import type { HostPatch, Server } from './server.js'
+import { connectIdly } from './silent-connections.js'
+import { readSlowly } from './slow-reader.js'
 import { Workload } from './workload.js'
 
 export interface HostRun {
@@ -105,7 +106,7 @@ const SNAPSHOT_WRITES = 100
 const BACKGROUND_SESSIONS = 3
 
 /** Commands that the summary omits. Their results have lines of their own. */
-const OMITTED_FROM_SUMMARY: readonly HostCommand['kind'][] = ['advance', 'write', 'check', 'repair']
+const OMITTED_FROM_SUMMARY: readonly HostCommand['kind'][] = ['advance', 'awaitJoin', 'write', 'check', 'repair']
 
 class Runner {
   readonly workload: Workload
@@ -172,6 +173,15 @@ class Runner {
       }
       case 'roam':
         return void this.roaming.roam(command.count)
+      case 'readSlowly':
+        return readSlowly(ensemble, this.network, command.ms)
+      case 'isolateLeader':
+        return this.isolateLeader(command.count)
+      case 'awaitJoin':
+        return awaitJoin(ensemble, command)
+      case 'diverge':
+        for (const server of ensemble.select([command.server])) await this.diverge(server)
+        return
       case 'check':
         for (const server of ensemble.servers) connectIdly(ensemble, this.network, server)
         if ((await this.read(serversThatMustServe(ensemble))) || command.orStartAll !== true) return
@@ -214,6 +224,21 @@ class Runner {
     const changes = await damageFiles(ensemble, server, command.files)
     if (changes.length > 0) return `on the ${state} server ${server.id}, ${changes.join(' and ')}`
     return state === 'killed' ? `kill server ${server.id}` : undefined
+  }
+
+  private async isolateLeader(count: number): Promise<void> {
+    const { ensemble } = this
+    const leader = ensemble.servers.find(({ isRunning, view }) => isRunning && view?.().state.service.kind === 'Leader')
+    if (leader === undefined) return
+    ensemble.log.note('essential', 'is the leader', leader.id)
+    await this.workload.writeAfter(leader, count, () => inject(ensemble, { kind: 'isolate', server: leader.id }))
+  }
+
+  /** Lets the server diverge during a write, unless that exceeds the promise. */
+  private async diverge(server: Server): Promise<void> {
+    server.confirmDivergence = () => !this.isExcused(excuseForServer(this.ensemble, server))
+    await this.workload.write(1, 1, 1)
+    server.confirmDivergence = undefined
   }
 
   /** Counts the excuse, if there is one. */

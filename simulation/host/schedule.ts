@@ -67,6 +67,18 @@ export type HostCommand =
    * With `orStartAll`, the operator starts the other members if no server serves, and reads again.
    */
   | { readonly kind: 'check'; readonly orStartAll?: true }
+  /** A new client pipelines reads with large responses, and leaves them unread for `ms`. */
+  | { readonly kind: 'readSlowly'; readonly ms: number }
+  /** Isolates the leader until `heal`. Its client then sends `count` writes, which it must truncate later. */
+  | { readonly kind: 'isolateLeader'; readonly count: number }
+  /** Aims the next fault at the synchronization of a server that has just started. */
+  | { readonly kind: 'awaitJoin'; readonly server: ServerId; readonly count: number; readonly unit: JoinUnit }
+  /** Pauses a server for at least `ms`, until one of its timers expires. The timer then races with the waiting input. */
+  | { readonly kind: 'pauseUntilTimer'; readonly server: ServerId; readonly ms: number }
+  /** Like a full disk, but only for the files whose path contains `part`. It lasts until `repair`. */
+  | { readonly kind: 'failFile'; readonly server: ServerId; readonly part: string }
+  /** Changes the tree in a learner's memory, just before it applies a transaction. A client writes meanwhile. */
+  | { readonly kind: 'diverge'; readonly server: ServerId }
   /** Delays every lookup from now on. This fault never ends, because a slow name server must not prevent recovery. */
   | { readonly kind: 'slowDns'; readonly ms: number }
   /** Fails every lookup until `heal`. */
@@ -88,6 +100,9 @@ export type HostCommand =
       readonly foreignEpoch?: number
       readonly peer?: ServerId
     }
+
+/** A join advances by the disk operations after recovery, and by the bytes that arrive on a quorum connection. */
+type JoinUnit = 'disk operation' | 'byte'
 
 /** The damage to one file. A *family* of files shares the name before the first dot. */
 export interface Damage {
@@ -118,7 +133,17 @@ export const faultsOf = (command: HostCommand): readonly AnyFault[] => {
     case 'start':
     case 'write':
     case 'check':
+    case 'readSlowly':
+    case 'awaitJoin':
       return []
+    case 'isolateLeader':
+      return ['isolation']
+    case 'pauseUntilTimer':
+      return ['pause']
+    case 'failFile':
+      return ['full']
+    case 'diverge':
+      return ['divergence']
     case 'stop':
       return [
         command.how === 'powerCut' ? 'crash' : (command.how ?? 'shutdown'),
@@ -189,6 +214,18 @@ export const showHostCommand = (command: HostCommand): string => {
       return `a client reconnects during ${pluralize(command.count, 'write')}`
     case 'check':
       return `read from every running server${command.orStartAll ? ', and start all if none serves' : ''}`
+    case 'readSlowly':
+      return `a client leaves large responses unread for ${command.ms} ms`
+    case 'isolateLeader':
+      return `isolate the leader, whose client then sends ${pluralize(command.count, 'write')}`
+    case 'awaitJoin':
+      return `let the join of server ${command.server} advance by ${pluralize(command.count, command.unit)}`
+    case 'pauseUntilTimer':
+      return `pause server ${command.server} until its first timer after ${command.ms} ms`
+    case 'failFile':
+      return `server ${command.server} has no space for files named *${command.part}*`
+    case 'diverge':
+      return `change the tree in the memory of server ${command.server}`
     case 'slowDns':
       return `every DNS lookup takes ${command.ms} ms from now on`
     case 'failDns':
@@ -260,6 +297,12 @@ export const hostCommand = taggedUnion<HostCommand, 'kind'>('a command', 'kind',
   ...sharedFields,
   // The time limits of the checks allow for a pause of this length.
   pause: { server, ms: wholeNumber(0, 60_000) },
+  pauseUntilTimer: { server, ms: wholeNumber(0, 30_000) },
+  readSlowly: { ms: wholeNumber(0, 1000) },
+  isolateLeader: { count: wholeNumber(1, 200) },
+  awaitJoin: { server, count: wholeNumber(1, MAX_NUMBER), unit: oneOf('disk operation', 'byte') },
+  failFile: { server, part: textUpTo(100) },
+  diverge: { server },
   advance: { ms: number },
   start: { group: listOf(server, 'servers') },
   stop: { group: listOf(server, 'servers'), how: optional(oneOf('kill', 'powerCut')), operations: positive },

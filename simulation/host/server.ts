@@ -3,13 +3,17 @@ import { basename } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { exitCode, limits } from '../../src/configuration/limits.js'
 import type { ServerId } from '../../src/core/configuration.js'
+import type { Loss } from '../../src/core/effect.js'
 import type { LogEvent } from '../../src/server/log-event.js'
 import { showError } from '../../src/service/configuration/error.js'
 import { readStartConfiguration } from '../../src/shell/configuration/read.js'
 import type { Host } from '../../src/shell/host.js'
 import type { OpenMode } from '../../src/shell/host/file-system.js'
 import { AssertionFailure } from '../../src/shell/runtime/assert.js'
+import type { RunningServer } from '../../src/shell/server/running-server.js'
 import { startServer } from '../../src/shell/server/running-server.js'
+import { SUPERBLOCK } from '../../src/shell/storage/names.js'
+import { diverging } from './divergence.js'
 import type { EventLoop } from './event-loop.js'
 import type { Excuse } from './excuses.js'
 import { isDataFile, ZOO_CFG } from './installation.js'
@@ -18,6 +22,7 @@ import type { HostHooks } from './observe.js'
 import { observed } from './observe.js'
 import type { Recorder } from './run-log.js'
 import { reportUnless } from './run-log.js'
+import type { HostSchedule } from './schedule.js'
 
 /** As in the systemd unit. */
 const RESTART_MS = 2000
@@ -30,6 +35,9 @@ const ALARMS: readonly LogEvent[] = [
 
 /** After these events, a server takes no further step. */
 const FAILURES: readonly LogEvent[] = ['storage.failed', 'server.fails', 'data.suspect']
+
+/** A part of the message with which a server refuses a zoo.cfg that lacks several of its voters. */
+export const LOST_VOTERS = 'last ran with the voters'
 
 const UNEXPLAINED = 'and no fault explains that'
 
@@ -44,6 +52,7 @@ interface Surroundings {
   readonly log: Recorder
   readonly hooks: readonly HostHooks[]
   readonly servers: readonly Server[]
+  readonly schedule: HostSchedule
 }
 
 export class Server {
@@ -65,10 +74,18 @@ export class Server {
    * the server serves, unless more has followed.
    */
   readonly damages = { total: 0, beforeStart: 0, repaired: 0 }
+  /** While this is set, the tree may change in memory. The change happens only if the function then returns true. */
+  confirmDivergence: (() => boolean) | undefined
+  /** True from such a change until the server has restarted. */
+  hasDiverged = false
+  /** The data for the admin commands of the running server. */
+  view: RunningServer['view'] | undefined
   /** True from the arrival of foreign data until the server serves again. Until then, peers may report it. */
   private wasForeign = false
   /** True from a power cut that may have torn sectors until the server serves again. */
   private mayBeTorn = false
+  /** True from the loss of the superblock until the server serves again. */
+  private hasLostSuperblock = false
   /** The logs and snapshots that existed when one of them was damaged. Together, they may still have a gap. */
   private damagedHistory: readonly string[] = []
   private shutdown = new AbortController()
@@ -79,11 +96,12 @@ export class Server {
     readonly id: ServerId,
     readonly machine: Machine,
     private readonly ensemble: Surroundings,
-    private readonly patch: HostPatch,
+    readonly patch: HostPatch,
   ) {
     this.loop = ensemble.loop
     this.log = ensemble.log
     machine.onMisuse = (what) => this.log.report('TOTAL', `server ${id} ${what}`)
+    machine.onHang = (path, waitedMs) => this.checkHang(path, waitedMs)
   }
 
   get isRunning(): boolean {
@@ -106,12 +124,39 @@ export class Server {
     )
   }
 
+  /** True if the server may have rebuilt its superblock from a zoo.cfg that a reconfiguration has since changed. */
+  get mayHaveForgottenVoters(): boolean {
+    return this.hasLostSuperblock && this.ensemble.schedule.commands.some(({ kind }) => kind === 'setMembers')
+  }
+
   /** Records damage to a file, or by default the replacement of all data files. */
   noteDamage(path?: string): void {
     this.damages.total += 1
     this.wasForeign ||= this.hasForeignData
+    this.hasLostSuperblock ||= path === undefined || basename(path) === SUPERBLOCK
     if (path === undefined) this.damagedHistory = []
     else if (isHistory(path)) this.damagedHistory = this.machine.disk.paths().filter(isHistory)
+  }
+
+  /** Records that the tree has changed in memory. The server must now restart within its process (SM-5). */
+  noteDivergence(): void {
+    this.log.note('essential', 'its tree changes in memory', this.id)
+    this.damages.total += 1
+    this.damages.beforeStart = this.damages.total
+    this.hasDiverged = true
+    this.isStarting = true
+    this.machine.node.resolved.clear()
+    this.stoppedAtMs = this.loop.nowMs
+  }
+
+  /** Records that the server has restarted within its process. */
+  noteRestart(loss: Loss | undefined): void {
+    if (loss?.kind !== 'Unknown')
+      this.log.report('SM-5', `server ${this.id} restarts after a divergence, and trusts its history`)
+    this.hasDiverged = false
+    this.isStarting = false
+    this.isStopping = !this.isEnabled
+    this.startedAtMs = this.loop.nowMs
   }
 
   /** Describes the open files, or returns undefined if the only one is the log that the server appends to. */
@@ -128,11 +173,15 @@ export class Server {
     this.shutdown = new AbortController()
     this.isStopping = false
     this.isStarting = true
+    this.hasDiverged = false
+    this.view = undefined
     this.startedAtMs = this.loop.nowMs
     this.damages.beforeStart = this.damages.total
     this.machine.spawn(
-      async (host) =>
-        this.exit(await this.main(this.patch(observed(host, this.id, this.ensemble.hooks)), this.shutdown.signal)),
+      async (host) => {
+        const checked = diverging(observed(host, this.id, this.ensemble.hooks), this)
+        this.exit(await this.main(this.patch(checked), this.shutdown.signal))
+      },
       (error) => {
         const [first, ...stack] = (error instanceof Error ? (error.stack ?? '') : String(error)).split('\n')
         const clause = error instanceof AssertionFailure ? 'ASSERTION' : 'TOTAL'
@@ -148,6 +197,15 @@ export class Server {
     this.isStopping = true
     if (how !== undefined) this.end(how)
     else if (machine.process !== undefined) this.loop.schedule(machine.process, 0, () => shutdown.abort())
+  }
+
+  /** Checks that the server has noticed a disk that hangs, and stops in time. It does not count the time of a pause. */
+  private checkHang(path: string, waitedMs: number): void {
+    const awakeSinceMs = Math.max(this.startedAtMs, this.machine.process?.pausedUntilMs ?? Infinity)
+    if (!isDataFile(path) || this.isStopping || awakeSinceMs > this.loop.nowMs - waitedMs) return
+    const disk = this.view?.().disk
+    if (disk !== undefined && (!disk.isStalled || waitedMs > limits.diskTimeoutMs))
+      this.log.report('RECV-14', `server ${this.id} ignores an fsync of ${path} that has taken ${waitedMs} ms`)
   }
 
   /** Ends the process at once, if one runs. */
@@ -171,6 +229,7 @@ export class Server {
     const started = await startServer(host, loaded.right.configuration, log, shutdown)
     this.isStarting = false
     if (isLeft(started)) return started.left
+    this.view = started.right.view
     const stop = (): void => void started.right.stop()
     if (shutdown.aborted) stop()
     else shutdown.addEventListener('abort', stop)
@@ -191,11 +250,13 @@ export class Server {
     if (this.damages.beforeStart < this.damages.total || this.needsOperator) return
     this.damages.repaired = this.damages.total
     this.wasForeign = false
+    this.hasLostSuperblock = false
     // A new file may later get the name of one that the repair has set aside.
     if (!this.isDamaged) this.damagedHistory = []
   }
 
   private excuseForAlarm(text: string, event: LogEvent): Excuse | undefined {
+    if (event === 'data.differs') return this.hasDiverged ? 'divergedTree' : undefined
     if (event === 'ensemble.differs')
       return this.ensemble.servers.some(({ wasForeign }) => wasForeign) ? 'foreignData' : undefined
     if (!['storage.damaged', 'snapshot.unusable', 'snapshot.differs', 'disk.empty'].includes(event)) return undefined
@@ -216,6 +277,11 @@ export class Server {
     }
     log.note('helpful', `exits with code ${code}`, id)
     reportUnless(log, excuse, 'ALARM', `server ${id} exits with code ${code}, ${UNEXPLAINED}`)
+    // The remedy is the same as for foreign data.
+    if (excuse === 'forgottenVoters') {
+      this.hasForeignData = true
+      this.noteDamage()
+    }
     if (code !== exitCode.misconfigured)
       this.loop.schedule(this.loop.main, RESTART_MS, () => this.isEnabled && this.start())
   }
@@ -225,7 +291,10 @@ export class Server {
     // The server exits directly after its last lookup, unless its shutdown waits for the disk.
     const lacksAddress = node.missedOwnNameAtMs >= this.loop.nowMs - limits.stopTimeoutMs
     if (code === exitCode.cannotListen) return lacksAddress ? 'unresolvedSelf' : undefined
-    if (this.needsOperator) return 'needsOperator'
+    const isRefusal = code === exitCode.fatal && this.view === undefined
+    if (this.needsOperator && (isRefusal || code !== exitCode.fatal)) return 'needsOperator'
+    if (isRefusal && this.mayHaveForgottenVoters && this.log.hasLogged(this.id, LOST_VOTERS, this.startedAtMs))
+      return 'forgottenVoters'
     if (code !== exitCode.storage) return undefined
     if (files?.faults.has('error') === true || files?.faults.has('hang') === true) return 'failedDisk'
     return this.isDamaged ? 'unreadableData' : undefined

@@ -1,5 +1,6 @@
-/** Opens connections that never send a byte, as a port scanner does, and checks that the server closes them. */
+/** Opens connections that never identify themselves, as a port scanner does, and checks that the server closes them. */
 import type { Network } from '../../src/shell/host.js'
+import { pick } from '../world/random.js'
 import type { Ensemble } from './ensemble.js'
 import { PORTS } from './installation.js'
 import type { Server } from './server.js'
@@ -8,15 +9,20 @@ import { TcpSocket } from './tcp-socket.js'
 /** Exceeds the time to request a session, and the three ticks in which a peer must identify itself. */
 const LIMIT_MS = 11_000
 
+/** A scanner sends nothing, an unfinished prefix, or bytes that no port accepts. */
+const GREETINGS = [Buffer.alloc(0), Buffer.alloc(0), Buffer.alloc(3), Buffer.alloc(64, 0xfe)] as const
+
 /** Connects to every port of a server, and returns at once. */
 export const connectIdly = ({ log, loop }: Ensemble, network: Network, { id, machine }: Server): void => {
   for (const [name, port] of Object.entries(PORTS)) {
     const socket = network.dial({ host: machine.node.ip, port }, () => {
       const sinceMs = loop.nowMs
+      socket.write(pick(loop.random, GREETINGS))
       loop.schedule(loop.main, LIMIT_MS, () => {
         const isOpen = socket instanceof TcpSocket && socket.peer?.isClosed === false
         const wasPaused = (machine.process?.pausedUntilMs ?? 0) > sinceMs
-        if (isOpen && !wasPaused) log.report('IDLE', `server ${id} keeps a silent connection to its ${name} port`)
+        if (isOpen && !wasPaused)
+          log.report('IDLE', `server ${id} keeps a connection to its ${name} port that has not identified itself`)
         socket.destroy()
       })
     })

@@ -58,7 +58,7 @@ export class Workload {
     const { loop, log } = this.ensemble
     const members = this.ensemble.members()
     const first = loop.random.below(members.length)
-    const names = Array.from({ length: count }, () => `n${(this.names += 1)}`)
+    const names = this.newNames(count)
     const unsent = [...names]
     this.writers += 1
     await Promise.all(
@@ -71,6 +71,19 @@ export class Workload {
     const done = [...this.acknowledged].filter(([name]) => names.includes(name)).map(showWrite)
     const range = done.length > 1 ? `from ${done[0]} to ${done.at(-1)}` : done.join()
     log.note('helpful', `${done.length} of ${count} writes are acknowledged${range && ': '}${range}`)
+  }
+
+  /** Opens a session on one server, and injects a fault. The writes then continue in the background. */
+  async writeAfter(server: Server, count: number, injectFault: () => void): Promise<void> {
+    const client = this.connect([server])
+    await this.ensemble.loop.waitFor(() => client.state !== 'connecting', WRITE_LIMIT_MS)
+    injectFault()
+    this.writers += 1
+    void this.send(client, this.newNames(count), 1).then(() => (this.writers -= 1))
+  }
+
+  private newNames(count: number): string[] {
+    return Array.from({ length: count }, () => `n${(this.names += 1)}`)
   }
 
   /** Takes names from a shared list and creates them, until the list is empty or the connection ends. */

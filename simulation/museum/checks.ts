@@ -33,7 +33,7 @@ const invariantTitles: Readonly<Record<string, string>> = {
   'WRONG-MEMBERS': 'A server that serves uses the configured members.',
   'NO-RECOVERY': 'Servers serve in time while a healthy majority runs.',
   ALARM: 'A server exits, or logs damage, a gap or a divergence, only after a fault that explains it.',
-  IDLE: 'A server closes a connection that never sends a byte.',
+  IDLE: 'A server closes a connection that never identifies itself.',
   ASSERTION: 'No assertion in the code of a server fails.',
   'NO-EXIT': 'A server exits after SIGTERM.',
   'DISK-USE': 'An idle server has the snapshots and logs that it needs, and no others.',

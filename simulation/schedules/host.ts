@@ -9,6 +9,7 @@ import fc from 'fast-check'
 import { RECOMMENDED_TIMINGS } from '../../src/configuration/generated.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import { safeSessionTimeoutMs } from '../../src/server/lease.js'
+import { SUPERBLOCK } from '../../src/shell/storage/names.js'
 import { zooCfgOf } from '../host/installation.js'
 import { FREQUENT_PURGES } from '../host/promises.js'
 import type { Damage, HostCommand, HostSchedule } from '../host/schedule.js'
@@ -54,19 +55,20 @@ const isEnabled = (command: HostCommand, enabled: Enabled): boolean =>
 
 /** Refinement is slow on long logs. */
 const withFewWrites = (command: HostCommand): HostCommand =>
-  'count' in command ? { ...command, count: Math.min(command.count, 2) } : command
+  'count' in command && command.kind !== 'awaitJoin' ? { ...command, count: Math.min(command.count, 2) } : command
 
 /** Most runs need these faults to stop servers, or to make use of the other faults. */
 const COMMON: readonly AnyFault[] = [
   ...(['shutdown', 'kill', 'crash', 'crashAtEffect'] as const),
   ...(['liveDamage', 'multipleDamage', 'oldFileDamage', 'drop'] as const),
+  // Drills and troubled joins aim these at paths that random timing rarely reaches.
+  ...(['isolation', 'pause', 'full', 'slowDisk', 'reset', 'failingDns', 'divergence'] as const),
 ]
 /**
  * These faults have their chance divided by this number. They last for the rest of a run, need long waits, or erase all
  * traces of other damage.
  */
 const RARITY: Partial<Readonly<Record<AnyFault, number>>> = {
-  slowDns: 4,
   distantServer: 4,
   busyLink: 2,
   firewall: 16,
@@ -83,7 +85,7 @@ const DAMAGE: readonly AnyFault[] = [...hostFaultGroups.damage, 'emptyDisk']
 /** The percentage of the schedules that concentrate on damage. */
 const DAMAGE_THEME_PERCENT = 50
 /** The chance that a schedule has a fault, in percent. */
-const PERCENT = { common: 85, favored: 50, other: 8 }
+const PERCENT = { common: 85, favored: 50, besideDamage: 25, otherDamage: 8 }
 /** A list of at most this many faults is the user's own selection. */
 const SHORT_LIST = 10
 /** On average, a schedule has at least this many faults of a short list. */
@@ -94,8 +96,9 @@ const swarm = (faults: readonly AnyFault[]): fc.Arbitrary<Enabled> =>
   fc.tuple(fc.nat(99), ...faults.map(() => fc.nat(99))).map(([theme, ...rolls]) => {
     const isAboutDamage = theme < DAMAGE_THEME_PERCENT
     const isFavored = (name: AnyFault): boolean => name === 'reconfigure' || DAMAGE.includes(name) === isAboutDamage
+    const unfavored = isAboutDamage ? PERCENT.besideDamage : PERCENT.otherDamage
     const percentOf = (name: AnyFault): number =>
-      COMMON.includes(name) ? PERCENT.common : (isFavored(name) ? PERCENT.favored : PERCENT.other) / (RARITY[name] ?? 1)
+      COMMON.includes(name) ? PERCENT.common : (isFavored(name) ? PERCENT.favored : unfavored) / (RARITY[name] ?? 1)
     const least = faults.length <= SHORT_LIST ? (100 * FAULTS_OF_SHORT_LIST) / faults.length : 0
     const chosen = faults.filter((name, index) => (rolls[index] ?? 0) < Math.max(percentOf(name), least))
     return new Set([
@@ -260,6 +263,7 @@ const sizes = {
 }
 const write = objects({ kind: 'write' }, sizes)
 const load = objects({ kind: 'write', isBackground: true }, sizes)
+const slowRead = objects({ kind: 'readSlowly' }, { ms: fc.constantFrom(0, 30, 300) })
 const roam = objects({ kind: 'roam' }, { count: fc.constantFrom(2, 6) })
 
 /** The conditions that last for the whole run. They excuse nothing. */
@@ -296,8 +300,8 @@ const round = (cast: Cast, absent: readonly ServerId[]): HostSteps => {
     [start, { kind: 'check', orStartAll: true }, write],
     // The absent servers miss more than one epoch.
     sometimes(55, stopSome(false), start, write),
-    sometimes(30, roam, wait(100)),
-    [sometimes(80, disturbance(cast)), sometimes(40, disturbance(cast)), sometimes(35, drill(cast))],
+    [sometimes(30, roam, wait(100)), sometimes(10, slowRead)],
+    [sometimes(80, disturbance(cast)), sometimes(35, troubledJoin(cast)), sometimes(60, drill(cast))],
     victims.map((server) => sometimes(80, { kind: 'repair', server })),
     // A server records its progress every second.
     sometimes(60, wait(1200)),
@@ -390,23 +394,20 @@ const disturbance = (cast: Cast): HostSteps => {
         [name, worldFaults[name](targets).map((command) => (hostCommand.is(command) ? [command] : []))] as const,
     ),
     ['pause', objects({ kind: 'pause' }, { server, ms: fc.constantFrom(100, 2 * tickMs, 6 * tickMs, 24 * tickMs) })],
-    ['slowDisk', objects({ kind: 'slowDisk' }, { server, factor: fc.constantFrom(10, 300, 5000) })],
+    ['slowDisk', objects({ kind: 'slowDisk' }, { server, factor: fc.constantFrom(10, 300, 5000, 50_000) })],
     ['tornSectors', powerCutUnderLoad(cast)],
-    ['slowDns', objects({ kind: 'slowDns' }, { ms: fc.constantFrom(100, 1000, 5000, 10_000) })],
     [
       'failingDns',
       [{ kind: 'failDns' }, server.chain((id) => all([stop(cast, [id]), { kind: 'start', group: [id] }]))],
     ],
     ['firewall', [wait(FIREWALL_IDLE_MS + 5000), server.chain((id) => all(stop(cast, [id]))), { kind: 'check' }]],
-    // Copies make these faults more likely.
+    // A choice that is listed several times is taken more often.
     ...[1, 2].map(() => ['busyLink', [congestion(server), wait(longMs, 2 * longMs)]] as const),
     ...[1, 2, 3].map(() => ['shortSession', server.chain((id) => all(isolation(cast, id, longMs)))] as const),
     ...[1, 2, 3].map(() => ['reconfigure', [reconfiguration(cast), sometimes(50, damageSoon)]] as const),
   ]
   const faults = choices.filter(([name]) => enabled.has(name)).map(([, steps]) => steps)
   if (faults.length === 0) return []
-  const repairs = (command: HostCommand): readonly HostCommand[] =>
-    command.kind === 'slowDisk' || command.kind === 'failDisk' ? [{ kind: 'repair', server: command.server }] : []
   return either(...faults).chain((injected) =>
     all([
       // With all servers, the ensemble can continue without the one that the fault strikes.
@@ -414,9 +415,50 @@ const disturbance = (cast: Cast): HostSteps => {
       [sometimes(50, load, wait(1, 5)), injected, load, sometimes(50, roam)],
       // The waits are shorter than a failover, longer than one, and longer than a short session.
       [wait(10, tickMs, 5 * tickMs, longMs, longMs), sometimes(30, { kind: 'check' }, write)],
-      sometimes(85, { kind: 'heal' }, injected.flatMap(repairs)),
+      sometimes(85, { kind: 'heal' }, injected.flatMap(repairs), sometimes(60, { kind: 'check' })),
     ]),
   )
+}
+
+const repairs = (command: HostCommand): readonly HostCommand[] =>
+  command.kind === 'slowDisk' || command.kind === 'failDisk' ? [{ kind: 'repair', server: command.server }] : []
+
+/** A server misses some writes and returns. A fault strikes while it synchronizes, and nothing restarts it afterwards. */
+const troubledJoin = (cast: Cast): HostSteps => {
+  const { enabled, servers, syncLimit, tickMs } = cast
+  return fc.constantFrom(...servers).chain((server) => {
+    const others = servers.filter((id) => id !== server)
+    const choices: readonly (readonly [AnyFault, HostSteps])[] = [
+      ['reset', others.map((second) => ({ kind: 'reset', first: server, second }))],
+      ['slowDisk', objects({ kind: 'slowDisk', server }, { factor: fc.constantFrom(300, 5000, 50_000) })],
+      ['full', { kind: 'failDisk', server, error: 'ENOSPC' }],
+      ['isolation', { kind: 'isolate', server }],
+      [
+        'shutdown',
+        [
+          { kind: 'stop', group: [server] },
+          { kind: 'start', group: [server] },
+        ],
+      ],
+    ]
+    const faults = choices.filter(([name]) => enabled.has(name)).map(([, steps]) => steps)
+    if (faults.length === 0) return all([])
+    const aim = either(
+      objects(
+        { kind: 'awaitJoin', server, unit: 'disk operation' },
+        { count: fc.oneof(between(1, 8), between(1, 40)) },
+      ),
+      objects({ kind: 'awaitJoin', server, unit: 'byte' }, { count: fc.constantFrom(200, 2000, 2000) }),
+    )
+    return either(...faults).chain((injected) =>
+      all([
+        [stop(cast, [server]), { kind: 'start', group: others }, write, { kind: 'start', group: [server] }],
+        [sometimes(50, load), aim, injected],
+        [wait(10, injected.some(({ kind }) => kind === 'slowDisk') ? 10 * syncLimit * tickMs : tickMs)],
+        [{ kind: 'heal' }, injected.flatMap(repairs), { kind: 'check' }],
+      ]),
+    )
+  })
 }
 
 /** Starts all servers, and repeats one kind of fault. Some bugs show only the second time within a process. */
@@ -424,7 +466,10 @@ const drill = (cast: Cast): HostSteps => {
   const { enabled, servers, syncLimit, tickMs } = cast
   const start = (...group: readonly ServerId[]): HostCommand => ({ kind: 'start', group })
   const startAll: HostSteps = [start(...servers), { kind: 'check' }]
-  const rollingRestart = servers.map((id) => [stop(cast, [id]), wait(1, 100, 300), start(id), wait(100, 400)])
+  const rollingRestart = servers.map((id) => [
+    [either(stop(cast, [id]), { kind: 'stop', group: [id] }), wait(1, 100, 300)],
+    [start(id), wait(100, 400)],
+  ])
   /** A peer of the survivor loses its power during discovery or synchronization. The others return soon or late. */
   const stalls = fc
     .tuple(
@@ -437,22 +482,43 @@ const drill = (cast: Cast): HostSteps => {
       const stall = [stop(cast, [peer, ...absent]), start(peer), wait(150), powerCut, wait(ms), startAll]
       return all([stall, stall])
     })
-  const briefPauses = fc.constantFrom(...servers).chain((server) => {
-    const ms = between((syncLimit - 1) * tickMs, syncLimit * tickMs)
-    return all(
-      Array.from({ length: 8 }, () => [objects({ kind: 'pause', server }, { ms }), wait((syncLimit + 1) * tickMs)]),
-    )
+  const onOne = (steps: (server: ServerId) => HostSteps): HostSteps =>
+    fc.constantFrom(...servers).chain((server) => all(steps(server)))
+  const repeat = (count: number, steps: HostSteps): HostSteps => Array.from({ length: count }, () => steps)
+  const ms = between((syncLimit - 1) * tickMs, syncLimit * tickMs)
+  const briefPause = onOne((server) => objects({ kind: 'pauseUntilTimer', server }, { ms }))
+  /** Only the work in the background meets this error, so the server usually survives it. */
+  const fileError = onOne((server) => [
+    objects({ kind: 'failFile', server }, { part: fc.constantFrom('snapshot', 'snapshot', SUPERBLOCK) }),
+    [{ kind: 'write', count: 25, bytes: 1 }, wait(10, 1200), { kind: 'repair', server }, write, wait(10, 1200)],
+  ])
+  /** The peers keep half-open connections. The last restart comes after every rate limit has ended. */
+  const reboots = onOne((server) => {
+    const reboot: HostSteps = [{ kind: 'stop', how: 'powerCut', group: [server] }, start(server)]
+    return [repeat(4, [reboot, wait(100, 300)]), wait(22_000), reboot, { kind: 'check' }]
   })
-  /** Only the work in the background meets this error, so the server survives it. */
-  const idleError = fc.constantFrom(...servers).chain((server) => {
-    const error: HostCommand = { kind: 'failDisk', server, error: 'ENOSPC' }
-    return all([write, wait(1, 10, 100), error, wait(10, 1200), { kind: 'repair', server }, write])
-  })
+  const failover = wait((syncLimit + 2) * tickMs)
+  /** The old leader gets a TRUNC only if it returns before the first write of the new epoch. */
+  const deposedLeader: HostSteps = [
+    [objects({ kind: 'isolateLeader' }, { count: fc.constantFrom(1, 3, 8) }), failover],
+    [sometimes(20, write), { kind: 'heal' }, failover, { kind: 'check' }],
+  ]
+  const slowDns = objects({ kind: 'slowDns' }, { ms: fc.constantFrom(100, 1000, 5000, 10_000) })
+  const dnsOutage = (fault: HostSteps) =>
+    onOne((server) => [
+      [fault, stop(cast, [server]), start(server), wait(100, 1500), { kind: 'heal' }, { kind: 'check' }],
+    ])
   const choices: readonly (readonly [AnyFault, HostSteps])[] = [
     ['shutdown', rollingRestart],
     ['crashAtEffect', stalls],
-    ['pause', briefPauses],
-    ['full', idleError],
+    ['crash', reboots],
+    ['pause', repeat(3, [briefPause, wait((syncLimit + 1) * tickMs)])],
+    ['full', fileError],
+    ['failingDns', dnsOutage({ kind: 'failDns' })],
+    ['slowDns', dnsOutage(slowDns)],
+    // A choice that is listed twice is taken more often.
+    ...[1, 2].map(() => ['isolation', deposedLeader] as const),
+    ['divergence', onOne((server) => [{ kind: 'diverge', server }, wait(1, 300), sometimes(70, { kind: 'check' })])],
   ]
   const drills = choices.filter(([name]) => enabled.has(name)).map(([, steps]) => steps)
   return drills.length === 0 ? [] : [startAll, either(...drills)]

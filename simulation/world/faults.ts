@@ -18,7 +18,7 @@ export const hostFaultGroups = {
   clients: ['shortSession'],
   damage: [
     ...(['zeroedBlock', 'shortenedFile', 'emptiedFile', 'deletedFile', 'flippedBit', 'foreignDisk'] as const),
-    ...(['liveDamage', 'multipleDamage', 'oldFileDamage', 'configurationDamage'] as const),
+    ...(['liveDamage', 'multipleDamage', 'oldFileDamage', 'configurationDamage', 'divergence'] as const),
   ],
 } as const
 

@@ -12,6 +12,8 @@ import type { TcpSocket } from '../tcp-socket.js'
 import type { Context } from './context.js'
 
 const LENGTH_BYTES = 4
+/** One in this many new connections checks that the server has forgotten the closed ones. */
+const COUNT_INTERVAL = 8
 
 /** A connection as the pure server sees it. */
 class Client {
@@ -43,13 +45,14 @@ export class ClientCheck implements HostHooks {
   /** The port numbers its connections in the order in which it accepts them. */
   private readonly clients = new Map<ConnectionId, Client>()
   private accepted = 0
+  private open = 0
   private readonly writer = new Writer()
 
   constructor(private readonly context: Context) {}
 
   opened(_: number, socket: TcpSocket): void {
     if (socket.port !== PORTS.client || socket.destroyed) return
-    const { clients, obligations, server } = this.context
+    const { clients, obligations, report, server } = this.context
     const [id, client] = [(this.accepted += 1), new Client(socket)]
     this.clients.set(id, client)
     const end = obligations.add({
@@ -63,7 +66,13 @@ export class ClientCheck implements HostHooks {
       progress: () => client.receivedBytes + socket.bytesRead + socket.bytesWritten,
       healthySinceMs: () => server.machine.node.lateUntilMs.get(clients) ?? 0,
     })
-    socket.once('close', () => this.checkOutput(id, client))
+    this.open += 1
+    socket.once('close', () => {
+      this.open -= 1
+      this.checkOutput(id, client)
+    })
+    const count = id % COUNT_INTERVAL === 0 ? (server.view?.().connectionCount ?? 0) : 0
+    if (count > this.open) report('CLIENT-PORT', `keeps ${count} client connections, but only ${this.open} are open`)
   }
 
   beforeEffects({ event }: HostStep): void {

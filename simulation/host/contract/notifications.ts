@@ -9,6 +9,7 @@ import { isSameValue } from '../../world/equality.js'
 import type { Ensemble } from '../ensemble.js'
 import { PORTS } from '../installation.js'
 import type { HostHooks, HostStep } from '../observe.js'
+import { isRateLimited } from '../promises.js'
 import type { Server } from '../server.js'
 import type { TcpSocket } from '../tcp-socket.js'
 import type { Obligations } from './obligations.js'
@@ -23,12 +24,18 @@ interface Sent {
   readonly end: () => void
 }
 
+/**
+ * A request for a link takes three packets, the link that the other server dials takes three, and the notification takes
+ * one. Each of the three messages may be split in two.
+ */
+const LINK_PACKETS = 10
+
 const isSame = (one: Notification, other: Notification): boolean =>
   one.state === other.state && one.round === other.round && isSameValue(one.vote, other.vote)
 
-/** Returns false for a socket that is still being dialled, and for one whose other end on these servers is gone. */
-const mayWork = ({ peer }: TcpSocket, servers: readonly Server[]): boolean =>
-  peer !== undefined && !(peer.isClosed && servers.some(({ machine }) => machine.node === peer.node))
+/** Returns false for a socket that is still being dialled, has been reset, or whose other end on these servers is gone. */
+const mayWork = ({ isClosed, peer }: TcpSocket, servers: readonly Server[]): boolean =>
+  !isClosed && peer !== undefined && !(peer.isClosed && servers.some(({ machine }) => machine.node === peer.node))
 
 export class NotificationCheck implements HostHooks {
   private readonly sent: Sent[] = []
@@ -59,7 +66,7 @@ export class NotificationCheck implements HostHooks {
   }
 
   private openSockets(id: ServerId): readonly TcpSocket[] {
-    return this.sockets.get(id)?.filter(({ isClosed }) => !isClosed) ?? []
+    return this.sockets.get(id)?.filter(({ destroyed }) => !destroyed) ?? []
   }
 
   private makeStale(id: ServerId): void {
@@ -91,8 +98,8 @@ export class NotificationCheck implements HostHooks {
         return undefined
       },
       progress: () => this.openSockets(to).length,
-      excuse: () =>
-        ensemble.log.hasLogged(to, `server ${from} was already replaced`, nowMs) ? 'replacedLink' : undefined,
+      packets: LINK_PACKETS,
+      excuse: () => (isRateLimited(ensemble, from, to, nowMs) ? 'replacedLink' : undefined),
     })
     this.sent.push({ from, to, notification, staleAtMs: Infinity, end })
   }

@@ -4,7 +4,6 @@
  */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Ensemble } from '../ensemble.js'
-import { USUAL_FACTOR } from '../event-loop.js'
 import type { Health } from '../../checks/budgets/health.js'
 import type { Excuse } from '../excuses.js'
 import { healthOf } from '../health.js'
@@ -20,6 +19,8 @@ export interface Obligation {
   readonly outstanding: () => string | undefined
   /** Returns a number that changes whenever the work advances. */
   readonly progress: () => number
+  /** The most packets that may follow each other without visible progress. By default, that is one round trip. */
+  readonly packets?: number
   /** Returns the time since which anything else that the work needs is healthy. */
   readonly healthySinceMs?: () => number
   /** Returns the excuse for overdue work, if it has one. The obligation then ends. */
@@ -60,14 +61,14 @@ export class Obligations {
   }
 
   private check(obligation: Obligation, wait: Wait): void {
-    const { log, loop, network } = this.ensemble
-    const { clause, outstanding } = obligation
+    const { log, loop, packetMs } = this.ensemble
+    const { clause, outstanding, packets = 2 } = obligation
     const work = outstanding()
     const progress = work === undefined ? undefined : obligation.progress()
     if (progress === undefined || progress !== wait.progress)
       return void Object.assign(wait, { progress, sinceMs: loop.nowMs })
     const idleMs = Math.round(loop.nowMs - Math.max(wait.sinceMs, this.idleSinceMs(obligation)))
-    const limitMs = PERIOD_MS + 2 * USUAL_FACTOR * network.latencyMs
+    const limitMs = PERIOD_MS + packets * packetMs
     if (idleMs <= limitMs) return
     reportUnless(log, obligation.excuse?.(), clause, `${work}, although it has been idle for ${idleMs} ms`)
     this.all.delete(obligation)

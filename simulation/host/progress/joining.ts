@@ -13,6 +13,7 @@ import { showExcess } from '../../checks/budgets/deadlines.js'
 import type { Ensemble } from '../ensemble.js'
 import { lastingHealthOf } from '../health.js'
 import type { HostHooks } from '../observe.js'
+import { isRateLimited } from '../promises.js'
 import type { Recorder } from '../run-log.js'
 
 /** Returns the checker for one run. */
@@ -27,7 +28,7 @@ export const checkJoining = (ensemble: Ensemble, log: Recorder, context: Context
       if (own === undefined || !isLooking(own) || own.votedAtMs.length < 2) return
       checkElection(electing, own)
       for (const leader of context.activities.values())
-        if (leader.server.service.kind === 'Leader') checkSearch(log, electing, own, leader)
+        if (leader.server.service.kind === 'Leader') checkSearch(ensemble, electing, own, leader)
     },
   }
 }
@@ -85,7 +86,8 @@ const checkElection = (context: Context, own: Activity): void => {
 }
 
 /** Checks that a LOOKING member finds an established leader. */
-const checkSearch = (log: Recorder, context: Context, own: Activity, leader: Activity): void => {
+const checkSearch = (ensemble: Ensemble, context: Context, own: Activity, leader: Activity): void => {
+  const { log } = ensemble
   const { activities, budgets, health, nowMs, options, report } = context
   if (!leader.server.peer.configuration.committed.members.some(({ id }) => id === own.id)) return
   const serving = [...activities.values()].filter((each) => leaderOf(each) === leader.id && isServing(each))
@@ -100,7 +102,7 @@ const checkSearch = (log: Recorder, context: Context, own: Activity, leader: Act
   const waitedMs = nowMs() - repeatedAtMs(own, sinceMs)
   if (waitedMs <= budgets.joinMs) return
   if (isAlone && waitedMs <= budgets.dropMs + budgets.joinMs && log.excuse('leaderWithoutQuorum')) return
-  if (reached.some(({ id }) => log.hasLogged(id, `server ${own.id} was already replaced`, own.roleAtMs)))
+  if (reached.some(({ id }) => isRateLimited(ensemble, own.id, id, own.roleAtMs)))
     return void log.excuse('replacedLink')
   report(
     'LIVE-1',

@@ -93,7 +93,7 @@ const TRANSMISSIONS = 4
 const LOOKUPS_MS = 5
 
 /** Derives the budgets from zoo.cfg, and not from a server's translation of it. */
-const hostBudgetsOf = ({ network, schedule }: Ensemble): Budgets => {
+const hostBudgetsOf = ({ packetMs, schedule }: Ensemble): Budgets => {
   const zooCfg = zooCfgOf(schedule)
   const timing = {
     ...defaultTiming,
@@ -103,8 +103,7 @@ const hostBudgetsOf = ({ network, schedule }: Ensemble): Budgets => {
     leaderSyncLimit: Number(zooCfg['leaderSyncLimit']),
   }
   const syncMs = (USUAL_FACTOR * (schedule.syncMicros ?? 1000)) / 1000
-  const packetMs = TRANSMISSIONS * USUAL_FACTOR * network.latencyMs
-  const budgets = budgetsOf(timing, { packetMs, syncMs, timerMs: TIMER_MS })
+  const budgets = budgetsOf(timing, { packetMs: TRANSMISSIONS * packetMs, syncMs, timerMs: TIMER_MS })
   // Only the idle time of a join counts, and attempts.ts checks when a server may abandon one before initLimit.
   return { ...budgets, joinMs: 3 * budgets.roundTripMs + LOOKUPS_MS, attemptMs: 0 }
 }

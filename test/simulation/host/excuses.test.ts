@@ -5,8 +5,8 @@ import { excuses } from '../../../simulation/host/excuses.js'
 import { runHostSchedule } from '../../../simulation/host/run.js'
 import type { Damage, HostCommand, HostSchedule } from '../../../simulation/host/schedule.js'
 import type { HostPatch } from '../../../simulation/host/server.js'
-import type { Files } from '../../../src/shell/host.js'
 import { ioFailure } from '../../../src/shell/storage/file-operations.js'
+import { withFiles } from './tampering.js'
 
 it.each(Object.entries(excuses))('finds the sentence of the excuse %s in its page', (_, { page, sentence }) => {
   const text = readFileSync(new URL(`../../../${page}`, import.meta.url), 'utf8')
@@ -27,10 +27,6 @@ const start = (...group: readonly number[]): HostCommand => ({ kind: 'start', gr
 const stop = (...group: readonly number[]): HostCommand => ({ kind: 'stop', group })
 const damage = (server: number, file: Damage): HostCommand => ({ kind: 'damage', server, files: [file] })
 const wipe = (server: number): HostCommand => ({ kind: 'replaceData', server })
-
-const withFiles =
-  (change: (files: Files) => Partial<Files>): HostPatch =>
-  (host) => ({ ...host, files: { ...host.files, ...change(host.files) } })
 
 /** By this simulated time, a new ensemble has served its first reads. */
 const SERVED_MS = 900
@@ -71,6 +67,12 @@ describe('a slow disk', { tags: 'gate' }, () => {
     expect(await outcomeOf([...slow(500_000), wait(32_000)])).toEqual(['held', 'failedDisk'])
   })
 
+  it.each(['diskStallMs', 'diskTimeoutMs'])('violates RECV-14 if %s is too long', async (limit) => {
+    const commands = [wait(SERVED_MS), { kind: 'slowDisk', server: 1, factor: 500_000 }, write, wait(35_000)] as const
+    const patch: HostPatch = (host) => ({ ...host, limits: { ...host.limits, [limit]: 60_000 } })
+    expect(await outcomeOf(commands, {}, patch)).toEqual(['RECV-14'])
+  })
+
   it('needs no excuse in a bare majority if it is sufficient', async () => {
     expect(await outcomeOf([stop(3), check, write, wait(2500)], { slowDiskOf: 1 })).toEqual(['held'])
   })
@@ -87,9 +89,11 @@ describe('a power cut during a write', { tags: 'gate' }, () => {
 
   // This is a known bug of the server. With its fix, remove `tornSectors` from `knownFaults`, and the excuse.
   it('makes an undamaged server incomplete if the disk keeps only later sectors', async () => {
-    const [clause, ...used] = await outcomeOf(commands, { ...setup, tearsSectors: true })
+    const torn = { level: 'host', seed: 1, voters: 3, observers: 0, commands, ...setup, tearsSectors: true } as const
+    const [inside, outside] = [await runHostSchedule(torn), await runHostSchedule(torn, undefined, 'outside')]
     // A copy of the disk may show the same mistake before the server's own start does.
-    expect([clause, used.includes('tornBatch')]).toEqual([expect.stringMatching(/^(?:HOST-1|RECOVERABLE)$/), true])
+    expect(inside.violation?.clause).toMatch(/^(?:HOST-1|RECOVERABLE)$/)
+    expect(outside.excused.has('tornBatch')).toBe(true)
   })
 
   it('is harmless if the disk keeps a prefix', async () => {

@@ -12,8 +12,7 @@ import { systemError } from '../../../simulation/host/tcp-socket.js'
 import { GENERATED_TIMING } from '../../../src/configuration/generated.js'
 import { limits } from '../../../src/configuration/limits.js'
 import { safeSessionTimeoutMs } from '../../../src/server/lease.js'
-import type { Files } from '../../../src/shell/host.js'
-import { rewriteInput, rewriteOutput } from './tampering.js'
+import { rewriteInput, rewriteOutput, withFiles } from './tampering.js'
 
 const scheduleOf = (commands: readonly HostCommand[], setup: Partial<HostSchedule> = {}): HostSchedule => ({
   level: 'host',
@@ -39,10 +38,6 @@ const stop = (...group: readonly number[]): HostCommand => ({ kind: 'stop', grou
 const CONFIGURED_MS = 100
 /** By this simulated time, the servers have opened their storage for the first start. */
 const OPENED_MS = 300
-
-const withFiles =
-  (change: (files: Files) => Partial<Files>): HostPatch =>
-  (host) => ({ ...host, files: { ...host.files, ...change(host.files) } })
 
 /** Changes a byte in a reply to a client. The pattern matches the 600 equal bytes of a `write`. */
 const corruptReplies = rewriteOutput((chunk, port) => {
@@ -71,6 +66,12 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
     ],
     ['Q2', 'no directory is synced', scheduleOf([write]), withFiles(() => ({ syncDirectory: async () => {} }))],
     ['READ-1', 'a reply is corrupt', scheduleOf([write, check, write, check, write]), corruptReplies],
+    [
+      'CLIENT-PORT',
+      'a reply to a slow reader is corrupt',
+      scheduleOf([{ kind: 'readSlowly', ms: 300 }]),
+      rewriteOutput((chunk) => (chunk.length > 60_000 ? chunk.fill(0, 2000, 2001) : chunk)),
+    ],
     [
       'WRONG-MEMBERS',
       'servers mistake an observer for a voter',
@@ -182,6 +183,14 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
   it('accept that a server skips a snapshot during a burst of writes', async () => {
     const setup = { settings: ['snapCount=5'], syncMicros: 50_000 }
     expect(await verdictOf(scheduleOf([{ ...write, count: 40 }], setup))).toBe('held')
+  })
+
+  it.each<[string, readonly HostCommand[]]>([
+    ['a learner receives a TRUNC', [{ kind: 'isolateLeader', count: 3 }, wait(2000), { kind: 'heal' }, wait(3000)]],
+    ['a snapshot fails', [{ kind: 'failFile', server: 1, part: 'snapshot' }, write]],
+  ])('accept a run in which %s', async (probe, commands) => {
+    const { reached, violation } = await runHostSchedule(scheduleOf(commands, { settings: ['snapCount=8'] }))
+    expect([violation, reached.has(probe)]).toEqual([undefined, true])
   })
 
   it('accept that a minority does not serve', async () => {

@@ -68,6 +68,7 @@ it.each([
   [60_000, 'IDLE'],
 ])('checks a server that waits %i ms for a session request', async (sessionlessTimeoutMs, clause) => {
   const patch: HostPatch = (host) => ({ ...host, limits: { ...host.limits, sessionlessTimeoutMs } })
-  const commands = [{ kind: 'check' }, { kind: 'advance', ms: 12_000 }] as const
+  // Some of the connections of a check send bytes that the server rejects at once.
+  const commands = [{ kind: 'check' }, { kind: 'check' }, { kind: 'advance', ms: 12_000 }] as const
   expect((await runHostSchedule({ ...schedule, commands }, patch)).violation?.clause).toBe(clause)
 })

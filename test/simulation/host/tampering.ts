@@ -1,12 +1,18 @@
-/** Host patches that change the bytes on a server's connections. */
+/** Host patches that change a server's files, or the bytes on its connections. */
 import type { HostPatch } from '../../../simulation/host/server.js'
+import type { Files } from '../../../src/shell/host.js'
 import type { Socket } from '../../../src/shell/host/socket.js'
 
 /** Returns the replacement of a chunk. It may modify `chunk`. `port` is the listening port of the connection. */
 type Rewrite = (chunk: Buffer, port: number) => Buffer
 
+/** Replaces some operations on files. */
+export const withFiles =
+  (change: (files: Files) => Partial<Files>): HostPatch =>
+  (host) => ({ ...host, files: { ...host.files, ...change(host.files) } })
+
 /** Passes every accepted or dialled socket to `tamper` before the server uses it. */
-const withSockets =
+export const withSockets =
   (tamper: (socket: Socket, port: number) => void): HostPatch =>
   (host) => {
     const tampered = (socket: Socket, port: number): Socket => {
