@@ -58,6 +58,8 @@ interface Change {
   readonly path: string
   readonly start: number
   readonly end: number
+  /** Changes the file, and describes that. */
+  readonly apply: () => Promise<string>
 }
 
 /** Damages the files, and returns a description of each one that has changed. */
@@ -71,28 +73,36 @@ export const damageFiles = async (
   // Otherwise a later power cut could undo the last update of the superblock.
   disk.writeBack()
   const descriptions: string[] = []
-  for (const [path, { how, permille = 0 }] of new Map(all.map((each) => [select(machine, each), each]))) {
+  for (const [path, damage] of new Map(all.map((each) => [select(machine, each), each]))) {
     if (path === undefined) continue
-    const content = disk.read(path)
-    const position = Math.floor(((content.findLastIndex((byte) => byte !== 0) + 1) * permille) / 1000)
-    // A text file is shortened to whole lines, because a parser rejects most other cuts.
-    const cut = isDataFile(path) ? position : content.lastIndexOf(NEWLINE, position) + 1
-    const start = { zero: position - (position % SECTOR_BYTES), shorten: cut, empty: 0, delete: 0, flip: position }[how]
-    const bytes = overwrite(how, content.subarray(start), permille)
-    const change = { how, path, start, end: start + (bytes?.length ?? Infinity) }
+    const [content, change] = [disk.read(path), planDamage(disk, path, damage)]
     const excuse = isDataFile(path) ? excuseForData(server, change) : excuseForConfiguration(server, change)
     if (excuse !== undefined && log.excuse(excuse)) continue
+    descriptions.push(await change.apply())
+    server.noteDamage(path)
+    if (!isDataFile(path) && !server.lostConfiguration.has(path)) server.lostConfiguration.set(path, content)
+  }
+  disk.writeBack()
+  return descriptions
+}
+
+/** Works out which bytes of a file the damage affects. It changes nothing yet. */
+export const planDamage = (disk: SimulatedDisk, path: string, { how, permille = 0 }: Damage): Change => {
+  const content = disk.read(path)
+  const position = Math.floor(((content.findLastIndex((byte) => byte !== 0) + 1) * permille) / 1000)
+  // A text file is shortened to whole lines, because a parser rejects most other cuts.
+  const cut = isDataFile(path) ? position : content.lastIndexOf(NEWLINE, position) + 1
+  const start = { zero: position - (position % SECTOR_BYTES), shorten: cut, empty: 0, delete: 0, flip: position }[how]
+  const bytes = overwrite(how, content.subarray(start), permille)
+  const apply = async (): Promise<string> => {
     if (how === 'delete') await removeDurably(disk, dirname(path), basename(path))
     else
       await withFile(disk, path, (file) =>
         bytes === undefined ? file.truncate(start) : file.write(bytes, bytes.length, start),
       )
-    server.noteDamage(path)
-    if (!isDataFile(path) && !server.lostConfiguration.has(path)) server.lostConfiguration.set(path, content)
-    descriptions.push(describe(how, basename(path), start, content.length))
+    return describe(how, basename(path), start, content.length)
   }
-  disk.writeBack()
-  return descriptions
+  return { how, path, start, end: start + (bytes?.length ?? Infinity), apply }
 }
 
 /** Returns the bytes that replace the start of `content`, or undefined if the damage removes all of it. */
@@ -109,12 +119,15 @@ const describe = (how: Damage['how'], name: string, start: number, length: numbe
 
 const familyOf = (path: string): string => basename(path).split('.', 1).join()
 
-/** Returns the file to damage, if there is any. The server never reads the files that a repair has set aside. */
+/** Returns whether a repair has set the file aside. The server never reads such a file. */
+export const isSetAside = (path: string): boolean => /^(?:damaged|replaced)-/.test(basename(path))
+
+/** Returns the file to damage, if there is any. */
 const select = ({ disk, written }: Machine, { family, age = 0, isConfiguration }: Damage): string | undefined => {
   const recency = [...written]
   const files = disk
     .paths()
-    .filter((path) => isDataFile(path) !== (isConfiguration === true) && !/^(?:damaged|replaced)-/.test(familyOf(path)))
+    .filter((path) => isDataFile(path) !== (isConfiguration === true) && !isSetAside(path))
     .toReversed()
     .toSorted((one, other) => recency.indexOf(other) - recency.indexOf(one))
   // Rendezvous hashing keeps the choice stable while a schedule shrinks and other families come and go.
@@ -130,20 +143,34 @@ export const superblockOf = (disk: SimulatedDisk): Superblock | undefined =>
   decodeSuperblock(disk.read(disk.paths().find((each) => basename(each) === SUPERBLOCK) ?? ''))
 
 /** Returns the reason why a server need not notice this damage to a data file, if there is one. */
-const excuseForData = (server: Server, { how, path, start, end }: Change): Excuse | undefined => {
+const excuseForData = (server: Server, change: Change): Excuse | undefined => {
   const { disk } = server.machine
-  if (basename(path) === SUPERBLOCK) return server.lostConfiguration.size > 0 ? 'changedConfiguration' : undefined
+  if (basename(change.path) === SUPERBLOCK && server.lostConfiguration.size > 0) return 'changedConfiguration'
   // A running server may yet replace a damaged superblock.
-  const recorded = superblockOf(disk)?.committed ?? (server.isRunning ? Zxids.ZERO : undefined)
+  return excuseForLog(disk, change, superblockOf(disk)?.committed ?? (server.isRunning ? Zxids.ZERO : undefined))
+}
+
+/**
+ * Returns the reason why a server need not notice this damage, if it affects the end of the log.
+ * @param recorded the committed zxid in the superblock
+ */
+export const excuseForLog = (disk: SimulatedDisk, change: Change, recorded: Zxid | undefined): Excuse | undefined => {
+  const { how, path, start, end } = change
   // No crash flips a bit or destroys the superblock, so the result is no earlier valid state.
   if (how === 'flip' || recorded === undefined) return undefined
   const names = disk.paths().map((each) => basename(each))
   const logs = filesOf('log', names).map(({ name }) => `${dirname(path)}/${name}`)
-  if (logs.findLast((log) => recordsOf(disk.read(log)).length > 0) !== path) return undefined
+  // The log that came with a leader's snapshot is about to become the newest one.
+  const isNewest =
+    familyOf(path) === 'installed-log' || path === logs.findLast((log) => recordsOf(disk.read(log)).length > 0)
+  if (!isNewest) return undefined
   const affected = recordsOf(disk.read(path)).filter(({ next }) => next > start)
   const last = affected.at(-1)
   if (last === undefined || last.offset >= end) return undefined
-  if (!affected.every(({ zxid }) => Zxids.isAfter(zxid, recorded))) return undefined
+  // Recovery notices the loss of a committed record only if no snapshot contains it.
+  const saved = snapshotsOf(disk).at(-1) ?? Zxids.ZERO
+  const isNoticed = ({ zxid }: typeof last): boolean => Zxids.isAfter(zxid, saved) && !Zxids.isAfter(zxid, recorded)
+  if (!Zxids.isAfter(last.zxid, recorded) || affected.some(isNoticed)) return undefined
   return last.next > end ? 'zeroedLastRecord' : 'unrecordedEnd'
 }
 
@@ -159,6 +186,19 @@ const excuseForConfiguration = (server: Server, { how, path, start }: Change): E
   const voters = lost.filter((line) => !line.includes(':observer'))
   const isPlanned = lost.every((line) => line.startsWith('server.')) && voters.length <= 1
   return isStatic && isPlanned ? 'plannedChange' : undefined
+}
+
+/** Returns the highest zxid in the superblock, in the names of the snapshots and at the valid start of each log. */
+export const evidenceOf = (disk: SimulatedDisk): Zxid => {
+  const paths = disk.paths().filter((path) => isDataFile(path) && basename(path).startsWith('log.'))
+  const logged = paths.flatMap((path) => recordsOf(disk.read(path))).map(({ zxid }) => zxid)
+  return [...logged, ...snapshotsOf(disk)].reduce(Zxids.max, superblockOf(disk)?.committed ?? Zxids.ZERO)
+}
+
+/** Returns the zxids in the names of the snapshots, oldest first. */
+const snapshotsOf = (disk: SimulatedDisk): readonly Zxid[] => {
+  const names = disk.paths().map((path) => basename(path, '.gz'))
+  return filesOf('snapshot', names).map(({ zxid }) => zxid)
 }
 
 /** Returns the positions and zxids of the valid records at the start of a log. */

@@ -4,6 +4,7 @@
  */
 import { basename } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
+import * as Zxids from '../../../src/core/zxid.js'
 import { showError } from '../../../src/service/configuration/error.js'
 import { readStartConfiguration } from '../../../src/shell/configuration/read.js'
 import type { Host } from '../../../src/shell/host.js'
@@ -11,18 +12,36 @@ import { openServerData } from '../../../src/shell/server/server-data.js'
 import { filesOf, SUPERBLOCK } from '../../../src/shell/storage/names.js'
 import type { Random } from '../../world/random.js'
 import { makeRandom, pick } from '../../world/random.js'
+import { evidenceOf, excuseForLog, isSetAside, planDamage, superblockOf } from '../damage.js'
 import type { SimulatedDisk } from '../disk.js'
 import { keepSectors, keepSome, loseUnsynced } from '../disk.js'
 import { isDataFile, ZOO_CFG } from '../installation.js'
+import { LOST_VOTERS } from '../server.js'
 import { systemError } from '../tcp-socket.js'
 import { type Context, harmOf, isTampered } from './context.js'
-import type { Recovered } from './promised-disk.js'
-import { findBrokenPromise } from './promised-disk.js'
+import type { Harm, PromisedDisk, Recovered } from './promised-disk.js'
+import { diskOf, findBrokenPromise } from './promised-disk.js'
 
 /** The n-th moment of a kind is tested with a chance of one in n times this number, so rare kinds get most copies. */
 const RARITY = { report: 1, operation: 6 }
 /** Operations are of the same kind if their numbers since the last report agree modulo this number. */
 const OPERATION_KINDS = 48
+
+/** A typical recovery makes about this many disk operations. */
+const RECOVERY_OPERATIONS = 40
+
+/** A disk that no server uses, and what a recovery must find on it. */
+interface Copy {
+  readonly disk: SimulatedDisk
+  readonly promised: PromisedDisk
+  readonly harm: Harm
+  /** A loss must reach this zxid, because the files show it (RECV-15.2). */
+  readonly evidence: Zxids.Zxid
+  readonly mayBeTorn: boolean
+  readonly mayHaveForgottenVoters: boolean
+  /** What has happened to the copy, in order. */
+  readonly faults: readonly string[]
+}
 
 export class Copies {
   private readonly random: Random
@@ -50,7 +69,7 @@ export class Copies {
     const work = promised.unsynced[0]?.write.kind ?? 'nothing'
     const kind = `${work} ${promised.durable.loss === undefined} ${number}`
     if (!this.isChosen(context, kind, RARITY.operation)) return
-    const cut = pick(this.random, ['unsynced', 'writes', 'writes', 'sectors', 'bit', 'bit'] as const)
+    const cut = pick(this.random, ['unsynced', 'writes', 'writes', 'sectors', 'damage', 'damage', 'damage'] as const)
     this.recover(context, `uses its disk with ${work} pending`, cut)
   }
 
@@ -63,34 +82,87 @@ export class Copies {
 
   /** Copies the disk now, and checks the copy in the background. */
   private recover(context: Context, moment: string, cut: keyof typeof SURVIVALS): void {
-    const { ensemble, logs, promised, report, server } = context
-    const { loop, log } = ensemble
-    const copy = server.machine.disk.restart(SURVIVALS[cut](this.random.below(2 ** 32)))
-    const changes = describeChanges(server.machine.disk, copy)
-    const flipped = cut === 'bit' ? flipBit(copy, this.random) : undefined
-    const harm = flipped === undefined ? harmOf(context) : flipped.endsWith(SUPERBLOCK) ? 'Damage' : 'Flaw'
-    const findProblem = (result: Recovered): string | undefined => {
-      const problem = findBrokenPromise(logs, promised, result, harm)
-      const isTornBatch =
-        problem !== undefined && cut === 'sectors' && !findBrokenPromise(logs, promised, result, 'Flaw')
-      return isTornBatch && log.excuse('tornBatch') ? undefined : problem
+    const { ensemble, promised, server } = context
+    const disk = server.machine.disk.restart(SURVIVALS[cut](this.random.below(2 ** 32)))
+    const copy: Copy = {
+      disk,
+      promised,
+      harm: harmOf(context),
+      evidence: Zxids.ZERO,
+      mayBeTorn: cut === 'sectors',
+      mayHaveForgottenVoters: server.mayHaveForgottenVoters,
+      faults: [`a power cut that ${describeChanges(server.machine.disk, disk)}`],
     }
-    /** The server has rebuilt its superblock from zoo.cfg, so it has stored no version of the configuration. */
-    const hasForgottenVoters = server.isDamaged && promised.durable.configurationVersion.epoch === 0
     const check = async (): Promise<void> => {
-      const result = await this.startFrom(hostWith(copy, server.machine.hostOf(loop.main)), copy)
-      log.reach('a copy of a disk is recovered')
-      if (typeof result === 'string' && hasForgottenVoters && result.includes('last ran with the voters'))
-        return void log.excuse('forgottenVoters')
-      const problem = typeof result === 'string' ? `the error "${result}"` : findProblem(result)
-      const fault = `a power cut that ${changes}${flipped === undefined ? '' : `, and ${flipped}`}`
-      if (problem !== undefined) report('RECOVERABLE', `${moment}. After ${fault}, it would start with ${problem}`)
+      const first = cut === 'damage' ? await this.damage(copy) : copy
+      const repaired = await this.check(context, moment, await this.interrupt(context, first))
+      // The second start finds the files that the first has left, and must not forget a loss.
+      if (repaired?.promised.durable.loss !== undefined && first !== copy)
+        await this.check(context, moment, this.random.below(2) === 0 ? repaired : await this.damage(repaired))
     }
-    loop.schedule(loop.main, 0, () => void check())
+    ensemble.loop.schedule(ensemble.loop.main, 0, () => void check())
+  }
+
+  /** Damages one data file. The end of the newest log is hardest to tell from a torn write, so it is chosen most. */
+  private async damage(copy: Copy): Promise<Copy> {
+    const { random } = this
+    const { disk } = copy
+    const paths = disk.paths().filter((path) => isDataFile(path) && !isSetAside(path))
+    const newest = filesOf('log', paths.map(nameOf)).at(-1)?.name
+    const newestLog = paths.find((path) => nameOf(path) === newest)
+    const path = (random.below(3) === 0 ? newestLog : undefined) ?? paths[random.below(paths.length)]
+    if (path === undefined) return copy
+    const how = pick(random, ['flip', 'flip', 'flip', 'zero', 'shorten', 'shorten', 'empty', 'delete'] as const)
+    const change = planDamage(disk, path, { how, permille: 999 - random.below(pick(random, [1000, 1000, 20])) })
+    if (excuseForLog(disk, change, superblockOf(disk)?.committed) !== undefined) return copy
+    const fault = `the damage "${await change.apply()}"`
+    disk.writeBack()
+    const harm = nameOf(path) === SUPERBLOCK || copy.harm === 'Damage' ? 'Damage' : 'Flaw'
+    // Files that the server is about to replace are no evidence, and neither are those of an incomplete history.
+    const isGrowing = copy.promised.unsynced.every(({ write }) => !['Snapshot', 'Truncate'].includes(write.kind))
+    const evidence = copy.harm === 'None' && isGrowing ? evidenceOf(disk) : Zxids.ZERO
+    return { ...copy, harm, evidence, faults: [...copy.faults, fault] }
+  }
+
+  /** Sometimes starts a recovery, and cuts the power again before it ends. */
+  private async interrupt(context: Context, copy: Copy): Promise<Copy> {
+    const { random } = this
+    if (random.below(copy.harm === 'None' ? 8 : 3) > 0) return copy
+    const operations = 1 + random.below(RECOVERY_OPERATIONS)
+    copy.disk.crashAfter(copy.disk.operations() + operations)
+    await this.startFrom(context, copy.disk)
+    const disk = copy.disk.restart(keepSome(random.below(2 ** 32)))
+    return { ...copy, disk, faults: [...copy.faults, `a power cut after ${operations} operations of its recovery`] }
+  }
+
+  /** Recovers the copy, and reports a broken promise. Otherwise, returns the copy after another power cut. */
+  private async check(context: Context, moment: string, copy: Copy): Promise<Copy | undefined> {
+    const { ensemble, logs, report } = context
+    const { disk, evidence, faults, harm, promised } = copy
+    const fail = (problem: string, clause = 'RECOVERABLE'): undefined =>
+      void report(clause, `${moment}. After ${faults.join(', then ')}, it would start with ${problem}`)
+    const result = await this.startFrom(context, disk)
+    ensemble.log.reach('a copy of a disk is recovered')
+    if (typeof result === 'string') {
+      const isKnown = copy.mayHaveForgottenVoters && result.includes(LOST_VOTERS)
+      return isKnown && ensemble.log.excuse('forgottenVoters') ? undefined : fail(`the error "${result}"`)
+    }
+    const problem = findBrokenPromise(logs, promised, result, harm)
+    if (problem !== undefined) {
+      const isTornBatch = copy.mayBeTorn && findBrokenPromise(logs, promised, result, 'Flaw') === undefined
+      return isTornBatch && ensemble.log.excuse('tornBatch') ? undefined : fail(problem)
+    }
+    const { loss } = result.durable
+    if (loss?.kind === 'Bounded' && Zxids.isBefore(loss.upTo, evidence))
+      return fail(`a loss up to ${Zxids.show(loss.upTo)}, although its files show ${Zxids.show(evidence)}`, 'RECV-15')
+    const durable = diskOf(logs, result) ?? promised.durable
+    const next = { disk: disk.restart(loseUnsynced), promised: { durable, unsynced: [] } }
+    return { ...copy, ...next, harm: 'Flaw', faults: [...faults, 'a start and a power cut'] }
   }
 
   /** Runs the start of a server until it would open its ports. Returns its state, or why it refuses to start. */
-  private async startFrom(host: Host, disk: SimulatedDisk): Promise<Recovered | string> {
+  private async startFrom({ ensemble, server }: Context, disk: SimulatedDisk): Promise<Recovered | string> {
+    const host = server.patch(hostWith(disk, server.machine.hostOf(ensemble.loop.main)))
     const files = disk.paths().filter((path) => !isDataFile(path))
     const key = files.map((path) => `${path}\n${Buffer.from(disk.read(path)).toString()}`).join('\n')
     const loaded = this.configurations.get(key) ?? (await readStartConfiguration(host, ZOO_CFG))
@@ -106,7 +178,9 @@ export class Copies {
   }
 }
 
-const SURVIVALS = { unsynced: () => loseUnsynced, bit: () => loseUnsynced, writes: keepSome, sectors: keepSectors }
+const SURVIVALS = { unsynced: () => loseUnsynced, damage: () => loseUnsynced, writes: keepSome, sectors: keepSectors }
+
+const nameOf = (path: string): string => basename(path)
 
 /** Names the files that the power cut has affected. They show which fsync is missing. */
 const describeChanges = (disk: SimulatedDisk, copy: SimulatedDisk): string => {
@@ -130,21 +204,4 @@ const hostWith = (disk: SimulatedDisk, host: Host): Host => {
     lock: () => Promise.resolve({ check: done, release: done }),
     files: { ...disk, readFile, isDirectory: (path) => Promise.resolve(!isFile(path)) },
   }
-}
-
-/** Flips one bit of a data file, and describes that. The end of the newest log is hardest to tell from a torn write. */
-const flipBit = (disk: SimulatedDisk, random: Random): string | undefined => {
-  const paths = disk.paths().filter(isDataFile)
-  const names = paths.map((path) => basename(path))
-  const newest = filesOf('log', names).at(-1)?.name
-  const newestLog = paths.find((path) => basename(path) === newest)
-  const path = (random.below(2) === 0 ? newestLog : undefined) ?? paths[random.below(paths.length)] ?? ''
-  const bytes = disk.read(path).slice()
-  const length = bytes.findLastIndex((byte) => byte !== 0) + 1
-  if (length === 0) return undefined
-  const at = length - 1 - random.below(pick(random, [length, Math.min(length, 100)]))
-  const bit = random.below(8)
-  bytes[at] = (bytes[at] ?? 0) ^ (1 << bit)
-  disk.put(path, bytes)
-  return `a flip of bit ${bit} in byte ${at} of ${length} in ${basename(path)}`
 }

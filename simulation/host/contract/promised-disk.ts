@@ -107,9 +107,14 @@ const coversLoss = (promised: Loss | undefined, found: Loss | undefined): boolea
   return promised.kind === 'Bounded' && found.kind === 'Bounded' && !Zxids.isAfter(promised.upTo, found.upTo)
 }
 
+/** A server that has never adopted an epoch has acknowledged nothing, so damage may make it look new again. */
+const coversRecordedLoss = (promised: PromisedDisk, found: Loss): boolean =>
+  (found.kind === 'Empty' && promised.durable.currentEpoch === 0 && promised.durable.loss?.kind !== 'Unknown') ||
+  coversLoss(latest(promised).loss ?? { kind: 'Bounded', upTo: Zxids.ZERO }, found)
+
 /**
  * What has happened to the files apart from a crash. After any harm, recovery may admit a loss. A `Flaw` spares the
- * superblock, so the server must not look new, and that loss must include the one that it has recorded.
+ * superblock, so that loss must include the one that the server has recorded.
  */
 export type Harm = 'None' | 'Flaw' | 'Damage'
 
@@ -127,9 +132,8 @@ export const findBrokenPromise = (
   const label = Zxids.show(applied.zxid)
   if (!logs.isDelivered(applied)) return `a state machine at ${label}, which no server has delivered`
   if (!isStateOf(recovered.database, applied)) return `a state machine that is not the result of the log up to ${label}`
-  const recorded = latest(promised).loss ?? { kind: 'Bounded', upTo: Zxids.ZERO }
-  if (found.loss !== undefined && (harm === 'Damage' || (harm === 'Flaw' && coversLoss(recorded, found.loss))))
-    return undefined
+  if (found.loss !== undefined && harm === 'Damage') return undefined
+  if (found.loss !== undefined && harm === 'Flaw' && coversRecordedLoss(promised, found.loss)) return undefined
   if (survivingWrites(promised, found) !== undefined) return undefined
   const [reported, actual] = [fieldsOf(promised.durable), fieldsOf(found)]
   const differences = reported.flatMap((field, index) => (field === actual[index] ? [] : [index]))

@@ -9,6 +9,7 @@ import type { ServerEffect } from '../../../../src/server/effect.js'
 import type { ServerEvent } from '../../../../src/server/event.js'
 import * as Databases from '../../../../src/service/database.js'
 import type { Driver } from '../../../../src/shell/host.js'
+import { withFiles, withSockets } from '../tampering.js'
 
 const write = { kind: 'write', count: 8, bytes: 600 } as const
 const start = (...group: readonly number[]): HostCommand => ({ kind: 'start', group })
@@ -163,13 +164,7 @@ describe('the contract of a host', { tags: 'gate' }, () => {
     [
       'RECOVERABLE',
       'the log is never synced',
-      (host) => ({
-        ...host,
-        files: {
-          ...host.files,
-          open: (path, mode) => host.files.open(path, mode === 'createDurable' ? 'create' : mode),
-        },
-      }),
+      withFiles(({ open }) => ({ open: (path, mode) => open(path, mode === 'createDurable' ? 'create' : mode) })),
     ],
     ['TIMER', 'a cancelled timer fires', without('CancelTimer')],
     [
@@ -191,6 +186,15 @@ describe('the contract of a host', { tags: 'gate' }, () => {
     ],
     ['CLIENT-PORT', 'a client is never resumed', without('ClientResume')],
     ['CLIENT-PORT', 'a response is not written', without('ClientSend')],
+    [
+      'CLIENT-PORT',
+      'the port never forgets a connection',
+      withSockets((socket, port) => {
+        // The port registers three listeners, and the last one deletes its record.
+        if (port === PORTS.client)
+          queueMicrotask(() => socket.off('close', socket.rawListeners('close')[2] as () => void))
+      }),
+    ],
   ])('reports %s if %s', async (clause, _, patch) => {
     expect(await verdictOf(patch)).toBe(clause)
   })
@@ -200,18 +204,49 @@ describe('the contract of a host', { tags: 'gate' }, () => {
     expect(await verdictOf(commitsAlone, { commands })).toBe('TOTAL-ORDER')
   })
 
+  it('reports SM-5 if a server trusts its history after its tree has diverged', async () => {
+    const changes = { commands: [{ kind: 'diverge', server: 1 } as const, check] }
+    const trusts = onRestart((event) => ({ ...event, durable: { ...event.durable, loss: undefined } }))
+    expect([await verdictOf(trusts, changes), await verdictOf(undefined, changes)]).toEqual(['SM-5', 'held'])
+  })
+
+  // A run damages only some files of its copies, so these faults may need several seeds.
+  it.each<[string, string, HostPatch]>([
+    [
+      'RECOVERABLE',
+      'a loss is not recorded',
+      withFiles(({ readFile, remove, rename }) => ({
+        rename: async (from, to) =>
+          Buffer.from(await readFile(from)).includes('Bounded') ? remove(from) : rename(from, to),
+      })),
+    ],
+    [
+      'RECV-15',
+      'a loss ignores the logs of a lost snapshot',
+      withFiles(({ list }) => ({
+        list: async (path) => {
+          const names = await list(path)
+          return names.filter((name) => !name.startsWith('log.') || names.some((each) => each.startsWith('snapshot.')))
+        },
+      })),
+    ],
+  ])('reports %s if %s', async (clause, _, patch) => {
+    const changes = { settings: [], commands: [write, write, write] }
+    const recordsOften: HostPatch = (host) => patch({ ...host, limits: { ...host.limits, intervalMs: 20 } })
+    let verdict = 'held'
+    for (let seed = 1; seed <= 30 && verdict === 'held'; seed += 1)
+      verdict = await verdictOf(recordsOften, { ...changes, seed })
+    expect(verdict).toBe(clause)
+  })
+
   it.each<[string, HostPatch]>([
     ['nothing is changed', (host) => host],
     ['a notification is sent twice', onEffects((effect) => (effect.kind === 'Notify' ? [effect, effect] : [effect]))],
     [
       'each directory is synced twice',
-      (host) => ({
-        ...host,
-        files: {
-          ...host.files,
-          syncDirectory: (path) => host.files.syncDirectory(path).then(() => host.files.syncDirectory(path)),
-        },
-      }),
+      withFiles(({ syncDirectory }) => ({
+        syncDirectory: (path) => syncDirectory(path).then(() => syncDirectory(path)),
+      })),
     ],
   ])('holds if %s', async (_, patch) => {
     expect(await verdictOf(patch)).toBe('held')
