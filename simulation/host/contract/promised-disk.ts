@@ -114,9 +114,16 @@ const coversRecordedLoss = (promised: PromisedDisk, found: Loss): boolean =>
 
 /**
  * What has happened to the files apart from a crash. After any harm, recovery may admit a loss. A `Flaw` spares the
- * superblock, so that loss must include the one that the server has recorded.
+ * superblock, and `Damage` may not.
  */
 export type Harm = 'None' | 'Flaw' | 'Damage'
+
+/** Returns whether recovery admits a loss, and keeps the loss, the promise and the configuration of its superblock. */
+const admitsFlaw = (promised: PromisedDisk, found: Disk): boolean =>
+  found.loss !== undefined &&
+  coversRecordedLoss(promised, found.loss) &&
+  found.acceptedEpoch >= promised.durable.acceptedEpoch &&
+  !Zxids.isBefore(found.configurationVersion, promised.durable.configurationVersion)
 
 /** Describes how the recovered state breaks the promise, or returns undefined. */
 export const findBrokenPromise = (
@@ -133,7 +140,7 @@ export const findBrokenPromise = (
   if (!logs.isDelivered(applied)) return `a state machine at ${label}, which no server has delivered`
   if (!isStateOf(recovered.database, applied)) return `a state machine that is not the result of the log up to ${label}`
   if (found.loss !== undefined && harm === 'Damage') return undefined
-  if (found.loss !== undefined && harm === 'Flaw' && coversRecordedLoss(promised, found.loss)) return undefined
+  if (harm === 'Flaw' && admitsFlaw(promised, found)) return undefined
   if (survivingWrites(promised, found) !== undefined) return undefined
   const [reported, actual] = [fieldsOf(promised.durable), fieldsOf(found)]
   const differences = reported.flatMap((field, index) => (field === actual[index] ? [] : [index]))

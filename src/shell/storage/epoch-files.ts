@@ -99,17 +99,18 @@ interface Checked {
 /** The superblock replaces a file that is lower or unreadable. A higher file is damaged, or comes from Apache ZooKeeper. */
 const withCopy = (files: Files, copy: Epochs, logged: Epoch): Checked => {
   const problem = `but the ${SUPERBLOCK} has ${copy.acceptedEpoch} and ${copy.currentEpoch}`
-  // A crash leaves at most one file behind the copy. If both are behind, the copy is damaged or foreign.
+  // A crash leaves at most one file behind the copy. If both are behind, the copy is foreign, or a file is damaged.
   if (NAMES.every((name) => numberOr(files[name], Infinity) < copy[name]))
-    return { ...withoutCopy(files, logged), problem }
+    return { epochs: withPromise(withoutCopy(files, logged).epochs, copy.acceptedEpoch), problem }
   if (NAMES.every((name) => numberOr(files[name], 0) <= copy[name])) return { epochs: copy, problem: undefined }
-  // A higher promise is safe to keep, unless it is so high that every leader would refuse this server (EDGE-2).
-  const promised = Math.max(copy.acceptedEpoch, numberOr(files.acceptedEpoch, 0))
-  return {
-    epochs: promised > copy.acceptedEpoch + epochLimits.step ? copy : { ...copy, acceptedEpoch: promised },
-    problem,
-  }
+  return { epochs: withPromise(copy, numberOr(files.acceptedEpoch, 0)), problem }
 }
+
+/** A higher promise is safe to keep, unless it is so high that every leader would refuse this server (EDGE-2). */
+const withPromise = (epochs: Epochs, promised: Epoch): Epochs =>
+  promised > epochs.acceptedEpoch + epochLimits.step
+    ? epochs
+    : { ...epochs, acceptedEpoch: Math.max(epochs.acceptedEpoch, promised) }
 
 /** Derives missing files from the last zxid, because a standalone ZooKeeper server writes none. */
 const withoutCopy = (files: Files, logged: Epoch): Checked => {

@@ -194,7 +194,10 @@ describe('the epochs', () => {
     ['two higher epochs', [put('acceptedEpoch', '3'), put('currentEpoch', '3')], 3, 2, true],
     ['a huge acceptedEpoch', [put('acceptedEpoch', '2000000000')], 2, 2, true],
     ['a huge acceptedEpoch and no copy', [noCopy, put('acceptedEpoch', '2000000000')], 2, 2, true],
-    ['a copy from another ensemble', [record({ acceptedEpoch: 7, currentEpoch: 7 })], 2, 2, true],
+    ['a copy from another ensemble', [record({ acceptedEpoch: 7, currentEpoch: 7 })], 7, 2, true],
+    ['a huge copy', [record({ acceptedEpoch: 2_000_000_000, currentEpoch: 7 })], 2, 2, true],
+    // A crash has interrupted the write of currentEpoch.
+    ['a crash and a flip from 3 to 2', [record({ acceptedEpoch: 3, currentEpoch: 3 })], 3, 2, true],
     ['a lower currentEpoch and no copy', [noCopy, put('currentEpoch', '1')], 2, 2, true],
     ['a lower acceptedEpoch and no copy', [noCopy, put('acceptedEpoch', '1')], 2, 2, true],
     ['an empty currentEpoch and no copy', [noCopy, put('currentEpoch', '')], 2, 2, true],
