@@ -530,8 +530,16 @@ class Shell {
     const waitMs = this.data.disk.watch.isStalled ? limits.intervalMs : limits.stopTimeoutMs
     await Promise.race([saved, new Promise((resolve) => setTimeout(resolve, waitMs).unref())])
     this.audit?.close()
-    this.onEnd(code)
-    return code
+    const result = code === RESTART && !this.data.disk.canReopen ? this.refuseRestart() : code
+    this.onEnd(result)
+    return result
+  }
+
+  /** Only a new process may open storage that has failed, or that is still writing (RECV-14). */
+  private refuseRestart(): number {
+    const reason = 'the disk has failed or is too slow, so the history may not be marked as suspect'
+    this.log.error(`cannot restart: ${reason}. Remedy: check the disk, then start the server`, 'storage.failed')
+    return exitCode.storage
   }
 }
 

@@ -104,6 +104,8 @@ export class Storage {
   readonly watch: DiskWatch
   /** True if the files do not protect the state well, until the caller passes it to `saveSnapshot`. */
   needsSnapshot: boolean
+  /** True once `close` has completed every request, and has released the lock. */
+  canReopen = false
   private readonly directories: Directories
   private readonly lock: Lock
   private readonly writer: LogWriter
@@ -323,9 +325,11 @@ export class Storage {
     assert(this.state !== 'open' || !this.snapshotter.isBusy, 'no snapshot outlives the lock')
     // Leave the log alone after a failure. Its state is unknown, and the device may hang.
     if (this.state === 'open') await this.writer.roll().catch((thrown: unknown) => this.fail(thrown))
+    const isComplete = this.state === 'open'
     this.state = 'closed'
     await this.superblock.idle
     await this.lock.release()
+    this.canReopen = isComplete
   }
 
   // --- The queue
