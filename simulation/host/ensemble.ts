@@ -25,6 +25,8 @@ export class Ensemble {
   readonly packetMs: number
   /** The checkers that watch the servers from inside. Add them before the first server starts. */
   readonly hooks: HostHooks[] = []
+  /** The voters whose removal the operator has requested so far. */
+  readonly removedVoters = new Set<ServerId>()
   membership: Membership
   /** The last membership with which all members have served, followed by those that have taken effect since. */
   recentMemberships: readonly Membership[]

@@ -28,6 +28,11 @@ export const excuses = {
     page: 'docs/data-directory.md',
     sentence: 'Zeroed blocks in such an end look like an interrupted write, unless an intact record follows them.',
   },
+  // Either of the last two cases, on a copy of a disk. Copies are so frequent that they would hide the other counts.
+  unrecordedEndOfCopy: {
+    page: 'docs/data-directory.md',
+    sentence: 'The damage leaves exactly an earlier valid state, which no server can detect.',
+  },
   rolledBack: {
     page: 'docs/data-directory.md',
     sentence: 'That is a disk that was rolled back, for example to a virtual machine snapshot.',
@@ -153,6 +158,16 @@ export const excuses = {
   leaderWithoutQuorum: {
     page: 'docs/operate.md',
     sentence: 'A returning server cannot join such a leader, and waits until it has stepped down.',
+  },
+  foreignCandidate: {
+    page: 'docs/data-directory.md',
+    sentence:
+      'If they were voting for that server when it got data without an id, their election can stall until you restart them.',
+  },
+  ignoredVote: {
+    page: 'spec/clauses/recovery.md',
+    sentence:
+      'During an election, a server with an id ignores the votes of a complete imported server. It also ignores votes for a candidate that is imported',
   },
   laterPromise: {
     page: 'spec/clauses/discovery.md',

@@ -40,6 +40,6 @@ export const lastingHealthOf = (ensemble: Ensemble): Health => {
     // After a pause, a server gives its peers one more tick (LIVE-3).
     process: (id) => (process(id) === 0 ? 0 : process(id) + tickMs),
     // Slow lookups take turns, so a server may wait for those of other names.
-    link: (one, other) => (network.isDnsImpaired ? Infinity : link(one, other)),
+    link: (one, other) => Math.max(network.dnsHealthySinceMs, link(one, other)),
   }
 }

@@ -4,6 +4,7 @@ import type { Ensemble } from './ensemble.js'
 import type { EventLoop } from './event-loop.js'
 import { POLL_MS } from './event-loop.js'
 import type { Machine } from './machine.js'
+import { LOOKUP_MS } from './network.js'
 import type { HostCommand } from './schedule.js'
 import type { Server } from './server.js'
 
@@ -31,6 +32,7 @@ export const inject = (
     case 'heal':
       noteDisturbance(ensemble, servers)
       network.dns.isFailing = false
+      network.dns.delayMs = LOOKUP_MS
       for (const link of ensemble.linksOf()) link.narrowBytesPerSecond = Infinity
       return links.heal()
     case 'relocate':

@@ -55,6 +55,8 @@ export type Slowdown = (from: Node, to: Node, port: number) => number
 const FIRST_FREE_PORT = 32_768
 /** Linux doubles the wait for the response to a SYN, and gives up after about two minutes. */
 const SYN = { firstMs: 1000, longestMs: 64_000 } as const
+/** The usual duration of a lookup. */
+export const LOOKUP_MS = 1
 /** Node runs two lookups at once, on half of its threads. */
 const LOOKUP_THREADS = 2
 /** Half of the shortest tick. */
@@ -63,10 +65,11 @@ const LONG_WAIT_MS = 100
 export class SimulatedNetwork {
   slowdown: Slowdown = () => 1
   /** The behaviour of all name servers. */
-  readonly dns = { delayMs: 1, isFailing: false }
+  readonly dns = { delayMs: LOOKUP_MS, isFailing: false }
   /** The long times that bytes have needed from a write to their arrival, unless a packet was lost. */
   readonly waits: { readonly untilMs: number; readonly forMs: number }[] = []
   private readonly nodes: Node[] = []
+  private slowLookupsEndMs = 0
   private nextPort = FIRST_FREE_PORT
 
   /** @param latencyMs the typical one-way delay */
@@ -75,8 +78,9 @@ export class SimulatedNetwork {
     readonly latencyMs: number,
   ) {}
 
-  get isDnsImpaired(): boolean {
-    return this.dns.isFailing || this.dns.delayMs > 1
+  /** During a fault of DNS, and until the last slow lookup has ended, this time is in the future. */
+  get dnsHealthySinceMs(): number {
+    return this.dns.isFailing || this.dns.delayMs > LOOKUP_MS ? Infinity : this.slowLookupsEndMs
   }
 
   /** Connects a new machine. DNS resolves its name. */
@@ -127,7 +131,8 @@ export class SimulatedNetwork {
       const delayMs = Math.max(0, (threadsBusyUntilMs.shift() ?? 0) - loop.nowMs) + dns.delayMs
       threadsBusyUntilMs.push(loop.nowMs + delayMs)
       const target = this.nodes.find((each) => each.name === name)
-      if (target !== undefined && (dns.isFailing || delayMs > 1)) this.noteLate(node, target, delayMs)
+      if (target !== undefined && (dns.isFailing || delayMs > LOOKUP_MS)) this.noteLate(node, target, delayMs)
+      if (dns.delayMs > LOOKUP_MS) this.slowLookupsEndMs = Math.max(this.slowLookupsEndMs, loop.nowMs + delayMs)
       await loop.sleep(delayMs)
       if (dns.isFailing || target === undefined) {
         if (name === node.name) node.missedOwnNameAtMs = loop.nowMs

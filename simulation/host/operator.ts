@@ -95,6 +95,7 @@ const excuseForMembers = (ensemble: Ensemble, wanted: Membership): Excuse | unde
 export const reconfigure = async (ensemble: Ensemble, network: Network, wanted: Membership): Promise<void> => {
   const { loop, log, schedule } = ensemble
   ensemble.requested = wanted
+  for (const id of ensemble.membership.voters) if (!wanted.voters.includes(id)) ensemble.removedVoters.add(id)
   for (const server of ensemble.select(membersOf(wanted))) if (!ensemble.members().includes(server)) server.start()
   while (!(await tryToReconfigure(ensemble, network, wanted))) await loop.sleep(500)
   log.note('helpful', `the voters are now ${wanted.voters.join(', ')}`)

@@ -303,8 +303,7 @@ class Runner {
   private async finish(): Promise<void> {
     const { ensemble, workload } = this
     const { log, loop } = ensemble
-    const isDnsSlow = ensemble.schedule.commands.some(({ kind }) => kind === 'slowDns')
-    log.note('essential', `all faults end${isDnsSlow ? ' except slow DNS' : ''}, and all servers start`)
+    log.note('essential', 'all faults end, and all servers start')
     inject(ensemble, { kind: 'heal' })
     for (const server of ensemble.servers) {
       inject(ensemble, { kind: 'repair', server: server.id })

@@ -79,7 +79,7 @@ export type HostCommand =
   | { readonly kind: 'failFile'; readonly server: ServerId; readonly part: string }
   /** Changes the tree in a learner's memory, just before it applies a transaction. A client writes meanwhile. */
   | { readonly kind: 'diverge'; readonly server: ServerId }
-  /** Delays every lookup from now on. This fault never ends, because a slow name server must not prevent recovery. */
+  /** Delays every lookup until `heal`. A slow name server must not prevent recovery. */
   | { readonly kind: 'slowDns'; readonly ms: number }
   /** Fails every lookup until `heal`. */
   | { readonly kind: 'failDns' }
@@ -227,7 +227,7 @@ export const showHostCommand = (command: HostCommand): string => {
     case 'diverge':
       return `change the tree in the memory of server ${command.server}`
     case 'slowDns':
-      return `every DNS lookup takes ${command.ms} ms from now on`
+      return `every DNS lookup takes ${command.ms} ms`
     case 'failDns':
       return 'every DNS lookup fails until the links heal'
     case 'relocate': {

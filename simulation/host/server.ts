@@ -22,7 +22,6 @@ import type { HostHooks } from './observe.js'
 import { observed } from './observe.js'
 import type { Recorder } from './run-log.js'
 import { reportUnless } from './run-log.js'
-import type { HostSchedule } from './schedule.js'
 
 /** As in the systemd unit. */
 const RESTART_MS = 2000
@@ -52,7 +51,7 @@ interface Surroundings {
   readonly log: Recorder
   readonly hooks: readonly HostHooks[]
   readonly servers: readonly Server[]
-  readonly schedule: HostSchedule
+  readonly removedVoters: ReadonlySet<ServerId>
 }
 
 export class Server {
@@ -88,6 +87,8 @@ export class Server {
   private hasLostSuperblock = false
   /** The logs and snapshots that existed when one of them was damaged. Together, they may still have a gap. */
   private damagedHistory: readonly string[] = []
+  /** The first error of storage that the current process has logged as fatal. */
+  private failure = ''
   private shutdown = new AbortController()
   private readonly loop: EventLoop
   private readonly log: Recorder
@@ -124,9 +125,9 @@ export class Server {
     )
   }
 
-  /** True if the server may have rebuilt its superblock from a zoo.cfg that a reconfiguration has since changed. */
+  /** True if the server may have rebuilt its superblock from a zoo.cfg that has since lost several voters. */
   get mayHaveForgottenVoters(): boolean {
-    return this.hasLostSuperblock && this.ensemble.schedule.commands.some(({ kind }) => kind === 'setMembers')
+    return this.hasLostSuperblock && this.ensemble.removedVoters.size > 1
   }
 
   /** Records damage to a file, or by default the replacement of all data files. */
@@ -175,6 +176,7 @@ export class Server {
     this.isStarting = true
     this.hasDiverged = false
     this.view = undefined
+    this.failure = ''
     this.startedAtMs = this.loop.nowMs
     this.damages.beforeStart = this.damages.total
     this.machine.spawn(
@@ -241,6 +243,7 @@ export class Server {
     const { id, log } = this
     log.noteLine(id, text, event)
     if (FAILURES.includes(event)) this.isStopping = true
+    if (event === 'storage.failed' || event === 'storage.refused') this.failure ||= text
     if (text.includes('internal error')) log.report('TOTAL', `server ${id} logs: ${text}`)
     if (ALARMS.includes(event) || (event === 'disk.empty' && this.hasServed))
       reportUnless(log, this.excuseForAlarm(text, event), 'ALARM', `server ${id} logs ${event}, ${UNEXPLAINED}`)
@@ -287,7 +290,7 @@ export class Server {
   }
 
   private excuseForExit(code: number): Excuse | undefined {
-    const { files, node } = this.machine
+    const { node } = this.machine
     // The server exits directly after its last lookup, unless its shutdown waits for the disk.
     const lacksAddress = node.missedOwnNameAtMs >= this.loop.nowMs - limits.stopTimeoutMs
     if (code === exitCode.cannotListen) return lacksAddress ? 'unresolvedSelf' : undefined
@@ -295,8 +298,19 @@ export class Server {
     if (this.needsOperator && (isRefusal || code !== exitCode.fatal)) return 'needsOperator'
     if (isRefusal && this.mayHaveForgottenVoters && this.log.hasLogged(this.id, LOST_VOTERS, this.startedAtMs))
       return 'forgottenVoters'
-    if (code !== exitCode.storage) return undefined
-    if (files?.faults.has('error') === true || files?.faults.has('hang') === true) return 'failedDisk'
-    return this.isDamaged ? 'unreadableData' : undefined
+    return code === exitCode.storage ? this.excuseForFailure() : undefined
+  }
+
+  /** A fault excuses an exit only if the server has given it as the reason. */
+  private excuseForFailure(): Excuse | undefined {
+    const { failure, isStarting, machine, view } = this
+    const faults = machine.files?.faults ?? new Set()
+    const hasStarted = view !== undefined && !isStarting
+    // A running server survives the failure of its own snapshot.
+    if (/ENOSPC|EIO/.test(failure) && faults.has('error'))
+      return hasStarted && failure.includes('saving-snapshot') ? undefined : 'failedDisk'
+    if (failure.includes('ETIMEDOUT')) return faults.has('hang') ? 'failedDisk' : undefined
+    if (failure.startsWith('cannot restart')) return faults.has('stall') ? 'slowShutdown' : undefined
+    return hasStarted && this.damagedHistory.length > 0 ? 'unreadableData' : undefined
   }
 }

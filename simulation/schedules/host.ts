@@ -504,18 +504,16 @@ const drill = (cast: Cast): HostSteps => {
     [sometimes(20, write), { kind: 'heal' }, failover, { kind: 'check' }],
   ]
   const slowDns = objects({ kind: 'slowDns' }, { ms: fc.constantFrom(100, 1000, 5000, 10_000) })
-  const dnsOutage = (fault: HostSteps) =>
-    onOne((server) => [
-      [fault, stop(cast, [server]), start(server), wait(100, 1500), { kind: 'heal' }, { kind: 'check' }],
-    ])
+  const dnsOutage = (fault: HostSteps, meanwhile: HostSteps) =>
+    onOne((server) => [fault, stop(cast, [server]), start(server), meanwhile, { kind: 'heal' }, { kind: 'check' }])
   const choices: readonly (readonly [AnyFault, HostSteps])[] = [
     ['shutdown', rollingRestart],
     ['crashAtEffect', stalls],
     ['crash', reboots],
     ['pause', repeat(3, [briefPause, wait((syncLimit + 1) * tickMs)])],
     ['full', fileError],
-    ['failingDns', dnsOutage({ kind: 'failDns' })],
-    ['slowDns', dnsOutage(slowDns)],
+    ['failingDns', dnsOutage({ kind: 'failDns' }, wait(100, 1500))],
+    ['slowDns', dnsOutage(slowDns, { kind: 'check' })],
     // A choice that is listed twice is taken more often.
     ...[1, 2].map(() => ['isolation', deposedLeader] as const),
     ['divergence', onOne((server) => [{ kind: 'diverge', server }, wait(1, 300), sometimes(70, { kind: 'check' })])],

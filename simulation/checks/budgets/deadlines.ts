@@ -115,7 +115,7 @@ const checkClients = (context: Context, own: Activity, leader: Activity, deadlin
   const { budgets } = context
   for (const [connection, { pending, atMs }] of own.clients) {
     if (pending <= 0) continue
-    const sinceMs = Math.max(atMs, connectedSinceMs(context, leader, own.id))
+    const sinceMs = Math.max(atMs, connectedSinceMs(context, leader, own.id), context.health.clients?.(own.id) ?? 0)
     if (hasHealthyQuorum(context, leader, sinceMs, budgets.responseMs))
       deadline(
         'LIVE-4',

@@ -29,6 +29,8 @@ export interface Health {
   readonly disk: (server: ServerId) => number
   /** A link is healthy only if it works in both directions and on both ports. */
   readonly link: (first: ServerId, second: ServerId) => number
+  /** The clients of a server are healthy if they read its responses. By default, they always do. */
+  readonly clients?: (server: ServerId) => number
 }
 
 /** The world's health, which it derives from its commands. */

@@ -83,7 +83,7 @@ export class ConnectionCheck implements HostHooks {
       servers: [server, ...others],
       outstanding: () => `server ${server.id} has not reported whether it is connected to server ${to}`,
       progress: () => 0,
-      healthySinceMs: () => (network.isDnsImpaired ? resolvedAtMs : 0),
+      healthySinceMs: () => Math.min(network.dnsHealthySinceMs, resolvedAtMs),
     })
   }
 

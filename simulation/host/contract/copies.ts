@@ -15,6 +15,8 @@ import { makeRandom, pick } from '../../world/random.js'
 import { evidenceOf, excuseForLog, isSetAside, planDamage, superblockOf } from '../damage.js'
 import type { SimulatedDisk } from '../disk.js'
 import { keepSectors, keepSome, loseUnsynced } from '../disk.js'
+import type { Ensemble } from '../ensemble.js'
+import type { Excuse } from '../excuses.js'
 import { isDataFile, ZOO_CFG } from '../installation.js'
 import { LOST_VOTERS } from '../server.js'
 import { systemError } from '../tcp-socket.js'
@@ -94,17 +96,17 @@ export class Copies {
       faults: [`a power cut that ${describeChanges(server.machine.disk, disk)}`],
     }
     const check = async (): Promise<void> => {
-      const first = cut === 'damage' ? await this.damage(copy) : copy
+      const first = cut === 'damage' ? await this.damage(context, copy) : copy
       const repaired = await this.check(context, moment, await this.interrupt(context, first))
       // The second start finds the files that the first has left, and must not forget a loss.
       if (repaired?.promised.durable.loss !== undefined && first !== copy)
-        await this.check(context, moment, this.random.below(2) === 0 ? repaired : await this.damage(repaired))
+        await this.check(context, moment, this.random.below(2) === 0 ? repaired : await this.damage(context, repaired))
     }
     ensemble.loop.schedule(ensemble.loop.main, 0, () => void check())
   }
 
   /** Damages one data file. The end of the newest log is hardest to tell from a torn write, so it is chosen most. */
-  private async damage(copy: Copy): Promise<Copy> {
+  private async damage({ ensemble }: Context, copy: Copy): Promise<Copy> {
     const { random } = this
     const { disk } = copy
     const paths = disk.paths().filter((path) => isDataFile(path) && !isSetAside(path))
@@ -114,7 +116,9 @@ export class Copies {
     if (path === undefined) return copy
     const how = pick(random, ['flip', 'flip', 'flip', 'zero', 'shorten', 'shorten', 'empty', 'delete'] as const)
     const change = planDamage(disk, path, { how, permille: 999 - random.below(pick(random, [1000, 1000, 20])) })
-    if (excuseForLog(disk, change, superblockOf(disk)?.committed) !== undefined) return copy
+    if (isAlone(ensemble) && ensemble.log.excuse('damagedMajority')) return copy
+    const isUndetectable = excuseForLog(disk, change, superblockOf(disk)?.committed) !== undefined
+    if (isUndetectable && ensemble.log.excuse('unrecordedEndOfCopy')) return copy
     const fault = `the damage "${await change.apply()}"`
     disk.writeBack()
     const harm = nameOf(path) === SUPERBLOCK || copy.harm === 'Damage' ? 'Damage' : 'Flaw'
@@ -144,12 +148,13 @@ export class Copies {
     const result = await this.startFrom(context, disk)
     ensemble.log.reach('a copy of a disk is recovered')
     if (typeof result === 'string') {
-      const isKnown = copy.mayHaveForgottenVoters && result.includes(LOST_VOTERS)
-      return isKnown && ensemble.log.excuse('forgottenVoters') ? undefined : fail(`the error "${result}"`)
+      const excuse = excuseForRefusal(ensemble, copy, result)
+      return excuse !== undefined && ensemble.log.excuse(excuse) ? undefined : fail(`the error "${result}"`)
     }
     const problem = findBrokenPromise(logs, promised, result, harm)
     if (problem !== undefined) {
-      const isTornBatch = copy.mayBeTorn && findBrokenPromise(logs, promised, result, 'Flaw') === undefined
+      const withoutAlarm = { ...result, durable: { ...result.durable, loss: promised.durable.loss } }
+      const isTornBatch = copy.mayBeTorn && findBrokenPromise(logs, promised, withoutAlarm, 'None') === undefined
       return isTornBatch && ensemble.log.excuse('tornBatch') ? undefined : fail(problem)
     }
     const { loss } = result.durable
@@ -179,6 +184,14 @@ export class Copies {
 }
 
 const SURVIVALS = { unsynced: () => loseUnsynced, damage: () => loseUnsynced, writes: keepSome, sectors: keepSectors }
+
+/** A lone voter has no peer to repair it, so it refuses to start after a loss. */
+const isAlone = ({ membership }: Ensemble): boolean => membership.voters.length === 1
+
+const excuseForRefusal = (ensemble: Ensemble, copy: Copy, error: string): Excuse | undefined => {
+  if (copy.mayHaveForgottenVoters && error.includes(LOST_VOTERS)) return 'forgottenVoters'
+  return copy.mayBeTorn && isAlone(ensemble) && error.includes('corrupt record') ? 'tornBatch' : undefined
+}
 
 const nameOf = (path: string): string => basename(path)
 

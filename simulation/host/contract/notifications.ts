@@ -85,21 +85,25 @@ export class NotificationCheck implements HostHooks {
     this.sent.findLast((each) => each.from === from && each.to === to)?.end()
     const isReliable =
       servers.every(({ id, isRunning, isStarting }) => id === from || (isRunning && !isStarting)) &&
-      // A server ignores the votes for data without its ensemble's id (RECV-16).
-      ensemble.servers.every(({ hasServed, id, isDamaged }) => !isDamaged && (hasServed || id !== from)) &&
       this.openSockets(from).every((socket) => mayWork(socket, servers))
+    const mayLackId = ensemble
+      .select([from, to, notification.vote.leader])
+      .some(({ hasServed, id, isDamaged }) => isDamaged || (!hasServed && id === from))
     const end = obligations.add({
       clause: 'NOTIFICATION',
       servers,
       outstanding: () => {
-        if (isReliable && !ensemble.network.isDnsImpaired && obligations.health.link(from, to) < nowMs)
+        if (isReliable && Math.max(ensemble.network.dnsHealthySinceMs, obligations.health.link(from, to)) < nowMs)
           return `server ${to} has not received the last notification of server ${from}`
         end()
         return undefined
       },
       progress: () => this.openSockets(to).length,
       packets: LINK_PACKETS,
-      excuse: () => (isRateLimited(ensemble, from, to, nowMs) ? 'replacedLink' : undefined),
+      excuse: () => {
+        if (isRateLimited(ensemble, from, to, nowMs)) return 'replacedLink'
+        return mayLackId ? 'ignoredVote' : undefined
+      },
     })
     this.sent.push({ from, to, notification, staleAtMs: Infinity, end })
   }

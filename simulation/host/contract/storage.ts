@@ -40,10 +40,9 @@ export class StorageCheck implements HostHooks {
     private readonly copies: Copies,
   ) {
     const { obligations, server } = context
-    const excuse = () => (server.machine.files?.faults.has('error') === true ? 'unwrittenZxid' : undefined)
     const shared = { servers: [server], progress: () => this.responses }
     obligations.add({ ...shared, clause: 'HOST-3', outstanding: () => this.describeUnreported() })
-    obligations.add({ ...shared, clause: 'RECV-15', outstanding: () => this.describeUnrecorded(), excuse })
+    obligations.add({ ...shared, clause: 'RECV-15', outstanding: () => this.describeUnrecorded() })
   }
 
   beforeEffects({ event, before, after }: HostStep): void {
@@ -127,10 +126,12 @@ export class StorageCheck implements HostHooks {
     const { ensemble, server } = this.context
     const { unrecorded } = this
     if (unrecorded === undefined || ensemble.loop.nowMs < unrecorded.sinceMs + RECORD_LIMIT_MS) return undefined
-    if (
-      !isTampered(this.context) &&
-      Zxids.isBefore(superblockOf(server.machine.disk)?.committed ?? Zxids.ZERO, unrecorded.zxid)
-    )
+    const recorded = superblockOf(server.machine.disk)?.committed ?? Zxids.ZERO
+    const isExcused = (): boolean =>
+      server.machine.files?.faults.has('error') === true &&
+      ensemble.log.hasLogged(server.id, '[committed-zxid.unwritten]', unrecorded.sinceMs) &&
+      ensemble.log.excuse('unwrittenZxid')
+    if (!isTampered(this.context) && Zxids.isBefore(recorded, unrecorded.zxid) && !isExcused())
       return `server ${server.id} has not recorded within a second that ${Zxids.show(unrecorded.zxid)} is committed`
     this.unrecorded = undefined
     return undefined

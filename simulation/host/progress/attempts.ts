@@ -75,9 +75,7 @@ const checkLoss = (
   leader: ServerId,
   atLeader: Attempts | undefined,
 ): void => {
-  // During a reconfiguration, a learner may elect a new voter whose address it does not know yet.
-  const { committed, lastSeen } = own.server.peer.configuration
-  if (atLeader === undefined || ![...committed.members, ...lastSeen.members].some(({ id }) => id === leader)) return
+  if (atLeader === undefined) return
   const { droppedAtMs, receivedAtMs } = atLeader
   const startedAtMs = activities.get(leader)?.startedAtMs ?? Infinity
   const faultsAtMs = [startedAtMs + budgets.joinMs, health.process(own.id), health.process(leader)]
@@ -88,6 +86,10 @@ const checkLoss = (
   const isAnswered = own.receivedAtMs > own.dialledAtMs
   const wasActive = (receivedAtMs.get(own.id) ?? -Infinity) > own.dialledAtMs - budgets.timing.tickTimeMs
   if (!isAnswered && wasActive && log.excuse('activeConnection')) return
+  // During a reconfiguration, a learner may elect a new voter whose address it does not know yet.
+  const { committed, lastSeen } = own.server.peer.configuration
+  const isKnown = [...committed.members, ...lastSeen.members].some(({ id }) => id === leader)
+  if (!isKnown && log.excuse('unknownVoters')) return
   report('LIVE-4', `server ${own.id} loses its connection to leader ${leader}, and no fault explains that`)
 }
 

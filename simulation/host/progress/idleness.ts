@@ -29,7 +29,8 @@ export const makeIdleness = (ensemble: Ensemble): Idleness => {
     Math.max(measured.disk(id), ensemble.servers[id - 1]?.machine.diskBusyUntilMs ?? 0, workedAtMs.get(id) ?? 0)
   return {
     health: {
-      process: (id) => Math.max(measured.process(id), ensemble.servers[id - 1]?.machine.slowReadUntilMs ?? 0),
+      process: measured.process,
+      clients: (id) => ensemble.servers[id - 1]?.machine.slowReadUntilMs ?? 0,
       disk,
       link: (one, other) => Math.max(measured.link(one, other), disk(one), disk(other), transferredAtMs(one, other)),
     },

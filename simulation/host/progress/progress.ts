@@ -14,6 +14,7 @@ import type { Ensemble } from '../ensemble.js'
 import { USUAL_FACTOR } from '../event-loop.js'
 import { membersOf, zooCfgOf } from '../installation.js'
 import type { HostHooks } from '../observe.js'
+import { reportUnless } from '../run-log.js'
 import type { HostSchedule } from '../schedule.js'
 import { checkAttempts } from './attempts.js'
 import { checkHandOver } from './hand-over.js'
@@ -74,10 +75,8 @@ const levelOf = (ensemble: Ensemble, parts: Pick<Level, 'committed' | 'health'>)
     seekLog: () => undefined,
     mayBeIgnored: (id) => memberships.some((each) => !membersOf(each).includes(id)),
     report: (clause, what) => {
-      // The vote of a server with foreign data can stall an election (docs/data-directory.md).
-      const isExcused =
-        clause.startsWith('LIVE-') && servers.some(({ needsOperator }) => needsOperator) && log.excuse('needsOperator')
-      if (!isExcused) log.report(clause, what)
+      const mayStall = clause === 'LIVE-1' && servers.some(({ hasForeignData }) => hasForeignData)
+      reportUnless(log, mayStall ? 'foreignCandidate' : undefined, clause, what)
     },
   }
 }

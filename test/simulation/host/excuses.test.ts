@@ -13,11 +13,11 @@ it.each(Object.entries(excuses))('finds the sentence of the excuse %s in its pag
   expect(text.replaceAll(/\[([^\]]*)\]\([^)]*\)/g, '$1').replaceAll(/\s+/g, ' ')).toContain(sentence)
 })
 
-/** Returns the violated clause or `held`, followed by the excuses that the run has used. */
+/** Returns the violated clause or `held`, followed by the excuses that the schedule has needed. */
 const outcomeOf = async (commands: readonly HostCommand[], setup: Partial<HostSchedule> = {}, patch?: HostPatch) => {
   const schedule = { level: 'host', seed: 1, voters: 3, observers: 0, settings: [], commands, ...setup } as const
   const { excused, violation } = await runHostSchedule(schedule, patch)
-  return [violation?.clause ?? 'held', ...excused.keys()]
+  return [violation?.clause ?? 'held', ...excused.keys()].filter((name) => name !== 'unrecordedEndOfCopy')
 }
 
 const write = { kind: 'write', count: 8, bytes: 600 } as const
@@ -75,6 +75,46 @@ describe('a slow disk', { tags: 'gate' }, () => {
 
   it('needs no excuse in a bare majority if it is sufficient', async () => {
     expect(await outcomeOf([stop(3), check, write, wait(2500)], { slowDiskOf: 1 })).toEqual(['held'])
+  })
+})
+
+describe('a failed snapshot', { tags: 'gate' }, () => {
+  it('does not excuse a later exit for another reason', async () => {
+    const commands = [{ kind: 'failFile', server: 1, part: 'snapshot' } as const, write, write, write, write]
+    const setup = { settings: ['snapCount=8'] }
+    const failsAfterSnapshot = withFiles(({ open, remove }) => {
+      let hasFailed = false
+      return {
+        remove: (path) => remove(path).then(() => void (hasFailed ||= path.includes('saving-snapshot'))),
+        open: (path, mode) =>
+          hasFailed && mode === 'createDurable'
+            ? Promise.reject(ioFailure('open', path, { code: 'EBADF', message: 'injected' }))
+            : open(path, mode),
+      }
+    })
+    expect((await outcomeOf(commands, setup, failsAfterSnapshot))[0]).toBe('ALARM')
+    expect((await outcomeOf(commands, setup))[0]).toBe('held')
+  })
+})
+
+describe('a server whose tree has diverged', { tags: 'gate' }, () => {
+  it.each<[string, HostCommand, string]>([
+    ['fails', { kind: 'failFile', server: 1, part: 'superblock' }, 'failedDisk'],
+    ['stalls', { kind: 'slowDisk', server: 1, factor: 5000 }, 'slowShutdown'],
+  ])('exits instead of reopening its storage if the disk %s', async (_, fault, excuse) => {
+    const locksOnce: HostPatch = (host) => {
+      let locks = 0
+      return { ...host, lock: (paths) => ((locks += 1) > 1 ? new Promise(() => undefined) : host.lock(paths)) }
+    }
+    const commands = [wait(1500), fault, { kind: 'diverge', server: 1 } as const, wait(13_000)]
+    expect(await outcomeOf(commands, {}, locksOnce)).toEqual(expect.arrayContaining(['held', 'divergedTree', excuse]))
+  })
+})
+
+describe('a lone voter', { tags: 'gate' }, () => {
+  it('need not start from a damaged copy of its disk', async () => {
+    const setup = { voters: 1, settings: ['reconfigEnabled=false'] }
+    expect(await outcomeOf([write, write], setup)).toEqual(expect.arrayContaining(['held', 'damagedMajority']))
   })
 })
 
