@@ -17,7 +17,7 @@ import type { Limits } from '../../configuration/limits.js'
 import type { Host } from '../host.js'
 import { assert } from '../runtime/assert.js'
 import { type Compression, compressionOf, detectCompression, withoutSuffix, withSuffix } from './compression.js'
-import { StorageFailure } from './error.js'
+import { isDamage, StorageFailure } from './error.js'
 import type { File } from '../host/file-system.js'
 import { type DataDirectory, withFile } from './file-operations.js'
 import { fileName, filesOf, type NamedFile } from './names.js'
@@ -143,11 +143,15 @@ async function* paced(
 
 /** Renames a temporary file to its final snapshot name, with the suffix that matches its compression. */
 export const renameToSnapshot = async (
-  { dataDirectory, fileSystem }: SnapshotDirectory,
+  { compression: configured = 'none', dataDirectory, fileSystem }: SnapshotDirectory,
   from: string,
   zxid: Zxid,
 ): Promise<void> => {
-  const compression = await withFile(fileSystem, from, detectCompression)
+  const compression = await withFile(fileSystem, from, detectCompression).catch((thrown: unknown) => {
+    // Damage must not stop recovery, which reports it when it loads the snapshot (RECV-15).
+    if (!isDamage(thrown)) throw thrown
+    return configured
+  })
   await fileSystem.rename(from, path.join(dataDirectory, withSuffix(fileName('snapshot', zxid), compression)))
 }
 
