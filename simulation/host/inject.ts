@@ -80,6 +80,7 @@ const impairMachine = (machine: Machine, command: MachineCommand, loop: EventLoo
     case 'pauseUntilTimer': {
       const { process } = machine
       if (process === undefined) return
+      machine.pausedAtMs = loop.nowMs
       const endMs = loop.nowMs + command.ms
       const expiries = command.kind === 'pause' ? [] : loop.expiriesOf(process)
       const nextMs = Math.min(...expiries.filter((atMs) => atMs >= endMs && atMs < endMs + command.ms))

@@ -23,6 +23,8 @@ export class Machine {
   process: Process | undefined
   /** The files as the current or latest process sees them. */
   files: ProcessFiles | undefined
+  /** The start of the latest pause of a process. */
+  pausedAtMs = 0
   /** Multiplies the duration of an fsync. */
   diskSlowdown = 1
   /** With EIO, the next fsync or durable write fails. With ENOSPC, writes fail, and other operations may. */
@@ -37,6 +39,8 @@ export class Machine {
   slowReadUntilMs = 0
   /** Called after each disk operation, before the process learns its result. */
   readonly onOperation = new Set<() => void>()
+  /** Called after each operation that changes a file or a directory. `operation` is a verb, such as "removes". */
+  onChange: (operation: string, path: string) => void = () => undefined
   /** Called when a process does something that can corrupt files on a real system, even if nothing fails there. */
   onMisuse: (what: string) => void = () => undefined
   /** Called when an fsync has taken long enough for a warning, and again when the server must give up. */

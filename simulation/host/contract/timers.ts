@@ -38,6 +38,8 @@ export class TimerCheck implements HostHooks {
     if (dueAtMs === undefined) report('TIMER', `fires the timer ${event.timer}, which is not running`)
     else if ((nowMs < dueAtMs - TOLERANCE_MS && !mayBeEarly) || this.isOverdue(dueAtMs))
       report('TIMER', `fires the timer ${event.timer} at ${Math.round(nowMs)} ms instead of ${Math.round(dueAtMs)} ms`)
+    else if (event.timer === 'liveness' && nowMs < this.graceEndMs(dueAtMs) - TOLERANCE_MS)
+      report('TIMER', 'suspects its peers directly after its own pause')
   }
 
   beforeEffect(_: number, effect: ServerEffect): void {
@@ -45,6 +47,14 @@ export class TimerCheck implements HostHooks {
     if (effect.kind === 'SetTimer') this.dueAtMs.set(effect.timer, nowMs + effect.afterMs)
     if (effect.kind === 'CancelTimer') this.dueAtMs.delete(effect.timer)
     if (effect.kind === 'Continue') this.dueAtMs.set('Continue', nowMs)
+  }
+
+  /** If a pause has delayed a timer by a whole tick, the server must give its peers that tick (LIVE-3). */
+  private graceEndMs(dueAtMs: number): number {
+    const { pausedAtMs, process } = this.context.server.machine
+    const resumedAtMs = process?.pausedUntilMs ?? 0
+    const isDelayed = pausedAtMs < dueAtMs - TOLERANCE_MS && resumedAtMs >= dueAtMs + this.tickTimeMs
+    return isDelayed ? resumedAtMs + this.tickTimeMs : 0
   }
 
   /** After a pause, a server gives its peers up to one more tick. */
