@@ -20,14 +20,19 @@ export interface HostCampaign {
   readonly excuses: () => Readonly<Record<string, number>>
 }
 
+/** Five voters take twice as long, and few bugs need them. By default, a search starts with this many cases of three. */
+const SMALL_CASES = 12
+
 /** Creates a campaign whose cases depend only on its arguments. */
 export const makeHostCampaign = (seed: number, shard: Shard, constraints: HostConstraints): HostCampaign => {
-  const arbitrary = hostSchedules(constraints)
+  const small = hostSchedules({ ...constraints, voters: constraints.voters ?? 3 })
+  const varied = hostSchedules(constraints)
   const counts = new Map(hostProbes.map((name) => [name, 0]))
   const uses = new Map(Object.keys(excuses).map((name) => [name, 0]))
   let progress = NO_PROGRESS
   const next = async (): Promise<HostRun> => {
     const caseNumber = progress.cases * shard.count + shard.index - 1
+    const arbitrary = caseNumber < SMALL_CASES ? small : varied
     const run = await runHostSchedule(sample(arbitrary, seedOfCase(seed, caseNumber)))
     const { commits, excused, reached, report } = run
     progress = addProgress(progress, { cases: 1, steps: report.steps, commits, simulatedMs: report.durationMs })
