@@ -93,10 +93,18 @@ export const planDamage = (disk: SimulatedDisk, path: string, { how, permille = 
   const position = Math.floor(((content.findLastIndex((byte) => byte !== 0) + 1) * permille) / 1000)
   // A text file is shortened to whole lines, because a parser rejects most other cuts.
   const cut = isDataFile(path) ? position : content.lastIndexOf(NEWLINE, position) + 1
-  const start = { zero: position - (position % SECTOR_BYTES), shorten: cut, empty: 0, delete: 0, flip: position }[how]
+  const start = {
+    zero: position - (position % SECTOR_BYTES),
+    shorten: cut,
+    empty: 0,
+    delete: 0,
+    spoil: 0,
+    flip: position,
+  }[how]
   const bytes = overwrite(how, content.subarray(start), permille)
   const apply = async (): Promise<string> => {
     if (how === 'delete') await removeDurably(disk, dirname(path), basename(path))
+    else if (how === 'spoil') disk.spoil(path)
     else
       await withFile(disk, path, (file) =>
         bytes === undefined ? file.truncate(start) : file.write(bytes, bytes.length, start),
@@ -114,6 +122,7 @@ const overwrite = (how: Damage['how'], content: Uint8Array, permille: number): U
 
 const describe = (how: Damage['how'], name: string, start: number, length: number): string => {
   if (how === 'zero') return `zero the block at byte ${start} of ${name}`
+  if (how === 'spoil') return `make ${name} unreadable`
   if (how === 'flip') return `flip a bit in byte ${start} of ${name}`
   return how === 'shorten' ? `shorten ${name} from ${length} to ${start} bytes` : `${how} ${name}`
 }
@@ -157,8 +166,8 @@ const excuseForData = (server: Server, change: Change): Excuse | undefined => {
  */
 export const excuseForLog = (disk: SimulatedDisk, change: Change, recorded: Zxid | undefined): Excuse | undefined => {
   const { how, path, start, end } = change
-  // No crash flips a bit or destroys the superblock, so the result is no earlier valid state.
-  if (how === 'flip' || recorded === undefined) return undefined
+  // No crash flips a bit, spoils a file or destroys the superblock, so the result is no earlier valid state.
+  if (how === 'flip' || how === 'spoil' || recorded === undefined) return undefined
   const names = disk.paths().map((each) => basename(each))
   const logs = filesOf('log', names).map(({ name }) => `${dirname(path)}/${name}`)
   // The log that came with a leader's snapshot is about to become the newest one.

@@ -22,12 +22,16 @@ interface Inode {
   durable: Content
   /** The changes since the last fsync. */
   pending: Change[]
+  isUnreadable?: true
 }
+
+/** An atomic change of a directory. It gives each name a file, or removes the name. */
+type EntryChange = readonly (readonly [name: string, inode: Inode | undefined])[]
 
 interface Directory {
   current: Map<string, Inode>
   durable: Map<string, Inode>
-  pending: ((entries: Map<string, Inode>) => void)[]
+  pending: EntryChange[]
 }
 
 /**
@@ -84,6 +88,8 @@ export interface SimulatedDisk extends FileSystem {
   readonly ignoreSync: (what: 'files' | 'directories') => void
   /** Returns the disk after a process restart. Unsynced writes are still visible. */
   readonly nextProcess: () => SimulatedDisk
+  /** Like `nextProcess`, but later changes to either disk do not affect the other. */
+  readonly copy: () => SimulatedDisk
   /** Returns the disk after a power failure. */
   readonly restart: (survival: Survival) => SimulatedDisk
   /** Makes all pending changes durable, as the kernel does from time to time. */
@@ -91,6 +97,10 @@ export interface SimulatedDisk extends FileSystem {
   /** Returns whether a power failure that loses all unsynced changes would leave this text in a file. */
   readonly hasDurably: (text: string) => boolean
   readonly read: (location: string) => Uint8Array
+  /** Destroys the content of a file, as bad sectors do. Every later read fails with EIO, even after a rename. */
+  readonly spoil: (location: string) => void
+  /** Keeps the unsynced writes of a file readable, but never stores them, as Linux does after a failed fsync. */
+  readonly failSync: (location: string) => void
   readonly put: (location: string, content: Uint8Array) => void
 }
 
@@ -129,11 +139,35 @@ const syncLastChange = (inode: Inode): void => {
   last.isStored = true
 }
 
+const changeEntries = (entries: Map<string, Inode>, change: EntryChange): void => {
+  for (const [name, inode] of change)
+    if (inode === undefined) entries.delete(name)
+    else entries.set(name, inode)
+}
+
 const syncEntries = (directory: Directory, covered = directory.pending): void => {
   const stored = directory.pending.filter((each) => covered.includes(each))
-  for (const apply of stored) apply(directory.durable)
+  for (const each of stored) changeEntries(directory.durable, each)
   directory.pending = directory.pending.slice(stored.length)
 }
+
+/** Copies the directories with their pending changes. Contents are never modified, so both sides can share them. */
+const copyOf = (directories: ReadonlyMap<string, Directory>): Map<string, Directory> => {
+  const copies = new Map<Inode, Inode>()
+  const copyInode = (inode: Inode): Inode => {
+    const copy = copies.get(inode) ?? { ...inode, pending: inode.pending.map((each) => ({ ...each })) }
+    copies.set(inode, copy)
+    return copy
+  }
+  return mapValues(directories, ({ current, durable, pending }) => ({
+    current: mapValues(current, copyInode),
+    durable: mapValues(durable, copyInode),
+    pending: pending.map((change) => change.map(([name, inode]) => [name, inode && copyInode(inode)] as const)),
+  }))
+}
+
+const mapValues = <A, B>(map: ReadonlyMap<string, A>, convert: (value: A) => B): Map<string, B> =>
+  new Map([...map].map(([key, value]) => [key, convert(value)]))
 
 /** Creates a disk. It is empty unless it continues an earlier one. */
 export const makeDisk = (directories = new Map<string, Directory>()): SimulatedDisk => {
@@ -159,9 +193,9 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
     throw ioFailure('open', location, { code, message: 'no such directory' })
   }
 
-  const change = (directory: Directory, apply: (entries: Map<string, Inode>) => void): void => {
-    apply(directory.current)
-    directory.pending.push(apply)
+  const change = (directory: Directory, ...entries: EntryChange): void => {
+    changeEntries(directory.current, entries)
+    directory.pending.push(entries)
   }
 
   const inodeAt = (location: string): Inode | undefined =>
@@ -192,6 +226,8 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
       path: location,
       size: () => Promise.resolve(inode.current.length),
       read: (target, length, position) => {
+        if (inode.isUnreadable)
+          return Promise.reject(ioFailure('read', location, { code: 'EIO', message: 'bad sector' }))
         const part = inode.current.subarray(position, position + length)
         target.set(part)
         return Promise.resolve(part.length)
@@ -246,15 +282,23 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
         .flatMap(({ durable }) => [...durable.values()])
         .some(({ durable }) => Buffer.from(durable.buffer, durable.byteOffset, durable.length).includes(text)),
     read: (location) => inodeAt(location)?.current ?? new Uint8Array(0),
+    failSync: (location) => void inodeAt(location)?.pending.splice(0),
+    spoil: (location) => {
+      const inode = inodeAt(location)
+      if (inode === undefined) return
+      const content = new Uint8Array(inode.current.length)
+      Object.assign(inode, { current: content, durable: content, pending: [], isUnreadable: true })
+    },
     put: (location, content) => {
       const inode: Inode = { current: content, durable: content, pending: [] }
       const directory = directoryOf(path.dirname(location))
       directory.current.set(path.basename(location), inode)
       directory.durable.set(path.basename(location), inode)
       // An earlier change of this name must not undo the new file.
-      if (directory.pending.length > 0) change(directory, (entries) => entries.set(path.basename(location), inode))
+      if (directory.pending.length > 0) change(directory, [path.basename(location), inode])
     },
     nextProcess: () => makeDisk(directories),
+    copy: () => makeDisk(copyOf(directories)),
     restart: (survival) => {
       const inodes = new Map<Inode, Inode>()
       const survivor = (inode: Inode): Inode => {
@@ -264,17 +308,17 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
           const kept = isStored ? 1 : survival()
           return kept === 0 ? result : apply(result, kept)
         }, inode.durable)
-        const fresh: Inode = { current: content, durable: content, pending: [] }
+        const fresh: Inode = { ...inode, current: content, durable: content, pending: [] }
         inodes.set(inode, fresh)
         return fresh
       }
-      const survivors = [...directories].map(([name, directory]): [string, Directory] => {
+      const survivors = mapValues(directories, (directory): Directory => {
         const entries = new Map(directory.durable)
-        for (const apply of directory.pending) if (survival() !== 0) apply(entries)
-        const fresh = new Map([...entries].map(([file, inode]) => [file, survivor(inode)]))
-        return [name, { current: fresh, durable: new Map(fresh), pending: [] }]
+        for (const each of directory.pending) if (survival() !== 0) changeEntries(entries, each)
+        const fresh = mapValues(entries, survivor)
+        return { current: fresh, durable: new Map(fresh), pending: [] }
       })
-      return makeDisk(new Map(survivors))
+      return makeDisk(survivors)
     },
     list: (directory) =>
       perform('list', directory, () => [...directoryOf(directory).current.keys(), ...subdirectoriesOf(directory)]),
@@ -308,7 +352,7 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
           return file
         }
         const inode: Inode = { current: new Uint8Array(0), durable: new Uint8Array(0), pending: [] }
-        change(directoryOf(path.dirname(location)), (entries) => entries.set(path.basename(location), inode))
+        change(directoryOf(path.dirname(location)), [path.basename(location), inode])
         const file = fileOf(location, inode)
         return mode === 'createDurable' ? { ...file, ...withDurableWrites(file, file.syncLastWrite) } : file
       }),
@@ -319,18 +363,16 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
         refuseDirectory('rename', to)
         const [source, target] = [directoryOf(path.dirname(from)), directoryOf(path.dirname(to))]
         // Only a rename within one directory is atomic in a crash.
-        if (source !== target) change(source, (entries) => entries.delete(path.basename(from)))
-        change(target, (entries) => {
-          if (source === target) entries.delete(path.basename(from))
-          entries.set(path.basename(to), inode)
-        })
+        if (source === target) return change(target, [path.basename(from), undefined], [path.basename(to), inode])
+        change(source, [path.basename(from), undefined])
+        change(target, [path.basename(to), inode])
       }),
     remove: (location) =>
       perform('remove', location, () => {
         refuseDirectory('remove', location, 'ERR_FS_EISDIR')
         const directory = directories.get(path.dirname(location))
         if (directory === undefined || inodeAt(location) === undefined) return
-        change(directory, (entries) => entries.delete(path.basename(location)))
+        change(directory, [path.basename(location), undefined])
       }),
     syncDirectory: (directory) => beginSyncDirectory(directory)(),
     beginSyncDirectory,

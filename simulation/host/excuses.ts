@@ -103,7 +103,7 @@ export const excuses = {
     page: 'spec/clauses/state-machine.md',
     sentence: 'A replica that computes a different digest has diverged',
   },
-  // This hides a known bug from the copies of a disk. A real start after `tornSectors` reports it.
+  // This is a known bug. Only a schedule with the fault `tornSectors` reports it.
   tornBatch: {
     page: 'spec/clauses/recovery.md',
     sentence: 'an invalid record counts as damage (RECV-15) if it is complete, or if valid records follow it.',

@@ -20,6 +20,7 @@ interface Device {
   readonly written: Set<string>
   readonly noteSlowDisk: (forMs: number) => void
   readonly onOperation: ReadonlySet<() => void>
+  readonly onChange: (operation: string, path: string) => void
   readonly onMisuse: (what: string) => void
   readonly onHang: (path: string, waitedMs: number) => void
 }
@@ -64,7 +65,9 @@ export class ProcessFiles implements Files {
     const file = await this.perform(async () => {
       if (this.descriptors.size >= DESCRIPTORS) throw ioFailure('open', path, systemError('EMFILE', path))
       if (mode !== 'update') this.prepareEntry('open', path)
-      return this.disk.open(path, mode === 'createDurable' ? 'create' : mode)
+      const opened = await this.disk.open(path, mode === 'createDurable' ? 'create' : mode)
+      if (mode !== 'update') this.device.onChange('creates', path)
+      return opened
     })
     this.descriptors.set(file, mode)
     return this.wrap(file, mode)
@@ -75,12 +78,14 @@ export class ProcessFiles implements Files {
       this.prepareEntry('rename', from)
       await this.disk.rename(from, to)
       this.touch(to)
+      this.device.onChange('renames a file to', to)
     })
 
   readonly remove: Files['remove'] = (path) =>
-    this.perform(() => {
+    this.perform(async () => {
       this.checkLock('remove', path)
-      return this.disk.remove(path)
+      await this.disk.remove(path)
+      this.device.onChange('removes', path)
     })
 
   readonly syncDirectory: Files['syncDirectory'] = (directory) => {
@@ -89,7 +94,13 @@ export class ProcessFiles implements Files {
   }
 
   readonly readFile: Files['readFile'] = (path) =>
-    this.perform(async () => ((await this.stat(path)) === 'file' ? this.disk.read(path).slice() : fail('EISDIR', path)))
+    this.perform(async () => {
+      if ((await this.stat(path)) !== 'file') return fail('EISDIR', path)
+      const file = await this.disk.open(path, 'update')
+      const bytes = new Uint8Array(await file.size())
+      await file.read(bytes, bytes.length, 0).catch(() => fail('EIO', path))
+      return bytes
+    })
 
   readonly isDirectory: Files['isDirectory'] = (path) => this.perform(async () => (await this.stat(path)) !== 'file')
 
@@ -119,8 +130,7 @@ export class ProcessFiles implements Files {
       size: () => this.perform(ifOpen('stat', file.size)),
       read: (...request) => this.perform(ifOpen('read', () => read(...request))),
       write: (...request) => this.perform(ifOpen('write', () => this.write(file, ...request))),
-      truncate: (size) =>
-        this.perform(ifOpen('truncate', () => this.prepareSize(path, size).then(() => file.truncate(size)))),
+      truncate: (size) => this.perform(ifOpen('truncate', () => this.truncate(file, size))),
       sync: () => {
         const sync = file.beginSync()
         return this.durably(
@@ -188,9 +198,16 @@ export class ProcessFiles implements Files {
   private async write(file: File, source: Uint8Array, length: number, position: number): Promise<void> {
     this.touch(file.path)
     await this.prepareSize(file.path, position + length)
-    if (this.errorOn(file.path) !== 'ENOSPC') return file.write(within(source, length), length, position)
-    await file.write(source, this.loop.random.below(length), position)
-    throw this.noSpace('write', file.path)
+    const isFull = this.errorOn(file.path) === 'ENOSPC'
+    await file.write(within(source, length), isFull ? this.loop.random.below(length) : length, position)
+    this.device.onChange('writes to', file.path)
+    if (isFull) throw this.noSpace('write', file.path)
+  }
+
+  private async truncate(file: File, size: number): Promise<void> {
+    await this.prepareSize(file.path, size)
+    await file.truncate(size)
+    this.device.onChange('resizes', file.path)
   }
 
   /** Runs an fsync. It can fail on a full disk too, because a file system may allocate blocks only then. */

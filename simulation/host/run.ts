@@ -29,7 +29,7 @@ import { reportUnless, RunLog } from './run-log.js'
 import type { HostCommand, HostSchedule } from './schedule.js'
 import { showHostCommand, showServers } from './schedule.js'
 import type { HostPatch, Server } from './server.js'
-import { connectIdly } from './silent-connections.js'
+import { connectIdly, flood } from './silent-connections.js'
 import { readSlowly } from './slow-reader.js'
 import { Workload } from './workload.js'
 
@@ -181,6 +181,9 @@ class Runner {
         return awaitJoin(ensemble, command)
       case 'diverge':
         for (const server of ensemble.select([command.server])) await this.diverge(server)
+        return
+      case 'flood':
+        for (const server of ensemble.select([command.server])) await flood(ensemble, this.network, server)
         return
       case 'check':
         for (const server of ensemble.servers) connectIdly(ensemble, this.network, server)

@@ -69,6 +69,8 @@ export type HostCommand =
   | { readonly kind: 'check'; readonly orStartAll?: true }
   /** A new client pipelines reads with large responses, and leaves them unread for `ms`. */
   | { readonly kind: 'readSlowly'; readonly ms: number }
+  /** Opens more connections to each port of a server than it allows for one address, and soon closes them. */
+  | { readonly kind: 'flood'; readonly server: ServerId }
   /** Isolates the leader until `heal`. Its client then sends `count` writes, which it must truncate later. */
   | { readonly kind: 'isolateLeader'; readonly count: number }
   /** Aims the next fault at the synchronization of a server that has just started. */
@@ -102,7 +104,7 @@ export type HostCommand =
     }
 
 /** A join advances by the disk operations after recovery, and by the bytes that arrive on a quorum connection. */
-type JoinUnit = 'disk operation' | 'byte'
+export type JoinUnit = 'disk operation' | 'byte'
 
 /** The damage to one file. A *family* of files shares the name before the first dot. */
 export interface Damage {
@@ -123,6 +125,7 @@ export const DAMAGE_FAULTS = {
   empty: 'emptiedFile',
   delete: 'deletedFile',
   flip: 'flippedBit',
+  spoil: 'unreadableFile',
 } as const
 
 const when = (condition: unknown, fault: AnyFault): readonly AnyFault[] => (condition ? [fault] : [])
@@ -138,6 +141,8 @@ export const faultsOf = (command: HostCommand): readonly AnyFault[] => {
       return []
     case 'isolateLeader':
       return ['isolation']
+    case 'flood':
+      return ['flood']
     case 'pauseUntilTimer':
       return ['pause']
     case 'failFile':
@@ -224,6 +229,8 @@ export const showHostCommand = (command: HostCommand): string => {
       return `pause server ${command.server} until its first timer after ${command.ms} ms`
     case 'failFile':
       return `server ${command.server} has no space for files named *${command.part}*`
+    case 'flood':
+      return `flood the ports of server ${command.server} with connections`
     case 'diverge':
       return `change the tree in the memory of server ${command.server}`
     case 'slowDns':
@@ -286,7 +293,7 @@ const listOf = <A>(codec: t.Type<A>, name: string) =>
   t.refinement(t.readonlyArray(codec), ({ length }) => length > 0, `a list of one or more ${name}`)
 
 const damage = record<Damage>('a damaged file', {
-  how: oneOf('zero', 'shorten', 'empty', 'delete', 'flip'),
+  how: oneOf('zero', 'shorten', 'empty', 'delete', 'flip', 'spoil'),
   family: optional(t.union([textUpTo(100), number], 'a name or a number')),
   age: positive,
   permille: optional(wholeNumber(0, 999)),
@@ -303,6 +310,7 @@ export const hostCommand = taggedUnion<HostCommand, 'kind'>('a command', 'kind',
   awaitJoin: { server, count: wholeNumber(1, MAX_NUMBER), unit: oneOf('disk operation', 'byte') },
   failFile: { server, part: textUpTo(100) },
   diverge: { server },
+  flood: { server },
   advance: { ms: number },
   start: { group: listOf(server, 'servers') },
   stop: { group: listOf(server, 'servers'), how: optional(oneOf('kill', 'powerCut')), operations: positive },

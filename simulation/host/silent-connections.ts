@@ -29,3 +29,17 @@ export const connectIdly = ({ log, loop }: Ensemble, network: Network, { id, mac
     socket.on('error', () => undefined)
   }
 }
+
+/** Exceeds `maxClientCnxns`, and the limit on peers that have not identified themselves. */
+const FLOOD_CONNECTIONS = 70
+const FLOOD_MS = 200
+
+/** Fills every port of a server with silent connections, and then closes them. */
+export const flood = async ({ loop }: Ensemble, network: Network, { machine }: Server): Promise<void> => {
+  const sockets = Object.values(PORTS).flatMap((port) =>
+    Array.from({ length: FLOOD_CONNECTIONS }, () => network.dial({ host: machine.node.ip, port })),
+  )
+  for (const socket of sockets) socket.on('error', () => undefined)
+  await loop.sleep(FLOOD_MS)
+  for (const socket of sockets) socket.destroy()
+}

@@ -12,7 +12,7 @@ import { safeSessionTimeoutMs } from '../../src/server/lease.js'
 import { SUPERBLOCK } from '../../src/shell/storage/names.js'
 import { zooCfgOf } from '../host/installation.js'
 import { FREQUENT_PURGES } from '../host/promises.js'
-import type { Damage, HostCommand, HostSchedule } from '../host/schedule.js'
+import type { Damage, HostCommand, HostSchedule, JoinUnit } from '../host/schedule.js'
 import { DAMAGE_FAULTS, faultsOf, hostCommand, hostSchedule } from '../host/schedule.js'
 import { SMALL_LIMITS } from '../host/small-limits.js'
 import type { AnyFault } from '../world/faults.js'
@@ -46,7 +46,7 @@ export const hostSchedules = ({ voters, observers, faults }: HostConstraints): f
   )
 
 /** More rounds would reach older ensembles, but fewer try more settings and limits per minute. */
-const ROUNDS = 4
+const ROUNDS = 3
 
 type Enabled = ReadonlySet<AnyFault>
 
@@ -63,17 +63,18 @@ const COMMON: readonly AnyFault[] = [
   ...(['liveDamage', 'multipleDamage', 'oldFileDamage', 'drop'] as const),
   // Drills and troubled joins aim these at paths that random timing rarely reaches.
   ...(['isolation', 'pause', 'full', 'slowDisk', 'reset', 'failingDns', 'divergence'] as const),
+  ...(['ioError', 'emptyDisk', 'flood'] as const),
 ]
 /**
- * These faults have their chance divided by this number. They last for the rest of a run, need long waits, or erase all
- * traces of other damage.
+ * These faults have their chance divided by this number. They last for the rest of a run, need long waits, erase all
+ * traces of other damage, or end the search with a known bug.
  */
 const RARITY: Partial<Readonly<Record<AnyFault, number>>> = {
   distantServer: 4,
   busyLink: 2,
   firewall: 16,
+  tornSectors: 8,
   foreignDisk: 4,
-  emptyDisk: 4,
 }
 /** Locks are at risk only when these faults strike, and late heartbeats matter only to short sessions. */
 const COMPANIONS: Partial<Readonly<Record<AnyFault, readonly AnyFault[]>>> = {
@@ -140,26 +141,29 @@ const timings: fc.Arbitrary<string> = weighted(
 const SETTINGS: readonly (readonly string[])[] = [
   ['', 'snapCount=5', 'snapCount=20', 'snapCount=50', 'snapCount=70', 'snapCount=70 snapSizeLimitInKb=64'],
   ['', 'commitLogCount=1', 'commitLogCount=1', 'commitLogCount=2', 'commitLogCount=10'],
-  ['', 'snapshotSizeFactor=1', 'snapshotSizeFactor=1', 'snapshotSizeFactor=1'],
+  ['', 'snapshotSizeFactor=-1', 'snapshotSizeFactor=1', 'snapshotSizeFactor=1', 'snapshotSizeFactor=1'],
   ['', '', 'autopurge.purgeInterval=0', `autopurge.purgeInterval=${FREQUENT_PURGES}`],
   ['', '', '', 'preAllocSize=0'],
   ['', '', '', 'snapshot.compression.method=gz'],
-  ['', '', '', 'dataLogDir=/log'],
+  ['', 'dataLogDir=/log'],
   ['', '', '', 'globalOutstandingLimit=2'],
 ]
 
 /** Shrinks few, half or all of the limits. Some paths need several small limits, and a small one can block others. */
-const smallLimits: fc.Arbitrary<Partial<Setup>> = fc
-  .constantFrom(4, 2, 2, 1)
-  .chain((oneIn) =>
-    subset(
-      Object.entries(SMALL_LIMITS).map(([name, values]) => [
-        oneIn,
-        fc.tuple(fc.constant(name), fc.constantFrom<number>(...values)),
-      ]),
-    ),
-  )
-  .map((pairs) => ({ limits: Object.fromEntries(pairs) }))
+const smallLimits = (voters: number | undefined): fc.Arbitrary<Partial<Setup>> =>
+  fc
+    .constantFrom(4, 2, 2, 1)
+    .chain((oneIn) =>
+      subset(
+        Object.entries(SMALL_LIMITS).map(([name, values]) => [
+          oneIn,
+          fc.tuple(fc.constant(name), fc.constantFrom<number>(...values)),
+        ]),
+      ),
+    )
+    // With a small window, the recovery of a lone voter is outside the theorem (proofs/README.md).
+    .map((pairs) => pairs.filter(([name]) => voters !== 1 || name !== 'windowBytes'))
+    .map((pairs) => ({ limits: Object.fromEntries(pairs) }))
 
 const setups = (voters: number | undefined, observers: number, enabled: Enabled): fc.Arbitrary<Setup> => {
   const reconfiguration = enabled.has('reconfigure') ? [] : [['', 'reconfigEnabled=false', 'reconfigEnabled=false']]
@@ -175,7 +179,9 @@ const setups = (voters: number | undefined, observers: number, enabled: Enabled)
     [enabled.has('tornSectors') ? { tearsSectors: true } : {}],
     [{}, {}, {}, { memoryKiB: 16_384 }],
     // Damage ends the check of refinement. About one schedule in 25 has that check.
-    DAMAGE.some((name) => enabled.has(name) && !COMMON.includes(name)) ? [{}] : [{}, {}, { checksRefinement: true }],
+    DAMAGE.some((name) => enabled.has(name) && !COMMON.includes(name))
+      ? [{}]
+      : [{}, {}, {}, { checksRefinement: true }],
   ]
   const required = objects(
     { level: 'host' },
@@ -186,7 +192,7 @@ const setups = (voters: number | undefined, observers: number, enabled: Enabled)
       settings: settings.map((all) => all.filter((pairs) => pairs !== '')),
     },
   )
-  const limited = merged(required, weighted([1, fc.constant({})], [2, smallLimits]))
+  const limited = merged(required, weighted([1, fc.constant({})], [3, smallLimits(voters)]))
   return options.reduce<fc.Arbitrary<Setup>>((setup, each) => merged(setup, fc.constantFrom(...each)), limited)
 }
 
@@ -206,7 +212,7 @@ interface Cast {
 /** Returns the size of the largest minority. */
 const minorityOf = (voters: number): number => (voters - 1) >> 1
 
-/** Generates the cast of each round. The victims may change halfway, because a repaired server counts as intact. */
+/** Generates the cast of each round. The victims may change once, because a repaired server counts as intact. */
 const casts = (setup: Setup, enabled: Enabled): fc.Arbitrary<readonly Cast[]> => {
   const { voters, observers, joiners = 0 } = setup
   const zooCfg = zooCfgOf(setup)
@@ -218,7 +224,7 @@ const casts = (setup: Setup, enabled: Enabled): fc.Arbitrary<readonly Cast[]> =>
     { victims: fc.shuffledSubarray(servers.slice(0, voters), sizes) },
   )
   return fc
-    .tuple(cast, cast, fc.constantFrom(ROUNDS, ROUNDS / 2))
+    .tuple(cast, cast, fc.constantFrom(ROUNDS, ROUNDS - 1))
     .map(([first, second, change]) => Array.from({ length: ROUNDS }, (_, index) => (index < change ? first : second)))
 }
 
@@ -256,7 +262,7 @@ const sometimes = (percent: number, ...steps: readonly HostSteps[]) =>
 const wait = (...choices: readonly number[]) => objects({ kind: 'advance' }, { ms: fc.constantFrom(...choices) })
 
 /** Most writes are small beside the first one, so that a DIFF from disk is smaller than a snapshot. */
-const firstWrite = sometimes(85, { kind: 'write', count: 40, bytes: 600 })
+const firstWrite = sometimes(85, { kind: 'write', count: 12, bytes: 2000 })
 const sizes = {
   count: fc.constantFrom(1, 3, 8, 16),
   bytes: weighted([9, fc.constantFrom(1, 100)], [1, fc.constant(3000)]),
@@ -299,9 +305,9 @@ const round = (cast: Cast, absent: readonly ServerId[]): HostSteps => {
     sometimes(15, start, sometimes(50, wait(200, 220, 250)), stopSome(true)),
     [start, { kind: 'check', orStartAll: true }, write],
     // The absent servers miss more than one epoch.
-    sometimes(55, stopSome(false), start, write),
+    sometimes(35, stopSome(false), start, write),
     [sometimes(30, roam, wait(100)), sometimes(10, slowRead)],
-    [sometimes(80, disturbance(cast)), sometimes(35, troubledJoin(cast)), sometimes(60, drill(cast))],
+    [sometimes(80, disturbance(cast)), sometimes(65, troubledJoin(cast)), drill(cast), sometimes(25, drill(cast))],
     victims.map((server) => sometimes(80, { kind: 'repair', server })),
     // A server records its progress every second.
     sometimes(60, wait(1200)),
@@ -323,7 +329,7 @@ const stop = ({ enabled }: Cast, group: readonly ServerId[], isTimed = false): H
 const damage = ({ enabled, servers, victims }: Cast, isLive: boolean): HostSteps => {
   const server = fc.constantFrom(...victims)
   const weightOf = (name: AnyFault, weight: number): number => (enabled.has(name) ? weight : 0)
-  const kinds = (['zero', 'shorten', 'empty', 'delete', 'flip'] as const).filter((how) =>
+  const kinds = (['zero', 'shorten', 'empty', 'delete', 'flip', 'spoil'] as const).filter((how) =>
     enabled.has(DAMAGE_FAULTS[how]),
   )
   const permille = fc.oneof(fc.nat(999), between(700, 999), fc.nat(7))
@@ -353,8 +359,8 @@ const damage = ({ enabled, servers, victims }: Cast, isLive: boolean): HostSteps
     )
   const timing = fc.constant(isLive ? { isLive } : {})
   return weighted<readonly HostCommand[]>(
-    [1, all([])],
-    [weightOf('emptyDisk', isLive ? 0 : 30), all(objects({ kind: 'replaceData' }, { server }))],
+    [kinds.length > 0 ? 1 : 12, all([])],
+    [weightOf('emptyDisk', isLive ? 0 : 4), all(objects({ kind: 'replaceData' }, { server }))],
     [
       weightOf('foreignDisk', isLive ? 0 : 30),
       either(
@@ -387,6 +393,11 @@ const disturbance = (cast: Cast): HostSteps => {
   const longMs = (4 * syncLimit + 8) * tickMs
   const targets = targetsOf({ servers: servers.length, clients: 1 })
   const { server } = targets
+  const idleFailover: HostSteps = [
+    wait(FIREWALL_IDLE_MS + 5000),
+    server.chain((id) => all(stop(cast, [id]))),
+    { kind: 'check' },
+  ]
   const damageSoon: HostSteps = [wait(1, 5, 20, 300), damage(cast, false), { kind: 'start', group: cast.victims }]
   const choices: readonly (readonly [AnyFault, HostSteps])[] = [
     ...SHARED.map(
@@ -400,8 +411,8 @@ const disturbance = (cast: Cast): HostSteps => {
       'failingDns',
       [{ kind: 'failDns' }, server.chain((id) => all([stop(cast, [id]), { kind: 'start', group: [id] }]))],
     ],
-    ['firewall', [wait(FIREWALL_IDLE_MS + 5000), server.chain((id) => all(stop(cast, [id]))), { kind: 'check' }]],
     // A choice that is listed several times is taken more often.
+    ...[1, 2, 3, 4].map(() => ['firewall', idleFailover] as const),
     ...[1, 2].map(() => ['busyLink', [congestion(server), wait(longMs, 2 * longMs)]] as const),
     ...[1, 2, 3].map(() => ['shortSession', server.chain((id) => all(isolation(cast, id, longMs)))] as const),
     ...[1, 2, 3].map(() => ['reconfigure', [reconfiguration(cast), sometimes(50, damageSoon)]] as const),
@@ -428,38 +439,47 @@ const troubledJoin = (cast: Cast): HostSteps => {
   const { enabled, servers, syncLimit, tickMs } = cast
   return fc.constantFrom(...servers).chain((server) => {
     const others = servers.filter((id) => id !== server)
+    const start: HostCommand = { kind: 'start', group: [server] }
+    const reset: HostSteps = others.map((second) => ({ kind: 'reset', first: server, second }))
     const choices: readonly (readonly [AnyFault, HostSteps])[] = [
-      ['reset', others.map((second) => ({ kind: 'reset', first: server, second }))],
+      ['reset', reset],
       ['slowDisk', objects({ kind: 'slowDisk', server }, { factor: fc.constantFrom(300, 5000, 50_000) })],
       ['full', { kind: 'failDisk', server, error: 'ENOSPC' }],
+      ['full', objects({ kind: 'failFile', server }, { part: fc.constantFrom('install', 'Epoch') })],
+      ['ioError', { kind: 'failDisk', server, error: 'EIO' }],
       ['isolation', { kind: 'isolate', server }],
-      [
-        'shutdown',
-        [
-          { kind: 'stop', group: [server] },
-          { kind: 'start', group: [server] },
-        ],
-      ],
+      ['shutdown', [{ kind: 'stop', group: [server] }, start]],
     ]
     const faults = choices.filter(([name]) => enabled.has(name)).map(([, steps]) => steps)
     if (faults.length === 0) return all([])
+    const after = (unit: JoinUnit, count: fc.Arbitrary<number>) =>
+      objects({ kind: 'awaitJoin', server, unit }, { count })
     const aim = either(
-      objects(
-        { kind: 'awaitJoin', server, unit: 'disk operation' },
-        { count: fc.oneof(between(1, 8), between(1, 40)) },
-      ),
-      objects({ kind: 'awaitJoin', server, unit: 'byte' }, { count: fc.constantFrom(200, 2000, 2000) }),
+      after('disk operation', fc.oneof(between(1, 8), between(1, 40))),
+      after('byte', fc.constantFrom(200, 2000)),
     )
+    /** Slow disks keep proposals outstanding, so that the server receives them while it synchronizes. */
+    const proposals: HostSteps = [others.map((id) => ({ kind: 'slowDisk', server: id, factor: 50 })), load]
+    /** An empty server always receives a snapshot, so its first transfer can fail too. */
+    const failedTransfer: HostSteps = [
+      { kind: 'replaceData', server },
+      either(
+        [start, after('byte', fc.constant(2000)), reset],
+        [{ kind: 'failFile', server, part: 'receiving' }, start, wait(500)],
+      ),
+    ]
     return either(...faults).chain((injected) =>
       all([
-        [stop(cast, [server]), { kind: 'start', group: others }, write, { kind: 'start', group: [server] }],
-        [sometimes(50, load), aim, injected],
+        [stop(cast, [server]), { kind: 'start', group: others }, write, sometimes(60, proposals)],
+        [either(start, start, failedTransfer), aim, injected],
         [wait(10, injected.some(({ kind }) => kind === 'slowDisk') ? 10 * syncLimit * tickMs : tickMs)],
-        [{ kind: 'heal' }, injected.flatMap(repairs), { kind: 'check' }],
+        [{ kind: 'heal' }, repairAll(cast), { kind: 'check' }],
       ]),
     )
   })
 }
+
+const repairAll = ({ servers }: Cast): HostSteps => servers.map((server) => ({ kind: 'repair', server }))
 
 /** Starts all servers, and repeats one kind of fault. Some bugs show only the second time within a process. */
 const drill = (cast: Cast): HostSteps => {
@@ -487,6 +507,11 @@ const drill = (cast: Cast): HostSteps => {
   const repeat = (count: number, steps: HostSteps): HostSteps => Array.from({ length: count }, () => steps)
   const ms = between((syncLimit - 1) * tickMs, syncLimit * tickMs)
   const briefPause = onOne((server) => objects({ kind: 'pauseUntilTimer', server }, { ms }))
+  /** All servers freeze together, as they do if they share a host. */
+  const commonPause: HostSteps = [
+    servers.map((server) => ({ kind: 'pause', server, ms: (syncLimit + 2) * tickMs })),
+    wait((syncLimit + 4) * tickMs),
+  ]
   /** Only the work in the background meets this error, so the server usually survives it. */
   const fileError = onOne((server) => [
     objects({ kind: 'failFile', server }, { part: fc.constantFrom('snapshot', 'snapshot', SUPERBLOCK) }),
@@ -503,6 +528,16 @@ const drill = (cast: Cast): HostSteps => {
     [objects({ kind: 'isolateLeader' }, { count: fc.constantFrom(1, 3, 8) }), failover],
     [sometimes(20, write), { kind: 'heal' }, failover, { kind: 'check' }],
   ]
+  /** Slow disks fill the backlogs, so servers hold requests back while their clients move. */
+  const overload: HostSteps = [
+    servers.map((server) => objects({ kind: 'slowDisk', server }, { factor: fc.constantFrom(10, 30) })),
+    [roam, roam, roam, wait(20, 100), { kind: 'write', count: 16, bytes: 100, isBackground: true }, wait(1000)],
+    repairAll(cast),
+  ]
+  /** The server must report the stall after 5 s, and must exit after 30 s. */
+  const hang = onOne((server) => [
+    [{ kind: 'slowDisk', server, factor: 500_000 }, load, wait(10_000, 35_000), { kind: 'repair', server }],
+  ])
   const slowDns = objects({ kind: 'slowDns' }, { ms: fc.constantFrom(100, 1000, 5000, 10_000) })
   const dnsOutage = (fault: HostSteps, meanwhile: HostSteps) =>
     onOne((server) => [fault, stop(cast, [server]), start(server), meanwhile, { kind: 'heal' }, { kind: 'check' }])
@@ -510,8 +545,11 @@ const drill = (cast: Cast): HostSteps => {
     ['shutdown', rollingRestart],
     ['crashAtEffect', stalls],
     ['crash', reboots],
-    ['pause', repeat(3, [briefPause, wait((syncLimit + 1) * tickMs)])],
+    ['pause', [repeat(3, [briefPause, wait((syncLimit + 1) * tickMs)]), commonPause]],
     ['full', fileError],
+    ['slowDisk', overload],
+    ['slowDisk', hang],
+    ['flood', onOne((server) => [load, repeat(2, { kind: 'flood', server })])],
     ['failingDns', dnsOutage({ kind: 'failDns' }, wait(100, 1500))],
     ['slowDns', dnsOutage(slowDns, { kind: 'check' })],
     // A choice that is listed twice is taken more often.

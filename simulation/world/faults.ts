@@ -15,10 +15,10 @@ export const hostFaultGroups = {
   network: ['slowDns', 'failingDns', 'distantServer', 'busyLink', 'firewall'],
   process: ['shutdown', 'kill'],
   disk: ['steadySlowDisk', 'tornSectors'],
-  clients: ['shortSession'],
+  clients: ['shortSession', 'flood'],
   damage: [
-    ...(['zeroedBlock', 'shortenedFile', 'emptiedFile', 'deletedFile', 'flippedBit', 'foreignDisk'] as const),
-    ...(['liveDamage', 'multipleDamage', 'oldFileDamage', 'configurationDamage', 'divergence'] as const),
+    ...(['zeroedBlock', 'shortenedFile', 'emptiedFile', 'deletedFile', 'flippedBit', 'unreadableFile'] as const),
+    ...(['liveDamage', 'multipleDamage', 'oldFileDamage', 'configurationDamage', 'foreignDisk', 'divergence'] as const),
   ],
 } as const
 

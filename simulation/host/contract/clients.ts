@@ -6,12 +6,13 @@ import type { ServerEffect } from '../../../src/server/effect.js'
 import type { ConnectionId } from '../../../src/server/event.js'
 import { encodeClientMessage, encodeConnectRequest } from '../../../src/wire/client.js'
 import { Writer } from '../../../src/wire/jute.js'
-import { PORTS } from '../installation.js'
+import { PORTS, zooCfgOf } from '../installation.js'
 import type { HostHooks, HostStep } from '../observe.js'
 import type { TcpSocket } from '../tcp-socket.js'
 import type { Context } from './context.js'
 
 const LENGTH_BYTES = 4
+const DEFAULT_MAX_CLIENTS = 60
 /** One in this many new connections checks that the server has forgotten the closed ones. */
 const COUNT_INTERVAL = 8
 
@@ -51,7 +52,8 @@ export class ClientCheck implements HostHooks {
   constructor(private readonly context: Context) {}
 
   opened(_: number, socket: TcpSocket): void {
-    if (socket.port !== PORTS.client || socket.destroyed) return
+    if (socket.port !== PORTS.client) return
+    if (socket.destroyed) return this.checkRefusal()
     const { clients, obligations, report, server } = this.context
     const [id, client] = [(this.accepted += 1), new Client(socket)]
     this.clients.set(id, client)
@@ -73,6 +75,13 @@ export class ClientCheck implements HostHooks {
     })
     const count = id % COUNT_INTERVAL === 0 ? (server.view?.().connectionCount ?? 0) : 0
     if (count > this.open) report('CLIENT-PORT', `keeps ${count} client connections, but only ${this.open} are open`)
+  }
+
+  /** A server may refuse a connection only at its limit for one address, which all clients share. */
+  private checkRefusal(): void {
+    const { ensemble, report } = this.context
+    const limit = Number(zooCfgOf(ensemble.schedule)['maxClientCnxns'] ?? DEFAULT_MAX_CLIENTS) || Infinity
+    if (this.open < limit) report('CLIENT-PORT', `refuses a client, although it has only ${this.open}`)
   }
 
   beforeEffects({ event }: HostStep): void {

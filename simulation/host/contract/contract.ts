@@ -34,7 +34,7 @@ export const checkContract = (ensemble: Ensemble, clients: Node): HostHooks => {
   const contextOf = (server: Server): Context => {
     const report = (clause: string, what: string): void => ensemble.log.report(clause, `server ${server.id} ${what}`)
     const context = { ...shared, server, report, promised: newDisk(shared.logs), knownDamages: 0 }
-    server.machine.onOperation.add(() => copies.afterOperation(context))
+    server.machine.onChange = (operation, path) => copies.afterChange(context, operation, path)
     return context
   }
   const contexts = new Map(ensemble.servers.map((server) => [server.id, contextOf(server)]))

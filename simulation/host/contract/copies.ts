@@ -24,11 +24,7 @@ import { type Context, harmOf, isTampered } from './context.js'
 import type { Harm, PromisedDisk, Recovered } from './promised-disk.js'
 import { diskOf, findBrokenPromise } from './promised-disk.js'
 
-/** The n-th moment of a kind is tested with a chance of one in n times this number, so rare kinds get most copies. */
-const RARITY = { report: 1, operation: 6 }
-/** Operations are of the same kind if their numbers since the last report agree modulo this number. */
-const OPERATION_KINDS = 48
-
+const APPENDS_PER_COPY = 20
 /** A typical recovery makes about this many disk operations. */
 const RECOVERY_OPERATIONS = 40
 
@@ -39,18 +35,22 @@ interface Copy {
   readonly harm: Harm
   /** A loss must reach this zxid, because the files show it (RECV-15.2). */
   readonly evidence: Zxids.Zxid
+  /** True if the known bug `tornBatch` is excused. A schedule with the fault `tornSectors` reports it. */
   readonly mayBeTorn: boolean
   readonly mayHaveForgottenVoters: boolean
   /** What has happened to the copy, in order. */
   readonly faults: readonly string[]
 }
 
+/** A copy after its recovery and another power cut. */
+interface Restarted extends Copy {
+  readonly hasLostChanges: boolean
+}
+
 export class Copies {
   private readonly random: Random
   /** The number of moments of each kind so far. */
   private readonly counts = new Map<string, number>()
-  /** The number of each server's disk operations at its last report. */
-  private readonly reportedAt = new Map<Context, number>()
   /** The parsed configurations by the content of their files. Parsing is slower than most recoveries. */
   private readonly configurations = new Map<string, Awaited<ReturnType<typeof readStartConfiguration>>>()
 
@@ -60,46 +60,51 @@ export class Copies {
 
   /** Call when storage has reported a write, or the recovered state, as durable. */
   afterReport(context: Context, what: string): void {
-    this.reportedAt.set(context, context.server.machine.disk.operations())
-    if (this.isChosen(context, what, RARITY.report)) this.recover(context, `reports ${what} as durable`, 'unsynced')
+    this.sample(context, what, `reports ${what} as durable`, ['unsynced'])
   }
 
-  /** Call after each disk operation. */
-  afterOperation(context: Context): void {
-    const { promised, server } = context
-    const number = (server.machine.disk.operations() - (this.reportedAt.get(context) ?? 0)) % OPERATION_KINDS
-    const work = promised.unsynced[0]?.write.kind ?? 'nothing'
-    const kind = `${work} ${promised.durable.loss === undefined} ${number}`
-    if (!this.isChosen(context, kind, RARITY.operation)) return
-    const cut = pick(this.random, ['unsynced', 'writes', 'writes', 'sectors', 'damage', 'damage', 'damage'] as const)
-    this.recover(context, `uses its disk with ${work} pending`, cut)
+  /** Call after each change to the disk. Reads and fsyncs add nothing to the states that a power cut can leave. */
+  afterChange(context: Context, operation: string, path: string): void {
+    const what = `${operation} ${nameOf(path)}`
+    const { durable, unsynced } = context.promised
+    const work = unsynced[0]?.write.kind ?? 'Append'
+    const kind = `${what.replaceAll(/[.-][\da-f]+\b/g, '')} ${work} ${durable.loss === undefined}`
+    this.sample(context, kind, what, ['kill', 'kill', 'writes', 'writes', 'sectors'])
+    // An append can tear in many ways, so appends never stop being tested.
+    if (what.startsWith('writes to log.') && isPredictable(context) && this.random.below(APPENDS_PER_COPY) === 0)
+      this.recover(context, what, pick(this.random, ['writes', 'sectors', 'sectors', 'failure', 'failure']))
   }
 
-  private isChosen(context: Context, kind: string, rarity: number): boolean {
-    if (isTampered(context) || context.server.needsOperator) return false
-    const count = (this.counts.get(kind) ?? 0) + 1
-    this.counts.set(kind, count)
-    return this.random.below(rarity * count) === 0
+  /** Tests the first moment of each kind, and ever fewer of the later ones, so that no rare step goes untested. */
+  private sample(context: Context, kind: string, moment: string, cuts: readonly [Cut, ...Cut[]]): void {
+    if (!isPredictable(context)) return
+    const earlier = this.counts.get(kind) ?? 0
+    this.counts.set(kind, earlier + 1)
+    if (this.random.below(1 + 3 * earlier) === 0) this.recover(context, moment, pick(this.random, cuts))
+    // Damage matters most once the server has a history, so it does not favor the first moments as much.
+    if (this.random.below(12 + 2 * earlier) === 0) this.recover(context, moment, 'damage')
   }
 
   /** Copies the disk now, and checks the copy in the background. */
-  private recover(context: Context, moment: string, cut: keyof typeof SURVIVALS): void {
+  private recover(context: Context, moment: string, cut: Cut): void {
     const { ensemble, promised, server } = context
-    const disk = server.machine.disk.restart(SURVIVALS[cut](this.random.below(2 ** 32)))
+    const disk = CUTS[cut](server.machine.disk, this.random.below(2 ** 32))
     const copy: Copy = {
       disk,
       promised,
       harm: harmOf(context),
       evidence: Zxids.ZERO,
-      mayBeTorn: cut === 'sectors',
+      mayBeTorn: cut === 'sectors' && ensemble.schedule.tearsSectors !== true,
       mayHaveForgottenVoters: server.mayHaveForgottenVoters,
-      faults: [`a power cut that ${describeChanges(server.machine.disk, disk)}`],
+      faults: [EXITS[cut] ?? describeCut(server.machine.disk, disk)],
     }
     const check = async (): Promise<void> => {
       const first = cut === 'damage' ? await this.damage(context, copy) : copy
       const repaired = await this.check(context, moment, await this.interrupt(context, first))
-      // The second start finds the files that the first has left, and must not forget a loss.
-      if (repaired?.promised.durable.loss !== undefined && first !== copy)
+      if (repaired === undefined) return
+      // The second start must find what the first has found, and must not forget a loss.
+      if (cut in EXITS && repaired.hasLostChanges) await this.check(context, moment, repaired)
+      else if (repaired.promised.durable.loss !== undefined && first !== copy)
         await this.check(context, moment, this.random.below(2) === 0 ? repaired : await this.damage(context, repaired))
     }
     ensemble.loop.schedule(ensemble.loop.main, 0, () => void check())
@@ -114,7 +119,7 @@ export class Copies {
     const newestLog = paths.find((path) => nameOf(path) === newest)
     const path = (random.below(3) === 0 ? newestLog : undefined) ?? paths[random.below(paths.length)]
     if (path === undefined) return copy
-    const how = pick(random, ['flip', 'flip', 'flip', 'zero', 'shorten', 'shorten', 'empty', 'delete'] as const)
+    const how = pick(random, DAMAGES)
     const change = planDamage(disk, path, { how, permille: 999 - random.below(pick(random, [1000, 1000, 20])) })
     if (isAlone(ensemble) && ensemble.log.excuse('damagedMajority')) return copy
     const isUndetectable = excuseForLog(disk, change, superblockOf(disk)?.committed) !== undefined
@@ -124,7 +129,9 @@ export class Copies {
     const harm = nameOf(path) === SUPERBLOCK || copy.harm === 'Damage' ? 'Damage' : 'Flaw'
     // Files that the server is about to replace are no evidence, and neither are those of an incomplete history.
     const isGrowing = copy.promised.unsynced.every(({ write }) => !['Snapshot', 'Truncate'].includes(write.kind))
-    const evidence = copy.harm === 'None' && isGrowing ? evidenceOf(disk) : Zxids.ZERO
+    // A server cannot know how much an unreadable file held, so it must assume the worst.
+    const hidden = how === 'spoil' ? copy.promised.durable.log.zxid : Zxids.ZERO
+    const evidence = copy.harm === 'None' && isGrowing ? Zxids.max(evidenceOf(disk), hidden) : Zxids.ZERO
     return { ...copy, harm, evidence, faults: [...copy.faults, fault] }
   }
 
@@ -140,7 +147,7 @@ export class Copies {
   }
 
   /** Recovers the copy, and reports a broken promise. Otherwise, returns the copy after another power cut. */
-  private async check(context: Context, moment: string, copy: Copy): Promise<Copy | undefined> {
+  private async check(context: Context, moment: string, copy: Copy): Promise<Restarted | undefined> {
     const { ensemble, logs, report } = context
     const { disk, evidence, faults, harm, promised } = copy
     const fail = (problem: string, clause = 'RECOVERABLE'): undefined =>
@@ -159,10 +166,21 @@ export class Copies {
     }
     const { loss } = result.durable
     if (loss?.kind === 'Bounded' && Zxids.isBefore(loss.upTo, evidence))
-      return fail(`a loss up to ${Zxids.show(loss.upTo)}, although its files show ${Zxids.show(evidence)}`, 'RECV-15')
+      return fail(
+        `a loss up to ${Zxids.show(loss.upTo)}, although its files may reach ${Zxids.show(evidence)}`,
+        'RECV-15',
+      )
     const durable = diskOf(logs, result) ?? promised.durable
-    const next = { disk: disk.restart(loseUnsynced), promised: { durable, unsynced: [] } }
-    return { ...copy, ...next, harm: 'Flaw', faults: [...faults, 'a start and a power cut'] }
+    const next = disk.restart(loseUnsynced)
+    return {
+      ...copy,
+      disk: next,
+      promised: { durable, unsynced: [] },
+      // Recovery has replaced a damaged superblock.
+      harm: harm === 'Damage' ? 'Flaw' : harm,
+      faults: [...faults, 'a start', describeCut(disk, next)],
+      hasLostChanges: changesOf(disk, next).length > 0,
+    }
   }
 
   /** Runs the start of a server until it would open its ports. Returns its state, or why it refuses to start. */
@@ -183,7 +201,29 @@ export class Copies {
   }
 }
 
-const SURVIVALS = { unsynced: () => loseUnsynced, damage: () => loseUnsynced, writes: keepSome, sectors: keepSectors }
+/** The ways to stop a copy. */
+const CUTS = {
+  kill: (disk) => disk.copy(),
+  failure: (disk) => {
+    const copy = disk.copy()
+    for (const path of copy.paths()) if (nameOf(path).startsWith('log.')) copy.failSync(path)
+    return copy
+  },
+  unsynced: (disk) => disk.restart(loseUnsynced),
+  damage: (disk) => disk.restart(loseUnsynced),
+  writes: (disk, seed) => disk.restart(keepSome(seed)),
+  sectors: (disk, seed) => disk.restart(keepSectors(seed)),
+} satisfies Record<string, (disk: SimulatedDisk, seed: number) => SimulatedDisk>
+
+type Cut = keyof typeof CUTS
+
+/** After these cuts, the machine keeps running. Recovery sees unsynced changes, and must make them durable (RECV-12). */
+const EXITS: Partial<Readonly<Record<Cut, string>>> = { kill: 'a kill', failure: 'a failed fsync and an exit' }
+
+const DAMAGES = ['flip', 'flip', 'flip', 'zero', 'shorten', 'shorten', 'empty', 'delete', 'spoil'] as const
+
+/** After damage, only the next start shows what the disk holds. */
+const isPredictable = (context: Context): boolean => !isTampered(context) && !context.server.needsOperator
 
 /** A lone voter has no peer to repair it, so it refuses to start after a loss. */
 const isAlone = ({ membership }: Ensemble): boolean => membership.voters.length === 1
@@ -196,15 +236,17 @@ const excuseForRefusal = (ensemble: Ensemble, copy: Copy, error: string): Excuse
 const nameOf = (path: string): string => basename(path)
 
 /** Names the files that the power cut has affected. They show which fsync is missing. */
-const describeChanges = (disk: SimulatedDisk, copy: SimulatedDisk): string => {
+const changesOf = (disk: SimulatedDisk, copy: SimulatedDisk): readonly string[] => {
   const [before, after] = [disk.paths(), copy.paths()]
-  const changes = [...new Set([...before, ...after])].flatMap((path) => {
+  return [...new Set([...before, ...after])].flatMap((path) => {
     if (!after.includes(path)) return [`loses the name ${basename(path)}`]
     if (!before.includes(path)) return [`restores the name ${basename(path)}`]
     return Buffer.compare(disk.read(path), copy.read(path)) === 0 ? [] : [`loses changes to ${basename(path)}`]
   })
-  return changes.join(', ') || 'changes no file'
 }
+
+const describeCut = (disk: SimulatedDisk, copy: SimulatedDisk): string =>
+  `a power cut that ${changesOf(disk, copy).join(', ') || 'loses nothing'}`
 
 /** Returns a host whose files are this disk, without delays or faults. */
 const hostWith = (disk: SimulatedDisk, host: Host): Host => {

@@ -263,7 +263,8 @@ const readHistory = async (
 ): Promise<VerifiedHistory> => {
   const { dataDirectory, log } = directories
   // A server starts only with transactions that have been delivered (rule 1 of the core's contract). Imported files
-  // have no record of that, and a tool starts no server, so neither keeps the whole log in memory.
+  // have no record of that, and a tool starts no server, so neither keeps the whole log in memory. replay-window.ts
+  // makes one more exception, for a lone server's very long tail.
   const isOwnStart = self !== undefined && snapshot?.isMarked === true
   const committed = decidesAlone && !isOwnStart ? LAST_ZXID : recorded
   if (snapshot !== undefined) return replayHistory(directories, snapshot, committed, !decidesAlone)

@@ -47,6 +47,16 @@ const outcome = async (disk: SimulatedDisk): Promise<{ names?: readonly string[]
   return error === undefined ? { names: opened.names() } : { error }
 }
 
+test.each(['log.100000001', 'snapshot.0', 'installed-snapshot.100000009', 'installed-log.200000001', 'superblock'])(
+  'RECV-15: an unreadable %s is damage, and does not stop recovery',
+  async (name) => {
+    const disk = await makeDiskWithLog()
+    disk.put(`/data/version-2/${name}`, new Uint8Array(100))
+    disk.spoil(`/data/version-2/${name}`)
+    expect(await outcome(disk)).toEqual({ error: expect.any(String) })
+  },
+)
+
 describe('RECV-11: a torn last record', () => {
   test.each(['end of file', 'zero padding'])('is truncated wherever the write stopped: %s', async (after) => {
     const disk = await makeDiskWithLog()

@@ -29,6 +29,24 @@ it('keeps a durable write, whichever earlier changes survive', async () => {
     expect([...disk.restart(keepSome(seed)).read(file.path).subarray(0, 3)]).toEqual([0, 1, 2])
 })
 
+it('copies the unsynced changes, and keeps the copy independent', async () => {
+  const { disk, file } = await preallocated()
+  await disk.rename(file.path, '/data/new')
+  const copy = disk.copy()
+  await file.truncate(1)
+  disk.writeBack()
+  const listings = [copy, copy.restart(keepAll), copy.restart(loseUnsynced)].map((each) => each.listing())
+  expect(listings).toEqual([['/data/new 6'], ['/data/new 6'], ['/data/log 0']])
+})
+
+it('fails to read a spoiled file, even after a rename and a power cut', async () => {
+  const { disk, file } = await preallocated()
+  disk.spoil(file.path)
+  await disk.rename(file.path, '/data/new')
+  const reopened = await disk.restart(keepAll).open('/data/new', 'update')
+  await expect(reopened.read(new Uint8Array(1), 1, 0)).rejects.toMatchObject({ error: { code: 'EIO' } })
+})
+
 it('can tear a durable write that a crash interrupts', async () => {
   const { disk, file } = await preallocated()
   disk.crashAfter(disk.operations() + 1)

@@ -5,6 +5,7 @@ import { runHostSchedule } from '../../../../simulation/host/run.js'
 import type { HostCommand, HostSchedule } from '../../../../simulation/host/schedule.js'
 import type { HostPatch } from '../../../../simulation/host/server.js'
 import { rules } from '../../../../src/core/rules.js'
+import type { ServerConfig } from '../../../../src/server/config.js'
 import type { ServerEffect } from '../../../../src/server/effect.js'
 import type { ServerEvent } from '../../../../src/server/event.js'
 import * as Databases from '../../../../src/service/database.js'
@@ -210,7 +211,37 @@ describe('the contract of a host', { tags: 'gate' }, () => {
     expect([await verdictOf(trusts, changes), await verdictOf(undefined, changes)]).toEqual(['SM-5', 'held'])
   })
 
-  // A run damages only some files of its copies, so these faults may need several seeds.
+  it('reports TIMER if a server gives its peers less than a tick after its pause', async () => {
+    // The steps get a longer tick than the timers.
+    const waitsTooBriefly = above(({ step }) => {
+      let longer: ServerConfig | undefined
+      return { step: (config, ...rest) => step((longer ??= { ...config, tickTimeMs: 2 * config.tickTimeMs }), ...rest) }
+    })
+    const commands = [
+      { kind: 'isolate', server: 1 },
+      { kind: 'pause', server: 1, ms: 3000 },
+      { kind: 'advance', ms: 5000 },
+    ] as const
+    expect([await verdictOf(waitsTooBriefly, { commands }), await verdictOf(undefined, { commands })]).toEqual([
+      'TIMER',
+      'held',
+    ])
+  })
+
+  it('reports CLIENT-PORT if a server refuses clients after a flood has ended', async () => {
+    const changes = { commands: [{ kind: 'flood', server: 1 } as const, check] }
+    const keepsCounting = withSockets((socket, port) => {
+      // The port's first listener updates its count.
+      if (port === PORTS.client)
+        queueMicrotask(() => socket.destroyed || socket.off('close', socket.rawListeners('close')[0] as () => void))
+    })
+    expect([await verdictOf(keepsCounting, changes), await verdictOf(undefined, changes)]).toEqual([
+      'CLIENT-PORT',
+      'held',
+    ])
+  })
+
+  // A run gives each fault to only some of its copies, so these bugs may need several seeds.
   it.each<[string, string, HostPatch]>([
     [
       'RECOVERABLE',
@@ -218,6 +249,16 @@ describe('the contract of a host', { tags: 'gate' }, () => {
       withFiles(({ readFile, remove, rename }) => ({
         rename: async (from, to) =>
           Buffer.from(await readFile(from)).includes('Bounded') ? remove(from) : rename(from, to),
+      })),
+    ],
+    [
+      'RECOVERABLE',
+      'recovery does not store again what a failed fsync has left in memory',
+      withFiles(({ open }) => ({
+        open: async (path, mode) => ({
+          ...(await open(path, mode)),
+          ...(mode === 'update' && { write: async () => {} }),
+        }),
       })),
     ],
     [
