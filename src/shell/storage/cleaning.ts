@@ -13,6 +13,7 @@ import { COMPARE_FIRST } from '../../server/log-event.js'
 import type { Database } from '../../service/database.js'
 import type { Transaction } from '../../service/transaction.js'
 import { setPreviousZxid } from '../../wire/log.js'
+import type { Compression } from './compression.js'
 import { removeDurably, replaceFile } from './file-operations.js'
 import { IncomingSnapshot } from './incoming-snapshot.js'
 import { makeRecordBatch } from './log-writer.js'
@@ -129,8 +130,13 @@ const writeInstalledLog = async (
  * Completes a snapshot installation that has passed its commit point, if there is one.
  *
  * Older snapshots are removed too. Their logs are gone, so falling back to one would silently lose transactions.
+ * @param fallback as for `renameToSnapshot`
  */
-export const finishInstall = async (directories: Directories, disposal: Disposal): Promise<void> => {
+export const finishInstall = async (
+  directories: Directories,
+  disposal: Disposal,
+  fallback?: Compression,
+): Promise<void> => {
   const { fileSystem, dataDirectory, directory } = directories
   const names = await fileSystem.list(dataDirectory)
   const installed = filesOf('installed-snapshot', names).at(-1)
@@ -141,7 +147,7 @@ export const finishInstall = async (directories: Directories, disposal: Disposal
     // Old records must not reappear after the snapshot gets its final name.
     await fileSystem.syncDirectory(directory)
     await fileSystem.syncDirectory(dataDirectory)
-    await renameToSnapshot(directories, path.join(dataDirectory, installed.name), installed.zxid)
+    await renameToSnapshot(directories, path.join(dataDirectory, installed.name), installed.zxid, fallback)
   }
   // Publish the new log last. This also runs if a crash came after the snapshot got its final name.
   const logs = filesOf('installed-log', await fileSystem.list(directory))

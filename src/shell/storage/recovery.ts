@@ -138,7 +138,8 @@ const prepareDirectories = async (directories: Directories): Promise<FoundSuperb
   const found = await recoverSuperblock(directories)
   // The replaced files may be the last copy of a commit, unless the superblock shows that nothing was lost.
   const isComplete = found.state === 'valid' && found.content.loss === undefined
-  await finishInstall(directories, isComplete ? 'KeepLatest' : 'Keep')
+  // An unreadable snapshot gets its final name too, so that `inspect` reports it as damage.
+  await finishInstall(directories, isComplete ? 'KeepLatest' : 'Keep', directories.compression ?? 'none')
   return found
 }
 

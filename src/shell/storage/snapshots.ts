@@ -141,19 +141,28 @@ async function* paced(
   }
 }
 
-/** Renames a temporary file to its final snapshot name, with the suffix that matches its compression. */
+/**
+ * Renames a temporary file to its final snapshot name, with the suffix that matches its compression.
+ * @param fallback the compression to assume if the file is unreadable. By default, such a file is an error.
+ */
 export const renameToSnapshot = async (
-  { compression: configured = 'none', dataDirectory, fileSystem }: SnapshotDirectory,
+  { dataDirectory, fileSystem }: SnapshotDirectory,
   from: string,
   zxid: Zxid,
+  fallback?: Compression,
 ): Promise<void> => {
-  const compression = await withFile(fileSystem, from, detectCompression).catch((thrown: unknown) => {
-    // Damage must not stop recovery, which reports it when it loads the snapshot (RECV-15).
-    if (!isDamage(thrown)) throw thrown
-    return configured
-  })
+  const detected = withFile(fileSystem, from, detectCompression)
+  const compression = await (fallback === undefined ? detected : detected.catch(ifDamaged(fallback)))
   await fileSystem.rename(from, path.join(dataDirectory, withSuffix(fileName('snapshot', zxid), compression)))
 }
+
+/** Returns a handler that replaces damage with a value, and passes other errors on. */
+const ifDamaged =
+  <A>(value: A) =>
+  (thrown: unknown): A => {
+    if (!isDamage(thrown)) throw thrown
+    return value
+  }
 
 /**
  * The read size starts at this value and doubles up to the maximum. Small initial reads exercise the code that handles
@@ -248,12 +257,12 @@ export const contentEnd = (decoded: DecodedSnapshotFile<Database>, label: Zxid):
 
 /**
  * Applies ZooKeeper's quick validity check. A plain snapshot needs its end marker, and a compressed one needs its magic
- * number.
+ * number. An unreadable snapshot fails the check.
  */
 export const looksComplete = async (directory: SnapshotDirectory, name: string): Promise<boolean> =>
   withFile(directory.fileSystem, path.join(directory.dataDirectory, name), async (file) =>
     isComplete(file, await file.size(), compressionOf(name)),
-  )
+  ).catch(ifDamaged(false))
 
 const INCOMPLETE: Readonly<Record<Compression, string>> = {
   none: 'the end marker is missing',

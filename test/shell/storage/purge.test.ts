@@ -56,6 +56,14 @@ describe('RECV-8: purge', () => {
     ])
   })
 
+  test('does not count an unreadable snapshot', async () => {
+    const disk = makeDisk()
+    await run(disk, 6, 0)
+    disk.spoil('/data/version-2/snapshot.100000032')
+    await run(disk, 0, 1)
+    expect(files(disk).find((name) => name.startsWith('snapshot'))).toBe('snapshot.10000001e')
+  })
+
   test('allows full recovery from every retained snapshot', async () => {
     const disk = makeDisk()
     await run(disk, 6, 1)
