@@ -537,8 +537,8 @@ class Shell {
 
   /** Only a new process may open storage that has failed, or that is still writing (RECV-14). */
   private refuseRestart(): number {
-    const reason = 'the disk has failed or is too slow, so the history may not be marked as suspect'
-    this.log.error(`cannot restart: ${reason}. Remedy: check the disk, then start the server`, 'storage.failed')
+    const reason = 'the disk has failed or is too slow, so the next start may trust the suspect history'
+    this.log.error(`cannot restart: ${reason}. Remedy: check the disk. ${COMPARE_FIRST}`, 'storage.failed')
     return exitCode.storage
   }
 }
