@@ -234,7 +234,7 @@ export const showHostCommand = (command: HostCommand): string => {
     case 'diverge':
       return `change the tree in the memory of server ${command.server}`
     case 'slowDns':
-      return `every DNS lookup takes ${command.ms} ms`
+      return `every DNS lookup takes ${command.ms} ms until the links heal`
     case 'failDns':
       return 'every DNS lookup fails until the links heal'
     case 'relocate': {

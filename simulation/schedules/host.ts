@@ -41,7 +41,10 @@ export const hostSchedules = ({ voters, observers, faults }: HostConstraints): f
         .chain(absences)
         .chain((rounds) => all([lasting(setup), firstWrite, rounds.map((each) => round(...each))]))
         .map((commands) => commands.filter((command) => isEnabled(command, enabled)))
-        .map((commands) => ({ ...setup, commands: setup.checksRefinement ? commands.map(withFewWrites) : commands })),
+        .map((commands) => ({
+          ...setup,
+          commands: setup.checksRefinement ? commands.flatMap(forRefinement) : commands,
+        })),
     ),
   )
 
@@ -53,9 +56,13 @@ type Enabled = ReadonlySet<AnyFault>
 const isEnabled = (command: HostCommand, enabled: Enabled): boolean =>
   faultsOf(command).every((name) => enabled.has(name))
 
-/** Refinement is slow on long logs. */
-const withFewWrites = (command: HostCommand): HostCommand =>
-  'count' in command && command.kind !== 'awaitJoin' ? { ...command, count: Math.min(command.count, 2) } : command
+/** The check of refinement ends at the first damage, and is slow on long logs. */
+const forRefinement = (command: HostCommand): readonly HostCommand[] => {
+  if (command.kind === 'replaceData' || command.kind === 'diverge') return []
+  return [
+    'count' in command && command.kind !== 'awaitJoin' ? { ...command, count: Math.min(command.count, 2) } : command,
+  ]
+}
 
 /** Most runs need these faults to stop servers, or to make use of the other faults. */
 const COMMON: readonly AnyFault[] = [
@@ -540,7 +547,10 @@ const drill = (cast: Cast): HostSteps => {
   ])
   const slowDns = objects({ kind: 'slowDns' }, { ms: fc.constantFrom(100, 1000, 5000, 10_000) })
   const dnsOutage = (fault: HostSteps, meanwhile: HostSteps) =>
-    onOne((server) => [fault, stop(cast, [server]), start(server), meanwhile, { kind: 'heal' }, { kind: 'check' }])
+    onOne((server) => [
+      [fault, stop(cast, [server]), sometimes(50, { kind: 'check' }), start(server), meanwhile],
+      sometimes(70, { kind: 'heal' }, { kind: 'check' }),
+    ])
   const choices: readonly (readonly [AnyFault, HostSteps])[] = [
     ['shutdown', rollingRestart],
     ['crashAtEffect', stalls],
