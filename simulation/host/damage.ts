@@ -39,7 +39,7 @@ export const excuseForServer = (ensemble: Ensemble, { id }: Server): Excuse | un
   const empty = ensemble.servers.filter(({ hasServed }) => !hasServed).map((each) => each.id)
   if (!isCovered([id])) return 'damagedMajority'
   if (isCovered([id, ...ensemble.membership.observers, ...empty])) return undefined
-  return ensemble.requested === undefined ? 'emptyVoter' : 'damagedNewVoters'
+  return ensemble.requested === undefined ? 'incompleteMajority' : 'damagedNewVoters'
 }
 
 /** Returns the reason why the promise does not cover a new directory for this server, if there is one. */

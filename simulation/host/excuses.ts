@@ -15,6 +15,10 @@ export const excuses = {
     page: 'docs/data-directory.md',
     sentence: 'During a reconfiguration, the damaged servers must be a minority of both the old and the new voters.',
   },
+  incompleteMajority: {
+    page: 'docs/data-directory.md',
+    sentence: 'While the other voters are healthy, a damaged server returns without an operator.',
+  },
   damagedNewVoters: {
     page: 'docs/data-directory.md',
     sentence:
@@ -28,7 +32,7 @@ export const excuses = {
     page: 'docs/data-directory.md',
     sentence: 'Zeroed blocks in such an end look like an interrupted write, unless an intact record follows them.',
   },
-  // Either of the last two cases, on a copy of a disk. Copies are so frequent that they would hide the other counts.
+  // Either of the previous two cases, on a copy of a disk. Copies are so frequent that they would hide the other counts.
   unrecordedEndOfCopy: {
     page: 'docs/data-directory.md',
     sentence: 'The damage leaves exactly an earlier valid state, which no server can detect.',
@@ -117,6 +121,10 @@ export const excuses = {
     page: 'docs/data-directory.md',
     sentence: 'It takes that file for an unsafe edit, and refuses to start.',
   },
+  loneVoter: {
+    page: 'spec/clauses/invariants.md',
+    sentence: 'A lone voter has no peer to repair it, so it refuses to start after a loss.',
+  },
   failedDisk: { page: 'docs/monitoring.md', sentence: 'A disk operation failed or timed out, so the server exits.' },
   unreadableData: {
     page: 'docs/data-directory.md',
@@ -165,9 +173,14 @@ export const excuses = {
       'If they were voting for that server when it got data without an id, their election can stall until you restart them.',
   },
   ignoredVote: {
-    page: 'spec/clauses/recovery.md',
+    page: 'spec/clauses/invariants.md',
     sentence:
-      'During an election, a server with an id ignores the votes of a complete imported server. It also ignores votes for a candidate that is imported',
+      'A vote may be missing if its sender is new, or if the sender, the receiver or the candidate has lost its superblock.',
+  },
+  unknownLeader: {
+    page: 'spec/clauses/invariants.md',
+    sentence:
+      'During a reconfiguration, a learner may fail to connect to a new voter that it has elected, because it does not know the address yet.',
   },
   laterPromise: {
     page: 'spec/clauses/discovery.md',

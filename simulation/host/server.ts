@@ -77,14 +77,14 @@ export class Server {
   confirmDivergence: (() => boolean) | undefined
   /** True from such a change until the server has restarted. */
   hasDiverged = false
+  /** True from the loss of the superblock until the server serves again. */
+  hasLostSuperblock = false
   /** The data for the admin commands of the running server. */
   view: RunningServer['view'] | undefined
   /** True from the arrival of foreign data until the server serves again. Until then, peers may report it. */
   private wasForeign = false
   /** True from a power cut that may have torn sectors until the server serves again. */
   private mayBeTorn = false
-  /** True from the loss of the superblock until the server serves again. */
-  private hasLostSuperblock = false
   /** The logs and snapshots that existed when one of them was damaged. Together, they may still have a gap. */
   private damagedHistory: readonly string[] = []
   /** The first error of storage that the current process has logged as fatal. */

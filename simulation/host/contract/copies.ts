@@ -63,16 +63,23 @@ export class Copies {
     this.sample(context, what, `reports ${what} as durable`, ['unsynced'])
   }
 
-  /** Call after each change to the disk. Reads and fsyncs add nothing to the states that a power cut can leave. */
+  /** Call after each change to a file. Reads and fsyncs add nothing to the states that a power cut can leave. */
   afterChange(context: Context, operation: string, path: string): void {
     const what = `${operation} ${nameOf(path)}`
     const { durable, unsynced } = context.promised
     const work = unsynced[0]?.write.kind ?? 'Append'
     const kind = `${what.replaceAll(/[.-][\da-f]+\b/g, '')} ${work} ${durable.loss === undefined}`
     this.sample(context, kind, what, ['kill', 'kill', 'writes', 'writes', 'sectors'])
-    // An append can tear in many ways, so appends never stop being tested.
-    if (what.startsWith('writes to log.') && isPredictable(context) && this.random.below(APPENDS_PER_COPY) === 0)
-      this.recover(context, what, pick(this.random, ['writes', 'sectors', 'sectors', 'failure', 'failure']))
+    if (what.startsWith('writes to log.') && isPredictable(context)) this.sampleAppend(context, what)
+  }
+
+  /** An append can tear in many ways, so its chance does not decrease. */
+  private sampleAppend(context: Context, moment: string): void {
+    const { random } = this
+    if (random.below(APPENDS_PER_COPY) === 0)
+      this.recover(context, moment, pick(random, ['writes', 'sectors', 'sectors', 'failure', 'failure']))
+    else if (context.ensemble.schedule.tearsSectors === true && random.below(3) === 0)
+      this.recover(context, moment, 'sectors')
   }
 
   /** Tests the first moment of each kind, and ever fewer of the later ones, so that no rare step goes untested. */
@@ -121,7 +128,6 @@ export class Copies {
     if (path === undefined) return copy
     const how = pick(random, DAMAGES)
     const change = planDamage(disk, path, { how, permille: 999 - random.below(pick(random, [1000, 1000, 20])) })
-    if (isAlone(ensemble) && ensemble.log.excuse('damagedMajority')) return copy
     const isUndetectable = excuseForLog(disk, change, superblockOf(disk)?.committed) !== undefined
     if (isUndetectable && ensemble.log.excuse('unrecordedEndOfCopy')) return copy
     const fault = `the damage "${await change.apply()}"`
@@ -225,12 +231,11 @@ const DAMAGES = ['flip', 'flip', 'flip', 'zero', 'shorten', 'shorten', 'empty', 
 /** After damage, only the next start shows what the disk holds. */
 const isPredictable = (context: Context): boolean => !isTampered(context) && !context.server.needsOperator
 
-/** A lone voter has no peer to repair it, so it refuses to start after a loss. */
-const isAlone = ({ membership }: Ensemble): boolean => membership.voters.length === 1
-
 const excuseForRefusal = (ensemble: Ensemble, copy: Copy, error: string): Excuse | undefined => {
   if (copy.mayHaveForgottenVoters && error.includes(LOST_VOTERS)) return 'forgottenVoters'
-  return copy.mayBeTorn && isAlone(ensemble) && error.includes('corrupt record') ? 'tornBatch' : undefined
+  if (ensemble.membership.voters.length > 1 || !error.startsWith('refusing to start')) return undefined
+  if (copy.harm !== 'None') return 'loneVoter'
+  return copy.mayBeTorn && error.includes('corrupt record') ? 'tornBatch' : undefined
 }
 
 const nameOf = (path: string): string => basename(path)

@@ -88,7 +88,7 @@ export class NotificationCheck implements HostHooks {
       this.openSockets(from).every((socket) => mayWork(socket, servers))
     const mayLackId = ensemble
       .select([from, to, notification.vote.leader])
-      .some(({ hasServed, id, isDamaged }) => isDamaged || (!hasServed && id === from))
+      .some(({ hasLostSuperblock, hasServed, id }) => hasLostSuperblock || (!hasServed && id === from))
     const end = obligations.add({
       clause: 'NOTIFICATION',
       servers,

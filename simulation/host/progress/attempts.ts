@@ -86,10 +86,9 @@ const checkLoss = (
   const isAnswered = own.receivedAtMs > own.dialledAtMs
   const wasActive = (receivedAtMs.get(own.id) ?? -Infinity) > own.dialledAtMs - budgets.timing.tickTimeMs
   if (!isAnswered && wasActive && log.excuse('activeConnection')) return
-  // During a reconfiguration, a learner may elect a new voter whose address it does not know yet.
   const { committed, lastSeen } = own.server.peer.configuration
   const isKnown = [...committed.members, ...lastSeen.members].some(({ id }) => id === leader)
-  if (!isKnown && log.excuse('unknownVoters')) return
+  if (!isKnown && log.excuse('unknownLeader')) return
   report('LIVE-4', `server ${own.id} loses its connection to leader ${leader}, and no fault explains that`)
 }
 

@@ -114,7 +114,9 @@ describe('a server whose tree has diverged', { tags: 'gate' }, () => {
 describe('a lone voter', { tags: 'gate' }, () => {
   it('need not start from a damaged copy of its disk', async () => {
     const setup = { voters: 1, settings: ['reconfigEnabled=false'] }
-    expect(await outcomeOf([write, write], setup)).toEqual(expect.arrayContaining(['held', 'damagedMajority']))
+    expect(await outcomeOf([write, write, stop(1), start(1), write, stop(1), start(1), write], setup)).toEqual(
+      expect.arrayContaining(['held', 'loneVoter']),
+    )
   })
 })
 
