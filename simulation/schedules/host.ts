@@ -9,7 +9,6 @@ import fc from 'fast-check'
 import { RECOMMENDED_TIMINGS } from '../../src/configuration/generated.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import { safeSessionTimeoutMs } from '../../src/server/lease.js'
-import { SUPERBLOCK } from '../../src/shell/storage/names.js'
 import { zooCfgOf } from '../host/installation.js'
 import { FREQUENT_PURGES } from '../host/promises.js'
 import type { Damage, HostCommand, HostSchedule, JoinUnit } from '../host/schedule.js'
@@ -521,7 +520,7 @@ const drill = (cast: Cast): HostSteps => {
   ]
   /** Only the work in the background meets this error, so the server usually survives it. */
   const fileError = onOne((server) => [
-    objects({ kind: 'failFile', server }, { part: fc.constantFrom('snapshot', 'snapshot', SUPERBLOCK) }),
+    objects({ kind: 'failFile', server }, { part: fc.constantFrom('snapshot', 'snapshot', 'superblock') }),
     [{ kind: 'write', count: 25, bytes: 1 }, wait(10, 1200), { kind: 'repair', server }, write, wait(10, 1200)],
   ])
   /** The peers keep half-open connections. The last restart comes after every rate limit has ended. */
