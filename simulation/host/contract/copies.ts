@@ -18,6 +18,7 @@ import { keepSectors, keepSome, loseUnsynced } from '../disk.js'
 import type { Ensemble } from '../ensemble.js'
 import type { Excuse } from '../excuses.js'
 import { isDataFile, ZOO_CFG } from '../installation.js'
+import { reportUnless } from '../run-log.js'
 import { LOST_VOTERS } from '../server.js'
 import { systemError } from '../tcp-socket.js'
 import { type Context, harmOf, isTampered } from './context.js'
@@ -154,28 +155,16 @@ export class Copies {
 
   /** Recovers the copy, and reports a broken promise. Otherwise, returns the copy after another power cut. */
   private async check(context: Context, moment: string, copy: Copy): Promise<Restarted | undefined> {
-    const { ensemble, logs, report } = context
-    const { disk, evidence, faults, harm, promised } = copy
-    const fail = (problem: string, clause = 'RECOVERABLE'): undefined =>
-      void report(clause, `${moment}. After ${faults.join(', then ')}, it would start with ${problem}`)
+    const { ensemble, logs, server } = context
+    const { disk, faults, harm, promised } = copy
     const result = await this.startFrom(context, disk)
     ensemble.log.reach('a copy of a disk is recovered')
-    if (typeof result === 'string') {
-      const excuse = excuseForRefusal(ensemble, copy, result)
-      return excuse !== undefined && ensemble.log.excuse(excuse) ? undefined : fail(`the error "${result}"`)
-    }
-    const problem = findBrokenPromise(logs, promised, result, harm)
+    const problem = findProblem(context, copy, result)
     if (problem !== undefined) {
-      const withoutAlarm = { ...result, durable: { ...result.durable, loss: promised.durable.loss } }
-      const isTornBatch = copy.mayBeTorn && findBrokenPromise(logs, promised, withoutAlarm, 'None') === undefined
-      return isTornBatch && ensemble.log.excuse('tornBatch') ? undefined : fail(problem)
+      const what = `server ${server.id} ${moment}. After ${faults.join(', then ')}, it would start with ${problem.what}`
+      reportUnless(ensemble.log, problem.excuse, problem.clause, what)
     }
-    const { loss } = result.durable
-    if (loss?.kind === 'Bounded' && Zxids.isBefore(loss.upTo, evidence))
-      return fail(
-        `a loss up to ${Zxids.show(loss.upTo)}, although its files may reach ${Zxids.show(evidence)}`,
-        'RECV-15',
-      )
+    if (problem !== undefined || typeof result === 'string') return undefined
     const durable = diskOf(logs, result) ?? promised.durable
     const next = disk.restart(loseUnsynced)
     return {
@@ -230,6 +219,29 @@ const DAMAGES = ['flip', 'flip', 'flip', 'zero', 'shorten', 'shorten', 'empty', 
 
 /** After damage, only the next start shows what the disk holds. */
 const isPredictable = (context: Context): boolean => !isTampered(context) && !context.server.needsOperator
+
+interface Problem {
+  readonly clause: 'RECOVERABLE' | 'RECV-15'
+  readonly what: string
+  readonly excuse?: Excuse | undefined
+}
+
+/** Compares the result of a recovery, or its refusal, with what the copy must hold. */
+const findProblem = ({ ensemble, logs }: Context, copy: Copy, result: Recovered | string): Problem | undefined => {
+  const { evidence, harm, mayBeTorn, promised } = copy
+  if (typeof result === 'string')
+    return { clause: 'RECOVERABLE', what: `the error "${result}"`, excuse: excuseForRefusal(ensemble, copy, result) }
+  const broken = findBrokenPromise(logs, promised, result, harm)
+  if (broken !== undefined) {
+    const withoutAlarm = { ...result, durable: { ...result.durable, loss: promised.durable.loss } }
+    const isTornBatch = mayBeTorn && findBrokenPromise(logs, promised, withoutAlarm, 'None') === undefined
+    return { clause: 'RECOVERABLE', what: broken, excuse: isTornBatch ? 'tornBatch' : undefined }
+  }
+  const { loss } = result.durable
+  if (loss?.kind !== 'Bounded' || !Zxids.isBefore(loss.upTo, evidence)) return undefined
+  const what = `a loss up to ${Zxids.show(loss.upTo)}, although its files may reach ${Zxids.show(evidence)}`
+  return { clause: 'RECV-15', what }
+}
 
 const excuseForRefusal = (ensemble: Ensemble, copy: Copy, error: string): Excuse | undefined => {
   if (copy.mayHaveForgottenVoters && error.includes(LOST_VOTERS)) return 'forgottenVoters'
