@@ -13,7 +13,8 @@ interface Victim {
 
 /**
  * Returns a host that changes the tree only in a step that detects the change. A learner could otherwise become the
- * leader with a wrong tree, and then need an operator. The checkers do not see that step, because it must have no effect.
+ * leader with a wrong tree, and then need an operator. The checkers do not see that step, because it must have no
+ * effect.
  */
 export const diverging = (host: Host, victim: Victim): Host => ({
   ...host,

@@ -440,7 +440,7 @@ const disturbance = (cast: Cast): HostSteps => {
 const repairs = (command: HostCommand): readonly HostCommand[] =>
   command.kind === 'slowDisk' || command.kind === 'failDisk' ? [{ kind: 'repair', server: command.server }] : []
 
-/** A server misses some writes and returns. A fault strikes while it synchronizes, and nothing restarts it afterwards. */
+/** A server misses some writes and returns. A fault strikes while it synchronizes, and it must recover by itself. */
 const troubledJoin = (cast: Cast): HostSteps => {
   const { enabled, servers, syncLimit, tickMs } = cast
   return fc.constantFrom(...servers).chain((server) => {

@@ -33,7 +33,7 @@ const LINK_PACKETS = 10
 const isSame = (one: Notification, other: Notification): boolean =>
   one.state === other.state && one.round === other.round && isSameValue(one.vote, other.vote)
 
-/** Returns false for a socket that is still being dialled, has been reset, or whose other end on these servers is gone. */
+/** Returns false for a socket that is being dialled, has been reset, or has lost its other end on these servers. */
 const mayWork = ({ isClosed, peer }: TcpSocket, servers: readonly Server[]): boolean =>
   !isClosed && peer !== undefined && !(peer.isClosed && servers.some(({ machine }) => machine.node === peer.node))
 
