@@ -143,6 +143,11 @@ export const excuses = {
     page: 'docs/data-directory.md',
     sentence: 'If the data files of a minority of the voters are damaged, no acknowledged write is lost',
   },
+  // This ends only the check of refinement.
+  inferredCommit: {
+    page: 'proofs/README.md',
+    sentence: 'It applies those that it has recorded as delivered, and those that an entry of a later epoch follows',
+  },
   unwrittenZxid: { page: 'docs/monitoring.md', sentence: 'The server could not record its last committed zxid.' },
   damagedHistory: {
     page: 'docs/operate.md',

@@ -184,7 +184,7 @@ const setups = (voters: number | undefined, observers: number, enabled: Enabled)
     enabled.has('steadySlowDisk') ? [1, 2, 3].map((slowDiskOf) => ({ slowDiskOf })) : [{}],
     [enabled.has('tornSectors') ? { tearsSectors: true } : {}],
     [{}, {}, {}, { memoryKiB: 16_384 }],
-    // Damage ends the check of refinement. About one schedule in 25 has that check.
+    // Damage ends the check of refinement. About one schedule in 20 has that check.
     DAMAGE.some((name) => enabled.has(name) && !COMMON.includes(name))
       ? [{}]
       : [{}, {}, {}, { checksRefinement: true }],

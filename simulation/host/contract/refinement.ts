@@ -4,7 +4,10 @@
  */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { DurableState } from '../../../src/core/effect.js'
+import { committedZxid } from '../../../src/core/history.js'
 import * as Sequences from '../../../src/core/sequence.js'
+import type { Zxid } from '../../../src/core/zxid.js'
+import * as Zxids from '../../../src/core/zxid.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import type { CoreHooks } from '../../refinement/core-hooks.js'
 import { fromServers } from '../../refinement/core-hooks.js'
@@ -24,6 +27,8 @@ export const checkRefinement = (ensemble: Ensemble, contexts: ReadonlyMap<Server
   let isOver = false
   let writes = 0
   const started = new Set<ServerId>()
+  /** The highest zxid that each server has delivered in any of its processes. */
+  const delivered = new Map<ServerId, Zxid>()
   const hooks = fromServers(() => (isOver ? undefined : core))
 
   /** Only the next start shows which writes have survived a crash, so the checker learns of the crash then. */
@@ -31,6 +36,7 @@ export const checkRefinement = (ensemble: Ensemble, contexts: ReadonlyMap<Server
     const found = diskOf(logs, event)
     const survivors = found && survivingWrites(promised, found)
     isOver ||= survivors === undefined
+    isOver ||= infersCommit(event.durable, delivered.get(id)) && ensemble.log.excuse('inferredCommit')
     for (const write of survivors ?? []) hooks.stored?.(id, write)
     if (started.has(id)) hooks.stopped?.(id)
     if (started.has(id) && !isOver) ensemble.log.reach('refinement checks a restart')
@@ -52,6 +58,7 @@ export const checkRefinement = (ensemble: Ensemble, contexts: ReadonlyMap<Server
       if (event.kind === 'Persisted')
         for (const { token, write } of context.promised.unsynced) if (token <= event.token) hooks.stored?.(id, write)
       if (started.has(id)) hooks.beforeEffects?.(step)
+      delivered.set(id, Zxids.max(delivered.get(id) ?? Zxids.ZERO, committedZxid(step.after.peer.history)))
     },
     beforeEffect: (id, effect) => hooks.beforeEffect?.(id, effect),
   }
@@ -67,6 +74,13 @@ const startRefinement = ({ log, membership, servers }: Ensemble, config: HostSte
     isSame: isSameTransaction,
     ...(config.reconfiguration === 'Enabled' && { configuration: config.ensemble }),
   })
+
+/**
+ * Returns whether recovery has applied an entry only because a later epoch follows it. The theorem allows that, and
+ * HOST-1 checks it. In the specification, a server restarts only from its own earlier states.
+ */
+const infersCommit = ({ base, entries }: DurableState<Transaction>, delivered = Zxids.ZERO): boolean =>
+  Zxids.isAfter(base, delivered) && (Sequences.last(entries)?.zxid.epoch ?? 0) > base.epoch
 
 /** To the specification, the entries that recovery has applied are part of the snapshot. */
 const withoutDelivered = ({ delivered = 0, ...durable }: DurableState<Transaction>): DurableState<Transaction> => ({

@@ -111,6 +111,17 @@ describe('a server whose tree has diverged', { tags: 'gate' }, () => {
   })
 })
 
+describe('a recovery that infers a commit from a later epoch', { tags: 'gate' }, () => {
+  it('ends the check of refinement, and no other recovery does', async () => {
+    const setup = { checksRefinement: true, limits: { replayRecords: 1 } } as const
+    const missEpoch = [stop(1), { ...write, count: 1 }, stop(2, 3), start(2, 3), check]
+    // The server logs the history of the new epoch, but exits before it delivers any of it.
+    const failedJoin = [{ kind: 'failFile', server: 1, part: 'currentEpoch.tmp' } as const, start(1), wait(1000)]
+    expect(await outcomeOf([...missEpoch, ...failedJoin], setup)).toEqual(['held', 'failedDisk', 'inferredCommit'])
+    expect(await outcomeOf([...missEpoch, start(1), check, stop(1)], setup)).toEqual(['held'])
+  })
+})
+
 describe('a lone voter', { tags: 'gate' }, () => {
   it('need not start from a damaged copy of its disk', async () => {
     const setup = { voters: 1, settings: ['reconfigEnabled=false'] }
