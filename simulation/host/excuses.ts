@@ -185,7 +185,7 @@ export const excuses = {
   unknownLeader: {
     page: 'spec/clauses/invariants.md',
     sentence:
-      'During a reconfiguration, a learner may fail to connect to a new voter that it has elected, because it does not know the address yet.',
+      'During a reconfiguration, a server may fail to connect to a new voter that it votes for, because it does not know the address yet.',
   },
   laterPromise: {
     page: 'spec/clauses/discovery.md',

@@ -37,9 +37,19 @@ const isSame = (one: Notification, other: Notification): boolean =>
 const mayWork = ({ isClosed, peer }: TcpSocket, servers: readonly Server[]): boolean =>
   !isClosed && peer !== undefined && !(peer.isClosed && servers.some(({ machine }) => machine.node === peer.node))
 
+/** Returns whether a configuration lists the other server, or this step responds to it. */
+const hasAddress = ({ after, config, event }: HostStep, other: ServerId): boolean => {
+  const { committed, lastSeen } = after.peer.configuration
+  const isListed = [committed, lastSeen, config.core.ensemble].some(({ members }) =>
+    members.some(({ id }) => id === other),
+  )
+  return isListed || (event.kind === 'Notified' && event.from === other)
+}
+
 export class NotificationCheck implements HostHooks {
   private readonly sent: Sent[] = []
   private readonly sockets = new Map<ServerId, readonly TcpSocket[]>()
+  private readonly lastSteps = new Map<ServerId, HostStep>()
 
   constructor(
     private readonly ensemble: Ensemble,
@@ -55,7 +65,9 @@ export class NotificationCheck implements HostHooks {
     this.makeStale(id)
   }
 
-  beforeEffects({ id, event }: HostStep): void {
+  beforeEffects(step: HostStep): void {
+    const { id, event } = step
+    this.lastSteps.set(id, step)
     if (event.kind === 'Notified') this.receive(event.from, id, event.notification)
   }
 
@@ -89,6 +101,8 @@ export class NotificationCheck implements HostHooks {
     const mayLackId = ensemble
       .select([from, to, notification.vote.leader])
       .some(({ hasLostSuperblock, hasServed, id }) => hasLostSuperblock || (!hasServed && id === from))
+    const step = this.lastSteps.get(from)
+    const isUnknownCandidate = to === notification.vote.leader && step !== undefined && !hasAddress(step, to)
     const end = obligations.add({
       clause: 'NOTIFICATION',
       servers,
@@ -102,6 +116,7 @@ export class NotificationCheck implements HostHooks {
       packets: LINK_PACKETS,
       excuse: () => {
         if (isRateLimited(ensemble, from, to, nowMs)) return 'replacedLink'
+        if (isUnknownCandidate) return 'unknownLeader'
         return mayLackId ? 'ignoredVote' : undefined
       },
     })
