@@ -293,3 +293,13 @@ export const subsetOf = <A extends string>(supported: readonly A[]): Syntax<read
     remedy: ({ key }) => `set ${key}=${supported.join(',')}`,
   }
 }
+
+/** The id of an ensemble (RECV-16). It appears in notifications and in shell commands, so it needs no quoting. */
+export const ensembleId: Syntax<string> = {
+  codec: codecOf(
+    t.string.is,
+    (text) => (/^\w[\w.-]{0,127}$/.test(text) ? text : undefined),
+    (text) => `${quote(text)} is not a name of up to 128 letters, digits, dots, hyphens and underscores`,
+  ),
+  remedy: ({ key }) => `use the same name as on the other servers, as in ${key}=production-7f3a`,
+}

@@ -23,6 +23,7 @@ import {
   compression,
   decimal,
   digestCredential,
+  ensembleId,
   fraction,
   host,
   integerProperty,
@@ -96,6 +97,12 @@ const basicKeys = (key: Key) => ({
   serverId: key('serverId', decimal({ min: 0, example: 1 }), undefined, {
     description: "This server's id. Defaults to the id in `myid`. Not in Apache ZooKeeper.",
     image: ['ZOO_MY_ID', ''],
+  }),
+  ensembleId: key('ensembleId', ensembleId, undefined, {
+    description:
+      'The name that all servers of this ensemble share. A server refuses data with another id, and ignores peers ' +
+      'with another id. Not in Apache ZooKeeper.',
+    image: ['ZOO_ENSEMBLE_ID', ''],
   }),
   dataDir: key('dataDir', anyText, '', {
     description: 'Directory for snapshots, epoch files and `myid`. Required.',

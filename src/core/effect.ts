@@ -41,8 +41,8 @@ export type Loss =
   | { readonly kind: 'Empty' }
   /** The storage is damaged. `upTo` is the highest zxid of which it still holds evidence. */
   | { readonly kind: 'Bounded'; readonly upTo: Zxid }
-  /** The server has lost data, and nothing shows how much. */
-  | { readonly kind: 'Unknown' }
+  /** The server may have lost data. `readable` is the last zxid that an operator could still recover from its files. */
+  | { readonly kind: 'Unknown'; readonly readable?: Zxid }
 
 /** A write to stable storage. */
 export type Durable<T> =

@@ -15,6 +15,7 @@ const DEFAULTS: Settings = {
   ensemble: { version: { epoch: 0, counter: 0 }, members: [], quorums: { kind: 'Majority', voters: [] } },
   effectiveZooCfg: expect.any(String),
   serverId: undefined,
+  ensembleId: undefined,
   standalone: true,
   dataDir: '/d',
   dataLogDir: '/d',
