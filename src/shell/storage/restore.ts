@@ -1,0 +1,50 @@
+/** Writes the first files of a server whose ensemble starts from a backup. */
+import * as path from 'node:path'
+import type { ServerId } from '../../core/configuration.js'
+import { type Zxid, ZERO } from '../../core/zxid.js'
+import { applyToDraft } from '../../service/apply.js'
+import { type Database, draftOf, finish, withConfigurationText, withLastProcessed } from '../../service/database.js'
+import { keys } from '../../service/sorted-map.js'
+import { writeEpoch } from './epoch-files.js'
+import { ACCEPTED_EPOCH, CURRENT_EPOCH, fileName } from './names.js'
+import { renameToSnapshot, type SnapshotDirectory, writeSnapshot } from './snapshots.js'
+import { BLANK, SuperblockWriter } from './superblock.js'
+
+/**
+ * Returns the state of the new ensemble. It has no members, so they come from zoo.cfg. It has no sessions and no
+ * ephemeral znodes, because a client may have released its lock after the backup.
+ */
+export const restoredDatabase = (backup: Database, zxid: Zxid): Database => {
+  const draft = draftOf(withConfigurationText(backup, '', ZERO))
+  for (const sessionId of new Set([...keys(backup.sessions), ...keys(backup.ephemerals)]))
+    applyToDraft(draft, { zxid, timeMs: 0, sessionId }, { type: 'closeSession', paths: [] })
+  return withLastProcessed(finish(draft), zxid)
+}
+
+/**
+ * Restores a backup into an empty directory. The superblock is written last, so a crash leaves an incomplete server.
+ * @param zxid the zxid of the restored state, in an epoch that the old ensemble never reached
+ */
+export const restoreDirectory = async (
+  directory: SnapshotDirectory,
+  backup: Database,
+  zxid: Zxid,
+  identity: { readonly ensemble: string; readonly server: ServerId },
+): Promise<void> => {
+  const temporary = path.join(directory.dataDirectory, fileName('saving-snapshot', zxid))
+  try {
+    await writeSnapshot(directory, temporary, zxid, restoredDatabase(backup, zxid))
+    await renameToSnapshot(directory, temporary, zxid)
+  } finally {
+    await directory.fileSystem.remove(temporary)
+  }
+  await writeEpoch(directory, ACCEPTED_EPOCH, zxid.epoch)
+  await writeEpoch(directory, CURRENT_EPOCH, zxid.epoch)
+  await new SuperblockWriter(directory, BLANK, false).update({
+    identity: { kind: 'Named', id: identity.ensemble, isSettled: true },
+    acceptedEpoch: zxid.epoch,
+    currentEpoch: zxid.epoch,
+    committed: zxid,
+    snapshotLimit: zxid,
+  })
+}
