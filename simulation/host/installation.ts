@@ -54,6 +54,8 @@ export const serverLinesOf = (membership: Membership, domain: string): readonly 
 export const zooCfgOf = ({ settings }: Pick<HostSchedule, 'settings'>): Readonly<Record<string, string>> => {
   const base = {
     ...ensembleSettings(HOME, ADMIN_DIGEST, SESSION_SECRET),
+    // Schedules that need no reconfiguration mostly turn it off.
+    reconfigEnabled: true,
     // Four-letter words replace the admin server.
     'admin.enableServer': false,
     '4lw.commands.whitelist': 'srvr,conf',
@@ -72,7 +74,8 @@ export const install = async (
 ): Promise<void> => {
   const listed = membersOf(membership).includes(id) ? membership : { ...membership, voters: [...membership.voters, id] }
   const lines = `${serverLinesOf(listed, domain).join('\n')}\n`
-  const values = renderProperties([['serverId', id], ...Object.entries(zooCfgOf(schedule))])
+  const ids = { serverId: id, ...(schedule.lacksId !== true && { ensembleId: domain }) }
+  const values = renderProperties(Object.entries({ ...ids, ...zooCfgOf(schedule) }))
   const dynamicFile = `${ZOO_CFG}.dynamic`
   const files = {
     ...(schedule.hasDynamicFile && { [dynamicFile]: lines }),

@@ -19,6 +19,8 @@ export interface HostSchedule {
   readonly joiners?: number
   /** Overrides of the generated zoo.cfg. Each has one or more `key=value` pairs, separated by spaces. */
   readonly settings: readonly string[]
+  /** Omits the `ensembleId`, as a zoo.cfg from Apache ZooKeeper does. */
+  readonly lacksId?: true
   /** Moves the server lines to a `dynamicConfigFile`. */
   readonly hasDynamicFile?: true
   /** Adds one client per server, which compete for locks. They ask for the shortest session timeout. */
@@ -267,6 +269,7 @@ export const describeHostSettings = (schedule: HostSchedule): readonly string[] 
   return [
     ...settings.map((pairs) => `zoo.cfg has ${pairs}`),
     joiners && `${pluralize(joiners, 'server')} outside the initial configuration`,
+    schedule.lacksId && 'zoo.cfg has no ensembleId',
     hasDynamicFile && 'the server lines are in a dynamicConfigFile',
     hasLocks && 'one client per server holds a lock, with the shortest session timeout',
     networkMicros && `a packet takes about ${networkMicros / 1000} ms`,
@@ -335,6 +338,7 @@ export const hostSchedule = record<HostSchedule>('a schedule', {
   observers: wholeNumber(0, 9),
   joiners: optional(wholeNumber(1, 9)),
   settings: t.readonlyArray(textUpTo(1000), 'a list of settings'),
+  lacksId: flag,
   hasDynamicFile: flag,
   hasLocks: flag,
   checksRefinement: flag,

@@ -179,6 +179,8 @@ const setups = (voters: number | undefined, observers: number, enabled: Enabled)
     [enabled.has('reconfigure') ? { joiners: 1 } : {}],
     [{}, ...(enabled.has('configurationDamage') ? [dynamic, dynamic, dynamic, dynamic] : [dynamic])],
     [enabled.has('shortSession') ? { hasLocks: true } : {}],
+    // Only an id tells the data of two ensembles apart.
+    enabled.has('foreignDisk') ? [{}] : [{}, {}, {}, { lacksId: true }],
     [{}, { networkMicros: 100 }, { networkMicros: 5000 }],
     [{}, { syncMicros: 200 }, { syncMicros: 10_000 }],
     enabled.has('steadySlowDisk') ? [1, 2, 3].map((slowDiskOf) => ({ slowDiskOf })) : [{}],

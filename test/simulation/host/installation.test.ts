@@ -7,8 +7,9 @@ import { GENERATED_TIMING, RECOMMENDED_TIMINGS } from '../../../src/configuratio
 import { secret } from '../../../src/service/secret.js'
 import { secureZooCfg } from '../../../tools/provision/zoo-cfg.js'
 
-/** The server lines, and the keys of TLS, administration and preallocation. */
-const OMITTED = /^(?:server\.|ssl|secure|plaintext|X509|admin\.|4lw|metricsProvider\.|preAllocSize)|cert/i
+/** The lines that each schedule chooses, and the keys of TLS, administration and preallocation. */
+const OMITTED =
+  /^(?:server\.|ssl|secure|plaintext|X509|admin\.|4lw|metricsProvider\.|preAllocSize|ensembleId|reconfig)|cert/i
 
 it('installs the zoo.cfg of zab init, apart from TLS, administration and preallocation', () => {
   const installed = zooCfgOf({ settings: [] })

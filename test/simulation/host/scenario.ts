@@ -35,7 +35,7 @@ export type Script = (scenario: Scenario) => Promise<void>
 interface Options {
   readonly voters?: number
   readonly observers?: number
-  /** Overrides of zoo.cfg, as `key=value` pairs that are separated by spaces. */
+  /** Overrides of zoo.cfg, as `key=value` pairs that are separated by spaces. By default, it has no `ensembleId`. */
   readonly settings?: string
   readonly patch?: HostPatch
 }
@@ -85,7 +85,7 @@ export class Scenario {
       report: (clause, what) => (clause === 'ALARM' ? undefined : this.loop.end({ error: new Error(what) })),
     }
     const schedule = { level: 'host', seed: 1, voters, observers, settings: overrides, commands: [] } as const
-    this.ensemble = new Ensemble(network, schedule, log, 'example', patch)
+    this.ensemble = new Ensemble(network, { ...schedule, lacksId: true }, log, 'example', patch)
     this.network = network.viewOf(network.addNode('client'), this.loop.main)
   }
 
