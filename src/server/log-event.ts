@@ -210,15 +210,10 @@ export const LOG_EVENTS = {
     level: 'info',
     means: 'Other software has continued the history in this directory, so the server has no ensemble id for now.',
   },
-  'ensemble.unconfirmed': {
-    level: 'warn',
-    means: "A peer's data has no ensemble id, so this server ignores its vote until a leader is elected.",
-    remedy: 'Start the other voters. If they are lost, see "Data of another ensemble" in docs/troubleshooting.md.',
-  },
   'ensemble.differs': {
     level: 'error',
-    means: 'This server and a peer have the data of different ensembles, so they ignore each other.',
-    remedy: 'Mount the right volume on the server whose ensemble id differs from all others, or wipe that server.',
+    means: 'This server and a peer have different ensemble ids, so they ignore each other.',
+    remedy: 'Check `ensembleId` and the `server.N` lines in the zoo.cfg of both servers.',
   },
   'data.suspect': {
     level: 'error',

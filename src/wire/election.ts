@@ -146,7 +146,8 @@ const shortLayout = struct<Layout>({ ...fields, configuration: constant<string>(
  *
  * @param configurationText sent if the notification has no configuration. It must end with the line `version=…`,
  * without a trailing newline.
- * @param tag identifies the sender's ensemble. It is a comment in the configuration, which Apache ZooKeeper ignores.
+ * @param tag the sender's `ensembleId`, or '' if it has none. It is a comment in the configuration, which
+ * Apache ZooKeeper ignores.
  */
 export const encodeNotification = (notification: Notification, configurationText: string, tag?: string): Uint8Array => {
   const { configuration, state, vote, round } = notification
@@ -167,10 +168,10 @@ export const encodeNotification = (notification: Notification, configurationText
 export const decodeNotification = (frame: Uint8Array): Either<WireError, Notification> =>
   map(notificationOf)((frame.length === 28 || frame.length === 40 ? shortLayout : layout).decode(frame))
 
-/** Returns the tag of a notification frame, or undefined if it has none. */
+/** Returns the tag of a notification frame, or undefined if another implementation sent it. */
 export const decodeEnsembleTag = (frame: Uint8Array): string | undefined => {
   const decoded = layout.decode(frame)
-  return isRight(decoded) ? /^#ensemble=(\w{1,64})\n/.exec(decoded.right.configuration)?.[1] : undefined
+  return isRight(decoded) ? /^#ensemble=([\w.-]{0,128})\n/.exec(decoded.right.configuration)?.[1] : undefined
 }
 
 /** Converts the wire fields to a notification. The oldest format has no peer epoch, so the zxid's epoch stands in. */

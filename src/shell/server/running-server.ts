@@ -113,8 +113,6 @@ const withRestarts = (first: RunningServer, start: () => Promise<Either<number, 
   return { ended, ports: first.ports, stop, view: () => current.view() }
 }
 
-const ENSEMBLE_ID_BYTES = 8
-
 /** The components of one server. */
 class Shell {
   private readonly turn: LoopTurn
@@ -188,13 +186,12 @@ class Shell {
     }))
     this.identity = new EnsembleIdentity({
       log,
-      storage: data.disk,
+      ensembleId: configuration.ensembleId,
       peer: () => engine.server().peer,
       notify: (to) => {
         for (const effect of notifyOne(config.core, engine.server().peer, to))
           if (effect.kind === 'Notify') this.notify(to, effect.notification)
       },
-      newId: () => Buffer.from(host.randomBytes(ENSEMBLE_ID_BYTES)).toString('hex'),
     })
     this.suspicion = new Suspicion(this.identity, data.disk.recovered)
     this.timers = new Timers(config.tickTimeMs, (timer) => engine.dispatch({ kind: 'TimerFired', timer }))
@@ -363,10 +360,7 @@ class Shell {
       this.log.info(`committed configuration ${showConfiguration(durable.configuration)}`, 'configuration.committed')
       warnIfOutdated(this.configuration, durable.configuration, this.log)
     }
-    if (durable.kind === 'CurrentEpoch') {
-      this.ports.election.forgetMessages()
-      this.identity.onEpochAdopted()
-    }
+    if (durable.kind === 'CurrentEpoch') this.ports.election.forgetMessages()
     this.protocol.persists(durable)
     this.data.disk.persist(token, durable, snapshot)
     if (durable.kind === 'Configuration') this.writeDynamicFile(durable.configuration)
@@ -384,7 +378,6 @@ class Shell {
     if (service.kind === 'NotServing') this.committed.onServiceEnd()
     else {
       this.ports.election.forgetMessages()
-      this.identity.onServing()
       this.standaloneGuard = undefined
       const { committed } = this.engine.server().peer.configuration
       warnAboutWildcards(this.configuration, committed, this.log)
@@ -409,7 +402,7 @@ class Shell {
   // --- Election notifications
 
   private notify(to: ServerId, notification: Notification): void {
-    const tag = this.identity.tag()
+    const tag = this.configuration.ensembleId ?? ''
     this.ports.election.send(to, encodeNotification(notification, this.config.configurationText, tag))
   }
 
@@ -420,8 +413,8 @@ class Shell {
       const reason = showWireError(notification.left)
       return this.log.warn(`ignoring an invalid notification from server ${from}: ${reason}`, 'notification.refused')
     }
-    const admitted = this.identity.admit(from, notification.right, decodeEnsembleTag(payload))
-    if (admitted === undefined) return
+    const admitted = notification.right
+    if (!this.identity.admit(from, admitted, decodeEnsembleTag(payload))) return
     this.handOver.onNotification(from, admitted)
     this.stalls.onNotification(from, admitted)
     this.checkOverride?.(from, admitted.vote)
