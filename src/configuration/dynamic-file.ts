@@ -11,9 +11,7 @@ import { ensembleProperties, isEnsembleKey } from '../service/configuration/ense
 import type { ConfigurationError } from '../service/configuration/error.js'
 import { parseProperties, renderProperties } from '../service/configuration/properties.js'
 import type { Property } from '../service/configuration/properties.js'
-import { hasWildcardHost } from '../service/configuration/server-line.js'
 import { DYNAMIC_FILE_KEY } from './keys.js'
-import type { ResolvedSettings } from './start-configuration.js'
 
 /** The path and content of the dynamic configuration file. */
 export interface DynamicFile {
@@ -79,33 +77,22 @@ export const renderDynamicFile = (configuration: Configuration): string =>
     .map(([key, value]) => `${key}=${value}\n`)
     .join('')
 
-/** This server's id, and the server lines that it started with. */
-export type StartLines = Pick<ResolvedSettings, 'self' | 'ensemble'>
+/** Returns the ids, roles and version of `committed`. A member that is also in `listed` keeps its addresses there. */
+export const withListedAddresses = (committed: Configuration, listed: Configuration): Configuration => ({
+  ...committed,
+  members: committed.members.map((member) => ({
+    ...(listed.members.find(({ id }) => id === member.id) ?? member),
+    role: member.role,
+  })),
+})
 
 /**
- * Rewrites the text of zoo.cfg to point to a new dynamic file. As in Apache ZooKeeper, comments are dropped.
- * `clientPort` is also dropped if this server's line has a client address, because the two could conflict. A server
- * that started with a wildcard host keeps listening on all addresses. Returns undefined if the text is malformed.
+ * Rewrites the text of zoo.cfg to point to a new dynamic file. As in Apache ZooKeeper, comments are dropped, and so is
+ * `peerType`, which could contradict the new role. Returns undefined if the text is malformed.
  */
-export const repoint = (
-  zooCfg: string,
-  path: string,
-  { members }: Configuration,
-  { self, ensemble }: StartLines,
-): string | undefined => {
+export const repoint = (zooCfg: string, path: string): string | undefined => {
   const properties = parseProperties(zooCfg, '')
   if (properties._tag === 'Left') return undefined
-  const hasClientAddress = members.find(({ id }) => id === self)?.clientAddress !== undefined
-  const hadWildcard = ensemble.members.some((member) => member.id === self && hasWildcardHost(member))
-  const added = new Map<string, string>(hadWildcard ? [['quorumListenOnAllIPs', 'true']] : []).set(
-    DYNAMIC_FILE_KEY,
-    path,
-  )
-  const dropped = new Set([
-    ...added.keys(),
-    'peerType',
-    ...(hasClientAddress ? ['clientPort', 'clientPortAddress'] : []),
-  ])
-  const kept = properties.right.filter(({ key }) => !dropped.has(key) && !isEnsembleKey(key))
-  return renderProperties([...kept.map(({ key, value }) => [key, value] as const), ...added])
+  const kept = properties.right.filter(({ key }) => key !== DYNAMIC_FILE_KEY && key !== 'peerType')
+  return renderProperties([...kept.map(({ key, value }) => [key, value] as const), [DYNAMIC_FILE_KEY, path]])
 }

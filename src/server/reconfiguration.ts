@@ -129,6 +129,7 @@ export const ensembleOf = (
     ? {
         ensemble: {
           committed: peer.configuration.committed,
+          listed: config.core.ensemble,
           check: (proposed) => {
             const leader = Core.canReconfigure(config.core, peer, proposed)
             if (E.isRight(leader)) return 'Possible'

@@ -40,6 +40,8 @@ import type { SimpleRecord } from './transaction.js'
 export interface EnsembleView {
   /** The committed configuration, which the request modifies. */
   readonly committed: Configuration
+  /** The members in the leader's zoo.cfg, whose addresses it dials. */
+  readonly listed: Configuration
   /** Checks that no reconfig is in progress (RECFG-1) and that a new quorum is connected and in sync (RECFG-2). */
   readonly check: (proposed: Configuration) => 'Possible' | 'InProgress' | 'NoQuorum'
 }
@@ -75,7 +77,7 @@ export const reconfiguration = (
   const { fromConfig } = request
   if (!Zxids.equals(fromConfig, Zxids.UNTRUSTED) && !Zxids.equals(fromConfig, committed.version))
     return E.left(errorCode.BADVERSION)
-  const proposed = proposedConfiguration(committed, request, zxid)
+  const proposed = proposedConfiguration(ensemble, request, zxid)
   if (E.isLeft(proposed)) return proposed
   // A quorum of the new configuration must be in sync (RECFG-2).
   if (check(proposed.right) !== 'Possible') return E.left(errorCode.NEWCONFIGNOQUORUM)
@@ -89,7 +91,7 @@ export const reconfiguration = (
 
 /** Returns the configuration that results from the request, with version `zxid`. Fails with BADARGUMENTS. */
 export const proposedConfiguration = (
-  committed: Configuration,
+  { committed, listed }: Pick<EnsembleView, 'committed' | 'listed'>,
   { joining, leaving, newMembers }: ReconfigRequest,
   zxid: Zxid,
 ): Either<ErrorCode, Configuration> => {
@@ -99,7 +101,7 @@ export const proposedConfiguration = (
   if (isBoth || wanted === undefined) return E.left(errorCode.BADARGUMENTS)
   const proposed: Configuration = { ...wanted, version: zxid }
   return isValidConfiguration(proposed) &&
-    hasUnchangedAddresses(committed, proposed) &&
+    hasKnownAddresses([...committed.members, ...listed.members], proposed) &&
     isMultiAddressCompatible(committed, proposed)
     ? E.right(proposed)
     : E.left(errorCode.BADARGUMENTS)
@@ -185,17 +187,15 @@ const canRoundTrip = (proposed: Configuration): boolean => {
 }
 
 /**
- * Checks that existing members keep their quorum and election addresses. ZooKeeper allows such a change. Here, open
- * connections and the choice of the next leader (RECFG-5) rely on the server id alone. To move a server, remove it and
- * add it again in a second reconfig. Replacing a wildcard is allowed, because it does not move the server.
+ * Checks that each known id has one of its known quorum and election addresses, where a wildcard matches any. Unlike in
+ * ZooKeeper, a request cannot move a server, because the addresses in zoo.cfg take precedence (RECFG-9). It can only
+ * record a move that the leader's zoo.cfg already shows.
  */
-const hasUnchangedAddresses = (committed: Configuration, proposed: Configuration): boolean => {
-  const before = new Map(committed.members.map((member) => [member.id, member]))
-  return proposed.members.every((member) => {
-    const old = before.get(member.id)
-    return old === undefined || hasWildcardHost(old) || hasSameAddresses(old, member)
+const hasKnownAddresses = (known: readonly Member[], proposed: Configuration): boolean =>
+  proposed.members.every((member) => {
+    const lines = known.filter(({ id }) => id === member.id)
+    return lines.length === 0 || lines.some((line) => hasWildcardHost(line) || hasSameAddresses(line, member))
   })
-}
 
 /**
  * Allows multiple addresses per server only if the committed configuration already uses them. Apache ZooKeeper parses

@@ -73,8 +73,6 @@ describe('dynamic configuration on disk', () => {
     return configuration
   }
 
-  const startOf = (self: number, servers = SERVERS) => ({ self, ensemble: parseConfiguration(servers) })
-
   it('rejects a dynamicConfigFile that is missing or has an empty path', async () => {
     const missing = path.join(directory, 'none')
     expect(await readStartConfiguration(nodeHost, zooCfg(`dynamicConfigFile=${missing}`))).toMatchObject({
@@ -93,7 +91,7 @@ describe('dynamic configuration on disk', () => {
     expect(before).toMatchObject({ right: { configuration: { self: 1, zooCfgToRewrite: file } } })
 
     const agreed = parseConfiguration(`${SERVERS}server.4=d:1:2;2181\nversion=200000007`)
-    const writer = makeDynamicFileWriter(file, startOf(1), nodeHost.files, { warn: (text) => expect.unreachable(text) })
+    const writer = makeDynamicFileWriter(file, 1, nodeHost.files, { warn: (text) => expect.unreachable(text) })
     writer.enqueue(parseConfiguration(`${SERVERS}version=200000005`))
     writer.enqueue(agreed)
     await writer.flush()
@@ -101,7 +99,7 @@ describe('dynamic configuration on disk', () => {
     const name = 'zoo.cfg.dynamic.200000007'
     expect(readFileSync(path.join(directory, name), 'utf8')).toBe(
       [
-        'server.1=a:1:2:participant;0.0.0.0:2181',
+        'server.1=a:1:2:participant',
         'server.2=b:1:2:observer',
         'server.3=c:1:2:participant',
         'server.4=d:1:2:participant;0.0.0.0:2181',
@@ -114,40 +112,68 @@ describe('dynamic configuration on disk', () => {
         'initLimit=3',
         'syncLimit=3',
         'a\\=b=c:d',
+        'clientPort=2181',
         `dynamicConfigFile=${path.join(directory, name)}`,
         '',
       ].join('\n'),
     )
     expect(await readStartConfiguration(nodeHost, file)).toMatchObject({
-      right: { configuration: { ensemble: agreed, clientAddress: { port: 2181 } } },
+      right: {
+        configuration: {
+          ensemble: { version: agreed.version, quorums: agreed.quorums },
+          clientAddress: { port: 2181 },
+        },
+      },
     })
     expect(readdirSync(directory).filter((entry) => entry.endsWith('.tmp'))).toEqual([])
   })
 
   it('the dynamic file is left unchanged when this server is removed from the ensemble', async () => {
     const file = zooCfg('dynamicConfigFile=x')
-    const writer = makeDynamicFileWriter(file, startOf(9), nodeHost.files, { warn: (text) => expect.unreachable(text) })
+    const writer = makeDynamicFileWriter(file, 9, nodeHost.files, { warn: (text) => expect.unreachable(text) })
     writer.enqueue(parseConfiguration(`${SERVERS}version=1`))
     await writer.flush()
     expect(readdirSync(directory)).toEqual(['myid', 'zoo.cfg'])
   })
 
-  it('keeps a server with a wildcard host listening on all addresses, and never writes that host', async () => {
-    const file = zooCfg('dynamicConfigFile=x', 'quorumListenOnAllIPs=false')
-    const start = startOf(1, SERVERS.replace('=a:', '=0.0.0.0:'))
-    const writer = makeDynamicFileWriter(file, start, nodeHost.files, { warn: (text) => expect.unreachable(text) })
-    const agreed = parseConfiguration(`${SERVERS}version=1`)
-    writer.enqueue(agreed)
-    writer.enqueue(parseConfiguration(`${SERVERS.replace('=c:', '=0.0.0.0:')}version=2`))
+  /** Commits each text in turn on server 1, whose dynamic file has `lines`. Returns what the next start reads. */
+  const rewrite = async (lines: string, ...committed: readonly string[]) => {
+    const first = path.join(directory, 'servers')
+    const file = zooCfg(`dynamicConfigFile=${first}`, 'reconfigEnabled=true')
+    const writer = makeDynamicFileWriter(file, 1, nodeHost.files, { warn: (text) => expect.unreachable(text) })
+    writeFileSync(first, lines)
+    for (const [index, text] of committed.entries()) writer.enqueue(parseConfiguration(`${text}version=${index + 1}`))
     await writer.flush()
-    expect(await readStartConfiguration(nodeHost, file)).toMatchObject({
-      right: { configuration: { ensemble: agreed, quorumListenOnAllIPs: true } },
-    })
+    const read = await readStartConfiguration(nodeHost, file)
+    return read._tag === 'Right' ? read.right.configuration.ensemble : read.left
+  }
+
+  it.each([
+    ['=c:1:2', '=moved:3:4'],
+    ['=a:', '=0.0.0.0:'],
+    [';2181', ';moved:2182'],
+  ])('keeps the correction of %s to %s, and takes the committed roles', async (before, after) => {
+    const promoted = SERVERS.replace(':observer', '')
+    expect(await rewrite(SERVERS.replace(before, after), SERVERS, promoted)).toEqual(
+      parseConfiguration(`${promoted.replace(before, after)}version=2`),
+    )
+  })
+
+  it('forgets the address of a removed member', async () => {
+    const added = `${SERVERS}server.4=new:1:2\n`
+    expect(await rewrite(`${SERVERS}server.4=old:1:2\n`, SERVERS, added)).toEqual(
+      parseConfiguration(`${added}version=2`),
+    )
+  })
+
+  it("never writes a peer's wildcard host", async () => {
+    const committed = [SERVERS.replace('=c:', '=0.0.0.0:'), `${SERVERS}server.4=0.0.0.0:1:2:observer\n`]
+    expect(await rewrite(SERVERS, ...committed)).toEqual(parseConfiguration(`${SERVERS}version=1`))
   })
 
   it('warns only once when writes to the dynamic file fail', async () => {
     const events: string[] = []
-    const writer = makeDynamicFileWriter(path.join(directory, 'none', 'zoo.cfg'), startOf(1), nodeHost.files, {
+    const writer = makeDynamicFileWriter(path.join(directory, 'none', 'zoo.cfg'), 1, nodeHost.files, {
       warn: (_, event) => void events.push(event),
     })
     for (const version of [1, 2]) writer.enqueue(parseConfiguration(`${SERVERS}version=${version}`))

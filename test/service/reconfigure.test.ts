@@ -43,8 +43,8 @@ const request = (wanted: Partial<ReconfigRequest> = {}): ReconfigRequest => ({
   ...wanted,
 })
 
-const propose = (wanted: Partial<ReconfigRequest>, committed = THREE): Configuration | number => {
-  const result = proposedConfiguration(committed, request(wanted), AT)
+const propose = (wanted: Partial<ReconfigRequest>, committed = THREE, listed = committed): Configuration | number => {
+  const result = proposedConfiguration({ committed, listed }, request(wanted), AT)
   return result._tag === 'Right' ? result.right : result.left
 }
 
@@ -187,6 +187,19 @@ describe('reconfig argument validation', () => {
     expect(propose(wanted)).toBe(errorCode.BADARGUMENTS)
   })
 
+  it.each([
+    { id: 2, inFile: 'moved', wanted: 'moved', isAccepted: true },
+    { id: 2, inFile: 'moved', wanted: 'h2', isAccepted: true },
+    { id: 2, inFile: 'moved', wanted: 'other', isAccepted: false },
+    { id: 2, inFile: '0.0.0.0', wanted: 'moved', isAccepted: true },
+    { id: 4, inFile: 'h4', wanted: 'moved', isAccepted: false },
+  ])('compares the host $wanted of server $id with $inFile in zoo.cfg', ({ id, inFile, wanted, isAccepted }) => {
+    const at = (host: string): string => line(id).replace(`h${id}`, host)
+    expect(propose({ joining: at(wanted) }, THREE, of(at(inFile)))).toEqual(
+      isAccepted ? versioned(line(1), at(wanted), line(3, 'observer')) : errorCode.BADARGUMENTS,
+    )
+  })
+
   it('accepts an observer with a wildcard host', () => {
     expect(propose({ joining: 'server.4=0.0.0.0:2888:3888:observer;2181' })).toMatchObject({ version: AT })
   })
@@ -206,6 +219,7 @@ describe('reconfig argument validation', () => {
 
 const view = (check: EnsembleView['check'] = () => 'Possible', committed = THREE): EnsembleView => ({
   committed,
+  listed: committed,
   check,
 })
 const inProgress = view(() => 'InProgress')

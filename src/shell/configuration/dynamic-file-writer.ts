@@ -1,17 +1,23 @@
 /**
  * Writes each committed configuration next to zoo.cfg if `dynamicConfigFile` is set, as Apache ZooKeeper does.
  *
- * The files exist for operators and for migrating back to Apache ZooKeeper. The authoritative copy is
- * the superblock in the data directory, so a failed write only causes a warning. The dynamic file and zoo.cfg
- * are each replaced atomically.
+ * The superblock decides the ids and roles, so a failed write only causes a warning. The operator decides the addresses,
+ * so each file inherits them from the previous one (RECFG-9). The dynamic file and zoo.cfg are each replaced atomically.
  */
 import * as path from 'node:path'
-import type { Configuration } from '../../core/configuration.js'
+import type { Configuration, ServerId } from '../../core/configuration.js'
 import { hasWildcardHost } from '../../service/configuration/server-line.js'
+import { configurationFrom } from '../../service/configuration/text.js'
 import type { Files } from '../host.js'
 import type { Log } from '../runtime/log.js'
 import { replaceFile } from '../storage/file-operations.js'
-import { dynamicFileName, renderDynamicFile, repoint, type StartLines } from '../../configuration/dynamic-file.js'
+import {
+  dynamicFileIn,
+  dynamicFileName,
+  renderDynamicFile,
+  repoint,
+  withListedAddresses,
+} from '../../configuration/dynamic-file.js'
 import { problemOf } from '../runtime/problem.js'
 
 export interface DynamicFileWriter {
@@ -24,24 +30,30 @@ export interface DynamicFileWriter {
 /** Creates a writer for the zoo.cfg at the given path. Only the first failed write is logged. */
 export const makeDynamicFileWriter = (
   zooCfg: string,
-  start: StartLines,
+  self: ServerId,
   files: Files,
   log: Pick<Log, 'warn'>,
 ): DynamicFileWriter => {
   let last: Promise<void> = Promise.resolve()
   let hasFailed = false
 
+  const readText = async (file: string): Promise<string> => Buffer.from(await files.readFile(file)).toString()
+
   /** Writes the dynamic file, and then points zoo.cfg to it. */
-  const write = async (configuration: Configuration): Promise<void> => {
+  const write = async (committed: Configuration): Promise<void> => {
     // A removed server keeps its old files, because it cannot start without its own server line.
-    if (!configuration.members.some(({ id }) => id === start.self)) return
-    // The old files may hold the only address of a member that is committed with a wildcard host.
-    if (configuration.members.some(hasWildcardHost)) return
+    if (!committed.members.some(({ id }) => id === self)) return
     const directory = path.dirname(zooCfg)
-    const name = dynamicFileName(path.basename(zooCfg), configuration)
-    const before = Buffer.from(await files.readFile(zooCfg)).toString()
-    const text = repoint(before, path.join(directory, name), configuration, start)
-    if (text === undefined) throw new Error(`${zooCfg} can no longer be read`)
+    const name = dynamicFileName(path.basename(zooCfg), committed)
+    // Read both files again, because the operator may have edited them for the next start.
+    const before = await readText(zooCfg)
+    const previous = dynamicFileIn(before)
+    const listed = previous === undefined ? undefined : configurationFrom(await readText(previous))
+    const text = repoint(before, path.join(directory, name))
+    if (text === undefined || listed === undefined) throw new Error('it no longer points to a valid dynamic file')
+    const configuration = withListedAddresses(committed, listed)
+    // The server would refuse to start with a peer's wildcard host.
+    if (configuration.members.some((member) => member.id !== self && hasWildcardHost(member))) return
     await replaceFile(files, directory, name, new TextEncoder().encode(renderDynamicFile(configuration)))
     await replaceFile(files, directory, path.basename(zooCfg), new TextEncoder().encode(text))
   }

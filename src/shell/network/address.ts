@@ -1,7 +1,7 @@
-/** The addresses of members, from the current configuration (RECFG-5) or from an election handshake. */
+/** The addresses of members, from zoo.cfg, from the ensemble's configuration (RECFG-9) or from an election handshake. */
 import type { Configuration, ServerId } from '../../core/configuration.js'
 import { type Address, isWildcardHost, parseHostAndPort } from '../../service/configuration/host.js'
-import { addressesOf, hasWildcardHost } from '../../service/configuration/server-line.js'
+import { addressesOf } from '../../service/configuration/server-line.js'
 
 export { showAddress, type Address } from '../../service/configuration/host.js'
 
@@ -20,15 +20,14 @@ export type AddressesOf = (server: ServerId) => readonly Address[]
 
 /**
  * Returns a function that looks up a server's addresses. If several configurations list the server, the first takes
- * precedence. A wildcard host comes last, because it reaches only servers on this machine.
+ * precedence.
  * @param configurations returns the current configurations, highest priority first
  */
 export const memberAddresses =
   (configurations: () => readonly Configuration[]) =>
   (port: 'quorumPort' | 'electionPort'): AddressesOf =>
   (server) => {
-    const listed = configurations().flatMap(({ members }) => members.find(({ id }) => id === server) ?? [])
-    const member = listed.find((each) => !hasWildcardHost(each)) ?? listed[0]
+    const [member] = configurations().flatMap(({ members }) => members.find(({ id }) => id === server) ?? [])
     return member === undefined ? [] : addressesOf(member, port)
   }
 

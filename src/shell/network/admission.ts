@@ -84,7 +84,7 @@ const checkPeer = (
   if (fromAnywhere || !isMember || addresses.some(isWildcard) || remoteAddress === undefined) return admission
   const ipsPerHost = hosts.map(ipsOf)
   if (ipsPerHost.some((ips) => mayInclude(ips, remoteAddress))) return admission
-  // A reconfiguration may have moved the member. The peer keeps the id, but its quorum connection has low priority.
+  // The member may have moved. The peer keeps the id, but its quorum connection has low priority.
   return allowsNonMembers ? { kind: 'NonMember' } : wrongAddress(server, hosts, ipsPerHost)
 }
 

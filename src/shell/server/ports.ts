@@ -100,12 +100,12 @@ export const makePorts = (context: PortsContext): ServerPorts => {
 }
 
 /**
- * Returns the configurations in which to look up a peer's address, in order. The one in zoo.cfg applies if the peer has
- * left the ensemble, or if this server has not joined yet.
+ * Returns the configurations in which to look up a member's address, in order (RECFG-9). zoo.cfg comes first, because
+ * stored addresses are wrong after a host has moved, and belong to another ensemble after the data was copied.
  */
 const knownConfigurations = ({ configuration, engine }: PortsContext): readonly Configuration[] => {
   const { committed, lastSeen } = engine.server().peer.configuration
-  return [committed, lastSeen, configuration.ensemble]
+  return [configuration.ensemble, committed, lastSeen]
 }
 
 /** Starts to resolve the members' host names. This server's name comes first, because it must listen on it. */

@@ -227,7 +227,7 @@ class Shell {
     this.committed = startCommittedRecorder(engine.server, data.disk, limits)
     if (auditFile !== undefined) this.audit = host.extras?.openAuditFile(auditFile, log)
     if (zooCfgToRewrite !== undefined)
-      this.dynamicFile = makeDynamicFileWriter(zooCfgToRewrite, configuration, host.files, log)
+      this.dynamicFile = makeDynamicFileWriter(zooCfgToRewrite, configuration.self, host.files, log)
     this.dynamicVersion = data.listed.version
     if (data.hasStandaloneData) this.standaloneGuard = makeStandaloneGuard(configuration)
   }

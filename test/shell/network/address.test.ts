@@ -48,11 +48,6 @@ describe('member address lookup', () => {
     expect(hosts()).toEqual([undefined, 'committed', undefined, undefined, 'committed'])
   })
 
-  it('uses a wildcard host only if no configuration has another', () => {
-    const addressOf = memberAddresses(() => [listing('0.0.0.0', 1, 2), listing('file', 1)])('quorumPort')
-    expect([1, 2].map((id) => addressOf(id)[0]?.host)).toEqual(['file', '0.0.0.0'])
-  })
-
   it('returns the quorum port or the election port, as requested', () => {
     const addressOf = memberAddresses(() => [listing('h', 1)])
     expect([addressOf('quorumPort')(1)[0]?.port, addressOf('electionPort')(1)[0]?.port]).toEqual([21, 31])
