@@ -158,6 +158,13 @@ spec:
             # The server id is derived from the pod name.
             - name: ZOO_SERVERS
               value: "server.1=zab-0.zab-servers:2888:3888;2181 server.2=zab-1.zab-servers:2888:3888;2181 server.3=zab-2.zab-servers:2888:3888;2181"
+            - name: NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
+            # A reinstallation has the same id, so it accepts the retained volumes.
+            - name: ZOO_ENSEMBLE_ID
+              value: "$(NAMESPACE).zab"
             - name: ZOO_DATA_LOG_DIR
               value: /data
             # The purge interval in hours. Without purging, old snapshots and logs fill the disk.

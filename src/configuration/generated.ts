@@ -32,7 +32,6 @@ export const ensembleSettings = (dataDir: string, superDigest: Secret, sessionSe
     dataDir,
     ...GENERATED_TIMING,
     standaloneEnabled: false,
-    reconfigEnabled: true,
     // Purge old snapshots and logs every hour, so that the disk does not fill up.
     'autopurge.purgeInterval': 1,
     'DigestAuthenticationProvider.superDigest': superDigest.reveal(),

@@ -90,6 +90,14 @@ describe('the Helm chart', () => {
     )
   })
 
+  it('derives the id from the namespace and the release, unless a value overrides it', () => {
+    // Kubernetes expands only variables that are defined earlier.
+    expect(render()).toMatch(
+      /name: NAMESPACE\n[^]*metadata\.namespace[^]*ZOO_ENSEMBLE_ID\s+value: "\$\(NAMESPACE\)\.zab"/,
+    )
+    expect(render('--set', 'ensembleId=7f3a')).toMatch(/ZOO_ENSEMBLE_ID\s+value: "7f3a"/)
+  })
+
   it('runs one replica as an ensemble that new pods can join', () => {
     expect(render('--set', 'replicas=1')).toMatch(/ZOO_STANDALONE_ENABLED\s+value: "false"/)
   })
@@ -139,7 +147,9 @@ describe('the manifests', () => {
   })
 
   it('give each pod the server id that zoo.cfg lists for it', () => {
-    const variables = Object.fromEntries(server?.env.map(({ name, value }) => [name, value]) ?? [])
+    const variables = Object.fromEntries(
+      server?.env.map(({ name, value }) => [name, value?.replace('$(NAMESPACE)', 'default')]) ?? [],
+    )
     for (let ordinal = 0; ordinal < spec.replicas; ordinal += 1) {
       const pod = { ...variables, HOSTNAME: `zab-${ordinal}`, KUBERNETES_SERVICE_HOST: '10.0.0.1' }
       const zooCfg = zooCfgOf(pod)

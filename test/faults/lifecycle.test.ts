@@ -37,7 +37,7 @@ describe('zab start', () => {
     const data = temporaryDirectory()
     const [port = 0] = await freePorts(12)
     const dataLines = new Set<string | undefined>()
-    const secretLines = new Set<string | undefined>()
+    const keptLines = new Set<string | undefined>()
     for (const round of ['first', 'second']) {
       const started = startEnsemble(data, port)
       await started.waitForOutput(SUGGESTED_COMMAND)
@@ -57,14 +57,15 @@ describe('zab start', () => {
       expect(started.output()).toContain(data)
       dataLines.add(lineWith(data).exec(started.output())?.[0])
       for (const id of [1, 2, 3])
-        secretLines.add(/^sessionSecrets=.*/m.exec(readFileSync(join(data, `server.${id}/zoo.cfg`), 'utf8'))?.[0])
+        for (const line of [/^sessionSecrets=.*/m, /^ensembleId=.*/m])
+          keptLines.add(line.exec(readFileSync(join(data, `server.${id}/zoo.cfg`), 'utf8'))?.[0])
       // The output is not a terminal, so it must contain no escape sequences.
       expect(started.output()).not.toContain('\u001b')
       expect(await started.stop()).toBe(0)
     }
     // The output distinguishes a recovery from a first start.
     expect(dataLines.size).toBe(2)
-    expect([...secretLines]).toEqual([expect.stringMatching(/=\w{64}$/)])
+    expect([...keptLines]).toEqual([expect.stringMatching(/=\w{64}$/), expect.stringMatching(/=\w{16}$/)])
     const logs = [1, 2, 3].map((id) => readFileSync(join(data, `server.${id}`, 'server.log'), 'utf8'))
     // The last number of the line is the epoch.
     for (const log of logs) expect(log).toMatch(/\b2[^\d\n]*\[election\.(?:leads|follows)\]/)

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
-import { fromNullable, isLeft, left, right } from 'fp-ts/lib/Either.js'
+import { fromNullable, isLeft, isRight, left, right } from 'fp-ts/lib/Either.js'
 import { DIRECTORY_MODE } from '../../src/shell/node/storage/file-system.js'
 import { showStorageError, toStorageError } from '../../src/shell/storage/error.js'
 import { acquireLock } from '../../src/shell/node/storage/lock.js'
@@ -15,7 +15,7 @@ import { loopbackSpecs, PORTS_PER_SERVER } from '../../oracle/runners/launcher/p
 import type { PortRange } from '../../oracle/runners/launcher/ports.js'
 import { choosePorts, isPortFree, reserveRange } from '../../oracle/runners/launcher/ports.js'
 import { DEFAULT_CLIENT_PORT, planEnsemble } from './layout.js'
-import { makeSessionSecret, makeSuperuser } from './superuser.js'
+import { makeEnsembleId, makeSessionSecret, makeSuperuser } from './superuser.js'
 import type { SuperviseOptions } from './supervise.js'
 import { supervise } from './supervise.js'
 
@@ -55,14 +55,13 @@ const withData = (dataDir: string): readonly string[] =>
     (name) => /^server\.\d+$/.test(name) && existsSync(path.join(dataDir, name, 'version-2')),
   )
 
-/** Returns the settings of the ensemble stored in `dataDir`, or undefined if there is none. */
-const settingsOnDisk = (dataDir: string): Settings | undefined => {
-  const [used] = withData(dataDir)
-  const file = path.join(dataDir, used ?? '', 'zoo.cfg')
-  if (used === undefined || !existsSync(file)) return undefined
-  const parsed = parse(readFileSync(file, 'utf8'), file)
-  return parsed._tag === 'Left' ? undefined : parsed.right.settings
-}
+/** Returns the settings of the first server in `dataDir` that has data and a valid zoo.cfg, if there is one. */
+const settingsOnDisk = (dataDir: string): Settings | undefined =>
+  withData(dataDir)
+    .map((name) => path.join(dataDir, name, 'zoo.cfg'))
+    .filter((file) => existsSync(file))
+    .map((file) => parse(readFileSync(file, 'utf8'), file))
+    .find(isRight)?.right.settings
 
 /** Reserves ports, writes the servers' files and supervises the servers. Returns Left if too few ports are free. */
 const runOnFreePorts = async (
@@ -104,10 +103,13 @@ const claimClientPorts = async (first: number | undefined, count: number): Promi
 /** Writes each server's files and the superuser's password. The password is new, in case the old one leaked. */
 const writeFiles = (dataDir: string, specs: readonly ServerSpec[]) => {
   const { password, superDigest } = makeSuperuser()
+  const onDisk = settingsOnDisk(dataDir)
   const plans = planEnsemble(specs, dataDir, {
+    // The servers refuse data with another id.
+    ensembleId: withData(dataDir).length === 0 ? makeEnsembleId() : onDisk?.ensembleId,
     'DigestAuthenticationProvider.superDigest': superDigest.reveal(),
     // Sessions survive a restart, so their passwords must stay valid.
-    sessionSecrets: (settingsOnDisk(dataDir)?.sessionSecrets ?? makeSessionSecret()).reveal(),
+    sessionSecrets: (onDisk?.sessionSecrets ?? makeSessionSecret()).reveal(),
   })
   for (const plan of plans) prepareDirectory(plan)
   const passwordFile = path.join(dataDir, 'admin.password')

@@ -1,4 +1,4 @@
-/** Generates the superuser credentials and the session secret of a new ensemble. */
+/** Generates the superuser credentials, the session secret and the id of a new ensemble. */
 import { createHash, randomBytes } from 'node:crypto'
 import type { Secret } from '../../src/service/secret.js'
 import { secret } from '../../src/service/secret.js'
@@ -22,3 +22,6 @@ export const makeSuperuser = (): Superuser => {
 
 /** Returns a value for `sessionSecrets` with one secret of 256 random bits. */
 export const makeSessionSecret = (): Secret => secret(randomBytes(32).toString('hex'))
+
+/** Returns a random value for `ensembleId`. */
+export const makeEnsembleId = (): string => randomBytes(8).toString('hex')

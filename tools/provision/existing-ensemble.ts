@@ -1,9 +1,8 @@
-/** Reads back an ensemble that `zab init` generated. A server whose folder was deleted counts as removed. */
+/** Reads back an ensemble that `zab init` generated. */
 import { readdirSync, readFileSync } from 'node:fs'
 import path from 'node:path'
-import { isDeepStrictEqual } from 'node:util'
 import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right, tryCatch } from 'fp-ts/lib/Either.js'
+import { left, right, traverseArray, tryCatch } from 'fp-ts/lib/Either.js'
 import { showError } from '../../src/service/configuration/error.js'
 import type { Secret } from '../../src/service/secret.js'
 import type { GENERATED_TIMING } from '../../src/configuration/generated.js'
@@ -18,13 +17,18 @@ export interface ExistingEnsemble extends Layout {
   readonly superDigest: Secret
   /** Undefined if the ensemble uses ZooKeeper's public session passwords. */
   readonly sessionSecrets: Secret | undefined
-  readonly timing: Timing
+  readonly shared: SharedValues
 }
 
-/** The timeouts that all servers must share, by their keys in zoo.cfg. */
-type Timing = Readonly<Record<keyof typeof GENERATED_TIMING, number>>
+/** The values that must be equal on all servers, apart from secrets, by their keys in zoo.cfg. */
+type SharedValues = Readonly<Record<keyof typeof GENERATED_TIMING, number>> & {
+  readonly ensembleId: string | undefined
+  readonly reconfigEnabled: boolean
+}
 
-const timingOf = (settings: Settings): Timing => ({
+const sharedValuesOf = (settings: Settings): SharedValues => ({
+  ensembleId: settings.ensembleId,
+  reconfigEnabled: settings.reconfigEnabled,
   tickTime: settings.tickTimeMs,
   initLimit: settings.initLimit,
   syncLimit: settings.syncLimit,
@@ -38,39 +42,61 @@ export const serverFolders = (out: string): readonly string[] =>
   readdirSync(out).filter((name) => /^server\.\d+$/.test(name))
 
 /**
- * Reads every server's zoo.cfg from the output directory. Returns Left if no zoo.cfg exists, or if any is invalid or
- * incomplete.
+ * Reads every server's zoo.cfg from the output directory. Returns Left if no zoo.cfg exists, if any is invalid or
+ * incomplete, or if they disagree. With reconfiguration, a server whose folder was deleted counts as removed.
  */
 export const readExistingEnsemble = (out: string): Either<string, ExistingEnsemble> => {
-  const specs: ServerSpec[] = []
-  let shared: Omit<ExistingEnsemble, 'specs'> | undefined
-  for (const folder of serverFolders(out)) {
-    const file = path.join(out, folder, 'zoo.cfg')
-    const text = tryCatch(() => readFileSync(file, 'utf8'), problemOf)
-    if (text._tag === 'Left') return text
-    const parsed = parse(text.right, file)
-    if (parsed._tag === 'Left') return left(parsed.left.map(showError).join('\n'))
-    const { adminServer, ensemble, metricsAddress, secureClientAddress, superDigest } = parsed.right.settings
-    const own = ensemble.members.find(({ id }) => folder === `server.${id}`)
-    if (own === undefined || secureClientAddress === undefined || superDigest === undefined)
+  const folders = traverseArray((name: string) => readFolder(out, name))(serverFolders(out))
+  if (folders._tag === 'Left') return folders
+  const [first] = folders.right
+  if (first === undefined) return left(`no server folders found in ${out}`)
+  const specs = folders.right.map(({ spec }) => spec)
+  for (const { file, settings } of folders.right) {
+    const key = differingKeyOf(first.settings, settings)
+    if (key !== undefined)
+      return left(`${key} in ${file} differs from another server's folder. Set the current value in all folders`)
+    // A new server would otherwise get other voters than its peers have.
+    const lost = settings.ensemble.members.find(({ id }) => !specs.some((spec) => spec.id === id))
+    if (lost !== undefined && !settings.reconfigEnabled)
       return left(
-        `${file} lacks a setting that zab init wrote. Restore secureClientPort, superDigest and the server.N line for this server`,
+        `${file} lists server.${lost.id}, which has no folder. Put the folder back, or first remove that server as in docs/reconfiguration.md`,
       )
-    const { electionPort: election, host, id, quorumPort: quorum, role } = own
-    const [admin, metrics] = [adminServer?.address.port, metricsAddress?.port]
-    specs.push({ id, role, host, client: secureClientAddress.port, quorum, election, admin, metrics })
-    const { clientTls, sessionSecrets } = parsed.right.settings
-    if (shared !== undefined && shared.sessionSecrets?.reveal() !== sessionSecrets?.reveal())
-      return left(
-        `sessionSecrets in ${file} differs from another server's folder. Set the current value in all folders`,
-      )
-    const timing = timingOf(parsed.right.settings)
-    if (shared !== undefined && !isDeepStrictEqual(shared.timing, timing))
-      return left(
-        `the timeouts in ${file} differ from another server's folder. Set the current ${Object.keys(timing).join(', ')} in all folders`,
-      )
-    const isForSystemd = path.dirname(clientTls?.keyStore?.path ?? '') === SYSTEMD_PATHS.configuration
-    shared = { out, isForSystemd, superDigest, sessionSecrets, timing }
   }
-  return shared === undefined ? left(`no server folders found in ${out}`) : right({ specs, ...shared })
+  const { settings, superDigest } = first
+  const { clientTls, sessionSecrets } = settings
+  const isForSystemd = path.dirname(clientTls?.keyStore?.path ?? '') === SYSTEMD_PATHS.configuration
+  return right({ out, isForSystemd, specs, superDigest, sessionSecrets, shared: sharedValuesOf(settings) })
+}
+
+/** Returns the first key that must be equal on all servers and is not. */
+const differingKeyOf = (one: Settings, other: Settings): string | undefined => {
+  if (one.sessionSecrets?.reveal() !== other.sessionSecrets?.reveal()) return 'sessionSecrets'
+  const expected = new Map(Object.entries(sharedValuesOf(one)))
+  return Object.entries(sharedValuesOf(other)).find(([key, value]) => value !== expected.get(key))?.[0]
+}
+
+interface Folder {
+  readonly file: string
+  readonly settings: Settings
+  readonly spec: ServerSpec
+  readonly superDigest: Secret
+}
+
+const readFolder = (out: string, name: string): Either<string, Folder> => {
+  const file = path.join(out, name, 'zoo.cfg')
+  const text = tryCatch(() => readFileSync(file, 'utf8'), problemOf)
+  if (text._tag === 'Left') return text
+  const parsed = parse(text.right, file)
+  if (parsed._tag === 'Left') return left(parsed.left.map(showError).join('\n'))
+  const { settings } = parsed.right
+  const { adminServer, ensemble, metricsAddress, secureClientAddress, superDigest } = settings
+  const own = ensemble.members.find(({ id }) => name === `server.${id}`)
+  if (own === undefined || secureClientAddress === undefined || superDigest === undefined)
+    return left(
+      `${file} lacks a setting that zab init wrote. Restore secureClientPort, superDigest and the server.N line for this server`,
+    )
+  const { electionPort: election, host, id, quorumPort: quorum, role } = own
+  const [admin, metrics] = [adminServer?.address.port, metricsAddress?.port]
+  const spec = { id, role, host, client: secureClientAddress.port, quorum, election, admin, metrics }
+  return right({ file, settings, spec, superDigest })
 }

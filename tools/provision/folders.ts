@@ -7,7 +7,7 @@ import { replaceFile } from '../../oracle/runners/launcher/directory.js'
 import type { ServerPlan, ServerSpec } from '../../oracle/runners/launcher/plan.js'
 import { ensembleOf } from '../../oracle/runners/launcher/plan.js'
 import { GENERATED_TIMING } from '../../src/configuration/generated.js'
-import { makeSessionSecret, makeSuperuser } from '../local/superuser.js'
+import { makeEnsembleId, makeSessionSecret, makeSuperuser } from '../local/superuser.js'
 import type { Identity } from './certificates.js'
 import { issue, makeAuthority, reissue } from './certificates.js'
 import { FILES, SERVER_FILES } from './files.js'
@@ -24,7 +24,8 @@ export const writeSecureEnsemble = async (
   const { out } = layout
   const authority = await makeAuthority()
   const { password, superDigest } = makeSuperuser()
-  const settings = { superDigest, sessionSecrets: makeSessionSecret(), timing: GENERATED_TIMING }
+  const shared = { ...GENERATED_TIMING, ensembleId: makeEnsembleId(), reconfigEnabled: false }
+  const settings = { superDigest, sessionSecrets: makeSessionSecret(), shared }
   const plans = specs.map(planIn({ ...layout, specs, ...settings }))
   for (const [rank, plan] of plans.entries()) await writeServer(plan, layout, authority, rank)
   replaceFile(path.join(out, FILES.authorityKey), authority.key)

@@ -18,14 +18,14 @@ export const ADMIN = 'CN=admin'
 export const secureZooCfg = (
   { admin, client, host, id, metrics }: ServerSpec,
   ensemble: Configuration,
-  { sessionSecrets, superDigest, timing }: Pick<ExistingEnsemble, 'sessionSecrets' | 'superDigest' | 'timing'>,
+  { sessionSecrets, shared, superDigest }: Pick<ExistingEnsemble, 'sessionSecrets' | 'shared' | 'superDigest'>,
   { configuration, dataDir }: HostPaths,
 ): string => {
   const join = (name: string): string => path.join(configuration, name)
   const lines = {
     serverId: id,
     ...ensembleSettings(dataDir, superDigest, sessionSecrets),
-    ...timing,
+    ...shared,
     // The metrics port has no TLS. It stays on loopback until the operator sets metricsProvider.httpHost.
     plaintextBeyondLoopback: 'metrics',
     secureClientPort: client,

@@ -27,6 +27,10 @@ configuration:
   minSessionTimeout: 18000
   maxSessionTimeout: 40000
 
+# The servers refuse volumes with another id. If it is empty, the id is <namespace>.<release>.
+# After a restore, set it to the id that `zab restore` printed.
+ensembleId: ''
+
 # The name of a Secret with the key `sessionSecrets`. If the name is empty, the chart generates <release>-sessions.
 # Set it if you render the chart without a cluster, as Argo CD does. Otherwise, each rendering has a new secret.
 existingSessionSecret: ''

@@ -17,8 +17,8 @@ it('installs the zoo.cfg of zab init, apart from TLS, administration and preallo
   const superDigest = secret(installed['DigestAuthenticationProvider.superDigest'] ?? '')
   const secrets = { superDigest, sessionSecrets: secret(installed['sessionSecrets'] ?? '') }
   const paths = { configuration: '/etc/zab', dataDir: HOME }
-  const generated =
-    secureZooCfg(spec, ensembleOf([spec]), { ...secrets, timing: GENERATED_TIMING }, paths).match(/^\w.*/gm) ?? []
+  const shared = { ...GENERATED_TIMING, ensembleId: 'example', reconfigEnabled: false }
+  const generated = secureZooCfg(spec, ensembleOf([spec]), { ...secrets, shared }, paths).match(/^\w.*/gm) ?? []
   const lines = Object.entries({ serverId: 1, ...installed }).map((pair) => pair.join('='))
   expect(lines.filter((line) => !OMITTED.test(line))).toEqual(generated.filter((line) => !OMITTED.test(line)))
 })

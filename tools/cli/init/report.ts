@@ -5,6 +5,7 @@ import { pluralize } from '../../../src/service/format.js'
 import type { ServerPlan, ServerSpec } from '../../../oracle/runners/launcher/plan.js'
 import { connectString, ensembleOf } from '../../../oracle/runners/launcher/plan.js'
 import { shellQuote } from '../../../src/configuration/shell-quote.js'
+import { initializeCommandOf } from '../../../src/shell/storage/names.js'
 import { zabCommand } from '../invocation.js'
 import { FILES } from '../../provision/files.js'
 import type { ExistingEnsemble } from '../../provision/existing-ensemble.js'
@@ -27,6 +28,7 @@ export const reportOf = (plans: readonly ServerPlan[], layout: Layout, expiryDat
   const access = expiryDate === undefined ? [] : withTls(out)
   const clientCommand = zabCommand('cli', access, connectString(plans), 'ls', '/')
   const text = [
+    `Created ${pluralize(servers.length, 'server')} in ${out}. Copy each folder to its host and start the server:`,
     ...startInstructions(servers, layout),
     '',
     'The first election needs all voters. Once they are running, connect a client:',
@@ -67,17 +69,22 @@ const describeServers = (plans: readonly ServerPlan[], layout: Layout) =>
   })
 
 /** Returns the lines that explain where to copy each server's folder and how to start the server. */
-const startInstructions = (servers: ReturnType<typeof describeServers>, layout: Layout): readonly string[] => [
-  `Created ${pluralize(servers.length, 'server')} in ${layout.out}. Copy each folder to its host and start the server:`,
-  ...servers.flatMap(({ dataDir, folder, host, id, place, start }) => [
+const startInstructions = (servers: ReturnType<typeof describeServers>, layout: Layout): readonly string[] =>
+  servers.flatMap(({ dataDir, folder, host, id, place, start }) => [
     '',
     `  server ${id}: copy ${folder} to ${host} as ${place}`,
     layout.isForSystemd
       ? '    Install the user and the unit as in docs/install.md, and run:'
       : `    Make sure that the data directory ${dataDir} exists, and run:`,
     `    ${start}`,
-  ]),
-]
+  ])
+
+/** Returns the servers that vote. */
+export const votersIn = (specs: readonly ServerSpec[]): readonly ServerSpec[] =>
+  specs.filter(({ role }) => role === 'participant')
+
+const clientAddressesOf = (specs: readonly ServerSpec[]): string =>
+  specs.map(({ client, host }) => showAddress({ host, port: client })).join(',')
 
 /** Returns the instructions for adding servers to a running ensemble. `plans` and `specs` describe the new servers. */
 export const reportAdded = (
@@ -85,24 +92,62 @@ export const reportAdded = (
   specs: readonly ServerSpec[],
   existing: ExistingEnsemble,
 ): InitReport => {
-  const { out } = existing
   const servers = describeServers(plans, existing)
-  const voters = existing.specs.filter(({ role }) => role === 'participant')
-  const voterAddresses = voters.map(({ client, host }) => showAddress({ host, port: client })).join(',')
-  const joins = ensembleOf(specs).members.map((member, index) => {
-    const line = `server.${member.id}=${renderServerLine(member)};${specs[index]?.client ?? 0}`
-    return zabCommand('cli', withTls(out), asAdmin(out), voterAddresses, 'reconfig', '-add', line)
-  })
+  const lines = ensembleOf(specs).members.map((member) => `server.${member.id}=${renderServerLine(member)}`)
+  const rest = (existing.shared.reconfigEnabled ? joinByReconfig : joinByRestart)(lines, specs, existing)
   const text = [
+    `Created ${pluralize(servers.length, 'server')} in ${existing.out}, and updated zoo.cfg in the other folders.`,
+    'Copy each new folder to its host and start the server:',
     ...startInstructions(servers, existing),
     '',
-    'Wait until each new server logs that it is following a leader. Then add it to the membership:',
-    ...joins.map((line) => `  ${line}`),
-    '',
-    `The other folders in ${out} now list the new servers. Add those lines to zoo.cfg on their hosts; no restart is needed.`,
+    rest.text,
   ].join('\n')
-  return { text, facts: { servers, joins } }
+  return { text, facts: { servers, lines, ...rest.facts } }
 }
+
+/** Returns the steps that make started servers members. `lines` and `specs` describe those servers. */
+type JoinSteps = (lines: readonly string[], specs: readonly ServerSpec[], existing: ExistingEnsemble) => InitReport
+
+const joinByReconfig: JoinSteps = (lines, specs, { out, specs: members }) => {
+  const cli = [...withTls(out), ...asAdmin(out), clientAddressesOf(votersIn(members))]
+  const joins = lines.map((line, at) => zabCommand('cli', cli, 'reconfig', '-add', `${line};${specs[at]?.client ?? 0}`))
+  const text = [
+    'Wait until each new server logs that it is following a leader. Then add it to the membership:',
+    ...joins.map(indent),
+    '',
+    'Add these lines to zoo.cfg on the other hosts. No restart is needed:',
+    ...lines.map(indent),
+  ].join('\n')
+  return { text, facts: { joins } }
+}
+
+const joinByRestart: JoinSteps = (lines, specs, existing) => {
+  const [voter] = votersIn(specs)
+  // An empty voter does not vote, and one voter is no quorum of two. A larger ensemble needs no declaration.
+  const isSecond = voter !== undefined && votersIn(existing.specs).length === 1
+  const declarations = isSecond ? [initializeCommandOf(hostPathsOf(existing, voter.id).dataDir)] : []
+  const status = zabCommand('status', withTls(existing.out), clientAddressesOf([...existing.specs, ...specs]))
+  const text = [
+    ...declarations.flatMap((command) => [
+      'The next election needs the new voter. Declare it new with this command on its host, and restart it:',
+      indent(command),
+      '',
+    ]),
+    'Add these lines to zoo.cfg on the other hosts:',
+    ...lines.map(indent),
+    '',
+    voter === undefined
+      ? 'Restart those servers one at a time, and wait until each serves again.'
+      : 'Restart those servers one after the other, without waiting for them to serve. Expect a short outage.\n' +
+        'If one of the voters is down, first read "Replace a dead voter" in docs/reconfiguration.md.',
+    '',
+    'Make no other change to the members until all servers are serving:',
+    indent(status),
+  ].join('\n')
+  return { text, facts: { declarations, status } }
+}
+
+const indent = (line: string): string => `  ${line}`
 
 const withTls = (out: string) => ['--tls-ca', `${out}/${FILES.trusted}`, '--tls-key', `${out}/${FILES.admin}`]
 
@@ -113,13 +158,13 @@ const secretsAdvice = (out: string, expiryDate: string): readonly string[] => [
   '',
   `Keep ${out}/authority off the servers, because its key can impersonate any server or the admin. Only --renew and --add need it.`,
   `Applications authenticate with ${out}/${FILES.program} and trust ${out}/${FILES.trusted}.`,
-  `To change the membership, authenticate as the admin: ${asAdmin(out).map(shellQuote).join(' ')}`,
+  `To act as the superuser, add: ${asAdmin(out).map(shellQuote).join(' ')}`,
   `The earliest certificate expiry is on ${expiryDate}. Servers warn a month in advance. To renew, run: ${zabCommand('init', '--renew', '--out-dir', out)}`,
 ]
 
 /** Returns a warning if the ensemble tolerates fewer failures than its size suggests. */
 export const checkTolerance = (specs: readonly ServerSpec[]): string | undefined => {
-  const hosts = specs.filter(({ role }) => role === 'participant').map(({ host }) => host)
+  const hosts = votersIn(specs).map(({ host }) => host)
   const voters = hosts.length
   // An ensemble on loopback addresses is an experiment on one machine.
   const critical = hosts

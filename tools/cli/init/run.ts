@@ -6,12 +6,12 @@ import { left, map, right } from 'fp-ts/lib/Either.js'
 import { isLoopbackHost, isSameHost } from '../../../src/service/configuration/host.js'
 import type { ServerSpec } from '../../../oracle/runners/launcher/plan.js'
 import { planLocalServer } from '../../local/layout.js'
-import { makeSessionSecret } from '../../local/superuser.js'
+import { makeEnsembleId, makeSessionSecret } from '../../local/superuser.js'
 import { FILES, SERVER_FILES } from '../../provision/files.js'
 import { type Layout, locationOf, writeZooCfg } from '../../provision/layout.js'
 import { parseServerSpecs } from '../../provision/server-specs.js'
 import type { InitReport } from './report.js'
-import { checkTolerance, reportAdded, reportOf, reportRenewed } from './report.js'
+import { checkTolerance, reportAdded, reportOf, reportRenewed, votersIn } from './report.js'
 import { readExistingEnsemble } from '../../provision/existing-ensemble.js'
 
 const CLIENT_PORT = 2181
@@ -38,7 +38,7 @@ export const init = async (options: InitOptions): Promise<Either<string, InitRep
       : left('--renew applies to all existing servers and takes no hosts. To add servers, run --add separately')
   if (options.isAddition)
     return options.isPlaintext
-      ? left('--add requires a TLS ensemble. Without TLS, add the new server line to each zoo.cfg by hand')
+      ? left('--add requires a TLS ensemble. Without TLS, follow docs/reconfiguration.md')
       : addServers(options)
   if (servers === '') return left('no servers given. List their hosts, as in --hosts a,b,c')
   const specs = parseServerSpecs(servers, options.observers, options.isPlaintext ? CLIENT_PORT : TLS_CLIENT_PORT)
@@ -58,10 +58,10 @@ const writePlaintext = (specs: readonly ServerSpec[], layout: Layout): Either<st
   const remote = specs.find(({ host }) => !isLoopbackHost(host))
   if (remote !== undefined)
     return left(`${remote.host} is not a loopback address. Use 127.0.0.1, or remove --insecure-loopback`)
-  const sessionSecrets = makeSessionSecret().reveal()
+  const shared = { ensembleId: makeEnsembleId(), sessionSecrets: makeSessionSecret().reveal() }
   const plans = specs.map((spec) => {
     const location = locationOf(spec, layout)
-    return planLocalServer(spec, specs, location, { serverId: spec.id, sessionSecrets })
+    return planLocalServer(spec, specs, location, { serverId: spec.id, ...shared })
   })
   for (const plan of plans) writeZooCfg(plan, layout)
   return right(reportOf(plans, layout))
@@ -96,6 +96,11 @@ const addServers = async (options: InitOptions): Promise<Either<string, InitRepo
   const specs = parseServerSpecs(servers, observers, TLS_CLIENT_PORT, existing.right.specs)
   if (specs._tag === 'Left') return specs
   if (specs.right.length === 0) return left('no servers to add. List their hosts with --hosts or --observer-hosts')
+  if (!existing.right.shared.reconfigEnabled && votersIn(specs.right).length > 1)
+    return left(
+      'adding several voters at once could lose acknowledged writes. Give --hosts one host, and finish the printed ' +
+        'steps before you add the next. See docs/reconfiguration.md',
+    )
   const ensemble = { ...existing.right, isForSystemd: options.isForSystemd || existing.right.isForSystemd }
   const shared = checkSharedHosts([...ensemble.specs, ...specs.right], ensemble)
   if (shared !== undefined) return left(shared)

@@ -44,6 +44,13 @@ spec:
             # The server id is derived from the pod name.
             - name: ZOO_SERVERS
               value: {{ include "zab.servers" . | quote }}
+            - name: NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
+            # A reinstallation has the same id, so it accepts the retained volumes.
+            - name: ZOO_ENSEMBLE_ID
+              value: {{ .Values.ensembleId | default (print "$(NAMESPACE)." .Release.Name) | quote }}
             - name: ZOO_DATA_LOG_DIR
               value: /data
             # The purge interval in hours. Without purging, old snapshots and logs fill the disk.

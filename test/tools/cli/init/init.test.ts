@@ -1,6 +1,6 @@
 /** Tests the files that `zab init` generates. */
 import { X509Certificate } from 'node:crypto'
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isRight, left, mapLeft } from 'fp-ts/lib/Either.js'
 import { beforeAll, describe, expect, it } from 'vitest'
@@ -40,6 +40,7 @@ describe('zab init', () => {
           notes: [],
           configuration: {
             self: id,
+            reconfigEnabled: false,
             clientAddress: undefined,
             serversSpeakTls: true,
             membersProveTheirHost: true,
@@ -68,19 +69,21 @@ describe('zab init', () => {
       expect(statSync(join(file.parentPath, file.name)).mode & 0o777).toBe(file.isDirectory() ? 0o700 : 0o600)
   })
 
-  it('gives all servers of an ensemble one session secret, and refuses --add if their secrets differ', async () => {
-    const [grown, plain] = [join(directory, 'grown'), join(directory, 'plain-secret')]
-    const secretIn = (folder: string, id: number) =>
-      /^sessionSecrets=(\w{64})$/m.exec(readFileSync(join(folder, `server.${id}/zoo.cfg`), 'utf8'))?.[1] ??
-      expect.fail()
+  it.each([
+    { key: 'sessionSecrets', line: /^sessionSecrets=\w{64}$/m },
+    { key: 'ensembleId', line: /^ensembleId=\w{16}$/m },
+  ])('gives all servers of an ensemble one random $key, and refuses --add if they differ', async ({ key, line }) => {
+    const [grown, plain] = [join(directory, `grown-${key.toLowerCase()}`), join(directory, `plain-${key}`)]
+    const lineIn = (folder: string, id: number) =>
+      line.exec(readFileSync(join(folder, `server.${id}/zoo.cfg`), 'utf8'))?.[0] ?? expect.fail()
     await run({ out: grown })
     await run({ out: grown, servers: 'three.example.org', isAddition: true })
     await run({ out: plain, servers: '127.0.0.1', isPlaintext: true })
-    expect(new Set([1, 2, 3].map((id) => secretIn(grown, id))).size).toBe(1)
-    expect(new Set([out, grown, plain].map((folder) => secretIn(folder, 1))).size).toBe(3)
-    writeFileSync(join(grown, 'server.2/zoo.cfg'), 'sessionSecrets=public\n', { flag: 'a' })
+    expect(new Set([1, 2, 3].map((id) => lineIn(grown, id))).size).toBe(1)
+    expect(new Set([out, grown, plain].map((folder) => lineIn(folder, 1))).size).toBe(3)
+    writeFileSync(join(grown, 'server.2/zoo.cfg'), `${key}=public\n`, { flag: 'a' })
     const refused = await run({ out: grown, servers: 'four.example.org', isAddition: true })
-    expect(refused).toEqual(left(expect.stringContaining('sessionSecrets')))
+    expect(refused).toEqual(left(expect.stringContaining(key)))
   })
 
   it("gives an added server the ensemble's timeouts, and refuses --add if they differ", async () => {
@@ -112,7 +115,9 @@ describe('zab init', () => {
   it('gives added servers no "initialize" file, and lists all members in every zoo.cfg', async () => {
     const kept = readFileSync(join(out, 'server.1/zoo.cfg'), 'utf8')
     const added = await run({ servers: 'four.example.org', observers: '[::1]', isAddition: true })
-    expect(added).toMatchObject({ right: { text: expect.stringContaining("reconfig -add 'server.3=") } })
+    expect(added).toMatchObject({
+      right: { text: expect.stringContaining('server.3=four.example.org:'), facts: { declarations: [] } },
+    })
     expect(readFileSync(join(out, 'server.1/zoo.cfg'), 'utf8')).toContain(kept)
     expect(certificate('server.3/server.pem').checkHost('four.example.org')).toBe('four.example.org')
     expect(readdirSync(join(out, 'server.4')).toSorted()).toEqual(['authority.pem', 'server.pem', 'zoo.cfg'])
@@ -131,6 +136,27 @@ describe('zab init', () => {
       expect(await readStartConfiguration(nodeHost, join(out, `server.${id}/zoo.cfg`))).toMatchObject({
         right: { warnings: [], configuration: { ensemble: { members } } },
       })
+  })
+
+  it('adds one voter at a time, and asks for a declaration only for the second voter', async () => {
+    const single = join(directory, 'single')
+    const add = (servers?: string, observers?: string) => run({ out: single, servers, observers, isAddition: true })
+    await run({ out: single, servers: 'a' })
+    expect(await add('b,c')).toEqual(left(expect.stringContaining('--hosts')))
+    expect(await add(undefined, 'b')).toMatchObject({ right: { facts: { declarations: [] } } })
+    expect(await add('c')).toMatchObject({ right: { facts: { declarations: [`touch ${single}/data.3/initialize`] } } })
+    expect(readdirSync(join(single, 'data.3'))).toEqual([])
+    rmSync(join(single, 'server.3'), { recursive: true })
+    expect(await add('d')).toEqual(left(expect.stringContaining('server.3')))
+  })
+
+  it('prints reconfig commands if the ensemble allows them, and enables them on the added servers', async () => {
+    const dynamic = join(directory, 'dynamic')
+    await run({ out: dynamic, servers: 'a' })
+    writeFileSync(join(dynamic, 'server.1/zoo.cfg'), 'reconfigEnabled=true\n', { flag: 'a' })
+    const joins = [2, 3].map((id): unknown => expect.stringContaining(`reconfig -add 'server.${id}=`))
+    expect(await run({ out: dynamic, servers: 'b,c', isAddition: true })).toMatchObject({ right: { facts: { joins } } })
+    expect(readFileSync(join(dynamic, 'server.3/zoo.cfg'), 'utf8')).toContain('reconfigEnabled=true')
   })
 
   it('allows plaintext only on loopback addresses', async () => {
