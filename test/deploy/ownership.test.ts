@@ -37,7 +37,9 @@ it('when run as root, zab server and zab restore chown new files to the director
     return runZab('restore', backup, '--config', configuration)
   }
   const [ofService, ofRoot] = [serviceDirectory(), temporaryDirectory()]
+  chownSync(configuration, UID, GID)
   expect(restoreBelow(ofService)).toMatchObject({ status: 0, stderr: '' })
   expectServiceOwns(ofService)
+  expect(lstatSync(configuration)).toMatchObject({ uid: UID, gid: GID })
   expect(restoreBelow(ofRoot).stderr).toMatch(mentioning('chown', ofRoot))
 })

@@ -110,27 +110,6 @@ const checks: Readonly<Record<string, Check>> = {
   'npm run lint': { kind: 'elsewhere', by: '.ci/run', evidence: 'npm run -s lint' },
   'npm run format': { kind: 'elsewhere', by: '.ci/run', evidence: 'npm run -s lint' },
   'npm run bench': { kind: 'elsewhere', by: 'test/tools/bench/run.test.ts', evidence: 'runBench' },
-  'cat "$DATA/version-2/currentEpoch"': {
-    kind: 'elsewhere',
-    by: 'test/docs/troubleshooting.test.ts',
-    evidence: "shell('read')",
-  },
-  'cat "$DATA/version-2/acceptedEpoch"': {
-    kind: 'elsewhere',
-    by: 'test/docs/troubleshooting.test.ts',
-    evidence: "shell('check')",
-  },
-  'printf %s "$EPOCH" > "$DATA/version-2/acceptedEpoch"': {
-    kind: 'elsewhere',
-    by: 'test/docs/troubleshooting.test.ts',
-    evidence: "shell('write'",
-  },
-  'printf %s "$EPOCH" > "$DATA/version-2/currentEpoch"': {
-    kind: 'elsewhere',
-    by: 'test/docs/troubleshooting.test.ts',
-    evidence: "shell('writeBoth'",
-  },
-  sync: { kind: 'elsewhere', by: 'test/docs/troubleshooting.test.ts', evidence: "shell('write'" },
   'npm run explain': { kind: 'elsewhere', by: 'test/browser/explainer.test.ts', evidence: 'servePage(explainerPage(' },
   'zab explain': { kind: 'elsewhere', by: 'package.json', evidence: 'bootstrap.mjs zab explain"' },
   'npm run build:explainer': { kind: 'elsewhere', by: 'test/browser/explainer.test.ts', evidence: 'build:explainer' },

@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { SYSTEMD_PATHS } from '../../tools/provision/layout.js'
 import { temporaryDirectory } from '../support/ensemble.js'
+import { lastLine } from '../support/messages.js'
 import { freePort, freePorts } from '../support/ports.js'
 import { ROOT } from '../support/server-process.js'
 import { runZab, startInstallation, startZab, zabProgram } from '../support/zab-process.js'
@@ -93,8 +94,11 @@ it('recovers a deleted subtree with its ACLs, without losing later writes to oth
 it('restores a backup on every host, and can still back up the files', { tags: 'full' }, async () => {
   const { backUpFiles, cli, clients, hosts, servers, start } = await prepareAccident()
   await Promise.all(servers.map((server) => server.interrupt()))
-  const steps = commandsIn(codeIn('docs/operate.md', 'Restore a backup'))
-  for (const step of steps) for (const { relocate } of hosts) run(clients, relocate(step))
+  const [moveAside = '', restore = ''] = commandsIn(codeIn('docs/operate.md', 'Restore a backup'))
+  for (const { relocate } of hosts) run(clients, relocate(moveAside))
+  const [first, ...others] = hosts
+  const printed = lastLine(run(clients, first.relocate(restore)))
+  for (const { zooCfg } of others) run(clients, printed.replace(first.zooCfg, zooCfg))
 
   const restored = await start()
   expect(cli('get /app/key', 'get /other')).toBe('old\nold\n')

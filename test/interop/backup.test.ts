@@ -16,6 +16,7 @@ import { logsContain } from '../support/log-files.js'
 import { mentioning } from '../support/messages.js'
 import type { Kind, ServerProcess } from '../support/server-process.js'
 import { expectEqualTrees } from '../support/trees.js'
+import { within } from '../support/wait.js'
 import { startWriting } from '../support/writer.js'
 import { runZab } from '../support/zab-process.js'
 import { inFullRun } from '../support/campaign.js'
@@ -47,7 +48,7 @@ describe.each(mixtures)('a restored ensemble (%s)', (_, kinds) => {
     expect(await ensemble.server(1).metric('zk_snapshot_rate_limited_count')).toBe('1')
     await client.create('/after')
 
-    const configurations = ensemble.servers.map(({ directory }) => join(directory, 'zoo.cfg'))
+    const configurations = ensemble.servers.map(zooCfgOf)
     const restore = (...args: readonly string[]): string => {
       const { status, stderr, stdout } = runZab('restore', file, '--config', ...configurations, ...args)
       return `${status ?? ''} ${stdout}${stderr}`
@@ -55,16 +56,21 @@ describe.each(mixtures)('a restored ensemble (%s)', (_, kinds) => {
     // The refusal names the address of the server that is still running.
     expect(restore()).toMatch(mentioning(/^1 /, 'server 1', /127\.0\.0\.1:\d+/))
     await ensemble.killAll()
-    expect(restore()).toMatch(mentioning(/^1 /, ensemble.server(1).dataDirectory, '--reached'))
+    expect(restore()).toMatch(mentioning(/^1 /, ensemble.server(1).dataDirectory))
     const aside = ensemble.servers.map((server) => moveAside(server))
+    const oldZooCfg = readFileSync(zooCfgOf(ensemble.server(3)))
     expect(restore()).toMatch(/^0 /)
 
-    // Server 3 stays down. Once all voters have stored the new ensemble id, they refuse its old data instead.
+    const expiry = client.nextExpiry()
     for (const id of [1, 2]) ensemble.server(id).start()
     await ensemble.waitUntilServing()
     // This client has seen a zxid that is newer than the backup.
-    await client.create('/again')
-    expect(await (await connect(ensemble.connectString)).exists('/after')).toBe(false)
+    await within('the old session to expire', expiry)
+    const fresh = await connect(ensemble.connectString)
+    await fresh.create('/again')
+    expect(await fresh.exists('/after')).toBe(false)
+    // The old ensemble had no id, so the new one accepts server 3.
+    writeFileSync(zooCfgOf(ensemble.server(3)), oldZooCfg)
     await rejoinWithOldData(ensemble, ensemble.server(3), aside[2] ?? '')
     const tree = await expectEqualTrees(ensemble)
     expect([tree.has('/before'), tree.has('/again'), tree.has('/after')]).toEqual([true, true, false])
@@ -78,6 +84,40 @@ describe.each(mixtures)('a restored ensemble (%s)', (_, kinds) => {
     expect(zxids.map((zxid) => Number(zxid.split(':')[0]))).toContain(reached + 1000)
   })
 })
+
+it('ignores a server that has missed a second restore, until it has the new id and an empty directory', async () => {
+  const ensemble = await makeEnsemble()
+  const [first, second, late] = [ensemble.server(1), ensemble.server(2), ensemble.server(3)]
+  const file = join(temporaryDirectory(), 'backup')
+  await ensemble.start()
+  await (await connect(first.address)).create('/saved')
+  expect(runZab('backup', zooCfgOf(first), '--out', file).status).toBe(0)
+  const restoreAndCreate = async (name: string, servers: readonly ServerProcess[]): Promise<string> => {
+    await ensemble.killAll()
+    for (const server of servers) moveAside(server, name)
+    const { stdout } = runZab('restore', file, '--json', '--config', ...servers.map(zooCfgOf))
+    const { ensembleId }: { readonly ensembleId: string } = JSON.parse(stdout)
+    for (const server of servers) server.start()
+    await ensemble.waitUntilServing()
+    await (await connect(first.address)).create(`/${name}`)
+    return ensembleId
+  }
+  const oldId = await restoreAndCreate('first', ensemble.servers)
+  const newId = await restoreAndCreate('second', [first, second])
+  late.start()
+  await first.waitForLog('[ensemble.differs]')
+  expect(await late.mode()).toBeUndefined()
+
+  await late.stop()
+  moveAside(late)
+  writeFileSync(zooCfgOf(late), readFileSync(zooCfgOf(late), 'utf8').replace(oldId, newId))
+  late.start()
+  await ensemble.waitUntilServing()
+  const tree = await expectEqualTrees(ensemble)
+  expect(['/saved', '/first', '/second'].filter((path) => tree.has(path))).toEqual(['/saved', '/second'])
+})
+
+const zooCfgOf = ({ directory }: ServerProcess): string => join(directory, 'zoo.cfg')
 
 /** Reads the accepted epoch with the documented command. */
 const promisedEpoch = ({ dataDirectory }: ServerProcess): number => {

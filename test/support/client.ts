@@ -164,6 +164,11 @@ export class Client {
     return within('the session to close', disconnected)
   }
 
+  /** Resolves when a server next reports that the session has expired. */
+  nextExpiry(): Promise<void> {
+    return new Promise((resolve) => this.client.once('expired', resolve))
+  }
+
   /** Drops the connection and lets the session expire. */
   disconnect(): void {
     this.client.connectionManager.socket?.destroy()

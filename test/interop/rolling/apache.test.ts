@@ -1,4 +1,6 @@
 /** Performs the rolling migration in docs/migrate.md under load, from Apache ZooKeeper to zab and back. */
+import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { makeEnsemble } from '../../support/ensemble.js'
 import type { Kind } from '../../support/server-process.js'
@@ -11,9 +13,25 @@ const replaceWith =
   ({ clientPort, directory, id }) =>
     new ServerProcess(id, kind, directory, clientPort)
 
+const ID_LINE = '\nensembleId=migrated\n'
+
+const addId: Successor = (server) => {
+  appendFileSync(join(server.directory, 'zoo.cfg'), ID_LINE)
+  return server
+}
+
+const rollBack: Successor = (server) => {
+  const [zooCfg, superblock] = [join(server.directory, 'zoo.cfg'), join(server.dataDirectory, 'version-2/superblock')]
+  expect(readFileSync(superblock, 'utf8')).toContain('"migrated"')
+  expect(server.log()).not.toContain('[storage.damaged]')
+  writeFileSync(zooCfg, readFileSync(zooCfg, 'utf8').replace(ID_LINE, ''))
+  rmSync(superblock)
+  return replaceWith('apache')(server)
+}
+
 it('migrates from Apache ZooKeeper and back without losing an acknowledged write', { tags: 'full' }, async () => {
   const ensemble = await makeEnsemble({ kinds: ['apache', 'apache', 'apache'] })
-  const { acknowledged, unknown } = await roll(ensemble, [replaceWith('zab'), replaceWith('apache')])
+  const { acknowledged, unknown } = await roll(ensemble, [replaceWith('zab'), addId, rollBack])
   process.stdout.write(`${acknowledged} writes, ${unknown} with connection loss\n`)
   expect(acknowledged).toBeGreaterThan(100)
 })

@@ -21,7 +21,7 @@ import { snapshotChunks } from '../../../../src/shell/storage/snapshots.js'
 import { encodeTransaction } from '../../../../src/wire/transaction.js'
 import { startTestServer } from '../../../shell/server/support.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
-import { eventLine, integersIn, lastLine, mentioning } from '../../../support/messages.js'
+import { eventLine, mentioning } from '../../../support/messages.js'
 import { freePort } from '../../../support/ports.js'
 import { runCommand } from '../../../support/run-command.js'
 
@@ -140,8 +140,8 @@ it.each([
     const configuration = join(directory, 'zoo.cfg')
     fs.writeFileSync(configuration, lines.join('\n'))
     fs.writeFileSync(join(directory, 'myid'), '1')
-    const { status, stdout } = await runCommand(addRestore, ['restore', out, '--config', configuration])
-    expect([status, integersIn(lastLine(stdout))]).toEqual([0, remaining])
+    const { status, stdout } = await runCommand(addRestore, ['restore', out, '--config', configuration, '--json'])
+    expect([status, JSON.parse(stdout)]).toMatchObject([0, { otherServers: remaining }])
     expect(await backUp(configuration)).toMatchObject({ status: 0, stderr: '' })
   },
 )

@@ -1,22 +1,114 @@
-/**
- * Tests the zxid that a restore assigns. It must exceed every zxid of the old ensemble, and different backups must get
- * different zxids.
- */
-import { isLeft, right } from 'fp-ts/lib/Either.js'
+/** Tests that `zab restore` gives all hosts one new ensemble, and refuses the likely mistakes. */
+import * as fs from 'node:fs'
+import { dirname, join } from 'node:path'
 import { expect, it } from 'vitest'
-import { restoredZxid } from '../../../../tools/backup/restore.js'
+import { type Zxid, zxid } from '../../../../src/core/zxid.js'
 import { RESERVED_EPOCH } from '../../../../src/server/claims.js'
-import { zxid } from '../../../../src/core/zxid.js'
+import { empty, withLastProcessed } from '../../../../src/service/database.js'
+import { nodeHost } from '../../../../src/shell/node/host.js'
+import { nodeFileSystem } from '../../../../src/shell/node/storage/file-system.js'
+import { writeSnapshot } from '../../../../src/shell/storage/snapshots.js'
+import { addRestore } from '../../../../tools/cli/commands/restore.js'
+import { temporaryDirectory } from '../../../support/ensemble.js'
+import { lastLine } from '../../../support/messages.js'
+import { freePorts } from '../../../support/ports.js'
+import { runCommand } from '../../../support/run-command.js'
 
-it.each([
-  [zxid(3, 7), 0, zxid(1003, 7)],
-  [zxid(3, 8), 0, zxid(1003, 8)],
-  // After an earlier restore, the ensemble reached epoch 1004.
-  [zxid(3, 7), 1004, zxid(2004, 7)],
-])('restoring a backup at zxid %j with --reached %d starts the server at zxid %j', (backup, reached, begins) => {
-  expect(restoredZxid(backup, reached)).toEqual(right(begins))
+const makeBackup = async (last: Zxid = zxid(3, 7)): Promise<string> => {
+  const directory = { host: nodeHost, fileSystem: nodeFileSystem, dataDirectory: temporaryDirectory() }
+  const file = join(directory.dataDirectory, 'backup')
+  await writeSnapshot(directory, file, last, withLastProcessed(empty, last))
+  return file
+}
+
+/** Returns the zoo.cfg of a server with an empty directory. */
+const makeHost = async (self: number, last = 'ensembleId=old\n', voters = [1, 2, 3]): Promise<string> => {
+  const file = join(temporaryDirectory(), 'zoo.cfg')
+  const lines = ['# Zürich', `serverId=${self}`, `dataDir=${dirname(file)}`, 'initLimit=5', 'syncLimit=2']
+  for (const id of voters) lines.push(`server.${id}=127.0.0.1:${(await freePorts(2)).join(':')}`)
+  fs.writeFileSync(file, [...lines, last].join('\n'))
+  return file
+}
+
+const textOf = (file: string): string => fs.readFileSync(file, 'utf8')
+const dataOf = (zooCfg: string): string => join(dirname(zooCfg), 'version-2')
+
+const run = (backup: string, zooCfg: string, ...options: readonly string[]) =>
+  runCommand(addRestore, ['restore', backup, '--config', zooCfg, ...options])
+
+const restore = async (
+  ...args: Parameters<typeof run>
+): Promise<{ readonly ensembleId: string; readonly zxid: string }> => {
+  const { status, stdout, stderr } = await run(...args, '--json')
+  expect(status, stderr).toBe(0)
+  return JSON.parse(stdout)
+}
+
+const expectRefusal = async (backup: string, zooCfg: string, ...options: readonly string[]): Promise<void> => {
+  const before = textOf(zooCfg)
+  const { status } = await run(backup, zooCfg, ...options)
+  expect([status, textOf(zooCfg), fs.existsSync(dataOf(zooCfg))]).toEqual([1, before, false])
+}
+
+it('prints a command that gives another host the same id and snapshot', async () => {
+  const [backup, first, second] = [await makeBackup(), await makeHost(1), await makeHost(2)]
+  const { stdout } = await run(backup, first, '--reached', '1004')
+  const args = lastLine(stdout).trim().replace(first, second).split(' ').slice(1)
+  expect(await runCommand(addRestore, args)).toMatchObject({ status: 0 })
+  const snapshotOf = (host: string): Buffer => fs.readFileSync(join(dataOf(host), 'snapshot.7d400000007'))
+  expect(snapshotOf(second)).toEqual(snapshotOf(first))
+  expect(textOf(join(dirname(second), 'myid'))).toBe('2\n')
+  for (const host of [first, second])
+    for (const file of [host, join(dataOf(host), 'superblock')]) expect(textOf(file)).toContain(args.at(-1))
 })
 
-it('refuses to restore into a reserved epoch', () => {
-  expect(isLeft(restoredZxid(zxid(RESERVED_EPOCH - 1, 1), 0))).toBe(true)
+it('draws an id on another server than the first only on request, and never the same one', async () => {
+  const [backup, second] = [await makeBackup(), await makeHost(2)]
+  await expectRefusal(backup, second)
+  const { ensembleId } = await restore(backup, second, '--ensemble-id', 'new')
+  expect((await restore(backup, await makeHost(1))).ensembleId).not.toBe(ensembleId)
+})
+
+it('refuses another id, backup, epoch or set of voters on a later host', async () => {
+  const [backup, second] = [await makeBackup(), await makeHost(2)]
+  const { ensembleId } = await restore(backup, await makeHost(1))
+  for (const id of ['old', 'invented', ensembleId.replace('1003', '1004')])
+    await expectRefusal(backup, second, '--ensemble-id', id)
+  await expectRefusal(await makeBackup(zxid(3, 8)), second, '--ensemble-id', ensembleId)
+  await expectRefusal(backup, second, '--ensemble-id', ensembleId, '--reached', '9')
+  await expectRefusal(backup, await makeHost(2, '', [1, 2]), '--ensemble-id', ensembleId)
+})
+
+it('gives a second restore of one backup a later epoch, and refuses the id of the first', async () => {
+  const [backup, host] = [await makeBackup(), await makeHost(1)]
+  const first = await restore(backup, host)
+  fs.rmSync(dataOf(host), { recursive: true })
+  await expectRefusal(backup, host, '--ensemble-id', first.ensembleId)
+  expect([first.zxid, (await restore(backup, host)).zxid]).toEqual(['1003:7', '2003:7'])
+})
+
+it('refuses to restore into a reserved epoch', async () => {
+  await expectRefusal(await makeBackup(zxid(RESERVED_EPOCH - 1, 1)), await makeHost(1))
+})
+
+it.each([
+  ['tickTime=500', 'tickTime=500\nensembleId=ID\n'],
+  [' ensembleId : old\r\n#ensembleId=older\n', 'ensembleId=ID\r\n#ensembleId=older\n'],
+])('changes %j in a linked zoo.cfg to %j, and keeps its mode', async (before, after) => {
+  const [host, link] = [await makeHost(1, before), join(temporaryDirectory(), 'link')]
+  const text = textOf(host)
+  fs.chmodSync(host, 0o640)
+  fs.symlinkSync(host, link)
+  const { ensembleId } = await restore(await makeBackup(), link)
+  expect(textOf(host)).toBe(text.replace(before, after.replace('ID', ensembleId)))
+  expect(fs.statSync(host).mode & 0o777).toBe(0o640)
+})
+
+it('reports a zoo.cfg that it cannot edit, and leaves it unchanged', async () => {
+  const host = await makeHost(1)
+  const bytes = Buffer.from(`\uFEFF${textOf(host)}`, 'utf16le')
+  fs.writeFileSync(host, bytes)
+  expect(await restore(await makeBackup(), host)).toMatchObject({ unedited: [host] })
+  expect(fs.readFileSync(host)).toEqual(bytes)
+  expect(fs.readdirSync(dirname(host)).filter((name) => name.startsWith('zoo.cfg'))).toEqual(['zoo.cfg'])
 })

@@ -1,0 +1,48 @@
+/** Tests the state with which a restored ensemble starts. */
+import { expect, it } from 'vitest'
+import { zxid } from '../../../src/core/zxid.js'
+import { OPEN } from '../../../src/service/acl.js'
+import { applyRecord } from '../../../src/service/apply.js'
+import { configurationIn } from '../../../src/service/configuration/data.js'
+import { empty, reapableOf, withConfigurationText } from '../../../src/service/database.js'
+import { keys } from '../../../src/service/sorted-map.js'
+import type { TransactionRecord } from '../../../src/service/transaction.js'
+import { find } from '../../../src/service/tree.js'
+import { restoredDatabase } from '../../../src/shell/storage/restore.js'
+
+const [SAVED, RESTORED] = [zxid(1, 9), zxid(1001, 9)]
+const STATS = '/zookeeper/quota/locks/zookeeper_stats'
+const NODE = { data: new Uint8Array(0), acl: OPEN, parentCversion: -1 }
+
+const create = (path: string, ephemeral = false): TransactionRecord => ({ type: 'create', ...NODE, path, ephemeral })
+
+it('ends all sessions, updates quotas, and keeps containers and sequence counters', () => {
+  const records: readonly (readonly [bigint, TransactionRecord])[] = [
+    [1n, { type: 'createSession', timeoutMs: 6000 }],
+    [2n, { type: 'createSession', timeoutMs: 6000 }],
+    [1n, { type: 'createContainer', ...NODE, path: '/locks' }],
+    [1n, create('/zookeeper/quota/locks')],
+    [1n, create('/zookeeper/quota/locks/zookeeper_limits')],
+    [1n, create(STATS)],
+    [1n, create('/locks/held', true)],
+    [3n, create('/locks/orphan', true)],
+  ]
+  const backup = records.reduce(
+    (database, [sessionId, record]) => applyRecord(database, { zxid: SAVED, timeMs: 1, sessionId }, record).database,
+    empty,
+  )
+  const restored = restoredDatabase(backup, RESTORED)
+  expect([restored.lastProcessed, restored.sessions.size]).toEqual([RESTORED, 0])
+  expect(find(restored.tree, '/locks')).toMatchObject({ children: { size: 0 }, stat: { cversion: 2, pzxid: RESTORED } })
+  expect(keys(reapableOf(restored))).toEqual(['/locks'])
+  const usage = [backup, restored].map(({ tree }) => Buffer.from(find(tree, STATS)?.data ?? []).toString())
+  expect(usage).toEqual(['count=3,bytes=0', 'count=1,bytes=0'])
+})
+
+it('removes the members of the old ensemble', () => {
+  const backup = withConfigurationText(empty, 'server.1=one:2888:3888\nversion=100000009', SAVED)
+  expect([backup, restoredDatabase(backup, RESTORED)].map((each) => configurationIn(each)?.version)).toEqual([
+    SAVED,
+    undefined,
+  ])
+})

@@ -1,0 +1,65 @@
+/**
+ * The id of a restored ensemble, such as `restored-1003-5f0c9a1e-7b2d44c0`. It holds the first epoch, a random part and
+ * a checksum of the backup and the voters. Servers that are restored with the same id therefore have the same state.
+ */
+import { createHash, randomBytes } from 'node:crypto'
+import * as fs from 'node:fs/promises'
+import * as path from 'node:path'
+import { isLeft } from 'fp-ts/lib/Either.js'
+import type { Configuration } from '../../src/core/configuration.js'
+import { votersOf } from '../../src/core/quorum.js'
+import { type Epoch, show } from '../../src/core/zxid.js'
+import { digestOf } from '../../src/service/database.js'
+import { readStartConfiguration } from '../../src/shell/configuration/read.js'
+import { nodeHost } from '../../src/shell/node/host.js'
+import { privateFileSystem } from '../../src/shell/node/storage/file-system.js'
+import { replaceFile } from '../../src/shell/storage/file-operations.js'
+import type { Backup } from './backup-file.js'
+
+/** Returns a new id for an ensemble that starts from `backup` in `epoch`. */
+export const drawId = (epoch: Epoch, backup: Backup, ensemble: Configuration): string =>
+  withChecksum(`restored-${epoch}-${randomBytes(4).toString('hex')}`, backup, ensemble)
+
+/** True if `id` was drawn for this backup and these voters. */
+export const isIdOf = (id: string, backup: Backup, ensemble: Configuration): boolean =>
+  id === withChecksum(id.slice(0, id.lastIndexOf('-')), backup, ensemble)
+
+/** Returns the epoch in which the ensemble was restored, or 0 if no restore has drawn its id. */
+export const epochInId = (id = ''): Epoch => Number(/^restored-(\d+)-[\da-f]{8}-[\da-f]{8}$/.exec(id)?.[1] ?? 0)
+
+const withChecksum = (prefix: string, { database, zxid }: Backup, { quorums }: Configuration): string => {
+  const voters = votersOf(quorums).toSorted((one, other) => one - other)
+  const hash = createHash('sha256').update([prefix, show(zxid), digestOf(database), ...voters].join(' '))
+  return `${prefix}-${hash.digest('hex').slice(0, 8)}`
+}
+
+/**
+ * Atomically sets `ensembleId` in a zoo.cfg. Keeps its other lines, its owner and its mode, and follows a symbolic
+ * link. Rejects without a change if that is impossible.
+ */
+export const writeId = async (zooCfg: string, id: string): Promise<void> => {
+  const file = await fs.realpath(zooCfg)
+  await fs.access(file, fs.constants.W_OK)
+  const { uid, gid, mode } = await fs.stat(file)
+  // Latin-1 maps each byte to one character, so it preserves any encoding that extends ASCII.
+  const bytes = Buffer.from(withIdLine(await fs.readFile(file, 'latin1'), id), 'latin1')
+  const edited = `${file}.${id}`
+  const beforeRename = async (): Promise<void> => {
+    const read = await readStartConfiguration(nodeHost, edited)
+    if (isLeft(read) || read.right.configuration.ensembleId !== id) throw new Error('unsupported encoding or syntax')
+    await fs.chown(edited, uid, gid)
+    await fs.chmod(edited, mode)
+  }
+  const options = { temporary: path.basename(edited), beforeRename }
+  try {
+    await replaceFile(privateFileSystem, path.dirname(file), path.basename(file), bytes, options)
+  } finally {
+    await privateFileSystem.remove(edited)
+  }
+}
+
+const withIdLine = (text: string, id: string): string => {
+  const line = `ensembleId=${id}`
+  const replaced = text.replaceAll(/^[ \t]*(?:zookeeper\.)?ensembleId[ \t=:].*/gm, line)
+  return replaced.includes(line) ? replaced : `${text}${text.endsWith('\n') ? '' : '\n'}${line}\n`
+}
