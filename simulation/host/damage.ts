@@ -47,7 +47,7 @@ export const excuseForReplacement = (ensemble: Ensemble, server: Server, peer?: 
   if (server.lostConfiguration.size > 0) return 'changedConfiguration'
   const copy = peer && superblockOf(peer.machine.disk)
   // The peer may still have a copy of this server's data.
-  if (copy?.server === server.id) return 'rolledBack'
+  if (copy?.identity.server === server.id) return 'rolledBack'
   if (copy?.configuration === undefined || ensemble.schedule.hasDynamicFile !== true) return undefined
   const copied = votersOf(copy.configuration.quorums).length
   return ensemble.memberships().some(({ voters }) => voters.length < copied) ? 'outdatedCopy' : undefined
@@ -189,7 +189,7 @@ const excuseForConfiguration = (server: Server, { how, path, start }: Change): E
   const { disk } = server.machine
   if (how === 'flip') return 'changedConfiguration'
   if (how !== 'shorten') return undefined
-  if (server.hasForeignData || superblockOf(disk)?.server !== server.id) return 'changedConfiguration'
+  if (server.hasForeignData || superblockOf(disk)?.identity.server !== server.id) return 'changedConfiguration'
   const text = new TextDecoder()
   const lost = text.decode(disk.read(path).subarray(start)).trimEnd().split('\n')
   const isStatic = text.decode(disk.read(ZOO_CFG)).includes('reconfigEnabled=false')

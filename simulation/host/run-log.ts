@@ -47,7 +47,6 @@ const WEIGHTS: Partial<Readonly<Record<LogEvent, Weight>>> = {
   'storage.damaged': 'essential',
   'storage.refused': 'essential',
   'storage.failed': 'essential',
-  'membership.changed': 'essential',
   'membership.refused': 'essential',
   'server.fails': 'essential',
 }

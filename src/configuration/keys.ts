@@ -320,11 +320,6 @@ const ensembleKeys = (key: Key) => ({
   leaderServes: key('leaderServes', changedOnlyBy('no'), true, {
     description: 'Accept clients while this server is the leader.',
   }),
-  startAlone: key('startAloneThoughOthersMayHaveNewerWrites', yesOrNo, false, {
-    description:
-      'Allow this server to run alone with data from a multi-server ensemble. Remove this key after the first ' +
-      'start. Not in Apache ZooKeeper.',
-  }),
 })
 
 /** Defines the keys for authentication and ACLs. */

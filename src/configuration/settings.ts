@@ -217,14 +217,9 @@ const checkStores = (settings: Settings, { error, warn }: Report): void => {
 }
 
 /** Warns about settings that can lose data or that disable access control. */
-const warnAboutRisks = ({ forceSync, skipAcl, startAlone }: Settings, { warn }: Report): void => {
+const warnAboutRisks = ({ forceSync, skipAcl }: Settings, { warn }: Report): void => {
   if (!forceSync) warn('forceSync', 'a power failure may lose acknowledged writes')
   if (skipAcl) warn('skipACL', 'ACLs are not enforced, so every client has full access')
-  if (startAlone)
-    warn(
-      'startAloneThoughOthersMayHaveNewerWrites',
-      'writes that other servers acknowledged may be lost; remove this line after the server has started',
-    )
 }
 
 /** Warns about SASL keys that have no effect, because no file defines SASL users. */

@@ -142,6 +142,7 @@ export const LOG_EVENTS = {
     remedy: 'Delete nodes, or enlarge the heap of every server. See docs/troubleshooting.md.',
   },
 
+  'storage.recovered': { level: 'info', means: 'The server has read its directory. The line begins with the case.' },
   'storage.refused': {
     level: 'error',
     means: 'The data directory is unusable, so the server does not start.',
@@ -169,10 +170,6 @@ export const LOG_EVENTS = {
     remedy: 'Check the disk. See docs/troubleshooting.md.',
   },
   'disk.resumed': { level: 'info', means: 'The disk responds again after a stall.' },
-  'disk.empty': {
-    level: 'info',
-    means: 'The data directory is empty. The server is new or has lost its disk.',
-  },
   'initialize.unsafe': {
     level: 'warn',
     means: 'An `initialize` file declared a damaged history complete, or an empty one although another voter has data.',
@@ -181,7 +178,7 @@ export const LOG_EVENTS = {
   },
   'log.torn': {
     level: 'warn',
-    means: 'The server truncated an incomplete last record after a crash. It had not acknowledged that record.',
+    means: 'The server truncated a write that a crash had interrupted.',
   },
   'log.removed': { level: 'info', means: 'The server deleted an empty transaction log.' },
   'log.incomplete': {
@@ -205,10 +202,6 @@ export const LOG_EVENTS = {
     level: 'error',
     means: "This server's committed transactions differ from the leader's history.",
     remedy: `${COMPARE_FIRST}.`,
-  },
-  'storage.imported': {
-    level: 'info',
-    means: 'Other software has continued the history in this directory, so the server has no ensemble id for now.',
   },
   'ensemble.differs': {
     level: 'error',
@@ -275,26 +268,10 @@ export const LOG_EVENTS = {
     means: 'A member has a wildcard host, such as 0.0.0.0.',
     remedy: 'Send a reconfig request that adds the member again with its host name.',
   },
-  'configuration.ignored': {
-    level: 'warn',
-    means: 'The members in zoo.cfg differ from the stored configuration.',
-    remedy: 'List the current members in zoo.cfg on every server.',
-  },
   'configuration.unwritten': {
     level: 'warn',
     means: 'The server could not write the dynamic configuration file.',
     remedy: 'Give the server write access to the directory of zoo.cfg.',
-  },
-  'membership.changed': {
-    level: 'warn',
-    means: 'The set of voters has changed since the last start.',
-    remedy: 'Add or remove only one voter at a time.',
-  },
-  'membership.unwritten': {
-    level: 'warn',
-    means:
-      'The server could not record its new membership. At the next start, it checks the voters against the old membership.',
-    remedy: 'Free disk space, or copy the data to another disk.',
   },
   'membership.refused': {
     level: 'error',

@@ -50,7 +50,6 @@ const DEFAULTS: Settings = {
   quorumListenOnAllIPs: false,
   reconfigEnabled: false,
   autocreateDatabase: true,
-  startAlone: false,
   trustsEmptySnapshot: false,
   snapshotCompression: 'none',
   leaderServes: true,

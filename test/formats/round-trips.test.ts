@@ -177,9 +177,9 @@ describe('a file', () => {
   it('the superblock of a data directory', () => {
     const fields = fc.record({
       ...{ acceptedEpoch: Wire.epoch, currentEpoch: Wire.epoch, committed: zxid, differsAt: zxid },
-      identity: fc.string().map((id) => ({ kind: 'Named', id, isSettled: true }) as const),
+      identity: fc.tuple(fc.string(), fc.nat()).map(([ensemble, server]) => ({ ensemble, server })),
       configuration: configuration.filter((each) => each.members.length > 0),
-      loss: zxid.map((upTo) => ({ kind: 'Bounded', upTo }) as const),
+      standing: fc.constantFrom('Empty', 'Complete', 'Damaged', 'Suspect'),
     })
     const superblock = fields.map((each): Superblock => ({ ...BLANK, ...each }))
     return roundTrips(superblock, (value) => decodeSuperblock(encodeSuperblock(value)))

@@ -3,17 +3,19 @@ import * as path from 'node:path'
 import type { Location } from '../../oracle/runners/directories/location.js'
 import { NAME_BOTH_DIRECTORIES } from '../../oracle/runners/directories/location.js'
 import { nodeHost } from '../../src/shell/node/host.js'
-import type { Change } from '../../src/shell/node/storage/read-only.js'
 import { readOnlyFiles } from '../../src/shell/node/storage/read-only.js'
-import { toArray } from '../../src/core/sequence.js'
 import type { Zxid } from '../../src/core/zxid.js'
-import { isAfter, show } from '../../src/core/zxid.js'
+import { equals, isAfter, show, ZERO } from '../../src/core/zxid.js'
 import type { LogEvent } from '../../src/server/log-event.js'
-import { apply } from '../../src/service/apply.js'
 import type { Database } from '../../src/service/database.js'
+import type { FileSystem } from '../../src/shell/host/file-system.js'
 import { withFile } from '../../src/shell/storage/file-operations.js'
-import { recover, type Recovered, showAbsentLog } from '../../src/shell/storage/recovery.js'
+import type { FileEnd } from '../../src/shell/storage/logs.js'
 import { filesOf, SUPERBLOCK } from '../../src/shell/storage/names.js'
+import { openSuperblock } from '../../src/shell/storage/recovery.js'
+import { type Facts, findAbsentLog, readFacts } from '../../src/shell/storage/recovery-facts.js'
+import { isDamaged } from '../../src/shell/storage/superblock.js'
+import { treeAt } from '../../src/shell/storage/verified-history.js'
 import { LOG_RECORD_OVERHEAD } from '../../src/wire/log.js'
 
 /** A server's directories as the source of a backup. */
@@ -35,29 +37,25 @@ export const readDirectory = async (source: DirectorySource): Promise<Database> 
   const reported: string[] = []
   // Collect the evidence of missing writes, and forward other warnings.
   const log = (level: string, text: string, event: LogEvent): void => {
-    if (event === 'storage.damaged' || event === 'snapshot.differs') reported.push(text)
+    if (event === 'snapshot.differs') reported.push(text)
     else if (level !== 'info') warn(text)
   }
   // List the files first, because a running server may create another log during recovery.
   const names = await fileSystem.list(directory)
-  const recovered = await recover(
-    { host: nodeHost, fileSystem, dataDirectory, directory, log },
-    { autocreate: true, decidesAlone: true, keepsSuspect: true },
-  )
-  if (recovered.found.state !== 'History')
-    throw new Error(`${dataDirectory}: there is no snapshot. ${NAME_BOTH_DIRECTORIES}`)
-  const database = toArray(recovered.durable.entries).reduce(
-    (state, entry) => apply(state, entry).database,
-    recovered.database,
-  )
-  const truncated = await Promise.all(fileSystem.changes().map(findTruncation))
-  const unread = findUnreadLog(directory, names, database.lastProcessed)
+  const directories = { host: nodeHost, fileSystem, dataDirectory, directory, log }
+  const options = { listed: undefined, isTool: true, autocreate: true, decidesAlone: true }
+  const facts = await readFacts(directories, await openSuperblock(directories, options), options)
+  if (facts.isEmpty) throw new Error(`${dataDirectory}: there is no snapshot. ${NAME_BOTH_DIRECTORIES}`)
+  const { damage, history, superblock } = facts
+  const database = treeAt(history, history.last)
+  const recorded = `${path.join(dataDirectory, SUPERBLOCK)}: the server has recorded that its history is incomplete`
   const evidence = [
-    findMissingLog(location, recovered),
+    findMissingLog(location, facts),
     ...reported,
-    findRecordedLoss(location, recovered, database),
-    ...truncated,
-    unread,
+    ...damage,
+    damage.length === 0 && isDamaged(superblock.content) ? recorded : undefined,
+    ...(await Promise.all(history.ends.map((end) => findTruncation(fileSystem, end, warn)))),
+    findUnreadLog(directory, names, database.lastProcessed),
   ]
   const problems = evidence.filter((problem) => problem !== undefined)
   reportProblems(source, problems, database.lastProcessed)
@@ -81,15 +79,13 @@ const reportProblems = (
 
 /**
  * Describes the evidence that a transaction log is missing. Returns undefined if there is none, or if the log is absent
- * for a harmless reason: the committed zxid matches the snapshot (`isNoted`), and the user named the log directory.
+ * for a harmless reason: the committed zxid matches the snapshot, and the user named the log directory.
  */
-const findMissingLog = (
-  { directory, isLogDirectoryAssumed }: Location,
-  { absentLog }: Recovered,
-): string | undefined => {
+const findMissingLog = ({ directory, isLogDirectoryAssumed }: Location, facts: Facts): string | undefined => {
+  const { committed } = facts.superblock.content
+  const isNoted = isAfter(committed, ZERO) && equals(committed, facts.snapshot?.base ?? ZERO)
   // The committed zxid can be a few seconds old. Newer transactions may therefore exist in another log directory.
-  const isExpected = absentLog?.isNoted === true && isLogDirectoryAssumed !== true
-  return absentLog === undefined || isExpected ? undefined : showAbsentLog(directory, absentLog)
+  return isNoted && isLogDirectoryAssumed !== true ? undefined : findAbsentLog(directory, facts)
 }
 
 /**
@@ -105,28 +101,25 @@ const findUnreadLog = (directory: string, names: readonly string[], end: Zxid): 
     : `${path.join(directory, name)}: this log begins after ${show(end)}, but it is empty, truncated or renamed, so writes may be missing`
 }
 
-/** Describes a loss that the server recorded at an earlier start, and has not repaired yet. */
-const findRecordedLoss = (
-  { dataDirectory }: Location,
-  { damage, durable: { loss } }: Recovered,
-  { lastProcessed }: Database,
-): string | undefined =>
-  damage.length === 0 && (loss?.kind === 'Unknown' || (loss?.kind === 'Bounded' && isAfter(loss.upTo, lastProcessed)))
-    ? `${path.join(dataDirectory, SUPERBLOCK)}: the server has recorded that its history is incomplete`
-    : undefined
-
 /** A record starts with an 8-byte checksum, followed by the length of its payload. */
 const LENGTH_OFFSET = 8
 
 /**
- * Returns a problem if recovery truncated a log that ends inside a record, which indicates a partial copy. Logs are
+ * Returns a problem if a log ends inside a record, which indicates a partial copy. Logs are
  * preallocated, so a crash would have left zeros after the torn record instead.
  */
-const findTruncation = async (change: Change): Promise<string | undefined> => {
-  if (change.kind !== 'Cut') return undefined
+const findTruncation = async (
+  files: FileSystem,
+  { end, location }: FileEnd,
+  warn: DirectorySource['warn'],
+): Promise<string | undefined> => {
+  if (end.kind !== 'Torn') return undefined
+  warn(`${location}: offset ${end.offset}: skipping a torn write at this record: ${end.reason}`)
   const length = Buffer.alloc(4)
-  await withFile(readOnlyFiles(), change.path, (file) => file.read(length, length.length, change.to + LENGTH_OFFSET))
-  return change.to + LOG_RECORD_OVERHEAD + length.readUInt32BE() > change.from
-    ? `${change.path}: the file ends inside the record at offset ${change.to}, so it may be a partial copy`
+  const size = await withFile(files, location, (file) =>
+    file.read(length, length.length, end.offset + LENGTH_OFFSET).then(() => file.size()),
+  )
+  return end.offset + LOG_RECORD_OVERHEAD + length.readUInt32BE() > size
+    ? `${location}: the file ends inside the record at offset ${end.offset}, so it may be a partial copy`
     : undefined
 }

@@ -5,7 +5,8 @@ import type { Epoch, Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
 import { StorageFailure, showStorageError } from '../../../src/shell/storage/error.js'
-import { missingLogWarning, recover } from '../../../src/shell/storage/recovery.js'
+import { recover } from '../../../src/shell/storage/recovery.js'
+import type { RecoveryLabel } from '../../../src/shell/storage/recovery-cases.js'
 import { endOf } from '../../directories/lineage.js'
 import type { Location } from './location.js'
 import type { Change } from '../../../src/shell/node/storage/read-only.js'
@@ -35,6 +36,8 @@ export type Start =
   /** `warnings` holds the messages that the server would log. An incomplete server needs its peers (ELEC-10). */
   | {
       readonly kind: 'Starts' | 'StartsIncomplete'
+      readonly label: RecoveryLabel
+      readonly situation: string
       readonly changes: readonly Change[]
       readonly warnings: readonly string[]
     }
@@ -58,22 +61,19 @@ export const diagnose = async (location: Location, progress: (bytes: number) => 
 }
 
 /** Runs the real recovery code on an overlay that keeps all changes in memory. */
-const tryStart = async ({ dataDirectory, directory }: Location): Promise<Start> => {
+const tryStart = async ({ dataDirectory, directory, recovery }: Location): Promise<Start> => {
   const fileSystem = readOnlyFiles()
   const warnings: string[] = []
   const log = (level: string, text: string): void => {
     if (level !== 'info') warnings.push(text)
   }
   try {
-    const recovered = await recover(
+    const { durable, label, situation } = await recover(
       { host: nodeHost, fileSystem, dataDirectory, directory, log },
-      { autocreate: true, decidesAlone: false },
+      { listed: undefined, autocreate: true, ...recovery, decidesAlone: false, isTool: true },
     )
-    const incomplete = missingLogWarning(directory, recovered)
-    if (incomplete !== undefined) warnings.push(incomplete)
-    const { loss } = recovered.durable
-    const isIncomplete = recovered.damage.length > 0 || (loss !== undefined && recovered.durable.currentEpoch > 0)
-    return { kind: isIncomplete ? 'StartsIncomplete' : 'Starts', changes: fileSystem.changes(), warnings }
+    const kind = durable.loss?.kind === 'Unknown' ? 'StartsIncomplete' : 'Starts'
+    return { kind, label, situation, changes: fileSystem.changes(), warnings }
   } catch (thrown) {
     if (!(thrown instanceof StorageFailure)) throw thrown
     return { kind: 'Refuses', reason: showStorageError(thrown.error) }

@@ -6,6 +6,8 @@ import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
 import { showError } from '../../../src/service/configuration/error.js'
 import { parseForInspection } from '../../../src/configuration/zoo-cfg.js'
+import { resolveSettings } from '../../../src/configuration/start-configuration.js'
+import type { RecoveryOptions } from '../../../src/shell/storage/recovery-facts.js'
 import { VERSION_DIRECTORY } from '../../../src/shell/storage/names.js'
 import { decodeMyId } from '../../../src/wire/number-file.js'
 
@@ -21,6 +23,8 @@ export interface Location {
   readonly server: ServerId | undefined
   /** The ensemble configuration, if the user passed a zoo.cfg. */
   readonly configuration: Configuration | undefined
+  /** The settings that recovery needs, if the user passed a zoo.cfg. */
+  readonly recovery?: Partial<RecoveryOptions>
 }
 
 /** Separates dataDir from dataLogDir in an argument. */
@@ -59,13 +63,19 @@ export const NAME_BOTH_DIRECTORIES = "Pass the server's zoo.cfg, or both directo
 
 /** Resolves the directories and the ensemble that a zoo.cfg names. */
 const fromZooCfg = (file: string): Either<string, Location> => {
-  const parsed = parseForInspection(fs.readFileSync(file, 'utf8'), file)
+  const text = fs.readFileSync(file, 'utf8')
+  const parsed = parseForInspection(text, file)
   if (isLeft(parsed)) {
     const reason = parsed.left.map(showError).join('; ')
     return left(`${file}: neither a data directory nor a valid zoo.cfg: ${reason}`)
   }
-  const { dataDir, dataLogDir, ensemble } = parsed.right.settings
-  return locationOf(file, dataDir, dataLogDir, ensemble.members.length > 0 ? ensemble : undefined)
+  const { settings } = parsed.right
+  const { autocreateDatabase: autocreate, dataDir, dataLogDir, ensemble, forceSync, trustsEmptySnapshot } = settings
+  const located = locationOf(file, dataDir, dataLogDir, ensemble.members.length > 0 ? ensemble : undefined)
+  if (isLeft(located)) return located
+  const resolved = resolveSettings(settings, file, { path: 'myid', text: located.right.server?.toString() })
+  const listed = isLeft(resolved) || /^\s*dynamicConfigFile\b/m.test(text) ? undefined : resolved.right
+  return right({ ...located.right, recovery: { autocreate, forceSync, listed, trustsEmpty: trustsEmptySnapshot } })
 }
 
 /** Builds a location from both directories. Returns an error message if either has no version-2 directory. */

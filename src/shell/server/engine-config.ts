@@ -14,7 +14,7 @@ import type { StartConfiguration } from '../../configuration/start-configuration
 import { renderConfigurationText } from '../../service/configuration/text.js'
 import type { Host } from '../host.js'
 import { bufferLimitsOf } from '../runtime/memory.js'
-import { isReconfigurable } from './membership.js'
+import { isReconfigurable, listedMembers } from '../../configuration/membership.js'
 
 /**
  * Returns the configuration of the server state machine.
@@ -44,12 +44,12 @@ export const engineConfigOf = (host: Host, configuration: StartConfiguration, st
 
 /** Returns the configuration of the replication protocol. */
 const coreConfigOf = (host: Host, configuration: StartConfiguration): ServerConfig['core'] => {
-  const { self, ensemble, tickTimeMs, initLimit, syncLimit, leaderSyncLimit, commitLogCount } = configuration
+  const { self, tickTimeMs, initLimit, syncLimit, leaderSyncLimit, commitLogCount } = configuration
   const { learnerInbox } = host.limits
   const snapshotSizeFactor = shareOf(configuration)
   return {
     self,
-    ensemble,
+    ensemble: ensembleOf(configuration),
     timing: { ...defaultTiming, tickTimeMs, initLimit, syncLimit, leaderSyncLimit },
     reconfiguration: isReconfigurable(configuration) ? 'Enabled' : 'Disabled',
     limits: { committedWindow: commitLogCount, learnerInbox, snapshotSizeFactor },
@@ -91,8 +91,11 @@ const makeNonces = (host: Host): ((connection: number) => string) => {
 }
 
 /** The configuration text of an ensemble; a standalone server has none. */
-const configurationTextOf = ({ standalone, ensemble }: StartConfiguration): string =>
-  standalone ? '' : renderConfigurationText(ensemble)
+const configurationTextOf = (configuration: StartConfiguration): string =>
+  configuration.standalone ? '' : renderConfigurationText(ensembleOf(configuration))
+
+const ensembleOf = (configuration: StartConfiguration): StartConfiguration['ensemble'] =>
+  isReconfigurable(configuration) ? listedMembers(configuration) : configuration.ensemble
 
 /**
  * ZooKeeper treats a `snapshotSizeFactor` of 0 as unlimited. This implementation uses 1 instead, because a DIFF larger

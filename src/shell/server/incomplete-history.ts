@@ -1,13 +1,10 @@
 /** Explains to the operator why a server with an incomplete history waits, and when an override is unsafe (ELEC-10). */
-import { NO_SERVER, type ServerId } from '../../core/configuration.js'
 import { isComplete, requirementOf, type Voter } from '../../core/election/incomplete.js'
 import { lastZxid } from '../../core/history.js'
 import { allVoters, isVotingMember } from '../../core/membership.js'
 import { rules } from '../../core/rules.js'
 import type { Incomplete, Peer } from '../../core/state.js'
-import type { Vote } from '../../core/vote.js'
 import * as Zxids from '../../core/zxid.js'
-import type { Log } from '../runtime/log.js'
 import { initializeCommandOf } from '../storage/names.js'
 
 /** If an incomplete history keeps this server from voting, returns the reason and the remedy. */
@@ -53,22 +50,4 @@ const showLoss = ({ history }: Voter, { loss }: Incomplete): string => {
   return loss.kind === 'Bounded' && Zxids.isAfter(loss.upTo, last)
     ? `this server has lost the transactions after ${Zxids.show(last)}, up to at least ${Zxids.show(loss.upTo)}`
     : `this server may lack transactions after ${Zxids.show(last)}`
-}
-
-/**
- * Returns a check for the votes that reach an empty server after the `initialize` file declared it new. The check warns
- * once if a vote shows that data exists. It reads only the first vote of each voter, because later votes may refer to
- * data written since the bootstrap.
- */
-export const makeOverrideCheck = (dataDir: string, peer: Voter, log: Pick<Log, 'warn'>) => {
-  const unseen = new Set(allVoters(peer))
-  return (from: ServerId, { leader, zxid }: Vote): void => {
-    if (!unseen.delete(from) || leader === NO_SERVER || leader === peer.self || !Zxids.isAfter(zxid, Zxids.ZERO)) return
-    unseen.clear()
-    log.warn(
-      `${dataDir} was declared new by an initialize file, but server ${leader} already has data. A majority of servers ` +
-        'with that file can overwrite the data. Remedy: check for missing writes, and remove the file from deployment images and templates',
-      'initialize.unsafe',
-    )
-  }
 }

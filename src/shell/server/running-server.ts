@@ -7,7 +7,6 @@ import type { Configuration, ServerId } from '../../core/configuration.js'
 import type { ServiceState, Token } from '../../core/effect.js'
 import { notifyOne } from '../../core/election/notify.js'
 import type { Notification } from '../../core/message.js'
-import { isAfter, type Zxid } from '../../core/zxid.js'
 import { showDivergence } from '../../server/divergence.js'
 import type { ServerEffect } from '../../server/effect.js'
 import { COMPARE_FIRST } from '../../server/log-event.js'
@@ -33,21 +32,20 @@ import { type LoopTurn, makeLoopTurn } from '../runtime/loop-turn.js'
 import { Meter } from '../../admin/meter.js'
 import { StatisticsRecorder } from '../../admin/client-statistics.js'
 import { showStorageError } from '../storage/error.js'
-import type { RecordedLoss } from '../storage/superblock.js'
 import { adminViewOf } from './admin-view.js'
 import { type CommittedRecorder, startCommittedRecorder } from './committed-recorder.js'
 import { makeEngine, type ServerEngine } from './engine.js'
 import { engineConfigOf } from './engine-config.js'
 import { type HandOver, makeHandOver } from './hand-over.js'
 import { EnsembleIdentity } from './identity.js'
-import { describeIncomplete, makeOverrideCheck } from './incomplete-history.js'
+import { describeIncomplete } from './incomplete-history.js'
 import { describeLoopback } from './loopback.js'
-import { isReconfigurable, showConfiguration, warnAboutWildcards, warnIfOutdated } from './membership.js'
+import { isReconfigurable, membersOf } from '../../configuration/membership.js'
+import { showConfiguration, warnAboutWildcards, warnIfOutdated } from './membership.js'
 import { listenOnPorts, makePorts, type PortName, type ServerPorts } from './ports.js'
 import { ProtocolMeters } from '../../admin/protocol-meters.js'
 import { openServerData, type ServerData } from './server-data.js'
 import { StallWatch } from './stall-watch.js'
-import { makeStandaloneGuard, type StandaloneGuard } from './standalone-guard.js'
 import { Suspicion } from './suspicion.js'
 import { Timers } from './timers.js'
 import { describeWait, makeWaitReporter, type WaitReporter } from './waiting.js'
@@ -134,8 +132,6 @@ class Shell {
   private readonly timers: Timers
   private readonly transports: Transports
   private readonly ports: ServerPorts
-  /** Set if the `initialize` file declared this empty server new. */
-  private readonly checkOverride: ReturnType<typeof makeOverrideCheck> | undefined
   private readonly handOver: HandOver
   private readonly identity: EnsembleIdentity
   private readonly suspicion: Suspicion
@@ -144,14 +140,12 @@ class Shell {
   private readonly committed: CommittedRecorder
   private readonly audit: AuditFile | undefined
   private readonly dynamicFile: DynamicFileWriter | undefined
-  /** The version of the dynamic file, or zero if it cannot be trusted. */
-  private dynamicVersion: Zxid
+  /** The members in the dynamic file. */
+  private dynamicMembers: Configuration
   /** The share of the backlog that waits to be applied. */
   private deferredBytes = 0
   /** Undefined until the HTTP ports are open. */
   private http: HttpPorts | undefined
-  /** Protects the data of a former standalone server until it first serves as an ensemble member. */
-  private standaloneGuard: StandaloneGuard | undefined
   /** Set when shutdown starts. Resolves to the exit code. */
   private ending: Promise<number> | undefined
   private onEnd: (code: number) => void = () => undefined
@@ -164,19 +158,17 @@ class Shell {
     private readonly showStatus: (text: string) => void,
     startedAtMs: number,
   ) {
-    const { auditFile, dataDir, fourLetterWords, readOnlyMode, zooCfgToRewrite } = configuration
-    const { durable, found } = data.disk.recovered
+    const { auditFile, fourLetterWords, readOnlyMode, zooCfgToRewrite } = configuration
     const { limits } = host
     const turn = (this.turn = makeLoopTurn(limits))
     this.loadingTime.add(performance.now() - startedAtMs)
     const statistics = (this.statistics = new StatisticsRecorder(startedAtMs))
-    const config = (this.config = engineConfigOf(host, { ...configuration, ensemble: data.listed }, Date.now()))
+    const config = (this.config = engineConfigOf(host, configuration, Date.now()))
     const transports = host.extras?.openTransports(configuration, log) ?? plaintextTransports(host.dial)
     this.transports = transports
     const driver: Driver = { step, perform: (effect) => this.perform(effect) }
     const engine = (this.engine = makeEngine(config, turn.now, host.wrapDriver?.(driver) ?? driver, (event, server) => {
-      const loss = this.suspicion.check(server)
-      if (loss !== undefined) return this.markSuspect(loss, server)
+      if (this.suspicion.check(server)) return this.markSuspect(server)
       if (server.service.kind !== 'NotServing' && server.deferredBytes > this.deferredBytes) this.chargeDeferred()
       const { backlog, isIdle } = data.disk
       assert(!isIdle || backlog.bytes === this.deferredBytes, 'only deferred transactions remain in an idle backlog')
@@ -212,8 +204,6 @@ class Shell {
       respondToWord: makeFourLetterHandler(words, this.administered),
       isServing: () => this.isServing(),
     })
-    if (found.isInitialized && durable.currentEpoch === 0)
-      this.checkOverride = makeOverrideCheck(dataDir, engine.server().peer, log)
     this.handOver = makeHandOver(engine, turn, limits, (to, notification) => this.notify(to, notification))
     this.stalls = new StallWatch({
       config: config.core,
@@ -228,8 +218,7 @@ class Shell {
     if (auditFile !== undefined) this.audit = host.extras?.openAuditFile(auditFile, log)
     if (zooCfgToRewrite !== undefined)
       this.dynamicFile = makeDynamicFileWriter(zooCfgToRewrite, configuration.self, host.files, log)
-    this.dynamicVersion = data.listed.version
-    if (data.hasStandaloneData) this.standaloneGuard = makeStandaloneGuard(configuration)
+    this.dynamicMembers = configuration.ensemble
   }
 
   /** Opens the ports and starts the state machine. */
@@ -349,18 +338,15 @@ class Shell {
     else if (this.deferredBytes < before) backlog.remove(before - this.deferredBytes)
   }
 
-  /**
-   * Queues a durable write, unless it would destroy former standalone data. A configuration is also logged and copied
-   * to the dynamic file.
-   */
+  /** Queues a durable write. A configuration is also logged and copied to the dynamic file. */
   private persist({ durable, snapshot, token }: Extract<ServerEffect, { readonly kind: 'Persist' }>): void {
-    const reason = this.standaloneGuard?.checkPersist(durable, this.engine.server().peer)
-    if (reason !== undefined) return this.fail(reason)
     if (durable.kind === 'Configuration') {
       this.log.info(`committed configuration ${showConfiguration(durable.configuration)}`, 'configuration.committed')
       warnIfOutdated(this.configuration, durable.configuration, this.log)
     }
     if (durable.kind === 'CurrentEpoch') this.ports.election.forgetMessages()
+    if (durable.kind === 'CurrentEpoch' && !this.configuration.standalone)
+      this.data.disk.recordMembers(membersOf(this.configuration, this.engine.server().peer.configuration.committed))
     this.protocol.persists(durable)
     this.data.disk.persist(token, durable, snapshot)
     if (durable.kind === 'Configuration') this.writeDynamicFile(durable.configuration)
@@ -368,7 +354,7 @@ class Shell {
 
   /** Waits for the disk first, because the dynamic file must never be ahead of the superblock. */
   private writeDynamicFile(configuration: Configuration): void {
-    this.dynamicVersion = configuration.version
+    this.dynamicMembers = configuration
     void this.data.disk.inOrder(() => this.dynamicFile?.enqueue(configuration))
   }
 
@@ -378,25 +364,15 @@ class Shell {
     if (service.kind === 'NotServing') this.committed.onServiceEnd()
     else {
       this.ports.election.forgetMessages()
-      this.standaloneGuard = undefined
       const { committed } = this.engine.server().peer.configuration
       warnAboutWildcards(this.configuration, committed, this.log)
-      // Damaged copies of the configuration are repaired only now, because it could have been another ensemble's.
-      const isNewer = isReconfigurable(this.configuration) && isAfter(committed.version, this.dynamicVersion)
-      if (isNewer || this.data.isMarkedLater) void this.markEnsemble()
-      if (isNewer) this.writeDynamicFile(committed)
+      // The file may be damaged, or a crash may have interrupted its last write.
+      const isOutdated = showConfiguration(committed) !== showConfiguration(this.dynamicMembers)
+      if (isOutdated && isReconfigurable(this.configuration)) this.writeDynamicFile(committed)
     }
     const status = showService(service)
     this.log.info(status, SERVICE_EVENTS[service.kind])
     this.showStatus(status)
-  }
-
-  /** Writes the current membership to the superblock. A failure only causes a warning. */
-  private async markEnsemble(): Promise<void> {
-    const configuration = this.engine.server().peer.configuration.committed
-    const marked = await this.data.disk.markEnsemble({ kind: 'Ensemble', configuration })
-    if (isLeft(marked))
-      this.log.warn(`cannot record the membership: ${showStorageError(marked.left)}`, 'membership.unwritten')
   }
 
   // --- Election notifications
@@ -417,16 +393,7 @@ class Shell {
     if (!this.identity.admit(from, admitted, decodeEnsembleTag(payload))) return
     this.handOver.onNotification(from, admitted)
     this.stalls.onNotification(from, admitted)
-    this.checkOverride?.(from, admitted.vote)
-    this.deliverNotification(from, admitted)
-  }
-
-  /** Passes an election message to the core. Stops the server if the result endangers former standalone data. */
-  private deliverNotification(from: ServerId, notification: Notification): void {
-    const before = this.engine.server().peer
-    this.engine.dispatch({ kind: 'Notified', from, notification })
-    const reason = this.standaloneGuard?.checkNotification(notification.state, before, this.engine.server().peer)
-    if (reason !== undefined) this.fail(reason)
+    this.engine.dispatch({ kind: 'Notified', from, notification: admitted })
   }
 
   // --- Monitoring
@@ -481,10 +448,10 @@ class Shell {
   // --- Stopping
 
   /** Stops before the effects of the step that found a mismatch, as a crash could, and restarts without the history. */
-  private markSuspect(loss: RecordedLoss, { divergedAt, lastProcessed }: Server): void {
+  private markSuspect({ divergedAt, lastProcessed }: Server): void {
     this.log.warn(showDivergence(divergedAt ?? lastProcessed), 'data.differs')
     this.log.error('restarting without the suspect history. Its files are kept', 'data.suspect')
-    this.data.disk.markSuspect(loss)
+    this.data.disk.markSuspect()
     void this.shutDown(RESTART)
   }
 

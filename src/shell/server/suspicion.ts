@@ -4,11 +4,9 @@
  * The server cannot tell whether it or the leader is wrong, so it marks its history as suspect. If a quorum without it
  * keeps following the leader, that leader repairs it (ELEC-10). If a quorum finds the same mismatch, the ensemble waits.
  */
-import { lastZxid } from '../../core/history.js'
 import * as Zxids from '../../core/zxid.js'
 import type { Server } from '../../server/server.js'
-import type { Recovered } from '../storage/recovery.js'
-import type { RecordedLoss } from '../storage/superblock.js'
+import type { Recovered } from '../storage/recovery-plan.js'
 import type { EnsembleIdentity } from './identity.js'
 
 /** The part of a server's state that the decision reads. */
@@ -38,24 +36,24 @@ export class Suspicion {
     if (superblock.differsAt !== undefined) this.standing = 'Tolerated'
   }
 
-  /** Call after each step, before its effects. Returns the loss to record if the history is suspect. */
-  check(server: Replica): RecordedLoss | undefined {
-    const { digestMismatches, divergedAt, lastProcessed, leaderDigest, peer, service } = server
+  /** Call after each step, before its effects. Returns true if the history is suspect. */
+  check(server: Replica): boolean {
+    const { digestMismatches, divergedAt, lastProcessed, leaderDigest, service } = server
     // A mismatch during catch-up may be temporary.
-    if (service.kind === 'NotServing') return undefined
+    if (service.kind === 'NotServing') return false
     const isNew = digestMismatches > this.mismatches
     this.mismatches = digestMismatches
     if (divergedAt === undefined && leaderDigest !== undefined) this.standing = 'Confirmed'
-    if (divergedAt === undefined || !isNew) return undefined
+    if (divergedAt === undefined || !isNew) return false
     // A transaction of this epoch has the current leader's digest. An older one may have any member's.
     const isReliable =
       service.kind !== 'Leader' && lastProcessed.epoch === service.epoch
         ? !this.peers.isOtherImplementation(service.leader)
         : !this.peers.isMixed() && this.standing !== 'Tolerated'
-    if (isReliable) return { kind: 'Unknown' }
-    // The digest may be Apache ZooKeeper's, and wrong. A bounded loss lets any one complete server repair all others.
-    if (this.standing === 'Recovered') return { kind: 'Bounded', upTo: lastZxid(peer.history) }
+    if (isReliable) return true
+    // The digest may be Apache ZooKeeper's, and wrong.
+    if (this.standing === 'Recovered') return true
     this.standing = 'Tolerated'
-    return undefined
+    return false
   }
 }

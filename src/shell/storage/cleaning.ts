@@ -14,12 +14,12 @@ import type { Database } from '../../service/database.js'
 import type { Transaction } from '../../service/transaction.js'
 import { setPreviousZxid } from '../../wire/log.js'
 import type { Compression } from './compression.js'
-import { removeDurably, replaceFile } from './file-operations.js'
+import { removeDurably, replaceFile, temporaryOf } from './file-operations.js'
 import { IncomingSnapshot } from './incoming-snapshot.js'
 import { makeRecordBatch } from './log-writer.js'
 import { showStorageError, StorageFailure, toStorageError } from './error.js'
 import { type LogDirectory, planTruncation, truncateLogs } from './logs.js'
-import { fileName, filesOf, type NamedFile } from './names.js'
+import { ACCEPTED_EPOCH, CURRENT_EPOCH, fileName, filesOf, type NamedFile, SUPERBLOCK } from './names.js'
 import {
   contentEnd,
   isSnapshotName,
@@ -218,6 +218,7 @@ export const discardUnfinished = async (directories: Directories): Promise<void>
     ...filesOf('saving-snapshot', names),
     ...filesOf('receiving-snapshot', names),
     ...installing,
+    ...[SUPERBLOCK, ACCEPTED_EPOCH, CURRENT_EPOCH].map((each) => ({ name: temporaryOf(each) })),
   ]) {
     await fileSystem.remove(path.join(dataDirectory, name))
   }

@@ -19,7 +19,7 @@ export interface Epochs {
   readonly currentEpoch: Epoch
 }
 
-const NAMES = [ACCEPTED_EPOCH, CURRENT_EPOCH] as const
+export const EPOCH_FILES = [ACCEPTED_EPOCH, CURRENT_EPOCH] as const
 
 /** Durably replaces one of ZooKeeper's files. Calls `beforeRename` once nothing but a rename is left to do. */
 export const writeEpoch = (
@@ -29,16 +29,8 @@ export const writeEpoch = (
   beforeRename = (): Promise<void> => Promise.resolve(),
 ): Promise<void> => replaceFile(fileSystem, dataDirectory, name, encodeEpoch(epoch), { beforeRename })
 
-export interface RecoveredEpochs {
-  readonly epochs: Epochs
-  /** ZooKeeper's files that do not hold these epochs. */
-  readonly outdated: readonly (keyof Epochs)[]
-  /** The files that hold no epoch at all. */
-  readonly invalid: readonly string[]
-  /** True if the superblock shows that this implementation was the last to use the directory. */
-  readonly isOwn: boolean
-  /** The content of the acceptedEpoch file, or 0 if it has none. */
-  readonly foundAccepted: Epoch
+export interface FoundEpochs extends Epochs {
+  readonly files: Files
   /** Describes a contradiction that no crash explains. The epochs are then only lower bounds. */
   readonly damage: string | undefined
 }
@@ -48,47 +40,35 @@ type Stored = Epoch | 'missing' | 'invalid'
 type Files = Readonly<Record<keyof Epochs, Stored>>
 
 /**
- * True if the log has an epoch beyond the superblock's acceptedEpoch. Apache ZooKeeper has then used the directory,
- * because a server promises an epoch before it logs a transaction of it (DISC-4).
- */
-export const isSuperseded = ({ state, content }: FoundSuperblock, logged: Epoch): boolean =>
-  state === 'valid' && content.acceptedEpoch < logged
-
-/**
  * Reads the epochs, and checks them against each other, the superblock and the log (RECV-15). Changes no file.
  * @param logged the epoch of the last zxid
  */
-export const recoverEpochs = async (
+export const readEpochs = async (
   directory: Directories,
   superblock: FoundSuperblock,
   logged: Epoch,
-): Promise<RecoveredEpochs> => {
+): Promise<FoundEpochs> => {
   const files = {
     acceptedEpoch: await readEpoch(directory, ACCEPTED_EPOCH),
     currentEpoch: await readEpoch(directory, CURRENT_EPOCH),
   }
-  const { acceptedEpoch, currentEpoch, server } = superblock.content
+  const { acceptedEpoch, currentEpoch } = superblock.content
   // The operator resets exhausted epochs in ZooKeeper's files (docs/troubleshooting.md).
   const isReset = acceptedEpoch >= RESERVED_EPOCH && numberOr(files.acceptedEpoch, Infinity) < acceptedEpoch
-  const hasCopy = superblock.state === 'valid' && !isSuperseded(superblock, logged) && !isReset
+  const hasCopy = superblock.state === 'valid' && !isReset
   const { epochs, problem } = hasCopy
     ? withCopy(files, { acceptedEpoch, currentEpoch }, logged)
     : withoutCopy(files, logged)
-  const isOwn = hasCopy && problem === undefined
-  const found = NAMES.map((name) => `${name} is ${files[name]}`).join(' and ')
-  const outdated = NAMES.filter((name) => files[name] !== epochs[name])
-  const summary = `${directory.dataDirectory}: ${found}`
+  const found = EPOCH_FILES.map((name) => `${name} is ${files[name]}`).join(' and ')
+  const outdated = EPOCH_FILES.filter((name) => files[name] !== epochs[name]).join(' and ')
   // The first start creates the files after the superblock.
-  if (isOwn && outdated.length > 0 && server !== undefined && acceptedEpoch > 0)
-    directory.log('warn', `${summary}. Restoring ${outdated.join(' and ')} from the ${SUPERBLOCK}`, 'epoch.rewritten')
-  return {
-    epochs,
-    outdated,
-    invalid: NAMES.filter((name) => files[name] === 'invalid'),
-    isOwn,
-    foundAccepted: numberOr(files.acceptedEpoch, 0),
-    damage: problem && `${summary}, ${problem}`,
-  }
+  if (hasCopy && problem === undefined && outdated !== '' && acceptedEpoch > 0)
+    directory.log(
+      'warn',
+      `${directory.dataDirectory}: ${found}. Restoring ${outdated} from the ${SUPERBLOCK}`,
+      'epoch.rewritten',
+    )
+  return { ...epochs, files, damage: problem && `${found}, ${problem}` }
 }
 
 interface Checked {
@@ -98,19 +78,19 @@ interface Checked {
 
 /** The superblock replaces a file that is lower or unreadable. A higher file is damaged, or comes from Apache ZooKeeper. */
 const withCopy = (files: Files, copy: Epochs, logged: Epoch): Checked => {
-  const problem = `but the ${SUPERBLOCK} has ${copy.acceptedEpoch} and ${copy.currentEpoch}`
-  // A crash leaves at most one file behind the copy. If both are behind, the copy is foreign, or a file is damaged.
-  if (NAMES.every((name) => numberOr(files[name], Infinity) < copy[name]))
+  const problem = `but the ${SUPERBLOCK} has ${copy.acceptedEpoch} and ${copy.currentEpoch}, and the history ends in epoch ${logged}`
+  // A crash leaves at most one file behind the copy. A server promises an epoch before it logs in it (DISC-4).
+  if (copy.acceptedEpoch < logged || EPOCH_FILES.every((name) => numberOr(files[name], Infinity) < copy[name]))
     return { epochs: withPromise(withoutCopy(files, logged).epochs, copy.acceptedEpoch), problem }
-  if (NAMES.every((name) => numberOr(files[name], 0) <= copy[name])) return { epochs: copy, problem: undefined }
+  if (EPOCH_FILES.every((name) => numberOr(files[name], 0) <= copy[name])) return { epochs: copy, problem: undefined }
   return { epochs: withPromise(copy, numberOr(files.acceptedEpoch, 0)), problem }
 }
 
 /** A higher promise is safe to keep, unless it is so high that every leader would refuse this server (EDGE-2). */
-const withPromise = (epochs: Epochs, promised: Epoch): Epochs =>
-  promised > epochs.acceptedEpoch + epochLimits.step
-    ? epochs
-    : { ...epochs, acceptedEpoch: Math.max(epochs.acceptedEpoch, promised) }
+export const withPromise = ({ acceptedEpoch, currentEpoch }: Epochs, promised: Epoch): Epochs => ({
+  acceptedEpoch: promised > acceptedEpoch + epochLimits.step ? acceptedEpoch : Math.max(acceptedEpoch, promised),
+  currentEpoch,
+})
 
 /** Derives missing files from the last zxid, because a standalone ZooKeeper server writes none. */
 const withoutCopy = (files: Files, logged: Epoch): Checked => {
@@ -125,12 +105,15 @@ const withoutCopy = (files: Files, logged: Epoch): Checked => {
     }
   const isLost = files.acceptedEpoch === 'missing' && numberOr(files.currentEpoch, 0) > 0
   const problem =
-    isLost || NAMES.some((name) => files[name] === 'invalid')
+    isLost || EPOCH_FILES.some((name) => files[name] === 'invalid')
       ? 'and no valid copy exists'
       : // A crash within SYNC-2 also leaves currentEpoch behind the log, but only the copy can confirm that.
         contradictionOf(found, logged)
   if (problem === undefined) return { epochs: found, problem }
-  return { epochs: { acceptedEpoch: Math.max(found.acceptedEpoch, logged), currentEpoch: logged }, problem }
+  return {
+    epochs: { acceptedEpoch: Math.max(found.acceptedEpoch, found.currentEpoch, logged), currentEpoch: logged },
+    problem,
+  }
 }
 
 const contradictionOf = ({ acceptedEpoch, currentEpoch }: Epochs, logged: Epoch): string | undefined => {

@@ -32,8 +32,17 @@ export type Damage =
     }
   | { readonly kind: 'CorruptFile'; readonly path: string; readonly reason: string }
 
+/** Recovery does not start a server from this directory. `label` names the case, and `reason` includes the remedy. */
+export interface Refusal {
+  readonly kind: 'Refused'
+  readonly label: string
+  readonly path: string
+  readonly reason: string
+}
+
 export type StorageError =
   | Damage
+  | Refusal
   /** dataDir and dataLogDir differ, and a log or snapshot is in the wrong one. */
   | { readonly kind: 'MisplacedFile'; readonly path: string }
   | { readonly kind: 'Locked'; readonly path: string }
@@ -98,6 +107,8 @@ export const showStorageError = (error: StorageError): string => {
     case 'BrokenHistory':
     case 'CorruptFile':
       return `${showDamage(error)}. Remedy: ${RESTART}`
+    case 'Refused':
+      return `${error.label}: ${error.path}: ${error.reason}`
     case 'MisplacedFile':
       return (
         `${error.path}: the file is in the wrong directory, because dataDir and dataLogDir differ. ` +

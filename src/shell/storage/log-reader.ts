@@ -14,7 +14,6 @@ import {
   type LogScan,
   MAXIMUM_LOG_PAYLOAD,
   previousZxidIn,
-  resynchronize,
   scanRecord,
 } from '../../wire/log.js'
 import { intAt } from '../../wire/jute.js'
@@ -163,26 +162,6 @@ const endAt = async (file: File, limits: Limits, size: number, offset: number): 
       })
   }
 }
-
-/**
- * Returns the last zxid that a damaged file held, or undefined if its end has no valid record. Bytes after the last
- * valid record count as one more record.
- */
-export const lastZxidIn = async (file: File, limits: Limits): Promise<Zxid | undefined> => {
-  const end = await endOfContent(file, limits, 0, await file.size())
-  const bytes = new Uint8Array(Math.min(end, 2 * MAXIMUM_LOG_PAYLOAD))
-  await file.read(bytes, bytes.length, end - bytes.length)
-  let last: { readonly zxid: Zxid; readonly next: number } | undefined
-  // Each search reads the whole buffer, so a file with many invalid records is read only in part.
-  for (let searches = 0, at = resynchronize(bytes, 0); at !== undefined && searches < MAX_SEARCHES; searches += 1) {
-    for (let scan = scanRecord(bytes, at, true); scan.kind === 'Record'; scan = scanRecord(bytes, scan.next, true))
-      last = { zxid: zxidOf(scan.payload), next: scan.next }
-    at = resynchronize(bytes, Math.max(at + 1, last?.next ?? 0))
-  }
-  return last !== undefined && last.next < bytes.length ? Zxids.next(last.zxid) : last?.zxid
-}
-
-const MAX_SEARCHES = 256
 
 /** Returns the zxid that precedes the file's first record, or ZERO if its header does not say. */
 export const previousZxidOf = async (file: File): Promise<Zxid> => {

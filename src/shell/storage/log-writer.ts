@@ -81,7 +81,9 @@ export interface LogWriter {
   readonly isOpen: boolean
   /** Writes the batch and, with `forceSync`, makes it durable. Its first record is `first`, and follows `previous`. */
   readonly append: (batch: RecordBatch, first: Zxid, previous: Zxid) => Promise<void>
-  /** Closes the current file. The next append starts a new one. */
+  /** Makes the appended records durable. With `forceSync`, they already are. */
+  readonly sync: () => Promise<void>
+  /** Syncs and closes the current file. The next append starts a new one. */
   readonly roll: () => Promise<void>
 }
 
@@ -133,7 +135,7 @@ class FileLogWriter implements LogWriter {
     await log.file.write(bytes, bytes.length, log.position)
     if (forceSync) this.statistics.fsyncTimes.add(performance.now() - startedMs)
     // The name of a new file must be durable too.
-    if (isNewFile && forceSync) await this.fileSystem.syncDirectory(directory)
+    if (isNewFile) await this.fileSystem.syncDirectory(directory)
     log.position += bytes.length
     // Without preallocation, the write itself has extended the file.
     if (log.position > log.size) this.recordSize(log, log.position)
@@ -142,11 +144,15 @@ class FileLogWriter implements LogWriter {
     this.isAppending = false
   }
 
-  /** Closes the current file. The next append starts a new one. */
+  async sync(): Promise<void> {
+    if (!this.options.forceSync) await this.current?.file.sync()
+  }
+
   async roll(): Promise<void> {
     assert(!this.isAppending, 'a roll follows a finished append')
     const log = this.current
     if (log === undefined) return
+    await this.sync()
     this.current = undefined
     assert(log.position <= log.size, 'the records end within their file')
     // Trim the preallocated space. This needs no fsync, because the records are already durable.

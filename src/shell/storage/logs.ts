@@ -9,7 +9,7 @@ import type { Host } from '../host.js'
 import { type Damage, isDamage, StorageFailure } from './error.js'
 import type { File, FileSystem } from '../host/file-system.js'
 import { removeDurably, withFile } from './file-operations.js'
-import { lastZxidIn, type LogEnd, previousZxidOf, scanLog, type ScannedRecord } from './log-reader.js'
+import { type LogEnd, previousZxidOf, scanLog, type ScannedRecord } from './log-reader.js'
 import { filesOf, type NamedFile } from './names.js'
 
 export interface LogDirectory {
@@ -32,44 +32,51 @@ export interface ReplayedLogs {
   readonly last: Zxid
   /** False if the logs are absent or end before `base`. */
   readonly reachesBase: boolean
-  /** The damage that ended the replay. `isTornBatch` is true if a crash during the last write can explain it. */
-  readonly failure: { readonly error: Damage; readonly isTornBatch: boolean } | undefined
-  /** Truncates torn tails and makes the logs durable (RECV-11, RECV-12). Must not be called after a failure. */
-  readonly repairTails: () => Promise<void>
+  /** The damage that ended the replay. */
+  readonly failure: Damage | undefined
+  /** The ends of the files before any damage. */
+  readonly ends: readonly FileEnd[]
 }
+
+/** The most that a crash can have torn in the newest log. The caller checks that the recorded commit remains (RECV-11). */
+export type Tear =
+  /** No recorded commit shows where the last write began, so no valid record may follow. */
+  | 'Record'
+  /** The last write may lack any of its sectors. */
+  | 'Batch'
+  /** With `forceSync=no`, no write after the recorded commit was synced. */
+  | 'Tail'
 
 /** Passes every record after `base` to `onRecord`, in order, until a record is corrupt or missing. */
 export const replayLogs = async (
   logs: LogDirectory,
   base: Zxid,
+  tear: Tear,
   onRecord: (record: ScannedRecord) => void,
 ): Promise<ReplayedLogs> => {
-  let reachesBase = false
-  let failure: ReplayedLogs['failure']
+  let failure: Damage | undefined
   const history = new LogSequence(logs, base)
   const ends: FileEnd[] = []
   const files = logsAfter(base, await logs.fileSystem.list(logs.directory))
-  for (const file of files) {
-    try {
-      const end = await replayFile(logs, file, history, onRecord)
-      reachesBase ||= end.last !== undefined && !Zxids.isBefore(end.last.zxid, base)
-      ends.push(end)
-    } catch (thrown) {
-      if (!isDamage(thrown)) throw thrown
-      const { error } = thrown
-      failure = { error, isTornBatch: file === files.at(-1) && error.kind === 'CorruptLog' && !!error.hasLostSector }
-      break
-    }
+  try {
+    for (const file of files)
+      ends.push(await replayFile(logs, file, history, file === files.at(-1) ? tear : 'Record', onRecord))
+  } catch (thrown) {
+    if (!isDamage(thrown)) throw thrown
+    failure = thrown.error
   }
-  const repairTails = async (): Promise<void> => {
-    const newest = ends.findLast(({ last }) => last !== undefined)
-    for (const end of ends) await repairTail(logs, end, end === newest)
-    await logs.fileSystem.syncDirectory(logs.directory)
-  }
-  return { last: history.last, reachesBase, failure, repairTails }
+  const reachesBase = ends.some(({ last }) => last !== undefined && !Zxids.isBefore(last.zxid, base))
+  return { last: history.last, reachesBase, failure, ends }
 }
 
-interface FileEnd {
+/** Truncates torn tails and makes the logs durable (RECV-11, RECV-12). Must not be called after a failure. */
+export const repairTails = async (logs: LogDirectory, ends: readonly FileEnd[]): Promise<void> => {
+  const newest = ends.findLast(({ last }) => last !== undefined)
+  for (const end of ends) await repairTail(logs, end, end === newest)
+  await logs.fileSystem.syncDirectory(logs.directory)
+}
+
+export interface FileEnd {
   readonly location: string
   readonly end: LogEnd
   /** The last valid record, if the file has one. */
@@ -81,26 +88,24 @@ const replayFile = async (
   { directory }: LogDirectory,
   file: NamedFile,
   history: LogSequence,
+  tear: Tear,
   onRecord: (record: ScannedRecord) => void,
 ): Promise<FileEnd> => {
   let last: ScannedRecord | undefined
-  const end = await history.scan(file, (record) => {
+  const add = (record: ScannedRecord): boolean => {
     last = record
     if (history.add(record)) onRecord(record)
     return true
+  }
+  const end = await history.scan(file, add).catch((thrown: unknown): LogEnd => {
+    if (!isDamage(thrown) || thrown.error.kind !== 'CorruptLog') throw thrown
+    const { hasLostSector = false, offset, reason } = thrown.error
+    // A record that the snapshot contains was durable, so no crash can have torn it.
+    const isNew = Zxids.isAfter(last === undefined ? file.zxid : Zxids.next(last.zxid), history.last)
+    if (isNew && { Record: false, Batch: hasLostSector, Tail: true }[tear]) return { kind: 'Torn', offset, reason }
+    throw thrown
   })
   return { location: path.join(directory, file.name), end, last: last && { zxid: last.zxid, offset: last.offset } }
-}
-
-/** Returns the last zxid that the logs held, despite any damage. Undefined if the newest log is unreadable. */
-export const lastLoggedZxid = async ({ fileSystem, directory, host }: LogDirectory): Promise<Zxid | undefined> => {
-  const newest = filesOf('log', await fileSystem.list(directory)).at(-1)
-  if (newest === undefined) return undefined
-  const read = (file: File) => lastZxidIn(file, host.limits)
-  return withFile(fileSystem, path.join(directory, newest.name), read).catch((thrown: unknown) => {
-    if (!isDamage(thrown)) throw thrown
-    return undefined
-  })
 }
 
 /**
@@ -168,7 +173,7 @@ const repairTail = async (logs: LogDirectory, { location, end, last }: FileEnd, 
   if (end.kind === 'Torn') {
     logs.log(
       'warn',
-      `${location}: offset ${end.offset}: truncating a partially written last record: ${end.reason}`,
+      `${location}: offset ${end.offset}: truncating a torn write at this record: ${end.reason}`,
       'log.torn',
     )
   }

@@ -41,7 +41,8 @@ export const restoreDirectory = async (
   await writeEpoch(directory, ACCEPTED_EPOCH, zxid.epoch)
   await writeEpoch(directory, CURRENT_EPOCH, zxid.epoch)
   await new SuperblockWriter(directory, BLANK, false).update({
-    identity: { kind: 'Named', id: identity.ensemble, isSettled: true },
+    identity,
+    standing: 'Complete',
     acceptedEpoch: zxid.epoch,
     currentEpoch: zxid.epoch,
     committed: zxid,

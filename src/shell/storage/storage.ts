@@ -9,7 +9,7 @@
  */
 import * as path from 'node:path'
 import { type Either, left, right } from 'fp-ts/lib/Either.js'
-import type { Configuration, ServerId } from '../../core/configuration.js'
+import type { Configuration } from '../../core/configuration.js'
 import type { Durable, Token } from '../../core/effect.js'
 import { isNext, lastZxid } from '../../core/history.js'
 import { type FoundLog, type LogExtent, type LogRange, NOT_FOUND } from '../../core/log-range.js'
@@ -45,21 +45,15 @@ import type { Lock } from '../host/lock.js'
 import { type KnownLog, type LoggedTransaction, readLogRange, seekLogRange } from './log-range.js'
 import { isReadable, type LogWriter, makeLogWriter, makeRecordBatch } from './log-writer.js'
 import { ACCEPTED_EPOCH, CURRENT_EPOCH, VERSION_DIRECTORY } from './names.js'
-import {
-  type LastEnsemble,
-  lowerCommitted,
-  purgeWithoutRecovery,
-  recover,
-  type Recovered,
-  rewriteHistory,
-} from './recovery.js'
+import { purgeWithoutRecovery, recover } from './recovery.js'
+import type { RecoveryOptions } from './recovery-facts.js'
+import type { Recovered } from './recovery-plan.js'
 import { damageOf } from './verified-history.js'
 import { Snapshotter } from './snapshotter.js'
 import { StorageStatistics } from './statistics.js'
-import { type Identity, type RecordedLoss, SuperblockWriter } from './superblock.js'
+import { isDamaged, SuperblockWriter } from './superblock.js'
 
-export interface StorageOptions {
-  readonly self: ServerId
+export interface StorageOptions extends RecoveryOptions {
   readonly dataDir: string
   readonly dataLogDir: string
   /** The preallocation increment for log files. 0 disables preallocation. */
@@ -68,16 +62,8 @@ export interface StorageOptions {
   readonly snapRetainCount: number
   /** Old files are purged at startup and at this interval. 0 disables purging. */
   readonly purgeIntervalMs: number
-  /** If false, a machine crash may lose records that were reported as durable. */
-  readonly forceSync: boolean
-  /** `db.autocreate`: treats an empty directory as new, even without an `initialize` file. */
-  readonly autocreate: boolean
-  /** `snapshot.trust.empty`: accepts a log without a snapshot as a complete history. */
-  readonly trustsEmpty?: boolean
   /** The compression for new snapshots. */
   readonly compression?: Compression
-  /** True if this server alone is a quorum, so its whole log is committed. */
-  readonly decidesAlone: boolean
   readonly log: LogAtLevel
 }
 
@@ -129,8 +115,8 @@ export class Storage {
   private end: Zxid
   /** A committed zxid at which the history starts. The superblock may not have recorded one yet. */
   private base: Zxid
-  /** The verified history, until it has replaced the damaged logs and snapshots (RECV-15). */
-  private toRewrite: Pick<Recovered, 'database' | 'durable'> | undefined
+  /** True until a request replaces the logs and snapshots that recovery has not used (RECV-15). */
+  private hasDamagedFiles: boolean
   /** The findings of reads that have been logged. */
   private readonly damage = new Set<string>()
   private readonly timers: readonly NodeJS.Timeout[]
@@ -155,11 +141,11 @@ export class Storage {
       check: () => watch.track('check the lock', directory, lock.check()),
       release: () => watch.track('release the lock', directory, lock.release()),
     }
-    const { forceSync, preAllocSizeKiB, purgeIntervalMs, snapRetainCount } = options
+    const { forceSync = true, preAllocSizeKiB, purgeIntervalMs, snapRetainCount } = options
     this.end = last(recovered.durable.entries)?.zxid ?? recovered.durable.base
     this.base = recovered.durable.base
     this.superblock = new SuperblockWriter(directories, recovered.superblock, true)
-    this.toRewrite = recovered.needsRewrite ? recovered : undefined
+    this.hasDamagedFiles = isDamaged(recovered.superblock)
     this.needsSnapshot = recovered.needsSnapshot
     this.writer = makeLogWriter(fileSystem, { directory, preAllocBytes: preAllocSizeKiB * 1024, forceSync }, statistics)
     this.snapshotter = new Snapshotter(directories, statistics, this.superblock, (task) => this.enqueue(task))
@@ -241,9 +227,11 @@ export class Storage {
       const text = `cannot record the committed zxid, so the next start cannot detect a shortened log: ${reason}`
       this.directories.log('warn', text, 'committed-zxid.unwritten')
     }
-    this.enqueue(() => {
-      const { committed, isSuspect } = this.superblock.content
-      if (Zxids.isAfter(zxid, committed) && !isSuspect) this.superblock.update({ committed: zxid, digest }).catch(warn)
+    this.enqueue(async () => {
+      const { content } = this.superblock
+      if (!Zxids.isAfter(zxid, content.committed) || isDamaged(content)) return
+      await this.writer.sync()
+      this.superblock.update({ committed: zxid, digest }).catch(warn)
     })
   }
 
@@ -252,27 +240,14 @@ export class Storage {
     this.enqueue(() => this.superblock.update({ differsAt: zxid }))
   }
 
-  /** The ensemble that the data belongs to. It changes when the write of `setIdentity` starts. */
-  get identity(): Identity {
-    return this.superblock.content.identity
+  /** Records that the history is suspect. The next recovery returns an empty one (RECV-15). */
+  markSuspect(): void {
+    this.enqueue(() => this.superblock.update({ standing: 'Suspect', committed: Zxids.ZERO, differsAt: undefined }))
   }
 
-  /** Records the identity after all earlier requests. Resolves once it is durable, and never if storage fails. */
-  setIdentity(identity: Identity): Promise<void> {
-    return this.inOrder(() => this.superblock.update({ identity }))
-  }
-
-  /** Records that the history is suspect. The next recovery returns an empty one with this loss (RECV-15). */
-  markSuspect(loss: RecordedLoss): void {
-    this.enqueue(() => this.superblock.update({ loss, isSuspect: true, committed: Zxids.ZERO, differsAt: undefined }))
-  }
-
-  /** Durably records the membership, or returns the error. `forced` replaces that of a server that runs alone. */
-  markEnsemble(ensemble: LastEnsemble, forced?: Configuration): Promise<Either<StorageError, void>> {
-    const { superblock } = this
-    const isAlone = ensemble.kind === 'Alone'
-    const configuration = isAlone ? (forced ?? superblock.content.configuration) : ensemble.configuration
-    return superblock.update({ isAlone, configuration }).then(right, (thrown: unknown) => left(toStorageError(thrown)))
+  /** Records the members before the server adopts an epoch with them. The next start compares zoo.cfg with them. */
+  recordMembers(configuration: Configuration): void {
+    this.enqueue(() => this.superblock.update({ configuration }))
   }
 
   /** Runs a task as a barrier, after all earlier requests are durable. Never settles if storage fails or has closed. */
@@ -349,8 +324,11 @@ export class Storage {
       for (let item = this.queue[0]; item !== undefined; item = this.queue[0]) {
         if (typeof item === 'function') this.queue.shift()
         await (typeof item === 'function' ? item() : this.commitGroup())
-        const { committed, loss } = this.superblock.content
-        assert(loss !== undefined || !Zxids.isAfter(committed, this.end), 'a complete history has the committed zxid')
+        const { content } = this.superblock
+        assert(
+          isDamaged(content) || !Zxids.isAfter(content.committed, this.end),
+          'a complete history has the committed zxid',
+        )
       }
       assert(this.state !== 'open' || this.reported === this.requested, 'every request is reported')
     } catch (thrown) {
@@ -445,6 +423,7 @@ export class Storage {
     snapshot?: Database | IncomingSnapshot,
   ): Promise<void> {
     const { directories, superblock } = this
+    await this.writer.sync()
     switch (durable.kind) {
       case 'AcceptedEpoch': {
         assert(durable.epoch >= superblock.content.acceptedEpoch, 'acceptedEpoch never decreases')
@@ -453,9 +432,9 @@ export class Storage {
       }
       case 'CurrentEpoch': {
         assert(durable.epoch >= superblock.content.currentEpoch, 'currentEpoch never decreases')
-        assert(this.toRewrite === undefined, 'a loss ends only after the damaged files are replaced')
+        assert(!this.hasDamagedFiles, 'a loss ends only after the damaged files are replaced')
         // RECV-15.4
-        const change = { currentEpoch: durable.epoch, loss: undefined, isSuspect: false }
+        const change = { currentEpoch: durable.epoch, standing: 'Complete' } as const
         return writeEpoch(directories, CURRENT_EPOCH, durable.epoch, () => superblock.update(change))
       }
       case 'Configuration':
@@ -499,17 +478,18 @@ export class Storage {
     entries: readonly Entry<Transaction>[],
   ): Promise<void> {
     const { directories, end, superblock } = this
-    const { loss } = superblock.content
+    const wasDamaged = isDamaged(superblock.content)
     const committed = Zxids.max(superblock.content.committed, this.base)
-    const disposal = loss === undefined ? disposalOf(committed, zxid, entries) : 'Keep'
+    const disposal = wasDamaged ? 'Keep' : disposalOf(committed, zxid, entries)
     await this.prepareToDiscard()
     // After a crash, the recorded loss tells recovery to keep the files.
-    if (disposal === 'Keep') await superblock.update({ loss: loss ?? { kind: 'Bounded', upTo: committed } })
+    if (disposal === 'Keep' && !wasDamaged) await superblock.update({ standing: 'Damaged' })
     // The leader's tree may differ from the recorded one, and a snapshot of Apache ZooKeeper may be fuzzy.
     await Promise.all([superblock.update({ digest: undefined }), superblock.allowSnapshot(zxid)])
     await installSnapshot(directories, zxid, snapshot, entries, disposal)
     this.assertDetached()
-    if (disposal === 'Keep') await lowerCommitted(superblock, zxid)
+    if (disposal === 'Keep' && Zxids.isAfter(superblock.content.committed, zxid))
+      await superblock.update({ committed: zxid })
     await superblock.update({ differsAt: undefined })
     this.needsSnapshot = false
     this.statistics.snapshots += 1
@@ -518,13 +498,12 @@ export class Storage {
     logReplacement(directories, end, zxid, this.end)
   }
 
-  /** Replaces any damaged files with the verified history, before the first request that builds on that history. */
+  /** Sets damaged files aside before the first change to the empty history that the server has started with. */
   private replaceDamagedFiles(request: Durable<Transaction>['kind']): void {
-    const { toRewrite } = this
-    if (toRewrite === undefined || request === 'AcceptedEpoch' || request === 'Configuration') return
-    this.toRewrite = undefined
+    if (!this.hasDamagedFiles || request === 'AcceptedEpoch' || request === 'Configuration') return
+    this.hasDamagedFiles = false
     // A snapshot from the leader replaces the files by itself.
-    if (request !== 'Snapshot') this.enqueue(() => rewriteHistory(this.directories, this.superblock, toRewrite))
+    if (request !== 'Snapshot') this.enqueue(() => this.install(Zxids.ZERO, this.recovered.database, []))
   }
 
   /** Closes everything that refers to the end of the history, before that end is discarded. */
@@ -542,7 +521,7 @@ export class Storage {
   private purge(retain: number): Promise<void> {
     return this.inOrder(async () => {
       await checkStillHeld(this.lock)
-      if (this.toRewrite === undefined) await purge(this.directories, retain, this.recovered.unusable)
+      if (!isDamaged(this.superblock.content)) await purge(this.directories, retain, this.recovered.unusable)
       // An error here only leaves the size metrics stale.
       await this.statistics.measureDirectories(this.directories).catch(() => undefined)
     })
@@ -598,10 +577,10 @@ export const openStorage = async (
       if (retain === undefined || !isDiskFull(toStorageError(thrown))) throw thrown
       // The disk is too full to create the lock. Purging without the lock is safe. If another process held the lock,
       // the error would have been Locked instead.
-      await purgeWithoutRecovery(directories, retain).catch(() => undefined)
+      await purgeWithoutRecovery(directories, options, retain).catch(() => undefined)
       return host.lock(roots)
     })
-    const recovered = await recover(directories, { ...options, retain })
+    const recovered = await recover(directories, options, retain)
     const statistics = new StorageStatistics()
     // A damaged file may not even have a size, which only leaves the metrics at zero.
     await statistics.measureDirectories(directories).catch(damageOf)

@@ -7,8 +7,6 @@ import * as path from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import type { Configuration, ServerId } from '../../core/configuration.js'
-import type { Loss } from '../../core/effect.js'
-import { newest } from '../../core/known-configurations.js'
 import type { Epoch, Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
 import { configurationFrom, MAX_TEXT_LENGTH, renderConfigurationText } from '../../service/configuration/text.js'
@@ -16,25 +14,23 @@ import { crc32OfText } from '../../service/digest.js'
 import type { Host } from '../host.js'
 import { assert } from '../runtime/assert.js'
 import { isDamage } from './error.js'
-import { type DataDirectory, replaceFile, temporaryOf, withFile } from './file-operations.js'
+import { type DataDirectory, replaceFile, withFile } from './file-operations.js'
 import { SUPERBLOCK } from './names.js'
 
-/** The ensemble that the data belongs to. */
-export type Identity =
-  /** No valid superblock covers the history, other software has continued it, or `zab restore` has created it. */
-  | { readonly kind: 'Imported' }
-  /** The directory was empty, or a leader without an id has confirmed its history. */
-  | { readonly kind: 'Unnamed' }
-  /** `isSettled` is true once every voter has stored the id. */
-  | { readonly kind: 'Named'; readonly id: string; readonly isSettled: boolean }
-
-/** A loss that damaged files reveal. */
-export type RecordedLoss = Exclude<Loss, { readonly kind: 'Empty' }>
+/** What the server knows about its history. Adopting an epoch makes it `Complete`, and so does a declaration. */
+export type Standing =
+  /** The directory was empty, so the server is new or has lost everything. */
+  | 'Empty'
+  | 'Complete'
+  /** The history may lack acknowledged writes. This record outlives the damaged files (RECV-15). */
+  | 'Damaged'
+  /** The history may be wrong although its files are valid (SM-5). */
+  | 'Suspect'
 
 export interface Superblock {
-  /** The server that last used the directory. Undefined until one has. */
-  readonly server?: ServerId | undefined
-  readonly identity: Identity
+  /** The ids in zoo.cfg at the last start. A standalone server records no server id. */
+  readonly identity: { readonly ensemble?: string | undefined; readonly server?: ServerId | undefined }
+  readonly standing: Standing
   readonly acceptedEpoch: Epoch
   readonly currentEpoch: Epoch
   /** A zxid that is committed, and was durable in this directory. */
@@ -43,50 +39,43 @@ export interface Superblock {
   readonly digest?: string | undefined
   /** No snapshot that this server has written is later. */
   readonly snapshotLimit?: Zxid | undefined
-  /** The members that the server last ran with or saw committed. Version zero means that they come from zoo.cfg. */
+  /** The members of the last adopted epoch, or later committed ones. Version zero means that they come from zoo.cfg. */
   readonly configuration?: Configuration | undefined
-  /** True if the server last ran standalone, or was forced to run alone. */
-  readonly isAlone: boolean
-  /** Set from the discovery of damage until its repair (RECV-15). It outlives the damaged files. */
-  readonly loss?: RecordedLoss | undefined
-  /** True if the history may be wrong although its files are valid. It ends together with `loss`. */
-  readonly isSuspect: boolean
   /** The transaction at which the tree differed from the leader's digest. Recovery then tolerates a mismatch (SM-5). */
   readonly differsAt?: Zxid | undefined
 }
 
 /** The content for a directory of which nothing is known. */
 export const BLANK: Superblock = {
-  identity: { kind: 'Imported' },
+  identity: {},
+  standing: 'Empty',
   acceptedEpoch: 0,
   currentEpoch: 0,
   committed: Zxids.ZERO,
-  isAlone: false,
-  isSuspect: false,
 }
 
+/** True if the server must not use its logs and snapshots. */
+export const isDamaged = ({ standing }: Superblock): boolean => standing === 'Damaged' || standing === 'Suspect'
+
 // --- Format: a line with a CRC-32, followed by JSON
-// A later release may only add optional fields. After a downgrade, any other change would count as damage.
+
+/** Raise this with any change that an older release must not ignore. Every format keeps the checksum and this field. */
+const FORMAT = 1
+
+const versioned = t.type({ format: t.number })
 
 const zxid = t.strict({ epoch: t.number, counter: t.number })
 
 const fields = t.intersection([
   t.type({
-    identity: t.union([
-      t.type({ kind: t.literal('Imported') }),
-      t.type({ kind: t.literal('Unnamed') }),
-      t.type({ kind: t.literal('Named'), id: t.string, isSettled: t.boolean }),
-    ]),
+    identity: t.partial({ ensemble: t.string, server: t.number }),
+    standing: t.keyof({ Empty: null, Complete: null, Damaged: null, Suspect: null }),
     acceptedEpoch: t.number,
     currentEpoch: t.number,
     committed: zxid,
-    isAlone: t.boolean,
-    isSuspect: t.boolean,
   }),
   t.partial({
-    server: t.number,
     configuration: t.array(t.string),
-    loss: t.union([t.type({ kind: t.literal('Unknown') }), t.type({ kind: t.literal('Bounded'), upTo: zxid })]),
     differsAt: zxid,
     digest: t.string,
     snapshotLimit: zxid,
@@ -104,12 +93,12 @@ const withoutChecksum = (whole: string): string | undefined => {
 /** Returns the content of the file. */
 export const encodeSuperblock = ({ configuration, ...rest }: Superblock): Buffer => {
   const lines = configuration && renderConfigurationText(configuration).split('\n')
-  return Buffer.from(withChecksum(JSON.stringify({ ...rest, configuration: lines }, undefined, 2)))
+  return Buffer.from(withChecksum(JSON.stringify({ format: FORMAT, ...rest, configuration: lines }, undefined, 2)))
 }
 
 /** Returns undefined if the bytes are not a valid superblock. */
 export const decodeSuperblock = (bytes: Uint8Array): Superblock | undefined => {
-  const decoded = fields.decode(parseJson(withoutChecksum(Buffer.from(bytes).toString()) ?? ''))
+  const decoded = t.exact(fields).decode(parseJson(bytes))
   if (isLeft(decoded)) return undefined
   const { configuration: lines, ...rest } = decoded.right
   if (lines === undefined) return rest
@@ -117,9 +106,9 @@ export const decodeSuperblock = (bytes: Uint8Array): Superblock | undefined => {
   return configuration && { ...rest, configuration }
 }
 
-const parseJson = (text: string): unknown => {
+const parseJson = (bytes: Uint8Array): unknown => {
   try {
-    return JSON.parse(text)
+    return JSON.parse(withoutChecksum(Buffer.from(bytes).toString()) ?? '')
   } catch {
     return undefined
   }
@@ -137,8 +126,6 @@ const MAX_FILE_BYTES = 4 * MAX_TEXT_LENGTH
 export const recoverFile = async (directory: DataDirectory, name: string): Promise<Buffer | undefined> => {
   const { fileSystem, dataDirectory } = directory
   const location = path.join(dataDirectory, name)
-  // The content of a temporary file was never reported as durable.
-  await fileSystem.remove(temporaryOf(location))
   if (!(await fileSystem.list(dataDirectory)).includes(name)) return undefined
   return withFile(fileSystem, location, async (file) => {
     const bytes = Buffer.alloc(Math.min(MAX_FILE_BYTES, await file.size()))
@@ -152,48 +139,19 @@ export const recoverFile = async (directory: DataDirectory, name: string): Promi
 }
 
 export interface FoundSuperblock {
-  readonly state: 'valid' | 'invalid' | 'missing'
-  /** Unless the file is valid, the epochs are unknown, and the other fields come from `OLD_FILES` or `BLANK`. */
+  readonly state: 'valid' | 'invalid' | 'missing' | 'newer'
+  /** `BLANK`, unless the file is valid. */
   readonly content: Superblock
 }
 
 /** Reads the superblock of a directory. Rejects only on an I/O error that needs an operator. */
 export const recoverSuperblock = async (directory: DataDirectory): Promise<FoundSuperblock> => {
   const bytes = await recoverFile(directory, SUPERBLOCK)
-  if (bytes === undefined) return { state: 'missing', content: await importOldFiles(directory) }
+  if (bytes === undefined) return { state: 'missing', content: BLANK }
+  const json = parseJson(bytes)
+  if (versioned.is(json) && json.format > FORMAT) return { state: 'newer', content: BLANK }
   const content = decodeSuperblock(bytes)
   return content === undefined ? { state: 'invalid', content: BLANK } : { state: 'valid', content }
-}
-
-/** The files in which earlier versions stored this content. Recovery deletes them once the superblock is durable. */
-export const OLD_FILES = [
-  'committedConfiguration',
-  'lastEnsemble',
-  'committedZxid',
-  'incomplete',
-  'dataDiffers',
-  'epochs',
-]
-
-/** Reads `OLD_FILES`, some of which had no checksum. A corrupt record of a loss stands for a loss of unknown size. */
-const importOldFiles = async (directory: DataDirectory): Promise<Superblock> => {
-  const texts: (string | undefined)[] = []
-  const names = await directory.fileSystem.list(directory.dataDirectory)
-  for (const name of OLD_FILES) {
-    const whole = names.includes(name) ? (await recoverFile(directory, name))?.toString() : undefined
-    texts.push(whole?.startsWith('#') === true ? (withoutChecksum(whole) ?? '') : whole?.trim())
-  }
-  const [agreed = '', last = '', committed = '', incomplete, differs = ''] = texts
-  const upTo = Zxids.parse(incomplete ?? '')
-  const loss: RecordedLoss = upTo === undefined ? { kind: 'Unknown' } : { kind: 'Bounded', upTo }
-  return {
-    ...BLANK,
-    committed: Zxids.fromBigInt(BigInt(`0x${/^([0-9a-f]{16})\n\1$/.exec(committed)?.[1] ?? 0}`)),
-    configuration: newest(configurationFrom(agreed), configurationFrom(last)),
-    isAlone: last === 'alone',
-    loss: incomplete === undefined ? undefined : loss,
-    differsAt: Zxids.parse(differs),
-  }
 }
 
 // --- Writing
@@ -220,10 +178,14 @@ export class SuperblockWriter {
 
   /** Resolves when the change is durable. Writes nothing if the file already has the result. */
   update(change: Partial<Superblock>): Promise<void> {
-    const before = this.content
-    this.content = { ...before, ...change }
-    const { committed, loss } = this.content
-    assert(loss !== undefined || !Zxids.isBefore(committed, before.committed), 'only a loss lowers the committed zxid')
+    return this.replace({ ...this.content, ...change })
+  }
+
+  /** Like `update`, but for the whole content. */
+  replace(content: Superblock): Promise<void> {
+    const isLowered = Zxids.isBefore(content.committed, this.content.committed)
+    assert(!isLowered || isDamaged(content), 'only a loss lowers the committed zxid')
+    this.content = content
     const done = this.idle.then(() => this.write())
     this.idle = done.catch(() => undefined)
     return done

@@ -6,7 +6,8 @@
  *
  * A crash leaves a prefix of a write or a subset of its sectors. The missing bytes are zero or lie beyond the end of
  * the file. Two patterns count as damage:
- * - A valid record follows the bad one. A crash explains this only if a sector before that record is zero.
+ * - A valid record follows the bad one. A crash explains this only if a sector of the bad record is zero.
+ *   logs.ts then decides whether the last write can have included both.
  * - The record is complete, but some of its bytes are wrong.
  */
 import { checksumsIn, LOG_RECORD_OVERHEAD, resynchronize, scanRecord } from '../../wire/log.js'
@@ -37,7 +38,7 @@ export const classifyTail = (bytes: Uint8Array, offset: number): Tail => {
     return {
       kind: 'Damaged',
       reason: `${reason}, and a valid record follows at offset ${offset + nextValidRecord}`,
-      hasLostSector: hasZeroSector(bytes, offset, nextValidRecord, CHECKSUM_START + 1),
+      hasLostSector: hasLostSector(bytes, offset, nextValidRecord),
     }
   }
   const damage = damageOfWholeRecord(bytes, offset)
@@ -74,19 +75,18 @@ const damageOfWholeRecord = (bytes: Uint8Array, offset: number): string | undefi
     if (checksumFits(at)) return 'its length does not match its content'
   const end = PAYLOAD_START + view.getUint32(8)
   // Missing bytes or a zeroed sector show an interrupted write, not damage.
-  if (end > last || hasZeroSector(bytes, offset, end, SECTOR / 2)) return undefined
+  if (end > last || hasLostSector(bytes, offset, bytes.length)) return undefined
   if (bytes[end] === END_MARK) return 'its checksum does not match'
   return checksumFits(end) ? 'its end marker is wrong' : undefined
 }
 
-/**
- * True if the bytes before offset `end` contain a zeroed sector. A partial sector must have at least `minimum` bytes,
- * because valid records can start or end with a few zero bytes.
- */
-const hasZeroSector = (bytes: Uint8Array, offset: number, end: number, minimum: number): boolean => {
+/** True if the first record overlaps a zeroed sector. The record ends where its length says, and before `limit`. */
+const hasLostSector = (bytes: Uint8Array, offset: number, limit: number): boolean => {
+  const length = new DataView(bytes.buffer, bytes.byteOffset, bytes.length).getUint32(8)
+  const end = Math.min(limit, LOG_RECORD_OVERHEAD + length)
   for (let start = 0; start < end; start = nextSector(start, offset)) {
-    const stop = Math.min(nextSector(start, offset), end)
-    if (stop - start >= minimum && bytes.subarray(start, stop).every((byte) => byte === 0)) return true
+    const stop = nextSector(start, offset)
+    if (stop > CHECKSUM_START && bytes.subarray(start, stop).every((byte) => byte === 0)) return true
   }
   return false
 }

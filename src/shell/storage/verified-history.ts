@@ -20,7 +20,7 @@ import { decodeTransaction } from '../../wire/transaction.js'
 import type { Directories } from './cleaning.js'
 import { isDamage, showDamage, StorageFailure } from './error.js'
 import type { ScannedRecord } from './log-reader.js'
-import { lastLoggedZxid, type ReplayedLogs, replayLogs } from './logs.js'
+import { type ReplayedLogs, replayLogs, type Tear } from './logs.js'
 import type { NamedFile } from './names.js'
 import { makeReplayWindow, type Replayed } from './replay-window.js'
 import { contentEnd, hasWrongDigest, listSnapshots, readSnapshot, syncSnapshot } from './snapshots.js'
@@ -86,8 +86,6 @@ export const damageOf = (thrown: unknown): string => {
 export interface VerifiedHistory extends Omit<Replayed, 'largest'>, Omit<ReplayedLogs, 'failure'> {
   /** The reasons why transactions may be missing after `last`. */
   readonly damage: readonly string[]
-  /** The highest zxid of which the logs and snapshots hold evidence. Undefined if the size of the loss is unknown. */
-  readonly reached: Zxid | undefined
 }
 
 /** Returns the history that consists of a snapshot alone. */
@@ -100,35 +98,32 @@ export const historyAt = ({ base, database }: Snapshot): VerifiedHistory => ({
   last: base,
   reachesBase: true,
   damage: [],
-  reached: base,
-  repairTails: () => Promise.resolve(),
+  ends: [],
 })
 
-/**
- * Replays the logs on the snapshot, up to the first damaged or missing record.
- * @param committed the highest zxid known to be committed
- * @param hasPeers true if other servers can show whether a batch that looks torn was acknowledged
- */
+interface ReplayOptions {
+  /** The highest zxid known to be committed. */
+  readonly committed: Zxid
+  readonly decidesAlone: boolean
+  readonly tear: Tear
+}
+
+/** Replays the logs on the snapshot, up to the first damaged or missing record. */
 export const replayHistory = async (
   directories: Directories,
   snapshot: Snapshot,
-  committed: Zxid,
-  hasPeers: boolean,
+  { committed, decidesAlone, tear }: ReplayOptions,
 ): Promise<VerifiedHistory> => {
   const { database, base } = snapshot
   const { replayRecords, windowBytes } = directories.host.limits
   const windowLimits = { records: replayRecords, bytes: windowBytes / 2 }
-  const window = makeReplayWindow(database, base, decoderOf(snapshot), windowLimits, committed, !hasPeers)
+  const window = makeReplayWindow(database, base, decoderOf(snapshot), windowLimits, committed, decidesAlone)
   try {
-    const { failure, ...logs } = await replayLogs(directories, base, window.add)
-    const history = { ...logs, ...window.end(), damage: [], reached: logs.last }
-    if (failure === undefined) return history
-    // The records of a torn batch were never acknowledged, so they are no evidence of a loss (RECV-11).
-    const reached = failure.isTornBatch && hasPeers ? logs.last : await lastLoggedZxid(directories)
-    return { ...history, damage: [showDamage(failure.error)], reached }
+    const { failure, ...logs } = await replayLogs(directories, base, tear, window.add)
+    return { ...logs, ...window.end(), damage: failure === undefined ? [] : [showDamage(failure)] }
   } catch (thrown) {
     // The window decodes records late, so the state before an undecodable record is no longer available.
-    return { ...historyAt(snapshot), damage: [damageOf(thrown)], reached: await lastLoggedZxid(directories) }
+    return { ...historyAt(snapshot), damage: [damageOf(thrown)] }
   }
 }
 
@@ -151,10 +146,15 @@ const decoderOf =
  * Compares the replayed tree with the last digest in the log, and returns that digest's zxid if they differ. This finds
  * what checksums and counters cannot, such as the missing end of an epoch or a file from another ensemble (SM-5).
  */
-export const findDigestMismatch = ({ database, entries }: VerifiedHistory): Zxid | undefined => {
-  const count = 1 + entries.findLastIndex(({ transaction }) => transaction.digest !== undefined)
-  const checked = entries[count - 1]
+export const findDigestMismatch = (history: VerifiedHistory): Zxid | undefined => {
+  const checked = history.entries.findLast(({ transaction }) => transaction.digest !== undefined)
   if (checked?.transaction.digest === undefined) return undefined
-  const state = entries.slice(0, count).reduce((before, entry) => apply(before, entry).database, database)
-  return Databases.compareDigest(state, checked.transaction.digest) === 'Different' ? checked.zxid : undefined
+  const tree = treeAt(history, checked.zxid)
+  return Databases.compareDigest(tree, checked.transaction.digest) === 'Different' ? checked.zxid : undefined
 }
+
+/** Applies the entries up to `last`. */
+export const treeAt = ({ database, entries }: Pick<VerifiedHistory, 'database' | 'entries'>, last: Zxid): Database =>
+  entries
+    .filter(({ zxid }) => !Zxids.isAfter(zxid, last))
+    .reduce((tree, entry) => apply(tree, entry).database, database)

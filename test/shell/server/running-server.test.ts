@@ -1,14 +1,11 @@
 // Tests an in-process server with client requests, four-letter words and invalid input on all three ports.
-import { readFileSync } from 'node:fs'
-import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { exitCode } from '../../../src/configuration/limits.js'
-import { nodeHost } from '../../../src/shell/node/host.js'
 import { encodeHandshake } from '../../../src/wire/election.js'
 import { closed, frame, hex, open } from '../network/support.js'
 import { OPEN } from '../../../src/service/acl.js'
 import { RawConnection } from '../../support/raw.js'
 import { startTestServer, type TestServer, withObserver } from './support.js'
-import { temporaryDirectory } from '../../support/ensemble.js'
 import { eventLine } from '../../support/messages.js'
 
 const connectClient = async (port: number): Promise<RawConnection> => {
@@ -248,22 +245,4 @@ describe('leaderServes=no', () => {
       await leader.dispose()
     }
   })
-})
-
-it('warns if it cannot record its membership when it starts serving', async () => {
-  const dataDir = temporaryDirectory()
-  const standalone = await startTestServer({ dataDir, dataLogDir: dataDir, standalone: true })
-  const client = await connectClient(standalone.ports.client ?? 0)
-  client.socket.destroy()
-  await standalone.dispose()
-  const { rename } = nodeHost.files
-  const spy = vi
-    .spyOn(nodeHost.files, 'rename')
-    .mockImplementation((from, to) =>
-      rename(readFileSync(from).includes('"isAlone": false') ? `${from}.missing` : from, to),
-    )
-  onTestFinished(() => spy.mockRestore())
-  const member = await startTestServer({ dataDir, dataLogDir: dataDir })
-  onTestFinished(member.dispose)
-  expect(await member.warnings.next()).toMatch(eventLine('membership.unwritten'))
 })

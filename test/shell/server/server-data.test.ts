@@ -3,11 +3,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { ZERO } from '../../../src/core/zxid.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
 import { openServerData } from '../../../src/shell/server/server-data.js'
-import { temporaryDirectory } from '../../support/ensemble.js'
-import { configurationOf } from '../storage/support/harness.js'
 import { configurationIn } from './support.js'
 
 const SILENT = { info: () => undefined, warn: () => undefined, error: () => undefined }
@@ -23,10 +20,4 @@ it('reports an earlier storage failure when the listener is registered', async (
   const events: string[] = []
   listen({ persisted: () => events.push('persisted'), failed: ({ kind }) => events.push(kind) })
   expect(events).toEqual(['Io'])
-})
-
-it('exits with code 2 if zoo.cfg forces a server to run alone but lists other voters', async () => {
-  const ensemble = configurationOf(ZERO, [1, 2, 3])
-  const configuration = { ...configurationIn(temporaryDirectory()), ensemble, startAlone: true }
-  expect(await openServerData(nodeHost, configuration, SILENT)).toMatchObject({ left: 2 })
 })

@@ -4,16 +4,12 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
 import { ZERO } from '../../../src/core/zxid.js'
-import {
-  overrideWarning,
-  showConfiguration,
-  warnAboutWildcards,
-  warnIfOutdated,
-} from '../../../src/shell/server/membership.js'
+import { warnAboutWildcards, warnIfOutdated } from '../../../src/shell/server/membership.js'
 import { closed, open } from '../network/support.js'
 import { configurationIn, startTestServer, type TestServer } from './support.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
-import { eventLine, lineWith } from '../../support/messages.js'
+import { configurationFrom } from '../../../src/service/configuration/text.js'
+import { BLANK, encodeSuperblock } from '../../../src/shell/storage/superblock.js'
 
 const STORED = [
   'server.1=127.0.0.1:2001:3001:participant',
@@ -34,7 +30,10 @@ let server: TestServer | undefined
 beforeEach(async () => {
   directory = temporaryDirectory()
   await mkdir(join(directory, 'version-2'))
-  await writeFile(join(directory, 'version-2', 'committedConfiguration'), `${STORED}\n`)
+  await writeFile(
+    join(directory, 'version-2', 'superblock'),
+    encodeSuperblock({ ...BLANK, configuration: configurationFrom(STORED) }),
+  )
 })
 
 afterEach(async () => {
@@ -63,38 +62,9 @@ describe('a server with a committed configuration', () => {
     expect(server.warnings.waiting).toEqual([])
   })
 
-  it('uses zoo.cfg and logs a warning if reconfiguration is disabled', async () => {
+  it('uses zoo.cfg if reconfiguration is disabled', async () => {
     server = await startTestServer({ dataDir: directory, dataLogDir: directory, fourLetterWords: 'all' })
-    expect(await server.warnings.next()).toMatch(eventLine('configuration.ignored', '7:5', 1, 2, 'observer'))
     expect(await sendCommand('conf')).toContain('membership: \nserver.1=127.0.0.1:0:0:participant\nversion=0')
-  })
-})
-
-describe('the warning that zoo.cfg overrides the stored configuration', () => {
-  const agreed: Configuration = { ...listed(1, 2), version: { epoch: 7, counter: 5 } }
-  const warning = (stored: Configuration | undefined, reconfigEnabled = false): string | undefined =>
-    overrideWarning({ ...configurationIn('/d'), ensemble: listed(1, 2), reconfigEnabled }, stored)
-
-  it('appears if the members differ and reconfiguration is disabled', () => {
-    expect(warning({ ...agreed, ...listed(1, 2, 3), version: agreed.version })).toMatch(lineWith(1, 2, 3))
-  })
-
-  it('is omitted if the members match, nothing is stored, or reconfiguration is enabled', () => {
-    const members = agreed.members.map((member) => ({ ...member, clientAddress: { host: 'h', port: 1 } }))
-    expect([agreed, { ...agreed, members }, undefined].map((stored) => warning(stored))).toEqual([
-      undefined,
-      undefined,
-      undefined,
-    ])
-    expect(warning(listed(1, 2, 3), true)).toBeUndefined()
-  })
-
-  it('identifies observers', () => {
-    const [one, two] = agreed.members
-    if (one === undefined || two === undefined) throw new Error('no members')
-    expect(showConfiguration({ ...agreed, members: [one, { ...two, role: 'observer' }] })).toMatch(
-      /7:5\D+1\D+2\W+observer/,
-    )
   })
 })
 

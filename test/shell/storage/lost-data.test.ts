@@ -46,17 +46,16 @@ const run = async <A>(options: Partial<StorageOptions>, use: (storage: Storage) 
 }
 
 const stateOf = (options: Partial<StorageOptions> = {}): Promise<readonly [string, string | undefined]> =>
-  run(options, ({ recovered }) => [recovered.found.state, recovered.durable.loss?.kind] as const)
+  run(options, ({ recovered }) => [recovered.label, recovered.durable.loss?.kind] as const)
 
 describe('an empty directory', () => {
   test('may be new by default', async () => {
-    expect(await stateOf()).toEqual(['Empty', 'Empty'])
-    expect(await stateOf({ autocreate: false })).toEqual(['History', 'Empty'])
+    for (let start = 0; start < 2; start += 1) expect(await stateOf()).toEqual(['empty', 'Empty'])
   })
 
   test('has lost data with db.autocreate=false, until it adopts the epoch of a leader', { tags: 'gate' }, async () => {
-    for (let start = 0; start < 3; start += 1)
-      expect(await stateOf({ autocreate: false })).toEqual(['Empty', 'Unknown'])
+    for (const label of ['not-created', 'damaged'])
+      expect(await stateOf({ autocreate: false })).toEqual([label, 'Unknown'])
     const { on, bind } = watch()
     const opened = await openStorage(
       nodeHost,
@@ -69,37 +68,27 @@ describe('an empty directory', () => {
     await bound.persist({ kind: 'Snapshot', zxid: Zxids.zxid(1, 7), entries: [] }, databaseAt(Zxids.zxid(1, 7)))
     await bound.persist({ kind: 'CurrentEpoch', epoch: 1 })
     await opened.right.close()
-    expect(await stateOf({ autocreate: false })).toEqual(['History', undefined])
+    expect(await stateOf({ autocreate: false })).toEqual(['intact', undefined])
   })
 
   test.each([
     ['dataLogDir, where ZooKeeper reads it', logDir],
     ["dataDir, where ZooKeeper's script writes it", dataDir],
-  ])('is treated as new for a single start if %s contains the "initialize" file', async (_, location) => {
+  ])('is complete until it is wiped if %s contains the "initialize" file', async (_, location) => {
     fs.mkdirSync(location())
     fs.writeFileSync(path.join(location(), 'initialize'), '')
-    expect(await stateOf({ autocreate: false })).toEqual(['EmptyInitialized', undefined])
+    expect(await stateOf({ autocreate: false })).toEqual(['declared-new', undefined])
+    expect(await stateOf()).toEqual(['intact', undefined])
     expect(fs.existsSync(path.join(location(), 'initialize'))).toBe(false)
     fs.rmSync(version2(), { recursive: true })
-    expect(await stateOf({ autocreate: false })).toEqual(['Empty', 'Unknown'])
+    expect(await stateOf({ autocreate: false })).toEqual(['not-created', 'Unknown'])
   })
 
   test('deletes the "initialize" file even if the directory already has a history', async () => {
     await stateOf()
     fs.writeFileSync(path.join(logDir(), 'initialize'), '')
-    expect(await stateOf()).toEqual(['History', undefined])
+    expect(await stateOf()).toEqual(['declared-new', undefined])
     expect(fs.existsSync(path.join(logDir(), 'initialize'))).toBe(false)
-  })
-})
-
-describe('the acceptedEpoch found at startup', () => {
-  test('is 0 unless the file existed before recovery', async () => {
-    expect(await run({}, ({ recovered }) => recovered.found.acceptedEpoch)).toBe(0)
-    fs.writeFileSync(version2('acceptedEpoch'), '4')
-    expect(await run({}, ({ recovered }) => recovered.found.acceptedEpoch)).toBe(4)
-    fs.rmSync(version2('acceptedEpoch'))
-    fs.rmSync(version2('currentEpoch'))
-    expect(await run({}, ({ recovered }) => recovered.found.acceptedEpoch)).toBe(0)
   })
 })
 
@@ -167,6 +156,6 @@ describe('dataDir and dataLogDir', () => {
   test('share one lock if they resolve to the same directory', async () => {
     fs.mkdirSync(dataDir())
     fs.symlinkSync(dataDir(), path.join(root, 'alias'))
-    expect(await stateOf({ dataLogDir: path.join(root, 'alias') })).toEqual(['Empty', 'Empty'])
+    expect(await stateOf({ dataLogDir: path.join(root, 'alias') })).toEqual(['empty', 'Empty'])
   })
 })

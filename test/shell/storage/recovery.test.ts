@@ -1,23 +1,27 @@
 /** Recovery finds damage, records the loss until a repair is durable, and keeps the old files (RECV-15). */
 import { describe, expect, test } from 'vitest'
-import type { Loss } from '../../../src/core/effect.js'
+import { crc32OfText } from '../../../src/service/digest.js'
+import { RECOVERY_CASES, type RecoveryLabel } from '../../../src/shell/storage/recovery-cases.js'
+import { withConfigurationText } from '../../../src/service/database.js'
+import { renderConfigurationText } from '../../../src/service/configuration/text.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { fileName } from '../../../src/shell/storage/names.js'
 import { snapshotChunks } from '../../../src/shell/storage/snapshots.js'
 import type { StorageOptions } from '../../../src/shell/storage/storage.js'
-import type { Identity, Superblock } from '../../../src/shell/storage/superblock.js'
+import type { Superblock } from '../../../src/shell/storage/superblock.js'
 import {
   changeSuperblock,
+  configurationOf,
   databaseAt,
   entries,
   entry,
   errorOf,
-  nameOf,
+  listing,
   open,
   type Opened,
   withDigest,
 } from './support/harness.js'
-import { keepAll, keepSome, makeDisk, type SimulatedDisk } from '../../../simulation/host/disk.js'
+import { keepAll, keepSectors, keepSome, makeDisk, type SimulatedDisk } from '../../../simulation/host/disk.js'
 
 const at = (name: string): string => `/data/version-2/${name}`
 const [OLDER, NEWER] = ['log.100000001', 'log.200000001']
@@ -60,11 +64,11 @@ const record =
     disk.put(at('superblock'), changeSuperblock(disk.read(at('superblock')), change))
 
 const storedSnapshot =
-  (zxid: Zxids.Zxid, name = zxid, isMarked = false): Damage =>
+  (zxid: Zxids.Zxid, name = zxid, isMarked = false, database = databaseAt(zxid)): Damage =>
   (disk) =>
     disk.put(
       at(fileName('snapshot', name)),
-      Buffer.concat(Array.from(snapshotChunks(zxid, databaseAt(zxid), isMarked), (chunk) => chunk.slice())),
+      Buffer.concat(Array.from(snapshotChunks(zxid, database, isMarked), (chunk) => chunk.slice())),
     )
 
 const asApache: Damage = (disk) => Promise.all([remove('superblock')(disk), storedSnapshot(Zxids.ZERO)(disk)])
@@ -75,86 +79,199 @@ const damagedBy = async (...damages: readonly Damage[]): Promise<SimulatedDisk> 
   return disk
 }
 
-const showLoss = (loss: Loss | undefined): string | undefined =>
-  loss?.kind === 'Bounded' ? Zxids.show(loss.upTo) : loss?.kind
+const declare: Damage = (disk) => disk.put('/data/initialize', new Uint8Array())
+const wipe: Damage = (disk) => Promise.all(disk.paths().map((path) => disk.remove(path)))
 
-/** Starts and stops storage. Returns the last verified zxid and the loss. */
+/** Starts and stops storage. Returns the case, and the last readable zxid. */
 const start = async (disk: SimulatedDisk, options: Partial<StorageOptions> = {}) => {
   const { names, storage } = await open(disk, options)
   await storage.close()
-  return [names().at(-1), showLoss(storage.recovered.durable.loss)]
+  const { base, loss } = storage.recovered.durable
+  const readable = loss?.kind === 'Unknown' ? loss.readable : undefined
+  return [storage.recovered.label, names().at(-1) ?? Zxids.show(readable ?? base)]
 }
 
-describe('the verified history and the loss', () => {
-  test.each<[string, readonly Damage[], string | undefined, string | undefined]>([
-    ['intact files', [], '2:3', undefined],
-    ['the files of Apache ZooKeeper', [asApache], '2:3', undefined],
-    ['a deleted superblock', [remove('superblock')], '2:3', '2:3'],
-    ['an empty superblock', [put('superblock', '')], '2:3', '2:3'],
-    ['a deleted superblock and newest log', [remove('superblock', NEWER)], '1:3', '1:3'],
-    ['the superblock of a peer', [record({ server: 2 })], '2:3', '2:3'],
-    ['the superblock of a standalone server', [record({ server: 2, isAlone: true })], '2:3', undefined],
-    ['a log with a wrong name', [(disk) => disk.rename(at(NEWER), at('log.300000001'))], '1:3', '2:3'],
-    ['a deleted newest log', [remove(NEWER)], '1:3', '2:1'],
-    ['an empty newest log', [put(NEWER, '')], '1:3', '2:1'],
-    ['a deleted older log', [remove(OLDER)], undefined, '2:3'],
-    ['the zeroed end of an older log', [fill(OLDER, 0, 1536)], '1:1', '2:3'],
-    ['a wrong byte in the middle', [fill(NEWER, 99, 1500, 1501)], '2:1', '2:3'],
-    ['a wrong byte in the last record', [fill(NEWER, 99, 2500, 2501)], '2:2', '2:3'],
-    ['a lost sector in the last batch', [fill(NEWER, 0, 1536, 2048)], '2:1', '2:1'],
-    ['a lost sector in an older log', [fill(OLDER, 0, 1536, 2048)], '1:1', '2:3'],
-    ['a newest log of garbage', [fill(NEWER, 99, 0)], '1:3', 'Unknown'],
-    ['a log that cannot be opened', [(disk) => disk.refuse('open', NEWER, 'EIO')], '1:3', 'Unknown'],
-    ['no snapshot', [remove('snapshot.0')], undefined, '2:3'],
-    ['only the small files', [remove('snapshot.0', OLDER, NEWER)], undefined, '2:1'],
-    ['only the epochs', [remove('snapshot.0', OLDER, NEWER, 'superblock')], undefined, 'Unknown'],
+describe('the table of cases', () => {
+  const NEWER_FORMAT = JSON.stringify({ format: 2 })
+  const voters = (...ids: readonly number[]) => ({ listed: listing(ids) })
+  const named = { listed: listing(undefined, { ensembleId: 'a' }) }
+  const standalone = { listed: listing([1], { standalone: true }) }
+  const dynamic = (ensemble = listing().ensemble) => ({ listed: listing([], { ensemble, reconfigEnabled: true }) })
+  const ranWith = (...ids: readonly number[]): Damage => record({ configuration: configurationOf(Zxids.ZERO, ids) })
+  const five = configurationOf(Zxids.zxid(1, 0), [1, 2, 3, 4, 5])
+  const moved = (...ids: readonly number[]) => {
+    const { ensemble } = listing(ids)
+    return dynamic({ ...ensemble, members: ensemble.members.map((member) => ({ ...member, host: 'elsewhere' })) })
+  }
+  const treeWithFive = withConfigurationText(databaseAt(Zxids.ZERO), renderConfigurationText(five), five.version)
+  const foreign = record({ identity: { ensemble: 'b', server: 1 } })
+  const peer = record({ identity: { server: 2 } })
+
+  type Row = readonly [RecoveryLabel, string, readonly Damage[], Partial<StorageOptions>]
+  const refusals: readonly Row[] = [
     [
-      'a snapshot with a wrong name',
-      [(disk) => disk.rename(at('snapshot.0'), at('snapshot.200000009'))],
-      undefined,
-      '2:9',
+      'newer-format',
+      'format 2',
+      [
+        put('superblock', `#${crc32OfText(NEWER_FORMAT).toString(16)}\n${NEWER_FORMAT}\n`),
+        put('saving-snapshot.1', ''),
+      ],
+      {},
     ],
+    ['other-ensemble', 'another id, even if declared', [foreign, declare], named],
+    ['other-ensemble', 'a zoo.cfg that has lost its id', [foreign], {}],
+    ['changed-voters', 'three of five voters', [ranWith(1, 2, 3, 4, 5)], {}],
+    ['changed-voters', 'a swapped voter', [ranWith(1, 2, 4)], {}],
+    ['changed-voters', 'one of two voters', [ranWith(1, 2)], voters(1)],
+    ['changed-voters', 'a member that runs standalone', [record({ configuration: five })], standalone],
+    ['changed-voters', 'standalone data in an ensemble', [record({ identity: {} })], voters(1, 2)],
+    [
+      'outdated-voters',
+      'old voters in the tree',
+      [ranWith(1, 2, 3), storedSnapshot(Zxids.ZERO, Zxids.ZERO, true, treeWithFive)],
+      dynamic(),
+    ],
+    ['unlisted-members', 'a smaller clone', [record({ configuration: five })], moved(1, 2, 3)],
+    ['no-peer', 'a missing log', [remove(NEWER)], standalone],
+    ['no-peer', 'db.autocreate=false', [wipe], { ...standalone, autocreate: false }],
+  ]
+  const starts: readonly (readonly [...Row, last: string, next: RecoveryLabel])[] = [
+    ['intact', 'a new id', [], named, '2:3', 'intact'],
+    ['intact', 'one more voter', [ranWith(1, 2, 3)], voters(1, 2, 3, 4), '2:3', 'intact'],
+    ['intact', 'a declared change of voters', [ranWith(1, 2, 4), declare], {}, '2:3', 'intact'],
+    ['intact', 'a member that is declared standalone', [ranWith(1, 2, 3), declare], standalone, '2:3', 'intact'],
+    ['intact', 'members that have all moved', [record({ configuration: five })], moved(1, 2, 3, 4, 5), '2:3', 'intact'],
+    ['torn-write', 'a lost sector', [fill(NEWER, 0, 1536, 2048)], standalone, '2:1', 'intact'],
+    ['imported', 'no id', [asApache], {}, '2:3', 'intact'],
+    ['imported', 'a snapshot from a leader', [asApache, storedSnapshot(Zxids.zxid(2, 9))], {}, '2:9', 'intact'],
+    ['imported', 'an id and a declaration', [asApache, declare], named, '2:3', 'intact'],
+    ['declared-new', 'a new voter', [wipe, declare], named, '0:0', 'intact'],
+    ['declared-data', 'a missing log', [remove(NEWER), declare], named, '1:3', 'intact'],
+    ['declared-data', 'a copy', [peer, declare], named, '2:3', 'intact'],
+    ['empty', 'no files', [wipe], named, '0:0', 'empty'],
+    ['not-created', 'no files', [wipe], { autocreate: false }, '0:0', 'damaged'],
+    ['interrupted-join', 'a history', [record({ standing: 'Empty' })], {}, '2:3', 'interrupted-join'],
+    ['not-imported', 'an id', [asApache], named, '2:3', 'damaged'],
+    ['other-server', 'a copy with other voters', [peer, ranWith(2, 4, 5)], {}, '2:3', 'damaged'],
+    ['damaged', 'no superblock', [remove('superblock')], {}, '2:3', 'damaged'],
+  ]
+
+  test('has an example of each case', () => {
+    expect(new Set([...refusals, ...starts].map(([label]) => label))).toEqual(
+      new Set(RECOVERY_CASES.map(({ label }) => label)),
+    )
+  })
+
+  test.each(refusals)('refuses with %s after %s, and changes nothing', async (label, _, damages, options) => {
+    const disk = await damagedBy(...damages)
+    const files = () => disk.paths().map((path) => [path, disk.read(path).join()])
+    const before = files()
+    expect(await errorOf(open(disk, options))).toMatchObject({ kind: 'Refused', label })
+    expect(files()).toEqual(before)
+  })
+
+  test.each(starts)(
+    'starts with %s after %s, wherever recovery crashes',
+    async (label, _, damages, options, last, next) => {
+      const found = await damagedBy(...damages)
+      expect(await start(found.restart(keepAll), options)).toEqual([label, last])
+      for (let operations = 0, isDone = false; !isDone; operations += 1) {
+        const disk = found.restart(keepAll)
+        disk.crashAfter(operations)
+        isDone = (await errorOf(start(disk, options))) === undefined
+        const after = disk.restart(keepSome(operations))
+        await start(after, options)
+        expect(await start(after, options)).toEqual([next, last])
+      }
+    },
+  )
+
+  test("trusts the version of a dynamic file only beside Apache ZooKeeper's files", async () => {
+    const later = configurationOf(Zxids.zxid(9, 0), [1, 2, 3])
+    const membersAfter = async (damage: Damage) =>
+      (await open(await damagedBy(damage), dynamic(later))).storage.recovered.durable.configuration
+    expect(await Promise.all([asApache, record({ configuration: five }), wipe].map(membersAfter))).toEqual([
+      later,
+      five,
+      undefined,
+    ])
+  })
+})
+
+describe('damage', () => {
+  test.each<[string, readonly Damage[], string]>([
+    ['an empty superblock', [put('superblock', '')], '2:3'],
+    ['a deleted superblock and newest log', [remove('superblock', NEWER)], '1:3'],
+    ['a log with a wrong name', [(disk) => disk.rename(at(NEWER), at('log.300000001'))], '1:3'],
+    ['a deleted newest log', [remove(NEWER)], '1:3'],
+    ['an empty newest log', [put(NEWER, '')], '1:3'],
+    ['a deleted older log', [remove(OLDER)], '0:0'],
+    ['the zeroed end of an older log', [fill(OLDER, 0, 1536)], '1:1'],
+    ['a wrong byte in the middle', [fill(NEWER, 99, 1500, 1501)], '2:1'],
+    ['a wrong byte in the last record', [fill(NEWER, 99, 2500, 2501)], '2:2'],
+    ['a lost sector before the recorded commit', [fill(NEWER, 0, 512, 1024)], '1:3'],
+    ['a lost sector without a recorded commit', [asApache, fill(NEWER, 0, 1536, 2048)], '2:1'],
+    ['a lost sector in an older log', [fill(OLDER, 0, 1536, 2048)], '1:1'],
+    ['a newest log of garbage', [fill(NEWER, 99, 0)], '1:3'],
+    ['a log that cannot be opened', [(disk) => disk.refuse('open', NEWER, 'EIO')], '1:3'],
+    ['no snapshot', [remove('snapshot.0')], '0:0'],
+    ['only the small files', [remove('snapshot.0', OLDER, NEWER)], '0:0'],
+    ['only the epochs', [remove('snapshot.0', OLDER, NEWER, 'superblock')], '0:0'],
+    ['a snapshot with a wrong name', [(disk) => disk.rename(at('snapshot.0'), at('snapshot.200000009'))], '0:0'],
     [
       'a snapshot with a lower name',
       [storedSnapshot(Zxids.zxid(2, 3), Zxids.zxid(2, 2), true), remove('snapshot.0')],
-      undefined,
-      '2:3',
+      '0:0',
     ],
-    ['a snapshot that no log leads to', [storedSnapshot(Zxids.zxid(2, 9))], undefined, 'Unknown'],
-    ["Apache ZooKeeper's files after SNAP", [asApache, storedSnapshot(Zxids.zxid(2, 9))], undefined, undefined],
-    ['the mark of an earlier version', [asApache, put('incomplete', 'x')], '2:3', 'Unknown'],
-  ])('are the same at every start with %s', async (_, damages, last, loss) => {
+    ['a snapshot that no log leads to', [storedSnapshot(Zxids.zxid(2, 9))], '0:0'],
+  ])('is the same at every start with %s', async (_, damages, readable) => {
     const disk = await damagedBy(...damages)
-    for (let count = 0; count < 2; count += 1) expect(await start(disk)).toEqual([last, loss])
+    for (let count = 0; count < 2; count += 1) expect(await start(disk)).toEqual(['damaged', readable])
   })
 
-  test('need an operator if a file lacks permissions', async () => {
+  test('needs an operator if a file lacks permissions', async () => {
     const disk = await damagedBy((each) => each.refuse('open', NEWER, 'EACCES'))
     expect(await errorOf(open(disk))).toMatchObject({ kind: 'Io', code: 'EACCES' })
   })
 
-  test('include the records after a lost sector if the server has no peers', async () => {
-    expect(await start(await damagedBy(fill(NEWER, 0, 1536, 2048)), { decidesAlone: true })).toEqual(['2:1', '2:3'])
-  })
-
-  test('exclude the committed zxid from the loss with forceSync=no', async () => {
-    expect(await start(await damagedBy(remove(NEWER)), { forceSync: false })).toEqual(['1:3', '1:3'])
-  })
-
-  test('include a log that the operator has put back', async () => {
+  test('remains after the operator has put back a log, until the directory is declared', async () => {
     const disk = await makeDiskWithLogs()
     await disk.rename(at(NEWER), at('away'))
-    expect(await start(disk)).toEqual(['1:3', '2:1'])
+    expect(await start(disk)).toEqual(['damaged', '1:3'])
     await disk.rename(at('away'), at(NEWER))
-    expect(await start(disk)).toEqual(['2:3', '2:1'])
+    expect(await start(disk)).toEqual(['damaged', '2:3'])
+    declare(disk)
+    expect(await start(disk)).toEqual(['declared-data', '2:3'])
+  })
+
+  test.each([true, false])('never follows from a power cut, with forceSync=%s', { tags: 'gate' }, async (forceSync) => {
+    const before = await makeDiskWithLogs()
+    const run = async (disk: SimulatedDisk): Promise<void> => {
+      const { append, storage } = await open(disk, { forceSync })
+      for (const first of [4, 14, 24]) {
+        await append(entries(2, first, first + 9, 200 + first))
+        const last = Zxids.zxid(2, first + 7)
+        if (first === 4) storage.noteCommitted(last)
+        else storage.saveSnapshot(last, databaseAt(last))
+      }
+      await append(entries(2, 34, 40, 700))
+    }
+    for (let operations = 0, isDone = false; !isDone; operations += 1) {
+      const disk = before.restart(keepAll)
+      disk.crashAfter(operations)
+      isDone = (await errorOf(run(disk))) === undefined
+      for (let seed = 0; seed < 4; seed += 1) {
+        const [label] = await start(disk.restart(keepSectors(4 * operations + seed)), { forceSync })
+        expect(['intact', 'torn-write']).toContain(label)
+      }
+    }
   })
 })
 
 describe('a tree that does not match the last digest', () => {
-  const withWrongDigest = async (isNoted: boolean, identity?: Identity): Promise<SimulatedDisk> => {
+  const withWrongDigest = async (isNoted: boolean): Promise<SimulatedDisk> => {
     const disk = await makeDiskWithLogs()
     const opened = await open(disk)
-    if (identity !== undefined) await opened.storage.setIdentity(identity)
     await opened.append([withDigest(entry(2, 4), 7n)])
     if (isNoted) opened.storage.noteDifference(Zxids.zxid(2, 4))
     await opened.storage.close()
@@ -162,17 +279,11 @@ describe('a tree that does not match the last digest', () => {
   }
 
   test('leaves nothing verified', async () => {
-    expect(await start(await withWrongDigest(false))).toEqual([undefined, '2:4'])
-  })
-
-  test('leaves no bound that would let a wrong leader replace it, if the ensemble has an id', async () => {
-    const { durable } = (await open(await withWrongDigest(false, { kind: 'Named', id: 'a', isSettled: true }))).storage
-      .recovered
-    expect(durable).toMatchObject({ base: Zxids.ZERO, entries: { length: 0 }, loss: { kind: 'Unknown' } })
+    expect(await start(await withWrongDigest(false))).toEqual(['damaged', '0:0'])
   })
 
   test("is kept if it already differed from the leader's while the server ran", async () => {
-    expect(await start(await withWrongDigest(true))).toEqual(['2:4', undefined])
+    expect(await start(await withWrongDigest(true))).toEqual(['intact', '2:4'])
   })
 
   test('is kept with epoch 0 if the operator creates the "initialize" file', async () => {
@@ -202,6 +313,13 @@ describe('the epochs', () => {
     ['a lower acceptedEpoch and no copy', [noCopy, put('acceptedEpoch', '1')], 2, 2, true],
     ['an empty currentEpoch and no copy', [noCopy, put('currentEpoch', '')], 2, 2, true],
     ['a deleted acceptedEpoch and no copy', [noCopy, remove('acceptedEpoch')], 2, 2, true],
+    [
+      'the loss of all but the name of a log',
+      [noCopy, remove('acceptedEpoch', 'currentEpoch'), fill(NEWER, 99, 0)],
+      2,
+      1,
+      true,
+    ],
     ['higher epochs and no copy', [noCopy, put('acceptedEpoch', '4'), put('currentEpoch', '3')], 4, 3, false],
   ])('are recovered after %s', async (_, damages, acceptedEpoch, currentEpoch, isIncomplete) => {
     const disk = await damagedBy(...damages)
@@ -212,14 +330,14 @@ describe('the epochs', () => {
     }
   })
 
-  test('ignore a copy from before the epochs that Apache ZooKeeper has logged', async () => {
+  test('keep the promise of Apache ZooKeeper if it has continued the log beside the superblock', async () => {
     const disk = await makeDiskWithLogs()
     const copy = disk.read(at('superblock'))
     const opened = await open(disk)
     await adopt(opened, 3)
     await opened.append(entries(3, 1, 1))
     disk.put(at('superblock'), copy)
-    expect((await open(disk)).storage.recovered.durable).toMatchObject({ currentEpoch: 3, loss: undefined })
+    expect((await open(disk)).storage.recovered.durable).toMatchObject({ acceptedEpoch: 3, loss: { kind: 'Unknown' } })
   })
 
   test('fall to that of the last zxid if the operator accepts a loss', async () => {
@@ -233,7 +351,7 @@ describe('the epochs', () => {
 describe('a repair', () => {
   const WHOLE = entries(2, 2, 3, 1000)
   test.each<[string, (opened: Opened) => Promise<void>]>([
-    ['DIFF', (opened) => opened.append(WHOLE)],
+    ['DIFF', (opened) => opened.append([entry(2, 1), ...WHOLE])],
     [
       'SNAP',
       (opened) =>
@@ -256,9 +374,8 @@ describe('a repair', () => {
         disk.crashAfter(operations)
         isDone = (await errorOf(repair(disk))) === undefined
         const after = disk.restart(keepSome(operations))
-        const [last, loss] = await start(after)
-        if (isDone || loss === undefined) expect([last, loss]).toEqual([nameOf(entry(2, 3)), undefined])
-        else expect(loss).toBe('2:3')
+        const [label, last] = await start(after)
+        if (isDone || label !== 'damaged') expect([label, last]).toEqual(['intact', '2:3'])
         const files = await after.list(at('').slice(0, -1))
         expect(
           files.some((name) => after.read(at(name)).join() === log),

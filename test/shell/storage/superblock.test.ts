@@ -3,10 +3,8 @@ import { describe, expect, test } from 'vitest'
 import { keepAll, keepSome, loseUnsynced, makeDisk, type SimulatedDisk } from '../../../simulation/host/disk.js'
 import type { Entry } from '../../../src/core/message.js'
 import { type Zxid, ZERO, zxid as z } from '../../../src/core/zxid.js'
-import { renderConfigurationText } from '../../../src/service/configuration/text.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import { deliverCommitted } from '../../../src/shell/storage/recovery.js'
-import { snapshotChunks } from '../../../src/shell/storage/snapshots.js'
 import { BLANK, decodeSuperblock, encodeSuperblock } from '../../../src/shell/storage/superblock.js'
 import { configurationOf, databaseAt, entries, errorOf, open, type Opened } from './support/harness.js'
 
@@ -41,45 +39,11 @@ test('a superblock is invalid after any truncation or flipped bit', () => {
   expect([bytes, ...damaged].filter((each) => decodeSuperblock(each) !== undefined)).toEqual([bytes])
 })
 
-describe('the identity', () => {
-  test('is unnamed in an empty directory, survives a power failure, and is lost with the superblock', async () => {
-    const disk = makeDisk()
-    const { storage } = await open(disk)
-    expect((await restart(disk)).superblock.identity).toEqual({ kind: 'Unnamed' })
-    await storage.setIdentity({ kind: 'Named', id: 'a', isSettled: true })
-    expect((await open(disk.restart(loseUnsynced))).storage.identity).toEqual({
-      kind: 'Named',
-      id: 'a',
-      isSettled: true,
-    })
-    disk.put(`${DIRECTORY}/superblock`, new Uint8Array())
-    expect((await open(disk)).storage.identity).toEqual({ kind: 'Imported' })
-  })
-})
-
-test('the files of an earlier version are imported and deleted', async () => {
-  const disk = makeDisk()
-  await disk.makeDirectory(DIRECTORY)
-  const files = {
-    committedConfiguration: `${renderConfigurationText(configuration)}\n`,
-    lastEnsemble: `${renderConfigurationText(configurationOf(ZERO, [1]))}\n`,
-    committedZxid: '0000000100000002\n0000000100000002\n',
-    incomplete: '0x100000009\n',
-    epochs: '1 1\n',
-    'snapshot.100000002': Buffer.concat([...snapshotChunks(z(1, 2), databaseAt(z(1, 2)))]),
-  }
-  for (const [name, content] of Object.entries(files)) disk.put(`${DIRECTORY}/${name}`, Buffer.from(content))
-  expect((await open(disk)).storage.needsSnapshot).toBe(true)
-  expect(await filesIn(disk, /./)).toEqual(['acceptedEpoch', 'currentEpoch', 'snapshot.100000002', 'superblock'])
-  const loss = { kind: 'Bounded', upTo: z(1, 9) }
-  expect((await restart(disk)).superblock).toMatchObject({ configuration, committed: z(1, 2), loss })
-})
-
 describe('the committed zxid', () => {
   test('is delivered after a restart, and cannot be truncated', async () => {
     const { persist, storage } = await openWithHistory(makeDisk())
     const start = { applied: 3, database: { lastProcessed: z(1, 3) }, durable: { delivered: 3 } }
-    expect(deliverCommitted(storage.recovered, storage.recovered.superblock.committed)).toMatchObject(start)
+    expect(deliverCommitted(storage.recovered)).toMatchObject(start)
     expect(await errorOf(persist({ kind: 'Truncate', zxid: z(1, 2) }))).toMatchObject({ kind: 'CannotTruncate' })
   })
 
@@ -141,7 +105,7 @@ describe('a history that a snapshot replaces', () => {
       const { superblock } = (await open(after)).storage.recovered
       const isOld = (await filesIn(after, /^log/)).length > 0
       expect(await filesIn(after, /^(?:damaged-\d+\.)?log/)).toHaveLength(1)
-      expect(superblock).toMatchObject(isOld ? { committed: z(1, 3) } : { loss: { upTo: z(1, 3) } })
+      expect(superblock).toMatchObject(isOld ? { committed: z(1, 3) } : { standing: 'Damaged' })
     }
   })
 })
@@ -152,8 +116,8 @@ test.each<[string, (opened: Opened) => Promise<void>]>([
 ])('a suspect history stays empty until %s replaces it, and is kept aside', async (_, synchronize) => {
   const disk = makeDisk()
   const { storage } = await openWithHistory(disk)
-  const loss = { kind: 'Bounded', upTo: z(1, 1) } as const
-  storage.markSuspect(loss)
+  const loss = { kind: 'Unknown', readable: ZERO }
+  storage.markSuspect()
   await storage.close()
   const state = (await restart(disk)).durable
   const opened = await open(disk)

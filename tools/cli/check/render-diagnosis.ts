@@ -62,7 +62,11 @@ const showStart = (start: Start): readonly string[] => {
     start.kind === 'Starts'
       ? showChanges(start.changes)
       : ['  restart    would find an incomplete history, which only the other servers can repair']
-  return [...outcome, ...start.warnings.map((warning) => `  warning    ${warning}`)]
+  return [
+    `  case       ${start.label}: ${start.situation}`,
+    ...outcome,
+    ...start.warnings.map((warning) => `  warning    ${warning}`),
+  ]
 }
 
 const showChanges = (changes: readonly Change[]): readonly string[] =>

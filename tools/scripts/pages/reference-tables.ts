@@ -13,6 +13,7 @@ import { ADDITIONAL_METRICS } from '../../../src/admin/prometheus.js'
 import { ROWS } from '../../../src/configuration/keys.js'
 import { WITHOUT_EFFECT } from '../../../src/configuration/unsupported-keys.js'
 import { limits } from '../../../src/configuration/limits.js'
+import { RECOVERY_CASES } from '../../../src/shell/storage/recovery-cases.js'
 
 type Tables = Readonly<Record<string, string>>
 
@@ -36,6 +37,22 @@ export const configurationTables = (): Tables => ({
 })
 
 const showNames = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(', ')
+
+const OUTCOMES = {
+  Refused: 'exits',
+  Complete: 'is complete',
+  Accepted: 'is complete, with its readable history',
+  Empty: 'is incomplete',
+  Damaged: 'is incomplete, and does not use its history',
+} as const
+
+/** Returns the table of docs/data-directory.md. */
+export const recoveryTables = (): Tables => ({
+  cases: markdownTable(
+    ['Case', 'Situation', 'The server'],
+    RECOVERY_CASES.map(({ label, outcome, situation }) => [`\`${label}\``, situation, OUTCOMES[outcome]]),
+  ),
+})
 
 /** Returns the tables of docs/monitoring.md. */
 export const monitoringTables = (): Tables => ({

@@ -11,6 +11,7 @@ import * as Databases from '../../../../src/service/database.js'
 import { itemsOf } from '../../../../src/service/snapshot.js'
 import type { Transaction } from '../../../../src/service/transaction.js'
 import type { Limits } from '../../../../src/configuration/limits.js'
+import type { Listed } from '../../../../src/configuration/membership.js'
 import { nodeHost } from '../../../../src/shell/node/host.js'
 import type { StorageError } from '../../../../src/shell/storage/error.js'
 import { StorageFailure, toStorageError } from '../../../../src/shell/storage/error.js'
@@ -70,8 +71,18 @@ export const changeSuperblock = (bytes: Uint8Array, change: Partial<Superblock>)
 export const nameOf = ({ zxid, transaction }: Entry<Transaction>): string =>
   transaction.cxid === 0 ? Zxids.show(zxid) : `${Zxids.show(zxid)}#${transaction.cxid}`
 
-export const defaultOptions: StorageOptions = {
+/** Returns the settings of server 1 among these voters. */
+export const listing = (ids: readonly ServerId[] = [1, 2, 3], changes: Partial<Listed> = {}): Listed => ({
   self: 1,
+  ensemble: configurationOf(Zxids.ZERO, ids),
+  ensembleId: undefined,
+  reconfigEnabled: false,
+  standalone: false,
+  ...changes,
+})
+
+export const defaultOptions: StorageOptions = {
+  listed: listing(),
   dataDir: '/data',
   dataLogDir: '/data',
   preAllocSizeKiB: 8,

@@ -1,0 +1,154 @@
+/** Turns the facts of a directory into the state that the server starts with, and the writes that make it durable. */
+import { type Either, left, right } from 'fp-ts/lib/Either.js'
+import { isAgreed } from '../../configuration/membership.js'
+import type { DurableState, Loss } from '../../core/effect.js'
+import { fromArray } from '../../core/sequence.js'
+import type { Epoch, Zxid } from '../../core/zxid.js'
+import * as Zxids from '../../core/zxid.js'
+import type { Database } from '../../service/database.js'
+import type { Transaction } from '../../service/transaction.js'
+import { EPOCH_FILES, type Epochs, withPromise } from './epoch-files.js'
+import type { Refusal } from './error.js'
+import type { NamedFile } from './names.js'
+import { caseOf, isOwn, type Outcome, type RecoveryLabel, startMembers } from './recovery-cases.js'
+import type { Facts } from './recovery-facts.js'
+import { BLANK, type Superblock } from './superblock.js'
+import { historyAt, NO_SNAPSHOT, treeAt, type VerifiedHistory } from './verified-history.js'
+
+export interface Recovered extends Pick<VerifiedHistory, 'applied' | 'appliedBytes'>, Pick<Facts, 'damage'> {
+  readonly label: RecoveryLabel
+  readonly situation: string
+  readonly durable: DurableState<Transaction>
+  /** The state at `durable.base`. The later records in `durable.entries` have not been applied. */
+  readonly database: Database
+  /** The content of the superblock after recovery. */
+  readonly superblock: Superblock
+  /** The zxid of the loaded snapshot. The log has no gaps after it. */
+  readonly snapshotZxid: Zxid
+  /** True if the loaded snapshot is not marked, so the loss of the superblock would go unnoticed. */
+  readonly needsSnapshot: boolean
+  /** Newer snapshots that could not be loaded. */
+  readonly unusable: readonly NamedFile[]
+}
+
+/** A durable change to the directory. */
+export type Write =
+  | { readonly kind: 'Purge' }
+  | { readonly kind: 'Superblock'; readonly content: Superblock }
+  | { readonly kind: 'Epoch'; readonly name: keyof Epochs; readonly epoch: Epoch }
+  /** Writes the empty state as a snapshot, as ZooKeeper does in a new directory. */
+  | { readonly kind: 'FirstSnapshot' }
+  | { readonly kind: 'RepairTails' }
+  /** Replaces the logs and snapshots, and keeps the old files aside. */
+  | { readonly kind: 'Rewrite'; readonly history: VerifiedHistory }
+
+/** Decides how the server starts. A crash after any of the writes leads to the same outcome at the next start. */
+export const planRecovery = (facts: Facts): Either<Refusal, readonly [Recovered, readonly Write[]]> => {
+  const { damage, dataDirectory, snapshot, unusable } = facts
+  const found = caseOf(facts)
+  const { label, situation } = found
+  if (found.outcome === 'Refused')
+    return left({ kind: 'Refused', label, path: dataDirectory, reason: `${situation} ${found.explain(facts)}` })
+  const { history, loss, superblock, writes } = PLANS[found.outcome](facts)
+  const { applied, appliedBytes, base, database, entries } = history
+  const { acceptedEpoch, configuration, currentEpoch } = superblock
+  const agreed = configuration !== undefined && isAgreed(configuration) && { configuration }
+  const durable = { acceptedEpoch, currentEpoch, base, entries: fromArray(entries), loss, ...agreed }
+  const files = {
+    damage,
+    snapshotZxid: snapshot?.base ?? Zxids.ZERO,
+    needsSnapshot: snapshot?.isMarked === false,
+    unusable,
+  }
+  return right([{ ...files, applied, appliedBytes, database, durable, label, situation, superblock }, writes])
+}
+
+interface Plan {
+  readonly history: VerifiedHistory
+  readonly loss?: Loss
+  readonly superblock: Superblock
+  readonly writes: readonly Write[]
+}
+
+const PLANS: Readonly<Record<Outcome, (facts: Facts) => Plan>> = {
+  Complete: (facts) => keepFiles(facts, { ...superblockOf(facts), ...declaredMembers(facts), standing: 'Complete' }),
+
+  Empty: (facts) => {
+    const readable = facts.history.last
+    const loss: Loss = Zxids.equals(readable, Zxids.ZERO) ? { kind: 'Empty' } : { kind: 'Unknown', readable }
+    return { ...keepFiles(facts, superblockOf(facts)), loss }
+  },
+
+  // RECV-15.2: the logs and snapshots stay as they are, because they may hold the last copy of a write.
+  Damaged: (facts) => {
+    const standing = facts.superblock.content.standing === 'Suspect' ? 'Suspect' : 'Damaged'
+    const superblock = { ...superblockOf(facts), ...withPromise(facts.epochs, facts.namedEpoch), standing } as const
+    const loss = { kind: 'Unknown', readable: facts.isSuspect ? Zxids.ZERO : facts.history.last } as const
+    return { history: historyAt(NO_SNAPSHOT), loss, superblock, writes: record(facts, superblock) }
+  },
+
+  Accepted: (facts) => {
+    const { isSuspect, mismatch } = facts
+    const { damage, last } = facts.history
+    // A learner would suspect its own data if it received a transaction with a wrong digest (SM-5).
+    const applied = mismatch && { base: last, database: treeAt(facts.history, last), entries: [] }
+    const history = { ...facts.history, ...applied }
+    const found = { ...superblockOf(facts), ...withPromise(facts.epochs, facts.namedEpoch), ...declaredMembers(facts) }
+    const before: Superblock = {
+      ...found,
+      standing: isSuspect ? 'Suspect' : 'Damaged',
+      // A shortened history may lack part of the adopted epoch's initial history. A suspect one must lose to every other.
+      currentEpoch: isSuspect ? 0 : last.epoch,
+      committed: Zxids.isAfter(found.committed, last) ? last : found.committed,
+      digest: undefined,
+      snapshotLimit: Zxids.max(history.base, found.snapshotLimit ?? history.base),
+    }
+    const superblock: Superblock = { ...before, standing: 'Complete', differsAt: undefined }
+    const files = damage.length > 0 || mismatch !== undefined ? [{ kind: 'Rewrite', history } as const] : repair(facts)
+    return {
+      history,
+      superblock,
+      writes: [...record(facts, before), ...files, { kind: 'Superblock', content: superblock }],
+    }
+  },
+}
+
+/** The purge comes first, because the other writes need free space. A marked snapshot must follow the superblock. */
+const keepFiles = (facts: Facts, superblock: Superblock): Plan => ({
+  history: facts.history,
+  superblock,
+  writes: [{ kind: 'Purge' }, ...record(facts, superblock), ...repair(facts)],
+})
+
+const repair = ({ snapshot }: Facts): readonly Write[] =>
+  snapshot === undefined ? [{ kind: 'FirstSnapshot' }, { kind: 'RepairTails' }] : [{ kind: 'RepairTails' }]
+
+/** Writes the superblock, and then those of ZooKeeper's epoch files that differ from it. */
+const record = ({ epochs }: Facts, content: Superblock): readonly Write[] => [
+  { kind: 'Superblock', content },
+  ...EPOCH_FILES.filter((name) => epochs.files[name] !== content[name]).map(
+    (name) => ({ kind: 'Epoch', name, epoch: content[name] }) as const,
+  ),
+]
+
+/** Returns this server's superblock, with the ids of zoo.cfg and the epochs that the files show. */
+const superblockOf = (facts: Facts): Superblock => {
+  const { epochs, history, listed, mismatch, snapshot } = facts
+  const content = isOwn(facts) ? facts.superblock.content : BLANK
+  return {
+    ...content,
+    ...(listed && { identity: { ensemble: listed.ensembleId, server: listed.standalone ? undefined : listed.self } }),
+    ...(listed?.standalone === true && { configuration: undefined }),
+    acceptedEpoch: epochs.acceptedEpoch,
+    currentEpoch: epochs.currentEpoch,
+    snapshotLimit: content.snapshotLimit ?? snapshot?.base ?? Zxids.ZERO,
+    differsAt: mismatch === undefined && history.damage.length === 0 ? undefined : content.differsAt,
+  }
+}
+
+/** A declaration or an import records the members at once. Any other change waits until the server adopts an epoch. */
+const declaredMembers = (facts: Facts): Pick<Superblock, 'configuration'> => {
+  const { declarations, listed, superblock } = facts
+  const isNew = declarations.length > 0 || superblock.state === 'missing'
+  return isNew && listed?.standalone === false ? { configuration: startMembers(facts, listed) } : {}
+}
