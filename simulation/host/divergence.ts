@@ -13,8 +13,8 @@ interface Victim {
 
 /**
  * Returns a host that changes the tree only in a step that detects the change. A learner could otherwise become the
- * leader with a wrong tree, and then need an operator. The checkers do not see that step, because it must have no
- * effect.
+ * leader with a wrong tree, and then need an operator. The checkers do not see that step, because its only
+ * effect must be the restart.
  */
 export const diverging = (host: Host, victim: Victim): Host => ({
   ...host,
@@ -35,7 +35,7 @@ export const diverging = (host: Host, victim: Victim): Host => ({
       }
       return checked.step(config, server, event, now)
     }
-    return { ...checked, step }
+    return { step, perform: (effect) => (effect.kind === 'Suspect' ? plain : checked).perform(effect) }
   },
 })
 

@@ -177,11 +177,6 @@ export const excuses = {
     sentence:
       'If they were voting for that server when it got data without an id, their election can stall until you restart them.',
   },
-  ignoredVote: {
-    page: 'spec/clauses/invariants.md',
-    sentence:
-      'A vote may be missing if its sender is new, or if the sender, the receiver or the candidate has lost its superblock.',
-  },
   unknownLeader: {
     page: 'spec/clauses/invariants.md',
     sentence:

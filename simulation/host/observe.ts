@@ -6,6 +6,8 @@ import * as Core from '../../src/core/peer.js'
 import { checkedStep } from '../../src/server/claims.js'
 import type { ServerConfig, StepCore } from '../../src/server/config.js'
 import type { ServerEffect } from '../../src/server/effect.js'
+import { isWithheld } from '../../src/server/hand-over.js'
+import { isForeign } from '../../src/server/identity.js'
 import type { Transaction } from '../../src/service/transaction.js'
 import type { Driver, Host } from '../../src/shell/host.js'
 import type { Socket } from '../../src/shell/host/socket.js'
@@ -59,9 +61,15 @@ export const observed = (host: Host, id: ServerId, hooks: readonly HostHooks[]):
   return { ...host, wrapDriver, listen, dial: (...request) => opened(host.dial(...request)) }
 }
 
+/**
+ * The checkers expect a server to handle each event. They therefore do not see the events that it must ignore, because
+ * it is stopping or the sender belongs to another ensemble. They see a poll that ends an attempt as the core's timeout.
+ */
 const observedDriver = (driver: Driver, id: ServerId, hooks: readonly HostHooks[]): Driver => {
   let core: CoreStep[] = []
   let current: HostStep | undefined
+  /** The states before and after the latest run of ignored events, until another event follows. */
+  let ignored: Pick<Step, 'before' | 'after'> | undefined
   /** The number of effects of the current step that the shell has yet to execute. */
   let remaining = 0
   /** The server's configuration, and its copy that records the steps of the core. */
@@ -76,11 +84,16 @@ const observedDriver = (driver: Driver, id: ServerId, hooks: readonly HostHooks[
     if (remaining === 0 && current !== undefined) for (const each of hooks) each.stepped?.(current)
   }
   return {
-    step: (config, before, event, now) => {
+    step: (config, state, given, now) => {
       if (configs?.given !== config) configs = { given: config, recording: { ...config, stepCore } }
       core = []
-      const result = driver.step(configs.recording, before, event, now)
+      const result = driver.step(configs.recording, state, given, now)
       const { server: after, effects, clauses } = result
+      const before = ignored?.after === state ? ignored.before : state
+      const isIgnored = isWithheld(state, given) || (given.kind === 'Notified' && isForeign(config, given))
+      ignored = isIgnored && core.length === 0 ? { before, after } : undefined
+      if (ignored !== undefined) return result
+      const event = given.kind === 'Polled' && core[0]?.event.kind === 'TimerFired' ? core[0].event : given
       current = { id, config, event, now, before, after, effects, clauses, core }
       remaining = effects.length
       for (const each of hooks) each.beforeEffects?.(current)
@@ -88,6 +101,7 @@ const observedDriver = (driver: Driver, id: ServerId, hooks: readonly HostHooks[
       return result
     },
     perform: (effect) => {
+      if (ignored !== undefined) return driver.perform(effect)
       for (const each of hooks) each.beforeEffect?.(id, effect)
       driver.perform(effect)
       for (const each of hooks) each.afterEffect?.(id, effect)

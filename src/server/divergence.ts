@@ -1,7 +1,9 @@
 /**
  * Detects that this server's data tree differs from the leader's (SM-5). The leader may be the server that is wrong.
- * The shell decides whether this server marks its history as suspect.
+ * The server therefore marks its history as suspect. If a quorum without it keeps following the leader, that leader
+ * repairs it (ELEC-10). If a quorum finds the same mismatch, the ensemble waits.
  */
+import { isVotingMember } from '../core/membership.js'
 import type { Entry } from '../core/message.js'
 import { show } from '../core/zxid.js'
 import type { Zxid } from '../core/zxid.js'
@@ -44,6 +46,28 @@ const hasDrifted = ({ database: before, leaderDigest }: Server, after: Database,
   leaderDigest !== undefined &&
   before.tree.nonAscii === after.tree.nonAscii &&
   digest - leaderDigest !== digestOf(after) - digestOf(before)
+
+/** Decides at the end of a step whether a new mismatch makes the history suspect. */
+export const checkSuspicion = ({ effects, server }: Pick<Turn, 'effects' | 'server'>): void => {
+  const { digestMismatches, divergedAt } = server
+  // A mismatch during catch-up may be temporary.
+  if (server.service.kind === 'NotServing') return
+  const isNew = digestMismatches > server.checkedMismatches
+  server.checkedMismatches = digestMismatches
+  if (divergedAt === undefined && server.leaderDigest !== undefined) server.treeTrust = 'Confirmed'
+  if (divergedAt === undefined || !isNew) return
+  if (server.treeTrust === 'Recovered' || isDigestReliable(server)) effects.unshift({ kind: 'Suspect', divergedAt })
+  else server.treeTrust = 'Tolerated'
+}
+
+/**
+ * Returns false if the last digest may be Apache ZooKeeper's, which can be wrong. A transaction of this epoch has the
+ * current leader's digest. An older one may have any voter's.
+ */
+const isDigestReliable = ({ lastProcessed, otherImplementations, peer, service, treeTrust }: Server): boolean =>
+  'leader' in service && lastProcessed.epoch === service.epoch
+    ? !otherImplementations.includes(service.leader)
+    : treeTrust !== 'Tolerated' && !otherImplementations.some((id) => isVotingMember(peer, id))
 
 /** Logs a warning if the server's data differs. */
 export const reportDivergence = ({ server: { divergedAt }, effects }: Turn): void => {

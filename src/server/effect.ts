@@ -40,6 +40,8 @@ export type ServerEffect =
   | { readonly kind: 'Continue' }
   /** Pause or resume reading from a client, for back-pressure or during the handshake. */
   | { readonly kind: 'ClientPause' | 'ClientResume'; readonly connection: ConnectionId }
+  /** Skip all later effects, as a crash would. Then record that the history is suspect, and restart (SM-5). */
+  | { readonly kind: 'Suspect'; readonly divergedAt: Zxid }
   /** Append entries to the audit log. */
   | { readonly kind: 'Audited'; readonly entries: readonly AuditEntry[] }
   /** Write one log line. This effect is rare. */

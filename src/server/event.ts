@@ -38,6 +38,19 @@ export interface ClientOpened {
   readonly subject?: string | undefined
 }
 
+/** A notification. By default, its sender runs this implementation and has no ensemble id. */
+export interface Notified extends Extract<Event<Transaction>, { readonly kind: 'Notified' }> {
+  readonly ensembleId?: string | undefined
+  readonly isOtherImplementation?: boolean
+}
+
+/** The traffic of the quorum port, every half tick while the server does not serve. Without it, `initLimit` applies. */
+export interface Polled {
+  readonly kind: 'Polled'
+  readonly transferredBytes: number
+  readonly isInputPaused: boolean
+}
+
 export type ServerEvent =
   /**
    * `database` is the state at `durable.base`. `applied` is the number of log records replayed on top of the snapshot.
@@ -49,9 +62,15 @@ export type ServerEvent =
       readonly applied: number
       /** The size of those records. */
       readonly appliedBytes?: number
+      /** True if the server had tolerated a digest mismatch when it stopped (SM-5). */
+      readonly hasToleratedMismatch?: boolean
     }
   /** The events that the core receives unchanged. */
-  | Exclude<Event<Transaction>, { readonly kind: 'Started' | 'Received' | 'TimerFired' | 'Submitted' }>
+  | Exclude<Event<Transaction>, { readonly kind: 'Started' | 'Notified' | 'Received' | 'TimerFired' | 'Submitted' }>
+  | Notified
+  | Polled
+  /** Starts a stage of a leader's hand-over. In `Voting`, only the election port is still open. */
+  | { readonly kind: 'Stopping'; readonly stage: 'Draining' | 'Voting' }
   | {
       readonly kind: 'Received'
       readonly from: ServerId

@@ -50,6 +50,7 @@ const startServing = (turn: Turn, epoch: number, committed: Configuration): void
   // Synchronization has succeeded, so drop the received snapshot and the last reason for refusing a leader.
   server.snapshot = undefined
   server.leaderRefusal = undefined
+  server.stalls = 0
   startLease(turn)
   reportDivergence(turn)
 }

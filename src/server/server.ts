@@ -9,6 +9,7 @@ import type { ServerId } from '../core/configuration.js'
 import type { ConnectionSide, Entry } from '../core/message.js'
 import * as Core from '../core/peer.js'
 import * as Sequences from '../core/sequence.js'
+import * as Zxids from '../core/zxid.js'
 import * as Databases from '../service/database.js'
 import { initialSessionId } from '../service/session.js'
 import * as SortedMaps from '../service/sorted-map.js'
@@ -16,9 +17,12 @@ import type { Transaction } from '../service/transaction.js'
 import * as Watches from '../service/watch.js'
 import type { ServerConfig } from './config.js'
 import { continueLater, findConnection, forget, sweepWatches, touch } from './connections.js'
+import { checkSuspicion } from './divergence.js'
 import type { ServerEffect } from './effect.js'
 import type { Now, ServerEvent, ServerTimer } from './event.js'
 import { closeNext, detectPause, expireLocalSessions, expireSessions, reap } from './expiry.js'
+import { collectVote, isWithheld } from './hand-over.js'
+import { isForeign, recordImplementation, refuseForeign } from './identity.js'
 import { checkLease, recordContact } from './lease.js'
 import type { Packet } from './packet.js'
 import {
@@ -43,6 +47,7 @@ import { onClientReady } from './replies.js'
 import { onClientRequest } from './requests.js'
 import { beginReadOnly } from './role.js'
 import { onClientConnect, onClientOpened, onRevalidated, onSessionTouches, revalidate } from './sessions.js'
+import { checkStall, watchVoter } from './stall-watch.js'
 import type { Server, Turn } from './state.js'
 import { onForwardedRequest, proposeFreshEntry } from './writes.js'
 
@@ -99,6 +104,13 @@ export const initial = (config: ServerConfig): Server => {
     leaderDigest: undefined,
     digests: Sequences.empty(),
     isContinuing: false,
+    checkedMismatches: 0,
+    treeTrust: 'Confirmed',
+    otherImplementations: [],
+    foreignReportedAtMs: -Infinity,
+    attempt: undefined,
+    stalls: 0,
+    handOver: undefined,
   }
 }
 
@@ -108,13 +120,22 @@ export const initial = (config: ServerConfig): Server => {
  */
 export const step = (config: ServerConfig, server: Server, event: ServerEvent, now: Now): ServerStep => {
   const turn: Turn = { config, now, server: draftOf(server), effects: [], clauses: [] }
+  if (event.kind === 'Notified' && isForeign(config, event)) refuseForeign(turn, event)
+  else if (!isWithheld(server, event)) advance(turn, event)
+  else if (event.kind === 'Notified') collectVote(turn, event)
+  return { server: turn.server, effects: turn.effects, clauses: turn.clauses }
+}
+
+/** Handles an event, with the checks that precede and follow every handler. */
+const advance = (turn: Turn, event: ServerEvent): void => {
+  const { deliveredSinceSnapshot } = turn.server
   checkLease(turn)
   handle(turn, event)
   // A snapshot follows all effects of the core, so that storage writes it after the entries that it contains.
-  const hasApplied = turn.server.deliveredSinceSnapshot > server.deliveredSinceSnapshot && event.kind !== 'Started'
+  const hasApplied = turn.server.deliveredSinceSnapshot > deliveredSinceSnapshot && event.kind !== 'Started'
   if (hasApplied) saveSnapshotWhenDue(turn)
   if (Core.needsFreshEntry(turn.server.peer)) continueLater(turn)
-  return { server: turn.server, effects: turn.effects, clauses: turn.clauses }
+  checkSuspicion(turn)
 }
 
 /** Routes an event to its handler. Handlers update `turn`, which holds the next state and the effects of this step. */
@@ -128,6 +149,8 @@ const handle = (turn: Turn, event: ServerEvent): void => {
       if (event.side === 'learner') dropOutputFor(turn, event.from)
       return runCore(turn, event)
     case 'Notified':
+      recordImplementation(turn, event)
+      watchVoter(turn, event)
       turn.server.peer = withDialledAddress(turn.config, turn.server.peer, event)
       return runCore(turn, event)
     case 'Progressed':
@@ -139,6 +162,11 @@ const handle = (turn: Turn, event: ServerEvent): void => {
       return onPacket(turn, event.from, event.side, event.packet)
     case 'TimerFired':
       return onTimerFired(turn, event.timer)
+    case 'Polled':
+      return checkStall(turn, event)
+    case 'Stopping':
+      turn.server.handOver = { stage: event.stage, votes: new Map() }
+      return
     case 'ClientOpened':
       return onClientOpened(turn, event)
     case 'ClientConnect':
@@ -176,6 +204,8 @@ const onStarted = (turn: Turn, event: Extract<ServerEvent, { readonly kind: 'Sta
   server.lastProcessed = Sequences.at(durable.entries, (durable.delivered ?? 0) - 1)?.zxid ?? durable.base
   server.deliveredSinceSnapshot = countTowardSnapshot(config, event.applied, event.appliedBytes ?? 0)
   server.snapshotDueAfter = snapshotDueAfter(config, server.database)
+  if (event.hasToleratedMismatch === true) server.treeTrust = 'Tolerated'
+  else if (durable.entries.length > 0 || !Zxids.equals(durable.base, Zxids.ZERO)) server.treeTrust = 'Recovered'
   for (const entry of Sequences.toArray(durable.entries)) if (failOnUnparsableConfiguration(turn, entry)) return
   runCore(turn, { kind: 'Started', durable })
 }
@@ -299,4 +329,11 @@ const draftOf = (server: Server): Turn['server'] => ({
   leaderDigest: server.leaderDigest,
   digests: server.digests,
   isContinuing: server.isContinuing,
+  checkedMismatches: server.checkedMismatches,
+  treeTrust: server.treeTrust,
+  otherImplementations: server.otherImplementations,
+  foreignReportedAtMs: server.foreignReportedAtMs,
+  attempt: server.attempt,
+  stalls: server.stalls,
+  handOver: server.handOver,
 })

@@ -2,9 +2,11 @@
 import type { ClauseId } from '../core/clause.js'
 import type { Configuration, ServerId } from '../core/configuration.js'
 import type { Effect, ServiceState } from '../core/effect.js'
+import type { ReceivedVotes } from '../core/election/shutdown-vote.js'
 import type { Entry } from '../core/message.js'
 import type { Peer } from '../core/peer.js'
 import type { Sequence } from '../core/sequence.js'
+import type { Round } from '../core/vote.js'
 import type { Zxid } from '../core/zxid.js'
 import type { Id } from '../service/acl.js'
 import type { ApplyResult, RequestResult } from '../service/apply.js'
@@ -171,6 +173,27 @@ export interface DigestEntry {
   readonly digest: bigint
 }
 
+/** The time in one role, from the end of an election until the server serves. LIVE-2. */
+export interface Attempt {
+  readonly incarnation: number
+  readonly transferredBytes: number
+  /** The time without progress. It counts polls instead of reading a clock, so a pause of the process does not count. */
+  readonly idleMs: number
+  /** When each voter was first seen LOOKING in its current round. */
+  readonly looking: ReadonlyMap<ServerId, { readonly round: Round; readonly sinceMs: number }>
+  /** True if, since the last progress, a voter has failed to find a leader. A live leader would have responded to it. */
+  readonly isVoterStuck: boolean
+}
+
+/** What is known about the tree. SM-5. */
+export type TreeTrust =
+  /** It comes from this server's disk, and no leader has confirmed it. */
+  | 'Recovered'
+  /** It has matched a leader's digest, or consists only of what leaders have sent. */
+  | 'Confirmed'
+  /** The last digest did not match, and that has been attributed to the digest. */
+  | 'Tolerated'
+
 export interface Server {
   readonly peer: Peer<Transaction>
   /** The role in which this server serves clients. A new role starts after the earlier transactions are applied. */
@@ -238,6 +261,9 @@ export interface Server {
   readonly snapshotDueAfter: number
   /** The number of transactions whose digest did not match the local tree, except during SNAP. SM-5. */
   readonly digestMismatches: number
+  /** The number of those mismatches that `checkSuspicion` has seen. */
+  readonly checkedMismatches: number
+  readonly treeTrust: TreeTrust
   /**
    * The zxid since which the tree differs from the digests in the transactions. A matching digest or a snapshot from
    * the leader clears it. While it is defined, the server is not ready. SM-5.
@@ -249,6 +275,15 @@ export interface Server {
   readonly digests: Sequence<DigestEntry>
   /** True if a Continue effect is pending. */
   readonly isContinuing: boolean
+  /** The voters whose last notification came from another implementation. */
+  readonly otherImplementations: readonly ServerId[]
+  /** The time of the last log line about a server of another ensemble, on the monotonic clock. RECV-16. */
+  readonly foreignReportedAtMs: number
+  readonly attempt: Attempt | undefined
+  /** The number of attempts that have stalled since the server last served. */
+  readonly stalls: number
+  /** Defined once a leader has begun to shut down. ELEC-14. */
+  readonly handOver: { readonly stage: 'Draining' | 'Voting' | 'Voted'; readonly votes: ReceivedVotes } | undefined
 }
 
 /** A shallow copy that one step may modify. */

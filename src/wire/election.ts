@@ -6,6 +6,7 @@ import type { Notification, ServerState } from '../core/message.js'
 import type { Round } from '../core/vote.js'
 import { fromBigInt, MAX_EPOCH, MINIMAL, ZERO } from '../core/zxid.js'
 import type { Epoch, Zxid } from '../core/zxid.js'
+import type { Notified } from '../server/event.js'
 import { configurationFrom, renderConfigurationText } from '../service/configuration/text.js'
 import type { WireError } from './error.js'
 import {
@@ -147,7 +148,7 @@ const shortLayout = struct<Layout>({ ...fields, configuration: constant<string>(
  * @param configurationText sent if the notification has no configuration. It must end with the line `version=…`,
  * without a trailing newline.
  * @param tag the sender's `ensembleId`, or '' if it has none. It is a comment in the configuration, which
- * Apache ZooKeeper ignores.
+ * Apache ZooKeeper ignores (RECV-16.2).
  */
 export const encodeNotification = (notification: Notification, configurationText: string, tag?: string): Uint8Array => {
   const { configuration, state, vote, round } = notification
@@ -168,10 +169,11 @@ export const encodeNotification = (notification: Notification, configurationText
 export const decodeNotification = (frame: Uint8Array): Either<WireError, Notification> =>
   map(notificationOf)((frame.length === 28 || frame.length === 40 ? shortLayout : layout).decode(frame))
 
-/** Returns the tag of a notification frame, or undefined if another implementation sent it. */
-export const decodeEnsembleTag = (frame: Uint8Array): string | undefined => {
+/** Returns what the tag of a notification frame says about its sender. Only this implementation sends a tag. */
+export const decodeSender = (frame: Uint8Array): Pick<Notified, 'ensembleId' | 'isOtherImplementation'> => {
   const decoded = layout.decode(frame)
-  return isRight(decoded) ? /^#ensemble=([\w.-]{0,128})\n/.exec(decoded.right.configuration)?.[1] : undefined
+  const tag = isRight(decoded) ? /^#ensemble=([\w.-]{1,128})?\n/.exec(decoded.right.configuration) : null
+  return { ensembleId: tag?.[1], isOtherImplementation: tag === null }
 }
 
 /** Converts the wire fields to a notification. The oldest format has no peer epoch, so the zxid's epoch stands in. */

@@ -98,9 +98,6 @@ export class NotificationCheck implements HostHooks {
     const isReliable =
       servers.every(({ id, isRunning, isStarting }) => id === from || (isRunning && !isStarting)) &&
       this.openSockets(from).every((socket) => mayWork(socket, servers))
-    const mayLackId = ensemble
-      .select([from, to, notification.vote.leader])
-      .some(({ hasLostSuperblock, hasServed, id }) => hasLostSuperblock || (!hasServed && id === from))
     const step = this.lastSteps.get(from)
     const isUnknownCandidate = to === notification.vote.leader && step !== undefined && !hasAddress(step, to)
     const end = obligations.add({
@@ -116,8 +113,7 @@ export class NotificationCheck implements HostHooks {
       packets: LINK_PACKETS,
       excuse: () => {
         if (isRateLimited(ensemble, from, to, nowMs)) return 'replacedLink'
-        if (isUnknownCandidate) return 'unknownLeader'
-        return mayLackId ? 'ignoredVote' : undefined
+        return isUnknownCandidate ? 'unknownLeader' : undefined
       },
     })
     this.sent.push({ from, to, notification, staleAtMs: Infinity, end })

@@ -1,5 +1,5 @@
 /**
- * Checks the two ways in which the shell can end an attempt to join or to lead: it closes a connection, or it fires the
+ * Checks the two ways in which a server can end an attempt to join or to lead: it closes a connection, or it fires the
  * initLimit timer early. The monitor checks the reasons of the core. `own` is the record of the checked server.
  */
 import { limits } from '../../../src/configuration/limits.js'
@@ -25,7 +25,7 @@ class Attempts {
   limitedAtMs = 0
   /** When a LOOKING server last sent a vote to this one. */
   askedAtMs = -Infinity
-  /** Bounds on the number of times that the limit has doubled. A brief time of service may not reset it. */
+  /** Bounds on the number of times that the limit has doubled. */
   doublings = { least: 0, most: 0 }
 }
 
@@ -49,7 +49,7 @@ export const checkAttempts = (ensemble: Ensemble, log: Recorder, shared: Context
   }
 }
 
-const record = ({ budgets, health, nowMs }: Context, own: Activity, attempts: Attempts, step: HostStep): void => {
+const record = ({ nowMs }: Context, own: Activity, attempts: Attempts, step: HostStep): void => {
   const { event, effects } = step
   if (event.kind === 'Notified' && event.notification.state === 'LOOKING') attempts.askedAtMs = nowMs()
   if (event.kind === 'Connected' || event.kind === 'Disconnected') attempts.changedAtMs = nowMs()
@@ -63,8 +63,7 @@ const record = ({ budgets, health, nowMs }: Context, own: Activity, attempts: At
   }
   if (own.server.peer.service.kind === 'NotServing') return
   attempts.doublings.least = 0
-  const servedMs = nowMs() - Math.max(own.serviceAtMs, health.process(own.id))
-  if (own.server.service.kind !== 'NotServing' && servedMs > budgets.timing.tickTimeMs) attempts.doublings.most = 0
+  if (own.server.service.kind !== 'NotServing') attempts.doublings.most = 0
 }
 
 /** Checks that a learner loses its connection only if its leader has decided so, or a fault has struck. */

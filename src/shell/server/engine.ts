@@ -11,8 +11,6 @@ export interface ServerEngine {
   /** Processes the event synchronously. An event raised by an effect waits until the current step ends. */
   readonly dispatch: (event: ServerEvent) => void
   readonly server: () => Server
-  /** Ignores new client requests from now on. Requests in flight continue. */
-  readonly drain: () => void
   /** Ignores all further events. */
   readonly stop: () => void
 }
@@ -29,7 +27,6 @@ export const makeEngine = (
 class Engine implements ServerEngine {
   private state: Server
   private isStopped = false
-  private isDraining = false
   private isStepping = false
   /** Events raised during the current step, in order. Each effect raises at most a few. */
   private readonly raised: ServerEvent[] = []
@@ -45,7 +42,7 @@ class Engine implements ServerEngine {
 
   /** Processes the event and then any events that its effects raise. During a step, it only queues the event. */
   readonly dispatch = (event: ServerEvent): void => {
-    if (this.isStopped || (this.isDraining && isClientRequest(event))) return
+    if (this.isStopped) return
     if (this.isStepping) return void this.raised.push(event)
     assert(this.raised.length === 0, 'no event overtakes one that an effect has raised')
     this.isStepping = true
@@ -57,10 +54,6 @@ class Engine implements ServerEngine {
 
   readonly server = (): Server => this.state
 
-  readonly drain = (): void => {
-    this.isDraining = true
-  }
-
   readonly stop = (): void => {
     this.isStopped = true
   }
@@ -71,19 +64,10 @@ class Engine implements ServerEngine {
     this.state = server
     this.observe(event, server)
     for (const effect of effects) {
-      // The server must send nothing after a Fatal effect, or after `observe` has stopped it.
+      // The server must send nothing after a Fatal or Suspect effect.
       if (this.isStopped) return
       assert(this.state === server, 'no step starts before all effects of the last one')
       this.driver.perform(effect)
     }
   }
 }
-
-/**
- * True for direct and forwarded client requests. Dropping them at shutdown is safe, because the client reconnects to
- * another server.
- */
-const isClientRequest = (event: ServerEvent): boolean =>
-  event.kind === 'ClientConnect' ||
-  event.kind === 'ClientRequested' ||
-  (event.kind === 'Received' && event.packet.type === 'REQUEST')

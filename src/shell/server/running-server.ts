@@ -5,13 +5,14 @@
 import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { Configuration, ServerId } from '../../core/configuration.js'
 import type { ServiceState, Token } from '../../core/effect.js'
-import { notifyOne } from '../../core/election/notify.js'
 import type { Notification } from '../../core/message.js'
+import type { Zxid } from '../../core/zxid.js'
 import { showDivergence } from '../../server/divergence.js'
 import type { ServerEffect } from '../../server/effect.js'
+import { canHandOver, isStageComplete } from '../../server/hand-over.js'
 import { COMPARE_FIRST } from '../../server/log-event.js'
-import { type Server, type ServerConfig, step } from '../../server/server.js'
-import { decodeEnsembleTag, decodeNotification, encodeNotification } from '../../wire/election.js'
+import { type ServerConfig, step } from '../../server/server.js'
+import { decodeNotification, decodeSender, encodeNotification } from '../../wire/election.js'
 import { showWireError } from '../../wire/error.js'
 import type { AdminTarget } from '../../admin/commands.js'
 import { DEFAULT_TRACE_MASK, makeFourLetterHandler } from '../../admin/four-letter-words.js'
@@ -29,6 +30,7 @@ import { plaintextTransports } from '../host/transport.js'
 import { assert } from '../runtime/assert.js'
 import { type Log, logAtLevel } from '../runtime/log.js'
 import { type LoopTurn, makeLoopTurn } from '../runtime/loop-turn.js'
+import { waitAtMost } from '../runtime/wait.js'
 import { Meter } from '../../admin/meter.js'
 import { StatisticsRecorder } from '../../admin/client-statistics.js'
 import { showStorageError } from '../storage/error.js'
@@ -36,8 +38,6 @@ import { adminViewOf } from './admin-view.js'
 import { type CommittedRecorder, startCommittedRecorder } from './committed-recorder.js'
 import { makeEngine, type ServerEngine } from './engine.js'
 import { engineConfigOf } from './engine-config.js'
-import { type HandOver, makeHandOver } from './hand-over.js'
-import { EnsembleIdentity } from './identity.js'
 import { describeIncomplete } from './incomplete-history.js'
 import { describeLoopback } from './loopback.js'
 import { isReconfigurable, membersOf } from '../../configuration/membership.js'
@@ -45,8 +45,6 @@ import { showConfiguration, warnAboutWildcards, warnIfOutdated } from './members
 import { listenOnPorts, makePorts, type PortName, type ServerPorts } from './ports.js'
 import { ProtocolMeters } from '../../admin/protocol-meters.js'
 import { openServerData, type ServerData } from './server-data.js'
-import { StallWatch } from './stall-watch.js'
-import { Suspicion } from './suspicion.js'
 import { Timers } from './timers.js'
 import { describeWait, makeWaitReporter, type WaitReporter } from './waiting.js'
 
@@ -132,10 +130,7 @@ class Shell {
   private readonly timers: Timers
   private readonly transports: Transports
   private readonly ports: ServerPorts
-  private readonly handOver: HandOver
-  private readonly identity: EnsembleIdentity
-  private readonly suspicion: Suspicion
-  private readonly stalls: StallWatch
+  private readonly polling: NodeJS.Timeout
   private readonly waiting: WaitReporter
   private readonly committed: CommittedRecorder
   private readonly audit: AuditFile | undefined
@@ -148,6 +143,7 @@ class Shell {
   private http: HttpPorts | undefined
   /** Set when shutdown starts. Resolves to the exit code. */
   private ending: Promise<number> | undefined
+  private onStageComplete: () => void = () => undefined
   private onEnd: (code: number) => void = () => undefined
 
   constructor(
@@ -168,24 +164,13 @@ class Shell {
     this.transports = transports
     const driver: Driver = { step, perform: (effect) => this.perform(effect) }
     const engine = (this.engine = makeEngine(config, turn.now, host.wrapDriver?.(driver) ?? driver, (event, server) => {
-      if (this.suspicion.check(server)) return this.markSuspect(server)
       if (server.service.kind !== 'NotServing' && server.deferredBytes > this.deferredBytes) this.chargeDeferred()
       const { backlog, isIdle } = data.disk
       assert(!isIdle || backlog.bytes === this.deferredBytes, 'only deferred transactions remain in an idle backlog')
       this.protocol.stepped(event, server)
-      this.handOver.onStep(server)
+      if (isStageComplete(server)) this.onStageComplete()
       this.ports.quorum.onStep()
     }))
-    this.identity = new EnsembleIdentity({
-      log,
-      ensembleId: configuration.ensembleId,
-      peer: () => engine.server().peer,
-      notify: (to) => {
-        for (const effect of notifyOne(config.core, engine.server().peer, to))
-          if (effect.kind === 'Notify') this.notify(to, effect.notification)
-      },
-    })
-    this.suspicion = new Suspicion(this.identity, data.disk.recovered)
     this.timers = new Timers(config.tickTimeMs, (timer) => engine.dispatch({ kind: 'TimerFired', timer }))
     // Read-only mode always allows `isro`, because clients use it to find a read-write server.
     const words = fourLetterWords === 'all' || !readOnlyMode ? fourLetterWords : [...fourLetterWords, 'isro']
@@ -204,15 +189,7 @@ class Shell {
       respondToWord: makeFourLetterHandler(words, this.administered),
       isServing: () => this.isServing(),
     })
-    this.handOver = makeHandOver(engine, turn, limits, (to, notification) => this.notify(to, notification))
-    this.stalls = new StallWatch({
-      config: config.core,
-      limits,
-      peer: () => engine.server().peer,
-      quorum: this.ports.quorum,
-      isOtherImplementation: (id) => this.identity.isOtherImplementation(id),
-      expire: () => engine.dispatch({ kind: 'TimerFired', timer: 'phase.limit' }),
-    })
+    this.polling = setInterval(() => this.poll(), config.tickTimeMs / 2).unref()
     this.waiting = makeWaitReporter(() => this.describeWait(), log, showStatus, limits)
     this.committed = startCommittedRecorder(engine.server, data.disk, limits)
     if (auditFile !== undefined) this.audit = host.extras?.openAuditFile(auditFile, log)
@@ -239,7 +216,8 @@ class Shell {
     void this.warnAboutLoopback()
     const { durable, database, applied, appliedBytes } = data
     this.waiting.changed({ kind: 'NotServing' })
-    engine.dispatch({ kind: 'Started', durable, database, applied, appliedBytes })
+    const hasToleratedMismatch = data.disk.recovered.superblock.differsAt !== undefined
+    engine.dispatch({ kind: 'Started', durable, database, applied, appliedBytes, hasToleratedMismatch })
     // Open the HTTP ports last, so that they never expose a server that has not started.
     const parts = { administered, config, configuration, log, statistics, transports, turn }
     const http = await host.extras?.openHttpPorts({
@@ -310,6 +288,8 @@ class Shell {
       }
       case 'HistoriesDiffer':
         return this.log.error(`${effect.reason}. ${COMPARE_FIRST}`, 'history.differs')
+      case 'Suspect':
+        return this.markSuspect(effect.divergedAt)
       case 'Fatal':
         return this.fail(effect.reason)
     }
@@ -320,6 +300,14 @@ class Shell {
     const isLast = token === peer.nextToken - 1
     assert(!isLast || this.data.disk.matches(peer), 'after its last write, the disk has the state of the core')
     this.engine.dispatch({ kind: 'Persisted', token })
+  }
+
+  private poll(): void {
+    const { quorum } = this.ports
+    const { role, service } = this.engine.server().peer
+    if (service.kind !== 'NotServing' || role.kind === 'Stopped') return
+    const transferredBytes = quorum.transferredBytes()
+    this.engine.dispatch({ kind: 'Polled', transferredBytes, isInputPaused: quorum.isInputPaused() })
   }
 
   private continue(): void {
@@ -382,18 +370,13 @@ class Shell {
     this.ports.election.send(to, encodeNotification(notification, this.config.configurationText, tag))
   }
 
-  /** Decodes an election message. It goes to the shutdown logic and to the core. */
   private receiveNotification(from: ServerId, payload: Uint8Array): void {
     const notification = decodeNotification(payload)
     if (isLeft(notification)) {
       const reason = showWireError(notification.left)
       return this.log.warn(`ignoring an invalid notification from server ${from}: ${reason}`, 'notification.refused')
     }
-    const admitted = notification.right
-    if (!this.identity.admit(from, admitted, decodeEnsembleTag(payload))) return
-    this.handOver.onNotification(from, admitted)
-    this.stalls.onNotification(from, admitted)
-    this.engine.dispatch({ kind: 'Notified', from, notification: admitted })
+    this.engine.dispatch({ kind: 'Notified', from, notification: notification.right, ...decodeSender(payload) })
   }
 
   // --- Monitoring
@@ -447,9 +430,8 @@ class Shell {
 
   // --- Stopping
 
-  /** Stops before the effects of the step that found a mismatch, as a crash could, and restarts without the history. */
-  private markSuspect({ divergedAt, lastProcessed }: Server): void {
-    this.log.warn(showDivergence(divergedAt ?? lastProcessed), 'data.differs')
+  private markSuspect(divergedAt: Zxid): void {
+    this.log.warn(showDivergence(divergedAt), 'data.differs')
     this.log.error('restarting without the suspect history. Its files are kept', 'data.suspect')
     this.data.disk.markSuspect()
     void this.shutDown(RESTART)
@@ -473,15 +455,20 @@ class Shell {
    * helps to elect a successor. The wait for the disk is bounded.
    */
   private async stopComponents(code: number): Promise<number> {
-    const hasLed = code === exitCode.stopped && (await this.handOver.drain())
-    this.engine.stop()
+    const hasLed = code === exitCode.stopped && canHandOver(this.engine.server())
+    if (hasLed) await this.drain()
+    // An ordinary election takes finalizeWait, so there is no benefit in helping for longer.
+    const voted = hasLed ? this.handOver('Voting', this.config.core.timing.finalizeWaitMs) : undefined
+    if (!hasLed) this.engine.stop()
+    clearInterval(this.polling)
     this.committed.stop(code === exitCode.stopped)
     this.timers.stop()
     // The election port stays open for the final vote.
     for (const [name, listener] of this.listeners) if (name !== 'election') listener.close()
-    for (const each of [this.stalls, this.waiting, this.http, this.ports.clients, this.ports.quorum]) each?.stop()
+    for (const each of [this.waiting, this.http, this.ports.clients, this.ports.quorum]) each?.stop()
     const saved = this.data.disk.close().then(() => this.dynamicFile?.flush())
-    if (hasLed) await this.handOver.sendFinalVote()
+    if (hasLed) await voted
+    this.engine.stop()
     this.listeners.get('election')?.close()
     this.ports.election.stop()
     this.ports.names.stop()
@@ -493,6 +480,20 @@ class Shell {
     const result = code === RESTART && !this.data.disk.canReopen ? this.refuseRestart() : code
     this.onEnd(result)
     return result
+  }
+
+  private async drain(): Promise<void> {
+    await this.handOver('Draining', this.host.limits.intervalMs)
+    // The messages for the last commit are written at the end of this event loop iteration.
+    await new Promise<void>((resolve) => this.turn.later(resolve))
+  }
+
+  /** Starts a stage of the hand-over, and waits until it is complete or `limitMs` has passed. */
+  private handOver(stage: 'Draining' | 'Voting', limitMs: number): Promise<void> {
+    return waitAtMost(limitMs, (done) => {
+      this.onStageComplete = done
+      this.engine.dispatch({ kind: 'Stopping', stage })
+    })
   }
 
   /** Only a new process may open storage that has failed, or that is still writing (RECV-14). */

@@ -27,6 +27,7 @@ const isRoutine = (event: ServerEvent): boolean => {
     case 'ClientHeld':
     case 'ClientReady':
     case 'Continued':
+    case 'Polled':
     case 'Progressed':
       return true
     case 'Connected':
@@ -35,6 +36,7 @@ const isRoutine = (event: ServerEvent): boolean => {
     case 'Notified':
     case 'Persisted':
     case 'Started':
+    case 'Stopping':
       return false
   }
 }

@@ -1,0 +1,32 @@
+/** Ignores the servers of another ensemble (RECV-16), and records which voters run another implementation. */
+import { notifyOne } from '../core/election/notify.js'
+import { isVotingMember } from '../core/membership.js'
+import type { ServerConfig } from './config.js'
+import type { Notified } from './event.js'
+import type { Turn } from './state.js'
+
+const REPORT_INTERVAL_MS = 60_000
+
+/** Returns whether this server and the sender both have an ensemble id, and the ids differ. RECV-16.3. */
+export const isForeign = ({ ensembleId: own }: ServerConfig, { ensembleId }: Notified): boolean =>
+  own !== undefined && ensembleId !== undefined && ensembleId !== own
+
+/** Reports a server of another ensemble. A LOOKING sender gets a response, so that it can report this server too. */
+export const refuseForeign = (turn: Turn, { ensembleId = '', from, notification }: Notified): void => {
+  const { clauses, config, effects, now, server } = turn
+  clauses.push('RECV-16')
+  if (notification.state === 'LOOKING' && server.peer.role.kind !== 'Looking')
+    for (const effect of notifyOne(config.core, server.peer, from)) if (effect.kind === 'Notify') effects.push(effect)
+  if (now.monotonicMs - server.foreignReportedAtMs < REPORT_INTERVAL_MS) return
+  server.foreignReportedAtMs = now.monotonicMs
+  const text =
+    `ignoring server ${from}: its ensembleId is ${ensembleId}, and this server's is ${config.ensembleId ?? ''}. ` +
+    'Remedy: check the server.N lines of both. See docs/troubleshooting.md#data-of-another-ensemble'
+  effects.push({ kind: 'Log', line: ['error', text, 'ensemble.differs'] })
+}
+
+/** Records only voters, because other senders can claim any number of ids. */
+export const recordImplementation = ({ server }: Turn, { from, isOtherImplementation = false }: Notified): void => {
+  const rest = server.otherImplementations.filter((id) => id !== from)
+  server.otherImplementations = isOtherImplementation && isVotingMember(server.peer, from) ? [...rest, from] : rest
+}

@@ -1,0 +1,50 @@
+/** Tests when a digest mismatch makes a server mark its own history as suspect (SM-5). */
+import { describe, expect, it } from 'vitest'
+import { fromArray } from '../../src/core/sequence.js'
+import { ZERO, zxid } from '../../src/core/zxid.js'
+import { checkSuspicion } from '../../src/server/divergence.js'
+import type { ServerEffect } from '../../src/server/effect.js'
+import { initial, type Server, step } from '../../src/server/server.js'
+import { Ensemble } from './ensemble.js'
+
+type Replica = Partial<Server>
+
+const config = new Ensemble({ participants: 3 }).configuration(1)
+const END = zxid(1, 5)
+const matching: Replica = {
+  ...{ digestMismatches: 0, divergedAt: undefined, leaderDigest: 7n, lastProcessed: zxid(2, 1) },
+  service: { kind: 'Follower', leader: 3, epoch: 2 },
+}
+const inProposal: Replica = { ...matching, digestMismatches: 1, divergedAt: zxid(2, 1) }
+const inEarlierEpoch: Replica = { ...inProposal, lastProcessed: END, leaderDigest: undefined }
+const notServing: Replica = { ...inEarlierEpoch, service: { kind: 'NotServing' } }
+
+describe('a digest mismatch (SM-5)', () => {
+  it.each<[string, 'ours' | 'apache', 'plain' | 'empty' | 'differs', readonly Replica[], string | undefined]>([
+    ['is reliable in a proposal of this implementation', 'ours', 'differs', [matching, inProposal], 'Suspect'],
+    ['is reliable in an earlier epoch', 'ours', 'plain', [notServing, inEarlierEpoch], 'Suspect'],
+    [
+      'does not count if it ends during catch-up',
+      'ours',
+      'plain',
+      [notServing, { ...inProposal, divergedAt: undefined }],
+      undefined,
+    ],
+    ['is tolerated in an earlier epoch if it was before the restart', 'ours', 'differs', [inEarlierEpoch], undefined],
+    ['makes a recovered tree suspect under Apache ZooKeeper', 'apache', 'plain', [inProposal], 'Suspect'],
+    ['is blamed on Apache ZooKeeper after a match', 'apache', 'plain', [matching, inProposal], undefined],
+    ['is blamed on Apache ZooKeeper if that sent the whole tree', 'apache', 'empty', [inEarlierEpoch], undefined],
+  ])('%s', (_, others, disk, states, expected) => {
+    const blank = initial(config)
+    const durable = { acceptedEpoch: 1, currentEpoch: 1, base: disk === 'empty' ? ZERO : END, entries: fromArray([]) }
+    const recovered = { durable, database: blank.database, applied: 0, hasToleratedMismatch: disk === 'differs' }
+    const started = step(config, blank, { kind: 'Started', ...recovered }, { monotonicMs: 0, wallMs: 0 })
+    const server = { ...started.server, otherImplementations: others === 'apache' ? [3] : [] }
+    const results = states.map((state) => {
+      const effects: ServerEffect[] = []
+      checkSuspicion({ effects, server: Object.assign(server, state) })
+      return effects[0]?.kind
+    })
+    expect(results).toEqual([...states.slice(1).map(() => undefined), expected])
+  })
+})
