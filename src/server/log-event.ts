@@ -263,10 +263,10 @@ export const LOG_EVENTS = {
     means: 'The voters in zoo.cfg are no longer a quorum. After a disk loss, they could form a second ensemble.',
     remedy: 'List all current members in zoo.cfg.',
   },
-  'configuration.wildcard': {
+  'configuration.address': {
     level: 'warn',
-    means: 'A member has a wildcard host, such as 0.0.0.0.',
-    remedy: 'Send a reconfig request that adds the member again with its host name.',
+    means: 'An address in /zookeeper/config is a wildcard, or differs from the one in zoo.cfg.',
+    remedy: 'Start all servers with the right address in zoo.cfg, and then send that line in a reconfig request.',
   },
   'configuration.unwritten': {
     level: 'warn',

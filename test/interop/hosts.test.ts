@@ -3,6 +3,8 @@ import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, it, onTestFinished } from 'vitest'
 import { connect } from '../../src/shell/node/client/index.js'
+import { configurationFrom } from '../../src/service/configuration/text.js'
+import { BLANK, encodeSuperblock } from '../../src/shell/storage/superblock.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { makeHosts, withHosts } from '../support/hosts.js'
 import { build } from '../support/server-process.js'
@@ -117,7 +119,8 @@ it.each([
     writeFileSync(join(directory, 'myid'), String(index + 1))
     if (stored !== undefined) {
       mkdirSync(join(directory, 'version-2'))
-      writeFileSync(join(directory, 'version-2/committedConfiguration'), `${linesOf(stored)}version=100000000\n`)
+      const configuration = configurationFrom(`${linesOf(stored)}version=100000000\n`)
+      writeFileSync(join(directory, 'version-2/superblock'), encodeSuperblock({ ...BLANK, configuration }))
     }
     const start = (): ZabProcess => startZab(['server', file], wrapper)
     return { address, start, process: start() }

@@ -1,10 +1,10 @@
 /** Warns about differences between the members in zoo.cfg and the replicated ones. */
-import { isReconfigurable } from '../../configuration/membership.js'
+import { isAgreed, isReconfigurable } from '../../configuration/membership.js'
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
 import type { Configuration, Member } from '../../core/configuration.js'
 import { isQuorum, votersOf } from '../../core/quorum.js'
-import { equals, show, ZERO } from '../../core/zxid.js'
-import { hasWildcardHost } from '../../service/configuration/server-line.js'
+import { show } from '../../core/zxid.js'
+import { hasSameAddresses, hasWildcardHost, renderServerLine } from '../../service/configuration/server-line.js'
 import type { Log } from '../runtime/log.js'
 
 /** Formats the version and members, as in `1:0 with servers 1, 2, 3 (observer)`. */
@@ -32,17 +32,23 @@ export const warnIfOutdated = (
   )
 }
 
-/** Warns about each wildcard host in `committed`. An Apache ZooKeeper leader or a sole member can commit one. */
-export const warnAboutWildcards = (
+/** Warns about each committed address that is a wildcard, or that zoo.cfg overrides (RECFG-9). */
+export const warnAboutAddresses = (
   configuration: StartConfiguration,
-  { members, version }: Configuration,
+  committed: Configuration,
   log: Pick<Log, 'warn'>,
 ): void => {
-  if (!isReconfigurable(configuration) || equals(version, ZERO)) return
-  for (const { id } of members.filter(hasWildcardHost))
+  if (!isReconfigurable(configuration) || !isAgreed(committed)) return
+  // This server's own line may be only a listen address.
+  const peers = configuration.ensemble.members.filter(({ id }) => id !== configuration.self)
+  for (const member of committed.members) {
+    const isOverridden = peers.some((peer) => peer.id === member.id && !hasSameAddresses(peer, member))
+    if (!isOverridden && !hasWildcardHost(member)) continue
     log.warn(
-      `configuration ${show(version)} lists server ${id} with a wildcard host, so only peers that list it in zoo.cfg ` +
-        `can reach it. Remedy: send a reconfig request that adds server.${id} again with its host name`,
-      'configuration.wildcard',
+      `/zookeeper/config has server.${member.id}=${renderServerLine(member)}, but ` +
+        `${isOverridden ? 'this server dials the address in zoo.cfg' : 'peers cannot dial a wildcard host'}. Remedy: ` +
+        'start all servers with the right address in zoo.cfg, and then send that line with "reconfig -add"',
+      'configuration.address',
     )
+  }
 }

@@ -41,7 +41,7 @@ import { engineConfigOf } from './engine-config.js'
 import { describeIncomplete } from './incomplete-history.js'
 import { describeLoopback } from './loopback.js'
 import { isReconfigurable, membersOf } from '../../configuration/membership.js'
-import { showConfiguration, warnAboutWildcards, warnIfOutdated } from './membership.js'
+import { showConfiguration, warnAboutAddresses, warnIfOutdated } from './membership.js'
 import { listenOnPorts, makePorts, type PortName, type ServerPorts } from './ports.js'
 import { ProtocolMeters } from '../../admin/protocol-meters.js'
 import { openServerData, type ServerData } from './server-data.js'
@@ -353,7 +353,7 @@ class Shell {
     else {
       this.ports.election.forgetMessages()
       const { committed } = this.engine.server().peer.configuration
-      warnAboutWildcards(this.configuration, committed, this.log)
+      warnAboutAddresses(this.configuration, committed, this.log)
       // The file may be damaged, or a crash may have interrupted its last write.
       const isOutdated = showConfiguration(committed) !== showConfiguration(this.dynamicMembers)
       if (isOutdated && isReconfigurable(this.configuration)) this.writeDynamicFile(committed)

@@ -4,10 +4,11 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
 import { ZERO } from '../../../src/core/zxid.js'
-import { warnAboutWildcards, warnIfOutdated } from '../../../src/shell/server/membership.js'
+import { warnAboutAddresses, warnIfOutdated } from '../../../src/shell/server/membership.js'
 import { closed, open } from '../network/support.js'
 import { configurationIn, startTestServer, type TestServer } from './support.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
+import { eventLine } from '../../support/messages.js'
 import { configurationFrom } from '../../../src/service/configuration/text.js'
 import { BLANK, encodeSuperblock } from '../../../src/shell/storage/superblock.js'
 
@@ -59,7 +60,7 @@ describe('a server with a committed configuration', () => {
     })
     expect(await sendCommand('conf')).toContain(`peerType=0\nmembership: \n${STORED}`)
     expect(await sendCommand('mntr')).toContain('zk_quorum_size\t1\n')
-    expect(server.warnings.waiting).toEqual([])
+    expect(server.warnings.waiting).toEqual([expect.stringMatching(eventLine('configuration.address', 'server.2'))])
   })
 
   it('uses zoo.cfg if reconfiguration is disabled', async () => {
@@ -81,14 +82,17 @@ it.each([
 })
 
 it.each([
-  { host: '0.0.0.0', epoch: 1, events: ['configuration.wildcard'] },
-  { host: '0.0.0.0', epoch: 0, events: [] },
-  { host: 'host', epoch: 1, events: [] },
-])('logs $events for the host $host in a configuration of epoch $epoch', ({ host, epoch, events }) => {
+  { id: 1, host: '0.0.0.0', epoch: 1, events: ['configuration.address'] },
+  { id: 1, host: '0.0.0.0', epoch: 0, events: [] },
+  { id: 1, host: 'host', epoch: 1, events: [] },
+  { id: 2, host: 'host', epoch: 1, events: ['configuration.address'] },
+  { id: 2, host: '127.0.0.1', epoch: 1, events: [] },
+  { id: 3, host: 'host', epoch: 1, events: [] },
+])('logs $events for server $id on $host in a configuration of epoch $epoch', ({ id, host, epoch, events }) => {
   const logged: string[] = []
-  const members = listed(1).members.map((member) => ({ ...member, host }))
+  const members = listed(id).members.map((member) => ({ ...member, host }))
   const configuration = { ...configurationIn('/d'), ensemble: listed(1, 2), reconfigEnabled: true }
-  const committed = { ...listed(1), members, version: { epoch, counter: 0 } }
-  warnAboutWildcards(configuration, committed, { warn: (_, event) => void logged.push(event) })
+  const committed = { ...listed(id), members, version: { epoch, counter: 0 } }
+  warnAboutAddresses(configuration, committed, { warn: (_, event) => void logged.push(event) })
   expect(logged).toEqual(events)
 })

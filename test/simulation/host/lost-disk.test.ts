@@ -142,19 +142,17 @@ it('starts with only a majority of new servers once the operator adds the "initi
   }))
 
 it.each(['standaloneEnabled=false', 'standaloneEnabled=true'])(
-  'refuses a configuration without the other servers with %s, unless the operator overrides the check',
+  'refuses a configuration without the other servers with %s, unless the operator declares the change',
   (setting) =>
     withData(setting, async (zab) => {
-      const override = 'startAloneThoughOthersMayHaveNewerWrites=yes'
       zab.configure(1, [1])
       zab.start(1)
-      await zab.logs(1, 'membership.refused', 2, 3, override)
+      await zab.logs(1, 'membership.refused', 'changed-voters', 2, 3)
       expect(await zab.exitCodeOf(1)).toBe(exitCode.fatal)
-      zab.configure(1, [1], override)
+      zab.initialize(1)
       await zab.serve(1)
       await zab.stop(1)
-      // The server has recorded its new membership and no longer needs the override.
-      zab.configure(1, [1])
+      // The server has recorded its new membership and no longer needs a declaration.
       await zab.serve(1)
     }),
 )
@@ -175,14 +173,9 @@ it('never overwrites the history of an ensemble with standalone data, even if th
 
     zab.configure(1, [1, 2, 3])
     zab.start(1, 2, 3)
-    await zab.logs(1, 'server.fails', HOME, 'version-2')
+    await zab.logs(1, 'membership.refused', 'changed-voters')
     expect(await zab.exitCodeOf(1)).toBe(exitCode.fatal)
     expect(await zab.read(2, 3)).toEqual({ x: 'kept' })
-
-    // To keep the standalone history instead, the operator empties the other two servers.
-    await zab.stop(2, 3)
-    await zab.wipe(2, 3)
-    expect(await zab.read(1, 2, 3)).toEqual({ a: 'alone', b: 'alone', c: 'alone' })
   }))
 
 // As in a StatefulSet, the new, empty servers start first, and then the old ones restart.
@@ -204,6 +197,13 @@ it.each([
       zab.configure(id, all)
       zab.start(id)
     }
-    expect(await zab.read(...all)).toEqual({ orders: 'paid' })
+    if (event === 'quorum.awaited') {
+      // Without reconfiguration, the old servers refuse the change, and the new ones never serve.
+      for (const id of old) await zab.logs(id, 'membership.refused', 'changed-voters')
+      await zab.loop.sleep(10_000)
+      expect(await zab.modesOf(...added)).toEqual(added.map(() => undefined))
+      for (const id of old) zab.configure(id, old)
+    }
+    expect(await zab.read(...(event === 'quorum.awaited' ? old : all))).toEqual({ orders: 'paid' })
   }),
 )

@@ -1,0 +1,179 @@
+/**
+ * Follows the procedures of docs/reconfiguration.md on whole servers.
+ *
+ * @module-tag gate
+ */
+import { describe, expect, it } from 'vitest'
+import { ADMIN, PORTS, ZOO_CFG } from '../../../simulation/host/installation.js'
+import { dynamicFileIn } from '../../../src/configuration/dynamic-file.js'
+import { UNTRUSTED } from '../../../src/core/zxid.js'
+import { errorCode } from '../../../src/service/error.js'
+import { CONFIGURATION_PATH } from '../../../src/service/path.js'
+import { nodesOf, type Scenario, simulate } from './scenario.js'
+
+const KEPT = nodesOf(['kept'])
+
+/** Starts an ensemble of these voters, and writes one node. */
+const begin = async (zab: Scenario, voters: readonly number[]): Promise<void> => {
+  for (const id of voters) zab.configure(id, voters)
+  await zab.serve(...voters)
+  await zab.write(1, ['kept'])
+}
+
+/** Starts or restarts the servers one after the other, without waiting for them to serve. */
+const restart = async (zab: Scenario, ids: readonly number[]): Promise<void> => {
+  for (const id of ids) {
+    if (zab.server(id).isRunning) await zab.stop(id)
+    zab.start(id)
+    await zab.loop.sleep(2000)
+  }
+}
+
+/** Restarts the servers with new voters, and expects them to serve the data. */
+const changeVoters = async (zab: Scenario, voters: readonly number[], order = voters): Promise<void> => {
+  for (const id of order) zab.configure(id, voters)
+  await restart(zab, order)
+  expect(await zab.read(...order)).toEqual(KEPT)
+}
+
+describe('editing the voters in zoo.cfg', () => {
+  it('grows from a standalone server to five voters and back, one voter at a time', () =>
+    simulate({ voters: 5 }, async (zab) => {
+      await begin(zab, [1])
+      await restart(zab, [2])
+      zab.initialize(1, 2)
+      const upTo = (last: number) => zab.ensemble.membership.voters.slice(0, last)
+      for (const id of [2, 3, 4, 5]) await changeVoters(zab, upTo(id), [id, ...upTo(id - 1)])
+      for (const id of [5, 4, 3, 2]) {
+        await zab.stop(id)
+        if (id === 2) zab.initialize(1)
+        await changeVoters(zab, upTo(id - 1))
+      }
+    }))
+
+  it('replaces a dead voter once its successor is declared new', () =>
+    simulate({ voters: 4 }, async (zab) => {
+      await begin(zab, [1, 2, 3])
+      zab.kill(3)
+      zab.initialize(4)
+      await changeVoters(zab, [1, 2, 3, 4], [4, 1, 2])
+      await changeVoters(zab, [1, 2, 4])
+    }))
+
+  it('grows from one server in one step if every voter has a declared copy', () =>
+    simulate({}, async (zab) => {
+      await begin(zab, [1])
+      await zab.stop(1)
+      for (const id of [2, 3]) await zab.setData(id, zab.dataOf(1))
+      zab.initialize(1, 2, 3)
+      await changeVoters(zab, [1, 2, 3], [3, 2, 1])
+    }))
+
+  it('refuses a server that has missed two changes, until its directory is empty', () =>
+    simulate({ voters: 5 }, async (zab) => {
+      await begin(zab, [1, 2, 3, 4, 5])
+      await zab.stop(1, 5)
+      await changeVoters(zab, [1, 2, 3, 4], [2, 3, 4])
+      await zab.stop(4)
+      await changeVoters(zab, [1, 2, 3], [2, 3])
+      zab.configure(1, [1, 2, 3])
+      zab.start(1)
+      await zab.logs(1, 'membership.refused', 'changed-voters')
+      await zab.exitCodeOf(1)
+      await zab.wipe(1)
+      expect(await zab.read(1, 2, 3)).toEqual(KEPT)
+    }))
+})
+
+const textOf = (zab: Scenario, id: number, path: string): string =>
+  Buffer.from(zab.server(id).machine.disk.read(path)).toString()
+
+/** Edits the file that has a server's server lines. */
+const editLines = (zab: Scenario, id: number, edit: (text: string) => string): void => {
+  const path = dynamicFileIn(textOf(zab, id, ZOO_CFG)) ?? ZOO_CFG
+  zab.server(id).machine.disk.put(path, Buffer.from(edit(textOf(zab, id, path))))
+}
+
+const useDynamicFile = (zab: Scenario, id: number): void => {
+  const [lines, path] = [/^server\..*\n/gm, `${ZOO_CFG}.dynamic`]
+  zab.server(id).machine.disk.put(path, Buffer.from(textOf(zab, id, ZOO_CFG).match(lines)?.join('') ?? ''))
+  editLines(zab, id, (text) => `${text.replace(lines, '')}dynamicConfigFile=${path}\n`)
+}
+
+const movedLine = (id: number): string => `server.${id}=zab${id}.example:2999:3999:participant;0.0.0.0:${PORTS.client}`
+
+const moveTwo = (text: string): string => text.replace(/^server\.([23])=.*/gm, (_, id) => movedLine(Number(id)))
+
+/** Returns the error code of a reconfig request to server 1. */
+const reconfig = async (zab: Scenario, joining: string | null, leaving: string | null = null) => {
+  const client = zab.connect(1)
+  void client.request({ op: 'auth', scheme: 'digest', auth: Buffer.from(ADMIN) })
+  const reply = await client.request({ op: 'reconfig', joining, leaving, newMembers: null, fromConfig: UNTRUSTED })
+  client.close()
+  await zab.loop.sleep(2000)
+  return reply?.error
+}
+
+const publishedLines = async (zab: Scenario): Promise<string> => {
+  const client = zab.connect(1)
+  const body = (await client.request({ op: 'getData', path: CONFIGURATION_PATH, watch: false }))?.body
+  client.close()
+  return Buffer.from((body?.op === 'getData' && body.data) || []).toString()
+}
+
+it('publishes corrected addresses without reconfiguration', () =>
+  simulate({}, async (zab) => {
+    await begin(zab, [1, 2, 3])
+    for (const id of [1, 2, 3]) editLines(zab, id, moveTwo)
+    await restart(zab, [3, 2, 1])
+    expect(await zab.read(1, 2, 3)).toEqual(KEPT)
+    expect(await publishedLines(zab)).toContain(movedLine(3))
+  }))
+
+describe.each(['zoo.cfg', 'a dynamic file'])('with reconfiguration and the server lines in %s (RECFG-9)', (file) => {
+  const all = [1, 2, 3]
+  const enable = async (zab: Scenario): Promise<void> => {
+    await begin(zab, all)
+    for (const id of all) {
+      zab.configure(id, all, 'reconfigEnabled=true')
+      if (file !== 'zoo.cfg') useDynamicFile(zab, id)
+      await restart(zab, [id])
+      await zab.serve(...all)
+    }
+  }
+
+  it('a majority moves, and a request then publishes the new addresses', () =>
+    simulate({}, async (zab) => {
+      await enable(zab)
+      const moved = [2, 3].map(movedLine)
+      expect(await reconfig(zab, moved.join())).toBe(errorCode.BADARGUMENTS)
+      for (const id of all) editLines(zab, id, moveTwo)
+      // This request rewrites the dynamic files between the edit and the restart.
+      expect(await reconfig(zab, null, '9')).toBe(0)
+      await zab.stop(...all)
+      expect(await zab.read(...all)).toEqual(KEPT)
+      await zab.logs(1, 'configuration.address', 'server.3')
+      expect(await reconfig(zab, moved.join())).toBe(0)
+      await zab.stop(...all)
+      await zab.serve(...all)
+      expect(await publishedLines(zab)).toContain(moved.join('\n'))
+      expect(zab.find(1, 'configuration.address')).toEqual([])
+    }))
+
+  it('a removed id returns at another address once the members have restarted without its line', () =>
+    simulate({}, async (zab) => {
+      await enable(zab)
+      await zab.stop(3)
+      await zab.loop.sleep(2000)
+      expect(await reconfig(zab, null, '3')).toBe(0)
+      expect(await reconfig(zab, movedLine(3))).toBe(errorCode.BADARGUMENTS)
+      if (file === 'zoo.cfg') for (const id of [1, 2]) zab.configure(id, [1, 2], 'reconfigEnabled=true')
+      await zab.wipe(3)
+      editLines(zab, 3, (text) => text.replace(/^server\.3=.*/m, movedLine(3)))
+      await restart(zab, all)
+      await zab.serve(...all)
+      expect(await reconfig(zab, movedLine(3))).toBe(0)
+      await zab.stop(...all)
+      expect(await zab.read(1, 3)).toEqual(KEPT)
+    }))
+})
