@@ -6,6 +6,7 @@
  * `abstract.observe` applies a step to the abstract system and checks its guards. `abstract.refute` reports a
  * violation.
  */
+import { isAbstention } from '../../src/core/vote.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
@@ -182,7 +183,8 @@ const checkNotification = (
   // Use only the first vote for itself in a round.
   if (vote.leader !== server.id || round === server.votedInRound) return
   server.votedInRound = round
-  checkReportedState(context, server, { currentEpoch: vote.peerEpoch, lastZxid: vote.zxid })
+  // A server that abstains claims no epoch (ELEC-10.1).
+  checkReportedState(context, server, { currentEpoch: isAbstention(vote) ? 0 : vote.peerEpoch, lastZxid: vote.zxid })
 }
 
 /** The reason for an inconclusive verdict on events that are valid but show no established leader. */

@@ -131,13 +131,7 @@ export const faults = {
   // --- recovery
   'server recovers acceptedEpoch as currentEpoch': patchCore(Core.recoversPromiseAsEpoch),
   'server refuses a history newer than currentEpoch': patchCore(Core.refusesNewerHistory),
-  'incomplete server supports any candidate': premises({
-    'ELEC-10.allReported': () => true,
-    'ELEC-10.intersects': () => true,
-    'ELEC-10.recent': () => true,
-  }),
-  'incomplete server does not wait for enough reports': premises({ 'ELEC-10.allReported': () => true }),
-  'incomplete server ignores the extent of its loss': premises({ 'ELEC-10.reaches': () => true }),
+  'incomplete server votes': premises({ 'ELEC-10.firstStart': () => true }),
   'leader synchronizes a wiped voter at once': premises({ 'ELEC-10.fenced': () => false }),
   'fence accepts an old commit': premises({ 'ELEC-10.fresh': () => true }),
   'incomplete server never becomes complete': patchCore(Core.staysIncomplete),

@@ -1,11 +1,12 @@
-/** Checks leader election, which the abstract system omits. Only incomplete servers need it for safety (ELEC-12). */
+/** Checks leader election, which the abstract system omits. Only a first start needs it for safety (ELEC-12). */
+import { allVoters } from '../../src/core/membership.js'
+import type { ServerId } from '../../src/core/configuration.js'
+import type { Notification } from '../../src/core/message.js'
 import type { Peer } from '../../src/core/peer.js'
 import type { Vote } from '../../src/core/vote.js'
 import * as Votes from '../../src/core/vote.js'
 import * as Zxids from '../../src/core/zxid.js'
 import type { VotingOptions } from '../world/options.js'
-import { votersOf } from '../world/options.js'
-import { quorumPredicateOf } from '../world/quorums.js'
 import type { Report, WorldHooks } from '../world/world-hooks.js'
 
 /**
@@ -43,29 +44,44 @@ const compareVotes = (first: Vote, second: Vote): number =>
   first.peerEpoch - second.peerEpoch || Zxids.compare(first.zxid, second.zxid) || first.leader - second.leader
 
 /**
- * Checks a server that sends a promise which counts. If it is incomplete, all other voters must have reported, and the
- * complete ones must not form a quorum (ELEC-10.2, ELEC-10.3). A violation loses data only if a report is outdated.
+ * Checks a server that votes, leads or sends a promise which counts. An incomplete voter may do so only in a first
+ * start (ELEC-10.3). `blank` holds the voters that have reported neither a transaction nor damage since it started.
  */
-const checkSupport = <T>(options: VotingOptions, { self, incomplete }: Peer<T>, report: Report): void => {
-  if (incomplete === undefined || options.reconfiguration === true) return
-  const voters = votersOf(options)
-  const silent = voters.filter((id) => id !== self && !incomplete.reports.has(id))
-  const complete = voters.filter((id) => (incomplete.reports.get(id)?.peerEpoch ?? Zxids.NO_EPOCH) > Zxids.NO_EPOCH)
-  const what = `server ${self} is incomplete, but supports a leader`
-  if (silent.length > 0) report('ELEC-10', `${what} without the reports of [${silent.join(', ')}]`)
-  else if (quorumPredicateOf(voters, options.groups)(complete))
-    report('ELEC-10', `${what} although the complete voters [${complete.join(', ')}] are a quorum`)
+const checkSupport = <T>(peer: Peer<T>, blank: readonly ServerId[], report: Report): void => {
+  const { self, incomplete } = peer
+  const voters = allVoters(peer)
+  const others = voters.filter((id) => (id === self ? incomplete?.loss.kind !== 'Empty' : !blank.includes(id)))
+  if (voters.includes(self) && others.length > 0)
+    report(
+      'ELEC-10',
+      `server ${self} is incomplete, but supports a leader although [${others.join(', ')}] may have had data`,
+    )
 }
 
 /** Applies `checkWinningRound` and `checkSupport` to every step of a run. */
-export const checkElections = (options: VotingOptions, report: Report): WorldHooks => ({
-  beforeEffects: ({ before, after, effects }) => {
-    checkWinningRound(before.peer, after.peer, options.voters, report)
-    for (const effect of effects)
-      if (effect.kind === 'Send' && effect.packet.type === 'ACKEPOCH')
-        if (!Zxids.equals(effect.packet.lastZxid, Zxids.UNTRUSTED)) checkSupport(options, after.peer, report)
-  },
-})
+export const checkElections = (options: VotingOptions, report: Report): WorldHooks => {
+  const blankReports = new Map<ServerId, readonly ServerId[]>()
+  return {
+    beforeEffects: ({ before, after: { peer }, event, effects }) => {
+      checkWinningRound(before.peer, peer, options.voters, report)
+      if (peer.incomplete === undefined) return
+      const earlier = event.kind === 'Started' ? [] : (blankReports.get(peer.self) ?? [])
+      const blank = event.kind === 'Notified' && isBlank(event.notification) ? [...earlier, event.from] : earlier
+      blankReports.set(peer.self, blank)
+      const isVoting = peer.role.kind === 'Looking' && peer.role.proposal.peerEpoch >= 0
+      const isPromising = effects.some(
+        (each) =>
+          each.kind === 'Send' &&
+          each.packet.type === 'ACKEPOCH' &&
+          !Zxids.equals(each.packet.lastZxid, Zxids.UNTRUSTED),
+      )
+      if (isVoting || isPromising || peer.role.kind === 'Leading') checkSupport(peer, blank, report)
+    },
+  }
+}
+
+const isBlank = ({ state, vote }: Notification): boolean =>
+  state === 'LOOKING' && Zxids.equals(vote.zxid, Zxids.ZERO) && vote.peerEpoch !== Votes.DAMAGED_EPOCH
 
 /** Applies `checkVoteOrder` to every step of a run. */
 export const checkVotes = (_options: VotingOptions, report: Report): WorldHooks => ({

@@ -9,7 +9,7 @@
  * the protocol does not describe:
  *
  * - A leader proposes a reconfiguration.
- * - An incomplete server supports a leader or leads, because too few voters are complete (ELEC-10.3).
+ * - A wiped server supports a leader or leads, because no voter has a transaction yet (ELEC-10.3).
  * - An operator restores the disk of a voter that has made a promise since its loss.
  * - An incomplete observer joins an epoch below a promise that it has lost.
  *

@@ -11,7 +11,7 @@
  *                ─── ACK ───────────────▶
  *
  * Any number of servers may lose their disks at once. The protocol then stays safe, but it stops unless the complete
- * voters are a quorum. `src/core` does not stop (ELEC-10.3), so it follows the protocol only within that bound. ELEC-10
+ * voters are a quorum. `src/core` stops too, unless no voter reports a transaction or damage (ELEC-10.3). ELEC-10
  * lists all hypotheses. An observer passes no fence. If it loses its disk, it is a new observer.
  */
 import { and, choose, equal, not, or } from '../logic/formula.js'

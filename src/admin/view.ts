@@ -157,7 +157,7 @@ export interface AdminView {
     | 'service'
     | 'watches'
   > & {
-    readonly peer: Pick<Server['peer'], 'role'>
+    readonly peer: Pick<Server['peer'], 'configuration' | 'role' | 'self'>
   }
   /** Returns the properties of the process and the host, with Java's names. */
   readonly environment: () => readonly (readonly [name: string, value: string])[]

@@ -150,8 +150,8 @@ export const onLeaderInfo = <T>(config: CoreConfig, peer: LearnerPeer<T>, epoch:
   // DISC-4.3: this server has promised a later epoch, so the leader is stale.
   const isNew = premises['DISC-4.newer'](epoch, peer.acceptedEpoch)
   if (!isNew && !premises['DISC-4.same'](epoch, peer.acceptedEpoch)) return abandon(peer, ['DISC-4', 'DISC-7'])
-  // DISC-4.1, DISC-4.2: a new promise reports currentEpoch, which an incomplete server withholds, as in its vote. A
-  // repeated promise lets a learner reconnect, but must not count. Two elected servers can choose the same epoch, and
+  // DISC-4.1, DISC-4.2: a new promise reports currentEpoch, which an incomplete server withholds. A repeated promise
+  // lets a learner reconnect, but must not count. Two elected servers can choose the same epoch, and
   // only one of them can collect a quorum of first promises.
   const reported = isNew ? voteForSelf(peer).peerEpoch : Zxids.REPEATED_PROMISE
   // DISC-4.4: a repeated promise also waits for the disk, because the first write may still be pending.
@@ -169,8 +169,8 @@ export const onLearnerPromiseStored = <T>(
   peer: LearnerPeer<T>,
   { epoch, reported }: PhaseOf<T, 'StoringAcceptedEpoch'>,
 ): Outcome<T> => {
-  // ELEC-10.4: an incomplete server may be unable to tell whether the winning vote covers what it has lost. It then
-  // reports UNTRUSTED, so that its promise does not count and it waits at the leader's fence for a snapshot.
+  // ELEC-10.4: except in a first start, an incomplete server reports UNTRUSTED. Its promise then does not count, and it
+  // waits at the leader's fence for a snapshot.
   const last = canSupport(rules, peer, peer.role.finalVote.vote) ? lastZxid(peer.history) : Zxids.UNTRUSTED
   // DISC-4.5
   const reply = sendToLeader(peer, { type: 'ACKEPOCH', currentEpoch: reported, lastZxid: last })
@@ -192,7 +192,7 @@ export const onAckEpoch = <T>(config: CoreConfig, peer: Leader<T>, from: Learner
   switch (phase.kind) {
     case 'CollectingAckEpochs':
       // DISC-5.2
-      return counts && from.isCounted && mayBeAhead(config, peer.role, reported)
+      return counts && from.isCounted && config.rules.premises['DISC-5.followerAhead'](reported, peer.role.summary)
         ? become(leader, { role: 'Looking' }, ['DISC-5'])
         : tryEndDiscovery(config, leader, phase.epoch)
     // No member of a quorum was ahead, so the leader has every earlier commit. Any extra transactions of a late learner
@@ -205,15 +205,6 @@ export const onAckEpoch = <T>(config: CoreConfig, peer: Leader<T>, from: Learner
       return stay(leader, ['DISC-5'])
   }
 }
-
-/**
- * Returns whether the follower may have acknowledged a transaction that the leader lacks. An incomplete follower
- * reports NO_EPOCH, and relies on the zxid in the vote that won the election. The leader must still have that zxid,
- * which it may have lost in a crash since it voted (ELEC-10.4).
- */
-const mayBeAhead = ({ rules }: CoreConfig, { summary, finalVote }: Leading, reported: Summary): boolean =>
-  rules.premises['DISC-5.followerAhead'](reported, summary) ||
-  (reported.currentEpoch === Zxids.NO_EPOCH && Zxids.isAfter(finalVote.vote.zxid, summary.lastZxid))
 
 /**
  * Ends discovery once a quorum has promised. The leader's history becomes the initial history of the epoch. It contains

@@ -116,7 +116,7 @@ const onStarted = <T>(config: CoreConfig, peer: Peer<T>, durable: DurableState<T
   }
   const history: Histories.History<T> = { base: durable.base, entries: durable.entries, delivered }
   const configuration = fromLog(config, newerCommitted(config, config.ensemble, durable.configuration), history)
-  const incomplete = loss && { loss, reports: new Map() }
+  const incomplete = loss && { loss, firstStartEpoch: undefined }
   const recovered: Peer<T> = { ...peer, acceptedEpoch, currentEpoch, history, configuration, incomplete }
   return become(recovered, { role: 'Looking' }, ['RECV-10', 'RECV-12', 'RECV-13'])
 }

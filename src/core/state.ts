@@ -53,8 +53,8 @@ export interface Peer<T, R extends Role<T> = Role<T>> {
 /** The state of a server whose history is incomplete (ELEC-10). */
 export interface Incomplete {
   readonly loss: Loss
-  /** The latest vote of each other voter in the current or last election. This field is volatile. */
-  readonly reports: ReadonlyMap<ServerId, Vote>
+  /** Set if the latest round of election has shown that the ensemble is new. It is the highest epoch in those votes. */
+  readonly firstStartEpoch: Epoch | undefined
 }
 
 /** The failed leaders, most recent last. This server passes over the `Suspected` and `Unreachable` ones (ELEC-15). */
@@ -113,7 +113,7 @@ export interface RecordedVote {
 /** The state of a server during leader election. */
 export interface Looking {
   readonly kind: 'Looking'
-  /** This server's current vote. Invariant: it never decreases within a round. */
+  /** This server's current vote or abstention. Invariant: it never decreases within a round. */
   readonly proposal: Vote
   /** The votes of the current round, by sender. A voter includes its own vote. */
   readonly received: ReadonlyMap<ServerId, RecordedVote>

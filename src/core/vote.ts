@@ -32,6 +32,15 @@ export const nextRound = (round: Round): Round => BigInt.asIntN(ROUND_BITS, roun
 /** The initial vote of a non-voter. It loses to every other vote (ELEC-1). */
 export const MINIMAL_VOTE: Vote = { leader: NO_SERVER, zxid: MINIMAL, peerEpoch: MINIMAL.epoch }
 
+/** The epoch in the abstention of an empty voter. It is negative, so that an abstention loses to every vote. */
+export const EMPTY_EPOCH: Epoch = -1
+
+/** The epoch in the abstention of a damaged voter. */
+export const DAMAGED_EPOCH: Epoch = -2
+
+/** Returns whether the sender is incomplete, and votes for no candidate (ELEC-10.1). */
+export const isAbstention = ({ peerEpoch }: Vote): boolean => peerEpoch === EMPTY_EPOCH || peerEpoch === DAMAGED_EPOCH
+
 const summaryOf = ({ peerEpoch, zxid }: Vote): Summary => ({ currentEpoch: peerEpoch, lastZxid: zxid })
 
 /** Orders votes by epoch, then zxid, then server id. The greater vote wins (ELEC-3, ZOOKEEPER-1419). */
@@ -45,5 +54,8 @@ export const Ord: OrdOf<Vote> = getSemigroup<Vote>().concat(
 
 /** Formats a vote, such as `the vote for 3 (epoch 2, last 1:7)`. */
 export const Show: ShowOf<Vote> = {
-  show: (vote) => `the vote for ${vote.leader} (${Summaries.Show.show(summaryOf(vote))})`,
+  show: (vote) =>
+    isAbstention(vote)
+      ? `the abstention of ${vote.leader}`
+      : `the vote for ${vote.leader} (${Summaries.Show.show(summaryOf(vote))})`,
 }

@@ -6,7 +6,6 @@
  */
 import type { CoreConfig } from '../core/config.js'
 import type { Effect } from '../core/effect.js'
-import { summaryOf } from '../core/election/incomplete.js'
 import type { Event } from '../core/event.js'
 import { lastZxid } from '../core/history.js'
 import type { Leader } from '../core/leader/learners.js'
@@ -202,7 +201,8 @@ const checkLeader = <T>(peer: Peer<T>, event: Received<T>): Objection<T> | undef
   const { message } = event
   if (message.type === 'LEADERINFO') {
     // A new or long-absent server may be many epochs behind, so the winning vote counts too.
-    const known = Math.max(peer.acceptedEpoch, Math.min(summaryOf(finalVote.vote).currentEpoch, RESERVED_EPOCH))
+    const { peerEpoch, zxid } = finalVote.vote
+    const known = Math.max(peer.acceptedEpoch, Math.min(peerEpoch > 0 ? peerEpoch : zxid.epoch, RESERVED_EPOCH))
     // `reachOf` is the highest promise that a leader at epoch `known` accepts. The leader offers one more than that.
     return message.epoch < 0 || message.epoch > reachOf(known) + 1
       ? refuse(event, `the offered epoch ${message.epoch} is too far from the last known epoch ${known}`)

@@ -172,7 +172,7 @@ export const LOG_EVENTS = {
   'disk.resumed': { level: 'info', means: 'The disk responds again after a stall.' },
   'initialize.unsafe': {
     level: 'warn',
-    means: 'An `initialize` file declared a damaged history complete, or an empty one although another voter has data.',
+    means: 'An `initialize` file declared a damaged history complete.',
     remedy:
       'This is expected after you accept a loss. Otherwise, check for missing writes, and remove `initialize` from deployment images and templates.',
   },

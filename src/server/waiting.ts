@@ -1,7 +1,12 @@
 /** Describes why a server is not serving yet. */
+import { max } from 'fp-ts/lib/Ord.js'
 import type { ServerId } from '../core/configuration.js'
-import { allVoters } from '../core/membership.js'
+import { allVoters, quorumSystems } from '../core/membership.js'
+import { isQuorum } from '../core/quorum.js'
 import type { Leading, Learner, Learning, Looking, Peer } from '../core/state.js'
+import type { Vote } from '../core/vote.js'
+import * as Votes from '../core/vote.js'
+import * as Zxids from '../core/zxid.js'
 
 /** The part of the core's state that `waitOf` reads. */
 export type WaitingPeer = Pick<Peer<unknown>, 'self' | 'configuration' | 'role'>
@@ -124,3 +129,61 @@ const showResponses = ({ present, missing }: Responses, noun: string): string =>
 
 const serversOf = (ids: readonly ServerId[]): string =>
   `${ids.length === 1 ? 'server' : 'servers'} ${ids.toSorted((one, other) => one - other).join(', ')}`
+
+/** An election that cannot end, because too many voters abstain (ELEC-10). */
+export interface Standstill {
+  readonly incomplete: readonly ServerId[]
+  /** The voters that take no part in the election. They may have more data than `best`. */
+  readonly absent: readonly ServerId[]
+  /** The history that will win the election. */
+  readonly best: Vote
+  /** The server to declare complete next. It has the most data of all incomplete ones, so `best` cannot be outvoted. */
+  readonly next: ServerId
+}
+
+/** Returns the standstill that this server's election is in, if any. Servers with the same votes name the same `next`. */
+export const standstillOf = (peer: WaitingPeer): Standstill | undefined => {
+  if (peer.role.kind !== 'Looking') return undefined
+  const looking = new Map([...peer.role.received].filter(([, { state }]) => state === 'LOOKING'))
+  const votes = [...looking.values()].map(({ vote }) => vote)
+  const abstentions = votes.filter(Votes.isAbstention)
+  const incomplete = abstentions.map(({ leader }) => leader)
+  const isVoting = (id: ServerId): boolean => looking.has(id) && !incomplete.includes(id)
+  if (incomplete.length === 0 || quorumSystems(peer).every((system) => isQuorum(system, isVoting))) return undefined
+  const absent = allVoters(peer).filter((id) => !looking.has(id))
+  return { incomplete, absent, best: bestOf(votes), next: bestOf(abstentions).leader }
+}
+
+/** Returns the best vote if all senders were declared complete. A declared server takes the epoch of its last zxid. */
+const bestOf = (votes: readonly Vote[]): Vote =>
+  votes
+    .map((vote) => (Votes.isAbstention(vote) ? { ...vote, peerEpoch: vote.zxid.epoch } : vote))
+    .reduce(max(Votes.Ord))
+
+/**
+ * Explains a standstill and its remedy to the operator. Returns undefined if there is none.
+ * @param command the shell command that creates this server's `initialize` file, if the reader may see its path
+ */
+export const describeStandstill = (peer: WaitingPeer, command?: string): string | undefined => {
+  const standstill = standstillOf(peer)
+  if (standstill === undefined) return undefined
+  const { incomplete, absent, best, next } = standstill
+  const last = Zxids.show(best.zxid)
+  const [data, lost] = Zxids.isAfter(best.zxid, Zxids.ZERO)
+    ? [
+        `Of the voters in this election, server ${best.leader} has the most data, up to ${last}`,
+        `any write after ${last}`,
+      ]
+    : ['No voter in this election has readable data', 'any data that the ensemble has had']
+  const condition =
+    absent.length === 0
+      ? 'restore a backup, or keep all voters running and'
+      : `start ${serversOf(absent)} with the same server lines. Only if that is permanently impossible,`
+  const act =
+    next === peer.self && command !== undefined ? `run "${command}"` : 'create the file "initialize" in its dataDir'
+  return (
+    `no quorum, because empty or damaged servers do not vote (${serversOf(incomplete)}). ${data}. ` +
+    `Remedy: ${condition} declare server ${next} complete, and no other: ${act} and restart it. That loses ${lost}. ` +
+    'See docs/troubleshooting.md#when-the-ensemble-waits'
+  )
+}

@@ -9,7 +9,7 @@ type Role = AdminView['state']['peer']['role']
 const as = (role: Role, service: AdminView['state']['service'], mode = view.metrics.mode): AdminView => ({
   ...view,
   metrics: { ...view.metrics, mode },
-  state: { ...view.state, peer: { role }, service },
+  state: { ...view.state, peer: { ...view.state.peer, role }, service },
 })
 
 const following: Role = {

@@ -1,5 +1,5 @@
 // A fixture with the admin view of a leader that has two sessions.
-import type { Member } from '../../src/core/configuration.js'
+import type { Configuration, Member } from '../../src/core/configuration.js'
 import { fromArray } from '../../src/core/sequence.js'
 import * as Sequences from '../../src/core/sequence.js'
 import type { Leading, Learner } from '../../src/core/state.js'
@@ -209,7 +209,7 @@ const withoutWatches: AdminView = {
     divergedAt: undefined,
     leaderRefusal: undefined,
     leadership,
-    peer: { role: leading },
+    peer: { self: 1, role: leading, configuration: { committed, lastSeen: committed } },
     service: { kind: 'Leader', epoch: 5 },
     watches: Watches.register(Watches.empty, 'child', '/children', 1),
   },
@@ -230,21 +230,23 @@ const withoutWatches: AdminView = {
   expiries: () => [{ store: 'ssl.keyStore', subject: 'CN=one', serial: '02', atMs: 9000 }],
   own: {
     id: 1,
-    configuration: {
-      version: zxid(0, 0),
-      members: [
-        memberOf(1, 'participant'),
-        memberOf(2, 'participant'),
-        memberOf(3, 'participant'),
-        memberOf(4, 'observer'),
-      ],
-      quorums: { kind: 'Majority', voters: [1, 2, 3] },
-    },
+    configuration: committed,
     clientAddress: { host: '127.0.0.1', port: 2181 },
     initialConfiguration: () => 'clientPort=2181\n',
   },
   configuration: [['clientPort', 2181]],
   membership: 'server.1=h:1:2:participant\nversion=0',
+}
+
+const committed: Configuration = {
+  version: zxid(0, 0),
+  members: [
+    memberOf(1, 'participant'),
+    memberOf(2, 'participant'),
+    memberOf(3, 'participant'),
+    memberOf(4, 'observer'),
+  ],
+  quorums: { kind: 'Majority', voters: [1, 2, 3] },
 }
 
 export const view = withWatches(withoutWatches, [1, '/a'], [1, '/b'], [2, '/a'])

@@ -17,9 +17,3 @@ describe.each(quorums)('%s', (name) => {
     expect(of(1, 2, 4, 5)).toBe(true)
   })
 })
-
-it('complete voters must intersect every quorum of both configurations (ELEC-10)', () => {
-  const of = (...servers: readonly number[]): boolean =>
-    premises['ELEC-10.intersects'](joint, (id) => servers.includes(id))
-  expect([of(1, 2), of(4, 5), of(1, 3, 4)]).toEqual([false, false, true])
-})

@@ -22,7 +22,7 @@ const MAX_WAIT_MS = 10_000
 /** Enough time for a server to apply all deferred transactions. */
 const SETTLE_MS = 1000
 /** Makes a server ask for a snapshot. */
-const LOST = { loss: { kind: 'Unknown' }, reports: new Map() } as const
+const LOST = { loss: { kind: 'Unknown' }, firstStartEpoch: undefined } as const
 const RECURSIVE_WATCH = { op: 'addWatch', path: '/', mode: 1 } as const
 
 const start = (): Ensemble => Ensemble.started({ participants: 3, observers: 1, limits: { applyCredit } })

@@ -8,6 +8,7 @@ import type { ServerId } from '../../../src/core/configuration.js'
 import { lastZxid } from '../../../src/core/history.js'
 import type { Looking } from '../../../src/core/state.js'
 import type { TimerName } from '../../../src/core/timer.js'
+import { isAbstention } from '../../../src/core/vote.js'
 import { isSameValue } from '../../world/equality.js'
 import type { ObservedStep } from './activity.js'
 import { hasChangedRole } from './activity.js'
@@ -22,7 +23,7 @@ export const checkVoting = (context: Context, step: ObservedStep): void => {
   checkResponse(context, step)
   checkDecision(context, step)
   if (role.kind !== 'Looking') return
-  checkBackoff(context, step)
+  checkBackoff(context, step, role)
   if (hasChangedRole(step)) checkFirstVote(context, step, role)
   else checkVoteInLaterRound(context, step, role)
   checkVoteIsSent(context, step, role)
@@ -41,9 +42,12 @@ const timeoutSet = ({ effects }: ObservedStep, name: TimerName): number | undefi
 }
 
 /** Checks that the interval for resending a vote starts at the minimum and doubles up to the maximum (ELEC-11). */
-const checkBackoff = ({ budgets: { timing }, report }: Context, step: ObservedStep): void => {
+const checkBackoff = ({ budgets: { timing }, report }: Context, step: ObservedStep, { proposal }: Looking): void => {
   const { own } = step
-  if (hasChangedRole(step)) own.resendMs = timing.minNotificationIntervalMs
+  // A server that abstains starts again at the minimum when it receives a new vote (ELEC-10.2).
+  const asksAgain =
+    isAbstention(proposal) && step.event.kind === 'Notified' && timeoutSet(step, 'election.resend') !== undefined
+  if (hasChangedRole(step) || asksAgain) own.resendMs = timing.minNotificationIntervalMs
   else if (isResend(step)) own.resendMs = Math.min(2 * own.resendMs, timing.maxNotificationIntervalMs)
   else return
   const afterMs = timeoutSet(step, 'election.resend') ?? Infinity
@@ -55,9 +59,8 @@ const checkBackoff = ({ budgets: { timing }, report }: Context, step: ObservedSt
 const checkFirstVote = ({ report }: Context, { own, before, after }: ObservedStep, { proposal }: Looking): void => {
   const { history, currentEpoch, round, incomplete } = after.peer
   const voteForItself = { leader: own.id, zxid: lastZxid(history), peerEpoch: currentEpoch }
-  // An incomplete server claims epoch 0, and may withhold its zxid (ELEC-10.1).
-  const expected = incomplete === undefined ? voteForItself : { leader: own.id, zxid: proposal.zxid, peerEpoch: 0 }
-  const hasWrongVote = isVoter(after, own.id) && !isSameValue(proposal, expected)
+  const mayAbstain = incomplete !== undefined && isAbstention(proposal) && proposal.leader === own.id
+  const hasWrongVote = isVoter(after, own.id) && !mayAbstain && !isSameValue(proposal, voteForItself)
   if (round === before.peer.round || hasWrongVote)
     report(
       'ELEC-1',
@@ -123,9 +126,7 @@ const checkDecision = ({ report, options }: Context, { own, event, before, after
     return
   }
   const isUnanimous = others.every((id) => isSameValue(next.received.get(id), next.received.get(own.id)))
-  // An incomplete server must keep waiting if the candidate may lack data that it has lost (ELEC-10).
-  if (isUnanimous && after.peer.incomplete === undefined)
-    report('ELEC-5', `server ${own.id} keeps waiting although all voters agree`)
+  if (isUnanimous) report('ELEC-5', `server ${own.id} keeps waiting although all voters agree`)
 }
 
 /** A voter must respond to a server that has missed the election result or is in an earlier round. */

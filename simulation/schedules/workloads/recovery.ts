@@ -128,7 +128,7 @@ export const lostDisks = episodes(
 
 /**
  * Runs rounds in which a majority writes, all voters crash, and up to two lose data. The voters then restart in a
- * random order, so incomplete servers must decide with few, late or outdated reports (ELEC-10).
+ * random order, so incomplete servers meet lagging candidates and outdated votes (ELEC-10).
  */
 export const damagedRounds: Workload = (options, length) => {
   const voters = votersOf(options)

@@ -6,8 +6,8 @@
  *    an operator, or may have no copy of a committed transaction.
  * 3. With reconfiguration, no voter of any proposed configuration loses data. A removed voter may hold the only
  *    evidence of a configuration (RECFG-3).
- * 4. Further voters may lose data if no loss is understated and one voter keeps its history. ELEC-10.3 must then be
- *    safe, but may wait for an operator. The command `repair` therefore restores such a disk.
+ * 4. Further voters may lose data if one voter keeps its history. The ensemble then waits for an operator, so the
+ *    command `repair` restores such a disk.
  */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { WorldOptions } from '../options.js'
@@ -30,6 +30,5 @@ export const canLoseDisk = (
 /** Applies rule 4 to a server with a complete disk. `others` are the disks of the other voters. */
 export const canLoseRestorably = (options: WorldOptions, others: readonly Disk[]): boolean =>
   !isReconfigurable(options) &&
-  !others.some((disk) => disk.isLossUnderstated()) &&
   // Without such a history, an empty server would take the ensemble for a new one.
   others.some((disk) => disk.isComplete() && disk.currentEpoch() > 0 && disk.lastZxid().counter > 0)

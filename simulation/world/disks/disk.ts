@@ -8,11 +8,10 @@
  * A `persist` write has a token, the id by which the server recognizes its completion. A `save` write is a background
  * snapshot and has none.
  */
-import type { Durable, Loss, Token } from '../../../src/core/effect.js'
+import type { Durable, Token } from '../../../src/core/effect.js'
 import type { FoundLog, LogRange } from '../../../src/core/log-range.js'
 import type { Entry } from '../../../src/core/message.js'
 import type { Epoch, Zxid } from '../../../src/core/zxid.js'
-import * as Zxids from '../../../src/core/zxid.js'
 import type { Database } from '../../../src/service/database.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import type { Contents, DiskWrite, Recovered } from './contents.js'
@@ -29,9 +28,7 @@ export type Tear = (
 
 /** Damage to the disk of a stopped server. All kinds except `Wiped` leave the epochs intact. */
 export type Damage =
-  /** The last `records` records vanish. The files hold no evidence of how far the log reached. */
-  | { readonly kind: 'Shortened'; readonly records: number }
-  /** The first of the last `records` records is corrupt. The others still show how far the log reached. */
+  /** The last `records` records are missing or unreadable. */
   | { readonly kind: 'CorruptLog'; readonly records: number }
   /** No snapshot is readable, so the log is useless too. */
   | { readonly kind: 'CorruptSnapshots' }
@@ -61,8 +58,6 @@ export interface Disk {
   readonly canRestore: () => boolean
   /** Restores the contents before the loss, but keeps any later promise. */
   readonly restore: () => void
-  /** Returns whether the disk once held records beyond the loss that recovery reports. */
-  readonly isLossUnderstated: () => boolean
   /** Returns whether the disk holds everything that the server has acknowledged. */
   readonly isComplete: () => boolean
   /** Returns the contents that count in quorums. For an incomplete disk, these are its contents before the loss. */
@@ -129,11 +124,9 @@ export const makeDisk = (
     // `kept` pending records survive the crash. `tear` can add a partly written record and simulate its recovery.
     crash: (kept, tear = (whole) => whole) => firstRecordsOf(pending.splice(0), kept, tear).forEach(complete),
     scatter: () => {
-      const [, ...survivors] = leadingEntriesOf(pending)
-      const upTo = survivors.at(-1)?.zxid
-      if (upTo === undefined) return false
+      if (leadingEntriesOf(pending).length < 2) return false
       pending.length = 0
-      replaceWith({ ...withoutLast(contents, 0), loss: boundedLoss(contents, upTo) })
+      replaceWith({ ...withoutLast(contents, 0), loss: { kind: 'Unknown' } })
       return true
     },
     dropSnapshot: () => {
@@ -144,7 +137,6 @@ export const makeDisk = (
     damage: (damage, isRestorable) => replaceWith(afterDamage(contents, damage), isRestorable),
     canRestore: () => hasBackup && contents.loss !== undefined,
     restore: () => void (contents = { ...former, acceptedEpoch: contents.acceptedEpoch }),
-    isLossUnderstated: () => contents.loss?.kind === 'Bounded' && Zxids.isBefore(contents.loss.upTo, lastZxid(former)),
     isComplete: () => contents.loss === undefined,
     vouched: () => {
       const vouched = contents.loss === undefined ? contents : former
@@ -173,21 +165,14 @@ export const makeDisk = (
 /** Returns what recovery keeps of the damaged contents, and the loss that it reports. */
 const afterDamage = (contents: Contents, damage: Damage): Contents => {
   switch (damage.kind) {
-    case 'Shortened':
-    case 'CorruptLog': {
-      const kept = withoutLast(contents, damage.records)
-      return { ...kept, loss: boundedLoss(contents, lastZxid(damage.kind === 'Shortened' ? kept : contents)) }
-    }
+    case 'CorruptLog':
+      return { ...withoutLast(contents, damage.records), loss: { kind: 'Unknown' } }
     case 'CorruptSnapshots':
       return { ...withoutLast(contents, Infinity), loss: { kind: 'Unknown' } }
     case 'Wiped':
       return { ...contentsOf(contents.noSnapshot.database, []), loss: { kind: 'Empty' } }
   }
 }
-
-/** Returns the loss of records up to `upTo`. It never claims less than an earlier loss that is still unrepaired. */
-const boundedLoss = ({ loss }: Contents, upTo: Zxid): Loss =>
-  loss === undefined || loss.kind === 'Bounded' ? { kind: 'Bounded', upTo: Zxids.max(upTo, loss?.upTo ?? upTo) } : loss
 
 const isAppend = (write: DiskWrite): boolean => write.kind === 'persist' && write.durable.kind === 'Append'
 

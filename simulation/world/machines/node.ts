@@ -246,7 +246,7 @@ export const crash = (node: MachineNode, loss?: Loss): void => {
 export const replaceDisk = (node: MachineNode, lost: number | undefined): void => {
   if (!node.host.canLoseDisk(node.id)) return
   crash(node, 'all')
-  node.disk.damage(lost === undefined ? { kind: 'Wiped' } : { kind: 'Shortened', records: lost })
+  node.disk.damage(lost === undefined ? { kind: 'Wiped' } : { kind: 'CorruptLog', records: lost })
   start(node)
 }
 

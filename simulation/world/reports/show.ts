@@ -1,4 +1,5 @@
 /** Formats packets, events and server states for the journal. */
+import { isAbstention } from '../../../src/core/vote.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Configuration, MemberRole } from '../../../src/core/configuration.js'
 import type { Durable, ServiceState } from '../../../src/core/effect.js'
@@ -133,7 +134,7 @@ export const showRole = ({ peer: { role } }: Server): string => {
     case 'Stopped':
       return 'stopped'
     case 'Looking':
-      return `looking, votes for ${role.proposal.leader}`
+      return isAbstention(role.proposal) ? 'looking, abstains' : `looking, votes for ${role.proposal.leader}`
     case 'Following':
     case 'Observing':
       return `${role.kind.toLowerCase()} ${role.leader}: ${role.phase.kind}`

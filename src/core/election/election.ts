@@ -1,8 +1,8 @@
 /**
  * Phase 0: fast leader election (ELEC-1 … ELEC-12).
  *
- * While no server is incomplete, safety does not depend on the result (ELEC-12). The election tries to pick the
- * server with the most recent history, so that discovery succeeds on the first attempt.
+ * Except in a first start, safety does not depend on the result (ELEC-12). The election tries to pick the server
+ * with the most recent history, so that discovery succeeds on the first attempt.
  */
 import { pipe } from 'fp-ts/lib/function.js'
 import type { ServerId } from '../configuration.js'
@@ -14,9 +14,10 @@ import { isEnabled } from '../known-configurations.js'
 import type { Looking, Peer, RecordedVote } from '../state.js'
 import type { Outcome } from '../step.js'
 import { andThen, become, outcome, roleFor, stay } from '../step.js'
+import type { SetTimer } from '../timer.js'
 import type { Round, Vote } from '../vote.js'
 import * as Votes from '../vote.js'
-import { canVoteFor, recordReport, voteForSelf, withoutReports } from './incomplete.js'
+import { abstentionOf, canSupport, detectFirstStart, voteForSelf } from './incomplete.js'
 import { onDecidedPeer } from './join.js'
 import { notifyOne, notifyVoters } from './notify.js'
 import { adoptConfiguration, isOutdated, shouldReplyToNonVoter, weightOfCandidate } from './reconfiguration.js'
@@ -27,8 +28,10 @@ import { endSuspicion, hasSuspicionEnded, isSuspected } from './suspects.js'
  * placeholder vote that cannot win. `waiting` holds the learners that are already connected.
  */
 export const startElection = <T>(config: CoreConfig, peer: Peer<T>, waiting: Looking['waiting']): Outcome<T> => {
+  // ELEC-10.3: only a sole voter can detect a first start without any votes.
+  const informed = detectFirstStart(config.rules, peer, new Map())
   // ELEC-1.1
-  const proposal = ownVote(peer)
+  const proposal = ownVote(config, informed)
   // ELEC-1.2
   const round = Votes.nextRound(peer.round)
   const role: Looking = {
@@ -40,13 +43,13 @@ export const startElection = <T>(config: CoreConfig, peer: Peer<T>, waiting: Loo
     finalizing: false,
     waiting,
   }
-  const state: Peer<T> = { ...withoutReports(peer), round, role }
+  const state: Peer<T> = { ...informed, round, role }
   const started = outcome(
     state,
     [
       // ELEC-1.3
       ...notifyVoters(config, state, proposal),
-      { kind: 'SetTimer', timer: 'election.resend', afterMs: role.resendAfterMs },
+      resendTimer(role.resendAfterMs),
     ],
     ['ELEC-1'],
   )
@@ -54,7 +57,13 @@ export const startElection = <T>(config: CoreConfig, peer: Peer<T>, waiting: Loo
 }
 
 /** Returns this server's initial vote (ELEC-1, ELEC-10). */
-const ownVote = <T>(peer: Peer<T>): Vote => (isVotingMember(peer, peer.self) ? voteForSelf(peer) : Votes.MINIMAL_VOTE)
+const ownVote = <T>({ rules }: CoreConfig, peer: Peer<T>): Vote => {
+  if (!isVotingMember(peer, peer.self)) return Votes.MINIMAL_VOTE
+  const vote = voteForSelf(peer)
+  return peer.incomplete === undefined || canSupport(rules, peer, vote)
+    ? vote
+    : abstentionOf(peer, peer.incomplete.loss)
+}
 
 /** Adds this server's current vote to `votes` if this server is a voter. */
 const recordOwnVote = <T>(
@@ -101,13 +110,12 @@ const onVote = <T>(config: CoreConfig, peer: Peer<T>, from: ServerId, notificati
   // Ignore a vote for a non-voter.
   if (!mayBeUnknown && !premises['ELEC-9.voters'](quorumSystems(peer), from, notification.vote.leader))
     return stay(peer, ['ELEC-9'])
-  const informed = recordReport(peer, role, from, notification)
   switch (notification.state) {
     case 'LOOKING':
-      return onLookingPeer(config, informed, role, from, notification)
+      return onLookingPeer(config, peer, role, from, notification)
     case 'FOLLOWING':
     case 'LEADING':
-      return onDecidedPeer(config, informed, role, from, notification)
+      return onDecidedPeer(config, peer, role, from, notification)
     case 'OBSERVING':
       return stay(peer)
   }
@@ -128,8 +136,11 @@ const onLookingPeer = <T>(
     return isVotingMember(peer, peer.self)
       ? outcome(peer, notifyOne(config, peer, from), ['ELEC-4'])
       : stay(peer, ['ELEC-4'])
-  // ELEC-10: a server that unexpectedly lost its data reports zxid −1. It is never voted for.
+  // ELEC-10: an Apache ZooKeeper server that unexpectedly lost its data reports zxid −1. It is never voted for.
   if (!premises['ELEC-10.trusted'](notification.vote.zxid)) return stay(peer, ['ELEC-10'])
+  // ELEC-10.2: the sender still votes for the history that this server has lost. A new round discards that vote.
+  if (notification.vote.leader === peer.self && !canSupport(config.rules, peer, notification.vote))
+    return become({ ...peer, round: notification.round }, { role: 'Looking' }, ['ELEC-10'])
   return countVote(config, peer, role, from, notification)
 }
 
@@ -145,32 +156,40 @@ const countVote = <T>(
   const { vote, round } = notification
   // ELEC-4.2: a later round restarts this server's vote and discards the votes received so far.
   const isLater = premises['ELEC-4.laterRound'](round, peer.round)
-  const inRound: Peer<T> = isLater ? { ...peer, round } : peer
-  const current = isLater ? ownVote(peer) : role.proposal
   const kept = isLater ? new Map<ServerId, RecordedVote>() : role.received
-  // ELEC-4.3, ELEC-15.2: adopt a better vote, unless its candidate recently failed to lead.
-  // An incomplete server also reconsiders the votes that it could not support before this report (ELEC-10).
-  const offered = peer.incomplete === undefined ? [vote] : [...[...kept.values()].map((each) => each.vote), vote]
-  const proposal = offered.reduce((best, each) => (shouldAdopt(config, peer, each, best) ? each : best), current)
+  const sent = [from, { vote, round, state: notification.state }] as const
+  const votes = new Map([...kept, sent])
+  // ELEC-10.3: a first start lasts until the end of the round.
+  const informed =
+    isLater || peer.incomplete?.firstStartEpoch === undefined ? detectFirstStart(config.rules, peer, votes) : peer
+  const inRound: Peer<T> = { ...informed, round: isLater ? round : peer.round }
+  const current = isLater || Votes.isAbstention(role.proposal) ? ownVote(config, inRound) : role.proposal
+  // ELEC-4.3, ELEC-15.2: adopt a better vote, unless its candidate recently failed to lead. A server that has abstained
+  // so far also reconsiders the earlier votes.
+  const offered = Votes.isAbstention(role.proposal) ? [...votes.values()].map((each) => each.vote) : [vote]
+  const proposal = offered.reduce((best, each) => (shouldAdopt(config, inRound, each, best) ? each : best), current)
   // ELEC-4.4: record this server's vote and the sender's.
-  const received = new Map([
-    ...recordOwnVote(inRound, kept, proposal, inRound.round),
-    [from, { vote, round, state: notification.state }] as const,
-  ])
+  const received = new Map([...recordOwnVote(inRound, kept, proposal, inRound.round), sent])
   // ELEC-4.5: a changed vote is broadcast, and it ends the wait before the election is finalized.
   const hasChanged = isLater || !Votes.Ord.equals(proposal, role.proposal)
-  const next: Looking = { ...role, proposal, received, finalizing: role.finalizing && !hasChanged }
   const effects = hasChanged
     ? [...(role.finalizing ? [CANCEL_FINALIZE] : []), ...notifyVoters(config, inRound, proposal)]
     : repeatVote(config, peer, role, from, notification)
-  return tryFinalize(config, outcome({ ...inRound, role: next }, effects, ['ELEC-3', 'ELEC-4']), next)
+  // ELEC-10.2: a new vote may end the election, and a server that abstains learns the result only by asking again.
+  const shouldAsk = Votes.isAbstention(proposal) && !Votes.isAbstention(vote) && isNewVote(role, from, notification)
+  const resendAfterMs = shouldAsk ? config.timing.minNotificationIntervalMs : role.resendAfterMs
+  const timers = resendAfterMs < role.resendAfterMs ? [resendTimer(resendAfterMs)] : []
+  const next: Looking = { ...role, proposal, received, resendAfterMs, finalizing: role.finalizing && !hasChanged }
+  return tryFinalize(config, outcome({ ...inRound, role: next }, [...effects, ...timers], ['ELEC-3', 'ELEC-4']), next)
 }
 
 /** Returns whether this server switches from its `current` vote to the `offered` one (ELEC-3). */
 const shouldAdopt = <T>(config: CoreConfig, peer: Peer<T>, offered: Vote, current: Vote): boolean =>
   config.rules.premises['ELEC-3.better'](offered, current, weightOfCandidate(config, peer, offered.leader)) &&
   !isSuspected(peer, offered.leader) &&
-  canVoteFor(config.rules, peer, offered)
+  !Votes.isAbstention(offered) &&
+  // ELEC-10.1: a non-voter need not abstain, because its vote never counts.
+  (canSupport(config.rules, peer, offered) || !isVotingMember(peer, peer.self))
 
 /** Sends this voter's unchanged vote again, but only to a sender that has missed it (ELEC-4). */
 const repeatVote = <T>(
@@ -186,6 +205,14 @@ const repeatVote = <T>(
 
 const CANCEL_FINALIZE = { kind: 'CancelTimer', timer: 'election.finalize' } as const
 
+const resendTimer = (afterMs: number): SetTimer => ({ kind: 'SetTimer', timer: 'election.resend', afterMs })
+
+/** Returns whether the notification differs from the sender's recorded vote. */
+const isNewVote = ({ received }: Looking, from: ServerId, { vote, round }: Notification): boolean => {
+  const before = received.get(from)
+  return before === undefined || before.round !== round || !Votes.Ord.equals(before.vote, vote)
+}
+
 /**
  * Returns whether the sender seems to have missed this server's vote (ELEC-4.6). A server discards votes that arrive
  * while it still has a leader, for example after a process pause. The next resend may be a minute away (ELEC-11), so
@@ -193,17 +220,14 @@ const CANCEL_FINALIZE = { kind: 'CancelTimer', timer: 'election.finalize' } as c
  */
 const hasMissedOwnVote = (
   { timing: { minNotificationIntervalMs } }: CoreConfig,
-  { proposal, received, resendAfterMs }: Looking,
+  role: Looking,
   from: ServerId,
-  { vote, round }: Notification,
-): boolean => {
-  const before = received.get(from)
-  const isNewVote = before === undefined || before.round !== round || !Votes.Ord.equals(before.vote, vote)
+  notification: Notification,
+): boolean =>
   // A sender with a different vote may have missed this server's. No reply is needed if the next resend is imminent.
-  return (
-    resendAfterMs > SHORT_RESEND_FACTOR * minNotificationIntervalMs && isNewVote && !Votes.Ord.equals(vote, proposal)
-  )
-}
+  role.resendAfterMs > SHORT_RESEND_FACTOR * minNotificationIntervalMs &&
+  isNewVote(role, from, notification) &&
+  !Votes.Ord.equals(notification.vote, role.proposal)
 
 /**
  * If the resend interval is at most this multiple of its minimum, the next resend is imminent. A peer that missed this
@@ -219,8 +243,7 @@ const SHORT_RESEND_FACTOR = 4
  */
 const tryFinalize = <T>(config: CoreConfig, before: Outcome<T>, role: Looking): Outcome<T> => {
   const peer = before.state
-  if (!canVoteFor(config.rules, peer, role.proposal))
-    return outcome(peer, before.effects, [...before.clauses, 'ELEC-10'])
+  if (Votes.isAbstention(role.proposal)) return outcome(peer, before.effects, [...before.clauses, 'ELEC-10'])
   const agrees = agreesWithProposal(role, peer.round)
   const voters = allVoters(peer)
   // ELEC-5.1: a unanimous vote is final unless a reconfiguration could reveal another candidate.
@@ -246,9 +269,7 @@ const agreesWithProposal =
 
 /** Ends the election when finalizeWait expires, if a quorum still agrees with this server's vote (ELEC-5.3). */
 export const onFinalize = <T>(config: CoreConfig, peer: Peer<T>, role: Looking): Outcome<T> =>
-  role.finalizing &&
-  config.rules.premises['ELEC-5.quorum'](quorumSystems(peer), agreesWithProposal(role, peer.round)) &&
-  canVoteFor(config.rules, peer, role.proposal)
+  role.finalizing && config.rules.premises['ELEC-5.quorum'](quorumSystems(peer), agreesWithProposal(role, peer.round))
     ? decide(stay(peer), role.proposal)
     : stay({ ...peer, role: { ...role, finalizing: false } })
 
@@ -267,10 +288,7 @@ export const onResend = <T>(config: CoreConfig, peer: Peer<T>, role: Looking): O
     return become(endSuspicion(peer), { role: 'Looking' }, ['ELEC-11', 'ELEC-15'])
   return outcome(
     { ...peer, role: { ...role, resendAfterMs } },
-    [
-      ...notifyVoters(config, peer, role.proposal),
-      { kind: 'SetTimer', timer: 'election.resend', afterMs: resendAfterMs },
-    ],
+    [...notifyVoters(config, peer, role.proposal), resendTimer(resendAfterMs)],
     ['ELEC-11'],
   )
 }

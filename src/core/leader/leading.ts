@@ -4,7 +4,6 @@ import { onAck } from '../broadcast.js'
 import type { CoreConfig } from '../config.js'
 import type { ServerId } from '../configuration.js'
 import { onAckEpoch, onFollowerInfo, register, tryChooseEpoch } from '../discovery.js'
-import { summaryOf, voteForSelf } from '../election/incomplete.js'
 import type { RoleEvent } from '../event.js'
 import { lastZxid } from '../history.js'
 import type { QuorumMessage } from '../message.js'
@@ -34,10 +33,7 @@ export const startLeading = <T>(
     kind: 'Leading',
     finalVote,
     // Saved before discovery changes the epoch (DISC-5, ZOOKEEPER-790).
-    summary:
-      peer.incomplete === undefined
-        ? { currentEpoch: peer.currentEpoch, lastZxid: lastZxid(peer.history) }
-        : summaryOf(voteForSelf(peer)),
+    summary: { currentEpoch: peer.currentEpoch, lastZxid: lastZxid(peer.history) },
     phase: { kind: 'CollectingEpochs' },
     learners: [],
     committedFloor: lastZxid(peer.history),

@@ -38,7 +38,8 @@ import { adminViewOf } from './admin-view.js'
 import { type CommittedRecorder, startCommittedRecorder } from './committed-recorder.js'
 import { makeEngine, type ServerEngine } from './engine.js'
 import { engineConfigOf } from './engine-config.js'
-import { describeIncomplete } from './incomplete-history.js'
+import { describeStandstill } from '../../server/waiting.js'
+import { initializeCommandOf } from '../storage/names.js'
 import { describeLoopback } from './loopback.js'
 import { isReconfigurable, membersOf } from '../../configuration/membership.js'
 import { showConfiguration, warnAboutAddresses, warnIfOutdated } from './membership.js'
@@ -387,7 +388,7 @@ class Shell {
     const server = engine.server()
     const loopback = describeLoopback(configuration, listeners.get('election'), ports.names)
     if (loopback !== undefined && server.peer.role.kind === 'Looking') return `${describeWait(server)}; ${loopback}`
-    return describeIncomplete(configuration.dataDir, server.peer) ?? describeWait(server)
+    return describeStandstill(server.peer, initializeCommandOf(configuration.dataDir)) ?? describeWait(server)
   }
 
   /** An unreachable server may still join as a follower, so it also warns at startup. */

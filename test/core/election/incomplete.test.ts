@@ -2,31 +2,20 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { DurableState } from '../../../src/core/effect.js'
-import { canSupport, requirementOf } from '../../../src/core/election/incomplete.js'
 import type { ServerState } from '../../../src/core/message.js'
-import * as Sequences from '../../../src/core/sequence.js'
 import type { Vote } from '../../../src/core/vote.js'
-import { MINIMAL_VOTE } from '../../../src/core/vote.js'
+import { DAMAGED_EPOCH, EMPTY_EPOCH, MINIMAL_VOTE } from '../../../src/core/vote.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { ensembleOf, Network } from '../support/network.js'
 import type { Setting } from '../support/server.js'
-import {
-  ackEpoch,
-  configuration,
-  diskOf,
-  enabled,
-  followerInfo,
-  leaderInfo,
-  Server,
-  vote,
-  z,
-} from '../support/server.js'
+import { configuration, diskOf, enabled, leaderInfo, Server, vote, z } from '../support/server.js'
 
 type Disk = DurableState<string>
 
 const empty: Disk = { ...diskOf(0, 0), loss: { kind: 'Empty' } }
-const unknown = (disk = diskOf(0, 0)): Disk => ({ ...disk, loss: { kind: 'Unknown' } })
-const damaged = (upTo: string, disk = diskOf(1, 1)): Disk => ({ ...disk, loss: { kind: 'Bounded', upTo: z(upTo) } })
+const damaged = (readable: string): Disk => ({ ...diskOf(1, 1), loss: { kind: 'Unknown', readable: z(readable) } })
+const asEmpty = (id: number): Vote => vote(id, '0:0', EMPTY_EPOCH)
+const asDamaged = (id: number, readable = '0:0'): Vote => vote(id, readable, DAMAGED_EPOCH)
 const untrusted = (leader: number, peerEpoch = 0): Vote => ({ leader, zxid: Zxids.UNTRUSTED, peerEpoch })
 const idsUpTo = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index + 1)
 
@@ -34,7 +23,6 @@ const idsUpTo = (count: number): readonly number[] => Array.from({ length: count
 const informed = (disk: Disk, votes: readonly Vote[], setting: Setting = {}): Server =>
   votes.reduce((server, each, index) => server.receivesVote(index + 2, each), new Server(1, { ...setting, disk }))
 
-const requirement = ({ config, peer }: Server) => peer.incomplete && requirementOf(config.rules, peer, peer.incomplete)
 const proposalOf = ({ peer: { role } }: Server): Vote | undefined =>
   role.kind === 'Looking' ? role.proposal : undefined
 
@@ -45,17 +33,17 @@ const decide = (server: Server): number | undefined => {
   return 'finalVote' in role ? role.finalVote.vote.leader : undefined
 }
 
-describe('ELEC-10.1: votes and reports', () => {
+describe('ELEC-10.1: abstentions', () => {
   it.each<[string, Disk, Vote]>([
-    ['an empty server', empty, vote(1)],
-    ['a damaged server', damaged('2:5', diskOf(2, 2, '1:1')), vote(1, '1:1')],
-    ['a damaged server without a log', damaged('1:1'), vote(1)],
-    ['a server with a log and an unknown loss', unknown(diskOf(2, 2, '1:1')), vote(1, '1:1')],
-    ['a server with no log and an unknown loss', unknown(), untrusted(1)],
-  ])('%s votes for itself with epoch 0', (_, disk, expected) => {
+    ['an empty server', { ...empty, acceptedEpoch: 3 }, asEmpty(1)],
+    ['a damaged server', damaged('2:5'), asDamaged(1, '2:5')],
+    ['a damaged server without data', { ...diskOf(0, 0), loss: { kind: 'Unknown' } }, asDamaged(1)],
+  ])('%s abstains, even if all other voters agree', (_, disk, expected) => {
     const server = new Server(1, { disk })
     expect(server.notified().map(({ notification }) => notification.vote)).toEqual([expected, expected])
     expect(server.clauses).toEqual(expect.arrayContaining(['ELEC-1', 'ELEC-10']))
+    for (const id of [2, 3]) server.receivesVote(id, vote(3, '9:9', 9), 5)
+    expect([proposalOf(server), server.peer.round, decide(server)]).toEqual([expected, 5n, undefined])
   })
 
   it('a complete server ignores a vote with zxid −1', () => {
@@ -63,128 +51,62 @@ describe('ELEC-10.1: votes and reports', () => {
     expect([proposalOf(server), server.clauses]).toEqual([vote(1), ['ELEC-10']])
   })
 
-  it('keeps only the latest report of each voter', () => {
-    const server = informed(unknown(), [vote(2), vote(3)]).receivesVote(2, vote(2, '1:1'))
-    expect(server.peer.incomplete?.reports).toEqual(
-      new Map([
-        [2, vote(2, '1:1')],
-        [3, vote(3)],
-      ]),
-    )
-  })
-
-  it.each<[string, Vote, ServerState, boolean]>([
-    ['keeps the report of a voter that has elected a complete candidate', vote(2, '1:1', 1), 'LEADING', true],
-    ['keeps the report of a voter that has elected an incomplete candidate', vote(3), 'FOLLOWING', true],
-    ['withdraws the report of an established leader', vote(2, '1:1', 2), 'LEADING', false],
-    ['withdraws the report of a voter that sends a placeholder', MINIMAL_VOTE, 'LOOKING', false],
-  ])('%s', (_, latest, state, isKept) => {
-    const votes = [vote(2, '1:1', 1), vote(3, '0:0', 1), vote(4, '0:0', 1)]
-    const server = informed(empty, votes, { ...enabled, voters: idsUpTo(5) }).receivesVote(2, latest, 1, state)
-    expect(server.peer.incomplete?.reports.get(2)).toEqual(isKept ? latest : undefined)
-  })
-
-  it('keeps a voter incomplete until it votes for itself as a complete server', () => {
-    const server = informed(unknown(), [vote(2), vote(3)]).receivesVote(2, vote(3, '1:1', 1))
-    expect(server.peer.incomplete?.reports.get(2)).toEqual(vote(2))
-    expect(server.receivesVote(2, vote(2, '1:2', 1)).peer.incomplete?.reports.get(2)).toEqual(vote(2, '1:2', 1))
-  })
-
-  it('discards the reports when it starts a new election', () => {
-    const server = informed(empty, [vote(3, '1:1', 1), vote(3, '1:1', 1)]).fires('phase.limit')
-    expect([server.role, requirement(server)]).toEqual(['Looking', { kind: 'Unreported', voters: [2, 3] }])
-  })
-})
-
-describe('ELEC-10.2: the complete voters are a quorum', () => {
-  const [lagging, recent] = [vote(3, '1:1', 1), vote(2, '1:2', 1)]
-
-  it.each([empty, unknown(), damaged('9:9')])('votes for the most recent report after the loss $loss.kind', (disk) => {
-    const server = new Server(1, { disk }).receivesVote(2, recent)
-    expect([requirement(server), proposalOf(server)?.leader]).toEqual([{ kind: 'Unreported', voters: [3] }, 1])
-    server.receivesVote(3, lagging)
-    expect([requirement(server), decide(server)]).toEqual([{ kind: 'Delegated' }, 2])
-  })
-
   it.each([
-    [2, 1],
-    [3, 2],
-    [4, 3],
-    [5, 3],
-  ])('in an ensemble of %i, needs %i complete reports', (count, needed) => {
-    const leaderAfter = (reports: number): number | undefined =>
-      decide(
-        informed(
-          empty,
-          idsUpTo(reports).map(() => recent),
-          { voters: idsUpTo(count) },
-        ),
-      )
-    expect([leaderAfter(needed - 1), leaderAfter(needed)]).toEqual([undefined, 2])
+    [1, vote(1)],
+    [9, MINIMAL_VOTE],
+  ])('server %i neither adopts nor counts an abstention', (id, own) => {
+    const server = new Server(id, { observers: [9] }).receivesVote(2, asDamaged(2, '9:9')).receivesVote(3, asEmpty(3))
+    expect([proposalOf(server), decide(server)]).toEqual([own, undefined])
   })
 
-  it('does not count zxid −1 as a complete report', () => {
-    expect(requirement(informed(empty, [recent, untrusted(3, 1)]))).toEqual({ kind: 'Unmet', best: recent })
-  })
-
-  it('needs complete reports in both configurations during a reconfiguration', () => {
-    const entries = [{ zxid: z('1:1'), transaction: 'reconfig', configuration: configuration([1, 4, 5], '1:1') }]
-    const disk = damaged('1:1', { ...diskOf(1, 1), entries: Sequences.fromArray(entries) })
-    expect(requirement(informed(disk, [recent, recent], enabled))).toEqual({ kind: 'Unreported', voters: [4, 5] })
-  })
-
-  it('does not decide if a report is withdrawn while it waits for a better vote', () => {
-    const server = informed(empty, [recent, lagging]).receivesVote(3, vote(3, '1:1', 2), 7, 'LEADING')
-    expect([proposalOf(server), decide(server)]).toEqual([recent, undefined])
-  })
-
-  it('does not vote for an incomplete candidate, or for its own lost history', () => {
-    const stale = vote(1, '1:3', 1)
-    expect(decide(informed(empty, [stale, stale]))).toBeUndefined()
-    const server = new Server(1, { disk: empty, voters: idsUpTo(5) })
-    for (const id of [2, 3, 4]) server.receivesVote(id, recent, 0)
-    expect([requirement(server), proposalOf(server.receivesVote(5, vote(5)))]).toEqual([{ kind: 'Delegated' }, vote(1)])
-  })
-
-  it('lets an incomplete observer follow the votes of a quorum', () => {
-    const server = new Server(9, { disk: unknown(), observers: [9] })
+  it('an incomplete observer follows the votes of a quorum', () => {
+    const server = new Server(9, { disk: damaged('1:1'), observers: [9] })
     expect(decide(server.receivesVote(2, vote(3)).receivesVote(3, vote(3)))).toBe(3)
   })
 })
 
-describe('ELEC-10.3: a quorum is incomplete', () => {
-  const superseding = damaged('1:1', diskOf(3, 3, '1:1'))
+describe('ELEC-10.2: while a server abstains', () => {
+  const candidate = vote(2, '1:1', 1)
 
-  it.each<[string, Disk, Vote, 'Known' | 'Unmet']>([
-    ['a damaged server accepts a history that reaches its evidence', damaged('1:2'), vote(2, '1:2', 1), 'Known'],
-    ['a damaged server accepts an incomplete history that does so', damaged('1:2'), vote(2, '1:2'), 'Known'],
-    ['a damaged server rejects a history that ends before its evidence', damaged('1:2'), vote(2, '1:1', 1), 'Unmet'],
-    ['a damaged server rejects a superseded epoch', superseding, vote(2, '2:1', 2), 'Unmet'],
-    ['a damaged server accepts its current epoch', superseding, vote(2, '1:1', 3), 'Known'],
-    ['a damaged server accepts the epoch of its last zxid', superseding, vote(2, '1:2'), 'Known'],
-    ['an empty server rejects an ensemble with a complete voter', empty, vote(2, '1:1', 1), 'Unmet'],
-    ['an empty server rejects it after a promise too', { ...empty, acceptedEpoch: 1 }, vote(2, '1:1', 1), 'Unmet'],
-    ['an empty server rejects a complete voter without transactions', empty, vote(2, '0:0', 1), 'Unmet'],
-    ['an empty server accepts that voter after a promise', { ...empty, acceptedEpoch: 1 }, vote(2, '0:0', 1), 'Known'],
-    ['an empty server accepts an ensemble without a complete voter', empty, vote(2, '1:1'), 'Known'],
-    ['no history covers an unknown loss', unknown(), vote(2, '9:9', 9), 'Unmet'],
-  ])('%s', (_, disk, best, kind) => {
-    const server = informed(disk, [best, vote(3)])
-    expect([requirement(server), decide(server)]).toEqual([{ kind, best }, kind === 'Known' ? 2 : undefined])
+  it.each<[string, Vote, number, readonly number[]]>([
+    ['a new vote restarts', vote(3, '1:2', 1), 1, [200]],
+    ['a new round restarts', candidate, 2, [200]],
+    ['a repeated vote does not restart', candidate, 1, []],
+    ['an abstention does not restart', asEmpty(2), 1, []],
+  ])('%s its backoff', (_, next, round, timeouts) => {
+    const { effects } = informed(empty, [candidate]).fires('election.resend').receivesVote(2, next, round)
+    expect(effects.flatMap((each) => (each.kind === 'SetTimer' ? each.afterMs : []))).toEqual(timeouts)
   })
 
-  it.each<[Vote, Vote, number]>([
-    [vote(2, '2:1'), vote(3, '1:5', 1), 2],
-    [vote(2, '1:5'), vote(3, '1:1', 2), 3],
-    [vote(2, '1:5', 1), vote(3, '1:5'), 2],
-  ])('ranks an incomplete history by the epoch of its last zxid (case %#)', (second, third, leader) => {
-    const server = informed(damaged('1:1'), [second, third])
-    expect([requirement(server), decide(server)]).toMatchObject([{ best: { leader } }, leader])
+  it('a vote for its lost history starts a new round', () => {
+    const server = new Server(1, { disk: empty }).receivesVote(2, vote(1, '1:3', 1), 4)
+    expect([server.peer.round, proposalOf(server), server.clauses[0]]).toEqual([5n, asEmpty(1), 'ELEC-10'])
+  })
+})
+
+describe('ELEC-10.3: the first start', () => {
+  it.each<[string, Disk, readonly Vote[], Vote]>([
+    ['votes beside empty voters', empty, [asEmpty(2), asEmpty(3)], vote(1)],
+    ['adopts a vote that arrived while it abstained', empty, [vote(2), asEmpty(3)], vote(2)],
+    ['votes for the highest epoch', empty, [vote(2, '0:0', 4), vote(3, '0:0', 1)], vote(2, '0:0', 4)],
+    ['abstains beside a silent voter', empty, [asEmpty(2)], asEmpty(1)],
+    ['abstains beside a transaction', empty, [vote(2, '0:1'), asEmpty(3)], asEmpty(1)],
+    ['abstains beside damage', empty, [asDamaged(2), asEmpty(3)], asEmpty(1)],
+    ['abstains beside zxid −1', empty, [untrusted(2), asEmpty(3)], asEmpty(1)],
+    ['abstains if it is damaged', damaged('0:0'), [vote(2), vote(3)], asDamaged(1)],
+  ])('a server %s', (_, disk, votes, expected) => {
+    expect(proposalOf(informed(disk, votes))).toEqual(expected)
   })
 
-  it('supports a recent history of another voter, but not one that is attributed to itself', () => {
-    const { config, peer } = informed(damaged('1:1'), [vote(2, '1:2', 1), vote(3)])
-    expect([1, 2].map((leader) => canSupport(config.rules, peer, vote(leader, '1:2', 1)))).toEqual([false, true])
+  it('a sole voter leads if it is empty, but not if it is damaged', () => {
+    expect([empty, damaged('0:0')].map((disk) => decide(new Server(1, { disk, voters: [1] })))).toEqual([1, undefined])
+  })
+
+  it('lasts until the end of the round', () => {
+    const server = informed(empty, [vote(2), vote(3)]).receivesVote(2, vote(2, '1:1', 1))
+    expect(proposalOf(server)).toEqual(vote(2, '1:1', 1))
+    expect(proposalOf(server.receivesVote(2, vote(2), 2))).toEqual(asEmpty(1))
+    expect(proposalOf(informed(empty, [vote(3), vote(3)]).fires('phase.limit'))).toEqual(asEmpty(1))
   })
 
   const looking = (each: Vote) => [each, 'LOOKING'] as const
@@ -205,7 +127,6 @@ describe('ELEC-10.3: a quorum is incomplete', () => {
     ],
     ['does not resume its former leadership', fromAll(vote(1, '0:0', 1), 'FOLLOWING'), undefined],
     ['ignores votes for its lost data', fromAll(vote(1, '0:0', 1), 'LOOKING'), undefined],
-    ['leads if all voters have elected its present history', fromAll(vote(1), 'FOLLOWING'), 1],
   ])('in an ensemble of five, an empty server %s', (_, notifications, leader) => {
     const server = new Server(1, { disk: empty, voters: idsUpTo(5) })
     for (const [index, [each, state]] of notifications.entries()) server.receivesVote(index + 2, each, 1, state)
@@ -242,51 +163,22 @@ describe('ELEC-10 with a newer configuration', () => {
 })
 
 describe('ELEC-10.4: ACKEPOCH', () => {
-  const disk = damaged('1:2', diskOf(1, 1, '1:1'))
-  const promise = (server: Server) => server.connects(3, 'leader').receives(3, 'leader', leaderInfo(2)).syncs().effects
-
-  it('reports epoch 0 and the verified zxid to a leader that it supports', () => {
-    const server = informed(disk, [vote(2), vote(3, '1:2', 1)]).receivesVote(2, vote(3, '1:2', 1))
-    expect(promise(server)).toMatchObject([{ message: ackEpoch(0, '1:1') }])
+  it.each<[string, Disk, readonly Vote[], Zxids.Zxid]>([
+    ['counts in a first start', empty, [vote(2), vote(3, '0:0', 1)], Zxids.ZERO],
+    [
+      'does not count if another voter has reported a higher epoch',
+      empty,
+      [vote(2, '0:0', 5), vote(3)],
+      Zxids.UNTRUSTED,
+    ],
+    ['does not count outside a first start', empty, [], Zxids.UNTRUSTED],
+    ['does not count after damage', damaged('1:2'), [vote(2), vote(3)], Zxids.UNTRUSTED],
+  ])('%s', (_, disk, votes, lastZxid) => {
+    const voted = vote(3, '0:0', 1)
+    const server = informed(disk, votes).receivesVote(2, voted, 4, 'FOLLOWING').receivesVote(3, voted, 4, 'LEADING')
+    const { effects } = server.connects(3, 'leader').receives(3, 'leader', leaderInfo(2)).syncs()
+    expect(effects).toMatchObject([{ message: { type: 'ACKEPOCH', currentEpoch: 0, lastZxid } }])
   })
-
-  it('reports zxid −1 to a leader that it has elected together with a complete quorum', () => {
-    const server = informed(disk, [vote(3, '1:2', 1), vote(3, '1:2', 1)])
-    expect(promise(server)).toMatchObject([{ message: { type: 'ACKEPOCH', lastZxid: Zxids.UNTRUSTED } }])
-  })
-
-  it('reports zxid −1 to a leader that other voters have elected', () => {
-    const voted = vote(3, '1:2', 2)
-    const server = new Server(1, { disk }).receivesVote(2, voted, 4, 'FOLLOWING').receivesVote(3, voted, 4, 'LEADING')
-    expect(promise(server)).toMatchObject([{ message: { type: 'ACKEPOCH', lastZxid: Zxids.UNTRUSTED } }])
-  })
-
-  /** Returns server 1 after it has won with `voted` and received the ACKEPOCH of server 2. */
-  const discovering = (own: Disk, voted: Vote, reported: ReturnType<typeof ackEpoch>): Server =>
-    informed(own, [voted, voted])
-      .connects(2, 'learner')
-      .receives(2, 'learner', followerInfo(0))
-      .syncs()
-      .receives(2, 'learner', reported)
-
-  it.each([
-    [ackEpoch(1, '1:1'), 'StoringCurrentEpoch'],
-    [ackEpoch(2, '1:1'), 'Looking'],
-  ])('an incomplete leader claims only the epoch of its last zxid (case %#)', (reported, phase) => {
-    const leader = discovering(damaged('1:1', diskOf(3, 3, '1:1')), vote(1, '1:1'), reported)
-    expect([leader.phase, leader.peer.incomplete === undefined]).toEqual([phase, phase !== 'Looking'])
-  })
-
-  it.each([
-    [vote(1, '1:2', 1), ackEpoch(0, '0:0'), 'Looking'],
-    [vote(1, '1:2', 1), ackEpoch(1, '1:1'), 'StoringCurrentEpoch'],
-    [vote(1, '1:1', 1), ackEpoch(0, '0:0'), 'StoringCurrentEpoch'],
-  ])(
-    'a leader counts an incomplete follower only if it has the elected history (case %#)',
-    (voted, reported, phase) => {
-      expect(discovering(diskOf(1, 1, '1:1'), voted, reported).phase).toBe(phase)
-    },
-  )
 })
 
 /** Starts one real core per disk. The refinement check is off, because it starts from empty disks. */
@@ -336,7 +228,7 @@ describe('ELEC-10 in an ensemble', () => {
 
   it('keeps the only copy of a transaction while a minority is empty, however late its votes arrive', () => {
     fc.assert(
-      fc.property(fc.constantFrom(2, 3, 4, 5, 7), fc.nat(), orders, (count, shift, order) => {
+      fc.property(fc.constantFrom(3, 5, 7), fc.nat(), orders, (count, shift, order) => {
         // A quorum has acknowledged 1:1, and all of its members but one are wiped.
         const diskAt = (place: number): Disk =>
           place === 0 ? diskOf(1, 1, '1:1') : place <= count / 2 ? empty : diskOf(1, 1)
@@ -357,46 +249,37 @@ describe('ELEC-10 in an ensemble', () => {
     )
   })
 
-  /** Two damaged servers, of which the first has the longer log, and an intact server that lags behind both. */
-  const besideLagging = (upTo: string): Network =>
-    ensembleWith([
-      damaged(upTo, diskOf(1, 1, '1:1', '1:2', '1:3')),
-      damaged(upTo, diskOf(1, 1, '1:1', '1:2')),
-      diskOf(1, 1, '1:1'),
-    ])
-
-  it('waits if two damaged servers have evidence beyond every history', () => {
-    expect(rolesIn(besideLagging('1:4').elect())).toEqual(['Looking', 'Looking', 'Looking'])
+  it('waits if two of three voters are damaged', () => {
+    const network = ensembleWith([damaged('1:1'), damaged('1:1'), diskOf(1, 1, '1:1')])
+    expect(rolesIn(network.elect())).toEqual(['Looking', 'Looking', 'Looking'])
   })
 
-  it('elects the longest verified history if it reaches the evidence, and repairs the other servers', () => {
+  it('elects the data among complete voters that have never adopted an epoch', () => {
     fc.assert(
-      fc.property(orders, (order) => {
-        const network = electInOrder(besideLagging('1:3'), order).submit(1, 'new').settle()
-        for (const id of idsUpTo(3))
-          expect([writesAt(network, id), network.node(id).disk.loss]).toEqual([['1:1', '1:2', '1:3', 'new'], undefined])
+      fc.property(fc.constantFrom(empty, damaged('9:9')), orders, (third, order) => {
+        const network = electInOrder(ensembleWith([diskOf(0, 0, '0:1'), diskOf(0, 0), third]), order)
+        for (const id of idsUpTo(3)) expect(writesAt(network, id)).toEqual(['0:1'])
       }),
       runs,
     )
   })
 
-  it('elects a damaged server if all other voters are empty', () => {
-    const network = ensembleWith([damaged('1:1', diskOf(1, 1, '1:1')), empty, empty]).elect()
-    expect([network.leader(), network.deliveredBy(3)]).toEqual([1, ['1:1']])
-  })
-
-  it('keeps a transaction that the candidate loses in a crash after its vote', () => {
-    const network = ensembleWith([diskOf(1, 1), diskOf(2, 2), diskOf(1, 1)]).elect()
-    // Servers 1 and 2 commit the transaction. Server 3 has it only in memory.
-    network.autoSync = false
-    network.submit(2, 'a').settle()
-    for (const id of [1, 2]) network.sync(id)
-    expect(network.settle().deliveredBy(2)).toEqual(['a'])
-    network.crash(1).crash(2).settle().node(1).disk = empty
-    network.start(1, 2)
-    while (network.node(1).peer.role.kind === 'Looking') network.fire(3, 'election.resend').deliver(() => 0)
-    // Server 1 has elected server 3, which now restarts without the transaction.
-    network.crash(3).partition(2, 3).start(3).autoSync = true
-    expect(writesAt(electInOrder(network.elect().heal(), []), 3)).toEqual(['a'])
+  it('completes a first start after any servers crash at any point', () => {
+    const crashes = fc.array(fc.tuple(orders, fc.subarray([1, 2, 3, 4, 5])), { minLength: 1, maxLength: 3 })
+    fc.assert(
+      fc.property(fc.integer({ min: 1, max: 5 }), crashes, fc.nat(5), (count, rounds, voting) => {
+        // The first servers vote at once, as empty Apache ZooKeeper servers do.
+        const network = ensembleWith(idsUpTo(count).map((id) => (id < voting ? diskOf(0, 0) : empty)))
+        for (const [order, victims] of rounds) {
+          for (const choice of order) {
+            network.deliver((channels) => choice % channels)
+            network.sync(1 + (choice % count), 1)
+          }
+          for (const id of victims) if (id <= count) network.crash(id).start(id)
+        }
+        expect(electInOrder(network, []).isServing()).toBe(true)
+      }),
+      runs,
+    )
   })
 })

@@ -34,21 +34,12 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   'a candidate is not a voter': (rules) => new Server(1, { rules, observers: [9] }).receivesVote(2, vote(9)).clauses,
   'a candidate has an unexpectedly empty data directory': (rules) =>
     new Server(1, { rules }).receivesVote(2, { ...vote(2), zxid: UNTRUSTED }).clauses,
-  'a damaged server has the reports of two complete voters': (rules) =>
-    damaged(rules, '1:2')
-      .receivesVote(2, vote(2, '1:1', 1))
-      .receivesVote(3, vote(3, '1:2', 1)).clauses,
-  'the only other voter of an empty server is complete': (rules) =>
-    new Server(1, { rules, voters: [1, 2], disk: { loss: { kind: 'Empty' } } }).receivesVote(2, vote(2, '1:1', 1))
-      .clauses,
-  'an incomplete history covers the loss of a damaged server': (rules) =>
-    damaged(rules, '1:2')
-      .receivesVote(2, vote(2, '1:1', 1))
-      .receivesVote(3, vote(3, '1:2')).clauses,
-  'no history covers the loss of a damaged server': (rules) =>
-    damaged(rules, '1:3')
-      .receivesVote(2, vote(2, '1:1', 1))
-      .receivesVote(3, vote(3, '1:2')).clauses,
+  'one voter has adopted an epoch in an interrupted first start': (rules) =>
+    new Server(1, { rules, disk: { loss: { kind: 'Empty' } } })
+      .receivesVote(2, vote(2, '0:0', 1))
+      .receivesVote(3, vote(3)).clauses,
+  'an empty server meets a voter that has data': (rules) =>
+    new Server(1, { rules, disk: { loss: { kind: 'Empty' } } }).receivesVote(2, vote(2, '1:1', 1)).clauses,
   'a voter that has lost data passes the fence': (rules) =>
     established({ rules })
       .connects(1, 'learner')
@@ -127,10 +118,6 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   },
   'the stored currentEpoch exceeds acceptedEpoch': (rules) => new Server(1, { rules, disk: diskOf(1, 2) }).clauses,
 }
-
-/** Returns server 1 after it has lost its log of epoch 1, with evidence that the log reached `upTo`. */
-const damaged = (rules: Rules, upTo: string): Server =>
-  new Server(1, { rules, disk: { ...diskOf(1, 1), loss: { kind: 'Bounded', upTo: z(upTo) } } })
 
 /**
  * Makes a leader search its on-disk log for a learner that is behind its snapshot, and returns the applied clauses.

@@ -7,7 +7,7 @@ import type { CoreProgram } from '../../../simulation/bugs/fault.js'
 import { patchCore } from '../../../simulation/bugs/fault.js'
 import type { CoreConfig } from '../../../src/core/config.js'
 import type { Event } from '../../../src/core/event.js'
-import { committedZxid, lastZxid } from '../../../src/core/history.js'
+import { lastZxid } from '../../../src/core/history.js'
 import type { Peer, Step } from '../../../src/core/peer.js'
 import { initial, step, trimWindow } from '../../../src/core/peer.js'
 import { premises, rules } from '../../../src/core/rules.js'
@@ -54,7 +54,6 @@ const directCalls = <T>(config: CoreConfig, peer: Peer<T>): readonly Call[] => {
     call('trimWindow', (state: Peer<T>, maxWeight: number) => trimWindow(state, () => 1, maxWeight), peer, 1),
     call('halt', halt, peer, 'reason', ['DISC-2']),
     call('show', show, lastZxid(history)),
-    call('ELEC-10.reaches', premises['ELEC-10.reaches'], committedZxid(history), lastZxid(history)),
     call('SYNC-6.lineage', premises['SYNC-6.lineage'], history, [acceptedEpoch], currentEpoch),
   ]
 }

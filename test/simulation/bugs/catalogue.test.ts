@@ -164,9 +164,7 @@ const detections: Readonly<Record<FaultName, Detection>> = {
   // --- recovery
   'server recovers acceptedEpoch as currentEpoch': explored('ACKEPOCH', { servers: 2, restarts: 1 }),
   'server refuses a history newer than currentEpoch': museum('ZK-2354'),
-  'incomplete server supports any candidate': fuzzed('PRIMARY-INTEGRITY', 'lostDisks', 4, INVARIANTS_ONLY),
-  'incomplete server does not wait for enough reports': fuzzed('PRIMARY-INTEGRITY', 'lostDisks', 8, INVARIANTS_ONLY),
-  'incomplete server ignores the extent of its loss': fuzzed('PRIMARY-INTEGRITY', 'damagedRounds', 2, INVARIANTS_ONLY),
+  'incomplete server votes': fuzzed('PRIMARY-INTEGRITY', 'lostDisks', 4, INVARIANTS_ONLY),
   'leader synchronizes a wiped voter at once': fuzzed('sendSnap', 'lostDisks', 1),
   'fence accepts an old commit': fuzzed('sendSnap', 'lostDisks', 1),
   'incomplete server never becomes complete': fuzzed('LIVE-1', 'lostDisks', 2, INVARIANTS_ONLY),

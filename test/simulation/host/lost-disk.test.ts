@@ -4,7 +4,6 @@
  * @module-tag gate
  */
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { HOME } from '../../../simulation/host/installation.js'
 import { exitCode } from '../../../src/configuration/limits.js'
 import { ElectionPort } from '../../../src/shell/network/election-port.js'
 import { alarmsIn, INITIALIZE, namesOf, type Scenario, type Script, simulate } from './scenario.js'
@@ -21,6 +20,12 @@ const withData = (settings: string, script: Script) =>
 
 const removeFiles = (zab: Scenario, id: number, pattern: RegExp) =>
   zab.setData(id, new Map([...zab.dataOf(id)].filter(([name]) => !pattern.test(name))))
+
+const declareComplete = async (zab: Scenario, id: number): Promise<void> => {
+  await zab.stop(id)
+  zab.initialize(id)
+  zab.start(id)
+}
 
 it('commits empty transactions only for a wiped voter of an idle ensemble, also beside a stopped voter', () =>
   simulate({ voters: 5, observers: 1 }, async (zab) => {
@@ -52,21 +57,28 @@ describe('two of three servers that have lost their data', () => {
       for (const id of [2, 3]) {
         await zab.wipe(id)
         zab.start(id)
-        await zab.logs(id, 'disk.empty', HOME)
+        await zab.logs(id, 'storage.recovered', 'empty')
         zab.kill(id)
         zab.start(id)
       }
-      for (const id of [2, 3]) await zab.logs(id, 'quorum.awaited', 1, INITIALIZE)
+      for (const id of [2, 3]) await zab.logs(id, 'quorum.awaited', 1, 'initialize')
       expect(await zab.modesOf(2, 3)).toEqual([undefined, undefined])
     }))
 
-  it('wait for the third server if their epoch files have survived', () =>
+  it('wait beside the intact server until the operator declares the server that all of them name', () =>
     withData('', async (zab) => {
       await removeFiles(zab, 2, /^log\./)
       await removeFiles(zab, 3, /^(?:log|snapshot)\./)
-      zab.start(2, 3)
-      for (const id of [2, 3]) await zab.logs(id, 'quorum.awaited', 1, INITIALIZE)
+      zab.start(1, 2, 3)
+      await zab.logs(3, 'quorum.missing', INITIALIZE, '1:3')
+      for (const id of [1, 2]) await zab.logs(id, 'quorum.missing', 'initialize', '1:3')
+      const statuses = new Set(await Promise.all([1, 2, 3].map((id) => zab.send(id, 'srvr'))))
+      expect([...statuses]).toEqual([expect.stringContaining('initialize')])
+      // Server 2 joins at once, although its resends have backed off.
+      const declaredAtMs = zab.loop.nowMs
+      await declareComplete(zab, 3)
       await zab.serve(1, 2, 3)
+      expect(zab.loop.nowMs - declaredAtMs).toBeLessThan(3000)
       // A single damaged server rejoins the running ensemble.
       await zab.stop(3)
       await removeFiles(zab, 3, /^(?:log|snapshot)\./)
@@ -87,7 +99,6 @@ describe('two of three servers that have lost their data', () => {
       zab.start(3)
       await zab.logs(3, 'history.differs')
       expect(zab.find(3, 'history.dropped')).toEqual([])
-      await zab.logs(1, 'initialize.unsafe', 3)
     }))
 
   it('make the intact server keep its files aside if they are reinitialized and have a longer history', () =>
@@ -113,7 +124,7 @@ describe('two of three servers that have lost their data', () => {
       // No leader may be elected, because one intact server cannot determine which writes a quorum acknowledged.
       await zab.wipe(1, 2)
       zab.start(1, 2, 3)
-      for (const id of [1, 2]) await zab.logs(id, 'disk.empty', HOME)
+      for (const id of [1, 2]) await zab.logs(id, 'storage.recovered', 'not-created')
       await zab.logs(3, 'quorum.awaited')
       await zab.stop(1, 2, 3)
       expect([1, 2, 3].flatMap((id) => zab.find(id, 'election.leads'))).toEqual([])
@@ -121,6 +132,7 @@ describe('two of three servers that have lost their data', () => {
 
       // The operator copies the data from server 3 to server 2. Server 1 then receives it from the leader.
       await zab.setData(2, zab.dataOf(3))
+      zab.initialize(2)
       expect(await zab.read(1, 2, 3)).toEqual({ x: 'kept' })
       // Server 1 now has a history, so it restarts without a warning.
       await zab.stop(1, 2, 3)
@@ -133,7 +145,7 @@ it('starts with only a majority of new servers once the operator adds the "initi
   simulate({}, async (zab) => {
     for (const id of [2, 3]) {
       zab.start(id)
-      await zab.logs(id, 'disk.empty')
+      await zab.logs(id, 'storage.recovered', 'empty')
       zab.kill(id)
       zab.initialize(id)
       zab.start(id)
@@ -176,14 +188,20 @@ it('never overwrites the history of an ensemble with standalone data, even if th
     await zab.logs(1, 'membership.refused', 'changed-voters')
     expect(await zab.exitCodeOf(1)).toBe(exitCode.fatal)
     expect(await zab.read(2, 3)).toEqual({ x: 'kept' })
+
+    // To keep the standalone history instead, the operator copies it to the other servers, and declares it.
+    await zab.stop(2, 3)
+    for (const id of [2, 3]) await zab.setData(id, zab.dataOf(1))
+    zab.initialize(1, 2, 3)
+    expect(await zab.read(1, 2, 3)).toEqual({ a: 'alone', b: 'alone', c: 'alone' })
   }))
 
 // As in a StatefulSet, the new, empty servers start first, and then the old ones restart.
 it.each([
-  { from: 1, to: 5, settings: 'standaloneEnabled=true reconfigEnabled=true', event: 'quorum.awaited' },
-  { from: 1, to: 3, settings: 'standaloneEnabled=false reconfigEnabled=true', event: 'election.follows' },
-  { from: 3, to: 7, settings: 'standaloneEnabled=false reconfigEnabled=false', event: 'quorum.awaited' },
-] as const)('keeps the data when scaling from $from to $to servers', ({ event, from, to, settings }) =>
+  { from: 1, to: 5, settings: 'standaloneEnabled=true reconfigEnabled=true', event: 'quorum.awaited', named: [5, 4] },
+  { from: 1, to: 3, settings: 'standaloneEnabled=false reconfigEnabled=true', event: 'election.follows', named: [] },
+  { from: 3, to: 7, settings: 'standaloneEnabled=false reconfigEnabled=false', event: 'quorum.awaited', named: [7] },
+] as const)('keeps the data when scaling from $from to $to servers', ({ event, from, named, to, settings }) =>
   simulate({ voters: to, settings }, async (zab) => {
     const all = zab.ensemble.membership.voters
     const [old, added] = [all.slice(0, from), all.slice(from)]
@@ -198,12 +216,17 @@ it.each([
       zab.start(id)
     }
     if (event === 'quorum.awaited') {
-      // Without reconfiguration, the old servers refuse the change, and the new ones never serve.
+      // Without reconfiguration, the old servers refuse the change until the operator declares it.
       for (const id of old) await zab.logs(id, 'membership.refused', 'changed-voters')
       await zab.loop.sleep(10_000)
       expect(await zab.modesOf(...added)).toEqual(added.map(() => undefined))
-      for (const id of old) zab.configure(id, old)
+      zab.initialize(...old)
+      zab.start(...old)
     }
-    expect(await zab.read(...(event === 'quorum.awaited' ? old : all))).toEqual({ orders: 'paid' })
+    for (const id of named) {
+      await zab.logs(id, 'quorum.missing', INITIALIZE, '1:3')
+      await declareComplete(zab, id)
+    }
+    expect(await zab.read(...all)).toEqual({ orders: 'paid' })
   }),
 )

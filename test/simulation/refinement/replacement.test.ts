@@ -123,11 +123,11 @@ describe('a safe disk replacement', () => {
 describe('an incomplete server that supports a leader', () => {
   it('continues the check on the abstract system, after a recovery and with its erased log', () => {
     const counted: string[] = []
-    const holds = { fresh: true, completeQuorum: true }
-    const { 'ELEC-10.fresh': isFresh, 'ELEC-10.completeQuorum': isCompleteQuorum } = rules.premises
+    const holds = { fresh: true, firstStart: false }
+    const { 'ELEC-10.fresh': isFresh } = rules.premises
     const changed = withPremises({
       'ELEC-10.fresh': (...args) => holds.fresh && isFresh(...args),
-      'ELEC-10.completeQuorum': (...args) => holds.completeQuorum && isCompleteQuorum(...args),
+      'ELEC-10.firstStart': () => holds.firstStart,
     })
     const world = ensemble({ rules: changed }, counted)
     const [follower, server] = [followerOf(world), leaderOf(world)]
@@ -136,7 +136,7 @@ describe('an incomplete server that supports a leader', () => {
     holds.fresh = false
     expect(violationOf(world, wipe(follower), wait(REQUEST_MS))).toBeUndefined()
     expect([countOf(counted, 'loseDisk'), countOf(counted, 'recover')]).toEqual([2, 1])
-    holds.completeQuorum = false
+    holds.firstStart = true
     const restart: readonly Command[] = [{ kind: 'crash', server }, { kind: 'restart', server }, wait(RECOVERY_MS)]
     expect(violationOf(world, ...restart, write, wait(REQUEST_MS))).toBeUndefined()
     expect(serving(world, 'Follower')).toContain(follower)
@@ -146,8 +146,8 @@ describe('an incomplete server that supports a leader', () => {
 
   it('ends the check without a violation if a voter loses an acknowledged entry that never commits', () => {
     const counted: string[] = []
-    // The changed premise lets the promise of an incomplete server count, as it does if a second server is new.
-    const world = ensemble({ rules: withPremises({ 'ELEC-10.completeQuorum': () => false }) }, counted)
+    // The changed premise lets the promise of an incomplete server count, as it does in a first start.
+    const world = ensemble({ rules: withPremises({ 'ELEC-10.firstStart': () => true }) }, counted)
     const commands: readonly Command[] = [
       // Only server 2 stores the write. Leader 3 never syncs it.
       ...[{ kind: 'move', client: 0, server: 3 } as const, wait(REQUEST_MS)],

@@ -109,10 +109,9 @@ describe('disk', () => {
   })
 
   it.each<readonly [Damage, string, Loss]>([
-    [{ kind: 'Shortened', records: 1 }, '1:2  epoch 4', { kind: 'Bounded', upTo: zxid(1, 2) }],
-    [{ kind: 'Shortened', records: 2 }, '0:0 1:1 epoch 4', { kind: 'Bounded', upTo: zxid(1, 1) }],
-    [{ kind: 'CorruptLog', records: 2 }, '0:0 1:1 epoch 4', { kind: 'Bounded', upTo: zxid(1, 3) }],
-    [{ kind: 'CorruptLog', records: 9 }, '0:0  epoch 4', { kind: 'Bounded', upTo: zxid(1, 3) }],
+    [{ kind: 'CorruptLog', records: 1 }, '1:2  epoch 4', { kind: 'Unknown' }],
+    [{ kind: 'CorruptLog', records: 2 }, '0:0 1:1 epoch 4', { kind: 'Unknown' }],
+    [{ kind: 'CorruptLog', records: 9 }, '0:0  epoch 4', { kind: 'Unknown' }],
     [{ kind: 'CorruptSnapshots' }, '0:0  epoch 4', { kind: 'Unknown' }],
     [{ kind: 'Wiped' }, '0:0  epoch 0', { kind: 'Empty' }],
   ])('keeps a prefix after %j, and reports the loss until it stores a currentEpoch', (damage, kept, loss) => {

@@ -128,12 +128,12 @@ describe('a leader that still counts a lost acknowledgement', () => {
 
   const counting: Rules = {
     ...rules,
-    premises: { ...rules.premises, 'ELEC-10.completeQuorum': () => false, 'ELEC-10.allReported': () => true },
+    premises: { ...rules.premises, 'ELEC-10.firstStart': () => true },
   }
 
   it.each([
     ['keeps the write, because only complete servers count in discovery', rules, undefined],
-    ['loses the write if the incomplete server counts after a quorum has reported', counting, 'PRIMARY-INTEGRITY'],
+    ['loses the write if the incomplete server votes', counting, 'PRIMARY-INTEGRITY'],
   ])('%s', (_, changed, clause) => {
     const world: WorldOptions = { seed: 5, voters: 5, observers: 0, clients: 1, rules: changed }
     expect(runSchedule(world, commands).violation?.clause).toBe(clause)

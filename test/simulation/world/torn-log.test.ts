@@ -76,7 +76,7 @@ describe('disk corruption', () => {
     disk.write(append(3, 3))
     disk.write(append(4, 4))
     expect([disk.isComplete(), disk.scatter()]).toEqual([true, true])
-    expect(disk.recover().durable.loss).toEqual({ kind: 'Bounded', upTo: entry(1, 4).zxid })
+    expect(disk.recover().durable.loss).toEqual({ kind: 'Unknown' })
   })
 
   it('in a snapshot is recoverable only if an older snapshot exists', () => {

@@ -122,7 +122,7 @@ export const interpretStatus = (response: Either<string, string>): ServerResult 
     }
   const mode = /^Mode: ([a-z-]+)$/m.exec(response.right)?.[1]
   // A server that is not ready may add a `Reason:` line. Only bounded, printable ASCII is passed on.
-  const reason = /^Reason(: [ -~]{1,500})$/m.exec(response.right)?.[1] ?? ''
+  const reason = /^Reason(: [ -~]{1,1000})$/m.exec(response.right)?.[1] ?? ''
   if (mode === undefined)
     return response.right.startsWith(NOT_SERVING)
       ? { exitCode: EXIT.violated, text: `alive but not serving${reason}` }

@@ -278,9 +278,7 @@ theorem startLeading_good {waiting} (base : Base env .idle (fields p) h.disk h.u
   | Step.forEach _ _ ?first =>
     have collecting : (top first).kind = "CollectingEpochs" := by path
     have summary : Summarizes (top first).summary h.disk := by
-      have epoch : ((History.lastZxid (p.get "history")).get "epoch").int = _ := congrArg Zxid.epoch ends
-      have untrusted : (Core.Zxid.UNTRUSTED.get "epoch").int = -1 := congrArg Zxid.epoch of_untrusted
-      path [Summarizes, ends, epoch, untrusted, show (p.get "currentEpoch").int = _ from base.current]
+      path [Summarizes, ends, show (p.get "currentEpoch").int = _ from base.current]
     have leader : Leader env .idle {} first h c := ⟨(show fields first = fields p by path) ▸ base, by path, closed,
       .collecting collecting summary, (show records first = [] by path) ▸ ⟨.nil, nofun⟩⟩
     refine (Good.forEach (fun rest q h c => Leader env .idle {} q h c ∧ (top q).kind = "CollectingEpochs" ∧
