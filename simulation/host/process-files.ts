@@ -156,14 +156,18 @@ export class ProcessFiles implements Files {
   private async perform<A>(act: () => Promise<A>, typicalMs = OPERATION_MS): Promise<A> {
     const { device, loop } = this
     const delayMs = loop.latency(typicalMs)
-    if (delayMs > USUAL_FACTOR * device.hardware.syncMs) device.noteSlowDisk(delayMs)
-    device.diskBusyUntilMs = Math.max(device.diskBusyUntilMs, loop.nowMs + delayMs)
+    // A pause of the process can separate the two parts of the delay, so each is recorded when it begins.
+    const wait = (ms: number): Promise<void> => {
+      if (delayMs > USUAL_FACTOR * device.hardware.syncMs) device.noteSlowDisk(ms)
+      device.diskBusyUntilMs = Math.max(device.diskBusyUntilMs, loop.nowMs + ms)
+      return loop.sleep(ms)
+    }
     const resultMs = loop.random.below(8) === 0 ? 0.9 * delayMs : 0
-    await loop.sleep(delayMs - resultMs)
+    await wait(delayMs - resultMs)
     return act().finally(() => {
       for (const each of device.onOperation) each()
       if (this.process.isDead) return new Promise(() => undefined)
-      return resultMs > 0 ? loop.sleep(resultMs) : undefined
+      return resultMs > 0 ? wait(resultMs) : undefined
     })
   }
 
