@@ -21,7 +21,7 @@ export interface Recovered extends Pick<VerifiedHistory, 'applied' | 'appliedByt
   readonly durable: DurableState<Transaction>
   /** The state at `durable.base`. The later records in `durable.entries` have not been applied. */
   readonly database: Database
-  /** The content of the superblock after recovery. */
+  /** The content of the superblock after recovery. A damaged server may not have written it yet. */
   readonly superblock: Superblock
   /** The zxid of the loaded snapshot. The log has no gaps after it. */
   readonly snapshotZxid: Zxid
@@ -84,7 +84,9 @@ const PLANS: Readonly<Record<Outcome, (facts: Facts) => Plan>> = {
     const standing = facts.superblock.content.standing === 'Suspect' ? 'Suspect' : 'Damaged'
     const superblock = { ...superblockOf(facts), ...withPromise(facts.epochs, facts.namedEpoch), standing } as const
     const loss = { kind: 'Unknown', readable: facts.isSuspect ? Zxids.ZERO : facts.history.last } as const
-    return { history: historyAt(NO_SNAPSHOT), loss, superblock, writes: record(facts, superblock) }
+    // Apache ZooKeeper's files stay importable until the server promises an epoch, in case only zoo.cfg is wrong.
+    const writes = facts.superblock.state === 'missing' ? [] : record(facts, superblock)
+    return { history: historyAt(NO_SNAPSHOT), loss, superblock, writes }
   },
 
   Accepted: (facts) => {

@@ -144,8 +144,8 @@ export class Storage {
     const { forceSync = true, preAllocSizeKiB, purgeIntervalMs, snapRetainCount } = options
     this.end = last(recovered.durable.entries)?.zxid ?? recovered.durable.base
     this.base = recovered.durable.base
-    this.superblock = new SuperblockWriter(directories, recovered.superblock, true)
     this.hasDamagedFiles = isDamaged(recovered.superblock)
+    this.superblock = new SuperblockWriter(directories, recovered.superblock, !this.hasDamagedFiles)
     this.needsSnapshot = recovered.needsSnapshot
     this.writer = makeLogWriter(fileSystem, { directory, preAllocBytes: preAllocSizeKiB * 1024, forceSync }, statistics)
     this.snapshotter = new Snapshotter(directories, statistics, this.superblock, (task) => this.enqueue(task))

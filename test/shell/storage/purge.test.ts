@@ -141,6 +141,6 @@ describe('the purge schedule', () => {
     disk.refuse('remove', 'snapshot.0', 'EPERM')
     const lines: LoggedLine[] = []
     await open(disk, { purgeIntervalMs: HOUR_MS, log: (...line) => void lines.push(line) })
-    expect(lines.map(([, , event]) => event)).toEqual(['purge.failed'])
+    expect(lines.map(([, , event]) => event)).toEqual(['storage.recovered', 'purge.failed'])
   })
 })

@@ -35,7 +35,7 @@ const adopt = async (opened: Opened, epoch: number): Promise<void> => {
 const makeDiskWithLogs = async (): Promise<SimulatedDisk> => {
   const disk = makeDisk()
   for (const epoch of [1, 2]) {
-    const each = await open(disk)
+    const each = await open(disk, { listed: listing() })
     await adopt(each, epoch)
     await each.append(entries(epoch, 1, 3, 1000))
     each.storage.noteCommitted(Zxids.zxid(epoch, 1))
@@ -84,7 +84,7 @@ const wipe: Damage = (disk) => Promise.all(disk.paths().map((path) => disk.remov
 
 /** Starts and stops storage. Returns the case, and the last readable zxid. */
 const start = async (disk: SimulatedDisk, options: Partial<StorageOptions> = {}) => {
-  const { names, storage } = await open(disk, options)
+  const { names, storage } = await open(disk, { listed: listing(), ...options })
   await storage.close()
   const { base, loss } = storage.recovered.durable
   const readable = loss?.kind === 'Unknown' ? loss.readable : undefined
@@ -149,9 +149,9 @@ describe('the table of cases', () => {
     ['declared-data', 'a missing log', [remove(NEWER), declare], named, '1:3', 'intact'],
     ['declared-data', 'a copy', [peer, declare], named, '2:3', 'intact'],
     ['empty', 'no files', [wipe], named, '0:0', 'empty'],
-    ['not-created', 'no files', [wipe], { autocreate: false }, '0:0', 'damaged'],
+    ['not-created', 'no files', [wipe], { autocreate: false }, '0:0', 'not-created'],
     ['interrupted-join', 'a history', [record({ standing: 'Empty' })], {}, '2:3', 'interrupted-join'],
-    ['not-imported', 'an id', [asApache], named, '2:3', 'damaged'],
+    ['not-imported', 'an id', [asApache], named, '2:3', 'not-imported'],
     ['other-server', 'a copy with other voters', [peer, ranWith(2, 4, 5)], {}, '2:3', 'damaged'],
     ['damaged', 'no superblock', [remove('superblock')], {}, '2:3', 'damaged'],
   ]
@@ -166,7 +166,7 @@ describe('the table of cases', () => {
     const disk = await damagedBy(...damages)
     const files = () => disk.paths().map((path) => [path, disk.read(path).join()])
     const before = files()
-    expect(await errorOf(open(disk, options))).toMatchObject({ kind: 'Refused', label })
+    expect(await errorOf(start(disk, options))).toMatchObject({ kind: 'Refused', label })
     expect(files()).toEqual(before)
   })
 
@@ -247,7 +247,7 @@ describe('damage', () => {
   test.each([true, false])('never follows from a power cut, with forceSync=%s', { tags: 'gate' }, async (forceSync) => {
     const before = await makeDiskWithLogs()
     const run = async (disk: SimulatedDisk): Promise<void> => {
-      const { append, storage } = await open(disk, { forceSync })
+      const { append, storage } = await open(disk, { forceSync, listed: listing() })
       for (const first of [4, 14, 24]) {
         await append(entries(2, first, first + 9, 200 + first))
         const last = Zxids.zxid(2, first + 7)

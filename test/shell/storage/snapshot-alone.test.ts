@@ -52,7 +52,9 @@ describe('recovery from a snapshot without a log', () => {
       disk.put(`${DIRECTORY}/${name}`, new TextEncoder().encode('0'))
     const lines: LoggedLine[] = []
     const each = await open(disk, { log: (...line) => void lines.push(line) })
-    expect(lines).toEqual([['warn', messageWith('acceptedEpoch', 0, 7), 'storage.damaged']])
+    expect(lines.filter(([level]) => level !== 'info')).toEqual([
+      ['warn', messageWith('acceptedEpoch', 0, 7), 'storage.damaged'],
+    ])
     await each.storage.close()
   })
 })

@@ -93,6 +93,11 @@ describe('a fresh directory', () => {
   })
 })
 
+/** Leaves only the kinds of files that a standalone Apache ZooKeeper server writes. */
+const removeEpochs = (): void => {
+  for (const name of ['superblock', 'acceptedEpoch', 'currentEpoch']) fs.rmSync(path.join(version2(), name))
+}
+
 describe('the transaction log', () => {
   test('recovers appended records and starts a new file after a restart', async () => {
     const first = await open()
@@ -136,6 +141,7 @@ describe('the transaction log', () => {
     await close(first)
     const snapshot = encodeSnapshotFile(itemsOf(Databases.empty), { zxid: Zxids.zxid(1, 4), digest: 7n }, undefined)
     fs.writeFileSync(path.join(version2(), 'snapshot.100000002'), Buffer.concat([...snapshot]))
+    removeEpochs()
     const { entries: found } = (await open()).storage.recovered.durable
     expect(toArray(found).map(({ zxid, transaction }) => [zxid.counter, transaction.digest])).toEqual([
       [3, undefined],
@@ -360,6 +366,7 @@ describe('openStorage', () => {
     await first.append(entries(1, 1, 2))
     await close(first)
     fs.rmSync(path.join(version2(), 'snapshot.0'))
+    removeEpochs()
     expect(await damageFound()).toContainEqual(messageWith('snapshot.trust.empty'))
     // snapshot.trust.empty accepts a complete log, but not a log whose first records are missing.
     const whole = await open({ trustsEmpty: true })
@@ -473,7 +480,7 @@ describe.each(['3.9.6', '3.8.0'])('directories written by Apache ZooKeeper %s', 
     const { durable, database } = each.storage.recovered
     expect(durable.base).toEqual(newest)
     expect(Databases.nodeCount(database)).toBeGreaterThan(4)
-    expect(lines).toEqual([])
+    expect(lines.map(([, , event]) => event)).toEqual(['storage.recovered'])
   })
 
   test("replays a standalone server's whole log if only the first snapshot remains", async () => {

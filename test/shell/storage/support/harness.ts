@@ -82,7 +82,7 @@ export const listing = (ids: readonly ServerId[] = [1, 2, 3], changes: Partial<L
 })
 
 export const defaultOptions: StorageOptions = {
-  listed: listing(),
+  listed: undefined,
   dataDir: '/data',
   dataLogDir: '/data',
   preAllocSizeKiB: 8,
