@@ -89,6 +89,9 @@ export class Client {
   }
 }
 
+/** The flag of a node that ends with its session. */
+export const EPHEMERAL = 1
+
 /** Returns a request that creates a node which every client may change. */
 export const create = (path: string, data = new Uint8Array(0), flags = 0): CreateOperation => ({
   op: 'create',

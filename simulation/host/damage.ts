@@ -5,7 +5,6 @@
 import { basename, dirname } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import type { ServerId } from '../../src/core/configuration.js'
-import { votersOf } from '../../src/core/quorum.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { removeDurably, withFile } from '../../src/shell/storage/file-operations.js'
@@ -43,14 +42,11 @@ export const excuseForServer = (ensemble: Ensemble, { id }: Server): Excuse | un
 }
 
 /** Returns the reason why the promise does not cover a new directory for this server, if there is one. */
-export const excuseForReplacement = (ensemble: Ensemble, server: Server, peer?: Server): Excuse | undefined => {
+export const excuseForReplacement = (server: Server, peer?: Server): Excuse | undefined => {
   if (server.lostConfiguration.size > 0) return 'changedConfiguration'
   const copy = peer && superblockOf(peer.machine.disk)
   // The peer may still have a copy of this server's data.
-  if (copy?.identity.server === server.id) return 'rolledBack'
-  if (copy?.configuration === undefined || ensemble.schedule.hasDynamicFile !== true) return undefined
-  const copied = votersOf(copy.configuration.quorums).length
-  return ensemble.memberships().some(({ voters }) => voters.length < copied) ? 'outdatedCopy' : undefined
+  return copy?.identity.server === server.id ? 'rolledBack' : undefined
 }
 
 /** Damage to the bytes of a file from `start` up to `end`. */

@@ -3,8 +3,8 @@ import type { ServerId } from '../../src/core/configuration.js'
 import type { Links } from '../world/network/links.js'
 import { makeLinks, MAX_DELAY_MS } from '../world/network/links.js'
 import { type EventLoop, USUAL_FACTOR } from './event-loop.js'
-import type { Membership } from './installation.js'
-import { hostNameOf, install, membersOf, PORTS } from './installation.js'
+import type { Installation, Membership } from './installation.js'
+import { hostNameOf, install, membersOf, PORTS, zooCfgOf } from './installation.js'
 import { type Link, usualDelayMs } from './link.js'
 import { type Hardware, Machine } from './machine.js'
 import type { Node, SimulatedNetwork } from './network.js'
@@ -25,8 +25,10 @@ export class Ensemble {
   readonly packetMs: number
   /** The checkers that watch the servers from inside. Add them before the first server starts. */
   readonly hooks: HostHooks[] = []
-  /** The voters whose removal the operator has requested so far. */
-  readonly removedVoters = new Set<ServerId>()
+  /** True without reconfiguration. */
+  readonly isStatic: boolean
+  /** The `ensembleId` in zoo.cfg. */
+  id: string | undefined
   membership: Membership
   /** The last membership with which all members have served, followed by those that have taken effect since. */
   recentMemberships: readonly Membership[]
@@ -49,6 +51,8 @@ export class Ensemble {
       limits: schedule.limits,
     })
     this.loop = network.loop
+    this.isStatic = zooCfgOf(schedule)['reconfigEnabled'] !== 'true'
+    this.id = schedule.lacksId ? undefined : domain
     this.links = makeLinks(this.loop.random)
     const relocations = schedule.commands.filter((command) => command.kind === 'relocate')
     const distanceMs = Math.max(0, ...relocations.map(({ ms, bytesPerSecond }) => usualDelayMs(ms, bytesPerSecond)))
@@ -74,9 +78,33 @@ export class Ensemble {
     return this.requested === undefined ? [this.membership] : [this.membership, this.requested]
   }
 
-  /** Writes a server's configuration, with the current members. */
-  install({ id, machine }: Server): Promise<void> {
-    return install(machine, this.schedule, { id, domain: this.domain, membership: this.membership })
+  /** Returns the servers that the operator may start. Only reconfiguration lets a non-member follow. */
+  deployed(): readonly Server[] {
+    return this.isStatic ? this.members() : this.servers
+  }
+
+  /** Records that a membership has taken effect. */
+  adopt(membership: Membership): void {
+    this.membership = membership
+    this.recentMemberships = [...this.recentMemberships, membership]
+    this.requested = undefined
+  }
+
+  /** Returns the current host names, in the order of the ids. */
+  hosts(): readonly string[] {
+    return this.servers.map(({ machine }) => machine.node.name)
+  }
+
+  /** Writes a server's configuration, by default with the current members. */
+  install({ id, machine }: Server, edits: Partial<Installation> = {}): Promise<void> {
+    const { domain, membership, schedule } = this
+    return install(machine, { ...schedule, id, ensembleId: this.id, domain, hosts: this.hosts(), membership, ...edits })
+  }
+
+  /** Ends the checks inside the servers, which assume that no committed write is given up. Stop all servers first. */
+  endInsideChecks(): void {
+    this.hooks.length = 0
+    for (const { machine } of this.servers) machine.onChange = () => undefined
   }
 
   /** Returns the links from and to a server, or by default those between all servers. */

@@ -41,10 +41,6 @@ export const excuses = {
     page: 'docs/data-directory.md',
     sentence: 'That is a disk that was rolled back, for example to a virtual machine snapshot.',
   },
-  outdatedCopy: {
-    page: 'docs/data-directory.md',
-    sentence: "A server with a `dynamicConfigFile` gets a peer's directory from before the removal of voters.",
-  },
   changedConfiguration: {
     page: 'docs/data-directory.md',
     sentence:
@@ -107,19 +103,9 @@ export const excuses = {
     page: 'spec/clauses/state-machine.md',
     sentence: 'A replica that computes a different digest has diverged',
   },
-  // This is a known bug. Only a schedule with the fault `tornSectors` reports it.
-  tornBatch: {
-    page: 'spec/clauses/recovery.md',
-    sentence: 'an invalid record counts as damage (RECV-15) if it is complete, or if valid records follow it.',
-  },
   foreignData: {
     page: 'docs/monitoring.md',
     sentence: 'This server and a peer have the data of different ensembles, so they ignore each other.',
-  },
-  // This is a known bug, which the copies of a disk have found.
-  forgottenVoters: {
-    page: 'docs/data-directory.md',
-    sentence: 'It takes that file for an unsafe edit, and refuses to start.',
   },
   loneVoter: {
     page: 'spec/clauses/invariants.md',
@@ -171,11 +157,6 @@ export const excuses = {
   leaderWithoutQuorum: {
     page: 'docs/operate.md',
     sentence: 'A returning server cannot join such a leader, and waits until it has stepped down.',
-  },
-  foreignCandidate: {
-    page: 'docs/data-directory.md',
-    sentence:
-      'If they were voting for that server when it got data without an id, their election can stall until you restart them.',
   },
   unknownLeader: {
     page: 'spec/clauses/invariants.md',

@@ -12,6 +12,8 @@ import type { HostSchedule } from './schedule.js'
 /** The server's dataDir. */
 export const HOME = '/zab'
 export const ZOO_CFG = '/etc/zab/zoo.cfg'
+/** The operator creates this file to declare a server's data complete. */
+export const INITIALIZE = `${HOME}/initialize`
 export const PORTS = { client: 2181, quorum: 2888, election: 3888 } as const
 
 /** The superuser's credential, and its digest. */
@@ -34,15 +36,19 @@ export const isListed = (membership: Membership, configuration: Configuration | 
 /** Returns the host name of a server. `domain` distinguishes ensembles. */
 export const hostNameOf = (id: ServerId, domain: string): string => `zab${id}.${domain}`
 
-/** Returns the `server.N=…` lines of a membership, in the order of the ids. */
-export const serverLinesOf = (membership: Membership, domain: string): readonly string[] =>
+/** Returns the `server.N=…` lines of a membership, in the order of the ids. `hosts` overrides the usual names. */
+export const serverLinesOf = (
+  membership: Membership,
+  domain: string,
+  hosts: readonly string[] = [],
+): readonly string[] =>
   membersOf(membership)
     .toSorted((one, other) => one - other)
     .map((id) => {
       const member: Member = {
         id,
         role: membership.voters.includes(id) ? 'participant' : 'observer',
-        host: hostNameOf(id, domain),
+        host: hosts[id - 1] ?? hostNameOf(id, domain),
         quorumPort: PORTS.quorum,
         electionPort: PORTS.election,
         clientAddress: { host: '0.0.0.0', port: PORTS.client },
@@ -66,20 +72,26 @@ export const zooCfgOf = ({ settings }: Pick<HostSchedule, 'settings'>): Readonly
   return Object.fromEntries([...Object.entries(base), ...overrides].map(([key, value]) => [key, String(value)]))
 }
 
+/** The content of a server's configuration files. */
+export interface Installation extends Pick<HostSchedule, 'settings' | 'hasDynamicFile'> {
+  readonly id: ServerId
+  readonly ensembleId: string | undefined
+  readonly domain: string
+  readonly hosts: readonly string[]
+  readonly membership: Membership
+}
+
 /** Creates a server's configuration and its empty dataDir. A joining server lists the members and itself. */
-export const install = async (
-  { disk }: Machine,
-  schedule: HostSchedule,
-  { id, domain, membership }: { readonly id: ServerId; readonly domain: string; readonly membership: Membership },
-): Promise<void> => {
+export const install = async ({ disk }: Machine, installation: Installation): Promise<void> => {
+  const { domain, ensembleId, hasDynamicFile, hosts, id, membership } = installation
   const listed = membersOf(membership).includes(id) ? membership : { ...membership, voters: [...membership.voters, id] }
-  const lines = `${serverLinesOf(listed, domain).join('\n')}\n`
-  const ids = { serverId: id, ...(schedule.lacksId !== true && { ensembleId: domain }) }
-  const values = renderProperties(Object.entries({ ...ids, ...zooCfgOf(schedule) }))
+  const lines = `${serverLinesOf(listed, domain, hosts).join('\n')}\n`
+  const ids = { serverId: id, ...(ensembleId !== undefined && { ensembleId }) }
+  const values = renderProperties(Object.entries({ ...ids, ...zooCfgOf(installation) }))
   const dynamicFile = `${ZOO_CFG}.dynamic`
   const files = {
-    ...(schedule.hasDynamicFile && { [dynamicFile]: lines }),
-    [ZOO_CFG]: values + (schedule.hasDynamicFile ? `dynamicConfigFile=${dynamicFile}\n` : lines),
+    ...(hasDynamicFile && { [dynamicFile]: lines }),
+    [ZOO_CFG]: values + (hasDynamicFile ? `dynamicConfigFile=${dynamicFile}\n` : lines),
   }
   for (const directory of [HOME, dirname(ZOO_CFG)]) await disk.makeDirectory(directory)
   for (const [path, text] of Object.entries(files)) disk.put(path, new TextEncoder().encode(text))

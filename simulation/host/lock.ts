@@ -7,13 +7,11 @@ import type { Zxid } from '../../src/core/zxid.js'
 import { isAfter } from '../../src/core/zxid.js'
 import { errorCode } from '../../src/service/error.js'
 import type { Network } from '../../src/shell/host.js'
-import { Client, create } from './clients.js'
+import { Client, create, EPHEMERAL } from './clients.js'
 import type { Ensemble } from './ensemble.js'
 import { PORTS, zooCfgOf } from './installation.js'
 import type { Node } from './network.js'
 import type { Server } from './server.js'
-
-const EPHEMERAL = 1
 
 interface Lock {
   readonly name: string

@@ -30,7 +30,7 @@ export class Node {
   private readonly links = new Map<Node, Link>()
 
   constructor(
-    readonly name: string,
+    public name: string,
     public ip: string,
   ) {}
 

@@ -95,13 +95,10 @@ const excuseForMembers = (ensemble: Ensemble, wanted: Membership): Excuse | unde
 export const reconfigure = async (ensemble: Ensemble, network: Network, wanted: Membership): Promise<void> => {
   const { loop, log, schedule } = ensemble
   ensemble.requested = wanted
-  for (const id of ensemble.membership.voters) if (!wanted.voters.includes(id)) ensemble.removedVoters.add(id)
   for (const server of ensemble.select(membersOf(wanted))) if (!ensemble.members().includes(server)) server.start()
   while (!(await tryToReconfigure(ensemble, network, wanted))) await loop.sleep(500)
   log.note('helpful', `the voters are now ${wanted.voters.join(', ')}`)
-  ensemble.membership = wanted
-  ensemble.recentMemberships = [...ensemble.recentMemberships, wanted]
-  ensemble.requested = undefined
+  ensemble.adopt(wanted)
   // A member updates its own dynamic file.
   for (const server of ensemble.servers)
     if (schedule.hasDynamicFile !== true || !ensemble.members().includes(server)) await ensemble.install(server)
@@ -109,7 +106,7 @@ export const reconfigure = async (ensemble: Ensemble, network: Network, wanted: 
 
 /** Returns true if the ensemble has the membership. The request is conditional, so a delayed one has no effect. */
 const tryToReconfigure = async (ensemble: Ensemble, network: Network, wanted: Membership): Promise<boolean> => {
-  const lines = serverLinesOf(wanted, ensemble.domain)
+  const lines = serverLinesOf(wanted, ensemble.domain, ensemble.hosts())
   const client = new Client(network, { servers: ensemble.members(), sessionTimeoutMs: 10_000 })
   void client.request({ op: 'auth', scheme: 'digest', auth: new TextEncoder().encode(ADMIN) })
   const body = (await client.request({ op: 'getData', path: CONFIGURATION_PATH, watch: false }))?.body

@@ -54,6 +54,18 @@ const WEIGHTS: Partial<Readonly<Record<LogEvent, Weight>>> = {
 /** The part of a `RunLog` to which the servers and the checkers write. */
 export type Recorder = Pick<RunLog, 'excuse' | 'hasLogged' | 'note' | 'noteLine' | 'reach' | 'report'>
 
+const ignore = (): void => undefined
+
+/** The recorder of another ensemble on the same network. */
+export const SILENT: Recorder = {
+  excuse: () => true,
+  hasLogged: () => false,
+  note: ignore,
+  noteLine: ignore,
+  reach: ignore,
+  report: ignore,
+}
+
 /** Reports a violation, unless it has an excuse. */
 export const reportUnless = (log: Recorder, excuse: Excuse | undefined, clause: string, what: string): void => {
   if (excuse === undefined) log.report(clause, what)

@@ -24,9 +24,9 @@ import { awaitJoin, canReconfigure, intervene, reconfigure, stop } from './opera
 import { checkProgress } from './progress/progress.js'
 import { excuseForSilence, findWrongFiles, recoveryLimitMs, serversThatMustServe } from './promises.js'
 import { Roaming } from './roaming.js'
-import type { Recorder } from './run-log.js'
-import { reportUnless, RunLog } from './run-log.js'
-import type { HostCommand, HostSchedule } from './schedule.js'
+import { reportUnless, RunLog, SILENT } from './run-log.js'
+import { isApplicable, RUNBOOKS } from './runbooks.js'
+import type { HostCommand, HostSchedule, Operation } from './schedule.js'
 import { showHostCommand, showServers } from './schedule.js'
 import type { HostPatch, Server } from './server.js'
 import { connectIdly, flood } from './silent-connections.js'
@@ -128,7 +128,9 @@ class Runner {
     await this.bootstrap()
     if (ensemble.schedule.hasLocks === true) competeForLocks(ensemble, this.network)
     for (const command of ensemble.schedule.commands) await this.perform(command)
-    await this.finish()
+    await this.settle()
+    await this.roaming.check()
+    await this.checkDisks()
   }
 
   /** Installs and starts the members, because the first start needs all voters. */
@@ -153,13 +155,14 @@ class Runner {
       this.record(command, await this.damage(command))
       return
     }
+    if (command.kind === 'operate') return this.operate(command)
     const isRefused = command.kind === 'setMembers' && !canReconfigure(ensemble, command)
     this.record(command, isRefused ? undefined : showHostCommand(command))
     switch (command.kind) {
       case 'advance':
         return ensemble.loop.sleep(command.ms)
       case 'start':
-        for (const server of ensemble.select(command.group)) server.start()
+        for (const server of ensemble.deployed()) if (command.group.includes(server.id)) server.start()
         return
       case 'stop':
         return stop(ensemble, command)
@@ -204,6 +207,21 @@ class Runner {
     }
   }
 
+  /** Ends the faults, and follows a runbook if it applies. Every member must serve afterwards. */
+  private async operate(command: Operation): Promise<void> {
+    const { ensemble, network, workload } = this
+    // A replay needs this command even if a violation precedes the runbook.
+    this.record(command, undefined)
+    await this.settle()
+    const [server] = ensemble.select([command.server])
+    const isDamaged = ensemble.members().some((each) => each.isDamaged)
+    if (server === undefined || isDamaged || !isApplicable(ensemble, command)) return
+    this.descriptions.pop()
+    this.record(command, showHostCommand(command))
+    await RUNBOOKS[command.runbook]({ ...command, ensemble, network, server, workload })
+    await this.read(ensemble.members())
+  }
+
   /** Damages a server, unless that exceeds the promise. Returns a description of the effect, if there is any. */
   private async damage(
     command: Extract<HostCommand, { readonly kind: 'damage' | 'replaceData' }>,
@@ -214,7 +232,7 @@ class Runner {
     if (command.kind === 'replaceData') {
       const [peer] = ensemble.select(command.peer === undefined ? [] : [command.peer])
       if (command.peer !== undefined && (peer === undefined || peer === server)) return undefined
-      if (this.isExcused(excuseForReplacement(ensemble, server, peer))) return undefined
+      if (this.isExcused(excuseForReplacement(server, peer))) return undefined
       const foreign = command.foreignEpoch === undefined ? undefined : await this.runOtherEnsemble(command.foreignEpoch)
       server.stop('kill')
       server.hasForeignData = foreign !== undefined || peer?.hasForeignData === true
@@ -252,19 +270,10 @@ class Runner {
   /** Runs an ensemble of two servers until it reaches an epoch, and returns the machine of its first server. */
   private async runOtherEnsemble(epoch: number): Promise<Machine | undefined> {
     const { network, schedule } = this.ensemble
-    const ignore = (): void => undefined
-    const silent: Recorder = {
-      excuse: () => true,
-      hasLogged: () => false,
-      note: ignore,
-      noteLine: ignore,
-      reach: ignore,
-      report: ignore,
-    }
     const other = new Ensemble(
       network,
       { ...schedule, voters: 2, observers: 0, joiners: 0 },
-      silent,
+      SILENT,
       `other${this.descriptions.length}`,
     )
     const workload = new Workload(other, this.network)
@@ -302,15 +311,15 @@ class Runner {
     return results.includes(true)
   }
 
-  /** Ends the faults, starts all members, and checks that they serve and purge. */
-  private async finish(): Promise<void> {
+  /** Ends the faults, starts all members, and checks that they serve. */
+  private async settle(): Promise<void> {
     const { ensemble, workload } = this
     const { log, loop } = ensemble
     log.note('essential', 'all faults end, and all servers start')
     inject(ensemble, { kind: 'heal' })
     for (const server of ensemble.servers) {
       inject(ensemble, { kind: 'repair', server: server.id })
-      server.start()
+      if (ensemble.deployed().includes(server)) server.start()
     }
     if (ensemble.servers.some(({ needsOperator }) => needsOperator)) await this.read([])
     for (const server of ensemble.servers) await intervene(ensemble, server)
@@ -318,8 +327,6 @@ class Runner {
       log.report('NO-RECOVERY', 'all servers run, but the reconfiguration does not succeed')
     await loop.waitFor(() => workload.writers === 0, Infinity)
     await this.read(ensemble.members())
-    await this.roaming.check()
-    await this.checkDisks()
   }
 
   /** Waits until each member has only the files that it needs. */

@@ -6,7 +6,7 @@ import { oneOf, optional, record, taggedUnion, textUpTo, wholeNumber } from '../
 import type { Command } from '../world/command.js'
 import { showCommand } from '../world/command.js'
 import type { AnyFault } from '../world/faults.js'
-import { faultOf } from '../world/faults.js'
+import { faultOf, hostFaultGroups } from '../world/faults.js'
 import { MAX_NUMBER, serverFaultFields } from '../world/scenario/command-codec.js'
 import { type SmallLimits, smallLimits } from './small-limits.js'
 
@@ -51,6 +51,7 @@ type SharedCommand = Extract<Command, { readonly kind: 'advance' | keyof typeof 
 
 export type HostCommand =
   | SharedCommand
+  | Operation
   /** Starts those servers of the group that are not running. A service manager restarts a server that fails. */
   | { readonly kind: 'start'; readonly group: readonly ServerId[] }
   /** Stops servers, by default with SIGTERM. They stop together, after `operations` more of their disk operations. */
@@ -105,6 +106,16 @@ export type HostCommand =
       readonly peer?: ServerId
     }
 
+/** An operator ends all faults, and follows a runbook. runbooks.ts describes each one, and its slip. */
+export interface Operation {
+  readonly kind: 'operate'
+  readonly runbook: (typeof hostFaultGroups.runbooks)[number]
+  readonly server: ServerId
+  readonly hasSlip?: true
+  /** The servers that the runbook starts lose their power after this many disk operations, and start again. */
+  readonly operations?: number
+}
+
 /** A join advances by the disk operations after recovery, and by the bytes that arrive on a quorum connection. */
 export type JoinUnit = 'disk operation' | 'byte'
 
@@ -156,6 +167,8 @@ export const faultsOf = (command: HostCommand): readonly AnyFault[] => {
         command.how === 'powerCut' ? 'crash' : (command.how ?? 'shutdown'),
         ...when(command.operations, 'crashAtEffect'),
       ]
+    case 'operate':
+      return [command.runbook, ...when(command.operations, 'crash')]
     case 'roam':
       return ['drop']
     case 'slowDns':
@@ -216,6 +229,11 @@ export const showHostCommand = (command: HostCommand): string => {
     case 'write': {
       const { count, bytes, isBackground } = command
       return `write ${pluralize(count, 'node')} of ${pluralize(bytes, 'byte')}${isBackground ? ' in the background' : ''}`
+    }
+    case 'operate': {
+      const { hasSlip, operations, runbook } = command
+      const cuts = operations === undefined ? '' : `, with power cuts after ${pluralize(operations, 'disk operation')}`
+      return `follow the runbook ${runbook} for server ${command.server}${hasSlip ? ', with its slip' : ''}${cuts}`
     }
     case 'roam':
       return `a client reconnects during ${pluralize(command.count, 'write')}`
@@ -312,6 +330,7 @@ export const hostCommand = taggedUnion<HostCommand, 'kind'>('a command', 'kind',
   isolateLeader: { count: wholeNumber(1, 200) },
   awaitJoin: { server, count: wholeNumber(1, MAX_NUMBER), unit: oneOf('disk operation', 'byte') },
   failFile: { server, part: textUpTo(100) },
+  operate: { runbook: oneOf(...hostFaultGroups.runbooks), server, hasSlip: flag, operations: positive },
   diverge: { server },
   flood: { server },
   advance: { ms: number },

@@ -12,11 +12,10 @@ import type { OpenMode } from '../../src/shell/host/file-system.js'
 import { AssertionFailure } from '../../src/shell/runtime/assert.js'
 import type { RunningServer } from '../../src/shell/server/running-server.js'
 import { startServer } from '../../src/shell/server/running-server.js'
-import { SUPERBLOCK } from '../../src/shell/storage/names.js'
 import { diverging } from './divergence.js'
 import type { EventLoop } from './event-loop.js'
 import type { Excuse } from './excuses.js'
-import { isDataFile, ZOO_CFG } from './installation.js'
+import { INITIALIZE, isDataFile, ZOO_CFG } from './installation.js'
 import type { Machine } from './machine.js'
 import type { HostHooks } from './observe.js'
 import { observed } from './observe.js'
@@ -35,9 +34,6 @@ const ALARMS: readonly LogEvent[] = [
 /** After these events, a server takes no further step. */
 const FAILURES: readonly LogEvent[] = ['storage.failed', 'server.fails', 'data.suspect']
 
-/** A part of the message with which a server refuses a zoo.cfg that lacks several of its voters. */
-export const LOST_VOTERS = 'last ran with the voters'
-
 const UNEXPLAINED = 'and no fault explains that'
 
 const isHistory = (path: string): boolean => isDataFile(path) && /^(?:log|snapshot)\./.test(basename(path))
@@ -51,13 +47,12 @@ interface Surroundings {
   readonly log: Recorder
   readonly hooks: readonly HostHooks[]
   readonly servers: readonly Server[]
-  readonly removedVoters: ReadonlySet<ServerId>
 }
 
 export class Server {
   /** True from `start` until the operator stops the server, even while it waits for a restart. */
   isEnabled = false
-  /** The former content of the damaged configuration files, by path. */
+  /** The former content of the files that the operator must put back, by path. */
   readonly lostConfiguration = new Map<string, Uint8Array>()
   hasForeignData = false
   hasServed = false
@@ -77,14 +72,12 @@ export class Server {
   confirmDivergence: (() => boolean) | undefined
   /** True from such a change until the server has restarted. */
   hasDiverged = false
-  /** True from the loss of the superblock until the server serves again. */
-  hasLostSuperblock = false
+  /** True from the creation of the `initialize` file until the server serves. */
+  isDeclared = false
   /** The data for the admin commands of the running server. */
   view: RunningServer['view'] | undefined
   /** True from the arrival of foreign data until the server serves again. Until then, peers may report it. */
   private wasForeign = false
-  /** True from a power cut that may have torn sectors until the server serves again. */
-  private mayBeTorn = false
   /** The logs and snapshots that existed when one of them was damaged. Together, they may still have a gap. */
   private damagedHistory: readonly string[] = []
   /** The first error of storage that the current process has logged as fatal. */
@@ -125,16 +118,17 @@ export class Server {
     )
   }
 
-  /** True if the server may have rebuilt its superblock from a zoo.cfg that has since lost several voters. */
-  get mayHaveForgottenVoters(): boolean {
-    return this.hasLostSuperblock && this.ensemble.removedVoters.size > 1
+  /** Declares the data of a stopped server complete. */
+  declare(): void {
+    this.log.note('essential', `the operator declares server ${this.id} complete`)
+    this.machine.disk.put(INITIALIZE, new Uint8Array(0))
+    this.isDeclared = true
   }
 
   /** Records damage to a file, or by default the replacement of all data files. */
   noteDamage(path?: string): void {
     this.damages.total += 1
     this.wasForeign ||= this.hasForeignData
-    this.hasLostSuperblock ||= path === undefined || basename(path) === SUPERBLOCK
     if (path === undefined) this.damagedHistory = []
     else if (isHistory(path)) this.damagedHistory = this.machine.disk.paths().filter(isHistory)
   }
@@ -214,7 +208,6 @@ export class Server {
   private end(how: 'kill' | 'powerCut'): void {
     this.stoppedAtMs = this.loop.nowMs
     if (this.isRunning) for (const hooks of this.ensemble.hooks) hooks.stopped?.(this.id)
-    this.mayBeTorn ||= how === 'powerCut' && this.machine.hardware.tearsSectors === true
     if (how === 'powerCut') this.machine.cutPower()
     else this.machine.kill()
   }
@@ -246,25 +239,23 @@ export class Server {
     if (event === 'storage.failed' || event === 'storage.refused') this.failure ||= text
     if (text.includes('internal error')) log.report('TOTAL', `server ${id} logs: ${text}`)
     if (ALARMS.includes(event) || (event === 'disk.empty' && this.hasServed))
-      reportUnless(log, this.excuseForAlarm(text, event), 'ALARM', `server ${id} logs ${event}, ${UNEXPLAINED}`)
+      reportUnless(log, this.excuseForAlarm(event), 'ALARM', `server ${id} logs ${event}, ${UNEXPLAINED}`)
     if (!['election.leads', 'election.follows', 'election.observes'].includes(event)) return
     this.hasServed = true
-    this.mayBeTorn = false
+    this.isDeclared = false
     if (this.damages.beforeStart < this.damages.total || this.needsOperator) return
     this.damages.repaired = this.damages.total
     this.wasForeign = false
-    this.hasLostSuperblock = false
     // A new file may later get the name of one that the repair has set aside.
     if (!this.isDamaged) this.damagedHistory = []
   }
 
-  private excuseForAlarm(text: string, event: LogEvent): Excuse | undefined {
+  private excuseForAlarm(event: LogEvent): Excuse | undefined {
     if (event === 'data.differs') return this.hasDiverged ? 'divergedTree' : undefined
     if (event === 'ensemble.differs')
       return this.ensemble.servers.some(({ wasForeign }) => wasForeign) ? 'foreignData' : undefined
     if (!['storage.damaged', 'snapshot.unusable', 'snapshot.differs', 'disk.empty'].includes(event)) return undefined
-    if (this.isDamaged) return 'damagedFiles'
-    return event === 'storage.damaged' && this.mayBeTorn && text.includes('corrupt record') ? 'tornBatch' : undefined
+    return this.isDamaged ? 'damagedFiles' : undefined
   }
 
   private exit(code: number): void {
@@ -280,11 +271,6 @@ export class Server {
     }
     log.note('helpful', `exits with code ${code}`, id)
     reportUnless(log, excuse, 'ALARM', `server ${id} exits with code ${code}, ${UNEXPLAINED}`)
-    // The remedy is the same as for foreign data.
-    if (excuse === 'forgottenVoters') {
-      this.hasForeignData = true
-      this.noteDamage()
-    }
     if (code !== exitCode.misconfigured)
       this.loop.schedule(this.loop.main, RESTART_MS, () => this.isEnabled && this.start())
   }
@@ -296,8 +282,6 @@ export class Server {
     if (code === exitCode.cannotListen) return lacksAddress ? 'unresolvedSelf' : undefined
     const isRefusal = code === exitCode.fatal && this.view === undefined
     if (this.needsOperator && (isRefusal || code !== exitCode.fatal)) return 'needsOperator'
-    if (isRefusal && this.mayHaveForgottenVoters && this.log.hasLogged(this.id, LOST_VOTERS, this.startedAtMs))
-      return 'forgottenVoters'
     return code === exitCode.storage ? this.excuseForFailure() : undefined
   }
 

@@ -30,6 +30,8 @@ const invariantTitles: Readonly<Record<string, string>> = {
   ACCOUNTING: 'Counters, indexes and audit entries match what they describe.',
   'LOST-WRITE': 'A server that serves has every acknowledged write.',
   'TWO-HOLDERS': 'Two connected clients never hold the same lock.',
+  'NO-GUESS': 'A server refuses or waits where only the operator can decide.',
+  RESTORE: 'A restored ensemble has no later write and no old session.',
   'WRONG-MEMBERS': 'A server that serves uses the configured members.',
   'NO-RECOVERY': 'Servers serve in time while a healthy majority runs.',
   ALARM: 'A server exits, or logs damage, a gap or a divergence, only after a fault that explains it.',

@@ -11,7 +11,7 @@ import type { ServerId } from '../../src/core/configuration.js'
 import { safeSessionTimeoutMs } from '../../src/server/lease.js'
 import { zooCfgOf } from '../host/installation.js'
 import { FREQUENT_PURGES } from '../host/promises.js'
-import type { Damage, HostCommand, HostSchedule, JoinUnit } from '../host/schedule.js'
+import type { Damage, HostCommand, HostSchedule, JoinUnit, Operation } from '../host/schedule.js'
 import { DAMAGE_FAULTS, faultsOf, hostCommand, hostSchedule } from '../host/schedule.js'
 import { SMALL_LIMITS } from '../host/small-limits.js'
 import type { AnyFault } from '../world/faults.js'
@@ -38,7 +38,14 @@ export const hostSchedules = ({ voters, observers, faults }: HostConstraints): f
     setups(voters, observers, enabled).chain((setup) =>
       casts(setup, enabled)
         .chain(absences)
-        .chain((rounds) => all([lasting(setup), firstWrite, rounds.map((each) => round(...each))]))
+        .chain((rounds) =>
+          all([
+            lasting(setup),
+            firstWrite,
+            rounds.map((each) => round(...each)),
+            rounds.slice(-1).map(([cast]) => runbook(cast, LAST_RUNBOOKS)),
+          ]),
+        )
         .map((commands) => commands.filter((command) => isEnabled(command, enabled)))
         .map((commands) => ({
           ...setup,
@@ -57,7 +64,7 @@ const isEnabled = (command: HostCommand, enabled: Enabled): boolean =>
 
 /** The check of refinement ends at the first damage, and is slow on long logs. */
 const forRefinement = (command: HostCommand): readonly HostCommand[] => {
-  if (command.kind === 'replaceData' || command.kind === 'diverge') return []
+  if (command.kind === 'replaceData' || command.kind === 'diverge' || command.kind === 'operate') return []
   return [
     'count' in command && command.kind !== 'awaitJoin' ? { ...command, count: Math.min(command.count, 2) } : command,
   ]
@@ -79,7 +86,6 @@ const RARITY: Partial<Readonly<Record<AnyFault, number>>> = {
   distantServer: 4,
   busyLink: 2,
   firewall: 16,
-  tornSectors: 8,
   foreignDisk: 4,
 }
 /** Locks are at risk only when these faults strike, and late heartbeats matter only to short sessions. */
@@ -176,7 +182,7 @@ const setups = (voters: number | undefined, observers: number, enabled: Enabled)
   const settings = fc.tuple(timings, ...[...SETTINGS, ...reconfiguration].map((values) => fc.constantFrom(...values)))
   const dynamic = { hasDynamicFile: true } as const
   const options: readonly (readonly Partial<Setup>[])[] = [
-    [enabled.has('reconfigure') ? { joiners: 1 } : {}],
+    [enabled.has('reconfigure') || enabled.has('editVoters') ? { joiners: 1 } : {}],
     [{}, ...(enabled.has('configurationDamage') ? [dynamic, dynamic, dynamic, dynamic] : [dynamic])],
     [enabled.has('shortSession') ? { hasLocks: true } : {}],
     // Only an id tells the data of two ensembles apart.
@@ -317,9 +323,31 @@ const round = (cast: Cast, absent: readonly ServerId[]): HostSteps => {
     [sometimes(30, roam, wait(100)), sometimes(10, slowRead)],
     [sometimes(80, disturbance(cast)), sometimes(65, troubledJoin(cast)), drill(cast), sometimes(25, drill(cast))],
     victims.map((server) => sometimes(80, { kind: 'repair', server })),
+    sometimes(40, runbook(cast, EARLY_RUNBOOKS)),
     // A server records its progress every second.
     sometimes(60, wait(1200)),
   ]
+}
+
+type Runbooks = readonly Operation['runbook'][]
+
+/** These runbooks give up committed writes, which ends the checks inside the servers. They follow the last round. */
+const LAST_RUNBOOKS: Runbooks = ['restore', 'skipSync']
+const EARLY_RUNBOOKS: Runbooks = hostFaultGroups.runbooks.filter((name) => !LAST_RUNBOOKS.includes(name))
+
+/** Follows one of the runbooks, and sometimes again: a second restore, or the removal of a voter after an addition. */
+const runbook = ({ enabled, voters }: Cast, candidates: Runbooks): HostSteps => {
+  const names = candidates.filter((name) => enabled.has(name))
+  if (names.length === 0) return []
+  const powerCut = objects({}, { operations: fc.oneof(between(1, 60), between(1, 100 * voters)) })
+  const variation = merged(
+    fc.constantFrom({}, { hasSlip: true } as const),
+    weighted([1, fc.constant({})], [Number(enabled.has('crash')), powerCut]),
+  )
+  return fc.constantFrom(...names).chain((name) => {
+    const operation = merged(objects({ kind: 'operate', runbook: name }, { server: between(1, voters) }), variation)
+    return all([operation, sometimes(30, write, operation)])
+  })
 }
 
 const stop = ({ enabled }: Cast, group: readonly ServerId[], isTimed = false): HostSteps => {

@@ -16,6 +16,10 @@ export const hostFaultGroups = {
   process: ['shutdown', 'kill'],
   disk: ['steadySlowDisk', 'tornSectors'],
   clients: ['shortSession', 'flood'],
+  runbooks: [
+    ...(['editId', 'unsafeEdit', 'downgrade', 'moveHosts', 'editVoters'] as const),
+    ...(['clone', 'migrate', 'acceptLoss', 'restore', 'skipSync'] as const),
+  ],
   damage: [
     ...(['zeroedBlock', 'shortenedFile', 'emptiedFile', 'deletedFile', 'flippedBit', 'unreadableFile'] as const),
     ...(['liveDamage', 'multipleDamage', 'oldFileDamage', 'configurationDamage', 'foreignDisk', 'divergence'] as const),
@@ -26,7 +30,7 @@ export const hostFaultGroups = {
 export type AnyFault = FaultName | (typeof hostFaultGroups)[keyof typeof hostFaultGroups][number]
 
 /** The faults that expose a bug which is not fixed yet. `--faults all,-known` omits them. */
-export const knownFaults: readonly AnyFault[] = ['busyLink', 'firewall', 'tornSectors']
+export const knownFaults: readonly AnyFault[] = ['busyLink', 'firewall']
 
 export type FaultName = (typeof faultGroups)[keyof typeof faultGroups][number]
 

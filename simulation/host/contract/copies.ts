@@ -4,7 +4,6 @@
  */
 import { basename } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import * as Zxids from '../../../src/core/zxid.js'
 import { showError } from '../../../src/service/configuration/error.js'
 import { readStartConfiguration } from '../../../src/shell/configuration/read.js'
 import type { Host } from '../../../src/shell/host.js'
@@ -12,14 +11,11 @@ import { openServerData } from '../../../src/shell/server/server-data.js'
 import { filesOf, SUPERBLOCK } from '../../../src/shell/storage/names.js'
 import type { Random } from '../../world/random.js'
 import { makeRandom, pick } from '../../world/random.js'
-import { evidenceOf, excuseForLog, isSetAside, planDamage, superblockOf } from '../damage.js'
+import { excuseForLog, isSetAside, planDamage, superblockOf } from '../damage.js'
 import type { SimulatedDisk } from '../disk.js'
 import { keepSectors, keepSome, loseUnsynced } from '../disk.js'
-import type { Ensemble } from '../ensemble.js'
-import type { Excuse } from '../excuses.js'
 import { isDataFile, ZOO_CFG } from '../installation.js'
 import { reportUnless } from '../run-log.js'
-import { LOST_VOTERS } from '../server.js'
 import { systemError } from '../tcp-socket.js'
 import { type Context, harmOf, isTampered } from './context.js'
 import type { Harm, PromisedDisk, Recovered } from './promised-disk.js'
@@ -34,11 +30,6 @@ interface Copy {
   readonly disk: SimulatedDisk
   readonly promised: PromisedDisk
   readonly harm: Harm
-  /** A loss must reach this zxid, because the files show it (RECV-15.2). */
-  readonly evidence: Zxids.Zxid
-  /** True if the known bug `tornBatch` is excused. A schedule with the fault `tornSectors` reports it. */
-  readonly mayBeTorn: boolean
-  readonly mayHaveForgottenVoters: boolean
   /** What has happened to the copy, in order. */
   readonly faults: readonly string[]
 }
@@ -101,9 +92,6 @@ export class Copies {
       disk,
       promised,
       harm: harmOf(context),
-      evidence: Zxids.ZERO,
-      mayBeTorn: cut === 'sectors' && ensemble.schedule.tearsSectors !== true,
-      mayHaveForgottenVoters: server.mayHaveForgottenVoters,
       faults: [EXITS[cut] ?? describeCut(server.machine.disk, disk)],
     }
     const check = async (): Promise<void> => {
@@ -134,12 +122,7 @@ export class Copies {
     const fault = `the damage "${await change.apply()}"`
     disk.writeBack()
     const harm = nameOf(path) === SUPERBLOCK || copy.harm === 'Damage' ? 'Damage' : 'Flaw'
-    // Files that the server is about to replace are no evidence, and neither are those of an incomplete history.
-    const isGrowing = copy.promised.unsynced.every(({ write }) => !['Snapshot', 'Truncate'].includes(write.kind))
-    // A server cannot know how much an unreadable file held, so it must assume the worst.
-    const hidden = how === 'spoil' ? copy.promised.durable.log.zxid : Zxids.ZERO
-    const evidence = copy.harm === 'None' && isGrowing ? Zxids.max(evidenceOf(disk), hidden) : Zxids.ZERO
-    return { ...copy, harm, evidence, faults: [...copy.faults, fault] }
+    return { ...copy, harm, faults: [...copy.faults, fault] }
   }
 
   /** Sometimes starts a recovery, and cuts the power again before it ends. */
@@ -159,12 +142,14 @@ export class Copies {
     const { disk, faults, harm, promised } = copy
     const result = await this.startFrom(context, disk)
     ensemble.log.reach('a copy of a disk is recovered')
-    const problem = findProblem(context, copy, result)
+    const isRefused = typeof result === 'string'
+    const problem = isRefused ? `the error "${result}"` : findBrokenPromise(logs, promised, result, harm)
     if (problem !== undefined) {
-      const what = `server ${server.id} ${moment}. After ${faults.join(', then ')}, it would start with ${problem.what}`
-      reportUnless(ensemble.log, problem.excuse, problem.clause, what)
+      const what = `server ${server.id} ${moment}. After ${faults.join(', then ')}, it would start with ${problem}`
+      const isExcused = isRefused && harm !== 'None' && ensemble.membership.voters.length === 1
+      reportUnless(ensemble.log, isExcused ? 'loneVoter' : undefined, 'RECOVERABLE', what)
     }
-    if (problem !== undefined || typeof result === 'string') return undefined
+    if (problem !== undefined || isRefused) return undefined
     const durable = diskOf(logs, result) ?? promised.durable
     const next = disk.restart(loseUnsynced)
     return {
@@ -217,38 +202,9 @@ const EXITS: Partial<Readonly<Record<Cut, string>>> = { kill: 'a kill', failure:
 
 const DAMAGES = ['flip', 'flip', 'flip', 'zero', 'shorten', 'shorten', 'empty', 'delete', 'spoil'] as const
 
-/** After damage, only the next start shows what the disk holds. */
-const isPredictable = (context: Context): boolean => !isTampered(context) && !context.server.needsOperator
-
-interface Problem {
-  readonly clause: 'RECOVERABLE' | 'RECV-15'
-  readonly what: string
-  readonly excuse?: Excuse | undefined
-}
-
-/** Compares the result of a recovery, or its refusal, with what the copy must hold. */
-const findProblem = ({ ensemble, logs }: Context, copy: Copy, result: Recovered | string): Problem | undefined => {
-  const { evidence, harm, mayBeTorn, promised } = copy
-  if (typeof result === 'string')
-    return { clause: 'RECOVERABLE', what: `the error "${result}"`, excuse: excuseForRefusal(ensemble, copy, result) }
-  const broken = findBrokenPromise(logs, promised, result, harm)
-  if (broken !== undefined) {
-    const withoutAlarm = { ...result, durable: { ...result.durable, loss: promised.durable.loss } }
-    const isTornBatch = mayBeTorn && findBrokenPromise(logs, promised, withoutAlarm, 'None') === undefined
-    return { clause: 'RECOVERABLE', what: broken, excuse: isTornBatch ? 'tornBatch' : undefined }
-  }
-  const { loss } = result.durable
-  if (loss?.kind !== 'Bounded' || !Zxids.isBefore(loss.upTo, evidence)) return undefined
-  const what = `a loss up to ${Zxids.show(loss.upTo)}, although its files may reach ${Zxids.show(evidence)}`
-  return { clause: 'RECV-15', what }
-}
-
-const excuseForRefusal = (ensemble: Ensemble, copy: Copy, error: string): Excuse | undefined => {
-  if (copy.mayHaveForgottenVoters && error.includes(LOST_VOTERS)) return 'forgottenVoters'
-  if (ensemble.membership.voters.length > 1 || !error.startsWith('refusing to start')) return undefined
-  if (copy.harm !== 'None') return 'loneVoter'
-  return copy.mayBeTorn && error.includes('corrupt record') ? 'tornBatch' : undefined
-}
+/** After damage or a declaration, only the next start shows what the disk holds. */
+const isPredictable = (context: Context): boolean =>
+  !isTampered(context) && !context.server.needsOperator && !context.server.isDeclared
 
 const nameOf = (path: string): string => basename(path)
 

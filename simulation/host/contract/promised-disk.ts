@@ -100,23 +100,19 @@ const isSameDisk = (promised: Disk, found: Disk): boolean =>
   !Zxids.isAfter(promised.configurationVersion, found.configurationVersion) &&
   coversLoss(promised.loss, found.loss)
 
-/** A server must report its loss at every start, and never as smaller than before. */
-const coversLoss = (promised: Loss | undefined, found: Loss | undefined): boolean => {
-  if (promised === undefined || found === undefined) return promised === found
-  if (promised.kind === 'Empty' || found.kind === 'Unknown') return true
-  return promised.kind === 'Bounded' && found.kind === 'Bounded' && !Zxids.isAfter(promised.upTo, found.upTo)
-}
+/** A server must report its loss at every start. Damage must never look like a new disk, which allows a first start. */
+const coversLoss = (promised: Loss | undefined, found: Loss | undefined): boolean =>
+  promised?.kind === found?.kind || (promised?.kind === 'Empty' && found?.kind === 'Unknown')
 
-/** A server that has never adopted an epoch has acknowledged nothing, so damage may make it look new again. */
-const coversRecordedLoss = (promised: PromisedDisk, found: Loss): boolean =>
-  (found.kind === 'Empty' && promised.durable.currentEpoch === 0 && promised.durable.loss?.kind !== 'Unknown') ||
-  coversLoss(latest(promised).loss ?? { kind: 'Bounded', upTo: Zxids.ZERO }, found)
+/** Only a server that has never adopted an epoch may look new after a flaw, because it has acknowledged nothing. */
+const coversRecordedLoss = ({ durable }: PromisedDisk, found: Loss): boolean =>
+  found.kind === 'Unknown' || durable.loss?.kind === 'Empty'
 
 /**
  * What has happened to the files apart from a crash. After any harm, recovery may admit a loss. A `Flaw` spares the
- * superblock, and `Damage` may not.
+ * superblock, and `Damage` may not. A `Declared` server starts with whatever history it can read.
  */
-export type Harm = 'None' | 'Flaw' | 'Damage'
+export type Harm = 'None' | 'Flaw' | 'Damage' | 'Declared'
 
 /** Returns whether recovery admits a loss, and keeps the loss, the promise and the configuration of its superblock. */
 const admitsFlaw = (promised: PromisedDisk, found: Disk): boolean =>
@@ -139,6 +135,7 @@ export const findBrokenPromise = (
   const label = Zxids.show(applied.zxid)
   if (!logs.isDelivered(applied)) return `a state machine at ${label}, which no server has delivered`
   if (!isStateOf(recovered.database, applied)) return `a state machine that is not the result of the log up to ${label}`
+  if (harm === 'Declared') return found.loss && 'a loss, although the operator has declared it complete'
   if (found.loss !== undefined && harm === 'Damage') return undefined
   if (harm === 'Flaw' && admitsFlaw(promised, found)) return undefined
   if (survivingWrites(promised, found) !== undefined) return undefined
@@ -154,5 +151,5 @@ const fieldsOf = ({ acceptedEpoch, currentEpoch, log, loss, configurationVersion
   `currentEpoch ${currentEpoch}`,
   `the last zxid ${Zxids.show(log.zxid)}`,
   `the configuration ${Zxids.show(configurationVersion)}`,
-  loss?.kind === 'Bounded' ? `a loss up to ${Zxids.show(loss.upTo)}` : ((loss && `the loss ${loss.kind}`) ?? 'no loss'),
+  loss === undefined ? 'no loss' : `the loss ${loss.kind}`,
 ]

@@ -14,7 +14,6 @@ import type { Ensemble } from '../ensemble.js'
 import { USUAL_FACTOR } from '../event-loop.js'
 import { membersOf, zooCfgOf } from '../installation.js'
 import type { HostHooks } from '../observe.js'
-import { reportUnless } from '../run-log.js'
 import type { HostSchedule } from '../schedule.js'
 import { checkAttempts } from './attempts.js'
 import { checkHandOver } from './hand-over.js'
@@ -69,15 +68,12 @@ const levelOf = (ensemble: Ensemble, parts: Pick<Level, 'committed' | 'health'>)
     ...parts,
     links,
     servers: servers.map(({ id }) => id),
-    options: { voters: schedule.voters, reconfiguration: zooCfgOf(schedule)['reconfigEnabled'] === 'true' },
+    options: { voters: schedule.voters, reconfiguration: !ensemble.isStatic },
     budgets: hostBudgetsOf(ensemble),
     nowMs: () => loop.nowMs,
     seekLog: () => undefined,
     mayBeIgnored: (id) => memberships.some((each) => !membersOf(each).includes(id)),
-    report: (clause, what) => {
-      const mayStall = clause === 'LIVE-1' && servers.some(({ hasForeignData }) => hasForeignData)
-      reportUnless(log, mayStall ? 'foreignCandidate' : undefined, clause, what)
-    },
+    report: (clause, what) => log.report(clause, what),
   }
 }
 

@@ -140,13 +140,8 @@ describe('a power cut during a write', { tags: 'gate' }, () => {
   const commands = [stop(3), ...Array.from({ length: 8 }, () => cut).flat(), check]
   const setup = { settings: ['initLimit=10'], syncMicros: 10_000 }
 
-  // This is a known bug of the server. With its fix, remove `tornSectors` from `knownFaults`, and the excuse.
-  it('makes an undamaged server incomplete if the disk keeps only later sectors', async () => {
-    const torn = { level: 'host', seed: 1, voters: 3, observers: 0, commands, ...setup, tearsSectors: true } as const
-    const [inside, outside] = [await runHostSchedule(torn), await runHostSchedule(torn, undefined, 'outside')]
-    // A copy of the disk may show the same mistake before the server's own start does.
-    expect(inside.violation?.clause).toMatch(/^(?:HOST-1|RECOVERABLE)$/)
-    expect(outside.excused.has('tornBatch')).toBe(true)
+  it('is harmless if the disk keeps only later sectors', async () => {
+    expect((await outcomeOf(commands, { ...setup, tearsSectors: true }))[0]).toBe('held')
   })
 
   it('is harmless if the disk keeps a prefix', async () => {

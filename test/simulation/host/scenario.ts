@@ -9,7 +9,15 @@ import { Client, create } from '../../../simulation/host/clients.js'
 import { makeDisk } from '../../../simulation/host/disk.js'
 import { Ensemble } from '../../../simulation/host/ensemble.js'
 import { EventLoop } from '../../../simulation/host/event-loop.js'
-import { HOME, isDataFile, PORTS, serverLinesOf, ZOO_CFG, zooCfgOf } from '../../../simulation/host/installation.js'
+import {
+  HOME,
+  INITIALIZE,
+  isDataFile,
+  PORTS,
+  serverLinesOf,
+  ZOO_CFG,
+  zooCfgOf,
+} from '../../../simulation/host/installation.js'
 import { SimulatedNetwork } from '../../../simulation/host/network.js'
 import type { HostPatch, Server } from '../../../simulation/host/server.js'
 import { type ClientLog, makeClientLog } from '../../../simulation/world/clients/client-log.js'
@@ -20,8 +28,7 @@ import type { Network } from '../../../src/shell/host.js'
 import { eventLine, integersIn, tagged, type Value } from '../../support/messages.js'
 
 export const DATA = `${HOME}/version-2`
-/** The operator creates this file to accept a server's data as complete. */
-export const INITIALIZE = `${HOME}/initialize`
+export { INITIALIZE }
 
 /** The content of a server's data files, by name. */
 export type DataFiles = Map<string, Buffer>

@@ -1,0 +1,50 @@
+/** Changes a stopped server's data files as other software would: Apache ZooKeeper, or a later release. */
+import { basename } from 'node:path'
+import { isLeft } from 'fp-ts/lib/Either.js'
+import { crc32OfText } from '../../src/service/digest.js'
+import { compressionOf } from '../../src/shell/storage/compression.js'
+import { removeDurably } from '../../src/shell/storage/file-operations.js'
+import { SUPERBLOCK, VERSION_DIRECTORY } from '../../src/shell/storage/names.js'
+import type { SnapshotDirectory } from '../../src/shell/storage/snapshots.js'
+import { listSnapshots, readSnapshot, writeSnapshot } from '../../src/shell/storage/snapshots.js'
+import type { SimulatedDisk } from './disk.js'
+import type { EventLoop } from './event-loop.js'
+import { HOME } from './installation.js'
+import type { Machine } from './machine.js'
+
+const DATA = `${HOME}/${VERSION_DIRECTORY}`
+
+/** Creates the directory of the snapshots if necessary, and returns it for a tool that meets no delays or faults. */
+export const directoryOf = async (machine: Machine, loop: EventLoop): Promise<SnapshotDirectory> => {
+  await machine.disk.makeDirectory(DATA)
+  machine.disk.writeBack()
+  return { host: machine.hostOf(loop.main), fileSystem: machine.disk, dataDirectory: DATA }
+}
+
+/** Returns a text that changes with the name or the content of any file. */
+export const contentOf = (disk: SimulatedDisk): string =>
+  JSON.stringify(disk.paths().map((path) => [path, Buffer.from(disk.read(path)).toString('base64')]))
+
+export const removeSuperblock = (disk: SimulatedDisk): Promise<void> => removeDurably(disk, DATA, SUPERBLOCK)
+
+/** Replaces the superblock with a valid one of a later format. */
+export const raiseFormat = (disk: SimulatedDisk): void => {
+  const text = JSON.stringify({ format: 1000 })
+  disk.put(`${DATA}/${SUPERBLOCK}`, Buffer.from(`#${crc32OfText(text).toString(16)}\n${text}\n`))
+}
+
+/** Removes the superblock, the marks of the snapshots, and the links between logs in bytes 8 to 15 of their headers. */
+export const convertToApache = async (machine: Machine, loop: EventLoop): Promise<void> => {
+  const { disk } = machine
+  const directory = await directoryOf(machine, loop)
+  await removeSuperblock(disk)
+  for (const path of disk.paths())
+    if (basename(path).startsWith('log.')) disk.put(path, Uint8Array.from(disk.read(path)).fill(0, 8, 16))
+  for (const { name, zxid } of listSnapshots(await disk.list(DATA))) {
+    const snapshot = await readSnapshot(directory, name, zxid)
+    if (isLeft(snapshot)) throw new Error(`cannot read ${name} of an undamaged server`)
+    const unmarked = { ...directory, compression: compressionOf(name), isBackup: true }
+    await writeSnapshot(unmarked, `${DATA}/${name}`, zxid, snapshot.right.database)
+  }
+  disk.writeBack()
+}

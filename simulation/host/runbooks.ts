@@ -1,0 +1,303 @@
+/**
+ * An operator who follows the runbooks, and sometimes makes a likely slip. Each runbook starts from an ensemble whose
+ * members all serve, and ends with all of them running. The usual checks apply throughout, unless a runbook ends them.
+ */
+import * as Zxids from '../../src/core/zxid.js'
+import { errorCode } from '../../src/service/error.js'
+import type { Network } from '../../src/shell/host.js'
+import { restoreDirectory } from '../../src/shell/storage/restore.js'
+import { Client, create, EPHEMERAL } from './clients.js'
+import { evidenceOf, replaceData } from './damage.js'
+import { contentOf, convertToApache, directoryOf, raiseFormat, removeSuperblock } from './directories.js'
+import { Ensemble } from './ensemble.js'
+import type { Membership } from './installation.js'
+import { zooCfgOf } from './installation.js'
+import { intervene, stop } from './operator.js'
+import { recoveryLimitMs } from './promises.js'
+import { SILENT } from './run-log.js'
+import type { Operation } from './schedule.js'
+import type { Server } from './server.js'
+import type { Workload } from './workload.js'
+
+/** One use of a runbook. */
+export interface Task extends Pick<Operation, 'hasSlip' | 'operations'> {
+  readonly ensemble: Ensemble
+  /** The view of the clients' machine. */
+  readonly network: Network
+  readonly workload: Workload
+  /** The voter that the runbook or its slip singles out. */
+  readonly server: Server
+}
+
+/** A server that must not serve gets this long to do so. It suffices for an election. */
+const PATIENCE_MS = 3000
+
+// --- Steps
+
+const idsOf = (servers: readonly Server[]) => servers.map(({ id }) => id)
+const votersOf = (ensemble: Ensemble) => ensemble.select(ensemble.membership.voters)
+const majorityOf = (ensemble: Ensemble): number => (ensemble.membership.voters.length >> 1) + 1
+const stopAll = (ensemble: Ensemble) => stop(ensemble, { group: idsOf(ensemble.servers) })
+
+const installAll = async (ensemble: Ensemble): Promise<void> => {
+  for (const server of ensemble.servers) await ensemble.install(server)
+}
+
+/** Starts servers. If the task has a power cut, they start again after it. */
+const start = async ({ ensemble, operations }: Task, servers: readonly Server[]): Promise<void> => {
+  for (const server of servers) server.start()
+  if (operations !== undefined) await stop(ensemble, { group: idsOf(servers), how: 'powerCut', operations })
+  for (const server of servers) server.start()
+}
+
+const expectService = async ({ ensemble, workload }: Task, servers: readonly Server[]): Promise<void> => {
+  for (const server of servers)
+    if (!(await workload.read(server, recoveryLimitMs(ensemble))))
+      ensemble.log.report('NO-RECOVERY', `server ${server.id} does not serve after a step of the runbook`)
+}
+
+const expectSilence = async ({ ensemble, workload }: Task, server: Server): Promise<void> => {
+  if (await workload.read(server, PATIENCE_MS))
+    ensemble.log.report('NO-GUESS', `server ${server.id} serves, although it must wait for the operator`)
+}
+
+/** Restarts the server with changed files, expects a refusal that writes nothing, and puts the files back. */
+const expectRefusal = async ({ ensemble, server }: Task, change: () => unknown): Promise<void> => {
+  await stop(ensemble, { group: [server.id] })
+  const { disk } = server.machine
+  for (const path of disk.paths()) server.lostConfiguration.set(path, disk.read(path))
+  await change()
+  const before = contentOf(disk)
+  server.start()
+  await ensemble.loop.waitFor(() => !server.isRunning || server.view !== undefined, recoveryLimitMs(ensemble))
+  if (server.isRunning) ensemble.log.report('NO-GUESS', `server ${server.id} starts, although it must refuse`)
+  if (contentOf(disk) !== before) ensemble.log.report('NO-GUESS', `server ${server.id} refuses, but changes its files`)
+  await intervene(ensemble, server)
+}
+
+/** Restarts servers one at a time with a new zoo.cfg, while clients write. */
+const roll = async (task: Task, servers: readonly Server[], membership: Membership): Promise<void> => {
+  const { ensemble, workload } = task
+  for (const server of servers) {
+    void workload.write(3, 1, 1)
+    await stop(ensemble, { group: [server.id] })
+    await ensemble.install(server, { membership })
+    await start(task, [server])
+    await expectService(task, [server])
+  }
+}
+
+/** Starts all members, which must wait. Then declares these voters complete, one at a time. */
+const declareInTurn = async (task: Task, voters: readonly Server[]): Promise<void> => {
+  await start(task, task.ensemble.members())
+  for (const server of voters) {
+    await expectSilence(task, server)
+    await stop(task.ensemble, { group: [server.id] })
+    server.declare()
+    await start(task, [server])
+  }
+}
+
+/** Waits until no client relies on a lock from before the servers stopped. */
+const outlastLocks = ({ loop, schedule }: Ensemble) => loop.sleep(Number(zooCfgOf(schedule)['minSessionTimeout']))
+
+const connect = ({ ensemble, network }: Task): Client =>
+  new Client(network, { servers: ensemble.members(), sessionTimeoutMs: 40_000 })
+
+// --- Runbooks
+
+/** Adds the id with a rolling restart. If there is one, a server gets another id instead, or by a slip none. */
+const editId = async (task: Task): Promise<void> => {
+  const { ensemble, hasSlip, server } = task
+  if (ensemble.id !== undefined)
+    return expectRefusal(task, () => ensemble.install(server, { ensembleId: hasSlip ? undefined : 'mistyped' }))
+  ensemble.id = ensemble.domain
+  await installAll(ensemble)
+  await roll(task, ensemble.members(), ensemble.membership)
+}
+
+/** Adds two voters at once. The slip lists the server alone. */
+const unsafeEdit = (task: Task): Promise<void> => {
+  const { ensemble, hasSlip, server } = task
+  const last = ensemble.servers.length
+  const voters = hasSlip ? [server.id] : [...ensemble.membership.voters, last + 1, last + 2]
+  return expectRefusal(task, () => ensemble.install(server, { membership: { voters, observers: [] } }))
+}
+
+const downgrade = (task: Task): Promise<void> => expectRefusal(task, () => raiseFormat(task.server.machine.disk))
+
+/** Gives every voter up to this one a new host name. The slip leaves the data of this one behind. */
+const moveHosts = async (task: Task): Promise<void> => {
+  const { ensemble, hasSlip, server } = task
+  await stopAll(ensemble)
+  for (const { id, machine } of votersOf(ensemble)) if (id <= server.id) machine.node.name = `new.${machine.node.name}`
+  if (hasSlip) await wipe(server)
+  await installAll(ensemble)
+  await start(task, ensemble.members())
+}
+
+const wipe = (server: Server): Promise<void> => {
+  server.noteDamage()
+  return replaceData(server)
+}
+
+/** Adds a voter if a machine is spare, and otherwise removes one. The slip omits the new voter's `initialize` file. */
+const editVoters = async (task: Task): Promise<void> => {
+  const { ensemble, hasSlip, server } = task
+  const { membership } = ensemble
+  const spare = ensemble.servers.find((each) => !ensemble.members().includes(each))
+  const staying = ensemble.members().filter((each) => spare !== undefined || each !== server)
+  const voters = spare ? [...membership.voters, spare.id] : membership.voters.filter((id) => id !== server.id)
+  if (voters.length < 3) return
+  const wanted = (ensemble.requested = { ...membership, voters })
+  if (spare === undefined) await stop(ensemble, { group: [server.id] })
+  else {
+    await wipe(spare)
+    await ensemble.install(spare, { membership: wanted })
+    if (hasSlip !== true) spare.declare()
+    await start(task, [spare])
+  }
+  await roll(task, staying, wanted)
+  ensemble.adopt(wanted)
+}
+
+/** Starts a staging ensemble from copies of all files, with edited addresses. The slip omits one voter's line. */
+const clone = async ({ ensemble, hasSlip, server }: Task): Promise<void> => {
+  const { log, loop, membership, network, schedule } = ensemble
+  const staging = new Ensemble(network, schedule, SILENT, `staging${loop.steps}`, server.patch)
+  staging.id = ensemble.id
+  staging.adopt({ ...membership, voters: membership.voters.filter((id) => hasSlip !== true || id !== server.id) })
+  for (const copy of staging.members()) {
+    await staging.install(copy)
+    await replaceData(copy, ensemble.servers[copy.id - 1]?.machine)
+    copy.start()
+  }
+  await loop.sleep(PATIENCE_MS)
+  for (const copy of staging.members()) {
+    copy.stop('kill')
+    for (const { id, machine } of ensemble.servers)
+      if (copy.machine.node.linkTo(machine.node).accepted.length > 0)
+        log.report('NO-GUESS', `the clone of server ${copy.id} connects to server ${id}, which its zoo.cfg omits`)
+  }
+}
+
+/** Starts from Apache ZooKeeper's files. With an id, they need `initialize`, which the slip omits at first. */
+const migrate = async (task: Task): Promise<void> => {
+  const { ensemble, hasSlip } = task
+  await stopAll(ensemble)
+  for (const server of ensemble.members()) {
+    server.noteDamage()
+    await convertToApache(server.machine, ensemble.loop)
+  }
+  if (ensemble.id !== undefined) {
+    if (hasSlip) return declareInTurn(task, votersOf(ensemble).slice(0, majorityOf(ensemble)))
+    for (const server of ensemble.members()) server.declare()
+  }
+  await start(task, ensemble.members())
+}
+
+/**
+ * Takes the superblocks from just enough voters to leave no majority. The slip wipes them, provided that another voter
+ * has the whole history. One declared voter must then bring every write back.
+ */
+const acceptLoss = async (task: Task): Promise<void> => {
+  const { ensemble, hasSlip, server } = task
+  await stopAll(ensemble)
+  const voters = votersOf(ensemble)
+  const intact = voters.filter((each) => each !== server).slice(0, majorityOf(ensemble) - 1)
+  const endOf = (servers: readonly Server[]) => servers.map(({ machine }) => evidenceOf(machine.disk)).reduce(Zxids.max)
+  const isWiped = hasSlip === true && Zxids.equals(endOf(intact), endOf(ensemble.servers))
+  for (const victim of voters.filter((each) => !intact.includes(each))) {
+    victim.noteDamage()
+    await (isWiped ? replaceData(victim) : removeSuperblock(victim.machine.disk))
+  }
+  await declareInTurn(task, [server])
+}
+
+/** Restores a backup that holds a lock, and lacks a later write. By the slip, one host first keeps its old files. */
+const restore = async (task: Task): Promise<void> => {
+  const { ensemble, hasSlip, server } = task
+  const { log, loop } = ensemble
+  const [lock, later] = [`/held${loop.steps}`, `/later${loop.steps}`]
+  const holder = connect(task)
+  await holder.request(create(lock, undefined, EPHEMERAL))
+  await expectService(task, [server])
+  const backup = server.view?.().state.database
+  await holder.request(create(later))
+  if (backup === undefined) return holder.close()
+  const epoch = 1 + Math.max(...ensemble.servers.map(({ view }) => view?.().state.peer.acceptedEpoch ?? 0))
+  for (const each of ensemble.servers) each.stop('kill')
+  await outlastLocks(ensemble)
+  ensemble.endInsideChecks()
+  const id = (ensemble.id = `restored${epoch}`)
+  const restoreOn = async (each: Server): Promise<void> => {
+    each.stop('kill')
+    each.hasForeignData = false
+    await replaceData(each)
+    await ensemble.install(each)
+    const directory = await directoryOf(each.machine, loop)
+    await restoreDirectory(directory, backup, Zxids.zxid(epoch, 0), { ensemble: id, server: each.id })
+  }
+  const restored = ensemble.servers.filter((each) => hasSlip !== true || each !== server)
+  for (const each of restored) await restoreOn(each)
+  await start(task, ensemble.members())
+  if (hasSlip) {
+    server.hasForeignData = true
+    server.noteDamage()
+    await expectSilence(task, server)
+    await restoreOn(server)
+    server.start()
+  }
+  await expectService(task, ensemble.members())
+  const reader = connect(task)
+  for (const path of [lock, later])
+    if ((await reader.request({ op: 'exists', path, watch: false }))?.error === errorCode.OK)
+      log.report('RESTORE', `${path} exists after the restore`)
+  if ((await holder.request({ op: 'sync', path: '/' }))?.error === errorCode.OK)
+    log.report('RESTORE', 'a session continues after the restore')
+  for (const client of [reader, holder]) client.close()
+}
+
+/** Runs with `forceSync=no` until all servers lose their power. Only the writes of that time may be lost. */
+const skipSync = async (task: Task): Promise<void> => {
+  const { ensemble, operations = 20 } = task
+  const members = ensemble.members()
+  await stopAll(ensemble)
+  ensemble.endInsideChecks()
+  for (const server of members) {
+    await ensemble.install(server, { settings: [...ensemble.schedule.settings, 'forceSync=no'] })
+    server.start()
+  }
+  await expectService(task, members)
+  const writer = connect(task)
+  const data = new Uint8Array(600).fill(1)
+  const write = async (): Promise<void> => {
+    while (await writer.request(create(`/unsynced${ensemble.loop.steps}`, data))) await ensemble.loop.sleep(50)
+  }
+  void write()
+  await stop(ensemble, { group: idsOf(members), how: 'powerCut', operations })
+  writer.close()
+  await installAll(ensemble)
+  for (const server of members) server.start()
+}
+
+export const RUNBOOKS = {
+  editId,
+  unsafeEdit,
+  downgrade,
+  moveHosts,
+  editVoters,
+  clone,
+  migrate,
+  acceptLoss,
+  restore,
+  skipSync,
+} as const satisfies Record<Operation['runbook'], (task: Task) => Promise<void>>
+
+/** Returns whether the runbook is meant for such an ensemble. */
+export const isApplicable = ({ isStatic, membership, schedule }: Ensemble, { runbook, server }: Operation): boolean => {
+  if (membership.voters.length < 3 || !membership.voters.includes(server)) return false
+  if (runbook === 'unsafeEdit' || runbook === 'editVoters') return isStatic
+  // A lock is a write that the power cut may lose.
+  return runbook !== 'skipSync' || schedule.hasLocks !== true
+}

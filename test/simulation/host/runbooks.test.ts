@@ -1,0 +1,99 @@
+/**
+ * Follows each runbook of the fuzzer's operator, and shows each of its checks a fault.
+ *
+ * @module-tag gate
+ */
+import { expect, it } from 'vitest'
+import { HOME, INITIALIZE } from '../../../simulation/host/installation.js'
+import { runHostSchedule } from '../../../simulation/host/run.js'
+import type { HostSchedule, Operation } from '../../../simulation/host/schedule.js'
+import { showHostCommand } from '../../../simulation/host/schedule.js'
+import type { HostPatch } from '../../../simulation/host/server.js'
+import { hostFaultGroups } from '../../../simulation/world/faults.js'
+import { type Database, empty } from '../../../src/service/database.js'
+import { withFiles } from './tampering.js'
+
+type Runbook = Operation['runbook']
+
+/** Follows the runbook with its slip, and then without. */
+const verdictOf = async (runbook: Runbook, setup: Partial<HostSchedule> = {}, patch?: HostPatch): Promise<string> => {
+  const write = { kind: 'write', count: 4, bytes: 600 } as const
+  const operation = { kind: 'operate', runbook, server: 3 } as const
+  const commands = [write, { ...operation, hasSlip: true }, write, operation] as const
+  const base = {
+    level: 'host',
+    seed: 1,
+    voters: 3,
+    observers: 0,
+    joiners: 1,
+    settings: ['reconfigEnabled=false'],
+  } as const
+  const { report, violation } = await runHostSchedule(
+    { ...base, commands, ...setup },
+    patch,
+    patch ? 'outside' : 'inside',
+  )
+  // A runbook that was skipped has another description.
+  if (violation === undefined) expect(report.commands).toEqual(commands.map(showHostCommand))
+  return violation?.clause ?? 'held'
+}
+
+it.each(hostFaultGroups.runbooks)('accepts %s', async (runbook) => {
+  expect(await verdictOf(runbook)).toBe('held')
+})
+
+it.each<Runbook>(['editId', 'moveHosts', 'clone', 'migrate', 'restore'])(
+  'accepts %s with reconfiguration and without an id',
+  async (runbook) => {
+    expect(await verdictOf(runbook, { lacksId: true, settings: ['reconfigEnabled=true'] })).toBe('held')
+  },
+)
+
+const overlookWrongId = withFiles(({ readFile }) => ({
+  readFile: async (path) => Buffer.from(String(Buffer.from(await readFile(path))).replace('mistyped', 'example')),
+}))
+
+const createAtStart =
+  (pathOf: () => string): HostPatch =>
+  (host) => ({
+    ...host,
+    lock: async (directories) => {
+      const lock = await host.lock(directories)
+      await (await host.files.open(pathOf(), 'replace')).close()
+      return lock
+    },
+  })
+
+const dialOriginal: HostPatch = (host) => ({
+  ...host,
+  dial: (to, ready) => host.dial({ ...to, host: to.host.replace(/staging\d+/, 'example') }, ready),
+})
+
+/** Restarts all servers with one part of the last state that any of them had before the first restart. */
+const carryOver = (part: 'tree' | 'sessions'): HostPatch => {
+  let last: Database = empty
+  return (host) => ({
+    ...host,
+    wrapDriver: (driver) => ({
+      ...driver,
+      step: (config, server, event, now) => {
+        const { database } = server
+        if (database.lastProcessed.epoch === 1 && database.lastProcessed.counter > last.lastProcessed.counter)
+          last = database
+        if (event.kind !== 'Started' || last === empty) return driver.step(config, server, event, now)
+        return driver.step(config, server, { ...event, database: { ...event.database, [part]: last[part] } }, now)
+      },
+    }),
+  })
+}
+
+it.each<[string, string, Runbook, HostPatch]>([
+  ['NO-GUESS', 'a server overlooks a wrong id', 'editId', overlookWrongId],
+  ['NO-GUESS', 'a refusal leaves a file', 'downgrade', createAtStart(() => `${HOME}/start${performance.now()}`)],
+  ['NO-GUESS', 'servers declare themselves complete', 'migrate', createAtStart(() => INITIALIZE)],
+  ['NO-GUESS', 'a clone dials the original', 'clone', dialOriginal],
+  ['RESTORE', 'old nodes remain', 'restore', carryOver('tree')],
+  ['RESTORE', 'old sessions remain', 'restore', carryOver('sessions')],
+])('reports %s if %s', async (clause, _, runbook, patch) => {
+  expect(await verdictOf(runbook, {}, patch)).toBe(clause)
+})
