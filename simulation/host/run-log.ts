@@ -1,6 +1,7 @@
 /** The record of one run: its journal, the situations that it has reached and its first violation. */
 import type { ServerId } from '../../src/core/configuration.js'
 import type { LogEvent } from '../../src/server/log-event.js'
+import { RECOVERY_CASES } from '../../src/shell/storage/recovery-cases.js'
 import type { JournalItem, Weight } from '../world/reports/journal.js'
 import type { Violation } from '../world/state.js'
 import type { EventLoop } from './event-loop.js'
@@ -27,7 +28,13 @@ const LOGGED_PROBES: readonly (readonly [name: string, event: LogEvent, text?: s
 /** The checkers that run only at some moments, or in some runs. */
 const CHECKER_PROBES = ['a copy of a disk is recovered', 'refinement checks a restart'] as const
 
-export const hostProbes: readonly string[] = [...LOGGED_PROBES.map(([name]) => name), ...CHECKER_PROBES]
+const probeOf = (label: string): string => `the recovery case ${label}`
+
+export const hostProbes: readonly string[] = [
+  ...LOGGED_PROBES.map(([name]) => name),
+  ...RECOVERY_CASES.map(({ label }) => probeOf(label)),
+  ...CHECKER_PROBES,
+]
 
 /** The log lines that a summary may show. The others appear only in the event log of a report. */
 const WEIGHTS: Partial<Readonly<Record<LogEvent, Weight>>> = {
@@ -92,6 +99,7 @@ export class RunLog {
   noteLine(server: ServerId, text: string, event: LogEvent): void {
     for (const [name, wanted, part = ''] of LOGGED_PROBES)
       if (event === wanted && text.includes(part)) this.reached.add(name)
+    for (const { label } of RECOVERY_CASES) if (text.startsWith(`${label}: `)) this.reached.add(probeOf(label))
     // A refused connection only repeats that a server is down.
     const weight = text.includes('ECONNREFUSED') ? undefined : WEIGHTS[event]
     this.note(weight ?? 'detail', `${text.split(/\. (?:Remedy|This|Keep)\b/, 1)[0] ?? ''} [${event}]`, server)

@@ -2,10 +2,12 @@
  * An operator who follows the runbooks, and sometimes makes a likely slip. Each runbook starts from an ensemble whose
  * members all serve, and ends with all of them running. The usual checks apply throughout, unless a runbook ends them.
  */
+import type { ServerId } from '../../src/core/configuration.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { errorCode } from '../../src/service/error.js'
 import type { Network } from '../../src/shell/host.js'
 import { restoreDirectory } from '../../src/shell/storage/restore.js'
+import { pick } from '../world/random.js'
 import { Client, create, EPHEMERAL } from './clients.js'
 import { evidenceOf, replaceData } from './damage.js'
 import { contentOf, convertToApache, directoryOf, raiseFormat, removeSuperblock } from './directories.js'
@@ -36,6 +38,8 @@ const PATIENCE_MS = 3000
 
 const idsOf = (servers: readonly Server[]) => servers.map(({ id }) => id)
 const votersOf = (ensemble: Ensemble) => ensemble.select(ensemble.membership.voters)
+const without = (server: Server, servers: readonly Server[]) => servers.filter((each) => each !== server)
+const spareOf = (ensemble: Ensemble) => ensemble.servers.find((each) => !ensemble.members().includes(each))
 const majorityOf = (ensemble: Ensemble): number => (ensemble.membership.voters.length >> 1) + 1
 const stopAll = (ensemble: Ensemble) => stop(ensemble, { group: idsOf(ensemble.servers) })
 
@@ -75,27 +79,26 @@ const expectRefusal = async ({ ensemble, server }: Task, change: () => unknown):
   await intervene(ensemble, server)
 }
 
-/** Restarts servers one at a time with a new zoo.cfg, while clients write. */
-const roll = async (task: Task, servers: readonly Server[], membership: Membership): Promise<void> => {
-  const { ensemble, workload } = task
-  for (const server of servers) {
-    void workload.write(3, 1, 1)
-    await stop(ensemble, { group: [server.id] })
-    await ensemble.install(server, { membership })
-    await start(task, [server])
-    await expectService(task, [server])
-  }
+/** Restarts a server with a new zoo.cfg, while a client writes. */
+const restart = async (task: Task, server: Server, membership: Membership): Promise<void> => {
+  void task.workload.write(3, 1, 1)
+  await stop(task.ensemble, { group: [server.id] })
+  await task.ensemble.install(server, { membership })
+  await start(task, [server])
+}
+
+/** Checks that a server waits, and restarts it with the `initialize` file. */
+const declare = async (task: Task, server: Server): Promise<void> => {
+  await expectSilence(task, server)
+  await stop(task.ensemble, { group: [server.id] })
+  server.declare()
+  await start(task, [server])
 }
 
 /** Starts all members, which must wait. Then declares these voters complete, one at a time. */
 const declareInTurn = async (task: Task, voters: readonly Server[]): Promise<void> => {
   await start(task, task.ensemble.members())
-  for (const server of voters) {
-    await expectSilence(task, server)
-    await stop(task.ensemble, { group: [server.id] })
-    server.declare()
-    await start(task, [server])
-  }
+  for (const server of voters) await declare(task, server)
 }
 
 /** Waits until no client relies on a lock from before the servers stopped. */
@@ -112,15 +115,19 @@ const editId = async (task: Task): Promise<void> => {
   if (ensemble.id !== undefined)
     return expectRefusal(task, () => ensemble.install(server, { ensembleId: hasSlip ? undefined : 'mistyped' }))
   ensemble.id = ensemble.domain
-  await installAll(ensemble)
-  await roll(task, ensemble.members(), ensemble.membership)
+  for (const each of ensemble.deployed()) {
+    await restart(task, each, ensemble.membership)
+    if (ensemble.members().includes(each)) await expectService(task, [each])
+  }
 }
 
-/** Adds two voters at once. The slip lists the server alone. */
+/** Swaps another voter for two new ones in one step. The slip lists the server alone. */
 const unsafeEdit = (task: Task): Promise<void> => {
   const { ensemble, hasSlip, server } = task
   const last = ensemble.servers.length
-  const voters = hasSlip ? [server.id] : [...ensemble.membership.voters, last + 1, last + 2]
+  const voters = hasSlip
+    ? [server.id]
+    : [server.id, ...idsOf(without(server, votersOf(ensemble))).slice(1), last + 1, last + 2]
   return expectRefusal(task, () => ensemble.install(server, { membership: { voters, observers: [] } }))
 }
 
@@ -141,24 +148,52 @@ const wipe = (server: Server): Promise<void> => {
   return replaceData(server)
 }
 
-/** Adds a voter if a machine is spare, and otherwise removes one. The slip omits the new voter's `initialize` file. */
-const editVoters = async (task: Task): Promise<void> => {
-  const { ensemble, hasSlip, server } = task
-  const { membership } = ensemble
-  const spare = ensemble.servers.find((each) => !ensemble.members().includes(each))
-  const staying = ensemble.members().filter((each) => spare !== undefined || each !== server)
-  const voters = spare ? [...membership.voters, spare.id] : membership.voters.filter((id) => id !== server.id)
-  if (voters.length < 3) return
-  const wanted = (ensemble.requested = { ...membership, voters })
-  if (spare === undefined) await stop(ensemble, { group: [server.id] })
-  else {
-    await wipe(spare)
-    await ensemble.install(spare, { membership: wanted })
-    if (hasSlip !== true) spare.declare()
-    await start(task, [spare])
+/** Restarts the servers with these voters. They need not serve before the last restart, and `finish`, are over. */
+const changeVoters = async (
+  task: Task,
+  voters: readonly ServerId[],
+  servers: readonly Server[],
+  finish?: () => Promise<void>,
+): Promise<void> => {
+  const { ensemble } = task
+  const wanted = (ensemble.requested = { ...ensemble.membership, voters })
+  for (const server of servers) {
+    await restart(task, server, wanted)
+    await ensemble.loop.sleep(pick(ensemble.loop.random, [1, 300, PATIENCE_MS]))
   }
-  await roll(task, staying, wanted)
+  await finish?.()
+  await expectService(task, servers)
   ensemble.adopt(wanted)
+}
+
+const removeVoter = async (task: Task): Promise<void> => {
+  const { ensemble, server } = task
+  await stop(ensemble, { group: [server.id] })
+  await changeVoters(task, idsOf(without(server, votersOf(ensemble))), without(server, ensemble.members()))
+}
+
+/** Adds an empty voter if a machine is spare, and otherwise removes one. The slip starts the new voter last. */
+const editVoters = async (task: Task): Promise<void> => {
+  const { ensemble, hasSlip } = task
+  const spare = spareOf(ensemble)
+  if (spare === undefined) return removeVoter(task)
+  await wipe(spare)
+  const order = hasSlip ? [...ensemble.members(), spare] : [spare, ...ensemble.members()]
+  await changeVoters(task, [...ensemble.membership.voters, spare.id], order)
+}
+
+/** Adds a declared voter in place of a dead one. The slip omits `initialize`, until the ensemble waits for it. */
+const replaceVoter = async (task: Task): Promise<void> => {
+  const { ensemble, hasSlip, server } = task
+  const { voters } = ensemble.membership
+  const spare = spareOf(ensemble)
+  if (spare === undefined) return
+  server.stop('powerCut')
+  await wipe(spare)
+  if (hasSlip !== true) spare.declare()
+  const finish = hasSlip && voters.length === 3 ? () => declare(task, spare) : undefined
+  await changeVoters(task, [...voters, spare.id], [spare, ...without(server, ensemble.members())], finish)
+  await removeVoter(task)
 }
 
 /** Starts a staging ensemble from copies of all files, with edited addresses. The slip omits one voter's line. */
@@ -204,7 +239,7 @@ const acceptLoss = async (task: Task): Promise<void> => {
   const { ensemble, hasSlip, server } = task
   await stopAll(ensemble)
   const voters = votersOf(ensemble)
-  const intact = voters.filter((each) => each !== server).slice(0, majorityOf(ensemble) - 1)
+  const intact = without(server, voters).slice(0, majorityOf(ensemble) - 1)
   const endOf = (servers: readonly Server[]) => servers.map(({ machine }) => evidenceOf(machine.disk)).reduce(Zxids.max)
   const isWiped = hasSlip === true && Zxids.equals(endOf(intact), endOf(ensemble.servers))
   for (const victim of voters.filter((each) => !intact.includes(each))) {
@@ -238,7 +273,7 @@ const restore = async (task: Task): Promise<void> => {
     const directory = await directoryOf(each.machine, loop)
     await restoreDirectory(directory, backup, Zxids.zxid(epoch, 0), { ensemble: id, server: each.id })
   }
-  const restored = ensemble.servers.filter((each) => hasSlip !== true || each !== server)
+  const restored = hasSlip ? without(server, ensemble.servers) : ensemble.servers
   for (const each of restored) await restoreOn(each)
   await start(task, ensemble.members())
   if (hasSlip) {
@@ -287,6 +322,7 @@ export const RUNBOOKS = {
   downgrade,
   moveHosts,
   editVoters,
+  replaceVoter,
   clone,
   migrate,
   acceptLoss,
@@ -295,9 +331,13 @@ export const RUNBOOKS = {
 } as const satisfies Record<Operation['runbook'], (task: Task) => Promise<void>>
 
 /** Returns whether the runbook is meant for such an ensemble. */
-export const isApplicable = ({ isStatic, membership, schedule }: Ensemble, { runbook, server }: Operation): boolean => {
+export const isApplicable = (ensemble: Ensemble, { runbook, server }: Operation): boolean => {
+  const { isStatic, membership, schedule } = ensemble
+  const hasSpare = spareOf(ensemble) !== undefined
   if (membership.voters.length < 3 || !membership.voters.includes(server)) return false
-  if (runbook === 'unsafeEdit' || runbook === 'editVoters') return isStatic
+  if (runbook === 'unsafeEdit') return isStatic
+  if (runbook === 'editVoters') return isStatic && (hasSpare || membership.voters.length > 3)
+  if (runbook === 'replaceVoter') return isStatic && hasSpare
   // A lock is a write that the power cut may lose.
   return runbook !== 'skipSync' || schedule.hasLocks !== true
 }

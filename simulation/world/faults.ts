@@ -17,7 +17,7 @@ export const hostFaultGroups = {
   disk: ['steadySlowDisk', 'tornSectors'],
   clients: ['shortSession', 'flood'],
   runbooks: [
-    ...(['editId', 'unsafeEdit', 'downgrade', 'moveHosts', 'editVoters'] as const),
+    ...(['editId', 'unsafeEdit', 'downgrade', 'moveHosts', 'editVoters', 'replaceVoter'] as const),
     ...(['clone', 'migrate', 'acceptLoss', 'restore', 'skipSync'] as const),
   ],
   damage: [

@@ -92,21 +92,26 @@ const partOf = (write: Write, before: Log, after: Log, found: Log): Write | unde
   return undefined
 }
 
-/** The server also records a configuration by itself, so recovery may find a newer one. */
+const isEmpty = ({ log }: Disk): boolean => log.last === undefined
+
+/**
+ * The server also records a configuration by itself, so recovery may find a newer one. A damaged server starts without
+ * a history until it has adopted an epoch (RECV-15).
+ */
 const isSameDisk = (promised: Disk, found: Disk): boolean =>
   promised.acceptedEpoch === found.acceptedEpoch &&
   promised.currentEpoch === found.currentEpoch &&
-  promised.log === found.log &&
+  (promised.log === found.log || (promised.loss?.kind === 'Unknown' && isEmpty(found))) &&
   !Zxids.isAfter(promised.configurationVersion, found.configurationVersion) &&
-  coversLoss(promised.loss, found.loss)
+  coversLoss(promised, found)
 
-/** A server must report its loss at every start. Damage must never look like a new disk, which allows a first start. */
-const coversLoss = (promised: Loss | undefined, found: Loss | undefined): boolean =>
-  promised?.kind === found?.kind || (promised?.kind === 'Empty' && found?.kind === 'Unknown')
+/** A server must report its loss at every start. It stays `Empty`, which allows a first start, until it has a history. */
+const coversLoss = ({ loss }: Disk, found: Disk): boolean =>
+  found.loss?.kind === (loss?.kind === 'Empty' && !isEmpty(found) ? 'Unknown' : loss?.kind)
 
 /** Only a server that has never adopted an epoch may look new after a flaw, because it has acknowledged nothing. */
 const coversRecordedLoss = ({ durable }: PromisedDisk, found: Loss): boolean =>
-  found.kind === 'Unknown' || durable.loss?.kind === 'Empty'
+  found.kind === 'Unknown' || (durable.currentEpoch === 0 && (durable.loss?.kind === 'Empty' || !isEmpty(durable)))
 
 /**
  * What has happened to the files apart from a crash. After any harm, recovery may admit a loss. A `Flaw` spares the

@@ -19,7 +19,7 @@ type Runbook = Operation['runbook']
 const verdictOf = async (runbook: Runbook, setup: Partial<HostSchedule> = {}, patch?: HostPatch): Promise<string> => {
   const write = { kind: 'write', count: 4, bytes: 600 } as const
   const operation = { kind: 'operate', runbook, server: 3 } as const
-  const commands = [write, { ...operation, hasSlip: true }, write, operation] as const
+  const commands = [write, { ...operation, server: 2, hasSlip: true }, write, operation] as const
   const base = {
     level: 'host',
     seed: 1,
