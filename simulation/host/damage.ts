@@ -172,12 +172,13 @@ export const excuseForLog = (disk: SimulatedDisk, change: Change, recorded: Zxid
   if (!isNewest) return undefined
   const affected = recordsOf(disk.read(path)).filter(({ next }) => next > start)
   const last = affected.at(-1)
-  if (last === undefined || last.offset >= end) return undefined
+  if (last === undefined) return undefined
   // Recovery notices the loss of a committed record only if no snapshot contains it.
   const saved = snapshotsOf(disk).at(-1) ?? Zxids.ZERO
   const isNoticed = ({ zxid }: typeof last): boolean => Zxids.isAfter(zxid, saved) && !Zxids.isAfter(zxid, recorded)
   if (!Zxids.isAfter(last.zxid, recorded) || affected.some(isNoticed)) return undefined
-  return last.next > end ? 'zeroedLastRecord' : 'unrecordedEnd'
+  // A record that a snapshot contains was durable, so a hole in it is no torn write.
+  return last.offset >= end && affected.some(({ zxid }) => !Zxids.isAfter(zxid, saved)) ? undefined : 'unrecordedEnd'
 }
 
 /** Returns the reason why a server need not notice this damage to its configuration, if there is one. */

@@ -26,16 +26,13 @@ export const excuses = {
   },
   unrecordedEnd: {
     page: 'docs/data-directory.md',
-    sentence: 'It is also a log that lost its end before the superblock recorded that end.',
+    sentence:
+      'After the recorded commit, a log that is cut off, or a bad record with a zeroed sector, looks like the result of a power cut.',
   },
-  zeroedLastRecord: {
-    page: 'docs/data-directory.md',
-    sentence: 'Zeroed blocks in such an end look like an interrupted write, unless an intact record follows them.',
-  },
-  // Either of the previous two cases, on a copy of a disk. Copies are so frequent that they would hide the other counts.
+  // The previous case, on a copy of a disk. Copies are so frequent that they would hide the other counts.
   unrecordedEndOfCopy: {
     page: 'docs/data-directory.md',
-    sentence: 'The damage leaves exactly an earlier valid state, which no server can detect.',
+    sentence: 'The damage looks like a torn write.',
   },
   rolledBack: {
     page: 'docs/data-directory.md',
@@ -97,7 +94,7 @@ export const excuses = {
   // --- Alarms and exits
   damagedFiles: {
     page: 'docs/data-directory.md',
-    sentence: 'It logs each finding as `storage.damaged`, and keeps the history that it can verify.',
+    sentence: 'It logs each finding as `storage.damaged`.',
   },
   divergedTree: {
     page: 'spec/clauses/state-machine.md',

@@ -138,6 +138,12 @@ class Runner {
     const { ensemble } = this
     for (const server of ensemble.servers) await ensemble.install(server)
     for (const server of ensemble.members()) server.start()
+    const { firstCut: operations, voters } = ensemble.schedule
+    if (operations !== undefined) {
+      const group = ensemble.membership.voters.filter((id) => id === voters || ensemble.loop.random.below(2) === 0)
+      await stop(ensemble, { group, how: 'powerCut', operations })
+      for (const server of ensemble.members()) server.start()
+    }
     if (await this.workload.prepare(recoveryLimitMs(ensemble))) await this.read(ensemble.members())
     else ensemble.log.report('NO-RECOVERY', 'the new ensemble does not serve')
   }

@@ -312,6 +312,9 @@ const skipSync = async (task: Task): Promise<void> => {
   void write()
   await stop(ensemble, { group: idsOf(members), how: 'powerCut', operations })
   writer.close()
+  for (const server of members) server.start()
+  await expectService(task, members)
+  await stopAll(ensemble)
   await installAll(ensemble)
   for (const server of members) server.start()
 }

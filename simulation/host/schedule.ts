@@ -33,6 +33,8 @@ export interface HostSchedule {
   readonly syncMicros?: number
   /** The server whose fsync takes `STEADY_SLOW_SYNC_MS` for the whole run. Every promise still applies. */
   readonly slowDiskOf?: ServerId
+  /** Some members lose their power during the first start, after this many of their disk operations. */
+  readonly firstCut?: number
   /** Lets a power cut keep any sectors of a write, and not only a prefix. */
   readonly tearsSectors?: true
   /** The memory of each server, from which it derives its limits. */
@@ -206,6 +208,7 @@ export const faultsIn = (schedule: HostSchedule): readonly AnyFault[] => [
     ...schedule.commands.flatMap(faultsOf),
     ...when(schedule.hasLocks, 'shortSession'),
     ...when(schedule.slowDiskOf, 'steadySlowDisk'),
+    ...when(schedule.firstCut, 'crash'),
     ...when(schedule.tearsSectors, 'tornSectors'),
   ]),
 ]
@@ -293,6 +296,8 @@ export const describeHostSettings = (schedule: HostSchedule): readonly string[] 
     networkMicros && `a packet takes about ${networkMicros / 1000} ms`,
     syncMicros && `an fsync takes about ${syncMicros / 1000} ms`,
     schedule.slowDiskOf && `an fsync of server ${schedule.slowDiskOf} takes about ${STEADY_SLOW_SYNC_MS} ms`,
+    schedule.firstCut &&
+      `a power cut interrupts the first start after ${pluralize(schedule.firstCut, 'disk operation')}`,
     schedule.tearsSectors && 'a power cut keeps any sectors of an unfinished write',
     memoryKiB && `each server has ${memoryKiB} KiB of memory`,
     ...Object.entries(schedule.limits ?? {}).map(([name, value]) => `the limit ${name} is ${value}`),
@@ -364,6 +369,7 @@ export const hostSchedule = record<HostSchedule>('a schedule', {
   networkMicros: optional(wholeNumber(1, 50_000)),
   syncMicros: optional(wholeNumber(1, 50_000)),
   slowDiskOf: optional(server),
+  firstCut: positive,
   tearsSectors: flag,
   memoryKiB: optional(wholeNumber(1024, MAX_NUMBER)),
   limits: optional(smallLimits),

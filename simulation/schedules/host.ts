@@ -207,7 +207,14 @@ const setups = (voters: number | undefined, observers: number, enabled: Enabled)
     },
   )
   const limited = merged(required, weighted([1, fc.constant({})], [3, smallLimits(voters)]))
-  return options.reduce<fc.Arbitrary<Setup>>((setup, each) => merged(setup, fc.constantFrom(...each)), limited)
+  const firstCut = weighted(
+    [2, fc.constant({})],
+    [Number(enabled.has('crash')), objects({}, { firstCut: between(1, 200) })],
+  )
+  return options.reduce<fc.Arbitrary<Setup>>(
+    (setup, each) => merged(setup, fc.constantFrom(...each)),
+    merged(limited, firstCut),
+  )
 }
 
 // --- Rounds

@@ -1,5 +1,4 @@
 /** Checks that a leader which receives SIGTERM leaves at once, and casts the final vote for its successor (ELEC-14). */
-import type { ServerId } from '../../../src/core/configuration.js'
 import type { Activity } from '../../checks/budgets/activity.js'
 import type { Context } from '../../checks/budgets/context.js'
 import { votersIn } from '../../checks/budgets/context.js'
@@ -27,11 +26,7 @@ export const checkHandOver = (ensemble: Ensemble, shared: Context): HostHooks =>
           report('ELEC-14', `server ${leader.id} has finished its writes after SIGTERM, but keeps leading`)
       }
       const own = activities.get(id)
-      if (
-        own !== undefined &&
-        stopping !== undefined &&
-        lacksFinalVote(context, own, stopping.leader.id, stopping.atMs)
-      )
+      if (own !== undefined && stopping !== undefined && lacksFinalVote(context, own, stopping.leader, stopping.atMs))
         report('ELEC-14', `server ${stopping.leader.id} has stopped without the final vote for its successor`)
     },
   }
@@ -44,13 +39,16 @@ export const checkHandOver = (ensemble: Ensemble, shared: Context): HostHooks =>
 const lacksFinalVote = (
   { activities, budgets, health, nowMs, options }: Context,
   { server: { peer } }: Activity,
-  leader: ServerId,
+  { id: leader, server: stopped }: Activity,
   stoppedAtMs: number,
 ): boolean => {
   const { configuration, incomplete, role, round, self } = peer
   if (options.reconfiguration === true || role.kind !== 'Looking' || incomplete !== undefined) return false
   if (role.proposal.leader === leader || role.received.has(leader) || !role.finalizing) return false
-  const others = votersIn(configuration.committed).filter((id) => id !== leader)
+  const voters = votersIn(configuration.committed)
+  // The leader waits for the voters in its own zoo.cfg, which differs while the operator changes them.
+  if (!isSameValue(voters, votersIn(stopped.peer.configuration.committed))) return false
+  const others = voters.filter((id) => id !== leader)
   if (!others.includes(self)) return false
   return others.every((id) => {
     const voter = activities.get(id)
