@@ -222,6 +222,7 @@ const migrate = async (task: Task): Promise<void> => {
   await stopAll(ensemble)
   for (const server of ensemble.members()) {
     server.noteDamage()
+    server.isDeclared = ensemble.id === undefined
     await convertToApache(server.machine, ensemble.loop)
   }
   if (ensemble.id !== undefined) {
@@ -264,6 +265,7 @@ const restore = async (task: Task): Promise<void> => {
   for (const each of ensemble.servers) each.stop('kill')
   await outlastLocks(ensemble)
   ensemble.endInsideChecks()
+  const hadId = ensemble.id !== undefined
   const id = (ensemble.id = `restored${epoch}`)
   const restoreOn = async (each: Server): Promise<void> => {
     each.stop('kill')
@@ -279,7 +281,8 @@ const restore = async (task: Task): Promise<void> => {
   if (hasSlip) {
     server.hasForeignData = true
     server.noteDamage()
-    await expectSilence(task, server)
+    // A peer without an id is accepted, and must take the restored history.
+    await (hadId ? expectSilence(task, server) : expectService(task, restored))
     await restoreOn(server)
     server.start()
   }

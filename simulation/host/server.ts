@@ -72,7 +72,7 @@ export class Server {
   confirmDivergence: (() => boolean) | undefined
   /** True from such a change until the server has restarted. */
   hasDiverged = false
-  /** True from the creation of the `initialize` file until the server serves. */
+  /** True from the creation of the `initialize` file, or from an import that needs none, until the server serves. */
   isDeclared = false
   /** The data for the admin commands of the running server. */
   view: RunningServer['view'] | undefined
