@@ -102,7 +102,7 @@ export const excuses = {
   },
   foreignData: {
     page: 'docs/monitoring.md',
-    sentence: 'This server and a peer have the data of different ensembles, so they ignore each other.',
+    sentence: 'This server and a peer have different ensemble ids, so they ignore each other.',
   },
   loneVoter: {
     page: 'spec/clauses/invariants.md',

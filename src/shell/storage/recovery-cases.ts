@@ -119,6 +119,7 @@ export const SUPERBLOCK_CASES = [
     explain: () => 'Remedy: start that release again. The data is unchanged',
   },
   {
+    // RECV-16.1
     label: 'other-ensemble',
     situation: 'The data has an ensemble id, and zoo.cfg has another one or none.',
     applies: ({ listed, superblock: { content } }) =>
