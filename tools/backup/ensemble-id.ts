@@ -24,9 +24,6 @@ export const drawId = (epoch: Epoch, backup: Backup, ensemble: Configuration): s
 export const isIdOf = (id: string, backup: Backup, ensemble: Configuration): boolean =>
   id === withChecksum(id.slice(0, id.lastIndexOf('-')), backup, ensemble)
 
-/** Returns the epoch in which the ensemble was restored, or 0 if no restore has drawn its id. */
-export const epochInId = (id = ''): Epoch => Number(/^restored-(\d+)-[\da-f]{8}-[\da-f]{8}$/.exec(id)?.[1] ?? 0)
-
 const withChecksum = (prefix: string, { database, zxid }: Backup, { quorums }: Configuration): string => {
   const voters = votersOf(quorums).toSorted((one, other) => one - other)
   const hash = createHash('sha256').update([prefix, show(zxid), digestOf(database), ...voters].join(' '))

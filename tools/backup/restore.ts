@@ -17,6 +17,7 @@ import type { Member, ServerId } from '../../src/core/configuration.js'
 import type { Epoch, Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { nodeCount } from '../../src/service/database.js'
+import { listedMembers } from '../../src/configuration/membership.js'
 import type { StartConfiguration } from '../../src/configuration/start-configuration.js'
 import { writeMissingMyId } from '../../src/shell/configuration/my-id-writer.js'
 import { nodeHost } from '../../src/shell/node/host.js'
@@ -25,9 +26,9 @@ import { nodeFileSystem } from '../../src/shell/node/storage/file-system.js'
 import { StorageFailure } from '../../src/shell/storage/error.js'
 import { acquireLocks } from '../../src/shell/node/storage/lock.js'
 import { VERSION_DIRECTORY } from '../../src/shell/storage/names.js'
-import { restoreDirectory } from '../../src/shell/storage/restore.js'
+import { epochInId, restoreDirectory } from '../../src/shell/storage/restore.js'
 import { type Backup, readBackup } from './backup-file.js'
-import { drawId, epochInId, isIdOf } from './ensemble-id.js'
+import { drawId, isIdOf } from './ensemble-id.js'
 
 export interface RestoreOptions {
   /** The id that the first restore drew, or `new` to draw one. By default, only the lowest server id may draw one. */
@@ -166,7 +167,8 @@ const restoreInto = async (
   const directory = { host: nodeHost, fileSystem: nodeFileSystem, dataDirectory: path.join(dataDir, VERSION_DIRECTORY) }
   try {
     await writeMissingMyId(nodeFileSystem, configuration)
-    await restoreDirectory(directory, database, zxid, { ensemble, server: self })
+    if (configuration.standalone) await restoreDirectory(directory, database, zxid, { ensemble })
+    else await restoreDirectory(directory, database, zxid, { ensemble, server: self }, listedMembers(configuration))
   } finally {
     await lock.release()
   }

@@ -6,7 +6,7 @@
  */
 import { isRight } from 'fp-ts/lib/Either.js'
 import type { Epoch } from '../../core/zxid.js'
-import { epochLimits, RESERVED_EPOCH } from '../../server/claims.js'
+import { epochLimits } from '../../server/claims.js'
 import { decodeEpoch, encodeEpoch } from '../../wire/number-file.js'
 import type { Directories } from './cleaning.js'
 import { type DataDirectory, replaceFile } from './file-operations.js'
@@ -53,9 +53,7 @@ export const readEpochs = async (
     currentEpoch: await readEpoch(directory, CURRENT_EPOCH),
   }
   const { acceptedEpoch, currentEpoch } = superblock.content
-  // The operator resets exhausted epochs in ZooKeeper's files (docs/troubleshooting.md).
-  const isReset = acceptedEpoch >= RESERVED_EPOCH && numberOr(files.acceptedEpoch, Infinity) < acceptedEpoch
-  const hasCopy = superblock.state === 'valid' && !isReset
+  const hasCopy = superblock.state === 'valid'
   const { epochs, problem } = hasCopy
     ? withCopy(files, { acceptedEpoch, currentEpoch }, logged)
     : withoutCopy(files, logged)
@@ -81,14 +79,14 @@ const withCopy = (files: Files, copy: Epochs, logged: Epoch): Checked => {
   const problem = `but the ${SUPERBLOCK} has ${copy.acceptedEpoch} and ${copy.currentEpoch}, and the history ends in epoch ${logged}`
   // A crash leaves at most one file behind the copy. A server promises an epoch before it logs in it (DISC-4).
   if (copy.acceptedEpoch < logged || EPOCH_FILES.every((name) => numberOr(files[name], Infinity) < copy[name]))
-    return { epochs: withPromise(withoutCopy(files, logged).epochs, copy.acceptedEpoch), problem }
+    return { epochs: withPromise(withoutCopy(files, logged).epochs, copy.acceptedEpoch, epochLimits.catchUp), problem }
   if (EPOCH_FILES.every((name) => numberOr(files[name], 0) <= copy[name])) return { epochs: copy, problem: undefined }
-  return { epochs: withPromise(copy, numberOr(files.acceptedEpoch, 0)), problem }
+  return { epochs: withPromise(copy, numberOr(files.acceptedEpoch, 0), epochLimits.step), problem }
 }
 
 /** A higher promise is safe to keep, unless it is so high that every leader would refuse this server (EDGE-2). */
-export const withPromise = ({ acceptedEpoch, currentEpoch }: Epochs, promised: Epoch): Epochs => ({
-  acceptedEpoch: promised > acceptedEpoch + epochLimits.step ? acceptedEpoch : Math.max(acceptedEpoch, promised),
+export const withPromise = ({ acceptedEpoch, currentEpoch }: Epochs, promised: Epoch, maxRise: number): Epochs => ({
+  acceptedEpoch: promised > acceptedEpoch + maxRise ? acceptedEpoch : Math.max(acceptedEpoch, promised),
   currentEpoch,
 })
 

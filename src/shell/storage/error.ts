@@ -14,13 +14,13 @@ interface IoError {
 /** An error in the content of a file. Recovery continues with an incomplete history (RECV-15). */
 export type Damage =
   | IoError
-  /** A log record is invalid. `hasLostSector` is true if an interrupted write to several sectors can explain that. */
+  /** A log record is invalid. If a lost sector can explain that, `tornBytes` is the length of the tail from it. */
   | {
       readonly kind: 'CorruptLog'
       readonly path: string
       readonly offset: number
       readonly reason: string
-      readonly hasLostSector?: boolean
+      readonly tornBytes?: number | undefined
     }
   /** Records are missing or out of order. */
   | {

@@ -12,7 +12,6 @@ import {
   LOG_HEADER_SIZE,
   LOG_RECORD_OVERHEAD,
   type LogScan,
-  MAXIMUM_LOG_PAYLOAD,
   previousZxidIn,
   scanRecord,
 } from '../../wire/log.js'
@@ -141,26 +140,15 @@ const zxidOf = (payload: Uint8Array): Zxid =>
 
 /** Classifies the bytes from `offset` to the end of the file. Rejects if they are corrupt. */
 const endAt = async (file: File, limits: Limits, size: number, offset: number): Promise<LogEnd> => {
-  const rest = await readTail(file, limits, offset, size)
-  if (rest === undefined) {
-    const reason = `more than ${maxTailBytes(limits)} bytes follow the invalid record`
-    throw new StorageFailure({ kind: 'CorruptLog', path: file.path, offset, reason })
-  }
-  const tail = classifyTail(rest, offset)
-  switch (tail.kind) {
-    case 'Empty':
-      return { kind: 'Clean', offset }
-    case 'Torn':
-      return { kind: 'Torn', offset, reason: tail.reason }
-    case 'Damaged':
-      throw new StorageFailure({
-        kind: 'CorruptLog',
-        path: file.path,
-        offset,
-        reason: tail.reason,
-        hasLostSector: tail.hasLostSector && rest.length <= limits.syncBytes + MAXIMUM_LOG_PAYLOAD,
-      })
-  }
+  const length = (await endOfContent(file, limits, offset, size)) - offset
+  const bytes = new Uint8Array(Math.min(length, maxTailBytes(limits)))
+  await file.read(bytes, bytes.length, offset)
+  const tail = classifyTail(bytes, offset)
+  if (tail.kind === 'Empty') return { kind: 'Clean', offset }
+  const reason = bytes.length < length ? `more than ${bytes.length} bytes follow the invalid record` : tail.reason
+  if (tail.kind === 'Torn' && bytes.length === length) return { kind: 'Torn', offset, reason }
+  const tornBytes = tail.kind === 'Torn' || tail.hasLostSector ? length : undefined
+  throw new StorageFailure({ kind: 'CorruptLog', path: file.path, offset, reason, tornBytes })
 }
 
 /** Returns the zxid that precedes the file's first record, or ZERO if its header does not say. */
@@ -168,15 +156,6 @@ export const previousZxidOf = async (file: File): Promise<Zxid> => {
   const header = new Uint8Array(LOG_HEADER_SIZE)
   await file.read(header, header.length, 0)
   return previousZxidIn(header)
-}
-
-/** Reads from `offset` to the last non-zero byte. Returns undefined if that exceeds `maxTailBytes`. */
-const readTail = async (file: File, limits: Limits, offset: number, size: number): Promise<Uint8Array | undefined> => {
-  const length = (await endOfContent(file, limits, offset, size)) - offset
-  if (length > maxTailBytes(limits)) return undefined
-  const tail = new Uint8Array(length)
-  await file.read(tail, length, offset)
-  return tail
 }
 
 /** Returns the position after the last non-zero byte between `offset` and `size`, or `offset` if all are zero. */

@@ -4,7 +4,7 @@ import * as path from 'node:path'
 import { isNext } from '../../core/history.js'
 import type { Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
-import { LOG_HEADER_SIZE } from '../../wire/log.js'
+import { LOG_HEADER_SIZE, MAXIMUM_LOG_PAYLOAD } from '../../wire/log.js'
 import type { Host } from '../host.js'
 import { type Damage, isDamage, StorageFailure } from './error.js'
 import type { File, FileSystem } from '../host/file-system.js'
@@ -85,7 +85,7 @@ export interface FileEnd {
 
 /** Adds the records of one file to the history. Rejects with a StorageFailure if they do not continue it. */
 const replayFile = async (
-  { directory }: LogDirectory,
+  { directory, host }: LogDirectory,
   file: NamedFile,
   history: LogSequence,
   tear: Tear,
@@ -99,10 +99,11 @@ const replayFile = async (
   }
   const end = await history.scan(file, add).catch((thrown: unknown): LogEnd => {
     if (!isDamage(thrown) || thrown.error.kind !== 'CorruptLog') throw thrown
-    const { hasLostSector = false, offset, reason } = thrown.error
+    const { tornBytes, offset, reason } = thrown.error
+    const maxBytes = { Record: 0, Batch: host.limits.syncBytes + MAXIMUM_LOG_PAYLOAD, Tail: Infinity }[tear]
     // A record that the snapshot contains was durable, so no crash can have torn it.
     const isNew = Zxids.isAfter(last === undefined ? file.zxid : Zxids.next(last.zxid), history.last)
-    if (isNew && { Record: false, Batch: hasLostSector, Tail: true }[tear]) return { kind: 'Torn', offset, reason }
+    if (isNew && tornBytes !== undefined && tornBytes <= maxBytes) return { kind: 'Torn', offset, reason }
     throw thrown
   })
   return { location: path.join(directory, file.name), end, last: last && { zxid: last.zxid, offset: last.offset } }

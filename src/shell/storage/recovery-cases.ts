@@ -4,10 +4,10 @@
  */
 import * as path from 'node:path'
 import {
+  hasDisjointQuorums,
   isAgreed,
   isAlone,
   isElsewhere,
-  isReconfigurable,
   isUnsafeChange,
   type Listed,
   membersOf,
@@ -16,10 +16,11 @@ import type { Configuration } from '../../core/configuration.js'
 import { newest } from '../../core/known-configurations.js'
 import { areSame, votersOf } from '../../core/quorum.js'
 import * as Zxids from '../../core/zxid.js'
-import { configurationIn } from '../../service/configuration/data.js'
+import { configurationIn, configurationOf } from '../../service/configuration/data.js'
 import { initializeCommandOf } from './names.js'
 import type { Facts } from './recovery-facts.js'
-import { treeAt } from './verified-history.js'
+import { epochInId } from './restore.js'
+import type { Superblock } from './superblock.js'
 
 /** How a server starts. */
 export type Outcome =
@@ -39,6 +40,13 @@ type RecoveryCase<F> = {
 } & ({ readonly outcome: Outcome } | { readonly outcome: 'Refused'; readonly explain: (facts: F) => string })
 
 // --- The directory
+
+/** Data without an id adopts the listed one. So does a directory that has received nothing from any peer. */
+const isOfOtherEnsemble = (superblock: Superblock, { ensembleId }: Listed): boolean => {
+  const { acceptedEpoch, configuration, currentEpoch, identity, standing } = superblock
+  if (standing === 'Empty' && acceptedEpoch === 0 && configuration === undefined) return false
+  return identity.ensemble === undefined ? currentEpoch < epochInId(ensembleId) : identity.ensemble !== ensembleId
+}
 
 const isDeclared = ({ declarations }: Facts): boolean => declarations.length > 0
 
@@ -63,6 +71,8 @@ const isFromZooKeeper = (facts: Facts): boolean =>
 const isImported = (facts: Facts): boolean =>
   isFromZooKeeper(facts) && (facts.listed?.ensembleId === undefined || isDeclared(facts))
 
+const usesHistory = (facts: Facts): boolean => isIntact(facts) || isImported(facts) || isDeclared(facts)
+
 // --- The members
 
 /** Returns the members with which this server last adopted an epoch. A declared copy has those of its original. */
@@ -71,9 +81,15 @@ const recordedMembers = (facts: Facts): Configuration | undefined =>
 
 /** Returns the members for this start. Apache ZooKeeper keeps its newest ones in the dynamic file. */
 export const startMembers = (facts: Facts, listed: Listed): Configuration => {
-  const hasTree = isIntact(facts) || isImported(facts) || isDeclared(facts)
   const stored = isImported(facts) ? listed.ensemble : recordedMembers(facts)
-  return membersOf(listed, newest(stored, hasTree ? configurationIn(facts.history.database) : undefined))
+  return membersOf(listed, newest(stored, usesHistory(facts) ? configurationIn(facts.history.database) : undefined))
+}
+
+/** Returns the newest members that the server would contact, including those of a reconfiguration in its log. */
+const latestMembers = (facts: Facts, listed: Listed): Configuration => {
+  const logged = facts.history.entries.findLast(({ transaction }) => transaction.record.type === 'reconfig')
+  const proposed = logged !== undefined && usesHistory(facts) ? configurationOf(logged.transaction) : undefined
+  return membersOf(listed, newest(startMembers(facts, listed), proposed))
 }
 
 /** Turns a test of the members into a test of the facts. It is false without a zoo.cfg. */
@@ -92,9 +108,8 @@ const hasChangedVoters = ofMembers(({ self }, now, facts) => {
 
 const hasOutdatedVoters = ofMembers((listed, _, facts) => {
   const before = recordedMembers(facts)
-  if (before === undefined || isAgreed(before) || !isReconfigurable(listed) || !isIntact(facts)) return false
-  const logged = configurationIn(treeAt(facts.history, facts.history.last))
-  return logged !== undefined && isAgreed(logged) && !areSame([before.quorums], [logged.quorums])
+  const latest = latestMembers(facts, listed)
+  return before !== undefined && !isAgreed(before) && isAgreed(latest) && !areSame([before.quorums], [latest.quorums])
 })
 
 const showVoters = (facts: Facts): string => {
@@ -102,6 +117,11 @@ const showVoters = (facts: Facts): string => {
     members === undefined ? 'this server alone' : votersOf(members.quorums).join(', '),
   )
   return `The voters were ${before}, and would now be ${now}`
+}
+
+const showListing = (facts: Facts): string => {
+  const members = facts.listed === undefined ? [] : latestMembers(facts, facts.listed).members
+  return `Remedy: list the servers ${members.map(({ id }) => id).join(', ')} in zoo.cfg`
 }
 
 const showDeclaration = ({ dataDirectory }: Facts): string =>
@@ -121,14 +141,11 @@ export const SUPERBLOCK_CASES = [
   {
     // RECV-16.1
     label: 'other-ensemble',
-    situation: 'The data has an ensemble id, and zoo.cfg has another one or none.',
-    applies: ({ listed, superblock: { content } }) =>
-      listed !== undefined &&
-      content.standing !== 'Empty' &&
-      ![undefined, listed.ensembleId].includes(content.identity.ensemble),
+    situation: "The data has an ensemble id that zoo.cfg lacks, or is older than the restore that drew zoo.cfg's id.",
+    applies: ({ listed, superblock }) => listed !== undefined && isOfOtherEnsemble(superblock.content, listed),
     outcome: 'Refused',
     explain: ({ listed, superblock }) =>
-      `The data has ${superblock.content.identity.ensemble}, and zoo.cfg has ${listed?.ensembleId ?? 'none'}. ` +
+      `The data has ${superblock.content.identity.ensemble ?? 'none'}, and zoo.cfg has ${listed?.ensembleId ?? 'none'}. ` +
       'Remedy: give ensembleId the value that the other servers have. If the data still differs, mount the right ' +
       'volume or an empty one. To start a new ensemble from this data, use "zab backup" and "zab restore"',
   },
@@ -145,6 +162,17 @@ const MEMBERSHIP_CASES = [
       `lines anyway, ${showDeclaration(facts)}. That can lose any write that a quorum of the new voters lacks`,
   },
   {
+    label: 'replicated-voters',
+    situation: 'The directory is declared, but its replicated voters would override very different ones in zoo.cfg.',
+    applies: ofMembers(
+      ({ ensemble }, now, facts) =>
+        isDeclared(facts) && isAgreed(now) && hasDisjointQuorums(now.quorums, ensemble.quorums),
+    ),
+    outcome: 'Refused',
+    explain: (facts) =>
+      `${showListing(facts)}. To change the voters, delete "initialize", and use reconfig or "zab restore"`,
+  },
+  {
     label: 'outdated-voters',
     situation: 'Reconfiguration is enabled again, and the history still has the voters from before an edit of zoo.cfg.',
     applies: hasOutdatedVoters,
@@ -154,15 +182,12 @@ const MEMBERSHIP_CASES = [
   {
     label: 'unlisted-members',
     situation: 'zoo.cfg has none of the replicated addresses and omits a member, so a copy could dial its original.',
-    applies: ofMembers(isElsewhere),
+    applies: ofMembers(
+      (listed, now, facts) => isElsewhere(listed, now) || isElsewhere(listed, latestMembers(facts, listed)),
+    ),
     outcome: 'Refused',
     explain: (facts) =>
-      `Remedy: list the servers ${
-        facts.listed &&
-        startMembers(facts, facts.listed)
-          .members.map(({ id }) => id)
-          .join(', ')
-      } in zoo.cfg. ` + 'To start a new ensemble from this data, use "zab backup" and "zab restore"',
+      `${showListing(facts)}. To start a new ensemble from this data, use "zab backup" and "zab restore"`,
   },
 ] as const satisfies readonly RecoveryCase<Facts>[]
 

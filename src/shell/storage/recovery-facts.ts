@@ -43,6 +43,7 @@ export interface Facts extends FoundSnapshot, Pick<RecoveryOptions, 'autocreate'
   readonly declarations: readonly string[]
   /** True if the directory has neither snapshots nor logs. */
   readonly isEmpty: boolean
+  readonly hasLogs: boolean
   /** The readable history. Its damage includes every contradiction with the superblock and the snapshots. */
   readonly history: VerifiedHistory
   /** The zxid at which the history contradicts its digest, if it does. */
@@ -95,6 +96,7 @@ export const readFacts = async (
     superblock,
     declarations: await findDeclarations(directories),
     isEmpty,
+    hasLogs: logs.length > 0,
     history,
     mismatch,
     isSuspect: wrong !== undefined,
@@ -171,11 +173,16 @@ const findForeignFiles = (
 }
 
 /** Even an unreadable snapshot shows by its name how far the server had applied transactions. */
-const findMissingEnd = ({ committed }: Superblock, found: FoundSnapshot, last: Zxid): string | undefined => {
+const findMissingEnd = (
+  { adopted = Zxids.ZERO, committed }: Superblock,
+  found: FoundSnapshot,
+  last: Zxid,
+): string | undefined => {
   const applied = found.unusable.map(({ zxid }) => zxid).reduce(Zxids.max, found.snapshot?.end ?? Zxids.ZERO)
-  const known = Zxids.max(applied, committed)
+  const recorded = Zxids.max(adopted, committed)
+  const known = Zxids.max(applied, recorded)
   if (!Zxids.isAfter(known, last)) return undefined
-  const witness = Zxids.equals(known, committed) ? `the ${SUPERBLOCK}` : 'a snapshot'
+  const witness = Zxids.equals(known, recorded) ? `the ${SUPERBLOCK}` : 'a snapshot'
   return `${witness} shows that the server reached ${Zxids.show(known)}, but the history ends at ${Zxids.show(last)}`
 }
 

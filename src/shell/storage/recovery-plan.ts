@@ -5,6 +5,7 @@ import type { DurableState, Loss } from '../../core/effect.js'
 import { fromArray } from '../../core/sequence.js'
 import type { Epoch, Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
+import { epochLimits } from '../../server/claims.js'
 import type { Database } from '../../service/database.js'
 import type { Transaction } from '../../service/transaction.js'
 import { EPOCH_FILES, type Epochs, withPromise } from './epoch-files.js'
@@ -82,10 +83,11 @@ const PLANS: Readonly<Record<Outcome, (facts: Facts) => Plan>> = {
   // RECV-15.2: the logs and snapshots stay as they are, because they may hold the last copy of a write.
   Damaged: (facts) => {
     const standing = facts.superblock.content.standing === 'Suspect' ? 'Suspect' : 'Damaged'
-    const superblock = { ...superblockOf(facts), ...withPromise(facts.epochs, facts.namedEpoch), standing } as const
+    const superblock = { ...superblockOf(facts), ...shownEpochs(facts), standing } as const
     const loss = { kind: 'Unknown', readable: facts.isSuspect ? Zxids.ZERO : facts.history.last } as const
-    // Apache ZooKeeper's files stay importable until the server promises an epoch, in case only zoo.cfg is wrong.
-    const writes = facts.superblock.state === 'missing' ? [] : record(facts, superblock)
+    // A wrong setting or an unmounted volume hides files that are intact. The record then waits for the first promise.
+    const mayBeHidden = facts.superblock.state === 'missing' || (!facts.hasLogs && facts.history.damage.length > 0)
+    const writes = mayBeHidden ? [] : record(facts, superblock)
     return { history: historyAt(NO_SNAPSHOT), loss, superblock, writes }
   },
 
@@ -95,13 +97,14 @@ const PLANS: Readonly<Record<Outcome, (facts: Facts) => Plan>> = {
     // A learner would suspect its own data if it received a transaction with a wrong digest (SM-5).
     const applied = mismatch && { base: last, database: treeAt(facts.history, last), entries: [] }
     const history = { ...facts.history, ...applied }
-    const found = { ...superblockOf(facts), ...withPromise(facts.epochs, facts.namedEpoch), ...declaredMembers(facts) }
+    const found = { ...superblockOf(facts), ...shownEpochs(facts), ...declaredMembers(facts) }
     const before: Superblock = {
       ...found,
       standing: isSuspect ? 'Suspect' : 'Damaged',
       // A shortened history may lack part of the adopted epoch's initial history. A suspect one must lose to every other.
       currentEpoch: isSuspect ? 0 : last.epoch,
       committed: Zxids.isAfter(found.committed, last) ? last : found.committed,
+      adopted: undefined,
       digest: undefined,
       snapshotLimit: Zxids.max(history.base, found.snapshotLimit ?? history.base),
     }
@@ -114,6 +117,9 @@ const PLANS: Readonly<Record<Outcome, (facts: Facts) => Plan>> = {
     }
   },
 }
+
+/** A log that cannot be read still shows by its name that the server has promised its epoch. */
+const shownEpochs = ({ epochs, namedEpoch }: Facts): Epochs => withPromise(epochs, namedEpoch, epochLimits.catchUp)
 
 /** The purge comes first, because the other writes need free space. A marked snapshot must follow the superblock. */
 const keepFiles = (facts: Facts, superblock: Superblock): Plan => ({

@@ -1,14 +1,16 @@
 /** Writes the first files of a server whose ensemble starts from a backup. */
 import * as path from 'node:path'
-import type { ServerId } from '../../core/configuration.js'
-import { type Zxid, ZERO } from '../../core/zxid.js'
+import { type Epoch, type Zxid, ZERO } from '../../core/zxid.js'
 import { applyToDraft } from '../../service/apply.js'
 import { type Database, draftOf, finish, withConfigurationText, withLastProcessed } from '../../service/database.js'
 import { keys } from '../../service/sorted-map.js'
 import { writeEpoch } from './epoch-files.js'
 import { ACCEPTED_EPOCH, CURRENT_EPOCH, fileName } from './names.js'
 import { renameToSnapshot, type SnapshotDirectory, writeSnapshot } from './snapshots.js'
-import { BLANK, SuperblockWriter } from './superblock.js'
+import { BLANK, type Superblock, SuperblockWriter } from './superblock.js'
+
+/** Returns the epoch in which the ensemble was restored, or 0 if no restore has drawn its id. */
+export const epochInId = (id = ''): Epoch => Number(/^restored-(\d+)-[\da-f]{8}-[\da-f]{8}$/.exec(id)?.[1] ?? 0)
 
 /**
  * Returns the state of the new ensemble. It has no members, so they come from zoo.cfg. It has no sessions and no
@@ -24,12 +26,14 @@ export const restoredDatabase = (backup: Database, zxid: Zxid): Database => {
 /**
  * Restores a backup into an empty directory. The superblock is written last, so a crash leaves an incomplete server.
  * @param zxid the zxid of the restored state, in an epoch that the old ensemble never reached
+ * @param configuration the listed members, with which the first start compares zoo.cfg
  */
 export const restoreDirectory = async (
   directory: SnapshotDirectory,
   backup: Database,
   zxid: Zxid,
-  identity: { readonly ensemble: string; readonly server: ServerId },
+  identity: Superblock['identity'],
+  configuration?: Superblock['configuration'],
 ): Promise<void> => {
   const temporary = path.join(directory.dataDirectory, fileName('saving-snapshot', zxid))
   try {
@@ -42,6 +46,7 @@ export const restoreDirectory = async (
   await writeEpoch(directory, CURRENT_EPOCH, zxid.epoch)
   await new SuperblockWriter(directory, BLANK, false).update({
     identity,
+    configuration,
     standing: 'Complete',
     acceptedEpoch: zxid.epoch,
     currentEpoch: zxid.epoch,

@@ -434,7 +434,7 @@ export class Storage {
         assert(durable.epoch >= superblock.content.currentEpoch, 'currentEpoch never decreases')
         assert(!this.hasDamagedFiles, 'a loss ends only after the damaged files are replaced')
         // RECV-15.4
-        const change = { currentEpoch: durable.epoch, standing: 'Complete' } as const
+        const change = { currentEpoch: durable.epoch, adopted: this.end, standing: 'Complete' } as const
         return writeEpoch(directories, CURRENT_EPOCH, durable.epoch, () => superblock.update(change))
       }
       case 'Configuration':
@@ -465,6 +465,7 @@ export class Storage {
     if (Zxids.isBefore(zxid, committed))
       throw new StorageFailure({ kind: 'CannotTruncate', zxid, reason: `${Zxids.show(committed)} is committed` })
     await this.prepareToDiscard()
+    if (Zxids.isBefore(zxid, this.superblock.content.adopted ?? zxid)) await this.superblock.update({ adopted: zxid })
     logTruncation(this.directories, this.end, zxid)
     await truncateHistory(this.directories, zxid)
     this.assertDetached()
@@ -485,7 +486,7 @@ export class Storage {
     // After a crash, the recorded loss tells recovery to keep the files.
     if (disposal === 'Keep' && !wasDamaged) await superblock.update({ standing: 'Damaged' })
     // The leader's tree may differ from the recorded one, and a snapshot of Apache ZooKeeper may be fuzzy.
-    await Promise.all([superblock.update({ digest: undefined }), superblock.allowSnapshot(zxid)])
+    await Promise.all([superblock.update({ adopted: undefined, digest: undefined }), superblock.allowSnapshot(zxid)])
     await installSnapshot(directories, zxid, snapshot, entries, disposal)
     this.assertDetached()
     if (disposal === 'Keep' && Zxids.isAfter(superblock.content.committed, zxid))

@@ -37,6 +37,8 @@ export interface Superblock {
   readonly committed: Zxid
   /** The digest of the tree at `committed`, in hexadecimal. It ties the logs and snapshots to this record. */
   readonly digest?: string | undefined
+  /** The end of the history that the server adopted its epoch with. A shorter history must not claim that epoch. */
+  readonly adopted?: Zxid | undefined
   /** No snapshot that this server has written is later. */
   readonly snapshotLimit?: Zxid | undefined
   /** The members of the last adopted epoch, or later committed ones. Version zero means that they come from zoo.cfg. */
@@ -76,6 +78,7 @@ const fields = t.intersection([
   }),
   t.partial({
     configuration: t.array(t.string),
+    adopted: zxid,
     differsAt: zxid,
     digest: t.string,
     snapshotLimit: zxid,

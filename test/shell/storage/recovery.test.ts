@@ -120,6 +120,14 @@ describe('the table of cases', () => {
     ],
     ['other-ensemble', 'another id, even if declared', [foreign, declare], named],
     ['other-ensemble', 'a zoo.cfg that has lost its id', [foreign], {}],
+    [
+      'other-ensemble',
+      'a missed restore',
+      [],
+      { listed: listing(undefined, { ensembleId: 'restored-1002-00000000-00000000' }) },
+    ],
+    ['other-ensemble', 'a promise to another ensemble', [foreign, record({ standing: 'Empty' })], named],
+    ['replicated-voters', 'a declared edit', [record({ configuration: five }), declare], dynamic()],
     ['changed-voters', 'three of five voters', [ranWith(1, 2, 3, 4, 5)], {}],
     ['changed-voters', 'a swapped voter', [ranWith(1, 2, 4)], {}],
     ['changed-voters', 'one of two voters', [ranWith(1, 2)], voters(1)],
@@ -232,6 +240,25 @@ describe('damage', () => {
   test('needs an operator if a file lacks permissions', async () => {
     const disk = await damagedBy((each) => each.refuse('open', NEWER, 'EACCES'))
     expect(await errorOf(open(disk))).toMatchObject({ kind: 'Io', code: 'EACCES' })
+  })
+
+  test('ends when an unmounted volume returns', async () => {
+    const disk = await makeDiskWithLogs()
+    for (const name of [OLDER, NEWER]) await disk.rename(at(name), at(`away-${name}`))
+    expect(await start(disk)).toEqual(['damaged', '0:0'])
+    for (const name of [OLDER, NEWER]) await disk.rename(at(`away-${name}`), at(name))
+    expect(await start(disk)).toEqual(['intact', '2:3'])
+  })
+
+  test('includes a lost sector in the history of an adopted epoch, before any commit is recorded', async () => {
+    const disk = await makeDiskWithLogs()
+    await adopt(await open(disk), 3)
+    fill(NEWER, 0, 1536, 2048)(disk)
+    expect(await start(disk)).toEqual(['damaged', '2:1'])
+  })
+
+  test('includes a wrong byte with forceSync=no', async () => {
+    expect(await start(await damagedBy(fill(NEWER, 99, 1500, 1501)), { forceSync: false })).toEqual(['damaged', '2:1'])
   })
 
   test('remains after the operator has put back a log, until the directory is declared', async () => {
