@@ -250,8 +250,12 @@ const expectFailover = async (ensemble: Ensemble, id: number): Promise<void> => 
 }
 
 /** Switches a stopped server to another implementation, keeping its directory and ports. */
-const swap = (ensemble: Ensemble, id: number, kind: ServerProcess['kind']): Ensemble =>
-  ensemble.with(new ServerProcess(id, kind, ensemble.server(id).directory, ensemble.server(id).clientPort))
+const swap = (ensemble: Ensemble, id: number, kind: ServerProcess['kind']): Ensemble => {
+  const { clientPort, dataDirectory, directory } = ensemble.server(id)
+  // A rollback removes the superblock (docs/migrate.md).
+  if (kind === 'apache') rmSync(join(dataDirectory, 'version-2/superblock'), { force: true })
+  return ensemble.with(new ServerProcess(id, kind, directory, clientPort))
+}
 
 /** Rewrites the newest log file of a stopped server. */
 const rewriteLog = (
