@@ -132,6 +132,17 @@ const learnerConnection = {
   ...{ packetsReceived: 9, packetsSent: 19, queuedBytes: 64 },
 }
 
+const committed: Configuration = {
+  version: zxid(0, 0),
+  members: [
+    memberOf(1, 'participant'),
+    memberOf(2, 'participant'),
+    memberOf(3, 'participant'),
+    memberOf(4, 'observer'),
+  ],
+  quorums: { kind: 'Majority', voters: [1, 2, 3] },
+}
+
 const withoutWatches: AdminView = {
   standalone: false,
   metrics: {
@@ -236,17 +247,6 @@ const withoutWatches: AdminView = {
   },
   configuration: [['clientPort', 2181]],
   membership: 'server.1=h:1:2:participant\nversion=0',
-}
-
-const committed: Configuration = {
-  version: zxid(0, 0),
-  members: [
-    memberOf(1, 'participant'),
-    memberOf(2, 'participant'),
-    memberOf(3, 'participant'),
-    memberOf(4, 'observer'),
-  ],
-  quorums: { kind: 'Majority', voters: [1, 2, 3] },
 }
 
 export const view = withWatches(withoutWatches, [1, '/a'], [1, '/b'], [2, '/a'])
