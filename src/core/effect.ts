@@ -39,8 +39,6 @@ export interface DurableState<T> {
 export type Loss =
   /** The storage is empty. The server is either new or has lost everything. */
   | { readonly kind: 'Empty' }
-  /** The storage is damaged. `upTo` is the highest zxid of which it still holds evidence. */
-  | { readonly kind: 'Bounded'; readonly upTo: Zxid }
   /** The server may have lost data. `readable` is the last zxid that an operator could still recover from its files. */
   | { readonly kind: 'Unknown'; readonly readable?: Zxid }
 
