@@ -124,7 +124,8 @@ const DAMAGES: Readonly<Record<string, Damage>> = {
   'a zeroed last block': (files) => zeroPages(logAt(files), -500, 2),
   'a shortened log': (files) => files.set(newest(files, 'log'), logAt(files).subarray(0, -5000)),
   'a bit in the middle of the log': midLogBit,
-  'a zeroed block in the middle of the log, before the superblock knew of it': both(midLogPage, staleCommit),
+  'a zeroed block in the middle of the log': midLogPage,
+  'a bit in the middle of the log, before the superblock knew of it': both(midLogBit, staleCommit),
   'a bit in the log header': (files) => flip(logAt(files), 1),
   'a deleted newest log': deleteLog(0),
   'a zeroed end of an older log': (files) => zeroPages(logAt(files, 1), -500, 2),
@@ -160,7 +161,7 @@ describe('one damaged server', () => {
       zab.kill(1)
       await zab.setData(1, saved(1), damage)
       await expectEveryWrite(zab, 1)
-      expect(superblockOf(zab.dataOf(1)).loss).toBeUndefined()
+      expect(superblockOf(zab.dataOf(1)).standing).toBe('Complete')
     }),
   )
 
@@ -215,28 +216,29 @@ describe('two damaged servers beside one that lags', () => {
     }),
   )
 
-  it('serve every write once the operator restores the missing files', () =>
+  it('serve every write once the operator restores the missing files and declares them', () =>
     withDamage([1, 3], deleteLog(0), async (zab) => {
       zab.start(1, 2, 3)
-      await zab.until('the loss is recorded', () => superblockOf(zab.dataOf(3)).loss !== undefined)
+      await zab.until('the loss is recorded', () => superblockOf(zab.dataOf(3)).standing === 'Damaged')
       zab.kill(3)
       await zab.setData(3, zab.dataOf(3).set(newest(saved(3), 'log'), logAt(saved(3))))
+      zab.initialize(3)
       await expectEveryWrite(zab, 1, 2, 3)
     }))
 
   it('elect the longest history after a power failure that tore their last batch', () =>
     withRecordedFiles(async (zab) => {
-      // The batch follows every acknowledged write. Its first page is lost, and its later pages are on the disk.
+      // The batch follows every acknowledged write. Its second page is lost, and its later pages are on the disk.
       await zab.serve(1, 3)
       await zab.write(1, namesOf('unacknowledged', 30), VALUE)
       zab.kill(1, 3)
       for (const id of [1, 3]) {
         const files = commitAsIn(saved(id), zab.dataOf(id))
-        zeroPages(logAt(files), 0)
+        zeroPages(logAt(files), PAGE)
         await zab.setData(id, files)
       }
       await expectEveryWrite(zab, 1, 2, 3)
-      for (const id of [1, 3]) await zab.logs(id, 'storage.damaged')
+      for (const id of [1, 3]) await zab.logs(id, 'storage.recovered', 'torn-write')
     }))
 })
 
