@@ -266,7 +266,7 @@ const restore = async (task: Task): Promise<void> => {
   await outlastLocks(ensemble)
   ensemble.endInsideChecks()
   const hadId = ensemble.id !== undefined
-  const id = (ensemble.id = `restored${epoch}`)
+  const id = (ensemble.id = `restored-${epoch}-00000000-00000000`)
   const restoreOn = async (each: Server): Promise<void> => {
     each.stop('kill')
     each.hasForeignData = false
@@ -282,7 +282,7 @@ const restore = async (task: Task): Promise<void> => {
     server.hasForeignData = true
     server.noteDamage()
     // A peer without an id is accepted, and must take the restored history.
-    await (hadId ? expectSilence(task, server) : expectService(task, restored))
+    await (hadId ? expectSilence(task, server) : expectService(task, [server]))
     await restoreOn(server)
     server.start()
   }

@@ -238,7 +238,7 @@ export class Server {
     if (FAILURES.includes(event)) this.isStopping = true
     if (event === 'storage.failed' || event === 'storage.refused') this.failure ||= text
     if (text.includes('internal error')) log.report('TOTAL', `server ${id} logs: ${text}`)
-    if (ALARMS.includes(event) || (event === 'disk.empty' && this.hasServed))
+    if (ALARMS.includes(event) || (event === 'storage.recovered' && text.startsWith('empty: ') && this.hasServed))
       reportUnless(log, this.excuseForAlarm(event), 'ALARM', `server ${id} logs ${event}, ${UNEXPLAINED}`)
     if (!['election.leads', 'election.follows', 'election.observes'].includes(event)) return
     this.hasServed = true
@@ -254,7 +254,8 @@ export class Server {
     if (event === 'data.differs') return this.hasDiverged ? 'divergedTree' : undefined
     if (event === 'ensemble.differs')
       return this.ensemble.servers.some(({ wasForeign }) => wasForeign) ? 'foreignData' : undefined
-    if (!['storage.damaged', 'snapshot.unusable', 'snapshot.differs', 'disk.empty'].includes(event)) return undefined
+    if (!['storage.damaged', 'snapshot.unusable', 'snapshot.differs', 'storage.recovered'].includes(event))
+      return undefined
     return this.isDamaged ? 'damagedFiles' : undefined
   }
 

@@ -156,8 +156,8 @@ export class Copies {
       ...copy,
       disk: next,
       promised: { durable, unsynced: [] },
-      // Recovery has replaced a damaged superblock.
-      harm: harm === 'Damage' ? 'Flaw' : harm,
+      // Recovery replaces a corrupt superblock. It writes a missing one only with the next promise.
+      harm: harm === 'Damage' && superblockOf(next) !== undefined ? 'Flaw' : harm,
       faults: [...faults, 'a start', describeCut(disk, next)],
       hasLostChanges: changesOf(disk, next).length > 0,
     }

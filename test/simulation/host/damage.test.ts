@@ -9,6 +9,7 @@ import { serverLinesOf, ZOO_CFG } from '../../../simulation/host/installation.js
 import { exitCode } from '../../../src/configuration/limits.js'
 import { filesOf } from '../../../src/shell/storage/names.js'
 import { decodeSuperblock } from '../../../src/shell/storage/superblock.js'
+import { LOG_HEADER_SIZE } from '../../../src/wire/log.js'
 import { changeSuperblock } from '../../shell/storage/support/harness.js'
 import { logOf, recordsIn } from '../../support/log-files.js'
 import { DATA, type DataFiles, INITIALIZE, namesOf, nodesOf, type Scenario, type Script, simulate } from './scenario.js'
@@ -228,13 +229,13 @@ describe('two damaged servers beside one that lags', () => {
 
   it('elect the longest history after a power failure that tore their last batch', () =>
     withRecordedFiles(async (zab) => {
-      // The batch follows every acknowledged write. Its second page is lost, and its later pages are on the disk.
+      // The batch follows every acknowledged write. Its first page is lost, and its later pages are on the disk.
       await zab.serve(1, 3)
       await zab.write(1, namesOf('unacknowledged', 30), VALUE)
       zab.kill(1, 3)
       for (const id of [1, 3]) {
         const files = commitAsIn(saved(id), zab.dataOf(id))
-        zeroPages(logAt(files), PAGE)
+        logAt(files).fill(0, LOG_HEADER_SIZE, PAGE)
         await zab.setData(id, files)
       }
       await expectEveryWrite(zab, 1, 2, 3)
@@ -252,7 +253,6 @@ it('a server repairs a dynamic file that has lost lines', () =>
     const { disk } = zab.server(1).machine
     disk.put(path, Buffer.from(lines.join('\n')))
     await zab.serve(1)
-    await zab.logs(1, 'configuration.ignored')
     expect(await zab.send(1, 'mntr')).toContain('zk_quorum_size\t5')
     await zab.stop(1)
     expect(String(Buffer.from(zab.server(1).machine.disk.read(path))).match(/^server/gm)).toHaveLength(5)

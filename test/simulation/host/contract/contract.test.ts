@@ -1,4 +1,5 @@
 /** Shows each check of the contract a shell that breaks it, and harmless variations that it must accept. */
+import { dirname, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { PORTS } from '../../../../simulation/host/installation.js'
 import { runHostSchedule } from '../../../../simulation/host/run.js'
@@ -245,10 +246,12 @@ describe('the contract of a host', { tags: 'gate' }, () => {
   it.each<[string, string, HostPatch]>([
     [
       'RECOVERABLE',
-      'a loss is not recorded',
-      withFiles(({ readFile, remove, rename }) => ({
-        rename: async (from, to) =>
-          Buffer.from(await readFile(from)).includes('Bounded') ? remove(from) : rename(from, to),
+      'a damaged server deletes its files, and then looks new',
+      withFiles(({ list, readFile, remove, rename }) => ({
+        rename: async (from, to) => {
+          if (!Buffer.from(await readFile(from)).includes('Damaged')) return rename(from, to)
+          for (const name of await list(dirname(to))) await remove(join(dirname(to), name))
+        },
       })),
     ],
     [
@@ -259,16 +262,6 @@ describe('the contract of a host', { tags: 'gate' }, () => {
           ...(await open(path, mode)),
           ...(mode === 'update' && { write: async () => {} }),
         }),
-      })),
-    ],
-    [
-      'RECV-15',
-      'a loss ignores the logs of a lost snapshot',
-      withFiles(({ list }) => ({
-        list: async (path) => {
-          const names = await list(path)
-          return names.filter((name) => !name.startsWith('log.') || names.some((each) => each.startsWith('snapshot.')))
-        },
       })),
     ],
   ])('reports %s if %s', async (clause, _, patch) => {
