@@ -89,13 +89,16 @@ export class NotificationCheck implements HostHooks {
     }
   }
 
-  /** The latest notification must arrive if the receiver runs, unless a link to it is broken or being dialled. */
+  /** The latest notification must arrive if the receiver admits the sender, unless a link is broken or being dialled. */
   private send(from: ServerId, to: ServerId, notification: Notification): void {
     const { ensemble, obligations } = this
     const { nowMs } = ensemble.loop
     const servers = ensemble.select([from, to])
     this.sent.findLast((each) => each.from === from && each.to === to)?.end()
+    const receiver = this.lastSteps.get(to)
+    const isRefused = receiver?.config.core.reconfiguration === 'Disabled' && !hasAddress(receiver, from)
     const isReliable =
+      !isRefused &&
       servers.every(({ id, isRunning, isStarting }) => id === from || (isRunning && !isStarting)) &&
       this.openSockets(from).every((socket) => mayWork(socket, servers))
     const step = this.lastSteps.get(from)
