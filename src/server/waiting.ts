@@ -1,9 +1,9 @@
 /** Describes why a server is not serving yet. */
-import { max } from 'fp-ts/lib/Ord.js'
 import type { ServerId } from '../core/configuration.js'
-import { allVoters, quorumSystems } from '../core/membership.js'
+import { allVoters, electionWeight, quorumSystems } from '../core/membership.js'
 import { isQuorum } from '../core/quorum.js'
 import type { Leading, Learner, Learning, Looking, Peer } from '../core/state.js'
+import * as Summaries from '../core/summary.js'
 import type { Vote } from '../core/vote.js'
 import * as Votes from '../core/vote.js'
 import * as Zxids from '../core/zxid.js'
@@ -145,7 +145,9 @@ export interface Standstill {
 export const standstillOf = (peer: WaitingPeer): Standstill | undefined => {
   if (peer.role.kind !== 'Looking') return undefined
   const looking = new Map([...peer.role.received].filter(([, { state }]) => state === 'LOOKING'))
-  const votes = [...looking.values()].map(({ vote }) => vote)
+  // The other voters have a leader, which this server cannot reach.
+  if (peer.role.outOfElection.size > 0 && [...looking.keys()].every((id) => id === peer.self)) return undefined
+  const votes = [...looking.values()].map(({ vote }) => vote).filter(({ leader }) => electionWeight(peer, leader) > 0)
   const abstentions = votes.filter(Votes.isAbstention)
   const incomplete = abstentions.map(({ leader }) => leader)
   const isVoting = (id: ServerId): boolean => looking.has(id) && !incomplete.includes(id)
@@ -154,11 +156,19 @@ export const standstillOf = (peer: WaitingPeer): Standstill | undefined => {
   return { incomplete, absent, best: bestOf(votes), next: bestOf(abstentions).leader }
 }
 
-/** Returns the best vote if all senders were declared complete. A declared server takes the epoch of its last zxid. */
+/** A declared server takes the epoch of its last zxid. */
+const summaryOf = (vote: Vote): Summaries.Summary => ({
+  currentEpoch: Votes.isAbstention(vote) ? vote.zxid.epoch : vote.peerEpoch,
+  lastZxid: vote.zxid,
+})
+
+/** Returns the vote with the most data. A damaged server wins a tie, because it does not report a suspect history. */
 const bestOf = (votes: readonly Vote[]): Vote =>
-  votes
-    .map((vote) => (Votes.isAbstention(vote) ? { ...vote, peerEpoch: vote.zxid.epoch } : vote))
-    .reduce(max(Votes.Ord))
+  votes.reduce((best, vote) => {
+    const isDamaged = ({ peerEpoch }: Vote): number => Number(peerEpoch === Votes.DAMAGED_EPOCH)
+    const order = Summaries.Ord.compare(summaryOf(vote), summaryOf(best)) || isDamaged(vote) - isDamaged(best)
+    return (order || vote.leader - best.leader) > 0 ? vote : best
+  })
 
 /**
  * Explains a standstill and its remedy to the operator. Returns undefined if there is none.
@@ -172,9 +182,9 @@ export const describeStandstill = (peer: WaitingPeer, command?: string): string 
   const [data, lost] = Zxids.isAfter(best.zxid, Zxids.ZERO)
     ? [
         `Of the voters in this election, server ${best.leader} has the most data, up to ${last}`,
-        `any write after ${last}`,
+        `any write after ${last}, and more unless server ${best.leader} is running`,
       ]
-    : ['No voter in this election has readable data', 'any data that the ensemble has had']
+    : ['No voter in this election has verified data', 'any data that the ensemble has had']
   const condition =
     absent.length === 0
       ? 'restore a backup, or keep all voters running and'

@@ -26,6 +26,7 @@ it.each<[string, readonly Disk[], number, string, number, readonly number[]]>([
   ['a damaged voter that is ahead', [intact, damaged('1:3'), empty], 2, '1:3', 2, []],
   ['a damaged voter that is behind', [intact, damaged('1:1'), empty], 1, '1:2', 2, []],
   ['a declared empty voter', [damaged('1:1'), empty, diskOf(0, 0)], 1, '1:1', 1, []],
+  ['a suspect history', [damaged('0:0'), empty, empty], 1, '0:0', 1, []],
   ['an absent voter', [intact, empty], 1, '1:2', 2, [3]],
 ])('all servers give the same advice with %s', (_, disks, leader, last, next, absent) => {
   expect(standstillsWith(disks)).toMatchObject(disks.map(() => ({ best: { leader, zxid: z(last) }, next, absent })))

@@ -138,9 +138,14 @@ const onLookingPeer = <T>(
       : stay(peer, ['ELEC-4'])
   // ELEC-10: an Apache ZooKeeper server that unexpectedly lost its data reports zxid −1. It is never voted for.
   if (!premises['ELEC-10.trusted'](notification.vote.zxid)) return stay(peer, ['ELEC-10'])
-  // ELEC-10.2: the sender still votes for the history that this server has lost. A new round discards that vote.
+  // An Apache ZooKeeper observer can adopt an abstention, which then says nothing about the sender's own data.
+  if (Votes.isAbstention(notification.vote) && notification.vote.leader !== from) return stay(peer, ['ELEC-10'])
+  // ELEC-10.2: the sender still votes for the history that this server has lost. A new round discards that vote,
+  // unless the number of the round wraps around.
   if (notification.vote.leader === peer.self && !canSupport(config.rules, peer, notification.vote))
-    return become({ ...peer, round: notification.round }, { role: 'Looking' }, ['ELEC-10'])
+    return premises['ELEC-4.laterRound'](Votes.nextRound(notification.round), notification.round)
+      ? become({ ...peer, round: notification.round }, { role: 'Looking' }, ['ELEC-10'])
+      : stay(peer, ['ELEC-10'])
   return countVote(config, peer, role, from, notification)
 }
 
@@ -188,7 +193,7 @@ const shouldAdopt = <T>(config: CoreConfig, peer: Peer<T>, offered: Vote, curren
   config.rules.premises['ELEC-3.better'](offered, current, weightOfCandidate(config, peer, offered.leader)) &&
   !isSuspected(peer, offered.leader) &&
   !Votes.isAbstention(offered) &&
-  // ELEC-10.1: a non-voter need not abstain, because its vote never counts.
+  // ELEC-10.1: a non-voter need not abstain. If a pending reconfiguration counts its vote, its promise still does not.
   (canSupport(config.rules, peer, offered) || !isVotingMember(peer, peer.self))
 
 /** Sends this voter's unchanged vote again, but only to a sender that has missed it (ELEC-4). */

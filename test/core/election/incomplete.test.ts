@@ -78,6 +78,10 @@ describe('ELEC-10.2: while a server abstains', () => {
     expect(effects.flatMap((each) => (each.kind === 'SetTimer' ? each.afterMs : []))).toEqual(timeouts)
   })
 
+  it('an echo of its abstention changes nothing', () => {
+    expect(new Server(1, { disk: empty }).receivesVote(2, asEmpty(1), 4).effects).toEqual([])
+  })
+
   it('a vote for its lost history starts a new round', () => {
     const server = new Server(1, { disk: empty }).receivesVote(2, vote(1, '1:3', 1), 4)
     expect([server.peer.round, proposalOf(server), server.clauses[0]]).toEqual([5n, asEmpty(1), 'ELEC-10'])
