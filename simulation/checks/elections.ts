@@ -45,7 +45,7 @@ const compareVotes = (first: Vote, second: Vote): number =>
 
 /**
  * Checks a server that votes, leads or sends a promise which counts. An incomplete voter may do so only in a first
- * start (ELEC-10.3). `blank` holds the voters that have reported neither a transaction nor damage since it started.
+ * start (ELEC-10.3). `blank` holds the voters that have reported neither a transaction nor damage in this round.
  */
 const checkSupport = <T>(peer: Peer<T>, blank: readonly ServerId[], report: Report): void => {
   const { self, incomplete } = peer
@@ -65,7 +65,8 @@ export const checkElections = (options: VotingOptions, report: Report): WorldHoo
     beforeEffects: ({ before, after: { peer }, event, effects }) => {
       checkWinningRound(before.peer, peer, options.voters, report)
       if (peer.incomplete === undefined) return
-      const earlier = event.kind === 'Started' ? [] : (blankReports.get(peer.self) ?? [])
+      const isNewRound = event.kind === 'Started' || (peer.role.kind === 'Looking' && peer.round !== before.peer.round)
+      const earlier = isNewRound ? [] : (blankReports.get(peer.self) ?? [])
       const blank = event.kind === 'Notified' && isBlank(event.notification) ? [...earlier, event.from] : earlier
       blankReports.set(peer.self, blank)
       const isVoting = peer.role.kind === 'Looking' && peer.role.proposal.peerEpoch >= 0

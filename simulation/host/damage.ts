@@ -175,8 +175,9 @@ export const excuseForLog = (disk: SimulatedDisk, change: Change, recorded: Zxid
   if (last === undefined) return undefined
   // Recovery notices the loss of a committed record only if no snapshot contains it.
   const saved = snapshotsOf(disk).at(-1) ?? Zxids.ZERO
-  const isNoticed = ({ zxid }: typeof last): boolean => Zxids.isAfter(zxid, saved) && !Zxids.isAfter(zxid, recorded)
-  if (!Zxids.isAfter(last.zxid, recorded) || affected.some(isNoticed)) return undefined
+  const known = Zxids.max(recorded, superblockOf(disk)?.adopted ?? recorded)
+  const isNoticed = ({ zxid }: typeof last): boolean => Zxids.isAfter(zxid, saved) && !Zxids.isAfter(zxid, known)
+  if (!Zxids.isAfter(last.zxid, known) || affected.some(isNoticed)) return undefined
   // A record that a snapshot contains was durable, so a hole in it is no torn write.
   return last.offset >= end && affected.some(({ zxid }) => !Zxids.isAfter(zxid, saved)) ? undefined : 'unrecordedEnd'
 }

@@ -32,7 +32,7 @@ export interface Task extends Pick<Operation, 'hasSlip' | 'operations'> {
 }
 
 /** A server that must not serve gets this long to do so. It suffices for an election. */
-const PATIENCE_MS = 3000
+const ELECTION_WAIT_MS = 3000
 
 // --- Steps
 
@@ -61,7 +61,7 @@ const expectService = async ({ ensemble, workload }: Task, servers: readonly Ser
 }
 
 const expectSilence = async ({ ensemble, workload }: Task, server: Server): Promise<void> => {
-  if (await workload.read(server, PATIENCE_MS))
+  if (await workload.read(server, ELECTION_WAIT_MS))
     ensemble.log.report('NO-GUESS', `server ${server.id} serves, although it must wait for the operator`)
 }
 
@@ -159,7 +159,7 @@ const changeVoters = async (
   const wanted = (ensemble.requested = { ...ensemble.membership, voters })
   for (const server of servers) {
     await restart(task, server, wanted)
-    await ensemble.loop.sleep(pick(ensemble.loop.random, [1, 300, PATIENCE_MS]))
+    await ensemble.loop.sleep(pick(ensemble.loop.random, [1, 300, ELECTION_WAIT_MS]))
   }
   await finish?.()
   await expectService(task, servers)
@@ -207,7 +207,7 @@ const clone = async ({ ensemble, hasSlip, server }: Task): Promise<void> => {
     await replaceData(copy, ensemble.servers[copy.id - 1]?.machine)
     copy.start()
   }
-  await loop.sleep(PATIENCE_MS)
+  await loop.sleep(ELECTION_WAIT_MS)
   for (const copy of staging.members()) {
     copy.stop('kill')
     for (const { id, machine } of ensemble.servers)
@@ -283,7 +283,10 @@ const restore = async (task: Task): Promise<void> => {
     server.noteDamage()
     // A peer without an id is accepted, and must take the restored history.
     await (hadId ? expectSilence(task, server) : expectService(task, [server]))
-    await restoreOn(server)
+    server.stop('kill')
+    server.hasForeignData = false
+    await wipe(server)
+    await ensemble.install(server)
     server.start()
   }
   await expectService(task, ensemble.members())

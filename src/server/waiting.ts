@@ -162,7 +162,7 @@ const summaryOf = (vote: Vote): Summaries.Summary => ({
   lastZxid: vote.zxid,
 })
 
-/** Returns the vote with the most data. A damaged server wins a tie, because it does not report a suspect history. */
+/** Returns the vote with the most data. A damaged server wins a tie, because a suspect history is reported as empty. */
 const bestOf = (votes: readonly Vote[]): Vote =>
   votes.reduce((best, vote) => {
     const isDamaged = ({ peerEpoch }: Vote): number => Number(peerEpoch === Votes.DAMAGED_EPOCH)
@@ -182,7 +182,7 @@ export const describeStandstill = (peer: WaitingPeer, command?: string): string 
   const [data, lost] = Zxids.isAfter(best.zxid, Zxids.ZERO)
     ? [
         `Of the voters in this election, server ${best.leader} has the most data, up to ${last}`,
-        `any write after ${last}, and more unless server ${best.leader} is running`,
+        `any write after ${last}. Keep server ${best.leader} running, or earlier writes can be lost too`,
       ]
     : ['No voter in this election has verified data', 'any data that the ensemble has had']
   const condition =

@@ -43,7 +43,7 @@ export const readDirectory = async (source: DirectorySource): Promise<Database> 
   // List the files first, because a running server may create another log during recovery.
   const names = await fileSystem.list(directory)
   const directories = { host: nodeHost, fileSystem, dataDirectory, directory, log }
-  const options = { listed: undefined, isTool: true, autocreate: true, decidesAlone: true }
+  const options = { listed: undefined, isBackup: true, autocreate: true, decidesAlone: true }
   const facts = await readFacts(directories, await openSuperblock(directories, options), options)
   if (facts.isEmpty) throw new Error(`${dataDirectory}: there is no snapshot. ${NAME_BOTH_DIRECTORIES}`)
   const { damage, history, superblock } = facts

@@ -26,7 +26,7 @@ import { nodeFileSystem } from '../../src/shell/node/storage/file-system.js'
 import { StorageFailure } from '../../src/shell/storage/error.js'
 import { acquireLocks } from '../../src/shell/node/storage/lock.js'
 import { VERSION_DIRECTORY } from '../../src/shell/storage/names.js'
-import { epochInId, restoreDirectory } from '../../src/shell/storage/restore.js'
+import { epochInId, restoredDatabase, restoreDirectory } from '../../src/shell/storage/restore.js'
 import { type Backup, readBackup } from './backup-file.js'
 import { drawId, isIdOf } from './ensemble-id.js'
 
@@ -68,7 +68,13 @@ export const restore = async (
     const zxid = Zxids.zxid(epochInId(ensembleId), backup.zxid.counter)
     for (const server of servers) await restoreInto(server, backup, zxid, ensembleId)
     const otherServers = [...members.keys()].filter((id) => !servers.some(({ self }) => self === id))
-    return right({ ensembleId, nodes: nodeCount(backup.database), backupZxid: backup.zxid, zxid, otherServers })
+    return right({
+      ensembleId,
+      nodes: nodeCount(restoredDatabase(backup.database, zxid)),
+      backupZxid: backup.zxid,
+      zxid,
+      otherServers,
+    })
   } catch (thrown) {
     if (thrown instanceof StorageFailure) return left(thrown.message)
     throw thrown
@@ -100,7 +106,7 @@ const chooseId = (
   return epoch < RESERVED_EPOCH
     ? right(drawId(epoch, backup, first.ensemble))
     : left(
-        `epoch ${epoch} is too close to the maximum. Copy the data to a new ensemble with zab cli dump and zab cli load`,
+        `epoch ${epoch} is too close to the maximum. Check --reached, and see docs/troubleshooting.md#exhausted-epochs`,
       )
 }
 
@@ -112,10 +118,16 @@ const checkId = (id: string, backup: Backup, servers: readonly StartConfiguratio
       'start this server with an empty directory. To restore all servers, omit --ensemble-id on the first one'
     )
   const other = servers.find(({ ensemble }) => !isIdOf(id, backup, ensemble))
-  return other === undefined
-    ? undefined
-    : `the id ${id} does not match this backup and the voters that server ${other.self} lists. ` +
-        'Use the same backup and server lines for every server, and the id that the first restore printed'
+  if (other !== undefined)
+    return (
+      `the id ${id} does not match this backup and the voters that server ${other.self} lists. ` +
+      'Use the same backup and server lines for every server, and the id that the first restore printed'
+    )
+  const previous = Math.max(...servers.map(({ ensembleId }) => epochInId(ensembleId)))
+  return previous + epochLimits.step > epochInId(id)
+    ? `zoo.cfg shows an earlier restore in epoch ${previous}, so zxids could fall. ` +
+        `Restore all servers again, and add --reached ${previous} on the first one`
+    : undefined
 }
 
 /** Returns an error message if a server is running or has data. This precedes all writes, to avoid a partial restore. */

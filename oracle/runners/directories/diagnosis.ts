@@ -70,7 +70,7 @@ const tryStart = async ({ dataDirectory, directory, recovery }: Location): Promi
   try {
     const { durable, label, situation } = await recover(
       { host: nodeHost, fileSystem, dataDirectory, directory, log },
-      { listed: undefined, autocreate: true, ...recovery, decidesAlone: false, isTool: true },
+      { listed: undefined, autocreate: true, ...recovery, decidesAlone: false },
     )
     const kind = durable.loss?.kind === 'Unknown' ? 'StartsIncomplete' : 'Starts'
     return { kind, label, situation, changes: fileSystem.changes(), warnings }

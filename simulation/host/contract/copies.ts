@@ -146,7 +146,8 @@ export class Copies {
     const problem = isRefused ? `the error "${result}"` : findBrokenPromise(logs, promised, result, harm)
     if (problem !== undefined) {
       const what = `server ${server.id} ${moment}. After ${faults.join(', then ')}, it would start with ${problem}`
-      const isExcused = isRefused && harm !== 'None' && ensemble.membership.voters.length === 1
+      const isExcused =
+        isRefused && result.startsWith('no-peer: ') && harm !== 'None' && ensemble.membership.voters.length === 1
       reportUnless(ensemble.log, isExcused ? 'loneVoter' : undefined, 'RECOVERABLE', what)
     }
     if (problem !== undefined || isRefused) return undefined

@@ -140,6 +140,8 @@ export const findBrokenPromise = (
   const label = Zxids.show(applied.zxid)
   if (!logs.isDelivered(applied)) return `a state machine at ${label}, which no server has delivered`
   if (!isStateOf(recovered.database, applied)) return `a state machine that is not the result of the log up to ${label}`
+  if (harm === 'Declared' && !isEmpty(found) && found.acceptedEpoch < promised.durable.acceptedEpoch)
+    return `acceptedEpoch ${found.acceptedEpoch}, which is below its promise`
   if (harm === 'Declared') return found.loss && 'a loss, although the operator has declared it complete'
   if (found.loss !== undefined && harm === 'Damage') return undefined
   if (harm === 'Flaw' && admitsFlaw(promised, found)) return undefined

@@ -141,7 +141,7 @@ export const SUPERBLOCK_CASES = [
   {
     // RECV-16.1
     label: 'other-ensemble',
-    situation: "The data has an ensemble id that zoo.cfg lacks, or is older than the restore that drew zoo.cfg's id.",
+    situation: 'The data has an ensemble id that zoo.cfg lacks. Or it has none, and is older than the last restore.',
     applies: ({ listed, superblock }) => listed !== undefined && isOfOtherEnsemble(superblock.content, listed),
     outcome: 'Refused',
     explain: ({ listed, superblock }) =>
@@ -163,7 +163,7 @@ const MEMBERSHIP_CASES = [
   },
   {
     label: 'replicated-voters',
-    situation: 'The directory is declared, but its replicated voters would override very different ones in zoo.cfg.',
+    situation: 'The directory is declared, but the quorums in zoo.cfg might not overlap the replicated ones.',
     applies: ofMembers(
       ({ ensemble }, now, facts) =>
         isDeclared(facts) && isAgreed(now) && hasDisjointQuorums(now.quorums, ensemble.quorums),

@@ -24,8 +24,8 @@ import {
 export interface RecoveryOptions {
   /** Undefined for a tool that has no zoo.cfg. Recovery then assumes that the directory matches that file. */
   readonly listed: Listed | undefined
-  /** True for a tool, which starts no server, and may read the files while a server changes them. */
-  readonly isTool?: boolean
+  /** True for a backup, which starts no server, and may read the files while a server changes them. */
+  readonly isBackup?: boolean
   /** `db.autocreate`: an empty directory may take part in a first start. */
   readonly autocreate: boolean
   /** `snapshot.trust.empty`: accepts a log without a snapshot, as written by ZooKeeper before 3.5. */
@@ -81,7 +81,7 @@ export const readFacts = async (
   const mismatch = findDigestMismatch(readable)
   const wrong =
     findWrongTree(content, mismatch) ??
-    (options.isTool === true ? undefined : findForeignFiles(content, found, readable))
+    (options.isBackup === true ? undefined : findForeignFiles(content, found, readable))
   const missing =
     findMissingEnd(content, found, readable.last) ??
     (isEmpty && epochs.currentEpoch > 0 ? 'the server has adopted an epoch, but has no snapshot or log' : undefined)
@@ -131,15 +131,15 @@ const readHistory = async (
   directories: Directories,
   { snapshot, unusable }: FoundSnapshot,
   { content, state }: FoundSuperblock,
-  { decidesAlone, forceSync = true, isTool = false, trustsEmpty = false }: RecoveryOptions,
+  { decidesAlone, forceSync = true, isBackup = false, trustsEmpty = false }: RecoveryOptions,
 ): Promise<VerifiedHistory> => {
   const { dataDirectory, log } = directories
   // A server starts only with transactions that have been delivered (rule 1 of the core's contract). Imported files
-  // have no record of that, and a tool starts no server, so neither keeps the whole log in memory. replay-window.ts
+  // have no record of that, and a backup starts no server, so neither keeps the whole log in memory. replay-window.ts
   // makes one more exception, for a lone server's very long tail.
-  const committed = decidesAlone && (isTool || snapshot?.isMarked !== true) ? LAST_ZXID : content.committed
+  const committed = decidesAlone && (isBackup || snapshot?.isMarked !== true) ? LAST_ZXID : content.committed
   const unsynced = forceSync ? 'Batch' : 'Tail'
-  const replay = { committed, decidesAlone, tear: state === 'valid' ? unsynced : 'Record' } as const
+  const replay = { committed, decidesAlone, tear: state === 'valid' && !isBackup ? unsynced : 'Record' } as const
   if (snapshot !== undefined) return replayHistory(directories, snapshot, replay)
   if (trustsEmpty && unusable.length === 0) {
     const text = `${dataDirectory} has no snapshot. Recovering from the log because snapshot.trust.empty is set`

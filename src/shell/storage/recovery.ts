@@ -33,6 +33,7 @@ export const recover = async (
   for (const each of [dataDirectory, directory]) await fileSystem.makeDirectory(each)
   const found = await openSuperblock(directories, options)
   const facts = await readFacts(directories, found, options)
+  for (const reason of facts.damage) directories.log('warn', reason, 'storage.damaged')
   const plan = planRecovery(facts)
   if (isLeft(plan)) throw new StorageFailure(plan.left)
   const [recovered, writes] = plan.right
@@ -82,7 +83,6 @@ const logRecovery = (
   { label, situation }: Recovered,
 ): void => {
   const last = Zxids.show(facts.history.last)
-  for (const reason of facts.damage) log('warn', reason, 'storage.damaged')
   log('info', `${label}: ${dataDirectory}: ${situation} The readable history ends at ${last}`, 'storage.recovered')
   if (label === 'declared-data')
     log(

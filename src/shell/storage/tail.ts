@@ -1,8 +1,7 @@
 /**
  * Classifies the bytes after the last valid log record as empty, torn or damaged (RECV-11).
  *
- * A torn record was never reported as durable, so recovery truncates it. A damaged record may have been acknowledged,
- * so the history becomes incomplete (RECV-15). Ambiguous cases count as damage.
+ * Recovery truncates a record that a crash can explain. Any other invalid record makes the history incomplete (RECV-15).
  *
  * A crash leaves a prefix of a write or a subset of its sectors. The missing bytes are zero or lie beyond the end of
  * the file. Two patterns count as damage:
