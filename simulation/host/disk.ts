@@ -101,6 +101,8 @@ export interface SimulatedDisk extends FileSystem {
   readonly spoil: (location: string) => void
   /** Keeps the unsynced writes of a file readable, but never stores them, as Linux does after a failed fsync. */
   readonly failSync: (location: string) => void
+  /** Merges the unsynced appends to a file, as the page cache does. A crash then leaves no hole within a sector. */
+  readonly mergeAppends: (location: string) => void
   readonly put: (location: string, content: Uint8Array) => void
 }
 
@@ -283,6 +285,12 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
         .some(({ durable }) => Buffer.from(durable.buffer, durable.byteOffset, durable.length).includes(text)),
     read: (location) => inodeAt(location)?.current ?? new Uint8Array(0),
     failSync: (location) => void inodeAt(location)?.pending.splice(0),
+    mergeAppends: (location) => {
+      const inode = inodeAt(location)
+      if (inode === undefined) return
+      const { current } = inode
+      inode.pending = [{ apply: (content, kept) => overwrite(content, current, 0, kept), isStored: false }]
+    },
     spoil: (location) => {
       const inode = inodeAt(location)
       if (inode === undefined) return

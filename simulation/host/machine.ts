@@ -25,6 +25,8 @@ export class Machine {
   files: ProcessFiles | undefined
   /** The start of the latest pause of a process. */
   pausedAtMs = 0
+  /** True with `forceSync=no`, when several unsynced appends to a log can share a sector. */
+  skipsSync = false
   /** Multiplies the duration of an fsync. */
   diskSlowdown = 1
   /** With EIO, the next fsync or durable write fails. With ENOSPC, writes fail, and other operations may. */
@@ -78,7 +80,8 @@ export class Machine {
   cutPower(): void {
     this.node.isOn = false
     this.kill()
-    const keep = this.hardware.tearsSectors === true ? keepSectors : keepSome
+    if (this.skipsSync) for (const path of this.disk.paths()) if (path.includes('/log.')) this.disk.mergeAppends(path)
+    const keep = this.hardware.tearsSectors === true || this.skipsSync ? keepSectors : keepSome
     this.disk = this.disk.restart(keep(this.loop.random.below(2 ** 32)))
   }
 

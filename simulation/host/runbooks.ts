@@ -307,6 +307,7 @@ const skipSync = async (task: Task): Promise<void> => {
   ensemble.endInsideChecks()
   for (const server of members) {
     await ensemble.install(server, { settings: [...ensemble.schedule.settings, 'forceSync=no'] })
+    server.machine.skipsSync = true
     server.start()
   }
   await expectService(task, members)
@@ -321,6 +322,7 @@ const skipSync = async (task: Task): Promise<void> => {
   for (const server of members) server.start()
   await expectService(task, members)
   await stopAll(ensemble)
+  for (const { machine } of members) machine.skipsSync = false
   await installAll(ensemble)
   for (const server of members) server.start()
 }
