@@ -85,9 +85,7 @@ const PLANS: Readonly<Record<Outcome, (facts: Facts) => Plan>> = {
     const standing = facts.superblock.content.standing === 'Suspect' ? 'Suspect' : 'Damaged'
     const superblock = { ...superblockOf(facts), ...shownEpochs(facts), standing } as const
     const loss = { kind: 'Unknown', readable: facts.isSuspect ? Zxids.ZERO : facts.history.last } as const
-    // A wrong setting or an unmounted volume hides files that are intact. The record then waits for the first promise.
-    const mayBeHidden = facts.superblock.state === 'missing' || (!facts.hasLogs && facts.history.damage.length > 0)
-    const writes = mayBeHidden ? [] : record(facts, superblock)
+    const writes = mayHaveHiddenFiles(facts) ? [] : record(facts, superblock)
     return { history: historyAt(NO_SNAPSHOT), loss, superblock, writes }
   },
 
@@ -117,6 +115,13 @@ const PLANS: Readonly<Record<Outcome, (facts: Facts) => Plan>> = {
     }
   },
 }
+
+/**
+ * True if only a wrong setting or an unmounted dataLogDir may have caused the findings. They then last until the operator
+ * corrects that, so their record can wait for the first promise.
+ */
+const mayHaveHiddenFiles = ({ hasLogs, history, snapshot, superblock: { content, state } }: Facts): boolean =>
+  state === 'missing' ? snapshot?.isMarked !== true : !hasLogs && Zxids.isAfter(content.committed, history.last)
 
 /** A log that cannot be read still shows by its name that the server has promised its epoch. */
 const shownEpochs = ({ epochs, namedEpoch }: Facts): Epochs => withPromise(epochs, namedEpoch, epochLimits.catchUp)
