@@ -35,3 +35,9 @@ it('migrates from Apache ZooKeeper and back without losing an acknowledged write
   process.stdout.write(`${acknowledged} writes, ${unknown} with connection loss\n`)
   expect(acknowledged).toBeGreaterThan(100)
 })
+
+it('migrates to servers that have an id from their first start', { tags: 'full' }, async () => {
+  const ensemble = await makeEnsemble({ kinds: ['apache', 'apache', 'apache'] })
+  await roll(ensemble, [(server) => addId(replaceWith('zab')(server))])
+  for (const server of ensemble.servers) expect(server.log()).toContain('not-imported: ')
+})
