@@ -15,6 +15,7 @@ import type { Restored, RestoreOptions } from '../../backup/restore.js'
 import type { AddCommand } from '../command.js'
 import { integerBetween, withExample } from '../command.js'
 import { EXIT } from '../exit-code.js'
+import { zabCommand } from '../invocation.js'
 import { shellQuote } from '../../../src/configuration/shell-quote.js'
 import type { JsonFlag } from '../output.js'
 import { reportError, reportUsageError, printResult, printText, checkReadable } from '../output.js'
@@ -103,4 +104,4 @@ const showNextSteps = (
   (otherServers.length === 0
     ? 'Then start the ensemble.'
     : `Before you start any server, run this once for each of the other servers (${otherServers.join(', ')}):\n` +
-      `  zab restore ${shellQuote(file)} --config ${shellQuote(zooCfg)} --ensemble-id ${ensembleId}`)
+      `  ${zabCommand('restore', file, '--config', zooCfg, '--ensemble-id', ensembleId)}`)

@@ -53,7 +53,8 @@ const expectRefusal = async (backup: string, zooCfg: string, ...options: readonl
 it('prints a command that gives another host the same id and snapshot', async () => {
   const [backup, first, second] = [await makeBackup(), await makeHost(1), await makeHost(2)]
   const { stdout } = await run(backup, first, '--reached', '1004')
-  const args = lastLine(stdout).trim().replace(first, second).split(' ').slice(1)
+  const words = lastLine(stdout).replace(first, second).split(' ')
+  const args = words.slice(words.indexOf('restore'))
   expect(await runCommand(addRestore, args)).toMatchObject({ status: 0 })
   const snapshotOf = (host: string): Buffer => fs.readFileSync(join(dataOf(host), 'snapshot.7d400000007'))
   expect(snapshotOf(second)).toEqual(snapshotOf(first))
