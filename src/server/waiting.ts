@@ -141,7 +141,7 @@ export interface Standstill {
   readonly next: ServerId
 }
 
-/** Returns the standstill that this server's election is in, if any. Servers with the same votes name the same `next`. */
+/** Returns the standstill of this server's election, if any. Servers with the same votes name the same `next`. */
 export const standstillOf = (peer: WaitingPeer): Standstill | undefined => {
   if (peer.role.kind !== 'Looking') return undefined
   const looking = new Map([...peer.role.received].filter(([, { state }]) => state === 'LOOKING'))

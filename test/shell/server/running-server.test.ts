@@ -235,10 +235,7 @@ describe('leaderServes=no', () => {
         socket.write(bytes)
         return response
       }
-      expect((await exchange('srvr')).split('Reason: ')).toEqual([
-        ZOOKEEPER_NOT_SERVING,
-        expect.stringContaining('initialize'),
-      ])
+      expect(await exchange('srvr')).toBe(ZOOKEEPER_NOT_SERVING)
       expect(await exchange('isro')).toBe('null')
       expect(await exchange('ruok')).toBe('imok')
       const hello = '00000000 0000000000000000 00001388 0000000000000000 00000010 00000000000000000000000000000000 00'
