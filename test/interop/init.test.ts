@@ -136,12 +136,12 @@ describe('the documented procedures for an ensemble from zab init', () => {
     const { cli, out, replaceDisk, start } = await makeUsedServers()
     for (const id of [2, 3]) replaceDisk(id)
     const [first, second, third] = [start(1), start(2), start(3)]
-    const initialize = join(out, 'data.2/initialize')
-    await second.waitForOutput(eventLine('quorum.awaited', initialize))
-    await second.interrupt()
+    const initialize = join(out, 'data.3/initialize')
+    await third.waitForOutput(eventLine('quorum.awaited', initialize))
+    await third.interrupt()
     writeFileSync(initialize, '')
-    for (const server of [first, start(2), third]) await server.waitForOutput(SERVES)
-    expect(cli(3, 'get', '/kept').stdout).toBe('yes\n')
+    for (const server of [first, second, start(3)]) await server.waitForOutput(SERVES)
+    expect(cli(2, 'get', '/kept').stdout).toBe('yes\n')
   })
 
   it('recover from a single surviving server and then add two voters', { tags: 'full' }, async () => {
