@@ -25,7 +25,8 @@ export const directoryOf = async (machine: Machine, loop: EventLoop): Promise<Sn
 export const contentOf = (disk: SimulatedDisk): string =>
   JSON.stringify(disk.paths().map((path) => [path, Buffer.from(disk.read(path)).toString('base64')]))
 
-export const removeSuperblock = (disk: SimulatedDisk): Promise<void> => removeDurably(disk, DATA, SUPERBLOCK)
+/** Without an ensemble id, a deleted superblock could pass for an import, but an empty one is always damage. */
+export const emptySuperblock = (disk: SimulatedDisk): void => disk.put(`${DATA}/${SUPERBLOCK}`, new Uint8Array(0))
 
 /** Replaces the superblock with a valid one of a later format. */
 export const raiseFormat = (disk: SimulatedDisk): void => {
@@ -37,7 +38,7 @@ export const raiseFormat = (disk: SimulatedDisk): void => {
 export const convertToApache = async (machine: Machine, loop: EventLoop): Promise<void> => {
   const { disk } = machine
   const directory = await directoryOf(machine, loop)
-  await removeSuperblock(disk)
+  await removeDurably(disk, DATA, SUPERBLOCK)
   for (const path of disk.paths())
     if (basename(path).startsWith('log.')) disk.put(path, Uint8Array.from(disk.read(path)).fill(0, 8, 16))
   for (const { name, zxid } of listSnapshots(await disk.list(DATA))) {

@@ -10,7 +10,7 @@ import { restoreDirectory } from '../../src/shell/storage/restore.js'
 import { pick } from '../world/random.js'
 import { Client, create, EPHEMERAL } from './clients.js'
 import { evidenceOf, replaceData } from './damage.js'
-import { contentOf, convertToApache, directoryOf, raiseFormat, removeSuperblock } from './directories.js'
+import { contentOf, convertToApache, directoryOf, emptySuperblock, raiseFormat } from './directories.js'
 import { Ensemble } from './ensemble.js'
 import type { Membership } from './installation.js'
 import { zooCfgOf } from './installation.js'
@@ -233,7 +233,7 @@ const migrate = async (task: Task): Promise<void> => {
 }
 
 /**
- * Takes the superblocks from just enough voters to leave no majority. The slip wipes them, provided that another voter
+ * Damages the superblocks of just enough voters to leave no majority. The slip wipes them, provided that another voter
  * has the whole history. One declared voter must then bring every write back.
  */
 const acceptLoss = async (task: Task): Promise<void> => {
@@ -245,7 +245,8 @@ const acceptLoss = async (task: Task): Promise<void> => {
   const isWiped = hasSlip === true && Zxids.equals(endOf(intact), endOf(ensemble.servers))
   for (const victim of voters.filter((each) => !intact.includes(each))) {
     victim.noteDamage()
-    await (isWiped ? replaceData(victim) : removeSuperblock(victim.machine.disk))
+    if (isWiped) await replaceData(victim)
+    else emptySuperblock(victim.machine.disk)
   }
   await declareInTurn(task, [server])
 }
