@@ -6,7 +6,7 @@ import { expect, it } from 'vitest'
 const LAYERS = [
   ['server'],
   ['requests', 'sessions', 'expiry'],
-  ['writes'],
+  ['writes', 'stall-watch'],
   ['replica'],
   ['replies', 'watches', 'role', 'wrong-password'],
   ['lease'],
