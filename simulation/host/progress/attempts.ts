@@ -69,12 +69,15 @@ const record = ({ nowMs }: Context, own: Activity, attempts: Attempts, step: Hos
 /** Checks that a learner loses its connection only if its leader has decided so, or a fault has struck. */
 const checkLoss = (
   log: Recorder,
-  { activities, budgets, health, report }: Context,
+  { activities, budgets, health, options, report }: Context,
   own: Activity,
   leader: ServerId,
   atLeader: Attempts | undefined,
 ): void => {
   if (atLeader === undefined) return
+  // Without reconfiguration, a leader refuses a new voter until it restarts with that voter's line.
+  const listed = activities.get(leader)?.server.peer.configuration.committed.members
+  if (options.reconfiguration !== true && listed?.some(({ id }) => id === own.id) === false) return
   const { droppedAtMs, receivedAtMs } = atLeader
   const startedAtMs = activities.get(leader)?.startedAtMs ?? Infinity
   const faultsAtMs = [startedAtMs + budgets.joinMs, health.process(own.id), health.process(leader)]
