@@ -9,7 +9,7 @@ import type { Network } from '../../src/shell/host.js'
 import { restoreDirectory } from '../../src/shell/storage/restore.js'
 import { pick } from '../world/random.js'
 import { Client, create, EPHEMERAL } from './clients.js'
-import { evidenceOf, replaceData } from './damage.js'
+import { evidenceOf, replaceData, superblockOf } from './damage.js'
 import { contentOf, convertToApache, directoryOf, emptySuperblock, raiseFormat } from './directories.js'
 import { Ensemble } from './ensemble.js'
 import type { Membership } from './installation.js'
@@ -262,7 +262,7 @@ const restore = async (task: Task): Promise<void> => {
   const backup = server.view?.().state.database
   await holder.request(create(later))
   if (backup === undefined) return holder.close()
-  const epoch = 1 + Math.max(...ensemble.servers.map(({ view }) => view?.().state.peer.acceptedEpoch ?? 0))
+  const epoch = 1 + Math.max(...ensemble.servers.map(({ machine }) => superblockOf(machine.disk)?.acceptedEpoch ?? 0))
   for (const each of ensemble.servers) each.stop('kill')
   await outlastLocks(ensemble)
   ensemble.endInsideChecks()
