@@ -266,7 +266,6 @@ const restore = async (task: Task): Promise<void> => {
   for (const each of ensemble.servers) each.stop('kill')
   await outlastLocks(ensemble)
   ensemble.endInsideChecks()
-  const hadId = ensemble.id !== undefined
   const id = (ensemble.id = `restored-${epoch}-00000000-00000000`)
   const restoreOn = async (each: Server): Promise<void> => {
     each.stop('kill')
@@ -282,8 +281,7 @@ const restore = async (task: Task): Promise<void> => {
   if (hasSlip) {
     server.hasForeignData = true
     server.noteDamage()
-    // A peer without an id is accepted, and must take the restored history.
-    await (hadId ? expectSilence(task, server) : expectService(task, [server]))
+    await expectSilence(task, server)
     server.stop('kill')
     server.hasForeignData = false
     await wipe(server)

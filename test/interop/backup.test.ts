@@ -26,12 +26,12 @@ const settings = {
 }
 
 const mixtures: readonly (readonly [string, readonly Kind[]])[] = [
-  ...inFullRun(['zab', ['zab', 'zab', 'zab']]),
-  ['mixed', ['zab', 'apache', 'zab']],
+  ...inFullRun(['zab', ['zab', 'zab', 'apache']]),
+  ['mixed', ['zab', 'apache', 'apache']],
 ]
 
 describe.each(mixtures)('a restored ensemble (%s)', (_, kinds) => {
-  it('keeps the restored state when a server rejoins with writes made after the backup', async () => {
+  it('keeps the restored state when an Apache ZooKeeper server rejoins with writes made after the backup', async () => {
     const ensemble = await makeEnsemble({ kinds, settings })
     const ports = await withHttp(ensemble.servers)
     await ensemble.start()
@@ -69,7 +69,7 @@ describe.each(mixtures)('a restored ensemble (%s)', (_, kinds) => {
     const fresh = await connect(ensemble.connectString)
     await fresh.create('/again')
     expect(await fresh.exists('/after')).toBe(false)
-    // The old ensemble had no id, so the new one accepts server 3.
+    // Apache ZooKeeper sends no id, so the new ensemble accepts server 3.
     writeFileSync(zooCfgOf(ensemble.server(3)), oldZooCfg)
     await rejoinWithOldData(ensemble, ensemble.server(3), aside[2] ?? '')
     const tree = await expectEqualTrees(ensemble)
@@ -142,9 +142,6 @@ const rejoinWithOldData = async (ensemble: Ensemble, server: ServerProcess, old:
   server.start()
   await ensemble.waitUntilServing()
   expect(await server.mode()).toBe('follower')
-  await server.waitForLog('[history.dropped]')
-  // A snapshot replaced the whole log; a truncation would have kept this record.
-  expect(logsContain(server, '/before')).toBe(false)
 }
 
 const moveNew = ({ dataDirectory }: ServerProcess): void =>

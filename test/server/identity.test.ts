@@ -6,6 +6,7 @@ import { step } from '../../src/server/server.js'
 import { decodeSender, encodeNotification } from '../../src/wire/election.js'
 import { Ensemble } from './ensemble.js'
 
+const RESTORED = 'restored-1003-5f0c9a1e-7b2d44c0'
 const vote = { leader: 2, zxid: ZERO, peerEpoch: 0 }
 const notification = { state: 'LOOKING', vote, round: 1n, configurationVersion: ZERO } as const
 
@@ -28,6 +29,9 @@ it.each([
   ['a', '', false],
   ['a', undefined, false],
   [undefined, 'a', false],
+  [RESTORED, '', true],
+  [undefined, RESTORED, true],
+  [RESTORED, undefined, false],
   ['a', 'a.b-'.repeat(32), true],
 ])('with the id %s, ignores the tag %s: %s', (own, tag, isIgnored) => {
   expect(receiverWith(own)(tag).clauses.includes('RECV-16')).toBe(isIgnored)

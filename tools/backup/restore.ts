@@ -6,13 +6,14 @@
  *
  * - Zxids keep rising, so they remain usable as fencing tokens (DISC-2).
  * - Clients that have seen writes newer than the backup can connect, and learn that their sessions have ended (SESS-3).
- * - An old server without an id is not ignored, but elections prefer every restored server to it (ELEC-1).
+ * - An old Apache ZooKeeper server is not ignored, but elections prefer every restored server to it (ELEC-1).
  */
 import { statSync } from 'node:fs'
 import * as path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { epochLimits, RESERVED_EPOCH } from '../../src/server/claims.js'
+import { epochInId } from '../../src/server/identity.js'
 import type { Member, ServerId } from '../../src/core/configuration.js'
 import type { Epoch, Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
@@ -26,7 +27,7 @@ import { nodeFileSystem } from '../../src/shell/node/storage/file-system.js'
 import { StorageFailure } from '../../src/shell/storage/error.js'
 import { acquireLocks } from '../../src/shell/node/storage/lock.js'
 import { VERSION_DIRECTORY } from '../../src/shell/storage/names.js'
-import { epochInId, restoredDatabase, restoreDirectory } from '../../src/shell/storage/restore.js'
+import { restoredDatabase, restoreDirectory } from '../../src/shell/storage/restore.js'
 import { type Backup, readBackup } from './backup-file.js'
 import { drawId, isIdOf } from './ensemble-id.js'
 
@@ -194,8 +195,8 @@ export const ownedByRoot = ({ dataDir, dataLogDir }: DataDirectories): readonly 
 const CONNECT_TIMEOUT_MS = 1000
 
 /**
- * Returns true if the member's election port is open. A running old ensemble would keep acknowledging writes, and one
- * without an id would lose them to the restored servers. A running new one may rely on writes that this server had.
+ * Returns true if the member's election port is open. A running old ensemble would keep acknowledging writes, which the
+ * restored one lacks. A running new one may rely on writes that this server had.
  */
 const isRunning = ({ host, electionPort }: Pick<Member, 'host' | 'electionPort'>): Promise<boolean> =>
   new Promise((resolve) => {

@@ -16,10 +16,10 @@ import type { Configuration } from '../../core/configuration.js'
 import { newest } from '../../core/known-configurations.js'
 import { areSame, votersOf } from '../../core/quorum.js'
 import * as Zxids from '../../core/zxid.js'
+import { epochInId } from '../../server/identity.js'
 import { configurationIn, configurationOf } from '../../service/configuration/data.js'
 import { initializeCommandOf } from './names.js'
 import type { Facts } from './recovery-facts.js'
-import { epochInId } from './restore.js'
 import type { Superblock } from './superblock.js'
 
 /** How a server starts. */

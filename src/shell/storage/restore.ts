@@ -1,6 +1,6 @@
 /** Writes the first files of a server whose ensemble starts from a backup. */
 import * as path from 'node:path'
-import { type Epoch, type Zxid, ZERO } from '../../core/zxid.js'
+import { type Zxid, ZERO } from '../../core/zxid.js'
 import { applyToDraft } from '../../service/apply.js'
 import { type Database, draftOf, finish, withConfigurationText, withLastProcessed } from '../../service/database.js'
 import { keys } from '../../service/sorted-map.js'
@@ -8,9 +8,6 @@ import { writeEpoch } from './epoch-files.js'
 import { ACCEPTED_EPOCH, CURRENT_EPOCH, fileName } from './names.js'
 import { renameToSnapshot, type SnapshotDirectory, writeSnapshot } from './snapshots.js'
 import { BLANK, type Superblock, SuperblockWriter } from './superblock.js'
-
-/** Returns the epoch in which the ensemble was restored, or 0 if no restore has drawn its id. */
-export const epochInId = (id = ''): Epoch => Number(/^restored-(\d+)-[\da-f]{8}-[\da-f]{8}$/.exec(id)?.[1] ?? 0)
 
 /**
  * Returns the state of the new ensemble. It has no members, so they come from zoo.cfg. It has no sessions and no
