@@ -27,7 +27,7 @@ export const excuses = {
   unrecordedEnd: {
     page: 'docs/data-directory.md',
     sentence:
-      'After the recorded commit, a log that is cut off, or a bad record with a zeroed sector, looks like the result of a power cut.',
+      'After the recorded commit, a log that is truncated, or a bad record with a zeroed sector, looks like the result of a power cut.',
   },
   // The previous case, on a copy of a disk. Copies are so frequent that they would hide the other counts.
   unrecordedEndOfCopy: {

@@ -127,6 +127,7 @@ export const intervene = async ({ log }: Ensemble, server: Server): Promise<void
   server.stop('kill')
   if (server.hasForeignData) await replaceData(server)
   for (const [path, content] of server.lostConfiguration) server.machine.disk.put(path, content)
+  server.machine.disk.writeBack()
   server.hasForeignData = false
   server.lostConfiguration.clear()
   server.start()

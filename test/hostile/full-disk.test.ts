@@ -13,7 +13,8 @@ it.each([
   ['inodes', 'touch $(seq 100)'],
 ])('starts on a file system that has no free %s', async (_, fill) => {
   const [old, directory] = [temporaryDirectory(), temporaryDirectory()]
-  const { storage, append } = await open(nodeFileSystem, { dataDir: old, dataLogDir: old })
+  const { storage, append, persist } = await open(nodeFileSystem, { dataDir: old, dataLogDir: old })
+  await persist({ kind: 'CurrentEpoch', epoch: 0 })
   for (let counter = 1; counter <= 10; counter += 1) {
     await append(entries(0, counter, counter))
     storage.saveSnapshot(zxid(0, counter), databaseAt(zxid(0, counter)))

@@ -95,21 +95,25 @@ const chooseId = (
     return reached > 0
       ? left('--reached applies only to the first restore. Omit it, or restore all servers again with a new id')
       : right(ensembleId)
-  const lowest = Math.min(...servers.flatMap(({ ensemble }) => ensemble.members.map(({ id }) => id)))
+  const lowest = servers
+    .flatMap(({ ensemble }) => ensemble.members)
+    .reduce((least, { id }) => Math.min(least, id), Infinity)
   const first = servers.find(({ self }) => ensembleId === 'new' || self === lowest)
   if (first === undefined)
     return left(
       `--ensemble-id is missing. Restore server ${lowest} first, and run the command that it prints. ` +
         'If that server is unavailable, add "--ensemble-id new" on one host only',
     )
-  const previous = servers.map((server) => epochInId(server.ensembleId))
-  const epoch = Math.max(backup.zxid.epoch, reached, ...previous) + epochLimits.step
+  const epoch = Math.max(backup.zxid.epoch, reached, lastRestoreOf(servers)) + epochLimits.step
   return epoch < RESERVED_EPOCH
     ? right(drawId(epoch, backup, first.ensemble))
     : left(
         `epoch ${epoch} is too close to the maximum. Check --reached, and see docs/troubleshooting.md#exhausted-epochs`,
       )
 }
+
+const lastRestoreOf = (servers: readonly StartConfiguration[]): Epoch =>
+  servers.reduce((highest, { ensembleId }) => Math.max(highest, epochInId(ensembleId)), 0)
 
 /** Returns an error message if a server has used the id before, or would differ from the first restored server. */
 const checkId = (id: string, backup: Backup, servers: readonly StartConfiguration[]): string | undefined => {
@@ -124,7 +128,7 @@ const checkId = (id: string, backup: Backup, servers: readonly StartConfiguratio
       `the id ${id} does not match this backup and the voters that server ${other.self} lists. ` +
       'Use the same backup and server lines for every server, and the id that the first restore printed'
     )
-  const previous = Math.max(...servers.map(({ ensembleId }) => epochInId(ensembleId)))
+  const previous = lastRestoreOf(servers)
   return previous + epochLimits.step > epochInId(id)
     ? `zoo.cfg shows an earlier restore in epoch ${previous}, so zxids could fall. ` +
         `Restore all servers again, and add --reached ${previous} on the first one`

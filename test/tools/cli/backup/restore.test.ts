@@ -41,7 +41,8 @@ const restore = async (
 ): Promise<{ readonly ensembleId: string; readonly zxid: string }> => {
   const { status, stdout, stderr } = await run(...args, '--json')
   expect(status, stderr).toBe(0)
-  return JSON.parse(stdout)
+  const result: { readonly ensembleId: string; readonly zxid: string } = JSON.parse(stdout)
+  return result
 }
 
 const expectRefusal = async (backup: string, zooCfg: string, ...options: readonly string[]): Promise<void> => {
