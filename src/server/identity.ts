@@ -21,6 +21,13 @@ export const isForeign = (
   return isOtherImplementation !== true && epochInId(own ?? ensembleId) > 0
 }
 
+/** Drops a configuration from before the restore, which an old Apache ZooKeeper server may still send. */
+export const withoutOldMembers = ({ ensembleId }: ServerConfig, event: Notified): Notified => {
+  const { configurationVersion, round, state, vote } = event.notification
+  const isOld = configurationVersion.epoch > 0 && configurationVersion.epoch < epochInId(ensembleId)
+  return isOld ? { ...event, notification: { configurationVersion, round, state, vote } } : event
+}
+
 /** Reports a server of another ensemble. A LOOKING sender gets a response, so that it can report this server too. */
 export const refuseForeign = (turn: Turn, { ensembleId = 'unset', from, notification }: Notified): void => {
   const { clauses, config, effects, now, server } = turn
@@ -31,7 +38,8 @@ export const refuseForeign = (turn: Turn, { ensembleId = 'unset', from, notifica
   server.foreignReportedAtMs = now.monotonicMs
   const text =
     `ignoring server ${from}: its ensembleId is ${ensembleId}, and this server's is ${config.ensembleId ?? 'unset'}. ` +
-    'Remedy: check the server.N lines of both. See docs/troubleshooting.md#data-of-another-ensemble'
+    'Remedy: check the server.N lines of both. A server that has missed a restore needs the new id and an empty ' +
+    'directory. See docs/troubleshooting.md#data-of-another-ensemble'
   effects.push({ kind: 'Log', line: ['error', text, 'ensemble.differs'] })
 }
 

@@ -22,7 +22,7 @@ import type { ServerEffect } from './effect.js'
 import type { Now, ServerEvent, ServerTimer } from './event.js'
 import { closeNext, detectPause, expireLocalSessions, expireSessions, reap } from './expiry.js'
 import { collectVote, isWithheld } from './hand-over.js'
-import { isForeign, recordImplementation, refuseForeign } from './identity.js'
+import { isForeign, recordImplementation, refuseForeign, withoutOldMembers } from './identity.js'
 import { checkLease, recordContact } from './lease.js'
 import type { Packet } from './packet.js'
 import {
@@ -152,7 +152,7 @@ const handle = (turn: Turn, event: ServerEvent): void => {
       recordImplementation(turn, event)
       watchVoter(turn, event)
       turn.server.peer = withDialledAddress(turn.config, turn.server.peer, event)
-      return runCore(turn, event)
+      return runCore(turn, withoutOldMembers(turn.config, event))
     case 'Progressed':
     case 'Persisted':
     case 'LogSought':

@@ -187,13 +187,13 @@ export const describeStandstill = (peer: WaitingPeer, command?: string): string 
     : ['No voter in this election has verified data', 'any data that the ensemble has had']
   const condition =
     absent.length === 0
-      ? 'restore a backup, or keep all voters running and'
-      : `start ${serversOf(absent)} with the same server lines. Only if that is permanently impossible,`
+      ? 'copy all data directories, keep all voters running, and'
+      : `start ${serversOf(absent)} with the same server lines and ensembleId as this server. Only if they are permanently lost,`
   const act =
     next === peer.self && command !== undefined ? `run "${command}"` : 'create the file "initialize" in its dataDir'
   return (
     `no quorum, because empty or damaged servers do not vote (${serversOf(incomplete)}). ${data}. ` +
-    `Remedy: ${condition} declare server ${next} complete, and no other: ${act} and restart it. That loses ${lost}. ` +
+    `Remedy: ${condition} declare server ${next} complete so that it votes, and no other: ${act} and restart it. That loses ${lost}. ` +
     'See docs/troubleshooting.md#when-the-ensemble-waits'
   )
 }

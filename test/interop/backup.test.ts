@@ -26,7 +26,7 @@ const settings = {
 }
 
 const mixtures: readonly (readonly [string, readonly Kind[]])[] = [
-  ...inFullRun(['zab', ['zab', 'zab', 'apache']]),
+  ...inFullRun(['mostly zab', ['zab', 'zab', 'apache']]),
   ['mixed', ['zab', 'apache', 'apache']],
 ]
 

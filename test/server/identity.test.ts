@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest'
 import { ZERO } from '../../src/core/zxid.js'
 import type { Notified } from '../../src/server/event.js'
+import { withoutOldMembers } from '../../src/server/identity.js'
 import { step } from '../../src/server/server.js'
 import { decodeSender, encodeNotification } from '../../src/wire/election.js'
 import { Ensemble } from './ensemble.js'
@@ -35,6 +36,17 @@ it.each([
   ['a', 'a.b-'.repeat(32), true],
 ])('with the id %s, ignores the tag %s: %s', (own, tag, isIgnored) => {
   expect(receiverWith(own)(tag).clauses.includes('RECV-16')).toBe(isIgnored)
+})
+
+it.each([
+  [0, true],
+  [2, false],
+  [1004, true],
+])('after a restore, passes on a configuration of epoch %i: %s', (epoch, isKept) => {
+  const config = { ...Ensemble.started({ participants: 3 }).configuration(1), ensembleId: RESTORED }
+  const members = { configuration: config.core.ensemble, configurationVersion: { epoch, counter: 0 } }
+  const event: Notified = { kind: 'Notified', from: 2, notification: { ...notification, ...members } }
+  expect('configuration' in withoutOldMembers(config, event).notification).toBe(isKept)
 })
 
 it('logs other ids once per minute, and responds only to a LOOKING sender', () => {

@@ -128,7 +128,7 @@ const findMissingFiles = (
   if (committed !== undefined && Zxids.isAfter(committed.zxid, end))
     messages.push(
       `${dataDirectory}: this server committed transactions up to ${Zxids.show(committed.zxid)}, ` +
-        `but its history ends at ${Zxids.show(end)}, so files are missing (RECV-10)`,
+        `but its history ends at ${Zxids.show(end)}, so files are missing or damaged (RECV-10)`,
     )
   // Without a superblock, the extent of any missing logs is unknown.
   const hasOnlySnapshots = listSnapshots(names).length > 0 && logs.files.length === 0 && !hasSuperblock

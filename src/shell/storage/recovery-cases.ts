@@ -147,7 +147,7 @@ export const SUPERBLOCK_CASES = [
     explain: ({ listed, superblock }) =>
       `The data has ${superblock.content.identity.ensemble ?? 'none'}, and zoo.cfg has ${listed?.ensembleId ?? 'none'}. ` +
       'Remedy: give ensembleId the value that the other servers have. If the data still differs, mount the right ' +
-      'volume or an empty one. To start a new ensemble from this data, use "zab backup" and "zab restore"',
+      'volume, or move version-2 aside. To start a new ensemble from this data, use "zab backup" and "zab restore"',
   },
 ] as const satisfies readonly RecoveryCase<Pick<Facts, 'listed' | 'superblock'>>[]
 

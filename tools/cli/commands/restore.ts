@@ -103,5 +103,5 @@ const showNextSteps = (
   "ZOO_ENSEMBLE_ID, the chart's ensembleId, or the folders of zab init.\n" +
   (otherServers.length === 0
     ? 'Then start the ensemble.'
-    : `Before you start any server, run this once for each of the other servers (${otherServers.join(', ')}):\n` +
+    : `Before you start any server, run this for each of the other servers (${otherServers.join(', ')}) that is not restored yet:\n` +
       `  ${zabCommand('restore', file, '--config', zooCfg, '--ensemble-id', ensembleId)}`)
