@@ -120,8 +120,8 @@ const onNewLeader = (hit: Hit, role: Role<Transaction>): void => {
 /** Records the probes for a sent packet. An ACKEPOCH with epoch -1 does not count toward the leader's quorum. */
 const onSend = (hit: Hit, after: State, packet: Packet): void => {
   if (packet.type === 'ACKEPOCH' && packet.currentEpoch === Zxids.REPEATED_PROMISE) hit('notCounted')
-  if (packet.type === 'ACKEPOCH' && after.incomplete !== undefined && !Zxids.equals(packet.lastZxid, Zxids.UNTRUSTED))
-    hit('incompleteCounts')
+  if (packet.type === 'ACKEPOCH' && after.incomplete !== undefined && Zxids.equals(packet.lastZxid, Zxids.UNTRUSTED))
+    hit('incompleteJoins')
   if (packet.type === 'SNAP' && isEstablishedLeader(after) && inFlight(after) > 0) hit('snapUnderLoad')
 }
 

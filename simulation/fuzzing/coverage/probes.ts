@@ -47,7 +47,7 @@ export const probes = {
   damagedDisk: 'a restart with a damaged history',
   emptyDisk: 'a restart with an empty disk',
   incompleteVotes: 'an incomplete server helps to elect a leader',
-  incompleteCounts: 'the promise of an incomplete server counts toward a quorum',
+  incompleteJoins: 'an incomplete server makes a promise that does not count',
   completeAgain: 'an incomplete server becomes complete',
   snapshotStored: 'a snapshot is stored in the background',
   // reconfiguration
