@@ -129,11 +129,11 @@ const fullScenario: Scenario = {
     truncate(Zxids.zxid(3, 4)),
     append(4, 1, 2),
     // The leader's snapshot may be older than the last local record. Local records after the snapshot's zxid must not
-    // reappear.
-    install(Zxids.zxid(3, 2)),
+    // reappear. superblock.test.ts covers a snapshot that lacks a commit, which makes the server incomplete.
+    install(Zxids.zxid(3, 7)),
     append(4, 1, 2, 1),
     // A snapshot and the records after it must be installed atomically.
-    install(Zxids.zxid(3, 1), entries(4, 1, 3, 20, 2)),
+    install(Zxids.zxid(3, 8), entries(4, 1, 3, 20, 2)),
     append(5, 1, 1),
   ],
   saveAfter: [2, 5, 12, 17],
