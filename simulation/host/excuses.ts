@@ -131,6 +131,12 @@ export const excuses = {
     page: 'proofs/README.md',
     sentence: 'It applies those that it has recorded as delivered, and those that an entry of a later epoch follows',
   },
+  // This too ends only the check of refinement.
+  lateVoter: {
+    page: 'docs/fuzz.md',
+    sentence:
+      'The check also ends if a voter misses the first start, because all voters of the specification begin complete.',
+  },
   unwrittenZxid: { page: 'docs/monitoring.md', sentence: 'The server could not record its last committed zxid.' },
   damagedHistory: {
     page: 'docs/operate.md',

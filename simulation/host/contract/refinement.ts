@@ -52,6 +52,7 @@ export const checkRefinement = (ensemble: Ensemble, contexts: ReadonlyMap<Server
       const context = contexts.get(id)
       if (event.kind === 'Persisted') writes += 1
       isOver ||= writes > MAX_WRITES || ensemble.servers.some(({ damages }) => damages.total > 0)
+      isOver ||= id <= ensemble.schedule.voters && step.effects.some(isUncounted) && ensemble.log.excuse('lateVoter')
       if (isOver || context === undefined) return
       core ??= startRefinement(ensemble, config.core)
       if (event.kind === 'Started') restart(context, event)
@@ -65,6 +66,10 @@ export const checkRefinement = (ensemble: Ensemble, contexts: ReadonlyMap<Server
 }
 
 type Started = Extract<HostStep['event'], { readonly kind: 'Started' }>
+
+/** Returns whether the effect is the promise of an incomplete server outside a first start (ELEC-10.4). */
+const isUncounted = (effect: HostStep['effects'][number]): boolean =>
+  effect.kind === 'Send' && effect.packet.type === 'ACKEPOCH' && Zxids.equals(effect.packet.lastZxid, Zxids.UNTRUSTED)
 
 const startRefinement = ({ log, membership, servers }: Ensemble, config: HostStep['config']['core']) =>
   coreRefinement({ fullCheckInterval: FULL_CHECK_INTERVAL })({
