@@ -261,7 +261,10 @@ const restore = async (task: Task): Promise<void> => {
   await expectService(task, [server])
   const backup = server.view?.().state.database
   await holder.request(create(later))
-  if (backup === undefined) return void holder.close()
+  if (backup === undefined) {
+    holder.close()
+    return
+  }
   const epoch = 1 + Math.max(...ensemble.servers.map(({ machine }) => superblockOf(machine.disk)?.acceptedEpoch ?? 0))
   for (const each of ensemble.servers) each.stop('kill')
   await outlastLocks(ensemble)

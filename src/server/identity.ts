@@ -21,7 +21,7 @@ export const isForeign = (
   return isOtherImplementation !== true && epochInId(own ?? ensembleId) > 0
 }
 
-/** Drops a configuration from before the restore, which an old Apache ZooKeeper server may still send. */
+/** Drops a configuration from before the restore, which an old Apache ZooKeeper server may still send. RECV-16.4. */
 export const withoutOldMembers = ({ ensembleId }: ServerConfig, event: Notified): Notified => {
   const { configurationVersion, round, state, vote } = event.notification
   const isOld = configurationVersion.epoch > 0 && configurationVersion.epoch < epochInId(ensembleId)
