@@ -146,6 +146,7 @@ const NO_MACHINE = {
   environment: () => [['zookeeper.version', version]],
   openFileDescriptors: () => -1,
   maxFileDescriptors: () => -1,
+  failoverPaths: [],
   learnerConnections: [],
   newestSnapshot: () => undefined,
   expiries: () => [],

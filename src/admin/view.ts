@@ -108,6 +108,21 @@ export interface LearnerView {
   readonly queuedBytes: number
 }
 
+/** The result of the last test of the connections that a failover would open from this server to another member. */
+export interface FailoverPath {
+  readonly server: ServerId
+  /**
+   * - `Untested`: no test has ended yet. A server tests its paths only while it serves.
+   * - `Unresolved`: the member's name does not resolve.
+   * - `Unreachable`: a port accepts no connection, the member does not respond, or another server has its address.
+   * - `Refused`: the TLS handshake fails, or the member rejects this server's certificate or source address.
+   * - `NotMember`: the member's configuration does not list this server.
+   */
+  readonly state: 'Works' | 'Untested' | 'Unresolved' | 'Unreachable' | 'Refused' | 'NotMember'
+  /** The address and the error, for people. Empty unless the path is broken. */
+  readonly detail: string
+}
+
 /** The newest snapshot in the data directory. */
 export interface SnapshotView {
   readonly zxid: Zxid
@@ -172,6 +187,8 @@ export interface AdminView {
   readonly syncedNonVotingFollowers: number
   readonly syncedObservers: number
   readonly learnerConnections: readonly LearnerView[]
+  /** One path per other member. An observer has none to other observers. A broken path is retested every second. */
+  readonly failoverPaths: readonly FailoverPath[]
   readonly newestSnapshot: () => SnapshotView | undefined
   /** Returns the expiry times of the certificates and revocation lists in use. */
   readonly expiries: () => readonly Expiry[]

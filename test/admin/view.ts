@@ -233,6 +233,7 @@ const withoutWatches: AdminView = {
   syncedFollowers: 1,
   syncedNonVotingFollowers: 0,
   syncedObservers: 1,
+  failoverPaths: [],
   learnerConnections: [
     { ...learnerConnection, server: 2, role: 'participant' },
     { ...learnerConnection, server: 4, role: 'observer' },

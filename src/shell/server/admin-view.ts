@@ -54,6 +54,7 @@ export const adminViewOf = (sources: AdminSources): AdminView => {
     maxFileDescriptors: () => machine.descriptors,
     ...countMembers(committed, sources.learners),
     learnerConnections: sources.learners,
+    failoverPaths: [],
     expiries: sources.expiries,
     // The lookup is synchronous, so a stalled disk would block the server.
     newestSnapshot: () => (disk.isStalled ? undefined : extras?.newestSnapshotOf(configuration)),
