@@ -1,7 +1,7 @@
 /** Combines the zoo.cfg settings and the content of `myid` into one server's configuration. Performs no I/O. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isRight, left, right } from 'fp-ts/lib/Either.js'
-import type { Member, ServerId } from '../core/configuration.js'
+import type { ServerId } from '../core/configuration.js'
 import { isQuorum } from '../core/quorum.js'
 import type { ConfigurationError, ConfigurationWarning } from '../service/configuration/error.js'
 import type { Address } from '../service/configuration/host.js'
@@ -62,9 +62,11 @@ export const resolveSettings = (
   const ensemble = isAmongServers(settings, id) ? settings.ensemble : ensembleOfOne(settings, id)
   const member = ensemble.members.find((one) => one.id === id)
   if (member === undefined) return left([unlistedIdError(id, settings, file, myId)])
-  const conflict = clientConflict(settings, member, file) ?? wildcardConflict(settings, id, file)
+  // A line that names the TLS port only advertises it, and must not open a plaintext port.
+  const fromLine = member.clientAddress?.port === settings.secureClientAddress?.port ? undefined : member.clientAddress
+  const conflict = clientConflict(settings, fromLine, id, file) ?? wildcardConflict(settings, id, file)
   if (conflict !== undefined) return left([conflict])
-  const clientAddress = member.clientAddress ?? settings.clientAddress
+  const clientAddress = fromLine ?? settings.clientAddress
   const isMyIdMissing = serverId !== undefined && idIn(myId) === undefined
   const configuration = { ...settings, ensemble, self: id, isMyIdMissing, clientAddress }
   const open = forbiddenPorts(configuration)
@@ -190,7 +192,8 @@ const ensembleOfOne = (settings: Settings, id: ServerId): Settings['ensemble'] =
 /** Returns an error if `clientPort` contradicts the server line. A wildcard `clientPortAddress` matches any host. */
 const clientConflict = (
   { clientAddress: fromKey }: Settings,
-  { clientAddress: fromLine, id }: Member,
+  fromLine: Address | undefined,
+  id: ServerId,
   file: string,
 ): ConfigurationError | undefined =>
   fromKey === undefined ||

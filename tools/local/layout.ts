@@ -3,7 +3,7 @@ import path from 'node:path'
 import { GENERATED_TIMING } from '../../src/configuration/generated.js'
 import { PROMETHEUS } from '../../src/configuration/keys.js'
 import type { ServerLocation, ServerPlan, ServerSpec, ZooCfgValues } from '../../oracle/runners/launcher/plan.js'
-import { ensembleOf, planServer } from '../../oracle/runners/launcher/plan.js'
+import { advertisedEnsembleOf, planServer } from '../../oracle/runners/launcher/plan.js'
 
 export const DEFAULT_CLIENT_PORT = 2181
 
@@ -29,7 +29,7 @@ export const planLocalServer = (
   location: ServerLocation,
   settings: ZooCfgValues,
 ): ServerPlan =>
-  planServer(location, ensembleOf(specs), {
+  planServer(location, advertisedEnsembleOf(specs), {
     'admin.enableServer': admin !== undefined,
     'admin.serverPort': admin,
     'metricsProvider.className': metrics === undefined ? undefined : PROMETHEUS,

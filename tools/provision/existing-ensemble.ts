@@ -14,6 +14,8 @@ import { type Layout, SYSTEMD_PATHS } from './layout.js'
 
 export interface ExistingEnsemble extends Layout {
   readonly specs: readonly ServerSpec[]
+  /** The servers whose line has no client address in some folder. */
+  readonly unadvertised: readonly ServerSpec[]
   readonly superDigest: Secret
   /** Undefined if the ensemble uses ZooKeeper's public session passwords. */
   readonly sessionSecrets: Secret | undefined
@@ -65,7 +67,19 @@ export const readExistingEnsemble = (out: string): Either<string, ExistingEnsemb
   const { settings, superDigest } = first
   const { clientTls, sessionSecrets } = settings
   const isForSystemd = path.dirname(clientTls?.keyStore?.path ?? '') === SYSTEMD_PATHS.configuration
-  return right({ out, isForSystemd, specs, superDigest, sessionSecrets, shared: sharedValuesOf(settings) })
+  const lines = folders.right.flatMap((folder) => folder.settings.ensemble.members)
+  const unadvertised = specs.filter(({ id }) =>
+    lines.some((line) => line.id === id && line.clientAddress === undefined),
+  )
+  return right({
+    out,
+    isForSystemd,
+    specs,
+    unadvertised,
+    superDigest,
+    sessionSecrets,
+    shared: sharedValuesOf(settings),
+  })
 }
 
 /** Returns the first key that must be equal on all servers and is not. */

@@ -1,11 +1,11 @@
 /** Writes the output of `zab init`: one folder per server, one for clients and one for the CA. */
-import { appendFileSync, existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import { ensembleProperties } from '../../src/service/configuration/ensemble.js'
 import { renderProperties } from '../../src/service/configuration/properties.js'
 import { replaceFile } from '../../oracle/runners/launcher/directory.js'
 import type { ServerPlan, ServerSpec } from '../../oracle/runners/launcher/plan.js'
-import { ensembleOf } from '../../oracle/runners/launcher/plan.js'
+import { advertisedEnsembleOf } from '../../oracle/runners/launcher/plan.js'
 import { GENERATED_TIMING } from '../../src/configuration/generated.js'
 import { makeEnsembleId, makeSessionSecret, makeSuperuser } from '../local/superuser.js'
 import type { Identity } from './certificates.js'
@@ -40,7 +40,7 @@ export const writeSecureEnsemble = async (
 }
 
 /**
- * Writes folders for new servers, and adds those servers to the zoo.cfg in every existing folder.
+ * Writes folders for new servers, and replaces the server lines of the zoo.cfg in every existing folder.
  * An existing folder may later be used to rebuild a lost host. A rebuilt server has no data and knows only the voters
  * in its zoo.cfg, so that file must list them all.
  */
@@ -49,21 +49,29 @@ export const writeAddedServers = async (
   existing: ExistingEnsemble,
 ): Promise<readonly ServerPlan[]> => {
   const { out } = existing
-  const plans = added.map(planIn({ ...existing, specs: [...existing.specs, ...added] }))
+  const specs = [...existing.specs, ...added]
+  const plans = added.map(planIn({ ...existing, specs }))
   const authority = readAuthority(out)
   for (const [index, plan] of plans.entries())
     await writeServer(plan, existing, authority, existing.specs.length + index)
-  const lines = renderProperties(ensembleProperties(ensembleOf(added)))
-  for (const { id } of existing.specs) appendFileSync(path.join(folderOf(out, id), 'zoo.cfg'), `\n${lines}`)
+  const lines = renderProperties(ensembleProperties(advertisedEnsembleOf(specs)))
+  for (const { id } of existing.specs) {
+    const file = path.join(folderOf(out, id), 'zoo.cfg')
+    const kept = readFileSync(file, 'utf8')
+      .trimEnd()
+      .split('\n')
+      .filter((line) => !line.trimStart().startsWith('server.'))
+    replaceFile(file, `${kept.join('\n')}\n${lines}`)
+  }
   return plans
 }
 
 /** Returns a function that plans one server: its folder in `out`, and a zoo.cfg with the paths on its future host. */
 const planIn =
-  (ensemble: ExistingEnsemble) =>
+  (ensemble: Omit<ExistingEnsemble, 'unadvertised'>) =>
   (spec: ServerSpec): ServerPlan => ({
     ...locationOf(spec, ensemble),
-    zooCfg: secureZooCfg(spec, ensembleOf(ensemble.specs), ensemble, hostPathsOf(ensemble, spec.id)),
+    zooCfg: secureZooCfg(spec, advertisedEnsembleOf(ensemble.specs), ensemble, hostPathsOf(ensemble, spec.id)),
   })
 
 /** Writes a server's folder with a new certificate. `rank` is the certificate's position in the order of expiry. */

@@ -60,14 +60,26 @@ export const loopbackSpecs = (
     return { id, role: isVoter(id) ? 'participant' : 'observer', host: HOST, client, quorum, election }
   })
 
+const memberOf = ({ id, role, host, quorum, election }: ServerSpec): Member => ({
+  id,
+  role,
+  host,
+  quorumPort: quorum,
+  electionPort: election,
+})
+
 /** Returns the initial configuration for these servers, with majority quorums. */
 export const ensembleOf = (specs: readonly ServerSpec[]): Configuration => {
-  const members = specs.map(({ id, role, host, quorum, election }): Member => {
-    return { id, role, host, quorumPort: quorum, electionPort: election }
-  })
+  const members = specs.map(memberOf)
   const voters = members.flatMap(({ role, id }) => (role === 'participant' ? [id] : []))
   return { version: ZERO, members, quorums: { kind: 'Majority', voters } }
 }
+
+/** Like `ensembleOf`, but with the client addresses, by which Curator and `zab status` find the members. */
+export const advertisedEnsembleOf = (specs: readonly ServerSpec[]): Configuration => ({
+  ...ensembleOf(specs),
+  members: specs.map((spec) => ({ ...memberOf(spec), clientAddress: { host: spec.host, port: spec.client } })),
+})
 
 /** Plans a server without TLS whose zoo.cfg lists the members of `ensemble`. `settings` override the defaults. */
 export const planServer = (location: ServerLocation, ensemble: Configuration, settings: ZooCfgValues): ServerPlan => {

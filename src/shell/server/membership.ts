@@ -32,6 +32,17 @@ export const warnIfOutdated = (
   )
 }
 
+/** Warns if some members have a client address and others have none. */
+export const warnAboutClientAddresses = ({ members }: Configuration, log: Pick<Log, 'warn'>): void => {
+  const missing = members.filter(({ clientAddress }) => clientAddress === undefined)
+  if (missing.length === 0 || missing.length === members.length) return
+  log.warn(
+    `/zookeeper/config has no client address for ${missing.map(({ id }) => `server.${id}`).join(', ')}, so Curator ` +
+      'uses only the other members. Remedy: see "Client addresses" in docs/reconfiguration.md',
+    'configuration.address',
+  )
+}
+
 /** Warns about each committed address that is a wildcard, or that zoo.cfg overrides (RECFG-9). */
 export const warnAboutAddresses = (
   configuration: StartConfiguration,

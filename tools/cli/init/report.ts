@@ -3,7 +3,7 @@ import { isLoopbackHost, isSameHost, showAddress } from '../../../src/service/co
 import { renderServerLine } from '../../../src/service/configuration/server-line.js'
 import { pluralize } from '../../../src/service/format.js'
 import type { ServerPlan, ServerSpec } from '../../../oracle/runners/launcher/plan.js'
-import { connectString, ensembleOf } from '../../../oracle/runners/launcher/plan.js'
+import { connectString, advertisedEnsembleOf } from '../../../oracle/runners/launcher/plan.js'
 import { shellQuote } from '../../../src/configuration/shell-quote.js'
 import { initializeCommandOf } from '../../../src/shell/storage/names.js'
 import { zabCommand } from '../invocation.js'
@@ -86,6 +86,9 @@ export const votersIn = (specs: readonly ServerSpec[]): readonly ServerSpec[] =>
 const clientAddressesOf = (specs: readonly ServerSpec[]): string =>
   specs.map(({ client, host }) => showAddress({ host, port: client })).join(',')
 
+const linesOf = (specs: readonly ServerSpec[]): readonly string[] =>
+  advertisedEnsembleOf(specs).members.map((member) => `server.${member.id}=${renderServerLine(member)}`)
+
 /** Returns the instructions for adding servers to a running ensemble. `plans` and `specs` describe the new servers. */
 export const reportAdded = (
   plans: readonly ServerPlan[],
@@ -93,7 +96,7 @@ export const reportAdded = (
   existing: ExistingEnsemble,
 ): InitReport => {
   const servers = describeServers(plans, existing)
-  const lines = ensembleOf(specs).members.map((member) => `server.${member.id}=${renderServerLine(member)}`)
+  const lines = linesOf([...existing.specs, ...specs])
   const rest = (existing.shared.reconfigEnabled ? joinByReconfig : joinByRestart)(lines, specs, existing)
   const text = [
     `Created ${pluralize(servers.length, 'server')} in ${existing.out}, and updated zoo.cfg in the other folders.`,
@@ -105,17 +108,17 @@ export const reportAdded = (
   return { text, facts: { servers, lines, ...rest.facts } }
 }
 
-/** Returns the steps that make started servers members. `lines` and `specs` describe those servers. */
+/** Returns the steps that make the started servers in `specs` members. `lines` lists all servers. */
 type JoinSteps = (lines: readonly string[], specs: readonly ServerSpec[], existing: ExistingEnsemble) => InitReport
 
-const joinByReconfig: JoinSteps = (lines, specs, { out, specs: members }) => {
+const joinByReconfig: JoinSteps = (lines, specs, { out, specs: members, unadvertised }) => {
   const cli = [...withTls(out), ...asAdmin(out), clientAddressesOf(votersIn(members))]
-  const joins = lines.map((line, at) => zabCommand('cli', cli, 'reconfig', '-add', `${line};${specs[at]?.client ?? 0}`))
+  const joins = specs.map((spec) => zabCommand('cli', cli, 'reconfig', '-add', linesOf([...unadvertised, spec]).join()))
   const text = [
     'Wait until each new server logs that it is following a leader. Then add it to the membership:',
     ...joins.map(indent),
     '',
-    'Add these lines to zoo.cfg on the other hosts. No restart is needed:',
+    'Replace the server lines in zoo.cfg on the other hosts with these. No restart is needed:',
     ...lines.map(indent),
   ].join('\n')
   return { text, facts: { joins } }
@@ -133,7 +136,7 @@ const joinByRestart: JoinSteps = (lines, specs, existing) => {
       indent(command),
       '',
     ]),
-    'Add these lines to zoo.cfg on the other hosts:',
+    'Replace the server lines in zoo.cfg on the other hosts with these:',
     ...lines.map(indent),
     '',
     voter === undefined
