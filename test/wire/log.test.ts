@@ -1,4 +1,5 @@
 // Tests that log records round-trip, and that the scanner distinguishes a torn tail from corruption.
+import { deflateSync } from 'node:zlib'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
@@ -154,6 +155,17 @@ describe('damaged logs', () => {
       expect(scanRecord(bad, startOf(1), false)).toEqual({ kind: 'Corrupt', reason: 'Length' })
     }
   })
+})
+
+test('adler32 matches zlib for data of several blocks', () => {
+  const data = fc.uint8Array({ maxLength: 7000, size: 'max' })
+  fc.assert(
+    fc.property(data, (bytes) => {
+      // A zlib stream ends with the checksum of its content.
+      expect(adler32(bytes)).toBe(deflateSync(bytes).subarray(-4).readUint32BE())
+    }),
+    { numRuns: 10, examples: [[new Uint8Array(100_000).fill(0xff)]] },
+  )
 })
 
 test('checksumsIn matches adler32 for any range', () => {
