@@ -12,8 +12,11 @@ export interface ClientConfig {
   readonly sessionTimeoutMs: number
   /** The time allowed for connecting and for the handshake. The client then tries the next server. */
   readonly connectTimeoutMs: number
-  /** Shortens `connectTimeoutMs`, so that several servers can be tried within one session timeout. */
-  readonly attemptLimitMs?: (session: SessionHandle) => number
+  /**
+   * Shortens `connectTimeoutMs`, so that several servers can be tried within one session timeout. `followsSilence` marks
+   * the first attempt after a server has stopped responding.
+   */
+  readonly attemptLimitMs?: (session: SessionHandle, followsSilence: boolean) => number
   /**
    * End the session if no server responds within 4/3 of the session timeout. Server tests omit this option, so that
    * only the server expires sessions.

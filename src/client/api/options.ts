@@ -60,6 +60,11 @@ export const ATTEMPT_MS = 4000
  * session timeout would make every attempt time out.
  */
 const MIN_FIRST_ATTEMPT_MS = 1000
+/**
+ * A silent server leaves only a third of the session timeout. The next attempt gets at most this share of the timeout,
+ * so that time remains for another server.
+ */
+const SHARE_AFTER_SILENCE = 1 / 5
 
 /** Validation of {@link SessionOptions}. */
 export const sessionRules: Rules<SessionOptions> = {
@@ -86,9 +91,11 @@ export const protocolConfig = (
   connectTimeoutMs: ATTEMPT_MS,
   // Each server gets an equal share of the session timeout. Id 0 means that no session exists yet, so the connect
   // timeout applies too.
-  attemptLimitMs: ({ id, timeoutMs }) =>
+  attemptLimitMs: ({ id, timeoutMs }, followsSilence) =>
     Math.ceil(
-      id === 0n ? Math.max(MIN_FIRST_ATTEMPT_MS, Math.min(timeoutMs, connectTimeoutMs) / servers) : timeoutMs / servers,
+      id === 0n
+        ? Math.max(MIN_FIRST_ATTEMPT_MS, Math.min(timeoutMs, connectTimeoutMs) / servers)
+        : Math.min(timeoutMs / servers, followsSilence && servers > 1 ? SHARE_AFTER_SILENCE * timeoutMs : Infinity),
     ),
   expiresLocally: true,
   // The `Requests` class already limits the application's requests. Internal cleanup requests must never be throttled.

@@ -9,6 +9,7 @@ import { FrameSplitter } from '../../wire/frame.js'
 import { Writer } from '../../wire/jute.js'
 import type { Network } from '../host.js'
 import type { Address } from '../network/address.js'
+import { NameCache } from '../network/name-cache.js'
 import type { Socket } from '../host/socket.js'
 import { problemOf } from '../runtime/problem.js'
 import { AddressRotation } from './address-rotation.js'
@@ -23,11 +24,14 @@ const MAX_RETAINED_BYTES = limits.transitBytes
 /** The reason reported when a connection closes without a socket error. */
 export const CONNECTION_CLOSED = 'the connection was closed'
 
+/** The part of the network that a client uses. */
+export type ClientNetwork = Pick<Network, 'dial' | 'lookup' | 'reset'>
+
 export interface SessionOptions<Token> {
   /** Must not be empty. */
   readonly servers: readonly Address[]
   /** A TLS client passes a network whose `dial` performs the handshake. */
-  readonly network: Pick<Network, 'dial' | 'lookup' | 'reset'>
+  readonly network: ClientNetwork
   readonly config: Omit<ClientConfig, 'servers'>
   /** Called just before an operation is sent. */
   readonly onSend?: (xid: number, request: Request) => void
@@ -37,6 +41,7 @@ export interface SessionOptions<Token> {
 /** A session that starts connecting on construction. It ends on closeSession, `abandon` or expiry. */
 export class ClientSession<Token> {
   private readonly client: ProtocolClient<Token>
+  private readonly names: NameCache
   private readonly rotations: readonly AddressRotation[]
   private socket: Socket | undefined
   private timer: NodeJS.Timeout | undefined
@@ -45,7 +50,17 @@ export class ClientSession<Token> {
   private isFlushScheduled = false
 
   constructor(private readonly options: SessionOptions<Token>) {
-    this.rotations = options.servers.map(() => new AddressRotation(options.network.lookup))
+    this.names = new NameCache({
+      hosts: () => options.servers.map(({ host }) => host),
+      isOwn: () => false,
+      lookup: options.network.lookup,
+      // The application learns of a failed lookup as the reason of a failed attempt.
+      log: { warn: () => undefined },
+      nowMs: () => performance.now(),
+      limits,
+    })
+    this.names.start()
+    this.rotations = options.servers.map(() => new AddressRotation(this.names.lookup))
     this.client = new ProtocolClient(
       { ...options.config, servers: options.servers.length },
       () => performance.now(),
@@ -98,6 +113,9 @@ export class ClientSession<Token> {
       case 'CancelTimer':
         clearTimeout(this.timer)
         return
+      case 'SessionEnded':
+        this.names.stop()
+        return this.options.onNotice(effect)
       default:
         this.options.onNotice(effect)
     }

@@ -1,5 +1,5 @@
 /**
- * The last known IP addresses of the members' host names. With them, an ensemble survives slow or failing DNS.
+ * The last known IP addresses of the members' host names. With them, servers and clients survive slow or failing DNS.
  *
  * Every use refreshes an entry, because containers change their addresses. A failed lookup keeps the former addresses.
  * They are not dialled if the name has been removed, because another member may now have them.
@@ -25,7 +25,7 @@ export interface NameCacheOptions {
   readonly lookup: Lookup
   readonly log: Pick<Log, 'warn'>
   readonly nowMs: () => number
-  readonly limits: Limits
+  readonly limits: Pick<Limits, 'intervalMs' | 'nameRefreshMs' | 'slowLookupMs'>
 }
 
 /** A lookup in flight. */

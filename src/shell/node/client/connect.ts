@@ -6,7 +6,7 @@ import { SessionClient } from '../../../client/api/session-client.js'
 import { parseConnectString } from '../../../client/connect-string.js'
 import { ZooKeeperError } from '../../../client/error.js'
 import { checkArguments, text } from '../../../client/validation.js'
-import { plaintext } from '../network.js'
+import { clientNetwork, plaintext } from '../network.js'
 import { nodeTransport } from './node-transport.js'
 import type { ConnectOptions } from './options.js'
 import { connectOptions } from './options.js'
@@ -26,8 +26,9 @@ export const connect = async (hosts: string, options: ConnectOptions = {}): Prom
   if (isLeft(parsed)) throw new ZooKeeperError('BADARGUMENTS', 'unsent', { reason: parsed.left })
   if (signal?.aborted === true) throw new ZooKeeperError('ABORTED', 'unsent', { cause: signal.reason })
   const { servers, chroot } = parsed.right
+  const network = clientNetwork(tls === undefined ? plaintext.dial : dialByTls(tls))
   // A random order spreads clients over the servers.
-  const transport = nodeTransport(shuffled(servers), options, tls === undefined ? plaintext.dial : dialByTls(tls))
+  const transport = nodeTransport(shuffled(servers), options, network)
   // The transport performs the SASL login.
   const others = credentials.filter(({ scheme }) => scheme !== 'sasl')
   const session = new ApplicationSession(transport, chroot, options, others)

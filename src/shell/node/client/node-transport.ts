@@ -8,10 +8,8 @@ import type { ClientTransport } from '../../../client/api/transport.js'
 import type { Credentials } from '../../../service/sasl/client.js'
 import type { Address } from '../../network/address.js'
 import { showAddress } from '../../network/address.js'
-import type { Transport } from '../../host/transport.js'
-import { clientNetwork } from '../network.js'
 import type { ConnectOptions } from './options.js'
-import { ClientSession } from '../../client/session.js'
+import { type ClientNetwork, ClientSession } from '../../client/session.js'
 
 const RECONNECT_DELAY_MS = 200
 /**
@@ -29,7 +27,7 @@ const ASSUMED_ENSEMBLE_SIZE = 3
 export const nodeTransport = (
   servers: readonly Address[],
   options: ConnectOptions,
-  dial: Transport['dial'],
+  network: ClientNetwork,
 ): ClientTransport => {
   // The server count divides the timeout among connection attempts. One host name may stand for a whole ensemble.
   const hasName = servers.some(({ host }) => isIP(host) === 0)
@@ -42,7 +40,7 @@ export const nodeTransport = (
   }
   return {
     servers: servers.map(showAddress),
-    open: (onNotice) => new ClientSession({ network: clientNetwork(dial), servers, config, onNotice }),
+    open: (onNotice) => new ClientSession({ network, servers, config, onNotice }),
     setTimer: (afterMs, run) => {
       const timer = afterMs <= MAX_TIMER_MS ? setTimeout(run, afterMs) : undefined
       return () => clearTimeout(timer)

@@ -8,7 +8,6 @@ import tls from 'node:tls'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { AddressRotation } from '../../../../src/shell/client/address-rotation.js'
 import { connect } from '../../../../src/shell/node/client/index.js'
-import { clientNetwork } from '../../../../src/shell/node/network.js'
 import { Authority } from '../../../support/certificates.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
 import { freePort } from '../../../support/ports.js'
@@ -73,23 +72,13 @@ it.each([undefined, {}])('closes the socket of a cancelled handshake, tls: %j', 
   await untilTrue('all sockets are closed', () => sockets.every(({ destroyed }) => destroyed))
 })
 
-it('rotates through all addresses even if DNS reorders them, and limits lookups while DNS hangs', async () => {
-  const answers = [recordsOf('a', 'b'), recordsOf('b', 'a'), recordsOf('a', 'b', 'c')]
-  const hanging: Respond[] = []
-  useResolver((respond) => (answers.length > 0 ? respond(null, answers.shift() ?? []) : hanging.push(respond)))
-  const { lookup } = new AddressRotation(clientNetwork().lookup)
+it('rotates through all addresses even if DNS reorders them, and skips none for a replaced attempt', async () => {
+  const answers = ['ab', 'ba']
+  const { lookup } = new AddressRotation(async () => [...(answers.shift() ?? 'abc')])
   const first = () => lookup(NAME).then(([address]) => address)
   expect([await first(), await first(), await first()]).toEqual(['a', 'b', 'c'])
   void first()
   expect([await first(), await first(), await first()]).toEqual(['a', 'b', 'c'])
-  expect(hanging).toHaveLength(2)
-})
-
-it('uses the previous addresses if a lookup is slow, even though the previous lookup has ended', async () => {
-  const answers = [recordsOf('a')]
-  useResolver((respond) => answers.length > 0 && respond(null, answers.shift() ?? []))
-  const { lookup } = new AddressRotation(clientNetwork().lookup)
-  expect([await lookup(NAME), await lookup(NAME)]).toEqual([['a'], ['a']])
 })
 
 it.each([

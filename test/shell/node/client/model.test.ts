@@ -12,6 +12,7 @@ import type { ClientTransport } from '../../../../src/client/api/transport.js'
 import type { Client } from '../../../../src/shell/node/client/index.js'
 import { isError } from '../../../../src/shell/node/client/index.js'
 import { nodeTransport } from '../../../../src/shell/node/client/node-transport.js'
+import { clientNetwork } from '../../../../src/shell/node/network.js'
 import { PATH, ScriptedServer } from './scripted-server.js'
 
 const SESSION_MS = 3000
@@ -213,7 +214,7 @@ const property = (fault: Fault = () => ({})) =>
   fc.asyncProperty(fc.commands([step], { maxCommands: 40, size: 'max' }), async (commands) => {
     vi.clearAllTimers()
     const [model, server] = [new Model(), new ScriptedServer()]
-    const transport = nodeTransport([{ host: '127.0.0.1', port: 1 }], OPTIONS, server.dial)
+    const transport = nodeTransport([{ host: '127.0.0.1', port: 1 }], OPTIONS, clientNetwork(server.dial))
     const session = new ApplicationSession({ ...transport, ...fault(transport) }, '', OPTIONS)
     const client = new SessionClient(session)
     model.start((signal) => session.establish(5000, signal).catch(() => model.require('CONNECT', !isLive(client))))

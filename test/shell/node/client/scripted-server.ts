@@ -21,7 +21,7 @@ const valueOf = <A>(decoded: Either<unknown, A>): A => {
 export class ScriptedSocket extends Socket {
   readonly requests: Uint8Array[] = []
   /** The bytes not yet delivered to the client, grouped by message. */
-  readonly responses: number[][] = []
+  readonly responses: { readonly bytes: number[]; readonly isEvent: boolean }[] = []
   hasSession = false
   hasWatch = false
   private readonly cutter = new FrameSplitter(1 << 20)
@@ -39,7 +39,7 @@ export class ScriptedSocket extends Socket {
   respond(message: ClientMessage): void {
     const writer = new Writer(128)
     encodeClientMessage(writer, message)
-    this.responses.push([...writer.written()])
+    this.responses.push({ bytes: [...writer.written()], isEvent: message.kind === 'WatchNotification' })
   }
 }
 
@@ -49,7 +49,7 @@ export class ScriptedServer {
   readonly writes: string[] = []
   /** The version of the node, which is also the counter of the last zxid. */
   version = 0
-  /** The time at which the client last received a complete message. */
+  /** The time at which the client last received a complete message, other than a watch event. */
   lastContactMs: number | undefined
 
   readonly dial = (): Socket => {
@@ -79,11 +79,9 @@ export class ScriptedServer {
   transmit(bytes: number): void {
     for (const socket of this.open) {
       const chunk: number[] = []
-      for (const response of socket.responses) chunk.push(...response.splice(0, bytes - chunk.length))
-      while (socket.responses[0]?.length === 0) {
-        socket.responses.shift()
-        this.lastContactMs = performance.now()
-      }
+      for (const response of socket.responses) chunk.push(...response.bytes.splice(0, bytes - chunk.length))
+      while (socket.responses[0]?.bytes.length === 0)
+        if (socket.responses.shift()?.isEvent === false) this.lastContactMs = performance.now()
       if (chunk.length > 0) socket.emit('data', Buffer.from(chunk))
     }
   }
