@@ -3,6 +3,13 @@ import { UNTRUSTED, type Zxid } from '../core/zxid.js'
 import { errorCode } from '../service/error.js'
 import type { ClientMessage } from '../service/response.js'
 import { type Distribution, Histogram, type Measurements, Meter, MILLISECONDS } from './meter.js'
+import type { ReasonCode, Subject } from '../server/reason.js'
+
+interface EndingCount {
+  readonly subject: Subject
+  readonly reason: ReasonCode
+  readonly count: number
+}
 
 class Counters {
   /** Frames received from clients, including session requests and four-letter words. */
@@ -16,10 +23,8 @@ class Counters {
   /** Requests for a new or existing session. `sessionResumptions` counts only the second kind. */
   sessionRequests = 0
   sessionResumptions = 0
-  /** Connections closed at a connection limit. */
-  rejectedConnections = 0
-  /** Connections that timed out before requesting a session. */
-  sessionlessTimeouts = 0
+  /** The sessions, connections, leases and roles that have ended. */
+  endings = new Map<`${Subject}_${ReasonCode}`, EndingCount>()
   authenticationFailures = 0
   /** `snapshot` commands that the rate limit rejected. */
   throttledSnapshots = 0
@@ -49,6 +54,11 @@ export class StatisticsRecorder extends Counters implements Statistics {
 
   constructor(readonly startedAtMs: number) {
     super()
+  }
+
+  recordEnding(subject: Subject, reason: ReasonCode): void {
+    const key = `${subject}_${reason}` as const
+    this.endings.set(key, { subject, reason, count: (this.endings.get(key)?.count ?? 0) + 1 })
   }
 
   /** Records the size of an encoded message, excluding the length prefix. */

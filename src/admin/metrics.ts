@@ -132,11 +132,11 @@ const ALWAYS = {
   ),
   connection_rejected: counter(
     'Connections rejected because of a connection limit.',
-    ({ statistics }) => statistics.rejectedConnections,
+    ({ statistics }) => statistics.endings.get('client_too_many_connections')?.count ?? 0,
   ),
   sessionless_connections_expired: counter(
     'Connections closed because they did not request a session in time.',
-    ({ statistics }) => statistics.sessionlessTimeouts,
+    ({ statistics }) => statistics.endings.get('client_handshake_timeout')?.count ?? 0,
   ),
   auth_failed_count: gauge('Failed authentication attempts.', ({ statistics }) => statistics.authenticationFailures),
   digest_mismatches_count: counter(

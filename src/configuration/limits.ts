@@ -37,6 +37,8 @@ export const limits = {
   fieldBytes: 4 * bufferBytes,
   /** The length at which a log line or an audit value is truncated. */
   lineCharacters: sliceBytes / 16,
+  /** The log lines per `timeoutMs` for one reason for which sessions, connections or roles end. */
+  linesPerReason: baseLimits.logLines / 4,
   /** The committed records that recovery keeps in memory for a DIFF. */
   replayRecords: defaultLimits.committedWindow,
   /**

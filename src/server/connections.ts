@@ -10,6 +10,7 @@ import type { ConnectionId } from './event.js'
 import { MAX_TOUCHES_PER_PING } from './limits.js'
 import type { Connection, Draft, LastTouch, Turn } from './state.js'
 import * as Trackers from './tracker.js'
+import type { Reason } from './reason.js'
 
 /** The session id of a connection before its handshake, and of the writes that the leader itself issues. */
 export const NO_SESSION: SessionId = 0n
@@ -111,13 +112,13 @@ export const accept = (turn: Turn, connection: Connection): void => {
 }
 
 /** Reports the session as expired and closes the connection. Used for unknown sessions and wrong passwords. */
-export const reject = (turn: Turn, connection: Connection): void => {
+export const reject = (turn: Turn, connection: Connection, reason: Reason): void => {
   // The protocol signals expiry with a zero timeout, session id and password.
   const password = new Uint8Array(PASSWORD_LENGTH)
   const readOnly = connection.readOnly === undefined ? undefined : false
   const message: ClientMessage = { kind: 'ConnectResponse', timeoutMs: 0, sessionId: NO_SESSION, password, readOnly }
   turn.effects.push({ kind: 'ClientSend', connection: connection.id, message })
-  close(turn, connection)
+  close(turn, connection, reason)
 }
 
 const PASSWORD_LENGTH = 16
@@ -156,22 +157,16 @@ export const continueLater = (turn: Turn): void => {
 }
 
 /** Removes the connection, and closes its socket after earlier messages are written. */
-export const close = (turn: Turn, connection: Connection): void => {
+export const close = (turn: Turn, connection: Connection, reason: Reason): void => {
   forget(turn, connection)
-  turn.effects.push({ kind: 'ClientClose', connection: connection.id })
-}
-
-/** Closes a connection that has exceeded a hard limit, and logs the reason. */
-export const closeOverLimit = (turn: Turn, connection: Connection, reason: string): void => {
-  const text = `client connection ${connection.id} closed: ${reason}`
-  turn.effects.push({ kind: 'Log', line: ['warn', text, 'client.closed'] })
-  close(turn, connection)
+  turn.effects.push({ kind: 'ClientClose', connection: connection.id, reason })
 }
 
 /** Closes every connection. Clients do not learn the outcome of their pending requests. FWD-4. */
-export const closeAll = (turn: Turn): void => {
+export const closeAll = (turn: Turn, reason: Reason): void => {
   const { server } = turn
-  for (const [id] of SortedMaps.entries(server.connections)) turn.effects.push({ kind: 'ClientClose', connection: id })
+  for (const [id] of SortedMaps.entries(server.connections))
+    turn.effects.push({ kind: 'ClientClose', connection: id, reason })
   server.connections = SortedMaps.empty()
   server.connectionOf = SortedMaps.empty()
   server.watches = Watches.empty
@@ -187,10 +182,8 @@ export const enforceWatchLimit = (turn: Turn): void => {
   const largest = Watches.costOf(watches) > watchBytes ? Watches.largestConnection(watches) : undefined
   const connection = largest === undefined ? undefined : findConnection(turn, largest)
   if (connection === undefined) return
-  const reason =
-    `${watches.size} watches exceed the limit of ${watchBytes} bytes, and this connection has the largest share, ` +
-    `${Watches.usageOf(watches, connection.id).size}. Remedy: raise --max-old-space-size`
-  closeOverLimit(turn, connection, reason)
+  const detail = `${Watches.usageOf(watches, connection.id).size} of ${watches.size}. Remedy: raise --max-old-space-size`
+  close(turn, connection, { code: 'too_many_watches', limit: ['watchBytes', watchBytes], detail })
 }
 
 // --- Back-pressure

@@ -1,7 +1,8 @@
-/** Logs why a learner leaves its leader, why a leader steps down, and how it synchronizes learners. BCAST-8, LIVE-2. */
+/** Explains why a role, a quorum connection or a session ends, and how a leader synchronizes learners. BCAST-8, LIVE-2. */
 import type { ServerId } from '../core/configuration.js'
 import type { Event } from '../core/event.js'
 import { isNext, lastZxid } from '../core/history.js'
+import { isLeading, learnerOf } from '../core/leader/learners.js'
 import { isLearning } from '../core/learner/learner.js'
 import type { LearnerPeer } from '../core/learner/learner.js'
 import * as Batches from '../core/learner/batch.js'
@@ -9,67 +10,103 @@ import type { LogRange } from '../core/log-range.js'
 import { allVoters } from '../core/membership.js'
 import type { QuorumMessage } from '../core/message.js'
 import type { Leading, Peer } from '../core/state.js'
-import type { TimerName } from '../core/timer.js'
+import { leaderSyncLimitMs } from '../core/timer.js'
 import { show } from '../core/zxid.js'
 import type { Zxid } from '../core/zxid.js'
+import { ephemeralCountOf, someEphemeralsOf } from '../service/database.js'
+import { type SessionId, showSessionId } from '../service/session.js'
+import * as SortedMaps from '../service/sorted-map.js'
 import type { Transaction } from '../service/transaction.js'
 import type { CheckedStep } from './claims.js'
 import type { ServerConfig } from './config.js'
-import type { LogLine } from './log-event.js'
-import type { Turn } from './state.js'
+import type { Reason } from './reason.js'
+import type { SessionTracker, Turn } from './state.js'
 import { waitingFor } from './waiting.js'
+
+/** One step of the core. The core states no reasons, so they are derived from its input and its clauses. */
+interface Transition {
+  readonly before: Peer<Transaction>
+  readonly event: Event<Transaction>
+  readonly step: CheckedStep<Transaction>
+}
+
+/** Reports why the server has left its role, if it had one. */
+export const reportRoleEnd = (turn: Turn, transition: Transition): void => {
+  const { before, step } = transition
+  const report = (name: string, reason: Reason, isQuiet = false): void =>
+    void turn.effects.push({ kind: 'Ended', subject: 'role', name, reason, isQuiet })
+  if (step.state.role.kind === 'Stopped') return
+  // The followers of a leader that finishes its last writes may be stopping too.
+  if (isLeading(before))
+    report('leading', stepDownReason(turn, transition, before.role), turn.server.handOver !== undefined)
+  if (!isLearning(before)) return
+  const reason = leaderLossReason(turn, transition, before)
+  const isRefusal = reason.code === 'leader_refused' || reason.code === 'history_gap'
+  // Do not log the same refusal again, because retries usually fail in the same way.
+  const isQuiet = isRefusal && [turn.server.leaderRefusal, objectionOf(step)].includes(reason.detail)
+  if (isRefusal) turn.server.leaderRefusal = reason.detail
+  report(`${before.role.kind.toLowerCase()} server ${before.role.leader}`, reason, isQuiet)
+}
+
+/** Returns why the core closes its quorum connection to the server `id`. */
+export const disconnectReasonOf = ({ config }: Turn, { before, event, step }: Transition, id: ServerId): Reason => {
+  const { timing } = config.core
+  if (step.state.incarnation !== before.incarnation) return { code: 'role_ended' }
+  if (event.kind === 'Received')
+    return {
+      code: 'peer_refused',
+      detail: step.objection ?? `${event.message.type} violates ${step.clauses.join(', ')}`,
+    }
+  if (event.kind !== 'TimerFired' || !isLeading(before)) return { code: 'not_leading' }
+  if (event.timer !== 'liveness') return { code: 'sync_timeout', limit: initLimitOf(config) }
+  const limitMs = leaderSyncLimitMs(timing)
+  return learnerOf(before.role, id)?.activity === 'silent'
+    ? { code: 'learner_silent', limit: ["the leader's syncLimit", limitMs, 'ms'] }
+    : { code: 'learner_lagging', limit: ['ACK timeout', Math.max(limitMs, timing.minAckTimeoutMs), 'ms'] }
+}
+
+const initLimitOf = ({ core: { timing } }: ServerConfig) =>
+  ['initLimit', timing.initLimit * timing.tickTimeMs, 'ms'] as const
+
+/** Describes a discovery or synchronization that timed out. A stall ends it before the limit (stall-watch.ts). */
+const stallOf = (config: ServerConfig, peer: Peer<Transaction>) => ({
+  limit: initLimitOf(config),
+  detail: `a stall shortens this limit; ${waitingFor(peer) ?? ''}`,
+})
 
 // --- On a learner
 
-/**
- * Logs the reason if the server stopped following its leader in this step. Disconnects and reconfigurations have their
- * own log events. SYNC-11.
- */
-export const reportLeaderLoss = (
-  turn: Turn,
-  event: Event<Transaction>,
-  before: Peer<Transaction>,
-  output: CheckedStep<Transaction>,
-): void => {
-  if (isLearning(turn.server.peer) || !isLearning(before) || output.clauses.includes('RECFG-5')) return
+const leaderLossReason = ({ config }: Turn, { event, step }: Transition, peer: LearnerPeer<Transaction>): Reason => {
+  const { syncLimit, tickTimeMs } = config.core.timing
+  if (step.clauses.includes('RECFG-5')) return { code: 'reconfigured' }
   if (event.kind === 'TimerFired')
-    turn.effects.push({ kind: 'Log', line: ['warn', describeTimeout(turn, before, event.timer), 'leader.silent'] })
-  if (event.kind !== 'Received') return
-  const reported = output.objection ?? output.effects.find((effect) => effect.kind === 'HistoriesDiffer')?.reason
-  // The packet check or the core has already reported this reason.
-  if (reported !== undefined) {
-    turn.server.leaderRefusal = reported
-    return
-  }
-  const line = describeRefusal(before, event.message)
-  const [, text] = line
-  // Do not log the same reason again, because retries usually fail in the same way.
-  if (text !== turn.server.leaderRefusal) turn.effects.push({ kind: 'Log', line })
-  turn.server.leaderRefusal = text
+    return event.timer === 'liveness'
+      ? { code: 'leader_silent', limit: ['syncLimit', syncLimit * tickTimeMs, 'ms'] }
+      : { code: 'leader_silent', ...stallOf(config, peer) }
+  if (event.kind !== 'Received') return { code: 'leader_disconnected' }
+  const detail = objectionOf(step)
+  return detail === undefined ? describeRefusal(peer, event.message) : { code: 'leader_refused', detail }
 }
 
-const describeTimeout = ({ config }: Turn, peer: LearnerPeer<Transaction>, timer: TimerName): string => {
-  const { initLimit, syncLimit, tickTimeMs } = config.core.timing
-  return timer === 'liveness'
-    ? `leader ${peer.role.leader} has not responded for ${syncLimit * tickTimeMs} ms (syncLimit)`
-    : `timed out (initLimit allows at most ${initLimit * tickTimeMs} ms): ${waitingFor(peer) ?? ''}`
-}
+/** Returns the objection that the packet check or the core has logged, if any. */
+const objectionOf = ({ effects, objection }: Transition['step']): string | undefined =>
+  objection ?? effects.find((effect) => effect.kind === 'HistoriesDiffer')?.reason
 
-/** Returns the log line for a message that made this learner abandon its leader: a gap, or any other violation. */
-const describeRefusal = (peer: LearnerPeer<Transaction>, message: QuorumMessage<Transaction>): LogLine => {
+/** Explains a message that made this learner abandon its leader: a gap, or any other violation. SYNC-11. */
+const describeRefusal = (peer: LearnerPeer<Transaction>, message: QuorumMessage<Transaction>): Reason => {
   const { leader, phase } = peer.role
   const last = lastReceived(peer)
   if ('entry' in message && last !== undefined && !isNext(last, message.entry.zxid)) {
-    const text =
+    const detail =
       `refused the history of leader ${leader}: it has a gap between ${show(last)} and ${show(message.entry.zxid)}. ` +
       'Other servers may have accepted the gap, so run `zab check data` on the directories of all servers before you ' +
       `restart server ${leader} with snapshotSizeFactor=-1. See docs/troubleshooting.md`
-    return ['warn', text, 'history.gap']
+    return { code: 'history_gap', detail }
   }
-  const text =
+  const detail =
     `refused ${showMessage(message)} from leader ${leader} in phase ${phase.kind}; this server's accepted epoch is ${peer.acceptedEpoch}. ` +
     `If this repeats, restart server ${leader}`
-  return ['warn', text, 'leader.refused']
+  return { code: 'leader_refused', detail }
 }
 
 /** The zxid that the next entry must follow. Undefined in phases that accept no entries. */
@@ -100,26 +137,16 @@ export const reportSynchronization = (
   effects.push({ kind: 'Log', line: ['info', text, 'learner.synchronized'] })
 }
 
-/** Logs the reason if a timer has made the leader step down. */
-export const reportQuorumLoss = (turn: Turn, timer: TimerName, before: Peer<Transaction>): void => {
-  if (before.role.kind !== 'Leading' || turn.server.peer.role.kind === 'Leading') return
-  const reason = stepDownReason(turn, timer, before, before.role)
-  if (reason !== undefined) turn.effects.push({ kind: 'Log', line: ['warn', reason, 'quorum.lost'] })
-}
-
-/** Explains why a timer made the leader step down. Returns undefined if the cause was not a missing quorum. */
 const stepDownReason = (
   { config, now, server }: Turn,
-  timer: TimerName,
-  before: Peer<Transaction>,
+  { before, event, step }: Transition,
   { learners, phase }: Leading,
-): string | undefined => {
-  if (phase.kind !== 'Broadcasting')
-    return timer === 'phase.limit'
-      ? `no quorum in time (initLimit allows at most ${initLimitMs(config)} ms): ${waitingFor(before) ?? ''}`
-      : undefined
-  // An established leader checks its quorum only on the PING timer.
-  if (timer !== 'leader.ping') return undefined
+): Reason => {
+  if (step.clauses.includes('RECFG-5')) return { code: 'reconfigured' }
+  if (event.kind === 'Submitted') return { code: 'epoch_exhausted' }
+  if (event.kind !== 'TimerFired' || step.clauses.includes('DISC-4'))
+    return { code: 'voter_ahead', ...('from' in event && { detail: `server ${event.from}` }) }
+  if (phase.kind !== 'Broadcasting') return { code: 'quorum_lost', ...stallOf(config, before) }
   const others = allVoters(before).filter((id) => id !== before.self)
   const inSync = new Set(
     learners.filter(({ isCounted, stage }) => isCounted && stage.kind === 'Synced').map(({ id }) => id),
@@ -132,7 +159,36 @@ const stepDownReason = (
       ? `server ${id} has not connected in this epoch`
       : `server ${id} has not responded for ${Math.round(now.monotonicMs - contact.receivedAtMs)} ms`
   })
-  return `lost the quorum in epoch ${phase.epoch}, with ${inSync.size} of ${others.length} other voters in sync: ${states.join(', ')}`
+  const detail = `epoch ${phase.epoch} has ${inSync.size} of ${others.length} other voters in sync: ${states.join(', ')}`
+  return { code: 'quorum_lost', limit: ["the leader's syncLimit", leaderSyncLimitMs(config.core.timing), 'ms'], detail }
 }
 
-const initLimitMs = ({ core: { timing } }: ServerConfig): number => timing.initLimit * timing.tickTimeMs
+// --- Sessions
+
+/** Reports this server's decision to expire a session. Call it while the ephemeral nodes still exist. */
+export const reportExpiry = (turn: Turn, sessions: SessionTracker, id: SessionId): void => {
+  const session = SortedMaps.get(sessions, id)
+  if (session === undefined) return
+  const owner =
+    session.owner === undefined ? 'no server has reported it to this leader' : `it was last on server ${session.owner}`
+  const detail = sessions === turn.server.localSessions ? 'it was local' : `${owner}; ${showEphemerals(turn, id)}`
+  reportSessionEnd(turn, id, { code: 'session_expired', limit: ['session timeout', session.timeoutMs, 'ms'], detail })
+}
+
+/**
+ * Reports an expiry on a learner, before it applies the closeSession. A leader's own request has the cxid 0. A learner
+ * does not remember its former clients, so it reports every expiry that deletes nodes.
+ */
+export const reportExpiryByLeader = (turn: Turn, { cxid, sessionId }: Transaction): void => {
+  const { database, service } = turn.server
+  if (cxid === 0 && 'leader' in service && ephemeralCountOf(database, sessionId) > 0)
+    reportSessionEnd(turn, sessionId, { code: 'expired_by_leader', detail: showEphemerals(turn, sessionId) })
+}
+
+const reportSessionEnd = ({ effects }: Turn, id: SessionId, reason: Reason): void =>
+  void effects.push({ kind: 'Ended', subject: 'session', name: `session ${showSessionId(id)}`, reason })
+
+const SHOWN_PATHS = 5
+
+const showEphemerals = ({ server: { database } }: Turn, id: SessionId): string =>
+  [`ephemeral nodes: ${ephemeralCountOf(database, id)}`, ...someEphemeralsOf(database, id, SHOWN_PATHS)].join(', ')

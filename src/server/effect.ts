@@ -11,11 +11,13 @@ import type { SessionId } from '../service/session.js'
 import type { Transaction } from '../service/transaction.js'
 import type { ConnectionId, ServerTimer } from './event.js'
 import type { Packet } from './packet.js'
+import type { Ending, Reason } from './reason.js'
 
 export type ServerEffect =
   /** The effects of the core that pass through unchanged. */
-  | Extract<Effect<Transaction>, { readonly kind: 'Notify' | 'Connect' | 'Disconnect' | 'SeekLog' | 'SendLog' }>
+  | Extract<Effect<Transaction>, { readonly kind: 'Notify' | 'Connect' | 'SeekLog' | 'SendLog' }>
   | Extract<Effect<Transaction>, { readonly kind: 'ServiceChanged' | 'HistoriesDiffer' | 'Fatal' }>
+  | (Extract<Effect<Transaction>, { readonly kind: 'Disconnect' }> & { readonly reason: Reason })
   | { readonly kind: 'Send'; readonly to: ServerId; readonly side: ConnectionSide; readonly packet: Packet }
   /** Write to disk. If `durable` has the kind Snapshot, `snapshot` is the state to store. */
   | {
@@ -30,7 +32,7 @@ export type ServerEffect =
   | { readonly kind: 'SaveSnapshot'; readonly zxid: Zxid; readonly database: Database }
   | { readonly kind: 'ClientSend'; readonly connection: ConnectionId; readonly message: ClientMessage }
   /** Close the connection after earlier messages are written. No ClientClosed event follows. */
-  | { readonly kind: 'ClientClose'; readonly connection: ConnectionId }
+  | { readonly kind: 'ClientClose'; readonly connection: ConnectionId; readonly reason: Reason }
   /**
    * Send the server a ClientReady event once the client has read the messages sent so far. The event must arrive in a
    * later step.
@@ -44,6 +46,8 @@ export type ServerEffect =
   | { readonly kind: 'Suspect'; readonly divergedAt: Zxid }
   /** Append entries to the audit log. */
   | { readonly kind: 'Audited'; readonly entries: readonly AuditEntry[] }
+  /** Count and log the end of a session, a lease or a role. */
+  | ({ readonly kind: 'Ended' } & Ending)
   /** Write one log line. This effect is rare. */
   | { readonly kind: 'Log'; readonly line: LogLine }
 

@@ -49,10 +49,9 @@ const endLease = (turn: Turn): void => {
   const { server, now, effects, clauses } = turn
   clauses.push('SESS-7')
   server.leaseEndedAtMs = now.monotonicMs
-  closeAll(turn)
-  const source = server.leadership === undefined ? 'a leader that has a quorum' : 'a quorum'
-  const text = `closing all client connections: no contact with ${source} for ${leaseMsOf(turn)} ms (syncLimit)`
-  effects.push({ kind: 'Log', line: ['warn', text, 'lease.ended'] })
+  const reason = { code: 'lease_expired', limit: ['syncLimit', leaseMsOf(turn), 'ms'] } as const
+  effects.push({ kind: 'Ended', subject: 'lease', name: 'the lease', reason })
+  closeAll(turn, { code: 'no_lease' })
 }
 
 const resumeLease = (turn: Turn, endedAtMs: number): void => {

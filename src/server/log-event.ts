@@ -58,6 +58,7 @@ export const LOG_EVENTS = {
     level: 'info',
     means: 'This server has synchronized with the leader and serves as an observer.',
   },
+  'role.ended': { level: 'info', means: 'The server stopped leading, following or observing.' },
   'learner.synchronized': { level: 'info', means: 'The leader is synchronizing a learner with DIFF, TRUNC or SNAP.' },
   'peer.implausible': {
     level: 'warn',
@@ -97,13 +98,13 @@ export const LOG_EVENTS = {
   },
   'read-only.ends': { level: 'info', means: 'The server found a quorum and left read-only mode.' },
 
-  'quorum-link.ended': { level: 'info', means: 'A peer closed its quorum connection.' },
+  'quorum-link.ended': { level: 'info', means: 'A quorum connection ended for an ordinary reason.' },
   'quorum-link.closed': {
     level: 'warn',
     means: 'A quorum connection failed or was rejected.',
     remedy: "Check the network and the peer's log.",
   },
-  'election-link.ended': { level: 'info', means: 'A peer closed its election connection.' },
+  'election-link.ended': { level: 'info', means: 'An election connection ended for an ordinary reason.' },
   'election-link.closed': {
     level: 'warn',
     means: 'An election connection failed or was rejected.',
@@ -121,6 +122,12 @@ export const LOG_EVENTS = {
     remedy: 'Fix the host name or its DNS record.',
   },
 
+  'client.ended': { level: 'info', means: 'A client connection ended for an ordinary reason.' },
+  'session.expired': {
+    level: 'warn',
+    means: 'A session expired, and its ephemeral nodes are deleted.',
+    remedy: 'Search the logs of all servers for the session id. See docs/troubleshooting.md.',
+  },
   'client.closed': {
     level: 'warn',
     means: 'The server closed a client connection.',

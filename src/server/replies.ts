@@ -37,6 +37,7 @@ import { isOrdered, isUnfinished } from './ordered.js'
 import { OK, restoreWatches, serveLocally } from './reads.js'
 import type { ImmediateRequest } from './reads.js'
 import type { Connection, Draft, PendingRequest, Turn } from './state.js'
+import type { Reason } from './reason.js'
 
 // --- Adding and completing requests
 
@@ -78,7 +79,7 @@ export const completeWrite = (
     ({ xid, request }) => xid === entry.transaction.cxid && request.op !== 'sync',
   )
   if (write === undefined) return
-  if (isForeign(write.request, entry.transaction)) close(turn, connection)
+  if (isForeign(write.request, entry.transaction)) close(turn, connection, { code: 'session_moved' })
   else complete(turn, connection, write, withRequestedStats(write.request, entry, outcome))
 }
 
@@ -146,7 +147,8 @@ export const reply = (
 export const replyNow = (turn: Turn, connection: Connection, xid: number, request: ImmediateRequest): void => {
   const { watches } = turn.server
   reply(turn, connection.id, xid, replyZxidOf(turn, request), serveLocally(turn, connection, request))
-  if (isFinal(request)) close(turn, connection)
+  const reason = closingReasonOf(request)
+  if (reason !== undefined) close(turn, connection, reason)
   else if (watches !== turn.server.watches) enforceWatchLimit(turn)
 }
 
@@ -154,8 +156,11 @@ export const replyNow = (turn: Turn, connection: Connection, xid: number, reques
 const replyZxidOf = ({ server }: Turn, { op }: Request): Zxid =>
   op === 'unimplemented' ? UNTRUSTED : server.lastProcessed
 
-/** Returns true if the server closes the connection after its reply to this request. */
-const isFinal = ({ op }: Request): boolean => op === 'closeSession' || op === 'unimplemented'
+/** Returns why the server closes the connection after its reply to this request, if it does. */
+const closingReasonOf = ({ op }: Request): Reason | undefined => {
+  if (op === 'closeSession') return { code: 'session_closed' }
+  return op === 'unimplemented' ? { code: 'protocol_error', detail: 'an unknown opcode' } : undefined
+}
 
 /** Sends the next batch after the client has read the previous one. */
 export const onClientReady = (turn: Turn, id: ConnectionId): void => {
@@ -219,7 +224,7 @@ const sendReplies = (turn: Turn, before: Connection, head: PendingRequest, limit
     if (progress === 'partial') break
     account(turn, connection, next, -1)
     connection.pending = Sequences.drop(1)(connection.pending)
-    if (progress === 'close') return close(turn, connection)
+    if (progress !== 'done') return close(turn, connection, progress)
     next = readyHeadOf(connection)
   }
   // The batch is full. ClientContinue asks the shell to report when the client has read it.
@@ -233,8 +238,8 @@ const sendReplies = (turn: Turn, before: Connection, head: PendingRequest, limit
   resumeReading(turn, connection.id)
 }
 
-/** `close` means that the connection must now be closed. `partial` means that the request needs another step. */
-type Progress = 'done' | 'close' | 'partial'
+/** A reason means that the connection must now be closed. `partial` means that the request needs another step. */
+type Progress = 'done' | 'partial' | Reason
 
 /** Replies to the first request of the queue, and charges the reply to the connection's credit. */
 const replyTo = (
@@ -250,13 +255,13 @@ const replyTo = (
   if (hasMoved(result)) {
     // SESS-4: the session has moved to another server, so the stale connection closes without a reply.
     turn.clauses.push('SESS-4')
-    return 'close'
+    return { code: 'session_moved' }
   }
   connection.credit -= sizeOf(reply(turn, connection.id, xid, replyZxidOf(turn, request), result))
   // The scan of getEphemerals can be expensive even if its result is small.
   if (request.op === 'getEphemerals') connection.credit -= ephemeralBytesOf(server.database, connection.sessionId)
   if (config.isAudited) audit(turn, connection, request, result)
-  return isFinal(request) ? 'close' : 'done'
+  return closingReasonOf(request) ?? 'done'
 }
 
 /** Returns true if the leader refused a write because its session has moved. Apache ZooKeeper fails a multi's first operation. */

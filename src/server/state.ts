@@ -158,12 +158,15 @@ export interface Closing {
   readonly through: ServerId
 }
 
+/** A Disconnect never waits, because its reason comes from the step that caused it. */
+export type DeferrableEffect = Exclude<Effect<Transaction>, { readonly kind: 'Disconnect' }>
+
 /** Work that waits until the earlier transactions are applied. */
 export type Deferred =
   /** A committed transaction, and its approximate memory. */
   | { readonly kind: 'Transaction'; readonly entry: Entry<Transaction>; readonly bytes: number }
   /** Another effect of the core, and the configuration that was committed at that time. */
-  | { readonly kind: 'Effect'; readonly effect: Effect<Transaction>; readonly committed: Configuration }
+  | { readonly kind: 'Effect'; readonly effect: DeferrableEffect; readonly committed: Configuration }
   /** A sync that the leader has completed for a client of this server. */
   | { readonly kind: 'Sync'; readonly connection: ConnectionId }
 

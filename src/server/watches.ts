@@ -5,7 +5,7 @@ import { NO_IDS, permission } from '../service/acl.js'
 import type { Acl } from '../service/acl.js'
 import type { NodeChange } from '../service/apply.js'
 import * as Watches from '../service/watch.js'
-import { closeOverLimit, findConnection, notify } from './connections.js'
+import { close, findConnection, notify } from './connections.js'
 import type { Turn } from './state.js'
 
 /** Removing a one-time watch takes about as long as sending this many messages. */
@@ -63,6 +63,9 @@ const closePersistentWatchers = (turn: Turn, notifications: readonly Watches.Wat
   for (const { connection: id } of notifications) {
     const connection = findConnection(turn, id)
     if (connection !== undefined && Watches.hasPersistentWatch(turn.server.watches, id))
-      closeOverLimit(turn, connection, 'it has persistent watches, and one transaction triggered too many watch events')
+      close(turn, connection, {
+        code: 'too_many_events',
+        limit: ['eventsPerTransaction', turn.config.limits.eventsPerTransaction],
+      })
   }
 }

@@ -1,5 +1,4 @@
 /** Responds to a client that tries to resume a session with a wrong password. SESS-4. */
-import { showSessionId } from '../service/session.js'
 import { missingKeyIdOf, PUBLIC_KEY, showKeyIds } from '../service/session-key.js'
 import * as SortedMaps from '../service/sorted-map.js'
 import { close, reject } from './connections.js'
@@ -17,11 +16,11 @@ export const refusePassword = (turn: Turn, connection: Connection, password: Uin
   const missing = missingKeyIdOf(keys, sessionId, password)
   // Once the session has ended, the client must learn that, even if no server has its key. Read-only data may be stale.
   const mayBeLive = server.isReadOnly || SortedMaps.has(server.database.sessions, sessionId)
-  if (missing === undefined || !mayBeLive) return reject(turn, connection)
-  const text =
-    `cannot resume session ${showSessionId(sessionId)}: its password has the key id ${missing}, but this server has ` +
-    `${showKeyIds(keys)}. Check that sessionSecrets is the same on all servers`
-  turn.effects.push({ kind: 'Log', line: ['warn', text, 'session.unknown-key'] })
-  if (missing === PUBLIC_KEY.id) reject(turn, connection)
-  else close(turn, connection)
+  if (!mayBeLive) return reject(turn, connection, { code: 'session_gone' })
+  if (missing === undefined) return reject(turn, connection, { code: 'wrong_password' })
+  const detail =
+    `it has the key id ${missing}, but this server has ${showKeyIds(keys)}. ` +
+    'Check that sessionSecrets is the same on all servers'
+  const refuse = missing === PUBLIC_KEY.id ? reject : close
+  refuse(turn, connection, { code: 'unknown_key', detail })
 }

@@ -17,6 +17,8 @@ export interface WireError {
   readonly what: string
   /** The position of the field, in bytes from the start of the frame, record or stream buffer. */
   readonly offset: number
+  /** The length of an oversized frame. */
+  readonly length?: number
 }
 
 /** Creates an error for the field named `what` at byte `offset`. */

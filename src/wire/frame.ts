@@ -91,7 +91,7 @@ export class FrameSplitter {
     while (bytes.length - offset >= PREFIX) {
       const length = intAt(bytes, offset)
       if (length < 0) return left(wireError('BadLength', 'frame length', offset))
-      if (length > this.nextMaximum) return left(wireError('TooLong', 'frame length', offset))
+      if (length > this.nextMaximum) return left({ ...wireError('TooLong', 'frame length', offset), length })
       if (bytes.length - offset < PREFIX + length) break
       frames.push(new Uint8Array(bytes.buffer, bytes.byteOffset + offset + PREFIX, length))
       this.nextMaximum = this.maximumLength

@@ -142,7 +142,7 @@ describe('incomplete frames', () => {
     const unauthenticated = await CountingClient.open(server.port)
     unauthenticated.socket.write(partialFrame(1_000_000, 10))
     await unauthenticated.end()
-    expect(await server.warnings.next()).toMatch(eventLine('client.closed', 'TooLong'))
+    expect(await server.warnings.next()).toMatch(eventLine('client.closed', 'protocol_error'))
   })
 })
 

@@ -6,6 +6,7 @@ import { zxid } from '../../src/core/zxid.js'
 import type { Packet } from '../../src/server/packet.js'
 import { eventLine, integersIn, mentioning, tagged } from '../support/messages.js'
 import { Ensemble } from './ensemble.js'
+import { lineOf } from '../../src/server/reason.js'
 
 const LEADER = 3
 
@@ -30,12 +31,7 @@ const withPausedLeader = (id: ServerId) => {
         if (!('leader' in role)) return expect.unreachable()
         return { ...server, peer: { ...server.peer, role: { ...role, phase: { kind: 'AwaitingSync', epoch: 1 } } } }
       }),
-    warnings: (): readonly string[] =>
-      ensemble
-        .effects(id)
-        .flatMap((effect) =>
-          effect.kind === 'Log' && effect.line[0] === 'warn' ? [tagged(effect.line[1], effect.line[2])] : [],
-        ),
+    warnings: () => warnings(ensemble, id),
   }
 }
 
@@ -93,9 +89,8 @@ describe.each([
 const warnings = (ensemble: Ensemble, id: ServerId): readonly string[] =>
   ensemble
     .effects(id)
-    .flatMap((effect) =>
-      effect.kind === 'Log' && effect.line[0] === 'warn' ? [tagged(effect.line[1], effect.line[2])] : [],
-    )
+    .map((effect) => (effect.kind === 'Ended' ? lineOf(effect) : effect.kind === 'Log' ? effect.line : undefined))
+    .flatMap((line) => (line?.[0] === 'warn' ? [tagged(line[1], line[2])] : []))
 
 const ascending = (a: number, b: number): number => a - b
 
@@ -118,9 +113,11 @@ describe('a leader that loses its quorum', () => {
     expect(lostAgo(first)).toBe(lostAgo(second) + 3000)
     expect(lostAgo(third)).toBe(lostAgo(second))
     // The line has no duration for the connected voter, and does not list the observer.
-    const [epoch, synchronized, otherVoters] = [1, 1, 4]
+    const [limitMs, epoch, synchronized, otherVoters] = [10_000, 1, 1, 4]
     const lost = [first, second, third].flatMap((id) => [id, lostAgo(id)])
-    expect(numbers.toSorted(ascending)).toEqual([epoch, synchronized, otherVoters, fourth, ...lost].toSorted(ascending))
+    expect(numbers.toSorted(ascending)).toEqual(
+      [limitMs, epoch, synchronized, otherVoters, fourth, ...lost].toSorted(ascending),
+    )
   })
 
   it('lists voters that never connected', () => {
@@ -132,8 +129,8 @@ describe('a leader that loses its quorum', () => {
     ensemble.crash(3 - leader)
     ensemble.advance(2000)
     expect(warnings(ensemble, leader)).toEqual([expect.stringMatching(eventLine('quorum.lost', 3))])
-    // The line contains the epoch, two counts and two server ids. Only the crashed server has a duration.
-    expect(warnings(ensemble, leader).flatMap(integersIn)).toHaveLength(6)
+    // The line contains the limit, the epoch, two counts and two server ids. Only the crashed server has a duration.
+    expect(warnings(ensemble, leader).flatMap(integersIn)).toHaveLength(7)
   })
 })
 

@@ -213,7 +213,9 @@ describe('request queue', () => {
     ensemble.run()
     expect(late.isClosed).toBe(false)
     expect(waiting.isClosed).toBe(true)
-    expect(ensemble.effects(1).filter((effect) => effect.kind === 'Log' && effect.line[0] === 'warn')).toHaveLength(1)
+    expect(
+      ensemble.effects(1).filter((effect) => effect.kind === 'ClientClose' && 'limit' in effect.reason),
+    ).toHaveLength(1)
   })
 
   it('resumes a client that has no pending requests, even if another client has stopped reading', () => {
@@ -333,7 +335,9 @@ describe('request queue', () => {
       ensemble.run()
       expect([modest.isClosed, greedy.isClosed]).toEqual([false, true])
       expect(ensemble.server(1).watches.size).toBe(20)
-      expect(ensemble.effects(1).filter((effect) => effect.kind === 'Log' && effect.line[0] === 'warn')).toHaveLength(1)
+      expect(
+        ensemble.effects(1).filter((effect) => effect.kind === 'ClientClose' && 'limit' in effect.reason),
+      ).toHaveLength(1)
     })
 
     it('at the server-wide watch limit, closes the connection with the most watches', () => {

@@ -35,7 +35,8 @@ import { showWatchEvent } from './watches.js'
 /** Returns whether the server had a lease when it handled the event. A change of role ends the lease only afterwards. */
 const hasLeaseFor = ({ before, effects }: ObservedStep): boolean => {
   const logs = (event: string): boolean => effects.some((each) => each.kind === 'Log' && each.line[2] === event)
-  return before.isReadOnly || (before.leaseEndedAtMs === undefined ? !logs('lease.ended') : logs('lease.renewed'))
+  const hasEnded = effects.some((each) => each.kind === 'Ended' && each.subject === 'lease')
+  return before.isReadOnly || (before.leaseEndedAtMs === undefined ? !hasEnded : logs('lease.renewed'))
 }
 
 export class ClientsCheck {
@@ -96,6 +97,7 @@ export class ClientsCheck {
   check(step: ObservedStep): void {
     const closed = new Set<ConnectionId>()
     for (const [index, effect] of step.effects.entries()) {
+      if (isOverLimit(effect)) this.allowWatchEviction(step)
       if (effect.kind === 'ClientClose') closed.add(effect.connection)
       else this.checkEffect(step, effect, step.effects[index + 1])
     }
@@ -121,10 +123,6 @@ export class ClientsCheck {
           const sessions = (effect.packet.touched ?? []).map(({ id }) => id)
           this.checkTouches(step, sessions)
         }
-        return
-      case 'Log':
-        // `line[2]` is the event name. The server logs this event when it closes a connection for exceeding a limit.
-        if (effect.line[2] === 'client.closed') this.allowWatchEviction(step)
         return
       case 'SaveSnapshot':
         // Bring the model to the snapshot's zxid, so that the two can be compared.
@@ -406,9 +404,7 @@ export class ClientsCheck {
       step.report('FWD-4', `closed connection ${id} without a reason`)
     // The oldest unanswered request is the one whose transaction (`endedAt`) has ended the session.
     const isCloseUnanswered = outcome?.zxid !== undefined && outcome.zxid === endedAt
-    // A log line excuses the missing response, because the server logs when it closes a connection over a limit.
-    const isExcused = step.effects.some(({ kind }) => kind === 'Log')
-    if (isCloseUnanswered && !isExcused)
+    if (isCloseUnanswered && !step.effects.some(isOverLimit))
       step.report('SESS-1', `closed connection ${id} before answering its closeSession`)
     this.connections.delete(id)
   }
@@ -434,6 +430,8 @@ export class ClientsCheck {
       expectEqual(step, 'SESS-6', 'registered watches', usageOf(after.watches, id), connection.watches.usage())
   }
 }
+
+const isOverLimit = (effect: ServerEffect): boolean => effect.kind === 'ClientClose' && 'limit' in effect.reason
 
 const isLogin = ({ op }: Request): boolean => op === 'auth' || op === 'sasl'
 

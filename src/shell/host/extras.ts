@@ -13,11 +13,12 @@ import type { databaseFold } from '../../service/snapshot.js'
 import type { Transports } from './transport.js'
 import type { Log } from '../runtime/log.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
+import type { EndingLog } from '../runtime/endings.js'
 
 /** TLS, HTTP, the audit log, and details of the process for admin commands. */
 export interface Extras extends Pick<AdminView, 'environment' | 'openFileDescriptors'> {
   readonly readKeyFiles: (settings: TlsSettings) => Promise<Either<ConfigurationError, KeyFiles>>
-  readonly openTransports: (configuration: StartConfiguration, log: Log) => Transports
+  readonly openTransports: (configuration: StartConfiguration, log: EndingLog) => Transports
   readonly openHttpPorts: (context: HttpPortsContext) => Promise<HttpPorts>
   readonly openAuditFile: (file: string, log: Log) => AuditFile
   /** Replaces `databaseFold`, and tunes the garbage collector while a snapshot loads. */

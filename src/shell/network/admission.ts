@@ -10,12 +10,13 @@ import type { Limits } from '../../configuration/limits.js'
 import { isLoopbackHost } from '../../service/configuration/host.js'
 import { type Admission, admissionOf } from '../../server/admission.js'
 import { type AddressesOf, isWildcard } from './address.js'
-import type { Connection } from './connection.js'
+import { type Connection, isLoss } from './connection.js'
 import { plainIp } from './listener.js'
 import type { Ips } from './name-cache.js'
 import { makePendingConnections, type PendingConnections } from './pending.js'
 import type { Lookup } from '../host/socket.js'
 import type { TlsPeer, Transport } from '../host/transport.js'
+import type { Reason } from '../../server/reason.js'
 
 export type { Admission }
 
@@ -133,30 +134,22 @@ export type Readmission = (connection: Connection) => void
 /** The incoming connections of a quorum or election port, until they are admitted. */
 export class PeerAdmission {
   private readonly pending: PendingConnections<Connection>
-  private isStopped = false
 
-  /**
-   * @param logRefusal reports a connection that was closed for a reason
-   * @param logProbe reports a connection that ended without data, such as a TCP health check
-   */
-  constructor(
-    private readonly options: PeerAdmissionOptions,
-    private readonly logRefusal: (remote: string, reason: string) => void,
-    private readonly logProbe: (remote: string) => void = () => undefined,
-  ) {
+  constructor(private readonly options: PeerAdmissionOptions) {
     this.pending = makePendingConnections(options.limits, (connection, reason) => connection.close(reason))
   }
 
-  /** Limits the time and the number of connections that have not identified themselves. Sets `onClose`. */
+  /** Limits the time and the number of connections that have not identified themselves. Sets `explain`. */
   expect(connection: Connection): void {
     this.pending.add(connection, connection.host)
-    connection.setDeadline(this.options.handshakeTimeoutMs, () => connection.close('the handshake timed out'))
-    connection.onClose = (reason) => {
-      const wasPending = this.pending.delete(connection)
-      if (this.isStopped) return
-      if (reason !== undefined) this.logRefusal(connection.remote, reason)
-      else if (wasPending && connection.socket.bytesRead === 0) this.logProbe(connection.remote)
-      else if (wasPending) this.logRefusal(connection.remote, 'the peer disconnected during the handshake')
+    const { handshakeTimeoutMs } = this.options
+    const timeout: Reason = { code: 'handshake_timeout', limit: ['handshake timeout', handshakeTimeoutMs, 'ms'] }
+    connection.setDeadline(handshakeTimeoutMs, () => connection.close(timeout))
+    connection.explain = (reason) => {
+      if (!this.pending.delete(connection) || !isLoss(reason)) return reason
+      // A TCP health check sends no data.
+      if (connection.socket.bytesRead === 0) return { code: 'completed' }
+      return { code: 'protocol_error', detail: 'it disconnected during the handshake' }
     }
   }
 
@@ -169,7 +162,7 @@ export class PeerAdmission {
       server === self
         ? { kind: 'Refused', reason: `the peer claims this server's id, ${self}` }
         : admissionControl.check(server, connection.host, transport.tlsPeerOf?.(connection.socket))
-    if (admission.kind === 'Refused') connection.close(admission.reason)
+    if (admission.kind === 'Refused') connection.close({ code: 'peer_refused', detail: admission.reason })
     return admission.kind
   }
 
@@ -193,8 +186,7 @@ export class PeerAdmission {
   }
 
   stop(): void {
-    this.isStopped = true
-    for (const connection of this.pending.all()) connection.close()
+    for (const connection of this.pending.all()) connection.close({ code: 'stopping' })
   }
 }
 

@@ -11,7 +11,7 @@ import type { ClientMessage } from '../../service/response.js'
 import { decodeClientRequest, decodeConnectRequest, encodeClientMessage } from '../../wire/client.js'
 import { Writer } from '../../wire/jute.js'
 import { encodeLargeReply } from '../../wire/large-reply.js'
-import { showWireError, type WireError } from '../../wire/error.js'
+import type { WireError } from '../../wire/error.js'
 import { FrameSplitter } from '../../wire/frame.js'
 import type { ConnectionView } from '../../admin/view.js'
 import type { FourLetterResponse } from '../../admin/commands.js'
@@ -19,15 +19,17 @@ import { ARGUMENT_BYTES, type FourLetterWord, TELNET_CLOSE, wordOf } from '../..
 import { assert } from '../runtime/assert.js'
 import type { Backlog } from '../runtime/backlog.js'
 import type { Limits } from '../../configuration/limits.js'
-import { type Log, throttleMessages } from '../runtime/log.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
 import type { BufferLimits } from '../runtime/memory.js'
 import { problemOf } from '../runtime/problem.js'
 import { ConnectionStatistics, type StatisticsRecorder } from '../../admin/client-statistics.js'
-import { type Budgets, Connection, makeBudgets } from './connection.js'
+import { type Budgets, Connection, isLoss, makeBudgets, malformed } from './connection.js'
 import { plainIp, remoteOf } from './listener.js'
 import type { Socket } from '../host/socket.js'
 import type { TlsPeer, Transport } from '../host/transport.js'
+import type { Reason } from '../../server/reason.js'
+import type { EndingLog } from '../runtime/endings.js'
+import { type SessionId, showSessionId } from '../../service/session.js'
 
 export interface ClientPortOptions {
   /** Maximum frame length (`jute.maxbuffer`). */
@@ -47,7 +49,7 @@ export interface ClientPortOptions {
   readonly limits: Limits
   readonly turn: LoopTurn
   readonly statistics: StatisticsRecorder
-  readonly log: Log
+  readonly log: EndingLog
 }
 
 export class ClientPort {
@@ -58,7 +60,6 @@ export class ClientPort {
   private readonly socketsPerHost = new Map<string, number>()
   private sockets = 0
   private nextId: ConnectionId = 1
-  private readonly logRejection = throttleMessages((text) => this.options.log.warn(text, 'client.closed'))
 
   constructor(private readonly options: ClientPortOptions) {
     this.budgets = makeBudgets(options.buffers.clientsInputBytes, options.buffers.clientsOutputBytes)
@@ -67,31 +68,30 @@ export class ClientPort {
   /** Serves a new socket, or closes it at a connection limit. */
   accept(socket: Socket, transport: Omit<Transport, 'dial'>): void {
     const host = plainIp(socket.remoteAddress ?? '')
-    const reachedLimit = this.describeReachedLimit(host)
-    if (reachedLimit !== undefined) {
-      this.options.statistics.rejectedConnections += 1
-      this.logRejection(`client ${remoteOf(socket)} closed: ${reachedLimit}`)
+    const reason = this.reachedLimit(host)
+    if (reason !== undefined) {
+      this.options.log.ended({ subject: 'client', name: `client ${remoteOf(socket)}`, reason })
       return void socket.destroy()
     }
     this.countSocket(host, 1)
     socket.once('close', () => this.countSocket(host, -1))
     transport.accept(socket, (ready) => {
       const id = this.nextId++
-      const { limits, turn } = this.options
-      const connection = new Connection(ready, { limits, turn, budgets: this.budgets })
+      const { limits, log, turn } = this.options
+      const connection = new Connection(ready, { limits, log, turn, budgets: this.budgets, subject: 'client' })
       this.connections.set(id, new ClientConnection(id, connection, transport.tlsPeerOf?.(ready), this.options))
       ready.once('close', () => this.connections.delete(id))
     })
   }
 
   /** Closes a connection after writing all pending output. No ClientClosed event follows. */
-  close(id: ConnectionId): void {
-    this.connections.get(id)?.end()
+  close(id: ConnectionId, reason: Reason): void {
+    this.connections.get(id)?.end(reason)
     this.connections.delete(id)
   }
 
   stop(): void {
-    for (const id of this.connections.keys()) this.close(id)
+    for (const id of this.connections.keys()) this.close(id, { code: 'stopping' })
   }
 
   /** Iterates lazily over the connections. */
@@ -105,13 +105,17 @@ export class ClientPort {
   }
 
   /** Describes the connection limit that rejects a new client from this host, or returns undefined if there is none. */
-  private describeReachedLimit(host: string): string | undefined {
+  private reachedLimit(host: string): Reason | undefined {
     const { maxConnections, maxConnectionsPerHost } = this.options
     const fromHost = this.socketsPerHost.get(host) ?? 0
     if (maxConnectionsPerHost > 0 && fromHost >= maxConnectionsPerHost)
-      return `this address already has ${fromHost} connections (maxClientCnxns)`
+      return {
+        code: 'too_many_connections',
+        limit: ['maxClientCnxns', maxConnectionsPerHost],
+        detail: 'from this address',
+      }
     return this.sockets >= maxConnections
-      ? `${this.sockets} clients are already connected (maxCnxns or the file descriptor limit)`
+      ? { code: 'too_many_connections', limit: ['maxCnxns or the file descriptor limit', maxConnections] }
       : undefined
   }
 
@@ -161,18 +165,19 @@ class ClientConnection {
     private readonly tlsPeer: TlsPeer | undefined,
     private readonly options: ClientPortOptions,
   ) {
-    const { dispatch, limits, log, maxFrameBytes, statistics, turn } = options
+    const { dispatch, limits, maxFrameBytes, statistics, turn } = options
     this.statistics = new ConnectionStatistics(statistics, () => turn.now().monotonicMs)
     this.splitter = new FrameSplitter(maxFrameBytes, Math.min(maxFrameBytes, limits.sliceBytes))
     this.establishedAtMs = turn.now().wallMs
-    connection.setDeadline(limits.sessionlessTimeoutMs, () => {
-      statistics.sessionlessTimeouts += 1
-      connection.close('timed out waiting for a session request')
-    })
+    connection.name = `client ${connection.remote}`
+    // A TCP health check sends no data.
+    connection.explain = (reason) =>
+      isLoss(reason) && connection.socket.bytesRead === 0 ? { code: 'completed' } : reason
+    const limit = ['sessionlessTimeoutMs', limits.sessionlessTimeoutMs] as const
+    connection.setDeadline(limits.sessionlessTimeoutMs, () => connection.close({ code: 'handshake_timeout', limit }))
     connection.readPrefix((bytes) => this.readPrefix(bytes))
     connection.onDrain = () => this.handleDrain()
-    connection.onClose = (reason) => {
-      if (reason !== undefined) log.warn(`client ${connection.remote} closed: ${reason}`, 'client.closed')
+    connection.onClose = () => {
       if (this.isKnownToServer) dispatch({ kind: 'ClientClosed', connection: id })
     }
   }
@@ -192,10 +197,11 @@ class ClientConnection {
     const { connection, statistics } = this
     const { buffers, limits } = this.options
     if (connection.unsentBytes > buffers.clientOutputBytes)
-      connection.close('the client has left too many responses unread')
+      connection.close({ code: 'output_unread', limit: ['clientOutputBytes', buffers.clientOutputBytes] })
     if (!connection.isOpen) return
     statistics.recordSent(message)
-    if (message.kind !== 'ConnectResponse') this.reportIfHeld()
+    if (message.kind === 'ConnectResponse') this.nameSession(message.sessionId)
+    else this.reportIfHeld()
     try {
       // A congested client gets a medium-sized reply lazily, so that its encoding takes no memory while it waits.
       const isDeferred = connection.isCongested && message.kind === 'Reply' && sizeOf(message) > limits.smallBytes / 4
@@ -207,7 +213,7 @@ class ClientConnection {
         this.options.statistics.recordSize(message.kind, writer.length - start)
       })
     } catch (error) {
-      connection.close(`cannot encode a response: ${problemOf(error)}`)
+      connection.close({ code: 'output_failed', detail: problemOf(error) })
     }
   }
 
@@ -254,9 +260,9 @@ class ClientConnection {
     })
   }
 
-  end(): void {
+  end(reason: Reason): void {
     this.isKnownToServer = false
-    this.connection.end()
+    this.connection.end(reason)
   }
 
   private handleDrain(): void {
@@ -271,19 +277,33 @@ class ClientConnection {
     const { connection, splitter } = this
     if (bytes.length < PREFIX_BYTES) return
     const code = bytes.readUint32BE()
-    if (code === TELNET_CLOSE) return connection.close()
+    if (code === TELNET_CLOSE) return connection.close({ code: 'completed' })
     const word = wordOf(code)
     if (word === undefined)
       return connection.readMessages(
         (chunk) => splitter.split(chunk),
         (frames, chunkBytes) => this.readFrames(frames, chunkBytes),
         bytes,
+        (error) => this.explainFrame(error),
       )
     // Only `stmk` has an argument. Wait until it has arrived.
     if (word === 'stmk' && bytes.length < PREFIX_BYTES + ARGUMENT_BYTES) return
     this.statistics.recordReceived(PREFIX_BYTES)
     connection.stream(this.respondTo(word, word === 'stmk' ? bytes.readBigInt64BE(PREFIX_BYTES) : 0n))
-    connection.end()
+    connection.end({ code: 'completed' })
+  }
+
+  /** Before the session request, a huge length is probably the start of another protocol. */
+  private explainFrame(error: WireError): Reason {
+    if (error.length === undefined) return malformed(error)
+    if (!this.isKnownToServer)
+      return { code: 'protocol_error', detail: `a session request of ${error.length} bytes. It may be TLS or HTTP` }
+    const limit = ['jute.maxbuffer', this.options.maxFrameBytes, 'bytes'] as const
+    return { code: 'request_too_large', limit, detail: `it has ${error.length} bytes` }
+  }
+
+  private nameSession(id: SessionId): void {
+    if (id !== 0n) this.connection.name = `client ${this.connection.remote} of session ${showSessionId(id)}`
   }
 
   /** Yields the response to a four-letter word as bytes. */
@@ -374,7 +394,8 @@ class ClientConnection {
     const { connection, id, options } = this
     const request = this.decode(decodeConnectRequest, frame)
     if (request === undefined) return
-    if (!options.isServing()) return connection.close()
+    this.nameSession(request.sessionId)
+    if (!options.isServing()) return connection.close({ code: 'not_serving' })
     connection.clearDeadline()
     this.isKnownToServer = true
     // Session id 0 requests a new session.
@@ -398,9 +419,9 @@ class ClientConnection {
     try {
       const decoded = decode(frame)
       if (E.isRight(decoded)) return decoded.right
-      this.connection.close(showWireError(decoded.left))
+      this.connection.close(malformed(decoded.left))
     } catch (error) {
-      this.connection.close(`cannot decode a request: ${problemOf(error)}`)
+      this.connection.close({ code: 'protocol_error', detail: problemOf(error) })
     }
     return undefined
   }

@@ -19,11 +19,15 @@ import { type Budget, makeBudget } from './budget.js'
 import { plainIp, remoteOf } from './listener.js'
 import type { Lookup, Socket } from '../host/socket.js'
 import type { Transport } from '../host/transport.js'
+import type { Reason, Subject } from '../../server/reason.js'
+import type { EndingLog } from '../runtime/endings.js'
 
 export interface ConnectionOptions {
   readonly turn: Pick<LoopTurn, 'add' | 'later'>
   readonly limits: Limits
   readonly budgets?: Budgets
+  readonly log: Pick<EndingLog, 'ended'>
+  readonly subject: Subject
 }
 
 /** The means to reach another server. */
@@ -40,12 +44,9 @@ export interface Budgets {
 
 /** Creates the budgets of a port. When one is exceeded, the connection that uses the most of it is closed. */
 export const makeBudgets = (inputBytes: number, outputBytes: number): Budgets => {
-  const closeLargest = (buffer: string) => (largest: Connection) =>
-    largest.close(`the shared ${buffer} buffer limit was exceeded, and this connection used the most`)
-  return {
-    input: makeBudget(inputBytes, closeLargest('input')),
-    output: makeBudget(outputBytes, closeLargest('output')),
-  }
+  const budget = (code: 'input_full' | 'output_unread', bytes: number): Budget<Connection> =>
+    makeBudget(bytes, (largest) => largest.close({ code, limit: ['buffers of this port', bytes, 'bytes'] }))
+  return { input: budget('input_full', inputBytes), output: budget('output_unread', outputBytes) }
 }
 
 /** Output that is generated one chunk per time slice. While it waits, it occupies the given memory. */
@@ -55,21 +56,32 @@ interface Stream {
   readonly retainedBytes: number
 }
 
+/** Returns whether the other end or the network has ended a connection. */
+export const isLoss = ({ code }: Reason): boolean => code === 'closed_by_peer' || code === 'socket_error'
+
+/** Returns the reason to close a connection whose input cannot be decoded. */
+export const malformed = (error: WireError): Reason => ({ code: 'protocol_error', detail: showWireError(error) })
+
 const ignore = (): void => undefined
 
 export class Connection {
-  /** Called once. `reason` is the argument of `close`. It is undefined if the remote end or network closed it. */
-  onClose: (reason: string | undefined) => void = ignore
+  /** Called once, with the reason of the first call to `end` or `close`. The connection has already logged it. */
+  onClose: (reason: Reason) => void = ignore
+  /** Refines the reason before it is logged, for an owner that knows more about the cause. */
+  explain: (reason: Reason) => Reason = (reason) => reason
+  /** Identifies the connection in the log. */
+  name: string
+  /** True if the end of the connection is only counted. */
+  isQuiet = false
   /** Called after output has been written, so back-pressure may have ended. */
   onDrain: () => void = ignore
   /** Called with the size of each stream chunk that is written. */
   onStreamed: (bytes: number) => void = ignore
-  /** The socket error that ended the connection, if any. */
-  error: string | undefined
   /** The peer's IP address, or an empty string for an outgoing connection. */
   readonly host: string
 
   private state: 'open' | 'ending' | 'closed' = 'open'
+  private reason: Reason | undefined
   private onData: (chunk: Uint8Array) => void = ignore
   private deadline: NodeJS.Timeout | undefined
   /** Encoded messages, which follow all streams. */
@@ -87,12 +99,14 @@ export class Connection {
     readonly remote = remoteOf(socket),
   ) {
     this.host = plainIp(socket.remoteAddress ?? '')
+    this.name = `connection with ${remote}`
+    let loss: Reason = { code: 'closed_by_peer' }
     socket.on('data', (chunk: Uint8Array) => this.onData(chunk))
     socket.on('drain', () => this.flush())
-    socket.on('error', (error) => (this.error = problemOf(error)))
+    socket.on('error', (error) => (loss = { code: 'socket_error', detail: problemOf(error) }))
     // ZooKeeper does not support half-open connections.
-    socket.once('end', () => this.isOpen && this.close())
-    socket.once('close', () => this.close())
+    socket.once('end', () => this.isOpen && this.close(loss))
+    socket.once('close', () => this.close(loss))
   }
 
   /**
@@ -107,13 +121,17 @@ export class Connection {
   ): Connection {
     const ips = lookup(address.host)
     const connected = (): void => {
+      connection.explain = (reason) => reason
       connection.clearDeadline()
       if (connection.isOpen) ready()
     }
     const socket = transport.dial(address, connected, () => ips)
     const connection = new Connection(socket, options, showAddress(address))
+    connection.explain = (reason) => (reason.code === 'socket_error' ? { ...reason, code: 'unreachable' } : reason)
     const startDeadline = (): void => {
-      if (connection.isOpen) connection.setDeadline(options.limits.timeoutMs, () => connection.close('timeout'))
+      const { timeoutMs } = options.limits
+      const reason: Reason = { code: 'handshake_timeout', limit: ['connect timeout', timeoutMs, 'ms'] }
+      if (connection.isOpen) connection.setDeadline(timeoutMs, () => connection.close(reason))
     }
     ips.then(startDeadline, startDeadline)
     return connection
@@ -152,10 +170,11 @@ export class Connection {
     decode: (chunk: Uint8Array) => Either<WireError, readonly A[]>,
     handle: (messages: readonly A[], chunkBytes: number) => void,
     unread?: Uint8Array,
+    reasonOf = malformed,
   ): void {
     this.onData = (chunk) => {
       const decoded = decode(chunk)
-      if (isLeft(decoded)) this.close(showWireError(decoded.left))
+      if (isLeft(decoded)) this.close(reasonOf(decoded.left))
       else handle(decoded.right, chunk.length)
     }
     if (unread !== undefined) this.onData(unread)
@@ -258,7 +277,7 @@ export class Connection {
   private fetchChunk(): void {
     const [stream] = this.streams
     if (stream === undefined) return this.flush()
-    const fail = (error: unknown): void => this.close(`cannot generate the output: ${problemOf(error)}`)
+    const fail = (error: unknown): void => this.close({ code: 'output_failed', detail: problemOf(error) })
     let next: ReturnType<Stream['chunks']['next']>
     try {
       next = stream.chunks.next()
@@ -300,21 +319,23 @@ export class Connection {
   // --- Closing
 
   /** Closes the connection after writing all queued output, or earlier if the peer stops reading. */
-  end(): void {
+  end(reason: Reason): void {
     if (!this.isOpen) return
+    this.reason = this.report(reason)
     this.stopReading('ending')
     const { socket } = this
     // The peer may close its side before it has read the output, as `nc` does after sending a four-letter word.
     socket.allowHalfOpen = true
     // Unread input would block the end and close events.
     socket.resume()
-    this.closeWhenStalled()
+    this.closeWhenStalled(reason)
     this.flush()
   }
 
   /** Closes the connection now and discards its output. */
-  close(reason?: string): void {
+  close(reason: Reason): void {
     if (this.state === 'closed') return
+    this.reason ??= this.report(reason)
     this.stopReading('closed')
     this.streams.length = 0
     this.chargeOutput()
@@ -322,7 +343,15 @@ export class Connection {
     const { budgets } = this.options
     const isCharged = budgets !== undefined && (budgets.input.has(this) || budgets.output.has(this))
     assert(!isCharged, 'a closed connection has no share of a budget')
-    this.onClose(reason)
+    this.onClose(this.reason)
+  }
+
+  /** Counts and logs the end of the connection, and returns the refined reason. */
+  private report(cause: Reason): Reason {
+    const { log, subject } = this.options
+    const reason = this.explain(cause)
+    log.ended({ subject, name: this.name, reason, isQuiet: this.isQuiet })
+    return reason
   }
 
   /** Enters a closing state, in which input is ignored and no longer counts against the budget. */
@@ -334,13 +363,13 @@ export class Connection {
   }
 
   /** Closes the connection if it waits for the peer and no output leaves the socket for a whole period. */
-  private closeWhenStalled(): void {
+  private closeWhenStalled(reason: Reason): void {
     const { socket } = this
     const before = this.sentBytes
     this.setDeadline(2 * this.options.limits.intervalMs, () => {
       const isWaitingForPeer = socket.writableNeedDrain || socket.writableEnded
-      if (isWaitingForPeer && this.sentBytes === before) this.close()
-      else this.closeWhenStalled()
+      if (isWaitingForPeer && this.sentBytes === before) this.close(reason)
+      else this.closeWhenStalled(reason)
     })
   }
 }

@@ -13,15 +13,15 @@
 import { isLeft } from 'fp-ts/lib/Either.js'
 import type { ServerId } from '../../core/configuration.js'
 import { decodeHandshake, encodeHandshake, MAXIMUM_NOTIFICATION_LENGTH } from '../../wire/election.js'
-import { showWireError } from '../../wire/error.js'
 import { FrameSplitter } from '../../wire/frame.js'
 import { assert } from '../runtime/assert.js'
-import type { Log } from '../runtime/log.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
 import { type Address, isWildcard, parseAddress, roundRobin, showAddress } from './address.js'
 import { type AdmissionControl, PeerAdmission, type PeerAdmissionOptions, type Readmission } from './admission.js'
-import { Connection } from './connection.js'
+import { Connection, type ConnectionOptions, isLoss, malformed } from './connection.js'
 import type { Socket } from '../host/socket.js'
+import { type Reason, showReason } from '../../server/reason.js'
+import type { EndingLog } from '../runtime/endings.js'
 
 export interface ElectionPortOptions extends PeerAdmissionOptions {
   /** The address to advertise in handshakes. */
@@ -30,7 +30,7 @@ export interface ElectionPortOptions extends PeerAdmissionOptions {
   readonly received: (from: ServerId, payload: Uint8Array) => void
   readonly admissionControl: Pick<AdmissionControl, 'check' | 'prefetch'>
   readonly turn: LoopTurn
-  readonly log: Log
+  readonly log: EndingLog
 }
 
 interface Link {
@@ -64,19 +64,18 @@ class Peer {
     return this.links.size === 0 && this.dialling === undefined
   }
 
-  /** Closes a link without logging it. */
-  drop(link: Link): void {
+  drop(link: Link, reason: Reason): void {
     this.links.delete(link)
-    link.connection.close()
+    link.connection.close(reason)
   }
 
   /** Closes all links and cancels any connection attempt. */
-  close(): void {
+  close(reason: Reason): void {
     const { dialling } = this
     this.dialling = undefined
-    dialling?.close()
+    dialling?.close(reason)
     clearTimeout(this.redialTimer)
-    for (const link of this.links) this.drop(link)
+    for (const link of this.links) this.drop(link, reason)
   }
 }
 
@@ -88,13 +87,15 @@ export class ElectionPort {
   private readonly peers = new Map<ServerId, Peer>()
   private readonly admission: PeerAdmission
   private readonly nextAddress: (server: ServerId) => Address | undefined
+  private readonly connectionOptions: ConnectionOptions
+  private readonly eviction: Reason
   private isStopped = false
 
   constructor(private readonly options: ElectionPortOptions) {
     this.nextAddress = roundRobin(options.addressesOf)
-    this.admission = new PeerAdmission(options, (remote, reason) =>
-      options.log.warn(`election connection from ${remote} closed: ${reason}`, 'election-link.closed'),
-    )
+    this.admission = new PeerAdmission(options)
+    this.connectionOptions = { ...options, subject: 'election_link' }
+    this.eviction = { code: 'too_many_connections', limit: ['unverifiedPeers', options.limits.unverifiedPeers] }
   }
 
   /** Sends a complete frame as soon as a link exists. Replaces any unsent frame. */
@@ -120,11 +121,11 @@ export class ElectionPort {
 
   /** Reads the handshake of an incoming connection. */
   accept(socket: Socket): void {
-    const connection = new Connection(socket, this.options)
+    const connection = new Connection(socket, this.connectionOptions)
     this.admission.expect(connection)
     connection.readPrefix((bytes) => {
       const decoded = decodeHandshake(bytes)
-      if (isLeft(decoded)) return connection.close(showWireError(decoded.left))
+      if (isLeft(decoded)) return connection.close(malformed(decoded.left))
       if (decoded.right.kind === 'NeedMore') return
       const { handshake, length } = decoded.right
       if (this.admission.admit(connection, handshake.id) === 'Refused') return this.scheduleRedial(handshake.id)
@@ -140,7 +141,7 @@ export class ElectionPort {
   stop(): void {
     this.isStopped = true
     this.admission.stop()
-    for (const peer of this.peers.values()) peer.close()
+    for (const peer of this.peers.values()) peer.close({ code: 'stopping' })
   }
 
   private isMember(server: ServerId): boolean {
@@ -162,7 +163,7 @@ export class ElectionPort {
     const others = [...this.peers.values()].filter(({ id }) => !this.isMember(id))
     const evicted = others.find(({ isIdle }) => isIdle) ?? others[0]
     if (evicted !== undefined && others.length >= this.options.limits.unverifiedPeers) {
-      evicted.close()
+      evicted.close(this.eviction)
       this.peers.delete(evicted.id)
     }
     this.peers.set(server, peer)
@@ -178,11 +179,14 @@ export class ElectionPort {
       const periodMs = 2 * this.options.limits.timeoutMs
       const recent = peer.replacedAtMs.filter((atMs) => nowMs - atMs < periodMs)
       if (recent.length >= MAX_REPLACEMENTS)
-        return request.close(`the link to server ${peer.id} was already replaced ${MAX_REPLACEMENTS} times recently`)
+        return request.close({
+          code: 'peer_refused',
+          detail: `the link to server ${peer.id} was already replaced ${MAX_REPLACEMENTS} times recently`,
+        })
       peer.replacedAtMs = [...recent, nowMs]
     }
-    request.close()
-    for (const link of peer.links) peer.drop(link)
+    request.close({ code: 'completed' })
+    for (const link of peer.links) peer.drop(link, { code: 'replaced' })
     this.dial(peer)
   }
 
@@ -195,12 +199,18 @@ export class ElectionPort {
     const evicted = links.find(({ hasReceived }) => !hasReceived) ?? links[0]
     // Only incoming links of a member may share an id, because one of them may come from an impostor.
     const maxLinks = peer.id > this.options.self && this.isMember(peer.id) ? this.options.limits.unverifiedPeers : 1
-    if (evicted !== undefined && links.length >= maxLinks) peer.drop(evicted)
+    if (evicted !== undefined && links.length >= maxLinks) peer.drop(evicted, { code: 'replaced' })
     const link: Link = { connection, sent: undefined, hasReceived: false }
     peer.links.add(link)
     peer.isUnreachable = false
     peer.redials = 0
     connection.onDrain = () => sendLatest(peer, link)
+    connection.name = `election link to server ${peer.id} (${connection.remote})`
+    connection.isQuiet = false
+    // One silent link is normal when two servers start at the same time.
+    const detail = `again without a message. Check the peer's log and that its configuration lists server ${this.options.self}`
+    connection.explain = (reason) =>
+      isLoss(reason) && peer.wasSilent && !link.hasReceived ? { ...reason, detail } : reason
     connection.onClose = (reason) => this.handleLoss(peer, link, reason)
     const splitter = new FrameSplitter(MAXIMUM_NOTIFICATION_LENGTH)
     connection.readMessages(
@@ -217,7 +227,7 @@ export class ElectionPort {
   /** Delivers the frames received on a link. An empty frame closes the link. */
   private receive(peer: Peer, link: Link, payloads: readonly Uint8Array[]): void {
     for (const payload of payloads) {
-      if (payload.length === 0) link.connection.close('empty frame')
+      if (payload.length === 0) link.connection.close({ code: 'protocol_error', detail: 'an empty frame' })
       if (!link.connection.isOpen) return
       link.hasReceived = true
       peer.wasSilent = false
@@ -225,19 +235,11 @@ export class ElectionPort {
     }
   }
 
-  /** Removes a closed link and logs why. `reason` is undefined if the peer or the network ended it. */
-  private handleLoss(peer: Peer, link: Link, reason: string | undefined): void {
-    // A link that this server dropped is already removed, and is not logged.
+  /** Removes a closed link, unless this server has already dropped it. */
+  private handleLoss(peer: Peer, link: Link, reason: Reason): void {
     if (!peer.links.delete(link)) return
-    const { log, self } = this.options
-    const subject = `election link to server ${peer.id}`
     if (!this.isMember(peer.id)) peer.latestMessage = undefined
-    if (reason !== undefined)
-      return log.warn(`${subject} (${link.connection.remote}) closed: ${reason}`, 'election-link.closed')
-    // One silent link is normal when two servers start at the same time.
-    const hint = ` again without a message. Check the peer's log and that its configuration lists server ${self}`
-    log.info(`${subject} ended${peer.wasSilent && !link.hasReceived ? hint : ''}`, 'election-link.ended')
-    peer.wasSilent = !link.hasReceived && this.isMember(peer.id)
+    if (isLoss(reason)) peer.wasSilent = !link.hasReceived && this.isMember(peer.id)
   }
 
   /** Opens or requests a link, unless one exists. A member is dialled at its configured address only. */
@@ -247,20 +249,21 @@ export class ElectionPort {
     const address = this.nextAddress(peer.id) ?? peer.advertised
     if (address === undefined) return
     const readmit = this.admission.readmission(peer.id)
-    const connection = Connection.dial(this.options, address, this.options, () => {
+    const connection = Connection.dial(this.options, address, this.connectionOptions, () => {
       assert(peer.dialling === connection && !this.isStopped, 'only the current attempt to dial succeeds')
       peer.dialling = undefined
       // For a larger id, the handshake is only a request to dial back.
-      if (peer.id > self) connection.end()
+      if (peer.id > self) connection.end({ code: 'completed' })
       else this.addLink(peer, connection, readmit)
     })
     peer.dialling = connection
     writeNow(connection, encodeHandshake({ id: self, addresses: [showAddress(this.options.address)] }))
-    connection.onClose = (reason = connection.error ?? 'closed') => {
+    connection.isQuiet = true
+    connection.onClose = (reason) => {
       // The attempt has already succeeded or been cancelled.
       if (peer.dialling !== connection) return
       peer.dialling = peer.advertised = undefined
-      const text = `cannot reach the election port of server ${peer.id} at ${connection.remote}: ${reason}`
+      const text = `cannot reach the election port of server ${peer.id} at ${connection.remote}: ${reason.detail ?? showReason(reason)}`
       if (!peer.isUnreachable) log.info(text, 'election-link.unreachable')
       peer.isUnreachable = true
     }

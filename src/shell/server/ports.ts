@@ -15,12 +15,12 @@ import type { Socket } from '../host/socket.js'
 import type { Transports } from '../host/transport.js'
 import type { Backlog } from '../runtime/backlog.js'
 import { exitCode, LARGEST_MAX_BUFFER_BYTES } from '../../configuration/limits.js'
-import type { Log } from '../runtime/log.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
 import { bufferLimitsOf } from '../runtime/memory.js'
 import type { StatisticsRecorder } from '../../admin/client-statistics.js'
 import { descriptorShares } from './descriptors.js'
 import type { ServerEngine } from './engine.js'
+import type { EndingLog } from '../runtime/endings.js'
 
 export interface ServerPorts {
   readonly quorum: QuorumPort
@@ -40,7 +40,7 @@ export interface PortsContext {
   readonly backlog: Backlog
   readonly snapshots: SnapshotStore
   readonly turn: LoopTurn
-  readonly log: Log
+  readonly log: EndingLog
   readonly statistics: StatisticsRecorder
   readonly transports: Transports
   /** Called with the payload of each election notification. */

@@ -230,13 +230,9 @@ const ATTACKS: Readonly<Record<string, Attack>> = {
       await leader.waitForLog(eventLine(event))
   },
   'a log flood': async (leader) => {
-    let sent = 0
-    await untilTrue('the log is rate limited', async () => {
-      await inParallel(100, () => sendRaw(leader.clientPort, [int(-5)], 'wait'))
-      sent += 100
-      return matchingLines(leader.log(), eventLine('log.limited')).length > 0
-    })
-    expect(matchingLines(leader.log(), eventLine('client.closed')).length).toBeLessThan(sent)
+    await inParallel(100, () => sendRaw(leader.clientPort, [int(-5)], 'wait'))
+    await leader.waitForLog(eventLine('log.limited', 'protocol_error'))
+    expect(matchingLines(leader.log(), eventLine('client.closed')).length).toBeLessThan(100)
   },
   'silent quorum connections while a follower restarts': async (leader, follower) => {
     await follower.kill()

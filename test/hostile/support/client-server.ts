@@ -20,9 +20,8 @@ import { bufferLimitsOf } from '../../../src/shell/runtime/memory.js'
 import { StatisticsRecorder } from '../../../src/admin/client-statistics.js'
 import { makeLoopTurn } from '../../../src/shell/runtime/loop-turn.js'
 import { intAt } from '../../../src/wire/jute.js'
-import { listenOnLoopback, Mailbox } from '../../shell/network/support.js'
+import { listenOnLoopback, Mailbox, recordingLog } from '../../shell/network/support.js'
 import { withoutSecrets } from '../../../src/service/settings.js'
-import type { LogEvent } from '../../../src/server/log-event.js'
 import { tagged } from '../../support/messages.js'
 import { RawConnection } from '../../support/raw.js'
 import { hostLimits } from '../../support/limits.js'
@@ -47,13 +46,9 @@ export interface ClientServer {
 /** Starts a single-server ensemble whose disk writes complete in the next event loop iteration. */
 export const startClientServer = async (limits: Partial<ServerLimits> = {}): Promise<ClientServer> => {
   const counters: Counters = { maxResponses: 0, maxBytes: 0, maxOutput: 0, maxInput: 0 }
-  const warnings = new Mailbox<string>()
   const serving = new Mailbox<string>()
-  const log = {
-    info: () => undefined,
-    warn: (text: string, event: LogEvent) => warnings.put(tagged(text, event)),
-    error: (text: string, event: LogEvent) => warnings.put(tagged(text, event)),
-  }
+  const log = recordingLog()
+  const warnings = log.lines
   const turn = makeLoopTurn(hostLimits)
   let responses = 0
   let bytes = 0
@@ -74,7 +69,7 @@ export const startClientServer = async (limits: Partial<ServerLimits> = {}): Pro
         counters.maxInput = Math.max(counters.maxInput, clients.buffered().inputBytes)
         return
       case 'ClientClose':
-        return clients.close(effect.connection)
+        return clients.close(effect.connection, effect.reason)
       case 'ClientPause':
         return clients.connections.get(effect.connection)?.pause()
       case 'ClientResume':

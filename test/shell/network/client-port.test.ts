@@ -131,7 +131,7 @@ it('flushes output and dispatches no ClientClosed event when the server itself c
   const { number, events, port } = await start((event, itself) => {
     if (event.kind !== 'ClientRequested') return
     itself.connections.get(event.connection)?.send(replyOf(new Uint8Array(3)))
-    itself.close(event.connection)
+    itself.close(event.connection, { code: 'completed' })
   })
   const socket = await open(number)
   const received = closed(socket)
@@ -313,18 +313,17 @@ it('rejects an oversized first frame', async () => {
   length.setInt32(0, limits.sliceBytes + 1)
   socket.write(new Uint8Array(length.buffer))
   await received
-  expect(await log.lines.next()).toMatch(/TooLong/)
+  expect(await log.lines.next()).toMatch(eventLine('client.closed', 'protocol_error', 65_537))
   expect(events.waiting).toEqual([])
 })
 
-it('rejects new clients while maxCnxns is reached, and rate-limits the warnings', async () => {
+it('rejects new clients while maxCnxns is reached', async () => {
   const { number, events, log } = await start(undefined, { maxConnections: 2 })
   const held = [await open(number), await open(number)]
   for (const socket of held) socket.write(hello)
   for (let count = 0; count < 4; count += 1) await events.next()
   for (let count = 0; count < 5; count += 1) await closed(await open(number))
   expect(await log.lines.next()).toMatch(/maxCnxns/)
-  expect(log.lines.waiting.length).toBeLessThanOrEqual(1)
   held[0]?.destroy()
   expect(await events.next()).toMatchObject({ kind: 'ClientClosed' })
   const next = await open(number)
@@ -375,7 +374,7 @@ it('encodes replies to a slow reader only as it reads them, in order', { tags: '
   const data = new Uint8Array(limits.sliceBytes / 2)
   const xids = Array.from({ length: (1.5 * limits.bufferBytes) / data.length }, (_, xid) => xid)
   for (const xid of xids) port.connections.get(1)?.send({ ...replyOf(data), xid })
-  port.close(1)
+  port.close(1, { code: 'completed' })
   const received = Buffer.from(await closed(socket), 'latin1')
   expect(xids.map((xid) => received.readInt32BE(4 + (xid * received.length) / xids.length))).toEqual(xids)
 })

@@ -6,6 +6,7 @@ import { Connection, makeBudgets } from '../../../src/shell/network/connection.j
 import { limits } from '../../../src/configuration/limits.js'
 import { makeLoopTurn } from '../../../src/shell/runtime/loop-turn.js'
 import { hostLimits } from '../../support/limits.js'
+import type { Reason } from '../../../src/server/reason.js'
 
 /** A socket without a network. While `isStuck` is set, a write keeps its reference to the bytes until `drain`. */
 class FakeSocket extends Socket {
@@ -52,8 +53,14 @@ const setup = (budgets = makeBudgets(Infinity, Infinity), transitBytes = limits.
     (run) => turns.push(run),
     () => ({ wallMs: 0, monotonicMs: (nowMs += limits.sliceMs) }),
   )
-  const connection = new Connection(socket, { limits: { ...hostLimits, transitBytes }, turn, budgets })
-  const reasons: (string | undefined)[] = []
+  const connection = new Connection(socket, {
+    limits: { ...hostLimits, transitBytes },
+    turn,
+    budgets,
+    log: { ended: () => undefined },
+    subject: 'client',
+  })
+  const reasons: Reason[] = []
   connection.onClose = (reason) => reasons.push(reason)
   const send = (text: string): void => connection.write((writer) => writer.raw(Buffer.from(text)))
   /** Ends the turn and lets stream callbacks and promises run. */
@@ -130,13 +137,13 @@ describe('messages', () => {
       connection.stream([])
       send('x'.repeat(limits.sliceBytes))
     }
-    expect([reasons, budgets.output.total()]).toEqual([[expect.any(String)], 0])
+    expect([reasons, budgets.output.total()]).toMatchObject([[{ code: 'output_unread' }], 0])
   })
 
   it('are not written after the connection has closed', async () => {
     const { connection, socket, send, settle } = setup()
     send('early')
-    connection.close()
+    connection.close({ code: 'completed' })
     send('late')
     await settle()
     expect(socket.writes).toEqual([])
@@ -180,7 +187,7 @@ describe('a stream', () => {
     const { connection, reasons, settle } = setup()
     connection.stream(source)
     await settle()
-    expect(reasons).toEqual([expect.stringContaining('gone')])
+    expect(reasons).toEqual([{ code: 'output_failed', detail: expect.stringContaining('gone') }])
   })
 })
 
@@ -206,12 +213,12 @@ it('writes all output in order before it ends, for any sequence of messages, str
       if (one.do === 'drain') socket.drain()
       if (one.do === 'turn') await endTurn()
     }
-    connection.end()
+    connection.end({ code: 'completed' })
     socket.drain()
     await settle()
     expect(socket.text === actions.flatMap(({ texts }) => texts).join('')).toBe(true)
     expect([socket.writableEnded, connection.unsentBytes]).toEqual([true, 0])
-    connection.close()
+    connection.close({ code: 'completed' })
     expect(budgets.output.total()).toBe(0)
   })
   await fc.assert(property, { numRuns: 100 })
@@ -223,7 +230,7 @@ it('closes during a graceful end if the peer stops reading', () => {
   const { connection, socket, send } = setup()
   socket.isStuck = true
   send('unread')
-  connection.end()
+  connection.end({ code: 'completed' })
   expect(socket.destroyed).toBe(false)
   vi.advanceTimersByTime(4 * limits.intervalMs)
   expect(socket.destroyed).toBe(true)

@@ -51,12 +51,9 @@ interface Choices {
 const start = async (id: ServerId, choices: Choices = {}): Promise<Node> => {
   const received = new Mailbox<string>()
   const lost = new Mailbox<string>()
-  const log: RecordingLog = {
-    ...recordingLog(),
-    info: (text, event) => {
-      if (event === 'election-link.ended') lost.put(text)
-    },
-  }
+  const log = recordingLog((text, event) => {
+    if (event === 'election-link.ended') lost.put(text)
+  })
   const links = new ElectionPort({
     limits: hostLimits,
     self: id,

@@ -168,7 +168,7 @@ describe('quorum port', () => {
   it('dispatches Disconnected only at the remote end after an explicit disconnect', async () => {
     const [learner, leader] = [await start(1), await start(2)]
     await join(learner, leader)
-    leader.port.disconnect(1, 'learner')
+    leader.port.disconnect(1, 'learner', { code: 'completed' })
     expect(await learner.events.next()).toEqual({ kind: 'Disconnected', from: 2, side: 'leader' })
     expect(leader.events.waiting).toEqual([])
   })
@@ -205,7 +205,7 @@ describe('quorum port', () => {
     const learner = await start(1)
     await start(2)
     learner.port.connect(2)
-    learner.port.disconnect(2, 'leader')
+    learner.port.disconnect(2, 'leader', { code: 'completed' })
     learner.port.connect(2)
     expect(await learner.events.next()).toEqual({ kind: 'Connected', from: 2, side: 'leader' })
     expect(learner.events.waiting).toEqual([])
@@ -214,7 +214,8 @@ describe('quorum port', () => {
   it('drops the remaining packets after the server disconnects', async () => {
     const learner = await start(1)
     const leader = await start(2, (event, port) => {
-      if (event.kind === 'Received' && event.packet.type === 'ACK') port.disconnect(event.from, 'learner')
+      if (event.kind === 'Received' && event.packet.type === 'ACK')
+        port.disconnect(event.from, 'learner', { code: 'completed' })
     })
     await join(learner, leader)
     learner.port.send(2, 'leader', ack(1))

@@ -6,10 +6,11 @@ import { zxid } from '../../../src/core/zxid.js'
 import type { Reply } from '../../../src/service/response.js'
 import { listen, type Listener } from '../../../src/shell/network/listener.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
-import type { Log } from '../../../src/shell/runtime/log.js'
 import { Writer } from '../../../src/wire/jute.js'
 import type { LogEvent } from '../../../src/server/log-event.js'
 import { tagged } from '../../support/messages.js'
+import type { EndingLog } from '../../../src/shell/runtime/endings.js'
+import { type Ending, lineOf } from '../../../src/server/reason.js'
 
 /** An asynchronous FIFO queue. */
 export class Mailbox<A> {
@@ -33,15 +34,20 @@ export class Mailbox<A> {
   }
 }
 
-export interface RecordingLog extends Log {
+export interface RecordingLog extends EndingLog {
   readonly lines: Mailbox<string>
 }
 
-/** Returns a log that records only warnings and errors. */
-export const recordingLog = (): RecordingLog => {
+/** Returns a log that records only warnings and errors, without a rate limit. */
+export const recordingLog = (info: EndingLog['info'] = () => undefined): RecordingLog => {
   const lines = new Mailbox<string>()
   const put = (text: string, event: LogEvent): void => lines.put(tagged(text, event))
-  return { lines, info: () => undefined, warn: put, error: put }
+  const ended = (ending: Ending): void => {
+    const line = lineOf(ending)
+    if (line?.[0] === 'info') info(line[1], line[2])
+    else if (line !== undefined) put(line[1], line[2])
+  }
+  return { lines, ended, info, warn: put, error: put }
 }
 
 /** Longer than any test, so that this timeout cannot be the cause of a closed connection. */

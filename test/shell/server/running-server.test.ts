@@ -116,8 +116,8 @@ describe('a server that receives invalid input', () => {
     line: RegExp,
   ])[] = [
     ['a negative length', 'client', hex('ffffffff'), eventLine('client.closed', 'BadLength')],
-    ['a length over jute.maxbuffer', 'client', hex('00100000'), eventLine('client.closed', 'TooLong')],
-    ['another protocol', 'client', Buffer.from('GET / HTTP/1.1\r\n\r\n'), eventLine('client.closed', 'TooLong')],
+    ['a length over jute.maxbuffer', 'client', hex('00100000'), eventLine('client.closed', 0x10_0000)],
+    ['another protocol', 'client', Buffer.from('GET / HTTP/1.1\r\n\r\n'), eventLine('client.closed', 'protocol_error')],
     [
       'a first frame that is not a ConnectRequest',
       'client',

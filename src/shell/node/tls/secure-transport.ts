@@ -6,7 +6,6 @@
 import { createSecureContext, createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls'
 import { limits } from '../../../configuration/limits.js'
 import type { Socket } from '../../host/socket.js'
-import { type Log, throttleMessages } from '../../runtime/log.js'
 import { plainIp, remoteOf } from '../../network/listener.js'
 import { makePendingConnections } from '../../network/pending.js'
 import { problemOf } from '../../runtime/problem.js'
@@ -14,11 +13,13 @@ import type { Transport } from '../../host/transport.js'
 import { isValidForHost, tlsPeerOf } from './names.js'
 import { secureDial } from './secure-dial.js'
 import type { TlsSettings } from '../../../configuration/tls-settings.js'
+import type { Reason } from '../../../server/reason.js'
+import type { EndingLog } from '../../runtime/endings.js'
 
 export interface SecureTransportOptions {
   readonly settings: Pick<TlsSettings, 'clientAuth' | 'handshakeTimeoutMs' | 'verifiesClientHost' | 'verifiesHost'>
   readonly credentials: SecureContextOptions
-  readonly log: Pick<Log, 'warn'>
+  readonly log: Pick<EndingLog, 'ended'>
   /** Whether to limit pending handshakes by evicting the oldest. If false, the port must limit connections itself. */
   readonly evictsOldest: boolean
 }
@@ -70,15 +71,15 @@ class Handshakes {
   )
   /** Connections that are queued for a handshake, with the first bytes that they have sent. */
   private readonly waiting: { readonly accepted: Socket; readonly endpoints: string; readonly head: Uint8Array }[] = []
-  private readonly warn: (text: string) => void
 
   constructor(private readonly options: SecureTransportOptions) {
-    this.warn = throttleMessages((text) => options.log.warn(text, 'tls.refused'))
     const requestCert = options.settings.clientAuth !== 'none'
     // Node would reject invalid certificates silently. `problemWith` checks them instead, so that the reason is logged.
     this.server = createServer({ ...options.credentials, requestCert, rejectUnauthorized: false })
     this.server.on('secureConnection', (socket) => this.handleSecureConnection(socket))
-    this.server.on('tlsClientError', (error, socket) => this.refuse(endpointsOf(socket), problemOf(error).trim()))
+    this.server.on('tlsClientError', (error, socket) =>
+      this.refuse(endpointsOf(socket), { code: 'tls_failed', detail: problemOf(error).trim() }),
+    )
   }
 
   /**
@@ -100,7 +101,8 @@ class Handshakes {
 
   private startTimeout(endpoints: string): NodeJS.Timeout {
     const { handshakeTimeoutMs } = this.options.settings
-    return setTimeout(() => this.refuse(endpoints, 'the TLS handshake timed out'), handshakeTimeoutMs)
+    const reason: Reason = { code: 'handshake_timeout', limit: ['handshakeDetectionTimeoutMillis', handshakeTimeoutMs] }
+    return setTimeout(() => this.refuse(endpoints, reason), handshakeTimeoutMs)
   }
 
   /** Removes and returns a pending handshake, and cancels its timeout. */
@@ -113,10 +115,10 @@ class Handshakes {
   }
 
   /** Closes a connection whose handshake is pending, and logs the reason. */
-  private refuse(endpoints: string, reason: string): void {
+  private refuse(endpoints: string, reason: Reason): void {
     const handshake = this.settle(endpoints)
     if (handshake === undefined) return
-    this.warn(`connection from ${remoteOf(handshake.accepted)} closed: ${reason}`)
+    this.options.log.ended({ subject: 'tls', name: `connection from ${remoteOf(handshake.accepted)}`, reason })
     handshake.accepted.destroy()
   }
 
@@ -128,7 +130,7 @@ class Handshakes {
     // Put the bytes back for the protocol that reads them.
     accepted.unshift(head)
     if (this.handshakes.get(endpoints)?.mayBePlain === true) this.settle(endpoints)?.ready(accepted)
-    else this.refuse(endpoints, 'the peer sent plaintext to a TLS port')
+    else this.refuse(endpoints, { code: 'tls_failed', detail: 'the peer sent plaintext to a TLS port' })
   }
 
   /**
@@ -157,7 +159,7 @@ class Handshakes {
   private handleSecureConnection(socket: TLSSocket): void {
     const endpoints = endpointsOf(socket)
     const problem = this.problemWith(socket)
-    if (problem !== undefined) return this.refuse(endpoints, problem)
+    if (problem !== undefined) return this.refuse(endpoints, { code: 'tls_failed', detail: problem })
     const handshake = this.settle(endpoints)
     if (handshake === undefined) socket.destroy()
     else handshake.ready(socket)

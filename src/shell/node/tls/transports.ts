@@ -9,7 +9,7 @@ import { tlsPeerOf } from './names.js'
 import type { SecureTransport } from './secure-transport.js'
 import { makeSecureTransport } from './secure-transport.js'
 import type { Transports } from '../../host/transport.js'
-import type { Log } from '../../runtime/log.js'
+import type { EndingLog } from '../../runtime/endings.js'
 
 type Configured = Pick<
   StartConfiguration,
@@ -20,7 +20,7 @@ type Configured = Pick<
  * Creates the transports and monitors their certificates for expiry until `stop` is called. For a TLS transport,
  * `accept` requires TLS, and `acceptEither` also allows plaintext.
  */
-export const openTransports = (configured: Configured, log: Log): Transports => {
+export const openTransports = (configured: Configured, log: EndingLog): Transports => {
   const { adminServer, clientsMaySpeakTls, serversMaySpeakEither, serversSpeakTls } = configured
   // The flag makes a transport evict its oldest pending handshake at a limit. The other ports have their own limits.
   const clients = openSecure(configured.clientTls, false, log)
@@ -60,7 +60,7 @@ const distinct = (expiries: readonly Expiry[]): readonly Expiry[] => {
 type OpenTransport = Omit<SecureTransport, 'renew'> & Pick<Transports, 'expiries'>
 
 /** Creates a TLS transport, or a plaintext transport if TLS is not configured. */
-const openSecure = (tls: TlsWithKeys | undefined, evictsOldest: boolean, log: Log): OpenTransport => {
+const openSecure = (tls: TlsWithKeys | undefined, evictsOldest: boolean, log: EndingLog): OpenTransport => {
   if (tls === undefined)
     return { ...plaintext, acceptEither: plaintext.accept, expiries: () => [], stop: () => undefined }
   const { credentials, fingerprint } = tls.keys

@@ -83,7 +83,7 @@ export const impersonate = async (
     },
     transport: plaintext,
     admissionControl: { check: () => ({ kind: 'Member' }), prefetch: () => undefined },
-    log: silentLog,
+    log: { ...silentLog, ended: () => undefined },
   })
   const listening = await listen(nodeHost, own.election, (socket) => links.accept(socket), silentLog)
   if (E.isLeft(listening)) throw new Error(listening.left.reason)

@@ -33,7 +33,12 @@ const messages = Array.from({ length: MESSAGES }, (_, number) => message(number)
 
 /** Sends one to three messages per turn, with back-pressure. Every fiftieth message is sent as a stream. */
 const sendAll = (socket: TLSSocket): void => {
-  const output = new Connection(socket, { limits: hostLimits, turn: makeLoopTurn(hostLimits) })
+  const output = new Connection(socket, {
+    limits: hostLimits,
+    turn: makeLoopTurn(hostLimits),
+    log: { ended: () => undefined },
+    subject: 'client',
+  })
   let next = 0
   const sendNext = (): void => {
     for (let more = 1 + (next % 3); more > 0 && next < MESSAGES && output.unsentBytes < MAX_PENDING_BYTES; more--) {
@@ -42,7 +47,7 @@ const sendAll = (socket: TLSSocket): void => {
       else output.write((writer) => writer.raw(bytes))
     }
     if (next < MESSAGES) setImmediate(sendNext)
-    else output.end()
+    else output.end({ code: 'completed' })
   }
   sendNext()
 }
