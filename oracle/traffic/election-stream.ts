@@ -4,7 +4,7 @@ import { flatMap, isLeft, left, mapLeft, right, traverseArray } from 'fp-ts/lib/
 import { pipe } from 'fp-ts/lib/function.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Notification } from '../../src/core/message.js'
-import { decodeHandshake, decodeNotification, MAXIMUM_NOTIFICATION_LENGTH } from '../../src/wire/election.js'
+import { decodeHandshake, decodeNotification, MAXIMUM_NOTIFICATION_LENGTH, testerOf } from '../../src/wire/election.js'
 import { showWireError } from '../../src/wire/error.js'
 import { FrameSplitter, StreamBuffer } from '../../src/wire/frame.js'
 import type { Side } from './connection.js'
@@ -23,6 +23,8 @@ export class ElectionStream {
     // Only the side that opened the connection sends a handshake, before its first notification.
     const rest = from === 'dialler' && this.dialler === undefined ? this.readHandshake(bytes) : right(bytes)
     if (isLeft(rest)) return rest
+    // A test of the path carries no notifications (LIVE-1).
+    if (this.dialler !== undefined && testerOf(this.dialler) !== undefined) return right([])
     const frames = this.splitters[from].split(rest.right)
     return pipe(frames, flatMap(traverseArray(decodeNotification)), mapLeft(showWireError))
   }

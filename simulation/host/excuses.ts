@@ -156,11 +156,6 @@ export const excuses = {
   },
 
   // --- Slow joins and lost connections
-  // This is a known bug.
-  leaderWithoutQuorum: {
-    page: 'docs/operate.md',
-    sentence: 'A returning server cannot join such a leader, and waits until it has stepped down.',
-  },
   unknownLeader: {
     page: 'spec/clauses/invariants.md',
     sentence:

@@ -30,7 +30,7 @@ export const hostFaultGroups = {
 export type AnyFault = FaultName | (typeof hostFaultGroups)[keyof typeof hostFaultGroups][number]
 
 /** The faults that expose a bug which is not fixed yet. `--faults all,-known` omits them. */
-export const knownFaults: readonly AnyFault[] = ['busyLink', 'firewall']
+export const knownFaults: readonly AnyFault[] = ['busyLink']
 
 export type FaultName = (typeof faultGroups)[keyof typeof faultGroups][number]
 

@@ -187,7 +187,7 @@ export interface AdminView {
   readonly syncedNonVotingFollowers: number
   readonly syncedObservers: number
   readonly learnerConnections: readonly LearnerView[]
-  /** One path per other member. An observer has none to other observers. A broken path is retested every second. */
+  /** One path per other member. An observer has none to other observers. */
   readonly failoverPaths: readonly FailoverPath[]
   readonly newestSnapshot: () => SnapshotView | undefined
   /** Returns the expiry times of the certificates and revocation lists in use. */

@@ -66,6 +66,10 @@ export const limits = {
   slowLookupMs: intervalMs / 10,
   /** The interval at which all host names are refreshed, so that an outage finds recent addresses. */
   nameRefreshMs: 6 * timeoutMs,
+  /** The interval at which a server tests its failover path to each member. */
+  pathTestMs: 2 * timeoutMs,
+  /** The interval of the warnings about a broken path, and of the tests that Apache ZooKeeper logs. */
+  pathLogMs: 60 * intervalMs,
   /** Time after which the process exits even if its graceful shutdown is incomplete. */
   stopTimeoutMs: 2 * timeoutMs,
   /** Time after which a disk operation is reported, and the server is no longer ready. */

@@ -111,6 +111,12 @@ export const LOG_EVENTS = {
     remedy: "Check the network and the peer's log.",
   },
   'election-link.unreachable': { level: 'info', means: "A peer's election port is unreachable." },
+  'failover-path.broken': {
+    level: 'warn',
+    means: 'New connections to a member fail, so a failover may fail too.',
+    remedy: 'Start that member, or check its name, the firewall and the certificates.',
+  },
+  'failover-path.restored': { level: 'info', means: 'New connections to a member work again.' },
   'notification.refused': {
     level: 'warn',
     means: 'The server could not decode a vote.',

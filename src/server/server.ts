@@ -24,6 +24,7 @@ import { closeNext, detectPause, expireLocalSessions, expireSessions, reap } fro
 import { collectVote, isWithheld } from './hand-over.js'
 import { isForeign, recordImplementation, refuseForeign, withoutOldMembers } from './identity.js'
 import { checkLease, recordContact } from './lease.js'
+import { joinLoneLeader } from './lone-leader.js'
 import type { Packet } from './packet.js'
 import {
   configurationErrorOf,
@@ -152,7 +153,8 @@ const handle = (turn: Turn, event: ServerEvent): void => {
       recordImplementation(turn, event)
       watchVoter(turn, event)
       turn.server.peer = withDialledAddress(turn.config, turn.server.peer, event)
-      return runCore(turn, withoutOldMembers(turn.config, event))
+      runCore(turn, withoutOldMembers(turn.config, event))
+      return joinLoneLeader(turn, event)
     case 'Progressed':
     case 'Persisted':
     case 'LogSought':

@@ -91,6 +91,38 @@ export const decodeHandshake = (bytes: Uint8Array): Either<WireError, HandshakeS
   return reader.result({ kind: 'Complete', handshake, length: reader.offset })
 }
 
+// --- path tests
+
+/** A test from server 2 claims the id −1002. No member has a negative id. */
+const TEST_ID = -1000
+
+/**
+ * Encodes the handshake that only tests a path (LIVE-1). Apache ZooKeeper takes it for a request to dial back, from an
+ * unknown server without an address. It closes the connection, and leaves its link to the sender alone.
+ */
+export const encodePathTest = (self: ServerId): Uint8Array =>
+  encodeHandshake({ id: TEST_ID - self, addresses: ['0.0.0.0:0'] })
+
+/** Returns the sender of a path test, given the id in a handshake. Returns undefined for an ordinary handshake. */
+export const testerOf = (id: ServerId): ServerId | undefined => (id <= TEST_ID ? TEST_ID - id : undefined)
+
+/** The id of the server that a test has reached, and how that server would treat the sender. */
+export interface PathResponse {
+  readonly id: ServerId
+  readonly admission: 'Admitted' | 'Refused' | 'NotMember'
+}
+
+export const PATH_RESPONSE_BYTES = 12
+
+export const pathResponse = struct<PathResponse>({
+  id: serverId,
+  admission: enumeration<PathResponse['admission']>([
+    ['Admitted', 0],
+    ['Refused', 1],
+    ['NotMember', 2],
+  ]),
+})
+
 // --- notifications
 
 /**

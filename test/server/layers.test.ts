@@ -6,7 +6,7 @@ import { expect, it } from 'vitest'
 const LAYERS = [
   ['server'],
   ['requests', 'sessions', 'expiry'],
-  ['writes', 'stall-watch'],
+  ['writes', 'stall-watch', 'lone-leader'],
   ['replica'],
   ['replies', 'watches', 'role', 'wrong-password'],
   ['lease'],

@@ -90,8 +90,9 @@ export class ConnectionCheck implements HostHooks {
   private connect(from: ServerId, side: ConnectionSide): void {
     const { ensemble, report } = this.context
     const [other] = ensemble.select([from])
-    // A leader reports a connection when it has read the first packet.
-    const [socket] = this.newSocketsOf(from, side).toSorted((one, another) => another.bytesRead - one.bytesRead)
+    // A leader reports a connection when it has read the first packet. A learner's older sockets are path tests.
+    const sockets = this.newSocketsOf(from, side).toSorted((one, another) => another.bytesRead - one.bytesRead)
+    const socket = sockets.at(side === 'leader' ? -1 : 0)
     if (socket === undefined || other === undefined)
       return report('HOST-4', `reports a connection to server ${from} that is not new`)
     if (side === 'leader' && this.links.leader.size > 0) report('HOST-4', 'reports a second connection to a leader')

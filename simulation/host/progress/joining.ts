@@ -101,7 +101,6 @@ const checkSearch = (ensemble: Ensemble, context: Context, own: Activity, leader
   const sinceMs = Math.max(...[own, ...reached].map((each) => steadySinceMs(context, each, [own])))
   const waitedMs = nowMs() - repeatedAtMs(own, sinceMs)
   if (waitedMs <= budgets.joinMs) return
-  if (isAlone && waitedMs <= budgets.dropMs + budgets.joinMs && log.excuse('leaderWithoutQuorum')) return
   if (reached.some(({ id }) => isRateLimited(ensemble, own.id, id, own.roleAtMs)))
     return void log.excuse('replacedLink')
   report(

@@ -12,6 +12,8 @@ export interface Socket extends Duplex {
   readonly bytesRead: number
   /** Includes the bytes that are still queued in this process. */
   readonly bytesWritten: number
+  /** Makes the kernel probe the connection once it is idle for this long. A simulated socket lacks it. */
+  readonly setKeepAlive?: (isEnabled: boolean, idleMs: number) => unknown
 }
 
 /**

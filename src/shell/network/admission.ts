@@ -9,6 +9,7 @@ import type { ServerId } from '../../core/configuration.js'
 import type { Limits } from '../../configuration/limits.js'
 import { isLoopbackHost } from '../../service/configuration/host.js'
 import { type Admission, admissionOf } from '../../server/admission.js'
+import { pathResponse } from '../../wire/election.js'
 import { type AddressesOf, isWildcard } from './address.js'
 import { type Connection, isLoss } from './connection.js'
 import { plainIp } from './listener.js'
@@ -147,7 +148,7 @@ export class PeerAdmission {
     connection.setDeadline(handshakeTimeoutMs, () => connection.close(timeout))
     connection.explain = (reason) => {
       if (!this.pending.delete(connection) || !isLoss(reason)) return reason
-      // A TCP health check sends no data.
+      // A path test or a TCP health check sends no data.
       if (connection.socket.bytesRead === 0) return { code: 'completed' }
       return { code: 'protocol_error', detail: 'it disconnected during the handshake' }
     }
@@ -164,6 +165,18 @@ export class PeerAdmission {
         : admissionControl.check(server, connection.host, transport.tlsPeerOf?.(connection.socket))
     if (admission.kind === 'Refused') connection.close({ code: 'peer_refused', detail: admission.reason })
     return admission.kind
+  }
+
+  /** Tells a server that tests its path whether it would be admitted, and ends the connection (LIVE-1). */
+  respondToTest(connection: Connection, server: ServerId): void {
+    const { addressesOf, admissionControl, self, transport } = this.options
+    const { kind } = admissionControl.check(server, connection.host, transport.tlsPeerOf?.(connection.socket))
+    const admission = addressesOf(server).length === 0 ? 'NotMember' : kind === 'Refused' ? kind : 'Admitted'
+    // The connection stays pending, so that the limits on such connections still apply.
+    connection.explain = (reason) => reason
+    connection.onClose = () => void this.pending.delete(connection)
+    connection.write((writer) => writer.raw(pathResponse.encode({ id: self, admission })))
+    connection.end({ code: 'completed' })
   }
 
   /**

@@ -4,6 +4,9 @@
  * The server with the larger id opens the link. A server with a smaller id requests a link by sending a handshake and
  * disconnecting. Links stay open indefinitely, and `send` opens one if necessary.
  *
+ * An idle link can die unnoticed, for example in a firewall. If a message gets no response, the next one therefore also
+ * opens a new link. The old link stays in use meanwhile, because a firewall may instead block new connections (LIVE-1).
+ *
  * Only the latest message matters, so it replaces any unsent message. It is sent again on each new link, because the
  * previous link may have lost it.
  *
@@ -12,7 +15,7 @@
  */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import type { ServerId } from '../../core/configuration.js'
-import { decodeHandshake, encodeHandshake, MAXIMUM_NOTIFICATION_LENGTH } from '../../wire/election.js'
+import { decodeHandshake, encodeHandshake, MAXIMUM_NOTIFICATION_LENGTH, testerOf } from '../../wire/election.js'
 import { FrameSplitter } from '../../wire/frame.js'
 import { assert } from '../runtime/assert.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
@@ -50,6 +53,12 @@ class Peer {
   advertised: Address | undefined
   /** The times at which the peer recently had its link replaced. */
   replacedAtMs: readonly number[] = []
+  /** The time of the last message from the peer, or of the last new link. */
+  aliveAtMs = -Infinity
+  /** True if this server has sent a message since then. */
+  isAwaited = false
+  /** The time at which this server last tried to replace a silent link. */
+  suspectedAtMs = -Infinity
   /** True if the last connection attempt failed. Only the first consecutive failure is logged. */
   isUnreachable = false
   /** True if the peer closed its last link without sending a message. */
@@ -62,6 +71,11 @@ class Peer {
 
   get isIdle(): boolean {
     return this.links.size === 0 && this.dialling === undefined
+  }
+
+  markAlive(): void {
+    this.aliveAtMs = performance.now()
+    this.isAwaited = false
   }
 
   drop(link: Link, reason: Reason): void {
@@ -108,7 +122,9 @@ export class ElectionPort {
       link.sent = undefined
       sendLatest(peer, link)
     }
-    this.dial(peer)
+    if (peer.links.size === 0) this.dial(peer)
+    else if (peer.isAwaited) this.replaceIfSilent(peer)
+    peer.isAwaited = true
   }
 
   /**
@@ -128,6 +144,8 @@ export class ElectionPort {
       if (isLeft(decoded)) return connection.close(malformed(decoded.left))
       if (decoded.right.kind === 'NeedMore') return
       const { handshake, length } = decoded.right
+      const tester = testerOf(handshake.id)
+      if (tester !== undefined) return this.admission.respondToTest(connection, tester)
       if (this.admission.admit(connection, handshake.id) === 'Refused') return this.scheduleRedial(handshake.id)
       if (!this.isMember(handshake.id)) this.addNonMember(handshake.id, handshake.addresses)
       const peer = this.peerOf(handshake.id)
@@ -169,9 +187,18 @@ export class ElectionPort {
     this.peers.set(server, peer)
   }
 
+  /** Not every vote gets a response, so the link may be intact. The rate stays below the peer's `MAX_REPLACEMENTS`. */
+  private replaceIfSilent(peer: Peer): void {
+    const { intervalMs, timeoutMs } = this.options.limits
+    const nowMs = performance.now()
+    if (nowMs - peer.aliveAtMs < intervalMs || nowMs - peer.suspectedAtMs < timeoutMs) return
+    peer.suspectedAtMs = nowMs
+    this.dial(peer)
+  }
+
   /**
    * Handles a smaller id's request for a link by dialling that server. It requests a link only if the previous one is
-   * dead, so existing links are dropped. Replacements are rate-limited.
+   * dead or silent, so existing links are dropped. Replacements are rate-limited.
    */
   private handleLinkRequest(peer: Peer, request: Connection): void {
     const nowMs = performance.now()
@@ -204,13 +231,18 @@ export class ElectionPort {
     peer.links.add(link)
     peer.isUnreachable = false
     peer.redials = 0
+    peer.markAlive()
+    // Apache ZooKeeper never replaces a silent link, so this end must keep it alive and notice its loss.
+    connection.socket.setKeepAlive?.(true, this.options.limits.intervalMs)
     connection.onDrain = () => sendLatest(peer, link)
     connection.name = `election link to server ${peer.id} (${connection.remote})`
     connection.isQuiet = false
     // One silent link is normal when two servers start at the same time.
-    const detail = `again without a message. Check the peer's log and that its configuration lists server ${this.options.self}`
+    const hint = `again without a message. Check the peer's log and that its configuration lists server ${this.options.self}`
     connection.explain = (reason) =>
-      isLoss(reason) && peer.wasSilent && !link.hasReceived ? { ...reason, detail } : reason
+      isLoss(reason) && peer.wasSilent && !link.hasReceived
+        ? { ...reason, detail: [reason.detail ?? [], hint].flat().join(', ') }
+        : reason
     connection.onClose = (reason) => this.handleLoss(peer, link, reason)
     const splitter = new FrameSplitter(MAXIMUM_NOTIFICATION_LENGTH)
     connection.readMessages(
@@ -231,6 +263,7 @@ export class ElectionPort {
       if (!link.connection.isOpen) return
       link.hasReceived = true
       peer.wasSilent = false
+      peer.markAlive()
       this.options.received(peer.id, payload)
     }
   }
@@ -239,13 +272,15 @@ export class ElectionPort {
   private handleLoss(peer: Peer, link: Link, reason: Reason): void {
     if (!peer.links.delete(link)) return
     if (!this.isMember(peer.id)) peer.latestMessage = undefined
-    if (isLoss(reason)) peer.wasSilent = !link.hasReceived && this.isMember(peer.id)
+    // After a timeout, the peer may still rely on this link.
+    if (reason.detail?.includes('ETIMEDOUT') === true && peer.isIdle) this.dial(peer)
+    else if (isLoss(reason)) peer.wasSilent = !link.hasReceived && this.isMember(peer.id)
   }
 
-  /** Opens or requests a link, unless one exists. A member is dialled at its configured address only. */
+  /** Opens or requests a link. A member is dialled at its configured address only. */
   private dial(peer: Peer): void {
     const { log, self } = this.options
-    if (this.isStopped || peer.id === self || !peer.isIdle) return
+    if (this.isStopped || peer.id === self || peer.dialling !== undefined) return
     const address = this.nextAddress(peer.id) ?? peer.advertised
     if (address === undefined) return
     const readmit = this.admission.readmission(peer.id)
@@ -286,7 +321,7 @@ export class ElectionPort {
       peer.redialTimer = undefined
       peer.redials += 1
       this.options.admissionControl.prefetch([server])
-      this.dial(peer)
+      if (peer.isIdle) this.dial(peer)
       this.scheduleRedial(server)
     }, limits.intervalMs)
   }

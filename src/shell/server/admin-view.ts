@@ -28,6 +28,7 @@ export interface AdminSources {
   readonly protocol: ProtocolMetrics
   readonly clients: ClientPort
   readonly learners: readonly LearnerView[]
+  readonly failoverPaths: AdminView['failoverPaths']
   readonly expiries: AdminView['expiries']
 }
 
@@ -54,7 +55,7 @@ export const adminViewOf = (sources: AdminSources): AdminView => {
     maxFileDescriptors: () => machine.descriptors,
     ...countMembers(committed, sources.learners),
     learnerConnections: sources.learners,
-    failoverPaths: [],
+    failoverPaths: sources.failoverPaths,
     expiries: sources.expiries,
     // The lookup is synchronous, so a stalled disk would block the server.
     newestSnapshot: () => (disk.isStalled ? undefined : extras?.newestSnapshotOf(configuration)),

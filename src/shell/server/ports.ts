@@ -10,6 +10,7 @@ import { ClientPort, type ClientPortOptions } from '../network/client-port.js'
 import { ElectionPort } from '../network/election-port.js'
 import { listen, type Listener, listenWithRetry } from '../network/listener.js'
 import { NameCache } from '../network/name-cache.js'
+import { PathTester } from '../network/path-tester.js'
 import { QuorumPort, type SnapshotStore } from '../network/quorum-port.js'
 import type { Socket } from '../host/socket.js'
 import type { Transports } from '../host/transport.js'
@@ -27,6 +28,7 @@ export interface ServerPorts {
   readonly election: ElectionPort
   readonly clients: ClientPort
   readonly names: NameCache
+  readonly paths: PathTester
 }
 
 export type PortName = 'quorum' | 'election' | 'client' | 'secureClient'
@@ -73,6 +75,7 @@ export const makePorts = (context: PortsContext): ServerPorts => {
   const peers = { ...shared, transport: transports.servers, lookup: names.lookup, admissionControl, handshakeTimeoutMs }
   return {
     names,
+    paths: new PathTester({ ...peers, addresses, server: engine.server }),
     quorum: new QuorumPort({
       ...peers,
       addressesOf: addresses('quorumPort'),

@@ -99,17 +99,14 @@ describe('whole servers on a real network', { tags: 'gate' }, () => {
     expect(found).toBe(clause)
   })
 
-  it.each([
-    ['a known bug prevents a failover after a firewall has forgotten the election links', 11_000, 'NO-RECOVERY'],
-    ['a failover succeeds before a firewall has forgotten them', 5000, undefined],
-  ])('%s', async (_, idleMs, clause) => {
+  it('a failover succeeds after a firewall has forgotten the election links', async () => {
     const firewall: HostCommand = { kind: 'firewall', idleMs: 10_000 }
     const { violation } = await runOf([
       firewall,
-      wait(idleMs),
+      wait(11_000),
       { kind: 'stop', group: [3], how: 'kill' },
       { kind: 'check' },
     ])
-    expect(violation?.clause).toBe(clause)
+    expect(violation).toBeUndefined()
   })
 })

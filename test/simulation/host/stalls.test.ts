@@ -75,9 +75,13 @@ describe('a learner', () => {
       await zab.serve(1, 2, 3)
       await zab.stop(1, 2, 3)
       const { node } = zab.server(3).machine
-      const isSent = () => zab.find(3, 'learner.synchronized').length > 0
+      const isSent = (learner: typeof node) =>
+        [1, 2].some(
+          (id) => zab.server(id).machine.node === learner && zab.find(3, 'learner.synchronized', id).length > 0,
+        )
       // The ACKs of NEWLEADER never arrive.
-      zab.ensemble.network.slowdown = (_, to, port) => (to === node && port === PORTS.quorum && isSent() ? Infinity : 1)
+      zab.ensemble.network.slowdown = (from, to, port) =>
+        to === node && port === PORTS.quorum && isSent(from) ? Infinity : 1
       zab.start(1, 2, 3)
       await zab.until('both are synchronized', () => zab.find(3, 'learner.synchronized').length === 2)
       await zab.loop.sleep(100)

@@ -149,6 +149,8 @@ const renderFixedLimits = (): string =>
       ['Connections per HTTP port', showCount(limits.httpConnections), 'closes the longest idle connection'],
       ['Log lines per severity level', `${limits.logLines} per second`, 'drops lines and logs their count'],
       ['Audit log', `${AUDIT_FILES} files of ${showBytes(limits.auditFileBytes)}`, 'deletes the oldest file'],
+      ['Silence on an election connection', `${limits.intervalMs / 1000} s`, 'resends its vote on a new connection'],
+      ['Age of the test of a failover path', `${limits.pathTestMs / 1000} s`, 'repeats the test'],
       ['One disk operation', `${limits.diskTimeoutMs / 1000} s`, 'exits'],
       ['Graceful shutdown', `${limits.stopTimeoutMs / 1000} s`, 'exits'],
     ],

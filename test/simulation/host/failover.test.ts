@@ -1,0 +1,96 @@
+/** Tests failovers over connections that have died unnoticed, and the tests of the paths that a failover needs. */
+import { describe, expect, it } from 'vitest'
+import { PORTS } from '../../../simulation/host/installation.js'
+import { limits } from '../../../src/configuration/limits.js'
+import { alarmsIn, type Scenario, simulate } from './scenario.js'
+
+const nodeOf = (zab: Scenario, id: number) => zab.server(id).machine.node
+
+it('replaces a frozen leader in 2 s after a firewall has forgotten the election links', () =>
+  simulate({ observers: 1 }, async (zab) => {
+    await zab.serve(1, 2, 3, 4)
+    for (const id of [1, 2, 3, 4]) for (const link of zab.ensemble.linksOf(id)) link.idleLimitMs = 2000
+    await zab.loop.sleep(3000)
+    zab.pause(3, 60_000)
+    await zab.loop.sleep(2000)
+    expect(await zab.modesOf(1, 2)).toEqual(['follower', 'leader'])
+    await zab.loop.sleep(500)
+    expect(await zab.modesOf(4)).toEqual(['observer'])
+  }))
+
+it('elects a leader over the old links if new election connections fail', () =>
+  simulate({}, async (zab) => {
+    await zab.serve(1, 2, 3)
+    for (const id of [1, 2]) nodeOf(zab, id).listeners.delete(PORTS.election)
+    await zab.loop.sleep(3000)
+    zab.pause(1, 1000)
+    zab.kill(3)
+    await zab.logs(2, 'election.leads')
+  }))
+
+it.each([
+  [3, [1]],
+  [5, [1, 2]],
+])('a leader of %i voters that has silently lost all followers admits the returning %j', (voters, returning) =>
+  simulate({ voters, settings: 'leaderSyncLimit=40' }, async (zab) => {
+    const ids = zab.ensemble.servers.map(({ id }) => id)
+    await zab.serve(...ids)
+    for (const id of ids.slice(0, -1)) zab.server(id).stop('powerCut')
+    await zab.loop.sleep(2000)
+    zab.start(...returning)
+    await zab.loop.sleep(1500)
+    expect(await zab.modesOf(...returning)).toEqual(returning.map(() => 'follower'))
+    await zab.write(1, ['after'])
+  }),
+)
+
+describe('the tests of failover paths', () => {
+  it('log nothing in a healthy ensemble', () =>
+    simulate({ observers: 1 }, async (zab) => {
+      await zab.serve(1, 2, 3, 4)
+      const { length } = zab.log
+      await zab.loop.sleep(3 * limits.pathTestMs)
+      expect(zab.log.slice(length)).toEqual([])
+    }))
+
+  it.each(['election', 'quorum'] as const)("report a follower's blocked %s port once, and its repair", (name) =>
+    simulate({ observers: 1 }, async (zab) => {
+      const { network } = zab.ensemble
+      await zab.serve(1, 2, 3, 4)
+      const { length } = zab.log
+      const isBlocked = (node: unknown): boolean => node !== nodeOf(zab, 3)
+      network.slowdown = (from, to, port) =>
+        isBlocked(from) && to === nodeOf(zab, 2) && port === PORTS[name] ? Infinity : 1
+      await zab.loop.sleep(4 * limits.pathTestMs)
+      for (const id of [1, 4]) expect(zab.find(id, 'failover-path.broken', 2, 'Unreachable', name)).toHaveLength(1)
+      network.slowdown = () => 1
+      await zab.logs(1, 'failover-path.restored', 2)
+      expect(alarmsIn(zab.log.slice(length)).filter(({ id }) => id === 3)).toEqual([])
+    }),
+  )
+
+  it('report a name that no longer exists', () =>
+    simulate({}, async (zab) => {
+      await zab.serve(1, 2, 3)
+      nodeOf(zab, 2).name = 'removed'
+      await zab.logs(1, 'failover-path.broken', 2, 'Unresolved')
+    }))
+
+  it('report a name that now leads to another member, and the refusal of its former owner', () =>
+    simulate({}, async (zab) => {
+      await zab.serve(1, 2, 3)
+      const [two, three] = [nodeOf(zab, 2), nodeOf(zab, 3)]
+      ;[two.name, three.name] = [three.name, two.name]
+      await zab.logs(1, 'failover-path.broken', 2, 'Unreachable', 3)
+      await zab.logs(2, 'failover-path.broken', 1, 'Refused')
+    }))
+
+  it('report a member that does not list this server', () =>
+    simulate({}, async (zab) => {
+      await zab.serve(1, 2, 3)
+      await zab.stop(1)
+      zab.configure(1, [1, 3])
+      zab.start(1)
+      await zab.logs(2, 'failover-path.broken', 1, 'NotMember')
+    }))
+})
