@@ -12,7 +12,16 @@ describe('transcript normalization', () => {
         ...events,
       ])
     const event = 'WatchedEvent state:SyncConnected type:NodeCreated path:/a'
-    expect(run('0x1', 2181, ['done', event])).toBe(run('0x200000001', 3181, ['', 'WATCHER::', event, 'done']))
+    expect(run('0x1', 2181, ['done', '', event])).toBe(run('0x200000001', 3181, ['', 'WATCHER::', '', event, 'done']))
+  })
+
+  it('restores a response wherever the two parts of an event interrupt it', () => {
+    const [text, event] = ['[zookeeper]\ndone\n', 'WatchedEvent state:Closed']
+    for (let first = 0; first <= text.length; first += 1)
+      for (let second = first; second <= text.length; second += 1) {
+        const output = `${text.slice(0, first)}\nWATCHER::\n${text.slice(first, second)}\n${event}\n${text.slice(second)}`
+        expect(normalizeTranscript(output.split('\n').slice(0, -1))).toBe(`${text}${event}\n`)
+      }
   })
 
   it('preserves differences in server behaviour', () => {

@@ -1,4 +1,5 @@
 /** Normalizes transcripts by masking times, zxids, ports and session ids. */
+import { splitEvents } from '../../support/apache.js'
 
 /** The replacements are applied in order. */
 const VARIABLE: readonly (readonly [RegExp, string])[] = [
@@ -11,12 +12,8 @@ const VARIABLE: readonly (readonly [RegExp, string])[] = [
   [/(?<=127\.0\.0\.1:PORT:)\d+/, 'PORT'],
 ]
 
-/** A separate thread prints events, so their position among the responses varies. */
-const isEvent = (line: string): boolean => line.startsWith('WatchedEvent ')
-
 /** The native npm client prints a `yield:` line for each failed connection attempt. */
-const isNoise = (line: string): boolean =>
-  line === '' || line === 'WATCHER::' || line.startsWith('SLF4J: ') || line.startsWith('yield:')
+const isNoise = (line: string): boolean => line === '' || line.startsWith('SLF4J: ') || line.startsWith('yield:')
 
 /** Apache ZooKeeper stores ephemeral nodes in a hash set, so their order is arbitrary. */
 const withSortedList = (line: string): string =>
@@ -24,8 +21,9 @@ const withSortedList = (line: string): string =>
 
 /** Returns the normalized transcript, with zkCli.sh events moved after the responses. */
 export const normalizeTranscript = (lines: readonly string[]): string => {
-  const plain = lines
+  const { events, responses } = splitEvents(`${lines.join('\n')}\n`)
+  const plain = [...responses.split('\n'), ...events]
     .filter((line) => !isNoise(line))
     .map((line) => VARIABLE.reduce((text, [pattern, name]) => text.replace(pattern, name), withSortedList(line)))
-  return [...plain.filter((line) => !isEvent(line)), ...plain.filter(isEvent), ''].join('\n')
+  return [...plain, ''].join('\n')
 }
