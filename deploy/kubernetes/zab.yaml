@@ -129,18 +129,16 @@ spec:
   template:
     metadata:
       labels:
-        app.kubernetes.io/name: zab
         app.kubernetes.io/instance: zab
+        app.kubernetes.io/name: zab
     spec:
       # On SIGTERM, a leader finishes its writes and steps down within one second. It then closes its files.
       terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 1000
-        runAsGroup: 1000
         fsGroup: 1000
         fsGroupChangePolicy: OnRootMismatch
+        runAsNonRoot: true
         seccompProfile:
           type: RuntimeDefault
       topologySpreadConstraints:
@@ -210,9 +208,10 @@ spec:
               memory: 512Mi
           securityContext:
             allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
             capabilities:
-              drop: [ALL]
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
           volumeMounts:
             - name: data
               mountPath: /data

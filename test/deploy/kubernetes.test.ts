@@ -102,13 +102,30 @@ describe('the Helm chart', () => {
     expect(render('--set', 'replicas=1')).toMatch(/ZOO_STANDALONE_ENABLED\s+value: "false"/)
   })
 
+  it('fixes no user, and leaves the group to OpenShift', () => {
+    const idsOf = (...args: readonly string[]) => render(...args).match(/(?:runAsUser|runAsGroup|fsGroup): .*/g) ?? []
+    expect(idsOf()).toEqual(['fsGroup: 1000'])
+    expect(idsOf('--api-versions', 'security.openshift.io/v1')).toEqual([])
+    expect(idsOf('--set', 'podSecurityContext.fsGroup=null,podSecurityContext.runAsUser=7')).toEqual(['runAsUser: 7'])
+  })
+
   it('renders valid objects with custom values', () => {
     const values = ['replicas=5', 'storage.className=fast', 'configuration.snapCount=5000']
     const peers = ['clients', 'monitoring'].map(
       (group) => `networkPolicy.${group}[0].namespaceSelector.matchLabels.team=a-${group}`,
     )
-    const text = render(...[...values, ...peers].flatMap((value) => ['--set', value]))
+    const pod = [
+      ...['imagePullSecrets', 'extraEnv', 'volumes', 'volumeMounts'].map((list) => `${list}[0].name`),
+      ...['nodeSelector.a', 'podAnnotations.a', 'podLabels.a', 'tolerations[0].key', 'volumeMounts[0].mountPath'],
+      ...['imagePullPolicy', 'serviceAccountName', 'priorityClassName', 'securityContext.procMount'],
+      ...['topologyKey', 'whenUnsatisfiable'].map((key) => `topologySpreadConstraints[0].${key}`),
+      'affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[0].topologyKey',
+    ].map((key) => `${key}=wanted`)
+    const text = render(
+      ...[...values, ...peers, ...pod, 'topologySpreadConstraints[0].maxSkew=1'].flatMap((value) => ['--set', value]),
+    )
     expect(typeErrors(objectsIn(text))).toBe('')
+    expect(text.match(/wanted/g)).toHaveLength(pod.length)
     for (const part of ['server.5=zab-4.zab-servers:', 'snapCount=5000', 'team: a-clients', 'team: a-monitoring'])
       expect(text).toContain(part)
   })

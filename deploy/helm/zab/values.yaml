@@ -40,3 +40,35 @@ existingSessionSecret: ''
 networkPolicy:
   clients: []
   monitoring: []
+
+# The image or the cluster chooses the user.
+podSecurityContext:
+  runAsNonRoot: true
+  # This group makes the volume writable. On OpenShift, the chart omits this default.
+  fsGroup: 1000
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: { type: RuntimeDefault }
+
+# The security context of the container.
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: { drop: [ALL] }
+
+# The chart passes these values to the pod unchanged.
+imagePullPolicy: ''
+imagePullSecrets: []
+serviceAccountName: ''
+priorityClassName: ''
+nodeSelector: {}
+tolerations: []
+affinity: {}
+# If this list is empty, the pods prefer different nodes.
+topologySpreadConstraints: []
+
+# The chart adds these values to its own.
+podAnnotations: {}
+podLabels: {}
+extraEnv: []
+volumes: []
+volumeMounts: []

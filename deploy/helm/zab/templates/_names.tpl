@@ -7,6 +7,15 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{ .Values.existingSessionSecret | default (print .Release.Name "-sessions") }}
 {{- end }}
 
+{{- /* OpenShift assigns a group per namespace, and rejects the default one. */}}
+{{- define "zab.podSecurityContext" -}}
+{{- $context := .Values.podSecurityContext | default dict }}
+{{- if and (.Capabilities.APIVersions.Has "security.openshift.io/v1") (eq (int $context.fsGroup) 1000) }}
+{{- $context = omit $context "fsGroup" }}
+{{- end }}
+{{- toYaml $context }}
+{{- end }}
+
 {{- /* The server lines, separated by spaces. Pod ordinals start at 0, and server ids start at 1. */}}
 {{- define "zab.servers" -}}
 {{- range $ordinal := until (int .Values.replicas) }}

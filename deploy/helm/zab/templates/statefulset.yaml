@@ -17,19 +17,23 @@ spec:
   template:
     metadata:
       labels:
-        {{- include "zab.labels" . | nindent 8 }}
+        {{- merge (include "zab.labels" . | fromYaml) (.Values.podLabels | default dict) | toYaml | nindent 8 }}
+      {{- with .Values.podAnnotations }}
+      annotations:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
     spec:
       # On SIGTERM, a leader finishes its writes and steps down within one second. It then closes its files.
       terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 1000
-        runAsGroup: 1000
-        fsGroup: 1000
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile:
-          type: RuntimeDefault
+        {{- include "zab.podSecurityContext" . | nindent 8 }}
+      {{- range $key := list "imagePullSecrets" "serviceAccountName" "priorityClassName" "nodeSelector" "tolerations" "affinity" "topologySpreadConstraints" }}
+      {{- with get $.Values $key }}
+      {{- dict $key . | toYaml | nindent 6 }}
+      {{- end }}
+      {{- end }}
+      {{- if not .Values.topologySpreadConstraints }}
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -37,9 +41,13 @@ spec:
           labelSelector:
             matchLabels:
               {{- include "zab.labels" . | nindent 14 }}
+      {{- end }}
       containers:
         - name: zab
           image: {{ .Values.image | quote }}
+          {{- with .Values.imagePullPolicy }}
+          imagePullPolicy: {{ . }}
+          {{- end }}
           env:
             # The server id is derived from the pod name.
             - name: ZOO_SERVERS
@@ -65,6 +73,9 @@ spec:
                   key: sessionSecrets
             - name: ZOO_CFG_EXTRA
               value: {{ include "zab.configuration" . | quote }}
+            {{- with .Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           ports:
             - name: client
               containerPort: 2181
@@ -91,19 +102,22 @@ spec:
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
+            {{- toYaml .Values.securityContext | nindent 12 }}
           volumeMounts:
             - name: data
               mountPath: /data
             - name: conf
               mountPath: /conf
+            {{- with .Values.volumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         # Each new pod generates its own zoo.cfg.
         - name: conf
           emptyDir: {}
+        {{- with .Values.volumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
   volumeClaimTemplates:
     - metadata:
         name: data
