@@ -65,6 +65,7 @@ type Check =
 const TEST_GROUP: Check = { kind: 'elsewhere', by: '.ci/run', evidence: 'npm run -s test:all' }
 const TLS_CLIENTS: Check = { kind: 'elsewhere', by: 'test/interop/init.test.ts', evidence: 'docs/install.md' }
 const BACKUPS: Check = { kind: 'elsewhere', by: 'test/faults/backup-procedures.test.ts', evidence: 'docs/operate.md' }
+const COPIES: Check = { kind: 'elsewhere', by: 'test/tools/cli/backup/incomplete.test.ts', evidence: 'Copy the files' }
 const finding = (evidence: string): Check => ({
   kind: 'elsewhere',
   by: 'test/interop/findings/commands.test.ts',
@@ -205,6 +206,8 @@ const checks: Readonly<Record<string, Check>> = {
   },
   'zab backup 127.0.0.1:8080 --auth digest:admin --password-file admin.password --out monday.snapshot': BACKUPS,
   'zab backup /etc/zab/zoo.cfg --out monday.snapshot': BACKUPS,
+  "tar --create --file copy-1.tar --exclude 'zab.lock*' --directory /var/lib/zab .": COPIES,
+  'mkdir copy-1 && cp -R /var/lib/zab/version-2 copy-1': COPIES,
   'zab restore monday.snapshot --config /etc/zab/zoo.cfg': BACKUPS,
   'zab server /etc/zookeeper/zoo.cfg': {
     kind: 'elsewhere',

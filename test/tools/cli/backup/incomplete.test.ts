@@ -2,6 +2,7 @@
  * Tests that a backup fails if it would miss any write. The test data directory has no superblock, just like
  * a directory that Apache ZooKeeper wrote.
  */
+import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import * as fs from 'node:fs'
 import { createServer } from 'node:http'
@@ -15,6 +16,7 @@ import { ZERO, zxid } from '../../../../src/core/zxid.js'
 import { OPEN } from '../../../../src/service/acl.js'
 import { applyRecord } from '../../../../src/service/apply.js'
 import { digestOf, empty } from '../../../../src/service/database.js'
+import { acquireLock } from '../../../../src/shell/node/storage/lock.js'
 import { makeRecordBatch } from '../../../../src/shell/storage/log-writer.js'
 import { fileName } from '../../../../src/shell/storage/names.js'
 import { snapshotChunks } from '../../../../src/shell/storage/snapshots.js'
@@ -167,4 +169,17 @@ it('never overwrites a device, an unfinished backup, or a file created during th
     fs.writeFileSync(file, 'other')
   })
   expect([written._tag, fs.readFileSync(file, 'utf8')]).toEqual(['Left', 'other'])
+})
+
+it('accepts the documented copies of a locked directory, which skip the lock', async () => {
+  const { data, logs } = makeFiles()
+  fs.cpSync(logs, data, { recursive: true })
+  onTestFinished((await acquireLock(data)).release)
+  const page = fs.readFileSync(new URL('../../../../docs/operate.md', import.meta.url), 'utf8')
+  const commands = /### Copy the files[^]*?\n#/.exec(page)?.[0].match(/(?<=```sh\n).*/g) ?? []
+  const script = [...commands, 'mkdir unpacked', 'tar -xf copy-1.tar -C unpacked'].join('\n')
+  const cwd = temporaryDirectory()
+  const result = spawnSync('sh', ['-ec', script.replaceAll('/var/lib/zab', data)], { cwd, encoding: 'utf8' })
+  expect(result).toMatchObject({ status: 0, stderr: '' })
+  for (const copy of ['copy-1', 'unpacked']) expect((await backUp(join(cwd, copy))).status).toBe(0)
 })
