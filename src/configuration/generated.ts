@@ -1,4 +1,5 @@
 /** The settings that our tools write to zoo.cfg, and those that our pages recommend. The fuzzer runs all of them. */
+import type { ServerId } from '../core/configuration.js'
 import type { Secret } from '../service/secret.js'
 
 /**
@@ -37,3 +38,15 @@ export const ensembleSettings = (dataDir: string, superDigest: Secret, sessionSe
     'DigestAuthenticationProvider.superDigest': superDigest.reveal(),
     ...(sessionSecrets && { sessionSecrets: sessionSecrets.reveal() }),
   }) as const
+
+/** Returns the subject of a CA from `zab init`. The time lets operators distinguish the CAs of different ensembles. */
+export const authoritySubjectOf = (createdAt: Date): string => `CN=authority ${createdAt.toISOString().slice(0, 19)}`
+
+/** Returns the subject of a server certificate from `zab init`. */
+export const serverSubjectOf = (id: ServerId): string => `CN=server-${id}`
+
+/** Returns the id in a server certificate from `zab init`. Other CAs may use such subjects with another meaning. */
+export const certifiedIdOf = (subject = '', issuer = ''): ServerId | undefined => {
+  const id = /^CN=server-(\d+)$/.exec(subject)?.[1]
+  return id !== undefined && /^CN=authority [\d:T-]{19}$/.test(issuer) ? Number(id) : undefined
+}

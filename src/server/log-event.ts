@@ -278,7 +278,7 @@ export const LOG_EVENTS = {
   },
   'configuration.address': {
     level: 'warn',
-    means: 'An address in /zookeeper/config is a wildcard, or differs from the one in zoo.cfg.',
+    means: 'An address in /zookeeper/config is missing, is a wildcard, or differs from the one in zoo.cfg.',
     remedy: 'Start all servers with the right address in zoo.cfg, and then send that line in a reconfig request.',
   },
   'configuration.unwritten': {

@@ -38,6 +38,7 @@ export const REASONS = {
   protocol_error: fault('the other end violated the protocol'),
   output_failed: fault('this server could not produce its output'),
   tls_failed: fault('the TLS handshake failed'),
+  certificate_of_non_member: fault('the certificate belongs to a server that was removed, or is not added yet'),
   handshake_timeout: timeout('the handshake did not finish in time'),
   too_many_handshakes: limit('too many connections have not finished their handshake'),
   too_many_connections: limit('too many connections are open'),

@@ -16,6 +16,7 @@ import {
   X509Certificate,
   X509CertificateGenerator,
 } from '@peculiar/x509'
+import { authoritySubjectOf } from '../../src/configuration/generated.js'
 
 const KEYS = { name: 'ECDSA', namedCurve: 'P-256' } as const
 const SIGNING = { name: 'ECDSA', hash: 'SHA-256' } as const
@@ -42,8 +43,7 @@ export interface Identity {
 export const makeAuthority = async (): Promise<Identity> => {
   const keys = await webcrypto.subtle.generateKey(KEYS, true, ['sign', 'verify'])
   const certificate = await X509CertificateGenerator.createSelfSigned({
-    // The timestamp lets operators distinguish the CAs of different ensembles.
-    name: `CN=authority ${new Date().toISOString().slice(0, 19)}`,
+    name: authoritySubjectOf(new Date()),
     keys,
     ...validFor(AUTHORITY_DAYS),
     signingAlgorithm: SIGNING,

@@ -1,15 +1,17 @@
 /** Reads back an ensemble that `zab init` generated. */
-import { readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right, traverseArray, tryCatch } from 'fp-ts/lib/Either.js'
 import { showError } from '../../src/service/configuration/error.js'
+import { parseId } from '../../src/service/configuration/server-line.js'
 import type { Secret } from '../../src/service/secret.js'
 import type { GENERATED_TIMING } from '../../src/configuration/generated.js'
 import type { Settings } from '../../src/configuration/settings.js'
 import { parse } from '../../src/configuration/zoo-cfg.js'
 import { problemOf } from '../../src/shell/runtime/problem.js'
 import type { ServerSpec } from '../../oracle/runners/launcher/plan.js'
+import { FILES } from './files.js'
 import { type Layout, SYSTEMD_PATHS } from './layout.js'
 
 export interface ExistingEnsemble extends Layout {
@@ -80,6 +82,12 @@ export const readExistingEnsemble = (out: string): Either<string, ExistingEnsemb
     sessionSecrets,
     shared: sharedValuesOf(settings),
   })
+}
+
+/** Returns the highest server id for which a certificate was issued, or 0 if `out` does not record it. */
+export const readLastId = (out: string): number => {
+  const file = path.join(out, FILES.lastId)
+  return existsSync(file) ? (parseId(readFileSync(file, 'utf8').trim()) ?? 0) : 0
 }
 
 /** Returns the first key that must be equal on all servers and is not. */

@@ -4,6 +4,8 @@
 export const FILES = {
   authorityKey: 'authority/key.pem',
   authority: 'authority/certificate.pem',
+  /** The highest server id for which a certificate was issued. */
+  lastId: 'last-server-id',
   trusted: 'clients/authority.pem',
   admin: 'clients/admin.pem',
   adminPassword: 'clients/admin.password',

@@ -6,7 +6,7 @@ import { renderProperties } from '../../src/service/configuration/properties.js'
 import { replaceFile } from '../../oracle/runners/launcher/directory.js'
 import type { ServerPlan, ServerSpec } from '../../oracle/runners/launcher/plan.js'
 import { advertisedEnsembleOf } from '../../oracle/runners/launcher/plan.js'
-import { GENERATED_TIMING } from '../../src/configuration/generated.js'
+import { GENERATED_TIMING, serverSubjectOf } from '../../src/configuration/generated.js'
 import { makeEnsembleId, makeSessionSecret, makeSuperuser } from '../local/superuser.js'
 import type { Identity } from './certificates.js'
 import { issue, makeAuthority, reissue } from './certificates.js'
@@ -77,8 +77,9 @@ const planIn =
 /** Writes a server's folder with a new certificate. `rank` is the certificate's position in the order of expiry. */
 const writeServer = async (plan: ServerPlan, layout: Layout, authority: Identity, rank: number): Promise<void> => {
   writeZooCfg(plan, layout)
+  replaceFile(path.join(layout.out, FILES.lastId), `${plan.id}\n`)
   replaceFile(path.join(plan.directory, SERVER_FILES.authority), authority.certificate)
-  const own = await issue(authority, rank, `CN=server-${plan.id}`, plan.client.host)
+  const own = await issue(authority, rank, serverSubjectOf(plan.id), plan.client.host)
   writeStore(path.join(plan.directory, SERVER_FILES.own), own)
 }
 

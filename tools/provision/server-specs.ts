@@ -19,12 +19,14 @@ const FIRST_PORTS = { quorum: 2888, election: 3888, admin: 8080, metrics: 7000 }
  * or Left for an invalid host, an invalid port or a duplicate address.
  *
  * @param present existing servers, whose ids and ports are already taken
+ * @param lastId the highest id ever used. Reusing a removed server's id could make its certificate valid again.
  */
 export const parseServerSpecs = (
   voters: string,
   observers = '',
   firstClientPort = 2281,
   present: readonly ServerSpec[] = [],
+  lastId = 0,
 ): Either<string, readonly ServerSpec[]> => {
   const specs = [...present]
   for (const [role, list] of [['participant', voters] as const, ['observer', observers] as const])
@@ -32,7 +34,7 @@ export const parseServerSpecs = (
       const serversOnHost = specs.filter(
         ({ host }) => canonicalHost(host) === canonicalHost(splitHost(text)?.host ?? ''),
       ).length
-      const id = specs.reduce((last, spec) => Math.max(last, spec.id), 0) + 1
+      const id = specs.reduce((last, spec) => Math.max(last, spec.id), lastId) + 1
       const parsed = parseServerSpec(text, { id, role }, serversOnHost, firstClientPort + serversOnHost)
       if (parsed._tag === 'Left') return parsed
       specs.push(parsed.right)

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
 import { ZERO } from '../../../src/core/zxid.js'
-import { warnAboutAddresses, warnIfOutdated } from '../../../src/shell/server/membership.js'
+import { warnAboutAddresses, warnAboutClientAddresses, warnIfOutdated } from '../../../src/shell/server/membership.js'
 import { closed, open } from '../network/support.js'
 import { configurationIn, startTestServer, type TestServer } from './support.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
@@ -95,4 +95,12 @@ it.each([
   const committed = { ...listed(id), members, version: { epoch, counter: 0 } }
   warnAboutAddresses(configuration, committed, { warn: (_, event) => void logged.push(event) })
   expect(logged).toEqual(events)
+})
+
+it.each([0, 1, 2])('warns only if some members lack a client address (%i of 2 have one)', (count) => {
+  const warn = vi.fn()
+  const clientAddress = { host: 'host', port: 2181 }
+  const members = listed(1, 2).members.map((member) => (member.id <= count ? { ...member, clientAddress } : member))
+  warnAboutClientAddresses({ ...listed(1, 2), members }, { warn })
+  expect(warn).toHaveBeenCalledTimes(count === 1 ? 1 : 0)
 })

@@ -113,15 +113,26 @@ type JoinSteps = (lines: readonly string[], specs: readonly ServerSpec[], existi
 
 const joinByReconfig: JoinSteps = (lines, specs, { out, specs: members, unadvertised }) => {
   const cli = [...withTls(out), ...asAdmin(out), clientAddressesOf(votersIn(members))]
-  const joins = specs.map((spec) => zabCommand('cli', cli, 'reconfig', '-add', linesOf([...unadvertised, spec]).join()))
+  const add = (added: readonly ServerSpec[]) => zabCommand('cli', cli, 'reconfig', '-add', linesOf(added).join())
+  // Only a member may connect, so a new voter synchronizes as an observer. A sole voter has no quorum for a promotion.
+  const isSole = votersIn(members).length === 1 && votersIn(specs).length > 0
+  const observers = specs.map((spec): ServerSpec => ({ ...spec, role: 'observer' }))
+  const join = add([...unadvertised, ...(isSole ? specs : observers)])
+  const promotions = isSole ? [] : votersIn(specs).map((spec) => add([spec]))
   const text = [
-    'Wait until each new server logs that it is following a leader. Then add it to the membership:',
-    ...joins.map(indent),
+    isSole
+      ? 'Restart the existing voter with the lines below. Wait until each new server is serving, and then add them:'
+      : 'The ensemble refuses the new servers until they are members. Add them as observers:',
+    indent(join),
+    ...(unadvertised.length === 0
+      ? []
+      : ['This also gives the existing servers a client address. First delete any removed server from the command.']),
+    ...promotions.flatMap((command) => ['', 'Wait until all servers are serving. Then add a voter:', indent(command)]),
     '',
-    'Replace the server lines in zoo.cfg on the other hosts with these. No restart is needed:',
+    'Replace the server lines in zoo.cfg on the other hosts with these, for their next start:',
     ...lines.map(indent),
   ].join('\n')
-  return { text, facts: { joins } }
+  return { text, facts: { joins: [join, ...promotions] } }
 }
 
 const joinByRestart: JoinSteps = (lines, specs, existing) => {

@@ -12,7 +12,7 @@ import { type Layout, locationOf, writeZooCfg } from '../../provision/layout.js'
 import { parseServerSpecs } from '../../provision/server-specs.js'
 import type { InitReport } from './report.js'
 import { checkTolerance, reportAdded, reportOf, reportRenewed, votersIn } from './report.js'
-import { readExistingEnsemble } from '../../provision/existing-ensemble.js'
+import { readExistingEnsemble, readLastId } from '../../provision/existing-ensemble.js'
 
 const CLIENT_PORT = 2181
 const TLS_CLIENT_PORT = 2281
@@ -93,7 +93,7 @@ const addServers = async (options: InitOptions): Promise<Either<string, InitRepo
   if (missing !== undefined) return left(missing)
   const existing = readExistingEnsemble(out)
   if (existing._tag === 'Left') return existing
-  const specs = parseServerSpecs(servers, observers, TLS_CLIENT_PORT, existing.right.specs)
+  const specs = parseServerSpecs(servers, observers, TLS_CLIENT_PORT, existing.right.specs, readLastId(out))
   if (specs._tag === 'Left') return specs
   if (specs.right.length === 0) return left('no servers to add. List their hosts with --hosts or --observer-hosts')
   if (!existing.right.shared.reconfigEnabled && votersIn(specs.right).length > 1)

@@ -4,13 +4,20 @@ import { isIP } from 'node:net'
 import { TLSSocket } from 'node:tls'
 import type * as Asn1 from 'asn1js'
 import { getOrElseW } from 'fp-ts/lib/Either.js'
+import { certifiedIdOf } from '../../../configuration/generated.js'
 import { subjectOf } from '../../../wire/certificate.js'
 import type { Socket } from '../../host/socket.js'
 import type { TlsPeer } from '../../host/transport.js'
 
+/** On an outgoing socket, Node may return the certificate only once. */
+const certificates = new WeakMap<Socket, X509Certificate | undefined>()
+
 /** Returns the peer's verified certificate, or undefined for a plaintext or unauthenticated connection. */
-const provenCertificate = (socket: Socket): X509Certificate | undefined =>
-  socket instanceof TLSSocket && socket.authorized ? socket.getPeerX509Certificate() : undefined
+const provenCertificate = (socket: Socket): X509Certificate | undefined => {
+  if (!(socket instanceof TLSSocket && socket.authorized)) return undefined
+  if (!certificates.has(socket)) certificates.set(socket, socket.getPeerX509Certificate())
+  return certificates.get(socket)
+}
 
 let asn1: typeof Asn1 | undefined
 
@@ -32,6 +39,7 @@ export const tlsPeerOf = (socket: Socket): TlsPeer | undefined => {
   if (!(socket instanceof TLSSocket)) return undefined
   return {
     subject: () => provenSubject(socket),
+    serverId: () => certifiedIdOf(provenCertificate(socket)?.subject, provenCertificate(socket)?.issuer),
     hasHost: () => hasHost(provenCertificate(socket)),
     isValidForHost: (host) => {
       const certificate = provenCertificate(socket)

@@ -155,9 +155,27 @@ describe('zab init', () => {
     const dynamic = join(directory, 'dynamic')
     await run({ out: dynamic, servers: 'a' })
     writeFileSync(join(dynamic, 'server.1/zoo.cfg'), 'reconfigEnabled=true\n', { flag: 'a' })
-    const joins = [2, 3].map((id): unknown => expect.stringContaining(`reconfig -add 'server.${id}=`))
+    const joins = [expect.stringMatching(/-add 'server\.2=.*:participant;b:2281,server\.3=.*:participant;c:2281'/)]
     expect(await run({ out: dynamic, servers: 'b,c', isAddition: true })).toMatchObject({ right: { facts: { joins } } })
     expect(readFileSync(join(dynamic, 'server.3/zoo.cfg'), 'utf8')).toContain('reconfigEnabled=true')
+  })
+
+  it('adds a voter as an observer first, with an unused id, and completes the client addresses', async () => {
+    const old = join(directory, 'old')
+    const fileOf = (id: number): string => join(old, `server.${id}/zoo.cfg`)
+    await run({ out: old, servers: 'a,b,c' })
+    rmSync(join(old, 'server.3'), { recursive: true })
+    for (const file of [1, 2].map(fileOf))
+      writeFileSync(file, `${readFileSync(file, 'utf8').replace(/;.*/g, '')}reconfigEnabled=true\n`)
+    const joins = [/;a:2281,.*;b:2281,server\.4=.*:observer;c:2281'$/, /'server\.4=.*:participant;c:2281'$/]
+    expect(await run({ out: old, servers: 'c', isAddition: true })).toMatchObject({
+      right: { facts: { joins: joins.map((pattern): unknown => expect.stringMatching(pattern)) } },
+    })
+    expect(
+      readFileSync(fileOf(1), 'utf8')
+        .match(/^server\.\d|;./gm)
+        ?.join(''),
+    ).toBe('server.1;aserver.2;bserver.4;c')
   })
 
   it('allows plaintext only on loopback addresses', async () => {

@@ -1,0 +1,67 @@
+/** A server certificate from `zab init` connects only while that server is a member. */
+import { PassThrough } from 'node:stream'
+import { expect, it } from 'vitest'
+import { ensembleOf } from '../../../oracle/runners/launcher/plan.js'
+import type { MembershipState } from '../../../src/server/admission.js'
+import { plaintextTransports } from '../../../src/shell/host/transport.js'
+import { MemberCertificates } from '../../../src/shell/network/member-certificates.js'
+
+const membersOf = (ids: readonly number[]) =>
+  ensembleOf(ids.map((id) => ({ id, role: 'participant', host: `host${id}`, client: 1, quorum: 2, election: 3 })))
+
+const stateOf = (isServing: boolean, committed: readonly number[], lastSeen = committed): MembershipState => ({
+  service: isServing ? { kind: 'Leader', epoch: 1 } : { kind: 'NotServing' },
+  configuration: { committed: membersOf(committed), lastSeen: membersOf(lastSeen) },
+})
+
+/** Starts a server whose zoo.cfg lists servers 1 to 3. Every connection has a certificate for `id` and `host`. */
+const start = (state: MembershipState, id: number | undefined, host = `host${id}`) => {
+  const makeSocket = () => Object.assign(new PassThrough(), { bytesRead: 0, bytesWritten: 0 })
+  const plain = plaintextTransports((_, ready) => makeSocket().once('connect', () => ready?.()))
+  const peer = {
+    serverId: () => id,
+    subject: () => '',
+    hasHost: () => true,
+    isValidForHost: (name: string) => name === host,
+  }
+  const transports = { ...plain, servers: { ...plain.servers, tlsPeerOf: () => peer } }
+  const guard = new MemberCertificates(transports, membersOf([1, 2, 3]), () => state, { ended: () => undefined })
+  /** Dials once, and accepts a connection on every transport. Returns the admitted sockets. */
+  const connect = () => {
+    const { expiries: _, stop: _stop, ...ports } = guard.transports()
+    const admitted: { readonly destroyed: boolean }[] = []
+    const dialled = ports.servers.dial({ host, port: 2 }, () => void admitted.push(dialled))
+    dialled.emit('connect')
+    for (const { accept } of Object.values(ports)) accept(makeSocket(), (socket) => admitted.push(socket))
+    return admitted
+  }
+  const poll = (next = state): void => {
+    state = next
+    guard.poll()
+  }
+  return { connect, poll }
+}
+
+it.each([
+  ['a client', 5, start(stateOf(true, [1, 2]), undefined)],
+  ['a member', 5, start(stateOf(true, [1, 4]), 4)],
+  ['a proposed member', 5, start(stateOf(true, [1, 2], [1, 2, 4]), 4)],
+  ['a listed server, before this server has joined', 5, start(stateOf(false, [1, 2]), 3)],
+  ['a listed server, at a sole voter', 5, start(stateOf(true, [1]), 2)],
+  ['a removed server that is still listed', 0, start(stateOf(true, [1, 2]), 3)],
+  ["a removed server on a member's host", 0, start(stateOf(false, [1, 2]), 4, 'host2')],
+  ['a removed server whose id another host has', 0, start(stateOf(true, [1, 2]), 2, 'old')],
+])('admits %s on %i paths', (_, paths, { connect }) => {
+  expect(connect()).toHaveLength(paths)
+})
+
+it('closes the connections of a removed server at the second poll, and refuses it during later elections', () => {
+  const { connect, poll } = start(stateOf(true, [1, 2, 3]), 3)
+  const sockets = connect()
+  poll()
+  poll(stateOf(false, [1]))
+  expect(sockets.filter(({ destroyed }) => destroyed)).toHaveLength(0)
+  expect(connect()).toEqual([])
+  poll()
+  expect(sockets.filter(({ destroyed }) => destroyed)).toHaveLength(5)
+})
