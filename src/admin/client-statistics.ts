@@ -2,7 +2,7 @@
 import { UNTRUSTED, type Zxid } from '../core/zxid.js'
 import { errorCode } from '../service/error.js'
 import type { ClientMessage } from '../service/response.js'
-import { type Distribution, Histogram, type Measurements, Meter, MILLISECONDS } from './meter.js'
+import { type Distribution, Histogram, type Measurements, Meter, MILLISECONDS, Peak } from './meter.js'
 import type { ReasonCode, Subject } from '../server/reason.js'
 
 interface EndingCount {
@@ -51,6 +51,7 @@ export class StatisticsRecorder extends Counters implements Statistics {
   /** For the status page: the requests since startup and their latency, without pings and four-letter words. */
   requests = 0
   readonly requestLatency = new Meter()
+  readonly slowestRequest = new Peak()
 
   constructor(readonly startedAtMs: number) {
     super()
@@ -72,6 +73,7 @@ export class StatisticsRecorder extends Counters implements Statistics {
   /** Records one request's latency: overall, as a read or a write, and in the histogram of its operation. */
   recordLatency(latencyMs: number, { isWrite, name }: Operation): void {
     this.latency.add(latencyMs)
+    this.slowestRequest.add(latencyMs)
     if (name !== 'PING') this.requestLatency.add(latencyMs)
     if (isWrite) this.writeLatency.add(latencyMs)
     else this.readLatency.add(latencyMs)

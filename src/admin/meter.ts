@@ -109,3 +109,18 @@ export interface Pauses {
   readonly loopDelays: Distribution
   readonly collections: Distribution
 }
+
+/** The largest value since the last call to `take`. */
+export class Peak {
+  private value = 0
+
+  add(value: number): void {
+    if (value > this.value) this.value = value
+  }
+
+  take(): number {
+    const { value } = this
+    this.value = 0
+    return value
+  }
+}

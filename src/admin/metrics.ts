@@ -138,6 +138,10 @@ const ALWAYS = {
     'Connections closed because they did not request a session in time.',
     ({ statistics }) => statistics.endings.get('client_handshake_timeout')?.count ?? 0,
   ),
+  stale_sessions_expired: counter(
+    'Sessions that this server has expired.',
+    ({ statistics }) => statistics.endings.get('session_session_expired')?.count ?? 0,
+  ),
   auth_failed_count: gauge('Failed authentication attempts.', ({ statistics }) => statistics.authenticationFailures),
   digest_mismatches_count: counter(
     'Digest mismatches with the leader. They do not show which of the two servers is wrong.',
@@ -267,12 +271,14 @@ const summaryValues = (name: string, values: Measurements, hasPercentiles: boole
 ]
 
 /** Returns the name and value of each metric that this server reports. */
-export const monitorValuesOf = (view: AdminView): readonly Value[] =>
-  METRICS.filter(({ isShown }) => isShown(view)).flatMap((metric) =>
+export const monitorValuesOf = (view: AdminView): readonly Value[] => [
+  ...METRICS.filter(({ isShown }) => isShown(view)).flatMap((metric): readonly Value[] =>
     metric.kind === 'summary'
       ? summaryValues(metric.name, metric.of(view), metric.hasPercentiles)
       : [[metric.name, metric.of(view)]],
-  )
+  ),
+  ...Array.from(view.statistics.endings, ([key, { count }]): Value => [`ended_${key}`, count]),
+]
 
 /** Returns the response to `mntr`. */
 export const monitorText = (view: AdminView): string =>

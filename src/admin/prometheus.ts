@@ -109,6 +109,13 @@ export const ADDITIONAL_METRICS: readonly Family[] = [
   gauge('zab_ready', 'Result of each `/readyz` check: 1 if it passes, otherwise 0.', ({ view }) =>
     readinessOf(view).map(({ holds, name }) => ({ labels: { check: name }, value: holds ? 1 : 0 })),
   ),
+  {
+    name: 'zab_ended_total',
+    help: 'Sessions, connections, leases and roles that have ended, by subject and reason.',
+    type: 'counter',
+    of: ({ view }) =>
+      Array.from(view.statistics.endings.values(), ({ count, ...labels }) => ({ labels, value: count })),
+  },
   gauge('zab_lag_transactions', 'Unacknowledged proposals per follower. Reported by the leader.', ({ view }) =>
     membersOf(view).flatMap(({ lag, member }) =>
       lag === undefined ? [] : [{ labels: { server: member.id }, value: lag }],

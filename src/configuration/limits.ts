@@ -58,6 +58,10 @@ export const limits = {
 
   /** The duration from which an event loop turn is too long to delay the output for peers until its end. */
   longTurnMs: 5 * sliceMs,
+  /** The duration from which a pause, a disk operation or a request is logged as slow. */
+  slowMs: intervalMs / 4,
+  /** The period whose delays the log line of a timeout shows. */
+  delayWindowMs: 2 * timeoutMs,
   /** Time for a new client to request a session. This equals ZooKeeper's `nio.sessionlessCnxnTimeout`. */
   sessionlessTimeoutMs: 2 * timeoutMs,
   /** Time to wait for a host name or address to become available, for example while a container starts. */

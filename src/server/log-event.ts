@@ -129,6 +129,7 @@ export const LOG_EVENTS = {
   },
 
   'client.ended': { level: 'info', means: 'A client connection ended for an ordinary reason.' },
+  'client.denied': { level: 'info', means: 'An ACL denied a request. Only the first of each connection is logged.' },
   'session.expired': {
     level: 'warn',
     means: 'A session expired, and its ephemeral nodes are deleted.',
@@ -154,6 +155,13 @@ export const LOG_EVENTS = {
     means: 'The data tree is full, so the leader refuses writes that enlarge it.',
     remedy: 'Delete nodes, or enlarge the heap of every server. See docs/troubleshooting.md.',
   },
+
+  'requests.slow': { level: 'info', means: 'A request took long. The line shows the recent delays.' },
+  'process.slow': { level: 'info', means: 'This process was suspended or busy.' },
+  'disk.slow': { level: 'info', means: 'A disk operation took long.' },
+  'quorum-link.slow': { level: 'info', means: 'The output for a peer is backed up.' },
+  'client.slow': { level: 'info', means: 'A client does not read its responses fast enough.' },
+  'client.busy': { level: 'info', means: 'One client causes a high load.' },
 
   'storage.recovered': { level: 'info', means: 'The server has read its directory. The line begins with the case.' },
   'storage.refused': {

@@ -82,7 +82,7 @@ const differences = (ours: ReadonlyMap<string, string>, theirs: ReadonlyMap<stri
     .filter((name) => !ours.has(name) && !patterns.some(([, pattern]) => pattern.test(summaryOf(name))))
     .map((name) => `${name} is missing`),
   ...[...ours.keys()]
-    .filter((name) => !theirs.has(name) && !OWN.includes(name))
+    .filter((name) => !theirs.has(name) && !OWN.includes(name) && !name.startsWith('ended_'))
     .map((name) => `${name} does not exist in Apache ZooKeeper`),
   ...[...ours]
     .filter(([name, value]) => theirs.has(name) && formOf(value) !== formOf(theirs.get(name)))

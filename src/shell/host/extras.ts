@@ -25,6 +25,8 @@ export interface Extras extends Pick<AdminView, 'environment' | 'openFileDescrip
   readonly snapshotFold: typeof databaseFold
   /** Returns undefined if the directory has no readable snapshot. It blocks while the disk stalls. */
   readonly newestSnapshotOf: (settings: Pick<StartConfiguration, 'dataDir'>) => SnapshotView | undefined
+  /** Returns the CPU time that this process has used. */
+  readonly cpuMs: () => number
   /** Reads the machine's monotonic clock. */
   readonly machineNowMs: () => number
 }

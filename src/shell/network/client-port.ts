@@ -30,6 +30,7 @@ import type { TlsPeer, Transport } from '../host/transport.js'
 import type { Reason } from '../../server/reason.js'
 import type { EndingLog } from '../runtime/endings.js'
 import { type SessionId, showSessionId } from '../../service/session.js'
+import { errorCode } from '../../service/error.js'
 
 export interface ClientPortOptions {
   /** Maximum frame length (`jute.maxbuffer`). */
@@ -154,6 +155,7 @@ class ClientConnection {
   private hasWaitingFrames = false
   /** The event loop turn of the last ClientHeld event. */
   private heldTurn: Now | undefined
+  private wasDenied = false
   private isSliceScheduled = false
   /** True while a ClientReady event waits for the output to drain. */
   private isReadyPending = false
@@ -161,7 +163,7 @@ class ClientConnection {
 
   constructor(
     private readonly id: ConnectionId,
-    private readonly connection: Connection,
+    readonly connection: Connection,
     private readonly tlsPeer: TlsPeer | undefined,
     private readonly options: ClientPortOptions,
   ) {
@@ -170,9 +172,7 @@ class ClientConnection {
     this.splitter = new FrameSplitter(maxFrameBytes, Math.min(maxFrameBytes, limits.sliceBytes))
     this.establishedAtMs = turn.now().wallMs
     connection.name = `client ${connection.remote}`
-    // A TCP health check sends no data.
-    connection.explain = (reason) =>
-      isLoss(reason) && connection.socket.bytesRead === 0 ? { code: 'completed' } : reason
+    connection.explain = (reason) => this.explain(reason)
     const limit = ['sessionlessTimeoutMs', limits.sessionlessTimeoutMs] as const
     connection.setDeadline(limits.sessionlessTimeoutMs, () => connection.close({ code: 'handshake_timeout', limit }))
     connection.readPrefix((bytes) => this.readPrefix(bytes))
@@ -200,6 +200,7 @@ class ClientConnection {
       connection.close({ code: 'output_unread', limit: ['clientOutputBytes', buffers.clientOutputBytes] })
     if (!connection.isOpen) return
     statistics.recordSent(message)
+    if (message.kind === 'Reply' && message.error === errorCode.NOAUTH) this.reportDenial()
     if (message.kind === 'ConnectResponse') this.nameSession(message.sessionId)
     else this.reportIfHeld()
     try {
@@ -226,6 +227,13 @@ class ClientConnection {
     if (!this.isHeld || this.connection.isCongested || this.heldTurn === turn.now()) return
     this.heldTurn = turn.now()
     dispatch({ kind: 'ClientHeld', connection: this.id })
+  }
+
+  /** A wrong `digest` password only yields another identity, so this line is its only trace. */
+  private reportDenial(): void {
+    if (this.wasDenied) return
+    this.wasDenied = true
+    this.options.log.info(`${this.connection.name} got NOAUTH. Check its credentials and the ACL`, 'client.denied')
   }
 
   /** Passes a reply's chunks through, and then records its size without the length prefix. */
@@ -291,6 +299,17 @@ class ClientConnection {
     this.statistics.recordReceived(PREFIX_BYTES)
     connection.stream(this.respondTo(word, word === 'stmk' ? bytes.readBigInt64BE(PREFIX_BYTES) : 0n))
     connection.end({ code: 'completed' })
+  }
+
+  /** Adds what only the port knows: whether the client had stopped sending or reading. */
+  private explain(reason: Reason): Reason {
+    const { allowanceTurn, connection } = this
+    // A TCP health check sends no data.
+    if (isLoss(reason) && connection.socket.bytesRead === 0) return { code: 'completed' }
+    if (allowanceTurn === undefined || !(isLoss(reason) || reason.code === 'session_gone')) return reason
+    const idleMs = Math.round(performance.now() - allowanceTurn.monotonicMs)
+    const facts = `the last request or ping was read ${idleMs} ms ago, and ${connection.unsentBytes} bytes wait for the client to read`
+    return { ...reason, detail: reason.detail === undefined ? facts : `${reason.detail}; ${facts}` }
   }
 
   /** Before the session request, a huge length is probably the start of another protocol. */

@@ -73,6 +73,7 @@ export class Connection {
   name: string
   /** True if the end of the connection is only counted. */
   isQuiet = false
+  receivedMessages = 0
   /** Called after output has been written, so back-pressure may have ended. */
   onDrain: () => void = ignore
   /** Called with the size of each stream chunk that is written. */
@@ -174,8 +175,9 @@ export class Connection {
   ): void {
     this.onData = (chunk) => {
       const decoded = decode(chunk)
-      if (isLeft(decoded)) this.close(reasonOf(decoded.left))
-      else handle(decoded.right, chunk.length)
+      if (isLeft(decoded)) return this.close(reasonOf(decoded.left))
+      this.receivedMessages += decoded.right.length
+      handle(decoded.right, chunk.length)
     }
     if (unread !== undefined) this.onData(unread)
   }
@@ -204,6 +206,11 @@ export class Connection {
   get isCongested(): boolean {
     const bytes = this.socket.writableNeedDrain ? this.unsentBytes : this.batch.length
     return this.streams.length > 0 || bytes > this.options.limits.transitBytes
+  }
+
+  /** True while output waits for the network or for the other end. */
+  get isBackedUp(): boolean {
+    return this.unsentBytes > this.batch.length
   }
 
   /** Encodes a message, which is sent at the end of this event loop turn. */

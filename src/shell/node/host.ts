@@ -47,6 +47,10 @@ export const nodeHost: Host = {
     newestSnapshotOf,
     environment: environmentProperties,
     openFileDescriptors,
+    cpuMs: () => {
+      const { system, user } = process.cpuUsage()
+      return (system + user) / 1000
+    },
     machineNowMs: () => Number(process.hrtime.bigint() / NANOSECONDS_PER_MS),
   },
 }

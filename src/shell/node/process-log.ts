@@ -2,8 +2,8 @@
  * The server log. It uses pino to write one line per event to stderr, as text or JSON.
  *
  * ```text
- * 2026-02-11T09:00:00.000Z WARN  client 127.0.0.1:48554 closed: frame length -1 [client.closed]
- * {"level":"warn","time":"2026-02-11T09:00:00.000Z","event":"client.closed","msg":"client 127.0.0.1:48554 closed: frame length -1"}
+ * 2026-02-11T09:00:00.000Z INFO  leading, epoch 2 [election.leads]
+ * {"level":"info","time":"2026-02-11T09:00:00.000Z","event":"election.leads","msg":"leading, epoch 2"}
  * ```
  *
  * Messages are escaped, truncated and rate-limited (log-limit.ts). Write failures do not stop the server. The next

@@ -1,6 +1,7 @@
 /** Rate-limits the log per level and per event. */
 import type { LogEvent, LogLevel } from '../../server/log-event.js'
 import type { Log, LogAtLevel } from './log.js'
+import { SUBJECTS } from '../../server/reason.js'
 
 /** Maximum log lines per second. */
 export interface LineLimits {
@@ -9,6 +10,9 @@ export interface LineLimits {
   /** The limit per event. It is lower than the limit per level, so one noisy event cannot crowd out the others. */
   readonly perEvent: number
 }
+
+/** These events have a limit per reason (endings.ts). A shared limit would let one reason hide another. */
+const EXEMPT = new Set<LogEvent>(Object.values(SUBJECTS).flatMap(({ info, warn }) => [info, warn]))
 
 const NONE: Readonly<Record<LogLevel, number>> = { info: 0, warn: 0, error: 0 }
 
@@ -43,6 +47,7 @@ class LineLimiter {
 
   /** Forwards a line if it is within both limits, and drops it otherwise. */
   readonly write: LogAtLevel = (level, text, event) => {
+    if (EXEMPT.has(event)) return this.log[level](text, event)
     this.advanceTo(Math.floor(this.nowMs() / 1000))
     const eventCount = (this.writtenPerEvent.get(event) ?? 0) + 1
     const isWithinLimits = this.writtenPerLevel[level] < this.maxLines.perLevel && eventCount <= this.maxLines.perEvent

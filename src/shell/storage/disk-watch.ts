@@ -6,6 +6,7 @@ import type { Limits } from '../../configuration/limits.js'
 import type { LogAtLevel } from '../runtime/log.js'
 import type { File, FileSystem } from '../host/file-system.js'
 import { ioFailure } from './file-operations.js'
+import { Peak } from '../../admin/meter.js'
 
 interface Operation {
   readonly name: string
@@ -18,6 +19,8 @@ interface Operation {
 export class DiskWatch {
   /** True from the warning about an operation until no operation is overdue. */
   isStalled = false
+  /** The longest completed operation, in milliseconds. */
+  readonly slowest = new Peak()
   /** The operations in progress, oldest first. There are only a few. */
   private readonly operations: Operation[] = []
   private checks = 0
@@ -36,7 +39,10 @@ export class DiskWatch {
   /** Times an operation that has just started. Returns the same promise. */
   track<A>(name: string, path: string, result: Promise<A>): Promise<A> {
     const operation = { name, path, startedMs: performance.now(), checks: this.checks }
-    const end = (): void => void this.operations.splice(this.operations.indexOf(operation), 1)
+    const end = (): void => {
+      this.operations.splice(this.operations.indexOf(operation), 1)
+      this.slowest.add(performance.now() - operation.startedMs)
+    }
     this.operations.push(operation)
     result.then(end, end)
     return result

@@ -24,7 +24,7 @@ const lineOf = (level: LogLevel, text: string): LogLine =>
   level === 'info'
     ? [level, text, 'server.starts']
     : level === 'warn'
-      ? [level, text, 'client.closed']
+      ? [level, text, 'http.failed']
       : [level, text, 'server.fails']
 
 /** Characters forbidden in a log line: control and format characters, separators and lone surrogates. */

@@ -11,7 +11,7 @@ const LEVELS = ['info', 'warn', 'error'] as const
 /** Logs a line. All lines of one level use the same event name. */
 const logAt = (log: Log, level: (typeof LEVELS)[number], text: string): void => {
   if (level === 'info') log.info(text, 'server.starts')
-  else if (level === 'warn') log.warn(text, 'client.closed')
+  else if (level === 'warn') log.warn(text, 'http.failed')
   else log.error(text, 'server.fails')
 }
 
@@ -84,7 +84,7 @@ describe('the log rate limiter', () => {
 
   it('limits each event separately, regardless of the message text', () => {
     const { lines, log, pass } = noisy({ perLevel: 10, perEvent: 2 })
-    for (let index = 0; index < 100; index += 1) log.warn('x'.repeat(index), 'client.closed')
+    for (let index = 0; index < 100; index += 1) log.warn('x'.repeat(index), 'http.failed')
     log.warn('x', 'snapshot.unusable')
     expect(lines).toHaveLength(3)
     expect(lines[2]).toBe('warn x')

@@ -48,7 +48,7 @@ const REASONS: readonly (readonly [why: string, names: string])[] = [
     'not measured',
     `commit_propagation_latency propagation_latency proposal_latency proposal_ack_creation_latency
     follower_sync_time observer_sync_time inflight_snap_count inflight_diff_count socket_closing_time
-    startup_txns_loaded startup_txns_load_time startup_snap_load_time stale_sessions_expired
+    startup_txns_loaded startup_txns_load_time startup_snap_load_time
     quit_leading_due_to_disloyal_voter node_created_watch_count node_deleted_watch_count node_changed_watch_count
     node_children_watch_count insecure_admin_count om_commit_process_time_ms om_proposal_process_time_ms`,
   ],

@@ -14,6 +14,7 @@ import { ROWS } from '../../../src/configuration/keys.js'
 import { WITHOUT_EFFECT } from '../../../src/configuration/unsupported-keys.js'
 import { limits } from '../../../src/configuration/limits.js'
 import { RECOVERY_CASES } from '../../../src/shell/storage/recovery-cases.js'
+import { REASONS } from '../../../src/server/reason.js'
 
 type Tables = Readonly<Record<string, string>>
 
@@ -69,6 +70,10 @@ export const monitoringTables = (): Tables => ({
   metrics: markdownTable(
     ['Metric', 'Description'],
     ADDITIONAL_METRICS.map(({ help, name }) => [`\`${name}\``, help]),
+  ),
+  reasons: markdownTable(
+    ['Reason', 'Kind', 'Meaning'],
+    Object.entries(REASONS).map(([code, { kind, means }]) => [`\`${code}\``, kind, means]),
   ),
   errors: renderLogEvents('Error', 'error'),
   warnings: renderLogEvents('Warning', 'warn'),
@@ -148,6 +153,11 @@ const renderFixedLimits = (): string =>
       ],
       ['Connections per HTTP port', showCount(limits.httpConnections), 'closes the longest idle connection'],
       ['Log lines per severity level', `${limits.logLines} per second`, 'drops lines and logs their count'],
+      [
+        'Log lines per [reason](monitoring.md#reasons)',
+        `${limits.linesPerReason} in ${limits.timeoutMs / 1000} s`,
+        'drops lines and logs their count',
+      ],
       ['Audit log', `${AUDIT_FILES} files of ${showBytes(limits.auditFileBytes)}`, 'deletes the oldest file'],
       ['Silence on an election connection', `${limits.intervalMs / 1000} s`, 'resends its vote on a new connection'],
       ['Age of the test of a failover path', `${limits.pathTestMs / 1000} s`, 'repeats the test'],
