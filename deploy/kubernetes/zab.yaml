@@ -26,6 +26,7 @@ spec:
     - ports:
         - port: quorum
         - port: election
+        - port: client
       from:
         - podSelector:
             matchLabels:
@@ -35,6 +36,8 @@ spec:
     - ports:
         - port: quorum
         - port: election
+        # `zab status` in one pod asks the others.
+        - port: client
       to:
         - podSelector:
             matchLabels:

@@ -90,6 +90,7 @@ export class MeteredServer implements AdminTarget {
     return {
       ...NO_MACHINE,
       standalone,
+      config,
       state,
       now,
       statistics,
@@ -142,6 +143,8 @@ const NO_MACHINE = {
     dataLogDirBytes: 0,
   },
   machineClockMs: 0,
+  misfits: () => [],
+  maxConnections: () => Infinity,
   clientQueues: { inputBytes: 0, outputBytes: 0 },
   environment: () => [['zookeeper.version', version]],
   openFileDescriptors: () => -1,

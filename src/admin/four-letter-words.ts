@@ -4,11 +4,12 @@
  */
 import type { AdminTarget, FourLetterResponse } from './commands.js'
 import { COMMANDS } from './commands.js'
+import { REPORT_WORD, reportOf } from './report.js'
 
-/** A key of `FOUR_LETTER_WORDS`. */
+/** A key of `FOUR_LETTER_WORDS`, or `REPORT_WORD`. */
 export type FourLetterWord = string
 
-/** Maps each word to its response. */
+/** Maps each of ZooKeeper's words to its response. */
 export const FOUR_LETTER_WORDS = new Map(COMMANDS.flatMap(({ word }) => (word === undefined ? [] : [word])))
 
 /** The size of the argument that follows `stmk`. */
@@ -22,7 +23,7 @@ export const DEFAULT_TRACE_MASK = 306n
 
 const codeOf = (word: FourLetterWord): number => new DataView(new TextEncoder().encode(word).buffer).getUint32(0)
 
-const BY_CODE = new Map([...FOUR_LETTER_WORDS.keys()].map((word) => [codeOf(word), word]))
+const BY_CODE = new Map([...FOUR_LETTER_WORDS.keys(), REPORT_WORD].map((word) => [codeOf(word), word]))
 
 /** Decodes a four-letter word from an unsigned big-endian integer. Returns undefined for an unknown command. */
 export const wordOf = (code: number): FourLetterWord | undefined => BY_CODE.get(code)
@@ -31,6 +32,7 @@ export const wordOf = (code: number): FourLetterWord | undefined => BY_CODE.get(
 export const makeFourLetterHandler =
   (whitelist: 'all' | readonly string[], server: AdminTarget) =>
   (word: FourLetterWord, argument = 0n): FourLetterResponse => {
+    if (word === REPORT_WORD) return `${JSON.stringify(reportOf(server.view()))}\n`
     // ZooKeeper's own scripts depend on srvr.
     const isAllowed = whitelist === 'all' || word === 'srvr' || whitelist.includes(word)
     const respond = isAllowed ? FOUR_LETTER_WORDS.get(word) : undefined

@@ -3,9 +3,10 @@ import type { Configuration, ServerId } from '../core/configuration.js'
 import type { Zxid } from '../core/zxid.js'
 import type { ConnectionId, Now } from '../server/event.js'
 import type { ServerMetrics } from '../server/metrics.js'
-import type { Server } from '../server/server.js'
+import type { Server, ServerConfig } from '../server/server.js'
 import type { Address } from '../service/configuration/host.js'
 import type { Measurements } from './meter.js'
+import type { Misfit } from './misfits.js'
 import type { Statistics } from './client-statistics.js'
 
 /** The reported version. Clients parse the number before the hyphen, which is the compatible ZooKeeper release. */
@@ -143,6 +144,11 @@ export interface LocalServerView {
 /** A server's state and statistics at one point in time. Large collections are iterated lazily. */
 export interface AdminView {
   readonly standalone: boolean
+  readonly config: Pick<ServerConfig, 'ensembleId' | 'limits' | 'service' | 'sessionIdStartMs'>
+  /** Returns the replicated data that does not fit this server. */
+  readonly misfits: () => readonly Misfit[]
+  /** Returns the limit on client connections, which may be Infinity. */
+  readonly maxConnections: () => number
   readonly metrics: ServerMetrics
   readonly statistics: Statistics
   readonly disk: DiskMetrics

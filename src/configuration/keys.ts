@@ -503,7 +503,8 @@ const adminServerKeys = (key: Key) => ({
 const monitoringKeys = (key: Key) => ({
   adminServer: adminServerKeys(key),
   fourLetterWords: key('4lw.commands.whitelist', list, ['srvr'], {
-    description: 'Comma-separated list of enabled four-letter words, or `*` for all. `srvr` is always enabled.',
+    description:
+      'Comma-separated list of enabled four-letter words, or `*` for all. `srvr` and `zabs` are always enabled.',
     image: ['ZOO_4LW_COMMANDS_WHITELIST', ''],
   }),
   audit: {

@@ -150,6 +150,11 @@ export const LOG_EVENTS = {
     means: 'A write exceeded a soft quota.',
     remedy: 'Delete nodes, or raise the quota.',
   },
+  'data.misfit': {
+    level: 'warn',
+    means: 'The data does not fit the heap or the settings of this server. Requests may fail only once it leads.',
+    remedy: 'Follow the remedy in the message before you stop the leader.',
+  },
   'tree.full': {
     level: 'warn',
     means: 'The data tree is full, so the leader refuses writes that enlarge it.',

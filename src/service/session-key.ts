@@ -20,6 +20,8 @@ export interface SessionKey {
   /** Four hexadecimal digits, or `public`. The id may be logged. */
   readonly id: string
   readonly passwordOf: (sessionId: SessionId) => Uint8Array
+  /** Returns four hexadecimal digits that depend on the text. They reveal nothing about it without the secret. */
+  readonly fingerprintOf?: (text: string) => string
 }
 
 /** The first key issues passwords. A server accepts the passwords of every key. */
@@ -44,6 +46,7 @@ const keyOf = (entry: string): SessionKey => {
   const id = sign('key id').subarray(0, ID_BYTES)
   return {
     id: bytesToHex(id),
+    fingerprintOf: (other) => bytesToHex(sign(`fingerprint ${other}`).subarray(0, ID_BYTES)),
     passwordOf: (sessionId) => withChecksum(concatBytes(id, sign(showSessionId(sessionId)).subarray(0, MAC_BYTES))),
   }
 }

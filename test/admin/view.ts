@@ -7,6 +7,8 @@ import { zxid } from '../../src/core/zxid.js'
 import type { Connection, Leadership } from '../../src/server/state.js'
 import { UNTOUCHED } from '../../src/server/state.js'
 import { empty as emptyDatabase, withEphemeral } from '../../src/service/database.js'
+import { serverLimits } from '../../src/server/limits.js'
+import { withoutSecrets } from '../../src/service/settings.js'
 import * as SortedMaps from '../../src/service/sorted-map.js'
 import * as Watches from '../../src/service/watch.js'
 import { environmentProperties } from '../../src/shell/node/environment.js'
@@ -145,6 +147,9 @@ const committed: Configuration = {
 
 const withoutWatches: AdminView = {
   standalone: false,
+  config: { limits: serverLimits, service: withoutSecrets, sessionIdStartMs: 1n },
+  misfits: () => [],
+  maxConnections: () => Infinity,
   metrics: {
     mode: 'leader',
     peerState: 'leading - broadcast',

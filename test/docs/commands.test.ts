@@ -174,6 +174,11 @@ const checks: Readonly<Record<string, Check>> = {
     by: 'test/faults/lifecycle.test.ts',
     evidence: "'--send', 'srvr'",
   },
+  'zab status --alone 127.0.0.1:2181': {
+    kind: 'elsewhere',
+    by: 'test/faults/lifecycle.test.ts',
+    evidence: "'--alone', first",
+  },
   'zab status 127.0.0.1:2181': {
     kind: 'elsewhere',
     by: 'test/faults/lifecycle.test.ts',
@@ -214,8 +219,7 @@ const checks: Readonly<Record<string, Check>> = {
     by: 'test/support/server-process.ts',
     evidence: 'executableOf(checkout)',
   },
-  'zab status --tls-ca authority.pem --tls-key program.pem one.example.org:2281,two.example.org:2281,three.example.org:2281':
-    TLS_CLIENTS,
+  'zab status --tls-ca authority.pem --tls-key program.pem one.example.org:2281': TLS_CLIENTS,
   'export CLASSPATH=/usr/share/java/zookeeper.jar:/usr/share/java/netty-codec.jar:/usr/share/java/netty-resolver.jar':
     TLS_CLIENTS,
   'export CLIENT_JVMFLAGS="-cp $CLASSPATH"': TLS_CLIENTS,

@@ -49,7 +49,8 @@ describe('zab start', () => {
       expect(await outputOf(['status', first, '--send', 'srvr'])).toMatch(
         /^Zookeeper version: .*\nMode: (leader|follower)$/ms,
       )
-      expect(await outputOf(['status', first])).toMatch(/^.*\b(?:leader|follower)\b.*\n$/)
+      expect((await outputOf(['status', first])).match(/^\d .* (?:leader|follower) /gm)).toHaveLength(3)
+      expect(await outputOf(['status', '--alone', first])).toMatch(/^.*\b(?:leader|follower)\b.*\n$/)
       const client = await connect(connectString)
       if (round === 'second') expect(await client.text('/kept')).toBe('first')
       else await client.create('/kept', round)
@@ -131,7 +132,7 @@ describe('an observer', () => {
     await observer.waitForMode('observer')
     expect(await (await connect(observer.address)).text('/before')).toBe('data')
     expect(await outputOf(['status', ensemble.connectString])).toMatch(
-      /^(?:.*\b(?:leader|follower)\b.*\n){3}.*\bobserver\b.*\n$/,
+      /^(?:.*\b(?:leader|follower)\b.*\n){3}.*\bobserver\b.*\n$/m,
     )
     await expectEqualTrees(ensemble)
   })

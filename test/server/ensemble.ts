@@ -47,7 +47,7 @@ export interface EnsembleOptions {
   readonly hostOf?: (member: ServerId, server: ServerId) => string
 }
 
-const configOf = (options: EnsembleOptions, self: ServerId): ServerConfig => {
+export const configOf = (options: EnsembleOptions, self: ServerId): ServerConfig => {
   const { participants, observers = 0, joiners = 0 } = options
   const ids = Array.from({ length: participants + observers }, (_, index) => index + 1)
   const ensemble: Configuration = {

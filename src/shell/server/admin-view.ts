@@ -15,8 +15,9 @@ import type { Statistics } from '../../admin/client-statistics.js'
 import { VERSION_DIRECTORY } from '../storage/names.js'
 import type { StorageStatistics } from '../storage/statistics.js'
 import type { Storage } from '../storage/storage.js'
+import { descriptorShares } from './descriptors.js'
 
-export interface AdminSources {
+export interface AdminSources extends Pick<AdminView, 'config' | 'misfits'> {
   readonly host: Host
   readonly configuration: StartConfiguration
   readonly server: Server
@@ -40,6 +41,9 @@ export const adminViewOf = (sources: AdminSources): AdminView => {
   const disk = diskMetricsOf(sources)
   return {
     standalone: configuration.standalone,
+    config: sources.config,
+    misfits: sources.misfits,
+    maxConnections: () => descriptorShares(machine.descriptors, configuration.maxCnxns, sources.host.limits).clients,
     metrics: sources.isServing ? metricsOf(server) : { ...metricsOf(server), mode: 'not serving' },
     statistics: sources.statistics,
     disk,

@@ -79,7 +79,7 @@ const startServers = (responses: readonly string[]): Promise<readonly string[]> 
   )
 }
 
-const status = (...hosts: readonly string[]) => runCommand(addStatus, ['status', hosts.join(',')])
+const status = (...hosts: readonly string[]) => runCommand(addStatus, ['status', '--alone', hosts.join(',')])
 
 it('queries all servers concurrently and exits with 0 if all are serving', async () => {
   const [one = '', two = ''] = await startServers([summary('leader'), summary('follower')])
@@ -101,7 +101,7 @@ it('maps the status of each server to an exit code, and exits with the highest',
   })
 })
 
-it.each([[[]], [['--send', 'srvr']]])('prints one JSON document with --json and %j', async (options) => {
+it.each([[['--alone']], [['--send', 'srvr']]])('prints one JSON document with --json and %j', async (options) => {
   const addresses = [...(await startServers([summary('leader')])), `127.0.0.1:${await freePort()}`]
   const { status: exitCode, stdout } = await runCommand(addStatus, [
     'status',
@@ -115,6 +115,16 @@ it.each([[[]], [['--send', 'srvr']]])('prints one JSON document with --json and 
       { address: addresses[0], exitCode: 0, text: expect.stringContaining('leader') },
       { address: addresses[1], exitCode: 4 },
     ],
+  ])
+})
+
+it('passes a standalone server, but does not allow stopping it', async () => {
+  const server = await startTestServer({ standalone: true })
+  onTestFinished(server.dispose)
+  const { status: exitCode, stdout } = await runCommand(addStatus, ['status', `${server.ports.client}`, '--json'])
+  expect([exitCode, JSON.parse(stdout)]).toMatchObject([
+    0,
+    { servers: [{ role: 'standalone', ready: 'yes' }], survivesLeaderLoss: 'no', mayStop: [], findings: [] },
   ])
 })
 

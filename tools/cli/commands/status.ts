@@ -1,24 +1,33 @@
 /**
- * `zab status [hosts]` is a health check for probes and scripts. It sends `srvr`, which ZooKeeper servers always allow.
- * `ruok` is unsuitable, because a server without a quorum also responds with `imok`.
+ * `zab status [hosts]` checks a whole ensemble from any of its addresses.
+ *
+ * `--alone` checks only the given servers, for probes. It sends `srvr`, which ZooKeeper servers always allow. `ruok` is
+ * unsuitable, because a server without a quorum also responds with `imok`.
  *
  * `--send` sends any four-letter word instead, like `echo mntr | nc host port`, and prints the response.
  */
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { InvalidArgumentError } from 'commander'
 import { parseConnectString } from '../../../src/client/connect-string.js'
+import { limits } from '../../../src/configuration/limits.js'
 import { showAddress } from '../../../src/service/configuration/host.js'
 import type { Address } from '../../../src/service/configuration/host.js'
 import type { TlsFlags } from '../client/credentials.js'
-import { dialOf, withTls } from '../client/credentials.js'
+import { accessOf, dialOf, withTls } from '../client/credentials.js'
+import { open } from '../client/open.js'
 import type { AddCommand } from '../command.js'
 import { addressIn, LOCAL_SERVER, withExample } from '../command.js'
 import { EXIT } from '../exit-code.js'
 import type { JsonFlag } from '../output.js'
 import { printResult, printText, reportError } from '../output.js'
+import { showLines, showVerdict } from '../status/show.js'
+import { type Access, type Membership, readSummary, survey } from '../status/survey.js'
+import { type Verdict, verdictOf } from '../status/verdict.js'
 import { fourLetter, isNotOnWhitelist, CLOSED_WITHOUT_RESPONSE } from '../../../src/shell/node/client/four-letter.js'
 
 interface Flags extends TlsFlags, JsonFlag {
+  readonly alone?: true
   readonly send?: string
 }
 
@@ -28,26 +37,60 @@ interface ServerResult {
 }
 
 const TIMEOUT_MS = 5000
+const RETRIES = 3
 
 /** Registers `zab status`. */
 export const addStatus: AddCommand = (program, finish) => {
   const command = program
     .command('status')
-    .summary('Check whether servers are serving')
+    .summary('Check an ensemble, and show which servers may be stopped')
     .description(
-      'Check whether servers are serving. Exit codes: 0 serving, 1 alive but not ready, 4 no response. With several servers, the highest code applies.',
+      'Check every member of an ensemble, and show which servers may be stopped. Exit codes: 0 all checks pass, 1 a check fails, 4 a result is unknown.',
     )
-    .argument('[hosts]', 'comma-separated client addresses (default: 127.0.0.1:2181)', readServers)
+    .argument('[hosts]', 'one or more comma-separated client addresses (default: 127.0.0.1:2181)', readServers)
+    .option('--alone', 'check only whether the given servers are serving')
     .option('--send <word>', 'print the response to this four-letter word, such as mntr', readWord)
     .option('--json', 'print the results as JSON')
     .action(async (servers: readonly Address[] = [LOCAL_SERVER], flags: Flags) => {
-      const exitCodes = await (flags.send === undefined
-        ? printStatus(servers, flags)
-        : printResponses(flags.send, servers, flags))
-      // Report the worst status, so that a rolling restart proceeds only when all servers are serving.
-      finish(exitCodes.reduce((worst, exitCode) => Math.max(worst, exitCode), EXIT.held))
+      if (flags.send !== undefined) return finish(highest(await printResponses(flags.send, servers, flags)))
+      if (flags.alone === true) return finish(highest(await printStatus(servers, flags)))
+      const verdict = await checkEnsemble(servers, accessFor(flags), RETRIES)
+      await printResult(flags, verdict, showVerdict(verdict))
+      finish(verdict.exitCode)
     })
-  withExample(withTls(command), 'zab status 127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183')
+  withExample(withTls(command), 'zab status 127.0.0.1:2181')
+}
+
+/** Asks again if only paths are in doubt, because the servers need a moment to test them after a start. */
+const checkEnsemble = async (servers: readonly Address[], access: Access, retries: number): Promise<Verdict> => {
+  const verdict = verdictOf(await survey(servers, access))
+  const isAboutPaths = verdict.findings.every(({ check }) => check === 'path' || check === 'failover')
+  if (verdict.exitCode === EXIT.held || !isAboutPaths || retries === 0) return verdict
+  await sleep(limits.intervalMs)
+  return checkEnsemble(servers, access, retries - 1)
+}
+
+const highest = (exitCodes: readonly number[]): number =>
+  exitCodes.reduce((worst, exitCode) => Math.max(worst, exitCode), EXIT.held)
+
+const accessFor = (flags: TlsFlags): Access => {
+  const dial = dialOf(flags)
+  return {
+    isSecure: dial !== undefined,
+    send: (address, word) => fourLetter(address, word, TIMEOUT_MS, dial),
+    readMembership: (address) => readMembership(address, flags).catch(() => undefined),
+  }
+}
+
+/** The top byte of a session id is the id of the server that has issued it. */
+const readMembership = async (address: Address, flags: TlsFlags): Promise<Membership> => {
+  const timeouts = { connectTimeoutMs: TIMEOUT_MS, requestTimeoutMs: TIMEOUT_MS }
+  const client = await open(showAddress(address), { ...accessOf(flags), ...timeouts })
+  try {
+    return { id: Number(BigInt.asUintN(8, client.sessionId >> 56n)), text: (await client.config()).text }
+  } finally {
+    await client.close()
+  }
 }
 
 /** Sends a word to all servers at once. A response is Left after a connection error. */
@@ -63,7 +106,7 @@ const askAll = (word: string, servers: readonly Address[], flags: TlsFlags) =>
 const printStatus = async (servers: readonly Address[], flags: Flags): Promise<readonly number[]> => {
   const responses = await askAll('srvr', servers, flags)
   const results = responses.map(({ address, response }) => ({ address, ...interpretStatus(response) }))
-  await printResult(flags, results, results.map(({ address, text }) => `${address}: ${text}`).join('\n'))
+  await printResult(flags, results, showLines(results.map(({ address, text }) => `${address}: ${text}`)))
   return results.map(({ exitCode }) => exitCode)
 }
 
@@ -109,25 +152,10 @@ const readServers = (text: string): readonly Address[] => {
   throw new InvalidArgumentError(`${several.left}.`)
 }
 
-/** The response of a ZooKeeper server that has no leader. */
-const NOT_SERVING = 'This ZooKeeper instance is not currently serving requests'
-
 /** Returns the exit code and status text for a `srvr` response, or for a connection error (Left). */
 export const interpretStatus = (response: Either<string, string>): ServerResult => {
-  if (response._tag === 'Left') return { exitCode: EXIT.unknown, text: `no response: ${response.left}` }
-  if (response.right === '')
-    return {
-      exitCode: EXIT.unknown,
-      text: `${CLOSED_WITHOUT_RESPONSE}. Otherwise, check that this is the client port and not the admin port`,
-    }
-  const mode = /^Mode: ([a-z-]+)$/m.exec(response.right)?.[1]
-  // A server that is not ready may add a `Reason:` line. Only bounded, printable ASCII is passed on.
-  const reason = /^Reason(: [ -~]{1,1000})$/m.exec(response.right)?.[1] ?? ''
-  if (mode === undefined)
-    return response.right.startsWith(NOT_SERVING)
-      ? { exitCode: EXIT.violated, text: `alive but not serving${reason}` }
-      : { exitCode: EXIT.unknown, text: 'not a ZooKeeper response. Check that this is the client port' }
-  if (mode === 'read-only') return { exitCode: EXIT.violated, text: 'serving reads only (no quorum)' }
-  if (reason !== '') return { exitCode: EXIT.violated, text: `serving as ${mode}, but not ready${reason}` }
-  return { exitCode: EXIT.held, text: `serving as ${mode}` }
+  const { problem, role } = readSummary(response)
+  if (role === undefined) return { exitCode: EXIT.unknown, text: problem ?? '' }
+  if (problem === undefined) return { exitCode: EXIT.held, text: `serving as ${role}` }
+  return { exitCode: EXIT.violated, text: `not ready (${role}): ${problem}` }
 }

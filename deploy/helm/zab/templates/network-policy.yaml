@@ -20,6 +20,7 @@ spec:
     - ports:
         - port: quorum
         - port: election
+        - port: client
       from:
         - podSelector:
             matchLabels:
@@ -36,6 +37,8 @@ spec:
     - ports:
         - port: quorum
         - port: election
+        # `zab status` in one pod asks the others.
+        - port: client
       to:
         - podSelector:
             matchLabels:

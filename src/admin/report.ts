@@ -1,0 +1,109 @@
+/**
+ * What one server tells `zab status`, with or without a leader. Any client may ask for it, so it contains no path,
+ * session id or secret.
+ */
+import * as t from 'io-ts'
+import { isReconfiguring } from '../core/membership.js'
+import { toHex } from '../core/zxid.js'
+import { describeStandstill, waitingFor } from '../server/waiting.js'
+import { renderConfigurationText } from '../service/configuration/text.js'
+import type { ServiceSettings } from '../service/settings.js'
+import { costOf } from '../service/watch.js'
+import { optional } from '../wire/json.js'
+import { membersOf, readinessOf } from './ensemble.js'
+import { modeOf } from './metrics.js'
+import { type AdminView, version } from './view.js'
+
+/** The four-letter word that asks for a report. Apache ZooKeeper closes the connection instead. */
+export const REPORT_WORD = 'zabs'
+
+/** Ignores unknown fields, because servers of two releases run together during an upgrade. */
+const fields = <P extends t.Props>(props: P) => t.readonly(t.type(props))
+
+const load = fields({ treeBytes: t.number, watchBytes: t.number, connections: t.number })
+
+/** The resources whose use depends on the other servers too. */
+export type Load = t.TypeOf<typeof load>
+
+export const reportCodec = fields({
+  id: t.number,
+  /** Distinguishes two servers with one id from one server with two addresses. */
+  startedAtMs: t.number,
+  ensembleId: optional(t.string),
+  version: t.string,
+  role: t.string,
+  zxid: t.string,
+  /** Why the server is not ready. Absent if it is. */
+  problem: optional(t.string),
+  /** The committed configuration, and then the pending one if there is one. A standalone server has none. */
+  configurations: t.readonlyArray(t.string),
+  /** The status of each member, as seen from this server. */
+  members: t.readonlyArray(fields({ id: t.number, status: t.string })),
+  /** The failover paths that this server has tested. A path without a problem works. */
+  paths: t.readonlyArray(fields({ to: t.number, problem: optional(t.string) })),
+  /** The session keys, of which the first issues passwords. `logins` is equal on servers with the same logins. */
+  keys: t.readonlyArray(fields({ id: t.string, logins: t.string })),
+  misfits: t.readonlyArray(fields({ resource: t.string, text: t.string })),
+  load,
+  capacity: load,
+})
+
+export type Report = t.TypeOf<typeof reportCodec>
+
+/** Returns the server's report. */
+export const reportOf = (view: AdminView): Report => {
+  const { config, state } = view
+  const { committed, lastSeen } = state.peer.configuration
+  const configurations = isReconfiguring(state.peer) ? [committed, lastSeen] : [committed]
+  return {
+    id: view.own.id,
+    startedAtMs: Number(config.sessionIdStartMs),
+    ensembleId: config.ensembleId,
+    version,
+    // With `leaderServes=no`, the mode of a leader is "not serving".
+    role: state.service.kind === 'Leader' && !view.standalone ? 'leader' : modeOf(view),
+    zxid: toHex(view.metrics.lastZxid),
+    problem: problemOf(view),
+    configurations: view.standalone ? [] : configurations.map(renderConfigurationText),
+    members: membersOf(view).map(({ member, status }) => ({ id: member.id, status })),
+    paths: view.failoverPaths
+      .filter((path) => path.state !== 'Untested')
+      .map((path) => ({ to: path.server, problem: path.state === 'Works' ? undefined : path.detail })),
+    keys: keysOf(config.service),
+    misfits: view.misfits(),
+    load: {
+      treeBytes: state.database.tree.footprint.bytes,
+      watchBytes: costOf(state.watches),
+      connections: view.metrics.connections,
+    },
+    capacity: {
+      treeBytes: finite(config.limits.treeBytes),
+      watchBytes: finite(config.limits.watchBytes),
+      connections: finite(view.maxConnections()),
+    },
+  }
+}
+
+/** JSON has no infinity. */
+const finite = (limit: number): number => Math.min(limit, Number.MAX_SAFE_INTEGER)
+
+/** Returns the most specific reason why the server is not ready. An incomplete server is never ready (ELEC-10). */
+const problemOf = (view: AdminView): string | undefined => {
+  const { leaderRefusal, peer } = view.state
+  const failed = readinessOf(view).find(({ name, holds }) => !holds && name !== 'serving')
+  if (failed?.name !== 'synced') return failed?.why
+  return describeStandstill(peer) ?? leaderRefusal ?? waitingFor(peer) ?? failed.why
+}
+
+/**
+ * Identifies the secrets. A key id is part of every password that the key issues. A login may have a weak password, so
+ * only a session secret may fingerprint it. Without one, the report only counts the logins.
+ */
+const keysOf = ({ sasl, sessionKeys, superDigest }: ServiceSettings): Report['keys'] => {
+  const users = Array.from(sasl?.users ?? [], ([name, password]) => `sasl ${name} ${password.reveal()}`)
+  const logins = [...users.toSorted(), ...(superDigest === undefined ? [] : [superDigest.reveal()])]
+  return sessionKeys.map(({ id, fingerprintOf }) => ({
+    id,
+    logins: fingerprintOf?.(JSON.stringify(logins)) ?? String(logins.length),
+  }))
+}

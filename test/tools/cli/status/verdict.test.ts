@@ -1,0 +1,89 @@
+/** Tests the verdict of `zab status` on scripted responses. Server 1 leads, and no server line has a client address. */
+import { left, right } from 'fp-ts/lib/Either.js'
+import { expect, it } from 'vitest'
+import { type Report, REPORT_WORD, reportOf } from '../../../../src/admin/report.js'
+import { type Access, survey } from '../../../../tools/cli/status/survey.js'
+import { verdictOf } from '../../../../tools/cli/status/verdict.js'
+import { view } from '../../../admin/view.js'
+
+const linesOf = (...ids: readonly number[]): string => ids.map((id) => `server.${id}=h${id}:2888:3888\n`).join('')
+
+interface Setup {
+  readonly ids?: readonly number[]
+  readonly groups?: string
+  readonly unreachable?: number
+  readonly apache?: readonly number[]
+  /** The watches of each Apache ZooKeeper server. Without them, it refuses `mntr`. */
+  readonly watches?: number
+  readonly [id: number]: Partial<Report>
+}
+
+const accessTo = (setup: Setup): Access => {
+  const { ids = [1, 2, 3], groups = '', apache = [], unreachable, watches } = setup
+  const text = linesOf(...ids) + groups
+  const respond = (id: number, word: string): string => {
+    const role = id === 1 ? 'leader' : 'follower'
+    const report: Report = {
+      ...reportOf(view),
+      ...{ id, role, startedAtMs: id, configurations: [text] },
+      members: ids.map((member) => ({ id: member, status: 'following' })),
+      paths: ids.map((to) => ({ to, problem: undefined })),
+      ...setup[id],
+    }
+    if (word === REPORT_WORD) return JSON.stringify(report)
+    if (word === 'srvr') return `Zookeeper version: ${apache.includes(id) ? '3.9.6' : report.version}\nMode: ${role}\n`
+    if (word !== 'mntr' || watches === undefined) return ''
+    return `zk_approximate_data_size\t9\nzk_znode_count\t5\nzk_num_alive_connections\t1\nzk_watch_count\t${watches}\n`
+  }
+  return {
+    isSecure: false,
+    send: async ({ host }, word) =>
+      Number(host[1]) === unreachable ? left('down') : right(respond(Number(host[1]), word)),
+    readMembership: async ({ host }) => ({ id: Number(host[1]), text }),
+  }
+}
+
+const FIVE = [1, 2, 3, 4, 5]
+const brokenTo = (...ids: readonly number[]) => ({
+  paths: FIVE.map((to) => ({ to, problem: ids.includes(to) ? 'blocked' : undefined })),
+})
+
+it.each<[string, Setup, exitCode: number, survives: string, mayStop: readonly number[], checks: string]>([
+  ['three healthy voters', {}, 0, 'yes', [1, 2, 3], ''],
+  ['two voters', { ids: [1, 2] }, 1, 'no', [], 'failover'],
+  ['a voter that is not ready', { 3: { problem: 'empty' } }, 1, 'no', [3], 'ready failover'],
+  [
+    'a voter that the leader lacks',
+    { 1: { members: [{ id: 3, status: 'disconnected' }] } },
+    1,
+    'no',
+    [3],
+    'ready failover',
+  ],
+  ['a voter that only the leader reaches', { unreachable: 3 }, 4, 'unknown', [], 'ready failover'],
+  ['a heavy follower', { groups: 'group.1=1:2:3\nweight.2=2' }, 0, 'yes', [1, 3], ''],
+  ['a leader that is a group', { groups: 'group.1=1\ngroup.2=2:3\nweight.3=0' }, 1, 'no', [3], 'failover'],
+  ['a pending removal', { 1: { configurations: [linesOf(1, 2, 3), linesOf(1, 2)] } }, 1, 'no', [3], 'members failover'],
+  ['different members', { 3: { configurations: [linesOf(1, 3)] } }, 1, 'no', [2], 'members failover'],
+  ['a duplicate id', { 3: { id: 2 } }, 1, 'unknown', [], 'ready server-id failover'],
+  ['two ensemble ids', { 2: { ensembleId: 'a' }, 3: { ensembleId: 'b' } }, 1, 'no', [2, 3], 'ensemble-id failover'],
+  ['two leaders', { 3: { role: 'leader' } }, 1, 'no', [], 'leader'],
+  ['a broken path', { 2: brokenTo(3) }, 1, 'no', [2, 3], 'path failover'],
+  ['an untested path', { 2: { paths: [] } }, 4, 'unknown', [2, 3], 'failover'],
+  ['a broken path among five', { ids: FIVE, 2: brokenTo(3) }, 1, 'yes', FIVE, 'path'],
+  ['a candidate without a quorum', { ids: FIVE, 2: brokenTo(3, 4) }, 1, 'unknown', [2, 3, 4, 5], 'path failover'],
+  ['one Apache follower', { apache: [1, 2], watches: 0 }, 0, 'yes', [1, 2, 3], ''],
+  ['two Apache followers', { apache: [2, 3], watches: 0 }, 4, 'unknown', [2, 3], 'failover'],
+  ['uncounted watches', { apache: [1] }, 4, 'yes', [1, 2, 3], 'fit'],
+  ['too many watches', { apache: [1], watches: 2e6 }, 1, 'no', [2, 3], 'fit failover'],
+])('checks an ensemble with %s', async (_, setup, exitCode, survivesLeaderLoss, mayStop, checks) => {
+  // Both addresses lead to the same server.
+  const verdict = verdictOf(
+    await survey(
+      ['h2', 'a2'].map((host) => ({ host, port: 2181 })),
+      accessTo(setup),
+    ),
+  )
+  expect([...new Set(verdict.findings.map(({ check }) => check))].join(' ')).toBe(checks)
+  expect(verdict).toMatchObject({ exitCode, survivesLeaderLoss, mayStop })
+})

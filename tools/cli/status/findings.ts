@@ -1,0 +1,102 @@
+/** Compares what the servers of an ensemble say about members, ids, secrets and limits. */
+import { checkFit, type Misfit } from '../../../src/admin/misfits.js'
+import type { Load } from '../../../src/admin/report.js'
+import type { Configuration, ServerId } from '../../../src/core/configuration.js'
+import { ensembleProperties } from '../../../src/service/configuration/ensemble.js'
+import { showAddress } from '../../../src/service/configuration/host.js'
+import { PUBLIC_KEY } from '../../../src/service/session-key.js'
+import type { Sighting } from './survey.js'
+
+/** A server that has stated its id. */
+export type Identified = Sighting & { readonly id: ServerId }
+
+/** A check that has not passed. docs/monitoring.md explains each one. */
+export interface Finding {
+  readonly check: 'ready' | 'leader' | 'members' | 'server-id' | 'ensemble-id' | 'secrets' | 'fit' | 'path' | 'failover'
+  readonly result: 'violated' | 'unknown'
+  readonly servers: readonly ServerId[]
+  readonly text: string
+}
+
+const withResult =
+  (result: Finding['result']) =>
+  (check: Finding['check'], servers: readonly ServerId[], text: string): Finding => ({ check, result, servers, text })
+
+export const violated = withResult('violated')
+export const unknown = withResult('unknown')
+
+/** Returns the ids in the given order. */
+export const idsOf = (servers: readonly { readonly id: ServerId }[]): readonly ServerId[] => servers.map(({ id }) => id)
+
+/** Returns the disagreements about members and ids. */
+export const compareIdentities = (servers: readonly Identified[]): readonly Finding[] => [
+  ...disagreement('members', servers, ({ configurations: [committed] = [] }) => committed && showMembers(committed)),
+  ...disagreement('ensemble-id', servers, ({ report }) => report && `ensembleId ${report.ensembleId ?? 'unset'}`),
+  ...servers.flatMap(({ id, configurations: [committed, pending] = [] }) => {
+    if (committed === undefined) return [unknown('members', [id], 'the server does not state its members')]
+    if (pending !== undefined) return [violated('members', [id], `a change to ${showMembers(pending)} is in progress`)]
+    return idsOf(committed.members).includes(id) ? [] : [violated('members', [id], 'the server is not a member')]
+  }),
+  ...[...new Set(idsOf(servers))].flatMap((id) => {
+    const addresses = servers.filter((server) => server.id === id).map(({ address }) => showAddress(address))
+    return addresses.length > 1 ? [violated('server-id', [id], `${addresses.join(' and ')} have the same id`)] : []
+  }),
+]
+
+/** Omits the addresses, because they differ behind NAT. A wrong address shows as a broken path. */
+const showMembers = (configuration: Configuration): string => {
+  const members = configuration.members.map(({ id, role }) => (role === 'observer' ? `${id} (observer)` : id))
+  const groups = ensembleProperties({ ...configuration, members: [] }).map(
+    ([key, value]) => `${key}=${value.split(':').toSorted().join(':')}`,
+  )
+  return `members ${[...members, ...groups.toSorted()].join(', ')}`
+}
+
+/** Returns a finding if the servers that have a value do not all have the same one. */
+const disagreement = (
+  check: Finding['check'],
+  servers: readonly Identified[],
+  valueOf: (server: Identified) => string | undefined,
+): readonly Finding[] => {
+  const values = [...new Set(servers.flatMap((server) => valueOf(server) ?? []))]
+  const holdersOf = (value: string) => idsOf(servers.filter((server) => valueOf(server) === value))
+  const text = values.map((value) => `${value} on server ${holdersOf(value).join(' and ')}`).join('; ')
+  return values.length > 1 ? [violated(check, values.flatMap(holdersOf), `the servers disagree: ${text}`)] : []
+}
+
+/** Checks that each server accepts the passwords of all others, which also holds during a rotation, and their logins. */
+export const compareSecrets = (servers: readonly Identified[]): readonly Finding[] => {
+  const keyIdsOf = ({ report }: Identified) => report?.keys.map(({ id }) => id) ?? [PUBLIC_KEY.id]
+  const issuing = servers.flatMap((server) => keyIdsOf(server).slice(0, 1))
+  if (!servers.every((server) => issuing.every((key) => keyIdsOf(server).includes(key))))
+    return disagreement('secrets', servers, (server) => `sessionSecrets with key ids ${keyIdsOf(server).join()}`)
+  return disagreement('secrets', servers, ({ report }) => {
+    const key = report?.keys.find(({ id }) => id === issuing[0])
+    return key && `superDigest and SASL users with fingerprint ${key.logins}`
+  })
+}
+
+/** Returns what does not fit a server, including the data and the clients that it would get from the others. */
+export const misfitsOn = ({ report }: Identified, servers: readonly Identified[]): readonly Misfit[] => {
+  if (report === undefined) return []
+  const { capacity, misfits, problem } = report
+  const loads = servers.flatMap(({ load }) => load ?? [])
+  const shareOf = (resource: keyof Load): number =>
+    Math.ceil(loads.reduce((sum, load) => sum + load[resource], 0) / Math.max(1, servers.length - 1))
+  // The size of the tree may be the reason why the server cannot synchronize.
+  const leader = problem === undefined ? undefined : servers.find(({ role }) => role === 'leader')
+  return [
+    ...misfits,
+    ...checkFit('tree', leader?.load?.treeBytes ?? 0, capacity.treeBytes),
+    ...checkFit('watches', shareOf('watchBytes'), capacity.watchBytes),
+    ...checkFit('connections', shareOf('connections'), capacity.connections),
+  ]
+}
+
+/** Returns the misfits of all servers. In a mixed ensemble, the load of Apache ZooKeeper's servers must be known. */
+export const compareLoads = (servers: readonly Identified[]): readonly Finding[] =>
+  servers.flatMap((server) =>
+    server.load === undefined && servers.some(({ report }) => report !== undefined)
+      ? [unknown('fit', [server.id], 'cannot count its watches. Remedy: add mntr to its 4lw.commands.whitelist')]
+      : misfitsOn(server, servers).map(({ text }) => violated('fit', [server.id], text)),
+  )

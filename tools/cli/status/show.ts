@@ -1,0 +1,36 @@
+/** Formats the verdict of `zab status` for people. */
+import { plainLine } from '../../../src/wire/plain-text.js'
+import type { Finding } from './findings.js'
+import type { Row, Verdict } from './verdict.js'
+
+const COLUMNS = ['id', 'address', 'role', 'ready', 'zxid', 'version'] as const
+
+/** Returns a table of the servers, the findings and the two answers. */
+export const showVerdict = ({ findings, mayStop, servers, survivesLeaderLoss }: Verdict): string =>
+  showLines([
+    ...tableOf(servers),
+    '',
+    ...findings.map(showFinding),
+    `Survives the loss of its leader: ${survivesLeaderLoss}`,
+    `May be stopped now: ${mayStop.length === 0 ? 'none' : `server ${mayStop.join(' or ')}`}`,
+  ])
+
+const MAX_LINE_LENGTH = 1200
+
+/** Joins lines that contain untrusted text from servers. */
+export const showLines = (lines: readonly string[]): string =>
+  lines.map((line) => plainLine(line, MAX_LINE_LENGTH)).join('\n')
+
+const tableOf = (servers: readonly Row[]): readonly string[] => {
+  const rows = [[...COLUMNS], ...servers.map((server) => COLUMNS.map((column) => String(server[column] ?? '?')))]
+  const widths = COLUMNS.map((_, at) => rows.reduce((width, row) => Math.max(width, row[at]?.length ?? 0), 0))
+  return rows.map((row) =>
+    row
+      .map((cell, at) => cell.padEnd(widths[at] ?? 0))
+      .join('  ')
+      .trimEnd(),
+  )
+}
+
+const showFinding = ({ check, result, servers, text }: Finding): string =>
+  `${result}: ${servers.length === 1 ? `server ${servers.join()}: ` : ''}${text} [${check}]`

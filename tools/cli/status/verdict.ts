@@ -1,0 +1,206 @@
+/** Decides whether an ensemble is healthy, whether it would survive the loss of its leader, and what may be stopped. */
+import type { Configuration, ServerId } from '../../../src/core/configuration.js'
+import { isQuorum, isVoter, type QuorumSystem, weightOf } from '../../../src/core/quorum.js'
+import { showAddress } from '../../../src/service/configuration/host.js'
+import { EXIT } from '../exit-code.js'
+import type { Finding, Identified } from './findings.js'
+import { compareIdentities, compareLoads, compareSecrets, idsOf, misfitsOn, unknown, violated } from './findings.js'
+import type { Sighting } from './survey.js'
+
+export type Answer = 'yes' | 'no' | 'unknown'
+
+/** One member, or an address that belongs to no known member. Null stands for an unknown value. */
+export interface Row {
+  readonly id: ServerId | null
+  readonly address: string | null
+  readonly role: string | null
+  readonly version: string | null
+  readonly zxid: string | null
+  /** Whether the server is ready and synchronized with the leader. */
+  readonly ready: Answer
+  readonly problem: string | null
+}
+
+export interface Verdict {
+  /** 0 without findings, 1 if any is violated, and otherwise 4. */
+  readonly exitCode: number
+  readonly servers: readonly Row[]
+  readonly survivesLeaderLoss: Answer
+  /** Any one of these servers may be stopped, but not several. */
+  readonly mayStop: readonly ServerId[]
+  readonly findings: readonly Finding[]
+}
+
+interface Ensemble {
+  readonly servers: readonly Identified[]
+  readonly rows: readonly Row[]
+  readonly leader: Identified
+  /** The committed and pending quorum systems of all ready servers. A decision needs a quorum in each. */
+  readonly systems: readonly QuorumSystem[]
+}
+
+/** Returns the verdict on a survey. Only what a server has confirmed counts in favor of the ensemble. */
+export const verdictOf = (sightings: readonly Sighting[]): Verdict => {
+  const servers = distinctServers(sightings)
+  const leaders = servers.filter(({ role }) => role === 'leader' || role === 'standalone')
+  const leader = leaders.length === 1 ? leaders[0] : undefined
+  const rows = rowsOf(sightings, servers, leader)
+  const counted = servers.filter((server) => server === leader || server.problem === undefined)
+  const systems = configurationsOf(counted).map(({ quorums }) => quorums)
+  const { findings: ofFailover, ...outlook } =
+    leader === undefined || systems.length === 0
+      ? withoutLeader(leaders, rows)
+      : withLeader({ servers, rows, leader, systems })
+  const findings = [
+    ...rows.flatMap(checkReady),
+    ...compareIdentities(servers),
+    ...compareSecrets(servers),
+    ...compareLoads(servers),
+    ...brokenPaths(servers, rows),
+    ...ofFailover,
+  ]
+  const worst = findings.find(({ result }) => result === 'violated') ?? findings[0]
+  return { exitCode: EXIT[worst?.result ?? 'held'], servers: rows, ...outlook, findings }
+}
+
+// --- The members
+
+/** Returns each process once, even if it has responded at several addresses. */
+const distinctServers = (sightings: readonly Sighting[]): readonly Identified[] => {
+  const identified = sightings.filter((sighting): sighting is Identified => sighting.id !== undefined)
+  const byProcess = new Map(identified.map((server) => [`${server.id} ${server.report?.startedAtMs ?? ''}`, server]))
+  return [...byProcess.values()].toSorted((one, other) => one.id - other.id)
+}
+
+const configurationsOf = (servers: readonly Identified[]): readonly Configuration[] =>
+  servers.flatMap(({ configurations = [] }) => configurations)
+
+/** Lists every server that any server names, and then the given addresses that remain unexplained. */
+const rowsOf = (
+  sightings: readonly Sighting[],
+  servers: readonly Identified[],
+  leader?: Identified,
+): readonly Row[] => {
+  const ids = new Set(idsOf([...servers, ...configurationsOf(servers).flatMap(({ members }) => members)]))
+  const anonymous = sightings.filter(({ id }) => id === undefined)
+  const members = [...ids]
+    .toSorted((one, other) => one - other)
+    .map((id) => {
+      const sighting = servers.find((each) => each.id === id) ?? anonymous.find(({ expected }) => expected.includes(id))
+      return rowOf(id, sighting, leader?.report?.members.find((member) => member.id === id)?.status)
+    })
+  const others = anonymous.filter(({ expected, isGiven }) => isGiven && expected.length === 0)
+  return [...members, ...others.map((sighting) => rowOf(null, sighting, undefined))]
+}
+
+const rowOf = (id: Row['id'], sighting: Sighting | undefined, atLeader: string | undefined): Row => ({
+  id,
+  address: sighting === undefined ? null : showAddress(sighting.address),
+  role: sighting?.role ?? null,
+  version: sighting?.version?.split(',')[0] ?? null,
+  zxid: sighting?.zxid ?? null,
+  ...readinessOf(sighting, atLeader),
+})
+
+/** Combines a server's own statement with its status at the leader, which is undefined if no leader reports it. */
+const readinessOf = (sighting: Sighting | undefined, atLeader: string | undefined): Pick<Row, 'ready' | 'problem'> => {
+  if (sighting?.role !== undefined && sighting.problem !== undefined) return { ready: 'no', problem: sighting.problem }
+  const isAbsent = atLeader === 'disconnected' || atLeader === 'synchronizing'
+  const reasons = atLeader === undefined ? [] : [`the leader reports it as ${atLeader}`]
+  if (sighting === undefined) reasons.push('it is not at the expected client address, so pass its address too')
+  else if (sighting.id === undefined)
+    reasons.push(sighting.problem ?? 'it does not state its id. For Apache ZooKeeper, add conf to the whitelist')
+  else if (!isAbsent) return { ready: 'yes', problem: null }
+  return { ready: isAbsent ? 'no' : 'unknown', problem: reasons.join('; ') }
+}
+
+const checkReady = ({ address, id, problem, ready }: Row): readonly Finding[] => {
+  if (problem === null) return []
+  const finding = ready === 'no' ? violated : unknown
+  return [id === null ? finding('ready', [], `${address ?? ''}: ${problem}`) : finding('ready', [id], problem)]
+}
+
+// --- Failover
+
+type Outlook = Pick<Verdict, 'survivesLeaderLoss' | 'mayStop' | 'findings'>
+
+const withoutLeader = (leaders: readonly Identified[], rows: readonly Row[]): Outlook => {
+  const isCertain = leaders.length > 1 || rows.every(({ ready }) => ready === 'no')
+  const text = leaders.length > 1 ? 'several servers lead' : 'no leader was found'
+  const findings = [(isCertain ? violated : unknown)('leader', idsOf(leaders), text)]
+  return { survivesLeaderLoss: isCertain ? 'no' : 'unknown', mayStop: [], findings }
+}
+
+const withLeader = (ensemble: Ensemble): Outlook => {
+  const { leader, rows, servers, systems } = ensemble
+  const ready = votersThat(ensemble, ['yes'])
+  const [survivesLeaderLoss, reason] = survivalOf(ensemble)
+  const canStop = (id: ServerId): boolean =>
+    id === leader.id
+      ? survivesLeaderLoss === 'yes'
+      : ready.includes(leader.id) && hasQuorum(ensemble, without(ready, id))
+  // A single voter promises no failover.
+  const isOnlyVoter = rows.every(
+    ({ id }) => id === null || id === leader.id || !systems.some((one) => isVoter(one, id)),
+  )
+  const finding = survivesLeaderLoss === 'no' ? violated : unknown
+  const failover = survivesLeaderLoss === 'yes' || isOnlyVoter ? [] : [finding('failover', [], reason)]
+  const hasDistinctIds = new Set(idsOf(servers)).size === servers.length
+  const mayStop = hasDistinctIds ? idsOf(servers).filter(canStop) : []
+  return { survivesLeaderLoss, mayStop, findings: failover }
+}
+
+/** Decides whether the other voters would elect a leader that can serve. The reason explains any answer but yes. */
+const survivalOf = (ensemble: Ensemble): readonly [Answer, reason: string] => {
+  const { leader, servers } = ensemble
+  const possible = without(votersThat(ensemble, ['yes', 'unknown']), leader.id)
+  const certain = without(votersThat(ensemble, ['yes']), leader.id)
+  const mayReach = (from: ServerId) => possible.filter((to) => pathOf(servers, from, to) !== 'no')
+  const reaches = (from: ServerId) => certain.filter((to) => pathOf(servers, from, to) === 'yes')
+  const isCandidate = (id: ServerId): boolean => ensemble.systems.some((system) => weightOf(system, id) > 0)
+  if (!hasQuorum(ensemble, possible)) return ['no', 'without the leader, the ready voters are no quorum']
+  if (!possible.some((id) => isCandidate(id) && hasQuorum(ensemble, mayReach(id))))
+    return ['no', 'no follower can reach a quorum without the leader']
+  const resourcesOf = (server: Identified) => misfitsOn(server, servers).map(({ resource }) => resource)
+  const isWorse = (server: Identified) => resourcesOf(server).some((each) => !resourcesOf(leader).includes(each))
+  if (servers.some((server) => certain.includes(server.id) && isWorse(server)))
+    return ['no', 'the data or the clients do not fit a server that could become the leader']
+  // Votes spread over any path, so any candidate in contact with a quorum may win. The winner must reach one itself.
+  const able = certain.filter((id) => isCandidate(id) && hasQuorum(ensemble, reaches(id)))
+  const rivals = able.flatMap(mayReach).filter((id) => isCandidate(id) && !able.includes(id))
+  if (able.length > 0 && rivals.length === 0) return ['yes', '']
+  const note = servers.every(({ report }) => report !== undefined) ? '' : '. Apache ZooKeeper does not test its paths'
+  return ['unknown', `a follower that could win the election is not known to reach a quorum${note}`]
+}
+
+/** Returns the voters whose readiness is among `answers`. A voter that runs as an observer does not vote. */
+const votersThat = ({ rows, systems }: Ensemble, answers: readonly Answer[]): readonly ServerId[] =>
+  rows
+    .flatMap(({ id, ready, role }) => (id !== null && role !== 'observer' && answers.includes(ready) ? [id] : []))
+    .filter((id) => systems.some((system) => isVoter(system, id)))
+
+const without = (ids: readonly ServerId[], omitted: ServerId): readonly ServerId[] => ids.filter((id) => id !== omitted)
+
+const hasQuorum = ({ systems }: Ensemble, ids: readonly ServerId[]): boolean =>
+  systems.every((system) => isQuorum(system, (id) => ids.includes(id)))
+
+/** Returns whether two servers can reach each other. Each one that sends a report must have tested its direction. */
+const pathOf = (servers: readonly Identified[], one: ServerId, other: ServerId): Answer => {
+  if (one === other) return 'yes'
+  const reports = servers.flatMap(({ id, report }) => (id === one || id === other ? (report ?? []) : []))
+  // Both may follow a leader without an id, but they ignore each other's votes (RECV-16).
+  if (new Set(reports.flatMap(({ ensembleId }) => ensembleId ?? [])).size > 1) return 'no'
+  const tests = reports.map(({ id, paths }) => paths.find(({ to }) => to === (id === one ? other : one)))
+  if (tests.some((test) => test?.problem !== undefined)) return 'no'
+  return tests.length > 0 && !tests.includes(undefined) ? 'yes' : 'unknown'
+}
+
+/** Omits the paths to a server that does not respond at all, because that server has a finding of its own. */
+const brokenPaths = (servers: readonly Identified[], rows: readonly Row[]): readonly Finding[] =>
+  servers.flatMap(({ id, report }) =>
+    (report?.paths ?? []).flatMap(({ to, problem }) =>
+      problem === undefined || rows.some((row) => row.id === to && row.role === null && row.ready === 'no')
+        ? []
+        : [violated('path', [id, to], `server ${id} cannot reach server ${to}: ${problem}`)],
+    ),
+  )
