@@ -189,7 +189,7 @@ module.exports = {
       comment: 'The rest of src/shell depends on the Host, so the Host may not import it. Move the type to host/.',
       from: { path: HOST },
       // Extras take a log and a turn of the event loop as arguments.
-      to: { path: '^src/shell/', pathNot: [HOST, '^src/shell/runtime/(log|loop-turn)\\.ts$'], reachable: true },
+      to: { path: '^src/shell/', pathNot: [HOST, '^src/shell/runtime/(endings|log|loop-turn)\\.ts$'], reachable: true },
     },
     {
       name: 'node-host-is-injected',
