@@ -177,6 +177,8 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
   let limit = Infinity
   const refused: { readonly operation: string; readonly part: string; readonly code: string }[] = []
   const ignoredSyncs = new Set<string>()
+  const ids = new WeakMap<Inode, string>()
+  let lastId = 0
 
   const perform = async <A>(operation: string, location: string, act: () => A): Promise<A> => {
     // Complete asynchronously, like a real disk.
@@ -364,6 +366,13 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
         const file = fileOf(location, inode)
         return mode === 'createDurable' ? { ...file, ...withDurableWrites(file, file.syncLastWrite) } : file
       }),
+    status: async (location) => {
+      const inode = inodeAt(location)
+      if (inode === undefined) return undefined
+      const id = ids.get(inode) ?? String(++lastId)
+      ids.set(inode, id)
+      return { id, size: inode.current.length }
+    },
     rename: (from, to) =>
       perform('rename', from, () => {
         const inode = inodeAt(from)

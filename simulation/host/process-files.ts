@@ -73,6 +73,9 @@ export class ProcessFiles implements Files {
     return this.wrap(file, mode)
   }
 
+  /** Takes no time, because a periodic check must not make an idle disk look busy to the checks of progress. */
+  readonly status: Files['status'] = (path) => this.disk.status(path)
+
   readonly rename: Files['rename'] = (from, to) =>
     this.perform(async () => {
       this.prepareEntry('rename', from)

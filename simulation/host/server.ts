@@ -27,7 +27,7 @@ const RESTART_MS = 2000
 
 /** Only a bug or a fault causes these events. */
 const ALARMS: readonly LogEvent[] = [
-  ...(['storage.damaged', 'snapshot.unusable', 'snapshot.differs'] as const),
+  ...(['storage.damaged', 'storage.lost', 'snapshot.unusable', 'snapshot.differs'] as const),
   ...(['history.gap', 'history.differs', 'data.differs', 'ensemble.differs'] as const),
 ]
 
@@ -254,7 +254,9 @@ export class Server {
     if (event === 'data.differs') return this.hasDiverged ? 'divergedTree' : undefined
     if (event === 'ensemble.differs')
       return this.ensemble.servers.some(({ wasForeign }) => wasForeign) ? 'foreignData' : undefined
-    if (!['storage.damaged', 'snapshot.unusable', 'snapshot.differs', 'storage.recovered'].includes(event))
+    if (
+      !['storage.damaged', 'storage.lost', 'snapshot.unusable', 'snapshot.differs', 'storage.recovered'].includes(event)
+    )
       return undefined
     return this.isDamaged ? 'damagedFiles' : undefined
   }

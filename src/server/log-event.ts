@@ -184,6 +184,11 @@ export const LOG_EVENTS = {
     means: 'A file is corrupt or missing. At startup, the server is then incomplete until a leader repairs it.',
     remedy: 'Check the disk. Keep the files. See docs/troubleshooting.md.',
   },
+  'storage.lost': {
+    level: 'error',
+    means: 'Another program removed or replaced a file that recovery needs. The server saves its history again.',
+    remedy: 'Stop that program, for example a cleanup job. Use `autopurge.purgeInterval` instead.',
+  },
   'storage.set-aside': {
     level: 'warn',
     means: 'The server kept damaged files, or a replaced history that may be the last copy, under new names.',

@@ -111,6 +111,16 @@ const CONTRACT: Readonly<Record<string, Test>> = {
     expect([await files.list(root), await old.size(), await current.size()]).toEqual([[], 2, 1])
     await expectIoError(files.rename(`${root}/a`, `${root}/b`), 'ENOENT')
   },
+  'identifies a file across writes and renames, and tells it from its replacement': async ({ files, root }) => {
+    const file = await files.open(`${root}/a`, 'create')
+    const { id } = (await files.status(file.path)) ?? expect.fail()
+    await file.write(Buffer.of(1), 1, 0)
+    await files.rename(file.path, `${root}/b`)
+    expect(await files.status(`${root}/b`)).toEqual({ id, size: 1 })
+    for (const name of ['a', 'a/below', 'b/below']) expect(await files.status(`${root}/${name}`)).toBeUndefined()
+    await replaceFile(files, root, 'b', Buffer.of(1))
+    expect(await files.status(`${root}/b`)).not.toMatchObject({ id })
+  },
   'creates nested directories, lists them and moves a file between them': async ({ files, root }) => {
     for (const name of ['a/b', 'a/b', 'a']) await files.makeDirectory(`${root}/${name}`)
     for (const name of ['f', 'g']) await files.open(`${root}/a/${name}`, 'create')

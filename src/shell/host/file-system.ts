@@ -15,11 +15,19 @@ export interface FileSystem {
    * resolves, as with O_DSYNC. That covers the written bytes and the size needed to read them, but no truncation.
    */
   readonly open: (path: string, mode: OpenMode) => Promise<File>
+  /** Returns undefined if the path leads to no file. */
+  readonly status: (path: string) => Promise<FileStatus | undefined>
   readonly rename: (from: string, to: string) => Promise<void>
   /** Deletes a file. Succeeds if it does not exist. */
   readonly remove: (path: string) => Promise<void>
   /** Makes all changes to the directory's entries durable. */
   readonly syncDirectory: (directory: string) => Promise<void>
+}
+
+export interface FileStatus {
+  /** Distinguishes the file from all others that exist or are open. Writes and renames do not change it. */
+  readonly id: string
+  readonly size: number
 }
 
 export type OpenMode = 'create' | 'createDurable' | 'replace' | 'update'

@@ -1,7 +1,11 @@
 /**
  * Records the committed zxid on disk, periodically and whenever the server stops serving. Recovery uses it to detect a
- * missing log tail, and to protect the log from truncation. Also passes the state to storage if that needs a snapshot.
+ * missing log tail, and to protect the log from truncation. Also passes the state to storage if that needs a snapshot,
+ * or has lost a file.
  */
+import type { Entry } from '../../core/message.js'
+import { slice, toArray } from '../../core/sequence.js'
+import type { Transaction } from '../../service/transaction.js'
 import type { Server } from '../../server/server.js'
 import type { Limits } from '../../configuration/limits.js'
 import { digestOf } from '../../service/database.js'
@@ -14,15 +18,27 @@ export interface CommittedRecorder {
   readonly stop: (isClean: boolean) => void
 }
 
+type State = Pick<Server, 'database' | 'deferred' | 'service'> & { readonly peer: Pick<Server['peer'], 'history'> }
+
+/** Returns the entries of the history that the tree does not contain yet. */
+const unappliedOf = ({
+  deferred,
+  peer: { history },
+}: Pick<State, 'deferred' | 'peer'>): readonly Entry<Transaction>[] => [
+  ...toArray(deferred).flatMap((work) => (work.kind === 'Transaction' ? [work.entry] : [])),
+  ...slice(history.entries, history.delivered),
+]
+
 /** Starts a recorder. Storage ignores a zxid that it has already recorded, so an idle server writes nothing. */
 export const startCommittedRecorder = (
-  server: () => Pick<Server, 'database' | 'service'>,
-  disk: Pick<Storage, 'needsSnapshot' | 'noteCommitted' | 'saveSnapshot'>,
+  server: () => State,
+  disk: Pick<Storage, 'checkFiles' | 'needsSnapshot' | 'noteCommitted' | 'saveSnapshot'>,
   limits: Limits,
 ): CommittedRecorder => {
   /** Passes on the last applied zxid. A zxid with counter 0 marks an epoch's start, not a transaction. */
   const record = (): void => {
-    const { database } = server()
+    const { database, deferred, peer } = server()
+    disk.checkFiles(database, () => unappliedOf({ deferred, peer }))
     if (database.lastProcessed.counter > 0) disk.noteCommitted(database.lastProcessed, digestOf(database))
   }
   // While the server is not serving, applied transactions may still be truncated.

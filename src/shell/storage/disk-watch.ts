@@ -71,6 +71,7 @@ export const watchedFileSystem = (inner: FileSystem, watch: DiskWatch): FileSyst
   list: (directory) => watch.track('list', directory, inner.list(directory)),
   makeDirectory: (directory) => watch.track('create directory', directory, inner.makeDirectory(directory)),
   open: async (path, mode) => watchedFile(await watch.track('open', path, inner.open(path, mode)), watch),
+  status: (path) => watch.track('stat', path, inner.status(path)),
   rename: (from, to) => watch.track('rename', from, inner.rename(from, to)),
   remove: (path) => watch.track('remove', path, inner.remove(path)),
   syncDirectory: (directory) => watch.track('fsync', directory, inner.syncDirectory(directory)),

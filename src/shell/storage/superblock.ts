@@ -194,6 +194,13 @@ export class SuperblockWriter {
     return done
   }
 
+  /** Writes the content again, because the file may be lost. */
+  async rewrite(): Promise<void> {
+    await this.idle
+    this.written = undefined
+    await this.update({})
+  }
+
   /** Resolves when a snapshot with this zxid may become visible. */
   allowSnapshot(zxid: Zxid): Promise<void> {
     return this.update({ snapshotLimit: Zxids.max(zxid, this.content.snapshotLimit ?? zxid) })

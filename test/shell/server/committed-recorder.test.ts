@@ -1,5 +1,7 @@
 /** Tests which zxids a server records as committed. */
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { fromBase } from '../../../src/core/history.js'
+import { empty } from '../../../src/core/sequence.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import { zxid } from '../../../src/core/zxid.js'
 import type { Server } from '../../../src/server/server.js'
@@ -9,8 +11,18 @@ import { hostLimits } from '../../support/limits.js'
 
 const recorderOf = (service: Server['service']) => {
   const noted: Zxid[] = []
-  const server = { service, database: databaseAt(zxid(1, 3)) }
-  const disk = { needsSnapshot: false, noteCommitted: (each: Zxid) => noted.push(each), saveSnapshot: vi.fn() }
+  const server = {
+    service,
+    database: databaseAt(zxid(1, 3)),
+    deferred: empty<never>(),
+    peer: { history: fromBase<never>(zxid(1, 3)) },
+  }
+  const disk = {
+    needsSnapshot: false,
+    noteCommitted: (each: Zxid) => noted.push(each),
+    saveSnapshot: vi.fn(),
+    checkFiles: vi.fn(),
+  }
   return { disk, noted, ...startCommittedRecorder(() => server, disk, hostLimits) }
 }
 

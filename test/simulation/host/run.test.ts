@@ -39,6 +39,9 @@ const CONFIGURED_MS = 100
 /** By this simulated time, the servers have opened their storage for the first start. */
 const OPENED_MS = 300
 
+/** Keeps a server from noticing a missing file before the checker does. */
+const hidesLosses = async () => ({ id: 'unchanged', size: Infinity })
+
 /** Changes a byte in a reply to a client. The pattern matches the 600 equal bytes of a `write`. */
 const corruptReplies = rewriteOutput((chunk, port) => {
   const at = port === PORTS.client ? chunk.toString('latin1').search(/([^\0])\1{599}/s) : -1
@@ -109,6 +112,7 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
       scheduleOf([write, write, write], { settings: ['snapCount=5'] }),
       withFiles(({ remove, rename }) => ({
         rename: (from, to) => (to.includes('snapshot.1') ? remove(from) : rename(from, to)),
+        status: hidesLosses,
       })),
     ],
     [
@@ -117,6 +121,7 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
       scheduleOf([write], { settings: ['snapCount=8'] }),
       withFiles(({ rename }) => ({
         rename: async (from, to) => (to.includes('snapshot.1') ? undefined : rename(from, to)),
+        status: hidesLosses,
       })),
     ],
     [

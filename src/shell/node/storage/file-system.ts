@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { limits } from '../../../configuration/limits.js'
 import { codeOf, problemOf } from '../../runtime/problem.js'
-import type { File, FileSystem, OpenMode } from '../../host/file-system.js'
+import type { File, FileStatus, FileSystem, OpenMode } from '../../host/file-system.js'
 import { ioFailure, withDurableWrites } from '../../storage/file-operations.js'
 
 /**
@@ -38,6 +38,7 @@ export const privateFileSystem: FileSystem = {
     const file = await openFile(path, 'create')
     return withDurableWrites(file, file.sync)
   },
+  status: (path) => attempt('stat', path, () => statusOf(path)),
   rename: (from, to) => attempt('rename', from, () => fsp.rename(from, to)),
   remove: (path) => attempt('remove', path, () => fsp.rm(path, { force: true })),
   syncDirectory: async (directory) => {
@@ -55,6 +56,16 @@ export const nodeFileSystem: FileSystem = {
     if (mode !== 'update') await inheritOwner(path)
     return file
   },
+}
+
+const statusOf = async (location: string): Promise<FileStatus | undefined> => {
+  try {
+    const { dev, ino, size } = await fsp.stat(location, { bigint: true })
+    return { id: `${dev}:${ino}`, size: Number(size) }
+  } catch (error) {
+    if (['ENOENT', 'ENOTDIR'].includes(codeOf(error))) return undefined
+    throw error
+  }
 }
 
 // Files use descriptors instead of FileHandles, because a log that has failed is deliberately never closed.

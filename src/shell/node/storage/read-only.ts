@@ -40,6 +40,8 @@ export const readOnlyFiles = (): ReadOnlyFiles => {
     list: (directory) => list(overlay, directory),
     makeDirectory: () => Promise.resolve(),
     open: async (location, mode) => (mode === 'update' ? openExisting(overlay, location) : create(overlay, location)),
+    status: (location) =>
+      Promise.reject(ioFailure('stat', location, { code: 'ENOTSUP', message: 'this is a dry run' })),
     rename: (from, to) => rename(overlay, from, to),
     remove: (location) => remove(overlay, location),
     syncDirectory: () => Promise.resolve(),

@@ -1,0 +1,62 @@
+/** Takes files away from running servers, and checks that they lose no acknowledged write (RECV-14). */
+import { describe, expect, it } from 'vitest'
+import type { SimulatedDisk } from '../../../simulation/host/disk.js'
+import { withFile } from '../../../src/shell/storage/file-operations.js'
+import { filesOf } from '../../../src/shell/storage/names.js'
+import { alarmsIn, DATA, namesOf, nodesOf, simulate } from './scenario.js'
+
+const LOSSES: Readonly<Record<string, (disk: SimulatedDisk, path: string) => unknown>> = {
+  deleted: (disk, path) => disk.remove(path),
+  renamed: (disk, path) => disk.rename(path, `${path}.old`),
+  'replaced by a copy': (disk, path) => disk.put(path, disk.read(path)),
+  emptied: (disk, path) => withFile(disk, path, (file) => file.truncate(0)),
+}
+
+describe.each(Object.entries(LOSSES))('a standalone server with a file that is %s', (_, lose) => {
+  it.each(['log.1', 'log.2', 'snapshot', 'superblock'])('keeps every write without %s*', (prefix) =>
+    simulate({ voters: 1, settings: 'snapCount=1000' }, async (zab) => {
+      for (const name of ['a', 'b']) {
+        zab.kill(1)
+        await zab.serve(1)
+        await zab.write(1, [name])
+      }
+      await zab.loop.sleep(1500)
+      const { disk } = zab.server(1).machine
+      const path = disk.paths().find((each) => each.startsWith(`${DATA}/${prefix}`)) ?? expect.fail(disk.paths().join())
+      await lose(disk, path)
+      await zab.write(1, ['c'])
+      await zab.stop(1)
+      expect(zab.find(1, 'storage.lost', path)).toHaveLength(1)
+      expect(await zab.read(1)).toEqual(nodesOf(['a', 'b', 'c']))
+    }),
+  )
+})
+
+it('keeps every write if all servers lose all files under load, and later lose power', () =>
+  simulate({}, async (zab) => {
+    await zab.serve(1, 2, 3)
+    await zab.write(1, ['a'])
+    const { servers } = zab.ensemble
+    for (const { machine, id } of servers) {
+      for (const name of zab.dataOf(id).keys()) await machine.disk.remove(`${DATA}/${name}`)
+      // With a slow disk, the repair meets uncommitted writes.
+      machine.diskSlowdown = 20
+    }
+    const names = namesOf('b', 100)
+    await zab.write(1, names)
+    for (const { id } of servers) expect(zab.find(id, 'storage.lost')).toHaveLength(1)
+    for (const server of servers) server.stop('powerCut')
+    expect(await zab.read(1, 2, 3)).toEqual(nodesOf(['a', ...names]))
+  }))
+
+it('lets an operator delete the files that recovery does not need', () =>
+  simulate({ voters: 1, settings: 'snapCount=10' }, async (zab) => {
+    await zab.serve(1)
+    await zab.write(1, namesOf('a', 40))
+    for (const family of ['log', 'snapshot'] as const) {
+      const oldest = filesOf(family, [...zab.dataOf(1).keys()])[0] ?? expect.fail(family)
+      await zab.server(1).machine.disk.remove(`${DATA}/${oldest.name}`)
+    }
+    await zab.stop(1)
+    expect(alarmsIn(zab.log)).toEqual([])
+  }))
