@@ -51,6 +51,8 @@ export const limits = {
 
   /** Connections from one address that have not identified themselves. */
   pendingPerAddress: 0.75 * connections,
+  /** Unfinished TLS handshakes from one address. Further ones are not evicted, but wait. */
+  handshakesPerAddress: connections / 4,
   /** Non-members per port, and election links that claim the same member id. */
   unverifiedPeers: connections / 4,
 
@@ -62,6 +64,8 @@ export const limits = {
   slowMs: intervalMs / 4,
   /** The period whose delays the log line of a timeout shows. */
   delayWindowMs: 2 * timeoutMs,
+  /** The time for requests, and for slices, per event loop turn while clients connect. */
+  acceptingTurnMs: sliceMs / 20,
   /** Time for a new client to request a session. This equals ZooKeeper's `nio.sessionlessCnxnTimeout`. */
   sessionlessTimeoutMs: 2 * timeoutMs,
   /** Time to wait for a host name or address to become available, for example while a container starts. */

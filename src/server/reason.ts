@@ -40,6 +40,7 @@ export const REASONS = {
   tls_failed: fault('the TLS handshake failed'),
   certificate_of_non_member: fault('the certificate belongs to a server that was removed, or is not added yet'),
   handshake_timeout: timeout('the handshake did not finish in time'),
+  handshake_backlog: fault('the TLS handshake did not start in time, because too many clients connect at once'),
   too_many_handshakes: limit('too many connections have not finished their handshake'),
   too_many_connections: limit('too many connections are open'),
   input_full: limit('the input buffers are full, and this connection has the largest share'),

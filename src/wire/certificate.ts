@@ -27,20 +27,39 @@ export const subjectOf = (asn1: typeof Asn1, certificate: Uint8Array): Either<Wi
   )
 }
 
-/** Parses a certificate and returns the parts of its subject. Each part is a set of attributes. */
+/**
+ * Returns the parts of a certificate's subject. Each part is a set of attributes. Only the subject is parsed, because
+ * parsing a whole certificate takes about as long as its TLS handshake.
+ */
 const subjectParts = (asn1: typeof Asn1, certificate: Uint8Array): Either<WireError, readonly Asn1.AsnType[]> => {
+  const malformed = wireError('BadValue', 'subject', 0)
+  const whole = contentAt(certificate, 0)
+  if (whole.end > certificate.length) return left(malformed)
+  let offset = contentAt(certificate, whole.start).start
+  // The subject follows the optional version, the serial number, the algorithm, the issuer and the validity.
+  const precedingFields = certificate[offset] === INTEGER_TAG ? 4 : 5
+  for (let field = 0; field < precedingFields; field++) offset = contentAt(certificate, offset).end
+  const bytes = certificate.subarray(offset, contentAt(certificate, offset).end)
   const parsed = tryCatch(
-    () => asn1.fromBER(certificate, { parseEmbedded: false }),
-    () => wireError('BadValue', 'certificate', 0),
+    () => asn1.fromBER(bytes, { parseEmbedded: false }),
+    () => malformed,
   )
   if (isLeft(parsed)) return parsed
-  const isMalformed = parsed.right.offset < 0
-  const [signedPart] = isMalformed ? [] : childrenOf(asn1, parsed.right.result)
-  const fields = childrenOf(asn1, signedPart)
-  // The subject follows the optional version, the serial number, the algorithm, the issuer and the validity.
-  const startsWithSerialNumber = fields[0] instanceof asn1.Integer
-  const subject = fields[startsWithSerialNumber ? 4 : 5]
-  return subject instanceof asn1.Sequence ? right(childrenOf(asn1, subject)) : left(wireError('BadValue', 'subject', 0))
+  const { offset: end, result } = parsed.right
+  return end >= 0 && result instanceof asn1.Sequence ? right(childrenOf(asn1, result)) : left(malformed)
+}
+
+const INTEGER_TAG = 0x02
+/** A length byte above this value counts the bytes of the length. The value itself is not valid in DER. */
+const LONG_LENGTH = 0x80
+
+/** Returns the range of the content of the DER value at `offset`. For a malformed value, it exceeds the bytes. */
+const contentAt = (bytes: Uint8Array, offset: number): { readonly start: number; readonly end: number } => {
+  const first = bytes[offset + 1] ?? LONG_LENGTH
+  if (first === LONG_LENGTH) return { start: Infinity, end: Infinity }
+  if (first < LONG_LENGTH) return { start: offset + 2, end: offset + 2 + first }
+  const start = offset + 2 + first - LONG_LENGTH
+  return { start, end: start + bytes.subarray(offset + 2, start).reduce((length, byte) => 256 * length + byte, 0) }
 }
 
 /** Formats one attribute, such as `CN=bob`. Returns Left unless it is an object identifier followed by a value. */

@@ -7,8 +7,9 @@ export interface Transport {
   /**
    * Calls `ready` with the socket to use once any handshake completes. If the handshake fails or times out, closes the
    * connection without calling `ready`.
+   * @param isUseful while it returns false, the transport may briefly postpone an expensive handshake
    */
-  readonly accept: (accepted: Socket, ready: (socket: Socket) => void) => void
+  readonly accept: (accepted: Socket, ready: (socket: Socket) => void, isUseful?: () => boolean) => void
   readonly dial: Dial
   /** Returns the peer of a TLS socket, or undefined for a plaintext socket. */
   readonly tlsPeerOf?: (socket: Socket) => TlsPeer | undefined

@@ -42,6 +42,8 @@ export interface ClientPortOptions {
   readonly dispatch: (event: ServerEvent) => void
   /** While this returns false, a session request closes the connection. As in ZooKeeper, there is no response. */
   readonly isServing: () => boolean
+  /** False while the server would refuse a session, for example during an election. Defaults to true. */
+  readonly grantsSessions?: () => boolean
   /** Returns the response to a four-letter word. Only `stmk` uses `argument`. */
   readonly respondToWord: (word: FourLetterWord, argument: bigint) => FourLetterResponse
   /** While it is full, only pings are dispatched. */
@@ -68,6 +70,7 @@ export class ClientPort {
 
   /** Serves a new socket, or closes it at a connection limit. */
   accept(socket: Socket, transport: Omit<Transport, 'dial'>): void {
+    this.options.turn.noteAccept()
     const host = plainIp(socket.remoteAddress ?? '')
     const reason = this.reachedLimit(host)
     if (reason !== undefined) {
@@ -76,13 +79,14 @@ export class ClientPort {
     }
     this.countSocket(host, 1)
     socket.once('close', () => this.countSocket(host, -1))
-    transport.accept(socket, (ready) => {
+    const serve = (ready: Socket): void => {
       const id = this.nextId++
       const { limits, log, turn } = this.options
       const connection = new Connection(ready, { limits, log, turn, budgets: this.budgets, subject: 'client' })
       this.connections.set(id, new ClientConnection(id, connection, transport.tlsPeerOf?.(ready), this.options))
       ready.once('close', () => this.connections.delete(id))
-    })
+    }
+    transport.accept(socket, serve, this.options.grantsSessions)
   }
 
   /** Closes a connection after writing all pending output. No ClientClosed event follows. */
@@ -390,7 +394,8 @@ class ClientConnection {
     // In a long turn, the client gets only its ping, and otherwise waits for a slice.
     if (turn.now() !== this.allowanceTurn) {
       this.allowanceTurn = turn.now()
-      this.allowance = isSlice || !turn.isLong() ? limits.sliceItems : Number(isPing(frame))
+      const isLong = turn.isLong() || turn.isDelayingAccepts()
+      this.allowance = isSlice || !isLong ? limits.sliceItems : Number(isPing(frame))
     }
     const isLarge = frame.length > limits.smallBytes
     if (this.allowance > 0 && (isSlice || !isLarge)) {

@@ -23,7 +23,7 @@ export const nodeNetwork: Network = {
   listen: async ({ ip, port }, accepted, failed) => {
     const server = createServer({ noDelay: true }, accepted)
     // Without a host, Node opens one dual-stack socket, or uses IPv4 if IPv6 is unavailable.
-    await once(server.listen({ host: ip, port }), 'listening')
+    await once(server.listen({ host: ip, port, backlog: limits.queueItems }), 'listening')
     server.on('error', failed)
     const bound = server.address()
     if (bound === null || typeof bound === 'string') throw new Error('the listening socket has no IP address')

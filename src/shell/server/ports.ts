@@ -2,6 +2,7 @@
 import { isLeft } from 'fp-ts/lib/Either.js'
 import type { Configuration, ServerId } from '../../core/configuration.js'
 import type { ServerConfig } from '../../server/server.js'
+import { canGrantSessions } from '../../server/sessions.js'
 import { peerListenAddresses, type StartConfiguration } from '../../configuration/start-configuration.js'
 import type { Host } from '../host.js'
 import { type Address, type AddressesOf, memberAddresses } from '../network/address.js'
@@ -98,6 +99,7 @@ export const makePorts = (context: PortsContext): ServerPorts => {
       maxConnections: descriptorShares(host.machine.descriptors, configuration.maxCnxns, limits).clients,
       respondToWord: context.respondToWord,
       isServing: context.isServing,
+      grantsSessions: () => canGrantSessions(engine.server()),
     }),
   }
 }

@@ -8,7 +8,7 @@ const setup = () => {
   const scheduled: (() => void)[] = []
   let readings = 0
   const turn = makeLoopTurn(
-    hostLimits,
+    { ...hostLimits, acceptingTurnMs: 2 },
     (run) => scheduled.push(run),
     () => ({ wallMs: ++readings, monotonicMs: readings }),
   )
@@ -79,4 +79,21 @@ it('runs deferred tasks in FIFO order within a time budget per event loop turn',
   }
   expect(done).toEqual([-1, ...Array.from({ length: count + 1 }, (_, slice) => slice)])
   expect(maxPerTurn).toBe(limits.sliceMs + 1)
+})
+
+it('keeps two turns short after an accepted connection', () => {
+  const { scheduled, turn } = setup()
+  let slices = 0
+  for (let count = 0; count < 100; count++) turn.later(() => slices++)
+  turn.noteAccept()
+  const turns = [0, 1, 2].map((index) => {
+    slices = 0
+    turn.now()
+    // Each reading advances the clock by a millisecond.
+    const isDelaying = [turn.isDelayingAccepts(), turn.isDelayingAccepts()]
+    scheduled[index]?.()
+    return [...isDelaying, slices]
+  })
+  const short = [false, true, 2]
+  expect(turns).toEqual([short, short, [false, false, limits.sliceMs]])
 })

@@ -122,6 +122,12 @@ const renderFixedLimits = (): string =>
     ['Resource', 'Limit', 'At the limit, the server'],
     [
       ['Time to request a session', `${limits.sessionlessTimeoutMs / 1000} s`, CLOSES],
+      [
+        'Unfinished TLS handshakes per address',
+        `${limits.handshakesPerAddress}`,
+        '[delays further ones](#many-clients-at-once)',
+      ],
+      ['Time for requests between two new connections', `${limits.acceptingTurnMs} ms`, 'defers the other requests'],
       ['First frame of a client', showBytes(limits.sliceBytes), CLOSES],
       [
         'Pending requests per client',

@@ -6,6 +6,7 @@
 import { createSecureContext, createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls'
 import { limits } from '../../../configuration/limits.js'
 import type { Socket } from '../../host/socket.js'
+import { HandshakeQueue, type QueuedHandshake } from '../../network/handshake-queue.js'
 import { plainIp, remoteOf } from '../../network/listener.js'
 import { makePendingConnections } from '../../network/pending.js'
 import { problemOf } from '../../runtime/problem.js'
@@ -38,8 +39,8 @@ export const makeSecureTransport = (options: SecureTransportOptions): SecureTran
   const handshakes = new Handshakes(options)
   let context = createSecureContext(options.credentials)
   return {
-    accept: (accepted, ready) => handshakes.expect(accepted, ready, false),
-    acceptEither: (accepted, ready) => handshakes.expect(accepted, ready, true),
+    accept: (accepted, ready, isUseful) => handshakes.expect(accepted, ready, false, isUseful),
+    acceptEither: (accepted, ready, isUseful) => handshakes.expect(accepted, ready, true, isUseful),
     dial: secureDial(() => context, options.settings.verifiesHost),
     tlsPeerOf,
     renew: (credentials) => {
@@ -54,11 +55,13 @@ export const makeSecureTransport = (options: SecureTransportOptions): SecureTran
 const HANDSHAKE = 0x16
 
 /** An accepted connection that has not completed its handshake. */
-interface PendingHandshake {
+interface PendingHandshake extends QueuedHandshake {
   readonly accepted: Socket
   readonly ready: (socket: Socket) => void
   readonly mayBePlain: boolean
-  /** Runs while this server waits for the peer, but not while the connection is queued. */
+  /** The first bytes, while the connection is queued. Unread bytes in the socket would hide that it has closed. */
+  head?: Uint8Array | undefined
+  /** Starts again when the connection leaves the queue. */
   timeout: NodeJS.Timeout
 }
 
@@ -69,8 +72,7 @@ class Handshakes {
   private readonly pending = makePendingConnections<string>(limits, (endpoints, reason) =>
     this.refuse(endpoints, reason),
   )
-  /** Connections that are queued for a handshake, with the first bytes that they have sent. */
-  private readonly waiting: { readonly accepted: Socket; readonly endpoints: string; readonly head: Uint8Array }[] = []
+  private readonly queue = new HandshakeQueue(limits)
 
   constructor(private readonly options: SecureTransportOptions) {
     const requestCert = options.settings.clientAuth !== 'none'
@@ -86,31 +88,53 @@ class Handshakes {
    * Tracks an accepted socket until its handshake succeeds and `ready` is called, or until it fails or times out. With
    * `mayBePlain`, a plaintext connection is passed to `ready` too.
    */
-  expect(accepted: Socket, ready: PendingHandshake['ready'], mayBePlain: boolean): void {
+  expect(accepted: Socket, ready: PendingHandshake['ready'], mayBePlain: boolean, isUseful = () => true): void {
     const endpoints = endpointsOf(accepted)
-    this.handshakes.set(endpoints, { accepted, ready, mayBePlain, timeout: this.startTimeout(endpoints) })
+    this.handshakes.set(endpoints, {
+      accepted,
+      ready,
+      mayBePlain,
+      isUseful,
+      address: accepted.remoteAddress ?? '',
+      start: () => this.begin(endpoints),
+      timeout: this.startTimeout(endpoints),
+    })
     if (this.options.evictsOldest) this.pending.add(endpoints, accepted.remoteAddress)
     accepted.on('error', () => undefined)
-    accepted.once('close', () => this.settle(endpoints))
+    accepted.once('close', () => this.handleClose(endpoints))
     accepted.once('readable', () => this.detectProtocol(accepted, endpoints))
   }
 
   stop(): void {
-    for (const { accepted } of this.handshakes.values()) accepted.destroy()
+    for (const endpoints of this.handshakes.keys()) this.settle(endpoints)?.accepted.destroy()
   }
 
   private startTimeout(endpoints: string): NodeJS.Timeout {
     const { handshakeTimeoutMs } = this.options.settings
     const reason: Reason = { code: 'handshake_timeout', limit: ['handshakeDetectionTimeoutMillis', handshakeTimeoutMs] }
-    return setTimeout(() => this.refuse(endpoints, reason), handshakeTimeoutMs)
+    return setTimeout(() => this.refuse(endpoints, this.overloadOf(endpoints) ?? reason), handshakeTimeoutMs)
+  }
+
+  /** Returns the reason to report if a connection ends while it is queued behind others. */
+  private overloadOf(endpoints: string): Reason | undefined {
+    const { length } = this.queue
+    const isDelayed = this.handshakes.get(endpoints)?.head !== undefined && length > 1
+    return isDelayed ? { code: 'handshake_backlog', detail: `${length} connections wait` } : undefined
+  }
+
+  private handleClose(endpoints: string): void {
+    const overload = this.overloadOf(endpoints)
+    if (overload === undefined) this.settle(endpoints)
+    else this.refuse(endpoints, overload)
   }
 
   /** Removes and returns a pending handshake, and cancels its timeout. */
-  private settle(endpoints: string): PendingHandshake | undefined {
+  private settle(endpoints: string, outcome: 'succeeded' | 'failed' = 'failed'): PendingHandshake | undefined {
     const handshake = this.handshakes.get(endpoints)
     this.handshakes.delete(endpoints)
     this.pending.delete(endpoints)
     clearTimeout(handshake?.timeout)
+    if (handshake !== undefined) this.queue.remove(handshake, outcome)
     return handshake
   }
 
@@ -126,33 +150,29 @@ class Handshakes {
   private detectProtocol(accepted: Socket, endpoints: string): void {
     const head: unknown = accepted.read()
     if (!(head instanceof Uint8Array)) return void accepted.destroy()
-    if (head[0] === HANDSHAKE) return this.enqueue(accepted, endpoints, head)
+    if (head[0] === HANDSHAKE) return this.enqueue(endpoints, head)
     // Put the bytes back for the protocol that reads them.
     accepted.unshift(head)
     if (this.handshakes.get(endpoints)?.mayBePlain === true) this.settle(endpoints)?.ready(accepted)
     else this.refuse(endpoints, { code: 'tls_failed', detail: 'the peer sent plaintext to a TLS port' })
   }
 
-  /**
-   * Queues a handshake. Many clients reconnect after a server fails, and they must not starve existing connections. The
-   * queue holds the unread bytes, so that the socket closes if its client disconnects.
-   */
-  private enqueue(accepted: Socket, endpoints: string, head: Uint8Array): void {
-    clearTimeout(this.handshakes.get(endpoints)?.timeout)
-    // Only the first socket schedules `begin`, which reschedules itself until the queue is empty.
-    if (this.waiting.push({ accepted, endpoints, head }) === 1) setImmediate(() => this.begin())
+  private enqueue(endpoints: string, head: Uint8Array): void {
+    const handshake = this.handshakes.get(endpoints)
+    if (handshake === undefined) return
+    handshake.head = head
+    this.queue.add(handshake)
   }
 
-  /** Starts one time slice of handshakes. Each takes about one millisecond. */
-  private begin(): void {
-    for (const { accepted, endpoints, head } of this.waiting.splice(0, limits.sliceMs)) {
-      const handshake = this.handshakes.get(endpoints)
-      if (handshake === undefined || !accepted.readable) continue
-      handshake.timeout = this.startTimeout(endpoints)
-      accepted.unshift(head)
-      this.server.emit('connection', accepted)
-    }
-    if (this.waiting.length > 0) setImmediate(() => this.begin())
+  /** Starts a queued handshake, unless its client has left. */
+  private begin(endpoints: string): void {
+    const handshake = this.handshakes.get(endpoints)
+    if (handshake?.accepted.readable !== true) return
+    handshake.accepted.unshift(handshake.head)
+    handshake.head = undefined
+    clearTimeout(handshake.timeout)
+    handshake.timeout = this.startTimeout(endpoints)
+    this.server.emit('connection', handshake.accepted)
   }
 
   /** Checks the peer's certificate after the TLS handshake, and passes the socket to the port if it is acceptable. */
@@ -160,7 +180,7 @@ class Handshakes {
     const endpoints = endpointsOf(socket)
     const problem = this.problemWith(socket)
     if (problem !== undefined) return this.refuse(endpoints, { code: 'tls_failed', detail: problem })
-    const handshake = this.settle(endpoints)
+    const handshake = this.settle(endpoints, 'succeeded')
     if (handshake === undefined) socket.destroy()
     else handshake.ready(socket)
   }

@@ -220,14 +220,26 @@ describe('TLS', () => {
       const client = transport.dial({ host: '127.0.0.1', port })
       const received = closed(client)
       const begin = await slices.next().finally(() => vi.unstubAllGlobals())
-      return { begin, client, ended, log, received }
+      return { begin, client, ended, log, received, transport }
     }
 
     it('does not count the wait toward the timeout', async () => {
       const { begin, received } = await queueClient()
-      vi.advanceTimersByTime(60_000)
+      vi.advanceTimersByTime(4999)
       begin()
+      await new Promise((resolve) => setImmediate(resolve))
+      vi.advanceTimersByTime(4999)
       expect(await received).toBe('hello')
+    })
+
+    it('limits the wait, and reports a backlog', async () => {
+      const { log, received, transport } = await queueClient()
+      const second = await openPort((socket, ready) => {
+        transport.accept(socket, ready)
+        socket.once('readable', () => vi.advanceTimersByTime(5000))
+      })
+      expect([await readFrom(transport, second.port), await received]).toEqual(['', ''])
+      expect(await log.lines.next()).toMatch(eventLine('tls.refused', 'handshake_backlog'))
     })
 
     it('closes the connection if the client disconnects', async () => {
