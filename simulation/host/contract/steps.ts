@@ -91,7 +91,7 @@ export class StepCheck implements HostHooks {
     if (channel === undefined) return
     const queue = this.postponed.get(channel) ?? []
     if (actual.kind === 'Disconnect')
-      return void queue.splice(0, queue.findIndex(({ effect }) => effect === actual) + 1)
+      return void queue.splice(0, queue.findIndex(({ effect }) => effect.kind === 'Disconnect') + 1)
     const next = queue.shift()
     if (next === undefined || !isExecutionOf(actual, next.effect, next.delivered))
       this.context.report('HOST-2', `executes a ${actual.kind} for ${channel} that is not the next one of its core`)
