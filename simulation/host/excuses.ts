@@ -86,10 +86,6 @@ export const excuses = {
     page: 'docs/operate.md',
     sentence: 'The ensemble may have no leader until such a partial partition ends.',
   },
-  narrowLink: {
-    page: 'docs/operate.md',
-    sentence: 'The same holds while a link is too narrow for the writes, because heartbeats then wait behind them.',
-  },
 
   // --- Alarms and exits
   damagedFiles: {
@@ -147,13 +143,6 @@ export const excuses = {
     sentence: 'A server skips a snapshot while it still writes the previous one, and takes the next after more writes.',
   },
   noPurge: { page: 'docs/operate.md', sentence: 'Both need more for the files that accumulate between two purges.' },
-
-  // --- Locks
-  waitingPackets: {
-    page: 'docs/guarantees.md',
-    sentence:
-      'A server loses contact while packets wait for it for more than half a tick, because of a pause, an overload or a slow network.',
-  },
 
   // --- Slow joins and lost connections
   unknownLeader: {

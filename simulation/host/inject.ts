@@ -1,11 +1,13 @@
 /** Starts and ends the faults of the network and the machines. These commands take no time. */
+import { limits } from '../../src/configuration/limits.js'
 import { impair } from '../world/network/links.js'
 import type { Ensemble } from './ensemble.js'
 import type { EventLoop } from './event-loop.js'
 import { POLL_MS } from './event-loop.js'
+import { zooCfgOf } from './installation.js'
 import type { Machine } from './machine.js'
 import { LOOKUP_MS } from './network.js'
-import type { HostCommand } from './schedule.js'
+import { type HostCommand, MAX_WRITE_BYTES } from './schedule.js'
 import type { Server } from './server.js'
 
 type NetworkKind = 'cut' | 'isolate' | 'partition' | 'slowLink' | 'heal' | 'slowDns' | 'failDns' | 'reset'
@@ -15,6 +17,13 @@ type MachineCommand = Extract<HostCommand, { readonly kind: MachineKind }>
 
 /** A pause that ends just after a timer keeps the order of all timers that have expired. */
 const AFTER_TIMER_MS = 0.001
+
+/** Returns the bytes per second that docs/operate.md requires of a link. */
+const leastBandwidth = ({ schedule }: Ensemble): number => {
+  const zooCfg = zooCfgOf(schedule)
+  const syncSeconds = (Number(zooCfg['syncLimit']) * Number(zooCfg['tickTime'])) / 1000
+  return (MAX_WRITE_BYTES + limits.unpacedBytes) / (syncSeconds / 6)
+}
 
 /** Executes a command on the network or on a machine. */
 export const inject = (
@@ -42,7 +51,8 @@ export const inject = (
       }
       return
     case 'narrowLinks':
-      for (const link of ensemble.linksOf(command.server)) link.narrowBytesPerSecond = command.bytesPerSecond
+      for (const link of ensemble.linksOf(command.server))
+        link.narrowBytesPerSecond = command.bytesPerSecond ?? leastBandwidth(ensemble)
       return
     case 'firewall':
       for (const link of ensemble.linksOf()) link.idleLimitMs = command.idleMs

@@ -9,8 +9,7 @@ import { errorCode } from '../../src/service/error.js'
 import type { Network } from '../../src/shell/host.js'
 import { Client, create, EPHEMERAL } from './clients.js'
 import type { Ensemble } from './ensemble.js'
-import { PORTS, zooCfgOf } from './installation.js'
-import type { Node } from './network.js'
+import { zooCfgOf } from './installation.js'
 import type { Server } from './server.js'
 
 interface Lock {
@@ -19,29 +18,8 @@ interface Lock {
   readonly createdAt: Zxid
   /** The time of the holder's last response. */
   confirmedAtMs: number
-  /** The time at which another client found that the lock was gone, and the server of that client. */
-  freed?: { readonly atMs: number; readonly server: Server }
-}
-
-/** Returns a server's machine, and the machines with which it has a working quorum connection. */
-const contactsOf = ({ loop, servers, slowdown }: Ensemble, { machine: { node } }: Server): readonly Node[] => {
-  const isReached = (other: Node): boolean =>
-    slowdown(node, other, PORTS.quorum) + slowdown(other, node, PORTS.quorum) < Infinity &&
-    [...node.sockets].some(
-      ({ port, peer }) => port === PORTS.quorum && peer?.node === other && peer.writable && !peer.isClosed,
-    )
-  const awake = servers.filter(({ machine }) => (machine.process?.pausedUntilMs ?? Infinity) <= loop.nowMs)
-  return [node, ...awake.map(({ machine }) => machine.node).filter(isReached)]
-}
-
-/**
- * Returns the time by which a holder may notice late that its server has lost contact. If a packet has waited for more
- * than half a tick, it is that wait on both hops: from a learner to the leader, and on to another learner.
- */
-const allowedDelayMs = ({ network, schedule }: Ensemble, sinceMs: number): number => {
-  const recent = network.waits.filter(({ untilMs }) => untilMs >= sinceMs)
-  const waitMs = recent.reduce((longest, { forMs }) => Math.max(longest, forMs), 0)
-  return waitMs > Number(zooCfgOf(schedule)['tickTime']) / 2 ? 2 * waitMs : 0
+  /** The time at which another client found that the lock was gone. */
+  freedAtMs?: number
 }
 
 /** Starts the clients. They run until the simulation ends, with a new session and lock after each expiry. */
@@ -50,19 +28,11 @@ export const competeForLocks = (ensemble: Ensemble, network: Network): void => {
   const sessionTimeoutMs = Number(zooCfgOf(schedule)['minSessionTimeout'])
   const locks: Lock[] = []
 
-  const check = ({ name, server, confirmedAtMs, freed }: Lock): void => {
-    if (freed === undefined) return
-    const overlapMs = confirmedAtMs + (2 * sessionTimeoutMs) / 3 - freed.atMs
+  const check = ({ name, server, confirmedAtMs, freedAtMs }: Lock): void => {
+    if (freedAtMs === undefined) return
+    const overlapMs = confirmedAtMs + (2 * sessionTimeoutMs) / 3 - freedAtMs
     if (overlapMs <= 0) return
-    // Waiting packets excuse nothing while both clients are served under the same leader.
-    const contacts = contactsOf(ensemble, freed.server)
-    const isConnected =
-      confirmedAtMs > freed.atMs && contactsOf(ensemble, server).some((each) => contacts.includes(each))
-    const isExcused = !isConnected && overlapMs <= allowedDelayMs(ensemble, freed.atMs - sessionTimeoutMs)
-    if (isExcused && log.excuse('waitingPackets')) return
-    const when = isConnected
-      ? `while server ${server.id} has contact with the leader and serves its holder`
-      : `${Math.round(overlapMs)} ms before its holder must notice the loss of server ${server.id}`
+    const when = `${Math.round(overlapMs)} ms before its holder must notice the loss of server ${server.id}`
     log.report('TWO-HOLDERS', `/${name} is free ${when}`)
   }
 
@@ -85,19 +55,19 @@ export const competeForLocks = (ensemble: Ensemble, network: Network): void => {
     }
   }
 
-  const watch = async (client: Client, server: Server): Promise<void> => {
+  const watch = async (client: Client): Promise<void> => {
     while (client.state !== 'ended') {
       const changed = new Promise<void>((resolve) => (client.onChange = resolve))
       const reply = await client.request({ op: 'getChildren', path: '/', watch: true })
-      if (reply?.body?.op === 'getChildren') noteFreeLocks(server, new Set(reply.body.children), reply.zxid)
+      if (reply?.body?.op === 'getChildren') noteFreeLocks(new Set(reply.body.children), reply.zxid)
       await changed
     }
   }
 
-  const noteFreeLocks = (server: Server, existing: ReadonlySet<string>, zxid: Zxid): void => {
+  const noteFreeLocks = (existing: ReadonlySet<string>, zxid: Zxid): void => {
     for (const lock of locks.filter(({ name, createdAt }) => !existing.has(name) && !isAfter(createdAt, zxid))) {
-      if (lock.freed !== undefined) continue
-      lock.freed = { atMs: loop.nowMs, server }
+      if (lock.freedAtMs !== undefined) continue
+      lock.freedAtMs = loop.nowMs
       check(lock)
     }
   }
@@ -106,7 +76,7 @@ export const competeForLocks = (ensemble: Ensemble, network: Network): void => {
   const competeForever = async (server: Server): Promise<never> => {
     for (;;) {
       const client = new Client(network, { servers: [server], sessionTimeoutMs })
-      await Promise.all([hold(client, server, `lock${(sessions += 1)}`), watch(client, server)])
+      await Promise.all([hold(client, server, `lock${(sessions += 1)}`), watch(client)])
       await loop.sleep(1000)
     }
   }

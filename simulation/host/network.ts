@@ -6,6 +6,7 @@ import type { Kernel, Route } from './tcp-socket.js'
 import { systemError, TcpSocket } from './tcp-socket.js'
 import type { EventLoop, Process } from './event-loop.js'
 import { USUAL_FACTOR } from './event-loop.js'
+import { PORTS } from './installation.js'
 import { Link } from './link.js'
 
 interface Listener {
@@ -59,15 +60,15 @@ const SYN = { firstMs: 1000, longestMs: 64_000 } as const
 export const LOOKUP_MS = 1
 /** Node runs two lookups at once, on half of its threads. */
 const LOOKUP_THREADS = 2
-/** Half of the shortest tick. */
-const LONG_WAIT_MS = 100
+/** Twice this delay is an eighth of the shortest syncLimit, which docs/operate.md allows for a round trip. */
+const HARMLESS_LATENCY_MS = 25
 
 export class SimulatedNetwork {
   slowdown: Slowdown = () => 1
   /** The behaviour of all name servers. */
   readonly dns = { delayMs: LOOKUP_MS, isFailing: false }
-  /** The long times that bytes have needed from a write to their arrival, unless a packet was lost. */
-  readonly waits: { readonly untilMs: number; readonly forMs: number }[] = []
+  /** The time until which a packet on any quorum connection was lost, or was slow for another reason than a queue. */
+  impairedUntilMs = 0
   private readonly nodes: Node[] = []
   private slowLookupsEndMs = 0
   private nextPort = FIRST_FREE_PORT
@@ -102,6 +103,8 @@ export class SimulatedNetwork {
     return (kernelBytes, processBytes, retryMs) => {
       const { nowMs } = this.loop
       const latencyMs = nowMs - entry.usedAtMs > link.idleLimitMs ? Infinity : this.delayOf(from, to, port)
+      if (port === PORTS.quorum && latencyMs > HARMLESS_LATENCY_MS)
+        this.impairedUntilMs = Math.max(this.impairedUntilMs, nowMs + (latencyMs === Infinity ? retryMs : latencyMs))
       if (latencyMs === Infinity) {
         this.noteLate(from, to, retryMs)
         return undefined
@@ -110,7 +113,6 @@ export class SimulatedNetwork {
       const { bytes, delayMs } = link.enqueue(kernelBytes, nowMs)
       const waitMs = latencyMs + delayMs + link.durationOf(Math.max(0, kernelBytes - bytes) + processBytes)
       if (waitMs > USUAL_FACTOR * this.latencyMs + link.usualMs) this.noteLate(from, to, waitMs)
-      if (waitMs > LONG_WAIT_MS) this.waits.push({ untilMs: nowMs + waitMs, forMs: waitMs })
       return { bytes, delayMs: latencyMs + delayMs }
     }
   }

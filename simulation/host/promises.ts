@@ -13,7 +13,7 @@ import type { Server } from './server.js'
 const SUFFICIENT_SYNC_MS = 100
 
 /** The excuses for which a server neither serves nor counts toward a majority. */
-const UNFIT = ['needsOperator', 'faultyDisk', 'unresolvedPeers', 'narrowLink'] as const
+const UNFIT = ['needsOperator', 'faultyDisk', 'unresolvedPeers'] as const
 /** The excuses for which a server does not count toward a majority, but must serve if the others are one. */
 const INCOMPLETE = ['damagedVoter', 'emptyVoter'] as const
 
@@ -30,14 +30,6 @@ const hasCondition = (ensemble: Ensemble, server: Server, condition: Condition):
       const members = ensemble.select(ensemble.memberships().flatMap(membersOf))
       return ensemble.network.dns.isFailing && members.some(({ machine }) => !node.resolved.has(machine.node.name))
     }
-    case 'narrowLink':
-      // A voter may be the leader, or may be needed for its quorum.
-      return ensemble.servers.some(
-        ({ id, isEnabled }) =>
-          isEnabled &&
-          (id === server.id || ensemble.memberships().some(({ voters }) => voters.includes(id))) &&
-          ensemble.linksOf(id).every((link) => link.narrowBytesPerSecond < Infinity),
-      )
     case 'damagedVoter':
       return server.isDamaged
     case 'emptyVoter':

@@ -10,6 +10,9 @@ import { faultOf, hostFaultGroups } from '../world/faults.js'
 import { MAX_NUMBER, serverFaultFields } from '../world/scenario/command-codec.js'
 import { type SmallLimits, smallLimits } from './small-limits.js'
 
+/** The largest value that a schedule writes. */
+export const MAX_WRITE_BYTES = 20_000
+
 export interface HostSchedule {
   readonly level: 'host'
   readonly seed: number
@@ -93,7 +96,7 @@ export type HostCommand =
   /** Moves a server to another site for the rest of the run. Its links are slower or narrower, but they suffice. */
   | { readonly kind: 'relocate'; readonly server: ServerId; readonly ms: number; readonly bytesPerSecond?: number }
   /** Limits the bandwidth between a server and each other server until `heal`. */
-  | { readonly kind: 'narrowLinks'; readonly server: ServerId; readonly bytesPerSecond: number }
+  | { readonly kind: 'narrowLinks'; readonly server: ServerId; readonly bytesPerSecond?: number }
   /** From now on, firewalls between the servers silently forget each connection that is idle for this long. */
   | { readonly kind: 'firewall'; readonly idleMs: number }
   /** An operator replaces the membership, and retries until that succeeds. At least three voters must remain. */
@@ -266,7 +269,7 @@ export const showHostCommand = (command: HostCommand): string => {
       return `the links of server ${command.server} take ${command.ms} ms longer${bandwidth} from now on`
     }
     case 'narrowLinks':
-      return `the links of server ${command.server} carry ${command.bytesPerSecond} bytes per second until they heal`
+      return `the links of server ${command.server} carry ${command.bytesPerSecond ?? 'the fewest supported'} bytes per second until they heal`
     case 'firewall':
       return `from now on, firewalls forget connections that are idle for ${command.idleMs} ms`
     case 'setMembers':
@@ -341,7 +344,7 @@ export const hostCommand = taggedUnion<HostCommand, 'kind'>('a command', 'kind',
   advance: { ms: number },
   start: { group: listOf(server, 'servers') },
   stop: { group: listOf(server, 'servers'), how: optional(oneOf('kill', 'powerCut')), operations: positive },
-  write: { count: wholeNumber(1, 200), bytes: wholeNumber(1, 20_000), isBackground: flag },
+  write: { count: wholeNumber(1, 200), bytes: wholeNumber(1, MAX_WRITE_BYTES), isBackground: flag },
   roam: { count: wholeNumber(1, 200) },
   check: { orStartAll: flag },
   slowDns: { ms: wholeNumber(1, 10_000) },
@@ -349,7 +352,7 @@ export const hostCommand = taggedUnion<HostCommand, 'kind'>('a command', 'kind',
   // These bounds keep the links sufficient, and the heartbeats more frequent than the firewall's limit.
   relocate: { server, ms: wholeNumber(0, 20), bytesPerSecond: optional(wholeNumber(1_000_000, MAX_NUMBER)) },
   firewall: { idleMs: wholeNumber(10_000, MAX_NUMBER) },
-  narrowLinks: { server, bytesPerSecond: wholeNumber(100, MAX_NUMBER) },
+  narrowLinks: { server, bytesPerSecond: optional(wholeNumber(100, MAX_NUMBER)) },
   setMembers: { voters: servers, observers: servers },
   damage: { server, files: listOf(damage, 'files'), isLive: flag },
   replaceData: { server, foreignEpoch: optional(wholeNumber(1, 100)), peer: optional(server) },

@@ -15,6 +15,7 @@ export const SMALL_LIMITS = {
   sliceBytes: [256, 4096],
   sliceItems: [1, 4],
   smallBytes: [400],
+  unpacedBytes: [1024, 4096],
   transitBytes: [256, 4096],
   turnInputBytes: [256, 2048],
   progressBytes: [256, 4096],

@@ -626,10 +626,10 @@ const isolation = ({ servers }: Cast, server: ServerId, longMs: number): HostSte
   wait(longMs + 1000),
 ]
 
-/** Narrows the links of a server, and sends a burst of writes that needs seconds or minutes to pass them. */
+/** Narrows the links of a server, and sends a burst of writes that needs several times syncLimit to pass them. */
 const congestion = (server: fc.Arbitrary<ServerId>): HostSteps => [
-  objects({ kind: 'narrowLinks' }, { server, bytesPerSecond: fc.constantFrom(1500, 3000, 10_000) }),
-  objects({ kind: 'write', bytes: 600, isBackground: true }, { count: fc.constantFrom(30, 100) }),
+  objects({ kind: 'narrowLinks' }, { server }),
+  objects({ kind: 'write', bytes: 20_000, isBackground: true }, { count: fc.constantFrom(30, 100) }),
 ]
 
 /** Gives every server a random role. Most stay voters. */

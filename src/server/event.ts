@@ -76,9 +76,9 @@ export type ServerEvent =
       readonly from: ServerId
       readonly side: ConnectionSide
       readonly packet: Packet
-      /** Set if back-pressure has delayed the packet. It then does not show that its sender is still there (SESS-7). */
-      readonly wasHeld?: true
     }
+  /** The link to a learner is busy, but moves: a packet has left after it had waited this long. BCAST-8. */
+  | { readonly kind: 'Delayed'; readonly to: ServerId; readonly waitedMs: number }
   | { readonly kind: 'TimerFired'; readonly timer: ServerTimer }
   | ClientOpened
   | { readonly kind: 'ClientConnect'; readonly connection: ConnectionId; readonly request: ConnectRequest }

@@ -2,19 +2,25 @@
  * The lease under which a server answers clients. It ends early enough that a client notices before its session can
  * expire. SESS-7.
  *
- * Packets from a quorum renew the leader's lease, and packets from the leader renew a learner's. A *probe* is a PING
- * with the epoch 0, whose counter is the leader's clock. It suspends a learner's renewals until the next ordinary PING.
- * A learner's response repeats the zxid, which tells the leader how old that response can be.
+ * Only a round trip renews a lease, and the lease counts from the time at which the question was sent. A packet that
+ * waits anywhere can therefore only shorten it. Each PING answers one question and asks the next:
+ *
+ * - The leader's PING carries a *stamp*, which is the leader's clock.
+ * - The learner's response is a *report*. It repeats the stamp, and lists the active sessions.
+ * - The leader's next PING carries a *grant*, which names the last report that the leader has received.
  */
 import type { Timing } from '../core/config.js'
 import type { ServerId } from '../core/configuration.js'
 import { isCountedWith, isLeading, learnerOf } from '../core/leader/learners.js'
 import { isKnownMember, quorumSystems } from '../core/membership.js'
 import type { ConnectionSide } from '../core/message.js'
-import type { Zxid } from '../core/zxid.js'
-import { closeAll } from './connections.js'
-import type { Packet } from './packet.js'
-import type { TrackedSession, Turn } from './state.js'
+import * as Sequences from '../core/sequence.js'
+import type { SessionId } from '../service/session.js'
+import * as SortedMaps from '../service/sorted-map.js'
+import { close, closeAll, connectionOfSession } from './connections.js'
+import { MAX_PENDING_REPORTS } from './limits.js'
+import type { Grant, Packet } from './packet.js'
+import type { Contact, TrackedSession, Turn } from './state.js'
 import * as Trackers from './tracker.js'
 
 /**
@@ -24,23 +30,26 @@ import * as Trackers from './tracker.js'
 export const safeSessionTimeoutMs = ({ syncLimit, tickTimeMs }: Pick<Timing, 'syncLimit' | 'tickTimeMs'>): number =>
   3 * (syncLimit + 1) * tickTimeMs
 
-const leaseMsOf = ({ config }: Turn): number => config.core.timing.syncLimit * config.core.timing.tickTimeMs
+/** A learner's lease is one tick longer than the leader's, because its grant waits for the next PING. */
+const leaseMsOf = ({ config, server }: Turn): number => {
+  const { syncLimit, tickTimeMs } = config.core.timing
+  return (isLeading(server.peer) ? syncLimit : syncLimit + 1) * tickTimeMs
+}
 
 // --- Holding the lease
 
-/** Starts the lease of a server that begins to serve. A leader whose followers were slow must first probe them. */
+/** Starts the lease of a server that begins to serve. After a slow synchronization, it needs another round trip. */
 export const startLease = (turn: Turn): void => {
   const { server, now } = turn
-  server.renewedAtMs = server.leadership === undefined ? now.monotonicMs : -Infinity
-  server.isProbed = false
-  server.leaseEndedAtMs = wasRenewedWithin(turn, leaseMsOf(turn)) ? undefined : now.monotonicMs
+  if (server.leadership === undefined && !server.hasGrant) server.renewedAtMs = now.monotonicMs
+  server.leaseEndedAtMs = isLeaseHeld(turn) ? undefined : now.monotonicMs
 }
 
 /** Ends or resumes the lease, according to the last renewal. Every step starts with this check. */
 export const checkLease = (turn: Turn): void => {
   const { service, leaseEndedAtMs } = turn.server
   if (service.kind === 'NotServing') return
-  const isHeld = wasRenewedWithin(turn, leaseMsOf(turn))
+  const isHeld = isLeaseHeld(turn)
   if (leaseEndedAtMs === undefined && !isHeld) endLease(turn)
   if (leaseEndedAtMs !== undefined && isHeld) resumeLease(turn, leaseEndedAtMs)
 }
@@ -65,113 +74,181 @@ const resumeLease = (turn: Turn, endedAtMs: number): void => {
   leadership.sessions = Trackers.postpone(leadership.sessions, outageMs, now.monotonicMs, config.tickTimeMs)
 }
 
-/** Returns whether the last renewal is recent. A leader counts its quorum only when the known renewal is too old. */
-const wasRenewedWithin = (turn: Turn, ageMs: number): boolean => {
+/** A leader counts its quorum only when the known renewal is too old, because every step runs this check. */
+const isLeaseHeld = (turn: Turn): boolean => {
+  const oldestMs = turn.now.monotonicMs - leaseMsOf(turn)
+  return turn.server.renewedAtMs >= oldestMs || renewByQuorum(turn) >= oldestMs
+}
+
+/** Handles a received packet. `side` is the role of the sender. */
+export const renewLease = (turn: Turn, from: ServerId, side: ConnectionSide, packet: Packet): void =>
+  side === 'learner' ? onLearnerPacket(turn, from, packet) : onLeaderPacket(turn, packet)
+
+/** Records the question in a packet that this server is about to send. Synchronization is the first round trip. */
+export const beforeSending = (turn: Turn, to: ServerId, packet: Packet): void => {
   const { server, now } = turn
-  if (now.monotonicMs - server.renewedAtMs > ageMs) server.renewedAtMs = Math.max(server.renewedAtMs, quorumAtMs(turn))
-  return now.monotonicMs - server.renewedAtMs <= ageMs
-}
-
-/** Returns the latest time since which a quorum has sent packets to this leader, or −Infinity. SESS-7.1. */
-const quorumAtMs = (turn: Turn): number => {
-  const { peer, contacts } = turn.server
-  if (!isLeading(peer)) return -Infinity
-  const hasQuorum = (sinceMs: number): boolean => {
-    const isIn = isCountedWith(peer, ({ id, stage }) => stage.kind === 'Synced' && receivedAtMs(turn, id) >= sinceMs)
-    return turn.config.core.rules.premises['SYNC-3.quorum'](quorumSystems(peer), isIn)
-  }
-  const times = [turn.now.monotonicMs, ...Array.from(contacts.values(), (contact) => contact.receivedAtMs)]
-  return times.filter(hasQuorum).reduce((one, other) => Math.max(one, other), -Infinity)
-}
-
-const receivedAtMs = ({ server }: Turn, learner: ServerId): number =>
-  server.contacts.get(learner)?.receivedAtMs ?? -Infinity
-
-// --- Renewals
-
-/** Records a packet as evidence that its sender is still there. `side` is the role of the sender. */
-export const recordContact = (turn: Turn, from: ServerId, side: ConnectionSide, packet: Packet): void => {
-  const { server, now } = turn
-  if (side === 'learner') {
-    recordLearner(turn, from, packet)
-    return isProbe(packet) ? endProbes(turn) : undefined
-  }
-  // SESS-7.3
-  if (packet.type === 'PING') server.isProbed = isProbe(packet)
-  if (!server.isProbed && server.leadership === undefined) server.renewedAtMs = now.monotonicMs
-}
-
-/**
- * After a silence as long as the lease, a packet may have waited in a buffer while another leader was elected. Only a
- * round trip then restores the contact: a new synchronization, or the response to a probe. SESS-7.4.
- */
-const recordLearner = (turn: Turn, id: ServerId, packet: Packet): void => {
-  const { server, config } = turn
-  const nowMs = turn.now.monotonicMs
-  const known = server.contacts.get(id)
-  const lastMs = receivedAtMs(turn, id)
-  const record = (contacts: typeof server.contacts, receivedAtMs: number, interruptedAtMs: number): void => {
-    server.contacts = new Map(contacts).set(id, { receivedAtMs, interruptedAtMs })
-  }
+  if (packet.type === 'NEWLEADER') addContact(turn, to)
+  // The first grant precedes UPTODATE, so that the learner can serve at once.
+  if (packet.type === 'UPTODATE') sendPing(turn, to)
   if (packet.type === 'ACKEPOCH') {
-    // Forget the former non-members, because they can claim any number of ids.
-    const { peer } = server
-    const isKept = (each: ServerId): boolean =>
-      isKnownMember(peer, config.core.ensemble, each) || (isLeading(peer) && learnerOf(peer.role, each) !== undefined)
-    record(new Map([...server.contacts].filter(([each]) => isKept(each))), nowMs, lastMs)
-  } else if (known !== undefined && nowMs - lastMs <= leaseMsOf(turn)) {
-    if (nowMs > lastMs) record(server.contacts, nowMs, known.interruptedAtMs)
-  } else if (known !== undefined && packet.type === 'PING' && isProbe(packet)) {
-    // The response repeats the clock of the probe. The difference is modulo 2³², like that clock.
-    const sentAtMs = Math.floor(nowMs) - ((clockOf(turn) - packet.zxid.counter) >>> 0)
-    if (sentAtMs > lastMs) record(server.contacts, sentAtMs, lastMs)
+    server.pendingReports = []
+    server.hasGrant = false
+  }
+  if (packet.type === 'ACK' && packet.zxid.counter === 0 && !server.hasGrant) server.reportedAtMs = now.monotonicMs
+  if (packet.type === 'PING' && packet.touched !== undefined) {
+    const report = { stamp: packet.zxid.counter, sentAtMs: now.monotonicMs }
+    server.pendingReports = [...server.pendingReports, report].slice(-MAX_PENDING_REPORTS)
   }
 }
 
-const isProbe = (packet: Packet): boolean => packet.type === 'PING' && packet.zxid.epoch === 0
+// --- On a learner
 
-/**
- * Sends an ordinary PING to each learner that needs no more probes, which renews its lease. The next periodic PING could
- * be a probe again, if the leader pauses often.
- */
-const endProbes = (turn: Turn): void => {
-  const { peer, leadership, lastProcessed } = turn.server
-  if (leadership === undefined || !isLeading(peer)) return
-  const packet: Packet = { type: 'PING', zxid: lastProcessed, touched: undefined }
-  for (const { id, stage } of peer.role.learners)
-    if (stage.kind === 'Synced' && probeFor(turn, id) === undefined)
-      turn.effects.push({ kind: 'Send', to: id, side: 'learner', packet })
+const onLeaderPacket = (turn: Turn, packet: Packet): void => {
+  const { server, now } = turn
+  if (packet.type === 'PING' && packet.grant !== undefined) return acceptGrant(turn, packet.grant)
+  // An Apache ZooKeeper leader grants nothing, so each of its packets counts, and SESS-7 does not hold.
+  const isServing = server.service.kind === 'Follower' || server.service.kind === 'Observer'
+  if (isServing && !server.hasGrant && !isStandIn(packet)) server.renewedAtMs = now.monotonicMs
 }
 
-/** Returns the monotonic clock in milliseconds, modulo 2³². */
-const clockOf = ({ now }: Turn): number => now.monotonicMs >>> 0
+/** SESS-7.3. If the report is no longer pending, an earlier one takes its place, which only shortens the lease. */
+const acceptGrant = (turn: Turn, { stamp, quorumAgeMs, expired }: Grant): void => {
+  const { server } = turn
+  const index = server.pendingReports.findIndex((report) => report.stamp === stamp)
+  const report = server.pendingReports[index]
+  server.reportedAtMs = report?.sentAtMs ?? server.reportedAtMs
+  // Two PINGs can have the same stamp, and the leader may have received only the first response.
+  server.pendingReports = server.pendingReports.slice(Math.max(0, index))
+  server.renewedAtMs = Math.max(server.renewedAtMs, server.reportedAtMs - quorumAgeMs)
+  server.hasGrant = true
+  for (const id of expired) {
+    const connection = SortedMaps.has(server.database.sessions, id) ? connectionOfSession(turn, id) : undefined
+    if (connection !== undefined) close(turn, connection, { code: 'session_gone' })
+  }
+}
 
-/** Returns whether a quorum has sent packets to this leader within the last tick. */
-export const hasRecentQuorum = (turn: Turn): boolean => wasRenewedWithin(turn, turn.config.core.timing.tickTimeMs)
+/** Returns true for a PING that a learner makes up while it cannot read (LIVE-3), and for the response to it. */
+const isStandIn = (packet: Packet): boolean => packet.type === 'PING' && packet.zxid.epoch === 0
 
-/** Returns the zxid of a probe, unless the learner and a quorum have sent packets within the last tick. */
-export const probeFor = (turn: Turn, learner: ServerId): Zxid | undefined => {
-  // SESS-7.2
-  const isRecent = turn.now.monotonicMs - receivedAtMs(turn, learner) <= turn.config.core.timing.tickTimeMs
-  return isRecent && hasRecentQuorum(turn) ? undefined : { epoch: 0, counter: clockOf(turn) }
+// --- On the leader
+
+/** Starts the contact with a learner. Forgets the former non-members, because they can claim any number of ids. */
+const addContact = ({ server, config, now }: Turn, id: ServerId): void => {
+  const { contacts, peer } = server
+  const isKept = (each: ServerId): boolean =>
+    isKnownMember(peer, config.core.ensemble, each) || (isLeading(peer) && learnerOf(peer.role, each) !== undefined)
+  server.contacts = new Map([...contacts].filter(([each]) => isKept(each))).set(id, {
+    // No PING on this connection has this stamp.
+    askedAtMs: Math.floor(now.monotonicMs) - 1,
+    receivedAtMs: now.monotonicMs,
+    grantedFromMs: -Infinity,
+    expired: Sequences.empty(),
+    interruptedAtMs: contacts.get(id)?.receivedAtMs ?? -Infinity,
+  })
+}
+
+const updateContact = ({ server }: Turn, id: ServerId, change: Partial<Contact>): void => {
+  const contact = server.contacts.get(id)
+  if (contact !== undefined) server.contacts = new Map(server.contacts).set(id, { ...contact, ...change })
+}
+
+const onLearnerPacket = (turn: Turn, id: ServerId, packet: Packet): void => {
+  const receivedAtMs = turn.now.monotonicMs
+  if (packet.type === 'ACK' && packet.zxid.counter === 0) updateContact(turn, id, { receivedAtMs })
+  if (packet.type !== 'PING' || isStandIn(packet)) return
+  // The difference is modulo 2³², like the stamps.
+  const askedAtMs = Math.floor(receivedAtMs) - ((stampOf(receivedAtMs) - packet.zxid.counter) >>> 0)
+  updateContact(turn, id, { askedAtMs, receivedAtMs, interruptedAtMs: interruptedAtMs(turn, id) })
+  sendOverdueGrants(turn)
+}
+
+/** After a pause or an outage, a learner's lease could end before the next periodic PING. */
+const sendOverdueGrants = (turn: Turn): void => {
+  const { server, config } = turn
+  const quorumMs = renewByQuorum(turn)
+  for (const [id, { receivedAtMs, grantedFromMs }] of server.contacts) {
+    const gainMs = Math.min(receivedAtMs, quorumMs) - grantedFromMs
+    if (gainMs > config.core.timing.tickTimeMs && server.leadership !== undefined && isSynced(turn, id))
+      sendPing(turn, id)
+  }
+}
+
+const sendPing = (turn: Turn, to: ServerId): void =>
+  void turn.effects.push({ kind: 'Send', to, side: 'learner', packet: stampPing(turn, to) })
+
+/** Returns the leader's PING for a learner, and records its grant. SESS-7.2. */
+export const stampPing = (turn: Turn, id: ServerId): Packet => {
+  const { server, now } = turn
+  const zxid = { epoch: server.peer.currentEpoch, counter: stampOf(now.monotonicMs) }
+  const contact = server.contacts.get(id)
+  if (contact === undefined || !isSynced(turn, id)) return { type: 'PING', zxid, touched: undefined }
+  const grantedFromMs = Math.min(contact.receivedAtMs, renewByQuorum(turn))
+  updateContact(turn, id, { grantedFromMs, expired: Sequences.empty() })
+  const quorumAgeMs = Math.min(Math.ceil(contact.receivedAtMs - grantedFromMs), MAX_AGE_MS)
+  const grant = { stamp: stampOf(contact.askedAtMs), quorumAgeMs, expired: Sequences.toArray(contact.expired) }
+  return { type: 'PING', zxid, touched: undefined, grant }
+}
+
+/** The largest age that a grant can carry. */
+const MAX_AGE_MS = 2 ** 31 - 1
+
+/** Returns a time in whole milliseconds, modulo 2³². */
+const stampOf = (timeMs: number): number => timeMs >>> 0
+
+const isSynced = ({ server: { peer } }: Turn, id: ServerId): boolean =>
+  isLeading(peer) && learnerOf(peer.role, id)?.stage.kind === 'Synced'
+
+/** Renews a leader's lease from the last question that a quorum has answered, and returns that time. SESS-7.1. */
+const renewByQuorum = (turn: Turn): number => {
+  const { server, now } = turn
+  const times = [now.monotonicMs, ...Array.from(server.contacts.values(), ({ askedAtMs }) => askedAtMs)]
+  for (const timeMs of times)
+    if (timeMs > server.renewedAtMs && hasQuorum(turn, ({ askedAtMs }) => askedAtMs >= timeMs))
+      server.renewedAtMs = timeMs
+  return server.renewedAtMs
+}
+
+/** Returns whether this server leads, and forms a quorum with the synchronized followers that pass the test. */
+const hasQuorum = ({ config, server: { contacts, peer } }: Turn, test: (contact: Contact) => boolean): boolean => {
+  if (!isLeading(peer)) return false
+  const isIn = isCountedWith(peer, ({ id, stage }) => {
+    const contact = contacts.get(id)
+    return stage.kind === 'Synced' && contact !== undefined && test(contact)
+  })
+  return config.core.rules.premises['SYNC-3.quorum'](quorumSystems(peer), isIn)
+}
+
+/** Returns whether this leader has its lease, and a quorum has reported within the last tick. SESS-7.4. */
+export const hasRecentQuorum = (turn: Turn): boolean => {
+  const oldestMs = turn.now.monotonicMs - turn.config.core.timing.tickTimeMs
+  return turn.server.leaseEndedAtMs === undefined && hasQuorum(turn, ({ receivedAtMs }) => receivedAtMs >= oldestMs)
 }
 
 // --- Expiry
 
 /** Returns whether the leader may expire a session. Its client must have had a full timeout to reach the leader. */
-export const mayExpire = (turn: Turn, { deadlineMs, timeoutMs, owner }: TrackedSession): boolean => {
+export const mayExpire = (turn: Turn, { deadlineMs, timeoutMs, owners }: TrackedSession): boolean => {
   const { server, config, now } = turn
   // SESS-7.6
   if (now.monotonicMs < deadlineMs || server.leaseEndedAtMs !== undefined) return false
   // SESS-7.5: a learner that has lost contact may have answered the client without a report. A client that was silent
   // for half of its timeout was gone, so a learner that keeps failing cannot keep the session alive.
-  const unreportedAtMs = Math.min(interruptedAtMs(turn, owner), deadlineMs - timeoutMs / 2) + config.tickTimeMs
+  const lostAtMs = owners.reduce((latest, id) => Math.max(latest, interruptedAtMs(turn, id)), -Infinity)
+  const unreportedAtMs = Math.min(lostAtMs, deadlineMs - timeoutMs / 2) + config.tickTimeMs
   return now.monotonicMs >= unreportedAtMs + timeoutMs
 }
 
-/** Returns the time at which this leader's contact with a learner last ended, or −Infinity. */
-const interruptedAtMs = (turn: Turn, learner: ServerId | undefined): number => {
-  const contact = learner === undefined ? undefined : turn.server.contacts.get(learner)
+/** Adds an expired session to the next grant of its servers, because its closeSession may wait on a busy link. SESS-7.9. */
+export const announceExpiry = (turn: Turn, sessionId: SessionId, owners: readonly ServerId[]): void => {
+  for (const id of owners) {
+    const expired = turn.server.contacts.get(id)?.expired
+    if (expired !== undefined) updateContact(turn, id, { expired: Sequences.append(sessionId)(expired) })
+  }
+}
+
+/** Returns the time of the last report before this leader's contact with a learner ended, or −Infinity. */
+const interruptedAtMs = (turn: Turn, learner: ServerId): number => {
+  const contact = turn.server.contacts.get(learner)
   if (contact === undefined) return -Infinity
-  return turn.now.monotonicMs - contact.receivedAtMs > leaseMsOf(turn) ? contact.receivedAtMs : contact.interruptedAtMs
+  return turn.now.monotonicMs - contact.askedAtMs > leaseMsOf(turn) ? contact.receivedAtMs : contact.interruptedAtMs
 }

@@ -21,14 +21,35 @@ export interface ForwardedRequest {
   readonly ids: readonly Id[]
 }
 
+/** A leader's renewal of a learner's lease. SESS-7. */
+export interface Grant {
+  /** The stamp in the last report that the leader has received from this learner. */
+  readonly stamp: number
+  /** The time from the start of the leader's own lease until that report arrived, or 0 if the lease is newer. */
+  readonly quorumAgeMs: number
+  /** The learner's sessions that have expired since the last grant. The lease does not cover them. */
+  readonly expired: readonly SessionId[]
+}
+
 export type Packet =
   | Exclude<LearnerMessage, { readonly type: 'PING' }>
   | Exclude<LeaderMessage<Transaction>, { readonly type: 'PING' | 'SNAP' }>
   /** In a learner's PING, `touched` lists the sessions active since its last PING. The leader leaves it undefined. */
-  | { readonly type: 'PING'; readonly zxid: Zxid; readonly touched: readonly SessionTouch[] | undefined }
+  | {
+      readonly type: 'PING'
+      readonly zxid: Zxid
+      readonly touched: readonly SessionTouch[] | undefined
+      readonly grant?: Grant | undefined
+    }
   | { readonly type: 'SNAP'; readonly zxid: Zxid; readonly snapshot: Database }
   | { readonly type: 'REQUEST'; readonly request: ForwardedRequest }
   /** A learner's request to validate a session. The leader responds with REVALIDATED. */
   | { readonly type: 'REVALIDATE'; readonly sessionId: SessionId; readonly timeoutMs: number }
-  | { readonly type: 'REVALIDATED'; readonly sessionId: SessionId; readonly valid: boolean }
+  | {
+      readonly type: 'REVALIDATED'
+      readonly sessionId: SessionId
+      readonly valid: boolean
+      /** Set if the leader lacks a recent quorum, so that another leader may have replaced it. SESS-7. */
+      readonly mayBeStale?: boolean | undefined
+    }
   | { readonly type: 'SYNC' }

@@ -23,7 +23,7 @@ import type { Now, ServerEvent, ServerTimer } from './event.js'
 import { closeNext, detectPause, expireLocalSessions, expireSessions, reap } from './expiry.js'
 import { collectVote, isWithheld } from './hand-over.js'
 import { isForeign, recordImplementation, refuseForeign, withoutOldMembers } from './identity.js'
-import { checkLease, recordContact } from './lease.js'
+import { checkLease, renewLease } from './lease.js'
 import { joinLoneLeader } from './lone-leader.js'
 import type { Packet } from './packet.js'
 import {
@@ -38,6 +38,7 @@ import {
 import {
   countTowardSnapshot,
   dropOutputFor,
+  onDelayed,
   onSyncResponse,
   resumeDeferred,
   runCore,
@@ -87,7 +88,9 @@ export const initial = (config: ServerConfig): Server => {
     resumedAtMs: 0,
     leaseEndedAtMs: 0,
     renewedAtMs: -Infinity,
-    isProbed: false,
+    hasGrant: false,
+    reportedAtMs: -Infinity,
+    pendingReports: [],
     contacts: new Map(),
     unsafeTimeoutMs: Infinity,
     isReadOnly: false,
@@ -155,12 +158,14 @@ const handle = (turn: Turn, event: ServerEvent): void => {
       turn.server.peer = withDialledAddress(turn.config, turn.server.peer, event)
       runCore(turn, withoutOldMembers(turn.config, event))
       return joinLoneLeader(turn, event)
+    case 'Delayed':
+      return onDelayed(turn, event.to, event.waitedMs)
     case 'Progressed':
     case 'Persisted':
     case 'LogSought':
       return runCore(turn, event)
     case 'Received':
-      if (event.wasHeld !== true) recordContact(turn, event.from, event.side, event.packet)
+      renewLease(turn, event.from, event.side, event.packet)
       return onPacket(turn, event.from, event.side, event.packet)
     case 'TimerFired':
       return onTimerFired(turn, event.timer)
@@ -241,7 +246,7 @@ const onPacket = (turn: Turn, from: ServerId, side: ConnectionSide, packet: Pack
       if (side === 'learner') revalidate(turn, from, packet.sessionId, packet.timeoutMs)
       break
     case 'REVALIDATED':
-      if (side === 'leader') onRevalidated(turn, packet.sessionId, packet.valid)
+      if (side === 'leader') onRevalidated(turn, packet)
       break
     case 'SYNC':
       if (side === 'leader') onSyncResponse(turn)
@@ -305,7 +310,9 @@ const draftOf = (server: Server): Turn['server'] => ({
   resumedAtMs: server.resumedAtMs,
   leaseEndedAtMs: server.leaseEndedAtMs,
   renewedAtMs: server.renewedAtMs,
-  isProbed: server.isProbed,
+  hasGrant: server.hasGrant,
+  reportedAtMs: server.reportedAtMs,
+  pendingReports: server.pendingReports,
   contacts: server.contacts,
   unsafeTimeoutMs: server.unsafeTimeoutMs,
   isReadOnly: server.isReadOnly,

@@ -98,6 +98,8 @@ export interface TrackedSession {
   readonly deadlineMs: number
   /** The server that the client is connected to, or undefined if not yet known. SESS-4. */
   readonly owner: ServerId | undefined
+  /** All owners in this epoch. The client may be at any of them, because a REVALIDATE can arrive late. SESS-7. */
+  readonly owners: readonly ServerId[]
   /** A closeSession transaction has been submitted. */
   readonly isClosing: boolean
 }
@@ -144,9 +146,15 @@ export interface Leadership {
 
 /** A leader's contact with one learner, on the monotonic clock. SESS-7. */
 export interface Contact {
-  /** The time of the learner's last packet. */
+  /** The time at which the leader sent the last PING, or the NEWLEADER, that the learner has answered. */
+  readonly askedAtMs: number
+  /** The time at which that answer arrived. */
   readonly receivedAtMs: number
-  /** The last packet before the latest reconnect or long silence, or −Infinity. */
+  /** The latest time from which the learner may count its lease. */
+  readonly grantedFromMs: number
+  /** The learner's sessions that have expired since its last grant. */
+  readonly expired: Sequence<SessionId>
+  /** The last answer before the latest reconnect or long silence, or −Infinity. */
   readonly interruptedAtMs: number
 }
 
@@ -234,10 +242,14 @@ export interface Server {
   readonly resumedAtMs: number
   /** The time at which the lease ended, or undefined while the server has a lease and answers clients. SESS-7. */
   readonly leaseEndedAtMs: number | undefined
-  /** The time of the last known renewal of the lease. Both times are on the monotonic clock. */
+  /** The time from which the lease counts. All times of the lease are on the monotonic clock. */
   readonly renewedAtMs: number
-  /** True if the last PING from the leader was a probe. */
-  readonly isProbed: boolean
+  /** True if the current leader has sent a grant to this learner. An Apache ZooKeeper leader sends none. */
+  readonly hasGrant: boolean
+  /** The time at which this learner sent the last report that a grant has named, or else its ACK of NEWLEADER. */
+  readonly reportedAtMs: number
+  /** The reports that a grant may still name, oldest first. */
+  readonly pendingReports: readonly { readonly stamp: number; readonly sentAtMs: number }[]
   /** The learners that have synchronized with this leader, or are doing so. */
   readonly contacts: ReadonlyMap<ServerId, Contact>
   /** The shortest session timeout that this server has warned about, or Infinity. */

@@ -42,10 +42,7 @@ describe.each([
   it('logs that the leader has been silent for syncLimit', () => {
     const { ensemble, warnings } = withPausedLeader(id)
     ensemble.advance(15_000)
-    expect(warnings()).toEqual([
-      expect.stringMatching(eventLine('lease.ended', 'syncLimit', 10_000)),
-      expect.stringMatching(eventLine('leader.silent', LEADER, 'syncLimit', 10_000)),
-    ])
+    expect(warnings()).toEqual([expect.stringMatching(eventLine('leader.silent', LEADER, 'syncLimit', 10_000))])
   })
 
   it('logs a synchronization that exceeds initLimit', () => {

@@ -109,6 +109,7 @@ describe('simultaneous expiry of many sessions', () => {
     const liveSession = {
       timeoutMs: 40_000,
       owner: undefined,
+      owners: [],
       isClosing: false,
       get deadlineMs() {
         reads += 1

@@ -13,8 +13,8 @@ const TICK_MS = defaultTiming.tickTimeMs
 const LEASE_MS = defaultTiming.syncLimit * TICK_MS
 const TIMEOUT_MS = safeSessionTimeoutMs(defaultTiming)
 const [LEADER, FOLLOWER, OBSERVER] = [5, 4, 6]
-/** The leader renews a learner's lease for one tick after it loses contact, and sends a PING every half tick. */
-const LEARNER_LAG_TICKS = 1.5
+/** A learner's lease is longer than the leader's. */
+const LEARNER_LAG_TICKS = 1
 /** The time by which the leader may expire a session late, because deadlines and scans are aligned to ticks. */
 const EXPIRY_LAG_MS = 4 * TICK_MS
 
@@ -29,6 +29,12 @@ const start = () => {
 }
 
 const isAnswered = (client: Client): boolean => client.request({ op: 'ping' })?.error === errorCode.OK
+
+const lastPing = (ensemble: Ensemble, from: ServerId, to: ServerId) =>
+  ensemble
+    .effects(from)
+    .flatMap((each) => (each.kind === 'Send' && each.to === to && each.packet.type === 'PING' ? [each.packet] : []))
+    .at(-1) ?? expect.fail()
 
 describe('a server on the minority side of a partition', () => {
   it.each([
@@ -55,6 +61,29 @@ describe('a server on the minority side of a partition', () => {
   })
 })
 
+describe('a learner', () => {
+  it('closes the connection of an expired session before its closeSession arrives', () => {
+    const { ensemble, connect, hasSession } = start()
+    const client = connect(OBSERVER)
+    ensemble.holdsPersisted = true
+    ensemble.advance(TIMEOUT_MS + EXPIRY_LAG_MS)
+    expect([client.isClosed, hasSession(OBSERVER, client)]).toEqual([true, true])
+  })
+
+  it('loses its lease while only old grants arrive', () => {
+    const { ensemble, connect } = start()
+    const client = connect(OBSERVER)
+    ensemble.advance(TICK_MS)
+    const packet = lastPing(ensemble, LEADER, OBSERVER)
+    ensemble.inject({ kind: 'isolate', server: OBSERVER })
+    for (const _ of [1, 2, 3]) {
+      ensemble.post(OBSERVER, { kind: 'Received', from: LEADER, side: 'leader', packet })
+      ensemble.advance(LEASE_MS / 2)
+    }
+    expect([isAnswered(client), ensemble.server(OBSERVER).service.kind]).toEqual([false, 'Observer'])
+  })
+})
+
 describe('the leader', () => {
   it('ends the lease of a follower whose packets do not arrive', () => {
     const { ensemble, connect } = start()
@@ -75,14 +104,13 @@ describe('the leader', () => {
     expect([ensemble.server(LEADER).service.kind, connect(LEADER, client).transcript]).toEqual(['Leader', []])
   })
 
-  it('does not count packets that back-pressure has held', () => {
+  it('does not count packets that answer no recent PING', () => {
     const { ensemble, connect } = start()
     const client = connect(LEADER)
     ensemble.inject({ kind: 'isolate', server: LEADER })
-    const packet = { type: 'REVALIDATE', sessionId: 1n, timeoutMs: TIMEOUT_MS } as const
+    const packet = lastPing(ensemble, 1, LEADER)
     for (const _ of [1, 2, 3]) {
-      for (const from of [1, 2])
-        ensemble.post(LEADER, { kind: 'Received', from, side: 'learner', packet, wasHeld: true })
+      for (const from of [1, 2]) ensemble.post(LEADER, { kind: 'Received', from, side: 'learner', packet })
       ensemble.advance(LEASE_MS / 2)
     }
     expect(client.isClosed).toBe(true)
@@ -91,7 +119,7 @@ describe('the leader', () => {
   it('renews the leases of its followers between frequent pauses', () => {
     const { ensemble, connect } = start()
     const client = connect(FOLLOWER)
-    // A pause of more than one tick makes the leader send probes.
+    // A pause of more than one tick makes its grants overdue.
     const pauseMs = 1.2 * TICK_MS
     for (let pausedMs = 0; pausedMs <= 2 * LEASE_MS; pausedMs += pauseMs) {
       ensemble.pause(LEADER)
@@ -125,6 +153,17 @@ describe('the leader', () => {
     const tracked = SortedMaps.get(ensemble.server(FOLLOWER).leadership?.sessions ?? expect.fail(), sessionId)
     const { minSessionTimeoutMs } = ensemble.configuration(FOLLOWER)
     expect(tracked?.deadlineMs).toBeGreaterThan(ensemble.nowMs - pollMs + minSessionTimeoutMs + TICK_MS)
+  })
+
+  it('allows for unreported activity at the former owner, after a late REVALIDATE', () => {
+    const { ensemble, connect, hasSession } = start()
+    const client = connect(FOLLOWER)
+    const packet = { type: 'REVALIDATE', sessionId: client.session?.sessionId ?? 0n, timeoutMs: TIMEOUT_MS } as const
+    ensemble.post(LEADER, { kind: 'Received', from: OBSERVER, side: 'learner', packet })
+    ensemble.advance(TIMEOUT_MS / 3)
+    ensemble.inject({ kind: 'isolate', server: FOLLOWER })
+    ensemble.advance(TIMEOUT_MS)
+    expect(hasSession(LEADER, client)).toBe(true)
   })
 
   // Both numbers are in session timeouts. The session lasts one more timeout after at most half an idle one.

@@ -31,6 +31,8 @@ export interface LearnerConnection {
   syncedAtMs: number
   receivedAtMs: number
   pingedAtMs: number
+  /** The last time at which a busy link gave the learner more time for its ACKs (BCAST-8). */
+  delayedAtMs?: number
   acknowledged: Zxid
   /** The number of consecutive liveness checks at which an acknowledgement was overdue. */
   lateChecks: number
@@ -110,6 +112,8 @@ export const recordEvent = (budgets: Budgets, { own, nowMs, event }: ObservedSte
     case 'Progressed':
       own.progressedAtMs = nowMs
       return
+    case 'Delayed':
+      return recordDelay(budgets, own, event, nowMs)
     case 'Connected':
       if (event.side === 'learner')
         own.learners.set(event.from, {
@@ -137,6 +141,18 @@ export const recordEvent = (budgets: Budgets, { own, nowMs, event }: ObservedSte
       return
     default:
   }
+}
+
+const recordDelay = (
+  budgets: Budgets,
+  own: Activity,
+  { to, waitedMs }: Extract<ServerEvent, { readonly kind: 'Delayed' }>,
+  nowMs: number,
+): void => {
+  const learner = own.learners.get(to)
+  if (learner === undefined) return
+  const isNeeded = !Zxids.isAfter(own.server.database.lastProcessed, learner.acknowledged)
+  if (isNeeded || waitedMs < budgets.initMs) learner.delayedAtMs = nowMs
 }
 
 /** Counts, for each learner of a leader, the consecutive liveness checks at which its ACK was late. */

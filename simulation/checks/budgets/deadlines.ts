@@ -88,7 +88,8 @@ const checkConnection = (
   // The time of the oldest proposal that the learner has not acknowledged. Only voters must acknowledge.
   const proposedAtMs = Math.max(syncedAtMs, firstAfterMs(own.proposals, learner.acknowledged))
   if (proposedAtMs === Infinity || learner.info?.role !== 'participant' || !isVoter(own.server, id)) return
-  deadline('BCAST-8', budgets.lagMs, proposedAtMs, 'has failed to disconnect the lagging follower', id)
+  const dueFromMs = Math.max(proposedAtMs, learner.delayedAtMs ?? 0)
+  deadline('BCAST-8', budgets.lagMs, dueFromMs, 'has failed to disconnect the lagging follower', id)
   // If its disk is healthy too, the follower must acknowledge within a round trip.
   const healthyMs = Math.max(proposedAtMs, connectedMs, context.health.disk(id))
   deadline('LIVE-4', budgets.roundTripMs, healthyMs, 'has waited for an ACK from the healthy follower', id)

@@ -22,9 +22,10 @@ import { watchCountOf } from '../../../src/service/set-watches.js'
 import * as SortedMaps from '../../../src/service/sorted-map.js'
 import { costOf, usageOf } from '../../../src/service/watch.js'
 import { requestKey } from '../../../model/consistency/history/history.js'
+import type { Packet } from '../../../src/server/packet.js'
 import { ConnectionCheck } from './connection.js'
 import { checkDatabase } from './database.js'
-import type { LeaderCheck } from './leader.js'
+import { hasRecentQuorum, type LeaderCheck } from './leader.js'
 import type { Activity, Leases } from './lifetimes.js'
 import type { ModelEvent, ModelReplica, ReceivedRequest } from './replica.js'
 import { changesOf, errorOf } from './replica.js'
@@ -64,9 +65,15 @@ export class ClientsCheck {
     else if (event.kind === 'ClientConnect' && connection) this.connect(step, connection, event.request)
     else if (event.kind === 'ClientRequested' && connection) this.request(step, connection, event.request, event.bytes)
     else if (event.kind === 'ClientReady' && connection) this.touch(step, connection, 'optional')
-    else if (event.kind === 'Received' && event.packet.type === 'REVALIDATED')
-      this.revalidate(step, event.packet.sessionId, event.packet.valid)
+    else if (event.kind === 'Received' && event.packet.type === 'REVALIDATED') this.revalidate(step, event.packet)
+    else if (event.kind === 'Received' && event.packet.type === 'PING') this.expire(step, event.packet)
     this.leader?.observe(step)
+  }
+
+  /** A learner must close the connections of the sessions that a grant lists, unless it has closed those sessions (SESS-7). */
+  private expire({ before }: ObservedStep, { grant }: Extract<Packet, { readonly type: 'PING' }>): void {
+    const open = grant?.expired.filter((id) => SortedMaps.has(before.database.sessions, id)) ?? []
+    for (const connection of open.flatMap((id) => this.ofSession(id))) connection.closing = 'required'
   }
 
   /** A server without a lease must close all connections, and must ignore their requests (SESS-7). */
@@ -80,12 +87,15 @@ export class ClientsCheck {
    * Applies the leader's answer to the connections that wait to resume the session. A non-member must not report an
    * existing session as expired, so it must close the connection instead (SESS-4, EDGE-3).
    */
-  private revalidate({ before, after, config }: ObservedStep, sessionId: SessionId, valid: boolean): void {
+  private revalidate(
+    { before, after, config }: ObservedStep,
+    { sessionId, valid, mayBeStale = false }: Extract<Packet, { readonly type: 'REVALIDATED' }>,
+  ): void {
     const isMember = before.peer.configuration.committed.members.some(({ id }) => id === config.core.self)
     for (const connection of this.ofSession(sessionId)) {
       // A response to an earlier connection's request does not count (SESS-8).
       if (connection.phase !== 'validating' || SortedMaps.has(after.validations, sessionId)) continue
-      if (before.isProbed) connection.closing = 'required'
+      if (mayBeStale) connection.closing = 'required'
       else if (valid) connection.phase = 'accepted'
       else if (isMember || SortedMaps.get(before.database.sessions, sessionId) === undefined)
         connection.phase = 'rejected'
@@ -169,8 +179,7 @@ export class ClientsCheck {
     if (connection.isLocal) connection.phase = 'accepted'
     else if (step.before.isReadOnly) connection.closing = 'required'
     // SESS-7: a leader needs recent contact with a quorum to resume a session.
-    else if (this.leader && step.now.monotonicMs - step.after.renewedAtMs > step.config.core.timing.tickTimeMs)
-      connection.closing = 'required'
+    else if (this.leader && !hasRecentQuorum(step)) connection.closing = 'required'
     else if (this.leader) {
       const isValid = this.leader.resume(step, sessionId, timeoutMs, step.config.core.self)
       connection.phase = isValid ? 'accepted' : 'rejected'
@@ -258,6 +267,8 @@ export class ClientsCheck {
 
   /** Checks that a learner's PING lists every session that was active since the last PING, and no idle one (SESS-2). */
   private checkTouches(step: ObservedStep, touched: readonly SessionId[]): void {
+    for (const { phase, session } of this.connections.values())
+      if (phase === 'validating') this.active.set(session, 'required')
     for (const session of touched)
       if (!this.active.has(session))
         step.report(

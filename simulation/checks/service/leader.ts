@@ -6,6 +6,7 @@
  */
 import type { ServerId } from '../../../src/core/configuration.js'
 import { committedZxid, lastZxid } from '../../../src/core/history.js'
+import { quorumSystems } from '../../../src/core/membership.js'
 import type { Entry } from '../../../src/core/message.js'
 import * as Sequences from '../../../src/core/sequence.js'
 import type { Learner } from '../../../src/core/state.js'
@@ -29,6 +30,19 @@ import { expectAtMost, expectEqual, sumOf, utf8Bytes } from './step.js'
 
 /** The zxid, session and time of a proposal. */
 type ProposalContext = Omit<ModelWrite, 'ids' | 'operation'>
+
+/** Returns whether a leader may resume a session: it has its lease, and reports of the last tick from a quorum (SESS-7). */
+export const hasRecentQuorum = ({ after, config, now }: ObservedStep): boolean => {
+  const oldestMs = now.monotonicMs - config.core.timing.tickTimeMs
+  const isRecent = (server: ServerId): boolean =>
+    server === config.core.self ||
+    ((after.contacts.get(server)?.receivedAtMs ?? -Infinity) >= oldestMs &&
+      syncedLearnersOf(after).some(({ id, isCounted }) => id === server && isCounted))
+  return (
+    after.leaseEndedAtMs === undefined &&
+    config.core.rules.premises['SYNC-3.quorum'](quorumSystems(after.peer), isRecent)
+  )
+}
 
 export class LeaderCheck {
   /**
@@ -95,9 +109,9 @@ export class LeaderCheck {
     if (packet.type !== 'REVALIDATE') return
     const { sessionId, timeoutMs } = packet
     const valid = this.resume(step, sessionId, timeoutMs, event.from)
-    // A probe may precede the response (SESS-7).
-    const sent = effects.flatMap((each) => (each.kind === 'Send' && each.packet.type !== 'PING' ? [each.packet] : []))
-    expectEqual(step, 'SESS-4', 'revalidation', sent, [{ type: 'REVALIDATED', sessionId, valid }])
+    const sent = effects.flatMap((each) => (each.kind === 'Send' ? [each.packet] : []))
+    const doubt = !hasRecentQuorum(step) && { mayBeStale: true }
+    expectEqual(step, 'SESS-4', 'revalidation', sent, [{ type: 'REVALIDATED', sessionId, valid, ...doubt }])
   }
 
   /** Allows the delays of an expiry that SESS-7 requires: after this leader's lease has ended, or a learner's contact. */
@@ -108,11 +122,12 @@ export class LeaderCheck {
       const { lastMs, owner, timeoutMs } = lease
       if (before.leaseEndedAtMs !== undefined || after.leaseEndedAtMs !== undefined)
         lastMs.optional = Math.max(lastMs.optional, now.monotonicMs)
-      const contact = owner === undefined ? undefined : after.contacts.get(owner)
-      if (contact === undefined) continue
-      const lostAtMs = now.monotonicMs - contact.receivedAtMs > leaseMs ? contact.receivedAtMs : contact.interruptedAtMs
       const latestMs = lastMs.optional + timeoutMs / 2 + config.tickTimeMs
-      lease.unreportedMs = Math.max(lease.unreportedMs, Math.min(lostAtMs, latestMs) + config.tickTimeMs)
+      for (const [id, contact] of after.contacts) {
+        if (id !== owner && !lease.formerOwners.has(id)) continue
+        const lostAtMs = now.monotonicMs - contact.askedAtMs > leaseMs ? contact.receivedAtMs : contact.interruptedAtMs
+        lease.unreportedMs = Math.max(lease.unreportedMs, Math.min(lostAtMs, latestMs) + config.tickTimeMs)
+      }
     }
   }
 

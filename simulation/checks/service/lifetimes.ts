@@ -56,6 +56,7 @@ interface Lease {
   readonly timeoutMs: number
   readonly lastMs: Record<Activity, number>
   owner: ServerId | undefined
+  readonly formerOwners: ReadonlySet<ServerId | undefined>
   /** The leader may assume activity until this time, because another server may not have reported it (SESS-7). */
   unreportedMs: number
 }
@@ -75,7 +76,9 @@ export class Leases {
   ) {}
 
   grant({ now: { monotonicMs } }: ObservedStep, session: SessionId, timeoutMs: number, owner?: ServerId): void {
+    const former = this.live.get(session)
     this.live.set(session, {
+      formerOwners: new Set(former?.formerOwners).add(former?.owner),
       timeoutMs,
       lastMs: { required: monotonicMs, optional: monotonicMs },
       owner,

@@ -183,7 +183,7 @@ export class ConnectionCheck implements HostHooks {
     const isForeign = ensemble.select([from])[0]?.hasForeignData === true
     if (isForeign || (socket.peer?.isClosed === true && !this.inFlight.has(socket.peer))) return
     const packets = this.packetsFor(socket)
-    const index = packets.findIndex((earlier) => side === 'leader' || !mayOvertake(packet, earlier))
+    const index = packets.findIndex((earlier) => !mayOvertake(packet, earlier))
     const sent = packets[index]
     const given = core[0]?.event
     const isTranslated = given?.kind !== 'Received' || given.message.type === 'PING' || given.message.type === 'SNAP'
@@ -197,10 +197,12 @@ export class ConnectionCheck implements HostHooks {
 }
 
 /**
- * Returns whether a leader may handle a packet before an earlier one. An ACK replaces an earlier ACK of a proposal.
+ * Returns whether a server may handle a packet before an earlier one. A leader's PING overtakes on a busy link
+ * (SESS-7). An ACK replaces an earlier ACK of a proposal.
  * Back-pressure holds requests back, and the revalidations of their sessions (SESS-8).
  */
 const mayOvertake = (packet: Packet, earlier: Packet): boolean => {
+  if (packet.type === 'PING' && packet.grant !== undefined) return earlier.type !== 'PING'
   if (earlier.type === 'ACK')
     return packet.type === 'ACK' && earlier.zxid.counter > 0 && Zxids.isAfter(packet.zxid, earlier.zxid)
   if (earlier.type !== 'REQUEST' && earlier.type !== 'REVALIDATE') return false

@@ -19,6 +19,7 @@ import { checkAttempts } from './attempts.js'
 import { checkHandOver } from './hand-over.js'
 import { makeIdleness } from './idleness.js'
 import { checkJoining } from './joining.js'
+import { checkLeases } from './leases.js'
 
 /** Each step checks the deadlines of its server. At this interval, it also checks those of the others. */
 const CHECK_INTERVAL_MS = 1000
@@ -38,6 +39,7 @@ export const checkProgress = (ensemble: Ensemble): HostHooks => {
     checkJoining(ensemble, log, context),
     checkAttempts(ensemble, log, context),
     checkHandOver(ensemble, context),
+    checkLeases(ensemble, context),
   ]
   let checkedAtMs = 0
   return {

@@ -89,6 +89,10 @@ export class Connection {
   private batch = new Writer()
   private isFlushScheduled = false
   private readonly streams: Stream[] = []
+  /** The bytes that were passed to the socket. */
+  private passedBytes = 0
+  /** The output that the caller holds back. */
+  private heldBytes = 0
   /** The sums over `streams`. */
   private encodedBytes = 0
   private retainedBytes = 0
@@ -196,7 +200,18 @@ export class Connection {
 
   /** The number of bytes that are encoded and not yet sent. */
   get unsentBytes(): number {
-    return this.socket.writableLength + this.encodedBytes + this.batch.length
+    return this.socket.writableLength + this.encodedBytes + this.batch.length + this.heldBytes
+  }
+
+  /** The number of bytes of all output so far, without the chunks that streams have yet to generate. */
+  get writtenBytes(): number {
+    return this.passedBytes + this.batch.length
+  }
+
+  /** Charges the output that the caller holds back to the shared budget. */
+  setHeldOutput(bytes: number): void {
+    this.heldBytes = bytes
+    this.chargeOutput()
   }
 
   /**
@@ -268,6 +283,7 @@ export class Connection {
   private writeBatch(): void {
     assert(this.streams.length === 0, 'no message overtakes a stream')
     if (this.batch.length === 0) return
+    this.passedBytes += this.batch.length
     this.socket.write(this.batch.subarray())
     // Reuse the buffer only if the socket no longer references it and an idle connection can afford to keep it.
     if (this.socket.writableLength === 0 && this.batch.capacity <= this.options.limits.sliceBytes) this.batch.reset()
@@ -307,6 +323,7 @@ export class Connection {
       assert(isReleased || this.streams.length > 0, 'finished streams occupy no memory')
       return this.fetchChunk()
     }
+    this.passedBytes += result.value.length
     if (result.value.length > 0) this.socket.write(result.value)
     this.scheduleChunk()
     this.chargeOutput()

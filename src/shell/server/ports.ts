@@ -82,6 +82,8 @@ export const makePorts = (context: PortsContext): ServerPorts => {
       addressesOf: addresses('quorumPort'),
       aliveMs: configuration.tickTimeMs,
       heartbeatMs: configuration.tickTimeMs / 2,
+      // A grant takes two round trips, and a large packet can delay each of them further (SESS-7).
+      queueMs: (configuration.syncLimit * configuration.tickTimeMs) / 4,
       configurationText: config.configurationText,
       snapshots: context.snapshots,
       host,

@@ -4,6 +4,7 @@ import { buffer } from 'node:stream/consumers'
 import { describe, expect, it } from 'vitest'
 import { EventLoop } from '../../../simulation/host/event-loop.js'
 import { SimulatedNetwork } from '../../../simulation/host/network.js'
+import type { HostPatch } from '../../../simulation/host/server.js'
 import { runHostSchedule } from '../../../simulation/host/run.js'
 import type { HostCommand, HostSchedule } from '../../../simulation/host/schedule.js'
 import type { Socket } from '../../../src/shell/host/socket.js'
@@ -66,37 +67,25 @@ describe('the simulated network', () => {
   })
 })
 
-const runOf = (commands: readonly HostCommand[], setup: Partial<HostSchedule> = {}) =>
-  runHostSchedule({ level: 'host', seed: 1, voters: 3, observers: 0, settings: [], commands, ...setup })
+const runOf = (commands: readonly HostCommand[], setup: Partial<HostSchedule> = {}, patch?: HostPatch) =>
+  runHostSchedule({ level: 'host', seed: 1, voters: 3, observers: 0, settings: [], commands, ...setup }, patch)
 
 const wait = (ms: number): HostCommand => ({ kind: 'advance', ms })
-const burst: HostCommand = { kind: 'write', count: 100, bytes: 600, isBackground: true }
+const burst: HostCommand = { kind: 'write', count: 100, bytes: 20_000, isBackground: true }
 
 describe('whole servers on a real network', { tags: 'gate' }, () => {
-  it.each<readonly [string, HostCommand, string | undefined]>([
-    [
-      'a known bug gives a lock to two clients on a narrow link',
-      { kind: 'narrowLinks', server: 1, bytesPerSecond: 1500 },
-      'TWO-HOLDERS',
-    ],
-    [
-      'a lock has one holder on a sufficient link',
-      { kind: 'relocate', server: 1, ms: 20, bytesPerSecond: 1_000_000 },
-      undefined,
-    ],
-    // The observer sends nothing while its PINGs wait, so the leader disconnects it.
-    [
-      'a holder may notice late that its server has lost contact',
-      { kind: 'narrowLinks', server: 4, bytesPerSecond: 1500 },
-      undefined,
-    ],
-  ])('%s', async (_, link, clause) => {
-    const clauseOf = async (seed: number) =>
-      (await runOf([wait(500), link, burst, wait(10_000)], { observers: 1, hasLocks: true, seed })).violation?.clause
-    // The known bug depends on timing, and about two seeds of three show it.
-    let found: string | undefined
-    for (let seed = 1; seed <= (clause === undefined ? 1 : 8); seed += 1) found ??= await clauseOf(seed)
-    expect(found).toBe(clause)
+  const clauseOnBusyLink = async (server: number, patch?: HostPatch) => {
+    const commands: readonly HostCommand[] = [wait(4000), { kind: 'narrowLinks', server }, burst, wait(20_000)]
+    return (await runOf(commands, { observers: 1, hasLocks: true }, patch)).violation?.clause
+  }
+
+  it.each([3, 4])('keep their leases and locks while the links of server %i are busy', async (server) => {
+    expect(await clauseOnBusyLink(server)).toBeUndefined()
+  })
+
+  it('lose a lease on a busy link without pacing', async () => {
+    const unpaced: HostPatch = (host) => ({ ...host, limits: { ...host.limits, unpacedBytes: 2 ** 30 } })
+    expect(await clauseOnBusyLink(4, unpaced)).toBe('SESS-7')
   })
 
   it('a failover succeeds after a firewall has forgotten the election links', async () => {

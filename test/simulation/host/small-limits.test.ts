@@ -21,7 +21,7 @@ const schedule: HostSchedule = {
   ],
 }
 
-const BACK_PRESSURE = ['ClientHeld', 'ClientReady', 'Continued', 'Progressed', 'held request']
+const BACK_PRESSURE = ['ClientHeld', 'ClientReady', 'Continued', 'Progressed']
 
 /** Runs a schedule that must hold, and returns those events of `BACK_PRESSURE` that it has caused. */
 const backPressureIn = async (run: HostSchedule): Promise<readonly string[]> => {
@@ -29,7 +29,7 @@ const backPressureIn = async (run: HostSchedule): Promise<readonly string[]> => 
   const recording = (driver: Driver): Driver => ({
     ...driver,
     step: (config, server, event, now) => {
-      seen.add('wasHeld' in event ? 'held request' : event.kind)
+      seen.add(event.kind)
       return driver.step(config, server, event, now)
     },
   })

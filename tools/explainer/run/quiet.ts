@@ -28,6 +28,7 @@ const isRoutine = (event: ServerEvent): boolean => {
     case 'ClientReady':
     case 'Continued':
     case 'Polled':
+    case 'Delayed':
     case 'Progressed':
       return true
     case 'Connected':

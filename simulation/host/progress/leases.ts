@@ -1,0 +1,41 @@
+/**
+ * Checks that a merely busy ensemble keeps its leases and its learners (SESS-7.8). The other checks of progress count a
+ * queue on a link as a fault. Here only a lost or slow packet, a pause, a slow disk or a changed connection does.
+ */
+import type { Context } from '../../checks/budgets/context.js'
+import type { Ensemble } from '../ensemble.js'
+import { healthOf } from '../health.js'
+import type { HostHooks, HostStep } from '../observe.js'
+
+/** Returns the checker for one run. */
+export const checkLeases = (ensemble: Ensemble, { budgets, nowMs, report }: Context): HostHooks => {
+  const health = healthOf(ensemble)
+  let disturbedAtMs = 0
+
+  const lastFaultMs = (): number =>
+    ensemble.servers
+      .filter(({ machine }) => machine.process !== undefined)
+      .map(({ id }) => health.process(id))
+      .reduce((one, other) => Math.max(one, other), Math.max(disturbedAtMs, ensemble.network.impairedUntilMs))
+
+  return {
+    beforeEffects: (step) => {
+      const { after, before, effects, event, id } = step
+      const isDropping = effects.some(({ kind }) => kind === 'Disconnect')
+      const isTimeout = isDropping && event.kind === 'TimerFired' && event.timer === 'liveness'
+      const delayMs = isTimeout ? Math.max(budgets.dropMs, budgets.lagMs) : 2 * budgets.syncMs
+      if ((isTimeout || hasLostLease(step)) && nowMs() > lastFaultMs() + delayMs)
+        report(
+          'SESS-7',
+          `server ${id} loses ${isTimeout ? 'a peer' : 'its lease'}, although its links are at most busy`,
+        )
+      const isChange = event.kind === 'Connected' || event.kind === 'Disconnected' || after.service !== before.service
+      const isDiskSlow = health.disk(id) > nowMs() + budgets.heartbeatMs
+      const isTooFarBehind = event.kind === 'Delayed' && event.waitedMs >= budgets.initMs
+      if (isChange || isDropping || isDiskSlow || isTooFarBehind) disturbedAtMs = nowMs()
+    },
+  }
+}
+
+const hasLostLease = ({ before, after }: HostStep): boolean =>
+  after.service === before.service && before.leaseEndedAtMs === undefined && after.leaseEndedAtMs !== undefined
