@@ -51,7 +51,7 @@ jobs:
       - name: fuzz
         run: >-
           npm run -s zab -- fuzz --budget "$BUDGET" --seed "$SEED" --shard "$SHARD/4"
-          --faults all,-known --junit fuzz.xml --html fuzz.html --json > fuzz.json
+          --junit fuzz.xml --html fuzz.html --json > fuzz.json
       - uses: actions/upload-artifact@v4
         if: always()
         with:

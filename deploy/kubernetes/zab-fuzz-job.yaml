@@ -59,7 +59,7 @@ spec:
             # JOB_COMPLETION_INDEX starts at 0, and shard numbers start at 1.
             - >-
               exec node tools/build/bootstrap.mjs zab fuzz --budget "$BUDGET" --seed "$SEED"
-              --shard "$((JOB_COMPLETION_INDEX + 1))/$SHARDS" --faults all,-known --junit /tmp/fuzz.xml
+              --shard "$((JOB_COMPLETION_INDEX + 1))/$SHARDS" --junit /tmp/fuzz.xml
           resources:
             requests:
               cpu: '1'

@@ -79,8 +79,8 @@ const COMMON: readonly AnyFault[] = [
   ...(['ioError', 'emptyDisk', 'flood'] as const),
 ]
 /**
- * These faults have their chance divided by this number. They last for the rest of a run, need long waits, erase all
- * traces of other damage, or end the search with a known bug.
+ * These faults have their chance divided by this number. They last for the rest of a run, need long waits, or erase
+ * all traces of other damage.
  */
 const RARITY: Partial<Readonly<Record<AnyFault, number>>> = {
   distantServer: 4,

@@ -29,9 +29,6 @@ export const hostFaultGroups = {
 /** A fault of either level of simulation. */
 export type AnyFault = FaultName | (typeof hostFaultGroups)[keyof typeof hostFaultGroups][number]
 
-/** The faults that expose a bug which is not fixed yet. `--faults all,-known` omits them. */
-export const knownFaults: readonly AnyFault[] = ['busyLink']
-
 export type FaultName = (typeof faultGroups)[keyof typeof faultGroups][number]
 
 export const faultNames: readonly FaultName[] = Object.values(faultGroups).flat()

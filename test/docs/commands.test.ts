@@ -116,7 +116,6 @@ const checks: Readonly<Record<string, Check>> = {
   'npm run build:explainer': { kind: 'elsewhere', by: 'test/browser/explainer.test.ts', evidence: 'build:explainer' },
   'zab prove': { kind: 'elsewhere', by: 'test/tools/cli/prove/subjects.test.ts', evidence: 'proveBothAsJson()' },
   'zab fuzz --budget 60s': { kind: 'sample', more: '--level world --cases 1' },
-  'zab fuzz --faults all,-known': { kind: 'sample', more: '--level world --cases 1' },
   'zab fuzz --bug ZK-1367 --cases 10': {
     kind: 'elsewhere',
     by: 'test/tools/cli/fuzz/command.test.ts',

@@ -1,4 +1,4 @@
-/** Tests narrow links, firewalls and the kernel's timeouts, and the known bugs of the server that they expose. */
+/** Tests narrow links, firewalls and the kernel's timeouts, alone and with whole servers. */
 import { once } from 'node:events'
 import { buffer } from 'node:stream/consumers'
 import { describe, expect, it } from 'vitest'

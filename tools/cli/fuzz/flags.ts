@@ -4,7 +4,7 @@ import type { Shard } from '../../../simulation/fuzzing/campaign.js'
 import type { FuzzOptions } from '../../../simulation/fuzzing/fuzz.js'
 import type { Level } from '../../../simulation/fuzzing/levels.js'
 import type { AnyFault } from '../../../simulation/world/faults.js'
-import { faultGroups, hostFaultGroups, knownFaults } from '../../../simulation/world/faults.js'
+import { faultGroups, hostFaultGroups } from '../../../simulation/world/faults.js'
 
 export interface FuzzFlags extends FuzzOptions {
   /** By default, both levels take turns. */
@@ -45,7 +45,7 @@ export const faultsByWord = new Map<string, readonly AnyFault[]>([
 ])
 
 /**
- * Parses `none` or a comma-separated list of faults, fault groups, `all` and `known`. A word after `-` is omitted, and
+ * Parses `none` or a comma-separated list of faults, fault groups and `all`. A word after `-` is omitted, and
  * a list that only omits starts from `all`. Throws an InvalidArgumentError for an unknown name.
  */
 export const faultsOf = (text: string): readonly AnyFault[] => {
@@ -57,19 +57,16 @@ export const faultsOf = (text: string): readonly AnyFault[] => {
 }
 
 const faultsOfWord = (word: string): readonly AnyFault[] => {
-  const faults = word === 'known' ? knownFaults : faultsByWord.get(word)
+  const faults = faultsByWord.get(word)
   if (faults !== undefined) return faults
   throw new InvalidArgumentError(
-    `Unknown fault "${word}". Choose all, none, known, a group (${groups.join(', ')}) ` +
+    `Unknown fault "${word}". Choose all, none, a group (${groups.join(', ')}) ` +
       `or a single fault (${allFaults.join(', ')}).`,
   )
 }
 
 /** Returns the `--faults` option, which defaults to `all`. */
 export const faultsOption = (): Option =>
-  new Option(
-    '--faults <list>',
-    `faults to inject: all, none, known, names, -names to omit, or groups (${groups.join(',')})`,
-  )
+  new Option('--faults <list>', `faults to inject: all, none, names, -names to omit, or groups (${groups.join(',')})`)
     .argParser(faultsOf)
     .default(allFaults, 'all')
