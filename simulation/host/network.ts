@@ -60,7 +60,7 @@ const SYN = { firstMs: 1000, longestMs: 64_000 } as const
 export const LOOKUP_MS = 1
 /** Node runs two lookups at once, on half of its threads. */
 const LOOKUP_THREADS = 2
-/** Twice this delay is an eighth of the shortest syncLimit, which docs/operate.md allows for a round trip. */
+/** This delay ends no lease, even on the narrowest link and with the shortest syncLimit. */
 const HARMLESS_LATENCY_MS = 25
 
 export class SimulatedNetwork {

@@ -141,6 +141,7 @@ const addContact = ({ server, config, now }: Turn, id: ServerId): void => {
     // No PING on this connection has this stamp.
     askedAtMs: Math.floor(now.monotonicMs) - 1,
     receivedAtMs: now.monotonicMs,
+    roundTripMs: undefined,
     grantedFromMs: -Infinity,
     expired: Sequences.empty(),
     interruptedAtMs: contacts.get(id)?.receivedAtMs ?? -Infinity,
@@ -158,7 +159,11 @@ const onLearnerPacket = (turn: Turn, id: ServerId, packet: Packet): void => {
   if (packet.type !== 'PING' || isStandIn(packet)) return
   // The difference is modulo 2³², like the stamps.
   const askedAtMs = Math.floor(receivedAtMs) - ((stampOf(receivedAtMs) - packet.zxid.counter) >>> 0)
-  updateContact(turn, id, { askedAtMs, receivedAtMs, interruptedAtMs: interruptedAtMs(turn, id) })
+  const roundTripMs = Math.min(
+    turn.server.contacts.get(id)?.roundTripMs ?? MAX_AGE_MS,
+    Math.floor(receivedAtMs) - askedAtMs,
+  )
+  updateContact(turn, id, { askedAtMs, receivedAtMs, roundTripMs, interruptedAtMs: interruptedAtMs(turn, id) })
   sendOverdueGrants(turn)
 }
 
@@ -185,11 +190,12 @@ export const stampPing = (turn: Turn, id: ServerId): Packet => {
   const grantedFromMs = Math.min(contact.receivedAtMs, renewByQuorum(turn))
   updateContact(turn, id, { grantedFromMs, expired: Sequences.empty() })
   const quorumAgeMs = Math.min(Math.ceil(contact.receivedAtMs - grantedFromMs), MAX_AGE_MS)
-  const grant = { stamp: stampOf(contact.askedAtMs), quorumAgeMs, expired: Sequences.toArray(contact.expired) }
+  const { askedAtMs, expired, roundTripMs = 0 } = contact
+  const grant = { stamp: stampOf(askedAtMs), quorumAgeMs, roundTripMs, expired: Sequences.toArray(expired) }
   return { type: 'PING', zxid, touched: undefined, grant }
 }
 
-/** The largest age that a grant can carry. */
+/** The longest duration that a grant can carry. */
 const MAX_AGE_MS = 2 ** 31 - 1
 
 /** Returns a time in whole milliseconds, modulo 2³². */
@@ -232,9 +238,9 @@ export const mayExpire = (turn: Turn, { deadlineMs, timeoutMs, owners }: Tracked
   // SESS-7.6
   if (now.monotonicMs < deadlineMs || server.leaseEndedAtMs !== undefined) return false
   // SESS-7.5: a learner that has lost contact may have answered the client without a report. A client that was silent
-  // for half of its timeout was gone, so a learner that keeps failing cannot keep the session alive.
+  // for two thirds of its timeout was gone, so a learner that keeps failing cannot keep the session alive.
   const lostAtMs = owners.reduce((latest, id) => Math.max(latest, interruptedAtMs(turn, id)), -Infinity)
-  const unreportedAtMs = Math.min(lostAtMs, deadlineMs - timeoutMs / 2) + config.tickTimeMs
+  const unreportedAtMs = Math.min(lostAtMs, deadlineMs - timeoutMs / 3) + config.tickTimeMs
   return now.monotonicMs >= unreportedAtMs + timeoutMs
 }
 
@@ -249,6 +255,7 @@ export const announceExpiry = (turn: Turn, sessionId: SessionId, owners: readonl
 /** Returns the time of the last report before this leader's contact with a learner ended, or −Infinity. */
 const interruptedAtMs = (turn: Turn, learner: ServerId): number => {
   const contact = turn.server.contacts.get(learner)
-  if (contact === undefined) return -Infinity
+  // The leader may have forgotten a non-member at any time.
+  if (contact === undefined) return learner === turn.config.core.self ? -Infinity : Infinity
   return turn.now.monotonicMs - contact.askedAtMs > leaseMsOf(turn) ? contact.receivedAtMs : contact.interruptedAtMs
 }

@@ -27,6 +27,8 @@ export interface Grant {
   readonly stamp: number
   /** The time from the start of the leader's own lease until that report arrived, or 0 if the lease is newer. */
   readonly quorumAgeMs: number
+  /** The shortest round trip on this connection, or 0 if it is unknown. Only flow control uses it. */
+  readonly roundTripMs: number
   /** The learner's sessions that have expired since the last grant. The lease does not cover them. */
   readonly expired: readonly SessionId[]
 }

@@ -150,6 +150,8 @@ export interface Contact {
   readonly askedAtMs: number
   /** The time at which that answer arrived. */
   readonly receivedAtMs: number
+  /** The shortest time from a PING to its answer on this connection. */
+  readonly roundTripMs: number | undefined
   /** The latest time from which the learner may count its lease. */
   readonly grantedFromMs: number
   /** The learner's sessions that have expired since its last grant. */

@@ -85,6 +85,23 @@ describe('a learner', () => {
 })
 
 describe('the leader', () => {
+  it.each([
+    [OBSERVER, -1, false],
+    [OBSERVER, 0, true],
+    [FOLLOWER, 0, false],
+  ])('disconnects server %i if its packets wait for initLimit + %i ms: %s', (to, extraMs, isDisconnected) => {
+    const { ensemble, connect } = start()
+    connect(LEADER)
+    const { length } = ensemble.effects(LEADER)
+    ensemble.post(LEADER, { kind: 'Delayed', to, waitedMs: defaultTiming.initLimit * TICK_MS + extraMs })
+    expect(
+      ensemble
+        .effects(LEADER)
+        .slice(length)
+        .some(({ kind }) => kind === 'Disconnect'),
+    ).toBe(isDisconnected)
+  })
+
   it('ends the lease of a follower whose packets do not arrive', () => {
     const { ensemble, connect } = start()
     const client = connect(FOLLOWER)
@@ -166,10 +183,10 @@ describe('the leader', () => {
     expect(hasSession(LEADER, client)).toBe(true)
   })
 
-  // Both numbers are in session timeouts. The session lasts one more timeout after at most half an idle one.
+  // Both numbers are in session timeouts. The session lasts one more timeout after at most two thirds of an idle one.
   it.each([
     ['a third', 1 / 3, 4 / 3],
-    ['two thirds', 2 / 3, 3 / 2],
+    ['two thirds', 2 / 3, 5 / 3],
   ])('allows for unreported activity if a follower fails %s of a timeout after its report', (_, idle, kept) => {
     const { ensemble, connect, hasSession } = start()
     const client = connect(FOLLOWER)

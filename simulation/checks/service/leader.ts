@@ -44,6 +44,9 @@ export const hasRecentQuorum = ({ after, config, now }: ObservedStep): boolean =
   )
 }
 
+/** The contact with a forgotten non-member may have ended at any time. */
+const FORGOTTEN = { askedAtMs: Infinity, receivedAtMs: Infinity, interruptedAtMs: Infinity }
+
 export class LeaderCheck {
   /**
    * For each learner, the zxids that must commit before its pending syncs complete. A sync waits for the last proposal
@@ -122,9 +125,10 @@ export class LeaderCheck {
       const { lastMs, owner, timeoutMs } = lease
       if (before.leaseEndedAtMs !== undefined || after.leaseEndedAtMs !== undefined)
         lastMs.optional = Math.max(lastMs.optional, now.monotonicMs)
-      const latestMs = lastMs.optional + timeoutMs / 2 + config.tickTimeMs
-      for (const [id, contact] of after.contacts) {
-        if (id !== owner && !lease.formerOwners.has(id)) continue
+      const latestMs = lastMs.optional + (2 * timeoutMs) / 3 + config.tickTimeMs
+      for (const id of [owner, ...lease.formerOwners]) {
+        if (id === undefined || id === config.core.self) continue
+        const contact = after.contacts.get(id) ?? FORGOTTEN
         const lostAtMs = now.monotonicMs - contact.askedAtMs > leaseMs ? contact.receivedAtMs : contact.interruptedAtMs
         lease.unreportedMs = Math.max(lease.unreportedMs, Math.min(lostAtMs, latestMs) + config.tickTimeMs)
       }

@@ -31,8 +31,7 @@ export const checkLeases = (ensemble: Ensemble, { budgets, nowMs, report }: Cont
         )
       const isChange = event.kind === 'Connected' || event.kind === 'Disconnected' || after.service !== before.service
       const isDiskSlow = health.disk(id) > nowMs() + budgets.heartbeatMs
-      const isTooFarBehind = event.kind === 'Delayed' && event.waitedMs >= budgets.initMs
-      if (isChange || isDropping || isDiskSlow || isTooFarBehind) disturbedAtMs = nowMs()
+      if (isChange || isDropping || isDiskSlow) disturbedAtMs = nowMs()
     },
   }
 }

@@ -34,7 +34,8 @@ export class Pacer {
   private readonly queue: { readonly writer: Writer; readonly sinceMs: number }[] = []
   private queuedBytes = 0
   private confirmedBytes = 0
-  /** The progress of the output during the last `queueMs`, oldest first. */
+  private roundTripMs = 0
+  /** The recent progress of the output, oldest first. */
   private readonly samples: { readonly writtenBytes: number; readonly atMs: number }[] = []
 
   private hasGrant = false
@@ -54,8 +55,11 @@ export class Pacer {
   /** Sends a packet now, or when the window allows it. */
   send(packet: Packet): void {
     const encode = (writer: Writer): void => encodePacket(writer, packet, this.options)
-    // The window of an idle link shrinks, because its speed may have changed.
-    if (packet.type === 'PING') this.takeSample()
+    if (packet.type === 'PING') {
+      this.roundTripMs = packet.grant?.roundTripMs ?? this.roundTripMs
+      // The window of an idle link shrinks, because its speed may have changed.
+      this.takeSample()
+    }
     const isUrgent = packet.type === 'PING' || packet.type === 'ACK'
     if (isUrgent || !this.isActive || (this.queue.length === 0 && this.isWindowOpen)) this.connection.write(encode)
     else this.enqueue(encode)
@@ -119,7 +123,9 @@ export class Pacer {
     const atMs = performance.now()
     // One sample per millisecond suffices, and bounds their number.
     if (atMs >= (samples.at(-1)?.atMs ?? -Infinity) + 1) samples.push({ writtenBytes: connection.writtenBytes, atMs })
-    while ((samples[0]?.atMs ?? atMs) < atMs - options.queueMs) samples.shift()
+    // The window can grow only if the samples span more than two round trips, so a distant peer needs older ones.
+    const spanMs = Math.max(options.queueMs, 2.5 * Math.min(this.roundTripMs, options.queueMs))
+    while ((samples[0]?.atMs ?? atMs) < atMs - spanMs) samples.shift()
   }
 
   // --- Input
@@ -129,6 +135,7 @@ export class Pacer {
     this.receivedBytes += chunkBytes
     for (const { packet } of packets) {
       if (packet.type !== 'PING') continue
+      this.roundTripMs = packet.grant?.roundTripMs ?? this.roundTripMs
       this.hasGrant ||= packet.grant !== undefined
       if (isSynced && isReceipt(packet)) this.onReceipt(packet.zxid.counter)
     }
