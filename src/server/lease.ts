@@ -58,7 +58,8 @@ const endLease = (turn: Turn): void => {
   const { server, now, effects, clauses } = turn
   clauses.push('SESS-7')
   server.leaseEndedAtMs = now.monotonicMs
-  const reason = { code: 'lease_expired', limit: ['syncLimit', leaseMsOf(turn), 'ms'] } as const
+  const key = isLeading(server.peer) ? 'syncLimit' : 'syncLimit + 1 tick'
+  const reason = { code: 'lease_expired', limit: [key, leaseMsOf(turn), 'ms'] } as const
   effects.push({ kind: 'Ended', subject: 'lease', name: 'the lease', reason })
   closeAll(turn, { code: 'no_lease' })
 }

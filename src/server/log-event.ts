@@ -165,6 +165,7 @@ export const LOG_EVENTS = {
   'process.slow': { level: 'info', means: 'This process was suspended or busy.' },
   'disk.slow': { level: 'info', means: 'A disk operation took long.' },
   'quorum-link.slow': { level: 'info', means: 'The output for a peer is backed up.' },
+  'round-trip.slow': { level: 'info', means: 'A learner responded late to the leader.' },
   'client.slow': { level: 'info', means: 'A client does not read its responses fast enough.' },
   'client.busy': { level: 'info', means: 'One client causes a high load.' },
 

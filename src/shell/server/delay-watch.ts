@@ -6,6 +6,7 @@ import type { Limits } from '../../configuration/limits.js'
 import type { EventAt } from '../../server/log-event.js'
 import type { Connection } from '../network/connection.js'
 import type { Log } from '../runtime/log.js'
+import type { Server } from '../../server/state.js'
 
 export interface DelaySources {
   /** The intended time between two calls to `sample`. */
@@ -14,6 +15,7 @@ export interface DelaySources {
   /** These two return the longest time since their previous call. */
   readonly takeDiskMs: () => number
   readonly takeRequestMs: () => number
+  readonly contacts: () => Server['contacts']
   readonly peers: () => readonly Connection[]
   readonly clients: () => readonly Connection[]
 }
@@ -66,6 +68,7 @@ export class DelayWatch {
     this.reportWorst('quorum-link.slow', this.peers, ({ backedUpMs }) => backedUpMs, 2 * limits.intervalMs)
     this.reportWorst('client.slow', clients, ({ backedUpMs }) => backedUpMs, 2 * limits.intervalMs)
     this.reportWorst('client.busy', clients, loadOf, limits.queueItems / 4)
+    this.reportRoundTrips(elapsedMs)
     const requestMs = Math.round(sources.takeRequestMs())
     if (this.isDue('requests.slow', requestMs))
       this.log.info(`a request took ${requestMs} ms. ${this.describe()}`, 'requests.slow')
@@ -102,6 +105,17 @@ export class DelayWatch {
     if (this.isDue('process.slow', pauseMs))
       log.info(`this process paused for ${pauseMs} ms and used ${usedMs} ms of CPU, so it was ${cause}`, 'process.slow')
     if (this.isDue('disk.slow', diskMs)) log.info(`a disk operation has taken ${diskMs} ms`, 'disk.slow')
+  }
+
+  /** On a leader, logs a slow response to a PING, unless a pause of this process may have delayed it. */
+  private reportRoundTrips(elapsedMs: number): void {
+    for (const [id, { askedAtMs, receivedAtMs }] of this.sources.contacts()) {
+      const tripMs = Math.round(receivedAtMs - askedAtMs)
+      const isNew = receivedAtMs >= this.sampledAtMs - elapsedMs
+      const hasPaused = this.samples.some(({ atMs, pauseMs }) => atMs > askedAtMs && pauseMs > tripMs / 4)
+      if (isNew && !hasPaused && this.isDue('round-trip.slow', tripMs))
+        this.log.info(`a round trip to server ${id} took ${tripMs} ms`, 'round-trip.slow')
+    }
   }
 
   private measure(connection: Connection, elapsedMs: number): Traffic {

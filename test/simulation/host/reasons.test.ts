@@ -55,6 +55,11 @@ const INCIDENTS: Readonly<Record<string, Script>> = {
     await zab.write(1, ['a', 'b'])
     await zab.logs(1, 'requests.slow', 'local_delay=disk')
   },
+  'a distant follower': async (zab) => {
+    zab.server(LEADER).machine.node.linkTo(zab.server(1).machine.node).distanceMs = 200
+    zab.server(1).machine.node.linkTo(zab.server(LEADER).machine.node).distanceMs = 200
+    await zab.logs(LEADER, 'round-trip.slow', 'server 1')
+  },
   'a narrow link': async (zab) => {
     zab.server(LEADER).machine.node.linkTo(zab.server(1).machine.node).narrowBytesPerSecond = 50_000
     await zab.connect(LEADER).request(createRequest('/large', Buffer.alloc(1_000_000)))

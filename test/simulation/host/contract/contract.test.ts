@@ -220,6 +220,8 @@ describe('the contract of a host', { tags: 'gate' }, () => {
     })
     const commands = [
       { kind: 'isolate', server: 1 },
+      // A packet in flight would restart the timer.
+      { kind: 'advance', ms: 100 },
       { kind: 'pause', server: 1, ms: 3000 },
       { kind: 'advance', ms: 5000 },
     ] as const
