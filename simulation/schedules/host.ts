@@ -629,7 +629,7 @@ const isolation = ({ servers }: Cast, server: ServerId, longMs: number): HostSte
 /** Narrows the links of a server, and sends a burst of writes that needs several times syncLimit to pass them. */
 const congestion = (server: fc.Arbitrary<ServerId>): HostSteps => [
   objects({ kind: 'narrowLinks' }, { server }),
-  objects({ kind: 'write', bytes: 20_000, isBackground: true }, { count: fc.constantFrom(30, 100) }),
+  objects({ kind: 'write', bytes: 20_000, isBackground: true }, { count: fc.constantFrom(30, 30, 100) }),
 ]
 
 /** Gives every server a random role. Most stay voters. */

@@ -94,6 +94,7 @@ describe('the leader', () => {
     connect(LEADER)
     const { length } = ensemble.effects(LEADER)
     ensemble.post(LEADER, { kind: 'Delayed', to, waitedMs: defaultTiming.initLimit * TICK_MS + extraMs })
+    ensemble.advance(1)
     expect(
       ensemble
         .effects(LEADER)

@@ -124,7 +124,7 @@ export class Pacer {
     // One sample per millisecond suffices, and bounds their number.
     if (atMs >= (samples.at(-1)?.atMs ?? -Infinity) + 1) samples.push({ writtenBytes: connection.writtenBytes, atMs })
     // The window can grow only if the samples span more than two round trips, so a distant peer needs older ones.
-    const spanMs = Math.max(options.queueMs, 2.5 * Math.min(this.roundTripMs, options.queueMs))
+    const spanMs = Math.max(options.queueMs, Math.min(4 * this.roundTripMs, 2.5 * options.queueMs))
     while ((samples[0]?.atMs ?? atMs) < atMs - spanMs) samples.shift()
   }
 
