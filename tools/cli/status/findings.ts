@@ -34,8 +34,9 @@ export const compareIdentities = (servers: readonly Identified[]): readonly Find
   ...disagreement('ensemble-id', servers, ({ report }) => report && `ensembleId ${report.ensembleId ?? 'unset'}`),
   ...servers.flatMap(({ id, configurations: [committed, pending] = [] }) => {
     if (committed === undefined) return [unknown('members', [id], 'the server does not state its members')]
-    if (pending !== undefined) return [violated('members', [id], `a change to ${showMembers(pending)} is in progress`)]
-    return idsOf(committed.members).includes(id) ? [] : [violated('members', [id], 'the server is not a member')]
+    return pending === undefined
+      ? []
+      : [violated('members', [id], `a change to ${showMembers(pending)} is in progress`)]
   }),
   ...[...new Set(idsOf(servers))].flatMap((id) => {
     const addresses = servers.filter((server) => server.id === id).map(({ address }) => showAddress(address))

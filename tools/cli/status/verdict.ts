@@ -51,12 +51,13 @@ export const verdictOf = (sightings: readonly Sighting[]): Verdict => {
     leader === undefined || systems.length === 0
       ? withoutLeader(leaders, rows)
       : withLeader({ servers, rows, leader, systems })
+  const members = servers.filter((server) => roleOf(server) !== 'non-member')
   const findings = [
     ...rows.flatMap(checkReady),
     ...compareIdentities(servers),
     ...compareSecrets(servers),
     ...compareLoads(servers),
-    ...brokenPaths(servers, rows),
+    ...brokenPaths(members, rows),
     ...ofFailover,
   ]
   const worst = findings.find(({ result }) => result === 'violated') ?? findings[0]
@@ -96,11 +97,15 @@ const rowsOf = (
 const rowOf = (id: Row['id'], sighting: Sighting | undefined, atLeader: string | undefined): Row => ({
   id,
   address: sighting === undefined ? null : showAddress(sighting.address),
-  role: sighting?.role ?? null,
+  role: sighting === undefined ? null : roleOf(sighting),
   version: sighting?.version?.split(',')[0] ?? null,
   zxid: sighting?.zxid ?? null,
   ...readinessOf(sighting, atLeader),
 })
+
+/** A new server follows the leader before a reconfiguration adds it. That is healthy, but counts for no quorum. */
+const roleOf = ({ id, role, configurations: [committed] = [] }: Sighting): Row['role'] =>
+  role === 'follower' && committed?.members.every((member) => member.id !== id) === true ? 'non-member' : (role ?? null)
 
 /** Combines a server's own statement with its status at the leader, which is undefined if no leader reports it. */
 const readinessOf = (sighting: Sighting | undefined, atLeader: string | undefined): Pick<Row, 'ready' | 'problem'> => {

@@ -87,3 +87,12 @@ it.each<[string, Setup, exitCode: number, survives: string, mayStop: readonly nu
   expect([...new Set(verdict.findings.map(({ check }) => check))].join(' ')).toBe(checks)
   expect(verdict).toMatchObject({ exitCode, survivesLeaderLoss, mayStop })
 })
+
+it.each([
+  [[1, 2, 3], 0],
+  [[1, 2], 1],
+])('counts a serving non-member for no quorum of %j', async (ids, exitCode) => {
+  const verdict = verdictOf(await survey([{ host: 'h4', port: 2181 }], accessTo({ ids, 4: brokenTo(1) })))
+  expect(verdict.exitCode).toBe(exitCode)
+  expect(verdict.servers.at(-1)).toMatchObject({ id: 4, role: 'non-member', ready: 'yes' })
+})
