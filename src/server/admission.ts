@@ -5,8 +5,9 @@
  * admitted only if reconfiguration is enabled, and never replaces a member. The network layer checks source addresses.
  */
 import type { Configuration, ServerId } from '../core/configuration.js'
-import { votersOf } from '../core/quorum.js'
+import { reconfiguredAtMs } from '../service/configuration/data.js'
 import { allAddressesOf } from '../service/configuration/server-line.js'
+import type { Database } from '../service/database.js'
 import type { Server } from './state.js'
 
 export type Admission =
@@ -41,34 +42,71 @@ const NON_MEMBER: Admission = { kind: 'NonMember' }
 export const isRecentlyActive = (lastReceivedMs: number, nowMs: number, aliveMs: number): boolean =>
   nowMs - lastReceivedMs < aliveMs
 
-/** The part of the core's state that says which servers are members. */
-export type MembershipState = Pick<Server['peer'], 'configuration' | 'service'>
+/** The permission from `zab init --add` to synchronize as a non-member. */
+export interface Invitation {
+  readonly issuedAtMs: number
+  readonly ensembleId: string | undefined
+}
 
-/** Returns true if the server serves in an ensemble of several voters. It then knows the current members. */
-export const hasJoinedOthers = ({ configuration, service }: MembershipState): boolean =>
-  service.kind !== 'NotServing' && votersOf(configuration.committed.quorums).length > 1
+/** The content of a server certificate from `zab init`. */
+export interface ServerCertificate {
+  readonly id: ServerId
+  readonly invitation: Invitation | undefined
+  readonly isValidForHost: (host: string) => boolean
+}
+
+/** What a server knows about the members. */
+export interface MembershipView {
+  readonly peer: Pick<Server['peer'], 'configuration' | 'service'>
+  readonly database: Database
+  /** The members in zoo.cfg. */
+  readonly listed: Configuration
+  /** Whether the server has served since its start. */
+  readonly hasServed: boolean
+  readonly ensembleId: string | undefined
+  readonly wallMs: number
+}
+
+export type CertificateRefusal =
+  | 'certificate_of_non_member'
+  | 'invitation_ended'
+  | 'invitation_in_future'
+  | 'invitation_unchecked'
 
 /**
- * Returns the hosts for which the certificate of `server` is accepted, or none if it is not a member. EDGE-1.
+ * Returns why a certificate is refused, or undefined if it belongs to a member or to an invited server. EDGE-1.
  *
- * A line in zoo.cfg may be that of a removed server, so it counts only until this server has joined others. Before that,
- * the line may name a member that was added during a downtime, or the second voter, which must synchronize first.
+ * Every reconfiguration ends all earlier invitations, so a removed server has none.
  *
- * @param listed the members in zoo.cfg
- * @param hasJoined whether `hasJoinedOthers` has held since the server started
+ * @param allowsNonMembers true on the ports for peers, if reconfiguration is enabled
  */
-export const certifiedHostsOf = (
-  server: ServerId,
-  state: MembershipState,
-  listed: Configuration,
-  hasJoined: boolean,
-): readonly string[] => {
-  const { committed, lastSeen } = state.configuration
+export const certificateRefusalOf = (
+  { id, invitation, isValidForHost }: ServerCertificate,
+  view: MembershipView,
+  allowsNonMembers: boolean,
+): CertificateRefusal | undefined => {
+  // This applies to a member too, because such an invitation would outlast its removal.
+  if (invitation !== undefined && invitation.issuedAtMs > view.wallMs) return 'invitation_in_future'
+  if (memberHostsOf(id, view).some(isValidForHost)) return undefined
+  if (invitation === undefined || !allowsNonMembers) return 'certificate_of_non_member'
+  // A restored backup may predate the last reconfiguration, but a restore changes the id.
+  if (invitation.ensembleId !== view.ensembleId) return 'invitation_ended'
+  if (invitation.issuedAtMs <= reconfiguredAtMs(view.database)) return 'invitation_ended'
+  // An empty or outdated server may have missed a reconfiguration.
+  return view.peer.service.kind === 'NotServing' ? 'invitation_unchecked' : undefined
+}
+
+/**
+ * Returns the hosts of a member, or none for any other id. A line in zoo.cfg may be that of a removed server, so it
+ * suffices only until this server first serves. Before that, it may name a member that was added during a downtime.
+ */
+const memberHostsOf = (server: ServerId, { peer, listed, hasServed }: MembershipView): readonly string[] => {
+  const { committed, lastSeen } = peer.configuration
   const hostsIn = ({ members }: Configuration): readonly string[] =>
     members
       .filter(({ id }) => id === server)
       .flatMap(allAddressesOf)
       .map(({ host }) => host)
   const replicated = [committed, lastSeen].flatMap(hostsIn)
-  return replicated.length === 0 && (hasJoined || hasJoinedOthers(state)) ? [] : [...hostsIn(listed), ...replicated]
+  return replicated.length === 0 && hasServed ? [] : [...hostsIn(listed), ...replicated]
 }

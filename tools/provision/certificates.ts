@@ -16,7 +16,8 @@ import {
   X509Certificate,
   X509CertificateGenerator,
 } from '@peculiar/x509'
-import { authoritySubjectOf } from '../../src/configuration/generated.js'
+import { authoritySubjectOf, invitationUriOf } from '../../src/configuration/generated.js'
+import type { Invitation } from '../../src/server/admission.js'
 
 const KEYS = { name: 'ECDSA', namedCurve: 'P-256' } as const
 const SIGNING = { name: 'ECDSA', hash: 'SHA-256' } as const
@@ -60,10 +61,18 @@ export const makeAuthority = async (): Promise<Identity> => {
  *
  * @param rank position in the order of expiry, starting at 0. Expiry is staggered so that servers fail one at a time.
  * @param host the server's DNS name or IP address, or undefined for a client certificate
+ * @param invitation lets the server connect as a non-member until the next reconfiguration
  */
-export const issue = async (authority: Identity, rank: number, subject: string, host?: string): Promise<Identity> => {
+export const issue = async (
+  authority: Identity,
+  rank: number,
+  subject: string,
+  host?: string,
+  invitation?: Invitation,
+): Promise<Identity> => {
   const keys = await webcrypto.subtle.generateKey(KEYS, true, ['sign', 'verify'])
   const issuer = new X509Certificate(authority.certificate)
+  const invitations = invitation === undefined ? [] : [{ type: 'url', value: invitationUriOf(invitation) } as const]
   const certificate = await X509CertificateGenerator.create({
     subject,
     issuer: issuer.subjectName,
@@ -78,7 +87,12 @@ export const issue = async (authority: Identity, rank: number, subject: string, 
       ),
       ...(host === undefined
         ? []
-        : [new SubjectAlternativeNameExtension([{ type: isIP(host) === 0 ? 'dns' : 'ip', value: host }])]),
+        : [
+            new SubjectAlternativeNameExtension([
+              { type: isIP(host) === 0 ? 'dns' : 'ip', value: host },
+              ...invitations,
+            ]),
+          ]),
     ],
   })
   return { certificate: pemOf(certificate), key: keyPem(keys.privateKey) }
@@ -90,11 +104,12 @@ const validFor = (days: number, latest?: Date) => ({
   notAfter: new Date(Math.min(Date.now() + days * DAY_MS, latest?.getTime() ?? Infinity)),
 })
 
-/** Reissues a PEM certificate for the same subject and host, with a new key and expiry date. */
+/** Reissues a PEM certificate for the same subject and host, with a new key and expiry date and no invitation. */
 export const reissue = (authority: Identity, rank: number, store: string): Promise<Identity> => {
   const { subject, subjectAltName } = new OwnCertificate(store)
-  // These certificates have at most one alternative name, such as `DNS:one.example.org` or `IP Address:127.0.0.1`.
-  return issue(authority, rank, subject, subjectAltName?.slice(subjectAltName.indexOf(':') + 1))
+  // The first alternative name is the host, such as `DNS:one.example.org` or `IP Address:127.0.0.1`.
+  const name = subjectAltName?.split(', ')[0]
+  return issue(authority, rank, subject, name?.slice(name.indexOf(':') + 1))
 }
 
 /** Returns the expiry date of a PEM certificate in UTC, such as `2027-12-22`. */

@@ -7,6 +7,7 @@ import { replaceFile } from '../../oracle/runners/launcher/directory.js'
 import type { ServerPlan, ServerSpec } from '../../oracle/runners/launcher/plan.js'
 import { advertisedEnsembleOf } from '../../oracle/runners/launcher/plan.js'
 import { GENERATED_TIMING, serverSubjectOf } from '../../src/configuration/generated.js'
+import type { Invitation } from '../../src/server/admission.js'
 import { makeEnsembleId, makeSessionSecret, makeSuperuser } from '../local/superuser.js'
 import type { Identity } from './certificates.js'
 import { issue, makeAuthority, reissue } from './certificates.js'
@@ -52,8 +53,10 @@ export const writeAddedServers = async (
   const specs = [...existing.specs, ...added]
   const plans = added.map(planIn({ ...existing, specs }))
   const authority = readAuthority(out)
+  const { ensembleId, reconfigEnabled } = existing.shared
+  const invitation = reconfigEnabled ? { issuedAtMs: Date.now(), ensembleId } : undefined
   for (const [index, plan] of plans.entries())
-    await writeServer(plan, existing, authority, existing.specs.length + index)
+    await writeServer(plan, existing, authority, existing.specs.length + index, invitation)
   const lines = renderProperties(ensembleProperties(advertisedEnsembleOf(specs)))
   for (const { id } of existing.specs) {
     const file = path.join(folderOf(out, id), 'zoo.cfg')
@@ -75,11 +78,17 @@ const planIn =
   })
 
 /** Writes a server's folder with a new certificate. `rank` is the certificate's position in the order of expiry. */
-const writeServer = async (plan: ServerPlan, layout: Layout, authority: Identity, rank: number): Promise<void> => {
+const writeServer = async (
+  plan: ServerPlan,
+  layout: Layout,
+  authority: Identity,
+  rank: number,
+  invitation?: Invitation,
+): Promise<void> => {
   writeZooCfg(plan, layout)
   replaceFile(path.join(layout.out, FILES.lastId), `${plan.id}\n`)
   replaceFile(path.join(plan.directory, SERVER_FILES.authority), authority.certificate)
-  const own = await issue(authority, rank, serverSubjectOf(plan.id), plan.client.host)
+  const own = await issue(authority, rank, serverSubjectOf(plan.id), plan.client.host, invitation)
   writeStore(path.join(plan.directory, SERVER_FILES.own), own)
 }
 

@@ -1,6 +1,6 @@
 /** Hides the difference between plaintext and TLS. A port receives a socket once it is ready for its data. */
 import type { Expiry } from '../../admin/view.js'
-import type { ServerId } from '../../core/configuration.js'
+import type { ServerCertificate } from '../../server/admission.js'
 import type { Dial, Socket } from './socket.js'
 
 export interface Transport {
@@ -19,8 +19,8 @@ export interface Transport {
 export interface TlsPeer {
   /** Returns the subject of the verified certificate in the format that ACLs use, or undefined if there is none. */
   readonly subject: () => string | undefined
-  /** Returns the id in a verified server certificate from `zab init`, or undefined for any other certificate. */
-  readonly serverId: () => ServerId | undefined
+  /** Returns a verified server certificate from `zab init`, or undefined for any other certificate. */
+  readonly serverCertificate: () => ServerCertificate | undefined
   /** Returns whether a verified certificate names any host. The client certificates of `zab init` name none. */
   readonly hasHost: () => boolean
   /** Returns whether a verified certificate names the host. */

@@ -1,31 +1,42 @@
-/** A server certificate from `zab init` connects only while that server is a member. */
+/** A server certificate from `zab init` connects only while that server is a member or is invited. */
 import { PassThrough } from 'node:stream'
 import { expect, it } from 'vitest'
 import { ensembleOf } from '../../../oracle/runners/launcher/plan.js'
-import type { MembershipState } from '../../../src/server/admission.js'
+import { ZERO } from '../../../src/core/zxid.js'
+import type { MembershipView } from '../../../src/server/admission.js'
+import { empty, withConfigurationText } from '../../../src/service/database.js'
 import { plaintextTransports } from '../../../src/shell/host/transport.js'
 import { MemberCertificates } from '../../../src/shell/network/member-certificates.js'
 
 const membersOf = (ids: readonly number[]) =>
   ensembleOf(ids.map((id) => ({ id, role: 'participant', host: `host${id}`, client: 1, quorum: 2, election: 3 })))
 
-const stateOf = (isServing: boolean, committed: readonly number[], lastSeen = committed): MembershipState => ({
-  service: isServing ? { kind: 'Leader', epoch: 1 } : { kind: 'NotServing' },
-  configuration: { committed: membersOf(committed), lastSeen: membersOf(lastSeen) },
+type State = Pick<MembershipView, 'peer' | 'database'>
+
+/** The last reconfiguration was at time 100. */
+const stateOf = (isServing: boolean, committed: readonly number[], lastSeen = committed): State => ({
+  peer: {
+    service: isServing ? { kind: 'Leader', epoch: 1 } : { kind: 'NotServing' },
+    configuration: { committed: membersOf(committed), lastSeen: membersOf(lastSeen) },
+  },
+  database: withConfigurationText(empty, '', ZERO, 100),
 })
 
 /** Starts a server whose zoo.cfg lists servers 1 to 3. Every connection has a certificate for `id` and `host`. */
-const start = (state: MembershipState, id: number | undefined, host = `host${id}`) => {
+const start = (state: State, id?: number, host = `host${id}`, issuedAtMs?: number, settings = {}) => {
   const makeSocket = () => Object.assign(new PassThrough(), { bytesRead: 0, bytesWritten: 0 })
   const plain = plaintextTransports((_, ready) => makeSocket().once('connect', () => ready?.()))
+  const isValidForHost = (name: string) => name === host
+  const invitation = issuedAtMs === undefined ? undefined : { issuedAtMs, ensembleId: 'first' }
   const peer = {
-    serverId: () => id,
+    serverCertificate: () => (id === undefined ? undefined : { id, invitation, isValidForHost }),
     subject: () => '',
     hasHost: () => true,
-    isValidForHost: (name: string) => name === host,
+    isValidForHost,
   }
   const transports = { ...plain, servers: { ...plain.servers, tlsPeerOf: () => peer } }
-  const guard = new MemberCertificates(transports, membersOf([1, 2, 3]), () => state, { ended: () => undefined })
+  const configuration = { ensemble: membersOf([1, 2, 3]), ensembleId: 'first', reconfigEnabled: true, ...settings }
+  const guard = new MemberCertificates(transports, configuration, () => state, { ended: () => undefined })
   /** Dials once, and accepts a connection on every transport. Returns the admitted sockets. */
   const connect = () => {
     const { expiries: _, stop: _stop, ...ports } = guard.transports()
@@ -42,12 +53,24 @@ const start = (state: MembershipState, id: number | undefined, host = `host${id}
   return { connect, poll }
 }
 
+const serving = stateOf(true, [1, 2])
+const rewritten = { ...serving, database: withConfigurationText(serving.database, '', ZERO) }
+
 it.each([
-  ['a client', 5, start(stateOf(true, [1, 2]), undefined)],
+  ['an invited server', 2, start(serving, 4, 'host4', 101)],
+  ['an invited server, without reconfiguration', 0, start(serving, 4, 'host4', 101, { reconfigEnabled: false })],
+  ['a member whose invitation has ended', 5, start(serving, 2, 'host2', 100)],
+  ['an ended invitation', 0, start(serving, 4, 'host4', 100)],
+  ['an ended invitation, after a start has rewritten the node', 0, start(rewritten, 4, 'host4', 100)],
+  ['an invitation from before a restore', 0, start(serving, 4, 'host4', 101, { ensembleId: 'restored' })],
+  ['an invitation, at an empty server', 0, start({ ...stateOf(false, [1, 2]), database: empty }, 4, 'host4', 100)],
+  ['an invitation from the future', 0, start(serving, 4, 'host4', Infinity)],
+  ['a member with an invitation from the future', 0, start(serving, 2, 'host2', Infinity)],
+  ['a client', 5, start(stateOf(true, [1, 2]))],
   ['a member', 5, start(stateOf(true, [1, 4]), 4)],
   ['a proposed member', 5, start(stateOf(true, [1, 2], [1, 2, 4]), 4)],
   ['a listed server, before this server has joined', 5, start(stateOf(false, [1, 2]), 3)],
-  ['a listed server, at a sole voter', 5, start(stateOf(true, [1]), 2)],
+  ['a listed server, at a sole voter', 0, start(stateOf(true, [1]), 2)],
   ['a removed server that is still listed', 0, start(stateOf(true, [1, 2]), 3)],
   ["a removed server on a member's host", 0, start(stateOf(false, [1, 2]), 4, 'host2')],
   ['a removed server whose id another host has', 0, start(stateOf(true, [1, 2]), 2, 'old')],

@@ -113,26 +113,21 @@ type JoinSteps = (lines: readonly string[], specs: readonly ServerSpec[], existi
 
 const joinByReconfig: JoinSteps = (lines, specs, { out, specs: members, unadvertised }) => {
   const cli = [...withTls(out), ...asAdmin(out), clientAddressesOf(votersIn(members))]
-  const add = (added: readonly ServerSpec[]) => zabCommand('cli', cli, 'reconfig', '-add', linesOf(added).join())
-  // Only a member may connect, so a new voter synchronizes as an observer. A sole voter has no quorum for a promotion.
-  const isSole = votersIn(members).length === 1 && votersIn(specs).length > 0
-  const observers = specs.map((spec): ServerSpec => ({ ...spec, role: 'observer' }))
-  const join = add([...unadvertised, ...(isSole ? specs : observers)])
-  const promotions = isSole ? [] : votersIn(specs).map((spec) => add([spec]))
+  // One request adds all servers, because it ends their invitations.
+  const join = zabCommand('cli', cli, 'reconfig', '-add', linesOf([...unadvertised, ...specs]).join())
   const text = [
-    isSole
-      ? 'Restart the existing voter with the lines below. Wait until each new server is serving, and then add them:'
-      : 'The ensemble refuses the new servers until they are members. Add them as observers:',
+    'Wait until each new server is serving. Then change the membership:',
     indent(join),
     ...(unadvertised.length === 0
       ? []
       : ['This also gives the existing servers a client address. First delete any removed server from the command.']),
-    ...promotions.flatMap((command) => ['', 'Wait until all servers are serving. Then add a voter:', indent(command)]),
+    'If another reconfig request comes first, the ensemble refuses the new servers.',
+    'In that case, stop them, delete their folders and their data, and repeat --add.',
     '',
     'Replace the server lines in zoo.cfg on the other hosts with these, for their next start:',
     ...lines.map(indent),
   ].join('\n')
-  return { text, facts: { joins: [join, ...promotions] } }
+  return { text, facts: { joins: [join] } }
 }
 
 const joinByRestart: JoinSteps = (lines, specs, existing) => {

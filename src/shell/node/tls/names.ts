@@ -4,7 +4,8 @@ import { isIP } from 'node:net'
 import { TLSSocket } from 'node:tls'
 import type * as Asn1 from 'asn1js'
 import { getOrElseW } from 'fp-ts/lib/Either.js'
-import { certifiedIdOf } from '../../../configuration/generated.js'
+import { certifiedIdOf, invitationIn } from '../../../configuration/generated.js'
+import type { ServerCertificate } from '../../../server/admission.js'
 import { subjectOf } from '../../../wire/certificate.js'
 import type { Socket } from '../../host/socket.js'
 import type { TlsPeer } from '../../host/transport.js'
@@ -39,13 +40,21 @@ export const tlsPeerOf = (socket: Socket): TlsPeer | undefined => {
   if (!(socket instanceof TLSSocket)) return undefined
   return {
     subject: () => provenSubject(socket),
-    serverId: () => certifiedIdOf(provenCertificate(socket)?.subject, provenCertificate(socket)?.issuer),
+    serverCertificate: () => serverCertificateOf(provenCertificate(socket)),
     hasHost: () => hasHost(provenCertificate(socket)),
     isValidForHost: (host) => {
       const certificate = provenCertificate(socket)
       return certificate !== undefined && isValidForHost(certificate, host)
     },
   }
+}
+
+/** Reads a server certificate from `zab init`. Returns undefined for any other certificate. */
+export const serverCertificateOf = (certificate: X509Certificate | undefined): ServerCertificate | undefined => {
+  const id = certifiedIdOf(certificate?.subject, certificate?.issuer)
+  if (certificate === undefined || id === undefined) return undefined
+  const invitation = invitationIn(certificate.subjectAltName)
+  return { id, invitation, isValidForHost: (host) => isValidForHost(certificate, host) }
 }
 
 /** Formats the subject on one line. Despite its declared type, Node's `subject` is undefined when empty. */

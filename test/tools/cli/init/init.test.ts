@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { isRight, left, mapLeft } from 'fp-ts/lib/Either.js'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { nodeHost } from '../../../../src/shell/node/host.js'
+import { serverCertificateOf } from '../../../../src/shell/node/tls/names.js'
 import { init, type InitOptions } from '../../../../tools/cli/init/run.js'
 import { readStartConfiguration } from '../../../../src/shell/configuration/read.js'
 import { sharedDirectory } from '../../../support/ensemble.js'
@@ -160,14 +161,14 @@ describe('zab init', () => {
     expect(readFileSync(join(dynamic, 'server.3/zoo.cfg'), 'utf8')).toContain('reconfigEnabled=true')
   })
 
-  it('adds a voter as an observer first, with an unused id, and completes the client addresses', async () => {
+  it('invites a voter with an unused id, and completes the client addresses', async () => {
     const old = join(directory, 'old')
     const fileOf = (id: number): string => join(old, `server.${id}/zoo.cfg`)
     await run({ out: old, servers: 'a,b,c' })
     rmSync(join(old, 'server.3'), { recursive: true })
     for (const file of [1, 2].map(fileOf))
       writeFileSync(file, `${readFileSync(file, 'utf8').replace(/;.*/g, '')}reconfigEnabled=true\n`)
-    const joins = [/;a:2281,.*;b:2281,server\.4=.*:observer;c:2281'$/, /'server\.4=.*:participant;c:2281'$/]
+    const joins = [/;a:2281,.*;b:2281,server\.4=.*:participant;c:2281'$/]
     expect(await run({ out: old, servers: 'c', isAddition: true })).toMatchObject({
       right: { facts: { joins: joins.map((pattern): unknown => expect.stringMatching(pattern)) } },
     })
@@ -176,6 +177,11 @@ describe('zab init', () => {
         .match(/^server\.\d|;./gm)
         ?.join(''),
     ).toBe('server.1;aserver.2;bserver.4;c')
+    const read = (id: number) => serverCertificateOf(certificate(`../old/server.${id}/server.pem`))
+    expect(read(1)).toMatchObject({ id: 1, invitation: undefined })
+    expect(read(4)?.invitation?.issuedAtMs).toBeLessThanOrEqual(Date.now())
+    await run({ out: old, servers: undefined, isRenewal: true })
+    expect(certificate('../old/server.4/server.pem').subjectAltName).toBe('DNS:c')
   })
 
   it('allows plaintext only on loopback addresses', async () => {
