@@ -26,6 +26,7 @@ const SESSION_TIMEOUT_MS = 10_000
 const WRITE_LIMIT_MS = 5000
 
 const PIPELINED_READS = 8
+const MAX_KEPT_BYTES = 10_000
 
 const showWrite = ([name, zxid]: readonly [string, Zxid]): string => `${PARENT}/${name} at ${Zxids.show(zxid)}`
 
@@ -214,6 +215,8 @@ export class Workload {
   private creation(name: string, bytes: number): ClientOperation {
     const nonZeroByte = 1 + (this.names % 255)
     const node = create(`${PARENT}/${name}`, new Uint8Array(bytes).fill(nonZeroByte))
+    // A large value only has to fill the links. In the tree, a burst of them would exceed the smallest heap.
+    if (bytes > MAX_KEPT_BYTES) return { op: 'multi', operations: [node, this.overwrite(node.path)] }
     return this.ensemble.loop.random.below(6) > 0 ? node : { op: 'multi', operations: [node, this.overwrite(SHARED)] }
   }
 

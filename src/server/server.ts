@@ -328,6 +328,7 @@ const draftOf = (server: Server): Turn['server'] => ({
     closing: server.leadership.closing,
     reaping: server.leadership.reaping,
     expiring: server.leadership.expiring,
+    returnedAtMs: server.leadership.returnedAtMs,
     treeFullAtMs: server.leadership.treeFullAtMs,
   },
   deliveredSinceSnapshot: server.deliveredSinceSnapshot,

@@ -140,6 +140,8 @@ export interface Leadership {
   readonly reaping: Rest<string, true> | undefined
   /** The expiry scan in progress, if it needs more than one step. */
   readonly expiring: ExpirySearch | undefined
+  /** The time at which a session of an earlier epoch last resumed for the first time, or −Infinity. SESS-2. */
+  readonly returnedAtMs: number
   /** The time of the last warning about a full tree, on the monotonic clock. */
   readonly treeFullAtMs: number | undefined
 }

@@ -85,6 +85,7 @@ const leadership: Leadership = {
   ]),
   outstanding: Sequences.empty(),
   syncs: Sequences.empty(),
+  returnedAtMs: -Infinity,
   treeFullAtMs: undefined,
   closing: Sequences.empty(),
   reaping: undefined,

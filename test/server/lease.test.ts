@@ -173,6 +173,20 @@ describe('the leader', () => {
     expect(tracked?.deadlineMs).toBeGreaterThan(ensemble.nowMs - pollMs + minSessionTimeoutMs + TICK_MS)
   })
 
+  it.each([
+    [10, true],
+    [16, false],
+  ])('keeps a session of the previous epoch while %i others return, five per timeout: %s', (count, isKept) => {
+    const { ensemble, connect, hasSession } = start()
+    const [last, others] = [connect(LEADER), Array.from({ length: count }, () => connect(LEADER))]
+    ensemble.crash(LEADER)
+    for (const former of others) {
+      ensemble.advance(TIMEOUT_MS / 5)
+      connect(FOLLOWER, former)
+    }
+    expect(hasSession(FOLLOWER, last)).toBe(isKept)
+  })
+
   it('allows for unreported activity at the former owner, after a late REVALIDATE', () => {
     const { ensemble, connect, hasSession } = start()
     const client = connect(FOLLOWER)

@@ -95,8 +95,19 @@ export class LeaderCheck {
   /** Resumes a session on the given server (SESS-4). Returns whether the session is still alive. */
   resume(step: ObservedStep, session: SessionId, timeoutMs: number, owner: ServerId): boolean {
     const isAlive = this.leases.live.has(session)
+    if (isAlive && this.leases.live.get(session)?.owner === undefined) this.allowLateReturns(step)
     if (isAlive) this.leases.grant(step, session, timeoutMs, owner)
     return isAlive
+  }
+
+  /** A session of an earlier epoch has returned, so the others get a quarter of their timeout, up to three timeouts (SESS-2). */
+  private allowLateReturns({ config, now }: ObservedStep): void {
+    for (const lease of this.leases.live.values()) {
+      const { lastMs, owner, timeoutMs, unreportedMs } = lease
+      const latestMs = lastMs.optional + 2 * (timeoutMs + config.tickTimeMs)
+      if (owner === undefined)
+        lease.unreportedMs = Math.max(unreportedMs, Math.min(now.monotonicMs - 0.75 * timeoutMs, latestMs))
+    }
   }
 
   /** Tracks a synchronized learner's session activity and syncs, and checks its revalidations (SESS-4). */
