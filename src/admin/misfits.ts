@@ -11,6 +11,8 @@ import { REAPER } from '../service/stat.js'
 export interface Misfit {
   /** A key of `RESOURCES`. A newer release may report others. */
   readonly resource: string
+  readonly used: number
+  readonly limit: number
   /** The amount, the limit, the consequence and the remedy. It reveals no path, identity or session id. */
   readonly text: string
 }
@@ -42,7 +44,7 @@ const FULL_SHARE = 0.95
 /** Returns one misfit if `used` is too much for `limit`, and otherwise none. */
 export const checkFit = (resource: keyof typeof RESOURCES, used: number, limit: number): readonly Misfit[] => {
   const share = resource === 'tree' || resource === 'sessions' ? FULL_SHARE : 1
-  return used > share * limit ? [{ resource, text: RESOURCES[resource](used, limit) }] : []
+  return used > share * limit ? [{ resource, used, limit, text: RESOURCES[resource](used, limit) }] : []
 }
 
 /**

@@ -4,6 +4,7 @@
  *
  * No client library is used, because the format is simple and a registry would duplicate the existing counters.
  */
+import { type ReasonCode, ROLE_REASONS } from '../server/reason.js'
 import type { Distribution, Measurements, Pauses } from './meter.js'
 import { membersOf, readinessOf } from './ensemble.js'
 import type { Metric } from './metrics.js'
@@ -101,6 +102,21 @@ const histogramSamples = (labels: Labels, { bounds, counts, sum }: Distribution)
   ]
 }
 
+/** These counters start at 0, because `rate()` misses the event that creates a series. */
+const RARE_ENDINGS = Object.entries({
+  session: ['session_expired', 'expired_by_leader', 'role_ended'] satisfies ReasonCode[],
+  lease: ['lease_expired'] satisfies ReasonCode[],
+  role: Object.keys(ROLE_REASONS),
+}).flatMap(([subject, reasons]) => reasons.map((reason) => ({ subject, reason, count: 0 })))
+
+const endingSamples: Family['of'] = ({ view }) => {
+  const counted = [...view.statistics.endings.values()]
+  const zeros = RARE_ENDINGS.filter(
+    ({ reason, subject }) => !counted.some((each) => each.subject === subject && each.reason === reason),
+  )
+  return [...counted, ...zeros].map(({ count, ...labels }) => ({ labels, value: count }))
+}
+
 /** The metrics that are exported in addition to the `mntr` metrics. */
 export const ADDITIONAL_METRICS: readonly Family[] = [
   gauge('zab_server_info', 'Always 1. The labels contain the server id, state and version.', ({ view }) => [
@@ -113,8 +129,7 @@ export const ADDITIONAL_METRICS: readonly Family[] = [
     name: 'zab_ended_total',
     help: 'Sessions, connections, leases and roles that have ended, by subject and reason.',
     type: 'counter',
-    of: ({ view }) =>
-      Array.from(view.statistics.endings.values(), ({ count, ...labels }) => ({ labels, value: count })),
+    of: endingSamples,
   },
   gauge('zab_lag_transactions', 'Unacknowledged proposals per follower. Reported by the leader.', ({ view }) =>
     membersOf(view).flatMap(({ lag, member }) =>

@@ -1,6 +1,6 @@
 /**
- * What one server tells `zab status`, with or without a leader. Any client may ask for it, so it contains no path,
- * session id or secret.
+ * What one server tells `zab status`, with or without a leader. Any client may ask for it, so it contains no node
+ * path, session id or secret. SECURITY.md lists what it reveals.
  */
 import * as t from 'io-ts'
 import { isReconfiguring } from '../core/membership.js'
@@ -43,7 +43,7 @@ export const reportCodec = fields({
   paths: t.readonlyArray(fields({ to: t.number, problem: optional(t.string) })),
   /** The session keys, of which the first issues passwords. `logins` is equal on servers with the same logins. */
   keys: t.readonlyArray(fields({ id: t.string, logins: t.string })),
-  misfits: t.readonlyArray(fields({ resource: t.string, text: t.string })),
+  misfits: t.readonlyArray(fields({ resource: t.string, used: t.number, limit: t.number, text: t.string })),
   load,
   capacity: load,
 })

@@ -41,6 +41,8 @@ export const limits = {
   lineCharacters: sliceBytes / 16,
   /** The log lines per `timeoutMs` for one reason for which sessions, connections or roles end. */
   linesPerReason: baseLimits.logLines / 4,
+  /** Replaces `linesPerReason` for expired sessions, because each line may be the only trace of a lost lock. */
+  expiryLines: queueItems,
   /** The committed records that recovery keeps in memory for a DIFF. */
   replayRecords: defaultLimits.committedWindow,
   /**

@@ -160,7 +160,12 @@ const stepDownReason = (
       : `server ${id} has not responded for ${Math.round(now.monotonicMs - contact.receivedAtMs)} ms`
   })
   const detail = `epoch ${phase.epoch} has ${inSync.size} of ${others.length} other voters in sync: ${states.join(', ')}`
-  return { code: 'quorum_lost', limit: ["the leader's syncLimit", leaderSyncLimitMs(config.core.timing), 'ms'], detail }
+  const limitMs = leaderSyncLimitMs(config.core.timing)
+  const hasLeftEarly = (id: ServerId): boolean =>
+    learners.every((learner) => learner.id !== id) &&
+    now.monotonicMs - (server.contacts.get(id)?.receivedAtMs ?? -Infinity) < limitMs
+  if (others.some(hasLeftEarly)) return { code: 'quorum_disconnected', detail }
+  return { code: 'quorum_lost', limit: ["the leader's syncLimit", limitMs, 'ms'], detail }
 }
 
 // --- Sessions
@@ -185,7 +190,8 @@ export const reportExpiryByLeader = (turn: Turn, { cxid, sessionId }: Transactio
     reportSessionEnd(turn, sessionId, { code: 'expired_by_leader', detail: showEphemerals(turn, sessionId) })
 }
 
-const reportSessionEnd = ({ effects }: Turn, id: SessionId, reason: Reason): void =>
+/** Reports why a session ends. */
+export const reportSessionEnd = ({ effects }: Turn, id: SessionId, reason: Reason): void =>
   void effects.push({ kind: 'Ended', subject: 'session', name: `session ${showSessionId(id)}`, reason })
 
 const SHOWN_PATHS = 5

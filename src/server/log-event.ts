@@ -368,7 +368,8 @@ export const LOG_EVENTS = {
     means: 'The server could not notify systemd of a state change.',
     remedy: 'Check that systemd-notify is installed.',
   },
-  'log.limited': { level: 'warn', means: 'The rate limit dropped some log lines.' },
+  'log.limited-info': { level: 'info', means: 'The rate limit dropped some log lines at level info.' },
+  'log.limited': { level: 'warn', means: 'The rate limit dropped some log lines, including warnings.' },
   'log.limited-errors': {
     level: 'error',
     means: 'The rate limit dropped some log lines, including errors.',

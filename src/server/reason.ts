@@ -26,6 +26,19 @@ const fault = ofKind('fault')
 const limit = ofKind('limit')
 const timeout = ofKind('timeout')
 
+/** The reasons for which a role ends. */
+export const ROLE_REASONS = {
+  leader_disconnected: notice('the connection to the leader ended'),
+  leader_silent: timeout('the leader did not respond in time', 'leader.silent'),
+  leader_refused: fault('the leader sent an unacceptable message', 'leader.refused'),
+  history_gap: fault('the leader sent a history with a gap', 'history.gap'),
+  quorum_lost: timeout('too few voters follow this leader', 'quorum.lost'),
+  quorum_disconnected: fault('the connections to too many voters ended'),
+  voter_ahead: notice('a voter has a later epoch, history or configuration'),
+  epoch_exhausted: notice('the epoch has no zxid left'),
+  reconfigured: notice('a new configuration changed the roles'),
+} as const
+
 /** All reasons, by their stable codes. */
 export const REASONS = {
   // --- Any connection
@@ -79,19 +92,12 @@ export const REASONS = {
   peer_refused: fault('this server refused the peer'),
   not_leading: routine('the peer connected for a role that this server does not have'),
   learner_silent: timeout('the learner sent no packet in time'),
-  learner_lagging: timeout('the follower responds but acknowledges too late, so its disk or its link is slow'),
+  learner_lagging: timeout('the learner is connected but has fallen too far behind, so its disk or its link is slow'),
   sync_timeout: timeout('the learner did not synchronize in time'),
 
   // --- Leases and roles
   lease_expired: timeout('no quorum confirmed the leader in time, so this server closes all client connections'),
-  leader_disconnected: notice('the connection to the leader ended'),
-  leader_silent: timeout('the leader did not respond in time', 'leader.silent'),
-  leader_refused: fault('the leader sent an unacceptable message', 'leader.refused'),
-  history_gap: fault('the leader sent a history with a gap', 'history.gap'),
-  quorum_lost: timeout('too few voters follow this leader', 'quorum.lost'),
-  voter_ahead: notice('a voter has a later epoch, history or configuration'),
-  epoch_exhausted: notice('the epoch has no zxid left'),
-  reconfigured: notice('a new configuration changed the roles'),
+  ...ROLE_REASONS,
 } as const
 
 export type ReasonCode = keyof typeof REASONS

@@ -44,6 +44,14 @@ describe('metrics', () => {
     )
   })
 
+  it.each([
+    ['session', 'expired_by_leader'],
+    ['lease', 'lease_expired'],
+    ['role', 'quorum_lost'],
+  ])('count from 0 how often a %s ends with %s', (subject, reason) => {
+    expect(linesOf('zab_ended_total')).toContain(`zab_ended_total{subject="${subject}",reason="${reason}"} 0`)
+  })
+
   it('use cumulative histogram buckets in seconds', () => {
     expect(linesOf('zab_request_seconds').slice(1)).toEqual([
       ...[

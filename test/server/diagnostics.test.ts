@@ -104,17 +104,15 @@ describe('a leader that loses its quorum', () => {
     ensemble.advance(2000)
     const [line = '', ...more] = warnings(ensemble, leader)
     expect(more).toEqual([])
-    expect(line).toMatch(eventLine('quorum.lost'))
+    expect(line).toMatch(eventLine('quorum.lost', 'quorum_disconnected'))
     const numbers = integersIn(line)
     const lostAgo = (id: ServerId): number => numbers[numbers.lastIndexOf(id) + 1] ?? 0
     expect(lostAgo(first)).toBe(lostAgo(second) + 3000)
     expect(lostAgo(third)).toBe(lostAgo(second))
     // The line has no duration for the connected voter, and does not list the observer.
-    const [limitMs, epoch, synchronized, otherVoters] = [10_000, 1, 1, 4]
+    const [epoch, synchronized, otherVoters] = [1, 1, 4]
     const lost = [first, second, third].flatMap((id) => [id, lostAgo(id)])
-    expect(numbers.toSorted(ascending)).toEqual(
-      [limitMs, epoch, synchronized, otherVoters, fourth, ...lost].toSorted(ascending),
-    )
+    expect(numbers.toSorted(ascending)).toEqual([epoch, synchronized, otherVoters, fourth, ...lost].toSorted(ascending))
   })
 
   it('lists voters that never connected', () => {
@@ -126,8 +124,8 @@ describe('a leader that loses its quorum', () => {
     ensemble.crash(3 - leader)
     ensemble.advance(2000)
     expect(warnings(ensemble, leader)).toEqual([expect.stringMatching(eventLine('quorum.lost', 3))])
-    // The line contains the limit, the epoch, two counts and two server ids. Only the crashed server has a duration.
-    expect(warnings(ensemble, leader).flatMap(integersIn)).toHaveLength(7)
+    // The line contains the epoch, two counts and two server ids. Only the crashed server has a duration.
+    expect(warnings(ensemble, leader).flatMap(integersIn)).toHaveLength(6)
   })
 })
 

@@ -103,6 +103,8 @@ describe('read-only mode', () => {
     for (const other of [1, 2, 3]) if (other !== id) ensemble.startEmpty(other)
     ensemble.advance(30_000)
     expect(client.isClosed).toBe(true)
+    const endings = ensemble.effects(id).filter((each) => each.kind === 'Ended' && each.subject === 'session')
+    expect(endings).toMatchObject([{ reason: { code: 'role_ended' } }, { reason: { code: 'session_expired' } }])
     expect(ensemble.connect(id).request(create('/c'))?.error).toBe(errorCode.OK)
   })
 })

@@ -1,6 +1,6 @@
 /** Rate-limits the log per level and per event. */
 import type { LogEvent, LogLevel } from '../../server/log-event.js'
-import type { Log, LogAtLevel } from './log.js'
+import { DROPPED_EVENTS, type Log, type LogAtLevel, logAtLevel } from './log.js'
 import { SUBJECTS } from '../../server/reason.js'
 
 /** Maximum log lines per second. */
@@ -77,13 +77,13 @@ class LineLimiter {
   private reportDropped(): void {
     const counts = this.droppedPerLevel
     const levels = (['error', 'warn', 'info'] as const).filter((level) => counts[level] > 0)
-    if (levels.length === 0) return
+    const [highest] = levels
+    if (highest === undefined) return
     this.droppedPerLevel = { ...NONE }
     const { perEvent, perLevel } = this.maxLines
     const summary = levels.map((level) => `${counts[level]} at level ${level}`).join(', ')
     const reason = `the limit each second is ${perLevel} lines per level and ${perEvent} per event`
     const text = `dropped log lines: ${summary} (${reason})`
-    if (counts.error > 0) this.log.error(text, 'log.limited-errors')
-    else this.log.warn(text, 'log.limited')
+    logAtLevel(this.log)(highest, text, DROPPED_EVENTS[highest])
   }
 }

@@ -12,6 +12,9 @@ export const logAtLevel =
   (level, text, event) =>
     log[level](text, event)
 
+/** The event that reports dropped lines, by their highest level. */
+export const DROPPED_EVENTS = { info: 'log.limited-info', warn: 'log.limited', error: 'log.limited-errors' } as const
+
 /** A log that discards all lines. */
 export const silentLog: Log = { info: () => undefined, warn: () => undefined, error: () => undefined }
 

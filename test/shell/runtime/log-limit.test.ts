@@ -57,7 +57,7 @@ describe('the log rate limiter', () => {
     // The count must appear even if no further line is logged.
     pass(1_001)
     expect(lines.slice(2)).toEqual([expect.stringMatching(lineWith(3, ` ${level}`))])
-    expect(events[2]).toBe(level === 'error' ? 'log.limited-errors' : 'log.limited')
+    expect(events[2]).toBe({ info: 'log.limited-info', warn: 'log.limited', error: 'log.limited-errors' }[level])
     pass(10_000)
     expect(lines).toHaveLength(3)
   })

@@ -7,7 +7,7 @@ import { expect, it } from 'vitest'
 import { createRequest } from '../../../src/client/requests.js'
 import { limits } from '../../../src/configuration/limits.js'
 import { lineWith } from '../../support/messages.js'
-import { type Scenario, type Script, simulate } from './scenario.js'
+import { namesOf, type Scenario, type Script, simulate } from './scenario.js'
 
 const LEADER = 3
 
@@ -23,6 +23,17 @@ const INCIDENTS: Readonly<Record<string, Script>> = {
     const session = /0x\w+/.exec(line)?.[0] ?? expect.unreachable()
     await zab.logs(1, 'session.expired', session, '/lock')
     await zab.logs(1, 'client.ended', session, 'session_gone', '10.0.0')
+  },
+  'many silent lock holders': async (zab) => {
+    const paths = namesOf('/lock', 2 * limits.linesPerReason)
+    for (const path of paths) await zab.connect(1).request(createRequest(path, '', { ephemeral: true }))
+    isolate(zab, 'client')
+    for (const path of paths) await zab.logs(LEADER, 'session.expired', path)
+    await zab.logs(1, 'log.limited-info', 'session_gone')
+  },
+  'an isolated leader': async (zab) => {
+    isolate(zab, zab.server(LEADER).machine.node.name)
+    await zab.logs(LEADER, 'quorum.lost', 'quorum_lost', 'syncLimit')
   },
   'missing credentials': async (zab) => {
     const client = zab.connect(1)

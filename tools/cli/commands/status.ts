@@ -76,7 +76,6 @@ const highest = (exitCodes: readonly number[]): number =>
 const accessFor = (flags: TlsFlags): Access => {
   const dial = dialOf(flags)
   return {
-    isSecure: dial !== undefined,
     send: (address, word) => fourLetter(address, word, TIMEOUT_MS, dial),
     readMembership: (address) => readMembership(address, flags).catch(() => undefined),
   }

@@ -135,9 +135,7 @@ const joinByRestart: JoinSteps = (lines, specs, existing) => {
   // An empty voter does not vote, and one voter is no quorum of two. A larger ensemble needs no declaration.
   const isSecond = voter !== undefined && votersIn(existing.specs).length === 1
   const declarations = isSecond ? [initializeCommandOf(hostPathsOf(existing, voter.id).dataDir)] : []
-  // One or two voters cannot survive the loss of their leader, so the command checks each server alone.
-  const check = votersIn([...existing.specs, ...specs]).length > 2 ? ['status'] : ['status', '--alone']
-  const status = zabCommand(check, withTls(existing.out), clientAddressesOf([...existing.specs, ...specs]))
+  const status = zabCommand('status', withTls(existing.out), clientAddressesOf([...existing.specs, ...specs]))
   const text = [
     ...declarations.flatMap((command) => [
       'The next election needs the new voter. Declare it new with this command on its host, and restart it:',

@@ -5,7 +5,7 @@ import type { Configuration, ServerId } from '../../../src/core/configuration.js
 import { ensembleProperties } from '../../../src/service/configuration/ensemble.js'
 import { showAddress } from '../../../src/service/configuration/host.js'
 import { PUBLIC_KEY } from '../../../src/service/session-key.js'
-import type { Sighting } from './survey.js'
+import { isZab, type Sighting } from './survey.js'
 
 /** A server that has stated its id. */
 export type Identified = Sighting & { readonly id: ServerId }
@@ -67,6 +67,8 @@ const disagreement = (
 
 /** Checks that each server accepts the passwords of all others, which also holds during a rotation, and their logins. */
 export const compareSecrets = (servers: readonly Identified[]): readonly Finding[] => {
+  const unreported = servers.filter((server) => server.report === undefined && isZab(server))
+  if (unreported.length > 0) return unreported.map(({ id }) => unknown('secrets', [id], 'the server sends no report'))
   const keyIdsOf = ({ report }: Identified) => report?.keys.map(({ id }) => id) ?? [PUBLIC_KEY.id]
   const issuing = servers.flatMap((server) => keyIdsOf(server).slice(0, 1))
   if (!servers.every((server) => issuing.every((key) => keyIdsOf(server).includes(key))))
@@ -92,6 +94,19 @@ export const misfitsOn = ({ report }: Identified, servers: readonly Identified[]
     ...checkFit('watches', shareOf('watchBytes'), capacity.watchBytes),
     ...checkFit('connections', shareOf('connections'), capacity.connections),
   ]
+}
+
+/** Returns whether a misfit begins only when another server stops and its clients move. */
+export const isOverload = ({ resource }: Misfit): boolean => resource === 'watches' || resource === 'connections'
+
+/**
+ * Returns whether a follower's misfit would make it a worse leader than the present one. The limits decide, because
+ * both hold the same data, but report it at different times. For ACLs, the limit is 0 and the amounts differ.
+ */
+export const isWorse = (misfit: Misfit, ofLeader: readonly Misfit[]): boolean => {
+  const present = ofLeader.find(({ resource }) => resource === misfit.resource)
+  if (present === undefined || isOverload(misfit)) return true
+  return misfit.resource === 'acls' ? misfit.used > present.used : misfit.limit < present.limit
 }
 
 /** Returns the misfits of all servers. In a mixed ensemble, the load of Apache ZooKeeper's servers must be known. */

@@ -6,14 +6,21 @@ import type { Row, Verdict } from './verdict.js'
 const COLUMNS = ['id', 'address', 'role', 'ready', 'zxid', 'version'] as const
 
 /** Returns a table of the servers, the findings and the two answers. */
-export const showVerdict = ({ findings, mayStop, servers, survivesLeaderLoss }: Verdict): string =>
+export const showVerdict = ({ findings, mayStop, overloadedByStop, servers, survivesLeaderLoss }: Verdict): string =>
   showLines([
     ...tableOf(servers),
     '',
     ...findings.map(showFinding),
     `Survives the loss of its leader: ${survivesLeaderLoss}`,
-    `May be stopped now: ${mayStop.length === 0 ? 'none' : `server ${mayStop.join(' or ')}`}`,
+    `May be stopped now: ${showStops(mayStop, overloadedByStop)}`,
   ])
+
+const showStops = (mayStop: Verdict['mayStop'], overloaded: Verdict['overloadedByStop']): string => {
+  if (mayStop.length === 0) return 'none'
+  const costly = mayStop.filter((id) => overloaded.some((other) => other !== id))
+  const cost = `, but without server ${costly.join(' or ')}, others would refuse or disconnect clients [fit]`
+  return `server ${mayStop.join(' or ')}${costly.length === 0 ? '' : cost}`
+}
 
 const MAX_LINE_LENGTH = 1200
 

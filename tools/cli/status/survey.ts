@@ -1,5 +1,5 @@
 /** Finds the members of an ensemble from any of its addresses, and asks each one about itself. */
-import { type Either, getOrElse, isLeft } from 'fp-ts/lib/Either.js'
+import { type Either, getOrElse, isLeft, isRight } from 'fp-ts/lib/Either.js'
 import { NOT_SERVING } from '../../../src/admin/commands.js'
 import { type Load, type Report, REPORT_WORD, reportCodec } from '../../../src/admin/report.js'
 import { type Configuration, type Member, type ServerId, staticConfiguration } from '../../../src/core/configuration.js'
@@ -22,7 +22,7 @@ export interface Statement {
   /** The committed configuration, and then any pending one. */
   readonly configurations?: readonly Configuration[]
   readonly load?: Load | undefined
-  /** Apache ZooKeeper sends no report. */
+  /** Apache ZooKeeper and older builds send no report. */
   readonly report?: Report
 }
 
@@ -37,7 +37,6 @@ export interface Sighting extends Statement {
 
 /** The ways to ask a server. */
 export interface Access {
-  readonly isSecure: boolean
   /** Sends a four-letter word. The result is Left after a connection error. */
   readonly send: (address: Address, word: string) => Promise<Either<string, string>>
   /** Opens a session, and returns the server's id and the content of /zookeeper/config. */
@@ -65,7 +64,7 @@ export const survey = async (given: readonly Address[], access: Access): Promise
       configurations
         .flatMap(({ members }) => members)
         .filter((member) => !asked.some(({ id }) => id === member.id))
-        .map((member) => ({ id: member.id, addresses: clientAddressesOf(member, address.port, access.isSecure) })),
+        .map((member) => ({ id: member.id, addresses: clientAddressesOf(member, address.port) })),
     )
     next = leads.flatMap(({ addresses }) => addresses.find(isNew) ?? [])
   }
@@ -78,27 +77,35 @@ export const survey = async (given: readonly Address[], access: Access): Promise
 const isSame = (one: Address, other: Address): boolean => showAddress(one) === showAddress(other)
 
 /**
- * Returns where to look for a member, in order. A server line may have no client address, or only the plaintext one.
+ * Returns where to look for a member, in order. A server line names at most one of the plaintext and TLS ports.
  * @param port the port at which another member has responded
  */
-const clientAddressesOf = ({ clientAddress, host }: Member, port: number, isSecure: boolean): readonly Address[] => {
+const clientAddressesOf = ({ clientAddress, host }: Member, port: number): readonly Address[] => {
   const listed = clientAddress ?? { host, port }
   const isLocal = isWildcardHost(listed.host) || (isLoopbackHost(listed.host) && !isLoopbackHost(host))
   const first = { host: isLocal ? host : listed.host, port: listed.port }
   if (isWildcardHost(first.host)) return []
-  return isSecure ? [first, { host: first.host, port }] : [first]
+  return [first, { host: first.host, port }]
 }
+
+/** Returns whether a server has stated that it runs this implementation. */
+export const isZab = ({ version }: Statement): boolean => version?.includes('-zab') === true
 
 /** Begins with `srvr`, because Apache ZooKeeper logs a warning about a word that it does not know. */
 const ask = async (address: Address, access: Access): Promise<Statement> => {
   const summary = readSummary(await access.send(address, 'srvr'))
   if (summary.role === undefined) return summary
   const send = async (word: string): Promise<string> => getOrElse(() => '')(await access.send(address, word))
-  if (summary.version === undefined || summary.version.includes('-zab')) {
+  if (summary.version === undefined || isZab(summary)) {
     const report = readJson(reportCodec, await send(REPORT_WORD))
-    if (isLeft(report)) return summary
-    return { ...report.right, ...identify(summary, report.right.id, report.right.configurations), report: report.right }
+    if (isRight(report))
+      return {
+        ...report.right,
+        ...identify(summary, report.right.id, report.right.configurations),
+        report: report.right,
+      }
   }
+  if (summary.version === undefined) return summary
   if (summary.role === 'standalone') return { ...summary, ...identify(summary, 1, []) }
   const membership = membershipIn(await send('conf')) ?? (await access.readMembership(address))
   const identity = membership && identify(summary, membership.id, [membership.text])

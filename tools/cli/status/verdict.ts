@@ -3,9 +3,9 @@ import type { Configuration, ServerId } from '../../../src/core/configuration.js
 import { isQuorum, isVoter, type QuorumSystem, weightOf } from '../../../src/core/quorum.js'
 import { showAddress } from '../../../src/service/configuration/host.js'
 import { EXIT } from '../exit-code.js'
-import type { Finding, Identified } from './findings.js'
+import { type Finding, type Identified, isOverload, isWorse } from './findings.js'
 import { compareIdentities, compareLoads, compareSecrets, idsOf, misfitsOn, unknown, violated } from './findings.js'
-import type { Sighting } from './survey.js'
+import { isZab, type Sighting } from './survey.js'
 
 export type Answer = 'yes' | 'no' | 'unknown'
 
@@ -28,6 +28,8 @@ export interface Verdict {
   readonly survivesLeaderLoss: Answer
   /** Any one of these servers may be stopped, but not several. */
   readonly mayStop: readonly ServerId[]
+  /** The servers that would lack room for their share of the clients if another server stopped. */
+  readonly overloadedByStop: readonly ServerId[]
   readonly findings: readonly Finding[]
 }
 
@@ -61,7 +63,8 @@ export const verdictOf = (sightings: readonly Sighting[]): Verdict => {
     ...ofFailover,
   ]
   const worst = findings.find(({ result }) => result === 'violated') ?? findings[0]
-  return { exitCode: EXIT[worst?.result ?? 'held'], servers: rows, ...outlook, findings }
+  const overloadedByStop = idsOf(servers.filter((server) => misfitsOn(server, servers).some(isOverload)))
+  return { exitCode: EXIT[worst?.result ?? 'held'], servers: rows, ...outlook, overloadedByStop, findings }
 }
 
 // --- The members
@@ -114,7 +117,7 @@ const readinessOf = (sighting: Sighting | undefined, atLeader: string | undefine
   const reasons = atLeader === undefined ? [] : [`the leader reports it as ${atLeader}`]
   if (sighting === undefined) reasons.push('it is not at the expected client address, so pass its address too')
   else if (sighting.id === undefined)
-    reasons.push(sighting.problem ?? 'it does not state its id. For Apache ZooKeeper, add conf to the whitelist')
+    reasons.push(sighting.problem ?? 'it does not state its id. Add conf to its 4lw.commands.whitelist')
   else if (!isAbsent) return { ready: 'yes', problem: null }
   return { ready: isAbsent ? 'no' : 'unknown', problem: reasons.join('; ') }
 }
@@ -144,12 +147,13 @@ const withLeader = (ensemble: Ensemble): Outlook => {
     id === leader.id
       ? survivesLeaderLoss === 'yes'
       : ready.includes(leader.id) && hasQuorum(ensemble, without(ready, id))
-  // A single voter promises no failover.
-  const isOnlyVoter = rows.every(
-    ({ id }) => id === null || id === leader.id || !systems.some((one) => isVoter(one, id)),
+  // One or two voters promise no failover.
+  const others = rows.flatMap(({ id }) =>
+    id !== null && id !== leader.id && systems.some((one) => isVoter(one, id)) ? [id] : [],
   )
+  const isExempt = others.length <= 1 && others.every((id) => ready.includes(id))
   const finding = survivesLeaderLoss === 'no' ? violated : unknown
-  const failover = survivesLeaderLoss === 'yes' || isOnlyVoter ? [] : [finding('failover', [], reason)]
+  const failover = survivesLeaderLoss === 'yes' || isExempt ? [] : [finding('failover', [], reason)]
   const hasDistinctIds = new Set(idsOf(servers)).size === servers.length
   const mayStop = hasDistinctIds ? idsOf(servers).filter(canStop) : []
   return { survivesLeaderLoss, mayStop, findings: failover }
@@ -166,15 +170,16 @@ const survivalOf = (ensemble: Ensemble): readonly [Answer, reason: string] => {
   if (!hasQuorum(ensemble, possible)) return ['no', 'without the leader, the ready voters are no quorum']
   if (!possible.some((id) => isCandidate(id) && hasQuorum(ensemble, mayReach(id))))
     return ['no', 'no follower can reach a quorum without the leader']
-  const resourcesOf = (server: Identified) => misfitsOn(server, servers).map(({ resource }) => resource)
-  const isWorse = (server: Identified) => resourcesOf(server).some((each) => !resourcesOf(leader).includes(each))
-  if (servers.some((server) => certain.includes(server.id) && isWorse(server)))
+  const misfits = servers.filter(({ id }) => certain.includes(id)).flatMap((server) => misfitsOn(server, servers))
+  if (misfits.some((misfit) => isWorse(misfit, misfitsOn(leader, servers))))
     return ['no', 'the data or the clients do not fit a server that could become the leader']
+  if (compareLoads(servers).some(({ result }) => result === 'unknown'))
+    return ['unknown', 'the clients are not known to fit the remaining servers']
   // Votes spread over any path, so any candidate in contact with a quorum may win. The winner must reach one itself.
   const able = certain.filter((id) => isCandidate(id) && hasQuorum(ensemble, reaches(id)))
   const rivals = able.flatMap(mayReach).filter((id) => isCandidate(id) && !able.includes(id))
   if (able.length > 0 && rivals.length === 0) return ['yes', '']
-  const note = servers.every(({ report }) => report !== undefined) ? '' : '. Apache ZooKeeper does not test its paths'
+  const note = servers.every(isZab) ? '' : '. Apache ZooKeeper does not test its paths'
   return ['unknown', `a follower that could win the election is not known to reach a quorum${note}`]
 }
 

@@ -161,7 +161,7 @@ const renderFixedLimits = (): string =>
       ['Log lines per severity level', `${limits.logLines} per second`, 'drops lines and logs their count'],
       [
         'Log lines per [reason](monitoring.md#reasons)',
-        `${limits.linesPerReason} in ${limits.timeoutMs / 1000} s`,
+        `${limits.linesPerReason} in ${limits.timeoutMs / 1000} s, or ${showCount(limits.expiryLines)} for expired sessions`,
         'drops lines and logs their count',
       ],
       ['Audit log', `${AUDIT_FILES} files of ${showBytes(limits.auditFileBytes)}`, 'deletes the oldest file'],

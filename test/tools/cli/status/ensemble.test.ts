@@ -12,7 +12,6 @@ import { namesOf, type Scenario, simulate } from '../../../simulation/host/scena
 const statusFrom = async (zab: Scenario, id: number) => {
   await zab.loop.sleep(3000)
   const access: Access = {
-    isSecure: false,
     send: ({ host }, word) => zab.send(Number(/\d+/.exec(host)?.[0]), word).then(right, () => left('down')),
     readMembership: () => expect.unreachable(),
   }

@@ -1,7 +1,9 @@
 /** Tests the verdict of `zab status` on scripted responses. Server 1 leads, and no server line has a client address. */
 import { left, right } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
+import { checkFit } from '../../../../src/admin/misfits.js'
 import { type Report, REPORT_WORD, reportOf } from '../../../../src/admin/report.js'
+import { showVerdict } from '../../../../tools/cli/status/show.js'
 import { type Access, survey } from '../../../../tools/cli/status/survey.js'
 import { verdictOf } from '../../../../tools/cli/status/verdict.js'
 import { view } from '../../../admin/view.js'
@@ -11,6 +13,8 @@ const linesOf = (...ids: readonly number[]): string => ids.map((id) => `server.$
 interface Setup {
   readonly ids?: readonly number[]
   readonly groups?: string
+  readonly suffix?: string
+  readonly withoutReport?: number
   readonly unreachable?: number
   readonly apache?: readonly number[]
   /** The watches of each Apache ZooKeeper server. Without them, it refuses `mntr`. */
@@ -20,7 +24,7 @@ interface Setup {
 
 const accessTo = (setup: Setup): Access => {
   const { ids = [1, 2, 3], groups = '', apache = [], unreachable, watches } = setup
-  const text = linesOf(...ids) + groups
+  const text = linesOf(...ids).replaceAll('\n', `${setup.suffix ?? ''}\n`) + groups
   const respond = (id: number, word: string): string => {
     const role = id === 1 ? 'leader' : 'follower'
     const report: Report = {
@@ -30,15 +34,14 @@ const accessTo = (setup: Setup): Access => {
       paths: ids.map((to) => ({ to, problem: undefined })),
       ...setup[id],
     }
-    if (word === REPORT_WORD) return JSON.stringify(report)
+    if (word === REPORT_WORD && id !== setup.withoutReport) return JSON.stringify(report)
     if (word === 'srvr') return `Zookeeper version: ${apache.includes(id) ? '3.9.6' : report.version}\nMode: ${role}\n`
     if (word !== 'mntr' || watches === undefined) return ''
     return `zk_approximate_data_size\t9\nzk_znode_count\t5\nzk_num_alive_connections\t1\nzk_watch_count\t${watches}\n`
   }
   return {
-    isSecure: false,
-    send: async ({ host }, word) =>
-      Number(host[1]) === unreachable ? left('down') : right(respond(Number(host[1]), word)),
+    send: async ({ host, port }, word) =>
+      port !== 2181 || Number(host[1]) === unreachable ? left('down') : right(respond(Number(host[1]), word)),
     readMembership: async ({ host }) => ({ id: Number(host[1]), text }),
   }
 }
@@ -48,9 +51,20 @@ const brokenTo = (...ids: readonly number[]) => ({
   paths: FIVE.map((to) => ({ to, problem: ids.includes(to) ? 'blocked' : undefined })),
 })
 
+const using = (...amounts: Parameters<typeof checkFit>) => ({ misfits: checkFit(...amounts) })
+const FULL = using('tree', 96, 100)
+const CROWDED = using('connections', 2, 1)
+
 it.each<[string, Setup, exitCode: number, survives: string, mayStop: readonly number[], checks: string]>([
   ['three healthy voters', {}, 0, 'yes', [1, 2, 3], ''],
-  ['two voters', { ids: [1, 2] }, 1, 'no', [], 'failover'],
+  ['two voters', { ids: [1, 2] }, 0, 'no', [], ''],
+  ['one of two voters', { ids: [1, 2], 2: { problem: 'empty' } }, 1, 'no', [], 'ready failover'],
+  ['TLS ports in its lines', { suffix: ';2281' }, 0, 'yes', [1, 2, 3], ''],
+  ['an older build', { withoutReport: 2, watches: 0 }, 4, 'yes', [1, 2, 3], 'secrets'],
+  ['equal heaps that are full', { 1: FULL, 2: using('tree', 97, 100) }, 1, 'yes', [1, 2, 3], 'fit'],
+  ['a fuller follower', { 1: FULL, 2: using('tree', 96, 48) }, 1, 'no', [2, 3], 'fit failover'],
+  ['fewer schemes on a follower', { 1: using('acls', 1, 0), 2: using('acls', 9, 0) }, 1, 'no', [2, 3], 'fit failover'],
+  ['no spare connections', { 1: CROWDED, 2: CROWDED, 3: CROWDED }, 1, 'no', [2, 3], 'fit failover'],
   ['a voter that is not ready', { 3: { problem: 'empty' } }, 1, 'no', [3], 'ready failover'],
   [
     'a voter that the leader lacks',
@@ -74,7 +88,7 @@ it.each<[string, Setup, exitCode: number, survives: string, mayStop: readonly nu
   ['a candidate without a quorum', { ids: FIVE, 2: brokenTo(3, 4) }, 1, 'unknown', [2, 3, 4, 5], 'path failover'],
   ['one Apache follower', { apache: [1, 2], watches: 0 }, 0, 'yes', [1, 2, 3], ''],
   ['two Apache followers', { apache: [2, 3], watches: 0 }, 4, 'unknown', [2, 3], 'failover'],
-  ['uncounted watches', { apache: [1] }, 4, 'yes', [1, 2, 3], 'fit'],
+  ['uncounted watches', { apache: [1] }, 4, 'unknown', [2, 3], 'fit failover'],
   ['too many watches', { apache: [1], watches: 2e6 }, 1, 'no', [2, 3], 'fit failover'],
 ])('checks an ensemble with %s', async (_, setup, exitCode, survivesLeaderLoss, mayStop, checks) => {
   // Both addresses lead to the same server.
@@ -88,11 +102,17 @@ it.each<[string, Setup, exitCode: number, survives: string, mayStop: readonly nu
   expect(verdict).toMatchObject({ exitCode, survivesLeaderLoss, mayStop })
 })
 
+it('names the stops that would overload another server in the last line', async () => {
+  const verdict = verdictOf(await survey([{ host: 'h1', port: 2181 }], accessTo({ 2: CROWDED })))
+  expect(verdict.overloadedByStop).toEqual([2])
+  expect(showVerdict(verdict)).toMatch(/2\D+3\D+3\D+\[fit\]$/)
+})
+
 it.each([
-  [[1, 2, 3], 0],
-  [[1, 2], 1],
-])('counts a serving non-member for no quorum of %j', async (ids, exitCode) => {
+  [[1, 2, 3], 'yes'],
+  [[1, 2], 'no'],
+])('counts a serving non-member for no quorum of %j', async (ids, survivesLeaderLoss) => {
   const verdict = verdictOf(await survey([{ host: 'h4', port: 2181 }], accessTo({ ids, 4: brokenTo(1) })))
-  expect(verdict.exitCode).toBe(exitCode)
+  expect(verdict).toMatchObject({ exitCode: 0, survivesLeaderLoss })
   expect(verdict.servers.at(-1)).toMatchObject({ id: 4, role: 'non-member', ready: 'yes' })
 })
