@@ -78,6 +78,8 @@ export const limits = {
   slowLookupMs: intervalMs / 10,
   /** The interval at which all host names are refreshed, so that an outage finds recent addresses. */
   nameRefreshMs: 6 * timeoutMs,
+  /** Time after which a vote without a response makes its link suspect. It ends before the first resend (ELEC-11). */
+  voteResponseMs: 0.15 * intervalMs,
   /** The interval at which a server tests its failover path to each member. */
   pathTestMs: 2 * timeoutMs,
   /** The interval of the warnings about a broken path, and of the tests that Apache ZooKeeper logs. */

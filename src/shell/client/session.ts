@@ -59,7 +59,8 @@ export class ClientSession<Token> {
       nowMs: () => performance.now(),
       limits,
     })
-    this.names.start()
+    // A hanging lookup delays the exit of the process, so a short session resolves only the names that it dials.
+    this.names.startAfter(limits.intervalMs)
     this.rotations = options.servers.map(() => new AddressRotation(this.names.lookup))
     this.client = new ProtocolClient(
       { ...options.config, servers: options.servers.length },

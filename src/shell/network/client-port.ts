@@ -42,8 +42,8 @@ export interface ClientPortOptions {
   readonly dispatch: (event: ServerEvent) => void
   /** While this returns false, a session request closes the connection. As in ZooKeeper, there is no response. */
   readonly isServing: () => boolean
-  /** False while the server would refuse a session, for example during an election. Defaults to true. */
-  readonly grantsSessions?: () => boolean
+  /** False while the server would refuse a session, but may soon grant one again. Defaults to true. */
+  readonly isHandshakeUseful?: () => boolean
   /** Returns the response to a four-letter word. Only `stmk` uses `argument`. */
   readonly respondToWord: (word: FourLetterWord, argument: bigint) => FourLetterResponse
   /** While it is full, only pings are dispatched. */
@@ -86,7 +86,7 @@ export class ClientPort {
       this.connections.set(id, new ClientConnection(id, connection, transport.tlsPeerOf?.(ready), this.options))
       ready.once('close', () => this.connections.delete(id))
     }
-    transport.accept(socket, serve, this.options.grantsSessions)
+    transport.accept(socket, serve, this.options.isHandshakeUseful)
   }
 
   /** Closes a connection after writing all pending output. No ClientClosed event follows. */

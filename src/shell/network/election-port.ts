@@ -4,7 +4,7 @@
  * The server with the larger id opens the link. A server with a smaller id requests a link by sending a handshake and
  * disconnecting. Links stay open indefinitely, and `send` opens one if necessary.
  *
- * An idle link can die unnoticed, for example in a firewall. If a message gets no response, the next one therefore also
+ * An idle link can die unnoticed, for example in a firewall. If a vote gets no response, the next one therefore also
  * opens a new link. The old link stays in use meanwhile, because a firewall may instead block new connections (LIVE-1).
  *
  * Only the latest message matters, so it replaces any unsent message. It is sent again on each new link, because the
@@ -38,6 +38,7 @@ export interface ElectionPortOptions extends PeerAdmissionOptions {
 
 interface Link {
   readonly connection: Connection
+  readonly openedAtMs: number
   /** The last message written to this link. */
   sent: Uint8Array | undefined
   hasReceived: boolean
@@ -53,10 +54,12 @@ class Peer {
   advertised: Address | undefined
   /** The times at which the peer recently had its link replaced. */
   replacedAtMs: readonly number[] = []
+  /** True from the peer's request for a link until that link exists. Repeated requests count as one replacement. */
+  hasRequestedLink = false
   /** The time of the last message from the peer, or of the last new link. */
   aliveAtMs = -Infinity
-  /** True if this server has sent a message since then. */
-  isAwaited = false
+  /** The time of this server's first vote since then, within the current election. */
+  awaitedSinceMs: number | undefined
   /** The time at which this server last tried to replace a silent link. */
   suspectedAtMs = -Infinity
   /** True if the last connection attempt failed. Only the first consecutive failure is logged. */
@@ -75,7 +78,7 @@ class Peer {
 
   markAlive(): void {
     this.aliveAtMs = performance.now()
-    this.isAwaited = false
+    this.awaitedSinceMs = undefined
   }
 
   drop(link: Link, reason: Reason): void {
@@ -112,8 +115,11 @@ export class ElectionPort {
     this.eviction = { code: 'too_many_connections', limit: ['unverifiedPeers', options.limits.unverifiedPeers] }
   }
 
-  /** Sends a complete frame as soon as a link exists. Replaces any unsent frame. */
-  send(to: ServerId, frame: Uint8Array): void {
+  /**
+   * Sends a complete frame as soon as a link exists. Replaces any unsent frame.
+   * @param expectsResponse true for the vote of a LOOKING server
+   */
+  send(to: ServerId, frame: Uint8Array, expectsResponse = false): void {
     const peer = this.isMember(to) ? this.peerOf(to) : this.peers.get(to)
     if (peer === undefined) return
     peer.latestMessage = frame
@@ -122,9 +128,20 @@ export class ElectionPort {
       link.sent = undefined
       sendLatest(peer, link)
     }
+    peer.awaitedSinceMs = expectsResponse ? (peer.awaitedSinceMs ?? performance.now()) : undefined
     if (peer.links.size === 0) this.dial(peer)
-    else if (peer.isAwaited) this.replaceIfSilent(peer)
-    peer.isAwaited = true
+    else this.replaceIfSilent(peer)
+  }
+
+  /** Dials a member that has no link. Apache ZooKeeper may still send its votes on a link that this end has lost. */
+  ensureLink(member: ServerId): void {
+    const peer = this.peers.get(member)
+    if (peer?.isIdle === true) this.dial(peer)
+  }
+
+  /** Returns whether a link to the member was opened after this time, and is still open. */
+  hasLinkSince(member: ServerId, sinceMs: number): boolean {
+    return [...(this.peers.get(member)?.links ?? [])].some(({ openedAtMs }) => openedAtMs > sinceMs)
   }
 
   /**
@@ -132,7 +149,7 @@ export class ElectionPort {
    * history, and would mislead a peer that restarts with an incomplete one (ELEC-10).
    */
   forgetMessages(): void {
-    for (const peer of this.peers.values()) peer.latestMessage = undefined
+    for (const peer of this.peers.values()) peer.latestMessage = peer.awaitedSinceMs = undefined
   }
 
   /** Reads the handshake of an incoming connection. */
@@ -189,20 +206,21 @@ export class ElectionPort {
 
   /** Not every vote gets a response, so the link may be intact. The rate stays below the peer's `MAX_REPLACEMENTS`. */
   private replaceIfSilent(peer: Peer): void {
-    const { intervalMs, timeoutMs } = this.options.limits
+    const { intervalMs, timeoutMs, voteResponseMs } = this.options.limits
     const nowMs = performance.now()
+    if (peer.awaitedSinceMs === undefined || nowMs - peer.awaitedSinceMs < voteResponseMs) return
     if (nowMs - peer.aliveAtMs < intervalMs || nowMs - peer.suspectedAtMs < timeoutMs) return
     peer.suspectedAtMs = nowMs
     this.dial(peer)
   }
 
   /**
-   * Handles a smaller id's request for a link by dialling that server. It requests a link only if the previous one is
-   * dead or silent, so existing links are dropped. Replacements are rate-limited.
+   * Handles a smaller id's request for a link by dialling that server. An existing link may still work, so it stays
+   * until the new one exists. Replacements are rate-limited.
    */
   private handleLinkRequest(peer: Peer, request: Connection): void {
     const nowMs = performance.now()
-    if (peer.links.size > 0) {
+    if (peer.links.size > 0 && !peer.hasRequestedLink) {
       const periodMs = 2 * this.options.limits.timeoutMs
       const recent = peer.replacedAtMs.filter((atMs) => nowMs - atMs < periodMs)
       if (recent.length >= MAX_REPLACEMENTS)
@@ -213,7 +231,7 @@ export class ElectionPort {
       peer.replacedAtMs = [...recent, nowMs]
     }
     request.close({ code: 'completed' })
-    for (const link of peer.links) peer.drop(link, { code: 'replaced' })
+    peer.hasRequestedLink = true
     this.dial(peer)
   }
 
@@ -227,9 +245,10 @@ export class ElectionPort {
     // Only incoming links of a member may share an id, because one of them may come from an impostor.
     const maxLinks = peer.id > this.options.self && this.isMember(peer.id) ? this.options.limits.unverifiedPeers : 1
     if (evicted !== undefined && links.length >= maxLinks) peer.drop(evicted, { code: 'replaced' })
-    const link: Link = { connection, sent: undefined, hasReceived: false }
+    const link: Link = { connection, openedAtMs: performance.now(), sent: undefined, hasReceived: false }
     peer.links.add(link)
     peer.isUnreachable = false
+    peer.hasRequestedLink = false
     peer.redials = 0
     peer.markAlive()
     // Apache ZooKeeper never replaces a silent link, so this end must keep it alive and notice its loss.
@@ -272,7 +291,7 @@ export class ElectionPort {
   private handleLoss(peer: Peer, link: Link, reason: Reason): void {
     if (!peer.links.delete(link)) return
     if (!this.isMember(peer.id)) peer.latestMessage = undefined
-    // After a timeout, the peer may still rely on this link.
+    // After a timeout, the peer may still rely on this link. If this attempt fails, `ensureLink` repeats it.
     if (reason.detail?.includes('ETIMEDOUT') === true && peer.isIdle) this.dial(peer)
     else if (isLoss(reason)) peer.wasSilent = !link.hasReceived && this.isMember(peer.id)
   }

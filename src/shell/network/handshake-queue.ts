@@ -4,14 +4,15 @@
  * keep the server overloaded.
  *
  * - At most one handshake starts per event loop turn, so peers, sessions and started handshakes come first.
- * - The newest connection starts first, because its client has the most time left.
+ * - Each address gets one start per round, so that no address can starve the others.
+ * - Within a round, the newest connection starts first, because its client has the most time left.
  * - An address waits while too many of its handshakes are unfinished. It cannot delay any other address that way.
  */
 import type { Limits } from '../../configuration/limits.js'
 
 export interface QueuedHandshake {
   readonly address: string
-  /** False while the port would refuse a session. The handshake then waits, for at most `limits.intervalMs`. */
+  /** False shortly after the server stops serving. The handshake then waits, for at most `limits.intervalMs`. */
   readonly isUseful: () => boolean
   readonly start: () => void
 }
@@ -28,13 +29,18 @@ export class HandshakeQueue {
   private waiting: Waiting[] = []
   /** The unfinished handshakes per address, in the order of their starts. */
   private readonly started = new Map<string, readonly QueuedHandshake[]>()
+  /** The addresses that have had their start in this round. */
+  private readonly served = new Set<string>()
   /** The end of the turn after the last start, by which this server has done its part. Undefined until then. */
   private idleSinceMs: number | undefined = -Infinity
   private isScheduled = false
   private retry: NodeJS.Timeout | undefined
 
   constructor(
-    private readonly limits: Pick<Limits, 'handshakesPerAddress' | 'intervalMs' | 'longTurnMs' | 'sliceMs'>,
+    private readonly limits: Pick<
+      Limits,
+      'handshakesPerAddress' | 'intervalMs' | 'longTurnMs' | 'queueItems' | 'sliceMs'
+    >,
   ) {}
 
   /** The number of handshakes that have not started. */
@@ -95,10 +101,17 @@ export class HandshakeQueue {
       this.startedAt(handshake.address).length < handshakesPerAddress &&
       (nowMs - sinceMs >= intervalMs || handshake.isUseful())
     // The queue never stands still. A connection may carry a health check, or share its address with stalled ones.
-    return this.waiting.findLast(isDue) ?? (idleMs >= 2 * longTurnMs ? this.waiting.at(-1) : undefined)
+    return this.nextOf(this.waiting.filter(isDue)) ?? (idleMs >= 2 * longTurnMs ? this.nextOf(this.waiting) : undefined)
+  }
+
+  private nextOf(candidates: readonly Waiting[]): Waiting | undefined {
+    return candidates.findLast(({ handshake }) => !this.served.has(handshake.address)) ?? candidates.at(-1)
   }
 
   private start(handshake: QueuedHandshake): void {
+    // The second start of an address begins the next round.
+    if (this.served.has(handshake.address) || this.served.size >= this.limits.queueItems) this.served.clear()
+    this.served.add(handshake.address)
     this.idleSinceMs = undefined
     this.started.set(handshake.address, [...this.startedAt(handshake.address), handshake])
     handshake.start()

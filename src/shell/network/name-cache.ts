@@ -56,7 +56,12 @@ export class NameCache {
   /** Looks up all hosts, now and periodically. */
   start(): void {
     for (const host of this.options.hosts()) this.ipsOf(host)
-    this.timer = setTimeout(() => this.start(), this.options.limits.nameRefreshMs).unref()
+    this.startAfter(this.options.limits.nameRefreshMs)
+  }
+
+  /** Calls `start` after a delay, unless the cache stops first. */
+  startAfter(delayMs: number): void {
+    this.timer = setTimeout(() => this.start(), delayMs).unref()
   }
 
   /** Drops the queued lookups, because each would delay the exit of the process. */

@@ -2,7 +2,7 @@
  * Keeps testing the paths that a failover would use (LIVE-1).
  *
  * An open connection proves nothing, because it outlives changes of names, firewall rules and certificates. Each test
- * therefore opens new connections, with the same lookup and transport as the ports. The results are only reported.
+ * therefore opens new connections, with the same lookup and transport as the ports.
  */
 import { isRight } from 'fp-ts/lib/Either.js'
 import type { Failure, Outcome, Verdict } from '../../admin/failover-path.js'
@@ -16,11 +16,13 @@ import type { EndingLog } from '../runtime/endings.js'
 import { type Address, type AddressesOf, showAddress } from './address.js'
 import type { PeerAdmissionOptions } from './admission.js'
 import { Connection, type ConnectionOptions, isLoss } from './connection.js'
+import type { ElectionPort } from './election-port.js'
 
 export interface PathTesterOptions
   extends Pick<ConnectionOptions, 'limits' | 'turn'>,
     Pick<PeerAdmissionOptions, 'lookup' | 'self' | 'transport'> {
   readonly addresses: (port: 'quorumPort' | 'electionPort') => AddressesOf
+  readonly links: Pick<ElectionPort, 'ensureLink' | 'hasLinkSince'>
   readonly server: () => Server
   readonly log: EndingLog
 }
@@ -29,6 +31,7 @@ class Path {
   verdict: Verdict = { state: 'Untested', detail: '' }
   /** The time of the next test. It is Infinity while a test runs. */
   dueAtMs = 0
+  respondedAtMs = -Infinity
   /** While the path is broken, the time of the next warning. */
   warnAtMs: number | undefined
   hasWarned = false
@@ -76,7 +79,8 @@ export class PathTester {
     if (election === undefined || quorum === undefined) return
     path.dueAtMs = Infinity
     const first = await this.connect(election, encodePathTest(self))
-    const isApache = first.kind === 'Closed' && mayBeApache(server(), member)
+    if (first.kind === 'Responded') path.respondedAtMs = performance.now()
+    const isApache = first.kind === 'Closed' && this.mayIgnoreTests(member, path)
     let verdict = verdictOf(member, `election port ${showAddress(election)}`, first, isApache ? 'Closed' : undefined)
     if (!this.isActive()) return void (path.dueAtMs = 0)
     if (verdict.state === 'Works' && shouldTestQuorumPort(server(), member, isApache)) {
@@ -89,12 +93,22 @@ export class PathTester {
     if (!this.isStopped) this.record(member, path, verdict)
   }
 
+  /**
+   * A member that rejects this server's certificate also closes without a response. But if it has kept a link and has not
+   * responded since, it admits this server. It runs Apache ZooKeeper, or an older build that is tested in the same way.
+   */
+  private mayIgnoreTests(member: ServerId, { respondedAtMs }: Path): boolean {
+    const { links, server } = this.options
+    return mayBeApache(server(), member) || links.hasLinkSince(member, respondedAtMs)
+  }
+
   /** The first warning needs a second failure some seconds later, so that a quick restart causes none. */
   private record(member: ServerId, path: Path, verdict: Verdict): void {
-    const { limits, log } = this.options
+    const { limits, links, log } = this.options
     const nowMs = performance.now()
     path.verdict = verdict
     if (verdict.state === 'Works') {
+      links.ensureLink(member)
       if (path.hasWarned) log.info(`new connections to server ${member} work again`, 'failover-path.restored')
       path.hasWarned = false
       path.warnAtMs = undefined

@@ -2,7 +2,7 @@
 import { isLeft } from 'fp-ts/lib/Either.js'
 import type { Configuration, ServerId } from '../../core/configuration.js'
 import type { ServerConfig } from '../../server/server.js'
-import { canGrantSessions } from '../../server/sessions.js'
+import { hasJustLostLease } from '../../server/sessions.js'
 import { peerListenAddresses, type StartConfiguration } from '../../configuration/start-configuration.js'
 import type { Host } from '../host.js'
 import { type Address, type AddressesOf, memberAddresses } from '../network/address.js'
@@ -74,9 +74,15 @@ export const makePorts = (context: PortsContext): ServerPorts => {
   // An incoming peer must identify itself within three ticks. A short tick must not exclude a busy or distant peer.
   const handshakeTimeoutMs = Math.max(3 * configuration.tickTimeMs, MIN_HANDSHAKE_TIMEOUT_MS)
   const peers = { ...shared, transport: transports.servers, lookup: names.lookup, admissionControl, handshakeTimeoutMs }
+  const election = new ElectionPort({
+    ...peers,
+    address: { host: member?.host ?? LOOPBACK, port: member?.electionPort ?? 0 },
+    addressesOf: addresses('electionPort'),
+    received: context.notified,
+  })
   return {
     names,
-    paths: new PathTester({ ...peers, addresses, server: engine.server }),
+    paths: new PathTester({ ...peers, addresses, links: election, server: engine.server }),
     quorum: new QuorumPort({
       ...peers,
       addressesOf: addresses('quorumPort'),
@@ -88,12 +94,7 @@ export const makePorts = (context: PortsContext): ServerPorts => {
       snapshots: context.snapshots,
       host,
     }),
-    election: new ElectionPort({
-      ...peers,
-      address: { host: member?.host ?? LOOPBACK, port: member?.electionPort ?? 0 },
-      addressesOf: addresses('electionPort'),
-      received: context.notified,
-    }),
+    election,
     clients: new ClientPort({
       ...shared,
       maxFrameBytes: Math.min(configuration.maxBufferBytes, LARGEST_MAX_BUFFER_BYTES),
@@ -101,7 +102,7 @@ export const makePorts = (context: PortsContext): ServerPorts => {
       maxConnections: descriptorShares(host.machine.descriptors, configuration.maxCnxns, limits).clients,
       respondToWord: context.respondToWord,
       isServing: context.isServing,
-      grantsSessions: () => canGrantSessions(engine.server()),
+      isHandshakeUseful: () => !hasJustLostLease(engine.server(), turn.now().monotonicMs - limits.timeoutMs),
     }),
   }
 }

@@ -8,6 +8,7 @@ import * as path from 'node:path'
 import { ZERO } from '../../core/zxid.js'
 import type { File, FileStatus, FileSystem, OpenMode } from '../host/file-system.js'
 import type { Directories } from './cleaning.js'
+import { toStorageError } from './error.js'
 import { logsAfter } from './logs.js'
 import { filesOf, type NamedFile, SUPERBLOCK } from './names.js'
 import { isSnapshotName, listSnapshots } from './snapshots.js'
@@ -18,6 +19,12 @@ const ABSENT: FileStatus = { id: '', size: 0 }
 const isTracked = (location: string): boolean => {
   const name = path.basename(location)
   return name === SUPERBLOCK || isSnapshotName(name) || filesOf('log', [name]).length > 0
+}
+
+/** NFS reports a file that another host has deleted as stale. Other errors may be transient, and show no loss. */
+const isStale = (thrown: unknown): boolean => {
+  const error = toStorageError(thrown)
+  return error.kind === 'Io' && error.code === 'ESTALE'
 }
 
 export class Inventory {
@@ -70,7 +77,7 @@ export class Inventory {
 
   private async isLost(location: string): Promise<boolean> {
     const known = this.files.get(location)
-    const found = await this.inner.status(location)
+    const found = await this.inner.status(location).catch((thrown: unknown) => (isStale(thrown) ? undefined : known))
     // Storage replaces the superblock in the background, possibly during this check.
     if (known === undefined || known !== this.files.get(location)) return false
     if (found?.id !== known.id || found.size < known.size) return true

@@ -35,7 +35,7 @@ it('starts one handshake per turn, newest first, and skips a client that has lef
 it('lets stalled handshakes slow down only their own address, and only until a later one succeeds', () => {
   const { add, queue, startedIn } = setup()
   const [, , , honest] = [add('b'), add('a1'), add('a2'), add('a3'), add('a4'), add('a5')]
-  expect(startedIn(limits.sliceMs)).toEqual(['a5', 'a4', 'b'])
+  expect(startedIn(limits.sliceMs)).toEqual(['a5', 'b', 'a4'])
   expect(startedIn(2 * limits.longTurnMs + limits.sliceMs)).toEqual(['a3'])
   queue.remove(honest, 'succeeded')
   expect(startedIn(2 * TURN_MS)).toEqual(['a2', 'a1'])
@@ -55,4 +55,16 @@ it('ends that wait during a long outage, so that clients can try another server'
   for (let code = 0; code < 50; code++) add(String.fromCodePoint(code), () => false)
   startedIn(limits.intervalMs + 2 * limits.longTurnMs)
   expect(queue.length).toBe(0)
+})
+
+it('serves other addresses while one keeps replacing its connections', () => {
+  const { add, queue, startedIn } = setup()
+  for (const name of 'bc') add(name)
+  const started = [1, 2, 3].flatMap(() => {
+    const newest = add('a')
+    const names = startedIn(2 * TURN_MS)
+    queue.remove(newest, 'failed')
+    return names
+  })
+  expect(started).toEqual(['a', 'c', 'b'])
 })

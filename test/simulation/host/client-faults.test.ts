@@ -9,6 +9,7 @@ import type { Node } from '../../../simulation/host/network.js'
 import { systemError } from '../../../simulation/host/tcp-socket.js'
 import { ApplicationSession } from '../../../src/client/api/application-session.js'
 import { SessionClient } from '../../../src/client/api/session-client.js'
+import { limits } from '../../../src/configuration/limits.js'
 import { nodeTransport } from '../../../src/shell/node/client/node-transport.js'
 import { namesOf, type Scenario, simulate } from './scenario.js'
 
@@ -71,6 +72,7 @@ describe.each([
   describe.each(DNS_FAULTS)('and the DNS fault %j', (fault) => {
     it.each(Object.entries(LINK_FAULTS))('keeps its session after %s', (_name, inject) =>
       run(async (fixture) => {
+        await fixture.zab.loop.sleep(limits.intervalMs + limits.slowLookupMs)
         Object.assign(fixture.dns, fault)
         inject(fixture)
         await fixture.zab.loop.sleep(TIMEOUT_MS)

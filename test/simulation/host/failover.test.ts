@@ -29,6 +29,43 @@ it('elects a leader over the old links if new election connections fail', () =>
     await zab.logs(2, 'election.leads')
   }))
 
+it('keeps an old link if the larger id cannot dial back', () =>
+  simulate({}, async (zab) => {
+    await zab.serve(1, 2, 3)
+    nodeOf(zab, 1).listeners.delete(PORTS.election)
+    await zab.loop.sleep(3000)
+    zab.pause(2, 1000)
+    zab.kill(3)
+    await zab.loop.sleep(2000)
+    expect(await zab.modesOf(1, 2)).toEqual(['follower', 'leader'])
+  }))
+
+const electionSocketsOf = (zab: Scenario, id: number) =>
+  [...nodeOf(zab, id).sockets].filter(({ port }) => port === PORTS.election)
+
+it('replaces no link because of a response in an earlier election', () =>
+  simulate({}, async (zab) => {
+    await zab.serve(1, 2, 3)
+    await zab.stop(2)
+    await zab.serve(2)
+    await zab.loop.sleep(3000)
+    const { accepted } = nodeOf(zab, 1).linkTo(nodeOf(zab, 2))
+    const { length } = accepted
+    zab.pause(2, 50)
+    zab.kill(3)
+    await zab.loop.sleep(150)
+    expect(accepted.slice(length)).toEqual([])
+  }))
+
+it('reopens lost election links without an election', () =>
+  simulate({}, async (zab) => {
+    await zab.serve(1, 2, 3)
+    await zab.loop.sleep(3000)
+    for (const socket of electionSocketsOf(zab, 1)) socket.destroy()
+    await zab.loop.sleep(limits.pathTestMs)
+    expect(electionSocketsOf(zab, 1)).toHaveLength(2)
+  }))
+
 it.each([
   [3, [1]],
   [5, [1, 2]],
@@ -79,6 +116,27 @@ describe('the tests of failover paths', () => {
       network.slowdown = () => 1
       await zab.logs(1, 'failover-path.restored', 2)
       expect(alarmsIn(zab.log.slice(length)).filter(({ id }) => id === 3)).toEqual([])
+    }),
+  )
+
+  it.each([
+    ['accept a member that has never responded to them', 0, 0],
+    ['report a member that no longer responds to them', 1, 1],
+  ])('%s', (_, responses, warnings) =>
+    simulate({}, async (zab) => {
+      await zab.serve(1, 2, 3)
+      await zab.stop(2)
+      const { listeners } = nodeOf(zab, 1)
+      const listener = listeners.get(PORTS.election) ?? expect.fail()
+      // The first connection is the link.
+      let left = 1 + responses
+      listeners.set(PORTS.election, {
+        ...listener,
+        accepted: (socket) => (left-- > 0 ? listener.accepted(socket) : socket.once('data', () => socket.destroy())),
+      })
+      await zab.serve(2)
+      await zab.loop.sleep(3 * limits.pathTestMs)
+      expect(zab.find(2, 'failover-path.broken', 1, 'Refused')).toHaveLength(warnings)
     }),
   )
 

@@ -1,7 +1,7 @@
 /** Takes files away from running servers, and checks that they lose no acknowledged write (RECV-14). */
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import type { SimulatedDisk } from '../../../simulation/host/disk.js'
-import { withFile } from '../../../src/shell/storage/file-operations.js'
+import { ioFailure, withFile } from '../../../src/shell/storage/file-operations.js'
 import { filesOf } from '../../../src/shell/storage/names.js'
 import { alarmsIn, DATA, namesOf, nodesOf, simulate } from './scenario.js'
 
@@ -60,3 +60,20 @@ it('lets an operator delete the files that recovery does not need', () =>
     await zab.stop(1)
     expect(alarmsIn(zab.log)).toEqual([])
   }))
+
+it.each([
+  ['EIO', 0],
+  ['ESTALE', 1],
+])('keeps serving after a check fails with %s, and repairs %i times', (code, repairs) =>
+  simulate({ voters: 1 }, async (zab) => {
+    await zab.serve(1)
+    await zab.write(1, ['a'])
+    await zab.loop.sleep(1500)
+    vi.spyOn(zab.server(1).machine.disk, 'status').mockRejectedValueOnce(
+      ioFailure('stat', DATA, { code, message: code }),
+    )
+    await zab.loop.sleep(1500)
+    expect([zab.find(1, 'storage.lost').length, zab.find(1, 'storage.failed')]).toEqual([repairs, []])
+    await zab.write(1, ['b'])
+  }),
+)

@@ -166,6 +166,7 @@ const renderFixedLimits = (): string =>
       ],
       ['Audit log', `${AUDIT_FILES} files of ${showBytes(limits.auditFileBytes)}`, 'deletes the oldest file'],
       ['Silence on an election connection', `${limits.intervalMs / 1000} s`, 'resends its vote on a new connection'],
+      ['Wait for a response on such a connection', `${limits.voteResponseMs} ms`, 'does so with its next vote'],
       ['Age of the test of a failover path', `${limits.pathTestMs / 1000} s`, 'repeats the test'],
       ['One disk operation', `${limits.diskTimeoutMs / 1000} s`, 'exits'],
       ['Graceful shutdown', `${limits.stopTimeoutMs / 1000} s`, 'exits'],

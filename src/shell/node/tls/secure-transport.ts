@@ -112,20 +112,22 @@ class Handshakes {
   private startTimeout(endpoints: string): NodeJS.Timeout {
     const { handshakeTimeoutMs } = this.options.settings
     const reason: Reason = { code: 'handshake_timeout', limit: ['handshakeDetectionTimeoutMillis', handshakeTimeoutMs] }
-    return setTimeout(() => this.refuse(endpoints, this.overloadOf(endpoints) ?? reason), handshakeTimeoutMs)
+    return setTimeout(() => this.refuse(endpoints, this.delayOf(endpoints) ?? reason), handshakeTimeoutMs)
   }
 
-  /** Returns the reason to report if a connection ends while it is queued behind others. */
-  private overloadOf(endpoints: string): Reason | undefined {
+  /** Returns the reason to report if a connection ends while it is queued. */
+  private delayOf(endpoints: string): Reason | undefined {
     const { length } = this.queue
-    const isDelayed = this.handshakes.get(endpoints)?.head !== undefined && length > 1
-    return isDelayed ? { code: 'handshake_backlog', detail: `${length} connections wait` } : undefined
+    const handshake = this.handshakes.get(endpoints)
+    if (handshake?.head === undefined) return undefined
+    if (!handshake.isUseful()) return { code: 'not_serving' }
+    return length > 1 ? { code: 'handshake_backlog', detail: `${length} connections wait` } : undefined
   }
 
   private handleClose(endpoints: string): void {
-    const overload = this.overloadOf(endpoints)
-    if (overload === undefined) this.settle(endpoints)
-    else this.refuse(endpoints, overload)
+    const delay = this.delayOf(endpoints)
+    if (delay === undefined) this.settle(endpoints)
+    else this.refuse(endpoints, delay)
   }
 
   /** Removes and returns a pending handshake, and cancels its timeout. */
