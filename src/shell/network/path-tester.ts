@@ -78,13 +78,13 @@ export class PathTester {
     const [election, quorum] = [pick(addresses('electionPort')(member)), pick(addresses('quorumPort')(member))]
     if (election === undefined || quorum === undefined) return
     path.dueAtMs = Infinity
-    const first = await this.connect(election, encodePathTest(self))
+    const first = await this.tryPort(election, encodePathTest(self))
     if (first.kind === 'Responded') path.respondedAtMs = performance.now()
     const isApache = first.kind === 'Closed' && this.mayIgnoreTests(member, path)
     let verdict = verdictOf(member, `election port ${showAddress(election)}`, first, isApache ? 'Closed' : undefined)
     if (!this.isActive()) return void (path.dueAtMs = 0)
     if (verdict.state === 'Works' && shouldTestQuorumPort(server(), member, isApache)) {
-      const second = await this.connect(quorum)
+      const second = await this.tryPort(quorum)
       verdict = verdictOf(member, `quorum port ${showAddress(quorum)}`, second, isApache ? 'NotListening' : undefined)
     }
     // The member logs each refusal, and Apache ZooKeeper logs each test. Other failures are retested soon.
@@ -123,7 +123,7 @@ export class PathTester {
   }
 
   /** Opens one connection. With a `request`, it also waits for the response. */
-  private connect(address: Address, request?: Uint8Array): Promise<Outcome> {
+  private tryPort(address: Address, request?: Uint8Array): Promise<Outcome> {
     const { limits, lookup, transport } = this.options
     const options: ConnectionOptions = { ...this.options, subject: request ? 'election_link' : 'quorum_link' }
     const timeout: Reason = { code: 'handshake_timeout', limit: ['response timeout', limits.timeoutMs, 'ms'] }

@@ -48,7 +48,8 @@ describe('messages', () => {
   })
 
   it('wait for a paused server, which handles them when it is repaired', () => {
-    const run = playHealthy({ kind: 'pause', server: 2, ms: 1_000_000 }, create, wait(100))
+    // The last command only adds a frame after both messages have arrived.
+    const run = playHealthy({ kind: 'pause', server: 2, ms: 1_000_000 }, create, wait(100), { kind: 'heal' })
     const waiting = () =>
       viewsOf(run)
         .at(-1)
@@ -81,7 +82,7 @@ describe('timeouts', () => {
     ['a follower of a frozen leader', 1, 'liveness', [{ kind: 'pause', server: 3, ms: 10_000 }]],
     ['a follower of an isolated leader', 2, 'liveness', [isolate]],
     ['an isolated leader', 3, 'liveness', [isolate]],
-    ['the winner of an election', 2, 'election.finalize', [{ kind: 'crash', server: 3 }]],
+    ['the winner of an election', 2, 'election.finalize', [wait(300), { kind: 'crash', server: 3 }]],
   ])('expire at the announced time for %s', (_, server, timer, commands) => {
     const { announced = NaN, expired } = deadlinesOf(server, timer, commands)
     expect(expired).toBe(announced)
