@@ -69,20 +69,20 @@ const initLimitOf = ({ core: { timing } }: ServerConfig) =>
   ['initLimit', timing.initLimit * timing.tickTimeMs, 'ms'] as const
 
 /** Describes a discovery or synchronization that timed out. A stall ends it before the limit (stall-watch.ts). */
-const stallOf = (config: ServerConfig, peer: Peer<Transaction>) => ({
+const stallOf = ({ config, server }: Turn, peer: Peer<Transaction>) => ({
   limit: initLimitOf(config),
-  detail: `a stall shortens this limit; ${waitingFor(peer) ?? ''}`,
+  detail: `no progress for ${server.attempt?.idleMs ?? 0} ms, which can end the attempt earlier; ${waitingFor(peer) ?? ''}`,
 })
 
 // --- On a learner
 
-const leaderLossReason = ({ config }: Turn, { event, step }: Transition, peer: LearnerPeer<Transaction>): Reason => {
-  const { syncLimit, tickTimeMs } = config.core.timing
+const leaderLossReason = (turn: Turn, { event, step }: Transition, peer: LearnerPeer<Transaction>): Reason => {
+  const { syncLimit, tickTimeMs } = turn.config.core.timing
   if (step.clauses.includes('RECFG-5')) return { code: 'reconfigured' }
   if (event.kind === 'TimerFired')
     return event.timer === 'liveness'
       ? { code: 'leader_silent', limit: ['syncLimit', syncLimit * tickTimeMs, 'ms'] }
-      : { code: 'leader_silent', ...stallOf(config, peer) }
+      : { code: 'leader_silent', ...stallOf(turn, peer) }
   if (event.kind !== 'Received') return { code: 'leader_disconnected' }
   const detail = objectionOf(step)
   return detail === undefined ? describeRefusal(peer, event.message) : { code: 'leader_refused', detail }
@@ -137,16 +137,13 @@ export const reportSynchronization = (
   effects.push({ kind: 'Log', line: ['info', text, 'learner.synchronized'] })
 }
 
-const stepDownReason = (
-  { config, now, server }: Turn,
-  { before, event, step }: Transition,
-  { learners, phase }: Leading,
-): Reason => {
+const stepDownReason = (turn: Turn, { before, event, step }: Transition, { learners, phase }: Leading): Reason => {
+  const { config, now, server } = turn
   if (step.clauses.includes('RECFG-5')) return { code: 'reconfigured' }
   if (event.kind === 'Submitted') return { code: 'epoch_exhausted' }
   if (event.kind !== 'TimerFired' || step.clauses.includes('DISC-4'))
     return { code: 'voter_ahead', ...('from' in event && { detail: `server ${event.from}` }) }
-  if (phase.kind !== 'Broadcasting') return { code: 'quorum_lost', ...stallOf(config, before) }
+  if (phase.kind !== 'Broadcasting') return { code: 'quorum_lost', ...stallOf(turn, before) }
   const others = allVoters(before).filter((id) => id !== before.self)
   const inSync = new Set(
     learners.filter(({ isCounted, stage }) => isCounted && stage.kind === 'Synced').map(({ id }) => id),

@@ -83,7 +83,9 @@ export class DelayWatch {
     const [pauseMs, diskMs] = [longest('pauseMs'), longest('diskMs')]
     const verdict = Math.max(pauseMs, diskMs) < slowMs ? 'none' : pauseMs >= diskMs ? 'process' : 'disk'
     const own = `longest pause ${pauseMs} ms, longest disk operation ${diskMs} ms, in the last ${delayWindowMs} ms`
-    return [`local_delay=${verdict} (${own})`, ...this.peers.map(showTraffic)].join('; ')
+    const lastSlow = this.samples.findLast((each) => Math.max(each.pauseMs, each.diskMs) >= slowMs)
+    const age = lastSlow === undefined ? '' : `, last slow ${Math.round(performance.now() - lastSlow.atMs)} ms ago`
+    return [`local_delay=${verdict} (${own}${age})`, ...this.peers.map(showTraffic)].join('; ')
   }
 
   private sampleMachine(elapsedMs: number): void {

@@ -60,7 +60,8 @@ export class DiskWatch {
     this.isStalled = waitedMs >= this.limits.diskStallMs
     if (wasStalled && !this.isStalled) this.log('info', 'the disk responds again', 'disk.resumed')
     if (oldest === undefined || !this.isStalled) return
-    const message = `the disk has not responded for ${waitedMs / 1000} s`
+    const hint = oldest.name === 'open' ? ', or the process has no free file descriptor' : ''
+    const message = `the disk has not responded for ${waitedMs / 1000} s${hint}`
     if (!wasStalled) this.log('warn', `${oldest.path}: ${oldest.name}: ${message}`, 'disk.stalled')
     if (waitedMs >= timeoutMs) throw ioFailure(oldest.name, oldest.path, { code: 'ETIMEDOUT', message })
   }

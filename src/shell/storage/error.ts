@@ -83,7 +83,7 @@ export const isDamage = (thrown: unknown): thrown is StorageFailure & { readonly
 export const showDamage = (error: Damage): string => {
   switch (error.kind) {
     case 'Io':
-      return `${error.path}: ${error.operation} failed: ${error.code}: ${error.reason}`
+      return `${error.path}: ${error.operation} failed: ${error.code}: ${error.reason.replace(`${error.code}: `, '')}`
     case 'CorruptLog':
       return `${error.path}: offset ${error.offset}: corrupt record: ${error.reason}`
     case 'BrokenHistory':
