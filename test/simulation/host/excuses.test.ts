@@ -100,7 +100,7 @@ describe('a failed snapshot', { tags: 'gate' }, () => {
 describe('a server whose tree has diverged', { tags: 'gate' }, () => {
   it.each<[string, HostCommand, string]>([
     ['fails', { kind: 'failFile', server: 1, part: 'superblock' }, 'failedDisk'],
-    ['stalls', { kind: 'slowDisk', server: 1, factor: 5000 }, 'slowShutdown'],
+    ['stalls', { kind: 'slowDisk', server: 1, factor: 50_000 }, 'slowShutdown'],
   ])('exits instead of reopening its storage if the disk %s', async (_, fault, excuse) => {
     const locksOnce: HostPatch = (host) => {
       let locks = 0
