@@ -231,6 +231,12 @@ export const hasRecentQuorum = (turn: Turn): boolean => {
   return turn.server.leaseEndedAtMs === undefined && hasQuorum(turn, ({ receivedAtMs }) => receivedAtMs >= oldestMs)
 }
 
+/** Returns whether this leader would keep its lease without the learner. */
+export const hasQuorumWithout = (turn: Turn, learner: ServerId): boolean => {
+  const oldestMs = turn.now.monotonicMs - leaseMsOf(turn)
+  return hasQuorum(turn, (contact) => contact !== turn.server.contacts.get(learner) && contact.askedAtMs >= oldestMs)
+}
+
 // --- Expiry
 
 /** Returns whether the leader may expire a session. Its client must have had a full timeout to reach the leader. */

@@ -11,6 +11,7 @@ import { Ensemble } from './ensemble.js'
 
 const TICK_MS = defaultTiming.tickTimeMs
 const LEASE_MS = defaultTiming.syncLimit * TICK_MS
+const INIT_MS = defaultTiming.initLimit * TICK_MS
 const TIMEOUT_MS = safeSessionTimeoutMs(defaultTiming)
 const [LEADER, FOLLOWER, OBSERVER] = [5, 4, 6]
 /** A learner's lease is longer than the leader's. */
@@ -35,6 +36,17 @@ const lastPing = (ensemble: Ensemble, from: ServerId, to: ServerId) =>
     .effects(from)
     .flatMap((each) => (each.kind === 'Send' && each.to === to && each.packet.type === 'PING' ? [each.packet] : []))
     .at(-1) ?? expect.fail()
+
+/** Returns whether the leader disconnects a learner whose packets have waited this long. */
+const isDisconnectedAfter = (ensemble: Ensemble, to: ServerId, waitedMs: number): boolean => {
+  const { length } = ensemble.effects(LEADER)
+  ensemble.post(LEADER, { kind: 'Delayed', to, waitedMs })
+  ensemble.advance(1)
+  return ensemble
+    .effects(LEADER)
+    .slice(length)
+    .some(({ kind }) => kind === 'Disconnect')
+}
 
 describe('a server on the minority side of a partition', () => {
   it.each([
@@ -86,21 +98,24 @@ describe('a learner', () => {
 
 describe('the leader', () => {
   it.each([
+    [[1], true],
+    [[1, 2], false],
+  ])('disconnects a follower that is far behind after %j have crashed: %s', (crashed, isDisconnected) => {
+    const { ensemble, connect } = start()
+    ensemble.pause(FOLLOWER)
+    connect(LEADER)
+    for (const id of crashed) ensemble.crash(id)
+    expect(isDisconnectedAfter(ensemble, FOLLOWER, INIT_MS)).toBe(isDisconnected)
+  })
+
+  it.each([
     [OBSERVER, -1, false],
     [OBSERVER, 0, true],
     [FOLLOWER, 0, false],
   ])('disconnects server %i if its packets wait for initLimit + %i ms: %s', (to, extraMs, isDisconnected) => {
     const { ensemble, connect } = start()
     connect(LEADER)
-    const { length } = ensemble.effects(LEADER)
-    ensemble.post(LEADER, { kind: 'Delayed', to, waitedMs: defaultTiming.initLimit * TICK_MS + extraMs })
-    ensemble.advance(1)
-    expect(
-      ensemble
-        .effects(LEADER)
-        .slice(length)
-        .some(({ kind }) => kind === 'Disconnect'),
-    ).toBe(isDisconnected)
+    expect(isDisconnectedAfter(ensemble, to, INIT_MS + extraMs)).toBe(isDisconnected)
   })
 
   it('ends the lease of a follower whose packets do not arrive', () => {

@@ -11,6 +11,7 @@ import type { ServerEffect } from '../../../src/server/effect.js'
 import type { ConnectionId, ServerEvent, ServerTimer } from '../../../src/server/event.js'
 import type { Packet } from '../../../src/server/packet.js'
 import type { Server } from '../../../src/server/state.js'
+import { allVoters } from '../../../src/core/membership.js'
 import { firstIndex } from '../../../model/consistency/lists.js'
 import { isCorePacket } from '../../world/machines/node.js'
 import type { Budgets } from './budgets.js'
@@ -143,16 +144,21 @@ export const recordEvent = (budgets: Budgets, { own, nowMs, event }: ObservedSte
   }
 }
 
+/** After initLimit, a learner gets more time only if it is current, or if the quorum may need it because a voter is missing. */
 const recordDelay = (
   budgets: Budgets,
-  own: Activity,
+  { id: self, learners, server }: Activity,
   { to, waitedMs }: Extract<ServerEvent, { readonly kind: 'Delayed' }>,
   nowMs: number,
 ): void => {
-  const learner = own.learners.get(to)
+  const learner = learners.get(to)
   if (learner === undefined) return
-  const isNeeded = !Zxids.isAfter(own.server.database.lastProcessed, learner.acknowledged)
-  if (isNeeded || waitedMs < budgets.initMs) learner.delayedAtMs = nowMs
+  const isMissing = (id: ServerId): boolean =>
+    (learners.get(id)?.syncedAtMs ?? Infinity) === Infinity ||
+    (server.contacts.get(id)?.askedAtMs ?? -Infinity) < nowMs - budgets.syncMs
+  const isCurrent = !Zxids.isAfter(server.database.lastProcessed, learner.acknowledged)
+  const mayBeNeeded = allVoters(server.peer).some((id) => id !== self && id !== to && isMissing(id))
+  if (isCurrent || mayBeNeeded || waitedMs < budgets.initMs) learner.delayedAtMs = nowMs
 }
 
 /** Counts, for each learner of a leader, the consecutive liveness checks at which its ACK was late. */
