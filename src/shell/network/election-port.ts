@@ -38,7 +38,6 @@ export interface ElectionPortOptions extends PeerAdmissionOptions {
 
 interface Link {
   readonly connection: Connection
-  readonly openedAtMs: number
   /** The last message written to this link. */
   sent: Uint8Array | undefined
   hasReceived: boolean
@@ -139,9 +138,8 @@ export class ElectionPort {
     if (peer?.isIdle === true) this.dial(peer)
   }
 
-  /** Returns whether a link to the member was opened after this time, and is still open. */
-  hasLinkSince(member: ServerId, sinceMs: number): boolean {
-    return [...(this.peers.get(member)?.links ?? [])].some(({ openedAtMs }) => openedAtMs > sinceMs)
+  hasLink(member: ServerId): boolean {
+    return (this.peers.get(member)?.links.size ?? 0) > 0
   }
 
   /**
@@ -245,7 +243,7 @@ export class ElectionPort {
     // Only incoming links of a member may share an id, because one of them may come from an impostor.
     const maxLinks = peer.id > this.options.self && this.isMember(peer.id) ? this.options.limits.unverifiedPeers : 1
     if (evicted !== undefined && links.length >= maxLinks) peer.drop(evicted, { code: 'replaced' })
-    const link: Link = { connection, openedAtMs: performance.now(), sent: undefined, hasReceived: false }
+    const link: Link = { connection, sent: undefined, hasReceived: false }
     peer.links.add(link)
     peer.isUnreachable = false
     peer.hasRequestedLink = false

@@ -22,7 +22,7 @@ export interface PathTesterOptions
   extends Pick<ConnectionOptions, 'limits' | 'turn'>,
     Pick<PeerAdmissionOptions, 'lookup' | 'self' | 'transport'> {
   readonly addresses: (port: 'quorumPort' | 'electionPort') => AddressesOf
-  readonly links: Pick<ElectionPort, 'ensureLink' | 'hasLinkSince'>
+  readonly links: Pick<ElectionPort, 'ensureLink' | 'hasLink'>
   readonly server: () => Server
   readonly log: EndingLog
 }
@@ -31,7 +31,7 @@ class Path {
   verdict: Verdict = { state: 'Untested', detail: '' }
   /** The time of the next test. It is Infinity while a test runs. */
   dueAtMs = 0
-  respondedAtMs = -Infinity
+  hasResponded = false
   /** While the path is broken, the time of the next warning. */
   warnAtMs: number | undefined
   hasWarned = false
@@ -79,7 +79,7 @@ export class PathTester {
     if (election === undefined || quorum === undefined) return
     path.dueAtMs = Infinity
     const first = await this.tryPort(election, encodePathTest(self))
-    if (first.kind === 'Responded') path.respondedAtMs = performance.now()
+    if (first.kind === 'Responded') path.hasResponded = true
     const isApache = first.kind === 'Closed' && this.mayIgnoreTests(member, path)
     let verdict = verdictOf(member, `election port ${showAddress(election)}`, first, isApache ? 'Closed' : undefined)
     if (!this.isActive()) return void (path.dueAtMs = 0)
@@ -94,12 +94,12 @@ export class PathTester {
   }
 
   /**
-   * A member that rejects this server's certificate also closes without a response. But if it has kept a link and has not
-   * responded since, it admits this server. It runs Apache ZooKeeper, or an older build that is tested in the same way.
+   * A member that rejects this server's certificate also closes without a response. But if it has kept a link and has never
+   * responded, it admits this server. It runs Apache ZooKeeper, or an older build that is tested in the same way.
    */
-  private mayIgnoreTests(member: ServerId, { respondedAtMs }: Path): boolean {
+  private mayIgnoreTests(member: ServerId, { hasResponded }: Path): boolean {
     const { links, server } = this.options
-    return mayBeApache(server(), member) || links.hasLinkSince(member, respondedAtMs)
+    return mayBeApache(server(), member) || (!hasResponded && links.hasLink(member))
   }
 
   /** The first warning needs a second failure some seconds later, so that a quick restart causes none. */
