@@ -67,6 +67,9 @@ export interface MembershipView {
   readonly wallMs: number
 }
 
+/** An invitation lasts a week at most, because an ensemble that loses all its data forgets its reconfigurations. */
+const INVITATION_MS = 7 * 24 * 3_600_000
+
 export type CertificateRefusal =
   | 'certificate_of_non_member'
   | 'invitation_ended'
@@ -92,6 +95,7 @@ export const certificateRefusalOf = (
   // A restored backup may predate the last reconfiguration, but a restore changes the id.
   if (invitation.ensembleId !== view.ensembleId) return 'invitation_ended'
   if (invitation.issuedAtMs <= reconfiguredAtMs(view.database)) return 'invitation_ended'
+  if (view.wallMs > invitation.issuedAtMs + INVITATION_MS) return 'invitation_ended'
   // An empty or outdated server may have missed a reconfiguration.
   return view.peer.service.kind === 'NotServing' ? 'invitation_unchecked' : undefined
 }

@@ -53,7 +53,7 @@ export const REASONS = {
   tls_failed: fault('the TLS handshake failed'),
   certificate_of_non_member: fault('the certificate belongs to a server that was removed, or is not added yet'),
   invitation_ended: fault(
-    'the server was removed, or another reconfiguration came first. To add it, see docs/reconfiguration.md',
+    'the server was removed, another reconfiguration came first, or a week has passed. To add it, see docs/reconfiguration.md',
   ),
   invitation_in_future: fault('the invitation is dated in the future. Check the clocks here and where zab init ran'),
   invitation_unchecked: notice('this server admits an invited server only while it is serving'),

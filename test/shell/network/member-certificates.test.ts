@@ -1,12 +1,15 @@
 /** A server certificate from `zab init` connects only while that server is a member or is invited. */
 import { PassThrough } from 'node:stream'
-import { expect, it } from 'vitest'
+import { afterAll, expect, it, vi } from 'vitest'
 import { ensembleOf } from '../../../oracle/runners/launcher/plan.js'
 import { ZERO } from '../../../src/core/zxid.js'
 import type { MembershipView } from '../../../src/server/admission.js'
 import { empty, withConfigurationText } from '../../../src/service/database.js'
 import { plaintextTransports } from '../../../src/shell/host/transport.js'
 import { MemberCertificates } from '../../../src/shell/network/member-certificates.js'
+
+vi.setSystemTime(1000)
+afterAll(() => void vi.useRealTimers())
 
 const membersOf = (ids: readonly number[]) =>
   ensembleOf(ids.map((id) => ({ id, role: 'participant', host: `host${id}`, client: 1, quorum: 2, election: 3 })))
@@ -87,4 +90,9 @@ it('closes the connections of a removed server at the second poll, and refuses i
   expect(connect()).toEqual([])
   poll()
   expect(sockets.filter(({ destroyed }) => destroyed)).toHaveLength(5)
+})
+
+it('ends an invitation after a week', () => {
+  vi.setSystemTime(1000 + 7 * 24 * 3_600_000)
+  expect(start(stateOf(true, [1, 2, 3]), 4, 'host4', 101).connect()).toEqual([])
 })
