@@ -116,7 +116,7 @@ const joinByReconfig: JoinSteps = (lines, specs, { out, specs: members, unadvert
   // One request adds all servers, because it ends their invitations.
   const join = zabCommand('cli', cli, 'reconfig', '-add', linesOf([...unadvertised, ...specs]).join())
   const text = [
-    'Wait until each new server is serving. Then change the membership:',
+    'Wait until zab status shows each new server as ready at its own address. Then change the membership:',
     indent(join),
     ...(unadvertised.length === 0
       ? []

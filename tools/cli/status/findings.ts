@@ -79,13 +79,18 @@ export const compareSecrets = (servers: readonly Identified[]): readonly Finding
   })
 }
 
+/** A new server follows the leader before a reconfiguration adds it. That is healthy, but counts for no quorum. */
+export const roleOf = ({ id, role, configurations: [committed] = [] }: Sighting): string | null =>
+  role === 'follower' && committed?.members.every((member) => member.id !== id) === true ? 'non-member' : (role ?? null)
+
 /** Returns what does not fit a server, including the data and the clients that it would get from the others. */
 export const misfitsOn = ({ report }: Identified, servers: readonly Identified[]): readonly Misfit[] => {
   if (report === undefined) return []
   const { capacity, misfits, problem } = report
   const loads = servers.flatMap(({ load }) => load ?? [])
+  const members = servers.filter((server) => roleOf(server) !== 'non-member')
   const shareOf = (resource: keyof Load): number =>
-    Math.ceil(loads.reduce((sum, load) => sum + load[resource], 0) / Math.max(1, servers.length - 1))
+    Math.ceil(loads.reduce((sum, load) => sum + load[resource], 0) / Math.max(1, members.length - 1))
   // The size of the tree may be the reason why the server cannot synchronize.
   const leader = problem === undefined ? undefined : servers.find(({ role }) => role === 'leader')
   return [

@@ -4,7 +4,16 @@ import { isQuorum, isVoter, type QuorumSystem, weightOf } from '../../../src/cor
 import { showAddress } from '../../../src/service/configuration/host.js'
 import { EXIT } from '../exit-code.js'
 import { type Finding, type Identified, isOverload, isWorse } from './findings.js'
-import { compareIdentities, compareLoads, compareSecrets, idsOf, misfitsOn, unknown, violated } from './findings.js'
+import {
+  compareIdentities,
+  compareLoads,
+  compareSecrets,
+  idsOf,
+  misfitsOn,
+  roleOf,
+  unknown,
+  violated,
+} from './findings.js'
 import { isZab, type Sighting } from './survey.js'
 
 export type Answer = 'yes' | 'no' | 'unknown'
@@ -106,10 +115,6 @@ const rowOf = (id: Row['id'], sighting: Sighting | undefined, atLeader: string |
   ...readinessOf(sighting, atLeader),
 })
 
-/** A new server follows the leader before a reconfiguration adds it. That is healthy, but counts for no quorum. */
-const roleOf = ({ id, role, configurations: [committed] = [] }: Sighting): Row['role'] =>
-  role === 'follower' && committed?.members.every((member) => member.id !== id) === true ? 'non-member' : (role ?? null)
-
 /** Combines a server's own statement with its status at the leader, which is undefined if no leader reports it. */
 const readinessOf = (sighting: Sighting | undefined, atLeader: string | undefined): Pick<Row, 'ready' | 'problem'> => {
   if (sighting?.role !== undefined && sighting.problem !== undefined) return { ready: 'no', problem: sighting.problem }
@@ -134,7 +139,8 @@ type Outlook = Pick<Verdict, 'survivesLeaderLoss' | 'mayStop' | 'findings'>
 
 const withoutLeader = (leaders: readonly Identified[], rows: readonly Row[]): Outlook => {
   const isCertain = leaders.length > 1 || rows.every(({ ready }) => ready === 'no')
-  const text = leaders.length > 1 ? 'several servers lead' : 'no leader was found'
+  const text =
+    leaders.length > 1 ? 'several servers lead' : 'no leader was found. If the given server is down, ask another one'
   const findings = [(isCertain ? violated : unknown)('leader', idsOf(leaders), text)]
   return { survivesLeaderLoss: isCertain ? 'no' : 'unknown', mayStop: [], findings }
 }
