@@ -185,7 +185,7 @@ const sendPing = (turn: Turn, to: ServerId): void =>
 /** Returns the leader's PING for a learner, and records its grant. SESS-7.2. */
 export const stampPing = (turn: Turn, id: ServerId): Packet => {
   const { server, now } = turn
-  const zxid = { epoch: server.peer.currentEpoch, counter: stampOf(now.monotonicMs) }
+  const zxid = { epoch: server.peer.acceptedEpoch, counter: stampOf(now.monotonicMs) }
   const contact = server.contacts.get(id)
   if (contact === undefined || !isSynced(turn, id)) return { type: 'PING', zxid, touched: undefined }
   const grantedFromMs = Math.min(contact.receivedAtMs, renewByQuorum(turn))
