@@ -6,7 +6,6 @@ import type { Kernel, Route } from './tcp-socket.js'
 import { systemError, TcpSocket } from './tcp-socket.js'
 import type { EventLoop, Process } from './event-loop.js'
 import { USUAL_FACTOR } from './event-loop.js'
-import { PORTS } from './installation.js'
 import { Link } from './link.js'
 
 interface Listener {
@@ -67,8 +66,8 @@ export class SimulatedNetwork {
   slowdown: Slowdown = () => 1
   /** The behaviour of all name servers. */
   readonly dns = { delayMs: LOOKUP_MS, isFailing: false }
-  /** The time until which a packet on any quorum connection was lost, or was slow for another reason than a queue. */
-  impairedUntilMs = 0
+  /** For each listening port, the time until which a packet was lost, or was slow for another reason than a queue. */
+  readonly impairedUntilMs = new Map<number, number>()
   private readonly nodes: Node[] = []
   private slowLookupsEndMs = 0
   private nextPort = FIRST_FREE_PORT
@@ -103,8 +102,9 @@ export class SimulatedNetwork {
     return (kernelBytes, processBytes, retryMs) => {
       const { nowMs } = this.loop
       const latencyMs = nowMs - entry.usedAtMs > link.idleLimitMs ? Infinity : this.delayOf(from, to, port)
-      if (port === PORTS.quorum && latencyMs > HARMLESS_LATENCY_MS)
-        this.impairedUntilMs = Math.max(this.impairedUntilMs, nowMs + (latencyMs === Infinity ? retryMs : latencyMs))
+      const untilMs = nowMs + (latencyMs === Infinity ? retryMs : latencyMs)
+      if (latencyMs > HARMLESS_LATENCY_MS)
+        this.impairedUntilMs.set(port, Math.max(this.impairedUntilMs.get(port) ?? 0, untilMs))
       if (latencyMs === Infinity) {
         this.noteLate(from, to, retryMs)
         return undefined

@@ -5,6 +5,7 @@
 import type { Context } from '../../checks/budgets/context.js'
 import type { Ensemble } from '../ensemble.js'
 import { healthOf } from '../health.js'
+import { PORTS } from '../installation.js'
 import type { HostHooks, HostStep } from '../observe.js'
 
 /** Returns the checker for one run. */
@@ -16,7 +17,10 @@ export const checkLeases = (ensemble: Ensemble, { budgets, nowMs, report }: Cont
     ensemble.servers
       .filter(({ machine }) => machine.process !== undefined)
       .map(({ id }) => health.process(id))
-      .reduce((one, other) => Math.max(one, other), Math.max(disturbedAtMs, ensemble.network.impairedUntilMs))
+      .reduce(
+        (one, other) => Math.max(one, other),
+        Math.max(disturbedAtMs, ensemble.network.impairedUntilMs.get(PORTS.quorum) ?? 0),
+      )
 
   return {
     beforeEffects: (step) => {

@@ -32,7 +32,8 @@ describe('an altered history', () => {
 
   it.each<readonly [string, (line: string) => string]>([
     ['a wrong value', (line) => line.replace(/"data":(?:"[^"]*"|\{[^}]*\})/, '"data":"never written"')],
-    ['a wrong mzxid', (line) => line.replace(/"mzxid":"(\d+):/, '"mzxid":"9$1:')],
+    // A later mzxid would be possible for the last write, so this one precedes all writes.
+    ['a wrong mzxid', (line) => line.replace(/"mzxid":"[^"]*"/, '"mzxid":"0:99"')],
     ['a wrong error code', (line) => line.replace('"error":"NONODE"', '"error":"NODEEXISTS"')],
   ])('is not accepted with %s in a response', (_, change) => {
     const changed = responses.filter(([, line]) => change(line) !== line)

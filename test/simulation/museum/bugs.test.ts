@@ -18,7 +18,7 @@ interface Expected {
 
 /** The bugs detected by the simulator checks (including SM-3) or the election checks (ELEC-3, ELEC-7). */
 const foundByWorld: Readonly<Record<Exclude<CatalogueId, (typeof needsRefinement)[number]>, Expected>> = {
-  'ZK-335': { by: ['PRIMARY-INTEGRITY'], within: 20, seed: 4 },
+  'ZK-335': { by: ['PRIMARY-INTEGRITY'], within: 20, seed: 7 },
   'ZK-1154': { by: ['H4'], within: 30 },
   'ZK-1156': { by: ['RECV-3', 'RECV-4', 'COMMITTED-DURABLE', 'H4'], within: 30 },
   'ZK-962': { by: ['H3'], within: 100 },

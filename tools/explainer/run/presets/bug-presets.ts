@@ -78,7 +78,7 @@ const descriptions: Readonly<Record<CatalogueId, Description>> = {
     'elections',
     'A restarted leader counts old votes',
     'A leader restarts before its followers notice the crash. ' +
-      'It resumes leading on their old votes, and waits for followers that never connect.',
+      'It resumes leading on their old votes, without an election.',
   ],
   'ZK-2959': [
     'quorums',

@@ -155,9 +155,14 @@ export const bugScripts: Readonly<Record<CatalogueId, BugScript>> = {
       // The followers do not notice the restart, and still name server 3 as their leader.
       { kind: 'cut', from: 3, to: 1, port: 'quorum' },
       { kind: 'cut', from: 3, to: 2, port: 'quorum' },
-      ...[...reboot(3), wait(50), crash(2), heal, create(0, '/a'), wait(5600)],
+      ...[...reboot(3), wait(50), crash(2), heal, create(0, '/a'), wait(1000)],
     ],
-    loss: { kind: 'outage', seconds: 4 },
+    loss: {
+      kind: 'none',
+      risk:
+        'Server 1 joined this leader anyway. A server that waits for a quorum to confirm the leader would not, ' +
+        'and writes would stop until the leader times out.',
+    },
   },
   'ZK-2959': { ...establishedTooEarly([]), options: { observers: 1 } },
   'ZK-1551': {
