@@ -267,8 +267,8 @@ export class ClientsCheck {
 
   /** Checks that a learner's PING lists every session that was active since the last PING, and no idle one (SESS-2). */
   private checkTouches(step: ObservedStep, touched: readonly SessionId[]): void {
-    for (const { phase, session } of this.connections.values())
-      if (phase === 'validating') this.active.set(session, 'required')
+    for (const { closing, phase, session } of this.connections.values())
+      if (phase === 'validating' && closing !== 'required') this.active.set(session, 'required')
     for (const session of touched)
       if (!this.active.has(session))
         step.report(
