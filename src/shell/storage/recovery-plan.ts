@@ -85,7 +85,10 @@ const PLANS: Readonly<Record<Outcome, (facts: Facts) => Plan>> = {
     const standing = facts.superblock.content.standing === 'Suspect' ? 'Suspect' : 'Damaged'
     const superblock = { ...superblockOf(facts), ...shownEpochs(facts), standing } as const
     const loss = { kind: 'Unknown', readable: facts.isSuspect ? Zxids.ZERO : facts.history.last } as const
-    const writes = mayHaveHiddenFiles(facts) ? [] : record(facts, superblock)
+    // Only an epoch file may hold the higher promise, and further damage could lower it again.
+    const { content, state } = facts.superblock
+    const hasHigherPromise = state === 'valid' && superblock.acceptedEpoch > content.acceptedEpoch
+    const writes = mayHaveHiddenFiles(facts) && !hasHigherPromise ? [] : record(facts, superblock)
     return { history: historyAt(NO_SNAPSHOT), loss, superblock, writes }
   },
 

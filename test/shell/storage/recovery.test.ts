@@ -367,6 +367,13 @@ describe('the epochs', () => {
     expect((await open(disk)).storage.recovered.durable).toMatchObject({ acceptedEpoch: 3, loss: { kind: 'Unknown' } })
   })
 
+  test('keep a higher promise although all logs are missing', async () => {
+    const disk = await damagedBy(remove(OLDER, NEWER), put('acceptedEpoch', '3'))
+    await open(disk)
+    disk.put(at('acceptedEpoch'), new TextEncoder().encode('2'))
+    expect((await open(disk)).storage.recovered.durable.acceptedEpoch).toBe(3)
+  })
+
   test('fall to that of the last zxid if the operator accepts a loss', async () => {
     const disk = await damagedBy(remove(NEWER))
     disk.put('/data/initialize', new Uint8Array())
