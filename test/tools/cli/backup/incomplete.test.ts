@@ -171,7 +171,8 @@ it('never overwrites a device, an unfinished backup, or a file created during th
   expect([written._tag, fs.readFileSync(file, 'utf8')]).toEqual(['Left', 'other'])
 })
 
-it('accepts the documented copies of a locked directory, which skip the lock', async () => {
+// This needs tar, which a machine with only Node lacks.
+it('accepts the documented copies of a locked directory, which skip the lock', { tags: 'gate' }, async () => {
   const { data, logs } = makeFiles()
   fs.cpSync(logs, data, { recursive: true })
   onTestFinished((await acquireLock(data)).release)
