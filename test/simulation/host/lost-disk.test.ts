@@ -70,8 +70,9 @@ describe('two of three servers that have lost their data', () => {
       await removeFiles(zab, 2, /^log\./)
       await removeFiles(zab, 3, /^(?:log|snapshot)\./)
       zab.start(1, 2, 3)
-      await zab.logs(3, 'quorum.missing', INITIALIZE, '1:6')
-      for (const id of [1, 2]) await zab.logs(id, 'quorum.missing', 'initialize', '1:6')
+      const last = /\b1:\d+/.exec(await zab.logs(1, 'storage.recovered'))?.[0] ?? expect.fail()
+      await zab.logs(3, 'quorum.missing', INITIALIZE, last)
+      for (const id of [1, 2]) await zab.logs(id, 'quorum.missing', 'initialize', last)
       const statuses = new Set(await Promise.all([1, 2, 3].map((id) => zab.send(id, 'srvr'))))
       expect([...statuses]).toEqual([expect.stringContaining('initialize')])
       // Server 2 joins at once, although its resends have backed off.
