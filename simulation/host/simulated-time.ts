@@ -5,12 +5,15 @@
  * keep their own time. Libraries of fake timers cannot do that, because they have one clock per process.
  */
 import { AsyncLocalStorage } from 'node:async_hooks'
+import crypto from 'node:crypto'
 import { syncBuiltinESMExports } from 'node:module'
 import { Socket } from 'node:net'
 import timers from 'node:timers'
 import promises from 'node:timers/promises'
 import { WALL_START_MS } from '../world/options.js'
 import type { Random } from '../world/random.js'
+import type { Redraw } from './seeded-crypto.js'
+import { redrawBytes, redrawInteger, redrawUuid } from './seeded-crypto.js'
 
 export interface Time {
   readonly nowMs: () => number
@@ -116,6 +119,16 @@ const timeoutSignal: Replacement = (time, delay) => {
 }
 
 const wallMs = ({ nowMs }: Time): number => WALL_START_MS + Math.floor(nowMs())
+const uptimeMs = ({ nowMs }: Time): number => nowMs()
+const uptimeSeconds = ({ nowMs }: Time): number => nowMs() / 1000
+const uptimeNs = ({ nowMs }: Time): bigint => BigInt(Math.round(nowMs() * 1e6))
+
+/** `process.hrtime` returns seconds and nanoseconds, optionally since an earlier result. */
+const hrtime: Replacement = (time, since) => {
+  const ns = Number(uptimeNs(time)) - (Array.isArray(since) ? Number(since[0]) * 1e9 + Number(since[1]) : 0)
+  const seconds = Math.floor(ns / 1e9)
+  return [seconds, ns - seconds * 1e9]
+}
 
 /** Replaces Node's functions, and returns the functions that undo that. */
 const replaceAll = (): readonly (() => void)[] => [
@@ -136,11 +149,18 @@ const replaceAll = (): readonly (() => void)[] => [
     inRun((time, ...args) => sleep(time, 0, ...args)),
   ),
   replace(AbortSignal, 'timeout', inRun(timeoutSignal)),
-  replace(
-    performance,
-    'now',
-    inRun(({ nowMs }) => nowMs()),
-  ),
+  replace(performance, 'now', inRun(uptimeMs)),
+  replace(process, 'uptime', inRun(uptimeSeconds)),
+  replace(process.hrtime, 'bigint', inRun(uptimeNs)),
+  replace(process, 'hrtime', inRun(hrtime)),
+  replace(crypto, 'randomBytes', seeding(redrawBytes)),
+  replace(crypto, 'randomFill', seeding(redrawBytes, crypto.randomFillSync)),
+  replace(crypto, 'randomFillSync', seeding(redrawBytes)),
+  replace(crypto, 'randomInt', seeding(redrawInteger)),
+  replace(crypto, 'randomUUID', seeding(redrawUuid)),
+  // This object is the global `crypto`. The `getRandomValues` of `node:crypto` calls it too.
+  replace(crypto.webcrypto, 'getRandomValues', seeding(redrawBytes)),
+  replace(crypto.webcrypto, 'randomUUID', seeding(redrawUuid)),
   replace(
     Math,
     'random',
@@ -160,6 +180,18 @@ const inRun = (replacement: Replacement): Handler => ({
   },
 })
 
+/** Seeds a function of `node:crypto`. A callback gets the result of the synchronous form, on simulated time. */
+const seeding = (redraw: Redraw, synchronous?: CallableFunction): Handler => ({
+  apply: (original, self, args: readonly unknown[]): unknown => {
+    const time = context.getStore()
+    if (time === undefined) return Reflect.apply(original, self, args)
+    const callback = args.at(-1)
+    const values = typeof callback === 'function' ? args.slice(0, -1) : args
+    const result = redraw(time.random, Reflect.apply(synchronous ?? original, self, values), values)
+    return typeof callback === 'function' ? void setTimeout(time, callback, 0, null, result) : result
+  },
+})
+
 const connecting: Handler = {
   apply: (original, socket: Socket, args: readonly unknown[]): unknown =>
     context.getStore()?.connect?.(socket, args) ?? Reflect.apply(original, socket, args),
@@ -171,6 +203,7 @@ const clearing: Handler = {
 }
 
 const constructingDates: Handler = {
+  ...inRun((time) => new Date(wallMs(time)).toString()),
   construct: (original, args: readonly unknown[], target): object => {
     const time = args.length === 0 ? context.getStore() : undefined
     const date: unknown = Reflect.construct(original, time === undefined ? args : [wallMs(time)], target)

@@ -4,7 +4,7 @@ import type { Arbitrary } from 'fast-check'
 import type { Fault } from './fault.js'
 import { DEFAULT_FAULTS, isMessageFault } from './fault.js'
 
-/** The random choices of one run. The same scenario and program repeat the run. */
+/** The random choices of one run. */
 export interface Scenario {
   /** Pass this to `createEnsemble`. */
   readonly seed: number

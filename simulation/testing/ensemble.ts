@@ -1,6 +1,6 @@
 /**
  * A simulated ensemble runs the real server code in this process. Without `listen`, it uses no sockets and no real time,
- * and the same seed and program always produce the same run.
+ * and the same seed and requests always produce the same run.
  */
 import { ApplicationSession } from '../../src/client/api/application-session.js'
 import type { Client } from '../../src/client/api/client.js'
@@ -20,7 +20,7 @@ import { explainingEscapes } from './escapes.js'
 import type { Fault } from './fault.js'
 import { isArmedOrDone } from './injector.js'
 import type { Tree } from './report.js'
-import { HEADING, reportOf, treeOf } from './report.js'
+import { editMessage, HEADING, reportOf, treeOf } from './report.js'
 import { Overdue } from './scheduler.js'
 import type { Timeouts } from './servers.js'
 import { leaderOf, MAX_LIMIT_TICKS, TICK_RANGE_MS } from './servers.js'
@@ -39,7 +39,7 @@ export interface EnsembleOptions extends Timeouts {
   readonly servers?: number | undefined
   /** The number of servers that do not vote. Defaults to 0. */
   readonly observers?: number | undefined
-  /** An integer that determines all delays, and `Math.random` inside `run`. Defaults to 1. */
+  /** An integer that determines all delays, and the random numbers inside `run`. Defaults to 1. */
   readonly seed?: number | undefined
   /** The session timeout that simulated clients request. Defaults to 4,000 ms. Servers grant 2 to 20 ticks. */
   readonly sessionTimeoutMs?: number | undefined
@@ -73,7 +73,7 @@ export interface Ensemble {
   readonly client: (options?: ClientOptions) => Client
   /**
    * Advances simulated time until the program finishes, and returns its result. The program's timers, clocks,
-   * connections and `Math.random` are simulated too. While the ensemble listens, the program runs in real time instead.
+   * connections and random numbers are simulated too. While the ensemble listens, the program runs in real time instead.
    *
    * Rejects if the program fails or connects to a real address, a server violates a clause, or `limitMs` passes
    * (default: ten minutes). The error's message ends with `summary()`.
@@ -217,34 +217,14 @@ const run = async <A>(state: State, program: () => Promise<A>, limitMs: number):
     // Without a fault, a program that never finishes may be waiting for real work that `explainingEscapes` cannot see.
     const mayAwaitIo = error instanceof Overdue && realTime === undefined && state.injector.startedCount === 0
     if (mayAwaitIo && hints.length === 0) hints.push(IO_HINT)
-    throw withReport(error, reportOf(state, false, hints))
+    const report = reportOf(state, false, hints)
+    // A program can throw the same error in several runs, so this report replaces any earlier one.
+    throw editMessage(error, (text) => `${text.split(`\n\n${HEADING}`, 1)[0]}\n\n${report}\n`)
   }
 }
 
 const IO_HINT =
   'If the program waits for a hash, an earlier timer or other real work, do that outside ensemble.run, or use ensemble.listen.'
-
-/** Appends the report to an error. The error keeps its identity, so that a test runner can still show its diff. */
-const withReport = (error: unknown, report: string): Error => {
-  // A program can throw the same error in several runs.
-  const append = (text: string): string => `${text.split(`\n\n${HEADING}`, 1)[0]}\n\n${report}\n`
-  if (error instanceof Error) {
-    const { message, stack = '' } = error
-    const longer = append(message)
-    if (Reflect.set(error, 'message', longer)) {
-      // Without this tag, `node:test` prints an error that only inherits from Error.prototype on one line.
-      Reflect.defineProperty(error, Symbol.toStringTag, { value: 'Error' })
-      // Node prints the stack, which has its own copy of the message.
-      Reflect.set(
-        error,
-        'stack',
-        message !== '' && stack.includes(message) ? stack.replace(message, () => longer) : append(stack),
-      )
-      return error
-    }
-  }
-  return new Error(append(String(error)), { cause: error })
-}
 
 const listen = async (state: State): Promise<Listening> => {
   if (state.hasListened || state.scheduler.isRunning())

@@ -17,6 +17,7 @@ export type { ClientOptions, Ensemble, EnsembleOptions, Listening } from './ense
 export { createEnsemble } from './ensemble.js'
 export type { ClientFault, EnsembleFault, Fault, ImmediateFault, MessageFault } from './fault.js'
 export type { Tree, TreeNode } from './report.js'
+export { withRerun } from './rerun.js'
 
 // --- histories and verdicts. `zab/core` has another History, and `zab/oracle` has another Verdict and Violation.
 

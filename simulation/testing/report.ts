@@ -76,6 +76,26 @@ export const reportOf = (simulation: Simulation, isComplete = false, hints: read
 
 const MAX_LIST = 30
 
+/** Changes an error's message. The error keeps its identity, so that a test runner can still show its diff. */
+export const editMessage = (error: unknown, edit: (text: string) => string): Error => {
+  if (error instanceof Error) {
+    const { message, stack = '' } = error
+    const edited = edit(message)
+    if (Reflect.set(error, 'message', edited)) {
+      // Without this tag, `node:test` prints an error that only inherits from Error.prototype on one line.
+      Reflect.defineProperty(error, Symbol.toStringTag, { value: 'Error' })
+      // Node prints the stack, which has its own copy of the message.
+      Reflect.set(
+        error,
+        'stack',
+        message !== '' && stack.includes(message) ? stack.replace(message, () => edited) : edit(stack),
+      )
+      return error
+    }
+  }
+  return new Error(edit(String(error)), { cause: error })
+}
+
 // --- the timeline
 
 const timelineLines = ({ timeline }: Simulation, committed: Committed, isComplete: boolean): readonly string[] => {

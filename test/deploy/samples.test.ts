@@ -96,7 +96,9 @@ describe('the tutorial of docs/testing.md', () => {
     return testResults.flatMap(({ assertionResults }) => assertionResults)
   }
 
-  const failure = (report: RegExp) => [{ status: 'failed', failureMessages: [expect.stringMatching(report)] }]
+  const failure = ({ source }: RegExp) => [
+    { status: 'failed', failureMessages: [expect.stringMatching(`^(?![^]*NOT REPEATABLE)[^]*${source}`)] },
+  ]
 
   it('fails with the obvious join.ts, and reports the create that took effect', () => {
     expect(run('lock.test.ts', { 'join.ts': obviousJoin })).toMatchObject(

@@ -1,4 +1,5 @@
 // Tests that Node's timers, clocks and random numbers follow the simulation inside a run, and only there.
+import { getRandomValues, randomBytes, randomFill, randomFillSync, randomInt, randomUUID } from 'node:crypto'
 import * as promises from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
@@ -49,17 +50,34 @@ it('fails the run with the error of a timer', async () => {
   await expect(run).rejects.toBe(error)
 })
 
-it('draws random numbers from the seed', async () => {
-  const [first, again, other] = await Promise.all([1, 1, 2].map((seed) => create(seed).run(async () => Math.random())))
-  expect([first === again, first === other]).toEqual([true, false])
+it.each<readonly [string, () => unknown, RegExp]>([
+  ['Math.random', () => Math.random(), /^0\.\d+$/],
+  ['randomUUID', () => randomUUID(), /^\w{8}-\w{4}-4\w{3}-[89ab]\w{3}-\w{12}$/],
+  ['the global randomUUID', () => crypto.randomUUID(), /^.{36}$/],
+  ['getRandomValues', () => getRandomValues(new BigUint64Array(1)), /^\d{11,}$/],
+  ['randomBytes', () => randomBytes(8).toString('hex'), /^\w{16}$/],
+  ['randomFillSync', () => randomFillSync(new Uint32Array(5).subarray(1), 1, 2), /^0,\d+,\d+,0$/],
+  ['randomFill', () => promisify(randomFill)(new Uint32Array(2)), /^\d+,\d+$/],
+  ['randomInt', () => randomInt(7e14, 8e14), /^7\d{14}$/],
+])('%s follows the seed, but not in code beside the run', async (_name, draw, shape) => {
+  const runs = [1, 1, 2].map((seed) => create(seed).run(async () => draw()))
+  const values = (await Promise.all([...runs, draw(), draw()])).map(String)
+  expect(values.map((value) => values.indexOf(value))).toEqual([0, 0, 2, 3, 4])
+  expect(values[0]).toMatch(shape)
+})
+
+it("starts the process's clocks with the ensemble", async () => {
+  const read = () => [process.uptime(), process.hrtime(), process.hrtime([0, 6e8]), process.hrtime.bigint()]
+  expect(await create().run(() => promises.setTimeout(1500).then(read))).toEqual([1.5, [1, 5e8], [0, 9e8], 1500000000n])
 })
 
 it('keeps concurrent runs and the code outside them on their own clocks, and restores the globals', async () => {
-  const globals = () => [setTimeout, Date, Date.now, Math.random, promises.setTimeout]
+  const globals = () => [setTimeout, Date, Date.now, Math.random, promises.setTimeout, randomUUID, process.hrtime]
   const [before, startMs] = [globals(), Date.now()]
   const runs = [1000, 3000].map((ms) => create().run(() => promises.setTimeout(ms).then(() => performance.now())))
   expect(Date.now()).toBeGreaterThanOrEqual(startMs)
   expect(await Promise.all(runs)).toEqual([1000, 3000])
+  await expect(create().run(async () => randomInt(0))).rejects.toMatchObject({ code: 'ERR_OUT_OF_RANGE' })
   expect(globals()).toEqual(before)
 })
 
