@@ -10,6 +10,7 @@ import type { Call, CompletedCall, History } from '../history/history.js'
 import { isCompleted, isWrite } from '../history/history.js'
 import { checkable, unknownWrites } from '../history/indeterminate.js'
 import { hasEffect } from '../history/positions.js'
+import { readersByValue } from '../history/reads-from.js'
 import { dataKey, partsOf } from '../history/touches.js'
 import { append, firstIndex, groupBy } from '../lists.js'
 import type { Verdict } from '../verdict.js'
@@ -27,6 +28,8 @@ interface Period {
   readonly call: Call
   readonly start: number
   readonly end: number
+  /** The read that shows that an indeterminate write took effect. */
+  readonly witness: Call | undefined
 }
 
 /** Among the periods with a key that lie before a time, returns the latest. */
@@ -44,7 +47,8 @@ interface Writes {
 /** Checks that no response shows a state that was certainly overwritten before it. Takes O(n log n) time. */
 export const checkNotOverwritten = (history: History): Verdict => {
   const answered = checkable(history.calls).toSorted((one, other) => one.xid - other.xid)
-  const possible = periodsByKey([...answered.filter(hasEffect), ...unknownWrites(history)])
+  const effective = [...answered.filter(hasEffect), ...unknownWrites(history)]
+  const possible = periodsByKey(effective, witnessesOf(history, periodsByKey(effective)))
   const [lastToEnd, lastToStart] = [indexBy(possible, 'start', 'end'), indexBy(possible, 'end', 'start')]
   const writes = { possible, lastToEnd, lastToStart }
   return all([...groupBy(answered, ({ session }) => session).values()].map((calls) => checkSession(writes, calls)))
@@ -63,12 +67,15 @@ const checkSession = ({ possible, lastToEnd, lastToStart }: Writes, calls: reado
       // A write that starts at the time of the response counts as concurrent.
       const source = lastToEnd(fact.establishedBy, call.outcome.returned + 1)
       const ended = lastToStart(fact.refutedBy, horizon.time)
-      const refutation = [observed.get(fact.refutedBy), ended && { write: ended.call, proof: horizon.proof }].find(
-        (each) => each !== undefined && each.write.invoked > (source?.end ?? -Infinity),
-      )
+      const refutation = [
+        observed.get(fact.refutedBy),
+        ended && { write: ended.call, proof: [ended.witness, ...horizon.proof] },
+      ].find((each) => each !== undefined && each.write.invoked > (source?.end ?? -Infinity))
       if (refutation !== undefined) {
         const what = `a response contradicts an earlier write to ${fact.path}, and no other write explains it`
-        const evidence = [...(source === undefined ? [] : [source.call]), refutation.write, ...refutation.proof, call]
+        const evidence = [source?.call, source?.witness, refutation.write, ...refutation.proof, call].flatMap(
+          (each) => each ?? [],
+        )
         return { ...violated(isWrite(call) ? 'WRITE-LINEARIZABLE' : 'OSC', what, ...evidence), anomaly: 'missed-write' }
       }
     }
@@ -116,10 +123,26 @@ const keysOf = (call: Call): readonly string[] =>
     return [`change ${part.path}`, `create ${part.path}`, dataKey(part.path, part.data)]
   })
 
-const periodsByKey = (calls: readonly Call[]): ReadonlyMap<string, readonly Period[]> => {
+/** Maps each indeterminate write to the first read of a value that no other write has. */
+const witnessesOf = (history: History, possible: Writes['possible']): ReadonlyMap<Call, CompletedCall> => {
+  const witnesses = new Map<Call, CompletedCall>()
+  for (const [value, [read]] of readersByValue(history)) {
+    if (read === undefined || factOf(read)?.establishedBy !== value) continue
+    const write = onlyWriterOf(read, possible.get(value))
+    if (write !== undefined && !isCompleted(write) && !witnesses.has(write)) witnesses.set(write, read)
+  }
+  return witnesses
+}
+
+const periodsByKey = (
+  calls: readonly Call[],
+  witnesses?: ReadonlyMap<Call, CompletedCall>,
+): ReadonlyMap<string, readonly Period[]> => {
   const periods = new Map<string, Period[]>()
   for (const call of calls) {
-    const period = { call, start: call.invoked, end: isCompleted(call) ? call.outcome.returned : Infinity }
+    const witness = witnesses?.get(call)
+    const end = (isCompleted(call) ? call : witness)?.outcome.returned ?? Infinity
+    const period = { call, start: call.invoked, end, witness }
     for (const key of keysOf(call)) append(periods, key, period)
     // The server may delete a node at any time, unless it is persistent.
     for (const part of partsOf(call))

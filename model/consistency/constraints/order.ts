@@ -1,13 +1,15 @@
 /** Searches for an order that explains the responses, the known zxids, the syncs and the watch events together. */
 import type { History } from '../history/history.js'
 import { showCall } from '../history/history.js'
-import { checkable } from '../history/indeterminate.js'
+import { checkable, unknownWrites } from '../history/indeterminate.js'
 import { partitionHistory } from '../history/partitions.js'
+import type { Constraint } from '../search/constraint.js'
 import type { HistoryOrder } from '../search/history-order.js'
 import { orderHistory } from '../search/history-order.js'
 import type { Verdict } from '../verdict.js'
 import { undecided, inconclusive } from '../verdict.js'
 import { blameResponse, blameSync, blameWatch } from './blame.js'
+import { justInTime, oldestFirst, readersFirst } from './guides.js'
 import type { SyncScope } from './syncs.js'
 import { syncConstraint } from './syncs.js'
 import type { WatchSpan } from '../checkers/watches.js'
@@ -16,21 +18,25 @@ import type { Objection } from './watches.js'
 import { watchConstraint } from './watches.js'
 
 /** The moves per call that suffice to order almost every valid history. */
-const QUICK_MOVES = 5
+const QUICK_MOVES = 50
 
 /**
- * Checks that a valid order exists. If a short search finds none, longer searches add one constraint at a time. Fewer
- * constraints are cheaper to refute, and the first constraint that fails identifies the clause.
+ * Checks that a valid order exists. If two guided searches find none, exhaustive searches add one constraint at a
+ * time. Fewer constraints are cheaper to refute, and the first constraint that fails identifies the clause.
  *
  * @param maximumMoves the move limit of each search
  */
 export const checkOrder = (history: History, maximumMoves: number): Verdict => {
   const watches = watchSpansOf(history)
   if (watches.verdict.kind === 'Violation') return watches.verdict
-  const search = (scope: SyncScope, moves = maximumMoves): HistoryOrder =>
-    orderHistory(history, moves, [syncConstraint(history, scope), watchConstraint(watches)])
+  const search = (scope: SyncScope, moves = maximumMoves, guides: readonly Constraint[] = []): HistoryOrder =>
+    orderHistory(history, moves, [...guides, syncConstraint(history, scope), watchConstraint(watches)])
   const quickMoves = Math.min(maximumMoves, QUICK_MOVES * history.calls.length)
-  if (search('every epoch', quickMoves).outcome === 'solved') return watches.verdict
+  const isSolvedWith = (...guides: readonly Constraint[]): boolean =>
+    search('every epoch', quickMoves, [oldestFirst(history), readersFirst(history), ...guides]).outcome === 'solved'
+  if (unknownWrites(history).length > 0 && isSolvedWith(justInTime(history))) return watches.verdict
+  // A stale read or a watch event may need an indeterminate write sooner.
+  if (isSolvedWith()) return watches.verdict
   const unfinished = (order: HistoryOrder) => undecided({ ...order, responses: checkable(history.calls).length })
 
   const plain = orderHistory(history, maximumMoves, [])

@@ -9,7 +9,8 @@ import type { Call, History } from '../history/history.js'
 import { isCompleted, isWrite } from '../history/history.js'
 import { groupBy } from '../lists.js'
 import type { Expiry } from '../history/indeterminate.js'
-import { expiries, checkable, unknownWrites } from '../history/indeterminate.js'
+import { expiries, checkable } from '../history/indeterminate.js'
+import { observableWrites } from '../history/reads-from.js'
 import { touchedKeys, keysTouchedByClose } from '../history/touches.js'
 import type { OperationRef, TimedOperation } from './linearization.js'
 
@@ -28,7 +29,9 @@ const THREADS_PER_SESSION = 3
 
 /** Returns the threads of all sessions in a history. */
 export const threadsOf = (history: History): readonly (readonly OrderedOperation[])[] => {
-  const calls = [...checkable(history.calls), ...unknownWrites(history)].sort((first, second) => first.xid - second.xid)
+  const calls = [...checkable(history.calls), ...observableWrites(history)].sort(
+    (first, second) => first.xid - second.xid,
+  )
   const ends = new Map(expiries(history).map((expiry) => [expiry.session, expiry]))
   const bySession = groupBy(calls, ({ session }) => session)
   return [...new Set([...bySession.keys(), ...ends.keys()])].flatMap((session, index) => {

@@ -50,7 +50,7 @@ const withoutStats = ({ stat: _, results, ...result }: Result): PartialResult =>
  * Executes random requests on the sequential model, and loses a few of them. The timestamps only respect session order,
  * so they may contradict the order of execution. They are often equal, and the requests of a session may overlap.
  */
-const draw = (seed: number): readonly Call[] => {
+const draw = (seed: number, lossOdds: number): readonly Call[] => {
   const random = makeRandom(seed)
   const paths = PATHS[seed % PATHS.length] ?? []
   const service = createService()
@@ -68,13 +68,13 @@ const draw = (seed: number): readonly Call[] => {
     const result = withoutStats(service.execute(session, operation, ZERO))
     if (random.below(10) === 0) service.undo(mark)
     const outcome: Call['outcome'] =
-      random.below(8) === 0 ? { kind: 'unknown' } : { kind: 'ok', returned, zxid: ZERO, result }
+      random.below(lossOdds) === 0 ? { kind: 'unknown' } : { kind: 'ok', returned, zxid: ZERO, result }
     return { session, xid, operation, invoked, outcome }
   })
 }
 
 it('finds an overwritten state only in histories that the brute-force checker rejects', () => {
-  const histories = Array.from({ length: SEEDS }, (_, seed) => ({ calls: draw(seed) }))
+  const histories = Array.from({ length: SEEDS }, (_, seed) => ({ calls: draw(seed, seed % 5 === 0 ? 3 : 8) }))
   const rejected = histories.filter((history) => checkNotOverwritten(history).kind === 'Violation')
   const valid = rejected.filter((history) => hasOrder(history, 'nothing'))
   expect(valid.map(({ calls }) => calls.map(showCall))).toEqual([])
