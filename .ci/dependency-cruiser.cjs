@@ -37,8 +37,8 @@ const NODE_HOST = '^src/shell/node/'
 
 const PURE = '^(src/(core|service|server|wire|client|configuration|admin)|spec|model|simulation|oracle)/'
 
-/** The folders that generate values with fast-check. */
-const GENERATORS = '^simulation/(schedules|testing)/'
+/** The modules that generate values with fast-check. */
+const GENERATORS = '^(simulation/(schedules|testing)/|oracle/api/programs\\.ts$)'
 
 /** Packages that pure code may import. They do no I/O, and they also run in a browser. */
 const PURE_PACKAGES = [
@@ -259,7 +259,7 @@ module.exports = {
       name: 'fast-check-for-schedules',
       severity: 'error',
       comment:
-        'simulation/schedules and simulation/testing may import only fast-check and the packages in PURE_PACKAGES.',
+        'Generators may import only fast-check and the packages in PURE_PACKAGES.',
       from: { path: GENERATORS },
       to: { path: 'node_modules/', pathNot: [...PURE_PACKAGES, 'node_modules/fast-check/'] },
     },

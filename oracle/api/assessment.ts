@@ -4,7 +4,7 @@ import type { KnownDifferences } from './known-differences.js'
 import { isKnown, scenarioOf, unlistedIn } from './known-differences.js'
 import { byRank } from './ranks.js'
 import type { Difference, Feature, NotChecked, ScenarioResult } from './result.js'
-import { showScenarios } from './result.js'
+import { outcomeWith } from './result.js'
 
 /** The name under which `--scenario` selects the concurrent clients. */
 export const CLIENTS = 'clients'
@@ -19,7 +19,7 @@ export interface ApiRun {
   /** One element per cause, from all phases. */
   readonly differences: readonly Difference[]
   readonly notChecked: readonly NotChecked[]
-  /** What the run left behind, one sentence each. */
+  /** What the run did or left behind, one sentence each. */
   readonly notes: readonly string[]
   /** The reasons why the run is incomplete, apart from scenarios that did not run. */
   readonly reasons: readonly string[]
@@ -34,6 +34,17 @@ export interface Assessment extends ApiRun {
   readonly absent: readonly string[]
   /** All reasons why the run is incomplete. The run passes if this list and `unexpected` are empty. */
   readonly reasons: readonly string[]
+}
+
+/** Treats Apache ZooKeeper's habits as promises. */
+export const withoutDialects = (run: ApiRun): ApiRun => {
+  const differences = run.differences.map((each): Difference => ({ ...each, kind: 'Violation' }))
+  const scenarios = run.scenarios.map(({ name, outcome }) => ({
+    name,
+    outcome:
+      outcome.kind === 'Passed' ? outcomeWith(differences.filter((each) => each.scenarios.includes(name))) : outcome,
+  }))
+  return { ...run, differences, scenarios }
 }
 
 /** Separates new violations from known ones, and collects what the run has left out, and why it is incomplete. */
@@ -61,14 +72,8 @@ export const assess = (run: ApiRun, known: KnownDifferences): Assessment => {
   }
 }
 
-const unsupportedIn = ({ unsupported, scenarios }: ApiRun): readonly NotChecked[] =>
-  unsupported.map((feature) => {
-    const lost = scenarios.filter(
-      ({ outcome }) => outcome.kind === 'NotSupported' && outcome.features.includes(feature),
-    )
-    const names = lost.length === 0 ? '' : ` (${showScenarios(lost.map(({ name }) => name))})`
-    return { what: feature + names, why: 'it is not supported' }
-  })
+const unsupportedIn = ({ unsupported }: ApiRun): readonly NotChecked[] =>
+  unsupported.length === 0 ? [] : [{ what: unsupported.join(', '), why: 'the probe found no support' }]
 
 /** The ids of the concurrent clients are coarse, and the check of a history stops at its first violation. */
 const hiddenBy = ({ id }: Difference): readonly NotChecked[] =>
@@ -95,6 +100,7 @@ const withSpread = (known: KnownDifferences, difference: Difference): Difference
 const reasonsNotRun = (scenarios: readonly ScenarioResult[]): readonly string[] => {
   const reasons = scenarios.flatMap(({ outcome }) => (outcome.kind === 'NotRun' ? [outcome.reason] : []))
   return [...new Set(reasons)].map(
-    (reason) => `${reasons.filter((other) => other === reason).length} of ${scenarios.length} not run: ${reason}`,
+    (reason) =>
+      `${reasons.filter((other) => other === reason).length} of ${scenarios.length} without a verdict: ${reason}`,
   )
 }

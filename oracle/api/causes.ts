@@ -6,9 +6,11 @@ import { groupBy } from '../../model/consistency/lists.js'
 import { compare } from './compare.js'
 import { evidenceOf } from './evidence.js'
 import type { Finding } from './finding.js'
+import { idOf } from './finding.js'
+import { isHabit } from './habits.js'
 import { showOccurrence } from './known-differences.js'
 import type { Difference, NotChecked } from './result.js'
-import { showScenarios } from './result.js'
+import { GENERATED } from './result.js'
 import type { Transcript } from './transcript.js'
 
 interface Located extends Finding {
@@ -19,7 +21,7 @@ interface Located extends Finding {
 export const differencesIn = (transcripts: readonly Transcript[]): readonly Difference[] =>
   [...groupBy(transcripts.flatMap(findingsIn), idOf)].flatMap(([id, group]) => describe(id, group))
 
-/** Returns the scenarios in which a difference leaves later requests without a comparison, grouped by that difference. */
+/** Counts the scenarios in which a difference leaves later requests without a comparison. */
 export const cutShortIn = (transcripts: readonly Transcript[]): readonly NotChecked[] => {
   const ends = transcripts
     .flatMap(findingsIn)
@@ -27,21 +29,29 @@ export const cutShortIn = (transcripts: readonly Transcript[]): readonly NotChec
       ({ isFinal, step, transcript }) =>
         isFinal === true && transcript.scenario.steps.slice(step + 1).some(({ kind }) => kind === 'send'),
     )
-  return [...groupBy(ends, idOf)].map(([id, group]) => ({
-    what: `the later steps of ${showScenarios(group.map(({ transcript }) => transcript.scenario.name))}`,
-    why: `they would only show effects of ${id}`,
-  }))
+  const names = [...new Set(ends.map(({ transcript }) => transcript.scenario.name))]
+  const what = `the later steps of ${names.length} failed scenario${names.length === 1 ? '' : 's'}`
+  return names.length === 0 ? [] : [{ what, why: 'they would only show effects of the first difference' }]
 }
 
-const findingsIn = (transcript: Transcript): readonly Located[] =>
-  joinEphemerals(compare(transcript).map((finding) => ({ ...finding, transcript })))
+/** Merges the differences that have the same id. The first one provides the example. */
+export const mergeDifferences = (differences: readonly Difference[]): readonly Difference[] =>
+  [...groupBy(differences, ({ id }) => id).values()].flatMap((group) =>
+    group.slice(0, 1).map((first) => ({
+      ...first,
+      scenarios: [...new Set(group.flatMap(({ scenarios }) => scenarios))],
+      occurrences: [...new Set(group.flatMap(({ scenarios, occurrences = scenarios }) => occurrences))],
+    })),
+  )
 
-const idOf = ({ topic, symptom }: Finding): string => (symptom === undefined ? topic : `${topic}/${symptom}`)
+export const findingsIn = (transcript: Transcript): readonly Located[] =>
+  joinEphemerals(compare(transcript).map((finding) => ({ ...finding, transcript })))
 
 /** If a closed session's ephemeral node still exists, that explains every difference that follows a closeSession. */
 const joinEphemerals = (findings: readonly Located[]): readonly Located[] => {
-  const followsClose = ({ transcript, step, isHarmless }: Located): boolean =>
-    isHarmless !== true &&
+  const followsClose = ({ transcript, step, topic }: Located): boolean =>
+    !isHabit(topic) &&
+    transcript.scenario.name !== GENERATED &&
     transcript.outage === undefined &&
     transcript.scenario.steps.slice(0, step).some((each) => each.kind === 'send' && each.request.op === 'closeSession')
   const isLeftOver = (finding: Located): boolean =>
@@ -71,15 +81,15 @@ const describe = (id: string, group: readonly Located[]): readonly Difference[] 
   // The earliest step has the shortest evidence.
   const [example] = group.toSorted((a, b) => a.step - b.step)
   if (example === undefined) return []
-  const { what, rule, clauses = [], isHarmless, transcript } = example
+  const { what, rule, clauses = [], transcript } = example
   const { name } = transcript.scenario
   const others = new Set(group.flatMap(({ subject }) => (subject === example.subject ? [] : (subject ?? []))))
   return [
     {
       id,
-      kind: isHarmless === true ? 'Dialect' : 'Violation',
+      kind: isHabit(id) ? 'Dialect' : 'Violation',
       what: others.size === 0 ? what : `${what}, and the same for ${[...others].join(', ')}`,
-      rule: rule ?? `${name}.`,
+      rule: rule ?? (name === GENERATED ? "Responses and events follow ZooKeeper's data model." : `${name}.`),
       clauses,
       evidence: evidenceOf(transcript, example),
       scenarios: [...new Set([name, ...group.map((finding) => finding.transcript.scenario.name)])],

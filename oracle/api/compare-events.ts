@@ -1,6 +1,7 @@
 /**
- * Compares watch events. The replies on a connection divide its events into intervals. An event must arrive in the same
- * interval as in the recording, so a missing or extra event does not affect the comparison of the others.
+ * Compares watch events. The replies on a connection divide its events into intervals. An event must arrive after the
+ * reply that sets its watch, and no later than in the expected interval. A missing or extra event therefore does not
+ * affect the comparison of the others.
  */
 import { isAnyone, permission } from '../../src/service/acl.js'
 import { watchedParentOf } from '../../src/service/path.js'
@@ -8,7 +9,7 @@ import type { Request } from '../../src/service/request.js'
 import { addWatchMode } from '../../src/service/watcher-type.js'
 import type { Finding, Findings } from './finding.js'
 import type { Step } from './scenario.js'
-import { operationsOf } from './scenario.js'
+import { operationsOf, pairsOf } from './scenario.js'
 import type { Transcript } from './transcript.js'
 import { replyTo } from './transcript.js'
 
@@ -22,13 +23,34 @@ interface Event {
   readonly step: number
 }
 
+interface ExpectedEvent extends Event {
+  /** The index of the step that triggers it. */
+  readonly cause: number
+  /** The interval after the reply that set its watch. A client drops an earlier event. */
+  readonly firstInterval: number
+}
+
 export const compareEvents = (transcript: Transcript): Findings => {
   const { steps } = transcript.scenario
   const [expected, received] = [expectedEvents(steps), receivedEvents(transcript)]
   const partners = match(expected, received)
-  const extra = received.filter((event) => ![...partners.values()].includes(event))
+  // A closing session may or may not get the events for its own ephemeral nodes.
+  const isClosing = ({ on, step, type }: Event): boolean =>
+    /Deleted|Children/.test(type) &&
+    steps
+      .slice(0, step + 1)
+      .some((each) => each.on === on && each.kind === 'send' && each.request.op === 'closeSession')
+  const extra = received.filter((event) => ![...partners.values()].includes(event) && !isClosing(event))
+  const isRedundant = (event: ExpectedEvent): boolean =>
+    event.type === 'NodeDeleted' &&
+    opAt(steps, event.cause).startsWith('setWatches') &&
+    [...partners.keys()].some((other) => isSame(other, event) && other.cause === event.cause)
   return [
-    ...expected.flatMap((event) => compareEvent(transcript, event, partners.get(event))),
+    ...expected.flatMap((event) =>
+      !partners.has(event) && isRedundant(event)
+        ? [describeDeletions(event)]
+        : compareEvent(transcript, event, partners.get(event)),
+    ),
     ...extra.map((event) => describeExtra(steps, event, received)),
     ...compareOrder(steps, expected, (event) => {
       const partner = partners.get(event)
@@ -38,11 +60,20 @@ export const compareEvents = (transcript: Transcript): Findings => {
   ]
 }
 
-const expectedEvents = (steps: readonly Step[]): readonly Event[] =>
+const opAt = (steps: readonly Step[], index: number): string => {
+  const step = steps[index]
+  return step?.kind === 'send' ? step.request.op : ''
+}
+
+const expectedEvents = (steps: readonly Step[]): readonly ExpectedEvent[] =>
   steps.flatMap((each, step) => {
     if (each.kind !== 'event') return []
-    const interval = steps.slice(0, step).filter(({ kind, on }) => kind === 'reply' && on === each.on).length
-    return [{ ...each, interval, step }]
+    const count = (kind: Step['kind'], end: number): number =>
+      steps.slice(0, end).filter((other) => other.kind === kind && other.on === each.on).length
+    const event = { ...each, interval: count('reply', step), step }
+    const cause = each.cause ?? triggerOf(steps, event)
+    const since = watchesFor(steps, { ...event, step: cause - 1 }).at(-1)?.since ?? -1
+    return [{ ...event, cause, firstInterval: count('send', since + 1) }]
   })
 
 const receivedEvents = ({ entries }: Transcript): readonly Event[] => {
@@ -60,22 +91,25 @@ const receivedEvents = ({ entries }: Transcript): readonly Event[] => {
 
 const isSame = (a: Event, b: Event): boolean => a.on === b.on && a.type === b.type && a.path === b.path
 
-type Likeness = (expected: Event, received: Event) => boolean
+type Likeness = (expected: ExpectedEvent, received: Event) => boolean
 
-const isOnTime: Likeness = (a, b) => isSame(a, b) && a.interval === b.interval
+const isAhead: Likeness = (a, b) => isSame(a, b) && b.interval < a.interval && b.step >= a.cause
+const isOnTime: Likeness = (a, b) =>
+  (isSame(a, b) && a.interval === b.interval) || (isAhead(a, b) && b.interval >= a.firstInterval)
 const isSimilar: Likeness = (a, b) => a.on === b.on && (a.type === b.type || a.path === b.path)
 
 /** The ways in which a received event can stand for an expected one, from the closest to the loosest. */
 const LIKENESSES: readonly Likeness[] = [
   isOnTime,
+  isAhead,
   (a, b) => isSame(a, b) && a.interval < b.interval,
   (a, b) => isSimilar(a, b) && a.interval === b.interval,
   (a, b) => isSimilar(a, b) && a.interval + 1 === b.interval,
 ]
 
 /** Returns the received event that stands for each expected one. */
-const match = (expected: readonly Event[], received: readonly Event[]): ReadonlyMap<Event, Event> => {
-  const partners = new Map<Event, Event>()
+const match = (expected: readonly ExpectedEvent[], received: readonly Event[]): ReadonlyMap<ExpectedEvent, Event> => {
+  const partners = new Map<ExpectedEvent, Event>()
   const unmatched = new Set(received)
   for (const isAlike of LIKENESSES) {
     for (const event of expected.filter((each) => !partners.has(each))) {
@@ -90,15 +124,14 @@ const match = (expected: readonly Event[], received: readonly Event[]): Readonly
 
 const show = ({ type, path }: Event): string => `${type} ${path}`
 
-const compareEvent = (transcript: Transcript, expected: Event, received: Event | undefined): Findings => {
+const compareEvent = (transcript: Transcript, expected: ExpectedEvent, received: Event | undefined): Findings => {
   if (received !== undefined && isOnTime(expected, received)) return []
   const { steps } = transcript.scenario
   const { step, type } = expected
-  const watches = watchesFor(steps, expected)
+  const watches = watchesFor(steps, { ...expected, step: expected.cause })
   const { family, kind } = watches.findLast((watch) => watch.family === 'addWatch') ?? watches.at(-1) ?? NO_WATCH
   const what = `watch event: expected ${show(expected)}, got ${received === undefined ? 'nothing' : show(received)}`
-  const trigger = steps[triggerOf(steps, expected)]
-  const op = trigger?.kind === 'send' ? trigger.request.op : ''
+  const op = opAt(steps, expected.cause)
   const cause = op === 'multi' || op === 'closeSession' ? [op] : []
   if (received === undefined)
     return [{ topic: 'event.missing', tags: [kind, type, ...cause], step, what, symptom: family }]
@@ -106,18 +139,28 @@ const compareEvent = (transcript: Transcript, expected: Event, received: Event |
     const topic = received.type === type ? 'event.wrong-path' : 'event.wrong-type'
     return [{ topic, tags: [type, ...cause, ...watches.flatMap((watch) => [watch.family, watch.kind])], step, what }]
   }
-  return [describeLate(transcript, expected, received, op)]
+  if (!isAhead(expected, received)) return [describeLate(transcript, expected, received, op)]
+  const rule = 'A watch event follows the reply that sets the watch, because clients register the watcher only then.'
+  return [
+    { topic: 'watches.early', step, what: `${show(expected)} arrived before the reply that sets its watch`, rule },
+  ]
 }
 
+const describeDeletions = (event: Event): Finding => ({
+  topic: 'event.deletions-per-watch',
+  step: event.step,
+  what: `a data and a child watch together got another number of ${show(event)} events`,
+  rule: 'ZooKeeper sends one NodeDeleted for both watches, but two if the client has missed the deletion.',
+})
+
 /** `op` is the operation that triggered the event. */
-const describeLate = (transcript: Transcript, expected: Event, received: Event, op: string): Finding => {
+const describeLate = (transcript: Transcript, expected: ExpectedEvent, received: Event, op: string): Finding => {
   const { step } = expected
   if (op.startsWith('setWatches') && received.interval === expected.interval + 1) {
     const rule = 'The missed events precede the reply to setWatches, so that a second disconnect cannot lose them.'
-    // Clients put the zxid of this reply into their next setWatches. Only a reply without a zxid is harmless.
-    const isHarmless = (replyTo(transcript, triggerOf(transcript.scenario.steps, expected))?.zxid ?? 0n) <= 0n
-    const topic = isHarmless ? 'event.after-setWatches-without-zxid' : 'event.after-setWatches'
-    return { topic, step, what: `${show(expected)} arrived after the reply to ${op}`, rule, isHarmless }
+    const hasNoZxid = (replyTo(transcript, expected.cause)?.zxid ?? 0n) <= 0n
+    const topic = hasNoZxid ? 'event.after-setWatches-without-zxid' : 'event.after-setWatches'
+    return { topic, step, what: `${show(expected)} arrived after the reply to ${op}`, rule }
   }
   return {
     topic: 'watches.late',
@@ -129,17 +172,18 @@ const describeLate = (transcript: Transcript, expected: Event, received: Event, 
 }
 
 const describeExtra = (steps: readonly Step[], event: Event, received: readonly Event[]): Finding => {
-  const { family, kind, since } = watchesFor(steps, event).at(-1) ?? NO_WATCH
+  const watches = watchesFor(steps, event)
+  const { family, kind, since } = watches.at(-1) ?? NO_WATCH
   const earlier = received
     .slice(0, received.indexOf(event))
     .filter(({ on, path }) => on === event.on && path === event.path)
   const isRepeated = earlier.some((each) => isSame(each, event) && each.interval === event.interval)
+  const kinds = watches.map((watch) => watch.kind).join()
+  if (isRepeated && event.type === 'NodeDeleted' && kinds.includes('child') && /data|exists/.test(kinds))
+    return describeDeletions(event)
   const hasFired = (family === 'watches' || family === 'setWatches') && earlier.some(({ step }) => step >= since)
-  // The reply to the last request may show that the request wrongly succeeded, which would explain the event.
-  const step = Math.max(
-    event.step,
-    steps.findIndex(({ kind }, index) => index > event.step && kind === 'reply'),
-  )
+  // The reply to a request in flight may show that the request wrongly succeeded, which would explain the event.
+  const step = [...pairsOf(steps)].find(([, request]) => request === event.step)?.[0] ?? event.step
   if (isRepeated || hasFired) {
     const rule = 'A one-time watch fires once, and a connection receives one event per change and path.'
     return {
@@ -166,17 +210,17 @@ const isUnreadable = (steps: readonly Step[], path: string): boolean =>
     )
   })
 
-/** ZooKeeper orders the events of different changes. It does not promise an order within one change. */
+/** ZooKeeper orders the events of different changes. Within a multi, only the events of one path have an order. */
 const compareOrder = (
   steps: readonly Step[],
-  expected: readonly Event[],
-  positionOf: (event: Event) => number,
+  expected: readonly ExpectedEvent[],
+  positionOf: (event: ExpectedEvent) => number,
 ): Findings =>
   expected.flatMap((event, index) => {
     const overtaken = expected
       .slice(0, index)
       .filter((each) => each.on === event.on && positionOf(event) >= 0 && positionOf(each) > positionOf(event))
-      .find((each) => triggerOf(steps, each) !== triggerOf(steps, event))
+      .find((each) => each.cause !== event.cause || (each.path === event.path && opAt(steps, each.cause) === 'multi'))
     if (overtaken === undefined) return []
     const what = `${show(event)} arrived before ${show(overtaken)}`
     return [

@@ -1,19 +1,23 @@
-/** Compares what a server did in one scenario with what Apache ZooKeeper did. */
+/** Compares what a server did in one scenario with what the scenario expects. */
+import { watchedParentOf } from '../../src/service/path.js'
 import type { Request } from '../../src/service/request.js'
 import { showWireError } from '../../src/wire/error.js'
 import { compareEvents } from './compare-events.js'
+import { compareSequences, withoutNumbers } from './compare-sequences.js'
 import type { StatPair } from './compare-stats.js'
 import { compareStats } from './compare-stats.js'
 import { showRequest } from './evidence.js'
 import type { Finding, Findings } from './finding.js'
 import { showField, showMismatch } from './finding.js'
 import type { Fields, Operation, Step } from './scenario.js'
-import { fieldsIn, isResumption, operationsOf, pairsOf, resultsIn, textIn } from './scenario.js'
+import { fieldsIn, isResumption, isSequential, isWrite, operationsOf, pairsOf, resultsIn, textIn } from './scenario.js'
 import type { DecodedReply, Entry, Transcript } from './transcript.js'
 import { statsIn } from './transcript.js'
 
 /** Returns all findings, except those that only show the effects of an earlier difference. */
-export const compare = (transcript: Transcript): Findings => {
+export const compare = (observed: Transcript): Findings => {
+  const sequences = compareSequences(observed)
+  const transcript = sequences.length === 0 ? observed : withoutNumbers(observed)
   const { scenario, entries } = transcript
   const { steps } = scenario
   const responseSteps = new Map([...pairsOf(steps)].map(([response, request]) => [request, response]))
@@ -28,13 +32,15 @@ export const compare = (transcript: Transcript): Findings => {
     if (entry.kind === 'NoResponse') return transcript.outage ? [] : [describeNoResponse(sent, step, entry)]
     if (entry.kind === 'Session') return compareSession(step, expected, entry)
     if (sent?.kind !== 'send' || expected?.kind !== 'reply') return []
+    const { otherErrors = [] } = expected
+    const earlier = steps.slice(0, entry.step)
     return [
       ...compareOrder(steps, step, entry, entries.slice(0, index)),
       ...compareHeader(step, sent.request, entry),
-      ...compareReply({ step, request: sent.request, stats }, expected.reply, entry),
+      ...compareReply({ step, request: sent.request, stats, otherErrors, earlier }, expected.reply, entry),
     ]
   })
-  const all = [...findings, ...compareStats(steps, stats), ...compareEvents(transcript)]
+  const all = [...findings, ...sequences, ...compareStats(steps, stats), ...compareEvents(transcript)]
   return [...withoutEffects(all, transcript), ...describeOutage(transcript)]
 }
 
@@ -66,13 +72,11 @@ const compareSession = (
   actual: Extract<Entry, { kind: 'Session' }>,
 ): Findings => {
   const wanted = expected?.kind === 'session' ? expected.session : 'closed'
-  // Harmless: the Java and C clients and kazoo take a missing byte for false. The Go and Node clients never read it.
   const short = {
     topic: 'handshake.short',
     step,
     what: 'the ConnectResponse has no readOnly byte',
     rule: 'Since ZooKeeper 3.4, the response has this byte if the request has it. Clients accept both forms.',
-    isHarmless: true,
   }
   const dialects = actual.isShort && actual.session !== 'refused' ? [short] : []
   if (actual.session === wanted) return dialects
@@ -98,26 +102,19 @@ const describeNoResponse = (
   const finding = { topic: `${name}.no-response`, symptom: reason, step, what, isFinal: true }
   // Silence is never harmless. Clients have no timeout per request by default, and pings keep the connection open.
   if (reason === 'timeout') return { ...finding, rule: 'A server replies to a request or closes the connection.' }
-  // Harmless: a client that closes its session waits for the reply or for the end of the connection.
   if (name === 'closeSession') {
     const rule = 'ZooKeeper replies and then closes the connection. Clients do not need the reply.'
-    return { topic: 'closeSession.no-reply', step, what: 'closeSession gets no reply', rule, isHarmless: true }
+    return { topic: 'closeSession.no-reply', step, what: 'closeSession gets no reply', rule }
   }
   if (name === 'connect')
     return {
       ...finding,
       rule: 'A server accepts new clients. The run needs maxClientCnxns of at least 60, the default.',
     }
-  if (name !== 'unknown-opcode') return finding
-  // Harmless: the call fails with a connection loss, and the client reconnects as it does after ZooKeeper's reply.
-  const rule = 'ZooKeeper replies with UNIMPLEMENTED, and then closes the connection.'
-  return { ...finding, rule, isHarmless: true }
+  return finding
 }
 
-/**
- * After these requests, an open connection is harmless. A client disconnects by itself once its session is closed or
- * refused. A client that stays after a failed auth or an unknown opcode still has a valid session.
- */
+/** After these requests, a client does not depend on the server to close the connection. */
 const NEEDS_NO_DISCONNECT: readonly string[] = ['closeSession', 'resumption', 'auth', 'unknown-opcode']
 
 const describeStillOpen = (
@@ -132,7 +129,7 @@ const describeStillOpen = (
   const isHarmless = !isMoved && NEEDS_NO_DISCONNECT.includes(name)
   const what = `after ${name}: expected the server to close ${isMoved ? 'the old' : 'the'} connection, but it stayed open`
   const topic = isHarmless ? 'connection.stays-open' : `${isMoved ? 'old-' : ''}connection.not-closed`
-  return [{ topic, step, what, isHarmless, clauses: isHarmless ? [] : [isMoved ? 'SESS-4' : 'SESS-3'] }]
+  return [{ topic, step, what, clauses: isHarmless ? [] : [isMoved ? 'SESS-4' : 'SESS-3'] }]
 }
 
 const WRONG_EXPIRIES = {
@@ -206,11 +203,12 @@ const compareOrder = (
 interface Context {
   readonly step: number
   readonly request: Request
+  readonly otherErrors: readonly string[]
+  /** The steps before the request. */
+  readonly earlier: readonly Step[]
   /** Collects the stats, which are compared together. */
   readonly stats: StatPair[]
 }
-
-const isWrite = (operation: Request | Operation): boolean => 'flags' in operation || 'version' in operation
 
 /** A read needs a zxid too. Otherwise a client that only reads may reconnect to a server with an older state. */
 const compareHeader = (step: number, request: Request, { fields, zxid }: DecodedReply): Findings => {
@@ -242,15 +240,10 @@ const compareReply = (context: Context, expected: Fields, actual: DecodedReply):
 }
 
 const dialectsOf = ({ step, request }: Context, { fields, zxid, hasTrailingBytes }: DecodedReply): Findings => {
-  const dialect = (topic: string, what: string, rule: string): Findings => [
-    { topic, step, what, rule, isHarmless: true },
-  ]
-  // Harmless: clients split the stream by the length of each frame, and decode only the fields that they know.
+  const dialect = (topic: string, what: string, rule: string): Findings => [{ topic, step, what, rule }]
   if (hasTrailingBytes === true)
     return dialect('reply.trailing-bytes', `the ${request.op} reply has trailing bytes`, 'Clients ignore them.')
   if (fields['err'] === 'OK' || zxid > 0n || !isWrite(request)) return []
-  // Harmless: the Java, C and Go clients and kazoo keep their last zxid. The exception is node-zookeeper-client, which
-  // stores the header's zxid. If it reconnects before its next reply, its watches may fire without a change.
   const rule = 'ZooKeeper assigns a zxid to a failed write. Clients do not need it.'
   return dialect('reply.no-zxid', 'the reply to a failed write has no zxid', rule)
 }
@@ -305,7 +298,7 @@ const BASE_OPERATIONS: Readonly<Record<string, string>> = {
 const baseOf = ({ op }: Request | Operation): string => BASE_OPERATIONS[op] ?? op
 
 const compareError = (
-  { step, request }: Context,
+  { step, request, otherErrors, earlier }: Context,
   operation: Request | Operation,
   expected: Fields,
   actual: Fields,
@@ -317,12 +310,43 @@ const compareError = (
   const naming =
     wanted === 'OK' ? { topic: `${name}.fails`, tags: place } : { topic: `err.${wanted}`, tags: [name, ...place] }
   const what = showMismatch(`${operation.op}${operation === request ? '' : ` in ${request.op}`}: err`, wanted, found)
+  const timing = [wanted, found].includes('NOAUTH') ? aclChangeBefore(earlier, operation) : undefined
+  const isFailed = wanted !== 'OK' && wanted !== 'RUNTIMEINCONSISTENCY'
+  if (isFailed && otherErrors.includes(found)) {
+    const rule = 'If several errors apply, ZooKeeper reports the one that it checks first.'
+    return { topic: 'err.precedence', symptom: found, step, what: `${what}, which also applies`, rule }
+  }
+  if (timing !== undefined) {
+    const rule = 'A write is checked against the ACL of the last setACL before it.'
+    return {
+      topic: 'write-after-setACL',
+      symptom: timing,
+      step,
+      what: `${what}, after a setACL that was ${timing}`,
+      rule,
+      isFinal: true,
+    }
+  }
   // Two different errors leave the same state. So does a read, unless it shows that a node is missing or left over.
   const isRead = !isWrite(operation) && !('operations' in operation) && !('watch' in operation && operation.watch)
   const hasDiverged = [wanted, found].includes('OK') && (!isRead || [wanted, found].includes('NONODE'))
   // The server may close the connection after these errors.
   const isFinal = hasDiverged || found === 'UNIMPLEMENTED' || operation.op === 'malformed'
   return { ...naming, step, what, symptom: found, subject: name, isFinal }
+}
+
+/** If a setACL for the node that governs a write precedes it, returns whether that request had its reply. */
+const aclChangeBefore = (
+  earlier: readonly Step[],
+  operation: Request | Operation,
+): 'pipelined' | 'acknowledged' | undefined => {
+  if (!('flags' in operation || 'version' in operation)) return undefined
+  const path = 'flags' in operation || operation.op === 'delete' ? watchedParentOf(operation.path) : operation.path
+  const index = earlier.findLastIndex(
+    (each) => each.kind === 'send' && each.request.op === 'setACL' && each.request.path === path,
+  )
+  if (index < 0) return undefined
+  return earlier.slice(index).every(({ kind }) => kind === 'send') ? 'pipelined' : 'acknowledged'
 }
 
 const compareField = (
@@ -347,10 +371,6 @@ const compareField = (
     return [{ topic: 'data.null-or-empty', symptom: found === null ? 'null' : 'empty', step, what, rule }]
   }
   // Later requests name the node that the scenario expected.
-  const isCreate = 'flags' in operation
-  const tags = isCreate && (operation.flags & SEQUENTIAL) !== 0 ? ['sequential'] : []
-  return [{ topic: `${baseOf(operation)}.${name}`, tags, step, what, isFinal: isCreate }]
+  const tags = isSequential(operation) ? ['sequential'] : []
+  return [{ topic: `${baseOf(operation)}.${name}`, tags, step, what, isFinal: 'flags' in operation }]
 }
-
-/** The bit of a create mode that appends a counter to the name. */
-const SEQUENTIAL = 2

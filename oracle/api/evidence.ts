@@ -65,6 +65,7 @@ const showSent = (step: Step | undefined): string => {
 const DEFAULTS: Readonly<Record<string, string>> = {
   acl: '["world:anyone:cdrwa"]',
   flags: '0',
+  ttlMs: 'null',
   version: '-1',
   watch: 'false',
   relativeZxid: '"0"',

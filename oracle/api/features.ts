@@ -1,11 +1,11 @@
 /** Finds out which features a server has, and which scenarios need them. */
 import { ZERO } from '../../src/core/zxid.js'
-import { OPEN } from '../../src/service/acl.js'
+import { addressId, OPEN, permission } from '../../src/service/acl.js'
 import type { Request } from '../../src/service/request.js'
 import { addWatchMode, watcherType } from '../../src/service/watcher-type.js'
 import { differencesIn } from './causes.js'
 import type { Difference, Feature } from './result.js'
-import type { Scenario, Step } from './scenario.js'
+import type { Operation, Scenario, Step } from './scenario.js'
 import { isResumption, operationsOf, ROOT } from './scenario.js'
 import type { Transcript } from './transcript.js'
 import { replyTo } from './transcript.js'
@@ -24,6 +24,10 @@ const create = (flags: number) => ({ op: 'create', path, data, acl: OPEN, flags 
 const read = { path: ROOT, watch: false }
 const watchLists = { relativeZxid: ZERO, dataWatches: [], existWatches: [path], childWatches: [] }
 const watch: Request = { op: 'exists', path: ROOT, watch: true }
+
+/** The server sees this client at 127.0.0.1, so programs can predict which entries of the scheme `ip` match. */
+export const LOOPBACK_ACLS: Feature = 'ACL-for-127.0.0.1'
+const loopback = [{ permissions: permission.ALL, id: addressId('127.0.0.1') }]
 
 /** A feature is supported if the server knows the last of its requests. */
 const PROBES: Readonly<Record<Feature, readonly Request[]>> = {
@@ -52,6 +56,11 @@ const PROBES: Readonly<Record<Feature, readonly Request[]>> = {
   getAllChildrenNumber: [{ op: 'getAllChildrenNumber', path: ROOT }],
   addWatch: [{ op: 'addWatch', path: ROOT, mode: addWatchMode.persistent }],
   setWatches2: [{ op: 'setWatches2', ...watchLists, persistentWatches: [], recursiveWatches: [] }],
+  whoAmI: [{ op: 'whoAmI' }],
+  [LOOPBACK_ACLS]: [
+    { ...create(0), acl: loopback },
+    { op: 'getData', path, watch: false },
+  ],
 }
 
 /** A server that lacks one of these features fails, because hardly any client works without them. */
@@ -144,7 +153,15 @@ const mergeOutages = (outages: readonly Difference[]): readonly Difference[] => 
 // --- selecting scenarios
 
 /** The features that each create mode needs. */
-const MODES: readonly (readonly Feature[])[] = [[], ['ephemeral'], ['sequential'], ['ephemeral', 'sequential']]
+const MODES: readonly (readonly Feature[])[] = [
+  [],
+  ['ephemeral'],
+  ['sequential'],
+  ['ephemeral', 'sequential'],
+  [],
+  [],
+  ['sequential'],
+]
 
 /** True for a scenario whose requests no client library sends. Servers are most likely to crash on these. */
 export const isInvalid = (name: string): boolean => name.startsWith('invalid: ')
@@ -153,7 +170,12 @@ export const isInvalid = (name: string): boolean => name.startsWith('invalid: ')
 export const featuresOf = ({ steps }: Scenario): readonly Feature[] =>
   steps
     .flatMap((step) => (step.kind === 'send' ? [step.request, ...operationsOf(step.request)] : []))
-    .flatMap((operation) => [operation.op, ...('flags' in operation ? (MODES[operation.flags] ?? []) : [])])
+    .flatMap(featuresOfOperation)
+
+export const featuresOfOperation = (operation: Request | Operation): readonly Feature[] => [
+  operation.op,
+  ...('flags' in operation ? (MODES[operation.flags] ?? []) : []),
+]
 
 /** Returns the unsupported features that a scenario needs. */
 export const missingFor = (scenario: Scenario, unsupported: readonly Feature[]): readonly Feature[] => {

@@ -22,13 +22,18 @@ export interface Finding {
   /** The default is the name of the scenario. */
   readonly rule?: string
   readonly clauses?: readonly string[]
-  readonly isHarmless?: boolean
   /** Whether the server's state now differs from the scenario's, so that later differences would only be effects. */
   readonly isFinal?: boolean
 }
 
 /** The findings of a scenario or step. The list is empty if all comparisons held. */
 export type Findings = readonly Finding[]
+
+/** Returns the id of the difference that a finding belongs to. */
+export const idOf = ({ topic, symptom }: Finding): string => (symptom === undefined ? topic : `${topic}/${symptom}`)
+
+/** Apache ZooKeeper 3.9.6 checks a write against the old ACL while a setACL is in flight. */
+export const PIPELINED_BEHIND_SET_ACL = 'write-after-setACL/pipelined'
 
 const MAX_VALUE_LENGTH = 200
 

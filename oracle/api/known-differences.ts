@@ -11,6 +11,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { plainLine } from '../../src/wire/plain-text.js'
 import type { Difference } from './result.js'
+import { GENERATED } from './result.js'
 
 /** Maps the id of each known difference to its occurrences. */
 export type KnownDifferences = ReadonlyMap<string, readonly string[]>
@@ -23,7 +24,8 @@ const HEADER = [
 const MAX_QUOTE = 200
 
 /** Matches the ids of races, such as one between an event and another message. The affected scenarios vary between runs. */
-const RACE = /^(?:watches\.(?:late|order)|event\.after-setWatches|\w+\.unattributed)\b/
+const RACE =
+  /^(?:watches\.(?:early|late|order)|write-after-setACL\/pipelined|event\.after-setWatches|\w+\.unattributed)\b/
 
 /** Formats an occurrence: a scenario, and the tags of a finding in it. */
 export const showOccurrence = (scenario: string, tags: readonly string[]): string =>
@@ -32,6 +34,16 @@ export const showOccurrence = (scenario: string, tags: readonly string[]): strin
 /** Returns the name of the scenario in an occurrence. */
 export const scenarioOf = (occurrence: string): string => occurrence.replace(/ \[\S+\]$/, '')
 
+const traitsIn = (occurrence: string): readonly string[] =>
+  occurrence.startsWith(`${GENERATED} [`) ? occurrence.slice(GENERATED.length + 2, -1).split('+') : []
+
+/** The seed decides which symptom of a cause a generated program shows first, so its traits identify the cause. */
+const hasKnownTraits = (known: KnownDifferences, occurrence: string): boolean =>
+  [...known.values()]
+    .flat()
+    .map(traitsIn)
+    .some((listed) => listed.length > 0 && listed.every((trait) => traitsIn(occurrence).includes(trait)))
+
 /** Returns the occurrences of a known difference that its entry does not list. */
 export const unlistedIn = (
   known: KnownDifferences,
@@ -39,16 +51,19 @@ export const unlistedIn = (
 ): readonly string[] => {
   const listed = known.get(id) ?? []
   const isListed = (occurrence: string): boolean =>
-    listed.includes(occurrence) || listed.includes(scenarioOf(occurrence))
+    listed.includes(occurrence) || listed.includes(scenarioOf(occurrence)) || hasKnownTraits(known, occurrence)
   return listed.length === 0 ? [] : occurrences.filter((occurrence) => !isListed(occurrence))
 }
 
 /** A difference that spreads to another scenario or operation is not known, because it may have a new cause. */
-export const isKnown = (known: KnownDifferences, difference: Difference): boolean =>
-  known.has(difference.id) && unlistedIn(known, difference).length === 0
+export const isKnown = (known: KnownDifferences, difference: Difference): boolean => {
+  const { id, occurrences = [] } = difference
+  if (known.has(id)) return unlistedIn(known, difference).length === 0
+  return occurrences.length > 0 && occurrences.every((occurrence) => hasKnownTraits(known, occurrence))
+}
 
 /**
- * Returns the observed violations, and the known ones in the scenarios that are not selected. An entry without scenarios
+ * Returns the observed differences, and the known ones in the scenarios that are not selected. An entry without scenarios
  * is left out, because the run cannot tell whether it has looked for that difference.
  */
 export const violationsFor = (
@@ -58,11 +73,15 @@ export const violationsFor = (
 ): KnownDifferences => {
   const violations = new Map<string, readonly string[]>()
   for (const [id, occurrences] of known) {
-    const unseen = occurrences.filter((occurrence) => !selected.includes(scenarioOf(occurrence)))
+    const unseen = occurrences.filter((occurrence) => ![...selected, GENERATED].includes(scenarioOf(occurrence)))
     if (unseen.length > 0) violations.set(id, unseen)
   }
-  for (const { id, kind, scenarios, occurrences = scenarios } of observed)
-    if (kind === 'Violation') violations.set(id, [...occurrences, ...(violations.get(id) ?? [])])
+  for (const { id, kind, scenarios, occurrences = scenarios } of observed) {
+    // A violation in a generated program usually needs more than the concurrent clients use.
+    const relevant = occurrences.filter((each) => kind === 'Dialect' || scenarioOf(each) !== GENERATED)
+    if (relevant.length > 0 || occurrences.length === 0)
+      violations.set(id, [...relevant, ...(violations.get(id) ?? [])])
+  }
   return violations
 }
 

@@ -5,7 +5,6 @@
  * An omission can hide a bug, so it is narrow. A difference affects only the rounds that use everything that its scenario
  * uses. A difference in a scenario with ACLs, for example, affects no round.
  */
-import { OPEN } from '../../src/service/acl.js'
 import type { Request } from '../../src/service/request.js'
 import type { HistoryEvent, HistoryResult, HistoryStat } from '../history/event.js'
 import type { Ingredient } from '../history/workload.js'
@@ -14,7 +13,7 @@ import type { KnownDifferences } from './known-differences.js'
 import { scenarioOf } from './known-differences.js'
 import type { Feature } from './result.js'
 import type { Scenario } from './scenario.js'
-import { isTimed, operationsOf } from './scenario.js'
+import { hasRestrictedAcl, isTimed, operationsOf } from './scenario.js'
 
 export type StatField = keyof HistoryStat
 
@@ -72,20 +71,20 @@ const CAUSES: readonly (readonly [Omission, ...RegExp[]])[] = [
     /^(?:err\.NONODE|(?:exists|getData)\.fails|getData\.data|getChildren\.children)\b.* with multi$/,
   ],
   ['the results within a failed multi', /\bRUNTIMEINCONSISTENCY\b/],
-  ['sequential', /^create\.path\b/],
+  ['sequential', /^create\.path\b/, /^sequence\./],
   [
     'ephemeral',
     /^ephemeral\./,
     /^(?:err\.NONODE|(?:exists|getData)\.fails|getChildren\.children)\b.* with .*ephemeral/,
   ],
-  ['nested', /^err\.NOTEMPTY\b/, /^err\.NONODE\S* \[create\]/],
+  ['nested', /^err\.(?:precedence\/)?NOTEMPTY\b/, /^err\.NONODE\S* \[create\]/],
   ['versions', /^err\.BADVERSION\b/],
   ['null', /^data\.null-or-empty\b/],
   ['pipelining', /^reply\.order\b/],
   ['session resumption', /\b(?:resumption|not-resumed)\b/],
   ['setWatches', /(?<!after-)\bsetWatches\b/],
   ['missing and late watch events', /^watches\./, /^event\.(?!fires-twice).*\bwatches\b/],
-  ['surplus watch events', /^event\.(?:fires-twice|extra)\b.*\bwatches\b/],
+  ['surplus watch events', /^event\.(?:fires-twice|extra)\b.*\bwatches\b/, /^event\.deletions-per-watch/],
 ]
 
 /** Returns the omissions of a round that has these ingredients. */
@@ -119,16 +118,21 @@ const MAX_DATA_BYTES = 100
 const isExtreme = (request: Request): boolean =>
   operationsOf(request).length === 0 || ('data' in request && (request.data?.length ?? 0) > MAX_DATA_BYTES)
 
+const requestsOf = ({ steps }: Scenario): readonly Request[] =>
+  steps.flatMap((step) => (step.kind === 'send' ? [step.request] : []))
+
+/** True if a scenario does something that neither generated programs nor the concurrent clients do. */
+export const isOdd = (scenario: Scenario): boolean =>
+  isInvalid(scenario.name) ||
+  isTimed(scenario) ||
+  scenario.name.startsWith('values: ') ||
+  requestsOf(scenario).some(isExtreme)
+
 /** Returns what a scenario uses beyond the common operations. No round has an ingredient for ACLs or odd requests. */
 const needsOf = (scenario: Scenario): readonly string[] => {
-  const requests = scenario.steps.flatMap((step) => (step.kind === 'send' ? [step.request] : []))
-  const hasAcls = requests
-    .flatMap(operationsOf)
-    .some((each) => 'acl' in each && JSON.stringify(each.acl) !== JSON.stringify(OPEN))
-  const isOdd =
-    isInvalid(scenario.name) || isTimed(scenario) || scenario.name.startsWith('values: ') || requests.some(isExtreme)
+  const hasAcls = requestsOf(scenario).flatMap(operationsOf).some(hasRestrictedAcl)
   const features = featuresOf(scenario).filter((feature) => !COMMON.test(feature))
-  return [...new Set(features), ...(hasAcls ? ['ACLs'] : []), ...(isOdd ? ['odd requests'] : [])]
+  return [...new Set(features), ...(hasAcls ? ['ACLs'] : []), ...(isOdd(scenario) ? ['odd requests'] : [])]
 }
 
 /** The errors that a failed multi reports for the operations that did not fail. */

@@ -6,7 +6,7 @@ const UNAVAILABLE = /^(?:crash|hang)\.|\.no-response\/timeout$|^clients\/(?:cras
 
 /** Data, a session or its ephemeral nodes are lost, stale or left behind, or an ACL does not protect them. */
 const LOSS = [
-  /^(?:session\.|ephemeral\.|sync\.(?!fails)|getData\.data|getChildren\.children|reply\.stale)/,
+  /^(?:session\.|sequence\.not|write-after-setACL|ephemeral\.|sync\.(?!fails)|getData\.data|getChildren\.children|reply\.stale)/,
   /^(?:\w+\.fails\/NONODE|err\.(?:NONODE|NODEEXISTS|BADVERSION|NOTEMPTY|NOAUTH)\/OK)$/,
   /^clients\/(?:results|sync|early-expiry|replaced-session)$/,
 ]

@@ -1,6 +1,9 @@
 /** The results of testing a server through the client protocol. */
 import type { Evidence } from '../verdict.js'
 
+/** The name under which `--scenario` selects the generated programs. */
+export const GENERATED = 'generated'
+
 /** A probed ability: an operation such as `create2`, or a variant of one such as TTL nodes. */
 export type Feature = string
 
@@ -11,7 +14,7 @@ export interface Difference {
    * It is stable across runs, seeds and selections of scenarios. Two causes with the same symptom may share an id.
    */
   readonly id: string
-  /** A dialect is harmless. It never fails a scenario or the run. */
+  /** A dialect breaks only a habit (habits.ts), so it fails neither a scenario nor the run. */
   readonly kind: 'Violation' | 'Dialect'
   /** One line, such as `cversion: expected 0, got 1`. It may quote the server, so renderers sanitize it. */
   readonly what: string
@@ -44,10 +47,24 @@ export type Outcome =
   /** `differences` has the ids of at least one violation. */
   | { readonly kind: 'Failed'; readonly differences: readonly string[] }
   | { readonly kind: 'NotSupported'; readonly features: readonly Feature[] }
-  /** The server's timing allowed no verdict. `why` is as in NotChecked. */
+  /** The scenario was excluded before it started. `why` is as in NotChecked. */
   | { readonly kind: 'NotChecked'; readonly why: string }
-  /** The scenario has no result, for example after an interrupt. A run with this outcome never passes. */
+  /** The scenario has no verdict, for example after an interrupt. A run with this outcome never passes. */
   | { readonly kind: 'NotRun'; readonly reason: string }
+
+/** Returns the outcome of a scenario that ran to its end and showed these differences. */
+export const outcomeWith = (differences: readonly Difference[]): Outcome => {
+  const ids = differences.flatMap(({ id, kind }) => (kind === 'Violation' ? [id] : []))
+  return ids.length === 0 ? { kind: 'Passed' } : { kind: 'Failed', differences: [...new Set(ids)] }
+}
+
+/** The result of a check that counts as one scenario, but is not recorded. */
+export interface CheckResult {
+  readonly outcome: Outcome
+  readonly differences: readonly Difference[]
+  readonly notChecked: readonly NotChecked[]
+  readonly notes: readonly string[]
+}
 
 export interface ScenarioResult {
   readonly name: string

@@ -5,12 +5,18 @@ import { parseAcl, showAcl } from '../../src/client/acl-text.js'
 import { toBigInt, ZERO } from '../../src/core/zxid.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import type { Acl } from '../../src/service/acl.js'
+import { isAnyone, permission } from '../../src/service/acl.js'
 import type { Request } from '../../src/service/request.js'
 import { oneOf, showErrors } from '../../src/wire/json.js'
 
 /** The name of a scenario's root node. The runner replaces it with a unique name. */
 export const ROOT_NAME = '$root'
 export const ROOT = `/${ROOT_NAME}`
+
+/** The credentials that the ACLs of generated programs name. One user has two passwords. */
+export const LOGINS = ['alice:secret', 'bob:secret', 'bob:secret:2'].map(
+  (credentials) => ({ op: 'auth', scheme: 'digest', auth: new TextEncoder().encode(credentials) }) as const,
+)
 
 export type Value = null | boolean | number | string | readonly Value[] | Fields
 
@@ -32,14 +38,19 @@ type StepKind =
   /** A brief session requests a short timeout. `isElsewhere` selects another server, if the run has one. */
   | { readonly kind: 'connect'; readonly claim: Claim; readonly isBrief?: boolean; readonly isElsewhere?: boolean }
   /**
-   * `since` selects the relativeZxid of a setWatches, as an index into the sorted zxids of all stats so far. With
-   * `times`, the request is sent that often, and the reply step belongs to the last one.
+   * `since` selects the relativeZxid of a setWatches, as an index into the sorted zxids of all stats so far. `cut` is
+   * the last zxid on the session's previous connection. With `times`, the request is sent that often, and the reply
+   * step belongs to the last one.
    */
-  | { readonly kind: 'send'; readonly request: Request; readonly since?: number; readonly times?: number }
+  | { readonly kind: 'send'; readonly request: Request; readonly since?: number | 'cut'; readonly times?: number }
   | { readonly kind: 'session'; readonly session: 'new' | 'resumed' | 'refused' }
-  /** The reply to the oldest request that has no reply step yet. Absent fields are not compared. */
-  | { readonly kind: 'reply'; readonly reply: Fields }
-  | { readonly kind: 'event'; readonly type: string; readonly path: string }
+  /**
+   * The reply to the oldest request that has no reply step yet. Absent fields are not compared. `otherErrors` also apply
+   * to the failed operation.
+   */
+  | { readonly kind: 'reply'; readonly reply: Fields; readonly otherErrors?: readonly string[] }
+  /** `cause` is the index of the step that triggers the event. By default, it is the last step that can have. */
+  | { readonly kind: 'event'; readonly type: string; readonly path: string; readonly cause?: number }
   /** The server closes the connection. */
   | { readonly kind: 'end' }
   /** The client closes the connection, and leaves the session open. */
@@ -98,6 +109,54 @@ export const operationsOf = (request: Request): readonly (Request | Operation)[]
 
 export type Operation = Extract<Request, { readonly operations: unknown }>['operations'][number]
 
+export const isWrite = (operation: Request | Operation): boolean => 'flags' in operation || 'version' in operation
+
+/** True for a create whose mode appends a counter to the name. */
+export const isSequential = (operation: object): boolean =>
+  'flags' in operation && [2, 3, 6].includes(Number(operation.flags))
+
+/** True if the operation has an ACL other than the one entry that allows everything to anyone. */
+export const hasRestrictedAcl = (operation: Request | Operation): boolean =>
+  'acl' in operation &&
+  (operation.acl?.length !== 1 ||
+    operation.acl.some(({ id, permissions }) => !isAnyone(id) || permissions !== permission.ALL))
+
+/** Changes every path in a request. */
+export const mapPaths = <R extends Request | Operation>(
+  request: R,
+  change: (path: string, owner: Request | Operation) => string,
+): R => {
+  const changeAll = (paths: readonly string[]) => paths.map((path) => change(path, request))
+  return {
+    ...request,
+    ...('path' in request && request.path !== null && { path: change(request.path, request) }),
+    ...('prefix' in request && request.prefix !== null && { prefix: change(request.prefix, request) }),
+    ...('operations' in request && { operations: request.operations.map((each) => mapPaths(each, change)) }),
+    ...('relativeZxid' in request && {
+      dataWatches: changeAll(request.dataWatches),
+      existWatches: changeAll(request.existWatches),
+      childWatches: changeAll(request.childWatches),
+    }),
+    ...(request.op === 'setWatches2' && {
+      persistentWatches: changeAll(request.persistentWatches),
+      recursiveWatches: changeAll(request.recursiveWatches),
+    }),
+  }
+}
+
+/** Changes the stats in a reply, including those in its results. */
+export const mapStats = (reply: Fields, change: (stat: Fields) => Fields): Fields => ({
+  ...reply,
+  ...(reply['stat'] !== undefined && { stat: change(fieldsIn(reply['stat'])) }),
+  ...(reply['results'] !== undefined && { results: resultsIn(reply).map((each) => mapStats(each, change)) }),
+})
+
+/** Replaces the zxids and times of a stat with symbols. A time gets the number of its transaction's zxid. */
+export const withSymbols = (stat: Fields, numberOf: (zxid: string) => number): Fields => {
+  const [c, m, p] = [stat['czxid'], stat['mzxid'], stat['pzxid']].map((each) => numberOf(textIn(each)))
+  return { ...stat, czxid: `z${c}`, mzxid: `z${m}`, pzxid: `z${p}`, ctime: `t${c}`, mtime: `t${m}` }
+}
+
 // --- from values to JSON
 
 const ZOOKEEPER_NAMES: Readonly<Record<string, string>> = {
@@ -135,12 +194,12 @@ export const plain = (value: unknown): Value => {
   return Object.fromEntries(Object.entries(value).map(([key, each]) => [ZOOKEEPER_NAMES[key] ?? key, plain(each)]))
 }
 
-/** Replaces a text in all strings of a value. */
-export const replaceIn = (value: Value, text: string, replacement: string): Value => {
-  if (typeof value === 'string') return value.split(text).join(replacement)
+/** Changes all strings in a value. `change` also receives the name of the innermost field. */
+export const mapTexts = (value: Value, change: (text: string, field: string) => string, field = ''): Value => {
+  if (typeof value === 'string') return change(value, field)
   if (typeof value !== 'object' || value === null) return value
-  if (isList(value)) return value.map((each) => replaceIn(each, text, replacement))
-  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, replaceIn(each, text, replacement)]))
+  if (isList(value)) return value.map((each) => mapTexts(each, change, field))
+  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, mapTexts(each, change, key)]))
 }
 
 // --- from JSON to values
@@ -218,7 +277,10 @@ const step = t.union([
   ]),
   t.intersection([t.type({ on, kind: t.literal('send'), request }), t.partial({ since: t.number, times: t.number })]),
   t.type({ on, kind: t.literal('session'), session: oneOf('new', 'resumed', 'refused') }),
-  t.type({ on, kind: t.literal('reply'), reply: t.record(t.string, value) }),
+  t.intersection([
+    t.type({ on, kind: t.literal('reply'), reply: t.record(t.string, value) }),
+    t.partial({ otherErrors: t.readonlyArray(t.string) }),
+  ]),
   t.type({ on, kind: t.literal('event'), type: t.string, path }),
   t.type({ on, kind: t.literal('end') }),
   t.type({ on, kind: t.literal('cut') }),
@@ -233,15 +295,12 @@ const file = t.type({
   scenarios: t.readonlyArray(t.type({ name: t.string, steps: t.readonlyArray(step) })),
 })
 
-/** The scenarios are part of this program, so invalid data is a bug and throws. */
-const decode = <A>(codec: t.Decoder<unknown, A>, json: unknown): A => {
-  const decoded = codec.decode(json)
+/** Decodes the content of api.json. The scenarios are part of this program, so invalid data is a bug and throws. */
+export const decodeScenarios = (json: unknown): readonly Scenario[] => {
+  const decoded = file.decode(json)
   if (isLeft(decoded)) throw new Error(`invalid scenario data: ${showErrors(decoded.left)}`)
-  return decoded.right
+  return decoded.right.scenarios
 }
-
-/** Decodes the content of api.json. */
-export const decodeScenarios = (json: unknown): readonly Scenario[] => decode(file, json).scenarios
 
 /** Returns the content of api.json, with one step per line. */
 export const encodeScenarios = (scenarios: readonly Scenario[]): string => {
@@ -249,7 +308,3 @@ export const encodeScenarios = (scenarios: readonly Scenario[]): string => {
     `{"name":${JSON.stringify(name)},"steps":[\n${steps.map((each) => JSON.stringify(plain(each))).join(',\n')}]}`
   return `{"version":3,"scenarios":[\n${scenarios.map(entryOf).join(',\n')}]}\n`
 }
-
-/** Returns the request for a root node with the given name. */
-export const relocate = (original: Request, name: string): Request =>
-  decode(request, replaceIn(plain(original), ROOT_NAME, name))

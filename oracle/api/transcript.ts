@@ -1,5 +1,6 @@
 /** What a server did during one scenario, and the tolerant decoding of its frames. */
 import { isLeft } from 'fp-ts/lib/Either.js'
+import { showAcl } from '../../src/client/acl-text.js'
 import { errorCode } from '../../src/service/error.js'
 import type { Request } from '../../src/service/request.js'
 import type { MultiReadResult, MultiResult, ResponseBody } from '../../src/service/response.js'
@@ -64,7 +65,7 @@ export interface Outage {
 
 /** Returns the response to a send step. */
 export const replyTo = ({ entries }: Transcript, step: number): DecodedReply | undefined =>
-  entries.flatMap((entry) => (entry.kind === 'Reply' && entry.step === step ? [entry] : []))[0]
+  entries.filter((entry) => entry.kind === 'Reply').find((entry) => entry.step === step)
 
 /** Returns the stats in a reply, including those in its results. */
 export const statsIn = (reply: Fields): readonly Fields[] =>
@@ -117,12 +118,16 @@ const decodeSuccess = (frame: Uint8Array, op: Request['op']): Omit<DecodedReply,
   return { fields, hasTrailingBytes: frame.length > writer.length }
 }
 
-/** Sorts the lists of names, because their order is not specified. */
-const bodyFields = (body: ResponseBody | MultiResult | MultiReadResult): Fields => {
+/** Converts a response. It sorts names, identities and the entries of an ACL, because their order is not specified. */
+export const bodyFields = (body: ResponseBody | MultiResult | MultiReadResult): Fields => {
   if (body.op === 'error') return { err: errorName(body.error) }
   if ('results' in body) return { results: body.results.map((result) => ({ op: result.op, ...bodyFields(result) })) }
   const { op: _, ...fields } = fieldsIn(plain(body))
   if ('children' in body) return { ...fields, children: [...body.children].toSorted() }
   if ('paths' in body) return { paths: [...body.paths].toSorted() }
+  if ('acl' in body) return { ...fields, acl: [...new Set(body.acl.map(showAcl))].toSorted() }
+  // The other identities depend on the network.
+  if ('clients' in body)
+    return { users: body.clients.flatMap(({ scheme, user }) => (scheme === 'digest' ? [user] : [])).toSorted() }
   return fields
 }

@@ -82,7 +82,7 @@ const verdictOf = ({ unexpected, reasons }: Assessment): string => {
 const countOutcomes = (scenarios: readonly ScenarioResult[]): string => {
   const count = (kind: Outcome['kind']): number => scenarios.filter(({ outcome }) => outcome.kind === kind).length
   const notChecked = count('NotChecked') === 0 ? '' : `, ${count('NotChecked')} not checked`
-  const notRun = count('NotRun') === 0 ? '' : `, ${count('NotRun')} not run`
+  const notRun = count('NotRun') === 0 ? '' : `, ${count('NotRun')} without a verdict`
   return `${inScenarios(count('Passed'))} passed, ${count('Failed')} failed, ${count('NotSupported')} not supported${notChecked}${notRun}`
 }
 

@@ -1,4 +1,5 @@
 /** Dialects and faults of other implementations, for the relay of client-relay.ts. */
+import { mapPaths } from '../../oracle/api/scenario.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import { ZERO } from '../../src/core/zxid.js'
 import { errorCode } from '../../src/service/error.js'
@@ -26,6 +27,29 @@ export const HARMLESS = {
   }),
   'no reply to closeSession': () => ({ reply: (reply, { op }) => (op === 'closeSession' ? [] : [reply]) }),
 } as const satisfies Readonly<Record<string, Behaviour>>
+
+/** Changes the sequence numbers in requests, events and the replies to creates. Lists keep the server's numbers. */
+export const renumbering =
+  (outward: (number: number) => number, inward = outward): Behaviour =>
+  () => {
+    const apply = (change: typeof outward, path: string): string =>
+      path.replace(/(?<=[^/]\/.*)\d{10}(?=\/|$)/g, (digits) => String(change(Number(digits))).padStart(10, '0'))
+    const shown = <A extends object>(value: A): A => ({
+      ...value,
+      ...('path' in value && { path: apply(outward, String(value.path)) }),
+      ...('results' in value && Array.isArray(value.results) && { results: value.results.map(shown) }),
+    })
+    return {
+      request: (request) => mapPaths(request, (path) => apply(inward, path)),
+      reply: (reply) => [{ ...reply, body: reply.body && shown(reply.body) }],
+      event: (event) => [shown(event)],
+    }
+  }
+
+export const numbersFromOne = renumbering(
+  (number) => number + 1,
+  (number) => number - 1,
+)
 
 /** ClickHouse issue 98079: the reply to addWatch has no body. */
 export const addWatchWithoutBody: Behaviour = () => ({

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { afterAll, describe, expect, it } from 'vitest'
+import { GENERATED } from '../../oracle/api/result.js'
 import { ACROSS_SERVERS } from '../../oracle/runners/api/across-servers.js'
 import { probe, ScenarioRun, scenarioNames } from '../../oracle/runners/api/scenarios.js'
 import { plaintext } from '../../src/shell/node/network.js'
@@ -31,15 +32,15 @@ afterAll(async () => {
 /** Returns the names of the scenarios that a server does not pass. */
 const notPassedBy = async (port: number): Promise<readonly string[]> => {
   const target = { servers: [{ host: '127.0.0.1', port }], dial: plaintext.dial }
-  const limits = { responseMs: WAIT_TIMEOUT_MS, reapingMs: WAIT_TIMEOUT_MS }
+  const limits = { responseMs: WAIT_TIMEOUT_MS }
   const probed = await probe(target, { limits })
   if (isLeft(probed)) throw new Error(probed.left)
   const run = new ScenarioRun(target, probed.right, { limits })
   await run.play(scenarioNames())
-  const { results } = run.result(scenarioNames())
+  const { scenarios: results } = run.result(scenarioNames())
   expect(results.map(({ name }) => name)).toEqual(scenarioNames())
   return results
-    .filter(({ name, outcome }) => name !== ACROSS_SERVERS && outcome.kind !== 'Passed')
+    .filter(({ name, outcome }) => name !== ACROSS_SERVERS && name !== GENERATED && outcome.kind !== 'Passed')
     .map(({ name }) => name)
 }
 

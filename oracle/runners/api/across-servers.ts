@@ -7,7 +7,8 @@ import { OPEN } from '../../../src/service/acl.js'
 import { showAddress } from '../../../src/service/configuration/host.js'
 import type { ConnectRequest, Request } from '../../../src/service/request.js'
 import type { Address } from '../../../src/shell/network/address.js'
-import type { Difference, Feature, NotChecked, Outcome } from '../../api/result.js'
+import { outcomeWith } from '../../api/result.js'
+import type { CheckResult, Difference, Feature, NotChecked, Outcome } from '../../api/result.js'
 import { fieldsIn } from '../../api/scenario.js'
 import type { DecodedReply } from '../../api/transcript.js'
 import { Connection } from './connection.js'
@@ -16,13 +17,6 @@ import { modeOf } from './round.js'
 
 /** The name under which `--scenario` selects these checks. */
 export const ACROSS_SERVERS = 'ensemble: sync shows the writes at other servers, and a moved session has one server'
-
-export interface AcrossServersResult {
-  readonly outcome: Outcome
-  readonly differences: readonly Difference[]
-  /** The parts without a verdict. */
-  readonly notChecked: readonly NotChecked[]
-}
 
 const STOPPED = 'the run was stopped'
 
@@ -45,21 +39,22 @@ export const checkAcrossServers = async (
   target: Target,
   unsupported: readonly Feature[],
   stop: AbortSignal | undefined,
-): Promise<AcrossServersResult> => {
+): Promise<CheckResult> => {
   const { servers } = target
   const pairs = servers.flatMap((first) =>
     servers.filter((each) => each !== first).map((second) => ({ first, second })),
   )
   const run = new PairChecks(target, stop)
-  for (const pair of pairs)
-    if (stop?.aborted !== true) await run.check(pair, unsupported.includes('sync') ? undefined : SYNC_MS / pairs.length)
-  if (stop?.aborted === true) return run.result({ kind: 'NotRun', reason: STOPPED })
-  if (run.verdicts > 0) return run.result({ kind: 'Passed' })
-  const why =
-    pairs.length === 0
-      ? 'the run has one address. Pass all servers of an ensemble'
-      : 'no pair of servers gave a verdict'
-  return run.result({ kind: 'NotChecked', why })
+  if (pairs.length === 0)
+    return run.result({ kind: 'NotChecked', why: 'the run has one address. Pass all servers of an ensemble' })
+  const syncMs = unsupported.includes('sync') ? undefined : SYNC_MS / pairs.length
+  for (const pair of pairs) {
+    // As with a recorded scenario, a check that did not finish gets one more attempt.
+    const reason = (await run.check(pair, syncMs)) && (await run.check(pair, syncMs))
+    if (reason !== undefined)
+      return run.result({ kind: 'NotRun', reason: `the checks across servers, because ${reason}` })
+  }
+  return run.result()
 }
 
 /** The first server takes the writes, and the second one the reads or the moving session. */
@@ -75,8 +70,6 @@ const isOk = (reply: DecodedReply | undefined): boolean => reply?.fields['err'] 
 const versionIn = (reply: DecodedReply | undefined): number => Number(fieldsIn(reply?.fields['stat'])['version'])
 
 class PairChecks {
-  /** The number of checks that held or failed. */
-  verdicts = 0
   private readonly differences = new Map<string, Difference>()
   private readonly notChecked = new Map<string, NotChecked>()
   /** The servers that have served a stale read, and do not tell their role. */
@@ -91,25 +84,27 @@ class PairChecks {
   ) {}
 
   /** Without `syncMs`, the check of sync is left out. */
-  async check(pair: Pair, syncMs: number | undefined): Promise<void> {
+  async check(pair: Pair, syncMs: number | undefined): Promise<Obstacle> {
+    if (this.stop?.aborted === true) return STOPPED
     const { path } = this
     const owner = await this.connect(pair.first)
-    if (isOk(await owner.call({ op: 'create', path, data: null, acl: OPEN, flags: 0 }, RESPONSE_MS))) {
-      if (syncMs !== undefined)
-        this.skip(`sync at ${showAddress(pair.second)}`, await this.checkSync(pair, owner, performance.now() + syncMs))
-      this.skip('the old connection of a moved session', await this.checkMove(pair))
-      await owner.call({ op: 'delete', path, version: -1 }, RESPONSE_MS)
-    } else this.skip(`sync after writes at ${showAddress(pair.first)}`, 'the server did not create a node')
+    // An earlier attempt may have left the node. If it is missing, the writes fail.
+    await owner.call({ op: 'create', path, data: null, acl: OPEN, flags: 0 }, RESPONSE_MS)
+    const sync = syncMs === undefined ? undefined : await this.checkSync(pair, owner, performance.now() + syncMs)
+    const obstacle = sync ?? (await this.checkMove(pair))
+    await owner.call({ op: 'delete', path, version: -1 }, RESPONSE_MS)
     await Promise.all(this.connections.splice(0).map((connection) => connection.end()))
+    return obstacle
   }
 
-  /** `outcome` applies if no check has failed. */
-  result(outcome: Outcome): AcrossServersResult {
-    const ids = [...this.differences.keys()]
+  /** Without `outcome`, all checks have finished. */
+  result(outcome?: Outcome): CheckResult {
+    const differences = [...this.differences.values()]
     return {
-      outcome: ids.length > 0 ? { kind: 'Failed', differences: ids } : outcome,
-      differences: [...this.differences.values()],
+      outcome: outcome ?? outcomeWith(differences),
+      differences,
       notChecked: [...this.notChecked.values()],
+      notes: [],
     }
   }
 
@@ -118,7 +113,7 @@ class PairChecks {
     const [reader, load] = [await this.connect(second), await this.connect(second)]
     // A server closes its connections when its role changes, so the role is valid for all replies.
     const mode = await modeOf(second, this.target.dial)
-    if (mode === 'leader') return "Apache ZooKeeper's leader can miss a write after a sync"
+    if (mode === 'leader') return this.skipSync(second, "Apache ZooKeeper's leader can miss a write after a sync")
     let stale: string | undefined
     for (let burst = 0; stale === undefined && burst < BURSTS && (burst === 0 || performance.now() < endMs); burst++) {
       if (this.stop?.aborted === true) return STOPPED
@@ -129,10 +124,9 @@ class PairChecks {
       if (miss !== undefined) stale = `version ${miss[0]} at ${showAddress(first)}, and then version ${miss[1]}`
       else if (reads.flat().some(Number.isNaN)) return 'a request failed or got no response'
     }
-    this.verdicts += 1
     if (stale === undefined) return undefined
     if (mode !== 'follower' && mode !== 'observer' && this.suspects.add(second).size === 1)
-      return 'it served a stale read, as a leader may, and its role is unknown. Enable srvr'
+      return this.skipSync(second, 'it served a stale read, as a leader may, and its role is unknown. Enable srvr')
     this.report('sync.stale-read', `a read after a sync at ${showAddress(second)} is stale: clients saw ${stale}`)
     return undefined
   }
@@ -155,8 +149,9 @@ class PairChecks {
     const moved = await this.connect(second, { sessionId, password })
     if (moved.session?.sessionId !== sessionId || !isOk(await moved.call(this.write, RESPONSE_MS)))
       return 'a session could not move to another server'
-    this.verdicts += 1
-    if (isOk(await old.call(this.write, RESPONSE_MS)))
+    const reply = await old.call(this.write, RESPONSE_MS)
+    if (reply === undefined && old.isOpen) return 'a write on the old connection of a session got no response'
+    if (isOk(reply))
       this.report(
         'session.moved',
         `a session moved to ${showAddress(second)}, and still wrote at ${showAddress(first)}`,
@@ -171,8 +166,10 @@ class PairChecks {
     return connection
   }
 
-  private skip(what: string, why: Obstacle): void {
-    if (why !== undefined) this.notChecked.set(what, { what, why })
+  private skipSync(server: Address, why: string): Obstacle {
+    const what = `sync at ${showAddress(server)}`
+    this.notChecked.set(what, { what, why })
+    return undefined
   }
 
   private report(id: keyof typeof RULES, what: string): void {

@@ -1,5 +1,5 @@
 /**
- * The second phase of `zab conform HOST:PORT`. Concurrent clients run in short rounds, and each round's history is
+ * The last phase of `zab conform HOST:PORT`. Concurrent clients run in short rounds, and each round's history is
  * checked on its own. A finding therefore ends nothing, and its counterexample is small.
  */
 import { randomBytes } from 'node:crypto'
@@ -42,8 +42,8 @@ export interface ClientsResult {
   readonly notes: readonly string[]
 }
 
-/** The default timeouts. An ensemble may first have to detect the loss of its leader, and then elect another. */
-const TIMEOUT_MS = { standalone: 10_000, ensemble: 30_000 }
+/** The default timeout. An ensemble may first have to detect the loss of its leader, and then elect another. */
+const TIMEOUT_MS = 30_000
 /** A run with fewer checked responses is inconclusive, as is a run in which most requests have none. */
 const MIN_RESPONSES = 100
 /** A round that loses more connections is inconclusive. The failure of a server costs each client about one. */
@@ -56,8 +56,7 @@ const MAX_PROBLEMS = 10
 
 /** Runs concurrent clients against a server or an ensemble, and checks their histories. */
 export const runClients = async (target: Target, options: ClientsOptions): Promise<ClientsResult> => {
-  const { seed, durationMs, rounds = Infinity, stop } = options
-  const { timeoutMs = target.servers.length > 1 ? TIMEOUT_MS.ensemble : TIMEOUT_MS.standalone } = options
+  const { seed, durationMs, rounds = Infinity, timeoutMs = TIMEOUT_MS, stop } = options
   const plans = plansFor(options)
   const findings = new Findings(options.onHistory)
   const prefix = `/zab-conform-${randomBytes(4).toString('hex')}`

@@ -115,7 +115,7 @@ export class Connection {
   setHeartbeat(request: Request | null, intervalMs = Math.min(HEARTBEAT_INTERVAL_MS, this.timeoutMs / 3)): void {
     clearInterval(this.pings)
     if (request === null || !this.isOpen) return
-    const beat = (): void => (this.isIdle ? this.send(request, () => undefined) : undefined)
+    const beat = (): void => (this.isIdle || request.op === 'ping' ? this.send(request, () => undefined) : undefined)
     this.pings = setInterval(beat, Math.max(MIN_PING_INTERVAL_MS, intervalMs))
   }
 
@@ -149,10 +149,11 @@ export class Connection {
     this.close()
   }
 
-  close(reason = 'the client closed the connection'): void {
+  /** Without a reason, the client closes the connection. */
+  close(reason?: string): void {
     const [oldest] = this.outstanding
-    if (this.isOpen && oldest !== undefined) this.noteWait(oldest.sentMs)
-    this.closure ??= reason
+    if (this.isOpen && reason !== undefined && oldest !== undefined) this.noteWait(oldest.sentMs)
+    this.closure ??= reason ?? 'the client closed the connection'
     clearInterval(this.pings)
     this.socket.destroy()
     for (const check of this.waiters) check()

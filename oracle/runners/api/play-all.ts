@@ -1,10 +1,14 @@
 /**
  * Plays many scenarios. The next scenario starts when the previous one ends or becomes slow. Waits therefore overlap,
  * while a crash usually has only one possible cause.
+ *
+ * This file decides what a disturbance means. A scenario that was disturbed or did not finish is repeated alone. If that
+ * happens again, it has no verdict, and the run cannot pass.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Address } from '../../../src/service/configuration/host.js'
 import { showAddress } from '../../../src/service/configuration/host.js'
+import type { Outcome } from '../../api/result.js'
 import type { Scenario } from '../../api/scenario.js'
 import type { Suspect } from '../../api/suspects.js'
 import { rankSuspects } from '../../api/suspects.js'
@@ -20,11 +24,11 @@ export interface PlayOptions {
   /** The defaults suit real servers. */
   readonly limits?: Partial<Limits>
   readonly onProgress?: ((done: number, total: number) => void) | undefined
-  /** True if other requests run at the same time. A lost connection then has no known cause, and gives DISRUPTED. */
-  readonly isBeside?: boolean
+  /** Resolves when the other requests of the run have ended. Until then, a lost connection has no known cause. */
+  readonly beside?: Promise<unknown>
 }
 
-const LIMITS: Limits = { ...WAIT_LIMITS, overdueMs: 1_000, returnMs: 15_000 }
+const LIMITS: Limits = { ...WAIT_LIMITS, eventMs: 1_000, disconnectMs: 5_000, returnMs: 15_000 }
 /**
  * A scenario has about three open connections, and the timed scenarios run beside the others. ZooKeeper's default limit
  * is 60 connections per client address.
@@ -33,14 +37,20 @@ const MAX_IN_FLIGHT = 8
 const SLOW_MS = 150
 const RETRY_MS = 100
 
+/** A transcript that supports a verdict, or the reason why a scenario has none. */
+export type PlayResult =
+  | { readonly kind: 'Played'; readonly transcript: Transcript }
+  | Extract<Outcome, { readonly kind: 'NotChecked' | 'NotRun' }>
+
 export interface Plays {
-  /** The transcript of each scenario, or the reason why it did not run. */
-  readonly results: ReadonlyMap<Scenario, Transcript | string>
+  readonly results: ReadonlyMap<Scenario, PlayResult>
   /** The outages that no single scenario reproduced. */
   readonly unattributed: readonly Transcript[]
+  /** False if a stop or an outage has left scenarios out. */
+  readonly isComplete: boolean
 }
 
-export const DISRUPTED = 'it lost a connection while other requests ran. Repeat the scenario alone'
+const NO_SESSION_IN_TIME = 'the server granted no session in time'
 
 const BETWEEN_SCENARIOS: Transcript = { scenario: { name: 'setup or teardown', steps: [] }, entries: [] }
 
@@ -53,12 +63,11 @@ export const findObstacle = async (
   server: Address,
   { limits }: PlayOptions,
 ): Promise<string | undefined> => {
-  const { responseMs, overdueMs } = { ...LIMITS, ...limits }
+  const { responseMs } = { ...LIMITS, ...limits }
   const connection = new Connection(dial(server))
   const hasSession = await connection.hasSession(responseMs)
-  const obstacle = hasSession ? undefined : (connection.closure ?? 'the server granted no session in time')
-  if (hasSession) await connection.call({ op: 'closeSession' }, overdueMs)
-  connection.close()
+  const obstacle = hasSession ? undefined : (connection.closure ?? NO_SESSION_IN_TIME)
+  await connection.end()
   return obstacle
 }
 
@@ -71,6 +80,16 @@ interface Attempt {
 const isDisrupted = ({ played }: Attempt): boolean =>
   played.kind === 'NoSession' || (played.kind === 'Played' && played.transcript.outage !== undefined)
 
+const isDoubtful = ({ played }: Attempt): boolean => played.kind === 'Played' && played.doubt !== undefined
+
+const resultOf = ({ scenario, played }: Attempt): PlayResult => {
+  if (played.kind === 'Excluded') return { kind: 'NotChecked', why: played.reason }
+  if (played.kind !== 'Played') return { kind: 'NotRun', reason: played.reason }
+  return played.doubt === undefined
+    ? played
+    : { kind: 'NotRun', reason: `"${scenario.name}", even alone, because ${played.doubt}` }
+}
+
 const lacksResponse = ({ played }: Attempt): boolean =>
   played.kind === 'Played' && played.transcript.entries.some(({ kind }) => kind === 'NoResponse')
 
@@ -78,7 +97,7 @@ const suspectsIn = (attempts: readonly Attempt[]): readonly Suspect[] =>
   attempts.flatMap(({ played, play: { sentAtMs } }) => (played.kind === 'Played' ? [{ ...played, sentAtMs }] : []))
 
 class Player {
-  private readonly results = new Map<Scenario, Transcript | string>()
+  private readonly results = new Map<Scenario, PlayResult>()
   private readonly unattributed: Transcript[] = []
   private readonly limits: Limits
   /** Set once a server has failed to return. */
@@ -94,26 +113,27 @@ class Player {
 
   async run(): Promise<Plays> {
     const queue = [...this.scenarios]
-    while (queue.length > 0 && this.canContinue()) await this.investigate(await this.playUntilDisrupted(queue))
-    const reason = this.obstacle ?? 'the run was stopped'
-    const results = new Map(this.scenarios.map((scenario) => [scenario, this.results.get(scenario) ?? reason]))
-    return { results, unattributed: this.unattributed }
+    while (queue.length > 0 && this.canContinue()) await this.repeatAlone(await this.playUntilDisrupted(queue))
+    const notRun: PlayResult = { kind: 'NotRun', reason: this.obstacle ?? 'the run was stopped' }
+    const results = new Map(this.scenarios.map((scenario) => [scenario, this.results.get(scenario) ?? notRun]))
+    return { results, unattributed: this.unattributed, isComplete: this.results.size === results.size }
   }
 
   private canContinue(): boolean {
     return this.obstacle === undefined && this.options.stop?.aborted !== true
   }
 
-  /** Takes scenarios from the queue until an outage. Returns the attempts that the outage disrupted. */
+  /** Takes scenarios from the queue until an outage. Returns the attempts that were disturbed. */
   private async playUntilDisrupted(queue: Scenario[]): Promise<readonly Attempt[]> {
-    const disrupted: Attempt[] = []
+    const disturbed: Attempt[] = []
     const inFlight = new Set<Promise<void>>()
-    while (disrupted.length === 0 && this.canContinue()) {
+    while (!disturbed.some(isDisrupted) && this.canContinue()) {
       const scenario = queue.shift()
       if (scenario === undefined) break
       const done: Promise<void> = this.attempt(scenario).then((attempt) => {
         inFlight.delete(done)
-        if (isDisrupted(attempt) || (this.options.isBeside === true && lacksResponse(attempt))) disrupted.push(attempt)
+        if (isDisrupted(attempt) || isDoubtful(attempt) || (this.options.beside && lacksResponse(attempt)))
+          disturbed.push(attempt)
         else this.accept(attempt)
       })
       inFlight.add(done)
@@ -121,25 +141,24 @@ class Player {
       if (inFlight.size >= MAX_IN_FLIGHT) await Promise.race(inFlight)
     }
     await Promise.all(inFlight)
-    return disrupted
+    return disturbed
   }
 
-  /** Finds the scenario that caused an outage, by repeating the disrupted ones alone. */
-  private async investigate(disrupted: readonly Attempt[]): Promise<void> {
-    if (disrupted.length === 0) return
-    if (this.options.isBeside === true) {
-      for (const { scenario } of disrupted) this.results.set(scenario, DISRUPTED)
-      await this.recover(disrupted, undefined)
-      return
-    }
-    const suspects = disrupted.filter(({ played }) => played.kind === 'Played')
-    const ranked = rankSuspects(suspectsIn(suspects), this.scenarios)
-    const culprit = suspects.length === 1 ? suspects[0] : undefined
-    const wasDown = await this.recover(disrupted, ranked[0]?.scenario)
-    if (culprit !== undefined) this.accept(culprit)
+  /** Repeats disturbed scenarios one by one. After an outage, that also finds the scenario that caused it. */
+  private async repeatAlone(disturbed: readonly Attempt[]): Promise<void> {
+    if (disturbed.length === 0) return
+    const { beside } = this.options
+    await beside
+    const disrupted = beside === undefined ? disturbed.filter(isDisrupted) : []
+    const wasDown = await this.recover(disturbed, rankSuspects(suspectsIn(disrupted), this.scenarios)[0]?.scenario)
+    // A server that has stalled and then recovered was only slow. A crash needs no repetition to count.
+    const outages = disrupted.filter((attempt) => this.obstacle !== undefined || !isDoubtful(attempt))
+    const ranked = rankSuspects(suspectsIn(outages), this.scenarios)
+    const culprit = suspectsIn(disrupted).length === 1 ? ranked[0] : undefined
+    if (culprit !== undefined) this.results.set(culprit.scenario, { kind: 'Played', transcript: culprit })
     const repeated: Attempt[] = []
-    for (const { scenario } of disrupted.filter((attempt) => attempt !== culprit)) {
-      if (!this.canContinue()) break
+    for (const { scenario } of disturbed) {
+      if (scenario === culprit?.scenario || !this.canContinue()) continue
       const attempt = await this.attempt(scenario)
       repeated.push(attempt)
       this.accept(attempt)
@@ -147,9 +166,13 @@ class Player {
       // The server grants sessions but fails in the setup, so all other scenarios would fail too.
       if (attempt.played.kind === 'NoSession') this.obstacle ??= attempt.played.reason
     }
-    if (culprit !== undefined || suspectsIn(repeated.filter(isDisrupted)).length > 0) return
+    if (
+      culprit !== undefined ||
+      suspectsIn(repeated.filter((each) => isDisrupted(each) && !isDoubtful(each))).length > 0
+    )
+      return
     // The outage has no known cause, but it must still be reported.
-    const likeliest = ranked[0] ?? (wasDown ? BETWEEN_SCENARIOS : undefined)
+    const likeliest = ranked[0] ?? (wasDown && outages.length > 0 ? BETWEEN_SCENARIOS : undefined)
     if (likeliest === undefined) return
     const names = ranked.map(({ scenario }) => scenario.name)
     const outage = { kind: likeliest.outage?.kind ?? 'crash', isAttributed: false, suspects: names }
@@ -167,14 +190,14 @@ class Player {
     return { scenario, play, played: await play.run() }
   }
 
-  private accept({ scenario, played }: Attempt): void {
-    this.results.set(scenario, played.kind === 'Played' ? played.transcript : played.reason)
+  private accept(attempt: Attempt): void {
+    this.results.set(attempt.scenario, resultOf(attempt))
     this.options.onProgress?.(this.results.size, this.scenarios.length)
   }
 
   /**
    * Waits until all servers grant sessions again, and deletes the nodes of the disrupted attempts. Returns whether a
-   * server was unavailable.
+   * server refused a connection.
    */
   private async recover(disrupted: readonly Attempt[], suspect: Scenario | undefined): Promise<boolean> {
     const remedy =
@@ -184,8 +207,10 @@ class Player {
     const deadline = performance.now() + this.limits.returnMs
     let wasDown = false
     for (const server of this.target.servers) {
-      while (this.canContinue() && (await findObstacle(this.target, server, this.options)) !== undefined) {
-        wasDown = true
+      while (this.canContinue()) {
+        const obstacle = await findObstacle(this.target, server, this.options)
+        if (obstacle === undefined) break
+        wasDown ||= obstacle !== NO_SESSION_IN_TIME
         if (performance.now() > deadline)
           this.obstacle = `${showAddress(server)} did not return after an outage. ${remedy}`
         await delay(RETRY_MS)

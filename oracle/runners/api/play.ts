@@ -1,43 +1,52 @@
-/** Plays one scenario against one server, and writes down what the server does. It compares nothing. */
+/** Plays one scenario against one server, and writes down what the server does. */
 import { randomBytes } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fromBigInt, MAX_EPOCH, zxid } from '../../../src/core/zxid.js'
 import { OPEN } from '../../../src/service/acl.js'
+import { watchedParentOf } from '../../../src/service/path.js'
 import type { ConnectRequest, Request } from '../../../src/service/request.js'
 import type { Socket } from '../../../src/shell/host/socket.js'
 import { differencesIn } from '../../api/causes.js'
-import type { Claim, Fields, Scenario, Step, Value } from '../../api/scenario.js'
-import { fieldsIn, isList, isTimed, pairsOf, relocate, replaceIn, resultsIn } from '../../api/scenario.js'
-import { ROOT_NAME, textIn } from '../../api/scenario.js'
+import type { Claim, Fields, Scenario, Step } from '../../api/scenario.js'
+import { fieldsIn, isList, isTimed, LOGINS, mapPaths, mapStats, mapTexts, pairsOf } from '../../api/scenario.js'
+import { resultsIn, ROOT_NAME, textIn } from '../../api/scenario.js'
+import { traitsOf } from '../../api/traits.js'
 import type { DecodedReply, Entry, Outage, Transcript } from '../../api/transcript.js'
 import { statsIn } from '../../api/transcript.js'
 import type { Unsolicited } from './connection.js'
 import { Connection } from './connection.js'
 import type { WaitLimits } from './timekeeper.js'
-import { BRIEF_TIMEOUT_MS, LONG_TIMEOUT_MS, Timekeeper } from './timekeeper.js'
+import { BRIEF_TIMEOUT_MS, exclusionOf, LONG_TIMEOUT_MS, seconds, Timekeeper } from './timekeeper.js'
 
 export interface Limits extends WaitLimits {
-  /** The wait for an event that is already due, or for a closed session to end. */
-  readonly overdueMs: number
+  /** The wait for an event that is already due. */
+  readonly eventMs: number
+  /** The wait for a disconnect that a scenario expects. */
+  readonly disconnectMs: number
   /** The wait for a server that has crashed or hangs. */
   readonly returnMs: number
 }
 
 /** The wait for duplicate events after a scenario's last reply. */
 const SETTLE_MS = 50
+/** The wait for the end of a session whose closeSession got no reply. */
+const CLOSING_MS = 1000
 /** Limits the cleanup, because a faulty server can list children without end. */
 const MAX_CLEANUP_REQUESTS = 1500
 /** The number of copies of a repeated request that are in flight together. */
-const BATCH_SIZE = 50
+const MAX_COPIES = 50
 const PASSWORD_BYTES = 16
 const UNKNOWN_SESSION = 0x0123456789n
 /** The steps that the client performs. The others are expectations. */
 const ACTIONS: readonly Step['kind'][] = ['connect', 'send', 'cut', 'heartbeat', 'wait']
 
-/** The result of a scenario, or the reason why its setup failed or its timing allows no verdict. */
+type SendStep = Extract<Step, { readonly kind: 'send' }>
+
 export type Played =
-  | { readonly kind: 'Played'; readonly transcript: Transcript }
-  | { readonly kind: 'NoSession' | 'NoRoot' | 'NoVerdict'; readonly reason: string }
+  /** `doubt` says why the transcript supports no verdict, as a clause that follows "because". */
+  | { readonly kind: 'Played'; readonly transcript: Transcript; readonly doubt: string | undefined }
+  /** The scenario did not start. */
+  | { readonly kind: 'NoSession' | 'NoRoot' | 'Excluded'; readonly reason: string }
 
 export class Play {
   /** When the latest request or handshake was sent. */
@@ -49,6 +58,10 @@ export class Play {
   private readonly dueEvents = new Map<number, number>()
   /** The nodes that the cleanup must delete. A faulty server may create nodes outside the root. */
   private readonly created = new Set<string>()
+  /** The name that the server gave to each node of the scenario. Sequence numbers may differ. */
+  private readonly names = new Map<string, string>()
+  /** The longest time for which a session had no connection. */
+  private longestAbsenceMs = 0
   private readonly pairs: ReadonlyMap<number, number>
 
   constructor(
@@ -68,16 +81,15 @@ export class Play {
     try {
       const failure = await this.setUp(control)
       if (failure !== undefined) return failure
-      const stopMonitor = isTimed(this.scenario) ? timekeeper.monitor(() => this.createRoot(control)) : undefined
+      const stopMonitor = timekeeper.monitor(() => this.createRoot(control))
       await this.perform(timekeeper)
       const entries = [...this.entries]
-      const reason = timekeeper.obstacle ?? this.excuseFor(entries, timekeeper)
-      stopMonitor?.()
       const kind = await this.outageOf(control)
+      const transcript = { scenario: this.scenario, entries, ...(kind && { outage: { kind, isAttributed: true } }) }
+      const doubt = this.doubtAbout(transcript, timekeeper)
+      stopMonitor()
       if (kind === undefined) await this.deleteNodes(control)
-      if (kind === undefined && reason !== undefined) return { kind: 'NoVerdict', reason }
-      const outage = kind && { outage: { kind, isAttributed: true } }
-      return { kind: 'Played', transcript: { scenario: this.scenario, entries, ...outage } }
+      return { kind: 'Played', transcript, doubt }
     } finally {
       await Promise.all([control, ...this.connections.values()].map((connection) => connection.end()))
     }
@@ -91,23 +103,36 @@ export class Play {
     await control.end()
   }
 
-  /** Returns why a timed scenario has no verdict. A stall explains any violation except an overdue deletion. */
-  private excuseFor(entries: readonly Entry[], timekeeper: Timekeeper): string | undefined {
-    const { scenario } = this
-    if (!isTimed(scenario) || entries.some((each) => each.kind === 'Waited' && each.deletion === 'overdue'))
-      return undefined
-    const hasViolation = differencesIn([{ scenario, entries }]).some(({ kind }) => kind === 'Violation')
-    return hasViolation ? timekeeper.findStall([...this.connections.values()]) : timekeeper.doubt
+  /** A scenario cannot pass unless it has finished, and it cannot fail if a delay can explain the failure. */
+  private doubtAbout(transcript: Transcript, timekeeper: Timekeeper): string | undefined {
+    const { scenario, entries, outage } = transcript
+    const stallMs = timekeeper.stallMs([...this.connections.values()])
+    const delayMs = Math.max(stallMs, this.longestAbsenceMs)
+    const hasWaited =
+      isTimed(scenario) ||
+      outage !== undefined ||
+      entries.some(({ kind }) => kind === 'NoResponse' || kind === 'StillOpen')
+    const mayHaveExpired = !isTimed(scenario) && 2 * delayMs > (this.connections.get(1)?.timeoutMs ?? 0)
+    // The wait for an overdue deletion does not count the stalls.
+    if (entries.some((each) => each.kind === 'Waited' && each.deletion === 'overdue')) return undefined
+    if (timekeeper.obstacle !== undefined && outage === undefined) return timekeeper.obstacle
+    if (!mayHaveExpired && !(hasWaited && stallMs > 0)) return undefined
+    const violation = differencesIn([transcript]).find(({ kind }) => kind === 'Violation')
+    return violation && `a delay of ${seconds(delayMs)} can explain its failure (${violation.id}). Reduce the load`
   }
 
   // --- setup and teardown
 
   private async setUp(control: Connection): Promise<Played | undefined> {
-    for (const connection of [control, this.connect(1, {})]) {
+    const brief = isTimed(this.scenario) ? this.connect(0, { timeoutMs: BRIEF_TIMEOUT_MS }) : undefined
+    for (const connection of [control, this.connect(1, {}), brief ?? control]) {
       if (await connection.hasSession(this.limits.responseMs)) continue
       const problem = connection.session === undefined ? 'no response to the handshake' : 'the server refused a session'
       return { kind: 'NoSession', reason: connection.closure ?? problem }
     }
+    await brief?.end()
+    const reason = brief && exclusionOf(this.scenario, brief.timeoutMs, this.limits)
+    if (reason !== undefined) return { kind: 'Excluded', reason }
     this.created.add(`/${this.rootName}`)
     const err = (await this.createRoot(control))?.fields['err']
     if (err === 'OK') return undefined
@@ -135,27 +160,25 @@ export class Play {
       if (reply === undefined) budget = 0
       return reply?.fields ?? {}
     }
+    const logins = traitsOf(this.scenario.steps).includes('auth') ? [...LOGINS] : []
     const remove = async (path: string): Promise<void> => {
-      if ((await call({ op: 'delete', path, version: -1 }))['err'] !== 'NOTEMPTY') return
-      const list = () => call({ op: 'getChildren', path, watch: false })
-      const { children } = await list()
-      const names = isList(children) ? children.map(String) : []
-      const known = [...this.created].filter((each) => each.startsWith(`${path}/`)).toReversed()
-      for (const child of new Set([...known, ...names.map((name) => `${path}/${name}`)])) await remove(child)
-      if ((await call({ op: 'delete', path, version: -1 }))['err'] !== 'NOTEMPTY' || !this.hasAcls()) return
-      // An ACL may have prevented the deletion of the children.
-      if ((await call({ op: 'setACL', path, acl: OPEN, version: -1 }))['err'] !== 'OK') return
-      for (const child of known) await remove(child)
-      await call({ op: 'delete', path, version: -1 })
+      const attempt = async (): Promise<unknown> => (await call({ op: 'delete', path, version: -1 }))['err']
+      let err = await attempt()
+      // The parent's ACL may need an identity, or may only allow its own replacement.
+      if (err === 'NOAUTH' && path.lastIndexOf('/') > 0) {
+        for (const login of logins.splice(0)) await call(login)
+        await call({ op: 'setACL', path: watchedParentOf(path), acl: OPEN, version: -1 })
+        err = await attempt()
+      }
+      if (err !== 'NOTEMPTY') return
+      const { children } = await call({ op: 'getChildren', path, watch: false })
+      const known = [...this.created].filter((each) => watchedParentOf(each) === path)
+      const listed = isList(children) ? children.map((name) => `${path}/${textIn(name)}`) : []
+      for (const child of new Set([...known, ...listed])) await remove(child)
+      await attempt()
     }
     for (const path of this.created) if (path.lastIndexOf('/') <= 0) await remove(path)
     if (budget > 0) this.created.clear()
-  }
-
-  private hasAcls(): boolean {
-    const isRestricted = (request: Request): boolean =>
-      'acl' in request && JSON.stringify(request.acl) !== JSON.stringify(OPEN)
-    return this.scenario.steps.some((step) => step.kind === 'send' && isRestricted(step.request))
   }
 
   // --- steps
@@ -166,9 +189,18 @@ export class Play {
     if (watching.length === 0) return
     // The reply to a read follows the events of all earlier changes.
     const barrier: Request = { op: 'exists', path: `/${this.rootName}`, watch: false }
-    for (const on of new Set(watching.map((step) => step.on)))
-      await this.connections.get(on)?.call(barrier, this.limits.responseMs)
-    await delay(SETTLE_MS)
+    for (const [on, connection] of this.connections) {
+      if (!watching.some((step) => step.on === on) || this.hasClosedSession(on)) continue
+      const reply = await connection.call(barrier, this.limits.responseMs)
+      if (reply === undefined && connection.isOpen) timekeeper.obstacle = 'its last read got no response'
+    }
+    await delay(Math.min(SETTLE_MS, this.limits.eventMs))
+  }
+
+  private hasClosedSession(on: number): boolean {
+    return this.scenario.steps.some(
+      (step) => step.on === on && step.kind === 'send' && step.request.op === 'closeSession',
+    )
   }
 
   /** Returns whether the scenario can continue. */
@@ -176,6 +208,8 @@ export class Play {
     const { on } = step
     if (step.kind === 'connect' || step.kind === 'send') this.sentAtMs = performance.now()
     if (step.kind === 'connect') {
+      const previous = typeof step.claim === 'number' ? this.connections.get(step.claim) : undefined
+      this.longestAbsenceMs = Math.max(this.longestAbsenceMs, this.sentAtMs - (previous?.lastSentMs ?? Infinity))
       const timeout = step.isBrief === true && { timeoutMs: BRIEF_TIMEOUT_MS }
       this.connect(on, { ...this.claimOf(step.claim), ...timeout }, step.isElsewhere)
     }
@@ -186,9 +220,7 @@ export class Play {
       case 'connect':
         return true
       case 'send':
-        if (step.times !== undefined) await this.repeat(connection, this.requestOf(step), step.times - 1)
-        connection.send(this.requestOf(step), (reply) => this.noteReply(step, index, reply))
-        return true
+        return this.send(connection, step, index)
       case 'session':
         return (await this.awaitSession(connection, on, this.pairs.get(index) ?? index)) === step.session
       case 'reply':
@@ -203,23 +235,36 @@ export class Play {
         connection.close()
         return true
       case 'heartbeat':
-        connection.setHeartbeat(step.request && relocate(step.request, this.rootName))
+        connection.setHeartbeat(step.request && mapPaths(step.request, this.locate))
         return true
       case 'wait':
-        return timekeeper.hasTimeFor(connection) && timekeeper.wait(step.timeouts * connection.timeoutMs)
+        return timekeeper.wait(step.timeouts * connection.timeoutMs)
       case 'expiry':
       case 'reaping':
         return this.awaitDeletion(connection, step, index, timekeeper)
     }
   }
 
-  /** Sends copies of a request in batches, so that a slow server responds to each batch in time. */
-  private async repeat(connection: Connection, request: Request, count: number): Promise<void> {
-    for (let remaining = count; remaining > 0; remaining -= BATCH_SIZE) {
-      const size = Math.min(remaining, BATCH_SIZE)
-      const calls = Array.from({ length: size }, () => connection.call(request, this.limits.responseMs))
-      if ((await Promise.all(calls)).includes(undefined)) return
+  /** Sends a request, or its copies. The first failure stands for all of them, or else the last reply. */
+  private async send(connection: Connection, step: SendStep, index: number): Promise<boolean> {
+    const { times = 1 } = step
+    const request = this.requestOf(step)
+    const replies: DecodedReply[] = []
+    const onReply = (reply: DecodedReply): void => {
+      if (replies.push(reply) === times)
+        this.noteReply(step, index, replies.find(({ fields }) => fields['err'] !== 'OK') ?? reply)
     }
+    for (let sent = 0; sent < Math.min(times, MAX_COPIES); sent++) connection.send(request, onReply)
+    // Each reply has its own time limit, so a slow server finishes too. The reply step waits for the last one.
+    for (let count = 1; count < times; count++) {
+      await connection.until(() => replies.length >= count, this.limits.responseMs)
+      if (replies.length < count) {
+        this.noteNoResponse(connection, step.on, index)
+        return false
+      }
+      if (count + MAX_COPIES <= times) connection.send(request, onReply)
+    }
+    return true
   }
 
   private connect(on: number, claim: Partial<ConnectRequest>, isElsewhere = false): Connection {
@@ -246,10 +291,25 @@ export class Play {
     return session === undefined ? {} : { sessionId: session.sessionId, password: session.password }
   }
 
-  private requestOf({ request, since }: Extract<Step, { readonly kind: 'send' }>): Request {
-    const relocated = relocate(request, this.rootName)
+  /** Returns the server's name for a path of the scenario. */
+  private readonly locate = (path: string): string => {
+    const [sequential = ''] = /^.*\d{10}(?=\/|$)/.exec(path) ?? []
+    return ((this.names.get(sequential) ?? sequential) + path.slice(sequential.length)).replace(
+      ROOT_NAME,
+      this.rootName,
+    )
+  }
+
+  private requestOf({ on, request, since }: SendStep): Request {
+    const relocated = mapPaths(request, this.locate)
     if (since === undefined || !('relativeZxid' in relocated)) return relocated
     const replies = this.entries.filter((entry) => entry.kind === 'Reply')
+    if (since === 'cut') {
+      const previous = this.scenario.steps
+        .filter((step) => step.kind === 'connect')
+        .find((step) => step.on === on)?.claim
+      return { ...relocated, relativeZxid: fromBigInt(replies.findLast((reply) => reply.on === previous)?.zxid ?? 0n) }
+    }
     const zxids = replies
       .flatMap(({ fields }) => statsIn(fields))
       .flatMap(({ czxid, mzxid, pzxid }) => [czxid, mzxid, pzxid].map((each) => BigInt(textIn(each))))
@@ -261,27 +321,32 @@ export class Play {
   // --- responses
 
   /** Replaces the name of the root and the session ids with their symbols. */
-  private noteReply(
-    { on, request }: Extract<Step, { readonly kind: 'send' }>,
-    step: number,
-    reply: DecodedReply,
-  ): void {
-    const isCreating = 'flags' in request || request.op === 'multi'
-    for (const { path } of isCreating ? [reply.fields, ...resultsIn(reply.fields)] : [])
-      if (typeof path === 'string' && path.includes(this.rootName)) this.created.add(path)
-    const ownerOf = (id: Value | undefined): Value => {
-      const owner = [...this.connections].find(([, { session }]) => String(session?.sessionId) === id)
-      if (id === '0') return 0
-      return owner === undefined ? 'unknown-session' : `session-${owner[0]}`
+  private noteReply({ on, request }: SendStep, step: number, reply: DecodedReply): void {
+    if ('flags' in request || request.op === 'multi') this.noteCreations(step, reply.fields)
+    const withOwner = (stat: Fields): Fields => {
+      if (stat['ephemeralOwner'] === '0') return { ...stat, ephemeralOwner: 0 }
+      const owner = [...this.connections].find(
+        ([, { session }]) => String(session?.sessionId) === stat['ephemeralOwner'],
+      )
+      return { ...stat, ephemeralOwner: owner === undefined ? 'unknown-session' : `session-${owner[0]}` }
     }
-    const withOwner = (fields: Fields): Fields => {
-      const { stat, results } = fields
-      if (results !== undefined) return { ...fields, results: resultsIn(fields).map(withOwner) }
-      if (stat === undefined) return fields
-      return { ...fields, stat: { ...fieldsIn(stat), ephemeralOwner: ownerOf(fieldsIn(stat)['ephemeralOwner']) } }
-    }
-    const fields = withOwner(fieldsIn(replaceIn(reply.fields, this.rootName, ROOT_NAME)))
+    const fields = mapStats(
+      fieldsIn(mapTexts(reply.fields, (text) => text.split(this.rootName).join(ROOT_NAME))),
+      withOwner,
+    )
     this.entries.push({ on, kind: 'Reply', step, ...reply, fields })
+  }
+
+  private noteCreations(step: number, reply: Fields): void {
+    const pathsIn = (fields: Fields): readonly string[] =>
+      [fields, ...resultsIn(fields)].map(({ path }) => textIn(path))
+    const expected = this.scenario.steps.find((_, index) => this.pairs.get(index) === step)
+    for (const [index, path] of pathsIn(reply).entries()) {
+      if (!path.includes(this.rootName)) continue
+      this.created.add(path)
+      const name = expected?.kind === 'reply' ? pathsIn(expected.reply)[index] : undefined
+      if (name) this.names.set(name, path)
+    }
   }
 
   private noteNoResponse(connection: Connection, on: number, step: number): void {
@@ -317,7 +382,7 @@ export class Play {
     this.noteNoResponse(connection, on, step)
     if (!isClosing) return false
     connection.close()
-    await delay(this.limits.overdueMs)
+    await delay(CLOSING_MS)
     return true
   }
 
@@ -329,7 +394,7 @@ export class Play {
   /** Waits for late events, so that they do not disturb the next steps. */
   private async awaitEvents(connection: Connection, on: number): Promise<void> {
     const due = this.dueEvents.get(on) ?? 0
-    await connection.until(() => connection.events >= due, this.limits.overdueMs)
+    if (this.limits.eventMs > 0) await connection.until(() => connection.events >= due, this.limits.eventMs)
     this.dueEvents.set(on, Math.min(due, connection.events))
   }
 
@@ -339,7 +404,7 @@ export class Play {
     step: number,
     timekeeper: Timekeeper,
   ): Promise<boolean> {
-    const node = path.replace(ROOT_NAME, this.rootName)
+    const node = this.locate(path)
     const write: Request = { op: 'setData', path: `/${this.rootName}`, data: null, version: -1 }
     const deletion = await (kind === 'expiry'
       ? timekeeper.awaitExpiry(connection, node, write)
@@ -351,7 +416,7 @@ export class Play {
   private async awaitEnd(connection: Connection, on: number, step: number): Promise<boolean> {
     const isHandshake = this.scenario.steps[step - 1]?.kind === 'connect'
     const hasSession = (): boolean => isHandshake && connection.session !== undefined
-    await connection.until(hasSession, this.limits.responseMs)
+    await connection.until(hasSession, this.limits.disconnectMs)
     if (hasSession()) await this.awaitSession(connection, on, step - 1)
     else if (connection.isOpen) {
       this.entries.push({ on, kind: 'StillOpen', step })

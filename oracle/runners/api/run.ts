@@ -1,4 +1,4 @@
-/** Runs the phases of the API test: the probe, the scenarios and the concurrent clients. */
+/** Runs the phases of the API test: the probe, the scenarios, the generated programs and the concurrent clients. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { ApiRun } from '../../api/assessment.js'
@@ -8,6 +8,7 @@ import { isInvalid } from '../../api/features.js'
 import type { KnownDifferences } from '../../api/known-differences.js'
 import { violationsFor } from '../../api/known-differences.js'
 import type { Feature } from '../../api/result.js'
+import { GENERATED } from '../../api/result.js'
 import type { ClientsOptions, ClientsResult } from './clients.js'
 import { runClients } from './clients.js'
 import { findObstacle } from './play-all.js'
@@ -22,7 +23,7 @@ export interface ApiTestOptions extends Pick<ClientsOptions, 'seed' | 'rounds' |
   readonly skipped: readonly Feature[]
   /** The clients avoid the known differences of the scenarios that did not run, as they would in a full run. */
   readonly known: KnownDifferences
-  /** The time limit. The clients use the time that the scenarios leave. */
+  /** The time limit. The generated programs and the clients share the time that the scenarios leave. */
   readonly budgetMs?: number | undefined
   /** Shows the start of a phase, and the progress within it. */
   readonly progress: { readonly step: (text: string) => void; readonly tick: (text: string) => void }
@@ -36,6 +37,8 @@ export interface ApiTestOutcome {
   readonly endedBy?: 'interrupt' | 'budget' | 'server'
 }
 
+/** By default the programs are counted, not timed, so that each run with the same seed finds the same differences. */
+const GENERATED_ROUNDS = 20
 /** The duration of the concurrent phase if neither a budget nor a number of rounds is given. */
 const CLIENTS_MS = 10_000
 /** With less time, the clients could not complete a round of each kind. */
@@ -59,68 +62,78 @@ export const testApi = async (target: Target, options: ApiTestOptions): Promise<
   const probed = await probe(target, { stop, onProgress }, options.skipped)
   if (isLeft(probed) && !stop.aborted) return left(probed.left)
   // After an early stop, the scenarios are listed as not run.
-  const found = isLeft(probed) ? { unsupported: [], differences: [] } : probed.right
-  const limits = budgetMs === undefined ? {} : { expiryMs: budgetMs, reapingMs: budgetMs }
+  const found: Probe = isLeft(probed) ? { unsupported: [], differences: [] } : probed.right
+  const limits = { budgetMs: endMs - performance.now() }
   const scenarios = new ScenarioRun(target, found, { stop, onProgress, limits })
-  const play = (title: string, selected: readonly string[]): Promise<boolean> => {
-    if (!stop.aborted && selected.some((name) => name !== CLIENTS)) progress.step(title)
-    return scenarios.play(selected)
-  }
-  const timed = scenarios.timedAmong(names)
-  const beside = scenarios.play(timed, { isBeside: true, onProgress: undefined })
-  /** Plays the timed scenarios that an outage disrupted, now that it can be attributed, and then the `late` ones. */
-  const conclude = async (
-    endedBy: ApiTestOutcome['endedBy'],
-    late: readonly string[] = [],
-    clients?: ClientsResult,
-  ) => {
-    if (timed.length > 0 && !stop.aborted) progress.step('Waiting for sessions and nodes to expire')
-    await beside
-    if (endedBy === undefined && !stop.aborted) await scenarios.play(timed)
-    const end = late.length === 0 || (await play('Sending invalid requests', late)) ? endedBy : 'server'
-    return right(conclusionOf(found, scenarios.result(names), clients, options.stop.aborted ? 'interrupt' : end))
-  }
+  const unsupported = [...found.unsupported, ...options.skipped]
   const hasClients = names.includes(CLIENTS)
-  // Invalid requests may crash the server, so they follow the clients. With a budget, the clients use all that remains.
-  const late = hasClients && budgetMs === undefined ? names.filter(isInvalid) : []
-  const early = names.filter((name) => !late.includes(name) && !timed.includes(name))
-  if (!(await play('Running the scenarios', early))) return conclude(timeout?.aborted === true ? 'budget' : 'server')
-  if (!hasClients || options.stop.aborted) return conclude(undefined)
-  const remainingMs = endMs - performance.now()
-  if (remainingMs < MIN_CLIENTS_MS) return conclude('budget')
-  progress.step('Running concurrent clients')
-  const clients = await runClients(target, {
-    ...options,
-    unsupported: [...found.unsupported, ...options.skipped],
-    violations: violationsFor(scenarios.result(early).differences, options.known, names),
-    scenarios: scenarios.scenarios,
-    durationMs: budgetMs === undefined && rounds === undefined ? CLIENTS_MS : remainingMs,
-    onProgress: (counts) => progress.tick(`${counts.get('requests') ?? 0} requests`),
-  })
-  return (await hasLostServer(target, clients)) ? conclude('server', [], clients) : conclude(undefined, late, clients)
+  const timed = scenarios.timedAmong(names)
+  // Invalid requests may crash the server, so they come last. With a budget, the other phases use all that remains.
+  const late = budgetMs === undefined ? names.filter(isInvalid) : []
+  const early = names.filter((name) => ![...late, ...timed, GENERATED, CLIENTS].includes(name))
+  let clients: ClientsResult | undefined
+  let isGoing = found.obstacle === undefined
+  /** Runs a phase if it is selected, unless the run has ended. A phase resolves to whether the run can go on. */
+  const phase = async (title: string, isSelected: boolean, run: () => Promise<boolean>): Promise<void> => {
+    if (!isSelected || !isGoing) return
+    if (!stop.aborted) progress.step(title)
+    isGoing = !stop.aborted && (await run())
+  }
+  const generate = async (): Promise<boolean> => {
+    const durationMs = (endMs - performance.now()) / (hasClients ? 2 : 1)
+    const count = rounds ?? (budgetMs === undefined ? GENERATED_ROUNDS : Infinity)
+    await scenarios.generate(early, { ...options, unsupported, rounds: count, durationMs, onProgress: progress.tick })
+    return isAvailable(target)
+  }
+  const runConcurrently = async (): Promise<boolean> => {
+    clients = await runClients(target, {
+      ...options,
+      unsupported,
+      violations: violationsFor(scenarios.result(early).differences, options.known, names),
+      scenarios: scenarios.scenarios,
+      durationMs:
+        budgetMs === undefined && rounds === undefined
+          ? CLIENTS_MS
+          : Math.max(MIN_CLIENTS_MS, endMs - performance.now()),
+      onProgress: (counts) => progress.tick(`${counts.get('requests') ?? 0} requests`),
+    })
+    return clients.differences.length === 0 || isAvailable(target)
+  }
+  const foreground = phase('Running the scenarios', early.length > 0, () => scenarios.play(early))
+    .then(() => phase('Running generated programs', names.includes(GENERATED), generate))
+    .then(() => phase('Running concurrent clients', hasClients && budgetMs === undefined, runConcurrently))
+  const background = scenarios.play(timed, { beside: foreground, onProgress: undefined })
+  await foreground
+  if (timed.length > 0 && !stop.aborted) progress.step('Waiting for sessions and nodes to expire')
+  isGoing = (await background) && isGoing
+  // With a budget, the user may kill servers while the clients run, so nothing runs beside them.
+  await phase('Running concurrent clients', hasClients && budgetMs !== undefined, runConcurrently)
+  await phase('Sending invalid requests', late.length > 0, () => scenarios.play(late))
+  const cause = timeout?.aborted === true ? 'budget' : 'server'
+  const endedBy = isGoing ? undefined : cause
+  return right(conclusionOf(found, scenarios.result(names), clients, options.stop.aborted ? 'interrupt' : endedBy))
 }
 
-/** Returns whether a server is still down after a finding of the clients. Later scenarios would get the blame for that. */
-const hasLostServer = async (target: Target, { differences }: ClientsResult): Promise<boolean> => {
-  if (differences.length === 0) return false
+/** Returns whether all servers grant sessions. Otherwise the next phase would get the blame for an outage. */
+const isAvailable = async (target: Target): Promise<boolean> => {
   const obstacles = await Promise.all(target.servers.map((server) => findObstacle(target, server, {})))
-  return obstacles.some((obstacle) => obstacle !== undefined)
+  return obstacles.every((obstacle) => obstacle === undefined)
 }
 
 /** Combines the results of the phases. */
 const conclusionOf = (
   { unsupported }: Probe,
-  { results, differences, notChecked }: ScenariosResult,
+  { scenarios, differences, notChecked, notes }: ScenariosResult,
   clients: ClientsResult | undefined,
   endedBy: ApiTestOutcome['endedBy'],
 ): ApiTestOutcome => ({
   run: {
     unsupported,
-    scenarios: results,
+    scenarios,
     ...(clients !== undefined && { clients: clients.counts }),
     differences: [...differences, ...(clients?.differences ?? [])],
     notChecked: [...notChecked, ...(clients?.notChecked ?? [])],
-    notes: clients?.notes ?? [],
+    notes: [...notes, ...(clients?.notes ?? [])],
     reasons: [...(clients?.reasons ?? []), ...(endedBy === undefined ? [] : [EARLY_ENDS[endedBy]])],
   },
   histories: clients?.histories ?? new Map(),

@@ -1,9 +1,10 @@
-/** The first phase of `zab conform HOST:PORT`: probes a server, and runs the scenarios that it supports. */
+/** Probes a server, and runs the scenarios that it supports. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import recording from '../../../spec/vectors/api/api.json' with { type: 'json' }
 import { showAddress } from '../../../src/service/configuration/host.js'
-import { cutShortIn, differencesIn } from '../../api/causes.js'
+import type { ApiRun } from '../../api/assessment.js'
+import { cutShortIn, differencesIn, mergeDifferences } from '../../api/causes.js'
 import type { Probe } from '../../api/features.js'
 import {
   interpretProbes,
@@ -13,14 +14,16 @@ import {
   probeNameFor,
   SESSION_RESUMPTION,
 } from '../../api/features.js'
-import type { Difference, Feature, NotChecked, Outcome, ScenarioResult } from '../../api/result.js'
+import { GENERATED, outcomeWith } from '../../api/result.js'
+import type { CheckResult, Difference, Feature, NotChecked, Outcome, ScenarioResult } from '../../api/result.js'
 import type { Scenario } from '../../api/scenario.js'
 import { decodeScenarios, isTimed } from '../../api/scenario.js'
 import type { Transcript } from '../../api/transcript.js'
-import type { AcrossServersResult } from './across-servers.js'
 import { ACROSS_SERVERS, checkAcrossServers } from './across-servers.js'
-import type { PlayOptions } from './play-all.js'
-import { DISRUPTED, findObstacle, playAll } from './play-all.js'
+import type { GeneratedOptions } from './generated.js'
+import { runPrograms } from './generated.js'
+import type { PlayOptions, PlayResult } from './play-all.js'
+import { findObstacle, playAll } from './play-all.js'
 import type { Target } from './round.js'
 
 const SCENARIOS = decodeScenarios(recording)
@@ -32,7 +35,7 @@ export const scenariosUsing = (features: readonly Feature[]): readonly string[] 
 ]
 
 /** The names of all scenarios, in the order in which they run. */
-export const scenarioNames = (): readonly string[] => [...SCENARIOS.map(({ name }) => name), ACROSS_SERVERS]
+export const scenarioNames = (): readonly string[] => [...SCENARIOS.map(({ name }) => name), ACROSS_SERVERS, GENERATED]
 
 /**
  * Finds the features that the servers lack, apart from the skipped ones. Returns Left with a message if a server cannot
@@ -54,9 +57,8 @@ export const probe = async (
     PROBE_SCENARIOS.filter(({ name }) => !skipped.map(probeNameFor).includes(name)),
     options,
   )
-  const results = [...plays.results.values(), ...plays.unattributed]
-  const transcripts = results.filter((result) => typeof result !== 'string')
-  const obstacle = results.find((result) => typeof result === 'string')
+  const transcripts = [...transcriptsIn(plays.results.values()), ...plays.unattributed]
+  const obstacle = [...plays.results.values()].find((result) => result.kind === 'NotRun')?.reason
   if (transcripts.length === 0) {
     const remedy = 'The server must let a client without credentials create a node under /.'
     return left(`Cannot probe ${target.servers.map(showAddress).join(',')}: ${obstacle}. ${remedy}`)
@@ -64,24 +66,19 @@ export const probe = async (
   return right({ ...interpretProbes(transcripts), ...(obstacle !== undefined && { obstacle }) })
 }
 
-export interface ScenariosResult {
-  readonly results: readonly ScenarioResult[]
-  /** One per cause, including those that the probe found. */
-  readonly differences: readonly Difference[]
-  readonly notChecked: readonly NotChecked[]
-}
+const transcriptsIn = (results: Iterable<PlayResult>): readonly Transcript[] =>
+  [...results].flatMap((result) => (result.kind === 'Played' ? [result.transcript] : []))
 
-const ENDED_EARLY = 'the run ended early'
-const ACROSS_NOT_RUN = { outcome: { kind: 'NotRun', reason: ENDED_EARLY }, differences: [], notChecked: [] } as const
+export type ScenariosResult = Pick<ApiRun, 'scenarios' | 'differences' | 'notChecked' | 'notes'>
 
 const notCheckedIn = ({ name, outcome }: ScenarioResult): readonly NotChecked[] =>
   outcome.kind === 'NotChecked' ? [{ what: `"${name}"`, why: outcome.why }] : []
 
 /** Plays the scenarios in one or more parts, and groups the differences of all parts. */
 export class ScenarioRun {
-  private readonly played = new Map<string, Transcript | string>()
+  private readonly played = new Map<string, PlayResult>()
   private readonly unattributed: Transcript[] = []
-  private across: AcrossServersResult | undefined
+  private readonly checks = new Map<string, CheckResult>()
   readonly scenarios = SCENARIOS
 
   constructor(
@@ -97,47 +94,51 @@ export class ScenarioRun {
       .map(({ name }) => name)
   }
 
-  /**
-   * Plays the supported scenarios among `names` that have no outcome yet. Resolves to false if a stop or an outage left
-   * some out.
-   */
+  /** Plays the supported scenarios among `names`. Resolves to false if a stop or an outage has ended the run. */
   async play(names: readonly string[], options: PlayOptions = {}): Promise<boolean> {
     const { unsupported, obstacle } = this.probed
     if (obstacle !== undefined) return false
     const supported = this.named(names).filter((scenario) => missingFor(scenario, unsupported).length === 0)
-    const pending = supported.filter(({ name }) => (this.played.get(name) ?? DISRUPTED) === DISRUPTED)
-    const { results, unattributed } = await playAll(this.target, pending, { ...this.options, ...options })
+    const { results, unattributed, isComplete } = await playAll(this.target, supported, { ...this.options, ...options })
     for (const [{ name }, result] of results) this.played.set(name, result)
     this.unattributed.push(...unattributed)
-    const isComplete = [...results].every(([scenario, result]) => typeof result !== 'string' || isTimed(scenario))
-    if (!isComplete || !names.includes(ACROSS_SERVERS)) return isComplete
-    this.across = await checkAcrossServers(this.target, unsupported, this.options.stop)
-    return this.across.outcome.kind !== 'NotRun'
+    if (isComplete && names.includes(ACROSS_SERVERS))
+      this.checks.set(ACROSS_SERVERS, await checkAcrossServers(this.target, unsupported, this.options.stop))
+    return isComplete
   }
 
-  /** Returns the differences so far, and the outcomes of the scenarios with these names. */
+  /** Runs generated programs, which avoid the differences of the scenarios with these names. */
+  async generate(names: readonly string[], options: Omit<GeneratedOptions, 'transcripts'>): Promise<void> {
+    const transcripts = transcriptsIn(names.flatMap((name) => this.played.get(name) ?? []))
+    this.checks.set(GENERATED, await runPrograms(this.target, { ...options, transcripts }))
+  }
+
+  /** Returns one difference per cause so far, and the outcomes of the scenarios with these names. */
   result(names: readonly string[]): ScenariosResult {
-    const probed = this.probed.differences
-    const transcripts = [...this.played.values()].filter((result) => typeof result !== 'string')
+    const transcripts = transcriptsIn(this.played.values())
     const found = differencesIn(transcripts)
     const suspects = [...new Set(this.unattributed.flatMap(({ outage }) => outage?.suspects ?? []))]
     const outages = differencesIn(this.unattributed)
       .filter(isOutage)
       .map((outage) => ({ ...outage, scenarios: suspects, occurrences: [] }))
-    const sameAs = ({ id }: Difference, others: readonly Difference[]) => others.find((other) => other.id === id)
-    const { outcome, differences, notChecked } = this.across ?? ACROSS_NOT_RUN
-    const results: readonly ScenarioResult[] = [
-      ...this.named(names).map((scenario) => ({ name: scenario.name, outcome: this.outcomeOf(scenario, found) })),
-      ...(names.includes(ACROSS_SERVERS) ? [{ name: ACROSS_SERVERS, outcome }] : []),
-    ]
+    const checks = [...this.checks.values()]
+    const scenarios = scenarioNames()
+      .filter((name) => names.includes(name))
+      .map((name) => ({ name, outcome: this.outcomeOf(name, found) }))
     return {
-      results,
-      notChecked: [...results.flatMap(notCheckedIn), ...notChecked, ...cutShortIn(transcripts)],
-      differences: [
-        ...probed.map((difference) => sameAs(difference, found) ?? difference),
-        ...[...found, ...outages].filter((difference) => sameAs(difference, probed) === undefined),
-        ...differences,
+      scenarios,
+      differences: mergeDifferences([
+        ...found,
+        ...this.probed.differences,
+        ...outages,
+        ...checks.flatMap((each) => each.differences),
+      ]),
+      notChecked: [
+        ...scenarios.flatMap(notCheckedIn),
+        ...checks.flatMap((each) => each.notChecked),
+        ...cutShortIn(transcripts),
       ],
+      notes: checks.flatMap((each) => each.notes),
     }
   }
 
@@ -145,15 +146,11 @@ export class ScenarioRun {
     return this.scenarios.filter(({ name }) => names.includes(name))
   }
 
-  private outcomeOf(scenario: Scenario, found: readonly Difference[]): Outcome {
-    const features = missingFor(scenario, this.probed.unsupported)
+  private outcomeOf(name: string, found: readonly Difference[]): Outcome {
+    const features = this.named([name]).flatMap((scenario) => missingFor(scenario, this.probed.unsupported))
     if (features.length > 0) return { kind: 'NotSupported', features }
-    const result = this.played.get(scenario.name) ?? this.probed.obstacle ?? ENDED_EARLY
-    if (typeof result === 'string')
-      return isTimed(scenario) ? { kind: 'NotChecked', why: result } : { kind: 'NotRun', reason: result }
-    const violations = found.filter(({ kind, scenarios }) => kind === 'Violation' && scenarios.includes(scenario.name))
-    return violations.length === 0
-      ? { kind: 'Passed' }
-      : { kind: 'Failed', differences: violations.map(({ id }) => id) }
+    const result = this.played.get(name) ?? this.checks.get(name)?.outcome
+    if (result === undefined) return { kind: 'NotRun', reason: this.probed.obstacle ?? 'the run ended early' }
+    return result.kind === 'Played' ? outcomeWith(found.filter(({ scenarios }) => scenarios.includes(name))) : result
   }
 }

@@ -4,11 +4,14 @@ import { cutShortIn, differencesIn } from '../../../oracle/api/causes.js'
 import { interpretProbes, missingFor, PROBE_SCENARIOS } from '../../../oracle/api/features.js'
 import type { KnownDifferences } from '../../../oracle/api/known-differences.js'
 import { isKnown, parseKnownDifferences, renderKnownDifferences } from '../../../oracle/api/known-differences.js'
+import { predict } from '../../../oracle/api/prediction.js'
 import type { Fields, Scenario, Step, Value } from '../../../oracle/api/scenario.js'
-import { decodeScenarios, fieldsIn, pairsOf, resultsIn } from '../../../oracle/api/scenario.js'
+import { decodeScenarios, mapStats, pairsOf, ROOT } from '../../../oracle/api/scenario.js'
 import type { Entry, Transcript } from '../../../oracle/api/transcript.js'
 import { decodeFrame } from '../../../oracle/api/transcript.js'
 import recording from '../../../spec/vectors/api/api.json' with { type: 'json' }
+import { OPEN } from '../../../src/service/acl.js'
+import type { Request } from '../../../src/service/request.js'
 import { Writer } from '../../../src/wire/jute.js'
 import { value } from '../../support/decoded.js'
 
@@ -20,12 +23,6 @@ const valueOf = (symbol: Value): Value => {
   const number = Number(symbol.slice(1))
   return symbol.startsWith('z') ? String(100 * number) : 2e12 - number
 }
-
-const mapStats = (reply: Fields, change: (stat: Fields) => Fields): Fields => ({
-  ...reply,
-  ...(reply['stat'] !== undefined && { stat: change(fieldsIn(reply['stat'])) }),
-  ...(reply['results'] !== undefined && { results: resultsIn(reply).map((each) => mapStats(each, change)) }),
-})
 
 const LATEST_ZXID = 2n ** 32n
 
@@ -209,9 +206,7 @@ describe('the comparison of scenarios', () => {
 
   it('lists the steps after a difference as not checked only if the difference changes the state', () => {
     const deletesParents = inReplies((fields) => (fields['err'] === 'NOTEMPTY' ? { err: 'OK' } : fields))
-    expect(cutShortIn(correct.map(altered(deletesParents)))).toEqual([
-      { what: expect.stringContaining('delete:'), why: expect.stringContaining('err.NOTEMPTY/OK') },
-    ])
+    expect(cutShortIn(correct.map(altered(deletesParents)))).toHaveLength(1)
     expect(cutShortIn(correct.map(altered(inStats(() => ({ cversion: 9 })))))).toEqual([])
   })
 
@@ -225,6 +220,30 @@ describe('the comparison of scenarios', () => {
       ['reply.no-zxid', 'Dialect'],
       ['handshake.short', 'Dialect'],
     ])
+  })
+})
+
+describe('the comparison of a pipeline', () => {
+  const path = `${ROOT}/a`
+  const create = { op: 'create', path, data: null, acl: OPEN, flags: 0 } as const
+  const remove = { op: 'delete', path, version: -1 } as const
+  const watch: Request = { op: 'addWatch', path, mode: 0 }
+  const lock: Request = { op: 'setACL', path, acl: OPEN.map((each) => ({ ...each, permissions: 1 })), version: -1 }
+  const write = (version: number): Request => ({ op: 'setData', path, data: null, version })
+  const failing = (err: string): Fault => inReplies((fields) => (fields['err'] === 'OK' ? fields : { err }))
+  const moveEvent: Fault = (entries) => entries.toSpliced(-3, 2, ...entries.slice(-3, -1).toReversed())
+
+  // biome-ignore format: one row per line
+  it.each<[string, readonly Request[], Fault, readonly string[]]>([
+    ['an event before an unrelated reply', [watch, write(7), create], moveEvent, []],
+    ['an event before the reply that sets its watch', [watch, create], moveEvent, ['watches.early Violation']],
+    ['swapped events of one path in a multi', [watch, { op: 'multi', operations: [create, remove] }], moveEvent, ['watches.order Violation']],
+    ['another error that applies', [create, lock, write(7)], failing('BADVERSION'), ['err.precedence/BADVERSION Dialect']],
+    ['an error that does not apply', [create, write(7)], failing('NONODE'), ['err.BADVERSION/NONODE Violation']],
+    ['a write that the old ACL allows', [create, lock, write(-1)], failing('OK'), ['write-after-setACL/pipelined Violation']],
+  ])('classifies %s', (_, requests, fault, ids) => {
+    const transcript = correctTranscript(predict(requests.map((request) => ({ client: 1, request, isPipelined: true }))))
+    expect(differencesWith(fault, [transcript]).map(({ id, kind }) => `${id} ${kind}`)).toEqual(ids)
   })
 })
 

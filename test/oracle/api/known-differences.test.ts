@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import type { ApiRun } from '../../../oracle/api/assessment.js'
-import { assess } from '../../../oracle/api/assessment.js'
+import { assess, withoutDialects } from '../../../oracle/api/assessment.js'
 import { parseKnownDifferences, renderKnownDifferences } from '../../../oracle/api/known-differences.js'
 import type { Difference, Outcome } from '../../../oracle/api/result.js'
 import { messageWith } from '../../support/messages.js'
@@ -67,15 +67,22 @@ describe('the assessment of a run', () => {
     reasons: [],
   })
   const passed: Outcome = { kind: 'Passed' }
-  const known = new Map(Object.entries({ listed: ['x'], anywhere: [] }))
+  const known = new Map(Object.entries({ listed: ['x', 'generated [multi+watch]'], anywhere: [] }))
 
   it.each([
     [violation('listed', ['x']), 0],
     [violation('anywhere', ['x', 'y']), 0],
     [violation('listed', ['x', 'y']), 1],
     [violation('other', ['x']), 1],
+    [{ ...violation('other'), occurrences: ['generated [delete+multi+watch]'] }, 0],
+    [{ ...violation('listed'), occurrences: ['generated [multi]'] }, 1],
   ])('counts %j as %i new differences', (difference, count) => {
     expect(assess(runOf({ x: passed }, difference), known).unexpected).toHaveLength(count)
+  })
+
+  it('fails on a habit only if it is strict', () => {
+    const run = runOf({ x: passed }, { ...violation('habit', ['x']), kind: 'Dialect' })
+    expect([run, withoutDialects(run)].map((each) => assess(each, known).unexpected.length)).toEqual([0, 1])
   })
 
   it('mentions a known difference that was not observed only if the run looked for it', () => {

@@ -19,11 +19,11 @@ const omittedAfter = (id: string, text: string, tags: string) => {
 
 describe('the concurrent clients', () => {
   it.each([
-    ['multi.header', 'a check in a multi requires', 'check'],
+    ['multi.header', 'write-only', 'check'],
     ['multi.fails/BADARGUMENTS', 'an empty list', 'multi'],
     ['crash.setData/instead-of-BADARGUMENTS', 'invalid: setData', 'setData'],
     ['stat.ephemeralOwner', 'container: the reply', 'create'],
-    ['err.BADVERSION/OK', 'setACL: requires the current', 'setACL'],
+    ['err.BADVERSION/OK', 'setACL: replaces', 'setACL'],
     ['watches.late', 'persistent watch: fires', 'persistent'],
     ['sync.fails/NONODE', 'sync: echoes', 'sync'],
   ])('leave out nothing after %s in "%s"', (id, scenario, tags) => {

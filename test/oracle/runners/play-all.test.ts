@@ -5,7 +5,7 @@ import { differencesIn } from '../../../oracle/api/causes.js'
 import type { Scenario } from '../../../oracle/api/scenario.js'
 import { ROOT } from '../../../oracle/api/scenario.js'
 import type { Limits } from '../../../oracle/runners/api/play.js'
-import { DISRUPTED, playAll } from '../../../oracle/runners/api/play-all.js'
+import { playAll } from '../../../oracle/runners/api/play-all.js'
 import { ZERO } from '../../../src/core/zxid.js'
 import type { Request } from '../../../src/service/request.js'
 import { plaintext } from '../../../src/shell/node/network.js'
@@ -20,16 +20,17 @@ type Reaction = 'disconnect' | 'restart' | 'exit'
 
 const SESSION = { timeoutMs: 600_000, sessionId: 1n, password: new Uint8Array(16), readOnly: false }
 
-const startStub = (reaction: Reaction): Promise<number> => {
+const startStub = (reaction: Reaction, times = Infinity): Promise<number> => {
   const sockets = new Set<Socket>()
   let hasExited = false
+  let syncs = 0
   const serve = async (connection: RawConnection): Promise<void> => {
     await connection.nextFrame()
     if (hasExited) connection.close()
     connection.write([{ kind: 'ConnectResponse', ...SESSION }])
     for (let frame = await connection.nextFrame(); frame !== undefined; frame = await connection.nextFrame()) {
       const { xid, request } = value(decodeClientRequest(frame))
-      if (request.op === 'sync') {
+      if (request.op === 'sync' && ++syncs <= times) {
         hasExited = reaction === 'exit'
         for (const socket of reaction === 'disconnect' ? [connection.socket] : sockets) socket.destroy()
       }
@@ -56,8 +57,10 @@ const next = scenarioOf('next', { op: 'ping' })
 
 const run = async (reaction: Reaction, scenarios: readonly Scenario[], limits: Partial<Limits> = {}) => {
   const target = { servers: [{ host: '127.0.0.1', port: await startStub(reaction) }], dial: plaintext.dial }
-  const { results } = await playAll(target, scenarios, { limits: { responseMs: WAIT_TIMEOUT_MS, ...limits } })
-  const transcripts = [...results.values()].filter((result) => typeof result !== 'string')
+  const { results } = await playAll(target, scenarios, {
+    limits: { responseMs: WAIT_TIMEOUT_MS, maxStall: Infinity, ...limits },
+  })
+  const transcripts = [...results.values()].flatMap((result) => (result.kind === 'Played' ? [result.transcript] : []))
   return {
     played: transcripts.map(({ scenario }) => scenario.name),
     differences: differencesIn(transcripts).map(({ id, scenarios: names }) => [id, names]),
@@ -79,12 +82,18 @@ describe('the runner of the API scenarios', () => {
     })
   })
 
-  it.each(['disconnect', 'restart'] as const)('blames no scenario for a %s beside other requests', async (reaction) => {
-    const target = { servers: [{ host: '127.0.0.1', port: await startStub(reaction) }], dial: plaintext.dial }
-    expect(await playAll(target, [culprit], { isBeside: true, limits: { responseMs: WAIT_TIMEOUT_MS } })).toEqual({
-      results: new Map([[culprit, DISRUPTED]]),
-      unattributed: [],
-    })
+  it.each(['disconnect', 'restart'] as const)(
+    'gives no verdict on a %s that a stall can explain twice',
+    async (reaction) => {
+      expect(await run(reaction, [culprit, next], { maxStall: 0 })).toEqual({ played: ['next'], differences: [] })
+    },
+  )
+
+  it('blames no scenario for a crash beside other requests, unless it recurs alone', async () => {
+    const target = { servers: [{ host: '127.0.0.1', port: await startStub('restart', 1) }], dial: plaintext.dial }
+    const { results, unattributed } = await playAll(target, [culprit], { beside: Promise.resolve() })
+    expect(results.get(culprit)).toMatchObject({ transcript: { entries: [{ kind: 'Sent' }, { kind: 'Reply' }] } })
+    expect(unattributed).toEqual([])
   })
 
   it('plays a scenario at the same server, whichever others are selected', async () => {
@@ -103,7 +112,7 @@ describe('the runner of the API scenarios', () => {
     // More scenarios follow than can be in flight, so the last one never starts.
     const later = Array.from({ length: 20 }, (_, index) => ({ ...culprit, name: `culprit ${index}` }))
     const { results } = await playAll(target, later, { limits: { responseMs: WAIT_TIMEOUT_MS, returnMs: 0 } })
-    expect([...results.values()].at(-1)).toEqual(expect.stringMatching(/--skip "culprit.*"probe: /))
+    expect([...results.values()].at(-1)).toMatchObject({ reason: expect.stringMatching(/--skip "culprit.*"probe: /) })
   })
 
   it('reports a crash and ends if the server does not return', async () => {

@@ -34,7 +34,7 @@ export const addConform: AddCommand = (program, finish) => {
     .addOption(budgetOption())
     .option('--seed <number>', 'random seed', integerBetween(0, 2 ** 31), 1)
     .option('--scenario <names...>', 'run only these scenarios')
-    .option('--cases <number>', 'stop after this many client rounds or generated scenarios', integerBetween(1, 2 ** 31))
+    .option('--cases <number>', 'stop after this many rounds or generated scenarios', integerBetween(1, 2 ** 31))
     .option('--out-dir <directory>', 'save the evidence here (default: temporary directory)')
     .action(async (hosts: string | undefined, flags: Flags) => {
       finish(await runForm(command, hosts, flags))
@@ -42,6 +42,7 @@ export const addConform: AddCommand = (program, finish) => {
   withReportOptions(command).helpOption('-h, --help')
   withTls(command.optionsGroup(WITH_HOSTS))
     .option('--skip <names...>', 'do not run these scenarios')
+    .option('--strict', 'also fail on harmless differences from Apache ZooKeeper')
     .option('--expect <file>', 'do not fail on the known differences in this file')
     .option('--write-expect <file>', 'write the differences of this run to this file')
   withServerOptions(command.optionsGroup(WITH_SERVER))

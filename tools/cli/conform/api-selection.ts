@@ -4,7 +4,7 @@ import { left, right } from 'fp-ts/lib/Either.js'
 import { CLIENTS } from '../../../oracle/api/assessment.js'
 import { FEATURES, probeNameFor } from '../../../oracle/api/features.js'
 import type { Feature, NotChecked } from '../../../oracle/api/result.js'
-import { showScenarios } from '../../../oracle/api/result.js'
+import { GENERATED, showScenarios } from '../../../oracle/api/result.js'
 import { scenarioNames, scenariosUsing } from '../../../oracle/runners/api/scenarios.js'
 
 export interface SelectionFlags {
@@ -23,10 +23,12 @@ export interface Selection {
 export const select = (flags: SelectionFlags): Either<string, Selection> => {
   const scenario = flags.scenario?.flatMap(splitList)
   const skip = flags.skip?.flatMap(splitList) ?? []
-  const unknown = [...(scenario ?? []), ...skip].find((text) => matching(text).length === 0)
+  const unknown = [...(scenario ?? []), ...skip].find((text) => !isValid(text))
   if (unknown !== undefined) {
     const option = skip.includes(unknown) ? '--skip' : '--scenario'
-    return left(`${option} ${unknown}: no such scenario. Pass part of a name, such as watch, or pass ${CLIENTS}`)
+    return left(
+      `${option} ${unknown}: no such scenario. Pass part of a name, such as watch, or pass ${GENERATED} or ${CLIENTS}`,
+    )
   }
   const chosen = scenario === undefined ? ALL : [...new Set(scenario.flatMap(matching))]
   const excluded = skip.flatMap(matching)
@@ -36,6 +38,7 @@ export const select = (flags: SelectionFlags): Either<string, Selection> => {
   const unselected = ALL.filter((name) => !chosen.includes(name))
   const notChecked = [
     ...skip.flatMap((text) => leftOut(skippedBy(text), `--skip has "${text}"`)),
+    ...skip.flatMap(featuresIn).map((what) => ({ what, why: '--skip has its probe' })),
     ...leftOut(unselected, '--scenario selects others'),
   ]
   return right({ names, skipped: skip.flatMap(featuresIn), notChecked })
@@ -54,8 +57,10 @@ const matching = (text: string): readonly string[] => {
   return ALL.includes(text) ? [text] : ALL.filter((name) => name.includes(text))
 }
 
+const isValid = (text: string): boolean => matching(text).length + featuresIn(text).length > 0
+
 /** Splits `a,b`. A name may contain a comma, so a text that matches as a whole is no list. */
-const splitList = (text: string): readonly string[] => (matching(text).length > 0 ? [text] : text.split(/(?<!^),\b/))
+const splitList = (text: string): readonly string[] => (isValid(text) ? [text] : text.split(/(?<!^),\b/))
 
 const leftOut = (names: readonly string[], why: string): readonly NotChecked[] => {
   const scenarios = names.filter((name) => name !== CLIENTS)

@@ -5,10 +5,11 @@ import { join } from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { ApiRun } from '../../../oracle/api/assessment.js'
-import { assess, beyondReach, CLIENTS } from '../../../oracle/api/assessment.js'
+import { assess, beyondReach, CLIENTS, withoutDialects } from '../../../oracle/api/assessment.js'
 import type { KnownDifferences } from '../../../oracle/api/known-differences.js'
 import { parseKnownDifferences, renderKnownDifferences } from '../../../oracle/api/known-differences.js'
 import type { Difference } from '../../../oracle/api/result.js'
+import { GENERATED } from '../../../oracle/api/result.js'
 import { renderApiReport, resultsOf } from '../../../oracle/report/api-report.js'
 import type { ApiTestOutcome } from '../../../oracle/runners/api/run.js'
 import { testApi } from '../../../oracle/runners/api/run.js'
@@ -32,11 +33,12 @@ import type { Selection, SelectionFlags } from './api-selection.js'
 import { select } from './api-selection.js'
 
 export interface ApiTestFlags extends ReportFlags, SelectionFlags, TlsFlags {
-  /** The time limit in milliseconds. The concurrent clients use the time that the scenarios leave. */
+  /** The time limit in milliseconds. */
   readonly budget?: number
   readonly seed: number
-  /** The maximum number of rounds of the concurrent clients. */
+  /** The maximum number of rounds, both of generated programs and of the concurrent clients. */
   readonly cases?: number
+  readonly strict?: boolean
   readonly outDir?: string
   readonly expect?: string
   readonly writeExpect?: string
@@ -58,7 +60,8 @@ export const runApiTest = async (hosts: string, flags: ApiTestFlags): Promise<nu
   )
   progress.end()
   if (isLeft(outcome)) return publish([{ subject, verdict: inconclusive(outcome.left) }], flags)
-  const { run, endedBy } = outcome.right
+  const { endedBy } = outcome.right
+  const run = flags.strict === true ? withoutDialects(outcome.right.run) : outcome.right.run
   const lacksClients = names.includes(CLIENTS) && run.clients === undefined
   const unreached = lacksClients ? [{ what: 'the concurrent clients', why: 'the run ended early' }] : []
   const leftOut = [...prepared.right.notChecked, ...unreached, ...run.notChecked, ...beyondReach(servers.length)]
@@ -73,7 +76,9 @@ export const runApiTest = async (hosts: string, flags: ApiTestFlags): Promise<nu
     run: { ...(endedBy === 'budget' && { endedBy }), scenarios, unsupported, notChecked, differences, absent },
     render: (descriptions) => renderApiReport(report, descriptions),
   })
-  const problems = [histories.finish(), await saveKnownDifferences(outcome.right, flags)].flatMap((each) => each ?? [])
+  const problems = [histories.finish(), await saveKnownDifferences({ ...outcome.right, run }, flags)].flatMap(
+    (each) => each ?? [],
+  )
   for (const problem of problems) reportUsageError(problem)
   if (exitCode === EXIT.held && problems.length > 0) return EXIT.usage
   return exitCode === EXIT.unknown && endedBy === 'budget' ? EXIT.budget : exitCode
@@ -132,17 +137,18 @@ const createDirectory = (directory: string | undefined): string | undefined => {
 }
 
 /**
- * Returns a command that repeats a difference: its first scenario, or all suspects of an outage. The concurrent clients
- * avoid what the scenarios have found, so they run alone only if no scenario has failed. In all other cases, such as a
- * difference in the probe, the command repeats the selection of this run.
+ * Returns a command that repeats a difference: its first scenario, or all suspects of an outage. The generated programs
+ * and the concurrent clients avoid what earlier phases have found, so they run alone only if that is nothing. In all
+ * other cases, such as a difference in the probe, the command repeats the selection of this run.
  */
 const rerunOf = ({ id, scenarios }: Difference, run: ApiRun, subject: string, flags: ApiTestFlags): string => {
   const { seed, cases, budget, tlsCaFile, tlsKeyFile } = flags
   const option = (name: string, values: readonly string[] = []): readonly string[] =>
     values.length === 0 ? [] : [name, ...values]
-  const isAlone = id.startsWith(`${CLIENTS}/`) && !run.scenarios.some(({ outcome }) => outcome.kind === 'Failed')
+  const phase = id.startsWith(`${CLIENTS}/`) ? CLIENTS : scenarios[0]
+  const isAlone = phase !== undefined && run.differences.every((each) => each.scenarios.every((name) => name === phase))
   const repetition = [
-    ...(isAlone ? ['--scenario', CLIENTS] : option('--scenario', flags.scenario)),
+    ...(isAlone ? ['--scenario', phase] : option('--scenario', flags.scenario)),
     ...option('--seed', [String(seed)]),
     ...(cases === undefined ? [] : ['--cases', String(cases)]),
     ...(flags.expect === undefined ? [] : option('--expect', [flags.expect])),
@@ -151,9 +157,10 @@ const rerunOf = ({ id, scenarios }: Difference, run: ApiRun, subject: string, fl
   return zabCommand(
     'conform',
     subject,
-    names.length === 0 ? repetition : option('--scenario', names),
+    names.length === 0 || phase === GENERATED ? repetition : option('--scenario', names),
     option('--skip', flags.skip),
-    // The budget also sets how long a scenario waits for a deletion.
+    flags.strict === true ? ['--strict'] : [],
+    // The budget also decides which timed scenarios run.
     budget === undefined ? [] : ['--budget', `${Math.ceil(budget / 1000)}s`],
     tlsCaFile === undefined ? [] : ['--tls-ca', tlsCaFile],
     tlsKeyFile === undefined ? [] : ['--tls-key', tlsKeyFile],
@@ -190,6 +197,7 @@ const saveKnownDifferences = async (
   { writeExpect: file }: ApiTestFlags,
 ): Promise<string | undefined> => {
   if (file === undefined) return undefined
-  if (endedBy !== undefined) return `--write-expect ${file}: not written, because the run is incomplete`
+  if (endedBy !== undefined || run.scenarios.some(({ outcome }) => outcome.kind === 'NotRun'))
+    return `--write-expect ${file}: not written, because the run is incomplete`
   return writeOut('--write-expect', file, renderKnownDifferences(run.differences))
 }

@@ -11,7 +11,14 @@ import { ZERO } from '../../../../src/core/zxid.js'
 import { OPEN } from '../../../../src/service/acl.js'
 import { plaintext } from '../../../../src/shell/node/network.js'
 import type { Behaviour } from '../../../support/client-dialects.js'
-import { duplicatedEvents, pzxidIgnoresDelete, reorderedReplies, withStat } from '../../../support/client-dialects.js'
+import {
+  duplicatedEvents,
+  numbersFromOne,
+  pzxidIgnoresDelete,
+  renumbering,
+  reorderedReplies,
+  withStat,
+} from '../../../support/client-dialects.js'
 import * as faults from '../../../support/client-faults.js'
 import { changing, changingStats } from '../../../support/client-faults.js'
 import { startRelay } from '../../../support/client-relay.js'
@@ -30,8 +37,6 @@ afterAll(() => server.kill())
 /** These faults occur at any speed, so no stall excuses them. */
 const LIMITS: Partial<Limits> = {
   responseMs: WAIT_TIMEOUT_MS,
-  expiryMs: Infinity,
-  reapingMs: Infinity,
   maxStall: Infinity,
 }
 /** An idle correct server needs less: it has a tick of 2 s, and the scenario has a TTL of 4 s. */
@@ -44,8 +49,8 @@ const play = async (text: string, behaviours: readonly Behaviour[], limits: Part
   const run = new ScenarioRun(target, { unsupported: [], differences: [] }, { limits: { ...LIMITS, ...limits } })
   const names = scenarioNames().filter((name) => name.includes(text))
   await run.play(names.slice(0, 1))
-  const { results, differences, notChecked } = run.result(names.slice(0, 1))
-  return { outcome: results[0]?.outcome.kind, ids: differences.map(({ id }) => id), notChecked }
+  const { scenarios, differences, notChecked } = run.result(names.slice(0, 1))
+  return { outcome: scenarios[0]?.outcome.kind, ids: differences.map(({ id }) => id), notChecked }
 }
 
 /** A guarantee, a part of its scenario's name, a fault, the start of the id that reports it, and other limits. */
@@ -76,6 +81,7 @@ const IMMEDIATE: readonly Row[] = [
   ['pzxid is the last change of the children', 'delete: updates the parent', pzxidIgnoresDelete(), 'stat.pzxid'],
   ['getChildren lists all children', 'thousand sequential', faults.childrenEndAfterOnePage, 'getChildren.children'],
   ['sequential names have a counter', 'ten-digit', changing('create', (r) => ({ ...r, flags: 0 })), 'create.path'],
+  ['sequence numbers increase', 'ten-digit', renumbering((number) => 9_999_999_999 - number), 'sequence.not-increasing'],
   ['an ACL restricts access', 'write-only', changing('create', (r) => ({ ...r, acl: OPEN })), 'err.NOAUTH'],
   ['a multi is atomic', 'a failure changes nothing', faults.failedMultiKeepsFirstCreate, 'err.NONODE'],
   ['a connection may have several identities', 'all identities', faults.onlyFirstAuthCounts, 'getData.fails/NOAUTH'],
@@ -122,24 +128,30 @@ it('reports each server that breaks a guarantee about time', async () => {
   ])
 })
 
-describe('a timed scenario is not checked', () => {
-  it.each<readonly [string, string, Behaviour, Partial<Limits>]>([
-    ['if the session timeout is too long', 'pings keep', correct, { expiryMs: BRIEF_TIMEOUT_MS }],
-    ['if a session expires late, but is not overdue', 'a closed connection', faults.sessionsExpireLate, {}],
-    ['if the run cannot wait for a deletion', 'TTL: the node is deleted', correct, { reapingMs: 0 }],
-    [
-      'if a stall can explain a lost session',
-      'outlives its connection',
-      faults.sessionEndsWithConnection,
-      { maxStall: 0 },
-    ],
-  ])('%s', async (_, scenario, behaviour, limits) => {
-    expect(await play(scenario, [behaviour], limits)).toMatchObject({
-      outcome: 'NotChecked',
-      ids: [],
-      notChecked: [{}],
-    })
-  })
+it('gives a timed scenario no verdict without evidence', async () => {
+  let closed = 0
+  const failsOnce: Behaviour = (inject) => ({ close: () => void (++closed <= 2 && inject({ op: 'closeSession' })) })
+  const runs = await Promise.all([
+    play('pings keep', [correct], { budgetMs: BRIEF_TIMEOUT_MS }),
+    play('TTL: the node is deleted', [correct], { budgetMs: 60_000 }),
+    play('a closed connection', [faults.sessionsExpireLate]),
+    // With this limit, every attempt has a stall. A failure is then repeated, and only a pass counts.
+    play('outlives its connection', [faults.sessionEndsWithConnection], { maxStall: 0 }),
+    play('outlives its connection', [failsOnce], { maxStall: 0 }),
+  ])
+  expect(runs.map(({ outcome }) => outcome)).toEqual(['NotChecked', 'NotChecked', 'NotRun', 'NotRun', 'Passed'])
+  expect(runs.flatMap(({ ids }) => ids)).toEqual([])
+})
+
+it('reports a copy of a repeated request that gets no reply, and not the missing write', async () => {
+  let writes = 0
+  const dropsOne: Behaviour = () => ({ reply: (reply, { op }) => (op === 'setData' && ++writes === 7 ? [] : [reply]) })
+  const { ids } = await play('beyond a thousand', [dropsOne], { responseMs: 5000 })
+  expect(ids).toEqual(['setData.no-response/timeout'])
+})
+
+it.each(['increases across', 'thousand sequential'])('accepts another numbering in "%s"', async (scenario) => {
+  expect(await play(scenario, [numbersFromOne])).toMatchObject({ outcome: 'Passed', ids: ['sequence.numbering'] })
 })
 
 describe('the checks across servers', () => {

@@ -1,65 +1,15 @@
 /** Types and builders for scenarios. A scenario lists the requests and expected responses of each connection. */
-import type * as Data from '../../../../oracle/api/scenario.js'
+import type { Claim, Scenario, Step } from '../../../../oracle/api/scenario.js'
 import { ROOT } from '../../../../oracle/api/scenario.js'
+import { ZERO } from '../../../../src/core/zxid.js'
 import type { Acl } from '../../../../src/service/acl.js'
 import type { ErrorName } from '../../../../src/service/error.js'
 import type { CreateOperation, MultiOperation, Request } from '../../../../src/service/request.js'
 import type { WatchEventType } from '../../../../src/service/response.js'
-import { addWatchMode, watcherType } from '../../../../src/service/watcher-type.js'
+import { addWatchMode } from '../../../../src/service/watcher-type.js'
 import { anyone } from './acl.js'
 
-/** The session to request: a new or unknown one, that of connection 1 with a wrong password, or that of a connection. */
-export type Claim = 'new' | 'unknown' | 'forged' | 'blank' | { readonly of: number }
-
-/**
- * A setWatches request. `since` selects its zxid, as an index into the sorted zxids of all stats received so far. Index
- * −1 is the newest.
- */
-export interface WatchesToRestore {
-  readonly op: 'restoreWatches'
-  readonly since: number
-  readonly data?: readonly string[]
-  readonly exist?: readonly string[]
-  readonly child?: readonly string[]
-}
-
-type ConnectOptions = Pick<Extract<Data.Step, { readonly kind: 'connect' }>, 'isBrief' | 'isElsewhere'>
-
-export type Step =
-  /** Opens the connection. With `isAhead`, the client claims a last zxid that no server has reached. */
-  | {
-      readonly kind: 'connect'
-      readonly on: number
-      readonly claim: Claim
-      readonly isAhead: boolean
-      readonly options?: ConnectOptions
-    }
-  /** Sends a request. */
-  | {
-      readonly kind: 'request'
-      readonly on: number
-      readonly request: Request | WatchesToRestore
-      readonly times?: number
-    }
-  /** Expects the ConnectResponse. */
-  | { readonly kind: 'session'; readonly on: number; readonly isRefused: boolean }
-  /** Expects a reply. For a failed multi, `results` has the error code of each operation. */
-  | {
-      readonly kind: 'reply'
-      readonly on: number
-      readonly error: ErrorName
-      readonly results?: readonly ErrorName[]
-    }
-  | { readonly kind: 'event'; readonly on: number; readonly type: WatchEventType; readonly path: string }
-  /** Expects the server to close the connection. */
-  | { readonly kind: 'end'; readonly on: number }
-  | Extract<Data.Step, { readonly kind: 'cut' | 'heartbeat' | 'wait' | 'expiry' | 'reaping' }>
-
-export interface Scenario {
-  readonly name: string
-  readonly steps: readonly Step[]
-}
-
+export type { Scenario, Step }
 export { ROOT }
 
 /** Ends the name of each scenario that ZooKeeper 3.8.0 fails. */
@@ -80,24 +30,31 @@ const on = (connection: number, steps: readonly (readonly Step[])[]): readonly S
 
 // --- steps (on connection 1 by default)
 
-export const connects = (connection: number, claim: Claim = 'new', options: ConnectOptions = {}): readonly Step[] => [
-  { kind: 'connect', on: connection, claim, isAhead: false, options },
-  { kind: 'session', on: connection, isRefused: false },
+export const connects = (
+  connection: number,
+  claim: Claim = 'new',
+  options: { readonly isBrief?: boolean; readonly isElsewhere?: boolean } = {},
+): readonly Step[] => [
+  { on: connection, kind: 'connect', claim, ...options },
+  { on: connection, kind: 'session', session: claim === 'new' ? 'new' : 'resumed' },
 ]
 
 export const expectRejection = (connection: number, claim: Claim): readonly Step[] => [
-  { kind: 'connect', on: connection, claim, isAhead: false },
-  { kind: 'session', on: connection, isRefused: true },
-  { kind: 'end', on: connection },
+  { on: connection, kind: 'connect', claim },
+  { on: connection, kind: 'session', session: 'refused' },
+  { on: connection, kind: 'end' },
 ]
 
 /** Closes the session and expects the server to close the connection. */
 export const closeSession = (connection: number): readonly Step[] =>
   on(connection, [sends({ op: 'closeSession' }), expectReply(), expectClose()])
 
-export const sends = (request: Request | WatchesToRestore): readonly Step[] => [{ kind: 'request', on: 1, request }]
-export const expectReply = (error: ErrorName = 'OK'): readonly Step[] => [{ kind: 'reply', on: 1, error }]
-export const expectClose = (): readonly Step[] => [{ kind: 'end', on: 1 }]
+export const sends = (request: Request): readonly Step[] => [{ on: 1, kind: 'send', request }]
+/** The recording adds the other fields of the reply. */
+export const expectReply = (err: ErrorName = 'OK', otherErrors?: readonly ErrorName[]): readonly Step[] => [
+  { on: 1, kind: 'reply', reply: { err }, ...(otherErrors && { otherErrors }) },
+]
+export const expectClose = (): readonly Step[] => [{ on: 1, kind: 'end' }]
 
 export const cut = (): readonly Step[] => [{ kind: 'cut', on: 1 }]
 export const heartbeat = (request: Request | null): readonly Step[] => [{ kind: 'heartbeat', on: 1, request }]
@@ -107,27 +64,39 @@ export const expectReaping = (path: string): readonly Step[] => [{ kind: 'reapin
 
 /** Sends a request many times, and expects the last one to succeed. */
 export const repeats = (times: number, request: Request): readonly Step[] => [
-  { kind: 'request', on: 1, request, times },
+  { on: 1, kind: 'send', request, times },
   ...expectReply(),
 ]
 
 export const event = (type: WatchEventType, path: string): readonly Step[] => [
-  { kind: 'event', on: 1, type, path: ROOT + path },
+  { on: 1, kind: 'event', type, path: ROOT + path },
 ]
 
 /** Sends a request and expects success. `events` must arrive on the same connection before the reply. */
-export const ok = (request: Request | WatchesToRestore, ...events: readonly (readonly Step[])[]): readonly Step[] =>
+export const ok = (request: Request, ...events: readonly (readonly Step[])[]): readonly Step[] =>
   [sends(request), ...events, expectReply()].flat()
 
-export const fails = (error: ErrorName, request: Request): readonly Step[] =>
-  [sends(request), expectReply(error)].flat()
+export const fails = (error: ErrorName, request: Request, otherErrors?: readonly ErrorName[]): readonly Step[] =>
+  [sends(request), expectReply(error, otherErrors)].flat()
+
+/** Like `ok`, for setWatches. `since` is an index into the sorted zxids of all stats so far, and −1 is the newest. */
+export const restores = (
+  since: number,
+  lists: Partial<Record<'data' | 'exist' | 'child', readonly string[]>>,
+  ...events: readonly (readonly Step[])[]
+): readonly Step[] => {
+  const below = (paths: readonly string[] = []): readonly string[] => paths.map((path) => ROOT + path)
+  const watches = { dataWatches: below(lists.data), existWatches: below(lists.exist), childWatches: below(lists.child) }
+  const request: Request = { op: 'setWatches', relativeZxid: ZERO, ...watches }
+  return [{ on: 1, kind: 'send', request, since }, ...events.flat(), ...expectReply()]
+}
 
 /** Sends a multi that fails, and expects the given result for each operation. */
 export const failsAt = (
   ...operations: readonly (readonly [error: ErrorName, operation: MultiOperation])[]
 ): readonly Step[] => [
   ...sends(multi(...operations.map(([, operation]) => operation))),
-  { kind: 'reply', on: 1, error: 'OK', results: operations.map(([error]) => error) },
+  { on: 1, kind: 'reply', reply: { err: 'OK', results: operations.map(([err]) => ({ op: 'error', err })) } },
 ]
 
 // --- requests (paths are relative to ROOT)
@@ -192,11 +161,6 @@ export const getData = read('getData')
 export const getChildren = read('getChildren')
 export const getChildren2 = read('getChildren2')
 
-export const multiRead = (...reads: readonly (readonly [op: 'getData' | 'getChildren', path: string])[]): Request => ({
-  op: 'multiRead',
-  operations: reads.map(([op, path]) => ({ op, path: ROOT + path })),
-})
-
 export const getAcl = (path: string): Request => ({ op: 'getACL', path: ROOT + path })
 
 export const setAcl = (path: string, acl: readonly Acl[], version = -1): Request => ({
@@ -211,13 +175,6 @@ export const addWatch = (path: string, kind: keyof typeof addWatchMode): Request
   path: ROOT + path,
   mode: addWatchMode[kind],
 })
-
-const watchesOfType =
-  (op: 'checkWatches' | 'removeWatches') =>
-  (path: string, type: keyof typeof watcherType): Request => ({ op, path: ROOT + path, watcherType: watcherType[type] })
-
-export const checkWatches = watchesOfType('checkWatches')
-export const removeWatches = watchesOfType('removeWatches')
 
 export const text = (value: string): Uint8Array => new TextEncoder().encode(value)
 

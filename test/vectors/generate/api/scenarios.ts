@@ -1,7 +1,6 @@
-/** All scenarios, in a convenient order for implementing a new server. */
+/** All scenarios, in a convenient order for implementing a new server. Generated programs cover their combinations. */
 import { access } from './scenarios/access.js'
 import { aclChanges } from './scenarios/acl-changes.js'
-import { bulkReads } from './scenarios/bulk-reads.js'
 import { creations } from './scenarios/create.js'
 import { data } from './scenarios/data.js'
 import { deletions } from './scenarios/delete.js'
@@ -14,7 +13,6 @@ import { others } from './scenarios/others.js'
 import { persistentWatches } from './scenarios/persistent-watches.js'
 import { sessions } from './scenarios/sessions.js'
 import { values } from './scenarios/values.js'
-import { watchRemovals } from './scenarios/watch-removal.js'
 import { watches } from './scenarios/watches.js'
 import type { Scenario } from './scenario.js'
 
@@ -30,8 +28,6 @@ export const scenarios: readonly Scenario[] = [
   ...watches,
   ...multis,
   ...persistentWatches,
-  ...watchRemovals,
-  ...bulkReads,
   ...extendedNodes,
   ...values,
   ...others,

@@ -35,12 +35,6 @@ export const data: readonly Scenario[] = [
     ok(remove('/a', 3)),
   ),
   scenario(
-    'setData: null clears the data',
-    ok(create('/a', { data: text('hello') })),
-    ok(setData('/a', null)),
-    ok(getData('/a')),
-  ),
-  scenario(
     'setData: does not change the parent',
     ok(create('/a')),
     ok(exists('')),
@@ -63,13 +57,6 @@ export const data: readonly Scenario[] = [
     ok(create('/a/b')),
     ok(create('/c')),
     ok(getChildren('')),
-    ok(getChildren('/a')),
-  ),
-  scenario(
-    'getChildren: omits the children of a sibling whose name has the same prefix',
-    ok(create('/a')),
-    ok(create('/ab')),
-    ok(create('/ab/c')),
     ok(getChildren('/a')),
   ),
   scenario(

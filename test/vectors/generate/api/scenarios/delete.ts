@@ -36,10 +36,10 @@ export const deletions: readonly Scenario[] = [
     ok(remove('/a')),
   ),
   scenario(
-    'delete: BADVERSION takes precedence over NOTEMPTY',
+    'delete: fails if both the version is wrong and the node has children',
     ok(create('/a')),
     ok(create('/a/b')),
-    fails('BADVERSION', remove('/a', 7)),
+    fails('BADVERSION', remove('/a', 7), ['NOTEMPTY']),
     fails('NOTEMPTY', remove('/a', 0)),
   ),
   scenario(

@@ -26,23 +26,7 @@ const SHORT_TTL_MS = 4000n
 
 export const extendedNodes: readonly Scenario[] = [
   scenario('container: the reply has the stat, and ephemeralOwner is 0', ok(createContainer('/a')), ok(exists('/a'))),
-  scenario(
-    'container: outlives its session and accepts children',
-    connects(2),
-    second(ok(createContainer('/a'))),
-    closeSession(2),
-    ok(create('/a/b')),
-    fails('NOTEMPTY', remove('/a')),
-  ),
   scenario('TTL: the reply has the stat, and ephemeralOwner is 0', ok(createTtl('/a', HOUR_MS)), ok(exists('/a'))),
-  scenario(
-    'TTL: the node outlives its session and accepts children',
-    connects(2),
-    second(ok(createTtl('/a', HOUR_MS))),
-    closeSession(2),
-    ok(create('/a/b')),
-  ),
-  scenario('TTL: the sequential mode appends a counter', ok(createTtl('/s-', HOUR_MS, mode.ttlSequential))),
   scenario(
     'TTL: must be positive and fit in 40 bits',
     ...[0n, -1n, 2n ** 40n].map((ttlMs) => fails('BADARGUMENTS', createTtl('/a', ttlMs))),

@@ -1,6 +1,5 @@
 /** Scenarios for the atomic multi operation. Errors appear in the per-operation results, not in the reply header. */
 import {
-  addWatch,
   check,
   create,
   create2,
@@ -9,7 +8,6 @@ import {
   expectReply,
   fails,
   failsAt,
-  getChildren,
   getData,
   mode,
   multi,
@@ -42,12 +40,6 @@ export const multis: readonly Scenario[] = [
   ),
   scenario('multi: accepts an empty list of operations', ok(multi())),
   scenario(
-    'multi: operations share one zxid and see the effects of earlier operations',
-    ok(multi(create('/a'), create('/a/b'), setData('/a', text('1'), 0), setData('/a', text('2'), 1))),
-    ok(exists('/a')),
-    ok(exists('/a/b')),
-  ),
-  scenario(
     `multi: create2 returns the stat of the new node${NOT_IN_3_8}`,
     ok(multi(create2('/a', { data: text('1') }), setData('/a', null))),
   ),
@@ -63,40 +55,6 @@ export const multis: readonly Scenario[] = [
     ),
     fails('NONODE', exists('/b')),
     ok(getData('/a')),
-  ),
-  scenario(
-    'multi: a failure restores a deleted node, and the stat of its parent',
-    ok(create('/a', withData)),
-    ok(exists('')),
-    failsAt(['OK', remove('/a')], ['OK', create('/a')], ['OK', create('/b')], ['NONODE', remove('/none')]),
-    ok(getData('/a')),
-    ok(exists('')),
-    ok(getChildren('')),
-  ),
-  scenario(
-    'multi: replacing a node resets its stat, and triggers the watches on it and on its parent',
-    ok(create('/a', withData)),
-    ok(create('/a/b')),
-    ok(setData('/a', text('1'))),
-    ok(getData('/a', 'watch')),
-    ok(getChildren('', 'watch')),
-    ok(
-      multi(remove('/a/b'), remove('/a', 1), create('/a', withData), check('/a', 0)),
-      event('NodeDeleted', '/a'),
-      event('NodeChildrenChanged', ''),
-    ),
-    ok(getData('/a')),
-    ok(exists('')),
-  ),
-  scenario(
-    'multi: check triggers no watch, and each write triggers a recursive watch',
-    ok(addWatch('', 'recursive')),
-    ok(
-      multi(check('', 0), create('/a'), setData('/a', text('1')), remove('/a')),
-      event('NodeCreated', '/a'),
-      event('NodeDataChanged', '/a'),
-      event('NodeDeleted', '/a'),
-    ),
   ),
   scenario(
     'multi: the first failing operation determines the error',
@@ -119,7 +77,7 @@ export const multis: readonly Scenario[] = [
     ok(exists('/a')),
   ),
   scenario(
-    'multi: a failed multi does not consume a sequence number',
+    'multi: sequence numbers increase within a multi, and after a failed one',
     ok(multi(create('/s-', sequential), create('/s-', sequential))),
     failsAt(['OK', create('/s-', sequential)], ['NONODE', remove('/none')]),
     ok(create('/s-', sequential)),

@@ -3,7 +3,20 @@ import { binaryData } from '../../../../../oracle/api/scenario.js'
 import { anyone } from '../acl.js'
 import type { Scenario } from '../scenario.js'
 import { check, closeSession, connects, create, event, exists, fails, failsAt, getChildren } from '../scenario.js'
-import { getData, mode, multi, ok, remove, repeats, scenario, second, setAcl, setData, text } from '../scenario.js'
+import {
+  getData,
+  mode,
+  multi,
+  ok,
+  remove,
+  repeats,
+  restores,
+  scenario,
+  second,
+  setAcl,
+  setData,
+  text,
+} from '../scenario.js'
 
 const BEYOND_A_BYTE = 260
 /** More than the usual page sizes of 1,000 and 1,024. */
@@ -99,7 +112,7 @@ export const values: readonly Scenario[] = [
     'values: setWatches may restore hundreds of watches, and one multi may trigger all',
     connects(2),
     ok(exists('')),
-    ok({ op: 'restoreWatches', since: -1, exist: manyPaths }),
+    restores(-1, { exist: manyPaths }),
     second(ok(multi(...manyPaths.map((path) => create(path, { flags: mode.ephemeral }))))),
     ...manyPaths.map((path) => event('NodeCreated', path)),
     ok(exists('')),

@@ -1,0 +1,229 @@
+/** Turns a program into a scenario, in which our service provides the expected responses and events. */
+import { ZERO } from '../../src/core/zxid.js'
+import { addressId, OPEN, permission } from '../../src/service/acl.js'
+import { isAllowed } from '../../src/service/access/authorization.js'
+import * as Databases from '../../src/service/database.js'
+import { errorCode, errorNameOf } from '../../src/service/error.js'
+import type { Request, SetWatches } from '../../src/service/request.js'
+import * as SortedMaps from '../../src/service/sorted-map.js'
+import * as Trees from '../../src/service/tree.js'
+import * as Watches from '../../src/service/watch.js'
+import type { Caller, Reference } from './reference.js'
+import { deservedErrors, errorsIn, execute, identitiesOf, withIdentities } from './reference.js'
+import { GENERATED } from './result.js'
+import type { Fields, Scenario, Step } from './scenario.js'
+import {
+  isSequential,
+  LOGINS,
+  mapPaths,
+  mapStats,
+  operationsOf,
+  resultsIn,
+  ROOT,
+  textIn,
+  withSymbols,
+} from './scenario.js'
+import type { Trait } from './traits.js'
+import { traitsOf } from './traits.js'
+import { bodyFields } from './transcript.js'
+
+/** A client connects before its first action. After `cut`, it resumes its session and restores its watches. */
+export interface Action {
+  readonly client: number
+  readonly request: Request | { readonly op: 'cut' }
+  /** Whether the client sends the request before the reply to the previous action, if that was its own. */
+  readonly isPipelined: boolean
+}
+
+export type Program = readonly Action[]
+
+/** A drawn action. Random requests mostly fail, so only some may. */
+export interface Candidate extends Action {
+  readonly mayFail: boolean
+}
+
+/** Stands for the newest sequential node whose name the clients have received. A program never guesses a number. */
+export const NEWEST_SEQUENTIAL = `${ROOT}/$sequential`
+
+interface State {
+  readonly reference: Reference
+  /** `cutAt` is the state in which the client cut its connection. */
+  readonly clients: Readonly<Record<number, (Caller & { readonly cutAt?: Reference }) | undefined>>
+  readonly connections: number
+  readonly steps: readonly Step[]
+  /** The responses and events of the requests in flight. They follow the last request of the pipeline. */
+  readonly due: readonly Step[]
+  /** All nodes that were created, with the step that did so. */
+  readonly created: readonly { readonly path: string; readonly step: number; readonly flags: number }[]
+}
+
+/** Returns the scenario of a program. It leaves out the actions that have more than one correct outcome. */
+export const predict = (program: Program): Scenario => {
+  const last = program.reduce((state, action) => perform(state, action) ?? state, start())
+  const cut = Object.entries(last.clients).filter(([, client]) => client?.cutAt !== undefined)
+  return {
+    name: GENERATED,
+    steps: awaitAll(cut.reduce((state, [client]) => connect(state, Number(client)), last)).steps,
+  }
+}
+
+/** Returns the program of those candidates that have no forbidden trait, and that succeed unless they may fail. */
+export const selectActions = (candidates: readonly Candidate[], forbidden: readonly Trait[]): Program => {
+  const program: Action[] = []
+  let state = start()
+  for (const { mayFail, ...drawn } of candidates) {
+    const client = (drawn.isPipelined ? program.at(-1)?.client : undefined) ?? drawn.client
+    const request = mayFail ? drawn.request : withoutFailures(state, client, drawn.request)
+    const next = request && perform(state, { ...drawn, client, request })
+    if (request === undefined || next === undefined) continue
+    // A cut has the traits of the reconnect that follows it.
+    const { steps } = awaitAll(request.op === 'cut' ? connect(next, client) : next)
+    if (traitsOf(steps, state.steps.length).some((trait) => forbidden.includes(trait))) continue
+    program.push({ ...drawn, client, request })
+    state = next
+  }
+  return program
+}
+
+/** Removes the operations that would fail. A watch on a missing node is no failure. */
+const withoutFailures = (state: State, client: number, request: Action['request']): Action['request'] | undefined => {
+  if (request.op === 'cut' || (request.op === 'exists' && request.watch)) return request
+  const caller = state.clients[client]
+  if (caller === undefined) return request.op === 'closeSession' ? undefined : request
+  const errors = errorsIn(execute(state.reference, caller, resolve(awaitAll(state), request)))
+  const index = errors.findIndex((error) => error !== errorCode.OK)
+  if (index < 0) return request
+  if (request.op !== 'multi' || errors.length === 1) return undefined
+  return withoutFailures(state, client, { ...request, operations: request.operations.toSpliced(index, 1) })
+}
+
+/** Connection 1 is open before the first step of a scenario, and ROOT exists. */
+const start = (): State => {
+  const reference = { database: Databases.empty, watches: Watches.empty, ids: {} }
+  const state = connect({ reference, clients: {}, connections: 0, steps: [], due: [], created: [] }, 1)
+  const root: Request = { op: 'create', path: ROOT, data: null, acl: OPEN, flags: 0 }
+  return { ...state, steps: [], reference: execute(state.reference, { on: 1, sessionId: 1n }, root).reference }
+}
+
+/** Returns undefined if the action is not safe. */
+const perform = (before: State, action: Action): State | undefined => {
+  const { client, request } = action
+  const caller = before.clients[client]
+  if (caller === undefined || caller.cutAt !== undefined) return perform(connect(before, client), action)
+  // An auth request takes effect at once, and so could overtake the requests before it.
+  const isPipelined = action.isPipelined && request.op !== 'auth' && before.steps.at(-1)?.on === caller.on
+  const state = isPipelined ? before : awaitAll(before)
+  if (request.op === 'cut') return cut(state, client, caller)
+  const next = send(state, caller, resolve(state, request))
+  if (!isSafe(next)) return undefined
+  return request.op === 'closeSession' ? { ...next, clients: { ...next.clients, [client]: undefined } } : next
+}
+
+const CONTAINER = 4
+const LOOPBACK = addressId('127.0.0.1')
+const ALL_IDENTITIES = [LOOPBACK, ...LOGINS.flatMap(identitiesOf)]
+
+/** A server may delete an emptied container at any time. And the cleanup must be able to delete every child. */
+const isSafe = ({ reference, created }: State): boolean =>
+  [...new Map(created.map(({ path, flags }) => [path, flags]))].every(([path, flags]) => {
+    const node = Trees.find(reference.database.tree, path)
+    if (node === undefined) return true
+    if (node.descendantCount === 0) return flags !== CONTAINER || node.stat.cversion === 0
+    return isAllowed(node.acl, permission.DELETE | permission.ADMIN, ALL_IDENTITIES)
+  })
+
+/** Replaces NEWEST_SEQUENTIAL, and gives each sequential node its own prefix, so that no numbering repeats a name. */
+const resolve = ({ reference, created, steps }: State, request: Request): Request => {
+  const sequential = created.filter(isSequential)
+  const pipelineStart = steps.findLastIndex(({ kind }) => kind !== 'send')
+  const newest = sequential.findLast(
+    ({ path, step }) => step < pipelineStart && Trees.find(reference.database.tree, path),
+  )
+  let count = sequential.length
+  return mapPaths(request, (path, operation) => {
+    const resolved = path.replace(NEWEST_SEQUENTIAL, () => newest?.path ?? `${ROOT}/a`)
+    return isSequential(operation) && count++ > 0 ? `${resolved}-${count}-` : resolved
+  })
+}
+
+const awaitAll = (state: State): State => ({ ...state, steps: state.steps.concat(state.due), due: [] })
+
+const send = (state: State, caller: Caller, request: Request): State => {
+  const { on } = caller
+  const step = state.steps.length
+  const { reference, notifications, ...result } = execute(state.reference, caller, request)
+  const reply = mapStats({ err: errorNameOf(result.error), ...(result.body && bodyFields(result.body)) }, symbolic)
+  const failed = errorsIn(result).findIndex((error) => error !== errorCode.OK)
+  const otherErrors = failed < 0 ? [] : deservedErrors(state.reference, caller, request, failed).map(errorNameOf)
+  const events = notifications.map(
+    ({ connection, ...event }): Step => ({ ...event, on: connection, kind: 'event', cause: step }),
+  )
+  const created = operationsOf(request).flatMap((each, at) =>
+    'flags' in each && failed < 0
+      ? [{ path: textIn((resultsIn(reply)[at] ?? reply)['path']), step, flags: each.flags }]
+      : [],
+  )
+  const sent =
+    'relativeZxid' in request ? { request: { ...request, relativeZxid: ZERO }, since: 'cut' as const } : { request }
+  return {
+    ...state,
+    reference,
+    steps: [...state.steps, { on, kind: 'send', ...sent }],
+    due: [...state.due, ...events, { on, kind: 'reply', reply, otherErrors }],
+    created: [...state.created, ...created],
+  }
+}
+
+/** A zxid of the reference is its own number, and a session's id is the number of its first connection. */
+const symbolic = (stat: Fields): Fields => {
+  const owner = textIn(stat['ephemeralOwner'])
+  return { ...withSymbols(stat, Number), ephemeralOwner: owner === '0' ? 0 : `session-${owner}` }
+}
+
+// --- connections
+
+/** The client first reads, so that it has all earlier events and the latest zxid. */
+const cut = (state: State, client: number, caller: Caller): State => {
+  const { reference, steps, ...rest } = awaitAll(send(state, caller, { op: 'exists', path: ROOT, watch: false }))
+  return {
+    ...rest,
+    reference: { ...reference, watches: Watches.removeConnection(reference.watches, caller.on) },
+    clients: { ...state.clients, [client]: { ...caller, cutAt: reference } },
+    steps: [...steps, { on: caller.on, kind: 'cut' }],
+  }
+}
+
+const connect = (before: State, client: number): State => {
+  const old = before.clients[client]
+  const on = before.connections + 1
+  const caller = { on, sessionId: old?.sessionId ?? BigInt(on) }
+  const { reference } = old ? before : execute(before.reference, caller, { op: 'createSession', timeoutMs: 1 })
+  const state = awaitAll({
+    ...before,
+    reference: withIdentities(reference, on, [LOOPBACK]),
+    clients: { ...before.clients, [client]: caller },
+    connections: on,
+    due: [
+      ...before.due,
+      { on, kind: 'connect', claim: old?.on ?? 'new' },
+      { on, kind: 'session', session: old ? 'resumed' : 'new' },
+    ],
+  })
+  const request = old?.cutAt && restorationOf(old.cutAt, old.on)
+  return request === undefined ? state : send(state, caller, request)
+}
+
+/** Returns the request that restores the watches of a connection, if it had any. */
+const restorationOf = ({ database, watches }: Reference, on: number): SetWatches | undefined => {
+  const watched = SortedMaps.get(watches.byConnection, on)
+  if (watched === undefined) return undefined
+  const [data = [], childWatches = [], persistentWatches = [], recursiveWatches = []] = Watches.KINDS.map((kind) =>
+    SortedMaps.keys(watched[kind]),
+  )
+  const dataWatches = data.filter((path) => Trees.find(database.tree, path) !== undefined)
+  const existWatches = data.filter((path) => !dataWatches.includes(path))
+  const lists = { relativeZxid: database.lastProcessed, dataWatches, existWatches, childWatches }
+  return Watches.hasPersistentWatch(watches, on)
+    ? { op: 'setWatches2', ...lists, persistentWatches, recursiveWatches }
+    : { op: 'setWatches', ...lists }
+}
