@@ -37,7 +37,7 @@ export interface Assessment extends ApiRun {
 }
 
 /** Treats Apache ZooKeeper's habits as promises. */
-export const withoutDialects = (run: ApiRun): ApiRun => {
+export const withHabitsAsViolations = (run: ApiRun): ApiRun => {
   const differences = run.differences.map((each): Difference => ({ ...each, kind: 'Violation' }))
   const scenarios = run.scenarios.map(({ name, outcome }) => ({
     name,

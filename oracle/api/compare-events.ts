@@ -28,6 +28,8 @@ interface ExpectedEvent extends Event {
   readonly cause: number
   /** The interval after the reply that set its watch. A client drops an earlier event. */
   readonly firstInterval: number
+  /** The interval before the first reply that can show the change. */
+  readonly lastInterval: number
 }
 
 export const compareEvents = (transcript: Transcript): Findings => {
@@ -48,7 +50,7 @@ export const compareEvents = (transcript: Transcript): Findings => {
   return [
     ...expected.flatMap((event) =>
       !partners.has(event) && isRedundant(event)
-        ? [describeDeletions(event)]
+        ? [describeDeletions(event, 'one')]
         : compareEvent(transcript, event, partners.get(event)),
     ),
     ...extra.map((event) => describeExtra(steps, event, received)),
@@ -60,6 +62,16 @@ export const compareEvents = (transcript: Transcript): Findings => {
   ]
 }
 
+const SHOWS_NO_STATE: readonly string[] = ['auth', 'whoAmI', 'ping']
+
+const countBefore = (steps: readonly Step[], end: number, kind: Step['kind'], on: number): number =>
+  steps.slice(0, end).filter((step) => step.kind === kind && step.on === on).length
+
+const canFire = (kind: string, type: string): boolean =>
+  (kind.includes('child') && /Children|Deleted/.test(type)) ||
+  kind.includes('persistent') ||
+  (/data|exists|recursive/.test(kind) && type !== 'NodeChildrenChanged')
+
 const opAt = (steps: readonly Step[], index: number): string => {
   const step = steps[index]
   return step?.kind === 'send' ? step.request.op : ''
@@ -68,12 +80,14 @@ const opAt = (steps: readonly Step[], index: number): string => {
 const expectedEvents = (steps: readonly Step[]): readonly ExpectedEvent[] =>
   steps.flatMap((each, step) => {
     if (each.kind !== 'event') return []
-    const count = (kind: Step['kind'], end: number): number =>
-      steps.slice(0, end).filter((other) => other.kind === kind && other.on === each.on).length
-    const event = { ...each, interval: count('reply', step), step }
+    const event = { ...each, interval: countBefore(steps, step, 'reply', each.on), step }
     const cause = each.cause ?? triggerOf(steps, event)
-    const since = watchesFor(steps, { ...event, step: cause - 1 }).at(-1)?.since ?? -1
-    return [{ ...event, cause, firstInterval: count('send', since + 1) }]
+    const watch = watchesFor(steps, { ...event, step: cause - 1 }).findLast(({ kind }) => canFire(kind, each.type))
+    const later = steps
+      .flatMap((other) => (other.kind === 'send' && other.on === each.on ? [other.request.op] : []))
+      .slice(event.interval)
+    const lastInterval = event.interval + [...later, ''].findIndex((op) => !SHOWS_NO_STATE.includes(op))
+    return [{ ...event, cause, firstInterval: watch?.interval ?? 0, lastInterval }]
   })
 
 const receivedEvents = ({ entries }: Transcript): readonly Event[] => {
@@ -95,7 +109,8 @@ type Likeness = (expected: ExpectedEvent, received: Event) => boolean
 
 const isAhead: Likeness = (a, b) => isSame(a, b) && b.interval < a.interval && b.step >= a.cause
 const isOnTime: Likeness = (a, b) =>
-  (isSame(a, b) && a.interval === b.interval) || (isAhead(a, b) && b.interval >= a.firstInterval)
+  (isSame(a, b) && a.interval <= b.interval && b.interval <= a.lastInterval) ||
+  (isAhead(a, b) && b.interval >= a.firstInterval)
 const isSimilar: Likeness = (a, b) => a.on === b.on && (a.type === b.type || a.path === b.path)
 
 /** The ways in which a received event can stand for an expected one, from the closest to the loosest. */
@@ -146,10 +161,10 @@ const compareEvent = (transcript: Transcript, expected: ExpectedEvent, received:
   ]
 }
 
-const describeDeletions = (event: Event): Finding => ({
+const describeDeletions = (event: Event, count: 'one' | 'two'): Finding => ({
   topic: 'event.deletions-per-watch',
   step: event.step,
-  what: `a data and a child watch together got another number of ${show(event)} events`,
+  what: `a data and a child watch together got ${count} ${show(event)}`,
   rule: 'ZooKeeper sends one NodeDeleted for both watches, but two if the client has missed the deletion.',
 })
 
@@ -178,9 +193,15 @@ const describeExtra = (steps: readonly Step[], event: Event, received: readonly 
     .slice(0, received.indexOf(event))
     .filter(({ on, path }) => on === event.on && path === event.path)
   const isRepeated = earlier.some((each) => isSame(each, event) && each.interval === event.interval)
-  const kinds = watches.map((watch) => watch.kind).join()
-  if (isRepeated && event.type === 'NodeDeleted' && kinds.includes('child') && /data|exists/.test(kinds))
-    return describeDeletions(event)
+  // The last of the earlier events is the first copy, which has used up the watches.
+  const isLive = (pattern: RegExp): boolean =>
+    watches.some(
+      ({ kind, interval }) =>
+        pattern.test(kind) &&
+        !earlier.slice(0, -1).some((each) => each.interval >= interval && canFire(kind, each.type)),
+    )
+  if (isRepeated && event.type === 'NodeDeleted' && isLive(/child/) && isLive(/data|exists/))
+    return describeDeletions(event, 'two')
   const hasFired = (family === 'watches' || family === 'setWatches') && earlier.some(({ step }) => step >= since)
   // The reply to a request in flight may show that the request wrongly succeeded, which would explain the event.
   const step = [...pairsOf(steps)].find(([, request]) => request === event.step)?.[0] ?? event.step
@@ -250,10 +271,10 @@ const NO_WATCH = { family: 'watches', kind: 'unwatched', since: Infinity } as co
 const watchesFor = (
   steps: readonly Step[],
   { on, step, path }: Event,
-): readonly (Watch & { readonly since: number })[] =>
+): readonly (Watch & { readonly since: number; readonly interval: number })[] =>
   steps.slice(0, step + 1).flatMap((each, since) => {
     const watch = each.kind === 'send' && each.on === on ? watchOf(each.request, path) : undefined
-    return watch === undefined ? [] : [{ ...watch, since }]
+    return watch === undefined ? [] : [{ ...watch, since, interval: countBefore(steps, since + 1, 'send', on) }]
   })
 
 const watchOf = (request: Request, path: string): Watch | undefined => {
@@ -267,8 +288,8 @@ const watchOf = (request: Request, path: string): Watch | undefined => {
   }
   if ('relativeZxid' in request) {
     const lists = { data: request.dataWatches, exists: request.existWatches, child: request.childWatches }
-    const kind = Object.entries(lists).find(([, paths]) => paths.includes(path))?.[0]
-    return kind === undefined ? undefined : { family: 'setWatches', kind: `restored-${kind}` }
+    const kinds = Object.entries(lists).flatMap(([kind, paths]) => (paths.includes(path) ? [kind] : []))
+    return kinds.length === 0 ? undefined : { family: 'setWatches', kind: `restored-${kinds.join('-')}` }
   }
   if (!('watch' in request) || !request.watch || request.path !== path) return undefined
   return { family: 'watches', kind: request.op.startsWith('getChildren') ? 'child' : 'data' }

@@ -10,6 +10,7 @@
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { plainLine } from '../../src/wire/plain-text.js'
+import { rankOf } from './ranks.js'
 import type { Difference } from './result.js'
 import { GENERATED } from './result.js'
 
@@ -37,11 +38,10 @@ export const scenarioOf = (occurrence: string): string => occurrence.replace(/ \
 const traitsIn = (occurrence: string): readonly string[] =>
   occurrence.startsWith(`${GENERATED} [`) ? occurrence.slice(GENERATED.length + 2, -1).split('+') : []
 
-/** The seed decides which symptom of a cause a generated program shows first, so its traits identify the cause. */
-const hasKnownTraits = (known: KnownDifferences, occurrence: string): boolean =>
-  [...known.values()]
-    .flat()
-    .map(traitsIn)
+/** The seed decides which symptom of a cause a program shows first. Listed traits cover any symptom that is no worse. */
+const hasKnownTraits = (known: KnownDifferences, id: string, occurrence: string): boolean =>
+  [...known]
+    .flatMap(([other, occurrences]) => (rankOf(other) <= rankOf(id) ? occurrences.map(traitsIn) : []))
     .some((listed) => listed.length > 0 && listed.every((trait) => traitsIn(occurrence).includes(trait)))
 
 /** Returns the occurrences of a known difference that its entry does not list. */
@@ -51,7 +51,7 @@ export const unlistedIn = (
 ): readonly string[] => {
   const listed = known.get(id) ?? []
   const isListed = (occurrence: string): boolean =>
-    listed.includes(occurrence) || listed.includes(scenarioOf(occurrence)) || hasKnownTraits(known, occurrence)
+    listed.includes(occurrence) || listed.includes(scenarioOf(occurrence)) || hasKnownTraits(known, id, occurrence)
   return listed.length === 0 ? [] : occurrences.filter((occurrence) => !isListed(occurrence))
 }
 
@@ -59,7 +59,7 @@ export const unlistedIn = (
 export const isKnown = (known: KnownDifferences, difference: Difference): boolean => {
   const { id, occurrences = [] } = difference
   if (known.has(id)) return unlistedIn(known, difference).length === 0
-  return occurrences.length > 0 && occurrences.every((occurrence) => hasKnownTraits(known, occurrence))
+  return occurrences.length > 0 && occurrences.every((occurrence) => hasKnownTraits(known, id, occurrence))
 }
 
 /**

@@ -37,7 +37,7 @@ export interface Action {
 
 export type Program = readonly Action[]
 
-/** A drawn action. Random requests mostly fail, so only some may. */
+/** A drawn action. A request that fails or has no effect is left out, unless `mayFail` is set. */
 export interface Candidate extends Action {
   readonly mayFail: boolean
 }
@@ -72,7 +72,10 @@ export const selectActions = (candidates: readonly Candidate[], forbidden: reado
   const program: Action[] = []
   let state = start()
   for (const { mayFail, ...drawn } of candidates) {
-    const client = (drawn.isPipelined ? program.at(-1)?.client : undefined) ?? drawn.client
+    const chosen = (drawn.isPipelined ? program.at(-1)?.client : undefined) ?? drawn.client
+    // Another client usually acts for a disconnected one, which then misses some events.
+    const client =
+      state.clients[chosen]?.cutAt === undefined || (mayFail && !drawn.isPipelined) ? chosen : (chosen % 2) + 1
     const request = mayFail ? drawn.request : withoutFailures(state, client, drawn.request)
     const next = request && perform(state, { ...drawn, client, request })
     if (request === undefined || next === undefined) continue
@@ -85,14 +88,16 @@ export const selectActions = (candidates: readonly Candidate[], forbidden: reado
   return program
 }
 
-/** Removes the operations that would fail. A watch on a missing node is no failure. */
+/** Removes the operations that would fail. It keeps a watch on a missing node, and the rare NOAUTH late in a multi. */
 const withoutFailures = (state: State, client: number, request: Action['request']): Action['request'] | undefined => {
-  if (request.op === 'cut' || (request.op === 'exists' && request.watch)) return request
+  if (request.op === 'exists' && request.watch) return request
   const caller = state.clients[client]
+  if (request.op === 'cut')
+    return Watches.usageOf(state.reference.watches, caller?.on ?? 0).size > 0 ? request : undefined
   if (caller === undefined) return request.op === 'closeSession' ? undefined : request
   const errors = errorsIn(execute(state.reference, caller, resolve(awaitAll(state), request)))
   const index = errors.findIndex((error) => error !== errorCode.OK)
-  if (index < 0) return request
+  if (index < 0 || (request.op === 'multi' && index > 0 && errors[index] === errorCode.NOAUTH)) return request
   if (request.op !== 'multi' || errors.length === 1) return undefined
   return withoutFailures(state, client, { ...request, operations: request.operations.toSpliced(index, 1) })
 }
@@ -184,7 +189,7 @@ const symbolic = (stat: Fields): Fields => {
 
 /** The client first reads, so that it has all earlier events and the latest zxid. */
 const cut = (state: State, client: number, caller: Caller): State => {
-  const { reference, steps, ...rest } = awaitAll(send(state, caller, { op: 'exists', path: ROOT, watch: false }))
+  const { reference, steps, ...rest } = awaitAll(send(state, caller, { op: 'getData', path: ROOT, watch: false }))
   return {
     ...rest,
     reference: { ...reference, watches: Watches.removeConnection(reference.watches, caller.on) },

@@ -105,7 +105,7 @@ const requests = (swarm: Swarm, tree: readonly string[]): fc.Arbitrary<Action['r
     [1, objects({ op: 'getAllChildrenNumber' }, { path })],
     [1, fc.oneof(objects({ op: 'sync' }, { path }), fc.constant({ op: 'whoAmI' }))],
     [1, fc.constant({ op: 'closeSession' })],
-    [2, fc.constant({ op: 'cut' })],
+    [5, fc.constant({ op: 'cut' })],
   )
 }
 
@@ -188,13 +188,13 @@ const simplerFields = <R extends Action['request'] | MultiOperation>(request: R)
   return [
     ...modes.map((flags) => ({ op: 'create', flags, ttlMs: undefined })),
     ...(request.op === 'create2' ? [{ flags: 0 }] : []),
-    ...(request.op === 'getChildren2' ? [{ op: 'getChildren' }, { op: 'exists' }] : []),
+    ...(request.op === 'getChildren2' ? [{ op: 'getChildren' }] : []),
     ...('acl' in request ? [{ acl: OPEN }] : []),
     ...(acl.length > 1 ? withoutChunks(acl, 1).map((fewer) => ({ acl: fewer })) : []),
     ...acl.map((entry, at) => ({ acl: acl.with(at, { ...entry, id: { scheme: 'world', id: 'anyone' } }) })),
     ...('data' in request ? [{ data: text('1') }] : []),
     ...('version' in request ? [{ version: -1 }] : []),
-    ...('watch' in request ? [{ watch: false }] : []),
+    ...('watch' in request ? [{ watch: false }, { op: 'getData' }] : []),
   ].map((change) => ({ ...request, ...change }))
 }
 

@@ -16,11 +16,11 @@ const COSMETIC =
   /^(?:clients\/)?stat\.(?!version|ephemeralOwner)|^err\.\w+\/(?!OK$)|^data\.null-or-empty|^multi\.header/
 
 /** All other differences, such as a missing watch event, come between the losses and the cosmetic ones. */
-const rankOf = ({ id }: Difference): number => {
+export const rankOf = (id: string): number => {
   if (UNAVAILABLE.test(id)) return 1
   if (LOSS.some((pattern) => pattern.test(id))) return 2
   return COSMETIC.test(id) ? 4 : 3
 }
 
 /** Sorts the most serious difference first. */
-export const byRank = (one: Difference, other: Difference): number => rankOf(one) - rankOf(other)
+export const byRank = (one: Difference, other: Difference): number => rankOf(one.id) - rankOf(other.id)

@@ -49,7 +49,7 @@ type StepKind =
    * to the failed operation.
    */
   | { readonly kind: 'reply'; readonly reply: Fields; readonly otherErrors?: readonly string[] }
-  /** `cause` is the index of the step that triggers the event. By default, it is the last step that can have. */
+  /** `cause` is the index of the step that triggers the event. By default, it is the last write to its node. */
   | { readonly kind: 'event'; readonly type: string; readonly path: string; readonly cause?: number }
   /** The server closes the connection. */
   | { readonly kind: 'end' }

@@ -14,7 +14,7 @@ export type Trait = string
 export const WRITE_BEHIND_SET_ACL: Trait = 'write-behind-setACL'
 
 /** Every program needs these, to build a tree and to look at it. */
-const BASIC = ['create', 'exists', 'getData', 'getChildren', 'OK', 'NONODE', 'RUNTIMEINCONSISTENCY']
+const BASIC = ['create', 'getData', 'OK', 'NONODE', 'RUNTIMEINCONSISTENCY']
 
 /** Returns the sorted traits of the steps from the index `first` on. */
 export const traitsOf = (steps: readonly Step[], first = 0): readonly Trait[] => {

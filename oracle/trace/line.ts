@@ -1,6 +1,6 @@
 /**
  * The trace format, in which a server records the transactions that it applies, as one JSON object per line.
- * Any implementation of ZAB can write it (docs/check.md). A test compares it with docs/schemas/trace.schema.json.
+ * Any implementation of ZAB can write it (docs/checkers.md). A test compares it with docs/schemas/trace.schema.json.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'

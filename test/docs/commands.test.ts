@@ -43,6 +43,7 @@ const pages = [
   'docs/findings/report-failed-restart.md',
   'docs/findings/report-lock-deadlock.md',
   'docs/check.md',
+  'docs/checkers.md',
   'docs/migrate.md',
   'docs/monitoring.md',
   'docs/node.md',

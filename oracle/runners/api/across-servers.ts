@@ -50,9 +50,10 @@ export const checkAcrossServers = async (
   const syncMs = unsupported.includes('sync') ? undefined : SYNC_MS / pairs.length
   for (const pair of pairs) {
     // As with a recorded scenario, a check that did not finish gets one more attempt.
-    const reason = (await run.check(pair, syncMs)) && (await run.check(pair, syncMs))
+    if ((await run.check(pair, syncMs)) === undefined) continue
+    const reason = await run.check(pair, syncMs)
     if (reason !== undefined)
-      return run.result({ kind: 'NotRun', reason: `the checks across servers, because ${reason}` })
+      return run.result({ kind: 'NotRun', reason: `the checks across servers were disturbed twice: ${reason}` })
   }
   return run.result()
 }
@@ -125,6 +126,7 @@ class PairChecks {
       else if (reads.flat().some(Number.isNaN)) return 'a request failed or got no response'
     }
     if (stale === undefined) return undefined
+    if (mode === undefined) return 'a server served a stale read, as only a leader may, and did not respond to srvr'
     if (mode !== 'follower' && mode !== 'observer' && this.suspects.add(second).size === 1)
       return this.skipSync(second, 'it served a stale read, as a leader may, and its role is unknown. Enable srvr')
     this.report('sync.stale-read', `a read after a sync at ${showAddress(second)} is stale: clients saw ${stale}`)

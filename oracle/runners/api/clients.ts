@@ -1,5 +1,5 @@
 /**
- * The last phase of `zab conform HOST:PORT`. Concurrent clients run in short rounds, and each round's history is
+ * A phase of `zab conform HOST:PORT`. Concurrent clients run in short rounds, and each round's history is
  * checked on its own. A finding therefore ends nothing, and its counterexample is small.
  */
 import { randomBytes } from 'node:crypto'

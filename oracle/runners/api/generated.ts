@@ -33,11 +33,14 @@ export interface GeneratedOptions extends Pick<PlayOptions, 'stop' | 'limits'> {
 
 const PROGRAMS_PER_ROUND = 10
 const SHRINK_MS = 15_000
-/** Further counterexamples would mostly be variants of these, and each takes time to shrink. */
-const MAX_COUNTEREXAMPLES = 8
+/** After this many counterexamples with one id, the programs avoid what they have in common. */
+const EXAMPLES_PER_ID = 3
 
-/** After these differences, a program would wait, or would show their effects under other ids. */
-const DISRUPTIVE = /^(?:event\.(?!deletions)|watches\.|closeSession\.)/
+/** These differences affect one field of a reply, so the rest of a program can still be compared. */
+const LOCAL = /^(?:stat\.|data\.null|reply\.stale|multi\.header)|\.body\//
+
+/** Without a reply to closeSession, every program would have to wait. */
+const canIgnore = (id: string): boolean => LOCAL.test(id) || (isHabit(id) && id !== 'closeSession.no-reply')
 
 /** The same seed gives the same programs, as long as the server responds in the same way. */
 export const runPrograms = (target: Target, options: GeneratedOptions): Promise<CheckResult> =>
@@ -49,7 +52,10 @@ class Campaign {
   private avoided: readonly (readonly Trait[])[] = []
   /** The ids that need no further counterexample. */
   private readonly ignored = new Set<string>()
-  private counterexamples = 0
+  /** The traits of the counterexamples for each id. */
+  private readonly examples = new Map<string, readonly (readonly Trait[])[]>()
+  private readonly unsupported: readonly Trait[]
+  private readonly endMs: number
   private programs = 0
   private responses = 0
   /** Why a program has no verdict. */
@@ -59,17 +65,20 @@ class Campaign {
     private readonly target: Target,
     private readonly options: GeneratedOptions,
   ) {
+    this.unsupported = options.unsupported.map((feature) => (feature === SESSION_RESUMPTION ? 'reconnect' : feature))
+    this.endMs = performance.now() + options.durationMs
     for (const finding of options.transcripts.flatMap(findingsIn)) {
       const { scenario } = finding.transcript
-      if (finding.isFinal !== true && !DISRUPTIVE.test(finding.topic)) this.ignored.add(idOf(finding))
-      else if (!isOdd(scenario)) this.avoid(idOf(finding), traitsOf(scenario.steps.slice(0, finding.step + 1)))
+      if (isOdd(scenario)) continue
+      if (canIgnore(idOf(finding))) this.ignored.add(idOf(finding))
+      else this.avoid(idOf(finding), traitsOf(scenario.steps.slice(0, finding.step + 1)))
     }
   }
 
   async run(): Promise<CheckResult> {
-    const { rounds, durationMs, onProgress } = this.options
-    const endMs = performance.now() + durationMs
-    for (let round = 0; round < rounds && (round === 0 || performance.now() < endMs) && this.canContinue(); round++) {
+    const { rounds, onProgress } = this.options
+    for (let round = 0; round < rounds && this.obstacle === undefined; round++) {
+      if (round > 0 && performance.now() >= this.endMs) break
       const programs = Array.from({ length: PROGRAMS_PER_ROUND }, (_, at) => this.draw(round * PROGRAMS_PER_ROUND + at))
       for (const [program, transcript] of await this.play(programs)) await this.examine(program, transcript)
       onProgress?.(`${this.programs} programs`)
@@ -83,17 +92,12 @@ class Campaign {
     }
   }
 
-  private canContinue(): boolean {
-    return this.obstacle === undefined && this.counterexamples < MAX_COUNTEREXAMPLES
-  }
-
   /** The programs take turns in which trait of a combination they lack, so that each trait is still tested. */
   private draw(index: number): Program {
-    const { seed, unsupported } = this.options
-    const forbidden = unsupported.map((feature) => (feature === SESSION_RESUMPTION ? 'reconnect' : feature))
+    const forbidden = [...this.unsupported]
     for (const traits of this.avoided)
       if (!traits.some((trait) => forbidden.includes(trait))) forbidden.push(traits[index % traits.length] ?? '')
-    return selectActions(sample(candidates, Math.imul(seed, 1_000_003) + index), forbidden)
+    return selectActions(sample(candidates, Math.imul(this.options.seed, 1_000_003) + index), forbidden)
   }
 
   /** Returns the programs that have a verdict. They wait for no event, because a later reply must follow it. */
@@ -120,37 +124,51 @@ class Campaign {
     const ids = [...new Set(findings.map(idOf))].filter((id) => !this.ignored.has(id))
     for (const id of ids.filter(isHabit)) this.report(id, transcript, [])
     const id = ids.find((each) => !isHabit(each))
-    // An earlier program of this round may have shown the same cause.
-    if (id === undefined || this.isAvoided(traitsOf(transcript.scenario.steps))) return
-    if (this.counterexamples === MAX_COUNTEREXAMPLES) return
-    const smallest = await this.shrink(id, program, transcript)
-    this.counterexamples += 1
+    if (id === undefined) return
+    // The program may have been drawn before the same difference was avoided.
+    if (this.examples.has(id) && this.isAvoided(traitsOf(transcript.scenario.steps))) return
+    const { smallest, isMinimal } = await this.shrink(id, program, transcript)
+    const traits = traitsOf(smallest.scenario.steps)
     // This race has one cause, however far it has shrunk.
-    this.report(
-      id,
-      smallest,
-      id === PIPELINED_BEHIND_SET_ACL ? [WRITE_BEHIND_SET_ACL] : traitsOf(smallest.scenario.steps),
-    )
+    if (id === PIPELINED_BEHIND_SET_ACL) this.report(id, smallest, [WRITE_BEHIND_SET_ACL])
+    else if (isMinimal) this.report(id, smallest, traits)
+    else this.reportUnshrunk(id, smallest)
   }
 
-  private async shrink(id: string, program: Program, transcript: Transcript): Promise<Transcript> {
-    const endMs = performance.now() + SHRINK_MS
+  private async shrink(id: string, program: Program, transcript: Transcript) {
+    const endMs = Math.min(performance.now(), this.endMs) + SHRINK_MS
+    const isOver = (): boolean => this.obstacle !== undefined || performance.now() > endMs
     let smallest = transcript
     const retry = async (candidate: Program): Promise<Program | undefined> => {
+      if (traitsOf(predict(candidate).steps).some((trait) => this.unsupported.includes(trait))) return undefined
       this.options.onProgress?.(`shrinking ${id}`)
       const [[, again] = []] = await this.play([candidate])
-      if (again === undefined || !findingsIn(again).map(idOf).includes(id)) return undefined
+      if (again === undefined) return undefined
+      const found = differencesIn([again])
+      this.differences.push(...found.filter((each) => isOutage(each) && each.id !== id))
+      if (!found.some((each) => each.id === id)) return undefined
       smallest = again
       return candidate
     }
-    await shrink(program, simplification, retry, () => this.obstacle !== undefined || performance.now() > endMs)
-    return smallest
+    await shrink(program, simplification, retry, isOver)
+    return { smallest, isMinimal: !isOver() }
+  }
+
+  /** A race or a slow failure keeps traits that it does not need. Later programs avoid an unanswered request. */
+  private reportUnshrunk(id: string, transcript: Transcript): void {
+    this.report(id, transcript, [])
+    const unanswered = transcript.entries.find((entry) => entry.kind === 'NoResponse')?.step
+    if (unanswered !== undefined)
+      this.avoid(id, traitsOf(transcript.scenario.steps.slice(0, unanswered + 1), unanswered))
   }
 
   private report(id: string, transcript: Transcript, traits: readonly Trait[]): void {
     const found = differencesIn([transcript]).filter((difference) => difference.id === id)
     this.differences.push(...found.map((each) => ({ ...each, occurrences: [showOccurrence(GENERATED, traits)] })))
-    this.avoid(id, traits)
+    const examples = [...(this.examples.get(id) ?? []), traits]
+    this.examples.set(id, examples)
+    const common = traits.filter((trait) => examples.every((other) => other.includes(trait)))
+    this.avoid(id, examples.length < EXAMPLES_PER_ID ? traits : common)
   }
 
   /** No program can avoid a difference without traits. */
@@ -166,8 +184,6 @@ class Campaign {
 
   private leftOut(): readonly NotChecked[] {
     const combinations = this.avoided.map((traits) => traits.join('+')).join(', ')
-    if (this.counterexamples === MAX_COUNTEREXAMPLES)
-      return [{ what: 'further generated programs', why: `${MAX_COUNTEREXAMPLES} of them differ already` }]
     return combinations === ''
       ? []
       : [{ what: `generated programs with ${combinations}`, why: 'they would repeat a difference' }]

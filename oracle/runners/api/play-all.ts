@@ -28,7 +28,7 @@ export interface PlayOptions {
   readonly beside?: Promise<unknown>
 }
 
-const LIMITS: Limits = { ...WAIT_LIMITS, eventMs: 1_000, disconnectMs: 5_000, returnMs: 15_000 }
+const LIMITS: Limits = { ...WAIT_LIMITS, eventMs: 1_000, returnMs: 15_000 }
 /**
  * A scenario has about three open connections, and the timed scenarios run beside the others. ZooKeeper's default limit
  * is 60 connections per client address.
@@ -87,7 +87,7 @@ const resultOf = ({ scenario, played }: Attempt): PlayResult => {
   if (played.kind !== 'Played') return { kind: 'NotRun', reason: played.reason }
   return played.doubt === undefined
     ? played
-    : { kind: 'NotRun', reason: `"${scenario.name}", even alone, because ${played.doubt}` }
+    : { kind: 'NotRun', reason: `"${scenario.name}" was disturbed twice: ${played.doubt}` }
 }
 
 const lacksResponse = ({ played }: Attempt): boolean =>
@@ -149,17 +149,18 @@ class Player {
     if (disturbed.length === 0) return
     const { beside } = this.options
     await beside
-    const disrupted = beside === undefined ? disturbed.filter(isDisrupted) : []
+    const disrupted = disturbed.filter(isDisrupted)
     const wasDown = await this.recover(disturbed, rankSuspects(suspectsIn(disrupted), this.scenarios)[0]?.scenario)
     // A server that has stalled and then recovered was only slow. A crash needs no repetition to count.
-    const outages = disrupted.filter((attempt) => this.obstacle !== undefined || !isDoubtful(attempt))
+    const outages = disrupted.filter((attempt) => wasDown || this.obstacle !== undefined || !isDoubtful(attempt))
     const ranked = rankSuspects(suspectsIn(outages), this.scenarios)
-    const culprit = suspectsIn(disrupted).length === 1 ? ranked[0] : undefined
+    const culprit = beside === undefined && suspectsIn(disrupted).length === 1 ? ranked[0] : undefined
     if (culprit !== undefined) this.results.set(culprit.scenario, { kind: 'Played', transcript: culprit })
     const repeated: Attempt[] = []
     for (const { scenario } of disturbed) {
       if (scenario === culprit?.scenario || !this.canContinue()) continue
       const attempt = await this.attempt(scenario)
+      if (!this.canContinue()) break
       repeated.push(attempt)
       this.accept(attempt)
       if (isDisrupted(attempt)) await this.recover([attempt], scenario)

@@ -21,8 +21,6 @@ import { BRIEF_TIMEOUT_MS, exclusionOf, LONG_TIMEOUT_MS, seconds, Timekeeper } f
 export interface Limits extends WaitLimits {
   /** The wait for an event that is already due. */
   readonly eventMs: number
-  /** The wait for a disconnect that a scenario expects. */
-  readonly disconnectMs: number
   /** The wait for a server that has crashed or hangs. */
   readonly returnMs: number
 }
@@ -31,6 +29,7 @@ export interface Limits extends WaitLimits {
 const SETTLE_MS = 50
 /** The wait for the end of a session whose closeSession got no reply. */
 const CLOSING_MS = 1000
+const DISCONNECT_MS = 5000
 /** Limits the cleanup, because a faulty server can list children without end. */
 const MAX_CLEANUP_REQUESTS = 1500
 /** The number of copies of a repeated request that are in flight together. */
@@ -39,6 +38,9 @@ const PASSWORD_BYTES = 16
 const UNKNOWN_SESSION = 0x0123456789n
 /** The steps that the client performs. The others are expectations. */
 const ACTIONS: readonly Step['kind'][] = ['connect', 'send', 'cut', 'heartbeat', 'wait']
+
+/** No delay explains these differences. The wait for an overdue deletion does not count the stalls. */
+const TIMELESS = /^(?:reply|frame)\.|\/(?:overdue|session-survives)$/
 
 type SendStep = Extract<Step, { readonly kind: 'send' }>
 
@@ -113,12 +115,14 @@ export class Play {
       outage !== undefined ||
       entries.some(({ kind }) => kind === 'NoResponse' || kind === 'StillOpen')
     const mayHaveExpired = !isTimed(scenario) && 2 * delayMs > (this.connections.get(1)?.timeoutMs ?? 0)
-    // The wait for an overdue deletion does not count the stalls.
-    if (entries.some((each) => each.kind === 'Waited' && each.deletion === 'overdue')) return undefined
+    if (this.stop?.aborted === true) return 'the run was stopped'
     if (timekeeper.obstacle !== undefined && outage === undefined) return timekeeper.obstacle
-    if (!mayHaveExpired && !(hasWaited && stallMs > 0)) return undefined
-    const violation = differencesIn([transcript]).find(({ kind }) => kind === 'Violation')
-    return violation && `a delay of ${seconds(delayMs)} can explain its failure (${violation.id}). Reduce the load`
+    const isDelayed = mayHaveExpired || (hasWaited && stallMs > 0)
+    if (!isDelayed && timekeeper.doubt === undefined) return undefined
+    const ids = differencesIn([transcript]).flatMap(({ id, kind }) => (kind === 'Violation' ? [id] : []))
+    if (ids.length === 0) return timekeeper.doubt
+    if (!isDelayed || ids.some((id) => TIMELESS.test(id))) return undefined
+    return `a delay of ${seconds(delayMs)} can explain its failure (${ids.join(', ')}). Reduce the load`
   }
 
   // --- setup and teardown
@@ -205,6 +209,7 @@ export class Play {
 
   /** Returns whether the scenario can continue. */
   private async take(step: Step, index: number, timekeeper: Timekeeper): Promise<boolean> {
+    if (this.stop?.aborted === true) return false
     const { on } = step
     if (step.kind === 'connect' || step.kind === 'send') this.sentAtMs = performance.now()
     if (step.kind === 'connect') {
@@ -256,7 +261,7 @@ export class Play {
     }
     for (let sent = 0; sent < Math.min(times, MAX_COPIES); sent++) connection.send(request, onReply)
     // Each reply has its own time limit, so a slow server finishes too. The reply step waits for the last one.
-    for (let count = 1; count < times; count++) {
+    for (let count = 1; count < times && this.stop?.aborted !== true; count++) {
       await connection.until(() => replies.length >= count, this.limits.responseMs)
       if (replies.length < count) {
         this.noteNoResponse(connection, step.on, index)
@@ -416,7 +421,9 @@ export class Play {
   private async awaitEnd(connection: Connection, on: number, step: number): Promise<boolean> {
     const isHandshake = this.scenario.steps[step - 1]?.kind === 'connect'
     const hasSession = (): boolean => isHandshake && connection.session !== undefined
-    await connection.until(hasSession, this.limits.disconnectMs)
+    // After a response, an open connection is harmless, so the wait can be short.
+    const isOptional = !isHandshake && this.scenario.steps[step - 1]?.on === on
+    await connection.until(hasSession, isOptional ? DISCONNECT_MS : this.limits.responseMs)
     if (hasSession()) await this.awaitSession(connection, on, step - 1)
     else if (connection.isOpen) {
       this.entries.push({ on, kind: 'StillOpen', step })

@@ -83,7 +83,7 @@ export const testApi = async (target: Target, options: ApiTestOptions): Promise<
     const durationMs = (endMs - performance.now()) / (hasClients ? 2 : 1)
     const count = rounds ?? (budgetMs === undefined ? GENERATED_ROUNDS : Infinity)
     await scenarios.generate(early, { ...options, unsupported, rounds: count, durationMs, onProgress: progress.tick })
-    return isAvailable(target)
+    return stop.aborted || isAvailable(target)
   }
   const runConcurrently = async (): Promise<boolean> => {
     clients = await runClients(target, {
@@ -99,15 +99,18 @@ export const testApi = async (target: Target, options: ApiTestOptions): Promise<
     })
     return clients.differences.length === 0 || isAvailable(target)
   }
-  const foreground = phase('Running the scenarios', early.length > 0, () => scenarios.play(early))
-    .then(() => phase('Running generated programs', names.includes(GENERATED), generate))
-    .then(() => phase('Running concurrent clients', hasClients && budgetMs === undefined, runConcurrently))
+  const runRandomPhases = async (): Promise<void> => {
+    await phase('Running generated programs', names.includes(GENERATED), generate)
+    await phase('Running concurrent clients', hasClients, runConcurrently)
+  }
+  const recorded = phase('Running the scenarios', early.length > 0, () => scenarios.play(early))
+  const foreground = budgetMs === undefined ? recorded.then(runRandomPhases) : recorded
   const background = scenarios.play(timed, { beside: foreground, onProgress: undefined })
   await foreground
   if (timed.length > 0 && !stop.aborted) progress.step('Waiting for sessions and nodes to expire')
   isGoing = (await background) && isGoing
-  // With a budget, the user may kill servers while the clients run, so nothing runs beside them.
-  await phase('Running concurrent clients', hasClients && budgetMs !== undefined, runConcurrently)
+  // These phases use up a budget, which would leave no time to repeat a timed scenario.
+  if (budgetMs !== undefined) await runRandomPhases()
   await phase('Sending invalid requests', late.length > 0, () => scenarios.play(late))
   const cause = timeout?.aborted === true ? 'budget' : 'server'
   const endedBy = isGoing ? undefined : cause

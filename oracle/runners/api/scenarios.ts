@@ -101,7 +101,9 @@ export class ScenarioRun {
     const supported = this.named(names).filter((scenario) => missingFor(scenario, unsupported).length === 0)
     const { results, unattributed, isComplete } = await playAll(this.target, supported, { ...this.options, ...options })
     for (const [{ name }, result] of results) this.played.set(name, result)
-    this.unattributed.push(...unattributed)
+    // The requests beside these scenarios may already have the blame.
+    const isExplained = options.beside !== undefined && this.result([]).differences.some(isOutage)
+    if (!isExplained) this.unattributed.push(...unattributed)
     if (isComplete && names.includes(ACROSS_SERVERS))
       this.checks.set(ACROSS_SERVERS, await checkAcrossServers(this.target, unsupported, this.options.stop))
     return isComplete

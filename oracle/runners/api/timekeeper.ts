@@ -57,8 +57,10 @@ export const exclusionOf = (
 }
 
 export class Timekeeper {
-  /** Why the scenario cannot pass, as a clause that follows "because". */
+  /** Why the scenario did not finish, as a clause that follows "because". */
   obstacle: string | undefined
+  /** Why the scenario cannot pass, although it can still fail. It has the same form as `obstacle`. */
+  doubt: string | undefined
   private pulseMs = performance.now()
   private longestPulseMs = 0
 
@@ -108,7 +110,7 @@ export class Timekeeper {
     const silenceMs = performance.now() - lastSentMs
     if (silenceMs < EARLIEST_EXPIRY * timeoutMs) return 'early'
     if (silenceMs > LATEST_EXPIRY * timeoutMs + tickMs)
-      this.obstacle = `a session of ${seconds(timeoutMs)} expired after ${seconds(silenceMs)}. ${LATE_IS_A_BUG}`
+      this.doubt = `a session of ${seconds(timeoutMs)} expired after ${seconds(silenceMs)}. ${LATE_IS_A_BUG}`
     const reply = await owner.call(write, this.limits.responseMs)
     if (reply === undefined && owner.isOpen) this.obstacle = 'a write of the expired session got no response'
     return reply?.fields['err'] === 'OK' ? 'session-survives' : deletion
@@ -124,8 +126,9 @@ export class Timekeeper {
       const pollStartMs = performance.now()
       const reply = await this.control.call({ op: 'exists', path, watch: false }, this.limits.responseMs)
       if (reply?.fields['err'] === 'NONODE') return 'in-time'
-      if (!(await this.pause())) return undefined
-      if (reply !== undefined) waitedMs += Math.min(performance.now() - pollStartMs, MAX_POLL_MS)
+      if (reply?.fields['err'] !== 'OK') this.obstacle = 'a read of the awaited node failed'
+      if (this.obstacle !== undefined || !(await this.pause())) return undefined
+      waitedMs += Math.min(performance.now() - pollStartMs, MAX_POLL_MS)
     }
     return 'overdue'
   }

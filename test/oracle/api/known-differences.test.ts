@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import type { ApiRun } from '../../../oracle/api/assessment.js'
-import { assess, withoutDialects } from '../../../oracle/api/assessment.js'
+import { assess, withHabitsAsViolations } from '../../../oracle/api/assessment.js'
 import { parseKnownDifferences, renderKnownDifferences } from '../../../oracle/api/known-differences.js'
 import type { Difference, Outcome } from '../../../oracle/api/result.js'
 import { messageWith } from '../../support/messages.js'
@@ -74,6 +74,7 @@ describe('the assessment of a run', () => {
     [violation('anywhere', ['x', 'y']), 0],
     [violation('listed', ['x', 'y']), 1],
     [violation('other', ['x']), 1],
+    [{ ...violation('crash.multi'), occurrences: ['generated [multi+watch]'] }, 1],
     [{ ...violation('other'), occurrences: ['generated [delete+multi+watch]'] }, 0],
     [{ ...violation('listed'), occurrences: ['generated [multi]'] }, 1],
   ])('counts %j as %i new differences', (difference, count) => {
@@ -82,7 +83,7 @@ describe('the assessment of a run', () => {
 
   it('fails on a habit only if it is strict', () => {
     const run = runOf({ x: passed }, { ...violation('habit', ['x']), kind: 'Dialect' })
-    expect([run, withoutDialects(run)].map((each) => assess(each, known).unexpected.length)).toEqual([0, 1])
+    expect([run, withHabitsAsViolations(run)].map((each) => assess(each, known).unexpected.length)).toEqual([0, 1])
   })
 
   it('mentions a known difference that was not observed only if the run looked for it', () => {

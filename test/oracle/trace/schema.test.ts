@@ -13,7 +13,7 @@ const schema: Readonly<Record<string, unknown>> = JSON.parse(read('schemas/trace
 const stamp = { server: 1, seq: 1 }
 const entry = { zxid: '1:2', content: 'x' }
 const lines: readonly unknown[] = [
-  ...Array.from(read('check.md').matchAll(/^\{"(?:event|server)".*$/gm), ([line]): unknown => JSON.parse(line)),
+  ...Array.from(read('checkers.md').matchAll(/^\{"(?:event|server)".*$/gm), ([line]): unknown => JSON.parse(line)),
   { event: 'trace', version: 1, level: 'L1', voters: [1], observers: [2] },
   { ...stamp, event: 'start', lastZxid: '0:0', acceptedEpoch: 0, currentEpoch: 0 },
   { ...stamp, event: 'stop' },

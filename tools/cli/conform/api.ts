@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { ApiRun } from '../../../oracle/api/assessment.js'
-import { assess, beyondReach, CLIENTS, withoutDialects } from '../../../oracle/api/assessment.js'
+import { assess, beyondReach, CLIENTS, withHabitsAsViolations } from '../../../oracle/api/assessment.js'
 import type { KnownDifferences } from '../../../oracle/api/known-differences.js'
 import { parseKnownDifferences, renderKnownDifferences } from '../../../oracle/api/known-differences.js'
 import type { Difference } from '../../../oracle/api/result.js'
@@ -61,7 +61,7 @@ export const runApiTest = async (hosts: string, flags: ApiTestFlags): Promise<nu
   progress.end()
   if (isLeft(outcome)) return publish([{ subject, verdict: inconclusive(outcome.left) }], flags)
   const { endedBy } = outcome.right
-  const run = flags.strict === true ? withoutDialects(outcome.right.run) : outcome.right.run
+  const run = flags.strict === true ? withHabitsAsViolations(outcome.right.run) : outcome.right.run
   const lacksClients = names.includes(CLIENTS) && run.clients === undefined
   const unreached = lacksClients ? [{ what: 'the concurrent clients', why: 'the run ended early' }] : []
   const leftOut = [...prepared.right.notChecked, ...unreached, ...run.notChecked, ...beyondReach(servers.length)]

@@ -6,6 +6,7 @@ import {
   create,
   exists,
   fails,
+  failsAt,
   getChildren,
   getData,
   NOT_IN_3_8,
@@ -49,5 +50,12 @@ export const access: readonly Scenario[] = [
     `access: an ACL may contain an IPv6 range${NOT_IN_3_8}`,
     ok(create('/a', { acl: entry('ip', '2001:db8::/32') })),
     fails('NOAUTH', getData('/a')),
+  ),
+  scenario(
+    'access: each write in a multi requires its permission',
+    ok(create('/a', { acl: anyone('ra') })),
+    failsAt(['NOAUTH', setData('/a', text('1'))]),
+    failsAt(['NOAUTH', create('/a/b')]),
+    failsAt(['OK', create('/b', { acl: anyone('cra') })], ['OK', create('/b/c')], ['NOAUTH', remove('/b/c')]),
   ),
 ]

@@ -49,6 +49,24 @@ export const persistentWatches: readonly Scenario[] = [
     ok(setData('/a/b/c', text('1')), event('NodeDataChanged', '/a/b/c')),
   ),
   scenario(
+    'setWatches2: one-time watches report missed changes',
+    ok(create('/a')),
+    ok(
+      {
+        op: 'setWatches2',
+        relativeZxid: ZERO,
+        dataWatches: [ROOT],
+        existWatches: [`${ROOT}/a`],
+        childWatches: [ROOT],
+        persistentWatches: [],
+        recursiveWatches: [],
+      },
+      event('NodeDataChanged', ''),
+      event('NodeCreated', '/a'),
+      event('NodeChildrenChanged', ''),
+    ),
+  ),
+  scenario(
     'setWatches2: re-registers persistent and recursive watches',
     ok({ op: 'setWatches2', ...NO_OTHER_WATCHES, persistentWatches: [`${ROOT}/a`], recursiveWatches: [`${ROOT}/b`] }),
     ok(create('/a'), event('NodeCreated', '/a')),

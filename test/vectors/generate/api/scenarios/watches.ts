@@ -117,4 +117,20 @@ export const watches: readonly Scenario[] = [
     ok(setData('/a', text('1')), event('NodeDataChanged', '/a')),
     ok(create('/a/c'), event('NodeChildrenChanged', '/a')),
   ),
+  scenario(
+    'setWatches: an exists watch reports a missed creation before the reply',
+    ok(exists('')),
+    ok(create('/a')),
+    restores(0, { exist: ['/a'] }, event('NodeCreated', '/a')),
+  ),
+  scenario(
+    'setWatches: a child watch reports a missed change or deletion before the reply',
+    ok(create('/a')),
+    ok(create('/a/b')),
+    ok(exists('/a/b')),
+    ok(remove('/a/b')),
+    restores(0, { child: ['/a'] }, event('NodeChildrenChanged', '/a')),
+    ok(remove('/a')),
+    restores(0, { child: ['/a'] }, event('NodeDeleted', '/a')),
+  ),
 ]
