@@ -1,12 +1,15 @@
 /**
- * Lists the deliberate differences that can leave the two servers with different trees. Random programs exclude them,
+ * Lists the deliberate differences that can leave the two servers with different trees. The tables exclude them,
  * so each is tested separately under its own root.
  */
 import type { CreateOperation, Request } from '../../../src/service/request.js'
 import { RELEASE } from '../../support/apache.js'
 import type { Pair } from './compare.js'
-import { ROOT, withRoot } from './step.js'
-import type { ServerDriver } from './side.js'
+import { withRoot } from './step.js'
+import type { Side } from './side.js'
+import { aclOf } from './tables/access.js'
+import { setQuota } from './tables/quotas.js'
+import { create, NODE as path } from './tables/requests.js'
 
 interface Divergence {
   readonly reason: string
@@ -16,37 +19,15 @@ interface Divergence {
   readonly theirs: number
 }
 
-const path = `${ROOT}/a`
-const creation = (op: 'create' | 'createContainer', flags: number): CreateOperation => ({
-  op,
-  path,
-  data: null,
-  acl: [{ permissions: 31, id: { scheme: 'world', id: 'anyone' } }],
-  flags,
-})
-
-const QUOTA = '/zookeeper/quota'
-const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text)
-
 /** Returns the requests that create the node and its quota. */
-const quota = (limits: string): readonly Request[] => [
-  creation('create', 0),
-  ...[ROOT, path].map((top) => ({ ...creation('create', 0), path: `${QUOTA}${top}` })),
-  { ...creation('create', 0), path: `${QUOTA}${path}/zookeeper_limits`, data: bytesOf(limits) },
-  { ...creation('create', 0), path: `${QUOTA}${path}/zookeeper_stats` },
-]
+const quota = (limits: string): readonly Request[] => [create(path), ...setQuota(path, limits)]
 
-const child = (name: string): CreateOperation => ({ ...creation('create', 0), path: `${path}/${name}` })
+const child = (name: string): CreateOperation => create(`${path}/${name}`)
 
 /** The value of `ours` or `theirs` if the server closes the connection without a response. */
 const CLOSED = NaN
 
-const withAcl = (permissions: number, scheme: string, id: string): CreateOperation => ({
-  ...creation('create', 0),
-  acl: [{ permissions, id: { scheme, id } }],
-})
-
-/** The cases in which zab follows ZooKeeper 3.9.6. The random programs compare them with that release. */
+/** The cases in which zab follows ZooKeeper 3.9.6. The tables compare them with that release. */
 const CHANGED_SINCE_3_8: readonly Divergence[] = [
   {
     reason: 'Only servers may send deleteContainer.',
@@ -56,20 +37,25 @@ const CHANGED_SINCE_3_8: readonly Divergence[] = [
   },
   {
     reason: 'An exists request needs the READ permission.',
-    requests: [withAcl(30, 'world', 'anyone'), { op: 'exists', path, watch: false }],
+    requests: [create(path, { acl: aclOf('world', 'anyone', 30) }), { op: 'exists', path, watch: false }],
     ours: -102,
     theirs: 0,
   },
-  { reason: 'An ACL may contain an IPv6 range.', requests: [withAcl(31, 'ip', '::1')], ours: 0, theirs: -114 },
+  {
+    reason: 'An ACL may contain an IPv6 range.',
+    requests: [create(path, { acl: aclOf('ip', '::1') })],
+    ours: 0,
+    theirs: -114,
+  },
   {
     reason: 'An unknown create mode makes a multi malformed.',
-    requests: [{ op: 'multi', operations: [creation('create', 7)] }],
+    requests: [{ op: 'multi', operations: [create(path, { flags: 7 })] }],
     ours: -5,
     theirs: -8,
   },
   {
     reason: 'A createContainer inside a multi creates a container, even with the ephemeral mode.',
-    requests: [{ op: 'multi', operations: [creation('createContainer', 1)] }, child('x')],
+    requests: [{ op: 'multi', operations: [{ ...create(path, { flags: 1 }), op: 'createContainer' }] }, child('x')],
     ours: 0,
     theirs: -108,
   },
@@ -114,7 +100,7 @@ export const checkDivergences = async ({ ours, theirs }: Pair): Promise<readonly
   return wrong
 }
 
-const lastError = async (side: ServerDriver, root: string, requests: readonly Request[]): Promise<number> => {
+const lastError = async (side: Side, root: string, requests: readonly Request[]): Promise<number> => {
   await side.begin(root)
   let error = CLOSED
   for (const request of requests) {

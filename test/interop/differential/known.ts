@@ -2,6 +2,7 @@
  * Lists the accepted differences from Apache ZooKeeper 3.9.6, and the additional ones from 3.8.0 (Debian's build, with
  * the fix for CVE-2024-23944). Any other difference fails the test.
  */
+import { isDeepStrictEqual } from 'node:util'
 import type { Release } from '../../support/apache.js'
 import type { Observation } from './side.js'
 import type { Step } from './step.js'
@@ -12,8 +13,8 @@ export interface KnownDifference {
   /** The only release that differs. By default, both do. */
   readonly release?: Release
   readonly applies: (step: Step, ours: readonly Observation[], theirs: readonly Observation[]) => boolean
-  /** The number of extra zxids that Apache ZooKeeper consumes. Later comparisons skip them. */
-  readonly zxids: number
+  /** Whether only Apache ZooKeeper consumes a zxid. Later comparisons skip it. */
+  readonly usesZxid?: true
   /**
    * Whether to close a connection to zab when Apache ZooKeeper has closed its counterpart. This keeps both servers in
    * the same state.
@@ -27,10 +28,7 @@ const WRITES: readonly number[] = [...CREATIONS, 2, 5, 7, 14]
 /** Compares responses, ignoring the zxids in their headers. */
 const isSameExceptZxids = (ours: readonly Observation[], theirs: readonly Observation[]): boolean => {
   const withoutZxid = ({ text }: Observation): string => text.replace(/ zxid=\S+/, '')
-  return (
-    ours.length === theirs.length &&
-    ours.every((each, index) => withoutZxid(each) === withoutZxid(theirs[index] ?? each))
-  )
+  return isDeepStrictEqual(ours.map(withoutZxid), theirs.map(withoutZxid))
 }
 
 /**
@@ -56,18 +54,6 @@ const isSameExceptConnections = (
       .flatMap(({ text }) => (connections.some((each) => text.startsWith(`connection ${each}: `)) ? [] : [text]))
       .join('\n')
   return others(ours) === others(theirs)
-}
-
-/**
- * Counts the responses that are NOWATCHER in zab and OK in Apache ZooKeeper. Returns undefined if anything else
- * differs.
- */
-const countNoWatcherMismatches = (ours: readonly Observation[], theirs: readonly Observation[]): number | undefined => {
-  const different = ours.filter(({ text }, index) => text !== theirs[index]?.text)
-  const withoutError = ours.map(({ text }, index) =>
-    text === theirs[index]?.text ? text : text.replace(/err=-121$/, 'err=0'),
-  )
-  return isSameText(withoutError, theirs) ? different.length : undefined
 }
 
 /** Returns whether the responses match when zab's error code `error` is treated as the code `other`. */
@@ -106,18 +92,15 @@ export const knownDifferences: readonly KnownDifference[] = [
     reason: 'Apache ZooKeeper 3.8 does not check the ACL for missed events.',
     release: '3.8',
     applies: (step, ours, theirs) => step.kind === 'setWatches' && isSameExceptExtraEvents(ours, theirs),
-    zxids: 0,
   },
   {
     name: 'checkWatches considers only the caller’s watches',
     reason: 'Apache ZooKeeper 3.8 returns OK if any client watches the path. Later releases check the owner.',
     release: '3.8',
-    applies: (step, ours, theirs) => {
-      if (step.kind !== 'requests') return false
-      const checks = step.requests.filter(({ op }) => op === 'checkWatches').length
-      return (countNoWatcherMismatches(ours, theirs) ?? Infinity) <= checks
-    },
-    zxids: 0,
+    applies: (step, ours, theirs) =>
+      step.kind === 'requests' &&
+      step.requests.every(({ op }) => op === 'checkWatches') &&
+      isSameExceptError(-121, 0, ours, theirs),
   },
   {
     name: 'a write that cannot be decoded uses no zxid',
@@ -128,7 +111,7 @@ export const knownDifferences: readonly KnownDifference[] = [
       WRITES.includes(step.opcode) &&
       ours.some(({ text }) => text.endsWith('err=-5')) &&
       isSameExceptZxids(ours, theirs),
-    zxids: 1,
+    usesZxid: true,
   },
   {
     name: 'a create with a null path is a decoding error in every mode',
@@ -142,7 +125,7 @@ export const knownDifferences: readonly KnownDifference[] = [
         ours,
         theirs.map((each) => ({ ...each, text: each.text.replace(/err=-[68]$/, 'err=-5') })),
       ),
-    zxids: 1,
+    usesZxid: true,
   },
   {
     name: 'an ACL with a null identity is invalid',
@@ -150,15 +133,12 @@ export const knownDifferences: readonly KnownDifference[] = [
     applies: (step, ours, theirs) =>
       step.kind === 'frame' &&
       (CREATIONS.includes(step.opcode) || step.opcode === 7) &&
-      ours.length === theirs.length &&
-      ours.every(({ text }, index) => text.replace(/err=-114$/, 'err=-5') === theirs[index]?.text),
-    zxids: 0,
+      isSameExceptError(-114, -5, ours, theirs),
   },
   {
     name: 'a malformed reconfiguration fails with BADARGUMENTS',
     reason: 'Apache ZooKeeper does not handle a non-numeric server id and reports a decoding error.',
     applies: (step, ours, theirs) => step.kind === 'reconfigure' && isSameExceptError(-8, -5, ours, theirs),
-    zxids: 0,
   },
   {
     name: 'members with the same address are rejected with BADARGUMENTS',
@@ -167,7 +147,6 @@ export const knownDifferences: readonly KnownDifference[] = [
       step.kind === 'reconfigure' &&
       (step.joining ?? step.newMembers)?.split('127.0.0.1:1:2').length === 3 &&
       isSameExceptError(-8, -13, ours, theirs),
-    zxids: 0,
   },
   {
     name: 'the initial configuration node has an mtime of 0',
@@ -177,7 +156,6 @@ export const knownDifferences: readonly KnownDifference[] = [
         theirs.map(({ text }) => text.replace('mtime=local', 'mtime=0')),
         ours,
       ),
-    zxids: 0,
   },
   {
     name: 'a login with an empty user name fails with AUTHFAILED',
@@ -189,7 +167,6 @@ export const knownDifferences: readonly KnownDifference[] = [
         ours.flatMap(({ text }) => (text.includes(' err=-115 ') ? [] : [text])),
         theirs,
       ),
-    zxids: 0,
   },
   {
     name: 'echoed strings are valid UTF-8',
@@ -198,7 +175,6 @@ export const knownDifferences: readonly KnownDifference[] = [
       const asJava = ({ text }: Observation): string => text.replaceAll('\u{1f600}', '\ufffd'.repeat(6))
       return ours.length === theirs.length && ours.every((each, index) => asJava(each) === theirs[index]?.text)
     },
-    zxids: 0,
   },
   {
     name: 'a wrong password does not close the session’s existing connection',
@@ -206,18 +182,17 @@ export const knownDifferences: readonly KnownDifference[] = [
       'Apache ZooKeeper closes the old connection before checking the password, so a guessed id disconnects a client.',
     applies: (step, ours, theirs) => {
       const closed = onlyClosedByApache(ours, theirs)
-      const isRefused = step.kind === 'connect' && step.claim.kind === 'session' && step.claim.password !== 'right'
+      const isRefused = step.kind === 'connect' && (step.claim === 'wrong password' || step.claim === 'null password')
       return (
         isRefused && closed.length === 1 && !closed.includes(step.on) && isSameExceptConnections(closed, ours, theirs)
       )
     },
-    zxids: 0,
     isClosedToo: true,
   },
 ]
 
 /*
- * Random programs exclude the cases below, because they leave the two servers with different trees or connections. The
+ * The tables exclude the cases below, because they leave the two servers with different trees or connections. The
  * behavior of Apache ZooKeeper was observed with 3.8.0.
  * - The requests that divergences.ts tests individually.
  * - Invalid requests for which Apache ZooKeeper has no defined response.
@@ -229,7 +204,8 @@ export const knownDifferences: readonly KnownDifference[] = [
  * - A persistent watch on a null path. Apache ZooKeeper registers it, but it never fires.
  * - A sync between pipelined writes. In both servers, its response may carry the zxid of a later write.
  * - Pings and auth requests between pipelined requests. Their responses can overtake others.
+ * - Watches on several ephemeral nodes of a session that ends. The order of the events is unspecified.
  * - Session expiry and TTL expiry. Both depend on timing.
  *
- * With ZooKeeper 3.8, the generators also avoid the cases that docs/compatibility.md lists as changed in 3.9.6.
+ * With ZooKeeper 3.8, the tables also avoid the cases that docs/compatibility.md lists as changed in 3.9.6.
  */

@@ -2,12 +2,10 @@
 import type { ClientRequest, Request } from '../../../src/service/request.js'
 import { intAt } from '../../../src/wire/jute.js'
 import { RawConnection } from '../../support/raw.js'
+import { WAIT_TIMEOUT_MS } from '../../support/wait.js'
 
 /** Modifies received frames to inject a fault. */
 export type Tamper = (frames: readonly Uint8Array[]) => readonly Uint8Array[]
-
-/** The maximum wait for a response. A timeout is not in itself a failure. */
-export const RESPONSE_TIMEOUT_MS = 1500
 
 export class Link extends RawConnection {
   /** The number of responses so far, excluding watch events and ping responses. */
@@ -38,7 +36,7 @@ export class Link extends RawConnection {
     return numbered
   }
 
-  override until(isEnough: () => boolean, limitMs = RESPONSE_TIMEOUT_MS): Promise<void> {
+  override until(isEnough: () => boolean, limitMs = WAIT_TIMEOUT_MS): Promise<void> {
     return super.until(isEnough, limitMs)
   }
 

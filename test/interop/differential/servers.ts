@@ -6,7 +6,7 @@ import { startStandalone } from '../../support/standalone.js'
 import { freePort } from '../../support/ports.js'
 import type { Kind, ServerProcess } from '../../support/server-process.js'
 import type { Pair } from './compare.js'
-import { SUPERUSER } from './generate/access.js'
+import { SUPERUSER } from './tables/access.js'
 import { Side } from './side.js'
 import { Witness } from './witness.js'
 import { MAXIMUM_TIMEOUT_MS, MINIMUM_TIMEOUT_MS } from './step.js'
@@ -44,15 +44,13 @@ export const configurations = {
 export type ConfigurationName = keyof typeof configurations
 
 export interface Servers extends Pair {
-  readonly ours: Side
-  readonly theirs: Side
   readonly own: ServerProcess
   readonly apache: ServerProcess
   readonly stop: () => Promise<void>
 }
 
 /** Returns a model with the same settings as the servers. The model does not support reconfiguration. */
-export const witnessOf = (configuration: ConfigurationName): { readonly witness?: Witness } => {
+const witnessOf = (configuration: ConfigurationName): { readonly witness?: Witness } => {
   if (configuration === 'ensemble') return {}
   const isExtended = configuration === 'extended'
   return { witness: new Witness({ hasExtendedTypes: isExtended, hasSasl: isExtended, enforcesQuotas: isExtended }) }
@@ -65,7 +63,7 @@ const propertiesOf = (lines: readonly string[]): string =>
     .join(' ')
 
 /** Starts one server. In the `ensemble` configuration, also returns its addresses as `own`. */
-export const startOne = async (
+const startOne = async (
   kind: Kind,
   directory: string,
   configuration: ConfigurationName,
@@ -84,8 +82,8 @@ export const startBoth = async (directory: string, configuration: ConfigurationN
     startOne('apache', join(directory, 'apache'), configuration),
   ])
   const witness = witnessOf(configuration)
-  const ours = new Side('ours', own.clientPort, { ...ourOwn, ...witness })
-  const theirs = new Side('Apache', apache.clientPort, theirOwn)
+  const ours = new Side(own.clientPort, { ...ourOwn, ...witness })
+  const theirs = new Side(apache.clientPort, theirOwn)
   const stop = async (): Promise<void> => {
     ours.end()
     theirs.end()

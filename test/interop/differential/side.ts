@@ -5,7 +5,7 @@ import { OPEN } from '../../../src/service/acl.js'
 import type { Request } from '../../../src/service/request.js'
 import { passwordOf } from '../../../src/service/session.js'
 import { buffer, int, Reader } from '../../../src/wire/jute.js'
-import { decodeRequestBody, opcode, opcodeOf } from '../../../src/wire/client.js'
+import { decodeRequestBody, opcodeOf } from '../../../src/wire/client.js'
 import { bytesOf, connectRequest } from '../../support/raw.js'
 import { ConfigurationNames } from './configuration-names.js'
 import { Link } from './link.js'
@@ -13,24 +13,14 @@ import type { Tamper } from './link.js'
 import { logIn, showToken } from './login.js'
 import { showConnectResponse, showData, showReply } from './reply.js'
 import type { Normalizer } from './reply.js'
-import { hexOf, MINIMUM_TIMEOUT_MS, OWN, ROOT } from './step.js'
-import type { Claim, Step } from './step.js'
+import { CONNECT, hexOf, OWN, ROOT } from './step.js'
+import type { Claim, Connect, Step } from './step.js'
 import type { Witness } from './witness.js'
 
 /** A received frame or a disconnect, as normalized text and raw bytes. */
 export interface Observation {
   readonly text: string
   readonly hex: string
-}
-
-/** A live or recorded server under comparison. */
-export interface ServerDriver {
-  /** Starts a program under a new root. Drops all connections and resets the zxid base. */
-  readonly begin: (root: string) => Promise<void>
-  /** Executes a step and returns its observations, ordered by connection and then by arrival. */
-  readonly perform: (step: Step) => Promise<readonly Observation[]>
-  /** Ignores the given number of recent zxids in later comparisons, because only this server consumed them. */
-  readonly skip: (zxids: number) => void
 }
 
 const UNKNOWN_SESSION = 0x0123456789n
@@ -42,7 +32,7 @@ export interface SideOptions {
   readonly own?: string
 }
 
-export class Side implements ServerDriver {
+export class Side {
   private links = new Map<number, Link>()
   private sessions: bigint[] = []
   private root = ROOT
@@ -56,13 +46,13 @@ export class Side implements ServerDriver {
   private readonly proofs = new Set<string>()
 
   constructor(
-    readonly name: string,
     private readonly port: number,
     private readonly options: SideOptions = {},
   ) {
     this.configuration = new ConfigurationNames(options.own ?? OWN)
   }
 
+  /** Starts a program under a new root. Drops all connections and resets the zxid base. */
   async begin(root: string): Promise<void> {
     this.end()
     this.root = root
@@ -74,8 +64,9 @@ export class Side implements ServerDriver {
     this.base = this.last.counter
   }
 
-  skip(zxids: number): void {
-    for (let index = 0; index < zxids; index += 1) this.skipped.push(this.last.counter - index)
+  /** Ignores the latest zxid in later comparisons, because only this server consumed it. */
+  skipZxid(): void {
+    this.skipped.push(this.last.counter)
   }
 
   end(): void {
@@ -83,14 +74,15 @@ export class Side implements ServerDriver {
     this.links = new Map()
   }
 
+  /** Executes a step and returns its observations, ordered by connection and then by arrival. */
   async perform(step: Step): Promise<readonly Observation[]> {
     await this.act(step)
     await this.settle()
-    return this.collect(step)
+    return this.collect()
   }
 
   private async act(step: Step): Promise<void> {
-    if (step.kind === 'connect') return this.connect(step.on, step.claim, step.timeoutMs, step.readOnly, step.ahead)
+    if (step.kind === 'connect') return this.connect(step)
     if (step.kind === 'drop') {
       this.links.get(step.on)?.close()
       this.links.delete(step.on)
@@ -129,8 +121,7 @@ export class Side implements ServerDriver {
 
   /** Returns the connection, reconnecting first if it is closed. */
   private async linkOf(on: number): Promise<Link | undefined> {
-    if (this.links.get(on)?.isClosed !== false)
-      await this.connect(on, { kind: 'new' }, MINIMUM_TIMEOUT_MS, false, undefined)
+    if (this.links.get(on)?.isClosed !== false) await this.connect({ ...CONNECT, on })
     return this.links.get(on)
   }
 
@@ -142,19 +133,13 @@ export class Side implements ServerDriver {
     return link
   }
 
-  private async connect(
-    on: number,
-    claim: Claim,
-    timeoutMs: number,
-    readOnly: boolean | undefined,
-    ahead: number | undefined,
-  ): Promise<void> {
+  private async connect({ on, claim, timeoutMs, readOnly, ahead }: Connect): Promise<void> {
     const link = await this.open(on)
     const sessionId = this.claimed(claim)
     const lastZxidSeen = ahead === undefined ? zxidOf(0, 0) : this.zxidAt(ahead)
-    const password = claim.kind === 'session' && claim.password !== 'right' ? new Uint8Array(16) : passwordOf(sessionId)
+    const password = claim === 'wrong password' ? new Uint8Array(16) : passwordOf(sessionId)
     const bytes = bytesOf([connectRequest({ lastZxidSeen, timeoutMs, sessionId, password, readOnly })])
-    await link.callRaw(claim.kind === 'session' && claim.password === 'null' ? withoutPassword(bytes) : bytes)
+    await link.callRaw(claim === 'null password' ? withoutPassword(bytes) : bytes)
     const response = link.frames[0]
     if (response === undefined) return
     const reader = new Reader(response)
@@ -163,27 +148,18 @@ export class Side implements ServerDriver {
     if (reader.int() === 0) return link.end()
     const id = reader.long()
     if (!this.sessions.includes(id)) this.sessions.push(id)
-    this.options.witness?.onConnect(on, id, claim.kind === 'new')
+    this.options.witness?.onConnect(on, id, claim === 'new')
     link.isOpen = true
   }
 
   private claimed(claim: Claim): bigint {
-    switch (claim.kind) {
-      case 'new':
-        return 0n
-      case 'unknown':
-        return UNKNOWN_SESSION
-      case 'session':
-        return this.sessions[claim.index % Math.max(1, this.sessions.length)] ?? UNKNOWN_SESSION
-    }
+    if (claim === 'new') return 0n
+    return claim === 'unknown' ? UNKNOWN_SESSION : (this.sessions.at(-1) ?? UNKNOWN_SESSION)
   }
 
+  /** Returns the zxid at a distance from the latest one. No skipped zxid may lie between them. */
   private zxidAt(distance: number): Zxid {
-    let counter = this.last.counter + Math.max(0, distance)
-    // Step back, counting only the zxids that both servers used.
-    const wanted = this.ordinal(this.last.counter) + distance
-    while (counter > 0 && this.ordinal(counter) > wanted) counter -= 1
-    return zxidOf(this.last.epoch, counter)
+    return zxidOf(this.last.epoch, this.last.counter + distance)
   }
 
   /** Pings every connection. The ping response arrives after all effects of the step and carries the latest zxid. */
@@ -199,17 +175,12 @@ export class Side implements ServerDriver {
     )
   }
 
-  private collect(step: Step): readonly Observation[] {
-    // A closed session's ephemeral nodes are deleted in an unspecified order, so the event order varies.
-    const isUnordered =
-      (step.kind === 'requests' && step.requests.some(({ op }) => op === 'closeSession')) ||
-      (step.kind === 'frame' && step.opcode === opcode.closeSession)
+  private collect(): readonly Observation[] {
     return [...this.links.entries()]
       .toSorted(([one], [other]) => one - other)
       .flatMap(([on, link]) => {
         const observations = link.frames.map((frame, index) => this.show(on, link, frame, index))
         link.frames = []
-        if (isUnordered) sortEvents(observations)
         if (link.isOpen && !link.isClosed) return observations
         this.links.delete(on)
         const end = link.isClosed ? 'closed' : 'left waiting'
@@ -265,21 +236,6 @@ export class Side implements ServerDriver {
     data: (data) => this.configuration.show(data, this.names.zxid) ?? showData(data),
     token: (token) => showToken(token, this.proofs),
     path: (path) => (path === null ? 'null' : JSON.stringify(path.replace(this.root.slice(1), ROOT.slice(1)))),
-  }
-}
-
-/** Sorts each run of consecutive events by text. Responses keep their positions. */
-const sortEvents = (observations: Observation[]): void => {
-  const isEvent = ({ text }: Observation): boolean => / event type=/.test(text)
-  for (let start = 0; start < observations.length; start += 1) {
-    const length = observations.slice(start).findIndex((each) => !isEvent(each))
-    const end = length < 0 ? observations.length : start + length
-    observations.splice(
-      start,
-      end - start,
-      ...observations.slice(start, end).sort((one, other) => (one.text < other.text ? -1 : 1)),
-    )
-    start = end
   }
 }
 

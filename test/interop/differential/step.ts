@@ -1,25 +1,24 @@
-/** The steps of a test program. They are plain data, so programs can be printed, shrunk and replayed. */
+/** The steps of a test program. They are plain data, so programs can be printed. */
 import type { MultiOperation, MultiReadOperation, Request } from '../../../src/service/request.js'
 
 /** Identifies a pair of connections, one to each server. */
 export type ConnectionNumber = number
 
-/** The session to connect with: a new one, an earlier one from this program, or an unknown one. */
-export type Claim =
-  | { readonly kind: 'new' }
-  | { readonly kind: 'session'; readonly index: number; readonly password: 'right' | 'wrong' | 'null' }
-  | { readonly kind: 'unknown' }
+/** The session to connect with: a new one, an unknown one, or the program's latest one with some password. */
+export type Claim = 'new' | 'unknown' | 'right password' | 'wrong password' | 'null password'
+
+export interface Connect {
+  readonly kind: 'connect'
+  readonly on: ConnectionNumber
+  readonly claim: Claim
+  readonly timeoutMs: number
+  readonly readOnly: boolean | undefined
+  /** The offset of lastZxidSeen from the server's latest zxid. If undefined, lastZxidSeen is 0. */
+  readonly ahead?: number
+}
 
 export type Step =
-  | {
-      readonly kind: 'connect'
-      readonly on: ConnectionNumber
-      readonly claim: Claim
-      readonly timeoutMs: number
-      readonly readOnly: boolean | undefined
-      /** The offset of lastZxidSeen from the server's latest zxid. If undefined, lastZxidSeen is 0. */
-      readonly ahead: number | undefined
-    }
+  | Connect
   /** Sends the requests in one socket write, reconnecting first if necessary. */
   | { readonly kind: 'requests'; readonly on: ConnectionNumber; readonly requests: readonly Request[] }
   /** Sends setWatches. `back` is how far relativeZxid lies behind the server's latest zxid. */
@@ -51,7 +50,10 @@ export type Step =
 export const MINIMUM_TIMEOUT_MS = 36_000_000
 export const MAXIMUM_TIMEOUT_MS = 72_000_000
 
-/** The placeholder root of generated paths. Each run replaces it with a unique root of the same length. */
+/** The ordinary handshake. */
+export const CONNECT: Connect = { kind: 'connect', on: 0, claim: 'new', timeoutMs: MINIMUM_TIMEOUT_MS, readOnly: false }
+
+/** The placeholder root of all paths. Each run replaces it with a unique root of the same length. */
 export const ROOT = '/r0000'
 
 /** The placeholder for the server's own addresses. */

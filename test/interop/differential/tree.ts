@@ -3,7 +3,6 @@ import type { Zxid } from '../../../src/core/zxid.js'
 import type { Request } from '../../../src/service/request.js'
 import { opcodeOf } from '../../../src/wire/client.js'
 import { RawConnection } from '../../support/raw.js'
-import { RESPONSE_TIMEOUT_MS } from './link.js'
 import { showData, showReply } from './reply.js'
 import type { Normalizer } from './reply.js'
 
@@ -25,12 +24,6 @@ export class TreeReader extends RawConnection {
     const reader = await TreeReader.open(port)
     await reader.handshake({ timeoutMs: 200_000 })
     return reader
-  }
-
-  /** Sends a request and returns the response frame, or undefined on a disconnect or timeout. */
-  call(request: Request): Promise<Uint8Array | undefined> {
-    this.send([request])
-    return this.nextFrame(RESPONSE_TIMEOUT_MS)
   }
 
   /** Returns every path that getChildren can reach from the root. */
@@ -57,14 +50,9 @@ export class TreeReader extends RawConnection {
   }
 
   private async query(request: Request): Promise<string> {
-    const frame = await this.call(request)
+    this.send([request])
+    const frame = await this.nextFrame()
     if (frame === undefined) throw new Error('the connection was closed')
     return showReply(frame, opcodeOf(request), plain).replace(/^xid=\S+ zxid=\S+ /, '')
-  }
-
-  /** Waits and returns whether the server closed the connection. */
-  async ends(): Promise<boolean> {
-    await this.end(RESPONSE_TIMEOUT_MS)
-    return this.isClosed
   }
 }

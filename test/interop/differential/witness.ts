@@ -10,7 +10,7 @@ import type { Id } from '../../../src/service/acl.js'
 import type { Request } from '../../../src/service/request.js'
 import type { Reply } from '../../../src/service/response.js'
 import { decodeReply } from '../../../src/wire/client.js'
-import { digestOf, SUPER_SECRET, SUPER_USER } from './generate/access.js'
+import { digestOf, SUPER_SECRET, SUPER_USER } from './tables/access.js'
 import type { ConnectionNumber } from './step.js'
 
 /** The session and identities of one connection. */
