@@ -5,14 +5,14 @@ import type { Simplification } from '../../simulation/schedules/shrink.js'
 import { withoutChunks } from '../../simulation/schedules/shrink.js'
 import type { Acl, Id } from '../../src/service/acl.js'
 import { OPEN, permission } from '../../src/service/acl.js'
-import type { MultiOperation, Request } from '../../src/service/request.js'
+import type { MultiOperation, NodeRead, Request } from '../../src/service/request.js'
 import type { Action, Candidate, Program } from './prediction.js'
 import { NEWEST_SEQUENTIAL } from './prediction.js'
 import { identitiesOf } from './reference.js'
 import { binaryData, LOGINS, mapPaths, plain, ROOT } from './scenario.js'
 
 /** Many candidates fail, and are left out. */
-const CANDIDATES = 100
+const CANDIDATES = 75
 const CLIENTS = [1, 2, 3]
 /** No TTL node expires during a run. */
 const TTL_MS = 36_000_000n
@@ -47,7 +47,7 @@ const acls = (swarm: Swarm): fc.Arbitrary<readonly Acl[]> => {
   const id = swarm<Id>(
     [2, fc.constant({ scheme: 'world', id: 'anyone' })],
     [3, fc.constantFrom(...LOGINS.flatMap(identitiesOf))],
-    [1, fc.constant({ scheme: 'auth', id: '' })],
+    [2, fc.constant({ scheme: 'auth', id: '' })],
     [1, objects({ scheme: 'ip' }, { id: fc.constantFrom('127.0.0.1', '127.0.0.0/8', '127.0.0.0/30') })],
   )
   const stranger = objects({ scheme: 'ip' }, { id: fc.constantFrom('127.0.0.10', '127.0.0.4/30', '192.0.2.0/24') })
@@ -95,7 +95,7 @@ const requests = (swarm: Swarm, tree: readonly string[]): fc.Arbitrary<Action['r
     [24, weighted<Request>([4, write], [1, objects({ watch: false }, { op: reads, path })])],
     [12, objects({ watch: true }, { op: reads, path })],
     [8, objects({ op: 'multi' }, { operations: fc.array(operation, { minLength: 1, maxLength: 6 }) })],
-    [5, objects({ op: 'setACL' }, { path: node, acl, version })],
+    [8, objects({ op: 'setACL' }, { path: node, acl, version })],
     [3, objects({ op: 'getACL' }, { path: node })],
     [3, fc.constantFrom(...LOGINS)],
     [3, objects({ op: 'addWatch' }, { path, mode: between(0, 1) })],
@@ -107,6 +107,24 @@ const requests = (swarm: Swarm, tree: readonly string[]): fc.Arbitrary<Action['r
     [1, fc.constant({ op: 'closeSession' })],
     [5, fc.constant({ op: 'cut' })],
   )
+}
+
+/** Surrounds a write with the same read of its node, which shows stale caches and gives its watch an event. */
+const observed = (write: Candidate, { client, op, watch }: Observation): readonly Candidate[] => {
+  const { request } = write
+  if (!('flags' in request || 'version' in request)) return [write]
+  const read = {
+    ...write,
+    client,
+    request: op === 'getACL' ? { op, path: request.path } : { op, path: request.path, watch },
+  }
+  return [{ ...read, mayFail: false }, write, { ...read, mayFail: write.mayFail || request.op === 'setACL' }]
+}
+
+interface Observation {
+  readonly client: number
+  readonly op: NodeRead['op'] | 'getACL'
+  readonly watch: boolean
 }
 
 /** Shows what the program has left in the tree, and what the end of each session deletes. */
@@ -125,13 +143,21 @@ const audit = (tree: readonly string[]): readonly Candidate[] => {
 export const candidates: fc.Arbitrary<readonly Candidate[]> = fc
   .tuple(swarms, fc.constantFrom(...TREES), fc.constantFrom(0, 30, 80))
   .chain(([swarm, tree, pipelinedPercent]) => {
-    const candidate = fc.record({
-      client: swarm([1, fc.constant(2)], [2, fc.constant(1)], [1, fc.constant(3)]),
-      request: requests(swarm, tree),
-      isPipelined: sometimes(pipelinedPercent),
-      mayFail: sometimes(30),
+    const client = swarm([1, fc.constant(2)], [2, fc.constant(1)], [1, fc.constant(3)])
+    const flags = { client, isPipelined: sometimes(pipelinedPercent), mayFail: sometimes(30) }
+    const logins = fc.array(fc.record({ ...flags, request: fc.constantFrom(...LOGINS) }), { maxLength: 6 })
+    const candidate = fc.record({ ...flags, request: requests(swarm, tree) })
+    const observation = fc.record({
+      client,
+      op: fc.constantFrom('exists', 'getData', 'getChildren', 'getACL'),
+      watch: fc.boolean(),
     })
-    return fc.array(candidate, { minLength: CANDIDATES, maxLength: CANDIDATES }).map((all) => [...all, ...audit(tree)])
+    const group = swarm<readonly Candidate[]>(
+      [1, fc.tuple(candidate)],
+      [1, fc.tuple(candidate, observation).map((pair) => observed(...pair))],
+    )
+    const groups = fc.array(group, { minLength: CANDIDATES, maxLength: CANDIDATES })
+    return fc.tuple(logins, groups).map(([first, all]) => [...first, ...all.flat(), ...audit(tree)])
   })
 
 // --- shrinking
