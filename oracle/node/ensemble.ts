@@ -1,4 +1,4 @@
-/** Runs a schedule on an ensemble of nodes, and checks what they deliver. */
+/** An ensemble of nodes with its simulated machines. It executes commands, and checks what the nodes deliver. */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { makeClock } from '../../simulation/world/clock.js'
 import type { Command } from '../../simulation/world/command.js'
@@ -6,93 +6,68 @@ import { showCommand } from '../../simulation/world/command.js'
 import type { Random } from '../../simulation/world/random.js'
 import { makeRandom } from '../../simulation/world/random.js'
 import type { Schedule } from '../../simulation/checks/schedule.js'
-import type { Violation } from '../../simulation/world/state.js'
+import { FIXED_LEADER, STAGE } from '../../simulation/schedules/nodes.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import { Network } from './network.js'
+import type { Finding, NodeViolation } from './properties.js'
+import { isEarlySign } from './properties.js'
 import type { NodeAction, NodeEvent, Nodes } from './protocol.js'
-import { makeResponseReader, NODE_FAILED, quote, STOPPED } from './protocol.js'
+import { deliveredBy, makeResponseReader, NODE_FAILED, quote, STOPPED } from './protocol.js'
 import { Values } from './values.js'
 
 /** An entry in the record of a run. */
 export type Entry = { readonly atMs: number } & (
   | { readonly kind: 'step'; readonly server: ServerId; readonly event: NodeEvent; readonly actions: Actions }
   | { readonly kind: 'note'; readonly text: string }
+  | { readonly kind: 'crash'; readonly server: ServerId; readonly kept: number; readonly lost: readonly unknown[] }
 )
 
 type Actions = readonly NodeAction[]
 type Crash = Extract<Command, { readonly kind: 'crash' }>
 
-export interface NodeRun extends Schedule {
-  readonly violation: Violation | undefined
-  readonly entries: readonly Entry[]
-  readonly durationMs: number
-  /** The time from the end of the faults to the end of the run. */
-  readonly recoveryMs: number
-}
-
 interface Machine {
   readonly id: ServerId
   /** The running process, or undefined after a crash. Its timers and fsyncs end with it. */
   process: { isSyncing: boolean } | undefined
-  records: unknown[]
+  /** A record can only contain the values that were `submitted` before it. */
+  records: { readonly record: unknown; readonly submitted: number }[]
   /** The number of records that survive every crash. */
   durable: number
   diskFactor: number
   pendingCrash: Crash | undefined
 }
 
-/** Progress may take this long, or `PROGRESS_TIMERS` times the longest timer if that is longer. */
-const PROGRESS_MS = 120_000
-const PROGRESS_TIMERS = 30
 /** A run that exceeds one of these limits has no verdict. They bound its time and memory. */
 const MAX_STEPS = 200_000
 const MAX_CHARACTERS = 50_000_000
 const MAX_SYNC_MS = 5
 
-/** Runs the commands, ends all faults and waits for progress. Resolves to undefined once `isOver` returns true. */
-export const runNodes = async (
-  nodes: Nodes,
-  { options, commands }: Schedule,
-  isOver: () => boolean = () => false,
-): Promise<NodeRun | undefined> => {
-  const ensemble = new Ensemble(nodes, options, isOver)
-  for (const id of ensemble.servers) await ensemble.start(id)
-  for (const command of commands) await ensemble.run(command)
-  const faultsEndMs = ensemble.clock.nowMs()
-  await ensemble.recover()
-  const { violation, entries, isAbandoned, clock } = ensemble
-  const durationMs = clock.nowMs()
-  return isAbandoned
-    ? undefined
-    : { options, commands, violation, entries, durationMs, recoveryMs: durationMs - faultsEndMs }
-}
-
-/** Returns an error message if the program fails at its first event. That is an error of setup, and no violation. */
-export const checkStart = async (nodes: Nodes, voters: number): Promise<string | undefined> => {
-  const ensemble = new Ensemble(nodes, { seed: 1, voters }, () => false)
-  await ensemble.start(1)
-  return ensemble.violation?.clause === NODE_FAILED ? ensemble.violation.what : undefined
-}
-
-class Ensemble {
+export class Ensemble {
   readonly clock = makeClock()
   readonly servers: readonly ServerId[]
   readonly entries: Entry[] = []
-  violation: Violation | undefined
+  readonly values = new Values()
+  violation: NodeViolation | undefined
+  /** A violation that did not end the run, with the entries up to it. */
+  earlySign: { readonly violation: NodeViolation; readonly entries: readonly Entry[] } | undefined
   isAbandoned = false
+  /** The milestones that the disks show. */
+  readonly counts = { diskStep: 0, writes: 0 }
+  lastDiskStepMs = 0
+  longestTimerMs = 0
+  longestRecoveryMs = 0
 
   private readonly random: Random
   private readonly network: Network
   private readonly machines: ReadonlyMap<ServerId, Machine>
-  private readonly values = new Values()
   private readonly readResponse: ReturnType<typeof makeResponseReader>
   /** The event that the clock has just produced. Handling it is asynchronous, so the clock cannot do that. */
   private readonly due: (readonly [ServerId, NodeEvent])[] = []
   private characters = 0
-  private longestTimerMs = 0
 
   constructor(
     private readonly nodes: Nodes,
+    private readonly stage: number,
     { seed, voters }: Pick<Schedule['options'], 'seed' | 'voters'>,
     private readonly isOver: () => boolean,
   ) {
@@ -115,44 +90,60 @@ class Ensemble {
     if (command.kind === 'advance') return this.advance(command.ms)
     if (command.kind === 'next') return this.next(command.count)
     if (command.kind === 'request') return this.submit()
-    this.note(showCommand(command))
     if (command.kind === 'restart') return this.restart(command.server)
+    if (command.kind !== 'crash') this.note(showCommand(command))
     const machine = 'server' in command ? this.machines.get(command.server) : undefined
     if (machine !== undefined && command.kind === 'slowDisk') machine.diskFactor = command.factor
     else if (machine !== undefined && command.kind === 'crash') this.scheduleCrash(machine, command)
     else this.network.inject(command, this.servers)
   }
 
-  /** Ends all faults, and submits values until every server has delivered one of them. */
-  async recover(): Promise<void> {
-    if (this.hasEnded()) return
-    this.note('all faults end')
-    this.network.heal()
-    for (const machine of this.machines.values()) {
-      machine.diskFactor = 1
-      await this.restart(machine.id)
-    }
-    const startMs = this.clock.nowMs()
-    const hasProgressed = this.values.watchProgress()
-    const stalled = (): readonly ServerId[] => this.servers.filter((id) => !hasProgressed(id))
-    while (!this.hasEnded() && stalled().length > 0) {
-      const waitedMs = this.clock.nowMs() - startMs
-      if (waitedMs >= Math.max(PROGRESS_MS, PROGRESS_TIMERS * this.longestTimerMs)) {
-        const servers = stalled().map((id) => `server ${id}`)
-        this.report(
-          'LIVENESS',
-          `no new value is delivered within ${waitedMs} ms after the faults at ${servers.join(', ')}`,
-        )
-      }
-      await this.submit()
-      // The interval grows, so that a long wait does not produce a long history.
-      await this.advance(50 + Math.floor(waitedMs / 4))
-    }
+  /** Gives all disks and links their normal speed, and cancels the crashes that have not happened yet. */
+  endSlowness(): void {
+    if (this.hasEnded() || this.isHealthy(this.servers)) return
+    this.note('all disks and links have their normal speed again')
+    this.network.endSlowness()
+    for (const machine of this.machines.values()) [machine.diskFactor, machine.pendingCrash] = [1, undefined]
   }
 
-  private async advance(ms: number): Promise<void> {
+  /** Connects and starts all servers. */
+  async repair(): Promise<void> {
+    if (this.hasEnded() || this.connectedMajority().length === this.servers.length) return
+    this.note('all faults end')
+    this.network.heal()
+    for (const id of this.servers) await this.restart(id)
+  }
+
+  /** Returns the running servers that reach each other, if they are a majority that no other server can disturb. */
+  connectedMajority(): readonly ServerId[] {
+    const running = this.servers.filter((id) => this.machines.get(id)?.process !== undefined)
+    const groups = running.map((one) => running.filter((other) => !this.network.isCut(one, other)))
+    const isClosed = (group: readonly ServerId[]): boolean =>
+      group.every((one) =>
+        running.every((other) =>
+          [this.network.isCut(one, other), this.network.isCut(other, one)].every(
+            (isCut) => isCut !== group.includes(other),
+          ),
+        ),
+      )
+    const canLead = (group: readonly ServerId[]): boolean =>
+      this.stage >= STAGE.newLeader || group.includes(FIXED_LEADER)
+    return groups.find((group) => 2 * group.length > this.servers.length && canLead(group) && isClosed(group)) ?? []
+  }
+
+  /** Returns whether these servers have disks and links of normal speed, and are not about to crash. */
+  isHealthy(servers: readonly ServerId[]): boolean {
+    const machines = servers.flatMap((id) => this.machines.get(id) ?? [])
+    return (
+      !this.network.isSlow() &&
+      machines.every(({ diskFactor, pendingCrash }) => diskFactor === 1 && pendingCrash === undefined)
+    )
+  }
+
+  /** Lets time pass, but stops after the step that makes `isDone` true. */
+  async advance(ms: number, isDone = (): boolean => false): Promise<void> {
     const untilMs = this.clock.nowMs() + ms
-    while (!this.hasEnded() && this.clock.runNext(untilMs)) await this.handleDue()
+    while (!this.hasEnded() && !isDone() && this.clock.runNext(untilMs)) await this.handleDue()
   }
 
   /** Advances until the nodes have handled `count` events, or until nothing is scheduled. */
@@ -167,8 +158,10 @@ class Ensemble {
   }
 
   /** Submits a different value to each server, because the simulator does not know which servers lead. */
-  private async submit(): Promise<void> {
-    for (const id of this.servers) await this.step(id, { type: 'submit', value: this.values.submit() })
+  async submit(isDone = (): boolean => false): Promise<void> {
+    for (const id of this.servers)
+      if (this.machines.get(id)?.process !== undefined && !isDone())
+        await this.step(id, { type: 'submit', value: this.values.submit() })
   }
 
   // --- processes and disks
@@ -179,15 +172,22 @@ class Ensemble {
     machine.process = { isSyncing: false }
     this.values.clear(id)
     const seed = this.random.below(2 ** 31)
-    await this.step(id, { type: 'start', id, servers: this.servers, seed, records: [...machine.records] })
+    await this.step(id, {
+      type: 'start',
+      id,
+      servers: this.servers,
+      seed,
+      records: machine.records.map(({ record }) => record),
+    })
   }
 
   /** Starts a crashed server on new connections, or cancels the pending crash of a running server. */
   private async restart(id: ServerId): Promise<void> {
     const machine = this.machines.get(id)
-    if (machine === undefined) return
+    if (machine === undefined || this.hasEnded()) return
     machine.pendingCrash = undefined
     if (machine.process !== undefined) return
+    this.note(`server ${id} restarts`)
     for (const peer of this.servers) this.network.close(id, peer)
     await this.start(id)
   }
@@ -201,11 +201,14 @@ class Ensemble {
   /** Stops the process. A prefix of its unsynced records survives. */
   private crash(machine: Machine, { loss }: Crash): void {
     const { id, records, durable } = machine
-    const kept = this.random.between(
-      loss === 'none' ? records.length : durable,
-      loss === 'all' ? durable : records.length,
-    )
-    this.note(`server ${id} is down, and keeps ${kept} of ${records.length} records`)
+    // By default, the crash falls between two unsynced records if it can.
+    const margin = records.length - durable > 1 ? 1 : 0
+    const between = this.random.between(durable + margin, records.length - margin)
+    const kept = { all: durable, none: records.length, some: between }[
+      loss === 'all' || loss === 'none' ? loss : 'some'
+    ]
+    const lost = records.slice(kept).map(({ record }) => record)
+    this.entries.push({ kind: 'crash', atMs: this.clock.nowMs(), server: id, kept, lost })
     machine.records = records.slice(0, kept)
     machine.durable = kept
     machine.process = undefined
@@ -243,8 +246,14 @@ class Ensemble {
     const crashIndex = crash?.effect ?? Infinity
     const actions = all.filter(({ type }, index) => index < crashIndex || (type !== 'send' && type !== 'write'))
     this.entries.push({ kind: 'step', atMs: this.clock.nowMs(), server, event, actions })
-    const finding = this.values.check(server, actions)
-    if (finding !== undefined) this.report(finding.clause, finding.what)
+    const writes = actions.filter(({ type }) => type === 'write').length
+    if (writes > 1) this.counts.writes += 1
+    if (writes > 0 || event.type === 'durable') {
+      this.counts.diskStep += 1
+      this.lastDiskStepMs = this.clock.nowMs()
+    }
+    const finding = this.values.check(server, actions) ?? this.checkDurability(server, actions)
+    if (finding !== undefined) this.report(finding)
     if (this.hasEnded()) return
     for (const action of actions) this.perform(machine, action)
     if (crash !== undefined && actions.length < all.length) this.crash(machine, crash)
@@ -259,12 +268,13 @@ class Ensemble {
     this.isAbandoned = isLeft(response) ? response.left === STOPPED : this.isOver()
     this.characters += line.length + (isLeft(response) ? 0 : response.right.length)
     const actions = isLeft(response) ? response : this.readResponse(response.right)
-    if (isLeft(actions)) this.report(NODE_FAILED, describeFailure(this.nodes, server, line, actions.left))
+    if (isLeft(actions))
+      this.report({ clause: NODE_FAILED, what: describeFailure(this.nodes, server, line, actions.left) })
     else if (this.entries.length >= MAX_STEPS || this.characters > MAX_CHARACTERS)
-      this.report(
-        'UNKNOWN',
-        `the run exceeded ${MAX_STEPS} events or ${MAX_CHARACTERS} characters. Look for a loop of messages or timers, or use longer timers`,
-      )
+      this.report({
+        clause: 'UNKNOWN',
+        what: `the run exceeded ${MAX_STEPS} events or ${MAX_CHARACTERS} characters. Look for a loop of messages or timers, or use longer timers`,
+      })
     else return actions.right
     return undefined
   }
@@ -277,7 +287,7 @@ class Ensemble {
       case 'close':
         return this.network.close(id, action.peer)
       case 'write':
-        return void machine.records.push(action.record)
+        return void machine.records.push({ record: action.record, submitted: this.values.counts().submission })
       case 'timer': {
         const { after, timer } = action
         this.longestTimerMs = Math.max(this.longestTimerMs, after)
@@ -297,11 +307,30 @@ class Ensemble {
     this.entries.push({ kind: 'note', atMs: this.clock.nowMs(), text })
   }
 
-  private report(clause: string, what: string): void {
-    this.violation ??= { clause, what, atMs: this.clock.nowMs() }
+  /** With a fixed leader, no schedule can lose a value that only the leader has. This check takes its place. */
+  private checkDurability(server: ServerId, actions: Actions): Finding | undefined {
+    if (this.stage !== STAGE.broadcast && this.stage !== STAGE.catchUp) return undefined
+    const lacking = (value: string) =>
+      [...this.machines.values()].filter(
+        ({ records, durable }) => (records[durable - 1]?.submitted ?? 0) < this.values.numberOf(value),
+      )
+    const value = actions.flatMap(deliveredBy).find((each) => 2 * lacking(each).length > this.servers.length)
+    if (value === undefined) return undefined
+    const others = lacking(value).map(({ id }) => id)
+    return {
+      clause: 'DURABILITY',
+      value,
+      what: `Server ${server} delivers ${value}, but servers ${others.join(' and ')} do not have it on disk.`,
+    }
   }
 
-  private hasEnded(): boolean {
+  report(finding: Finding): void {
+    const violation = { ...finding, atMs: this.clock.nowMs() }
+    if (isEarlySign(finding)) this.earlySign ??= { violation, entries: [...this.entries] }
+    else this.violation ??= violation
+  }
+
+  hasEnded(): boolean {
     return this.violation !== undefined || this.isAbandoned
   }
 }

@@ -7,7 +7,7 @@
 import type { Clock } from '../../simulation/world/clock.js'
 import type { Command } from '../../simulation/world/command.js'
 import type { Links } from '../../simulation/world/network/links.js'
-import { makeLinks } from '../../simulation/world/network/links.js'
+import { impair, makeLinks } from '../../simulation/world/network/links.js'
 import type { Random } from '../../simulation/world/random.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { NodeEvent } from './protocol.js'
@@ -31,6 +31,7 @@ interface End {
 export class Network {
   private readonly links: Links
   private readonly ends = new Map<string, End>()
+  private readonly slowLinks: { readonly from: ServerId; readonly to: ServerId }[] = []
   private lastConnection = 0
 
   /** @param emit passes an event to a server. Each event of the clock calls it at most once. */
@@ -56,19 +57,37 @@ export class Network {
   /** Executes a command that concerns the network. */
   inject(command: Command, servers: readonly ServerId[]): void {
     if (command.kind === 'heal') this.heal()
-    if (command.kind === 'slowLink') this.links.slow(command.from, command.to, command.factor)
+    if (command.kind === 'slowLink') this.slowLinks.push(command)
+    if (
+      command.kind === 'slowLink' ||
+      command.kind === 'cut' ||
+      command.kind === 'isolate' ||
+      command.kind === 'partition'
+    )
+      impair(this.links, servers, command)
     if (command.kind === 'halfOpen') this.break(command.first, command.second, 'none')
     if (command.kind === 'reset') {
       const surviving = command.partial === true ? 'prefix' : 'none'
       this.break(command.first, command.second, surviving)
       this.break(command.second, command.first, surviving)
     }
-    for (const from of servers)
-      for (const to of servers) if (from !== to && isCutBy(command, from, to)) this.links.cut(from, to)
+  }
+
+  isCut(from: ServerId, to: ServerId): boolean {
+    return from !== to && this.links.isCut(from, to, 'quorum')
+  }
+
+  isSlow(): boolean {
+    return this.slowLinks.length > 0
+  }
+
+  endSlowness(): void {
+    for (const { from, to } of this.slowLinks.splice(0)) this.links.slow(from, to, 1)
   }
 
   /** Ends all cuts and slowdowns. The packets that a cut has held back then arrive. */
   heal(): void {
+    this.endSlowness()
     this.links.heal()
     for (const end of this.ends.values()) this.clock.schedule(this.delayTo(end), () => this.arrive(end))
   }
@@ -103,7 +122,7 @@ export class Network {
   private arrive(end: End): void {
     const { server, peer, inbound } = end
     const [packet] = inbound
-    if (packet === undefined || packet.atMs > this.clock.nowMs() || this.links.isCut(peer, server, 'quorum')) return
+    if (packet === undefined || packet.atMs > this.clock.nowMs() || this.isCut(peer, server)) return
     this.clock.schedule(0, () => this.arrive(end))
     if (packet.connection > end.connection) {
       end.connection = packet.connection
@@ -116,12 +135,4 @@ export class Network {
     // As in TCP, a message on a closed connection makes the sender learn of the reset.
     else this.transmit(server, peer, { connection: end.connection })
   }
-}
-
-const isCutBy = (command: Command, from: ServerId, to: ServerId): boolean => {
-  if (command.kind === 'cut') return command.from === from && command.to === to
-  if (command.kind === 'partition') return command.group.includes(from) !== command.group.includes(to)
-  if (command.kind !== 'isolate') return false
-  const { server, direction } = command
-  return (server === from && direction !== 'in') || (server === to && direction !== 'out')
 }

@@ -30,6 +30,12 @@ export type NodeAction =
   | { readonly type: 'deliver'; readonly value: string }
   | { readonly type: 'restore'; readonly values: readonly string[] }
 
+/** Returns the values that an action adds to the application's state. */
+export const deliveredBy = (action: NodeAction): readonly string[] => {
+  if (action.type === 'restore') return action.values
+  return action.type === 'deliver' ? [action.value] : []
+}
+
 /** The programs of the servers. */
 export interface Nodes {
   /** Sends a line to a server's program. Resolves to its response, or to the reason why it has none. */

@@ -2,80 +2,113 @@
  * Passes the values that nodes broadcast and deliver to the checker of the six delivery properties. Nodes need no
  * zxids: a value gets its zxid here, from the epoch and the order of its broadcast.
  */
-import type { Violation } from '../../simulation/world/state.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { createDeliveryChecker } from '../delivery/checker.js'
+import type { Finding } from './properties.js'
+import { valuesIn } from './properties.js'
 import type { NodeAction } from './protocol.js'
-import { MAX_EPOCH, NODE_FAILED, quote } from './protocol.js'
+import { deliveredBy, MAX_EPOCH, NODE_FAILED, quote } from './protocol.js'
 
-type Finding = Omit<Violation, 'atMs'>
+interface Witness {
+  readonly server: ServerId
+  readonly value: string
+}
 
 /** The zxid of a value that no primary has broadcast. */
 const UNKNOWN_ZXID = Zxids.zxid(MAX_EPOCH + 1, 1)
 
 export class Values {
-  /** The position of each value in the order of submission. */
+  /** The position of each value in the order of submission, from 1. */
   private readonly submitted = new Map<string, number>()
   private readonly zxids = new Map<string, Zxid>()
   private readonly names = new Map([[Zxids.show(Zxids.ZERO), 'the start of the history']])
-  /** The position of the newest value in each server's state. */
-  private readonly newest = new Map<ServerId, number>()
+  /** The values that each server has delivered since its start. */
+  private readonly states = new Map<ServerId, string[]>()
+  /** The first delivery at each position, and the first broadcast of each epoch. */
+  private readonly agreed: Witness[] = []
+  private readonly primaries = new Map<number, Witness>()
   private readonly checker = createDeliveryChecker((zxid) => this.names.get(Zxids.show(zxid)) ?? '')
   private events = 0
 
   /** Returns a new value. */
   submit(): string {
     const value = `v${this.submitted.size + 1}`
-    this.submitted.set(value, this.submitted.size)
+    this.submitted.set(value, this.submitted.size + 1)
     return value
+  }
+
+  numberOf(value: string): number {
+    return this.submitted.get(value) ?? 0
+  }
+
+  /** Counts the values that have been submitted, broadcast, and delivered by some server. */
+  counts(): Readonly<Record<'submission' | 'broadcast' | 'delivery', number>> {
+    return { submission: this.submitted.size, broadcast: this.zxids.size, delivery: this.agreed.length }
   }
 
   /** Returns a predicate: does the server's state have a value that is submitted after this call? */
   watchProgress(): (server: ServerId) => boolean {
-    const first = this.submitted.size
-    return (server) => (this.newest.get(server) ?? -1) >= first
+    const before = this.submitted.size
+    return (server) => this.states.get(server)?.some((value) => this.numberOf(value) > before) === true
   }
 
   /** Empties the state of a server. */
   clear(server: ServerId): void {
-    this.newest.delete(server)
+    this.states.set(server, [])
     this.add('Installed', server, Zxids.ZERO)
   }
 
-  /** Checks the broadcasts and deliveries in one response. */
+  /** Checks the broadcasts and deliveries in one response. A disagreement is the simplest finding, so it comes first. */
   check(server: ServerId, actions: readonly NodeAction[]): Finding | undefined {
     const eventsBefore = this.events
-    for (const action of actions) {
-      const finding = action.type === 'broadcast' ? this.broadcast(server, action.value, action.epoch) : undefined
-      if (finding !== undefined) return finding
-      if (action.type === 'deliver') this.deliver(server, action.value)
-      if (action.type !== 'restore') continue
-      this.clear(server)
-      for (const value of action.values) this.deliver(server, value)
-    }
-    const verdict = this.events === eventsBefore ? undefined : this.checker.end(Zxids.ZERO)
-    if (verdict?.kind !== 'Violation') return undefined
-    return { clause: verdict.property, what: [verdict.what, ...verdict.evidence.map(({ text }) => text)].join('\n') }
+    const findings = actions.flatMap((action) => {
+      if (action.type === 'broadcast') return this.broadcast(server, action.value, action.epoch) ?? []
+      if (action.type === 'restore') this.clear(server)
+      return deliveredBy(action).flatMap((value) => this.deliver(server, value) ?? [])
+    })
+    if (findings.length > 0 || this.events === eventsBefore) return findings[0]
+    const verdict = this.checker.end(Zxids.ZERO)
+    if (verdict.kind !== 'Violation') return undefined
+    const what = verdict.what.replaceAll('applies', 'delivers')
+    return { clause: verdict.property, what, value: this.oldestOf(valuesIn(what)) }
   }
 
   private broadcast(server: ServerId, value: string, epoch: number): Finding | undefined {
-    const what = `server ${server} broadcasts ${quote(value)}`
+    const what = `Server ${server} broadcasts ${quote(value)}`
     if (!this.submitted.has(value)) return { clause: NODE_FAILED, what: `${what}. Report only submitted values` }
-    if (this.zxids.has(value)) return { clause: NODE_FAILED, what: `${what} again. Broadcast a value at most once` }
+    if (this.zxids.has(value))
+      return { clause: NODE_FAILED, what: `${what} again. Broadcast a value at most once`, value }
     const zxid = Zxids.zxid(epoch, this.zxids.size + 1)
     this.zxids.set(value, zxid)
     this.names.set(Zxids.show(zxid), `${value} (epoch ${epoch})`)
     this.add('Broadcast', server, zxid)
-    return undefined
+    const first = this.primaries.get(epoch) ?? { server, value }
+    this.primaries.set(epoch, first)
+    if (first.server === server) return undefined
+    const rival = `in which server ${first.server} has broadcast ${first.value}`
+    return { clause: 'UNIQUE-PRIMARY', what: `${what} in epoch ${epoch}, ${rival}.`, value: first.value }
   }
 
-  private deliver(server: ServerId, value: string): void {
+  private deliver(server: ServerId, value: string): Finding | undefined {
     const zxid = this.zxids.get(value) ?? UNKNOWN_ZXID
     if (zxid === UNKNOWN_ZXID) this.names.set(Zxids.show(zxid), quote(value))
-    this.newest.set(server, Math.max(this.newest.get(server) ?? -1, this.submitted.get(value) ?? -1))
     this.add('Applied', server, zxid)
+    const state = this.states.get(server) ?? []
+    const position = state.push(value)
+    const first = this.agreed[position - 1] ?? { server, value }
+    this.agreed[position - 1] = first
+    // The checker has plainer words for an invented or a repeated value.
+    if (first.value === value || zxid === UNKNOWN_ZXID || state.indexOf(value) < position - 1) return undefined
+    const other = first.server === server ? 'it has earlier' : `server ${first.server} has`
+    const what = `Server ${server} delivers ${value} at position ${position}, where ${other} delivered ${first.value}.`
+    return { clause: 'AGREEMENT', what, value: this.oldestOf([value, first.value]) }
+  }
+
+  /** Of two conflicting values, the older one was either lost or wrongly kept. */
+  private oldestOf(values: readonly string[]): string | undefined {
+    return [...this.zxids.keys()].find((value) => values.includes(value)) ?? values[0]
   }
 
   private add(kind: 'Broadcast' | 'Applied' | 'Installed', server: ServerId, zxid: Zxid): void {

@@ -31,6 +31,8 @@ export interface RunReport {
   /** The Mermaid source of the sequence diagram. */
   readonly diagram: string
   readonly items: readonly JournalItem[]
+  /** The items that explain the verdict on a program of `zab fuzz --node`. */
+  readonly story?: { readonly title: string; readonly items: readonly JournalItem[] }
 }
 
 /** Returns the report data of a run. The run must have `isRecorded` set. */

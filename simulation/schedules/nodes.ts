@@ -1,11 +1,14 @@
-/** The schedules for the programs of `zab fuzz --node`. They assume nothing about which server leads. */
+/**
+ * The schedules for the programs of `zab fuzz --node`. They know neither which server leads nor what a message means.
+ * They aim their faults with what the simulator can see instead: writes, fsyncs, broadcasts and deliveries.
+ */
 import fc from 'fast-check'
-import { between, objects } from './combinators.js'
+import { between, objects, weighted } from './combinators.js'
 import { fault } from './commands.js'
-import type { Episode, Steps } from './episodes.js'
-import { crash, either, episodes, heal, isolate, maybe, repeat, request } from './episodes.js'
-import { reset, restart, slowDisk, using, wait } from './episodes.js'
-import type { Command } from '../world/command.js'
+import type { Steps } from './episodes.js'
+import { crash, either, heal, isolate, maybe, repeat, request, reset, restart } from './episodes.js'
+import { sequence, slowDisk, using, wait, waitOneOf } from './episodes.js'
+import type { Command, Milestone } from '../world/command.js'
 import type { FaultName } from '../world/faults.js'
 import { faultOf, isAllowed } from '../world/faults.js'
 import type { Schedule } from '../checks/schedule.js'
@@ -17,109 +20,200 @@ export const nodeFaults: readonly FaultName[] = [
   ...(['crash', 'crashAtEffect', 'crashAtSync', 'slowDisk'] as const),
 ]
 
+/** The stages of docs/build-your-own-zab.md. The last one is the whole test. */
+export const STAGE = { oneServer: 1, broadcast: 2, catchUp: 3, newLeader: 4, everything: 5 } as const
+
+/** The server that leads in the stages before `newLeader`. */
+export const FIXED_LEADER: ServerId = 1
+
 /** Returns whether an ensemble of nodes can execute the command. */
 export const isNodeCommand = (command: Command): boolean =>
   faultOf(command) === undefined
     ? ['advance', 'next', 'request', 'restart', 'heal'].includes(command.kind)
     : isAllowed(nodeFaults)(command)
 
-/** Progress is checked only at the end of a schedule, so short schedules check it more often. */
-const commandCount = fc.constantFrom(1, 40, 200)
+/** Generates the schedules of a stage, with the enabled faults. */
+export const nodeSchedules = (voters: number, faults: readonly FaultName[], stage: number): fc.Arbitrary<Schedule> => {
+  const servers = Array.from({ length: voters }, (_, index) => index + 1)
+  const commands = using(castsOf(servers, stage), (cast) => {
+    if (stage === STAGE.newLeader) return repeat(between(1, 4), calmChange(cast))
+    if (stage === STAGE.broadcast || stage === STAGE.catchUp) return fixedLeader(cast)
+    return oneOf([15, rivalry(cast)], [4, mishaps(cast, faults)], [1, repeat(3, calmChange(cast))])
+  })
+  const enabled = stage === STAGE.broadcast ? faults.filter((name) => /^(?:slow|isolation)/.test(name)) : faults
+  const options = objects({ voters, observers: 0, clients: 1 }, { seed: fc.nat(0xffff_ffff) })
+  return objects({}, { options, commands: commands.map((all) => all.filter(isAllowed(enabled))) })
+}
+
+/** Two minorities, and the servers that make a majority with either. Safety rests on what these pivots remember. */
+interface Cast {
+  readonly servers: readonly ServerId[]
+  readonly left: readonly ServerId[]
+  readonly right: readonly ServerId[]
+  readonly pivots: readonly ServerId[]
+}
+
+/** The pivot is often the first or the last server, which loses the ties of many elections. */
+const castsOf = (servers: readonly ServerId[], stage: number): fc.Arbitrary<Cast> => {
+  const size = (servers.length - 1) >> 1
+  const shuffled = fc.shuffledSubarray([...servers], { minLength: servers.length })
+  const pivot = stage < STAGE.newLeader ? fc.constant(FIXED_LEADER) : fc.constantFrom(1, 1, servers.length, ...servers)
+  return fc.tuple(shuffled, pivot).map(([order, first]) => {
+    const others = order.filter((each) => each !== first)
+    const [left, right] = [others.slice(0, size), others.slice(size, 2 * size)]
+    return { servers, left, right, pivots: [first, ...others.slice(2 * size)] }
+  })
+}
+
+// --- steps
+
+const oneOf = (...choices: readonly (readonly [weight: number, steps: Steps])[]): Steps =>
+  weighted(...choices.map(([weight, steps]) => [weight, sequence(steps)] as const))
 
 /** Nodes ignore the content of a request. This one is the simplest, so shrinking leaves it alone. */
 const submit = request(0, { op: 'create', path: '/a', value: 0 })
+const briefly = wait(1, 15)
+const load = repeat(between(1, 3), submit, maybe(briefly))
 
-/**
- * Generates schedules with the enabled faults.
- * @param electionMs the usual time that the nodes need to recover from a fault
- */
-export const nodeSchedules = (
-  voters: number,
-  faults: readonly FaultName[],
-  electionMs: number,
-): fc.Arbitrary<Schedule> => {
-  const options = { seed: 0, voters, observers: 0, clients: 1 }
-  // Swarm testing: each schedule uses a random subset of the episodes.
-  const commands = fc
-    .tuple(fc.subarray([...episodesOf(voters, faults, electionMs)], { minLength: 1 }), commandCount)
-    .chain(([chosen, count]) => episodes(...chosen)(options, count))
-  return objects(
-    {},
-    {
-      options: objects(options, { seed: fc.nat(0xffff_ffff) }),
-      commands: commands.map((all) => all.filter(isAllowed(faults))),
-    },
+/** Counting events instead of time stops in each phase of a protocol, however short the phase is. */
+const events = (max: number): Steps => objects({ kind: 'next' }, { count: between(1, max) })
+const until = (of: Milestone, max = 1, min = 1): Steps => objects({ kind: 'next', of }, { count: between(min, max) })
+const commit = until('commit')
+
+const anyCrash = (server: ServerId): Steps => either(crash(server), crash(server, 'all'), crash(server, 'none'))
+const reboot = (server: ServerId): Steps => [anyCrash(server), restart(server)]
+const repair = ({ servers }: Cast): Steps => [heal, servers.map(restart)]
+
+/** Breaks the connections, so that the messages in flight are lost, and keeps the servers apart for a moment. */
+const dropMessages = ({ servers }: Cast): Steps => [
+  servers.flatMap((one) => servers.filter((other) => other > one).map((other) => reset(one, other))),
+  servers.map(isolate),
+  wait(10),
+]
+
+/** Makes one disk or link of these servers much slower than the others. A link stays slow until `heal`. */
+const unevenly = (servers: readonly ServerId[], steps: Steps): Steps =>
+  using(
+    fc.tuple(fc.constantFrom(...servers), fc.constantFrom(...servers), fc.constantFrom(10, 30, 100)),
+    ([from, to, factor]) =>
+      from === to
+        ? [slowDisk(from, factor), steps, slowDisk(from, 1)]
+        : [{ kind: 'slowLink', from, to, factor }, steps],
+  )
+
+// --- schedules
+
+/** How the turn of a majority ends. */
+const endingsFor = (cast: Cast) => {
+  const { servers, pivots, left } = cast
+  const diskSteps = 4 * (left.length + pivots.length)
+  /** The other servers get ahead of the pivots, which then lose their last writes. */
+  const withLaggingPivots = (steps: Steps): Steps => [
+    pivots.map((each) => slowDisk(each, 30)),
+    steps,
+    pivots.map((each) => [crash(each, 'all'), slowDisk(each, 1)]),
+  ]
+  return {
+    /** The new leader's recovery stops just after a write, an fsync or a message that follows them. */
+    interruption: oneOf(
+      [2, withLaggingPivots([until('diskStep', diskSteps, 3), wait(25)])],
+      [1, [until('diskStep', diskSteps), maybe(events(2)), maybe(dropMessages(cast))]],
+    ),
+    /** A power cut separates the writes of one step. */
+    tear: [until('writes', 2), servers.map((each) => crash(each))],
+    /** Only the leader has its last values. */
+    tail: [until('broadcast'), repeat(fc.constantFrom(0, 4, 4, 10), submit), dropMessages(cast)],
+    /** Only one server knows of the last commit. */
+    delivery: either([until('delivery'), dropMessages(cast)], withLaggingPivots(until('delivery'))),
+    commit: [commit, maybe(load)],
+  }
+}
+
+/** The two minorities take turns in forming a majority with the pivots. Each turn ends at a critical moment. */
+const rivalry = (cast: Cast): Steps => {
+  const { servers, left, right, pivots } = cast
+  const endings = endingsFor(cast)
+  const { interruption, tear, tail, delivery } = endings
+  const anyEnding = either(...Object.values(endings))
+  const turnOf =
+    (majority: readonly ServerId[]) =>
+    (ending: Steps): Steps => [
+      heal,
+      servers.filter((each) => !majority.includes(each)).map((each) => oneOf([1, anyCrash(each)], [2, isolate(each)])),
+      pivots.map((each) => oneOf([3, anyCrash(each)], [1, []])),
+      // A head start lets the other servers win most elections that depend on timeouts.
+      majority.filter((each) => !pivots.includes(each)).map(restart),
+      waitOneOf(1, 100, 200, 200),
+      majority.map(restart),
+      oneOf([5, ending], [1, unevenly(majority, ending)]),
+    ]
+  const [first, second] = [turnOf([...left, ...pivots]), turnOf([...right, ...pivots])]
+  const third = turnOf(left.length === 0 ? pivots : [...left, ...right, ...pivots.slice(1)])
+  const [stopLeft, stopRight] = [left.map(anyCrash), right.map(anyCrash)]
+  const earlyTail = [stopRight, first(tail), stopLeft]
+  // All servers have the same history before this tail, so the other minority can still win an election.
+  const lateTail = [stopRight, first(commit), repair(cast), commit, wait(20), tail, stopRight, stopLeft]
+  return either(
+    // Two leaders compete for one epoch.
+    [stopRight, first(interruption), second(either(tail, delivery)), first([])],
+    // A leader adopts an epoch that the pivots have only promised, and another leader then needs an epoch.
+    [either(earlyTail, lateTail), first(interruption), stopLeft, second(oneOf([3, tail], [1, delivery])), first([])],
+    // A value of an old epoch reaches a majority, although a rival has a later epoch.
+    [lateTail, second(interruption), first(delivery), second([])],
+    // A server fails while it catches up, and then takes part in the next election.
+    [
+      stopRight,
+      first(either(delivery, commit)),
+      second(either(tear, tear, interruption)),
+      either(second([]), third([])),
+    ],
+    repeat(between(3, 7), either(first(anyEnding), second(anyEnding), third(anyEnding))),
   )
 }
 
-const episodesOf = (voters: number, faults: readonly FaultName[], electionMs: number): readonly Episode[] => {
-  const servers = Array.from({ length: voters }, (_, index) => index + 1)
-  const briefly = wait(1, 15)
-  const forElection = wait(electionMs, 3 * electionMs)
-  const load = repeat(between(1, 3), submit, maybe(briefly))
-  const anyFault =
-    faults.length === 0
-      ? []
-      : fault(
-          { servers: voters, clients: 1 },
-          faults.map((name) => [name, 1]),
-        )
-  const repair = [heal, servers.map(restart)]
-  const crashAll = using(fc.constantFrom(undefined, 'all', 'none'), (loss) => servers.map((each) => crash(each, loss)))
-  /** The largest minority that includes the server. */
-  const minorityOf = (server: ServerId): readonly ServerId[] =>
-    servers.filter((each) => (each - server + voters) % voters < (voters - 1) >> 1)
-  const startWithout = (server: ServerId): Steps => [
-    [crashAll, heal],
-    servers.filter((each) => !minorityOf(server).includes(each)).map(restart),
-  ]
-  /** Counting events instead of time stops in each phase of a protocol, however short the phase is. */
-  const events = (max: number): Steps => objects({ kind: 'next' }, { count: between(1, max) })
-  const partOfRecovery = events(15 * voters)
-  const commit = [forElection, load, wait(30)]
-  const uncommittedTail = [servers.map(isolate), repeat(between(1, 4), submit), briefly]
-  const withSlowDisk = (server: ServerId, ...steps: readonly Steps[]): Steps => [
-    either(...[10, 100, 1000].map((factor) => slowDisk(server, factor))),
-    steps,
-    slowDisk(server, 1),
-  ]
-  return [
-    // Any fault strikes during a broadcast.
-    () => [load, anyFault, maybe(load), either(briefly, partOfRecovery, forElection), maybe(repair)],
+/** Any fault strikes during a broadcast or a recovery of all servers. */
+const mishaps = (cast: Cast, faults: readonly FaultName[]): Steps => {
+  const { servers } = cast
+  const mix = faults.map((name) => [name, 1] as const)
+  const anyFault = faults.length === 0 ? [] : fault({ servers: servers.length, clients: 1 }, mix)
+  const anyServer = fc.constantFrom(...servers)
+  const partOfRecovery = either(events(15 * servers.length), until('diskStep', 5 * servers.length))
+  const episode = either(
+    [load, anyFault, maybe(load), either(briefly, partOfRecovery, commit)],
     // A connection breaks between two broadcasts.
-    ({ server, other }) => [load, reset(server, other), briefly, load, wait(1, electionMs)],
-    // A different majority takes over. A former primary may keep running.
-    ({ server }) => [
-      [repair, minorityOf(server).map((each) => either(isolate(each), crash(each))), maybe(load)],
-      either(partOfRecovery, commit),
+    [
+      commit,
+      using(fc.tuple(anyServer, anyServer), ([one, other]) => [load, one === other ? reboot(one) : reset(one, other)]),
+      briefly,
+      load,
     ],
     // Values arrive throughout a recovery.
-    ({ server, anyServer }) => [
-      startWithout(server),
-      maybe(repair),
-      withSlowDisk(anyServer, repeat(10, events(3 * voters), submit)),
+    [
+      load,
+      servers.map((each) => maybe(reboot(each))),
+      unevenly(servers, repeat(8, either(until('diskStep'), events(4)), submit)),
     ],
-    // A majority recovers, completely or not, and then loses power.
-    ({ server }) => [startWithout(server), either(partOfRecovery, commit, [commit, uncommittedTail])],
     // Faults interrupt a recovery that some servers survive.
-    ({ server }) => [
-      [crashAll, repair, partOfRecovery],
-      either(
-        repeat(between(1, 3), anyFault, events(3 * voters)),
-        servers.map((peer) => reset(server, peer)),
-        servers.map((each) => maybe(crash(each), restart(each))),
-      ),
+    [
+      servers.map(reboot),
+      unevenly(servers, repeat(between(1, 3), partOfRecovery, either(anyFault, using(anyServer, reboot)))),
     ],
-    // Three majorities follow each other. The second stops during recovery, while the writes of one server lag behind.
-    ({ server, other, third }) => [
-      [startWithout(server), commit, uncommittedTail],
-      [startWithout(other), withSlowDisk(server, either(partOfRecovery, forElection), maybe(load, wait(30)))],
-      [startWithout(third), commit, maybe(startWithout(other), commit)],
-    ],
-    // The next majority depends on a server that has lost its unsynced writes.
-    ({ server, other, third }) => [
-      [startWithout(third), forElection, withSlowDisk(server, load, wait(5, 30))],
-      [startWithout(other), commit],
-    ],
-  ]
+  )
+  return repeat(between(1, 4), episode, oneOf([3, repair(cast)], [1, []]))
+}
+
+/** A minority fails while all servers work. It may include the leader, and the others have time to replace it. */
+const calmChange = (cast: Cast): Steps =>
+  using(fc.subarray([...cast.servers], { minLength: cast.left.length, maxLength: cast.left.length }), (minority) => [
+    [repair(cast), commit, maybe(load)],
+    minority.map((each) => either(anyCrash(each), isolate(each))),
+    [maybe(load), commit],
+  ])
+
+/** Followers fail and return, while the first server keeps running. */
+const fixedLeader = (cast: Cast): Steps => {
+  const failure = (server: ServerId): Steps =>
+    either(isolate(server), anyCrash(server), reset(FIXED_LEADER, server), [])
+  const episode = [load, [...cast.left, ...cast.right].map(failure), load, either(briefly, commit)]
+  return repeat(between(1, 4), repair(cast), maybe(commit), either(episode, unevenly(cast.servers, episode)))
 }

@@ -61,12 +61,20 @@ export type Loss = 'all' | 'none' | 'scattered'
  */
 export const rawConnectModes = ['new', 'resume', 'duplicate', 'readWrite', 'wrongPassword'] as const
 
+/**
+ * What a schedule of `zab fuzz --node` can wait for. A `diskStep` writes a record or completes an fsync, and `writes` is
+ * a step with several records. A `delivery` is the first one of its value. A `commit` is the delivery of a new value by
+ * all servers of a connected majority.
+ */
+export const milestones = ['diskStep', 'writes', 'broadcast', 'delivery', 'commit'] as const
+export type Milestone = (typeof milestones)[number]
+
 export type Command =
   /** Advances simulated time and runs the scheduled events in order. */
   | { readonly kind: 'advance'; readonly ms: number }
   // --- manual scheduling
-  /** Runs the given number of scheduled events, advancing time as needed. */
-  | { readonly kind: 'next'; readonly count: number }
+  /** Runs the given number of scheduled events, advancing time as needed. Only nodes can count milestones instead. */
+  | { readonly kind: 'next'; readonly count: number; readonly of?: Milestone }
   /** Delivers the oldest message on the link now. Messages on one link are never reordered. */
   | { readonly kind: 'arrive'; readonly from: ServerId; readonly to: ServerId; readonly port: Port }
   /** Delays all in-flight messages on the link by the given time. */

@@ -44,6 +44,7 @@ const pages = [
   'docs/findings/report-lock-deadlock.md',
   'docs/check.md',
   'docs/checkers.md',
+  'docs/build-your-own-zab.md',
   'docs/migrate.md',
   'docs/monitoring.md',
   'docs/node.md',
@@ -66,6 +67,7 @@ type Check =
 const TEST_GROUP: Check = { kind: 'elsewhere', by: '.ci/run', evidence: 'npm run -s test:all' }
 const TLS_CLIENTS: Check = { kind: 'elsewhere', by: 'test/interop/init.test.ts', evidence: 'docs/install.md' }
 const BACKUPS: Check = { kind: 'elsewhere', by: 'test/faults/backup-procedures.test.ts', evidence: 'docs/operate.md' }
+const COURSE: Check = { kind: 'elsewhere', by: 'test/interop/node/command.test.ts', evidence: "'--stage'" }
 const COPIES: Check = { kind: 'elsewhere', by: 'test/tools/cli/backup/incomplete.test.ts', evidence: 'Copy the files' }
 const finding = (evidence: string): Check => ({
   kind: 'elsewhere',
@@ -159,16 +161,8 @@ const checks: Readonly<Record<string, Check>> = {
   },
   'zab fuzz --replay docs/examples/change-of-leader.json': { kind: 'run' },
   'zab fuzz --replay docs/examples/stale-read.json': { kind: 'run' },
-  "zab fuzz --cases 10 --node 'python3 docs/examples/node.py'": {
-    kind: 'elsewhere',
-    by: 'test/interop/node.test.ts',
-    evidence: 'python3 docs/examples/node.py',
-  },
-  "zab fuzz --node 'python3 docs/examples/node.py --ack-early'": {
-    kind: 'elsewhere',
-    by: 'test/interop/node.test.ts',
-    evidence: '--ack-early',
-  },
+  ...Object.fromEntries([1, 2, 3, 4, 5].map((stage) => [`zab fuzz --node 'python3 node.py' --stage ${stage}`, COURSE])),
+  "zab fuzz --node 'python3 node.py'": COURSE,
   'zab status 127.0.0.1:2181 --send srvr': {
     kind: 'elsewhere',
     by: 'test/faults/lifecycle.test.ts',

@@ -5,7 +5,7 @@ import type { Acl, Id } from '../../../src/service/acl.js'
 import type { MultiReadOperation } from '../../../src/service/request.js'
 import { oneOf, optional, record, taggedUnion, textUpTo, wholeNumber } from '../../../src/wire/json.js'
 import type { ClientAction, Command } from '../command.js'
-import { rawConnectModes } from '../command.js'
+import { milestones, rawConnectModes } from '../command.js'
 import type { RawData, RawOperation, RawRequest } from '../raw-request.js'
 import { saslAttempts } from '../sasl-logins.js'
 
@@ -143,7 +143,7 @@ export const serverFaultFields = {
 
 export const command = taggedUnion<Command, 'kind'>('a command', 'kind', {
   advance: { ms: number },
-  next: { count: number },
+  next: { count: number, of: optional(oneOf(...milestones)) },
   arrive: { from: server, to: server, port: oneOf('election', 'quorum') },
   delay: { from: server, to: server, port: oneOf('election', 'quorum'), ms: number },
   lose: { from: server, to: server },

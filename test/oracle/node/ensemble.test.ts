@@ -1,12 +1,14 @@
 /** The simulator keeps the guarantees of docs/node.md, and gives each kind of node the right verdict. */
 import { right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
+import type { Schedule } from '../../../simulation/checks/schedule.js'
+import { crash, isolate, request } from '../../../simulation/schedules/episodes.js'
 import { sample } from '../../../simulation/schedules/combinators.js'
 import type { Command } from '../../../simulation/world/command.js'
 import { makeNodeCampaign } from '../../../oracle/node/campaign.js'
-import { runNodes } from '../../../oracle/node/ensemble.js'
+import { runNodes } from '../../../oracle/node/run.js'
 import type { NodeAction, NodeEvent, Nodes } from '../../../oracle/node/protocol.js'
-import { isNodeCommand, nodeFaults, nodeSchedules } from '../../../simulation/schedules/nodes.js'
+import { isNodeCommand, nodeFaults, nodeSchedules, STAGE } from '../../../simulation/schedules/nodes.js'
 
 type TimedEvent = NodeEvent & { readonly now: number }
 type Handler = (event: TimedEvent, server: number) => readonly NodeAction[]
@@ -20,7 +22,7 @@ const nodesOf = (handle: Handler): Nodes => ({
 const fixedPrimary = (): Handler => {
   let history: readonly string[] = []
   return (event, server) => {
-    if (event.type === 'start') history = []
+    if (event.type === 'start' && server === 1) history = []
     if (event.type === 'receive') return [{ type: 'restore', values: String(event.message).split(',') }]
     if (event.type !== 'submit' || server !== 1) return []
     history = [...history, event.value]
@@ -29,10 +31,16 @@ const fixedPrimary = (): Handler => {
   }
 }
 
-const run = (handle: Handler, commands: readonly Command[] = []) =>
-  runNodes(nodesOf(handle), { options: { seed: 1, voters: 3, observers: 0, clients: 1 }, commands })
+const run = (handle: Handler, commands: readonly Command[] = [], stage: number = STAGE.everything) =>
+  runNodes(nodesOf(handle), stage, { options: { seed: 1, voters: 3, observers: 0, clients: 1 }, commands })
 
-const schedules = Array.from({ length: 8 }, (_, seed) => sample(nodeSchedules(3, nodeFaults, 100), seed))
+const schedules = Array.from({ length: 8 }, (_, seed) => sample(nodeSchedules(3, nodeFaults, STAGE.everything), seed))
+
+/** Lets a node that delivers nothing reach the end of a schedule. */
+const withoutMilestones = ({ options, commands }: Schedule): Schedule => ({
+  options,
+  commands: commands.map((command) => ('of' in command ? request(0, { op: 'sync' }) : command)),
+})
 
 describe('an ensemble of nodes', () => {
   it('can execute every generated command', () => {
@@ -59,7 +67,7 @@ describe('an ensemble of nodes', () => {
         sent.set(server, message)
         return [1, 2, 3].map((to) => ({ type: 'send', to, message }))
       }
-      await runNodes(nodesOf(numbering), schedule)
+      await runNodes(nodesOf(numbering), STAGE.everything, withoutMilestones(schedule))
     }
     expect([...gaps]).toEqual(['announced'])
   })
@@ -83,7 +91,7 @@ describe('an ensemble of nodes', () => {
         written.set(server, count + 1)
         return [{ type: 'write', record: count }]
       }
-      await runNodes(nodesOf(writing), schedule)
+      await runNodes(nodesOf(writing), STAGE.everything, withoutMilestones(schedule))
     }
     expect(recoveries).toEqual(new Set(['complete', 'suffix lost']))
   })
@@ -97,6 +105,21 @@ describe('an ensemble of nodes', () => {
     const correct = fixedPrimary()
     const result = await run((event, server) => (server === 3 ? [] : correct(event, server)))
     expect(result?.violation?.clause).toBe('LIVENESS')
+  })
+
+  it.each<readonly [string, readonly Command[], string | undefined]>([
+    ['the leader is cut off', [isolate(1)], 'LIVENESS'],
+    ['the leader is down', [crash(1)], 'LIVENESS'],
+    ['a follower is down', [crash(2)], undefined],
+    ['no majority is connected', [isolate(1), isolate(2)], undefined],
+    ['the leader can still disturb the others', [{ kind: 'isolate', server: 1, direction: 'in' }], undefined],
+  ])('checks the progress of a fixed leader while %s', async (_, commands, clause) => {
+    expect((await run(fixedPrimary(), commands))?.violation?.clause).toBe(clause)
+  })
+
+  it('reports a delivery that no majority has stored, in a stage whose leader cannot fail', async () => {
+    const result = await run(fixedPrimary(), [], STAGE.broadcast)
+    expect(result?.violation).toMatchObject({ clause: 'DURABILITY', value: 'v1' })
   })
 
   it('waits longer for a node with long timers', async () => {
@@ -122,7 +145,7 @@ describe('an ensemble of nodes', () => {
 })
 
 describe('a campaign of nodes', () => {
-  const options = { seed: 1, shard: { index: 1, count: 1 }, servers: 3, faults: [] }
+  const options = { seed: 1, shard: { index: 1, count: 1 }, servers: 3, stage: STAGE.everything, faults: [] }
   const firstRun = (handle: Handler) => makeNodeCampaign(nodesOf(handle), options).next(() => false)
 
   it('accepts a deterministic node', async () => {

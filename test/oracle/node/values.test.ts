@@ -24,6 +24,8 @@ describe('the values of nodes', () => {
   it.each<readonly [string, readonly Step[]]>([
     ['INTEGRITY', [deliver(1, 'v1')]],
     ['INTEGRITY', [restore(1, 'other')]],
+    ['AGREEMENT', [...two, deliver(1, 'v1'), deliver(2, 'v2')]],
+    ['UNIQUE-PRIMARY', [...two, broadcast(2, 'v3', 1)]],
     ['TOTAL-ORDER', [...two, deliver(2, 'v1'), deliver(2, 'v1')]],
     ['LOCAL-PRIMARY-ORDER', [...two, deliver(2, 'v2')]],
     ['LOCAL-PRIMARY-ORDER', [...two, restore(2, 'v2', 'v1')]],

@@ -65,6 +65,7 @@ export const addFuzz: AddCommand = (program, finish) => {
     .addOption(
       new Option('--node <command>', 'test any implementation of ZAB (see docs/node.md)').conflicts(SERVER_OPTIONS),
     )
+    .option('--stage <number>', 'with --node, test one stage of docs/build-your-own-zab.md', integerBetween(1, 5))
     .addOption(
       new Option('--replay <schedule>', 'replay a token, or a file that contains a schedule').conflicts(SEARCH_OPTIONS),
     )
@@ -82,6 +83,7 @@ export const addFuzz: AddCommand = (program, finish) => {
  * @param worldOption one of the `WORLD_OPTIONS` on the command line, if any
  */
 const fuzzOrReplay = async (flags: Flags, worldOption: string | undefined): Promise<number> => {
+  if (flags.stage !== undefined && flags.node === undefined) return reportUsageError('--stage requires --node')
   if (flags.replay !== undefined) return (await import('../fuzz/replay.js')).replay(flags.replay, flags)
   if (flags.summary === true || flags.mermaid === true)
     return reportUsageError('--summary and --mermaid require --replay')

@@ -13,7 +13,7 @@ import type { Checker, PlainOptions } from '../../../simulation/world/options.js
 import type { RunReport } from '../../../simulation/checks/report.js'
 import { runReportOf } from '../../../simulation/checks/report.js'
 import type { Shrinking } from '../../../simulation/fuzzing/fuzz.js'
-import type { NodeRun } from '../../../oracle/node/ensemble.js'
+import type { NodeRun } from '../../../oracle/node/run.js'
 import { nodeReportOf } from '../../../oracle/node/report.js'
 import { NO_DESCRIPTIONS, describeId } from '../../../oracle/report/descriptions.js'
 import type { ClauseId } from '../../../src/core/clause.js'
@@ -63,11 +63,16 @@ export const failureOf = (
  * Returns the report of a run of the program `node`. It cites no clauses, because they describe ZooKeeper's design.
  * @param fingerprint the fingerprint of another run of the same schedule
  */
-export const nodeFailureOf = (node: string, run: NodeRun, fingerprint?: number, shrinking?: Shrinking): Failure => {
+export const nodeFailureOf = (
+  { node, stage }: { readonly node: string; readonly stage?: number },
+  run: NodeRun,
+  fingerprint?: number,
+  shrinking?: Shrinking,
+): Failure => {
   const { options, commands, violation } = run
   const scenario = { options, commands, ...(fingerprint !== undefined && { fingerprint }) }
   const facts = factsOf(nodeReportOf(run), scenario, shrinking)
-  return { ...facts, node, planted: undefined, check: violation?.clause, clauses: [], broken: [] }
+  return { ...facts, node, stage, planted: undefined, check: violation?.clause, clauses: [], broken: [] }
 }
 
 /** Returns the report of a run of whole servers. Its checks see no steps, so it infers no clauses. */

@@ -14,6 +14,7 @@ import { describeSettings } from '../../../simulation/world/settings.js'
 import type { Shrinking } from '../../../simulation/fuzzing/fuzz.js'
 import type { Bug } from '../../../simulation/museum/bug.js'
 import { linesWithoutClauses } from '../../../simulation/refinement/violation.js'
+import { DEFINITIONS } from '../../../oracle/node/properties.js'
 import type { ClauseId } from '../../../src/core/clause.js'
 import { zabCommand } from '../invocation.js'
 import { pluralize } from '../../../src/service/format.js'
@@ -29,8 +30,9 @@ export interface Failure extends Shrinking {
   /** The entries of `clauses`, each with its title. */
   readonly broken: readonly string[]
   readonly token: string
-  /** The command of `--node`, if any. The replay token does not include it. */
+  /** The values of `--node` and `--stage`, if any. The replay token does not include them. */
   readonly node?: string
+  readonly stage?: number | undefined
   /** The settings of the run. For whole servers, they are part of the schedule. */
   readonly options: PlainOptions | HostSchedule
   /** True if this run's fingerprint differs from the one in the replay token. */
@@ -44,7 +46,7 @@ export const renderFailure = (failure: Failure): string => {
     ...verdictOf(failure),
     ...(account.violation === undefined ? [] : ['', ...scheduleOf(failure)]),
     '',
-    'trace:',
+    `${account.story?.title ?? 'trace'}:`,
     ...account.summary.split('\n').flatMap(wrapNumbered),
     ...optionalSection('evidence', evidenceOf(failure)),
     ...optionalSection('settings', settingsOf(failure)),
@@ -55,8 +57,14 @@ const optionalSection = (title: string, lines: readonly string[]): readonly stri
   lines.length === 0 ? [] : ['', `${title}:`, ...lines.flatMap((line) => wrapIndented(line, '  '))]
 
 /** Returns the command line that replays the failure. */
-export const replayCommandOf = ({ token, node }: Pick<Failure, 'token' | 'node'>): string =>
-  zabCommand('fuzz', '--replay', token, node === undefined ? [] : ['--node', node])
+export const replayCommandOf = ({ token, node, stage }: Pick<Failure, 'token' | 'node' | 'stage'>): string =>
+  zabCommand(
+    'fuzz',
+    '--replay',
+    token,
+    node === undefined ? [] : ['--node', node],
+    stage === undefined ? [] : ['--stage', String(stage)],
+  )
 
 /** Returns the header lines of a report: the verdict and its details. */
 const verdictOf = (failure: Failure): readonly string[] => {
@@ -105,10 +113,12 @@ const scheduleOf = ({ account: { commands, summary }, commandsBefore }: Failure)
 const remarksOn = (failure: Failure): readonly Remark[] => {
   const { account, check, planted, broken, node, isShrinkingCutShort, isAnotherRun } = failure
   const { violation } = account
+  const definition = node === undefined ? undefined : DEFINITIONS[violation?.clause ?? '']
   return [
     ...(planted === undefined ? [] : [['injected bug', `${planted.id}: ${planted.title}`] as const]),
     ...broken.filter((clause) => clause !== check).map((clause) => ['clause', clause] as const),
-    ...(violation === undefined
+    ...(definition === undefined ? [] : [['property', definition] as const]),
+    ...(violation === undefined || definition !== undefined
       ? []
       : [['found by', `the check ${check ?? violation.clause}, at ${violation.atMs} ms`] as const]),
     ['ensemble', describeEnsemble(failure)],
@@ -150,9 +160,12 @@ const DIVERGENCE_NOTE =
 const NODE_DIVERGENCE_NOTE = 'two runs of this schedule differ, so the program has changed or is not deterministic'
 
 /** Returns the failure for JSON output, without the long event journal. */
-export const failureToJson = ({ account: { items: _items, ...account }, ...failure }: Failure): FailureInJson => ({
+export const failureToJson = ({
+  account: { items: _items, story: _story, ...account },
+  ...failure
+}: Failure): FailureInJson => ({
   account,
   ...failure,
 })
 
-export type FailureInJson = Omit<Failure, 'account'> & { readonly account: Omit<RunReport, 'items'> }
+export type FailureInJson = Omit<Failure, 'account'> & { readonly account: Omit<RunReport, 'items' | 'story'> }

@@ -19,6 +19,8 @@ export interface FuzzFlags extends FuzzOptions {
   readonly coverage?: true
   /** The shell command that starts an external implementation. */
   readonly node?: string
+  /** The stage of the course. By default, a node gets the whole test. */
+  readonly stage?: number
 }
 
 /** Parses a shard such as `2/4`, the second of four. Throws an InvalidArgumentError for other text. */

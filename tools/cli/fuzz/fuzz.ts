@@ -17,8 +17,9 @@ import {
   shrinkHostFailure,
 } from '../../../simulation/fuzzing/fuzz.js'
 import { levelsOf } from '../../../simulation/fuzzing/levels.js'
+import { STAGE } from '../../../simulation/schedules/nodes.js'
 import { makeNodeCampaign } from '../../../oracle/node/campaign.js'
-import { runNodes } from '../../../oracle/node/ensemble.js'
+import { runNodes } from '../../../oracle/node/run.js'
 import { nodeReportOf } from '../../../oracle/node/report.js'
 import { stopOnSignal } from '../command.js'
 import { EXIT } from '../exit-code.js'
@@ -67,20 +68,21 @@ const fuzzServers = async (flags: FuzzFlags, signal: AbortSignal): Promise<numbe
 }
 
 const fuzzNodes = async (node: string, flags: FuzzFlags, signal: AbortSignal): Promise<number> => {
-  const { servers = DEFAULT_SERVERS, shrink = SHRINK_MS } = flags
+  const { stage = STAGE.everything, shrink = SHRINK_MS } = flags
+  const servers = stage === STAGE.oneServer ? 1 : (flags.servers ?? DEFAULT_SERVERS)
   const faults = nodeFaultsOf(flags.faults)
   if (isLeft(faults)) return reportUsageError(faults.left)
   return withNodes({ node, servers }, signal, (nodes) => {
-    const campaign = makeNodeCampaign(nodes, { ...flags, servers, faults: faults.right })
-    const execute = (schedule: Schedule, isOver: () => boolean) => runNodes(nodes, schedule, isOver)
+    const campaign = makeNodeCampaign(nodes, { ...flags, servers, stage, faults: faults.right })
+    const execute = (schedule: Schedule, isOver: () => boolean) => runNodes(nodes, stage, schedule, isOver)
     // In a smaller ensemble, the program could fail for another reason.
     const limits = { limitMs: shrink, fixed: { voters: servers } }
     return searchAndReport(flags, signal, campaign, async (failed, host) => {
-      if (failed.violation?.clause === 'UNKNOWN') return nodeFailureOf(node, failed)
+      if (failed.violation?.clause === 'UNKNOWN') return nodeFailureOf({ ...flags, node }, failed)
       const { simplest, shrinking } = await shrinkFailure(execute, failed, limits, host)
       // Report the observed run in any case. A second run only shows whether a replay can reproduce it.
       const again = await execute(simplest, host.isStopped)
-      return nodeFailureOf(node, simplest, again && nodeReportOf(again).fingerprint, shrinking)
+      return nodeFailureOf({ ...flags, node }, simplest, again && nodeReportOf(again).fingerprint, shrinking)
     })
   })
 }

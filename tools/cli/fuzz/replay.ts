@@ -12,14 +12,16 @@ import { STANDARD_OUTPUT, reportUsageError, printReport, printText, checkWritabl
 import { failureOf, hostFailureOf, nodeFailureOf } from './diagnose.js'
 import { isNodeScenario, withNodes } from './nodes.js'
 import { runPage } from './report.js'
-import { runNodes } from '../../../oracle/node/ensemble.js'
+import { STAGE } from '../../../simulation/schedules/nodes.js'
+import { numberItems } from '../../../oracle/node/report.js'
+import { runNodes } from '../../../oracle/node/run.js'
 import { stopOnSignal } from '../command.js'
 import { subjectOf } from '../../../simulation/fuzzing/subject.js'
 import type { Replayable } from './token.js'
 import { TOKEN_HINT, unpackToken } from './token.js'
 import { problemOf } from '../../../src/shell/runtime/problem.js'
 
-export interface ReplayFlags extends Pick<FuzzFlags, 'node'> {
+export interface ReplayFlags extends Pick<FuzzFlags, 'node' | 'stage'> {
   readonly summary?: true
   readonly mermaid?: true
   readonly html?: string
@@ -37,6 +39,8 @@ export const replay = async (source: string, flags: ReplayFlags): Promise<number
   if (htmlProblem !== undefined) return reportUsageError(htmlProblem)
   if (flags.node !== undefined) return replayOnNodes(flags.node, scenario.right, flags)
   if ('level' in scenario.right) return report(hostFailureOf(await runHostSchedule(scenario.right)), flags)
+  if (scenario.right.commands.some((command) => 'of' in command))
+    return reportUsageError('this schedule tests another program. Name it with --node')
   const target = subjectOf(scenario.right.bug)
   return isLeft(target) ? reportUsageError(target.left) : report(failureOf(target.right, scenario.right), flags)
 }
@@ -50,8 +54,10 @@ const replayOnNodes = async (node: string, scenario: Replayable, flags: ReplayFl
   const { signal, release } = stopOnSignal()
   const onStderr = (text: string): void => void process.stderr.write(text)
   return withNodes({ node, servers: scenario.options.voters, onStderr }, signal, async (nodes) => {
-    const run = await runNodes(nodes, scenario, () => signal.aborted)
-    return run === undefined ? EXIT.unknown : report(nodeFailureOf(node, run, scenario.fingerprint), flags)
+    const run = await runNodes(nodes, flags.stage ?? STAGE.everything, scenario, () => signal.aborted)
+    return run === undefined
+      ? EXIT.unknown
+      : report(nodeFailureOf({ ...flags, node }, run, scenario.fingerprint), flags)
   }).finally(release)
 }
 
@@ -89,7 +95,7 @@ const render = (failure: Failure, { summary, mermaid, json }: ReplayFlags): stri
   }
   if (summary === true || mermaid === true)
     return [...(summary === true ? [account.summary] : []), ...(mermaid === true ? [account.diagram] : [])].join('\n\n')
-  return renderFailure(failure)
+  return `${failure.node === undefined ? '' : `all steps:\n${numberItems(account.items)}\n\n`}${renderFailure(failure)}`
 }
 
 const exitCodeOf = ({ violation }: RunReport): number => {

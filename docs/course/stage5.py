@@ -1,48 +1,17 @@
-"""Zab as in the paper (Junqueira, Reed and Serafini, DSN 2011), for `zab fuzz --node`. See docs/node.md.
+"""Stage 5 of docs/build-your-own-zab.md: Zab as in the paper (Junqueira, Reed and Serafini, DSN 2011).
 
 Every server is a follower. The server with the highest id that is alive also leads, and follows itself. A history is a
 list of values, so a position in it replaces the zxid.
-
-The option --ack-early injects a bug: followers acknowledge proposals before they are durable.
 """
-import json
-import sys
+from skeleton import Disk, act, serve
 
-ACK_EARLY = "--ack-early" in sys.argv
 TICK_MS = 100
 SUSPECT_MS = 300  # A server that is silent for this long is not a candidate.
 ESTABLISH_MS = 1000  # A leader that is not established after this time starts again.
 
-actions = []  # The response to the current event.
-
-
-def act(kind, **fields):
-    actions.append({"type": kind, **fields})
-
 
 def send(to, kind, epoch, **fields):
     act("send", to=to, message={"type": kind, "epoch": epoch, **fields})
-
-
-class Disk:
-    """Appends records, and runs callbacks once the records before them are durable."""
-
-    def __init__(self, count):
-        self.written = self.durable = count
-        self.waiting = []
-
-    def write(self, record):
-        act("write", record=record)
-        self.written += 1
-
-    def when_durable(self, callback):
-        self.waiting.append((self.written, callback))
-        self.on_durable(self.durable)
-
-    def on_durable(self, count):
-        self.durable = count
-        while self.waiting and self.waiting[0][0] <= count:
-            self.waiting.pop(0)[1]()
 
 
 class Follower:
@@ -65,6 +34,9 @@ class Follower:
         self.apply(record)
         self.disk.write(record)
 
+    def promise(self, epoch):
+        self.persist(promised=epoch)
+
     def reply_when_durable(self, leader, kind, **fields):
         epoch = self.promised
         self.disk.when_durable(lambda: send(leader, kind, epoch, **fields))
@@ -76,13 +48,11 @@ class Follower:
         elif kind == "NEWEPOCH" and epoch >= self.promised:
             is_new = epoch > self.promised
             if is_new:
-                self.persist(promised=epoch)
+                self.promise(epoch)
                 self.synchronized = False
-            self.reply_when_durable(leader, "ACKEPOCH", is_new=is_new, rank=[self.current, len(self.history)])
+            self.reply_when_durable(leader, "ACKEPOCH", is_new=is_new, current=self.current, history=self.history)
         elif epoch != self.promised:
             return
-        elif kind == "FETCH":
-            send(leader, "HISTORY", epoch, history=self.history)
         elif kind == "NEWLEADER":
             # One record makes the change of epoch and history atomic.
             self.persist(current=epoch, history=message["history"])
@@ -90,10 +60,7 @@ class Follower:
             self.reply_when_durable(leader, "ACK", length=len(self.history))
         elif kind == "PROPOSE" and self.synchronized:
             self.persist(append=[message["value"]])
-            if ACK_EARLY:
-                send(leader, "ACK", epoch, length=len(self.history))
-            else:
-                self.reply_when_durable(leader, "ACK", length=len(self.history))
+            self.reply_when_durable(leader, "ACK", length=len(self.history))
         elif kind == "COMMIT" and self.synchronized:
             for value in self.history[self.delivered : message["length"]]:
                 act("deliver", value=value)
@@ -108,7 +75,7 @@ class Leader:
         self.deadline = now + ESTABLISH_MS
         self.epoch = None
         self.promises = {}  # The promised epoch of each server that sent CEPOCH.
-        self.ranks = {}  # The current epoch and history length of each server that newly promised this epoch.
+        self.offers = {}  # The ACKEPOCH of each server that newly promised this epoch.
         self.followers = set()  # The servers that sent ACKEPOCH.
         self.history = None
         self.acknowledged = {}  # The length of the history that each follower has made durable.
@@ -126,10 +93,6 @@ class Leader:
             return
         elif kind == "ACKEPOCH":
             self.on_promise(sender, message)
-        elif kind == "HISTORY" and self.history is None and len(self.ranks) == self.quorum:
-            self.history = message["history"]
-            self.initial_length = len(self.history)
-            self.to_followers("NEWLEADER", history=self.history)
         elif kind == "ACK" and self.history is not None:
             self.on_acknowledgement(sender, message["length"])
 
@@ -144,15 +107,18 @@ class Leader:
                 send(server, "NEWEPOCH", self.epoch)
 
     def on_promise(self, sender, message):
-        """Discovery: fetch the best history of a quorum. Synchronization: send the history to a late follower."""
+        """Discovery: adopt the best history of a quorum. Synchronization: send the history to a late follower."""
         self.followers.add(sender)
         if self.history is not None:
             send(sender, "NEWLEADER", self.epoch, history=self.history)
         # A repeated promise does not count, because another leader may have received the first one.
-        elif message["is_new"] and len(self.ranks) < self.quorum:
-            self.ranks[sender] = message["rank"]
-            if len(self.ranks) == self.quorum:
-                send(max(self.ranks, key=self.ranks.get), "FETCH", self.epoch)
+        elif message["is_new"]:
+            self.offers[sender] = message
+            if len(self.offers) == self.quorum:
+                best = max(self.offers.values(), key=lambda offer: (offer["current"], len(offer["history"])))
+                self.history = best["history"]
+                self.initial_length = len(self.history)
+                self.to_followers("NEWLEADER", history=self.history)
 
     def on_acknowledgement(self, sender, length):
         """Commit the longest prefix that a quorum has made durable. The first commit establishes the leader."""
@@ -203,7 +169,7 @@ class Server:
         kind, epoch = message["type"], message["epoch"]
         if kind == "PING":
             self.last_seen[sender] = now
-        if kind in ("CEPOCH", "ACKEPOCH", "HISTORY", "ACK"):
+        if kind in ("CEPOCH", "ACKEPOCH", "ACK"):
             if self.leader:
                 self.leader.receive(sender, kind, epoch, message)
         elif sender == self.elected:
@@ -223,14 +189,5 @@ class Server:
             self.leader.submit(event["value"], self.follower.delivered)
 
 
-def main():
-    for line in sys.stdin:
-        event = json.loads(line)
-        if event["type"] == "start":
-            server = Server(event)
-        server.handle(event)
-        print(json.dumps(actions), flush=True)
-        actions.clear()
-
-
-main()
+if __name__ == "__main__":
+    serve(Server)

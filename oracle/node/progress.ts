@@ -1,0 +1,58 @@
+/** Waits for a milestone of the protocol, and requires progress of every healthy majority on the way. */
+import type { Milestone } from '../../simulation/world/command.js'
+import type { Ensemble } from './ensemble.js'
+
+/** Progress may take this long, or `PROGRESS_TIMERS` times the longest timer if that is longer. */
+const PROGRESS_MS = 120_000
+const PROGRESS_TIMERS = 30
+/** The pause between two submissions grows from this time, so that a long wait does not produce a long history. */
+const MIN_PAUSE_MS = 10
+const GROWTH = 0.7
+/** The time that a slow disk or link may add to a recovery. */
+const SLOWNESS_MS = 1000
+
+/**
+ * Submits values until the milestone has occurred `count` times, or else until a majority has delivered one of them. If
+ * no majority is healthy, the wait ends without a verdict, after the time that a recovery usually takes.
+ */
+export const awaitMilestone = async (ensemble: Ensemble, milestone: Milestone, count = 1): Promise<void> => {
+  const { clock, values } = ensemble
+  const startMs = clock.nowMs()
+  const majority = ensemble.connectedMajority()
+  const isRequired = majority.length > 0 && ensemble.isHealthy(majority)
+  const hasProgressed = values.watchProgress()
+  const stalled = () => (majority.length > 0 ? majority : ensemble.servers).filter((id) => !hasProgressed(id))
+  const counts = () => ({ ...ensemble.counts, ...values.counts(), commit: 0 })
+  const before = counts()
+  const isReached = (): boolean => counts()[milestone] >= before[milestone] + count || stalled().length === 0
+  // A leader is established shortly after a write or an fsync, so the submissions are dense again after each.
+  const denseSinceMs = (): number =>
+    counts().broadcast === before.broadcast ? Math.max(startMs, ensemble.lastDiskStepMs) : startMs
+  while (!ensemble.hasEnded() && !isReached()) {
+    const limitMs = Math.max(PROGRESS_MS, PROGRESS_TIMERS * ensemble.longestTimerMs)
+    const waitedMs = clock.nowMs() - startMs
+    if (!isRequired && waitedMs > SLOWNESS_MS + Math.max(ensemble.longestRecoveryMs, 3 * ensemble.longestTimerMs))
+      return
+    if (isRequired && waitedMs >= limitMs)
+      return ensemble.report({ clause: 'LIVENESS', what: describeStall(ensemble, majority, stalled(), waitedMs) })
+    await ensemble.submit(isReached)
+    const sinceMs = denseSinceMs()
+    await ensemble.advance(
+      Math.floor(Math.min((clock.nowMs() - sinceMs) * GROWTH, limitMs / 20)),
+      () => isReached() || denseSinceMs() > sinceMs,
+    )
+    await ensemble.advance(MIN_PAUSE_MS, isReached)
+  }
+  if (isRequired) ensemble.longestRecoveryMs = Math.max(ensemble.longestRecoveryMs, clock.nowMs() - startMs)
+}
+
+const describeStall = (
+  { servers }: Ensemble,
+  majority: readonly number[],
+  stalled: readonly number[],
+  waitedMs: number,
+): string => {
+  const show = (ids: readonly number[]): string => `server${ids.length === 1 ? '' : 's'} ${ids.join(' and ')}`
+  const healthy = majority.length === servers.length ? 'no fault remains' : `${show(majority)} are a connected majority`
+  return `No new value is delivered at ${show(stalled)} for ${Math.round(waitedMs / 1000)} s, although ${healthy}.`
+}

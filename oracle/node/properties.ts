@@ -1,0 +1,30 @@
+/** What `zab fuzz --node` checks, in plain words. */
+import type { Violation } from '../../simulation/world/state.js'
+
+export interface NodeViolation extends Violation {
+  /** The value whose story explains the violation. */
+  readonly value?: string | undefined
+}
+
+export type Finding = Omit<NodeViolation, 'atMs'>
+
+/** The definition of each id that a report can have. */
+export const DEFINITIONS: Readonly<Record<string, string>> = {
+  AGREEMENT: 'all servers deliver the same values in the same order, also after a crash',
+  INTEGRITY: 'a server delivers only values that a primary has broadcast',
+  'TOTAL-ORDER': 'a server delivers each value once, and in the same place as the others',
+  'LOCAL-PRIMARY-ORDER': 'a server delivers the values of one epoch in the order of their broadcast, and skips none',
+  'GLOBAL-PRIMARY-ORDER': 'a server delivers the values of an earlier epoch before those of a later one',
+  'PRIMARY-INTEGRITY':
+    'before a primary broadcasts, it has delivered every value of an earlier epoch that any server will deliver',
+  'UNIQUE-PRIMARY': 'only one server broadcasts in each epoch',
+  DURABILITY: 'a value is on the disks of a majority before any server delivers it, so that it outlives the leader',
+  LIVENESS: 'a connected majority delivers new values, even if the other servers stay down or cut off',
+}
+
+/** These violations usually lead to a disagreement, which is easier to understand. A run continues to look for it. */
+export const isEarlySign = ({ clause }: Finding): boolean =>
+  clause === 'PRIMARY-INTEGRITY' || clause === 'UNIQUE-PRIMARY'
+
+/** Returns the submitted values that occur in a text. Only reports look into messages and records. */
+export const valuesIn = (text: string): readonly string[] => text.match(/(?<![a-z])v\d+/gi) ?? []

@@ -1,0 +1,56 @@
+/** Runs a schedule on an ensemble of nodes. */
+import type { Schedule } from '../../simulation/checks/schedule.js'
+import { STAGE } from '../../simulation/schedules/nodes.js'
+import type { Command } from '../../simulation/world/command.js'
+import type { Entry } from './ensemble.js'
+import { Ensemble } from './ensemble.js'
+import { awaitMilestone } from './progress.js'
+import type { NodeViolation } from './properties.js'
+import type { Nodes } from './protocol.js'
+import { NODE_FAILED } from './protocol.js'
+
+/** `commands` has only those commands that ran. */
+export interface NodeRun extends Schedule {
+  readonly violation: NodeViolation | undefined
+  readonly entries: readonly Entry[]
+  readonly durationMs: number
+}
+
+/**
+ * Runs the commands, and then requires progress twice: of the majority that they leave, and of all servers after a
+ * repair. Resolves to undefined once `isOver` returns true.
+ */
+export const runNodes = async (
+  nodes: Nodes,
+  stage: number,
+  schedule: Schedule,
+  isOver: () => boolean = () => false,
+): Promise<NodeRun | undefined> => {
+  const { options } = schedule
+  const ensemble = new Ensemble(nodes, stage, options, isOver)
+  const commands: Command[] = []
+  for (const id of ensemble.servers) await ensemble.start(id)
+  for (const command of schedule.commands) {
+    if (ensemble.hasEnded() || ensemble.earlySign !== undefined) break
+    commands.push(command)
+    await (command.kind === 'next' && command.of
+      ? awaitMilestone(ensemble, command.of, command.count)
+      : ensemble.run(command))
+  }
+  ensemble.endSlowness()
+  const { length } = ensemble.connectedMajority()
+  if (length > 0 && length < options.voters) await awaitMilestone(ensemble, 'commit')
+  await ensemble.repair()
+  await awaitMilestone(ensemble, 'commit')
+  const { violation, entries, earlySign, isAbandoned, clock } = ensemble
+  const run = { options, commands, violation, entries, durationMs: clock.nowMs() }
+  if (earlySign !== undefined && violation?.clause !== 'AGREEMENT') return { ...run, ...earlySign }
+  return isAbandoned ? undefined : run
+}
+
+/** Returns an error message if the program fails at its first event. That is an error of setup, and no violation. */
+export const checkStart = async (nodes: Nodes, voters: number): Promise<string | undefined> => {
+  const ensemble = new Ensemble(nodes, STAGE.everything, { seed: 1, voters }, () => false)
+  await ensemble.start(1)
+  return ensemble.violation?.clause === NODE_FAILED ? ensemble.violation.what : undefined
+}

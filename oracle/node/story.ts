@@ -1,0 +1,170 @@
+/** Tells a run step by step, and selects the steps that concern the one value in question. */
+import type { JournalItem } from '../../simulation/world/reports/journal.js'
+import type { ServerId } from '../../src/core/configuration.js'
+import type { Entry } from './ensemble.js'
+import { valuesIn } from './properties.js'
+import type { NodeAction, NodeEvent } from './protocol.js'
+import { quote } from './protocol.js'
+
+/** One entry of a run. `key` passages are about the value itself or a fault. The next two roles can explain its fate. */
+export interface Passage {
+  readonly items: readonly JournalItem[]
+  readonly role: 'key' | 'record' | 'exchange' | 'detail'
+}
+
+type Step = Extract<Entry, { readonly kind: 'step' }>
+
+/** Without a value, the story consists of the faults and of the last steps that are no repetitions. */
+export const passagesOf = (entries: readonly Entry[], value: string | undefined): readonly Passage[] => {
+  const narrator = new Narrator(value)
+  return entries.map((entry) => narrator.tell(entry))
+}
+
+/** Returns the passages of the story: the latest ones of each role, and the last step. */
+export const storyOf = (passages: readonly Passage[]): readonly Passage[] => {
+  const last = (role: Passage['role'], count: number) =>
+    passages.filter((passage) => passage.role === role).slice(-count)
+  const shown = new Set([...last('key', 60), ...last('record', 20), ...last('exchange', 12), passages.at(-1)])
+  return passages.filter((passage) => shown.has(passage))
+}
+
+const show = (value: unknown): string => quote(JSON.stringify(value))
+
+/** What has become of the value at one server. */
+interface Holder {
+  records: number
+  durable: number
+  /** The number of the first record that contains the value. */
+  position: number
+  hasDelivered: boolean
+}
+
+class Narrator {
+  private readonly holders = new Map<ServerId, Holder>()
+  /** What the story has shown since the last fault. Heartbeats and whole histories repeat it. */
+  private readonly seen = new Set<string>()
+  private readonly primaries = new Set<string>()
+  private hasBegun = false
+
+  constructor(private readonly value: string | undefined) {}
+
+  tell(entry: Entry): Passage {
+    if (entry.kind === 'step') return this.tellStep(entry)
+    this.seen.clear()
+    const text = entry.kind === 'note' ? entry.text : this.tellCrash(entry)
+    return { role: 'key', items: [{ kind: 'note', atMs: entry.atMs, weight: 'essential', text }] }
+  }
+
+  private tellCrash({ server, kept, lost }: Extract<Entry, { readonly kind: 'crash' }>): string {
+    const holder = this.holderAt(server)
+    const losesValue = holder.position > kept && holder.position <= holder.records
+    this.holders.set(server, {
+      records: kept,
+      durable: kept,
+      position: losesValue ? Infinity : holder.position,
+      hasDelivered: false,
+    })
+    if (lost.length === 0) return `server ${server} crashes, and keeps all its records`
+    return `server ${server} crashes, and LOSES ${losesValue ? `${this.value} with ` : ''}the unsynced records ${show(lost)}`
+  }
+
+  private tellStep(step: Step): Passage {
+    const { atMs, server, event, actions } = step
+    const holder = this.holderAt(server)
+    const isSynced = event.type === 'durable' && holder.durable < holder.position && holder.position <= event.count
+    const role = isSynced ? 'key' : this.roleOf(step)
+    if (event.type === 'durable') holder.durable = event.count
+    const cause = isSynced ? [`has ${this.value} ON DISK`] : showEvent(event)
+    const text = [...cause, ...actions.flatMap((action) => this.tellAction(holder, action, actions))].join(', ')
+    const items: JournalItem[] = text === '' ? [] : [{ kind: 'note', atMs, server, weight: 'helpful', text }]
+    if (event.type === 'receive')
+      items.unshift({ kind: 'message', atMs, from: event.from, to: server, text: show(event.message) })
+    return { role, items }
+  }
+
+  private roleOf({ server, event, actions }: Step): Passage['role'] {
+    const isNew = (set: Set<string>, key: unknown): boolean => set.size < set.add(JSON.stringify([server, key])).size
+    const isNewPrimary = actions.some((action) => action.type === 'broadcast' && isNew(this.primaries, action.epoch))
+    const mentions = [event, ...actions].filter((part) => this.isIn(part))
+    this.hasBegun ||= mentions.length > 0
+    if (isNewPrimary || mentions.filter(({ type }) => isNew(this.seen, type)).length > 0) return 'key'
+    // Steps that differ only in their numbers, such as further proposals, add little.
+    const effects = actions.filter(({ type }) => type === 'write' || type === 'send')
+    const shape = JSON.stringify([event, effects]).replace(/\d+/g, '')
+    if (event.type === 'submit' || !isNew(this.seen, ['from' in event && event.from, shape])) return 'detail'
+    // A record can replace the value, or decide which history wins.
+    if (effects.some(({ type }) => type === 'write')) return 'record'
+    const isAnswered = event.type === 'receive' && event.from !== server && effects.length > 0
+    return isAnswered || this.value === undefined ? 'exchange' : 'detail'
+  }
+
+  private tellAction(holder: Holder, action: NodeAction, all: readonly NodeAction[]): readonly string[] {
+    switch (action.type) {
+      case 'write':
+        holder.records += 1
+        if (this.isIn(action)) holder.position = Math.min(holder.position, holder.records)
+        return [`writes ${show(action.record)}`]
+      case 'send': {
+        const copies = all
+          .filter((each) => each.type === 'send')
+          .filter(({ message }) => show(message) === show(action.message))
+        const early = holder.durable < holder.position && holder.position <= holder.records && !this.isIn(action)
+        const text = `sends ${show(action.message)} to ${copies.map(({ to }) => to).join(' and ')}`
+        return copies[0] === action ? [early ? `${text} BEFORE ${this.value} is on its disk` : text] : []
+      }
+      case 'broadcast': {
+        const lacks = this.hasBegun && !holder.hasDelivered && !this.isIn(action)
+        return [
+          `broadcasts ${quote(action.value)} in epoch ${action.epoch}${lacks ? ` without having delivered ${this.value}` : ''}`,
+        ]
+      }
+      case 'deliver':
+        holder.hasDelivered ||= this.isIn(action)
+        return [this.isIn(action) ? `DELIVERS ${this.value}${this.showCopies()}` : `delivers ${quote(action.value)}`]
+      case 'restore':
+        holder.hasDelivered = this.isIn(action)
+        return [`restores ${show(action.values)}`]
+      case 'close':
+        return [`closes its connection to ${action.peer}`]
+      case 'timer':
+        return []
+    }
+  }
+
+  /** Says nothing if no record shows the value, because the program may encode it. */
+  private showCopies(): string {
+    if ([...this.holders.values()].every(({ position }) => position === Infinity)) return ''
+    const synced = [...this.holders].flatMap(([server, { position, durable }]) =>
+      position <= durable ? [`server ${server}`] : [],
+    )
+    return ` (synced so far by ${synced.join(' and ') || 'NO SERVER'})`
+  }
+
+  private isIn(part: unknown): boolean {
+    return this.value !== undefined && valuesIn(JSON.stringify(part)).includes(this.value)
+  }
+
+  private holderAt(server: ServerId): Holder {
+    const holder = this.holders.get(server) ?? { records: 0, durable: 0, position: Infinity, hasDelivered: false }
+    this.holders.set(server, holder)
+    return holder
+  }
+}
+
+/** A message is an item of its own. */
+const showEvent = (event: NodeEvent): readonly string[] => {
+  switch (event.type) {
+    case 'start':
+      return [`starts with the records ${show(event.records)}`]
+    case 'submit':
+      return [`gets ${event.value} from a client`]
+    case 'reset':
+      return [`gets a new connection to ${event.peer}`]
+    case 'durable':
+      return [`has synced up to record ${event.count}`]
+    case 'timer':
+      return [`handles the timer ${show(event.timer)}`]
+    case 'receive':
+      return []
+  }
+}

@@ -1,0 +1,99 @@
+/** Tests `zab fuzz --node` with real programs: the course, classic mistakes, and programs that misbehave. */
+import { spawnSync } from 'node:child_process'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { sized } from '../../support/campaign.js'
+import { temporaryDirectory } from '../../support/ensemble.js'
+import { ROOT } from '../../support/server-process.js'
+import { startZab } from '../../support/zab-process.js'
+import { MISTAKES } from './mistakes.js'
+
+const python = (file: string): string => `PYTHONPATH=docs/course python3 -B ${file}`
+const solution = (stage: number): string => python(`docs/course/stage${stage}.py`)
+const EXAMPLE = solution(5)
+/** A search ends at its first failure, so this limit rarely costs time. */
+const SEARCH = ['--cases', '300', '--shrink', '1ms']
+const SAMPLE = ['--cases', String(sized(10, 200))]
+
+const fuzz = (node: string, ...more: readonly string[]) => startZab(['fuzz', ...SEARCH, '--node', node, ...more])
+
+/** Returns the exit code and the violated property. */
+const verdictOn = async (node: string, ...more: readonly string[]): Promise<string> => {
+  const { code, output } = await fuzz(node, ...more).waitForExit()
+  return `${code} ${/^violated: ([A-Z-]+)$/m.exec(output)?.[1] ?? ''}`.trim()
+}
+
+const withMistake = (file: string, correct: string, wrong: string): string => {
+  const parts = readFileSync(join(ROOT, file), 'utf8').split(correct)
+  expect(parts).toHaveLength(2)
+  const copy = join(temporaryDirectory(), 'node.py')
+  writeFileSync(copy, parts.join(wrong))
+  return python(copy)
+}
+
+describe('docs/build-your-own-zab.md', () => {
+  const page = readFileSync(join(ROOT, 'docs/build-your-own-zab.md'), 'utf8')
+  const shown = Array.from(page.matchAll(/^violated: (\S+)$/gm), ([, property]) => `1 ${property}`)
+
+  it.each([1, 2, 3, 4, 5])('has a solution for stage %i, which the one before fails as shown', async (stage) => {
+    const before = stage === 1 ? python('docs/course/skeleton.py') : solution(stage - 1)
+    const option = ['--stage', String(stage)]
+    const verdicts = await Promise.all([verdictOn(before, ...option), verdictOn(solution(stage), ...option, ...SAMPLE)])
+    expect(verdicts).toEqual([shown[stage - 1], '0'])
+  })
+
+  it('has a skeleton in TypeScript that fails in the same way', async () => {
+    expect(await verdictOn('node --import tsx docs/course/skeleton.ts', '--stage', '1')).toBe(shown[0])
+  })
+})
+
+describe.each(Object.entries(MISTAKES))('%s', (file, mistakes) => {
+  it('passes with five servers', async () => {
+    expect(await verdictOn(python(file), '--servers', '5', ...SAMPLE)).toBe('0')
+  })
+
+  it.each(mistakes)('fails if it %s', async (_, correct, wrong) => {
+    expect(await verdictOn(withMistake(file, correct, wrong))).toMatch(/^1 (?!NODE-FAILED)/)
+  })
+})
+
+it('tells the story of the lost value, draws it first, and replays every step', async () => {
+  const html = join(temporaryDirectory(), 'story.html')
+  const { output } = await fuzz(solution(2), '--stage', '3', '--html', html).waitForExit()
+  const [, value = ''] = /^story of (v\d+):$/m.exec(output) ?? []
+  expect(output).toContain(`"value":"${value}"`)
+  expect(readFileSync(html, 'utf8').split('<h2')[1]).toMatch(new RegExp(`${value}[^]*<svg`))
+  const [, replayCommand = '', token = ''] = /^[^:\n]*: (.* --replay (zab\d\S+).*--stage 3)$/m.exec(output) ?? []
+  const replay = spawnSync('sh', ['-c', replayCommand], { cwd: ROOT, encoding: 'utf8' })
+  const numbers = (replay.stdout.split('\n\n')[0] ?? '')
+    .split('\n')
+    .slice(1)
+    .map((line) => parseInt(line, 10))
+  expect(numbers.length).toBeGreaterThan(10)
+  expect([replay.status, numbers]).toEqual([1, numbers.map((_, index) => index + 1)])
+  expect((await startZab(['fuzz', '--replay', token, '--node', EXAMPLE]).waitForExit()).code).toBe(0)
+})
+
+it.each([
+  ['that does not exist', 2, 'no-such-program', /127[^]*no-such-program/],
+  ['that prints junk', 2, 'while read -r line; do echo junk; done', /junk/],
+  [
+    'that exits during a run',
+    1,
+    "read -r line; echo '[]'; read -r line; echo $((6 * 7))x >&2; exit 3",
+    /NODE-FAILED[^]*42x/,
+  ],
+  ['that delivers nothing', 1, "while read -r line; do echo '[]'; done", /LIVENESS/],
+])('reports a program %s', async (_, code, node, why) => {
+  expect(await fuzz(node).waitForExit()).toMatchObject({ code, output: expect.stringMatching(why) })
+})
+
+it('does not pass if the budget ends before the first schedule', async () => {
+  const run = startZab(['fuzz', '--budget', '1ms', '--node', EXAMPLE])
+  expect(await run.waitForExit()).toMatchObject({ code: 3 })
+})
+
+it('exits with 4 on Ctrl-C while a program hangs', async () => {
+  expect(await fuzz('exec 2>&-; kill -INT $PPID; sleep 600').waitForExit()).toMatchObject({ code: 4 })
+})
