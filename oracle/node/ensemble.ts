@@ -10,7 +10,7 @@ import { FIXED_LEADER, STAGE } from '../../simulation/schedules/nodes.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import { Network } from './network.js'
 import type { Finding, NodeViolation } from './properties.js'
-import { isEarlySign } from './properties.js'
+import { isEarlySign, showList } from './properties.js'
 import type { NodeAction, NodeEvent, Nodes } from './protocol.js'
 import { deliveredBy, makeResponseReader, NODE_FAILED, quote, STOPPED } from './protocol.js'
 import { Values } from './values.js'
@@ -19,6 +19,7 @@ import { Values } from './values.js'
 export type Entry = { readonly atMs: number } & (
   | { readonly kind: 'step'; readonly server: ServerId; readonly event: NodeEvent; readonly actions: Actions }
   | { readonly kind: 'note'; readonly text: string }
+  | { readonly kind: 'drop'; readonly from: ServerId; readonly to: ServerId; readonly message: unknown }
   | { readonly kind: 'crash'; readonly server: ServerId; readonly kept: number; readonly lost: readonly unknown[] }
 )
 
@@ -51,7 +52,7 @@ export class Ensemble {
   /** A violation that did not end the run, with the entries up to it. */
   earlySign: { readonly violation: NodeViolation; readonly entries: readonly Entry[] } | undefined
   isAbandoned = false
-  /** The milestones that the disks show. */
+  /** The number of steps that have reached each of these milestones. */
   readonly counts = { diskStep: 0, writes: 0 }
   lastDiskStepMs = 0
   longestTimerMs = 0
@@ -63,6 +64,7 @@ export class Ensemble {
   private readonly readResponse: ReturnType<typeof makeResponseReader>
   /** The event that the clock has just produced. Handling it is asynchronous, so the clock cannot do that. */
   private readonly due: (readonly [ServerId, NodeEvent])[] = []
+  private steps = 0
   private characters = 0
 
   constructor(
@@ -73,7 +75,12 @@ export class Ensemble {
   ) {
     this.servers = Array.from({ length: voters }, (_, index) => index + 1)
     this.random = makeRandom(seed)
-    this.network = new Network(this.clock, this.random, (server, event) => this.due.push([server, event]))
+    this.network = new Network(
+      this.clock,
+      this.random,
+      (server, event) => this.due.push([server, event]),
+      (from, to, message) => this.entries.push({ kind: 'drop', atMs: this.clock.nowMs(), from, to, message }),
+    )
     this.readResponse = makeResponseReader(voters)
     this.machines = new Map(
       this.servers.map((id) => [
@@ -148,8 +155,8 @@ export class Ensemble {
 
   /** Advances until the nodes have handled `count` events, or until nothing is scheduled. */
   private async next(count: number): Promise<void> {
-    const end = this.entries.length + count
-    while (!this.hasEnded() && this.entries.length < end && this.clock.runNext(this.clock.nextEventMs() ?? 0))
+    const end = this.steps + count
+    while (!this.hasEnded() && this.steps < end && this.clock.runNext(this.clock.nextEventMs() ?? 0))
       await this.handleDue()
   }
 
@@ -270,7 +277,7 @@ export class Ensemble {
     const actions = isLeft(response) ? response : this.readResponse(response.right)
     if (isLeft(actions))
       this.report({ clause: NODE_FAILED, what: describeFailure(this.nodes, server, line, actions.left) })
-    else if (this.entries.length >= MAX_STEPS || this.characters > MAX_CHARACTERS)
+    else if (++this.steps > MAX_STEPS || this.characters > MAX_CHARACTERS)
       this.report({
         clause: 'UNKNOWN',
         what: `the run exceeded ${MAX_STEPS} events or ${MAX_CHARACTERS} characters. Look for a loop of messages or timers, or use longer timers`,
@@ -314,13 +321,13 @@ export class Ensemble {
       [...this.machines.values()].filter(
         ({ records, durable }) => (records[durable - 1]?.submitted ?? 0) < this.values.numberOf(value),
       )
-    const value = actions.flatMap(deliveredBy).find((each) => 2 * lacking(each).length > this.servers.length)
+    const value = actions.flatMap(deliveredBy).find((each) => 2 * lacking(each).length >= this.servers.length)
     if (value === undefined) return undefined
     const others = lacking(value).map(({ id }) => id)
     return {
       clause: 'DURABILITY',
       value,
-      what: `Server ${server} delivers ${value}, but servers ${others.join(' and ')} do not have it on disk.`,
+      what: `Server ${server} delivers ${value}, but servers ${showList(others)} do not have it on disk.`,
     }
   }
 

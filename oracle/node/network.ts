@@ -25,7 +25,7 @@ interface End {
   readonly peer: ServerId
   connection: number
   /** The packets in flight to this end, oldest first. */
-  inbound: Packet[]
+  readonly inbound: Packet[]
 }
 
 export class Network {
@@ -39,6 +39,7 @@ export class Network {
     private readonly clock: Clock,
     private readonly random: Random,
     private readonly emit: (server: ServerId, event: NodeEvent) => void,
+    private readonly onDrop: (from: ServerId, to: ServerId, message: unknown) => void,
   ) {
     this.links = makeLinks(random)
   }
@@ -95,7 +96,8 @@ export class Network {
   /** Breaks the connection at `server`. Of the messages in flight to it, none or a random prefix arrive. */
   private break(server: ServerId, peer: ServerId, surviving: 'none' | 'prefix'): void {
     const end = this.endOf(server, peer)
-    end.inbound = end.inbound.slice(0, surviving === 'none' ? 0 : this.random.between(0, end.inbound.length))
+    const lost = end.inbound.splice(surviving === 'none' ? 0 : this.random.between(0, end.inbound.length))
+    for (const { message } of lost) if (message !== undefined) this.onDrop(peer, server, message)
     this.lastConnection += 1
     this.transmit(peer, server, { connection: this.lastConnection })
   }
@@ -131,8 +133,9 @@ export class Network {
     inbound.shift()
     if (packet.message === undefined) return
     if (packet.connection === end.connection)
-      this.emit(server, { type: 'receive', from: peer, message: packet.message })
+      return this.emit(server, { type: 'receive', from: peer, message: packet.message })
+    this.onDrop(peer, server, packet.message)
     // As in TCP, a message on a closed connection makes the sender learn of the reset.
-    else this.transmit(server, peer, { connection: end.connection })
+    this.transmit(server, peer, { connection: end.connection })
   }
 }

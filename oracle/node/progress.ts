@@ -1,13 +1,18 @@
 /** Waits for a milestone of the protocol, and requires progress of every healthy majority on the way. */
 import type { Milestone } from '../../simulation/world/command.js'
 import type { Ensemble } from './ensemble.js'
+import { showList } from './properties.js'
 
 /** Progress may take this long, or `PROGRESS_TIMERS` times the longest timer if that is longer. */
 const PROGRESS_MS = 120_000
 const PROGRESS_TIMERS = 30
+/** A longer timer does not extend the limit, so that an exponential back-off cannot do so forever. */
+const MAX_TIMER_MS = 600_000
 /** The pause between two submissions grows from this time, so that a long wait does not produce a long history. */
 const MIN_PAUSE_MS = 10
 const GROWTH = 0.7
+/** Endless elections write all the time, so only this many disk steps shorten the pause again. */
+const MAX_DENSE_STEPS = 40
 /** The time that a slow disk or link may add to a recovery. */
 const SLOWNESS_MS = 1000
 
@@ -26,21 +31,26 @@ export const awaitMilestone = async (ensemble: Ensemble, milestone: Milestone, c
   const before = counts()
   const isReached = (): boolean => counts()[milestone] >= before[milestone] + count || stalled().length === 0
   // A leader is established shortly after a write or an fsync, so the submissions are dense again after each.
-  const denseSinceMs = (): number =>
-    counts().broadcast === before.broadcast ? Math.max(startMs, ensemble.lastDiskStepMs) : startMs
+  let denseSinceMs = startMs
+  const hasNewDiskStep = (): boolean =>
+    ensemble.lastDiskStepMs > denseSinceMs &&
+    values.counts().broadcast === before.broadcast &&
+    ensemble.counts.diskStep < before.diskStep + MAX_DENSE_STEPS
   while (!ensemble.hasEnded() && !isReached()) {
-    const limitMs = Math.max(PROGRESS_MS, PROGRESS_TIMERS * ensemble.longestTimerMs)
+    const timerMs = Math.min(ensemble.longestTimerMs, MAX_TIMER_MS)
+    const limitMs = isRequired
+      ? Math.max(PROGRESS_MS, PROGRESS_TIMERS * timerMs)
+      : SLOWNESS_MS + Math.max(ensemble.longestRecoveryMs, Math.min(3 * timerMs, 10 * SLOWNESS_MS))
     const waitedMs = clock.nowMs() - startMs
-    if (!isRequired && waitedMs > SLOWNESS_MS + Math.max(ensemble.longestRecoveryMs, 3 * ensemble.longestTimerMs))
+    if (waitedMs >= limitMs) {
+      if (isRequired)
+        ensemble.report({ clause: 'LIVENESS', what: describeStall(ensemble, majority, stalled(), limitMs) })
       return
-    if (isRequired && waitedMs >= limitMs)
-      return ensemble.report({ clause: 'LIVENESS', what: describeStall(ensemble, majority, stalled(), waitedMs) })
+    }
     await ensemble.submit(isReached)
-    const sinceMs = denseSinceMs()
-    await ensemble.advance(
-      Math.floor(Math.min((clock.nowMs() - sinceMs) * GROWTH, limitMs / 20)),
-      () => isReached() || denseSinceMs() > sinceMs,
-    )
+    if (hasNewDiskStep()) denseSinceMs = ensemble.lastDiskStepMs
+    const pauseMs = Math.min((clock.nowMs() - denseSinceMs) * GROWTH, limitMs / 5, limitMs - waitedMs)
+    await ensemble.advance(Math.floor(pauseMs), () => isReached() || hasNewDiskStep())
     await ensemble.advance(MIN_PAUSE_MS, isReached)
   }
   if (isRequired) ensemble.longestRecoveryMs = Math.max(ensemble.longestRecoveryMs, clock.nowMs() - startMs)
@@ -52,7 +62,10 @@ const describeStall = (
   stalled: readonly number[],
   waitedMs: number,
 ): string => {
-  const show = (ids: readonly number[]): string => `server${ids.length === 1 ? '' : 's'} ${ids.join(' and ')}`
-  const healthy = majority.length === servers.length ? 'no fault remains' : `${show(majority)} are a connected majority`
+  const show = (ids: readonly number[]): string => `server${ids.length === 1 ? '' : 's'} ${showList(ids)}`
+  const healthy =
+    majority.length === servers.length
+      ? 'no fault remains'
+      : `${stalled.length === majority.length ? 'they' : show(majority)} are a connected majority`
   return `No new value is delivered at ${show(stalled)} for ${Math.round(waitedMs / 1000)} s, although ${healthy}.`
 }

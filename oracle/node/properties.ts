@@ -22,9 +22,14 @@ export const DEFINITIONS: Readonly<Record<string, string>> = {
   LIVENESS: 'a connected majority delivers new values, even if the other servers stay down or cut off',
 }
 
-/** These violations usually lead to a disagreement, which is easier to understand. A run continues to look for it. */
+/** These violations usually lead to a disagreement, which is easier to understand. A run then waits for progress, to see it. */
 export const isEarlySign = ({ clause }: Finding): boolean =>
   clause === 'PRIMARY-INTEGRITY' || clause === 'UNIQUE-PRIMARY'
+
+const LIST = new Intl.ListFormat('en-GB')
+
+/** Returns a text such as `1, 2 and 3`. */
+export const showList = (ids: readonly number[]): string => LIST.format(ids.map(String))
 
 /** Returns the submitted values that occur in a text. Only reports look into messages and records. */
 export const valuesIn = (text: string): readonly string[] => text.match(/(?<![a-z])v\d+/gi) ?? []

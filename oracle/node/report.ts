@@ -9,6 +9,9 @@ import { showItem } from '../../simulation/world/reports/narrative.js'
 import type { NodeRun } from './run.js'
 import { passagesOf, storyOf } from './story.js'
 
+/** The story shortens long lines. A replay prints them whole. */
+const LONG_LINE = /^(.{400}).+$/gm
+
 export const nodeReportOf = ({ options, commands, violation, entries, durationMs }: NodeRun): RunReport => {
   const servers = Array.from({ length: options.voters }, (_, index) => index + 1)
   const passages = passagesOf(entries, violation?.value)
@@ -25,7 +28,7 @@ export const nodeReportOf = ({ options, commands, violation, entries, durationMs
     fingerprint: hashOf(JSON.stringify(entries)) >>> 0,
     servers,
     commands: commands.map(showNodeCommand),
-    summary: numberItems(items, new Set(story)),
+    summary: numberItems(items, new Set(story)).replace(LONG_LINE, '$1…'),
     diagram: diagram(servers, story),
     items,
     story: {
@@ -38,7 +41,7 @@ export const nodeReportOf = ({ options, commands, violation, entries, durationMs
 const showNodeCommand = (command: Command): string => {
   if (command.kind === 'request') return 'submit a value to each server'
   if (command.kind !== 'next' || command.of === undefined) return showCommand(command)
-  return `submit values until ${MILESTONES[command.of]}${command.count === 1 ? '' : `, ${command.count} times`}`
+  return `submit values ${command.of === 'commit' ? '' : 'at most '}until ${MILESTONES[command.of]}${command.count === 1 ? '' : `, ${command.count} times`}`
 }
 
 const MILESTONES: Readonly<Record<Milestone, string>> = {

@@ -2,11 +2,10 @@
 import type { JournalItem } from '../../simulation/world/reports/journal.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Entry } from './ensemble.js'
-import { valuesIn } from './properties.js'
+import { showList, valuesIn } from './properties.js'
 import type { NodeAction, NodeEvent } from './protocol.js'
-import { quote } from './protocol.js'
 
-/** One entry of a run. `key` passages are about the value itself or a fault. The next two roles can explain its fate. */
+/** One entry of a run. It is about the value or a fault (`key`), writes another `record`, or responds to a new kind of message (`exchange`). */
 export interface Passage {
   readonly items: readonly JournalItem[]
   readonly role: 'key' | 'record' | 'exchange' | 'detail'
@@ -28,7 +27,7 @@ export const storyOf = (passages: readonly Passage[]): readonly Passage[] => {
   return passages.filter((passage) => shown.has(passage))
 }
 
-const show = (value: unknown): string => quote(JSON.stringify(value))
+const show = (value: unknown): string => JSON.stringify(value)
 
 /** What has become of the value at one server. */
 interface Holder {
@@ -44,12 +43,19 @@ class Narrator {
   /** What the story has shown since the last fault. Heartbeats and whole histories repeat it. */
   private readonly seen = new Set<string>()
   private readonly primaries = new Set<string>()
-  private hasBegun = false
+  /** The epoch in which the value was broadcast. */
+  private epoch = Infinity
 
   constructor(private readonly value: string | undefined) {}
 
   tell(entry: Entry): Passage {
     if (entry.kind === 'step') return this.tellStep(entry)
+    if (entry.kind === 'drop') {
+      const text = `never gets ${show(entry.message)} from ${entry.from}, because their connection has broken`
+      const role = this.isIn(entry) && !this.seen.has(text) ? 'key' : 'detail'
+      this.seen.add(text)
+      return { role, items: [{ kind: 'note', atMs: entry.atMs, server: entry.to, weight: 'helpful', text }] }
+    }
     this.seen.clear()
     const text = entry.kind === 'note' ? entry.text : this.tellCrash(entry)
     return { role: 'key', items: [{ kind: 'note', atMs: entry.atMs, weight: 'essential', text }] }
@@ -74,8 +80,10 @@ class Narrator {
     const isSynced = event.type === 'durable' && holder.durable < holder.position && holder.position <= event.count
     const role = isSynced ? 'key' : this.roleOf(step)
     if (event.type === 'durable') holder.durable = event.count
-    const cause = isSynced ? [`has ${this.value} ON DISK`] : showEvent(event)
-    const text = [...cause, ...actions.flatMap((action) => this.tellAction(holder, action, actions))].join(', ')
+    const cause = isSynced ? [`has SYNCED its record of ${this.value}`] : showEvent(event)
+    const parts = [...cause, ...actions.flatMap((action) => this.tellAction(holder, action, actions))]
+    const isUnsynced = holder.durable < holder.position && holder.position <= holder.records
+    const text = parts.join(', ') + (isUnsynced && parts.length > 0 ? ` (${this.value} is not synced yet)` : '')
     const items: JournalItem[] = text === '' ? [] : [{ kind: 'note', atMs, server, weight: 'helpful', text }]
     if (event.type === 'receive')
       items.unshift({ kind: 'message', atMs, from: event.from, to: server, text: show(event.message) })
@@ -86,7 +94,6 @@ class Narrator {
     const isNew = (set: Set<string>, key: unknown): boolean => set.size < set.add(JSON.stringify([server, key])).size
     const isNewPrimary = actions.some((action) => action.type === 'broadcast' && isNew(this.primaries, action.epoch))
     const mentions = [event, ...actions].filter((part) => this.isIn(part))
-    this.hasBegun ||= mentions.length > 0
     if (isNewPrimary || mentions.filter(({ type }) => isNew(this.seen, type)).length > 0) return 'key'
     // Steps that differ only in their numbers, such as further proposals, add little.
     const effects = actions.filter(({ type }) => type === 'write' || type === 'send')
@@ -108,19 +115,16 @@ class Narrator {
         const copies = all
           .filter((each) => each.type === 'send')
           .filter(({ message }) => show(message) === show(action.message))
-        const early = holder.durable < holder.position && holder.position <= holder.records && !this.isIn(action)
-        const text = `sends ${show(action.message)} to ${copies.map(({ to }) => to).join(' and ')}`
-        return copies[0] === action ? [early ? `${text} BEFORE ${this.value} is on its disk` : text] : []
+        return copies[0] === action ? [`sends ${show(action.message)} to ${showList(copies.map(({ to }) => to))}`] : []
       }
       case 'broadcast': {
-        const lacks = this.hasBegun && !holder.hasDelivered && !this.isIn(action)
-        return [
-          `broadcasts ${quote(action.value)} in epoch ${action.epoch}${lacks ? ` without having delivered ${this.value}` : ''}`,
-        ]
+        if (this.isIn(action)) this.epoch = action.epoch
+        const lacks = action.epoch > this.epoch && !holder.hasDelivered ? ` without having delivered ${this.value}` : ''
+        return [`broadcasts ${action.value} in epoch ${action.epoch}${lacks}`]
       }
       case 'deliver':
         holder.hasDelivered ||= this.isIn(action)
-        return [this.isIn(action) ? `DELIVERS ${this.value}${this.showCopies()}` : `delivers ${quote(action.value)}`]
+        return [this.isIn(action) ? `DELIVERS ${this.value}${this.showCopies()}` : `delivers ${action.value}`]
       case 'restore':
         holder.hasDelivered = this.isIn(action)
         return [`restores ${show(action.values)}`]

@@ -35,10 +35,11 @@ export const isNodeCommand = (command: Command): boolean =>
 /** Generates the schedules of a stage, with the enabled faults. */
 export const nodeSchedules = (voters: number, faults: readonly FaultName[], stage: number): fc.Arbitrary<Schedule> => {
   const servers = Array.from({ length: voters }, (_, index) => index + 1)
-  const commands = using(castsOf(servers, stage), (cast) => {
-    if (stage === STAGE.newLeader) return repeat(between(1, 4), calmChange(cast))
-    if (stage === STAGE.broadcast || stage === STAGE.catchUp) return fixedLeader(cast)
-    return oneOf([15, rivalry(cast)], [4, mishaps(cast, faults)], [1, repeat(3, calmChange(cast))])
+  const commands = using(groupsOf(servers, stage), (groups) => {
+    if (stage === STAGE.newLeader) return repeat(between(1, 4), calmChange(groups))
+    if (stage === STAGE.broadcast || stage === STAGE.catchUp) return fixedLeader(groups)
+    if (!faults.includes('crash') && !faults.includes('isolation')) return randomFaults(groups, faults)
+    return oneOf([14, rivalry(groups)], [5, randomFaults(groups, faults)], [1, repeat(3, calmChange(groups))])
   })
   const enabled = stage === STAGE.broadcast ? faults.filter((name) => /^(?:slow|isolation)/.test(name)) : faults
   const options = objects({ voters, observers: 0, clients: 1 }, { seed: fc.nat(0xffff_ffff) })
@@ -46,7 +47,7 @@ export const nodeSchedules = (voters: number, faults: readonly FaultName[], stag
 }
 
 /** Two minorities, and the servers that make a majority with either. Safety rests on what these pivots remember. */
-interface Cast {
+interface Groups {
   readonly servers: readonly ServerId[]
   readonly left: readonly ServerId[]
   readonly right: readonly ServerId[]
@@ -54,7 +55,7 @@ interface Cast {
 }
 
 /** The pivot is often the first or the last server, which loses the ties of many elections. */
-const castsOf = (servers: readonly ServerId[], stage: number): fc.Arbitrary<Cast> => {
+const groupsOf = (servers: readonly ServerId[], stage: number): fc.Arbitrary<Groups> => {
   const size = (servers.length - 1) >> 1
   const shuffled = fc.shuffledSubarray([...servers], { minLength: servers.length })
   const pivot = stage < STAGE.newLeader ? fc.constant(FIXED_LEADER) : fc.constantFrom(1, 1, servers.length, ...servers)
@@ -81,11 +82,14 @@ const until = (of: Milestone, max = 1, min = 1): Steps => objects({ kind: 'next'
 const commit = until('commit')
 
 const anyCrash = (server: ServerId): Steps => either(crash(server), crash(server, 'all'), crash(server, 'none'))
+const crashWithinStep = (server: ServerId): Steps => objects({ kind: 'crash', server }, { effect: between(0, 2) })
+const breakConnection = (first: ServerId, second: ServerId): Steps =>
+  either(reset(first, second), { kind: 'reset', first, second, partial: true }, { kind: 'halfOpen', first, second })
 const reboot = (server: ServerId): Steps => [anyCrash(server), restart(server)]
-const repair = ({ servers }: Cast): Steps => [heal, servers.map(restart)]
+const repair = ({ servers }: Groups): Steps => [heal, servers.map(restart)]
 
 /** Breaks the connections, so that the messages in flight are lost, and keeps the servers apart for a moment. */
-const dropMessages = ({ servers }: Cast): Steps => [
+const dropMessages = ({ servers }: Groups): Steps => [
   servers.flatMap((one) => servers.filter((other) => other > one).map((other) => reset(one, other))),
   servers.map(isolate),
   wait(10),
@@ -94,7 +98,7 @@ const dropMessages = ({ servers }: Cast): Steps => [
 /** Makes one disk or link of these servers much slower than the others. A link stays slow until `heal`. */
 const unevenly = (servers: readonly ServerId[], steps: Steps): Steps =>
   using(
-    fc.tuple(fc.constantFrom(...servers), fc.constantFrom(...servers), fc.constantFrom(10, 30, 100)),
+    fc.tuple(fc.constantFrom(...servers), fc.constantFrom(...servers), fc.constantFrom(10, 30, 100, 1000)),
     ([from, to, factor]) =>
       from === to
         ? [slowDisk(from, factor), steps, slowDisk(from, 1)]
@@ -104,8 +108,8 @@ const unevenly = (servers: readonly ServerId[], steps: Steps): Steps =>
 // --- schedules
 
 /** How the turn of a majority ends. */
-const endingsFor = (cast: Cast) => {
-  const { servers, pivots, left } = cast
+const endingsFor = (groups: Groups) => {
+  const { servers, pivots, left } = groups
   const diskSteps = 4 * (left.length + pivots.length)
   /** The other servers get ahead of the pivots, which then lose their last writes. */
   const withLaggingPivots = (steps: Steps): Steps => [
@@ -116,34 +120,35 @@ const endingsFor = (cast: Cast) => {
   return {
     /** The new leader's recovery stops just after a write, an fsync or a message that follows them. */
     interruption: oneOf(
-      [2, withLaggingPivots([until('diskStep', diskSteps, 3), wait(25)])],
-      [1, [until('diskStep', diskSteps), maybe(events(2)), maybe(dropMessages(cast))]],
+      [1, [until('diskStep', diskSteps), servers.map(crashWithinStep), events(4)]],
+      [5, withLaggingPivots([until('diskStep', diskSteps, 3), wait(25)])],
+      [2, [until('diskStep', diskSteps), maybe(events(2)), maybe(dropMessages(groups))]],
     ),
     /** A power cut separates the writes of one step. */
-    tear: [until('writes', 2), servers.map((each) => crash(each))],
+    tornStep: [until('writes', 2), servers.map((each) => crash(each))],
     /** Only the leader has its last values. */
-    tail: [until('broadcast'), repeat(fc.constantFrom(0, 4, 4, 10), submit), dropMessages(cast)],
+    tail: [until('broadcast'), repeat(fc.constantFrom(0, 4, 4, 4, 10), submit), dropMessages(groups)],
     /** Only one server knows of the last commit. */
-    delivery: either([until('delivery'), dropMessages(cast)], withLaggingPivots(until('delivery'))),
+    delivery: either([until('delivery'), dropMessages(groups)], withLaggingPivots(until('delivery'))),
     commit: [commit, maybe(load)],
   }
 }
 
 /** The two minorities take turns in forming a majority with the pivots. Each turn ends at a critical moment. */
-const rivalry = (cast: Cast): Steps => {
-  const { servers, left, right, pivots } = cast
-  const endings = endingsFor(cast)
-  const { interruption, tear, tail, delivery } = endings
+const rivalry = (groups: Groups): Steps => {
+  const { servers, left, right, pivots } = groups
+  const endings = endingsFor(groups)
+  const { interruption, tornStep, tail, delivery } = endings
   const anyEnding = either(...Object.values(endings))
   const turnOf =
     (majority: readonly ServerId[]) =>
     (ending: Steps): Steps => [
       heal,
       servers.filter((each) => !majority.includes(each)).map((each) => oneOf([1, anyCrash(each)], [2, isolate(each)])),
-      pivots.map((each) => oneOf([3, anyCrash(each)], [1, []])),
+      pivots.map((each) => oneOf([6, anyCrash(each)], [1, []])),
       // A head start lets the other servers win most elections that depend on timeouts.
       majority.filter((each) => !pivots.includes(each)).map(restart),
-      waitOneOf(1, 100, 200, 200),
+      waitOneOf(1, 100, 200, 200, 200),
       majority.map(restart),
       oneOf([5, ending], [1, unevenly(majority, ending)]),
     ]
@@ -152,7 +157,7 @@ const rivalry = (cast: Cast): Steps => {
   const [stopLeft, stopRight] = [left.map(anyCrash), right.map(anyCrash)]
   const earlyTail = [stopRight, first(tail), stopLeft]
   // All servers have the same history before this tail, so the other minority can still win an election.
-  const lateTail = [stopRight, first(commit), repair(cast), commit, wait(20), tail, stopRight, stopLeft]
+  const lateTail = [stopRight, first(commit), repair(groups), commit, wait(20), tail, stopRight, stopLeft]
   return either(
     // Two leaders compete for one epoch.
     [stopRight, first(interruption), second(either(tail, delivery)), first([])],
@@ -164,7 +169,7 @@ const rivalry = (cast: Cast): Steps => {
     [
       stopRight,
       first(either(delivery, commit)),
-      second(either(tear, tear, interruption)),
+      second(either(tornStep, tornStep, interruption)),
       either(second([]), third([])),
     ],
     repeat(between(3, 7), either(first(anyEnding), second(anyEnding), third(anyEnding))),
@@ -172,8 +177,8 @@ const rivalry = (cast: Cast): Steps => {
 }
 
 /** Any fault strikes during a broadcast or a recovery of all servers. */
-const mishaps = (cast: Cast, faults: readonly FaultName[]): Steps => {
-  const { servers } = cast
+const randomFaults = (groups: Groups, faults: readonly FaultName[]): Steps => {
+  const { servers } = groups
   const mix = faults.map((name) => [name, 1] as const)
   const anyFault = faults.length === 0 ? [] : fault({ servers: servers.length, clients: 1 }, mix)
   const anyServer = fc.constantFrom(...servers)
@@ -183,7 +188,10 @@ const mishaps = (cast: Cast, faults: readonly FaultName[]): Steps => {
     // A connection breaks between two broadcasts.
     [
       commit,
-      using(fc.tuple(anyServer, anyServer), ([one, other]) => [load, one === other ? reboot(one) : reset(one, other)]),
+      using(fc.tuple(anyServer, anyServer), ([one, other]) => [
+        load,
+        one === other ? reboot(one) : breakConnection(one, other),
+      ]),
       briefly,
       load,
     ],
@@ -199,21 +207,24 @@ const mishaps = (cast: Cast, faults: readonly FaultName[]): Steps => {
       unevenly(servers, repeat(between(1, 3), partOfRecovery, either(anyFault, using(anyServer, reboot)))),
     ],
   )
-  return repeat(between(1, 4), episode, oneOf([3, repair(cast)], [1, []]))
+  return repeat(between(1, 4), episode, oneOf([3, repair(groups)], [1, []]))
 }
 
 /** A minority fails while all servers work. It may include the leader, and the others have time to replace it. */
-const calmChange = (cast: Cast): Steps =>
-  using(fc.subarray([...cast.servers], { minLength: cast.left.length, maxLength: cast.left.length }), (minority) => [
-    [repair(cast), commit, maybe(load)],
-    minority.map((each) => either(anyCrash(each), isolate(each))),
-    [maybe(load), commit],
-  ])
+const calmChange = (groups: Groups): Steps =>
+  using(
+    fc.subarray([...groups.servers], { minLength: groups.left.length, maxLength: groups.left.length }),
+    (minority) => [
+      [repair(groups), commit, maybe(load)],
+      minority.map((each) => either(anyCrash(each), isolate(each))),
+      [maybe(load), commit],
+    ],
+  )
 
 /** Followers fail and return, while the first server keeps running. */
-const fixedLeader = (cast: Cast): Steps => {
+const fixedLeader = (groups: Groups): Steps => {
   const failure = (server: ServerId): Steps =>
     either(isolate(server), anyCrash(server), reset(FIXED_LEADER, server), [])
-  const episode = [load, [...cast.left, ...cast.right].map(failure), load, either(briefly, commit)]
-  return repeat(between(1, 4), repair(cast), maybe(commit), either(episode, unevenly(cast.servers, episode)))
+  const episode = [load, [...groups.left, ...groups.right].map(failure), load, either(briefly, commit)]
+  return repeat(between(1, 4), repair(groups), maybe(commit), either(episode, unevenly(groups.servers, episode)))
 }

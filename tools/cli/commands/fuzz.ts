@@ -65,7 +65,11 @@ export const addFuzz: AddCommand = (program, finish) => {
     .addOption(
       new Option('--node <command>', 'test any implementation of ZAB (see docs/node.md)').conflicts(SERVER_OPTIONS),
     )
-    .option('--stage <number>', 'with --node, test one stage of docs/build-your-own-zab.md', integerBetween(1, 5))
+    .addOption(
+      new Option('--stage <number>', 'with --node, test one stage of docs/build-your-own-zab.md')
+        .argParser(integerBetween(1, 5))
+        .conflicts('faults'),
+    )
     .addOption(
       new Option('--replay <schedule>', 'replay a token, or a file that contains a schedule').conflicts(SEARCH_OPTIONS),
     )

@@ -70,6 +70,8 @@ const fuzzServers = async (flags: FuzzFlags, signal: AbortSignal): Promise<numbe
 const fuzzNodes = async (node: string, flags: FuzzFlags, signal: AbortSignal): Promise<number> => {
   const { stage = STAGE.everything, shrink = SHRINK_MS } = flags
   const servers = stage === STAGE.oneServer ? 1 : (flags.servers ?? DEFAULT_SERVERS)
+  if (stage < STAGE.everything && flags.servers !== undefined && servers < DEFAULT_SERVERS)
+    return reportUsageError(`--servers ${flags.servers} does not suit --stage ${stage}. Omit --servers`)
   const faults = nodeFaultsOf(flags.faults)
   if (isLeft(faults)) return reportUsageError(faults.left)
   return withNodes({ node, servers }, signal, (nodes) => {
