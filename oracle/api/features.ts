@@ -138,7 +138,7 @@ export const interpretProbes = (transcripts: readonly Transcript[]): Probe => {
   }
 }
 
-export const isOutage = ({ id }: Difference): boolean => /^(?:crash|hang)\./.test(id)
+export const isOutage = ({ id }: Pick<Difference, 'id'>): boolean => /^(?:crash|hang)\./.test(id)
 
 /** Several unsupported opcodes that crash the server have one cause. */
 const mergeOutages = (outages: readonly Difference[]): readonly Difference[] => {

@@ -10,7 +10,7 @@
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { plainLine } from '../../src/wire/plain-text.js'
-import { rankOf } from './ranks.js'
+import { canCover } from './ranks.js'
 import type { Difference } from './result.js'
 import { GENERATED } from './result.js'
 
@@ -38,11 +38,25 @@ export const scenarioOf = (occurrence: string): string => occurrence.replace(/ \
 const traitsIn = (occurrence: string): readonly string[] =>
   occurrence.startsWith(`${GENERATED} [`) ? occurrence.slice(GENERATED.length + 2, -1).split('+') : []
 
-/** The seed decides which symptom of a cause a program shows first. Listed traits cover any symptom that is no worse. */
+const isSubset = (some: readonly string[], all: readonly string[]): boolean =>
+  some.every((trait) => all.includes(trait))
+
+/**
+ * The seed decides which symptom of a cause a program shows first, and how far it shrinks. Listed traits therefore cover
+ * any symptom that is no worse, and the same symptom with fewer traits.
+ */
 const hasKnownTraits = (known: KnownDifferences, id: string, occurrence: string): boolean =>
-  [...known]
-    .flatMap(([other, occurrences]) => (rankOf(other) <= rankOf(id) ? occurrences.map(traitsIn) : []))
-    .some((listed) => listed.length > 0 && listed.every((trait) => traitsIn(occurrence).includes(trait)))
+  scenarioOf(occurrence) === GENERATED &&
+  [...known].some(([other, occurrences]) =>
+    occurrences
+      .map(traitsIn)
+      .filter((listed) => listed.length > 0)
+      .some(
+        (listed) =>
+          (canCover(other, id) && isSubset(listed, traitsIn(occurrence))) ||
+          (other === id && isSubset(traitsIn(occurrence), listed)),
+      ),
+  )
 
 /** Returns the occurrences of a known difference that its entry does not list. */
 export const unlistedIn = (

@@ -118,7 +118,7 @@ const observed = (write: Candidate, { client, op, watch }: Observation): readonl
     client,
     request: op === 'getACL' ? { op, path: request.path } : { op, path: request.path, watch },
   }
-  return [{ ...read, mayFail: false }, write, { ...read, mayFail: write.mayFail || request.op === 'setACL' }]
+  return [read, write, { ...read, mayFail: write.mayFail || request.op === 'setACL' || request.op === 'delete' }]
 }
 
 interface Observation {

@@ -16,11 +16,15 @@ const COSMETIC =
   /^(?:clients\/)?stat\.(?!version|ephemeralOwner)|^err\.\w+\/(?!OK$)|^data\.null-or-empty|^multi\.header/
 
 /** All other differences, such as a missing watch event, come between the losses and the cosmetic ones. */
-export const rankOf = (id: string): number => {
+const rankOf = (id: string): number => {
   if (UNAVAILABLE.test(id)) return 1
   if (LOSS.some((pattern) => pattern.test(id))) return 2
   return COSMETIC.test(id) ? 4 : 3
 }
+
+/** Returns whether a difference is no more serious than a known one. A crash or hang has no other symptoms. */
+export const canCover = (known: string, id: string): boolean =>
+  UNAVAILABLE.test(known) ? known === id : rankOf(known) <= rankOf(id)
 
 /** Sorts the most serious difference first. */
 export const byRank = (one: Difference, other: Difference): number => rankOf(one.id) - rankOf(other.id)

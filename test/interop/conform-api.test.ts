@@ -82,6 +82,13 @@ describe('behind a relay', () => {
     expect(report).toMatchObject({ code: 1, ids: ['clients/reordered-reply'] })
   })
 
+  it('runs only generated programs for a budget, and fails on a habit only with --strict', async () => {
+    const port = await relayed(dialects.numbersFromOne)
+    const options = ['--scenario', 'generated', '--budget', '10m', '--cases', '1']
+    expect(await runApiTest(port, ...options)).toMatchObject({ code: 0 })
+    expect(await runApiTest(port, ...options, '--strict')).toMatchObject({ code: 1, ids: ['sequence.numbering'] })
+  })
+
   it('keeps the budget in the command that repeats a scenario, because a wait may need it', async () => {
     const port = await relayed(dialects.addWatchWithoutBody)
     const { results } = await runApiTest(port, '--scenario', 'addWatch:', '--budget', '300s')

@@ -62,7 +62,7 @@ class Campaign {
   private obstacle: string | undefined
 
   constructor(
-    private readonly target: Target,
+    private target: Target,
     private readonly options: GeneratedOptions,
   ) {
     this.unsupported = options.unsupported.map((feature) => (feature === SESSION_RESUMPTION ? 'reconnect' : feature))
@@ -81,6 +81,9 @@ class Campaign {
       if (round > 0 && performance.now() >= this.endMs) break
       const programs = Array.from({ length: PROGRAMS_PER_ROUND }, (_, at) => this.draw(round * PROGRAMS_PER_ROUND + at))
       for (const [program, transcript] of await this.play(programs)) await this.examine(program, transcript)
+      // All programs of a round, and their shrinking, go to one server. The next round goes to another.
+      const { servers } = this.target
+      this.target = { ...this.target, servers: [...servers.slice(1), ...servers.slice(0, 1)] }
       onProgress?.(`${this.programs} programs`)
     }
     const { differences, obstacle, programs, responses } = this
@@ -116,15 +119,21 @@ class Campaign {
     })
   }
 
-  /** Reports the new habits in a transcript, and its first new violation. */
+  /** Reports the new differences in a transcript. */
   private async examine(program: Program, transcript: Transcript): Promise<void> {
     this.programs += 1
     this.responses += transcript.entries.filter(({ kind }) => kind === 'Reply').length
     const findings = findingsIn(transcript).toSorted((one, other) => one.step - other.step)
     const ids = [...new Set(findings.map(idOf))].filter((id) => !this.ignored.has(id))
     for (const id of ids.filter(isHabit)) this.report(id, transcript, [])
-    const id = ids.find((each) => !isHabit(each))
-    if (id === undefined) return
+    // What follows a violation that is not local may be its effect, but an outage always counts.
+    const first = ids.find((id) => !isHabit(id) && !LOCAL.test(id))
+    for (const id of ids.filter((each) => !isHabit(each)))
+      if (first === undefined || ids.indexOf(id) <= ids.indexOf(first) || isOutage({ id }))
+        await this.pursue(id, program, transcript)
+  }
+
+  private async pursue(id: string, program: Program, transcript: Transcript): Promise<void> {
     // The program may have been drawn before the same difference was avoided.
     if (this.examples.has(id) && this.isAvoided(traitsOf(transcript.scenario.steps))) return
     const { smallest, isMinimal } = await this.shrink(id, program, transcript)

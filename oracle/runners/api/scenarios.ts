@@ -1,6 +1,7 @@
 /** Probes a server, and runs the scenarios that it supports. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
+import { groupBy } from '../../../model/consistency/lists.js'
 import recording from '../../../spec/vectors/api/api.json' with { type: 'json' }
 import { showAddress } from '../../../src/service/configuration/host.js'
 import type { ApiRun } from '../../api/assessment.js'
@@ -14,7 +15,7 @@ import {
   probeNameFor,
   SESSION_RESUMPTION,
 } from '../../api/features.js'
-import { GENERATED, outcomeWith } from '../../api/result.js'
+import { GENERATED, outcomeWith, showScenarios } from '../../api/result.js'
 import type { CheckResult, Difference, Feature, NotChecked, Outcome, ScenarioResult } from '../../api/result.js'
 import type { Scenario } from '../../api/scenario.js'
 import { decodeScenarios, isTimed } from '../../api/scenario.js'
@@ -71,8 +72,15 @@ const transcriptsIn = (results: Iterable<PlayResult>): readonly Transcript[] =>
 
 export type ScenariosResult = Pick<ApiRun, 'scenarios' | 'differences' | 'notChecked' | 'notes'>
 
-const notCheckedIn = ({ name, outcome }: ScenarioResult): readonly NotChecked[] =>
-  outcome.kind === 'NotChecked' ? [{ what: `"${name}"`, why: outcome.why }] : []
+const notCheckedIn = (scenarios: readonly ScenarioResult[]): readonly NotChecked[] => {
+  const excluded = scenarios.flatMap(({ name, outcome }) =>
+    outcome.kind === 'NotChecked' ? [{ name, ...outcome }] : [],
+  )
+  return [...groupBy(excluded, ({ why }) => why)].map(([why, all]) => ({
+    what: showScenarios(all.map(({ name }) => name)),
+    why,
+  }))
+}
 
 /** Plays the scenarios in one or more parts, and groups the differences of all parts. */
 export class ScenarioRun {
@@ -136,7 +144,7 @@ export class ScenarioRun {
         ...checks.flatMap((each) => each.differences),
       ]),
       notChecked: [
-        ...scenarios.flatMap(notCheckedIn),
+        ...notCheckedIn(scenarios),
         ...checks.flatMap((each) => each.notChecked),
         ...cutShortIn(transcripts),
       ],

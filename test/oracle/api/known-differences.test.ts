@@ -76,7 +76,8 @@ describe('the assessment of a run', () => {
     [violation('other', ['x']), 1],
     [{ ...violation('crash.multi'), occurrences: ['generated [multi+watch]'] }, 1],
     [{ ...violation('other'), occurrences: ['generated [delete+multi+watch]'] }, 0],
-    [{ ...violation('listed'), occurrences: ['generated [multi]'] }, 1],
+    [{ ...violation('listed'), occurrences: ['generated [multi+version]'] }, 1],
+    [{ ...violation('listed'), occurrences: ['generated'] }, 0],
   ])('counts %j as %i new differences', (difference, count) => {
     expect(assess(runOf({ x: passed }, difference), known).unexpected).toHaveLength(count)
   })

@@ -33,8 +33,12 @@ export const addConform: AddCommand = (program, finish) => {
     .argument('[hosts]', 'client addresses of a running server or ensemble, such as 127.0.0.1:2181')
     .addOption(budgetOption())
     .option('--seed <number>', 'random seed', integerBetween(0, 2 ** 31), 1)
-    .option('--scenario <names...>', 'run only these scenarios')
-    .option('--cases <number>', 'stop after this many rounds or generated scenarios', integerBetween(1, 2 ** 31))
+    .option('--scenario <names...>', 'run only these scenarios, or the phases generated and clients')
+    .option(
+      '--cases <number>',
+      'stop after this many rounds, or generated scenarios with --server',
+      integerBetween(1, 2 ** 31),
+    )
     .option('--out-dir <directory>', 'save the evidence here (default: temporary directory)')
     .action(async (hosts: string | undefined, flags: Flags) => {
       finish(await runForm(command, hosts, flags))
