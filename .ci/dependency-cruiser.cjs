@@ -258,8 +258,7 @@ module.exports = {
     {
       name: 'fast-check-for-schedules',
       severity: 'error',
-      comment:
-        'Generators may import only fast-check and the packages in PURE_PACKAGES.',
+      comment: 'Generators may import only fast-check and the packages in PURE_PACKAGES.',
       from: { path: GENERATORS },
       to: { path: 'node_modules/', pathNot: [...PURE_PACKAGES, 'node_modules/fast-check/'] },
     },

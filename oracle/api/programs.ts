@@ -50,14 +50,14 @@ const acls = (swarm: Swarm): fc.Arbitrary<readonly Acl[]> => {
     [2, fc.constant({ scheme: 'auth', id: '' })],
     [1, objects({ scheme: 'ip' }, { id: fc.constantFrom('127.0.0.1', '127.0.0.0/8', '127.0.0.0/30') })],
   )
-  const stranger = objects({ scheme: 'ip' }, { id: fc.constantFrom('127.0.0.10', '127.0.0.4/30', '192.0.2.0/24') })
+  const otherAddress = objects({ scheme: 'ip' }, { id: fc.constantFrom('127.0.0.10', '127.0.0.4/30', '192.0.2.0/24') })
   const permissions = fc.oneof(fc.constant(permission.ALL), between(1, permission.ALL), between(1, permission.ALL))
   // One entry lets the cleanup delete the node's children.
   const first = fc.record({
     id,
     permissions: permissions.filter((bits) => (bits & (permission.DELETE | permission.ADMIN)) !== 0),
   })
-  const others = fc.array(fc.record({ id: swarm([4, id], [1, stranger]), permissions }), { maxLength: 3 })
+  const others = fc.array(fc.record({ id: swarm([4, id], [1, otherAddress]), permissions }), { maxLength: 3 })
   const entries = fc.tuple(first, others, between(0, 3)).map(([one, rest, at]) => rest.toSpliced(at, 0, one))
   return swarm<readonly Acl[]>([10, fc.constant(OPEN)], [6, fc.tuple(first)], [10, entries], [1, fc.constant([])])
 }

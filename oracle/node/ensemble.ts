@@ -98,7 +98,9 @@ export class Ensemble {
     if (command.kind === 'next') return this.next(command.count)
     if (command.kind === 'request') return this.submit()
     if (command.kind === 'restart') return this.restart(command.server)
-    if (command.kind !== 'crash') this.note(showCommand(command))
+    if (command.kind === 'slowDisk' && command.factor === 1)
+      this.note(`the disk of server ${command.server} has its normal speed again`)
+    else if (command.kind !== 'crash') this.note(showCommand(command))
     const machine = 'server' in command ? this.machines.get(command.server) : undefined
     if (machine !== undefined && command.kind === 'slowDisk') machine.diskFactor = command.factor
     else if (machine !== undefined && command.kind === 'crash') this.scheduleCrash(machine, command)

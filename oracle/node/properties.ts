@@ -2,7 +2,7 @@
 import type { Violation } from '../../simulation/world/state.js'
 
 export interface NodeViolation extends Violation {
-  /** The value whose story explains the violation. */
+  /** The value whose trace explains the violation. */
   readonly value?: string | undefined
 }
 
@@ -19,7 +19,7 @@ export const DEFINITIONS: Readonly<Record<string, string>> = {
     'before a primary broadcasts, it has delivered every value of an earlier epoch that any server will deliver',
   'UNIQUE-PRIMARY': 'only one server broadcasts in each epoch',
   DURABILITY: 'a value is on the disks of a majority before any server delivers it, so that it outlives the leader',
-  LIVENESS: 'a connected majority delivers new values, even if the other servers stay down or cut off',
+  LIVENESS: 'a connected majority delivers new values, even if the other servers stay down or isolated',
 }
 
 /** These violations usually lead to a disagreement, which is easier to understand. A run then waits for progress, to see it. */

@@ -7,9 +7,9 @@ import { hashOf } from '../../simulation/world/reports/fingerprint.js'
 import type { JournalItem } from '../../simulation/world/reports/journal.js'
 import { showItem } from '../../simulation/world/reports/narrative.js'
 import type { NodeRun } from './run.js'
-import { passagesOf, storyOf } from './story.js'
+import { passagesOf, traceOf } from './trace.js'
 
-/** The story shortens long lines. A replay prints them whole. */
+/** The trace shortens long lines. A replay prints them whole. */
 const LONG_LINE = /^(.{400}).+$/gm
 
 export const nodeReportOf = ({ options, commands, violation, entries, durationMs }: NodeRun): RunReport => {
@@ -20,7 +20,7 @@ export const nodeReportOf = ({ options, commands, violation, entries, durationMs
       ? []
       : [{ kind: 'note', atMs: violation.atMs, weight: 'essential', isViolation: true, text: violation.what }]
   const items = [...passages.flatMap((passage) => passage.items), ...ending]
-  const story = [...storyOf(passages).flatMap((passage) => passage.items), ...ending]
+  const trace = [...traceOf(passages).flatMap((passage) => passage.items), ...ending]
   return {
     violation,
     durationMs,
@@ -28,12 +28,12 @@ export const nodeReportOf = ({ options, commands, violation, entries, durationMs
     fingerprint: hashOf(JSON.stringify(entries)) >>> 0,
     servers,
     commands: commands.map(showNodeCommand),
-    summary: numberItems(items, new Set(story)).replace(LONG_LINE, '$1…'),
-    diagram: diagram(servers, story),
+    summary: numberItems(items, new Set(trace)).replace(LONG_LINE, '$1…'),
+    diagram: diagram(servers, trace),
     items,
-    story: {
-      title: violation?.value === undefined ? 'faults and last steps' : `story of ${violation.value}`,
-      items: story,
+    trace: {
+      title: violation?.value === undefined ? 'faults and last steps' : `trace of ${violation.value}`,
+      items: trace,
     },
   }
 }

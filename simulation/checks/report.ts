@@ -32,7 +32,7 @@ export interface RunReport {
   readonly diagram: string
   readonly items: readonly JournalItem[]
   /** The items that explain the verdict on a program of `zab fuzz --node`. */
-  readonly story?: { readonly title: string; readonly items: readonly JournalItem[] }
+  readonly trace?: { readonly title: string; readonly items: readonly JournalItem[] }
 }
 
 /** Returns the report data of a run. The run must have `isRecorded` set. */

@@ -15,18 +15,18 @@ export const renderPage = (
   notes: readonly string[] = [],
   settings: readonly string[] = [],
 ): string => {
-  const { violation, story } = report
+  const { violation, trace } = report
   const title = outcomeOf(report)
   return renderHtmlPage({
     title: titleOf(report),
     body: [
       `<h1 class="${violation === undefined ? 'held' : 'violated'}">${escapeText(title)}</h1>`,
       `<pre>${escapeText([showVerdict(report), ...notes].join('\n'))}</pre>`,
-      ...(story === undefined ? [] : [section(`The ${story.title}`, diagram({ ...report, items: story.items }))]),
+      ...(trace === undefined ? [] : [section(`The ${trace.title}`, diagram({ ...report, items: trace.items }))]),
       section('Schedule', commands(report.commands)),
       section('Summary', `<pre>${escapeText(report.summary)}</pre>`),
       ...(settings.length === 0 ? [] : [section('Settings', `<pre>${escapeText(settings.join('\n'))}</pre>`)]),
-      ...(story === undefined ? [section('Diagram', diagram(report))] : []),
+      ...(trace === undefined ? [section('Diagram', diagram(report))] : []),
       section('Event log', table(report.items)),
       section('Replay', `<pre>${escapeText(replayCommand)}</pre>`),
     ],

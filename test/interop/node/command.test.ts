@@ -58,10 +58,10 @@ describe.each(Object.entries(MISTAKES))('%s', (file, mistakes) => {
   })
 })
 
-it('tells the story of the lost value, draws it first, and replays every step', async () => {
-  const html = join(temporaryDirectory(), 'story.html')
+it('traces the lost value, draws it first, and replays every step', async () => {
+  const html = join(temporaryDirectory(), 'trace.html')
   const { output } = await fuzz(solution(2), '--stage', '3', '--html', html).waitForExit()
-  const [, value = ''] = /^story of (v\d+):$/m.exec(output) ?? []
+  const [, value = ''] = /^trace of (v\d+):$/m.exec(output) ?? []
   expect(output).toContain(`"value":"${value}"`)
   expect(readFileSync(html, 'utf8').split('<h2')[1]).toMatch(new RegExp(`${value}[^]*<svg`))
   const [, replayCommand = '', token = ''] = /^[^:\n]*: (.* --replay (zab\d\S+).*--stage 3)$/m.exec(output) ?? []

@@ -108,7 +108,7 @@ describe('an ensemble of nodes', () => {
   })
 
   it.each<readonly [string, readonly Command[], string | undefined]>([
-    ['the leader is cut off', [isolate(1)], 'LIVENESS'],
+    ['the leader is isolated', [isolate(1)], 'LIVENESS'],
     ['the leader is down', [crash(1)], 'LIVENESS'],
     ['a follower is down', [crash(2)], undefined],
     ['no majority is connected', [isolate(1), isolate(2)], undefined],

@@ -46,7 +46,7 @@ export const renderFailure = (failure: Failure): string => {
     ...verdictOf(failure),
     ...(account.violation === undefined ? [] : ['', ...scheduleOf(failure)]),
     '',
-    `${account.story?.title ?? 'trace'}:`,
+    `${account.trace?.title ?? 'trace'}:`,
     ...account.summary.split('\n').flatMap(wrapNumbered),
     ...optionalSection('evidence', evidenceOf(failure)),
     ...optionalSection('settings', settingsOf(failure)),
@@ -161,11 +161,11 @@ const NODE_DIVERGENCE_NOTE = 'two runs of this schedule differ, so the program h
 
 /** Returns the failure for JSON output, without the long event journal. */
 export const failureToJson = ({
-  account: { items: _items, story: _story, ...account },
+  account: { items: _items, trace: _trace, ...account },
   ...failure
 }: Failure): FailureInJson => ({
   account,
   ...failure,
 })
 
-export type FailureInJson = Omit<Failure, 'account'> & { readonly account: Omit<RunReport, 'items' | 'story'> }
+export type FailureInJson = Omit<Failure, 'account'> & { readonly account: Omit<RunReport, 'items' | 'trace'> }

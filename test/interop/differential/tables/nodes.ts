@@ -13,7 +13,7 @@ export const basics: readonly Step[] = [
 ]
 
 const ODD_NAMES = ['', '/a', 'a/', '.', '..', './a', '../a', 'a/..', '...', '.a', 'a.', ' ', 'a\0b', 'missing/a']
-const ODD_CHARACTERS = [...'\0\u0001\n\u007f\u009füπ\u2028\u{1f600}\uf8ff\ufff0']
+const ODD_CHARACTERS = Array.from('\0\u0001\n\u007f\u009füπ\u2028\u{1f600}\uf8ff\ufff0')
 const RELATIVE_PATHS = ['', ' ', '.', 'a', NODE.slice(1)]
 const SYSTEM_PATHS = ['/', '/zookeeper', '/zookeeper/quota', '/zookeeper/none', '/zookeeper/config/x']
 

@@ -130,7 +130,9 @@ it('reports each server that breaks a guarantee about time', async () => {
 
 it('gives a timed scenario no verdict without evidence', async () => {
   let closed = 0
-  const failsOnce: Behaviour = (inject) => ({ close: () => void (++closed <= 2 && inject({ op: 'closeSession' })) })
+  const failsOnce: Behaviour = (inject) => ({
+    close: () => (++closed <= 2 ? inject({ op: 'closeSession' }) : undefined),
+  })
   const runs = await Promise.all([
     play('pings keep', [correct], { budgetMs: BRIEF_TIMEOUT_MS }),
     play('TTL: the node is deleted', [correct], { budgetMs: 60_000 }),

@@ -13,14 +13,25 @@ export interface Passage {
 
 type Step = Extract<Entry, { readonly kind: 'step' }>
 
-/** Without a value, the story consists of the faults and of the last steps that are no repetitions. */
+/** Without a value, the trace consists of the faults and of the last steps that are no repetitions. */
 export const passagesOf = (entries: readonly Entry[], value: string | undefined): readonly Passage[] => {
   const narrator = new Narrator(value)
-  return entries.map((entry) => narrator.tell(entry))
+  const passages = entries.map((entry) => narrator.tell(entry))
+  // A forgotten promise leaves no record, so the trace also has a server's last responses before each crash.
+  const responses = new Map<ServerId, readonly number[]>()
+  const lastWords = new Set<number>()
+  for (const [index, entry] of entries.entries()) {
+    if (entry.kind === 'crash') for (const each of responses.get(entry.server) ?? []) lastWords.add(each)
+    if (entry.kind === 'step' && passages[index]?.role === 'exchange')
+      responses.set(entry.server, [...(responses.get(entry.server) ?? []), index].slice(-2))
+  }
+  return passages.map((passage, index) =>
+    value !== undefined && lastWords.has(index) ? { ...passage, role: 'key' } : passage,
+  )
 }
 
-/** Returns the passages of the story: the latest ones of each role, and the last step. */
-export const storyOf = (passages: readonly Passage[]): readonly Passage[] => {
+/** Returns the passages of the trace: the latest ones of each role, and the last step. */
+export const traceOf = (passages: readonly Passage[]): readonly Passage[] => {
   const last = (role: Passage['role'], count: number) =>
     passages.filter((passage) => passage.role === role).slice(-count)
   const shown = new Set([...last('key', 60), ...last('record', 20), ...last('exchange', 12), passages.at(-1)])
@@ -40,7 +51,7 @@ interface Holder {
 
 class Narrator {
   private readonly holders = new Map<ServerId, Holder>()
-  /** What the story has shown since the last fault. Heartbeats and whole histories repeat it. */
+  /** What the trace has shown since the last fault. Heartbeats and whole histories repeat it. */
   private readonly seen = new Set<string>()
   private readonly primaries = new Set<string>()
   /** The epoch in which the value was broadcast. */
@@ -80,10 +91,10 @@ class Narrator {
     const isSynced = event.type === 'durable' && holder.durable < holder.position && holder.position <= event.count
     const role = isSynced ? 'key' : this.roleOf(step)
     if (event.type === 'durable') holder.durable = event.count
-    const cause = isSynced ? [`has SYNCED its record of ${this.value}`] : showEvent(event)
+    const cause = isSynced ? [`its record of ${this.value} is now DURABLE`] : showEvent(event)
     const parts = [...cause, ...actions.flatMap((action) => this.tellAction(holder, action, actions))]
     const isUnsynced = holder.durable < holder.position && holder.position <= holder.records
-    const text = parts.join(', ') + (isUnsynced && parts.length > 0 ? ` (${this.value} is not synced yet)` : '')
+    const text = parts.join(', ') + (isUnsynced && parts.length > 0 ? ` (${this.value} is not durable yet)` : '')
     const items: JournalItem[] = text === '' ? [] : [{ kind: 'note', atMs, server, weight: 'helpful', text }]
     if (event.type === 'receive')
       items.unshift({ kind: 'message', atMs, from: event.from, to: server, text: show(event.message) })
@@ -100,7 +111,7 @@ class Narrator {
     const shape = JSON.stringify([event, effects]).replace(/\d+/g, '')
     if (event.type === 'submit' || !isNew(this.seen, ['from' in event && event.from, shape])) return 'detail'
     // A record can replace the value, or decide which history wins.
-    if (effects.some(({ type }) => type === 'write')) return 'record'
+    if (this.value !== undefined && effects.some(({ type }) => type === 'write')) return 'record'
     const isAnswered = event.type === 'receive' && event.from !== server && effects.length > 0
     return isAnswered || this.value === undefined ? 'exchange' : 'detail'
   }
@@ -141,7 +152,7 @@ class Narrator {
     const synced = [...this.holders].flatMap(([server, { position, durable }]) =>
       position <= durable ? [`server ${server}`] : [],
     )
-    return ` (synced so far by ${synced.join(' and ') || 'NO SERVER'})`
+    return ` (made durable by ${synced.join(' and ') || 'NO SERVER'})`
   }
 
   private isIn(part: unknown): boolean {
@@ -165,7 +176,7 @@ const showEvent = (event: NodeEvent): readonly string[] => {
     case 'reset':
       return [`gets a new connection to ${event.peer}`]
     case 'durable':
-      return [`has synced up to record ${event.count}`]
+      return [`its records up to number ${event.count} are durable`]
     case 'timer':
       return [`handles the timer ${show(event.timer)}`]
     case 'receive':
