@@ -33,6 +33,7 @@ export const nodeReportOf = ({ options, commands, violation, entries, durationMs
     items,
     trace: {
       title: violation?.value === undefined ? 'faults and last steps' : `trace of ${violation.value}`,
+      facts: [...new Set(passages.flatMap(({ facts = [] }) => facts))],
       items: trace,
     },
   }

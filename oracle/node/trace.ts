@@ -3,12 +3,15 @@ import type { JournalItem } from '../../simulation/world/reports/journal.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Entry } from './ensemble.js'
 import { showList, valuesIn } from './properties.js'
-import type { NodeAction, NodeEvent } from './protocol.js'
+import type { NodeAction } from './protocol.js'
+import { deliveredBy } from './protocol.js'
 
 /** One entry of a run. It is about the value or a fault (`key`), writes another `record`, or responds to a new kind of message (`exchange`). */
 export interface Passage {
   readonly items: readonly JournalItem[]
   readonly role: 'key' | 'record' | 'exchange' | 'detail'
+  /** What happened to the value, as short sentences without the program's messages. */
+  readonly facts?: readonly string[]
 }
 
 type Step = Extract<Entry, { readonly kind: 'step' }>
@@ -16,8 +19,8 @@ type Step = Extract<Entry, { readonly kind: 'step' }>
 /** Without a value, the trace consists of the faults and of the last steps that are no repetitions. */
 export const passagesOf = (entries: readonly Entry[], value: string | undefined): readonly Passage[] => {
   const narrator = new Narrator(value)
-  const passages = entries.map((entry) => narrator.tell(entry))
-  // A forgotten promise leaves no record, so the trace also has a server's last responses before each crash.
+  const passages = entries.map((entry): Passage => ({ ...narrator.tell(entry), facts: narrator.facts.splice(0) }))
+  // A forgotten promise leaves no record, so the trace of a value keeps a server's last responses before each crash.
   const responses = new Map<ServerId, readonly number[]>()
   const lastWords = new Set<number>()
   for (const [index, entry] of entries.entries()) {
@@ -25,8 +28,9 @@ export const passagesOf = (entries: readonly Entry[], value: string | undefined)
     if (entry.kind === 'step' && passages[index]?.role === 'exchange')
       responses.set(entry.server, [...(responses.get(entry.server) ?? []), index].slice(-2))
   }
+  if (value === undefined) return passages
   return passages.map((passage, index) =>
-    value !== undefined && lastWords.has(index) ? { ...passage, role: 'key' } : passage,
+    passage.role === 'exchange' && !lastWords.has(index) ? { ...passage, role: 'detail' } : passage,
   )
 }
 
@@ -50,6 +54,7 @@ interface Holder {
 }
 
 class Narrator {
+  readonly facts: string[] = []
   private readonly holders = new Map<ServerId, Holder>()
   /** What the trace has shown since the last fault. Heartbeats and whole histories repeat it. */
   private readonly seen = new Set<string>()
@@ -65,6 +70,7 @@ class Narrator {
       const text = `never gets ${show(entry.message)} from ${entry.from}, because their connection has broken`
       const role = this.isIn(entry) && !this.seen.has(text) ? 'key' : 'detail'
       this.seen.add(text)
+      if (role === 'key') this.facts.push(`A message with it to server ${entry.to} is LOST.`)
       return { role, items: [{ kind: 'note', atMs: entry.atMs, server: entry.to, weight: 'helpful', text }] }
     }
     this.seen.clear()
@@ -81,6 +87,7 @@ class Narrator {
       position: losesValue ? Infinity : holder.position,
       hasDelivered: false,
     })
+    if (losesValue) this.facts.push(`Server ${server} crashes and LOSES it.`)
     if (lost.length === 0) return `server ${server} crashes, and keeps all its records`
     return `server ${server} crashes, and LOSES ${losesValue ? `${this.value} with ` : ''}the unsynced records ${show(lost)}`
   }
@@ -90,13 +97,17 @@ class Narrator {
     const holder = this.holderAt(server)
     const isSynced = event.type === 'durable' && holder.durable < holder.position && holder.position <= event.count
     const role = isSynced ? 'key' : this.roleOf(step)
+    if (isSynced) this.facts.push(`Server ${server} syncs it.`)
     if (event.type === 'durable') holder.durable = event.count
-    const cause = isSynced ? [`its record of ${this.value} is now DURABLE`] : showEvent(event)
+    const cause = isSynced ? [`its record of ${this.value} is now DURABLE`] : showEvent(step)
     const parts = [...cause, ...actions.flatMap((action) => this.tellAction(holder, action, actions))]
+    this.facts.push(
+      ...actions.flatMap((action) => this.factOf(holder, action)).map((fact) => `Server ${server} ${fact}.`),
+    )
     const isUnsynced = holder.durable < holder.position && holder.position <= holder.records
     const text = parts.join(', ') + (isUnsynced && parts.length > 0 ? ` (${this.value} is not durable yet)` : '')
     const items: JournalItem[] = text === '' ? [] : [{ kind: 'note', atMs, server, weight: 'helpful', text }]
-    if (event.type === 'receive')
+    if (event.type === 'receive' && event.from !== server)
       items.unshift({ kind: 'message', atMs, from: event.from, to: server, text: show(event.message) })
     return { role, items }
   }
@@ -113,6 +124,8 @@ class Narrator {
     // A record can replace the value, or decide which history wins.
     if (this.value !== undefined && effects.some(({ type }) => type === 'write')) return 'record'
     const isAnswered = event.type === 'receive' && event.from !== server && effects.length > 0
+    // A server that has the value may have failed to write such a record.
+    if (isAnswered && this.holderAt(server).position < Infinity) return 'record'
     return isAnswered || this.value === undefined ? 'exchange' : 'detail'
   }
 
@@ -146,6 +159,15 @@ class Narrator {
     }
   }
 
+  private factOf({ hasDelivered }: Holder, action: NodeAction): readonly string[] {
+    if (action.type === 'broadcast' && action.epoch > this.epoch && !hasDelivered)
+      return [`leads epoch ${action.epoch} WITHOUT it`]
+    if (!this.isIn(action)) return []
+    if (action.type === 'broadcast') return [`proposes it in epoch ${action.epoch}`]
+    if (action.type === 'send' || action.type === 'write') return [`${action.type}s it`]
+    return deliveredBy(action).length > 0 ? ['DELIVERS it'] : []
+  }
+
   /** Says nothing if no record shows the value, because the program may encode it. */
   private showCopies(): string {
     if ([...this.holders.values()].every(({ position }) => position === Infinity)) return ''
@@ -166,8 +188,8 @@ class Narrator {
   }
 }
 
-/** A message is an item of its own. */
-const showEvent = (event: NodeEvent): readonly string[] => {
+/** A message from another server is an item of its own. */
+const showEvent = ({ event, server }: Step): readonly string[] => {
   switch (event.type) {
     case 'start':
       return [`starts with the records ${show(event.records)}`]
@@ -180,6 +202,6 @@ const showEvent = (event: NodeEvent): readonly string[] => {
     case 'timer':
       return [`handles the timer ${show(event.timer)}`]
     case 'receive':
-      return []
+      return event.from === server ? [`receives its own ${show(event.message)}`] : []
   }
 }

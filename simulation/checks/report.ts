@@ -31,8 +31,8 @@ export interface RunReport {
   /** The Mermaid source of the sequence diagram. */
   readonly diagram: string
   readonly items: readonly JournalItem[]
-  /** The items that explain the verdict on a program of `zab fuzz --node`. */
-  readonly trace?: { readonly title: string; readonly items: readonly JournalItem[] }
+  /** The items that explain the verdict on a program of `zab fuzz --node`. `facts` summarize them. */
+  readonly trace?: { readonly title: string; readonly facts: readonly string[]; readonly items: readonly JournalItem[] }
 }
 
 /** Returns the report data of a run. The run must have `isRecorded` set. */

@@ -112,12 +112,13 @@ const scheduleOf = ({ account: { commands, summary }, commandsBefore }: Failure)
 /** Returns the `[label, text]` pairs below the verdict: the injected bug, the clauses, the check and the ensemble. */
 const remarksOn = (failure: Failure): readonly Remark[] => {
   const { account, check, planted, broken, node, isShrinkingCutShort, isAnotherRun } = failure
-  const { violation } = account
+  const { violation, trace } = account
   const definition = node === undefined ? undefined : DEFINITIONS[violation?.clause ?? '']
   return [
     ...(planted === undefined ? [] : [['injected bug', `${planted.id}: ${planted.title}`] as const]),
     ...broken.filter((clause) => clause !== check).map((clause) => ['clause', clause] as const),
     ...(definition === undefined ? [] : [['property', definition] as const]),
+    ...(trace?.facts ?? []).map((fact, index): Remark => [index === 0 ? (trace?.title ?? '') : '', fact]),
     ...(violation === undefined || definition !== undefined
       ? []
       : [['found by', `the check ${check ?? violation.clause}, at ${violation.atMs} ms`] as const]),
@@ -142,7 +143,7 @@ export const settingsOf = ({ node, options }: Failure): readonly string[] => {
 
 /** Returns the details of a verdict as `label: text` lines. */
 export const notesOf = (failure: Failure): readonly string[] =>
-  remarksOn(failure).map(([label, text]) => `${label}: ${text}`)
+  remarksOn(failure).map(([label, text]) => (label === '' ? `  ${text}` : `${label}: ${text}`))
 
 /**
  * Returns the remaining lines of the checker's message. Omits the clauses cited by the last step, because they are
