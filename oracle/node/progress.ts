@@ -49,7 +49,7 @@ export const awaitMilestone = async (ensemble: Ensemble, milestone: Milestone, c
     }
     await ensemble.submit(isReached)
     if (hasNewDiskStep()) denseSinceMs = ensemble.lastDiskStepMs
-    const pauseMs = Math.min((clock.nowMs() - denseSinceMs) * GROWTH, limitMs / 5, limitMs - waitedMs)
+    const pauseMs = Math.min((clock.nowMs() - denseSinceMs) * GROWTH, limitMs / 5, (limitMs - waitedMs) / 2)
     await ensemble.advance(Math.floor(pauseMs), () => isReached() || hasNewDiskStep())
     await ensemble.advance(MIN_PAUSE_MS, isReached)
   }

@@ -11,6 +11,7 @@ import { passagesOf, traceOf } from './trace.js'
 
 /** The trace shortens long lines. A replay prints them whole. */
 const LONG_LINE = /^(.{400}).+$/gm
+const MAX_FACTS = 30
 
 export const nodeReportOf = ({ options, commands, violation, entries, durationMs }: NodeRun): RunReport => {
   const servers = Array.from({ length: options.voters }, (_, index) => index + 1)
@@ -33,7 +34,7 @@ export const nodeReportOf = ({ options, commands, violation, entries, durationMs
     items,
     trace: {
       title: violation?.value === undefined ? 'faults and last steps' : `trace of ${violation.value}`,
-      facts: [...new Set(passages.flatMap(({ facts = [] }) => facts))],
+      facts: passages.flatMap(({ facts = [] }) => facts).slice(-MAX_FACTS),
       items: trace,
     },
   }

@@ -25,13 +25,14 @@ export const passagesOf = (entries: readonly Entry[], value: string | undefined)
   const lastWords = new Set<number>()
   for (const [index, entry] of entries.entries()) {
     if (entry.kind === 'crash') for (const each of responses.get(entry.server) ?? []) lastWords.add(each)
-    if (entry.kind === 'step' && passages[index]?.role === 'exchange')
+    if (entry.kind === 'step' && ['exchange', 'record'].includes(passages[index]?.role ?? ''))
       responses.set(entry.server, [...(responses.get(entry.server) ?? []), index].slice(-2))
   }
   if (value === undefined) return passages
-  return passages.map((passage, index) =>
-    passage.role === 'exchange' && !lastWords.has(index) ? { ...passage, role: 'detail' } : passage,
-  )
+  return passages.map((passage, index) => {
+    if (lastWords.has(index)) return { ...passage, role: 'exchange' }
+    return passage.role === 'exchange' ? { ...passage, role: 'detail' } : passage
+  })
 }
 
 /** Returns the passages of the trace: the latest ones of each role, and the last step. */
@@ -51,6 +52,8 @@ interface Holder {
   /** The number of the first record that contains the value. */
   position: number
   hasDelivered: boolean
+  /** The facts that the trace has stated since the server's start. */
+  readonly facts: Set<string>
 }
 
 class Narrator {
@@ -86,6 +89,7 @@ class Narrator {
       durable: kept,
       position: losesValue ? Infinity : holder.position,
       hasDelivered: false,
+      facts: new Set(),
     })
     if (losesValue) this.facts.push(`Server ${server} crashes and LOSES it.`)
     if (lost.length === 0) return `server ${server} crashes, and keeps all its records`
@@ -100,10 +104,14 @@ class Narrator {
     if (isSynced) this.facts.push(`Server ${server} syncs it.`)
     if (event.type === 'durable') holder.durable = event.count
     const cause = isSynced ? [`its record of ${this.value} is now DURABLE`] : showEvent(step)
-    const parts = [...cause, ...actions.flatMap((action) => this.tellAction(holder, action, actions))]
-    this.facts.push(
-      ...actions.flatMap((action) => this.factOf(holder, action)).map((fact) => `Server ${server} ${fact}.`),
-    )
+    const parts = [...cause]
+    for (const action of actions) {
+      for (const fact of this.factOf(holder, action)) {
+        if (action.type === 'deliver' || !holder.facts.has(fact)) this.facts.push(`Server ${server} ${fact}.`)
+        holder.facts.add(fact)
+      }
+      parts.push(...this.tellAction(holder, action, actions))
+    }
     const isUnsynced = holder.durable < holder.position && holder.position <= holder.records
     const text = parts.join(', ') + (isUnsynced && parts.length > 0 ? ` (${this.value} is not durable yet)` : '')
     const items: JournalItem[] = text === '' ? [] : [{ kind: 'note', atMs, server, weight: 'helpful', text }]
@@ -161,7 +169,7 @@ class Narrator {
 
   private factOf({ hasDelivered }: Holder, action: NodeAction): readonly string[] {
     if (action.type === 'broadcast' && action.epoch > this.epoch && !hasDelivered)
-      return [`leads epoch ${action.epoch} WITHOUT it`]
+      return [`leads epoch ${action.epoch} WITHOUT having delivered it`]
     if (!this.isIn(action)) return []
     if (action.type === 'broadcast') return [`proposes it in epoch ${action.epoch}`]
     if (action.type === 'send' || action.type === 'write') return [`${action.type}s it`]
@@ -182,7 +190,13 @@ class Narrator {
   }
 
   private holderAt(server: ServerId): Holder {
-    const holder = this.holders.get(server) ?? { records: 0, durable: 0, position: Infinity, hasDelivered: false }
+    const holder = this.holders.get(server) ?? {
+      records: 0,
+      durable: 0,
+      position: Infinity,
+      hasDelivered: false,
+      facts: new Set<string>(),
+    }
     this.holders.set(server, holder)
     return holder
   }
