@@ -24,6 +24,7 @@ export const MISTAKES: Readonly<Record<string, readonly Mistake[]>> = {
     ['commits an entry of an earlier term by counting', 'self.log[stored][0] == self.term', 'True'],
     ['does not compare the previous term', ' or self.log[at - 1][0] != previous', ''],
     ['acknowledges before its fsync', 'self.send(sender, "match", end - 1)', 'act("send", to=sender, message=["match", self.term, end - 1])'],
+    ['counts a vote from an earlier term', 'if term == self.term:', 'if term == self.term or kind == "vote":'],
     ['accepts entries from an earlier term', 'if term == self.term:', 'if term == self.term or kind == "append":'],
   ],
 }
