@@ -159,8 +159,10 @@ const rivalry = (groups: Groups): Steps => {
     senders.flatMap((from) => receivers.map((to): Command => ({ kind: 'cut', from, to }))),
     wait(25),
   ]
-  const heldMessages = either([until('diskStep'), hold(left, pivots)], [until('diskStep', 4), hold(pivots, left)])
-  const whileLeftWaits = [heal, left.map(isolate), right.map(restart), commit, events(80)]
+  const whileLeftWaits = [heal, left.map(isolate), right.map(restart), commit]
+  // A request must arrive before its sender gives up, and a response after that.
+  const lateRequest = [first([until('diskStep'), hold(left, pivots)]), whileLeftWaits]
+  const lateResponse = [first([until('diskStep', 4), hold(pivots, left)]), whileLeftWaits, events(80)]
   const earlyTail = [stopRight, first(tail), stopLeft]
   // All servers have the same history before this tail, so the other minority can still win an election.
   const lateTail = [stopRight, first(commit), repair(groups), commit, wait(20), tail, stopRight, stopLeft]
@@ -168,7 +170,7 @@ const rivalry = (groups: Groups): Steps => {
     // Two leaders compete for one epoch.
     [stopRight, first(interruption), second(either(tail, delivery)), first([])],
     // The messages of one candidate's election arrive after another server has led.
-    [stopRight, first(heldMessages), whileLeftWaits, first([])],
+    [stopRight, either(lateRequest, lateResponse), heal, stopRight],
     // A leader adopts an epoch that the pivots have only promised, and another leader then needs an epoch.
     [either(earlyTail, lateTail), first(interruption), stopLeft, second(oneOf([3, tail], [1, delivery])), first([])],
     // A value of an old epoch reaches a majority, although a rival has a later epoch.
