@@ -89,11 +89,14 @@ describe('the runner of the API scenarios', () => {
     },
   )
 
-  it('blames no scenario for a crash beside other requests, unless it recurs alone', async () => {
+  it('reports a crash beside other requests, but blames no scenario that then passes alone', async () => {
     const target = { servers: [{ host: '127.0.0.1', port: await startStub('restart', 1) }], dial: plaintext.dial }
-    const { results, unattributed } = await playAll(target, [culprit], { beside: Promise.resolve() })
+    const { results, unattributed } = await playAll(target, [culprit], {
+      beside: Promise.resolve(),
+      limits: { maxStall: Infinity },
+    })
     expect(results.get(culprit)).toMatchObject({ transcript: { entries: [{ kind: 'Sent' }, { kind: 'Reply' }] } })
-    expect(unattributed).toEqual([])
+    expect(unattributed).toMatchObject([{ outage: { kind: 'crash', isAttributed: false } }])
   })
 
   it('plays a scenario at the same server, whichever others are selected', async () => {
