@@ -172,7 +172,7 @@ const describeOutage = ({ scenario: { steps }, entries, outage }: Transcript): F
   const what = `the server ${effect} after ${sent.kind === 'send' ? showRequest(sent.request) : nameOf(sent)}`
   if (!isAttributed)
     return [{ topic: `${kind}.unattributed`, step, what: `${what}, or after a concurrent request`, rule }]
-  // The error that the request deserves tells apart the crashes in one operation.
+  // The expected error distinguishes different crashes in the same operation.
   const expected = steps[[...pairsOf(steps)].find(([, request]) => request === step)?.[0] ?? -1]
   const err = expected?.kind === 'reply' ? textIn(expected.reply['err']) : 'OK'
   const symptom = err !== 'OK' && err !== 'UNIMPLEMENTED' && { symptom: `instead-of-${err}` }

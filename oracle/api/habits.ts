@@ -7,7 +7,7 @@
 const HABITS: readonly RegExp[] = [
   // The guide and the recipes need only ten digits that increase.
   /^sequence\.numbering$/,
-  // The request deserves both errors, and fails without an effect either way.
+  // Both errors apply, and the request fails without an effect either way.
   /^err\.precedence\//,
   // Client libraries reject these requests themselves, so any error will do.
   /^err\.(?:BADARGUMENTS|MARSHALLINGERROR|UNIMPLEMENTED)\/(?!OK$)/,

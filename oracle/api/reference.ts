@@ -124,7 +124,7 @@ export const errorsIn = ({ error, body }: RequestResult): readonly ErrorCode[] =
   body?.op === 'multi' ? body.results.map((each) => (each.op === 'error' ? each.error : errorCode.OK)) : [error]
 
 /**
- * Returns all errors that the failed operation at `index` deserves. ZooKeeper reports only the first, so this function
+ * Returns all errors that apply to the failed operation at `index`. ZooKeeper reports only the first, so this function
  * corrects the ACL, the permission and the version in turn, to reveal the next.
  */
 export const deservedErrors = (

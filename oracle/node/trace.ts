@@ -1,4 +1,4 @@
-/** Tells a run step by step, and selects the steps that concern the one value in question. */
+/** Describes a run step by step, and selects the steps that concern the one value in question. */
 import type { JournalItem } from '../../simulation/world/reports/journal.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Entry } from './ensemble.js'
@@ -16,7 +16,7 @@ export interface Passage {
 
 type Step = Extract<Entry, { readonly kind: 'step' }>
 
-/** Without a value, the trace consists of the faults and of the last steps that are no repetitions. */
+/** Without a value, the trace consists of the faults and of the last steps, excluding repeated ones. */
 export const passagesOf = (entries: readonly Entry[], value: string | undefined): readonly Passage[] => {
   const narrator = new Narrator(value)
   const passages = entries.map((entry): Passage => ({ ...narrator.tell(entry), facts: narrator.facts.splice(0) }))

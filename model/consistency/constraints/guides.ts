@@ -119,7 +119,7 @@ export const oldestFirst = (history: History): Constraint => {
 
 /** Returns the open writes, oldest first. */
 const openWritesOf = ({ calls, ends = [] }: History): readonly Call[] => {
-  // A close of unknown outcome is no limit.
+  // A close of unknown outcome does not set a limit.
   const writes = calls
     .filter((call) => isWrite(call) && (isCompleted(call) || call.operation.op !== 'closeSession'))
     .sort((one, other) => one.invoked - other.invoked)
