@@ -18,7 +18,7 @@ import { commitUpTo, deliverUpTo, onProposal, tryCommit } from './broadcast.js'
 import type { CoreConfig } from './config.js'
 import type { Effect } from './effect.js'
 import * as Histories from './history.js'
-import { hasPassed, isFenced, placeFence } from './leader/fence.js'
+import { hasPassed, isFenced, needsFence, placeFence } from './leader/fence.js'
 import type { Leader } from './leader/learners.js'
 import { establish, isCountedWith, send, withLearner, withStage } from './leader/learners.js'
 import { needsLogSearch, startLogSearch } from './leader/log-search.js'
@@ -58,7 +58,7 @@ export const onLeaderEpochStored = <T>(config: CoreConfig, peer: Leader<T>, epoc
 export const synchronize = <T>(config: CoreConfig, peer: Leader<T>, to: Learner, epoch: Epoch): Outcome<T, Leading> => {
   const { stage } = to
   if (stage.kind !== 'AcknowledgedEpoch') return stay(peer)
-  if (config.rules.premises['ELEC-10.fenced'](to.isObserver, stage.lastZxid)) return tryPassFence(config, peer, to)
+  if (needsFence(config, peer, to, stage.lastZxid)) return tryPassFence(config, peer, to)
   return needsLogSearch(config, peer.history, stage.lastZxid)
     ? startLogSearch(config, peer, to, stage)
     : sendSyncBatch(config, peer, to, { epoch, learnerZxid: stage.lastZxid, log: NOT_FOUND })

@@ -11,6 +11,13 @@ import type { Learner, Peer } from '../state.js'
 import type { Zxid } from '../zxid.js'
 import type { Leader } from './learners.js'
 
+/**
+ * Returns whether a learner that reports this last zxid must wait at the fence. A voter must wait even if a wrong
+ * zoo.cfg has made it register as an observer, because it can vote again once it is complete.
+ */
+export const needsFence = <T>({ rules }: CoreConfig, peer: Leader<T>, learner: Learner, reported: Zxid): boolean =>
+  rules.premises['ELEC-10.fenced'](!learner.isObserver || isVotingMember(peer, learner.id), reported)
+
 /** Returns whether the learner waits at the fence. */
 export const isFenced = ({ stage }: Learner): boolean => stage.kind === 'Fenced'
 
