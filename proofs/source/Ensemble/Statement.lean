@@ -96,6 +96,14 @@ def Sorted (log : Log) : Prop := (Zxid.zero :: log.map zxidOf).Pairwise (· < ·
 
 /-! ## 2. What a host stores -/
 
+/-- How a server has lost its disk. -/
+inductive Loss
+  /-- The server has found damage, so it knows that it is not new. -/
+  | damaged
+  /-- The disk is empty, so the server looks like a new one. `survivor` is the id of another voter, whose votes show that
+  the ensemble is not new. The server does not know which voter that is. -/
+  | wiped (survivor : Int)
+
 /-- The content of a disk. A real host replaces an applied prefix of `log` with a snapshot. Here, `log` keeps it. -/
 structure Disk where
   /-- The highest epoch that the server has promised to follow. -/
@@ -103,6 +111,8 @@ structure Disk where
   /-- The last epoch whose history the server has adopted. -/
   currentEpoch : Int
   log : Log
+  /-- Present from a loss until its *repair*, which is the next write of `currentEpoch`. -/
+  loss : Option Loss
 
 /--
 A TCP connection between two servers, given by their ids. The learner, which is a follower or an observer, has opened it
@@ -135,7 +145,7 @@ structure Proposal where
 /-- Everything around the core of one server. The values after `:=` describe a new server. -/
 structure Host where
   /-- The disk as it will be once all writes are durable. -/
-  disk : Disk := ⟨0, 0, []⟩
+  disk : Disk := ⟨0, 0, [], none⟩
   /-- The writes that the host has not yet reported as durable, newest first. Each has its token, and the disk as it
   was before that write. -/
   unsynced : List (Int × Disk) := []
@@ -214,7 +224,7 @@ def Effect.of (effect : V) : List Effect :=
 /-- The host's disk after a write. -/
 def Host.written (host : Host) : Write → Disk
   | .accepted epoch => { host.disk with acceptedEpoch := epoch }
-  | .current epoch => { host.disk with currentEpoch := epoch }
+  | .current epoch => { host.disk with currentEpoch := epoch, loss := none }
   | .append entry => { host.disk with log := host.disk.log ++ [entry] }
   | .truncate zxid => { host.disk with log := upTo zxid host.disk.log }
   | .snapshot _ entries => { host.disk with log := host.snapshot ++ entries }
@@ -264,16 +274,28 @@ def Host.expand (host : Host) : Effect → List Effect
 def Concerns (event : V) (kind side : String) (id : Int) : Prop :=
   (event.get "kind").str = kind ∧ (event.get "side").str = side ∧ (event.get "from").int = id
 
+/-- The event is a vote of the server `id`, which is still electing a leader, and reports neither a transaction nor
+damage. Every server of a new ensemble sends such votes. The epoch -2 stands for damage. -/
+def IsBlankVote (event : V) (id : Int) : Prop :=
+  let vote := (event.get "notification").get "vote"
+  (event.get "kind").str = "Notified" ∧ (event.get "from").int = id ∧
+    ((event.get "notification").get "state").str = "LOOKING" ∧
+    Zxid.of (vote.get "zxid") = .zero ∧ (vote.get "peerEpoch").int ≠ -2
+
 /--
 `host.MayReport self event next`: the host of the server `self` may pass the event of src/core/event.ts to `step`, and
 it then becomes `next`. Read a case `| name x : A → B → C` as: for any `x`, if A and B hold, then C is allowed. A field
 of the event that a case does not mention can have any value.
 -/
 inductive Host.MayReport (host : Host) (self : Int) (event : V) : Host → Prop
-  /-- These events have no conditions. So clocks may be wrong, clients may submit anything, and votes may be lost,
-  duplicated or even forged. The election can therefore choose any leader, or several at once. -/
+  /-- Clocks may be wrong, clients may submit anything, and votes may be lost, duplicated or even forged. The election
+  can therefore choose any leader, or several at once.
+
+  **Rule 8: lost disks.** There is one condition. An empty server that gets blank votes from all other voters concludes
+  that the ensemble is new. So until its repair, a wiped server must get no blank vote from its survivor. -/
   | other :
     (event.get "kind").str ∈ ["Notified", "TimerFired", "Submitted", "Progressed"] →
+    (∀ survivor, host.disk.loss = some (.wiped survivor) → ¬IsBlankVote event survivor) →
     host.MayReport self event host
   /-- **Rule 3: writes.** `Persisted` promises that the writes up to its token are durable. Only those with a greater
   token stay in `unsynced`. Tokens increase, by the rule `consecutiveTokens` of OneServer/Statement.lean. -/
@@ -339,11 +361,19 @@ def Host.restart (host : Host) (disk : Disk) (state : Log) : Host := { host with
   disk, unsynced := [], state, states := state :: host.states, snapshot := []
   uplink := none, downlink := fun _ => none }
 
+/-- **Rule 8: lost disks.** The server `id` knows of its loss. `reported` is the field `loss` in `Started`. -/
+structure KnowsOfLoss (quorums : V) (id : Int) (reported : V) (loss : Loss) : Prop where
+  present : reported ≠ .undefined
+  damaged : loss = .damaged → (reported.get "kind").str = "Unknown"
+  wiped : ∀ survivor, loss = .wiped survivor → survivor ≠ id ∧ Core.Quorum.isVoter quorums survivor
+  /-- In a vote, the core uses a negative id for "no server". -/
+  validId : 0 ≤ id
+
 /--
 **Rule 1: the start.** The event is `Started`, and it describes the disk truthfully. The log has three parts, any of
 which may be empty. The host has loaded a `snapshot`, has then `applied` some entries, and has not applied the `rest`.
 -/
-structure Recovers (event : V) (disk : Disk) (snapshot applied rest : Log) : Prop where
+structure Recovers (quorums : V) (id : Int) (event : V) (disk : Disk) (snapshot applied rest : Log) : Prop where
   kind : (event.get "kind").str = "Started"
   log : disk.log = snapshot ++ (applied ++ rest)
   accepted : ((event.get "durable").get "acceptedEpoch").int = disk.acceptedEpoch
@@ -354,9 +384,10 @@ structure Recovers (event : V) (disk : Disk) (snapshot applied rest : Log) : Pro
   entries : (event.get "durable").get "entries" = Core.Sequence.fromArray (applied ++ rest)
   /-- `delivered ?? 0` counts the applied entries. -/
   delivered : Js.orElse ((event.get "durable").get "delivered") (.number 0) = .number applied.length
-  /-- The field `loss` warns the core that the disk may have lost data. No disk does so here, but a new server cannot
-  know that. So it may report `loss` until it first adopts an epoch. -/
-  intact : (event.get "durable").get "loss" ≠ .undefined → disk.currentEpoch = 0
+  /-- The host reports a loss at every start until the repair. -/
+  lost : ∀ loss ∈ disk.loss, KnowsOfLoss quorums id ((event.get "durable").get "loss") loss
+  /-- A new server cannot know that it has lost nothing. So it may report `loss` too, until it first adopts an epoch. -/
+  intact : disk.loss = none → (event.get "durable").get "loss" ≠ .undefined → disk.currentEpoch = 0
 
 /-! ## 5. How an ensemble runs -/
 
@@ -430,10 +461,17 @@ inductive Moves (quorums : V) (world : World) (id : Int) (server : Server) : Ser
   a prefix of a state that some server had before this restart. The host ensures this, usually by loading its own
   snapshot. It may also rely on `Safe.olderEpochsAreDelivered`. -/
   | restart config event disk snapshot applied rest :
-    Settings quorums id config → server.host.MayLeave disk → Recovers event disk snapshot applied rest →
+    Settings quorums id config → server.host.MayLeave disk → Recovers quorums id event disk snapshot applied rest →
     (∃ other, (world other).host.MayApply (snapshot ++ applied)) →
     Moves quorums world id server
       (.afterStep config (Core.Peer.initial config) event (server.host.restart disk (snapshot ++ applied)))
+  /-- **Rule 8: lost disks.** The server crashes, and restarts without its log and its snapshots. Its epochs may have
+  any consistent values, so it may have forgotten its promises too. All that it has sent can still arrive. This can
+  happen to any number of servers, and again before the repair. -/
+  | loseDisk config event (disk : Disk) :
+    Settings quorums id config → disk.loss ≠ none → 0 ≤ disk.currentEpoch → disk.currentEpoch ≤ disk.acceptedEpoch →
+    Recovers quorums id event disk [] [] [] →
+    Moves quorums world id server (.afterStep config (Core.Peer.initial config) event (server.host.restart disk []))
 
 /-- The worlds that can occur in an ensemble with these quorums. -/
 inductive Reachable (quorums : V) : World → Prop
@@ -449,13 +487,16 @@ inductive Reachable (quorums : V) : World → Prop
 
 /-! ## 6. The theorem -/
 
-/-- If the quorums are weighted groups, no weight is negative. -/
-def HasValidWeights (quorums : V) : Prop :=
-  ∀ group ∈ (quorums.get "groups").list, ∀ member ∈ (group.get "members").list, 0 ≤ (member.get "weight").int
+structure AreValid (quorums : V) : Prop where
+  /-- The ids of the voters are numbers, as their type in TypeScript says. -/
+  ids : ∀ voter ∈ Core.Quorum.votersOf quorums, voter = .number voter.int
+  /-- If the quorums are weighted groups, no weight is negative. -/
+  weights :
+    ∀ group ∈ (quorums.get "groups").list, ∀ member ∈ (group.get "members").list, 0 ≤ (member.get "weight").int
 
 /-- The property holds in every world that any ensemble can reach. -/
 def Always (property : V → World → Prop) : Prop :=
-  ∀ quorums world, HasValidWeights quorums → Reachable quorums world → property quorums world
+  ∀ quorums world, AreValid quorums → Reachable quorums world → property quorums world
 
 /--
 The claims. `m` and `n` are any two servers, or the same one. A state machine may return to an earlier state, after a
@@ -467,10 +508,11 @@ structure Safe (quorums : V) (world : World) : Prop where
   agreement : ∀ m n a b, (world m).host.MayApply a → (world n).host.MayApply b → a <+: b ∨ b <+: a
   /-- The zxids in each state increase, so no state contains an entry twice. -/
   order : ∀ m state, (world m).host.MayApply state → Sorted state
-  /-- Once any server has applied an entry, some quorum keeps it through any crash, at every later moment. -/
+  /-- Once any server has applied an entry, some quorum keeps it through any crash, at every later moment. A
+  member that loses its disk has the entry again from its repair on. -/
   durability : ∀ m state, (world m).host.MayApply state → ∀ entry ∈ state,
     ∃ isMember, Core.Quorum.isQuorum quorums isMember ∧
-      ∀ n disk, isMember n → (world n).host.MayLeave disk → entry ∈ disk.log
+      ∀ n disk, isMember n → (world n).host.MayLeave disk → disk.loss = none → entry ∈ disk.log
   /-- Between two steps, the application holds a prefix of its own server's log, including the unsynced writes. So a
   real host may store a snapshot in place of that prefix, if the snapshot becomes durable only after those writes. -/
   appliedIsLogged : ∀ n applied, (world n).todo = [] → applied <+: (world n).host.state →

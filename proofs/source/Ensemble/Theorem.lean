@@ -14,25 +14,27 @@ namespace Ensemble
 open Source Core
 
 /-- Any two sets of servers that the core's `isQuorum` accepts intersect, if no weight is negative. -/
-theorem isQuorumSystem {quorums} (weights : HasValidWeights quorums) : IsQuorumSystem (Quorums quorums) where
+theorem isQuorumSystem {quorums} (valid : AreValid quorums) : IsQuorumSystem (Quorums quorums) where
   mono := fun ⟨servers, quorum, all⟩ weaker => ⟨servers, quorum, fun m member => weaker m (all m member)⟩
+  voters := fun ⟨servers, quorum, all⟩ => ⟨fun m => Quorum.isVoter quorums m && servers m,
+    (Source.Quorums.only_voters valid.ids (by simp +contextual)).trans quorum, by simp +contextual [Quorums, all]⟩
   meet := fun ⟨_, first, allFirst⟩ ⟨_, second, allSecond⟩ =>
-    (Source.Quorums.quorums_intersect weights first second).imp fun m => And.imp (allFirst m) (allSecond m)
+    (Source.Quorums.quorums_intersect valid.weights first second).imp fun m => And.imp (allFirst m) (allSecond m)
 
 /-- Every reachable world satisfies the invariant, because the translated `step` obeys the contract. -/
 theorem always_worldOk : Always fun quorums w => ∃ g cs, WorldOk (Quorums quorums) g w cs :=
-  fun quorums _ weights =>
-    WorldOk.of_reachable (isQuorumSystem weights) fun n config settings =>
+  fun quorums _ valid =>
+    WorldOk.of_reachable (isQuorumSystem valid) fun n config settings =>
       ⟨_, step_implements ⟨quorums, config, n, settings⟩⟩
 
 /-- Every reachable world is safe. In particular, all states of all state machines are prefixes of one another. -/
-theorem isSafe : IsSafe := fun quorums w weights reachable =>
-  have ⟨_, _, ok⟩ := always_worldOk quorums w weights reachable
-  ok.safe (isQuorumSystem weights) reachable id
+theorem isSafe : IsSafe := fun quorums w valid reachable =>
+  have ⟨_, _, ok⟩ := always_worldOk quorums w valid reachable
+  ok.safe (isQuorumSystem valid) reachable id
 
 /-- Every reachable world has the six delivery properties of the Zab paper, and the two facts that the paper assumes. -/
-theorem hasDeliveryProperties : HasDeliveryProperties := fun quorums w weights reachable =>
-  have ⟨_, _, ok⟩ := always_worldOk quorums w weights reachable
-  ok.inv.deliveryProperties (isQuorumSystem weights) (isSafe quorums w weights reachable)
+theorem hasDeliveryProperties : HasDeliveryProperties := fun quorums w valid reachable =>
+  have ⟨_, _, ok⟩ := always_worldOk quorums w valid reachable
+  ok.inv.deliveryProperties (isQuorumSystem valid) (isSafe quorums w valid reachable)
 
 end Ensemble

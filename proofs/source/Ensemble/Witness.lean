@@ -5,8 +5,8 @@ import Source.Values
 
 A theorem about all reachable worlds would say little if no server could ever deliver an entry. This file builds a
 reachable world in which three servers go through DIFF, TRUNC, SNAP and a change of the leader. A server then crashes,
-loses a write and restores a snapshot, and an observer joins. The file uses nothing from the proof. Start with the
-section "The scenario", near the end.
+loses a write and restores a snapshot, and an observer joins. Finally, two servers lose their disks and are repaired. The
+file uses nothing from the proof. Start with the section "The scenario", near the end.
 
 Every value of the type `Run` carries a proof that its world is `Reachable`. An action whose precondition fails leaves
 the run unchanged, so the scenario itself needs no proof. The kernel checks that, in `isReachable`. The `#guard`
@@ -41,7 +41,7 @@ def config (n : Int) : V := object [
   ("limits", object [
     ("committedWindow", .number 1), ("learnerInbox", .number 100), ("snapshotSizeFactor", .number (-1))])]
 
-theorem hasValidWeights : HasValidWeights quorums := by simp [HasValidWeights, quorums, object]
+theorem areValid : AreValid quorums := by constructor <;> simp [Core.Quorum.votersOf, quorums, object]
 
 theorem settings (n) : Settings quorums n (config n) := by constructor <;> simp [config, object]
 
@@ -145,32 +145,50 @@ def Run.restart (r : Run) (n : Int) (lost inSnapshot replayed : Nat := 0) : Run 
       ("acceptedEpoch", .number disk.acceptedEpoch), ("currentEpoch", .number disk.currentEpoch),
       ("base", Core.Zxid.zxid (last snapshot).epoch (last snapshot).counter),
       ("entries", Core.Sequence.fromArray entries), ("delivered", .number applied.length)])]
-    have recovers : Recovers started disk snapshot applied (entries.drop replayed) := by
+    have recovers (intact : disk.loss = none) : Recovers quorums n started disk snapshot applied (entries.drop replayed) := by
       have split : applied ++ entries.drop replayed = entries := List.take_append_drop ..
       have whole : snapshot ++ entries = disk.log := List.take_append_drop ..
-      constructor <;> simp [started, event, object, Core.Zxid.zxid, Zxid.of, split, whole]
+      constructor <;> simp [started, event, object, Core.Zxid.zxid, Zxid.of, split, whole, intact]
     have leaves : (r.host n).MayLeave disk :=
       have member := List.mem_of_getElem? possible
       ⟨disk.log, disk.log, member, member, List.prefix_rfl, List.prefix_rfl⟩
-    if known : ∃ state ∈ [] :: (r.host n).states, isSame (.array (snapshot ++ applied)) (.array state) then
-      have moves := Moves.restart (config n) started disk _ _ _ (settings n) leaves recovers
-        ⟨n, known.imp fun _ => And.imp_right fun same => by cases eq_of_isSame same; exact List.prefix_rfl⟩
+    if known : disk.loss = none ∧ ∃ state ∈ [] :: (r.host n).states, isSame (.array (snapshot ++ applied)) (.array state) then
+      have moves := Moves.restart (config n) started disk _ _ _ (settings n) leaves (recovers known.left)
+        ⟨n, known.right.imp fun _ => And.imp_right fun same => by cases eq_of_isSame same; exact List.prefix_rfl⟩
       (r.move n _ moves (by simp [Server.afterStep, Host.restart]) (fun k mine => mine ▸ r.down k)
         (fun k mine => mine ▸ r.up k)).drain n
     else r
 
+/-- Server `n` loses its disk and restarts. Both its epochs are then `epoch`. -/
+def Run.loseDisk (r : Run) (n : Nat) (loss : Loss) (epoch : Nat := 0)
+    (survives : ∀ survivor, loss = .wiped survivor → survivor ≠ n ∧ Core.Quorum.isVoter quorums survivor := by
+      intro _ wiped; cases wiped <;> decide) : Run :=
+  let started := event "Started" [("durable", object [
+    ("acceptedEpoch", .number epoch), ("currentEpoch", .number epoch), ("base", zeroZxid),
+    ("entries", Core.Sequence.fromArray []),
+    ("loss", object [("kind", .string (if loss matches .damaged then "Unknown" else "Empty"))])])]
+  have recovers : Recovers quorums n started ⟨epoch, epoch, [], loss⟩ [] [] [] := by
+    constructor <;> simp [started, event, object, zeroZxid, Core.Zxid.zxid, Zxid.of, last, Zxid.zero]
+    exact ⟨by simp, by rintro rfl; simp, survives, by simp⟩
+  have moves := Moves.loseDisk (config n) started _ (settings n) (by simp) (by simp) (by simp) recovers
+  (r.move n _ moves (by simp [Server.afterStep, Host.restart]) (fun k mine => mine ▸ r.down k)
+    (fun k mine => mine ▸ r.up k)).drain n
+
 /-- A client submits a transaction to server `n`. -/
 def Run.submit (r : Run) (n : Int) (transaction : String) : Run :=
-  r.report n (event "Submitted" [("transaction", .string transaction)]) (.other (by simp [event, object]))
+  r.report n (event "Submitted" [("transaction", .string transaction)])
+    (.other (by simp [event, object]) (by simp [IsBlankVote, event, object]))
 
-/-- Server `n` receives a forged vote for `leader` from each voter. An observer takes no part in elections, so for it
-the voters claim that they already lead or follow. -/
+/-- Server `n` receives a forged vote for `leader` from each voter. An observer or a server with a lost disk takes no
+part in elections, so for it the voters claim that they already lead or follow. -/
 def Run.elect (r : Run) (n leader : Int) : Run := voters.foldl (init := r) fun r voter =>
-  let vote := object [("leader", .number leader), ("zxid", zeroZxid), ("peerEpoch", .number 99)]
-  let state := if n ∈ voters then "LOOKING" else if voter = leader then "LEADING" else "FOLLOWING"
+  let vote := object [("leader", .number leader), ("zxid", Core.Zxid.zxid 99 1), ("peerEpoch", .number 99)]
+  let state :=
+    if n ∈ voters ∧ (r.host n).disk.loss = none then "LOOKING" else if voter = leader then "LEADING" else "FOLLOWING"
   let notification := object [("state", .string state), ("round", (r.world n).peer.get "round"), ("vote", vote)]
   r.report n (event "Notified" [("from", .number voter), ("notification", notification)])
-    (.other (by simp [event, object]))
+    (.other (by simp [event, object])
+      (by simp [IsBlankVote, event, object, notification, vote, Core.Zxid.zxid, Zxid.of, Zxid.zero]))
 
 /-- The learner opens its end of an unused connection. -/
 def Run.dial (r : Run) (k : Connection) : Run :=
@@ -268,17 +286,33 @@ def beforeCrash : Run := synchronized |>.submit 2 "e" |>.receiveDown (link 1 2)
 /-- Server 1 crashes and loses that write. It loads a snapshot with a, and applies c from its log. -/
 def afterCrash : Run := beforeCrash.restart 1 (lost := 1) (inSnapshot := 1) (replayed := 1)
 
-/-- The whole scenario. -/
-def scenario : Run := afterCrash
+/-- All four servers follow server 2. -/
+def beforeLoss : Run := afterCrash
   -- Server 4 joins as an observer, while e is not yet committed.
   |>.join (link 4 2)
   -- Server 1 reconnects, and all four servers deliver e.
   |>.follow (link 1 2 (serial := 1)) |>.exchange [link 1 2 (serial := 1), link 3 2 (serial := 1), link 4 2]
 
-/-- The scenario meets the assumptions of `Always`, so both theorems apply to it. -/
-def IsReachable : Prop := HasValidWeights quorums ∧ Reachable quorums scenario.world
+/-- Server 3 acknowledges f, and its disk is wiped while that ACK is in flight. The leader then counts the ACK. -/
+def afterLoss : Run := beforeLoss
+  |>.submit 2 "f" |>.persist 2 |>.receiveDown (link 3 2 (serial := 1)) |>.persist 3
+  |>.loseDisk 3 (.wiped (survivor := 2)) |>.receiveUp (link 3 2 (serial := 1))
 
-theorem isReachable : IsReachable := ⟨hasValidWeights, scenario.reachable⟩
+/-- Server 3 reconnects, and waits at the fence. -/
+def atFence : Run := afterLoss.follow (link 3 2 (serial := 2))
+
+/-- The whole scenario. -/
+def scenario : Run := atFence
+  -- Servers 1 and 2 commit the fresh entry g, so the leader repairs server 3.
+  |>.submit 2 "g" |>.exchange [link 1 2 (serial := 1), link 3 2 (serial := 2), link 4 2]
+  -- Server 1 finds damage, but keeps its epochs. Its fresh entry h needs the ACK of the repaired server 3.
+  |>.loseDisk 1 .damaged (epoch := 2) |>.follow (link 1 2 (serial := 2))
+  |>.submit 2 "h" |>.exchange [link 1 2 (serial := 2), link 3 2 (serial := 2), link 4 2]
+
+/-- The scenario meets the assumptions of `Always`, so both theorems apply to it. -/
+def IsReachable : Prop := AreValid quorums ∧ Reachable quorums scenario.world
+
+theorem isReachable : IsReachable := ⟨areValid, scenario.reachable⟩
 
 /-! ## What has happened in the scenario -/
 
@@ -309,15 +343,24 @@ def Run.proposals (r : Run) (n : Int) : List (Int × String × List String) :=
 #guard (((scenario.world 4).peer.get "role").get "kind").str = "Observing"
 #guard ((scenario.host 4).receivedDown (link 4 2)).any fun packet => (packet.message.get "type").str = "INFORM"
 
--- The voters and the observer end with the same state.
-#guard (4 :: voters).all fun n => (scenario.host n).state.map transactionOf = ["a", "c", "d", "e"]
+-- The leader has delivered f, although only its own disk has that entry now.
+#guard (afterLoss.host 2).state.map transactionOf = ["a", "c", "d", "e", "f"]
+#guard voters.map (fun n => (afterLoss.host n).disk.log.length) = [4, 5, 0]
+
+-- The leader has received server 3's ACKEPOCH, but sends SNAP only after the fresh entry.
+#guard ((atFence.host 2).receivedUp (link 3 2 (serial := 2))).any fun packet => (packet.message.get "type").str = "ACKEPOCH"
+#guard [atFence, scenario].map (·.mode (link 3 2 (serial := 2))) = [none, some "SNAP"]
+
+-- Both disks are repaired. The voters and the observer end with the same state.
+#guard scenario.mode (link 1 2 (serial := 2)) = some "SNAP" ∧ voters.all fun n => (scenario.host n).disk.loss = none
+#guard (4 :: voters).all fun n => (scenario.host n).state.map transactionOf = ["a", "c", "d", "e", "f", "g", "h"]
 
 -- Server 2 has used all three modes of synchronization.
 #guard [link 3 2, link 1 2, link 3 2 (serial := 1)].map scenario.mode = [some "DIFF", some "TRUNC", some "SNAP"]
 
 -- Two primaries have broadcast several entries each, so the hypotheses of local primary order occur. Server 2 had
 -- delivered a, from the earlier primary, before it broadcast c. So the hypotheses of primary integrity occur too.
-#guard voters.map scenario.proposals =
+#guard voters.map beforeLoss.proposals =
   [[(1, "a", []), (1, "b", ["a"])], [(2, "c", ["a"]), (2, "d", ["a"]), (2, "e", ["a", "c", "d"])], []]
 
 -- Server 1 has broadcast b, but no server has ever delivered it.

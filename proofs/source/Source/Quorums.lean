@@ -50,4 +50,26 @@ theorem quorums_intersect {system : V} (weights : ∀ group ∈ system.groups, �
     have sums := disjoint_weights disjoint (weights group (List.mem_filter.1 mem).1)
     grind
 
+/-- A sum over a part of a list depends on the test only for the members of the list. -/
+theorem same_sums {p q : V → Bool} (weight : V → Int) {l : List V} (same : ∀ x ∈ l, p x = q x) (start : Int) :
+    l.foldl (fun sum x => if p x then sum + weight x else sum) start =
+      l.foldl (fun sum x => if q x then sum + weight x else sum) start := by
+  induction l generalizing start <;> simp_all
+
+/-- The id of each voter is a number. -/
+def HasNumericIds (system : V) : Prop := ∀ voter ∈ Quorum.votersOf system, voter = .number voter.int
+
+/-- OBS-1: only voters count toward a quorum. -/
+theorem only_voters {system : V} (ids : HasNumericIds system) (same : ∀ server, Quorum.isVoter system server → p server = q server) :
+    Quorum.isQuorum system p = Quorum.isQuorum system q := by
+  replace same (voter) (member : voter ∈ Quorum.votersOf system) := same voter.int <|
+    List.any_eq_true.2 ⟨_, ids voter member ▸ member, by simp [Js.same]⟩
+  by_cases majority : (system.get "kind").str = "Majority" <;> simp [Quorum.votersOf, majority] at same
+  · have counts : Quorum.count _ p = Quorum.count _ q := same_sums (fun _ => 1) same 0
+    simp [Quorum.isQuorum, majority, counts]
+  · have weights (group) (member : group ∈ (system.get "groups").list) : Quorum.totalWeight group p = Quorum.totalWeight group q :=
+      same_sums (p := (p ·.id)) (q := (q ·.id)) V.weight (by simp; grind) 0
+    simp [Quorum.isQuorum, majority, -decide_eq_decide]
+    rw [List.filter_congr (p := fun _ => _ && _) fun group member => by rw [weights group member]]
+
 end Source.Quorums

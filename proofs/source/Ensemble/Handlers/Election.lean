@@ -1,9 +1,10 @@
-import Ensemble.Handlers.Storage
+import Ensemble.Handlers.Abstention
 /-!
 # The election, and the events at a LOOKING or stopped server
 
-Safety does not depend on the election: it has no effect that matters, and it may end in any role. So this file proves
-only that these handlers leave the relevant fields alone, and send nothing to the learners that wait for a leader.
+The election has no effect that matters, and at a server with an intact disk it may end in any role. So this file proves
+that these handlers leave the relevant fields alone, and send nothing to the learners that wait for a leader. Only at a
+server with a lost disk does it follow the votes, to show that this server does not become a leader.
 
 `p` and `q` are states of the core, `h` and `h'` are the host before and after an event, and `c` is the contract's
 memory. `K` is a postcondition, and `r` bounds the rank of a change of role.
@@ -23,7 +24,7 @@ open Lean Meta
 simproc_decl skipVoting (_) := fun term => do
   let .const name _ := term.getAppFn | return .continue
   let isSkipped ← match name.getPrefix with
-    | `Core.Rules | `Core.Vote | `Core.Membership => pure true
+    | `Core.Rules | `Core.Vote | `Core.Membership => pure (name != ``Vote.isAbstention)
     | `Core.ElectionIncomplete | `Core.ElectionSuspects | `Core.ElectionJoin =>
       pure ((← inferType term).isConstOf ``Bool)
     | _ => pure false
@@ -128,9 +129,7 @@ theorem Stopped.handle (stopped : Stopped env p h c) (reports : h.MayReport env.
 
 /-! ## The waiting learners -/
 
-@[local grind →] theorem mem_newMap {l : List V} {pair} (member : pair ∈ Js.newMap l) : pair ∈ l :=
-  List.foldlRecOn (motive := fun map : List V => ∀ pair ∈ map, pair ∈ l) _ _ (by simp)
-    (fun _ _ _ _ => by split <;> grind) pair member
+attribute [local grind →] mem_newMap
 
 /-- A Map that has a key contains a pair with the same id. -/
 theorem has_key (l : List V) (key : V) (has : Js.has l key) : ∃ pair ∈ l, (Js.key pair).int = key.int := by
@@ -157,13 +156,17 @@ structure Looking (env : Env) (p : V) (h : Host) (c : Memory) : Prop where
   base : ∃ E, Base env E (fields p) h.disk h.unsynced h.state
   closed : h.uplink = none
   blank : Waiting ((p.get "role").get "waiting").list (lines% h)
+  abstains : ∀ loss ∈ h.disk.loss, Abstains env loss (p.get "role")
 
 theorem Looking.leaving (looking : Looking env p h c) : Leaving env (fields p) (p.get "role") h :=
   ⟨looking.base, by simp [looking.closed], fun _ => looking.blank⟩
 
-/-- `q` is a LOOKING server with these waiting learners, and with the fields of `p`. -/
+/-- `q` is a LOOKING server with these waiting learners, and with the fields of `p`, except that it may have detected a
+first start. -/
 def IsLookingLike (p : V) (waiting : List V) (q : V) : Prop :=
-  ((q.get "role").get "kind").str = "Looking" ∧ ((q.get "role").get "waiting").list = waiting ∧ fields q = fields p
+  ((q.get "role").get "kind").str = "Looking" ∧ ((q.get "role").get "waiting").list = waiting ∧
+    fields q = { fields p with incomplete := q.get "incomplete" } ∧
+    (q.get "incomplete").isUndefined = (p.get "incomplete").isUndefined
 
 attribute [local simp] IsLookingLike Effect.of
 attribute [local simp low] fields.eq_1
@@ -172,16 +175,113 @@ attribute [local simp low] fields.eq_1
 @[local simp] theorem isUndefined_ite {test} [Decidable test] {v w : V} :
     (if test then v else w).isUndefined = if test then v.isUndefined else w.isUndefined := apply_ite ..
 
-/-- The election may change anything but the fields, the kind of the role, and the waiting learners. -/
+/-- Without a loss, the election may change anything but the fields, the kind of the role, and the waiting learners. -/
 theorem looking_like (base : ∃ E, Base env E (fields p) h.disk h.unsynced h.state) (closed : h.uplink = none)
-    (blank : Waiting waiting (lines% h)) (q) (like : IsLookingLike p waiting q) : Looking env q h c :=
-  ⟨like.1, like.2.2 ▸ base, closed, like.2.1 ▸ blank⟩
+    (blank : Waiting waiting (lines% h)) (intact : h.disk.loss = none) (q) (like : IsLookingLike p waiting q) :
+    Looking env q h c := by
+  have ⟨role, learners, same, incomplete⟩ := like
+  refine ⟨role, base.imp fun _ base => same ▸ { base with static := { base.static with }, aware := ?_ }, closed,
+    learners ▸ blank, by simp [intact]⟩
+  exact ⟨fun _ defined => base.aware.intact intact (isUndefined_not.1 (incomplete.symm.trans (isUndefined_not.2 defined))),
+    absurd intact, by simp [intact]⟩
+
+/-! ## A LOOKING server with a lost disk -/
+
+section
+variable {loss : Loss} (lost : h.disk.loss = some loss)
+include lost
+
+/-- The coupling survives any change of the role that keeps `Abstains`. -/
+theorem Looking.abstain (looking : Looking env p h c)
+    (same : fields q = fields p ∧ q.role.kind = p.role.kind ∧ q.role.get "waiting" = p.role.get "waiting")
+    (abstains : Abstains env loss (q.get "role")) : Looking env q h c :=
+  ⟨same.2.1.trans looking.role, same.1 ▸ looking.base, looking.closed, same.2.2 ▸ looking.blank, by simpa [lost]⟩
+
+attribute [local path_simp] Abstains IsModest IsBlankVote
+
+/-- An abstention ends no election, and an observer's vote names another server. -/
+theorem tryFinalize_lost {role l clauses} (looking : Looking env p h c) (same : p.get "role" = role) (low : 2 ≤ r)
+    (none : l.flatMap Effect.of = []) :
+    Good env r (Looking env) h c (ElectionElection.tryFinalize env.config (Step.outcome p l clauses) role) := by
+  subst same
+  have self : (p.get "self").int = env.n := looking.base.elim fun _ base => base.static.self
+  walk [looking.abstain lost, Looking.leaving (c := c)] given [looking.abstains loss lost, self, low, none]
+
+/-- The server records a vote that does not name it. -/
+theorem countVote_lost {role sender notification} (looking : Looking env p h c) (same : role = p.get "role")
+    (admits : loss.Admits sender notification) (other : (notification.get "vote").leader ≠ env.n) :
+    Good env 3 (Looking env) h c (ElectionElection.countVote env.config p role sender notification) := by
+  subst same
+  have ⟨E, base⟩ := looking.base
+  have ⟨old, modest, waits⟩ := looking.abstains loss lost
+  unfold ElectionElection.countVote
+  extract_lets _ _ vote round isLater kept sent votes informed inRound current offered proposal received
+  have add {votes} (all : loss.AdmitsAll votes) : loss.AdmitsAll (Js.newMap (votes ++ [.array sent])) :=
+    all.add (by simpa [Loss.Admits] using admits)
+  have keeps : loss.AdmitsAll kept := by unfold kept; split; nofun; exact old
+  have base : Base env E (fields inRound) h.disk h.unsynced h.state := by
+    simp only [inRound, fields_round, informed]
+    split
+    · exact base.detectFirstStart lost (add keeps) _
+    · exact base
+  have new : IsModest env proposal := by
+    refine List.foldlRecOn (motive := IsModest env) _ _ (by have := base.ownVote lost; grind)
+      fun old best each member => ?_
+    split
+    · have ⟨real, observes⟩ := base.shouldAdopt (vote := each) (current := old) lost ‹_›
+      obtain rfl : each = vote := by simpa [offered, modest.1, observes] using member
+      exact ⟨real.trans observes.symm, .inr other⟩
+    · exact best
+  have all : loss.AdmitsAll received := add (base.recordOwnVote lost keeps)
+  clear_value received proposal inRound
+  exact tryFinalize_lost lost ⟨by path [looking.role], ⟨E, by rwa [fields_role]⟩, looking.closed,
+    by simpa +zetaDelta using looking.blank, by path [lost, all, new, modest, waits]⟩ (by simp) (by simp)
+    (by open Blind in path)
+
+/-- A notification or a timer makes the server at most a learner. -/
+theorem Looking.vote_lost (looking : Looking env p h c)
+    (kind : (event.get "kind").str ∈ ["Notified", "TimerFired", "Submitted", "Progressed", "LogSought"])
+    (survives : ∀ survivor, loss = .wiped survivor → ¬IsBlankVote event survivor) :
+    Good env 3 (Looking env) h c (Peer.handle env.config p event) := by
+  have ⟨E, base⟩ := looking.base
+  have abstains := looking.abstains loss lost
+  have self : (p.get "self").int = env.n := base.static.self
+  walk [looking.abstain lost, Looking.leaving (c := c)] given [kind, looking.role, abstains, self] with
+  | ElectionElection.onVote _ ?next _ _ =>
+    rw [show next = p by path]
+    have admits : loss.Admits (event.get "from").int (event.get "notification") := fun wiped => by
+      path [survives _ wiped]
+    walk [countVote_lost lost looking, looking.abstain lost, Looking.leaving (c := c)]
+      given [base.abstains (by simp [lost])] with
+    | ElectionJoin.onDecidedPeer _ _ _ _ _ =>
+      have leaving {q} (same : fields q = fields p ∧ q.role.get "waiting" = p.role.get "waiting") :
+          Leaving env (fields q) (q.get "role") h :=
+        ⟨same.1 ▸ ⟨_, base⟩, by simp [looking.closed], fun _ => same.2 ▸ looking.blank⟩
+      walk [leaving] with
+      | Step.stay _ _ =>
+        refine .stay (looking.abstain lost (by path) ⟨?_, by path⟩)
+        simp
+        split
+        · exact abstains.1.add (by simpa [Loss.Admits] using admits)
+        · exact abstains.1
+end
+
+/-! ## The events -/
 
 /-- A new election may end at once, for example if the server is the only voter. -/
 theorem startElection_good (base : Base env E (fields p) h.disk h.unsynced h.state) (closed : h.uplink = none)
     (blank : Waiting waiting (lines% h)) (low : 2 ≤ r) :
     Good env r (Looking env) h c (ElectionElection.startElection env.config p waiting) := by
-  open Blind in walk [either, looking_like (c := c) ⟨E, base⟩ closed blank, Looking.leaving (c := c)] given [low]
+  cases lost : h.disk.loss with
+  | none =>
+    open Blind in walk [either, looking_like (c := c) ⟨E, base⟩ closed blank lost, Looking.leaving (c := c)]
+      given [low, lost]
+  | some loss =>
+    have informed := base.detectFirstStart (votes := []) lost nofun (env.config.get "rules")
+    refine tryFinalize_lost lost ⟨by simp, ⟨E, by rwa [fields_role, fields_round]⟩, closed, by simpa using blank, ?_⟩
+      (get_set.trans (if_pos rfl)) low (by path)
+    simp only [lost, Option.mem_some, forall_eq', Abstains, get_set, String.reduceEq, if_true, if_false]
+    exact ⟨base.recordOwnVote (votes := []) lost nofun, informed.ownVote lost, by simp⟩
 
 /-- A server that is not LOOKING only answers a notification. -/
 theorem notified_elsewhere (kind : (event.get "kind").str = "Notified")
@@ -192,11 +292,14 @@ theorem notified_elsewhere (kind : (event.get "kind").str = "Notified")
 
 /-- Notifications, timers, and the other events that do not change the host. -/
 theorem Looking.vote (looking : Looking env p h c)
-    (kind : (event.get "kind").str ∈ ["Notified", "TimerFired", "Submitted", "Progressed", "LogSought"]) :
+    (kind : (event.get "kind").str ∈ ["Notified", "TimerFired", "Submitted", "Progressed", "LogSought"])
+    (survives : ∀ survivor, h.disk.loss = some (.wiped survivor) → ¬IsBlankVote event survivor) :
     Good env 3 (Looking env) h c (Peer.handle env.config p event) := by
-  have like := looking_like (c := c) looking.base looking.closed looking.blank
+  cases lost : h.disk.loss
+  case some => exact looking.vote_lost lost kind (by simpa [lost] using survives)
+  have like := looking_like (c := c) looking.base looking.closed looking.blank lost
   -- The conditions matter only until the first `stay`, which shows that a notification changes no configuration.
-  walk [like, Looking.leaving (c := c)] given [kind, looking.role] with
+  walk [like, Looking.leaving (c := c)] given [kind, looking.role, lost] with
   | Step.stay _ _ => open Blind in walk [either, like, Looking.leaving (c := c)]
 
 /-- An event on a learner's connection may change the waiting learners. Only a new connection adds a learner. -/
@@ -207,7 +310,8 @@ theorem Looking.wait {kind id} (looking : Looking env p h c) (concerns : Concern
   have ⟨kind, side, sender⟩ := concerns
   walk given [kind, side, sender, known, looking.role] with
   | Step.stay ?next _ =>
-    refine .stay (looking_like looking.base looking.closed (fun pair member => ?_) next ⟨by path, rfl, by path⟩)
+    refine .stay ⟨by path, by simpa [next] using looking.base, looking.closed, fun pair member => ?_,
+      by simpa [next, Abstains] using looking.abstains⟩
     have origin : (∃ old ∈ ((p.get "role").get "waiting").list, (Js.key old).int = (Js.key pair).int) ∨
         (event.get "kind").str = "Connected" ∧ (Js.key pair).int = id := by
       path [member, has_key ((p.get "role").get "waiting").list (event.get "from")]
@@ -218,29 +322,31 @@ theorem Looking.wait {kind id} (looking : Looking env p h c) (concerns : Concern
 /-- A LOOKING server obeys the contract at each event. -/
 theorem Looking.handle (looking : Looking env p h c) (reports : h.MayReport env.n event h') :
     Good env 3 (Looking env) h' c (Peer.handle env.config p event) := by
-  have ⟨role, ⟨E, base⟩, closed, blank⟩ := looking
+  have ⟨role, ⟨E, base⟩, closed, blank, abstains⟩ := looking
   cases reports with
-  | other kind | sought kind => exact looking.vote (by path [kind])
+  | other kind survives => exact looking.vote (by path [kind]) survives
+  | sought kind => exact looking.vote (by path [kind]) (by simp [IsBlankVote, kind])
   | persisted kind =>
     walk given [kind] with
     | Peer.onPersisted _ _ _ =>
       exact persisted_inactive base.filter (by simp) (.inr role)
-        (fun E _ same base => ⟨same ▸ role, ⟨E, base⟩, closed, same ▸ blank⟩)
+        (fun E _ same base => ⟨same ▸ role, ⟨E, base⟩, closed, same ▸ blank, same ▸ abstains⟩)
         fun _ _ wrong => by simpa using wrong.role
   | dialed k concerns =>
     walk given [role, concerns.1, concerns.2.1] with
     | Step.outcome _ _ _ =>
-      refine .outcome (close_all (by path) fun uplink downlink up down => ⟨by path, ⟨E, by simpa using base⟩, ?_, ?_⟩)
+      refine .outcome (close_all (by path) fun uplink downlink up down =>
+        ⟨by path, ⟨E, by simpa using base⟩, ?_, ?_, abstains⟩)
       · cases uplink <;> path [up, concerns.2.2]
       · simpa using blank.move (by path [down])
   | lostLeader id concerns =>
-    have looking : Looking env p (h.run (.closeLeader id)) c := ⟨role, ⟨E, base⟩, by simp [Host.run, closed], blank⟩
+    have looking : Looking env p (h.run (.closeLeader id)) c := { looking with closed := by simp [Host.run, closed] }
     walk given [role, concerns.1, concerns.2.1]
   | fromLeader k _ _ uplink => simp [closed] at uplink
   | accepted k concerns _ sent =>
-    exact Looking.wait ⟨role, ⟨E, base⟩, closed, blank.move (by path [sent])⟩ concerns (by simp)
+    exact Looking.wait (by exact { looking with blank := blank.move (by path [sent]) }) concerns (by simp)
       (by simp [lines, Transcripts.on, sent])
   | lostLearner _ concerns | fromLearner _ _ concerns =>
-    exact Looking.wait ⟨role, ⟨E, base⟩, closed, blank.move (by path [Host.run])⟩ concerns (by simp) (by simp)
+    exact Looking.wait ⟨role, ⟨E, base⟩, closed, blank.move (by path [Host.run]), abstains⟩ concerns (by simp) (by simp)
 
 end Ensemble.Election

@@ -24,9 +24,10 @@ structure Env where
   n : Int
   settings : Settings quorums n config
 
-/-- All members of some quorum have the property. -/
-def Quorums (system : V) (property : Int → Prop) : Prop :=
-  ∃ servers, Quorum.isQuorum system servers ∧ ∀ m, servers m → property m
+/-- The voters and the quorums, as the core defines them. -/
+def Quorums (system : V) : QuorumSystem where
+  IsVoter m := Quorum.isVoter system m
+  HasQuorum property := ∃ servers, Quorum.isQuorum system servers ∧ ∀ m, servers m → property m
 
 /-- The contract of this server. -/
 abbrev Env.Accepts (env : Env) := Ensemble.Accepts (Quorums env.quorums) env.n
@@ -37,7 +38,7 @@ abbrev Env.Accepts (env : Env) := Ensemble.Accepts (Quorums env.quorums) env.n
 /-! ## Lists of effects -/
 
 section
-variable {Q : (Int → Prop) → Prop} {n : Int} {post post' : Host → Memory → Prop} {h : Host} {c : Memory}
+variable {Q : QuorumSystem} {n : Int} {post post' : Host → Memory → Prop} {h : Host} {c : Memory}
   {l m : List Effect}
 
 theorem Accepts.append (first : Accepts Q n (fun h c => Accepts Q n post h c m) h c l) :
@@ -89,14 +90,12 @@ theorem closeAll {env : Env} {post : Host → Memory → Prop} {h : Host} {c : M
 /-- The fields of a `Peer` that safety depends on, apart from its role. -/
 structure Fields where
   (self accepted current incarnation nextToken : Int)
-  (committed lastSeen history pending : V)
-  /-- The server does not suspect that its disk has lost data. -/
-  isComplete : Bool
+  (committed lastSeen history pending incomplete : V)
 
 def fields (p : V) : Fields :=
   ⟨(p.get "self").int, (p.get "acceptedEpoch").int, (p.get "currentEpoch").int, (p.get "incarnation").int,
     (p.get "nextToken").int, (p.get "configuration").get "committed", (p.get "configuration").get "lastSeen",
-    p.get "history", p.get "pending", (p.get "incomplete").isUndefined⟩
+    p.get "history", p.get "pending", p.get "incomplete"⟩
 
 /-- What the core may do when a pending write completes: nothing, continue after its last write, or acknowledge. -/
 inductive Expect | idle | last | entries
@@ -129,11 +128,14 @@ variable {env : Env} {p v o first : V} {f : Fields} {disk : Disk} {unsynced : Li
 def Reaches (disk : Disk) (unsynced : List (Int × Disk)) (z : Zxid) : Prop :=
   z ≤ last disk.log ∧ ∀ old ∈ unsynced, z ≤ last old.2.log
 
+/-- The server has adopted the promised epoch. The epochs on a lost disk may be equal without that. -/
+abbrev Disk.HasAdopted (disk : Disk) : Prop := disk.currentEpoch = disk.acceptedEpoch ∧ disk.loss = none
+
 /-- The completion `x` may be pending for the write with this token. -/
 def Expect.Allows (disk : Disk) (unsynced : List (Int × Disk)) (nextToken token : Int) (x : V) : Expect → Prop
   | .idle => False
   | .last => token + 1 = nextToken ∧ (x.get "kind").str ≠ "Entry" ∧
-    ((x.get "kind").str = "EpochStored" → disk.currentEpoch = disk.acceptedEpoch)
+    ((x.get "kind").str = "EpochStored" → disk.HasAdopted)
   | .entries => (x.get "kind").str = "Entry" ∧ Reaches disk (unsynced.filter (token < ·.1)) (zxidOf x)
 
 /--
@@ -166,8 +168,14 @@ structure Static (env : Env) (f : Fields) : Prop where
   self : f.self = env.n
   committed : f.committed = env.config.get "ensemble"
   lastSeen : f.lastSeen = env.config.get "ensemble"
-  /-- Only a server that has never adopted an epoch suspects a loss. -/
-  incomplete : f.isComplete = false → f.current = 0
+
+/-- The field `incomplete` fits the disk. -/
+structure IsAware (env : Env) (incomplete : V) (current : Int) (loss : Option Loss) : Prop where
+  /-- Without a loss, only a server that has never adopted an epoch is incomplete. -/
+  intact : loss = none → incomplete ≠ .undefined → current = 0
+  /-- After a loss, the server is incomplete, and has not taken the ensemble for a new one. -/
+  lost : loss ≠ none → incomplete ≠ .undefined ∧ incomplete.get "firstStartEpoch" = .undefined
+  knows : ∀ kind ∈ loss, KnowsOfLoss env.quorums env.n (incomplete.get "loss") kind
 
 /-- The fields describe the disk after all writes, the state machine, and the writes that are not yet durable. -/
 structure Base (env : Env) (E : Expect) (f : Fields) (disk : Disk) (unsynced : List (Int × Disk)) (state : Log) :
@@ -175,36 +183,38 @@ structure Base (env : Env) (E : Expect) (f : Fields) (disk : Disk) (unsynced : L
   static : Static env f
   accepted : f.accepted = disk.acceptedEpoch
   current : f.current = disk.currentEpoch
+  aware : IsAware env f.incomplete disk.currentEpoch disk.loss
   mem : Mem f.history disk.log state
   tokens : ∀ old ∈ unsynced, old.1 < f.nextToken
   queue : Queue f.pending f.nextToken f.incarnation (E.Allows disk unsynced f.nextToken)
   /-- While the server acknowledges entries, its pending writes only append to the log. -/
-  chain : E = .entries → disk.currentEpoch = disk.acceptedEpoch ∧
+  chain : E = .entries → disk.HasAdopted ∧
     ∀ old ∈ unsynced, old.2.currentEpoch = disk.acceptedEpoch ∧ old.2.log <+: disk.log
 
 theorem Base.withHistory {history later} (base : Base env E f disk unsynced state) (mem : Mem history disk.log later) :
     Base env E { f with history } disk unsynced later := { base with mem, static := { base.static with } }
 
 /-- A server may start to acknowledge entries once its adoption of the epoch is durable. -/
-theorem Base.adopted (base : Base env .idle f disk [] state) (adopted : disk.currentEpoch = disk.acceptedEpoch) :
-    Base env .entries f disk [] state := { base with queue := base.queue.mono nofun, chain := by simp [adopted] }
+theorem Base.adopted (base : Base env .idle f disk [] state) (adopted : disk.HasAdopted) :
+    Base env .entries f disk [] state := { base with queue := base.queue.mono nofun, chain := fun _ => ⟨adopted, nofun⟩ }
 
 /-- A prefix of the log is durable if every possible disk has reached its last zxid. -/
 theorem Base.stored (base : Base env .entries f h.disk h.unsynced state) (sorted : Sorted h.disk.log) {log z}
     (reaches : Reaches h.disk h.unsynced z) (part : log <+: h.disk.log) (early : last log ≤ z) : h.HasStored log := by
-  have ⟨adopted, chain⟩ := base.chain rfl
-  refine List.forall_mem_cons.2 ⟨⟨adopted, part⟩, List.forall_mem_map.2 fun old member => ?_⟩
+  have ⟨⟨adopted, intact⟩, chain⟩ := base.chain rfl
+  refine ⟨intact, List.forall_mem_cons.2 ⟨⟨adopted, part⟩, List.forall_mem_map.2 fun old member => ?_⟩⟩
   exact (chain old member).imp_right (sorted.prefix_of_le part · (Zxid.le_trans early (reaches.2 old member)))
 
 /-! ## Outcomes -/
 
 /-- The messages that a leader has received and sent on its open connection from one learner. -/
 structure Line where
+  link : Connection
   (up down : List Message)
 
 /-- The line of each learner that has an open connection. -/
 def lines (downlink : Int → Option Connection) (receivedUp sentDown : Transcripts) (id : Int) : Option Line :=
-  (downlink id).map fun k => ⟨receivedUp.on k, sentDown.on k⟩
+  (downlink id).map fun k => ⟨k, receivedUp.on k, sentDown.on k⟩
 notation "lines%" h:max => lines (Host.downlink h) (Host.receivedUp h) (Host.sentDown h)
 
 /-- The server has sent nothing to the learners that wait for the end of the election. -/
@@ -228,9 +238,11 @@ structure Leaving (env : Env) (f : Fields) (role : V) (h : Host) : Prop where
 /-- The effects of an outcome that matter to the contract. -/
 def effects (o : V) : List Effect := (o.get "effects").list.flatMap Effect.of
 
-/-- `K` holds if the outcome keeps its role. Otherwise, the server can change to a role of rank `r` or less. -/
+/-- `K` holds if the outcome keeps its role. Otherwise, the server can change to a role of rank `r` or less. It does
+not become a leader with a lost disk. -/
 def Ends (env : Env) (r : Nat) (K : V → Host → Memory → Prop) (become state : V) (h : Host) (c : Memory) : Prop :=
-  if become = .undefined then K state h c else rank become ≤ r ∧ Leaving env (fields state) (state.get "role") h
+  if become = .undefined then K state h c else rank become ≤ r ∧ Leaving env (fields state) (state.get "role") h ∧
+    ((become.get "role").str = "Leading" → h.disk.loss = none)
 
 /-- The contract accepts the effects of the outcome. Then `K` holds, or the server can change its role. -/
 def Good (env : Env) (r : Nat) (K : V → Host → Memory → Prop) (h : Host) (c : Memory) (o : V) : Prop :=
@@ -277,10 +289,11 @@ theorem silent {l : List V} {clauses} (none : l.flatMap Effect.of = [])
 
 theorem become {role clauses} {l : V} (leaving : Leaving env (fields p) (p.get "role") h)
     (none : l.list.flatMap Effect.of = [] := by simp [Effect.of])
-    (low : role ≠ .undefined ∧ rank role ≤ r := by simp [rank]) :
+    (low : role ≠ .undefined ∧ rank role ≤ r := by simp [rank])
+    (intact : (role.get "role").str ≠ "Leading" ∨ h.disk.loss = .none := by simp) :
     Good env r K h c (Step.become p role clauses l) := by
   simp only [Good, effects, become_fields, none]
-  exact .done (by simp [Ends, low, leaving])
+  exact .done (by simpa [Ends, low, leaving] using intact.neg_resolve_left)
 
 /-- A handler may put effects before those of another outcome. -/
 theorem prepend {l : List V} {clauses} (stays : o.get "become" = .undefined)

@@ -30,7 +30,7 @@ theorem Coupled.move (coupled : Coupled env p h c) (role : q.get "role" = p.get 
     Coupled env q h c :=
   match coupled with
   | .stopped old => .stopped ⟨role ▸ old.role, old.base.imp keeps⟩
-  | .looking old => .looking ⟨role ▸ old.role, old.base.imp keeps, old.closed, role ▸ old.blank⟩
+  | .looking old => .looking ⟨role ▸ old.role, old.base.imp keeps, old.closed, role ▸ old.blank, role ▸ old.abstains⟩
   | .learning old => .learning (old.move role keeps)
   | .leading old => .leading (old.move role keeps)
 
@@ -67,11 +67,13 @@ theorem handle_good (coupled : Coupled env p h c) (reports : h.MayReport env.n e
 /-- `Base` holds if the fields describe the disk, and no write is pending. -/
 theorem Base.start {f : Fields} {disk state} (mem : Mem f.history disk.log state)
     (static : f.self = env.n ∧ f.committed = env.config.get "ensemble" ∧ f.lastSeen = env.config.get "ensemble")
-    (epochs : f.accepted = disk.acceptedEpoch ∧ f.current = disk.currentEpoch ∧ (f.isComplete = false → f.current = 0))
+    (epochs : f.accepted = disk.acceptedEpoch ∧ f.current = disk.currentEpoch)
+    (aware : IsAware env f.incomplete disk.currentEpoch disk.loss)
     (empty : Holds f.pending []) : Base env .idle f disk [] state where
-  static := ⟨static.1, static.2.1, static.2.2, epochs.2.2⟩
+  static := ⟨static.1, static.2.1, static.2.2⟩
   accepted := epochs.1
-  current := epochs.2.1
+  current := epochs.2
+  aware
   mem
   tokens := nofun
   queue := ⟨[], empty, by simp⟩
@@ -79,12 +81,13 @@ theorem Base.start {f : Fields} {disk state} (mem : Mem f.history disk.log state
 
 theorem initial_stopped : Stopped env (Peer.initial env.config) {} c := by
   refine ⟨by path, .idle,
-    .start ?_ (by path [fields, env.settings.self]) (by path [fields]) (by path [fields, holds_empty])⟩
+    .start ?_ (by path [fields, env.settings.self]) (by path [fields]) (by constructor <;> simp)
+      (by path [fields, holds_empty])⟩
   simp [fields]
   exact Mem.fromBase of_zxid (by simp [Core.Zxid.zxid])
 
 /-- A server that starts from its disk can begin an election. -/
-theorem started_good {disk snapshot applied rest} (recovers : Recovers event disk snapshot applied rest) :
+theorem started_good {disk snapshot applied rest} (recovers : Recovers env.quorums env.n event disk snapshot applied rest) :
     Good env 3 (Coupled env) (h.restart disk (snapshot ++ applied)) c
       (Peer.handle env.config (Peer.initial env.config) event) := by
   refine .rely fun sane => ?_
@@ -94,9 +97,12 @@ theorem started_good {disk snapshot applied rest} (recovers : Recovers event dis
     have mem : Mem (fields next).history disk.log (snapshot ++ applied) :=
       ⟨snapshot, applied, rest, recovers.log, rfl, by
         path [fields, recovers.entries, holds_fromArray (applied ++ rest), recovers.base, recovers.delivered]⟩
+    have aware : IsAware env (next.get "incomplete") disk.currentEpoch disk.loss := by
+      cases lost : disk.loss with
+      | none => constructor <;> path [recovers.intact lost]
+      | some loss => have knows := recovers.lost loss lost; constructor <;> simp [next, knows, knows.present]
     have base : Base env .idle (fields next) disk [] (snapshot ++ applied) :=
-      .start mem (by path [fields, env.settings.self]) (by path [fields, recovers.intact])
-        (by path [fields, holds_empty])
+      .start mem (by path [fields, env.settings.self]) (by path [fields]) aware (by path [fields, holds_empty])
     exact .become ⟨⟨_, base⟩, nofun, by path⟩
 
 /-! ## Changes of role -/
@@ -144,13 +150,13 @@ theorem enter_good (good : Good env 3 (Coupled env) h c o) :
     -- The server halts.
     | V.set _ _ _ =>
       refine good.replace (by path [effects]) fun h c ends => ?_
-      have ⟨_, leaving⟩ := (if_neg (by path)).mp ends
+      have ⟨_, leaving, _⟩ := (if_neg (by path)).mp ends
       exact (if_pos (by path)).mpr (.stopped ⟨by path, by simpa using leaving.base⟩)
     -- The old role closes its connections, and the new role starts.
     | Step.outcome ?next _ _ =>
       read_effects
       refine .append (Accepts.mono good fun h c ends => ?_)
-      have ⟨low, ⟨E, base⟩, toLeader, blank⟩ := (if_neg (by path)).mp ends
+      have ⟨low, ⟨⟨E, base⟩, toLeader, blank⟩, intact⟩ := (if_neg (by path)).mp ends
       refine close_all (by path) fun uplink downlink up down => ?_
       obtain rfl : uplink = none := Option.eq_none_iff_forall_ne_some.2 fun k member => by
         have ⟨old, isOpen⟩ := up k member
@@ -165,7 +171,7 @@ theorem enter_good (good : Good env 3 (Coupled env) h c o) :
         · exact (blank looking).move (by path [down])
       clear_value next
       walk [startElection_good (E := .idle), startLeading_good, waiting, Coupled.looking, Coupled.leading]
-        given [low] with
+        given [low, intact] with
       -- A new learner closes the connections of the waiting learners, and then connects to its leader.
       | Step.outcome _ _ _ =>
         refine .outcome (close_all (by path) fun uplink downlink up _ => ?_)
@@ -186,7 +192,7 @@ theorem step_obeys (good : Good env 3 (Coupled env) h c (Peer.handle env.config 
   exact Accepts.mono final (by path [Ends])
 
 /-- The translated `step` obeys the contract. -/
-theorem step_implements (env : Env) : Implements (Quorums env.quorums) env.n env.config (Coupled env) where
+theorem step_implements (env : Env) : Implements (Quorums env.quorums) env.n env.quorums env.config (Coupled env) where
   initially := .stopped initial_stopped
   restart _ _ _ _ _ _ recovers := step_obeys (started_good recovers)
   event _ _ _ _ _ coupled reports := step_obeys (handle_good coupled reports)

@@ -41,14 +41,16 @@ theorem Good.persist (accepts : ∀ q, q.get "role" = p.get "role" →
   exact this.mono fun _ _ => by simp [Ends]
 
 /-- A write keeps `Base` if no other completion is live. -/
-theorem Base.write {accepted current history later disk' unsynced'} (base : Base env .idle f disk unsynced state)
+theorem Base.write {accepted current history incomplete later disk' unsynced'}
+    (base : Base env .idle f disk unsynced state)
     (epochs : accepted = disk'.acceptedEpoch ∧ current = disk'.currentEpoch) (mem : Mem history disk'.log later)
     (tokens : ∀ old ∈ unsynced', old ∈ unsynced ∨ old.1 = f.nextToken) (notEntries : E ≠ .entries)
     (new : (x.get "kind").str ≠ "Nothing" →
       (x.get "incarnation").int = f.incarnation ∧ E.Allows disk' unsynced' (f.nextToken + 1) f.nextToken x)
-    (intact : f.isComplete = false → current = f.current := by exact fun _ => rfl) :
-    Base env E (Fields.push { f with accepted, current, history } x) disk' unsynced' later :=
-  { static := { base.static with incomplete := fun lost => (intact lost).trans (base.static.incomplete lost) }
+    (aware : IsAware env incomplete disk'.currentEpoch disk'.loss) :
+    Base env E (Fields.push { f with accepted, current, history, incomplete } x) disk' unsynced' later :=
+  { static := { base.static with }
+    aware
     accepted := epochs.1
     current := epochs.2
     mem
@@ -62,7 +64,7 @@ theorem promise_good {q epoch} (base : Base env .idle (fields p) h.disk h.unsync
     (next : ∀ stored unsynced, stored.get "role" = q.get "role" →
       Base env .last (fields stored) { h.disk with acceptedEpoch := epoch } unsynced h.state →
       K stored { h with disk := { h.disk with acceptedEpoch := epoch }, unsynced }
-        { isFresh := h.disk.acceptedEpoch < epoch })
+        (c.next h (.write 0 (.accepted epoch))))
     (write : Write.of durable = [.accepted epoch] ∧ then' = .string "PromiseStored" := by path)
     (changed : fields q = { fields p with accepted := epoch } := by path [fields]) :
     Good env r K h c (Step.persist q durable then') := by
@@ -72,27 +74,25 @@ theorem promise_good {q epoch} (base : Base env .idle (fields p) h.disk h.unsync
   have incarnation : (q.get "incarnation").int = _ := congrArg Fields.incarnation changed
   rw [same, changed]
   exact base.write ⟨rfl, base.current⟩ base.mem (by simp +contextual) nofun
-    (by simp [Expect.Allows, write.2, incarnation])
+    (by simp [Expect.Allows, write.2, incarnation]) base.aware
 
 /-- A server adopts the promised epoch. `q` is `p` with that currentEpoch. -/
 theorem adopt_good {q epoch} (base : Base env .idle (fields p) h.disk h.unsynced h.state)
     (promised : epoch = h.disk.acceptedEpoch) (may : Allows (Quorums env.quorums) env.n h c (.write 0 (.current epoch)))
     (next : ∀ stored unsynced, stored.get "role" = q.get "role" →
-      Base env .last (fields stored) { h.disk with currentEpoch := epoch } unsynced h.state →
-      K stored { h with disk := { h.disk with currentEpoch := epoch }, unsynced }
+      Base env .last (fields stored) { h.disk with currentEpoch := epoch, loss := none } unsynced h.state →
+      K stored { h with disk := { h.disk with currentEpoch := epoch, loss := none }, unsynced }
         (c.next h (.write 0 (.current epoch))))
     (write : Write.of durable = [.current epoch] ∧ then' = .string "EpochStored" := by path)
-    (changed : fields q = { fields p with current := epoch, isComplete := true } := by path [fields]) :
+    (changed : fields q = { fields p with current := epoch, incomplete := .undefined } := by path [fields]) :
     Good env r K h c (Step.persist q durable then') := by
   refine .persist fun stored role same => ?_
   rw [write.1]
   refine .effect may (.done (next stored _ role ?_))
   have incarnation : (q.get "incarnation").int = _ := congrArg Fields.incarnation changed
-  have base : Base env .idle { fields p with isComplete := true } h.disk h.unsynced h.state :=
-    { base with static := { base.static with incomplete := nofun } }
   rw [same, changed]
   exact base.write ⟨base.accepted, rfl⟩ base.mem (by simp +contextual) nofun
-    (by simp [Expect.Allows, write.2, incarnation, promised]) nofun
+    (by simp [Expect.Allows, write.2, Disk.HasAdopted, incarnation, promised]) (by constructor <;> simp)
 
 theorem Reaches.append {z token} (reaches : Reaches disk unsynced z) (later : last disk.log < zxidOf x) :
     Reaches { disk with log := disk.log ++ [x] } ((token, disk) :: unsynced) z :=
@@ -121,7 +121,7 @@ theorem log_good {q} (base : Base env .entries (fields p) h.disk h.unsynced h.st
     tokens := by simp only [Fields.push]; grind
     queue := base.queue.push _ (fun token y early ⟨entry, reaches⟩ => ⟨entry, ?_⟩) ?_
     chain := fun _ => ⟨adopted, List.forall_mem_cons.2
-      ⟨⟨adopted, by simp⟩, fun old member => (chain old member).imp_right (·.trans (by simp))⟩⟩ }
+      ⟨⟨adopted.1, by simp⟩, fun old member => (chain old member).imp_right (·.trans (by simp))⟩⟩ }
   · rw [List.filter_cons_of_pos (by simpa)]
     exact reaches.append later
   rcases write.2 with rfl | rfl
@@ -146,6 +146,15 @@ theorem Base.deliver {es : Log} {q} (base : Base env E (fields p) disk unsynced 
 
 @[simp] theorem of_untrusted : Zxid.of Core.Zxid.UNTRUSTED = .untrusted := of_zxid
 attribute [folded] Core.Zxid.UNTRUSTED
+
+attribute [folded] ElectionIncomplete.canSupport
+
+/-- A server with a lost disk supports no candidate. -/
+theorem Base.abstains (base : Base env E (fields p) disk unsynced state) (lost : disk.loss ≠ none) (rules vote) :
+    ElectionIncomplete.canSupport rules p vote = false := by
+  have incomplete := base.aware.lost lost
+  simp only [fields] at incomplete
+  simp [ElectionIncomplete.canSupport, incomplete]
 
 /-! ## Completion -/
 
@@ -188,7 +197,7 @@ private structure Completes (env : Env) (E : Expect) (f rest : Fields) (h : Host
   /-- A continuation belongs to the last write, so it is the only live completion. -/
   continuation : ∀ x others, (x :: others).Sublist completed → (∀ y ∈ x :: others, IsLive f y) →
     (x.get "kind").str ≠ "Entry" → E = .last ∧ others = [] ∧ Base env .idle rest h.disk h.unsynced h.state ∧
-      h.unsynced = [] ∧ ((x.get "kind").str = "EpochStored" → h.disk.currentEpoch = h.disk.acceptedEpoch)
+      h.unsynced = [] ∧ ((x.get "kind").str = "EpochStored" → h.disk.HasAdopted)
 
 /-- The core may complete the oldest `count` writes if they are durable. -/
 private theorem Base.complete {count : Int} (base : Base env E f h.disk h.unsynced h.state)
@@ -243,7 +252,7 @@ theorem persisted_good {token} (base : Base env E (fields p) h.disk h.unsynced h
     (nothing : ∀ q, q.get "role" = p.get "role" → Base env E (fields q) h.disk h.unsynced h.state → K q h c)
     (stored : E = .last → ∀ q kind, q.get "role" = p.get "role" →
       Base env .idle (fields q) h.disk h.unsynced h.state → h.unsynced = [] →
-      (kind = "EpochStored" → h.disk.currentEpoch = h.disk.acceptedEpoch) →
+      (kind = "EpochStored" → h.disk.HasAdopted) →
       Good env r K h c (Peer.onStored env.config q kind))
     (entries : E = .entries → ∀ q zxids, q.get "role" = p.get "role" →
       Base env E (fields q) h.disk h.unsynced h.state → (∀ z ∈ zxids, Reaches h.disk h.unsynced (.of z)) →
@@ -305,9 +314,18 @@ attribute [folded] KnownConfigurations.proposedConfigurationOf KnownConfiguratio
 /-- The server has one quorum system, which is that of the settings. -/
 theorem Static.systems (static : Static env (fields p)) :
     Membership.isReconfiguring p = false ∧ Membership.quorumSystems p = [env.quorums] := by
-  have ⟨_, committed, lastSeen, _⟩ := static
+  have ⟨_, committed, lastSeen⟩ := static
   simp only [fields] at committed lastSeen
   path [committed, lastSeen, env.settings.sameVoters]
+
+attribute [folded] Membership.isVotingMember
+
+theorem Static.isVotingMember (static : Static env (fields p)) (id) :
+    Membership.isVotingMember p id = Quorum.isVoter env.quorums id := by
+  simp [Membership.isVotingMember, ↓static.systems]
+
+theorem Static.allVoters (static : Static env (fields p)) (voter : v ∈ Quorum.votersOf env.quorums) :
+    v ∈ (Membership.quorumSystems p).flatMap Quorum.votersOf := by simpa [↓static.systems]
 
 /-- A quorum that the core has counted is a quorum of the contract. -/
 theorem Static.quorum {servers} {post : Int → Prop} (static : Static env (fields p))

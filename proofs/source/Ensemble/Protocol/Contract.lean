@@ -108,12 +108,22 @@ def isMarked (up down : List Message) : Bool := ((stream up down).bind (·.mark)
 
 /-! ## The rules -/
 
+/-- The voters and their quorums. `Q p` means that all members of some quorum satisfy `p`. -/
+structure QuorumSystem where
+  IsVoter : Int → Prop
+  HasQuorum : (Int → Prop) → Prop
+
+instance : CoeFun QuorumSystem fun _ => (Int → Prop) → Prop := ⟨QuorumSystem.HasQuorum⟩
+
 /-- The zxid in the ACKEPOCH of a server that does not trust its disk. -/
 def Zxid.untrusted : Zxid := ⟨-1, 4294967295⟩
 
-/-- The reported history is not ahead of the disk. A leader may claim the epoch of its last entry as its own. -/
-def IsNotAhead (disk : Disk) (current : Int) (zxid : Zxid) : Prop := ∃ own,
-  (own = disk.currentEpoch ∨ own = (last disk.log).epoch) ∧ (current < own ∨ current = own ∧ zxid ≤ last disk.log)
+/-- The learner has reported that it does not trust its disk. -/
+def IsUntrusted (up : List Message) : Prop := ∃ current, reported up = some (current, .untrusted)
+
+/-- The reported history is not ahead of the disk. -/
+def IsNotAhead (disk : Disk) (current : Int) (zxid : Zxid) : Prop :=
+  current < disk.currentEpoch ∨ current = disk.currentEpoch ∧ zxid ≤ last disk.log
 
 /-- What the contract remembers about a leader. -/
 structure Lead where
@@ -125,16 +135,29 @@ structure Lead where
   floor : Log
   /-- A quorum has stored `floor`. -/
   isEstablished : Bool
+  /-- `IsFresh k entry`: the leader has proposed the entry after it received ACKEPOCH on `k`. -/
+  IsFresh : Connection → V → Prop
+
+/-- A leader that has just started its epoch with this log. -/
+abbrev Lead.start (log : Log) : Lead := ⟨log, log, log, false, fun _ _ => False⟩
+
+/-- The leader after a proposal. -/
+abbrev Lead.propose (lead : Lead) (receivedUp : Transcripts) (entry : V) : Lead := { lead with
+  history := lead.history ++ [entry]
+  IsFresh := fun k each => lead.IsFresh k each ∨ each = entry ∧ reported (receivedUp.on k) ≠ none }
+
+/-- The learner on `k` may pass the fence, because the leader has committed a fresh entry. -/
+def Lead.Admits (lead : Lead) (k : Connection) : Prop := ∃ entry ∈ lead.floor, lead.IsFresh k entry
 
 /-- All that the contract remembers, apart from the host. A crash erases it. -/
 structure Memory where
-  /-- The last promise has raised acceptedEpoch, and the server has not yet given that promise to any leader. -/
-  isFresh : Bool := false
+  /-- The disk just after the last promise, if the server may still give that promise to a leader. The promise must have
+  raised acceptedEpoch, on a disk that is not lost. -/
+  promise : Option Disk := none
   /-- Present if the server has started the promised epoch as its leader. -/
   lead : Option Lead := none
 
--- `Quorum p` means that all members of some quorum satisfy `p`.
-variable (Quorum : (Int → Prop) → Prop) (n : Int)
+variable (Quorum : QuorumSystem) (n : Int)
 section
 variable (h : Host) (c : Memory)
 
@@ -143,7 +166,7 @@ abbrev Host.HasPromised : Prop := ∀ disk ∈ h.disks, disk.acceptedEpoch = h.d
 
 /-- The server has durably adopted the promised epoch, and has durably logged `log`. -/
 abbrev Host.HasStored (log : Log) : Prop :=
-  ∀ disk ∈ h.disks, disk.currentEpoch = h.disk.acceptedEpoch ∧ log <+: disk.log
+  h.disk.loss = none ∧ ∀ disk ∈ h.disks, disk.currentEpoch = h.disk.acceptedEpoch ∧ log <+: disk.log
 
 /-- The server follows a leader in the promised epoch, and the leader's stream continues either a snapshot or a prefix
 of the server's log. `rule` holds for the connection, the stream, and the whole log that the stream describes. -/
@@ -168,18 +191,20 @@ abbrev MayLog (log : Log) : Prop :=
 /-- The server may start the promised epoch as its leader: a quorum has newly promised the epoch, and no member of that
 quorum is ahead. A learner reports the currentEpoch -1 if its promise is not new. -/
 abbrev MayStart : Prop :=
-  c.isFresh ∧ h.HasPromised ∧ Quorum fun id => id = n ∨ HasReceived h id fun up =>
+  c.promise = some h.disk ∧ h.HasPromised ∧ Quorum fun id => id = n ∨ HasReceived h id fun up =>
     ∃ r ∈ reported up, r.1 ≠ -1 ∧ r.2 ≠ .untrusted ∧ IsNotAhead h.disk r.1 r.2
 
 /-- The learner may send the message to its leader.
 
-It sends one ACKEPOCH per connection. If that message counts toward a quorum, the promise must be new and durable, and
-the report must match the disk. It sends an ACK only when its durable log reaches the mark and the acknowledged zxid.
+It sends one ACKEPOCH per connection, which is untrusted if its disk is lost. If that message counts toward a quorum,
+the promise must be new and durable, and the report must match the disk.
+
+It sends an ACK only when its durable log reaches the mark and the acknowledged zxid.
 An ACK with the counter 0 acknowledges NEWLEADER, not an entry. -/
 abbrev MaySendUp (k : Connection) : Message → Prop
   | .ackEpoch current zxid =>
-    reported (h.sentUp.on k) = none ∧ (zxid = .untrusted ∨ zxid = last h.disk.log ∧ (current = -1 ∨
-      c.isFresh ∧ h.HasPromised ∧ offered (h.receivedDown.on k) = some h.disk.acceptedEpoch ∧
+    reported (h.sentUp.on k) = none ∧ (zxid = .untrusted ∨ h.disk.loss = none ∧ zxid = last h.disk.log ∧ (current = -1 ∨
+      c.promise = some h.disk ∧ h.HasPromised ∧ offered (h.receivedDown.on k) = some h.disk.acceptedEpoch ∧
         current = h.disk.currentEpoch))
   | .ack zxid => Following h c fun _ s described =>
     ∃ disk ∈ h.disks, h.HasStored disk.log ∧ disk.log <+: described ∧
@@ -194,8 +219,13 @@ abbrev Describes (lead : Lead) (state : Log) (wasMarked : Bool) (s : Stream) : P
   (s.isUpToDate → lead.isEstablished ∧ s.commit ≤ last lead.floor) ∧
   (wasMarked = false → ∀ mark ∈ s.mark, last lead.floor ≤ mark)
 
-/-- The leader may send the message to a learner. It may send anything before it selects a mode. From then on, the
-stream must satisfy `Describes` after each message. -/
+/-- The rule for a leader's messages up to the one that selects a mode. It offers only its promised epoch, and holds an
+untrusted voter at the fence. -/
+abbrev MayOpen (promised : Int) (k : Connection) (up down : List Message) (message : Message) : Prop :=
+  down.any (·.isMode) = false → (∀ epoch, message = .leaderInfo epoch → epoch = promised) ∧
+    (message.isMode → IsUntrusted up → Quorum.IsVoter k.learner → ∃ lead ∈ c.lead, lead.Admits k)
+
+/-- Once the leader selects a mode, the stream must satisfy `Describes` after each message. -/
 abbrev MaySendDown (k : Connection) (message : Message) : Prop :=
   (h.sentDown.on k ++ [message]).any (·.isMode) → ∃ lead ∈ c.lead,
     offered (h.sentDown.on k) = some h.disk.acceptedEpoch ∧
@@ -211,7 +241,8 @@ def Allows : Effect → Prop
   | .write _ (.snapshot zxid entries) => zxid = last h.snapshot ∧ MayLog h c (h.snapshot ++ entries)
   | .write _ write => MayLog h c (h.written write).log
   | .toLeader _ message => ∀ k ∈ h.uplink, MaySendUp h c k (.of ⟨message, h.state⟩)
-  | .toLearner id message => ∀ k ∈ h.downlink id, MaySendDown h c k (.of ⟨message, h.state⟩)
+  | .toLearner id message => ∀ k ∈ h.downlink id, MaySendDown h c k (.of ⟨message, h.state⟩) ∧
+    MayOpen Quorum c h.disk.acceptedEpoch k (h.receivedUp.on k) (h.sentDown.on k) (.of ⟨message, h.state⟩)
   | .deliver entry =>
     (∃ lead ∈ c.lead, lead.isEstablished ∧ h.state ++ [entry] <+: lead.floor) ∨
     Following h c fun _ s described => s.isUpToDate ∧ h.state ++ [entry] <+: described ∧ zxidOf entry ≤ s.commit
@@ -227,11 +258,11 @@ def Message.isPromise : Message → Bool | .ackEpoch .. => true | _ => false
 
 /-- The memory after an effect. A server without a connection to a leader starts an epoch by writing currentEpoch. -/
 def Memory.next : Effect → Memory
-  | .write _ (.accepted epoch) => { isFresh := h.disk.acceptedEpoch < epoch }
-  | .write _ (.current _) =>
-    if h.uplink = none then { lead := some ⟨h.disk.log, h.disk.log, h.disk.log, false⟩ } else c
-  | .toLeader _ message => { c with isFresh := c.isFresh && !(Message.of ⟨message, h.state⟩).isPromise }
-  | .proposed entry => { c with lead := c.lead.map fun lead => { lead with history := lead.history ++ [entry] } }
+  | .write _ (.accepted epoch) =>
+    { promise := if h.disk.acceptedEpoch < epoch ∧ h.disk.loss = none then h.written (.accepted epoch) else none }
+  | .write _ (.current _) => if h.uplink = none then { lead := some (.start h.disk.log) } else c
+  | .toLeader _ message => { c with promise := if (Message.of ⟨message, h.state⟩).isPromise then none else c.promise }
+  | .proposed entry => { c with lead := c.lead.map (·.propose h.receivedUp entry) }
   | _ => c
 
 /-- The leader may raise its floor to `log` once a quorum has stored `log`. Any ACK covers the initial history. -/

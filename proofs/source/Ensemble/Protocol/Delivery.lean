@@ -66,7 +66,7 @@ end Safe
 /-! ## The properties that concern broadcasts -/
 
 namespace Inv
-variable {Q : (Int → Prop) → Prop} {g : Ghost} {cs : Int → Memory}
+variable {Q : QuorumSystem} {g : Ghost} {cs : Int → Memory}
 
 section
 variable {w : Int → Host} (inv : Inv Q g w cs) (q : IsQuorumSystem Q)

@@ -7,9 +7,13 @@ This file has the argument of the protocol, without messages and without the cor
 single server knows: the history of each epoch, and all promises, acknowledgements and commits so far. `Ghost.Ok` is
 the invariant of these facts. It implies that all committed logs are prefixes of one another.
 
-The facts change in six ways, and each preserves the invariant. The hard case is the start of an epoch. The new
+The facts change in seven ways, and each preserves the invariant. The hard case is the start of an epoch. The new
 leader's quorum intersects every quorum that may still commit a log in an earlier epoch. The server in the intersection
 is not ahead of the new leader, so the new leader has that log too.
+
+A server that loses its disk changes no fact, but its disk no longer backs them. `Ghost.Ok.repair` shows that it backs
+them again after the fence of epoch `e`: the server has acknowledged nothing after `e`, and each of its votes for a later
+epoch went to a candidate that can no longer win.
 
 `Q p` means that all members of some quorum satisfy `p`. `g` is the ghost state and `g'` a later one. `n`, `m` and `l`
 are servers, `e` and `f` are epochs, `d` is a disk and `x` an entry. The other capital letters are logs.
@@ -18,8 +22,10 @@ are servers, `e` and `f` are epochs, `d` is a disk and `x` an entry. The other c
 namespace Ensemble
 
 /-- All that the proof needs to know about quorums. -/
-structure IsQuorumSystem (Q : (Int → Prop) → Prop) : Prop where
+structure IsQuorumSystem (Q : QuorumSystem) : Prop where
   mono : ∀ {p q : Int → Prop}, Q p → (∀ n, p n → q n) → Q q
+  /-- Only voters count. -/
+  voters : ∀ {p : Int → Prop}, Q p → Q fun n => Q.IsVoter n ∧ p n
   /-- Any two quorums intersect. -/
   meet : ∀ {p q : Int → Prop}, Q p → Q q → ∃ n, p n ∧ q n
 
@@ -32,14 +38,24 @@ structure Ghost where
   history : Int → Log
   /-- The initial history: the leader's log when it started the epoch. -/
   initial : Int → Log
-  /-- `vote n e l`: server `n` has given its one new promise of epoch `e` to server `l`. -/
-  vote : Int → Int → Int → Prop
+  /-- The disk of each server after its last new promise, until it starts that epoch. It is a *candidate* with that disk,
+  whether or not it tries to lead. -/
+  candidate : Int → Option Disk
+  /-- `vote n l d`: server `n` has given its one new promise of `d.acceptedEpoch` to the candidate `l` with the disk `d`,
+  and was not ahead of it. The candidate has not used that vote yet. -/
+  vote : Int → Int → Disk → Prop
+  /-- `counted n e`: epoch `e` has started with the vote of server `n`. -/
+  counted : Int → Int → Prop
   /-- `holds n e L`: server `n` has acknowledged `L` in epoch `e`, and the leader has not discarded that ACK. -/
   holds : Int → Int → Log → Prop
   /-- `chosen e L`: the leader of epoch `e` has raised its floor to `L`. -/
   chosen : Int → Log → Prop
+  /-- `predates x n`: the entry `x` existed when server `n` last voted or acknowledged. -/
+  predates : V → Int → Prop
+  /-- `fresh k x`: the leader has proposed `x` after it received ACKEPOCH on the connection `k`. -/
+  fresh : Connection → V → Prop
 
-variable {Q : (Int → Prop) → Prop} {g g' : Ghost} {n m e f : Int} {L A B : Log} {d : Disk} {x : V}
+variable {Q : QuorumSystem} {g g' : Ghost} {n m l e f : Int} {L A B : Log} {d : Disk} {x : V}
 
 /-- Server `n` has started epoch `e`. -/
 abbrev Ghost.Leads (g : Ghost) (n e : Int) : Prop := g.started e ∧ g.leader e = n
@@ -47,11 +63,22 @@ abbrev Ghost.Leads (g : Ghost) (n e : Int) : Prop := g.started e ∧ g.leader e 
 theorem Ghost.Leads.started (leads : g.Leads n e) : g.started e := leads.left
 theorem Ghost.Leads.leader (leads : g.Leads n e) : g.leader e = n := leads.right
 
-/-- Server `n` has promised a later epoch than `e`, so it acknowledges nothing more in `e`. -/
-def Ghost.Left (g : Ghost) (n e : Int) : Prop := ∃ f l, e < f ∧ g.vote n f l
+/-- A later epoch than `e` has counted the vote of server `n`, so `n` acknowledges nothing more in `e`. -/
+def Ghost.Left (g : Ghost) (n e : Int) : Prop := ∃ f, e < f ∧ g.counted n f
+
+/-- An earlier epoch `e` has committed `L`, which is ahead of the candidate's disk. -/
+def Ghost.Misses (g : Ghost) (d : Disk) (e : Int) (L : Log) : Prop :=
+  g.chosen e L ∧ e < d.acceptedEpoch ∧ ¬IsNotAhead d e (last L)
+
+/-- The candidate misses no commit, so it may still win. -/
+def Ghost.IsViable (g : Ghost) (d : Disk) : Prop := ∀ e L, ¬g.Misses d e L
+
+/-- A vote of server `n` in epoch `f` has counted, or still may. The server may forget all its other promises. -/
+def Ghost.IsBound (g : Ghost) (n f : Int) : Prop :=
+  g.counted n f ∨ ∃ l d, g.vote n l d ∧ g.IsViable d ∧ d.acceptedEpoch = f
 
 /-- A quorum has acknowledged `L` in epoch `e`, or still may. -/
-def Ghost.Alive (Q : (Int → Prop) → Prop) (g : Ghost) (e : Int) (L : Log) : Prop :=
+def Ghost.Alive (Q : QuorumSystem) (g : Ghost) (e : Int) (L : Log) : Prop :=
   0 ≤ e ∧ Q fun n => g.holds n e L ∨ ¬g.Left n e
 
 /-- The log is empty, or it is a prefix of a chosen log. Every state of a state machine is committed. -/
@@ -61,8 +88,25 @@ theorem Ghost.Committed.prefix (part : A <+: B) : g.Committed B → g.Committed 
   | .inl empty => .inl (List.prefix_nil.1 (empty ▸ part))
   | .inr ⟨e, F, chosen, within⟩ => .inr ⟨e, F, chosen, part.trans within⟩
 
+/-- The log on the disk comes from epoch `e`. This epoch is later than currentEpoch if the server has begun to
+synchronize with a leader, and has not yet adopted that leader's epoch. -/
+structure Ghost.IsSource (g : Ghost) (d : Disk) (e : Int) : Prop where
+  started : g.started e
+  current_le : d.loss = none → d.currentEpoch ≤ e
+  le_accepted : e ≤ d.acceptedEpoch
+  log : d.log <+: g.history e
+
+/-- The log on the disk fits its epochs. -/
+structure Ghost.Fits (Q : QuorumSystem) (g : Ghost) (d : Disk) : Prop where
+  nonneg : 0 ≤ d.currentEpoch
+  current_le_accepted : d.currentEpoch ≤ d.acceptedEpoch
+  source : ∃ e, g.IsSource d e
+  /-- The disk has each log that may still commit before its currentEpoch. -/
+  older : d.loss = none → ∀ e L, g.Alive Q e L → e < d.currentEpoch → L <+: d.log
+
 /-- The invariant of the ghost facts. -/
-structure Ghost.Ok (Q : (Int → Prop) → Prop) (g : Ghost) : Prop where
+structure Ghost.Ok (Q : QuorumSystem) (g : Ghost) : Prop where
+  genesis : g.started 0
   nonneg : ∀ e, g.started e → 0 ≤ e
   blank : ∀ e, ¬g.started e → g.history e = []
   initial : ∀ e, g.initial e <+: g.history e
@@ -73,10 +117,23 @@ structure Ghost.Ok (Q : (Int → Prop) → Prop) (g : Ghost) : Prop where
   /-- In every history, an entry follows the same entries as in the epoch that created it. -/
   origin : ∀ e P x, P ++ [x] <+: g.history e → P ++ [x] <+: g.history (epochOf x)
   counters : ∀ e, ∀ x ∈ g.history e, 0 < (zxidOf x).counter
-  /-- A server votes once per epoch. -/
-  once : ∀ n e l l', g.vote n e l → g.vote n e l' → l = l'
-  /-- The leader of an epoch has its own vote, and the votes of a quorum. -/
-  elected : ∀ e, g.started e → e ≠ 0 → g.vote (g.leader e) e (g.leader e) ∧ Q (g.vote · e (g.leader e))
+  candidates : ∀ {l d}, g.candidate l = some d ∨ (∃ n, g.vote n l d) → d.loss = none ∧ g.Fits Q d
+  /-- A server votes once per epoch, apart from votes that can no longer count. -/
+  once : ∀ {n l d l' d'}, g.vote n l d → g.IsViable d → g.vote n l' d' → g.IsViable d' →
+    d.acceptedEpoch = d'.acceptedEpoch → l = l'
+  unused : ∀ {n l d}, g.vote n l d → g.IsViable d → ¬g.counted n d.acceptedEpoch
+  /-- The voter has acknowledged nothing that is ahead of a viable candidate and may still commit. -/
+  covers : ∀ {n l d e L}, g.Alive Q e L → g.holds n e L → g.vote n l d → g.IsViable d → e < d.acceptedEpoch →
+    IsNotAhead d e (last L)
+  /-- A candidate that is not viable gets no vote from the quorum of the first commit that it has missed. -/
+  blocked : ∀ l d, ¬g.IsViable d → ∃ e L, g.Misses d e L ∧ Q fun n => g.holds n e L ∧ ¬g.vote n l d
+  /-- An epoch starts with the votes of a quorum. -/
+  elected : ∀ e, g.started e → e ≠ 0 → Q (g.counted · e)
+  counted_started : ∀ {n e}, g.counted n e → g.started e
+  predates_history : ∀ {x n}, g.predates x n → ∃ e, x ∈ g.history e
+  vote_predates : ∀ {n l d x}, g.vote n l d → x ∈ d.log → g.predates x n
+  counted_predates : ∀ {n e x}, g.counted n e → x ∈ g.initial e → g.predates x n
+  holds_predates : ∀ {n e L x}, g.holds n e L → x ∈ g.initial e → g.predates x n
   holds_started : ∀ {n e L}, g.holds n e L → g.started e
   holds_history : ∀ {n e L}, g.holds n e L → L <+: g.history e
   /-- An ACK covers all earlier entries. -/
@@ -88,18 +145,23 @@ structure Ghost.Ok (Q : (Int → Prop) → Prop) (g : Ghost) : Prop where
   /-- If epoch `e` may still commit, no later epoch revives an older entry that the leader of `e` has left out. -/
   sealed : ∀ e f L, g.Alive Q e L → g.started f → e < f → ∀ x ∈ g.initial f, epochOf x < e → x ∈ g.history e
 
-/-- What a move of server `n` can do to the ghost facts. All facts persist except for `holds`, and the server adds
-only facts about itself and about the epochs that it leads. -/
+/-- What a move of server `n` can do to the ghost facts. All facts persist except for `holds` and the votes that
+`n` uses. The server adds only facts about itself and about the epochs that it leads. -/
 structure Ghost.Le (n : Int) (g g' : Ghost) : Prop where
   started : ∀ e, g.started e → g'.started e
   leader : ∀ e, g.started e → g'.leader e = g.leader e
   initial : ∀ e, g.started e → g'.initial e = g.initial e
   history : ∀ e, g.history e <+: g'.history e
-  vote : ∀ m e l, g.vote m e l → g'.vote m e l
+  candidate : ∀ l, l ≠ n → g'.candidate l = g.candidate l
+  vote : ∀ m l d, g.vote m l d → g'.candidate l = some d → g'.vote m l d
+  counted : ∀ m e, g.counted m e → g'.counted m e
+  fresh : ∀ k x, g.fresh k x → g'.fresh k x
   chosen : ∀ e L, g.chosen e L → g'.chosen e L
   newStarted : ∀ e, g'.started e → g.started e ∨ g'.leader e = n
   newHistory : ∀ e, g.started e → g.leader e ≠ n → g'.history e = g.history e
-  newVote : ∀ m e l, g'.vote m e l → g.vote m e l ∨ m = n
+  newVote : ∀ m l d, g'.vote m l d → g.vote m l d ∨ m = n
+  newCounted : ∀ m e, g'.counted m e → g.counted m e ∨ g.IsBound m e
+  newPredates : ∀ x m, g'.predates x m → g.predates x m ∨ m = n
   newHolds : ∀ m e L, g'.holds m e L → g.holds m e L ∨ m = n ∧ ¬g.Left n e
   newChosen : ∀ e L, g'.chosen e L → g.chosen e L ∨ g.leader e = n
 
@@ -112,11 +174,27 @@ theorem Ghost.Le.leads (le : Ghost.Le n g g') (leads : g.Leads m e) : g'.Leads m
 theorem Ghost.Le.alive (q : IsQuorumSystem Q) (le : Ghost.Le n g g') : g'.Alive Q e L → g.Alive Q e L :=
   And.imp_right fun quorum => q.mono quorum fun m => by
     have := le.newHolds m e L
-    have := le.vote m
+    have := le.counted m
     grind [Ghost.Left]
 
 theorem Ghost.Le.committed (le : Ghost.Le n g g') : g.Committed L → g'.Committed L :=
   Or.imp_right fun ⟨e, F, chosen, part⟩ => ⟨e, F, le.chosen _ _ chosen, part⟩
+
+theorem Ghost.Le.viable (le : Ghost.Le n g g') (viable : g'.IsViable d) : g.IsViable d :=
+  fun e L misses => viable e L (misses.imp_left (le.chosen e L))
+
+/-- Only a new vote binds a server anew. -/
+theorem Ghost.Le.bound (le : Ghost.Le n g g') :
+    g'.IsBound m f → g.IsBound m f ∨ ∃ l d, g'.vote m l d ∧ ¬g.vote m l d ∧ d.acceptedEpoch = f
+  | .inl counted => .inl ((le.newCounted m f counted).elim .inl id)
+  | .inr ⟨l, d, vote, viable, epoch⟩ => (Classical.em (g.vote m l d)).imp
+    (fun old => .inr ⟨l, d, old, le.viable viable, epoch⟩) fun new => ⟨l, d, vote, new, epoch⟩
+
+theorem Ghost.Le.fits (q : IsQuorumSystem Q) (le : Ghost.Le n g g') (fits : g.Fits Q d) : g'.Fits Q d :=
+  { fits with
+    source := fits.source.imp fun e source =>
+      { source with started := le.started e source.started, log := source.log.trans (le.history e) }
+    older := fun intact e L alive => fits.older intact e L (le.alive q alive) }
 
 /-! ## Consequences of the invariant -/
 
@@ -221,32 +299,47 @@ theorem chosen_complete (chosen : g.chosen e L) (committed : g.Committed A) (mem
       exact ok.sealed_history (ok.chosen_alive q chosen) later member older
   exact (ok.chosen_initial chosen).subset ((ok.inherited e x).2 ⟨known, older⟩)
 
+omit q in
+/-- Leader completeness. If `L` may still commit in epoch `e` and is not ahead of a disk, then that disk contains `L`. -/
+theorem complete (intact : d.loss = none) (fits : g.Fits Q d) (alive : g.Alive Q e L) (holds : g.holds m e L) :
+    IsNotAhead d e (last L) → L <+: d.log
+  | .inl earlier => fits.older intact e L alive earlier
+  | .inr ⟨same, shorter⟩ =>
+    have ⟨_, source⟩ := fits.source
+    ok.prefix_of_le (ok.alive_history alive holds source.started (same ▸ source.current_le intact)) source.log shorter
+
+/-- Why the fence works. Epoch `e` has committed an entry `x` that did not exist when server `n` last voted or
+acknowledged. Every later epoch and every viable candidate for one has `x`, so `n` has supported none of them. -/
+theorem repair {F} (chosen : g.chosen e F) (member : x ∈ F) (fresh : ¬g.predates x n) :
+    (∀ f, g.IsBound n f → f ≤ e) ∧ ∀ f L, g.holds n f L → f ≤ e := by
+  have alive := ok.chosen_alive q chosen
+  have inherits {f} started later := (ok.kept e f F alive started later).subset member
+  refine ⟨fun f bound => Int.not_lt.1 fun later => fresh ?_, fun f L holds => Int.not_lt.1 fun later =>
+    fresh (ok.holds_predates holds (inherits (ok.holds_started holds) later))⟩
+  obtain counted | ⟨l, d, vote, viable, rfl⟩ := bound
+  · exact ok.counted_predates counted (inherits (ok.counted_started counted) later)
+  have ⟨intact, fits⟩ := ok.candidates (.inr ⟨n, vote⟩)
+  have ⟨_, holds⟩ := ok.chosen_holds q chosen
+  have behind := Classical.byContradiction fun ahead => viable e F ⟨chosen, later, ahead⟩
+  exact ok.vote_predates vote ((ok.complete intact fits alive holds behind).subset member)
+
 end Ghost.Ok
 
-/-! ## Disks and reports -/
+/-! ## Disks -/
 
-/-- The log on the disk comes from epoch `e`. This epoch is later than currentEpoch if the server has begun to
-synchronize with a leader, and has not yet adopted that leader's epoch. -/
-structure Ghost.IsSource (g : Ghost) (d : Disk) (e : Int) : Prop where
-  started : g.started e
-  current_le : d.currentEpoch ≤ e
-  le_accepted : e ≤ d.acceptedEpoch
-  log : d.log <+: g.history e
+/-- The disk backs the votes and the ACKs of server `n`. -/
+structure Ghost.Backs (Q : QuorumSystem) (g : Ghost) (n : Int) (d : Disk) : Prop where
+  /-- A server votes only after its promise is durable. -/
+  votes : ∀ e, g.IsBound n e → e ≤ d.acceptedEpoch
+  /-- A server acknowledges in epoch `e` only after it has durably adopted `e`. -/
+  adopted : ∀ e L, g.holds n e L → e ≤ d.currentEpoch
+  /-- The disk has each log that the server has acknowledged, and that may still commit. -/
+  keeps : ∀ e L, g.Alive Q e L → g.holds n e L → L <+: d.log
 
 /-- The invariant of a disk. It holds for every disk that a crash of server `n` can leave, so the proof needs no
 argument when a write becomes durable. -/
-structure DiskOk (Q : (Int → Prop) → Prop) (g : Ghost) (n : Int) (d : Disk) : Prop where
-  nonneg : 0 ≤ d.currentEpoch
-  source : ∃ e, g.IsSource d e
-  /-- A server votes only after its promise is durable. -/
-  votes : ∀ e l, g.vote n e l → e ≤ d.acceptedEpoch
-  /-- A server acknowledges in epoch `e` only after it has durably adopted `e`. -/
-  adopted : ∀ e L, g.holds n e L → e ≤ d.currentEpoch
-  /-- The disk has each log that may still commit, if the server has acknowledged it or has adopted a later epoch. -/
-  keeps : ∀ e L, g.Alive Q e L → g.holds n e L ∨ e < d.currentEpoch → L <+: d.log
-
-theorem DiskOk.current_le_accepted (ok : DiskOk Q g n d) : d.currentEpoch ≤ d.acceptedEpoch :=
-  ok.source.elim fun _ source => Int.le_trans source.current_le source.le_accepted
+structure DiskOk (Q : QuorumSystem) (g : Ghost) (n : Int) (d : Disk) : Prop extends g.Fits Q d where
+  backs : Q.IsVoter n → d.loss = none → g.Backs Q n d
 
 /-- The invariant also covers an interrupted truncation. The longer log shows where the remaining entries come from, and
 the shorter log has all that the disk must keep. -/
@@ -254,87 +347,57 @@ theorem DiskOk.between (shorter : DiskOk Q g n { d with log := A }) (longer : Di
     (lower : A <+: d.log) (upper : d.log <+: B) : DiskOk Q g n d :=
   { shorter with
     source := longer.source.imp fun _ source => { source with log := upper.trans source.log }
-    keeps := fun e L alive reason => (shorter.keeps e L alive reason).trans lower }
+    older := fun intact e L alive earlier => (shorter.older intact e L alive earlier).trans lower
+    backs := fun voter intact =>
+      have backs := shorter.backs voter intact
+      { backs with keeps := fun e L alive holds => (backs.keeps e L alive holds).trans lower } }
 
 /-- A disk stays valid if it backs each new vote and each new ACK of its server. -/
 theorem DiskOk.mono (q : IsQuorumSystem Q) (ok : DiskOk Q g m d) (le : Ghost.Le n g g')
-    (votes : ∀ e l, g'.vote m e l → g.vote m e l ∨ e ≤ d.acceptedEpoch := by exact fun _ _ => .inl)
+    (votes : ∀ l other, g'.vote m l other → g.vote m l other ∨ other.acceptedEpoch ≤ d.acceptedEpoch := by
+      exact fun _ _ => .inl)
     (holds : ∀ e L, g'.holds m e L → g.holds m e L ∨ d.currentEpoch = e ∧ L <+: d.log := by exact fun _ _ => .inl) :
-    DiskOk Q g' m d where
-  nonneg := ok.nonneg
-  source := ok.source.imp fun e source =>
-    { source with started := le.started e source.started, log := source.log.trans (le.history e) }
-  votes e l vote := (votes e l vote).elim (ok.votes e l) id
-  adopted e L new := (holds e L new).elim (ok.adopted e L) (by omega)
-  keeps e L alive := by
-    have := ok.keeps e L (le.alive q alive)
-    have := holds e L
-    grind
+    DiskOk Q g' m d :=
+  ⟨le.fits q ok.toFits, fun voter intact =>
+    have old := ok.backs voter intact
+    { votes := fun e bound => (le.bound bound).elim (old.votes e) (by grind)
+      adopted := fun e L new => (holds e L new).elim (old.adopted e L) (by omega)
+      keeps := fun e L alive new => (holds e L new).elim (old.keeps e L (le.alive q alive)) And.right }⟩
 
-/-- The meaning of an ACKEPOCH that counts toward a quorum. Server `n` has voted for `l` in epoch `f`. The reported
-currentEpoch and zxid cover each log that `n` has acknowledged in an earlier epoch, and that may still commit. -/
-structure Report (Q : (Int → Prop) → Prop) (g : Ghost) (n f l current : Int) (zxid : Zxid) : Prop where
-  vote : g.vote n f l
-  covers : ∀ e L, e < f → g.holds n e L → g.Alive Q e L → e ≤ current ∧ last L ≤ zxid
+/-! ## The seven changes of the ghost facts -/
 
-/-- A report stays true, because its sender acknowledges nothing more in earlier epochs. -/
-theorem Report.mono {l current zxid} (q : IsQuorumSystem Q) (le : Ghost.Le n g g')
-    (report : Report Q g m f l current zxid) : Report Q g' m f l current zxid where
-  vote := le.vote _ _ _ report.vote
-  covers e L earlier holds alive :=
-    have old := (le.newHolds _ _ _ holds).resolve_right fun ⟨same, stays⟩ => stays ⟨f, l, earlier, same ▸ report.vote⟩
-    report.covers e L earlier old (le.alive q alive)
+/-- Server `n` makes a new promise, after which it has the disk `d`. -/
+@[simp] def Ghost.withCandidate (g : Ghost) (n : Int) (d : Disk) : Ghost :=
+  { g with candidate := fun l => if l = n then some d else g.candidate l }
 
-/-- Server `n` with the disk `d` has won epoch `f`: a quorum has voted for it, and no member of the quorum is ahead. -/
-structure Ghost.HasWon (Q : (Int → Prop) → Prop) (g : Ghost) (n f : Int) (d : Disk) : Prop where
-  own : g.vote n f n
-  quorum : Q fun m => m = n ∨ ∃ current zxid, Report Q g m f n current zxid ∧ IsNotAhead d current zxid
+/-- `predates` after server `n` has voted or acknowledged. -/
+@[simp] def Ghost.predatesAfter (g : Ghost) (n : Int) (x : V) (m : Int) : Prop :=
+  g.predates x m ∨ m = n ∧ ∃ e, x ∈ g.history e
 
-/-- Leader completeness. If `L` may still commit in an earlier epoch `e`, then the winner's log contains `L`, and that
-log comes from epoch `e` or a later one. -/
-theorem Ghost.HasWon.complete {origin} (won : g.HasWon Q n f d) (ok : g.Ok Q) (q : IsQuorumSystem Q)
-    (disk : DiskOk Q g n d) (source : g.IsSource d origin) (alive : g.Alive Q e L) (earlier : e < f) :
-    e ≤ origin ∧ L <+: d.log := by
-  have recent := source.current_le
-  have ⟨nonneg, supporters⟩ := alive
-  obtain ⟨m, acked, rfl | ⟨current, zxid, report, own, claimed, behind⟩⟩ := q.meet supporters won.quorum
-  -- The winner itself has acknowledged `L`.
-  · have holds := acked.resolve_right fun stays => stays ⟨f, m, earlier, won.own⟩
-    exact ⟨Int.le_trans (disk.adopted e L holds) recent, disk.keeps e L alive (.inl holds)⟩
-  -- Another server has acknowledged `L`, and is not ahead of the winner.
-  have holds := acked.resolve_right fun stays => stays ⟨f, n, earlier, report.vote⟩
-  have ⟨adopted, reaches⟩ := report.covers e L earlier holds alive
-  have logEpoch := ok.last_epoch_le source.log (ok.nonneg _ source.started)
-  have le : e ≤ origin := by omega
-  refine ⟨le, ?_⟩
-  by_cases later : e < d.currentEpoch
-  · exact disk.keeps e L alive (.inr later)
-  have ackedEpoch := ok.last_epoch_le (ok.holds_history holds) nonneg
-  refine ok.prefix_of_le (ok.alive_history alive holds source.started le) source.log ?_
-  simp only [Zxid.le_iff] at reaches behind ⊢
-  omega
+/-- Server `n` votes for the candidate `l` with the disk `d`. -/
+@[simp] def Ghost.withVote (g : Ghost) (n l : Int) (d : Disk) : Ghost :=
+  { g with vote := fun m k other => g.vote m k other ∨ m = n ∧ k = l ∧ other = d, predates := g.predatesAfter n }
 
-/-! ## The six changes of the ghost facts -/
-
-/-- Server `n` votes for `l` in epoch `e`. -/
-@[simp] def Ghost.withVote (g : Ghost) (n e l : Int) : Ghost :=
-  { g with vote := fun m f k => g.vote m f k ∨ m = n ∧ f = e ∧ k = l }
-
-/-- Server `n` starts epoch `e` with the initial history `L`. -/
-@[simp] def Ghost.withStart (g : Ghost) (n e : Int) (L : Log) : Ghost :=
+/-- The candidate `n` uses its votes, and starts its epoch with the log on its disk `d`. -/
+@[simp] def Ghost.withStart (g : Ghost) (n : Int) (d : Disk) : Ghost :=
   { g with
-    started := fun f => g.started f ∨ f = e
-    leader := fun f => if f = e then n else g.leader f
-    history := fun f => if f = e then L else g.history f
-    initial := fun f => if f = e then L else g.initial f }
+    started := fun f => g.started f ∨ f = d.acceptedEpoch
+    leader := fun f => if f = d.acceptedEpoch then n else g.leader f
+    history := fun f => if f = d.acceptedEpoch then d.log else g.history f
+    initial := fun f => if f = d.acceptedEpoch then d.log else g.initial f
+    candidate := fun l => if l = n then none else g.candidate l
+    vote := fun m l other => g.vote m l other ∧ l ≠ n
+    counted := fun m f => g.counted m f ∨ f = d.acceptedEpoch ∧ g.vote m n d }
 
-/-- The leader of epoch `e` proposes `x`. -/
-@[simp] def Ghost.withProposal (g : Ghost) (e : Int) (x : V) : Ghost :=
-  { g with history := fun f => if f = e then g.history e ++ [x] else g.history f }
+/-- The leader of epoch `e` proposes `x`, which is fresh on the connections that have `reported`. -/
+@[simp] def Ghost.withProposal (g : Ghost) (e : Int) (x : V) (reported : Connection → Prop) : Ghost :=
+  { g with
+    history := fun f => if f = e then g.history e ++ [x] else g.history f
+    fresh := fun k y => g.fresh k y ∨ y = x ∧ reported k }
 
 /-- Server `n` acknowledges `L` in epoch `e`. -/
 @[simp] def Ghost.withAck (g : Ghost) (n e : Int) (L : Log) : Ghost :=
-  { g with holds := fun m f P => g.holds m f P ∨ m = n ∧ f = e ∧ P <+: L }
+  { g with holds := fun m f P => g.holds m f P ∨ m = n ∧ f = e ∧ P <+: L, predates := g.predatesAfter n }
 
 /-- The leader of epoch `e` discards the ACKs of server `n` beyond `floor`. It does so when `n` reconnects, because the
 new synchronization may truncate those entries. -/
@@ -346,7 +409,7 @@ new synchronization may truncate those entries. -/
   { g with chosen := fun f P => g.chosen f P ∨ f = e ∧ P = L }
 
 /-- Server `n` may change the ghost facts from `g` to `g'`, and `g'` satisfies the invariant. -/
-structure Ghost.Step (Q : (Int → Prop) → Prop) (n : Int) (g g' : Ghost) : Prop where
+structure Ghost.Step (Q : QuorumSystem) (n : Int) (g g' : Ghost) : Prop where
   le : Ghost.Le n g g'
   ok : g'.Ok Q
 
@@ -356,10 +419,19 @@ include ok
 
 theorem stay : Ghost.Step Q n g g := ⟨.refl, ok⟩
 
+/-- No server has voted or acknowledged since an entry that does not exist yet. -/
+theorem isNew (later : last (g.history (epochOf x)) < zxidOf x) : ¬g.predates x m := fun predates => by
+  have ⟨e, member⟩ := ok.predates_history predates
+  have ⟨A, B, split⟩ := List.append_of_mem member
+  have known := (ok.origin e A x ⟨B, by simp [split]⟩).subset (show x ∈ _ by simp)
+  exact Std.not_le.2 later ((ok.sorted _).le_last known)
+
+include q
+
 /-- A leader may propose an entry of its own epoch that comes after its whole history. -/
-theorem propose (leads : g.Leads n e) (later : last (g.history e) < zxidOf x) (epoch : epochOf x = e)
-    (counter : 0 < (zxidOf x).counter) : Ghost.Step Q n g (g.withProposal e x) := by
-  have le : Ghost.Le n g (g.withProposal e x) := by constructor <;> simp <;> grind [List.prefix_append]
+theorem propose (reported) (leads : g.Leads n e) (later : last (g.history e) < zxidOf x) (epoch : epochOf x = e)
+    (counter : 0 < (zxidOf x).counter) : Ghost.Step Q n g (g.withProposal e x reported) := by
+  have le : Ghost.Le n g (g.withProposal e x reported) := by constructor <;> simp <;> grind [List.prefix_append]
   refine ⟨le, { ok with
     blank := by have := ok.blank; simp; grind
     initial := fun f => (ok.initial f).trans (le.history f)
@@ -368,6 +440,8 @@ theorem propose (leads : g.Leads n e) (later : last (g.history e) < zxidOf x) (e
     bounded := by have := ok.bounded; simp; grind [last_concat, epochOf]
     counters := by have := ok.counters; simp; grind
     holds_history := fun holds => (ok.holds_history holds).trans (le.history _)
+    candidates := fun known => (ok.candidates known).imp_right (le.fits q)
+    predates_history := fun predates => (ok.predates_history predates).imp fun f => ((le.history f).subset ·)
     sealed := fun e f L alive started earlier y member older =>
       (le.history e).subset (ok.sealed e f L alive started earlier y member older)
     origin := fun f P y known => ?origin }⟩
@@ -381,43 +455,92 @@ theorem propose (leads : g.Leads n e) (later : last (g.history e) < zxidOf x) (e
 
 /-- A leader may commit a log that a quorum has acknowledged, and that includes the initial history. -/
 theorem choose (leads : g.Leads n e) (whole : g.initial e <+: L) (quorum : Q (g.holds · e L)) :
-    Ghost.Step Q n g (g.withChosen e L) where
-  le := by constructor <;> simp <;> grind
-  ok := { ok with
+    Ghost.Step Q n g (g.withChosen e L) := by
+  have le : Ghost.Le n g (g.withChosen e L) := by constructor <;> simp <;> grind
+  refine ⟨le, { ok with
+    candidates := fun known => (ok.candidates known).imp_right (le.fits q)
+    once := fun vote viable other alsoViable => ok.once vote (le.viable viable) other (le.viable alsoViable)
+    unused := fun vote viable => ok.unused vote (le.viable viable)
+    covers := fun alive holds vote viable => ok.covers alive holds vote (le.viable viable)
     chosen_initial := fun | .inl old => ok.chosen_initial old | .inr ⟨epoch, log⟩ => by rwa [epoch, log]
-    chosen_quorum := fun | .inl old => ok.chosen_quorum old | .inr ⟨epoch, log⟩ => by rwa [epoch, log] }
+    chosen_quorum := fun | .inl old => ok.chosen_quorum old | .inr ⟨epoch, log⟩ => by rwa [epoch, log]
+    blocked := fun l d doomed => ?_ }⟩
+  by_cases viable : g.IsViable d
+  -- This is the first commit that the candidate misses, so `covers` still holds for its voters.
+  · have ⟨earlier, ahead⟩ : e < d.acceptedEpoch ∧ ¬IsNotAhead d e (last L) := by
+      simp only [IsViable, Misses, withChosen] at viable doomed
+      grind
+    have alive : g.Alive Q e L := ⟨ok.nonneg e leads.started, q.mono quorum fun _ => .inl⟩
+    exact ⟨e, L, ⟨.inr ⟨rfl, rfl⟩, earlier, ahead⟩, q.mono quorum fun _ holds =>
+      ⟨holds, fun vote => ahead (ok.covers alive holds vote viable earlier)⟩⟩
+  · have ⟨f, F, misses, against⟩ := ok.blocked l d viable
+    exact ⟨f, F, misses.imp_left .inl, against⟩
 
-include q
-
-/-- A server may vote in an epoch in which it has not voted yet. -/
-theorem vote (l) (first : ∀ l, ¬g.vote n e l) : Ghost.Step Q n g (g.withVote n e l) := by
-  have le : Ghost.Le n g (g.withVote n e l) := by constructor <;> simp <;> grind
-  exact ⟨le, { ok with
-    once := by have := ok.once; simp; grind
-    elected := fun f started positive => (ok.elected f started positive).imp .inl (q.mono · fun _ => .inl)
-    kept := fun e f L alive => ok.kept e f L (le.alive q alive)
-    sealed := fun e f L alive => ok.sealed e f L (le.alive q alive) }⟩
-
-/-- An epoch starts only once, because two quorums of votes would share a voter. -/
-theorem unstarted (positive : e ≠ 0) (first : ∀ l, ¬g.vote n e l) (quorum : Q fun m => m = n ∨ g.vote m e n) :
-    ¬g.started e := fun started => by
-  have ⟨own, rival⟩ := ok.elected e started positive
-  have ⟨m, forUs, forRival⟩ := q.meet quorum rival
-  have := ok.once m e
+/-- A server whose disk is not lost may become a candidate. -/
+theorem stand (intact : d.loss = none) (fits : g.Fits Q d) : Ghost.Step Q n g (g.withCandidate n d) := by
+  have le : Ghost.Le n g (g.withCandidate n d) := by constructor <;> simp <;> grind
+  refine ⟨le, { ok with candidates := @fun l other known => .imp_right (le.fits q) ?_ }⟩
+  have := @ok.candidates l other
+  simp only [withCandidate] at known
   grind
 
-/-- The winner of an epoch may start it, with its own log as the initial history. -/
-theorem start (new : ¬g.started f) (disk : DiskOk Q g n d) (promised : d.acceptedEpoch = f) (won : g.HasWon Q n f d) :
-    Ghost.Step Q n g (g.withStart n f d.log) := by
-  have blank := ok.blank f new
-  have le : Ghost.Le n g (g.withStart n f d.log) := by constructor <;> simp <;> grind
-  have ⟨origin, source⟩ := disk.source
-  have nonneg := ok.nonneg _ source.started
-  have earlier : origin < f := by have := source.started; have := source.le_accepted; grind
-  have older (x) (member : x ∈ d.log) : epochOf x < f :=
-    Int.lt_of_le_of_lt (ok.epoch_le (source.log.subset member)) earlier
-  have complete (e L) := won.complete (e := e) (L := L) ok q disk source
+/-- A server that is not bound in an epoch may vote for a candidate, if none of its ACKs is ahead of that candidate. -/
+theorem vote (candidate : g.candidate l = some d) (first : ¬g.IsBound n d.acceptedEpoch)
+    (behind : ∀ e L, g.Alive Q e L → g.holds n e L → IsNotAhead d e (last L)) :
+    Ghost.Step Q n g (g.withVote n l d) := by
+  have le : Ghost.Le n g (g.withVote n l d) := by constructor <;> simp <;> grind
+  have ⟨origin, source⟩ := (ok.candidates (.inl candidate)).right.source
+  simp only [IsBound] at first
   refine ⟨le, { ok with
+    candidates := @fun k other known => (@ok.candidates k other (by simp at known; grind)).imp_right (le.fits q)
+    once := fun vote (viable : g.IsViable _) other (alsoViable : g.IsViable _) => by
+      have := @ok.once
+      simp only [withVote] at vote other
+      grind
+    unused := fun vote (viable : g.IsViable _) => vote.elim (ok.unused · viable) (by simp; grind)
+    covers := fun (alive : g.Alive ..) (holds : g.holds ..) vote => vote.elim (ok.covers alive holds) (by grind)
+    predates_history := fun predates => predates.elim ok.predates_history And.right
+    vote_predates := fun vote member => vote.imp (ok.vote_predates · member) fun ⟨server, _, disk⟩ =>
+      ⟨server, origin, source.log.subset (disk ▸ member)⟩
+    counted_predates := fun counted member => .inl (ok.counted_predates counted member)
+    holds_predates := fun holds member => .inl (ok.holds_predates holds member)
+    blocked := fun k other doomed => ?_ }⟩
+  have ⟨e, L, ⟨chosen, earlier, ahead⟩, against⟩ := ok.blocked k other doomed
+  have := behind e L (ok.chosen_alive q chosen)
+  exact ⟨e, L, ⟨chosen, earlier, ahead⟩, q.mono against (by simp; grind)⟩
+
+/-- A candidate with a quorum of votes is viable. Its epoch is new, because two quorums of votes would share a voter. -/
+theorem wins (positive : 0 < d.acceptedEpoch) (won : Q (g.vote · n d)) :
+    g.IsViable d ∧ ¬g.started d.acceptedEpoch := by
+  have viable : g.IsViable d := Classical.byContradiction fun doomed =>
+    have ⟨_, _, _, against⟩ := ok.blocked n d doomed
+    have ⟨_, vote, _, noVote⟩ := q.meet won against
+    noVote vote
+  refine ⟨viable, fun started => ?_⟩
+  have ⟨_, vote, counted⟩ := q.meet won (ok.elected _ started (by omega))
+  exact ok.unused vote viable counted
+
+/-- The winner of an epoch may start it, with its own log as the initial history. -/
+theorem start (positive : 0 < d.acceptedEpoch) (won : Q (g.vote · n d)) : Ghost.Step Q n g (g.withStart n d) := by
+  have ⟨viable, new⟩ := ok.wins q positive won
+  have ⟨intact, fits⟩ := ok.candidates (.inr ((q.meet won won).imp fun _ => And.left))
+  have blank := ok.blank _ new
+  have le : Ghost.Le n g (g.withStart n d) := by constructor <;> simp [IsBound] <;> grind
+  have ⟨origin, source⟩ := fits.source
+  have nonneg := ok.nonneg _ source.started
+  have earlier : origin < d.acceptedEpoch := by have := source.started; have := source.le_accepted; grind
+  have older (x) (member : x ∈ d.log) : epochOf x < d.acceptedEpoch :=
+    Int.lt_of_le_of_lt (ok.epoch_le (source.log.subset member)) earlier
+  -- The voters have now left all earlier epochs. So one of them has acknowledged each log that may still commit.
+  have complete (e L) (alive : (g.withStart n d).Alive Q e L) (earlier : e < d.acceptedEpoch) :
+      e ≤ origin ∧ L <+: d.log := by
+    have ⟨m, acked, vote⟩ := q.meet alive.right won
+    have holds := acked.resolve_right fun stays => stays ⟨_, earlier, .inr ⟨rfl, vote⟩⟩
+    have behind := ok.covers (le.alive q alive) holds vote viable earlier
+    exact ⟨by have := source.current_le intact; grind [IsNotAhead],
+      ok.complete intact fits (le.alive q alive) holds behind⟩
+  refine ⟨le, { ok with
+    genesis := .inl ok.genesis
     nonneg := by have := ok.nonneg; simp; grind
     blank := by have := ok.blank; simp; grind
     initial := by have := ok.initial; simp; grind
@@ -429,30 +552,55 @@ theorem start (new : ¬g.started f) (disk : DiskOk Q g n d) (promised : d.accept
     holds_history := fun holds => (ok.holds_history holds).trans (le.history _)
     chosen_initial := fun chosen => le.initial _ (ok.chosen_started q chosen) ▸ ok.chosen_initial chosen
     origin := fun e P x known => .trans ?origin (le.history _)
-    elected := fun e started positive => ?elected
-    kept := fun e k L alive => by have := ok.kept e k L alive; have := complete e L alive; simp; grind
+    candidates := @fun l other known => (@ok.candidates l other (by simp at known; grind)).imp_right (le.fits q)
+    once := fun vote viable other => ok.once vote.left viable other.left
+    unused := fun ⟨vote, rival⟩ alsoViable counted => counted.elim (ok.unused vote alsoViable) fun ⟨same, used⟩ =>
+      rival (ok.once vote alsoViable used viable same)
+    covers := fun alive holds vote => ok.covers (le.alive q alive) holds vote.left
+    blocked := fun l other doomed =>
+      have ⟨e, L, misses, against⟩ := ok.blocked l other doomed
+      ⟨e, L, misses, q.mono against fun _ => And.imp_right (· ∘ And.left)⟩
+    elected := fun e started positive => started.elim (fun old => q.mono (ok.elected e old positive) fun _ => .inl)
+      fun same => q.mono won fun _ vote => .inr ⟨same, vote⟩
+    counted_started := Or.imp ok.counted_started And.left
+    predates_history := fun predates => (ok.predates_history predates).imp fun f => ((le.history f).subset ·)
+    vote_predates := fun vote => ok.vote_predates vote.left
+    counted_predates := fun
+      | .inl old, member => ok.counted_predates old (le.initial _ (ok.counted_started old) ▸ member)
+      | .inr ⟨same, vote⟩, member => ok.vote_predates vote (by simpa [same] using member)
+    holds_predates := fun holds member => ok.holds_predates holds (le.initial _ (ok.holds_started holds) ▸ member)
+    kept := fun e k L alive => by have := ok.kept e k L (le.alive q alive); have := complete e L alive; simp; grind
     sealed := fun e k L alive started later x member old => (le.history e).subset ?sealed }⟩
   case origin =>
     simp only [withStart] at known
     split at known
     · exact ok.origin _ _ _ (known.trans source.log)
     · exact ok.origin _ _ _ known
-  case elected =>
-    by_cases same : e = f
-    · simpa [same] using
-        ⟨won.own, q.mono won.quorum fun | _, .inl rfl => won.own | _, .inr ⟨_, _, report, _⟩ => report.vote⟩
-    · simpa [same] using ok.elected e (started.resolve_right same) positive
   case sealed =>
-    by_cases same : k = f
+    by_cases same : k = d.acceptedEpoch
     · have ⟨recent, _⟩ := complete e L alive (same ▸ later)
-      exact ok.sealed_history alive recent (source.log.subset (by simpa [same] using member)) old
-    · exact ok.sealed e k L alive (started.resolve_right same) later x (by simpa [same] using member) old
+      exact ok.sealed_history (le.alive q alive) recent (source.log.subset (by simpa [same] using member)) old
+    · exact ok.sealed e k L (le.alive q alive) (started.resolve_right same) later x (by simpa [same] using member) old
 
-/-- A server may acknowledge a prefix of an epoch history until it promises a later epoch. -/
-theorem ack (stays : ¬g.Left n e) (started : g.started e) (log : L <+: g.history e) :
+/-- A server may acknowledge a prefix of an epoch history unless it is bound in a later epoch. -/
+theorem ack (free : ∀ f, g.IsBound n f → f ≤ e) (started : g.started e) (log : L <+: g.history e) :
     Ghost.Step Q n g (g.withAck n e L) := by
+  have stays : ¬g.Left n e := fun ⟨f, later, counted⟩ => Int.not_le.2 later (free f (.inl counted))
   have le : Ghost.Le n g (g.withAck n e L) := by constructor <;> simp <;> grind
   exact ⟨le, { ok with
+    candidates := fun known => (ok.candidates known).imp_right (le.fits q)
+    covers := fun alive holds vote viable earlier =>
+      have old := holds.resolve_right fun ⟨server, epoch, _⟩ =>
+        Int.not_le.2 earlier (epoch ▸ free _ (.inr ⟨_, _, server ▸ vote, viable, rfl⟩))
+      ok.covers (le.alive q alive) old vote viable earlier
+    blocked := fun l d doomed =>
+      have ⟨f, F, misses, against⟩ := ok.blocked l d doomed
+      ⟨f, F, misses, q.mono against fun _ => And.imp_left .inl⟩
+    predates_history := fun predates => predates.elim ok.predates_history And.right
+    vote_predates := fun vote member => .inl (ok.vote_predates vote member)
+    counted_predates := fun counted member => .inl (ok.counted_predates counted member)
+    holds_predates := fun holds member =>
+      holds.imp (ok.holds_predates · member) fun ⟨server, _⟩ => ⟨server, _, (ok.initial _).subset member⟩
     holds_started := fun | .inl old => ok.holds_started old | .inr ⟨_, same, _⟩ => same ▸ started
     holds_history := fun
       | .inl old => ok.holds_history old
@@ -467,6 +615,12 @@ theorem ack (stays : ¬g.Left n e) (started : g.started e) (log : L <+: g.histor
 theorem discard (m) (floor : ∀ P, g.chosen e P → P <+: L) : Ghost.Step Q n g (g.withoutAcks m e L) := by
   have le : Ghost.Le n g (g.withoutAcks m e L) := by constructor <;> simp <;> grind
   exact ⟨le, { ok with
+    candidates := fun known => (ok.candidates known).imp_right (le.fits q)
+    covers := fun alive holds => ok.covers (le.alive q alive) holds.left
+    blocked := fun l d doomed =>
+      have ⟨f, F, misses, against⟩ := ok.blocked l d doomed
+      ⟨f, F, misses, q.mono against fun _ => And.imp_left fun holds => ⟨holds, fun _ same => floor _ (same ▸ misses.left)⟩⟩
+    holds_predates := fun ⟨old, _⟩ => ok.holds_predates old
     holds_started := fun ⟨old, _⟩ => ok.holds_started old
     holds_history := fun ⟨old, _⟩ => ok.holds_history old
     holds_prefix := fun ⟨old, below⟩ shorter =>

@@ -10,15 +10,15 @@ The two halves of the proof meet in `Implements`. The files in Handlers/ prove i
 namespace Ensemble
 
 /-- The contract accepts the effects of `step`, a result of `Peer.step`. Afterwards, the new state is coupled. -/
-abbrev Obeys (Q : (Int → Prop) → Prop) (n : Int) (Coupled : V → Host → Memory → Prop) (h : Host) (c : Memory)
+abbrev Obeys (Q : QuorumSystem) (n : Int) (Coupled : V → Host → Memory → Prop) (h : Host) (c : Memory)
     (step : V) :=
   Accepts Q n (Coupled (step.get "state")) h c ((step.get "effects").list.flatMap Effect.of)
 
 /-- The core of server `n` obeys the contract. `Coupled` may be any relation between the state of the core, the host and
 the memory. It holds whenever the host has executed all effects. -/
-structure Implements (Q : (Int → Prop) → Prop) (n : Int) (config : V) (Coupled : V → Host → Memory → Prop) : Prop where
+structure Implements (Q : QuorumSystem) (n : Int) (quorums config : V) (Coupled : V → Host → Memory → Prop) : Prop where
   initially : Coupled (Core.Peer.initial config) {} {}
-  restart : ∀ (h : Host) event disk snapshot applied rest, Recovers event disk snapshot applied rest →
+  restart : ∀ (h : Host) event disk snapshot applied rest, Recovers quorums n event disk snapshot applied rest →
     Obeys Q n Coupled (h.restart disk (snapshot ++ applied)) {}
       (Core.Peer.step config (Core.Peer.initial config) event)
   event : ∀ peer h c event h', Coupled peer h c → h.MayReport n event h' →

@@ -15,7 +15,7 @@ and `z` a zxid. `Q` is the quorum system, the other capital letters are logs, an
 -/
 
 namespace Ensemble
-variable {Q : (Int → Prop) → Prop} {g g' : Ghost} {n m e : Int} {k : Connection} {h h' : Host} {c c' : Memory}
+variable {Q : QuorumSystem} {g g' : Ghost} {n m e : Int} {k : Connection} {h h' : Host} {c c' : Memory}
 
 /-! ## What an end of a connection has received -/
 
@@ -128,107 +128,152 @@ structure StreamOk (g : Ghost) (k : Connection) (e : Int) (isQuiet : Prop) (s : 
   mark_holds : isQuiet → ∀ z ∈ s.mark, ∀ L, g.holds k.learner e L → last L ≤ z
 
 /-- The meaning of an ACKEPOCH. -/
-structure AckEpochOk (Q : (Int → Prop) → Prop) (g : Ghost) (k : Connection) (x : Wire) (current : Int) (z : Zxid) :
+structure AckEpochOk (Q : QuorumSystem) (g : Ghost) (k : Connection) (x : Wire) (current : Int) (z : Zxid) :
     Prop where
   first : reported x.up = some (current, z)
   isLast : z.IsLast
-  /-- If the message counts toward a quorum, it is a true report for the epoch that the leader has offered. -/
-  report : current ≠ -1 → z ≠ .untrusted → ∃ f, offered x.down = some f ∧ Report Q g k.learner f k.leader current z
+  /-- If the message counts toward a quorum, it is a vote in the epoch that the leader has offered. -/
+  vote : current ≠ -1 → z ≠ .untrusted → ∃ f, offered x.down = some f ∧ (Q.IsVoter k.learner → x.isServed →
+    ∀ d, g.candidate k.leader = some d → d.acceptedEpoch = f → IsNotAhead d current z → g.vote k.learner k.leader d)
 
 /-- The meaning of an ACK in epoch `e`. -/
-structure AckOk (g : Ghost) (k : Connection) (x : Wire) (z : Zxid) (e : Int) : Prop where
+structure AckOk (Q : QuorumSystem) (g : Ghost) (k : Connection) (x : Wire) (z : Zxid) (e : Int) : Prop where
   marked : isMarked x.up x.down
   epoch : offered x.down = some e
   leads : g.Leads k.leader e
-  /-- While the leader's end is open, the learner holds the initial history and the acknowledged entry. -/
-  holds : x.isServed → ∃ P, g.holds k.learner e P ∧ g.initial e <+: P ∧ (z.counter = 0 ∨ z ≤ last P)
+  /-- While the leader's end is open, a voter holds the initial history and the acknowledged entry. -/
+  holds : Q.IsVoter k.learner → x.isServed →
+    ∃ P, g.holds k.learner e P ∧ g.initial e <+: P ∧ (z.counter = 0 ∨ z ≤ last P)
 
 /-- The meaning of a message from the learner. -/
-def UpOk (Q : (Int → Prop) → Prop) (g : Ghost) (k : Connection) (x : Wire) : Message → Prop
+def UpOk (Q : QuorumSystem) (g : Ghost) (k : Connection) (x : Wire) : Message → Prop
   | .ackEpoch current z => AckEpochOk Q g k x current z
-  | .ack z => ∃ e, AckOk g k x z e
+  | .ack z => ∃ e, AckOk Q g k x z e
   | _ => True
 
+/-- The learner's end is open, and has sent no ACK. -/
+abbrev Wire.IsQuiet (x : Wire) : Prop := x.isOpen ∧ acks x.up = []
+
+/-- If the learner is an untrusted voter, then epoch `e` has committed an entry that is fresh on its connection. -/
+def HasPassedFence (Q : QuorumSystem) (g : Ghost) (k : Connection) (up : List Message) (e : Int) : Prop :=
+  IsUntrusted up → Q.IsVoter k.learner → ∃ F, g.chosen e F ∧ ∃ entry ∈ F, g.fresh k entry
+
 /-- The meaning of `part`, a prefix of the leader's messages. If it selects a mode, it forms a valid stream. -/
-def DownOk (g : Ghost) (k : Connection) (x : Wire) (part : List Message) : Prop :=
+def DownOk (Q : QuorumSystem) (g : Ghost) (k : Connection) (x : Wire) (part : List Message) : Prop :=
   part.any (·.isMode) → ∃ e s, offered part = some e ∧ stream x.up part = some s ∧
-    StreamOk g k e (x.isOpen ∧ acks x.up = []) s
+    StreamOk g k e x.IsQuiet s ∧ HasPassedFence Q g k x.up e
 
 /-- The invariant of one connection. `down` covers every prefix, because the learner may have received any of them. -/
-structure WireOk (Q : (Int → Prop) → Prop) (g : Ghost) (k : Connection) (x : Wire) : Prop where
+structure WireOk (Q : QuorumSystem) (g : Ghost) (k : Connection) (x : Wire) : Prop where
   receivedUp : IsAmongSent x.receivedUp x.up
   receivedDown : IsPrefixOfSent x.receivedDown x.down
   up : ∀ message ∈ x.up, UpOk Q g k x message
-  down : ∀ part, part <+: x.down → DownOk g k x part
+  down : ∀ part, part <+: x.down → DownOk Q g k x part
+  /-- After its ACKEPOCH, a quiet learner has neither voted nor acknowledged. -/
+  fresh : ∀ entry, g.fresh k entry → reported x.up ≠ none ∧ (x.IsQuiet → ¬g.predates entry k.learner)
+
+/-- Server `n` neither votes nor acknowledges between `g` and `g'`. -/
+structure Ghost.IsSilent (g g' : Ghost) (n : Int) : Prop where
+  holds : ∀ e L, g'.holds n e L → g.holds n e L := by exact fun _ _ => id
+  predates : ∀ entry, g'.predates entry n → g.predates entry n := by exact fun _ => id
+
+theorem Ghost.IsSilent.refl : g.IsSilent g n := {}
 
 /-- The wire `x` and the facts `g` evolve to `y` and `g'` in a way that keeps the meaning of all earlier messages. -/
 structure Wire.Le (k : Connection) (g g' : Ghost) (x y : Wire) : Prop where
   up : x.up <+: y.up
   down : x.down <+: y.down
-  /-- The learner does not reopen a used connection, and acknowledges nothing elsewhere while it is quiet here. -/
-  quiet : x.up ≠ [] → y.isOpen → acks y.up = [] → x.isOpen ∧ ∀ e L, g'.holds k.learner e L → g.holds k.learner e L
-  /-- After the mark, the leader does not reopen the connection, and discards no ACK while its end is open. -/
-  served : isMarked x.up x.down → y.isServed →
-    x.isServed ∧ ∀ e L, g.leader e = k.leader → g.holds k.learner e L → g'.holds k.learner e L
+  /-- Neither end reopens a connection that it has used. -/
+  isOpen : x.up ≠ [] → y.IsQuiet → x.isOpen := by exact fun _ => And.left
+  isServed : x.down ≠ [] → y.isServed → x.isServed := by exact fun _ => id
+  /-- After its ACKEPOCH, the learner supports no other leader while it is quiet here. -/
+  quiet : reported x.up ≠ none → y.IsQuiet → g.IsSilent g' k.learner := by exact fun _ _ => .refl
+  /-- After the mark, the leader discards no ACK while its end is open. -/
+  kept : isMarked x.up x.down → y.isServed →
+    ∀ e L, g.leader e = k.leader → g.holds k.learner e L → g'.holds k.learner e L := by exact fun _ _ _ _ _ => id
+  /-- While its end is open, the leader does not become a candidate again for the epoch that it has offered. -/
+  candidate : y.isServed → ∀ d, offered x.down = some d.acceptedEpoch →
+    g'.candidate k.leader = some d → g.candidate k.leader = some d := by exact fun _ _ _ => id
+  fresh : ∀ entry, g'.fresh k entry → g.fresh k entry ∨ reported y.up ≠ none ∧ ¬g'.predates entry k.learner := by
+    exact fun _ => .inl
 
 section
 variable {x y : Wire}
+
+theorem Wire.Le.report (grows : Wire.Le k g g' x y) (sent : reported x.up ≠ none) : reported y.up = reported x.up :=
+  have ⟨_, known⟩ := Option.ne_none_iff_exists'.1 sent
+  (reported_mono grows.up known).trans known.symm
+
+theorem Wire.Le.wasQuiet (grows : Wire.Le k g g' x y) (sent : reported x.up ≠ none) (quiet : y.IsQuiet) : x.IsQuiet :=
+  ⟨grows.isOpen (fun empty => sent (empty ▸ rfl)) quiet, List.prefix_nil.1 (quiet.right ▸ grows.up.filterMap _)⟩
+
+theorem Wire.Le.wasServed (grows : Wire.Le k g g' x y) (sent : offered x.down = some e) : y.isServed → x.isServed :=
+  grows.isServed fun empty => by simp [empty, offered] at sent
 
 /-- The leader reads the learner's own report, even if it skips messages, because all ACKEPOCH messages agree. -/
 theorem WireOk.reported {report} (ok : WireOk Q g k x) (known : reported x.receivedUp = some report) :
     reported x.up = some report :=
   AckEpochOk.first (ok.up _ (ok.receivedUp _ (reported_mem known) nofun))
 
-theorem UpOk.mono {message} (q : IsQuorumSystem Q) (le : Ghost.Le n g g') (grows : Wire.Le k g g' x y)
+theorem UpOk.mono {message} (le : Ghost.Le n g g') (grows : Wire.Le k g g' x y)
     (ok : UpOk Q g k x message) : UpOk Q g' k y message := by
   cases message with
   | ackEpoch current z =>
     refine ⟨reported_mono grows.up ok.first, ok.isLast, fun counts trusted => ?_⟩
-    have ⟨f, epoch, report⟩ := ok.report counts trusted
-    exact ⟨f, offered_mono grows.down epoch, report.mono q le⟩
+    have ⟨f, epoch, vote⟩ := ok.vote counts trusted
+    refine ⟨f, offered_mono grows.down epoch, fun voter served d candidate same behind => ?_⟩
+    have old := grows.candidate served d (same ▸ epoch) candidate
+    exact le.vote _ _ _ (vote voter (grows.wasServed epoch served) d old same behind) candidate
   | ack z =>
     have ⟨e, ack⟩ := ok
     refine ⟨e, isMarked_mono grows.up grows.down ack.marked, offered_mono grows.down ack.epoch, le.leads ack.leads,
-      fun served => ?_⟩
-    have ⟨wasServed, kept⟩ := grows.served ack.marked served
-    have ⟨P, holds, covers⟩ := ack.holds wasServed
-    exact ⟨P, kept _ _ ack.leads.leader holds, le.initial e ack.leads.started ▸ covers⟩
+      fun voter served => ?_⟩
+    have ⟨P, holds, covers⟩ := ack.holds voter (grows.wasServed ack.epoch served)
+    exact ⟨P, grows.kept ack.marked served _ _ ack.leads.leader holds, le.initial e ack.leads.started ▸ covers⟩
   | _ => trivial
 
-theorem DownOk.mono {part} (le : Ghost.Le n g g') (grows : Wire.Le k g g' x y) (ok : DownOk g k x part) :
-    DownOk g' k y part := fun mode => by
-  have ⟨e, s, epoch, known, valid⟩ := ok mode
+theorem DownOk.mono {part} (le : Ghost.Le n g g') (grows : Wire.Le k g g' x y) (ok : DownOk Q g k x part) :
+    DownOk Q g' k y part := fun mode => by
+  have ⟨e, s, epoch, known, valid, passed⟩ := ok mode
+  have sent : reported x.up ≠ none := fun none => by simp [stream, none] at known
   have ⟨start, base, log, snapshot⟩ := valid.log
   refine ⟨e, s, epoch, stream_mono grows.up known, {
     leads := le.leads valid.leads
     log := ⟨start, base, log.trans (le.history e), fun S sent => (snapshot S sent).imp_right le.committed⟩
     commit := fun done => (valid.commit done).imp fun _ => And.imp_left (le.chosen _ _)
     mark_initial := le.initial e valid.leads.started ▸ valid.mark_initial
-    mark_holds := fun ⟨isOpen, silent⟩ z marked L holds => ?_ }⟩
-  have ⟨wasOpen, old⟩ := grows.quiet (fun empty => by simp [empty, stream, reported] at known) isOpen silent
-  have wasSilent : acks x.up = [] := List.prefix_nil.1 (silent ▸ grows.up.filterMap _)
-  exact valid.mark_holds ⟨wasOpen, wasSilent⟩ z marked L (old _ _ holds)
+    mark_holds := fun quiet z marked L holds =>
+      valid.mark_holds (grows.wasQuiet sent quiet) z marked L ((grows.quiet sent quiet).holds _ _ holds) },
+    fun untrusted voter => ?_⟩
+  have ⟨F, chosen, entry, member, fresh⟩ := passed (by rwa [IsUntrusted, ← grows.report sent]) voter
+  exact ⟨F, le.chosen _ _ chosen, entry, member, le.fresh _ _ fresh⟩
 
 /-- Earlier messages keep their meaning, so a move must justify only the messages that it sends. -/
-theorem WireOk.mono (q : IsQuorumSystem Q) (ok : WireOk Q g k x) (le : Ghost.Le n g g') (grows : Wire.Le k g g' x y)
+theorem WireOk.mono (ok : WireOk Q g k x) (le : Ghost.Le n g g') (grows : Wire.Le k g g' x y)
     (receivedUp : IsAmongSent y.receivedUp y.up) (receivedDown : IsPrefixOfSent y.receivedDown y.down)
     (newUp : ∀ message ∈ y.up, message ∈ x.up ∨ UpOk Q g' k y message := by exact fun _ => .inl)
-    (newDown : ∀ part, part <+: y.down → part <+: x.down ∨ DownOk g' k y part := by exact fun _ => .inl) :
+    (newDown : ∀ part, part <+: y.down → part <+: x.down ∨ DownOk Q g' k y part := by exact fun _ => .inl) :
     WireOk Q g' k y where
   receivedUp
   receivedDown
-  up message member := (newUp message member).elim (fun old => (ok.up message old).mono q le grows) id
+  up message member := (newUp message member).elim (fun old => (ok.up message old).mono le grows) id
   down part sent := (newDown part sent).elim (fun old => (ok.down part old).mono le grows) id
+  fresh entry fresh := by
+    rcases grows.fresh entry fresh with old | ⟨sent, new⟩
+    · have ⟨sent, new⟩ := ok.fresh entry old
+      exact ⟨grows.report sent ▸ sent, fun quiet => new (grows.wasQuiet sent quiet) ∘ (grows.quiet sent quiet).predates _⟩
+    · exact ⟨sent, fun _ => new⟩
 
 /-- Either end may receive messages or close at any time. An end may open only if it has sent nothing. -/
-theorem WireOk.sameTraffic {receivedUp receivedDown} {isOpen isServed : Prop} (q : IsQuorumSystem Q)
+theorem WireOk.sameTraffic {receivedUp receivedDown} {isOpen isServed : Prop}
     (ok : WireOk Q g k x) (up : IsAmongSent receivedUp x.up) (down : IsPrefixOfSent receivedDown x.down)
     (opens : isOpen → x.isOpen ∨ x.up = []) (serves : isServed → x.isServed ∨ x.down = []) :
-    WireOk Q g k { x with receivedUp, receivedDown, isOpen, isServed } := by
-  refine ok.mono (n := k.leader) q .refl ⟨List.prefix_rfl, List.prefix_rfl, by grind, fun marked served => ?_⟩ up down
-  refine ⟨(serves served).resolve_right fun blank => ?_, fun _ _ _ => id⟩
-  have ⟨_, _, known, _⟩ := isMarked_iff.1 marked
-  simpa [blank] using stream_mode known
+    WireOk Q g k { x with receivedUp, receivedDown, isOpen, isServed } :=
+  ok.mono (n := k.leader) .refl (receivedUp := up) (receivedDown := down) {
+    up := List.prefix_rfl
+    down := List.prefix_rfl
+    isOpen := fun used quiet => (opens quiet.left).resolve_right used
+    isServed := fun used served => (serves served).resolve_right used }
 
 end
 
@@ -243,12 +288,19 @@ structure LeadOk (g : Ghost) (n e : Int) (lead : Lead) : Prop where
   floor_history : lead.floor <+: lead.history
   chosen : ∀ L, g.chosen e L → L <+: lead.floor
   established : lead.isEstablished → g.chosen e lead.floor
+  fresh : ∀ k entry, lead.IsFresh k entry → k.leader = n → lead.isEstablished ∧ g.fresh k entry
+
+/-- The message is neither an ACK nor a trusted report. -/
+def Message.ClaimsNothing : Message → Prop
+  | .ackEpoch _ z => z = .untrusted
+  | .ack _ => False
+  | _ => True
 
 /-- The invariant of server `n`. -/
-structure HostOk (Q : (Int → Prop) → Prop) (g : Ghost) (n : Int) (h : Host) (c : Memory) : Prop where
+structure HostOk (Q : QuorumSystem) (g : Ghost) (n : Int) (h : Host) (c : Memory) : Prop where
   disks : ∀ d ∈ h.disks, DiskOk Q g n d
-  /-- A fresh promise is still available as a vote. -/
-  fresh : c.isFresh → 0 < h.disk.acceptedEpoch ∧ ∀ l, ¬g.vote n h.disk.acceptedEpoch l
+  /-- The promise in the memory is still available as a vote. -/
+  promise : ∀ d ∈ c.promise, 0 < d.acceptedEpoch ∧ g.candidate n = some d ∧ (Q.IsVoter n → ¬g.IsBound n d.acceptedEpoch)
   lead : ∀ lead ∈ c.lead, LeadOk g n h.disk.acceptedEpoch lead
   states : ∀ state ∈ h.state :: h.states, g.Committed state
   /-- The server has proposed only in epochs that it leads, and only while its state was chosen in that epoch. -/
@@ -258,6 +310,8 @@ structure HostOk (Q : (Int → Prop) → Prop) (g : Ghost) (n : Int) (h : Host) 
   broadcasts : ∀ e, g.Leads n e → g.history e = g.initial e ++ h.broadcasts.filter (epochOf · = e)
   uplink : ∀ k ∈ h.uplink, k.learner = n
   downlink : ∀ id, ∀ k ∈ h.downlink id, k.learner = id ∧ k.leader = n
+  offers : ∀ id, ∀ k ∈ h.downlink id, ∀ e ∈ offered (h.sentDown.on k), e ≤ h.disk.acceptedEpoch
+  lost : h.disk.loss ≠ none → ∀ k ∈ h.uplink, ∀ message ∈ h.sentUp.on k, message.ClaimsNothing
 
 theorem HostOk.disk (ok : HostOk Q g n h c) : DiskOk Q g n h.disk := ok.disks _ (.head _)
 
@@ -277,7 +331,10 @@ theorem HostOk.other (q : IsQuorumSystem Q) (ok : HostOk Q g m h c) (le : Ghost.
   { ok with
     disks := fun d member => (ok.disks d member).mono q le (by have := le.newVote m; grind)
       (by have := le.newHolds m; grind)
-    fresh := by have := ok.fresh; have := le.newVote m; grind
+    promise := fun d unused =>
+      have ⟨positive, candidate, free⟩ := ok.promise d unused
+      ⟨positive, (le.candidate m other).trans candidate, fun voter bound =>
+        (le.bound bound).elim (free voter) (by have := le.newVote m; grind)⟩
     lead := fun lead leading =>
       have old := ok.lead lead leading
       { old with
@@ -285,7 +342,8 @@ theorem HostOk.other (q : IsQuorumSystem Q) (ok : HostOk Q g m h c) (le : Ghost.
         history := (history old.leads).trans old.history
         initial := (le.initial _ old.leads.started).trans old.initial
         chosen := fun L chosen => old.chosen L ((le.newChosen _ L chosen).resolve_right (old.leads.leader ▸ other))
-        established := fun established => le.chosen _ _ (old.established established) }
+        established := fun established => le.chosen _ _ (old.established established)
+        fresh := fun k entry fresh mine => (old.fresh k entry fresh mine).imp_right (le.fresh k entry) }
     states := fun state member => le.committed (ok.states state member)
     proposals := fun proposal member => (ok.proposals proposal member).imp le.leads (le.chosen _ _)
     broadcasts := fun e leads => by
@@ -296,7 +354,7 @@ theorem HostOk.other (q : IsQuorumSystem Q) (ok : HostOk Q g m h c) (le : Ghost.
 /-! ## The ensemble -/
 
 /-- The invariant of the ensemble. -/
-structure Inv (Q : (Int → Prop) → Prop) (g : Ghost) (w : Int → Host) (cs : Int → Memory) : Prop where
+structure Inv (Q : QuorumSystem) (g : Ghost) (w : Int → Host) (cs : Int → Memory) : Prop where
   ghost : g.Ok Q
   hosts : ∀ n, HostOk Q g n (w n) (cs n)
   wires : ∀ k, WireOk Q g k (wire (w k.learner) (w k.leader) k)
@@ -309,7 +367,7 @@ def put {α} (all : Int → α) (n : Int) (new : α) : Int → α := fun m => if
 
 /-- The invariant holds if server `n` has the host `h` and the memory `c`. The other servers are those of `w` and `cs`,
 which stay fixed while `n` moves. -/
-def At (Q : (Int → Prop) → Prop) (w : Int → Host) (cs : Int → Memory) (n : Int) (g : Ghost) (h : Host) (c : Memory) :=
+def At (Q : QuorumSystem) (w : Int → Host) (cs : Int → Memory) (n : Int) (g : Ghost) (h : Host) (c : Memory) :=
   Inv Q g (put w n h) (put cs n c)
 
 namespace At
@@ -334,37 +392,60 @@ theorem move (step : Ghost.Step Q n g g') (own : HostOk Q g' n h' c')
   · simpa [same] using own
   · simpa [put, same] using (inv.hosts m).other q step.le same
 
-/-- The server changes the ghost facts and its storage, but not its connections. Two side conditions protect the
-messages in flight. The server adds an ACK only while it has no connection to a leader. It discards the ACKs of a
-learner only in an epoch that it leads, and only before the mark on its open connection from that learner. -/
+/-- The server changes the ghost facts and its storage, but not its connections. Four side conditions protect the
+messages in flight:
+
+* The server votes or acknowledges only while it has sent no ACKEPOCH on an open connection.
+* It discards the ACKs of a learner only in an epoch that it leads, and only before the mark on their open connection.
+* It becomes a candidate only for a new epoch.
+* A fresh entry is new, and follows the ACKEPOCH on its connection. -/
 theorem change {disk unsynced state states proposals} (step : Ghost.Step Q n g g')
     (own : HostOk Q g' n { h with disk, unsynced, state, states, proposals } c')
-    (adds : h.uplink = none ∨ ∀ e L, g'.holds n e L → g.holds n e L := by exact .inr fun _ _ => id)
+    (adds : (∀ k ∈ h.uplink, reported (h.sentUp.on k) = none) ∨ g.IsSilent g' n := by exact .inr {})
     (discards : ∀ m e L, g.holds m e L → g'.holds m e L ∨ g.leader e = n ∧ ∃ k ∈ h.downlink m,
-      ¬isMarked ((put w n h k.learner).sentUp.on k) (h.sentDown.on k) := by exact fun _ _ _ => .inl) :
+      ¬isMarked ((put w n h k.learner).sentUp.on k) (h.sentDown.on k) := by exact fun _ _ _ => .inl)
+    (stands : ∀ d, g'.candidate n = some d → g.candidate n = some d ∨ h.disk.acceptedEpoch < d.acceptedEpoch := by
+      exact fun _ => .inl)
+    (proposes : ∀ k entry, g'.fresh k entry → g.fresh k entry ∨
+      k.leader = n ∧ reported (h.receivedUp.on k) ≠ none ∧ ¬g'.predates entry k.learner := by exact fun _ _ => .inl) :
     At Q w cs n g' { h with disk, unsynced, state, states, proposals } c' := by
   refine inv.move q step own fun k => ?_
   suffices kept : WireOk Q g' k (wire (put w n h k.learner) (put w n h k.leader) k) by
     simp only [put] at kept ⊢
     split <;> split <;> simp_all only [wire, if_true, if_false]
   have old := inv.wires k
-  refine old.mono q step.le ⟨List.prefix_rfl, List.prefix_rfl, ?quiet, ?served⟩ old.receivedUp old.receivedDown
+  refine old.mono step.le (receivedUp := old.receivedUp) (receivedDown := old.receivedDown)
+    { up := List.prefix_rfl, down := List.prefix_rfl, quiet := ?quiet, kept := ?kept, candidate := ?stands, fresh := ?new }
   case quiet =>
-    refine fun _ isOpen _ => ⟨isOpen, fun e L new => (step.le.newHolds _ _ _ new).elim id fun ⟨same, _⟩ => ?_⟩
-    simp [wire, same] at isOpen
-    grind
-  case served =>
-    refine fun marked served => ⟨served, fun e L leader holds => ?_⟩
+    intro sent ⟨isOpen, _⟩
+    by_cases same : k.learner = n
+    · simp only [wire, same, put_same] at sent isOpen
+      exact same ▸ adds.resolve_left fun unsent => sent (unsent k isOpen)
+    · exact ⟨fun _ _ new => (step.le.newHolds _ _ _ new).resolve_right (same ·.left),
+        fun _ new => (step.le.newPredates _ _ new).resolve_right same⟩
+  case stands =>
+    intro served d offer candidate
+    by_cases same : k.leader = n
+    · simp only [wire, same, put_same] at served offer candidate ⊢
+      exact (stands d candidate).resolve_right (Int.not_lt.2 (inv.own.offers _ k served _ offer))
+    · exact step.le.candidate _ same ▸ candidate
+  case new =>
+    refine fun entry fresh => (proposes k entry fresh).imp_right fun ⟨mine, received, new⟩ => ⟨?_, new⟩
+    have ⟨report, known⟩ := Option.ne_none_iff_exists'.1 received
+    simp [old.reported (report := report) (by simpa [wire, mine] using known)]
+  case kept =>
+    intro marked served e L leader holds
     refine (discards _ _ _ holds).resolve_right fun ⟨mine, j, link, unmarked⟩ => ?_
     simp [wire, ← leader, mine] at served marked
     grind
 
 /-- The server changes its end of its connections to leaders. -/
 theorem asLearner {uplink : Option Connection} {sentUp receivedDown snapshot} (mine : ∀ k ∈ uplink, k.learner = n)
+    (lost : h.disk.loss ≠ none → ∀ k ∈ uplink, ∀ message ∈ Transcripts.on sentUp k, message.ClaimsNothing)
     (wires : ∀ k, k.learner = n → WireOk Q g k (wire h (put w n h k.leader) k) →
       WireOk Q g k (wire { h with uplink, sentUp, receivedDown, snapshot } (put w n h k.leader) k)) :
     At Q w cs n g { h with uplink, sentUp, receivedDown, snapshot } c := by
-  refine inv.move q inv.ghost.stay { inv.own with uplink := mine } fun k => ?_
+  refine inv.move q inv.ghost.stay { inv.own with uplink := mine, lost } fun k => ?_
   have old := inv.wires k
   have new := wires k
   clear mine wires
@@ -374,10 +455,11 @@ theorem asLearner {uplink : Option Connection} {sentUp receivedDown snapshot} (m
 /-- The server changes its end of its connections from learners. -/
 theorem asLeader {downlink : Int → Option Connection} {sentDown receivedUp}
     (mine : ∀ id, ∀ k ∈ downlink id, k.learner = id ∧ k.leader = n)
+    (offers : ∀ id, ∀ k ∈ downlink id, ∀ e ∈ offered (Transcripts.on sentDown k), e ≤ h.disk.acceptedEpoch)
     (wires : ∀ k, k.leader = n → WireOk Q g k (wire (put w n h k.learner) h k) →
       WireOk Q g k (wire (put w n h k.learner) { h with downlink, sentDown, receivedUp } k)) :
     At Q w cs n g { h with downlink, sentDown, receivedUp } c := by
-  refine inv.move q inv.ghost.stay { inv.own with downlink := mine } fun k => ?_
+  refine inv.move q inv.ghost.stay { inv.own with downlink := mine, offers } fun k => ?_
   have old := inv.wires k
   have new := wires k
   clear mine wires

@@ -12,7 +12,7 @@ accepts the effects that its host has yet to execute. `Safe` follows, mainly bec
 -/
 
 namespace Ensemble
-variable {Q : (Int → Prop) → Prop} {g : Ghost} {cs : Int → Memory}
+variable {Q : QuorumSystem} {g : Ghost} {cs : Int → Memory}
 
 /-- Follows a proof of `Accepts` through its `commit` and `rely` steps, which the host does not see. If no effect
 remains, `post` holds. Otherwise the next effect is `SendLog` or is allowed, the invariant holds after it, and the
@@ -41,27 +41,33 @@ def Ghost.empty : Ghost where
   leader _ := 0
   history _ := []
   initial _ := []
+  candidate _ := none
   vote _ _ _ := False
+  counted _ _ := False
   holds _ _ _ := False
   chosen _ _ := False
+  predates _ _ := False
+  fresh _ _ := False
 
 theorem Inv.initially : Inv Q .empty (fun _ => {}) (fun _ => {}) where
-  ghost := by constructor <;> simp [Ghost.empty, Sorted, Ghost.Alive, Zxid.zero] <;> omega
+  ghost := by constructor <;> simp [Ghost.empty, Sorted, Ghost.Alive, Ghost.IsViable, Ghost.Misses, Zxid.zero] <;> omega
   hosts n := {
     disks := List.forall_mem_singleton.2 {
       nonneg := Int.le_refl 0
-      source := ⟨0, rfl, Int.le_refl 0, Int.le_refl 0, List.prefix_rfl⟩
-      votes := nofun
-      adopted := nofun
-      keeps := fun e L ⟨nonneg, _⟩ reason => absurd (reason.resolve_left id) (Int.not_lt.2 nonneg) }
-    fresh := nofun
+      current_le_accepted := Int.le_refl 0
+      source := ⟨0, rfl, fun _ => Int.le_refl 0, Int.le_refl 0, List.prefix_rfl⟩
+      older := fun _ e L ⟨nonneg, _⟩ earlier => absurd earlier (Int.not_lt.2 nonneg)
+      backs := fun _ _ => by constructor <;> simp [Ghost.empty, Ghost.IsBound] }
+    promise := nofun
     lead := nofun
     states := List.forall_mem_singleton.2 (.inl rfl)
     proposals := nofun
     broadcasts := fun _ _ => rfl
     uplink := nofun
-    downlink := nofun }
-  wires k := by constructor <;> simp [wire, Transcripts.on, DownOk, IsAmongSent, IsPrefixOfSent]
+    downlink := nofun
+    offers := nofun
+    lost := absurd rfl }
+  wires k := by constructor <;> simp [wire, Ghost.empty, Transcripts.on, DownOk, IsAmongSent, IsPrefixOfSent]
 
 /-- Every state that a state machine has ever had is committed. -/
 theorem Inv.committed {w n state} (inv : Inv Q g w cs) (member : state ∈ (w n).states) : g.Committed state :=
@@ -102,7 +108,7 @@ theorem Moves.isRecorded {quorums w n server next} (moves : Moves quorums w n se
   | event _ _ _ reports => cases reports <;> exact recorded
   | effect effect => cases effect <;> grind [Host.run, Host.IsRecorded]
   | trim => exact recorded
-  | restart => grind [Server.afterStep, Host.restart, Host.IsRecorded]
+  | restart | loseDisk => grind [Server.afterStep, Host.restart, Host.IsRecorded]
 
 theorem Reachable.isRecorded {quorums w} (reachable : Reachable quorums w) (n) : (w n).host.IsRecorded := by
   induction reachable generalizing n with
@@ -116,16 +122,17 @@ theorem Reachable.isRecorded {quorums w} (reachable : Reachable quorums w) (n) :
 theorem Inv.at {w} (inv : Inv Q g w cs) (n) : At Q w cs n g (w n) (cs n) := by rwa [At, put_old, put_old]
 
 /-- The core obeys the contract under all settings that the theorem allows. -/
-def IsImplemented (Q : (Int → Prop) → Prop) (quorums : V) : Prop :=
-  ∀ n config, Settings quorums n config → ∃ Coupled, Implements Q n config Coupled
+def IsImplemented (Q : QuorumSystem) (quorums : V) : Prop :=
+  ∀ n config, Settings quorums n config → ∃ Coupled, Implements Q n quorums config Coupled
 
 /-- The running core of server `n` obeys the contract, and the contract accepts its pending effects. A restart may
 change the settings, and with them the relation `Coupled`. -/
-def Server.IsObeying (server : Server) (Q : (Int → Prop) → Prop) (n : Int) (c : Memory) : Prop :=
-  ∃ Coupled, Implements Q n server.config Coupled ∧ Accepts Q n (Coupled server.peer) server.host c server.todo
+def Server.IsObeying (server : Server) (Q : QuorumSystem) (n : Int) (c : Memory) : Prop :=
+  ∃ quorums Coupled, Implements Q n quorums server.config Coupled ∧
+    Accepts Q n (Coupled server.peer) server.host c server.todo
 
 /-- The invariant of a world: `Inv` for its hosts, and the contract for its cores. -/
-structure WorldOk (Q : (Int → Prop) → Prop) (g : Ghost) (w : World) (cs : Int → Memory) : Prop where
+structure WorldOk (Q : QuorumSystem) (g : Ghost) (w : World) (cs : Int → Memory) : Prop where
   inv : Inv Q g (fun n => (w n).host) cs
   small : ∀ n, (w n).host.disk.log.length < 2 ^ 30
   obeys : ∀ n, (w n).IsObeying Q n (cs n)
@@ -137,24 +144,30 @@ variable {quorums : V} {w : World}
 theorem move {n next} (ok : WorldOk Q g w cs) (q : IsQuorumSystem Q) (implemented : IsImplemented Q quorums)
     (moves : Moves quorums w n (w n) next) :
     ∃ g' c, At Q (fun m => (w m).host) cs n g' next.host c ∧ next.IsObeying Q n c := by
-  have ⟨Coupled, code, pending⟩ := ok.obeys n
+  have ⟨_, Coupled, code, pending⟩ := ok.obeys n
   have advance {todo} (same : (w n).todo = todo) := (ok.inv.at n).advance q (same ▸ pending) (ok.small n) (todo := todo)
   cases moves with
   | event event host idle reports received =>
     have hosts : put (fun m => (w m).host) n (w n).host = fun m => (w m).host := put_old (all := fun m => (w m).host)
     have ⟨g, c, inv, coupled⟩ := advance idle
     exact ⟨g, c, inv.event q reports (hosts.symm ▸ received.fromLeaders) (hosts.symm ▸ received.fromLearners),
-      Coupled, code, code.event _ _ _ _ _ coupled reports⟩
+      _, Coupled, code, code.event _ _ _ _ _ coupled reports⟩
   | effect effect later first =>
     have ⟨g, c, _, inv, accepts⟩ := advance first
-    exact ⟨g, c, inv, Coupled, code, accepts⟩
+    exact ⟨g, c, inv, _, Coupled, code, accepts⟩
   | trim weigh maxWeight idle =>
     have ⟨g, c, inv, coupled⟩ := advance idle
-    exact ⟨g, c, inv, Coupled, code, idle ▸ code.trim _ _ _ _ _ coupled⟩
+    exact ⟨g, c, inv, _, Coupled, code, idle ▸ code.trim _ _ _ _ _ coupled⟩
   | restart config event disk snapshot applied rest settings possible recovers earlier =>
     have ⟨Coupled, code⟩ := implemented n config settings
-    exact ⟨g, _, (ok.inv.at n).restart q possible (earlier.elim fun _ => ok.inv.applied),
-      Coupled, code, code.restart _ _ _ _ _ _ recovers⟩
+    exact ⟨g, _, (ok.inv.at n).restart q ((ok.inv.hosts n).afterCrash possible) (earlier.elim fun _ => ok.inv.applied),
+      _, Coupled, code, code.restart _ _ _ _ _ _ recovers⟩
+  -- A lost disk backs nothing, so the loss changes no ghost fact.
+  | loseDisk config event disk settings lost nonneg consistent recovers =>
+    have ⟨Coupled, code⟩ := implemented n config settings
+    have source : g.IsSource disk 0 := ⟨ok.inv.ghost.genesis, (absurd · lost), by omega, by simp [recovers.log]⟩
+    have valid : DiskOk Q g n disk := ⟨⟨nonneg, consistent, ⟨0, source⟩, (absurd · lost)⟩, fun _ => (absurd · lost)⟩
+    exact ⟨g, _, (ok.inv.at n).restart q valid (.inl rfl), _, Coupled, code, code.restart _ _ _ _ _ _ recovers⟩
 
 /-- If every server obeys the contract, every reachable world satisfies the invariant. -/
 theorem of_reachable (q : IsQuorumSystem Q) (implemented : IsImplemented Q quorums) (reachable : Reachable quorums w) :
@@ -162,7 +175,7 @@ theorem of_reachable (q : IsQuorumSystem Q) (implemented : IsImplemented Q quoru
   induction reachable with
   | initially config settings =>
     exact ⟨_, _, .initially, by simp,
-      fun n => (implemented n _ (settings n)).imp fun _ code => ⟨code, .done code.initially⟩⟩
+      fun n => ⟨_, (implemented n _ (settings n)).imp fun _ code => ⟨code, .done code.initially⟩⟩⟩
   | @step w n next _ moves staysSmall ih =>
     have ⟨g, cs, ok⟩ := ih
     have ⟨g', c, inv, obeys⟩ := ok.move q implemented moves
@@ -183,12 +196,13 @@ theorem safe (ok : WorldOk Q g w cs) (q : IsQuorumSystem Q) (reachable : Reachab
   durability _ state recorded entry member := by
     obtain rfl | ⟨e, log, chosen, part⟩ := ok.inv.applied recorded
     · cases member
-    have ⟨isMember, quorum, holds⟩ := members (ok.inv.ghost.chosen_quorum chosen)
-    refine ⟨isMember, quorum, fun n disk inQuorum possible => ?_⟩
-    have valid := (ok.inv.hosts n).afterCrash possible
-    exact (part.trans (valid.keeps e log (ok.inv.ghost.chosen_alive q chosen) (.inl (holds n inQuorum)))).subset member
+    have ⟨isMember, quorum, holds⟩ := members (q.voters (ok.inv.ghost.chosen_quorum chosen))
+    refine ⟨isMember, quorum, fun n disk inQuorum possible intact => ?_⟩
+    have ⟨voter, holds⟩ := holds n inQuorum
+    have valid := ((ok.inv.hosts n).afterCrash possible).backs voter intact
+    exact (part.trans (valid.keeps e log (ok.inv.ghost.chosen_alive q chosen) holds)).subset member
   appliedIsLogged n _ idle part := by
-    have ⟨_, code, pending⟩ := ok.obeys n
+    have ⟨_, _, code, pending⟩ := ok.obeys n
     have ⟨_, _, _, coupled⟩ := (ok.inv.at n).advance q (idle ▸ pending) (ok.small n) (todo := [])
     exact part.trans (code.applied _ _ _ coupled)
   olderEpochsAreDelivered n disk older possible part entry member earlier :=
@@ -197,7 +211,7 @@ theorem safe (ok : WorldOk Q g w cs) (q : IsQuorumSystem Q) (reachable : Reachab
     ⟨m, _, (reachable.isRecorded m).right _ proposed, within⟩
   -- The contract allows the next effect, and its rules for both effects demand this zxid.
   snapshotZxid n effect later zxid first isSnapshot := by
-    have ⟨_, _, pending⟩ := ok.obeys n
+    have ⟨_, _, _, pending⟩ := ok.obeys n
     have ⟨_, _, next, _⟩ := (ok.inv.at n).advance q (first ▸ pending) (ok.small n) (todo := effect :: later)
     obtain rfl | ⟨_, _, rfl⟩ := isSnapshot <;> exact (next.resolve_left nofun).elim fun _ => And.left
 

@@ -11,7 +11,7 @@ The variables are those of Coupling.lean. In addition, `v` is a learner as the c
 namespace Ensemble
 open Source Core Unfolding LeaderSimp
 variable {env : Env} {p q v entry z : V} {E : Expect} {h : Host} {c : Memory} {x : Context} {lead : Lead}
-  {post : Host → Memory → Prop} {entries initial : Log} {e : Int}
+  {post : Host → Memory → Prop} {entries initial : Log} {e : Int} {fresh : Connection → V → Prop}
 
 attribute [folded] FastCopy.concatMap
 
@@ -25,7 +25,7 @@ attribute [folded] FastCopy.concatMap
 theorem propose_good (leader : Leader env E x p h c) (kind : (top p).kind = "Broadcasting")
     (next : Zxid.of (entry.get "zxid") = ⟨(top p).lastProposed.epoch, (top p).lastProposed.counter + 1⟩) :
     Good env 3 (Leading env) h c (Broadcast.propose p entry) := by
-  obtain ⟨initial, rfl, rfl, serving⟩ := leader.whenServing kind
+  obtain ⟨initial, fresh, rfl, rfl, serving⟩ := leader.whenServing kind
   have ⟨epoch, positive⟩ := serving.proposed
   have latest := serving.latest
   rw [of_entry, epoch] at next
@@ -38,9 +38,9 @@ theorem propose_good (leader : Leader env E x p h c) (kind : (top p).kind = "Bro
     conv => arg -1; simp [Effect.of]
     refine .effect ⟨_, serving.leads, rfl, rfl, rfl, later, by simp [next], by simp [next]; omega⟩ ?_
     simp only [Memory.next, serving.leads, Option.map_some, Host.run]
-    refine Links.broadcast (p := p) (lead := ⟨h.disk.log ++ [entry], initial, h.state, true⟩)
+    refine Links.broadcast (p := p) (lead := .propose ⟨h.disk.log, initial, h.state, true, fresh⟩ h.receivedUp entry)
       (proposed' := h.disk.log ++ [entry]) (informed' := h.state)
-      (by exact leader.links.grow (List.prefix_append ..) (by simp) rfl (List.prefix_refl _)) rfl
+      (by exact leader.links.grow (List.prefix_append ..) (by simp) rfl (List.prefix_refl _) Lead.propose_keepsFences) rfl
       (fun l => if l.isObserver then none else some (.proposal entry)) (fun _ => by path) (fun l s flow => ?_)
       fun sentDown links => ?_
     · cases observer : l.isObserver <;> rw [observer] at flow
@@ -58,12 +58,12 @@ theorem propose_good (leader : Leader env E x p h c) (kind : (top p).kind = "Bro
 
 /-- The leader announces and delivers committed entries, one after the other. -/
 private theorem announce_all {announce : V → List Effect} (entries : Log)
-    (links : Links (.sent h.disk.acceptedEpoch lead h.state lead.history h.state) (records p) (lines% h))
+    (links : Links env (.sent h.disk.acceptedEpoch lead h.state lead.history h.state) (records p) (lines% h))
     (leads : c.lead = some lead) (established : lead.isEstablished) (whole : h.state ++ entries = lead.floor)
     (announces : ∀ entry ∈ entries, ∃ send, announce entry = (learners p).flatMap send ++ [.deliver entry] ∧
       ∀ v log state, Sends log state (idOf v) (send v) (if (record v).IsForwarded then
         [if (record v).isObserver then .inform entry else .commit (zxidOf entry)] else []))
-    (next : ∀ sentDown states, Links (.leading h.disk.acceptedEpoch lead lead.floor) (records p)
+    (next : ∀ sentDown states, Links env (.leading h.disk.acceptedEpoch lead lead.floor) (records p)
       (lines h.downlink h.receivedUp sentDown) → post { h with sentDown, state := lead.floor, states } c) :
     env.Accepts post h c (entries.flatMap announce) := by
   induction entries generalizing h with
@@ -94,8 +94,8 @@ def IsCommittable (env : Env) (h : Host) (initial : Log) (z : V) : Prop :=
 
 /-- A zxid is committable if the leader's own ACK and the ACKs in its records reach it in a quorum. -/
 theorem Leader.committable {servers}
-    (leader : Leader env .entries (.leading h.disk.acceptedEpoch ⟨h.disk.log, initial, h.state, true⟩ h.state) p h c)
-    (serving : Serving (top p) h.disk h.unsynced h.state initial c) (sane : Sane h c)
+    (leader : Leader env .entries (.leading h.disk.acceptedEpoch ⟨h.disk.log, initial, h.state, true, fresh⟩ h.state) p h c)
+    (serving : Serving (top p) h.disk h.unsynced h.state initial fresh c) (sane : Sane h c)
     (quorum : Rules.isQuorumOfEach (Membership.quorumSystems p) servers = true)
     (members : ∀ id, servers id → id = (p.get "self").int ∧ .of z ≤ (top p).ownAck ∨
       ∃ v ∈ learners p, idOf v = id ∧ (record v).stage = "Synced" ∧ .of z ≤ (record v).acked) :
@@ -122,8 +122,8 @@ theorem Leader.committable {servers}
 
 /-- An established leader commits the entries that a quorum has stored. -/
 theorem commitUpTo_good
-    (leader : Leader env .entries (.leading h.disk.acceptedEpoch ⟨h.disk.log, initial, h.state, true⟩ h.state) p h c)
-    (serving : Serving (top p) h.disk h.unsynced h.state initial c) (committable : IsCommittable env h initial z) :
+    (leader : Leader env .entries (.leading h.disk.acceptedEpoch ⟨h.disk.log, initial, h.state, true, fresh⟩ h.state) p h c)
+    (serving : Serving (top p) h.disk h.unsynced h.state initial fresh c) (committable : IsCommittable env h initial z) :
     Good env 3 (Leading env) h c (Broadcast.commitUpTo env.config p z) := by
   refine .rely fun sane => ?_
   have ⟨part, early, _⟩ := Mem.undelivered (history := p.get "history") leader.base.mem sane.sorted sane.small z
@@ -143,7 +143,7 @@ theorem commitUpTo_good
       exact ⟨final, by simp, by simp [← List.append_assoc]⟩
     refine .commit _ (h.state ++ entries) serving.leads ⟨leader.uplink, by simp, part, committable.imp fun _ =>
       And.imp_right fun all id voter => all id voter _ part (ends ▸ early _ member) (ends ▸ sorted.after member)⟩ ?_
-    refine announce_all (p := p) (lead := ⟨h.disk.log, initial, h.state ++ entries, true⟩) entries
+    refine announce_all (p := p) (lead := ⟨h.disk.log, initial, h.state ++ entries, true, fresh⟩) entries
       (leader.links.grow (List.prefix_refl _) (sorted.last_le (by simp)) rfl (List.prefix_refl _)) rfl rfl rfl
       (fun entry member => ?_) fun sentDown states links => ?_
     · have new : Zxid.of ((p.get "role").get "committedFloor") < zxidOf entry := by
@@ -157,7 +157,7 @@ theorem commitUpTo_good
 theorem tryCommit_good (leader : Leader env E x p h c) (kind : (top p).kind = "Broadcasting") :
     Good env 3 (Leading env) h c (Broadcast.tryCommit env.config p) := by
   refine .rely fun sane => ?_
-  obtain ⟨initial, rfl, rfl, serving⟩ := leader.whenServing kind
+  obtain ⟨initial, fresh, rfl, rfl, serving⟩ := leader.whenServing kind
   have fixed := leader.base.static.systems.1
   rw [Broadcast.tryCommit, show Js.depth = (2 ^ 64 - 1) + 1 by with_unfolding_all rfl, Js.fix]
   generalize Js.fix _ _ _ = again
@@ -176,7 +176,7 @@ theorem onLeaderProposalsStored_good {zxids : List V} (leader : Leader env .entr
     (durable : ∀ z ∈ zxids, Reaches h.disk h.unsynced (.of z)) :
     Good env 3 (Leading env) h c (Broadcast.onLeaderProposalsStored env.config p zxids) := by
   have kind := leader.hasEntries.1 rfl
-  obtain ⟨initial, -, rfl, serving⟩ := leader.whenServing kind
+  obtain ⟨initial, fresh, -, rfl, serving⟩ := leader.whenServing kind
   walk [leader.leading] given [leader.role, kind, leader.epoch] with
   | Broadcast.tryCommit _ ?next =>
     have ownAck : Reaches h.disk h.unsynced (top next).ownAck := by
@@ -192,7 +192,7 @@ theorem onLeaderProposalsStored_good {zxids : List V} (leader : Leader env .entr
 /-- The leader delivers its initial history without announcing it, because the sync batches have the COMMITs. -/
 theorem commitUpTo_initial {K} (base : Base env E (fields p) h.disk h.unsynced h.state)
     (ends : Zxid.of z = last h.disk.log ∧ (top p).floor = last h.disk.log)
-    (leads : c.lead = some ⟨h.disk.log, h.disk.log, h.disk.log, true⟩)
+    (leads : c.lead = some { Lead.start h.disk.log with isEstablished := true })
     (next : ∀ q states, q.get "role" = p.get "role" → Base env E (fields q) h.disk h.unsynced h.disk.log →
       K q { h with state := h.disk.log, states } c) : Good env 3 K h c (Broadcast.commitUpTo env.config p z) := by
   refine .rely fun sane => ?_
@@ -221,7 +221,7 @@ theorem Leader.notify {send : V → List Effect} {list} (leader : Leader env E x
     (sends : ∀ v, Sends h.disk.log h.state (idOf v) (send v)
       (if (record v).IsForwarded ∧ chosen (record v) then [message] else []) := by intro; path) :
     env.Accepts (Leading env p) h c (list.flatMap send) := by
-  obtain ⟨initial, rfl, rfl, serving⟩ := leader.whenServing kind.1
+  obtain ⟨initial, fresh, rfl, rfl, serving⟩ := leader.whenServing kind.1
   refine kind.2 ▸ leader.links.broadcast serving.leads (fun l => if chosen l then some message else none)
     (fun v => by have := sends v; grind) (fun l s flow => ?_) fun _ links => (leader.relink ⟨rfl, rfl⟩ links).leading
   cases chosen l
@@ -251,7 +251,7 @@ theorem tryEstablish_good (leader : Leader env E x p h c) (kind : (top p).kind =
       fun q states role base => ?_
     have proposed : (top q).lastProposed = ⟨h.disk.acceptedEpoch, 0⟩ := by path [role]
     have next : Leader env _ _ q { h with state := h.disk.log, states }
-        { c with lead := some ⟨h.disk.log, h.disk.log, h.disk.log, true⟩ } :=
+        { c with lead := some { Lead.start h.disk.log with isEstablished := true } } :=
       leader.advance base (same := by path [role])
         (links := leader.links.grow (List.prefix_refl _) (by simp) rfl leader.base.mem.state_prefix)
         (phase := .serving (by path [role]) ⟨rfl, floor, by simp [Reaches, durable, ownAck],

@@ -25,6 +25,7 @@ structure Record where
   counts : Bool
   /-- The leader is searching its disk for the learner's last zxid. -/
   isSearching : Bool
+  fence : V
 
 @[path_simp] abbrev idOf (learner : V) : Int := (learner.get "id").int
 
@@ -32,7 +33,8 @@ structure Record where
   let stage := learner.get "stage"
   { id := idOf learner, isObserver := (learner.get "isObserver").bool, isCounted := (learner.get "isCounted").bool,
     stage := (stage.get "kind").str, lastZxid := .of (stage.get "lastZxid"), acked := .of (stage.get "acked"),
-    counts := (stage.get "counts").bool, isSearching := !(stage.get "logSearchEnd").isUndefined }
+    counts := (stage.get "counts").bool, isSearching := !(stage.get "logSearchEnd").isUndefined,
+    fence := stage.get "fence" }
 
 @[path_simp] def learners (p : V) : List V := ((p.get "role").get "learners").list
 @[path_simp] def records (p : V) : List Record := (learners p).map record
@@ -104,20 +106,28 @@ structure Forwarding (x : Context) (l : Record) (t : Line) (e : Int) (lead : Lea
 /-- The leader has sent nothing on the connection, if there is one. -/
 def IsBlank (line : Option Line) : Prop := ∀ t ∈ line, t.down = []
 
+/-- Every prefix of the history that goes beyond `z` has an entry that is fresh on the connection `k`. -/
+def Lead.IsFence (lead : Lead) (k : Connection) (z : Zxid) : Prop :=
+  ∀ part, part <+: lead.history → z < last part → ∃ entry ∈ part, lead.IsFresh k entry
+
+/-- The learner `id`, which has reported `z`, need not wait at the fence. -/
+@[path_simp] def IsExempt (env : Env) (id : Int) (z : Zxid) : Prop := z = .untrusted → ¬Quorum.isVoter env.quorums id
+
 /-- The record of a learner agrees with the traffic on its connection. -/
-inductive LinkOk (x : Context) (l : Record) (line : Option Line) : Prop
+inductive LinkOk (env : Env) (x : Context) (l : Record) (line : Option Line) : Prop
   | new (stage : l.IsNew) (blank : IsBlank line)
   | offered (stage : l.stage = "Offered") (offered : ∀ t ∈ line, Offered x t)
   | promised {t current} (stage : l.stage = "AcknowledgedEpoch") (isOpen : line = some t)
     (promised : Promised x t current l.lastZxid)
     (counted : l.counts → l.isCounted → current ≠ -1 ∧ l.lastZxid ≠ .untrusted ∧ x.isNotAhead current l.lastZxid)
-    (searching : l.isSearching → x.lead.isSome)
+    (searching : l.isSearching → x.lead.isSome ∧ IsExempt env l.id l.lastZxid)
   | fenced {t current} (stage : l.stage = "Fenced") (isOpen : line = some t)
     (promised : Promised x t current .untrusted) (serving : x.lead.isSome)
+    (placed : l.fence ≠ .undefined → ∀ lead ∈ x.lead, lead.IsFence t.link (.of l.fence))
   | forwarding {t e lead s} (stage : l.IsForwarded) (isOpen : line = some t) (forwarding : Forwarding x l t e lead s)
 
 namespace LinkOk
-variable {x : Context} {l : Record} {line : Option Line} (ok : LinkOk x l line)
+variable {env : Env} {x : Context} {l : Record} {line : Option Line} (ok : LinkOk env x l line)
 include ok
 
 theorem whenNew (stage : l.IsNew := by path) : IsBlank line := by
@@ -133,15 +143,16 @@ theorem whenOffered (stage : l.stage = "Offered" := by path) : ∀ t ∈ line, O
 theorem whenPromised (stage : l.stage = "AcknowledgedEpoch" := by path) :
     ∃ t current, line = some t ∧ Promised x t current l.lastZxid ∧
       (l.counts → l.isCounted → current ≠ -1 ∧ l.lastZxid ≠ .untrusted ∧ x.isNotAhead current l.lastZxid) ∧
-      (l.isSearching → x.lead.isSome) := by
+      (l.isSearching → x.lead.isSome ∧ IsExempt env l.id l.lastZxid) := by
   cases ok with
   | promised _ isOpen promised counted searching => exact ⟨_, _, isOpen, promised, counted, searching⟩
   | _ => grind
 
 theorem whenFenced (stage : l.stage = "Fenced" := by path) :
-    ∃ t current, line = some t ∧ Promised x t current .untrusted ∧ x.lead.isSome := by
+    ∃ t current, line = some t ∧ Promised x t current .untrusted ∧ x.lead.isSome ∧
+      (l.fence ≠ .undefined → ∀ lead ∈ x.lead, lead.IsFence t.link (.of l.fence)) := by
   cases ok with
-  | fenced _ isOpen promised serving => exact ⟨_, _, isOpen, promised, serving⟩
+  | fenced _ isOpen promised serving placed => exact ⟨_, _, isOpen, promised, serving, placed⟩
   | _ => grind
 
 theorem whenForwarded (stage : l.IsForwarded := by path) : ∃ t e lead s, line = some t ∧ Forwarding x l t e lead s := by
@@ -152,34 +163,32 @@ theorem whenForwarded (stage : l.IsForwarded := by path) : ∃ t e lead s, line 
 end LinkOk
 
 /-- Each learner has one record, which agrees with its connection. -/
-structure Links (x : Context) (records : List Record) (all : Int → Option Line) : Prop where
+structure Links (env : Env) (x : Context) (records : List Record) (all : Int → Option Line) : Prop where
   unique : records.Pairwise (·.id ≠ ·.id)
-  each : ∀ l ∈ records, LinkOk x l (all l.id)
+  each : ∀ l ∈ records, LinkOk env x l (all l.id)
 
 /-! ## The phases -/
 
-/-- The summary that the leader saved at its election is untrusted, or it describes the disk. -/
-def Summarizes (summary : V) (disk : Disk) : Prop :=
-  let epoch := (summary.get "currentEpoch").int
-  epoch = -1 ∨
-    (epoch = disk.currentEpoch ∨ epoch = (last disk.log).epoch) ∧ Zxid.of (summary.get "lastZxid") = last disk.log
+/-- The disk is not lost, and the summary that the leader saved at its election describes it. -/
+def Summarizes (summary : V) (disk : Disk) : Prop := disk.loss = none ∧
+  (summary.get "currentEpoch").int = disk.currentEpoch ∧ Zxid.of (summary.get "lastZxid") = last disk.log
 
 /-- The leader has chosen an epoch, and has promised it. -/
 structure Chosen (summary : V) (disk : Disk) (c : Memory) : Prop where
   summary : Summarizes summary disk
-  fresh : c.isFresh
+  promise : c.promise = some disk
   unused : (last disk.log).epoch < disk.acceptedEpoch
 
 /-- The leader has adopted its epoch, and its log is the initial history. -/
 structure Prospective (disk : Disk) (c : Memory) : Prop where
-  adopted : disk.currentEpoch = disk.acceptedEpoch
-  leads : c.lead = some ⟨disk.log, disk.log, disk.log, false⟩
+  adopted : disk.HasAdopted
+  leads : c.lead = some (.start disk.log)
   unused : (last disk.log).epoch < disk.acceptedEpoch
 
 /-- The leader has committed the initial history. The rest of its log consists of its own proposals. -/
 structure Serving (top : Top) (disk : Disk) (unsynced : List (Int × Disk)) (state initial : Log)
-    (c : Memory) : Prop where
-  leads : c.lead = some ⟨disk.log, initial, state, true⟩
+    (fresh : Connection → V → Prop) (c : Memory) : Prop where
+  leads : c.lead = some ⟨disk.log, initial, state, true, fresh⟩
   floor : top.floor = last initial
   ownAck : Reaches disk unsynced top.ownAck
   proposed : top.lastProposed.epoch = disk.acceptedEpoch ∧ 0 ≤ top.lastProposed.counter
@@ -207,10 +216,10 @@ inductive Phase (top : Top) (disk : Disk) (unsynced : List (Int × Disk)) (state
     (prospective : Prospective disk c) : Phase top disk unsynced state c .last { epoch := some disk.acceptedEpoch }
   | syncing (kind : top.kind = "CollectingAcks" ∧ top.epoch = disk.acceptedEpoch) (prospective : Prospective disk c)
     (durable : unsynced = []) (ends : top.floor = last disk.log ∧ top.ownAck = last disk.log) :
-    Phase top disk unsynced state c .idle (.leading disk.acceptedEpoch ⟨disk.log, disk.log, disk.log, false⟩ state)
-  | serving {initial} (kind : top.kind = "Broadcasting" ∧ top.epoch = disk.acceptedEpoch)
-    (serving : Serving top disk unsynced state initial c) :
-    Phase top disk unsynced state c .entries (.leading disk.acceptedEpoch ⟨disk.log, initial, state, true⟩ state)
+    Phase top disk unsynced state c .idle (.leading disk.acceptedEpoch (.start disk.log) state)
+  | serving {initial fresh} (kind : top.kind = "Broadcasting" ∧ top.epoch = disk.acceptedEpoch)
+    (serving : Serving top disk unsynced state initial fresh c) :
+    Phase top disk unsynced state c .entries (.leading disk.acceptedEpoch ⟨disk.log, initial, state, true, fresh⟩ state)
 
 /-- The coupling of a leader whose pending writes and context are known. -/
 structure Leader (env : Env) (E : Expect) (x : Context) (p : V) (h : Host) (c : Memory) : Prop where
@@ -218,7 +227,7 @@ structure Leader (env : Env) (E : Expect) (x : Context) (p : V) (h : Host) (c : 
   role : (top p).role = "Leading"
   uplink : h.uplink = none
   phase : Phase (top p) h.disk h.unsynced h.state c E x
-  links : Links x (records p) (lines% h)
+  links : Links env x (records p) (lines% h)
 
 /-- The server leads, in any phase. -/
 def Leading (env : Env) (p : V) (h : Host) (c : Memory) : Prop := ∃ E x, Leader env E x p h c
@@ -256,17 +265,17 @@ theorem whenAdopting (kind : (top p).kind = "StoringCurrentEpoch" := by path) :
   | _ => grind
 
 theorem whenSyncing (kind : (top p).kind = "CollectingAcks" := by path) :
-    E = .idle ∧ x = .leading h.disk.acceptedEpoch ⟨h.disk.log, h.disk.log, h.disk.log, false⟩ h.state ∧
+    E = .idle ∧ x = .leading h.disk.acceptedEpoch (.start h.disk.log) h.state ∧
       Prospective h.disk c ∧ h.unsynced = [] ∧ (top p).floor = last h.disk.log ∧ (top p).ownAck = last h.disk.log := by
   cases leader.phase with
   | syncing _ prospective durable ends => exact ⟨rfl, rfl, prospective, durable, ends⟩
   | _ => grind
 
 theorem whenServing (kind : (top p).kind = "Broadcasting" := by path) :
-    ∃ initial, E = .entries ∧ x = .leading h.disk.acceptedEpoch ⟨h.disk.log, initial, h.state, true⟩ h.state ∧
-      Serving (top p) h.disk h.unsynced h.state initial c := by
+    ∃ initial fresh, E = .entries ∧ x = .leading h.disk.acceptedEpoch ⟨h.disk.log, initial, h.state, true, fresh⟩ h.state ∧
+      Serving (top p) h.disk h.unsynced h.state initial fresh c := by
   cases leader.phase with
-  | serving _ serving => exact ⟨_, rfl, rfl, serving⟩
+  | serving _ serving => exact ⟨_, _, rfl, rfl, serving⟩
   | _ => grind
 
 /-- The leader offers its epoch once its own promise is durable. -/
@@ -286,13 +295,13 @@ theorem leaving (same : fields q = fields p ∧ (top q).role = (top p).role) : L
 /-- The leader enters another phase. By default, the rest of its role is unchanged. -/
 theorem advance (base : Base env E' (fields q) h'.disk h'.unsynced h'.state)
     (next : Top := { top p with phase := (top q).phase }) (phase : Phase next h'.disk h'.unsynced h'.state c' E' x')
-    (links : Links x' (records p) (lines% h')) (same : top q = next ∧ records q = records p)
+    (links : Links env x' (records p) (lines% h')) (same : top q = next ∧ records q = records p)
     (host : next.role = (top p).role ∧ h'.uplink = h.uplink := by exact ⟨rfl, rfl⟩) : Leader env E' x' q h' c' :=
   ⟨base, same.1 ▸ host.1.trans leader.role, host.2.trans leader.uplink, same.1 ▸ phase, same.2 ▸ links⟩
 
 /-- Only the records of the learners and their connections have changed. -/
 theorem relink {downlink sentDown receivedUp} (same : fields q = fields p ∧ top q = top p)
-    (links : Links x (records q) (lines downlink receivedUp sentDown)) :
+    (links : Links env x (records q) (lines downlink receivedUp sentDown)) :
     Leader env E x q { h with downlink, sentDown, receivedUp } c :=
   ⟨same.1 ▸ leader.base, same.2 ▸ leader.role, leader.uplink, same.2 ▸ leader.phase, links⟩
 

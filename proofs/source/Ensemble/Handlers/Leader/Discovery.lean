@@ -21,7 +21,7 @@ theorem Leader.offer {effects clauses} (leader : Leader env E x p h c) (blank : 
     (sends : Sends h.disk.log h.state id (List.flatMap Effect.of effects) [.leaderInfo h.disk.acceptedEpoch])
     (epoch : x.epoch = some h.disk.acceptedEpoch) (new : (recordOf q id).stage = "Offered") (puts : Puts p id q) :
     Good env r (Replaces env E x p h id) h c (Step.outcome q effects clauses) := by
-  refine .outcome (leader.send puts sends (fun t isOpen => by simp [MaySend, blank t isOpen, Message.isMode])
+  refine .outcome (leader.send puts sends (fun t isOpen => by simp [MaySend, MayOpen, blank t isOpen, Message.isMode])
     (.offered new fun _ added => ?_))
   obtain ⟨t, isOpen, rfl⟩ := Option.map_eq_some_iff.1 added
   constructor <;> simp [epoch, Line.add, blank t isOpen, Message.isMode, offered]
@@ -72,7 +72,8 @@ theorem tryChooseEpoch_good (leading : Leading env p h c) (low : 1 ≤ r) :
     refine promise_good (epoch := (next.get "acceptedEpoch").int) leader.base (Int.le_of_lt later)
       (changed := by path) fun q unsynced role base => Leader.leading (x := {}) (E := .last) ?_
     exact leader.advance base (links := leader.links) (same := by path [role])
-      (phase := .storing (by path [role]) ⟨summary, decide_eq_true later, Int.lt_of_le_of_lt sane.epochs.1 later⟩)
+      (phase := .storing (by path [role])
+        ⟨summary, if_pos ⟨later, summary.1⟩, Int.lt_of_le_of_lt sane.epochs.1 later⟩)
 
 theorem onFollowerInfo_good (receives : Receives env p v message h c) :
     Good env 3 (Leading env) h c (Discovery.onFollowerInfo env.config p v message) := by
@@ -91,12 +92,12 @@ theorem Leader.adopt {servers durable then'}
     (write : Write.of durable = [.current h.disk.acceptedEpoch] ∧ then' = .string "EpochStored")
     (kind : (top p).kind = "CollectingAckEpochs" ∧ (top q).kind = "StoringCurrentEpoch" ∧
       (top q).epoch = h.disk.acceptedEpoch)
-    (changed : fields q = { fields p with current := h.disk.acceptedEpoch, isComplete := true })
+    (changed : fields q = { fields p with current := h.disk.acceptedEpoch, incomplete := .undefined })
     (same : top q = { top p with phase := (top q).phase } ∧ records q = records p) :
     Good env 3 (Leading env) h c (Step.persist q durable then') := by
   have ⟨E, x, leader⟩ := leading
   obtain ⟨rfl, rfl, chosen, stored⟩ := leader.whenOffering kind.1
-  refine adopt_good leader.base rfl ⟨rfl, .inl ⟨leader.uplink, chosen.fresh, ?_, ?_⟩⟩ ?_ write changed
+  refine adopt_good leader.base rfl ⟨rfl, .inl ⟨leader.uplink, chosen.promise, ?_, ?_⟩⟩ ?_ write changed
   · simp [Host.HasPromised, Host.disks, stored]
   · refine leader.quorum quorum True (fun l => l.stage = "AcknowledgedEpoch" ∧ l.counts ∧ l.isCounted)
       (fun _ => .inl rfl) (fun l ok ⟨stage, counts, isCounted⟩ => ?_) (by simpa only [and_true] using members)
@@ -104,17 +105,8 @@ theorem Leader.adopt {servers durable then'}
     exact .inr (Line.received isOpen promised.offer ⟨_, promised.report, counted counts isCounted⟩)
   · intro next unsynced role base
     exact Leader.leading (leader.advance base { top p with phase := (top q).phase }
-      (.adopting kind.2 ⟨rfl, by simp [Memory.next, leader.uplink], chosen.unused⟩) leader.links.advance
+      (.adopting kind.2 ⟨⟨rfl, rfl⟩, by simp [Memory.next, leader.uplink], chosen.unused⟩) leader.links.advance
       (by simpa only [top, records, learners, role] using same))
-
-/-- A history that is not more recent than the leader's summary is not ahead of its disk. -/
-theorem Summarizes.behind {summary disk current z} (summarizes : Summarizes summary disk)
-    (positive : 0 ≤ disk.currentEpoch) (behind : current < (summary.get "currentEpoch").int ∨
-      current = (summary.get "currentEpoch").int ∧ z ≤ Zxid.of (summary.get "lastZxid")) :
-    IsNotAhead disk current z := by
-  rcases summarizes with untrusted | ⟨which, ends⟩
-  · exact ⟨_, .inl rfl, .inl (by omega)⟩
-  · exact ⟨_, which, ends ▸ behind⟩
 
 attribute [folded] Summary.Ord
 
@@ -146,7 +138,7 @@ theorem Receives.promise (receives : Receives env p v message h c) (leader : Lea
   have ⟨isNew, trusted, behind⟩ := counted counts isCounted
   refine ⟨isNew, trusted, ?_⟩
   cases leader.phase with
-  | offering kind chosen => exact chosen.summary.behind sane.epochs.2.1 (behind kind.1)
+  | offering kind chosen => simpa only [IsNotAhead, chosen.summary.2] using behind kind.1
   | _ => trivial
 
 theorem onAckEpoch_good (receives : Receives env p v message h c) (type : (message.get "type").str = "ACKEPOCH") :

@@ -67,9 +67,9 @@ theorem Receives.admit {effects clauses} (receives : Receives env p v message h 
     Good env 3 (fun q h c => Leader env E x q h c ∧ top q = top p) h c (Step.outcome q effects clauses) := by
   refine .rely fun sane => .outcome ?_
   obtain ⟨t, lead, s, isOpen, old⟩ := receives.acknowledged leader type acknowledges
-  obtain ⟨_, rfl, rfl, serving⟩ := leader.whenServing kind
+  obtain ⟨_, _, rfl, rfl, serving⟩ := leader.whenServing kind
   cases old.leads
-  have ⟨may, new⟩ := old.send (message := .upToDate) serving.leads sane.sorted
+  have ⟨may, new⟩ := old.send (env := env) (message := .upToDate) serving.leads sane.sorted
     { old.flow with upToDate := fun _ => rfl }
   exact (leader.send puts sends (by rw [isOpen]; rintro _ ⟨⟩; exact may)
     (.forwarding acknowledges.2.1 (congrArg _ isOpen) new)).mono fun _ _ new => ⟨new.leader, new.top⟩
@@ -109,9 +109,9 @@ theorem Leader.receive (leader : Leader env E x p h c) (k packet) :
   | promised stage isOpen old counted searching =>
     cases isOpen
     exact .promised stage rfl ⟨{ old.toOffered with }, reported_mono more old.report, old.isLast⟩ counted searching
-  | fenced stage isOpen old serving =>
+  | fenced stage isOpen old serving placed =>
     cases isOpen
-    exact .fenced stage rfl ⟨{ old.toOffered with }, reported_mono more old.report, old.isLast⟩ serving
+    exact .fenced stage rfl ⟨{ old.toOffered with }, reported_mono more old.report, old.isLast⟩ serving placed
   | forwarding stage isOpen old =>
     cases isOpen
     exact .forwarding stage rfl { old with
@@ -141,7 +141,7 @@ theorem Leader.onReceived {state} (leader : Leader env E x p h c) (is : Concerns
       (leader : Leader env E x q h c) :
       Receives env q (LeaderLearners.learnerOf (q.get "role") (event.get "from").int) (event.get "message") h c :=
     have ⟨member, same⟩ := learnerOf_mem (p := q) found
-    ⟨leader.leading, member, ⟨_, h.sentDown.on k⟩, state, by rw [same, lines, link]; rfl, received⟩
+    ⟨leader.leading, member, ⟨k, _, h.sentDown.on k⟩, state, by rw [same, lines, link]; rfl, received⟩
   walk [onFollowerInfo_good, onAckEpoch_good, afterAck_good, onNewLeaderAck_good, onAck_good, Good.select, receives,
     Leader.leading (E := E) (x := x), leader.same]
     given [leader.role, kind, side, leader.rewrites (event.get "from").int]
@@ -223,8 +223,9 @@ theorem Leader.onLogSought (leader : Leader env E x p h c) (kind : (event.get "k
   | Synchronization.sendSyncBatch _ _ ?learner _ =>
     have member : record learner ∈ records p := (learnerOf_mem (p := p) (by path)).1
     have ⟨t, current, isOpen, promised, _, searching⟩ := (leader.links.each _ member).whenPromised
-    exact (sendSyncBatch_good leader isOpen promised (searching (by path))
-      (by path [show (p.get "acceptedEpoch").int = _ from leader.base.accepted]) (by path [whole])).mono
+    have ⟨serving, exempt⟩ := searching (by path)
+    exact (sendSyncBatch_good leader isOpen promised serving
+      (by path [show (p.get "acceptedEpoch").int = _ from leader.base.accepted]) (by path [whole]) (.inl exempt)).mono
       fun _ _ _ new => new.leading
 
 /-! ## All events -/
@@ -270,7 +271,7 @@ theorem Leading.handle (leading : Leading env p h c) (reports : h.MayReport env.
 
 /-- An elected server registers the learners that wait for it, and may choose its epoch at once. -/
 theorem startLeading_good {waiting} (base : Base env .idle (fields p) h.disk h.unsynced h.state)
-    (closed : h.uplink = none) (blank : Waiting waiting (lines% h)) (low : 1 ≤ r) :
+    (closed : h.uplink = none) (blank : Waiting waiting (lines% h)) (low : 1 ≤ r) (intact : h.disk.loss = none) :
     Good env r (Leading env) h c (LeaderLeading.startLeading env.config p v waiting) := by
   refine .rely fun sane => ?_
   have ends : Zxid.of (History.lastZxid (p.get "history")) = _ := base.mem.lastZxid sane.sorted
@@ -278,7 +279,7 @@ theorem startLeading_good {waiting} (base : Base env .idle (fields p) h.disk h.u
   | Step.forEach _ _ ?first =>
     have collecting : (top first).kind = "CollectingEpochs" := by path
     have summary : Summarizes (top first).summary h.disk := by
-      path [Summarizes, ends, show (p.get "currentEpoch").int = _ from base.current]
+      path [Summarizes, intact, ends, show (p.get "currentEpoch").int = _ from base.current]
     have leader : Leader env .idle {} first h c := ⟨(show fields first = fields p by path) ▸ base, by path, closed,
       .collecting collecting summary, (show records first = [] by path) ▸ ⟨.nil, nofun⟩⟩
     refine (Good.forEach (fun rest q h c => Leader env .idle {} q h c ∧ (top q).kind = "CollectingEpochs" ∧

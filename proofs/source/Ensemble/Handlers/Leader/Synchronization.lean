@@ -88,8 +88,8 @@ theorem chooseSync_spec {source choice} (chosen : LeaderSyncMode.chooseSync v so
 /-! ## The rest of the batch -/
 
 /-- The leader may send these messages. The stream then has its mark, and describes the log `whole`. -/
-def Completes (c : Memory) (e : Int) (lead : Lead) (state whole : Log) (t : Line) (messages : List Message) : Prop :=
-  MaySend c e state t messages ∧
+def Completes (env : Env) (c : Memory) (e : Int) (lead : Lead) (state whole : Log) (t : Line) (messages : List Message) : Prop :=
+  MaySend env c e state t messages ∧
     ∃ s, stream t.up (t.down ++ messages) = some s ∧ s.mark.isSome ∧ Flow lead state whole s
 
 /-- The messages of a sync batch after the first one. -/
@@ -105,14 +105,14 @@ theorem Completes.cons {message rest now} (flow : Flow lead state now (s.next me
     (offer : offered t.down = some e) (known : stream t.up t.down = some s)
     (mark : ∀ z ∈ (s.next message).mark, last lead.floor ≤ z)
     (later : offered (t.add [message]).down = some e → stream t.up (t.add [message]).down = some (s.next message) →
-      Completes c e lead state whole (t.add [message]) rest) : Completes c e lead state whole t (message :: rest) :=
+      Completes env c e lead state whole (t.add [message]) rest) : Completes env c e lead state whole t (message :: rest) :=
   have later := later (offered_mono (List.prefix_append ..) offer) (stream_push known)
   ⟨flow.maySend leads sorted offer known (fun _ => mark) later.1, by simpa [Line.add] using later.2⟩
 
 theorem Completes.outstanding (entries : Log) (flow : Flow lead state whole s) (offer : offered t.down = some e)
     (known : stream t.up t.down = some s) (mark : ∀ z ∈ s.mark, last lead.floor ≤ z)
     (commit : last lead.floor ≤ s.commit) (part : whole ++ entries <+: lead.history) :
-    Completes c e lead state (whole ++ entries) t (batchMessages [] entries) := by
+    Completes env c e lead state (whole ++ entries) t (batchMessages [] entries) := by
   induction entries generalizing whole s t with
   | nil =>
     have flow : Flow lead state whole (s.next .newLeader) := { flow with }
@@ -127,7 +127,7 @@ theorem Completes.committed (entries outstanding : Log) (flow : Flow lead state 
     (offer : offered t.down = some e) (known : stream t.up t.down = some s) (mark : ∀ z ∈ s.mark, last lead.floor ≤ z)
     (commit : last whole ≤ s.commit) (floor : whole ++ entries = lead.floor)
     (part : lead.floor ++ outstanding <+: lead.history) :
-    Completes c e lead state (lead.floor ++ outstanding) t (batchMessages entries outstanding) := by
+    Completes env c e lead state (lead.floor ++ outstanding) t (batchMessages entries outstanding) := by
   induction entries generalizing whole s t with
   | nil =>
     obtain rfl : whole = lead.floor := by simpa using floor
@@ -144,8 +144,8 @@ theorem Completes.committed (entries outstanding : Log) (flow : Flow lead state 
 /-- The contract allows the whole sync batch. -/
 theorem Completes.batch {z mode start entries outstanding} (opens : Opens z mode state lead.floor start s)
     (promised : Promised x t current z) (epoch : x.epoch = some e) (floor : start ++ entries = lead.floor)
-    (part : lead.floor ++ outstanding <+: lead.history) :
-    Completes c e lead state (lead.floor ++ outstanding) t (mode :: batchMessages entries outstanding) := by
+    (part : lead.floor ++ outstanding <+: lead.history) (passed : IsExempt env t.link.learner z ∨ lead.Admits t.link) :
+    Completes env c e lead state (lead.floor ++ outstanding) t (mode :: batchMessages entries outstanding) := by
   have offer := promised.offer.trans epoch
   have high := (List.prefix_append ..).trans part
   have first : stream t.up (t.down ++ [mode]) = some s := by
@@ -153,9 +153,12 @@ theorem Completes.batch {z mode start entries outstanding} (opens : Opens z mode
   have short : start <+: lead.floor := floor ▸ List.prefix_append ..
   have flow : Flow lead state start s := ⟨short.trans high, opens.base.2 ▸ (sorted.prefix high).last_le short,
     by simp [opens.empty], start, opens.base.1.symm, by simp [opens.empty], opens.snapshot⟩
-  have ⟨may, final⟩ := Completes.committed (t := t.add [mode]) leads sorted entries outstanding flow
+  have ⟨may, final⟩ := Completes.committed (env := env) (t := t.add [mode]) leads sorted entries outstanding flow
     (offered_mono (List.prefix_append ..) offer) first opens.mark (by simp [opens.base]) floor part
-  exact ⟨⟨fun _ => ⟨lead, leads, offer, s, first, flow.describes sorted fun _ => opens.mark⟩, may⟩,
+  have mayOpen : MayOpen (Quorums env.quorums) c e t.link t.up t.down mode := fun _ =>
+    ⟨(by rintro _ rfl; cases opens.read), fun _ ⟨_, untrusted⟩ voter =>
+      ⟨lead, leads, passed.resolve_left fun exempt => exempt (by have := promised.report; grind) voter⟩⟩
+  exact ⟨⟨fun _ => ⟨lead, leads, offer, s, first, flow.describes sorted fun _ => opens.mark⟩, mayOpen, may⟩,
     by simpa [Line.add] using final⟩
 end
 
@@ -170,7 +173,7 @@ theorem Leader.whenForwarding (leader : Leader env E x p h c) (sane : Sane h c) 
   rcases leader.hasLead.1 late with kind | kind
   · obtain ⟨_, rfl, prospective, _, floor, _⟩ := leader.whenSyncing kind
     exact ⟨_, rfl, prospective.leads, rfl, short, by simp [floor]⟩
-  · obtain ⟨_, _, rfl, serving⟩ := leader.whenServing kind
+  · obtain ⟨_, _, _, rfl, serving⟩ := leader.whenServing kind
     have := (sane.sorted.prefix short).last_le (sane.lead _ serving.leads).2.1
     exact ⟨_, rfl, serving.leads, rfl, by simp, by simpa [serving.floor]⟩
 
@@ -178,7 +181,8 @@ theorem Leader.whenForwarding (leader : Leader env E x p h c) (sane : Sane h c) 
 theorem sendSyncBatch_good {request : V} {z} (leader : Leader env E x p h c) (isOpen : (lines% h) (idOf v) = some t)
     (promised : Promised x t current z) (serving : x.lead.isSome)
     (asks : Zxid.of (request.get "learnerZxid") = z ∧ (request.get "epoch").int = h.disk.acceptedEpoch)
-    (found : ((request.get "log").get "isWhole").bool = true → ∃ part, part <+: h.disk.log ∧ last part = z) :
+    (found : ((request.get "log").get "isWhole").bool = true → ∃ part, part <+: h.disk.log ∧ last part = z)
+    (passed : IsExempt env (idOf v) z ∨ ∀ lead ∈ x.lead, lead.Admits t.link) :
     Good env 3 (Replaces env E x p h (idOf v)) h c (Synchronization.sendSyncBatch env.config p v request) := by
   refine .rely fun sane => ?_
   obtain ⟨rfl, epoch⟩ := asks
@@ -190,6 +194,9 @@ theorem sendSyncBatch_good {request : V} {z} (leader : Leader env E x p h c) (is
   have ends : (Zxid.of ((p.get "role").get "committedFloor")).max (last h.state) = last lead.floor ∧
     (last h.state).max (.of ((p.get "role").get "committedFloor")) = last lead.floor := by
     path [Zxid.max, floor, applied]
+  have learner : t.link.learner = idOf v := by
+    obtain ⟨k, link, rfl⟩ := Option.map_eq_some_iff.1 isOpen
+    exact (sane.downlink _ k link).1
   have ⟨outstanding, all⟩ := high
   have between (a b) (first : Zxid.of a = last lead.floor) (second : Zxid.of b = last h.disk.log) :
       History.between (p.get "history") a b = outstanding :=
@@ -206,9 +213,9 @@ theorem sendSyncBatch_good {request : V} {z} (leader : Leader env E x p h c) (is
     generalize chosen : LeaderSyncMode.chooseSync _ _ _ = choice
     have ⟨start, s, opens, whole⟩ := chooseSync_spec chosen (by simpa using mem) sane.sorted sane.small low
       (history ▸ high) promised.isLast (by simp [committed, ends]) (by simp) (by simpa using found)
-    have ⟨may, final, known, marked, flow⟩ := Completes.batch
+    have ⟨may, final, known, marked, flow⟩ := Completes.batch (env := env)
       (outstanding := if (record v).isObserver then [] else outstanding)
-      leads sorted opens promised rfl whole (by split <;> simp [high, all])
+      leads sorted opens promised rfl whole (by split <;> simp [high, all]) (by simpa [learner] using passed)
     refine leader.send (messages := .of ⟨choice.get "mode", h.state⟩ ::
       batchMessages (batchEntries h.disk.log choice) (if (record v).isObserver then [] else outstanding))
       (by path) ?sends (by rw [isOpen]; rintro _ ⟨⟩; exact may) ?ok
@@ -222,11 +229,28 @@ theorem sendSyncBatch_good {request : V} {z} (leader : Leader env E x p h c) (is
       rw [new.2.1]
       cases observer : (record v).isObserver <;> simpa [observer, all] using flow
 
-/-- A voter that has lost data waits at the fence. -/
-theorem Leader.fence (leader : Leader env E x p h c) (isOpen : (lines% h) id = some t) {z}
-    (promised : Promised x t current z) (serving : x.lead.isSome)
-    (new : (recordOf q id).stage = "Fenced" ∧ z = .untrusted) (puts : Puts p id q) : Replaces env E x p h id q h c :=
-  leader.put puts (.fenced new.1 isOpen (new.2 ▸ promised) serving)
+/-- A voter that has lost data waits until the leader has committed an entry after the fence. That entry is fresh,
+because the leader places the fence at the end of its history. -/
+theorem tryPassFence_good {z} (leader : Leader env E x p h c) (isOpen : (lines% h) (idOf v) = some t)
+    (promised : Promised x t current z) (serving : x.lead.isSome) (untrusted : z = .untrusted)
+    (placed : (record v).stage ≠ "Fenced" ∨
+      ((record v).fence ≠ .undefined → ∀ lead ∈ x.lead, lead.IsFence t.link (.of (record v).fence))) :
+    Good env 3 (Replaces env E x p h (idOf v)) h c (Synchronization.tryPassFence env.config p v) := by
+  refine .rely fun sane => ?_
+  subst untrusted
+  obtain ⟨lead, rfl, _, history, low, _⟩ := leader.whenForwarding sane serving
+  have mem : Mem (p.get "history") _ _ := leader.base.mem
+  have atEnd : lead.IsFence t.link (last h.disk.log) := fun _ part beyond =>
+    absurd (sane.sorted.last_le (history ▸ part)) (Std.not_le.2 beyond)
+  have passes (z) (fence : lead.IsFence t.link z) (beyond : z < last h.state) : lead.Admits t.link :=
+    (fence _ (history ▸ mem.state_prefix) beyond).imp fun _ => And.imp_left (low.subset ·)
+  have waits {q} (stage : (recordOf q (idOf v)).stage = "Fenced")
+      (placed : (recordOf q (idOf v)).fence = .undefined ∨ lead.IsFence t.link (.of (recordOf q (idOf v)).fence))
+      (puts : Puts p (idOf v) q) :=
+    leader.put puts (.fenced stage isOpen promised serving (by simpa using placed.resolve_left))
+  walk [leader.unchanged, sendSyncBatch_good leader isOpen promised serving, waits]
+    given [leader.role, placed, atEnd, passes, mem.lastZxid sane.sorted, (mem.committed sane.sorted).1,
+      show (p.get "acceptedEpoch").int = _ from leader.base.accepted]
 
 theorem synchronize_good (leader : Leader env E x p h c) (member : record v ∈ records p)
     (kind : (top p).kind = "CollectingAcks" ∨ (top p).kind = "Broadcasting") (epoch : e = h.disk.acceptedEpoch) :
@@ -235,15 +259,15 @@ theorem synchronize_good (leader : Leader env E x p h c) (member : record v ∈ 
   by_cases stage : (record v).stage = "AcknowledgedEpoch"
   case neg => walk [leader.unchanged] given [stage]
   have ⟨t, current, isOpen, promised, counted, _⟩ := (leader.links.each _ member).whenPromised stage
+  have voters := leader.base.static.isVotingMember (idOf v)
   have search {q} (new : { recordOf q (idOf v) with isSearching := true } = { record v with isSearching := true })
-      (puts : Puts p (idOf v) q) : Replaces env E x p h (idOf v) q h c := by
-    have ok : LinkOk x { record v with isSearching := (recordOf q (idOf v)).isSearching } _ :=
-      .promised stage isOpen promised counted fun _ => serving
+      (exempt : IsExempt env (idOf v) (record v).lastZxid) (puts : Puts p (idOf v) q) : Replaces env E x p h (idOf v) q h c := by
+    have ok : LinkOk env x { record v with isSearching := (recordOf q (idOf v)).isSearching } _ :=
+      .promised stage isOpen promised counted fun _ => ⟨serving, exempt⟩
     exact leader.put puts (by rw [show recordOf q (idOf v) = _ from
       congrArg ({ · with isSearching := (recordOf q (idOf v)).isSearching }) new]; exact ok)
   walk [leader.unchanged, sendSyncBatch_good leader isOpen promised serving,
-    leader.fence (id := idOf v) isOpen promised serving, search]
-    given [leader.role, stage, epoch, show (p.get "acceptedEpoch").int = _ from leader.base.accepted]
+    tryPassFence_good leader isOpen promised serving, search] given [leader.role, stage, epoch, voters]
 
 /-- After any outcome, the leader may send a snapshot to the voters at the fence. -/
 theorem afterAck_good {acked} (good : Good env 3 (Leading env) h c acked) :
@@ -257,9 +281,7 @@ theorem afterAck_good {acked} (good : Good env 3 (Leading env) h c acked) :
     rw [same]
     refine leader.forEach (by path) (fun q v h c leader _ _ member listed => ?_)
       fun _ _ _ leader _ _ => leader.leading
-    have ⟨t, current, isOpen, promised, serving⟩ := (leader.links.each _ member).whenFenced (by path [listed])
-    walk [leader.unchanged, sendSyncBatch_good leader isOpen promised serving,
-      leader.fence (id := idOf v) isOpen promised serving]
-      given [leader.role, show (q.get "acceptedEpoch").int = _ from leader.base.accepted]
+    have ⟨t, current, isOpen, promised, serving, placed⟩ := (leader.links.each _ member).whenFenced (by path [listed])
+    walk [leader.unchanged, tryPassFence_good leader isOpen promised serving rfl (.inr placed)]
 
 end Ensemble

@@ -57,7 +57,7 @@ theorem Linked.write {durable then' writes history state states} (linked : Linke
   rw [changed] at pushed tokens
   rw [pushed]
   rcases write.2 with ⟨rfl, rfl⟩ | ⟨rfl, rfl⟩ <;>
-    exact base.write ⟨base.accepted, base.current⟩ mem tokens nofun (by simp [Expect.Allows, incarnation])
+    exact base.write ⟨base.accepted, base.current⟩ mem tokens nofun (by simp [Expect.Allows, incarnation]) base.aware
 
 /-- The committed configuration and the last one are those of the settings. -/
 theorem Linked.configuration (linked : Linked env k E p h) :

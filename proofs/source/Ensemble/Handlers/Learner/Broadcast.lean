@@ -132,7 +132,7 @@ private theorem shortest_disk (disks : List Disk) (first : Disk) (parts : ∀ di
 /-- The learner may acknowledge NEWLEADER, and any entry that every possible disk has. -/
 theorem Adopted.mayAck {zxid : Zxid} (adopted : Adopted env k s todo p h c) (sane : Sane h c)
     (durable : zxid.counter = 0 ∨ Reaches h.disk h.unsynced zxid) : MaySendUp h c k (.ack zxid) := by
-  have ⟨current, chain⟩ := adopted.linked.base.chain rfl
+  have ⟨⟨current, intact⟩, chain⟩ := adopted.linked.base.chain rfl
   have ⟨mark, marked, reaches⟩ := adopted.marked
   have all : ∀ disk ∈ h.disks, disk.currentEpoch = h.disk.acceptedEpoch ∧ disk.log <+: h.disk.log :=
     List.forall_mem_cons.2 ⟨⟨current, by simp⟩, List.forall_mem_map.2 chain⟩
@@ -140,7 +140,8 @@ theorem Adopted.mayAck {zxid : Zxid} (adopted : Adopted env k s todo p h c) (san
   have has {zxid} (reaches : Reaches h.disk h.unsynced zxid) : ∀ disk ∈ h.disks, zxid ≤ last disk.log :=
     List.forall_mem_cons.2 ⟨reaches.1, List.forall_mem_map.2 reaches.2⟩
   simp only [MaySendUp]
-  exact adopted.following sane ⟨disk, member, fun other member => ⟨(all other member).1, shortest other member⟩,
+  exact adopted.following sane ⟨disk, member,
+    ⟨intact, fun other member => ⟨(all other member).1, shortest other member⟩⟩,
     (all disk member).2.trans (by simp), ⟨mark, marked, has reaches disk member⟩, durable.imp_right (has · disk member)⟩
 
 @[path_simp] theorem zxidOf_set {key} : zxidOf (v.set key x) = if "zxid" = key then .of x else zxidOf v := by

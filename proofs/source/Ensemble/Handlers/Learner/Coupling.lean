@@ -55,7 +55,7 @@ theorem Linked.leaving (linked : Linked env k E p h) : Leaving env (fields p) (p
 theorem Linked.send {post id message rest} (linked : Linked env k E p h)
     (may : MaySendUp h c k (.of ⟨message, h.state⟩))
     (next : env.Accepts post { h with sentUp := h.sentUp.push k ⟨message, h.state⟩ }
-      { c with isFresh := c.isFresh && !(Message.of ⟨message, h.state⟩).isPromise } rest)
+      { c with promise := if (Message.of ⟨message, h.state⟩).isPromise then none else c.promise } rest)
     (leader : id = p.role.leader := by path) : env.Accepts post h c (.toLeader id message :: rest) := by
   refine .effect (by simpa [Allows, linked.uplink] using may) ?_
   have found : h.uplink.filter (·.leader = id) = some k := by simp [linked.uplink, linked.leader, leader]
@@ -77,7 +77,8 @@ inductive Discovering (phase : V) (disk : Disk) (c : Memory) (offer : Option Int
   /-- The learner will report its currentEpoch only for a new promise. -/
   | storing (kind : phase.kind = "StoringAcceptedEpoch") (promise : HasOffer phase disk c offer)
     (unreported : report = none)
-    (truthful : (phase.get "reported").int = -1 ∨ c.isFresh ∧ (phase.get "reported").int = disk.currentEpoch) :
+    (truthful : disk.loss = none →
+      (phase.get "reported").int = -1 ∨ c.promise = some disk ∧ (phase.get "reported").int = disk.currentEpoch) :
     Discovering phase disk c offer report .last
   | promised (kind : phase.kind = "AwaitingSync") (promise : HasOffer phase disk c offer)
     (truthful : ∃ sent ∈ report, sent.2 = .untrusted ∨ sent.2 = last disk.log) :

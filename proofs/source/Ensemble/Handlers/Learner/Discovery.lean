@@ -13,8 +13,6 @@ namespace Ensemble
 open Source Core Unfolding
 variable {env : Env} {p q : V} {E : Expect} {h : Host} {c : Memory} {k : Connection} {down : List Message}
 
-attribute [folded] ElectionIncomplete.canSupport
-
 /-- The learner sends FOLLOWERINFO on a new connection. -/
 theorem Linked.introduce {id message} (linked : Linked env k .idle q h) (sent : h.sentUp k = [])
     (received : h.receivedDown k = [])
@@ -42,7 +40,7 @@ theorem onLeaderInfo_good {epoch} (discovers : Discovers env k E down p h c)
   | asking kind first unreported =>
     have epochs : (p.get "acceptedEpoch").int = h.disk.acceptedEpoch ∧
       (p.get "currentEpoch").int = h.disk.currentEpoch := ⟨base.accepted, base.current⟩
-    have intact : (p.get "incomplete").isUndefined = false → (p.get "currentEpoch").int = 0 := base.static.incomplete
+    have intact : h.disk.loss = none → p.get "incomplete" ≠ .undefined → _ := base.aware.intact
     have offer : offered (h.receivedDown.on k) = some epoch := by
       simp only [offered] at first
       simp [received, offered, List.findSome?_append, first]
@@ -53,7 +51,8 @@ theorem onLeaderInfo_good {epoch} (discovers : Discovers env k E down p h c)
         linked := linked.move base (by path [role])
         quiet
         early := by simpa [received, Message.isMode] using early
-        phase := .storing (by path [role]) ⟨offer, by path [role], rfl⟩ unreported (by path [role, apply_ite V.int]) }
+        phase := .storing (by path [role]) ⟨offer, by path [role], rfl⟩ unreported
+          (by path [role, apply_ite V.int, Memory.next, Host.written]) }
 
 /-- A message without a meaning for the contract, such as PING, changes nothing. -/
 theorem Discovers.ignore (discovers : Discovers env k E down p h c)
@@ -67,7 +66,8 @@ theorem Discovers.report {id message} (discovers : Discovers env k .last (h.rece
     (durable : h.unsynced = []) (linked : Linked env k .idle q h)
     (phase : id = q.role.leader ∧ q.role.phase.kind = "AwaitingSync" ∧ q.role.phase.epoch = p.role.phase.epoch)
     (content : message.type = "ACKEPOCH" ∧ (message.get "currentEpoch").int = (p.role.phase.get "reported").int)
-    (ends : Zxid.of (message.get "lastZxid") = .untrusted ∨ Zxid.of (message.get "lastZxid") = last h.disk.log) :
+    (ends : Zxid.of (message.get "lastZxid") = .untrusted ∨
+      h.disk.loss = none ∧ Zxid.of (message.get "lastZxid") = last h.disk.log) :
     env.Accepts (Learning env q) h c [.toLeader id message] := by
   have ⟨leader, kind, epoch⟩ := phase
   have meaning : Message.of ⟨message, h.state⟩ =
@@ -76,12 +76,12 @@ theorem Discovers.report {id message} (discovers : Discovers env k .last (h.rece
   refine linked.send ?_ (.done (.discovers (k := k) ⟨{ linked with }, ?_, early,
     .promised kind ⟨promise.offered, epoch.trans promise.epoch, promise.lead⟩ ?_⟩)) leader
   · rw [meaning]
-    exact ⟨unreported, ends.imp_right fun same => ⟨same, truthful.imp_right fun ⟨fresh, current⟩ =>
+    exact ⟨unreported, ends.imp_right fun ⟨intact, same⟩ => ⟨intact, same, (truthful intact).imp_right fun ⟨fresh, current⟩ =>
       ⟨fresh, by simp [Host.HasPromised, Host.disks, durable], promise.offered, current⟩⟩⟩
   · simp only [acks] at quiet
     simp [acks, meaning, quiet, -List.filterMap_eq_nil_iff]
   · simp only [reported] at unreported
-    simpa [reported, List.findSome?_append, meaning, unreported] using ends
+    simpa [reported, List.findSome?_append, meaning, unreported] using ends.imp_right And.right
 
 /-- During discovery, the only write whose completion matters is the promise. `h` already reflects the event. -/
 theorem Discovers.persisted {token} (discovers : Discovers env k E (h.receivedDown.on k) p h c)
@@ -94,7 +94,8 @@ theorem Discovers.persisted {token} (discovers : Discovers env k E (h.receivedDo
   rintro rfl q _ role base durable -
   have kind : p.role.phase.kind = "StoringAcceptedEpoch" := by cases phase with | storing kind => exact kind
   have ends : Zxid.of (History.lastZxid q.history) = last h.disk.log := base.mem.lastZxid sane.sorted
-  walk given [role, linked.role, kind, ends] with
+  have abstains := base.abstains
+  walk given [role, linked.role, kind, ends, abstains] with
   | Step.outcome _ _ _ =>
     read_effects
     exact discovers.report durable (linked.move (by simpa +zetaDelta using base)) (by path) (by path) (by path)

@@ -18,7 +18,7 @@ theorem Joined.adopt {durable then'} (joined : Joined env k s .idle p h c)
     (acknowledging : Acknowledging batch buffer h.disk.log s [])
     (shape : q.role.phase.kind = "Acknowledging" ∧ Batch.of q.role.phase = batch := by path)
     (write : Write.of durable = [.current h.disk.acceptedEpoch] ∧ then' = .string "EpochStored" := by path)
-    (changed : fields q = { fields p with current := h.disk.acceptedEpoch, isComplete := true } := by path [fields])
+    (changed : fields q = { fields p with current := h.disk.acceptedEpoch, incomplete := .undefined } := by path [fields])
     (same : HasSameLeader q p ∧ IsInEpoch q.role.phase h.disk.acceptedEpoch := by path) :
     Good env 3 (Follows env k s [] []) h c (Step.persist q durable then') := by
   have ⟨linked, streams, _⟩ := joined
@@ -102,7 +102,7 @@ theorem onNewLeader_good {message} (follows : Follows env k s [] [] p h c) (mark
 /-- After the epoch is durable, the learner logs the batch like proposals that have just arrived. -/
 theorem Joined.startLogging (joined : Joined env k s .idle p h c)
     (acknowledging : Acknowledging batch buffer h.disk.log s []) (durable : h.unsynced = [])
-    (current : h.disk.currentEpoch = h.disk.acceptedEpoch) (same : IsRephased q p h.disk.acceptedEpoch)
+    (current : h.disk.HasAdopted) (same : IsRephased q p h.disk.acceptedEpoch)
     (kind : q.role.phase.kind = "AwaitingUptodate" ∧ Zxid.of q.role.phase.committedZxid = batch.committed) :
     Adopted env k s buffer q h c :=
   have ⟨linked, streams, epoch⟩ := joined.move same

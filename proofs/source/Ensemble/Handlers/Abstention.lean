@@ -1,0 +1,117 @@
+import Ensemble.Handlers.Storage
+/-!
+# The votes of a server with a lost disk
+
+Such a server never detects a first start, because it has found damage or lacks a blank vote from its survivor. A voter
+therefore keeps abstaining, and an observer never votes for itself. Election.lean concludes that neither becomes a leader.
+
+`p` is a state of the core. `votes` is a Map from the id of a server to its recorded vote.
+-/
+
+namespace Ensemble
+open Source Core Unfolding
+variable {env : Env} {p vote : V} {E : Expect} {disk : Disk} {unsynced : List (Int × Disk)} {state : Log} {loss : Loss}
+  {votes : List V}
+
+/-! ## Maps and Sets -/
+
+theorem mem_newMap {l : List V} {pair} (member : pair ∈ Js.newMap l) : pair ∈ l :=
+  List.foldlRecOn (motive := fun map : List V => ∀ pair ∈ map, pair ∈ l) _ _ (by simp)
+    (fun _ _ _ _ => by split <;> grind) pair member
+
+theorem same_number {id : Int} {v : V} : Js.same (.number id) v ↔ v = .number id := by
+  cases v <;> simp [Js.same, eq_comm (a := id)]
+
+theorem includes_number {id : Int} {l : List V} : Js.includes l (.number id) ↔ .number id ∈ l := by
+  simp [Js.includes, same_number]
+
+theorem mem_newSet {id : Int} {l : List V} (member : .number id ∈ l) : .number id ∈ Js.newSet l := by
+  induction l using log_induction with
+  | nil => exact member
+  | concat l v ih =>
+    rw [Js.newSet, List.foldl_append, ← Js.newSet]
+    grind [includes_number]
+
+/-! ## The recorded votes -/
+
+/-- The notification, or its record, does not show a first start if it comes from the survivor. -/
+def Loss.Admits (loss : Loss) (sender : Int) (notification : V) : Prop :=
+  loss = .wiped sender → (notification.get "state").str = "LOOKING" → zxidOf (notification.get "vote") = .zero →
+    ((notification.get "vote").get "peerEpoch").int = -2
+
+/-- The Map has no blank vote of the survivor. -/
+def Loss.AdmitsAll (loss : Loss) (votes : List V) : Prop :=
+  ∀ pair ∈ votes, loss.Admits (Js.key pair).int (Js.index pair.list 1)
+
+theorem Loss.AdmitsAll.add {sender : V} (old : loss.AdmitsAll votes) (new : loss.Admits sender.int vote) :
+    loss.AdmitsAll (Js.newMap (votes ++ [.array [sender, vote]])) := fun pair member =>
+  (List.mem_append.1 (mem_newMap member)).elim (old pair) fun added => List.mem_singleton.1 added ▸ new
+
+theorem Loss.AdmitsAll.get (all : loss.AdmitsAll votes) (id) : loss.Admits id (Js.get votes (.number id)) := by
+  rw [Js.get, Js.find]
+  cases found : votes.find? _ with
+  | none => simp [Loss.Admits, Js.index]
+  | some pair =>
+    have key := List.find?_some found
+    simpa [same_number.1 key] using all pair (List.mem_of_find?_eq_some found)
+
+/-! ## The server's own vote -/
+
+attribute [folded] Vote.isAbstention
+
+/-- The vote cannot make this server a leader. A voter abstains, and an observer names another server. -/
+def IsModest (env : Env) (vote : V) : Prop :=
+  Vote.isAbstention vote = Quorum.isVoter env.quorums env.n ∧ (Vote.isAbstention vote ∨ vote.leader ≠ env.n)
+
+/-- What a LOOKING server with a lost disk keeps in its role. -/
+def Abstains (env : Env) (loss : Loss) (role : V) : Prop :=
+  loss.AdmitsAll (role.get "received").list ∧ IsModest env (role.get "proposal") ∧
+    ((role.get "finalizing").bool → ¬Vote.isAbstention (role.get "proposal"))
+
+namespace Base
+variable (base : Base env E (fields p) disk unsynced state) (lost : disk.loss = some loss)
+include base lost
+
+/-- The server does not take the ensemble for a new one. -/
+theorem detectFirstStart (all : loss.AdmitsAll votes) (rules) :
+    Base env E (fields (ElectionIncomplete.detectFirstStart rules p votes)) disk unsynced state := by
+  have incomplete : p.get "incomplete" ≠ .undefined := (base.aware.lost (by simp [lost])).1
+  have knows : KnowsOfLoss _ _ ((p.get "incomplete").get "loss") _ := base.aware.knows loss lost
+  have self : (p.get "self").int = env.n := base.static.self
+  generalize result : ElectionIncomplete.detectFirstStart rules p votes = q
+  rw [show fields q = { fields p with incomplete := q.get "incomplete" } by simp [← result, incomplete, fields]]
+  subst result
+  refine { base with
+    static := { base.static with }
+    aware := ⟨by simp [lost], fun _ => ⟨by simp [incomplete], ?_⟩, by simpa [lost, incomplete] using knows⟩ }
+  cases loss with
+  | damaged => simp [incomplete, knows.damaged rfl]
+  | wiped survivor =>
+    have ⟨other, voter⟩ := knows.wiped survivor rfl
+    have member := base.static.allVoters (includes_number.1 voter)
+    have notBlank := all.get survivor rfl
+    simp [incomplete, self, Zxid.zero] at member notBlank ⊢
+    exact fun _ _ => ⟨_, mem_newSet (id := survivor) (by simpa using member), by simpa [other, Zxid.zero] using fun _ => notBlank⟩
+
+theorem ownVote : IsModest env (ElectionElection.ownVote env.config p) := by
+  have incomplete : p.get "incomplete" ≠ .undefined := (base.aware.lost (by simp [lost])).1
+  have self : (p.get "self").int = env.n := base.static.self
+  path [IsModest, Vote.isAbstention, base.static.isVotingMember, base.abstains (by simp [lost]), incomplete, self,
+    (base.aware.knows loss lost).validId, apply_ite V.int, Core.Zxid.zxid]
+
+/-- Only an observer adopts a vote, and never an abstention. -/
+theorem shouldAdopt {current} (adopts : ElectionElection.shouldAdopt env.config p vote current) :
+    Vote.isAbstention vote = false ∧ Quorum.isVoter env.quorums env.n = false := by
+  have self : (p.get "self").int = env.n := base.static.self
+  path [adopts, base.static.isVotingMember, base.abstains (by simp [lost]), self]
+
+/-- A server is not its own survivor. -/
+theorem recordOwnVote (all : loss.AdmitsAll votes) {round} :
+    loss.AdmitsAll (ElectionElection.recordOwnVote p votes vote round) := by
+  unfold ElectionElection.recordOwnVote
+  split
+  · exact all.add fun wiped => absurd base.static.self ((base.aware.knows loss lost).wiped _ wiped).1
+  · exact all
+
+end Base
+end Ensemble
