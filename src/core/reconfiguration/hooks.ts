@@ -56,6 +56,16 @@ export const annotate = <T>(config: CoreConfig, peer: Leader<T>, message: Leader
   return { ...message, configuration: peer.role.phase.kind === 'Broadcasting' ? committed : lastSeen }
 }
 
+/**
+ * Returns whether the entry is a reconfiguration that reaches a synchronizing learner before any agreed configuration
+ * (RECFG-9). If the learner logged it and restarted, it would take the old voters from its own zoo.cfg, which may list
+ * other voters. The learner returns to the election instead, where it stores the agreed configuration (RECFG-7).
+ */
+export const isPrematureReconfiguration = <T>(config: CoreConfig, peer: LearnerPeer<T>, entry: Entry<T>): boolean =>
+  Configurations.proposedConfigurationOf(config, entry) !== undefined &&
+  peer.role.phase.kind !== 'Broadcasting' &&
+  Zxids.equals(peer.configuration.committed.version, Zxids.ZERO)
+
 /** Enters `phase`. The configuration in NEWLEADER becomes the pending one, until UPTODATE activates it (RECFG-6). */
 export const onNewLeader = <T>(
   config: CoreConfig,

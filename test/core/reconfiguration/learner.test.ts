@@ -8,6 +8,7 @@ import {
   enabled,
   broadcasting,
   commit,
+  emptyDisk,
   entry,
   following,
   newLeader,
@@ -29,6 +30,9 @@ const activated = (zxid: string, leader = 3): QuorumMessage<string> => ({
   zxid: z(zxid),
   leader,
 })
+
+/** The setting of a server that has stored the first version, for example from a notification. */
+const agreed = { ...enabled, disk: { ...emptyDisk, configuration: configuration([1, 2, 3], '1:0') } }
 
 /** Returns server 1 as a follower of server 3 in epoch 1, with configuration version 1:0. */
 const serving = (setting = {}): Server =>
@@ -71,7 +75,7 @@ describe('RECFG-4: logging a reconfiguration', () => {
   })
 
   it('takes the committed configuration from SNAP and the pending one from NEWLEADER', () => {
-    const server = promised(enabled, 3)
+    const server = promised(agreed, 3)
     server.receives(3, 'leader', { ...sync('SNAP', '2:4'), configuration: configuration([1, 3, 4], '2:2') })
     server.receives(3, 'leader', proposed('2:5', configuration([1, 3])), commit('2:5'))
     server.receives(3, 'leader', newLeader(3, configuration([1, 3], '2:5')))
@@ -154,22 +158,22 @@ describe('messages that activate no configuration', () => {
 describe('RECFG-6: UPTODATE', () => {
   const offered = configuration([1, 2, 3], '1:1')
   const synced = (): Server =>
-    promised(enabled)
+    promised(agreed)
       .receives(3, 'leader', sync('DIFF', '0:0'), newLeader(1, offered))
       .syncs()
       .receives(3, 'leader', proposed('1:2', configuration([1, 2, 3, 4])))
 
   it('activates the configuration from NEWLEADER, but not a configuration proposed later', () => {
-    const server = promised(enabled)
-      .receives(3, 'leader', sync('DIFF', '0:0'), newLeader(1, configuration([1, 2, 3], '1:0')))
+    const server = promised(agreed, 2)
+      .receives(3, 'leader', sync('DIFF', '0:0'), newLeader(2, configuration([1, 2, 3], '2:0')))
       .syncs()
-    expect(server.configurations()).toBe('C 0:0 S 1:0')
-    server.receives(3, 'leader', proposed('1:1', configuration([1, 2, 3, 4])), upToDate)
-    expect(server.configurations()).toBe('C 1:0 S 1:1')
+    expect(server.configurations()).toBe('C 1:0 S 2:0')
+    server.receives(3, 'leader', proposed('2:1', configuration([1, 2, 3, 4])), upToDate)
+    expect(server.configurations()).toBe('C 2:0 S 2:1')
   })
 
   it('activates a configuration that was committed during synchronization, and disconnects if it removes the leader', () => {
-    const server = promised(enabled)
+    const server = promised(agreed)
       .receives(3, 'leader', sync('DIFF', '0:0'), newLeader(1, configuration([1, 2, 3], '1:0')))
       .syncs()
     server.receives(3, 'leader', proposed('1:1', configuration([1, 2])), activated('1:1', 2))
@@ -182,5 +186,19 @@ describe('RECFG-6: UPTODATE', () => {
     const server = synced()
     expect(server.loses(3, 'leader').configurations()).not.toContain('C 1:2')
     expect(following(enabled).configurations()).toBe('C 0:0 S 0:0')
+  })
+})
+
+describe('RECFG-9: a learner whose configuration has version zero', () => {
+  it.each([
+    ['in the sync batch', []],
+    ['between NEWLEADER and UPTODATE', [newLeader(1, configuration([1, 2, 3], '1:0'))]],
+  ])('returns to LOOKING when it receives a reconfiguration %s', (_, earlier) => {
+    const server = promised(enabled)
+      .receives(3, 'leader', sync('DIFF', '0:0'), ...earlier)
+      .syncs()
+      .receives(3, 'leader', proposed('1:1', configuration([1, 2, 3, 4])))
+    expect([server.role, ...server.written()]).toEqual(['Looking'])
+    expect(server.clauses).toContain('RECFG-9')
   })
 })
