@@ -11,7 +11,8 @@ export type ReceivedVotes = ReadonlyMap<ServerId, Notification>
 
 /**
  * Returns a notification with the vote that all other voters agree on. Returns undefined until they all vote for the
- * same candidate in the same round. That candidate must not be `self`.
+ * same candidate in the same round. That candidate must not be `self`. An abstention is never repeated, because it
+ * describes its sender's disk.
  */
 export const shutdownVoteOf = (
   self: ServerId,
@@ -21,7 +22,7 @@ export const shutdownVoteOf = (
 ): Notification | undefined => {
   const others = voters.filter((voter) => voter !== self).map((voter) => received.get(voter))
   const [first] = others
-  if (first === undefined || first.vote.leader === self) return undefined
+  if (first === undefined || first.vote.leader === self || Votes.isAbstention(first.vote)) return undefined
   const agrees = (other: Notification | undefined): boolean =>
     other?.state === 'LOOKING' && other.round === first.round && Votes.Ord.equals(other.vote, first.vote)
   return others.every(agrees)

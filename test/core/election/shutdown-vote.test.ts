@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { shutdownVoteOf } from '../../../src/core/election/shutdown-vote.js'
 import type { Notification } from '../../../src/core/message.js'
+import { EMPTY_EPOCH } from '../../../src/core/vote.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { Server, vote } from '../support/server.js'
 
@@ -20,6 +21,11 @@ it('a leader that shuts down repeats the vote on which all other voters agree', 
 })
 
 describe('a leader that shuts down', () => {
+  it('does not repeat the abstention of the only other voter', () => {
+    const abstention = { ...notificationFor(2), vote: vote(2, '0:0', EMPTY_EPOCH) }
+    expect(shutdownVoteOf(1, [1, 2], Zxids.ZERO, new Map([[2, abstention]]))).toBeUndefined()
+  })
+
   it.each<[string, readonly (readonly [number, Notification])[]]>([
     ['sends no vote until the first of the other voters has voted', [[3, notificationFor(3)]]],
     ['sends no vote until the last of the other voters has voted', [[2, notificationFor(3)]]],
