@@ -26,7 +26,11 @@ const LOGGED_PROBES: readonly (readonly [name: string, event: LogEvent, text?: s
 ]
 
 /** The checkers that run only at some moments, or in some runs. */
-const CHECKER_PROBES = ['a copy of a disk is recovered', 'refinement checks a restart'] as const
+const CHECKER_PROBES = [
+  'a copy of a disk is recovered',
+  'refinement checks a restart',
+  'a wiped voter receives a vote of a survivor',
+] as const
 
 const probeOf = (label: string): string => `the recovery case ${label}`
 

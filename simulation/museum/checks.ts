@@ -46,6 +46,7 @@ const invariantTitles: Readonly<Record<string, string>> = {
   'HOST-5': 'A connection delivers a prefix of what was sent.',
   'HOST-6': 'The state machine is the result of the deliveries.',
   'HOST-7': 'A search of the log finds only what the log holds.',
+  'HOST-8': 'A server that has lost data reports the loss, and gets no blank vote from a survivor.',
   RECOVERABLE: 'After a power cut at any moment, recovery finds what storage has reported as durable.',
   TIMER: 'A timer fires when it is due, unless it was cancelled.',
   NOTIFICATION: 'The last notification arrives, and no stale vote does.',

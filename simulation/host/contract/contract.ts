@@ -1,6 +1,6 @@
 /**
- * Checks that each whole server is a host of the theorem. proofs/source/Ensemble/Statement.lean assumes seven rules.
- * HOST-1 to HOST-7 check each of them at the moment when a server could break it. spec/clauses/invariants.md describes
+ * Checks that each whole server is a host of the theorem. proofs/source/Ensemble/Statement.lean assumes eight rules.
+ * HOST-1 to HOST-8 check each of them at the moment when a server could break it. spec/clauses/invariants.md describes
  * all checks of this folder.
  */
 import type { ServerId } from '../../../src/core/configuration.js'
@@ -20,6 +20,7 @@ import { newDisk } from './promised-disk.js'
 import { checkRefinement } from './refinement.js'
 import { StepCheck } from './steps.js'
 import { StorageCheck } from './storage.js'
+import { SurvivorCheck } from './survivors.js'
 import { TimerCheck } from './timers.js'
 
 /**
@@ -39,7 +40,9 @@ export const checkContract = (ensemble: Ensemble, clients: Node): HostHooks => {
   }
   const contexts = new Map(ensemble.servers.map((server) => [server.id, contextOf(server)]))
   const refinement = ensemble.schedule.checksRefinement === true ? checkRefinement(ensemble, contexts) : {}
+  const survivors = new SurvivorCheck(ensemble, contexts)
   const checkersOf = (context: Context): readonly HostHooks[] => [
+    survivors,
     notifications,
     refinement,
     new TimerCheck(context),

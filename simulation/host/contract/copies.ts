@@ -19,7 +19,7 @@ import { reportUnless } from '../run-log.js'
 import { systemError } from '../tcp-socket.js'
 import { type Context, harmOf, isTampered } from './context.js'
 import type { Harm, PromisedDisk, Recovered } from './promised-disk.js'
-import { diskOf, findBrokenPromise } from './promised-disk.js'
+import { diskOf, findBrokenPromise, findMisreportedLoss } from './promised-disk.js'
 
 const APPENDS_PER_COPY = 20
 /** A typical recovery makes about this many disk operations. */
@@ -143,7 +143,9 @@ export class Copies {
     const result = await this.startFrom(context, disk)
     ensemble.log.reach('a copy of a disk is recovered')
     const isRefused = typeof result === 'string'
-    const problem = isRefused ? `the error "${result}"` : findBrokenPromise(logs, promised, result, harm)
+    const problem = isRefused
+      ? `the error "${result}"`
+      : (findMisreportedLoss(logs, promised, result, harm) ?? findBrokenPromise(logs, promised, result, harm))
     if (problem !== undefined) {
       const what = `server ${server.id} ${moment}. After ${faults.join(', then ')}, it would start with ${problem}`
       const isExcused =

@@ -1,4 +1,4 @@
-/** What the storage of one server has promised, and the disks that a crash may therefore leave (rules 1 and 3). */
+/** What the storage of one server has promised, and the disks that a crash may therefore leave (rules 1, 3 and 8). */
 import type { Durable, DurableState, Loss, Token } from '../../../src/core/effect.js'
 import * as Sequences from '../../../src/core/sequence.js'
 import type { Zxid } from '../../../src/core/zxid.js'
@@ -10,12 +10,14 @@ import { entriesAfter, isPrefix, isStateOf, upTo } from './logs.js'
 
 type Write = Durable<Transaction>
 
-/** The content of a disk, as in the theorem, with the two fields that the theorem does not cover. */
+/** The content of a disk, as in the theorem, and its configuration. */
 export interface Disk {
   readonly acceptedEpoch: number
   readonly currentEpoch: number
   readonly log: Log
   readonly loss: Loss | undefined
+  /** True if the server is new or wiped, and has neither adopted an epoch nor found damage since. */
+  readonly isWiped: boolean
   readonly configurationVersion: Zxid
 }
 
@@ -35,7 +37,14 @@ export interface Recovered {
 
 /** Returns the disk of a new server. It cannot know that it has lost nothing. */
 export const newDisk = ({ empty }: Logs): PromisedDisk => ({
-  durable: { acceptedEpoch: 0, currentEpoch: 0, log: empty, loss: { kind: 'Empty' }, configurationVersion: Zxids.ZERO },
+  durable: {
+    acceptedEpoch: 0,
+    currentEpoch: 0,
+    log: empty,
+    loss: { kind: 'Empty' },
+    isWiped: true,
+    configurationVersion: Zxids.ZERO,
+  },
   unsynced: [],
 })
 
@@ -49,7 +58,7 @@ export const afterWrite = (logs: Logs, disk: Disk, write: Write): Disk | undefin
     case 'AcceptedEpoch':
       return { ...disk, acceptedEpoch: write.epoch }
     case 'CurrentEpoch':
-      return { ...disk, currentEpoch: write.epoch, loss: undefined }
+      return { ...disk, currentEpoch: write.epoch, loss: undefined, isWiped: false }
     case 'Configuration':
       return { ...disk, configurationVersion: write.configuration.version }
     case 'Append':
@@ -66,7 +75,10 @@ export const diskOf = (logs: Logs, { durable }: Recovered): Disk | undefined => 
   const { acceptedEpoch, currentEpoch, base, configuration, entries, loss } = durable
   const all = Sequences.toArray(entries)
   const log = logs.endingAt(all.at(-1)?.zxid ?? base) && logs.extendAll(logs.endingAt(base), all)
-  return log && { acceptedEpoch, currentEpoch, log, loss, configurationVersion: configuration?.version ?? Zxids.ZERO }
+  // A damaged server starts without a history, so a loss with a history shows an interrupted join.
+  const isWiped = loss !== undefined && currentEpoch === 0 && (loss.kind === 'Empty' || log !== logs.empty)
+  const configurationVersion = configuration?.version ?? Zxids.ZERO
+  return log && { acceptedEpoch, currentEpoch, log, loss, isWiped, configurationVersion }
 }
 
 /** Returns the unsynced writes that lead to the disk, or undefined if none do. The last one may be partial. */
@@ -92,7 +104,7 @@ const partOf = (write: Write, before: Log, after: Log, found: Log): Write | unde
   return undefined
 }
 
-const isEmpty = ({ log }: Disk): boolean => log.last === undefined
+export const isEmpty = ({ log }: Disk): boolean => log.last === undefined
 
 /**
  * The server also records a configuration by itself, so recovery may find a newer one. A damaged server starts without
@@ -109,24 +121,38 @@ const isSameDisk = (promised: Disk, found: Disk): boolean =>
 const coversLoss = ({ loss }: Disk, found: Disk): boolean =>
   found.loss?.kind === (loss?.kind === 'Empty' && !isEmpty(found) ? 'Unknown' : loss?.kind)
 
-/** Only a server that has never adopted an epoch may look new after a flaw, because it has acknowledged nothing. */
-const coversRecordedLoss = ({ durable }: PromisedDisk, found: Loss): boolean =>
-  found.kind === 'Unknown' || (durable.currentEpoch === 0 && (durable.loss?.kind === 'Empty' || !isEmpty(durable)))
-
 /**
  * What has happened to the files apart from a crash. After any harm, recovery may admit a loss. A `Flaw` spares the
  * superblock, and `Damage` may not. A `Declared` server starts with whatever history it can read.
  */
 export type Harm = 'None' | 'Flaw' | 'Damage' | 'Declared'
 
-/** Returns whether recovery admits a loss, and keeps the loss, the promise and the configuration of its superblock. */
+/** Returns whether recovery admits a loss, and keeps the promise and the configuration of its superblock. */
 const admitsFlaw = (promised: PromisedDisk, found: Disk): boolean =>
   found.loss !== undefined &&
-  coversRecordedLoss(promised, found.loss) &&
   found.acceptedEpoch >= promised.durable.acceptedEpoch &&
   !Zxids.isBefore(found.configurationVersion, promised.durable.configurationVersion)
 
-/** Describes how the recovered state breaks the promise, or returns undefined. */
+/** Describes how the recovered state breaks rule 8, or returns undefined. */
+export const findMisreportedLoss = (
+  logs: Logs,
+  promised: PromisedDisk,
+  recovered: Recovered,
+  harm: Harm,
+): string | undefined => {
+  const found = diskOf(logs, recovered)
+  if (found === undefined || harm === 'Declared') return undefined
+  const { acceptedEpoch, currentEpoch, log, loss } = found
+  if (loss === undefined) return latest(promised).loss && 'no loss, although it has adopted no epoch since its last one'
+  if (currentEpoch < 0 || Math.max(currentEpoch, log.zxid.epoch) > acceptedEpoch)
+    return `a loss, but with acceptedEpoch ${acceptedEpoch}, currentEpoch ${currentEpoch} and zxid ${Zxids.show(log.zxid)}`
+  if (![promised.durable, ...promised.unsynced.map(({ disk }) => disk)].some((old) => isPrefix(log, old.log)))
+    return `a loss, but with a history up to ${Zxids.show(log.zxid)} that it has not stored`
+  const mayBeWiped = promised.durable.isWiped || harm === 'Damage'
+  return loss.kind === 'Empty' && !mayBeWiped ? 'the loss Empty, although its disk was not wiped' : undefined
+}
+
+/** Describes how the recovered state breaks rule 1 or 3, or returns undefined. */
 export const findBrokenPromise = (
   logs: Logs,
   promised: PromisedDisk,

@@ -1,4 +1,4 @@
-/** Checks what one process reports about its disk: its start (rule 1), writes (rule 3) and searches (rule 7). */
+/** Checks what one process reports about its disk: its start (rules 1 and 8), writes (rule 3) and searches (rule 7). */
 import { basename } from 'node:path'
 import type { Token } from '../../../src/core/effect.js'
 import type { Zxid } from '../../../src/core/zxid.js'
@@ -13,7 +13,7 @@ import { type Context, harmOf, isTampered } from './context.js'
 import type { Copies } from './copies.js'
 import { entriesAfter, upTo } from './logs.js'
 import type { Recovered } from './promised-disk.js'
-import { afterWrite, diskOf, findBrokenPromise, latest } from './promised-disk.js'
+import { afterWrite, diskOf, findBrokenPromise, findMisreportedLoss, latest } from './promised-disk.js'
 
 type Search = Extract<ServerEffect, { readonly kind: 'SeekLog' }>
 
@@ -69,6 +69,8 @@ export class StorageCheck implements HostHooks {
     const { context } = this
     const { logs, promised, server } = context
     const wasTampered = isTampered(context)
+    const misreported = findMisreportedLoss(logs, promised, recovered, harmOf(context))
+    if (misreported !== undefined) context.report('HOST-8', `starts with ${misreported}`)
     const problem = findBrokenPromise(logs, promised, recovered, harmOf(context))
     if (problem !== undefined) context.report('HOST-1', `starts with ${problem}`)
     context.promised = { durable: diskOf(logs, recovered) ?? promised.durable, unsynced: [] }

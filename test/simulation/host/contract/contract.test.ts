@@ -5,7 +5,9 @@ import { PORTS } from '../../../../simulation/host/installation.js'
 import { runHostSchedule } from '../../../../simulation/host/run.js'
 import type { HostCommand, HostSchedule } from '../../../../simulation/host/schedule.js'
 import type { HostPatch } from '../../../../simulation/host/server.js'
+import type { DurableState } from '../../../../src/core/effect.js'
 import { rules } from '../../../../src/core/rules.js'
+import * as Zxids from '../../../../src/core/zxid.js'
 import type { ServerConfig } from '../../../../src/server/config.js'
 import type { ServerEffect } from '../../../../src/server/effect.js'
 import type { ServerEvent } from '../../../../src/server/event.js'
@@ -286,6 +288,62 @@ describe('the contract of a host', { tags: 'gate' }, () => {
     ],
   ])('holds if %s', async (_, patch) => {
     expect(await verdictOf(patch)).toBe('held')
+  })
+})
+
+describe('the rule for lost disks', { tags: 'gate' }, () => {
+  const wipe: HostCommand = { kind: 'replaceData', server: 1 }
+  const damage: HostCommand = { kind: 'damage', server: 1, files: [{ how: 'empty', family: 'superblock' }] }
+  const wait: HostCommand = { kind: 'advance', ms: 500 }
+
+  /** Server 1 loses its data, and starts twice while server 2 is LOOKING. Server 3 then restores the quorum. */
+  const runAfter = (loss: HostCommand, patch?: HostPatch) =>
+    runHostSchedule({ ...schedule, commands: [loss, stop(3), start(1), wait, stop(1), start(1), wait] }, patch)
+
+  /** Changes the state with which server 1 starts for the first or second time after its loss. */
+  const onStart = (ordinal: 1 | 2, change: Partial<DurableState<never>>): HostPatch => {
+    let losses = 0
+    return onEvents((event) => {
+      if (event.kind !== 'Started' || event.durable.loss === undefined) return event
+      losses += 1
+      // Each new voter reports a loss too.
+      return losses === schedule.voters + ordinal ? { ...event, durable: { ...event.durable, ...change } } : event
+    })
+  }
+
+  /** Server 1 receives each vote without its zxid, as the sender cast it before the first commit. */
+  const blanksVotes = above(({ step }) => ({
+    step: (config, server, event, now) => {
+      if (event.kind !== 'Notified' || server.peer.self !== 1) return step(config, server, event, now)
+      const notification = { ...event.notification, vote: { ...event.notification.vote, zxid: Zxids.ZERO } }
+      return step(config, server, { ...event, notification }, now)
+    },
+  }))
+
+  it.each<[string, HostCommand, HostPatch, string]>([
+    ['a damaged server has a negative epoch', damage, onStart(1, { currentEpoch: -1 }), 'currentEpoch -1'],
+    ['a damaged server regains its history', damage, onStart(2, { base: { epoch: 1, counter: 1 } }), 'with a history'],
+    ['a restart forgets a loss', wipe, onStart(2, { loss: undefined }), 'no loss'],
+    ['a damaged server restarts as a new one', damage, onStart(2, { loss: { kind: 'Empty' } }), 'not wiped'],
+    ['a wiped voter receives a blank vote from a survivor', wipe, blanksVotes, 'blank vote'],
+  ])('reports HOST-8 if %s', async (_, loss, patch, text) => {
+    const { violation } = await runAfter(loss, patch)
+    expect(violation).toMatchObject({ clause: 'HOST-8', what: expect.stringContaining(text) })
+  })
+
+  it('holds if a damaged server does not report how much of its history is readable', async () => {
+    expect((await runAfter(damage, onStart(2, { loss: { kind: 'Unknown' } }))).violation).toBeUndefined()
+  })
+
+  it('holds if a wiped voter receives the current vote of a survivor', async () => {
+    const { reached, violation } = await runAfter(wipe)
+    expect(violation).toBeUndefined()
+    expect(reached).toContain('a wiped voter receives a vote of a survivor')
+  })
+
+  it('holds if a survivor is wiped too, and then sends blank votes', async () => {
+    const commands = [wipe, stop(3, 4, 5), start(1), wait, { ...wipe, server: 2 }, start(2), wait]
+    expect(await verdictOf(undefined, { voters: 5, commands })).toBe('held')
   })
 })
 
