@@ -2,8 +2,8 @@ import Source.Core
 /-!
 # The theorem: servers that run `step` never apply conflicting histories
 
-Take any number of servers that run the function `step` of src/core. Let them crash, restart and lose connections at any
-time. Look at any two servers at any two moments, and list the transactions that each has applied. **Then one list is a
+Take any number of servers that run the function `step` of src/core. Let them crash, restart, and lose connections and
+disks. Look at any two servers at any two moments, and list the transactions that each has applied. **Then one list is a
 prefix of the other.** For example, if one server has ever applied [a, b], no server ever applies [a, c] or [b].
 
 Lean checks the proof, so you need not read it. You must read this file instead, because the theorem means only what is
@@ -12,17 +12,18 @@ written here. You also trust the translation from TypeScript, whose assumptions 
 `step` only computes. Its caller, the *host*, owns the disk, the connections and the application's state machine. Most
 of this file describes what a host may do. For the claim alone, read `Safe` at the end.
 
-**The theorem assumes** that the voters are fixed, that every server runs this core, that all disks start empty and lose
-no synced data, and that no log reaches 2³⁰ entries. It does not say that the ensemble makes progress, or that the code
-in src/server and src/shell is such a host.
+**The theorem assumes** that the voters are fixed, that every server runs this core, that all disks start empty, and
+that no log reaches 2³⁰ entries. A server that loses synced data must know it, and must not mistake the ensemble for a
+new one (rule 8). The theorem does not say that the ensemble makes progress, or that the code in src/server and
+src/shell is such a host.
 
-Comments marked **Rule 1** to **Rule 7** match the caller's contract in src/core/README.md. The file has six sections:
+Comments marked **Rule 1** to **Rule 8** match the caller's contract in src/core/README.md. The file has six sections:
 
 1. Logs and zxids
 2. What a host stores
 3. How a host executes effects (rules 3, 4, 6 and 7)
-4. Which events a host may report (rules 1, 3, 4 and 7)
-5. How an ensemble runs (rules 1, 2 and 5)
+4. Which events a host may report (rules 1, 3, 4, 7 and 8)
+5. How an ensemble runs (rules 1, 2, 5 and 8)
 6. The theorem
 
 If you know Raft: an *epoch* is a term, to *deliver* an entry is to apply it, and the message SNAP is InstallSnapshot.
@@ -46,7 +47,7 @@ apply an entry some time after its delivery, and the claims cover that too (`Hos
 | `some x`, and `none` | an optional value that is present, and one that is absent. `filter` can make it absent. |
 | `.of value` | `Zxid.of value`, if a `Zxid` is expected there. Lean fills in the type before a leading dot. |
 | `def`, `abbrev` | a definition. `(a b : Int)` declares two integers, and `match` is a `switch`. |
-| `∀`, `∃`, `∈`, `∉`, `∧`, `∨` | for all, there is, is in, is not in, and, or |
+| `∀`, `∃`, `∈`, `∉`, `∧`, `∨`, `¬` | for all, there is, is in, is not in, and, or, not |
 | `A → B → C` | if A and B, then C. Between types, it is a function from A and B to C. |
 | `Prop` | a statement, which is true or false |
 | `structure` | a record. If it is a `Prop`, all its fields must be true. |
@@ -100,8 +101,8 @@ def Sorted (log : Log) : Prop := (Zxid.zero :: log.map zxidOf).Pairwise (· < ·
 inductive Loss
   /-- The server has found damage, so it knows that it is not new. -/
   | damaged
-  /-- The disk is empty, so the server looks like a new one. `survivor` is the id of another voter, whose votes show that
-  the ensemble is not new. The server does not know which voter that is. -/
+  /-- The disk is empty, so the server looks like a new one. `survivor` is the id of another voter, whose votes show
+  that the ensemble is not new. The server does not know which voter that is. -/
   | wiped (survivor : Int)
 
 /-- The content of a disk. A real host replaces an applied prefix of `log` with a snapshot. Here, `log` keeps it. -/
@@ -292,7 +293,9 @@ inductive Host.MayReport (host : Host) (self : Int) (event : V) : Host → Prop
   can therefore choose any leader, or several at once.
 
   **Rule 8: lost disks.** There is one condition. An empty server that gets blank votes from all other voters concludes
-  that the ensemble is new. So until its repair, a wiped server must get no blank vote from its survivor. -/
+  that the ensemble is new. So until its repair, a wiped server must get no blank vote from its survivor, not even an
+  old one. This excludes wiping all voters, and wiping a server before the first transaction. A voter that has
+  delivered a transaction sends no more blank votes, but the theorem does not claim that. -/
   | other :
     (event.get "kind").str ∈ ["Notified", "TimerFired", "Submitted", "Progressed"] →
     (∀ survivor, host.disk.loss = some (.wiped survivor) → ¬IsBlankVote event survivor) →
@@ -343,6 +346,17 @@ inductive Host.MayReport (host : Host) (self : Int) (event : V) : Host → Prop
     Concerns event "Received" "learner" connection.learner → host.downlink connection.learner = some connection →
     host.MayReport self event { host with receivedUp := host.receivedUp.push connection ⟨event.get "message", state⟩ }
 
+/-- If the object has a `configuration`, it has these quorums. Its version may be any. -/
+abbrev KeepsVoters (quorums object : V) : Prop :=
+  object.get "configuration" = .undefined ∨ (object.get "configuration").get "quorums" = quorums
+
+/-- The voters are fixed, so the event does not ask to change them. -/
+structure AsksForNoChange (quorums event : V) : Prop where
+  /-- No client requests a reconfiguration. -/
+  submitted : (event.get "kind").str = "Submitted" → event.get "configuration" = .undefined
+  /-- A vote may be forged, but not the configuration in it. That is its sender's, so see `Safe.sameVoters`. -/
+  notified : (event.get "kind").str = "Notified" → KeepsVoters quorums (event.get "notification")
+
 /-- The disk after all writes, and the disk before each unsynced write. -/
 def Host.disks (host : Host) : List Disk := host.disk :: host.unsynced.map (·.2)
 
@@ -355,6 +369,16 @@ are the log of `disk`.
 def Host.MayLeave (host : Host) (disk : Disk) : Prop := ∃ shorter longer,
   { disk with log := shorter } ∈ host.disks ∧ { disk with log := longer } ∈ host.disks ∧
   shorter <+: disk.log ∧ disk.log <+: longer
+
+/--
+**Rule 8: lost disks.** A crash may also leave a wiped or damaged disk. Its log is any prefix of the old one, usually
+the empty one. Its epochs are any that fit this log, so the server may have forgotten its promises too. All that it has
+sent can still arrive. This can happen to any number of servers, and again before the repair.
+-/
+structure Host.MayLose (host : Host) (disk : Disk) : Prop where
+  isLost : disk.loss ≠ none
+  log : ∃ old ∈ host.disks, disk.log <+: old.log
+  epochs : 0 ≤ disk.currentEpoch ∧ disk.currentEpoch ≤ disk.acceptedEpoch ∧ (last disk.log).epoch ≤ disk.acceptedEpoch
 
 /-- The host after a crash and a restart, with this disk and this state machine. All its connections are closed. -/
 def Host.restart (host : Host) (disk : Disk) (state : Log) : Host := { host with
@@ -384,6 +408,8 @@ structure Recovers (quorums : V) (id : Int) (event : V) (disk : Disk) (snapshot 
   entries : (event.get "durable").get "entries" = Core.Sequence.fromArray (applied ++ rest)
   /-- `delivered ?? 0` counts the applied entries. -/
   delivered : Js.orElse ((event.get "durable").get "delivered") (.number 0) = .number applied.length
+  /-- A stored configuration has the fixed voters. -/
+  voters : KeepsVoters quorums (event.get "durable")
   /-- The host reports a loss at every start until the repair. -/
   lost : ∀ loss ∈ disk.loss, KnowsOfLoss quorums id ((event.get "durable").get "loss") loss
   /-- A new server cannot know that it has lost nothing. So it may report `loss` too, until it first adopts an epoch. -/
@@ -393,7 +419,7 @@ structure Recovers (quorums : V) (id : Int) (event : V) (disk : Disk) (snapshot 
 
 /--
 What the theorem assumes of the `CoreConfig` of the server `id`. `config.rules` must have its default value, because the
-translation builds it in. The timeouts and `snapshotSizeFactor` are arbitrary.
+translation builds it in. The timeouts and `snapshotSizeFactor` are arbitrary, and reconfiguration may be enabled.
 -/
 structure Settings (quorums : V) (id : Int) (config : V) : Prop where
   /-- Each server knows its own id. -/
@@ -401,7 +427,6 @@ structure Settings (quorums : V) (id : Int) (config : V) : Prop where
   /-- All servers have the same quorums, written in the same order: majorities, or weighted groups. A server that is
   not a voter observes. -/
   sameVoters : (config.get "ensemble").get "quorums" = quorums
-  fixedVoters : (config.get "reconfiguration").str = "Disabled"
   /-- The core keeps any number of committed entries in memory, even none. -/
   window : 0 ≤ ((config.get "limits").get "committedWindow").int
   /-- A learner buffers fewer than 2³⁰ proposals while it synchronizes. -/
@@ -446,6 +471,7 @@ inductive Moves (quorums : V) (world : World) (id : Int) (server : Server) : Ser
   /-- **Rule 2: one step at a time.** The host has executed all earlier effects, and now passes an event to `step`. -/
   | event reported host :
     server.todo = [] → server.host.MayReport id reported host → host.HasReceivedInOrder id world →
+    AsksForNoChange quorums reported →
     Moves quorums world id server (.afterStep server.config server.peer reported host)
   /-- The host executes the next effect. Other servers can move between any two effects. -/
   | effect first later :
@@ -459,19 +485,13 @@ inductive Moves (quorums : V) (world : World) (id : Int) (server : Server) : Ser
   /-- **Rule 1: the start.** The server starts, or it crashes between any two effects and restarts, perhaps with other
   settings. It loses the remaining effects and the state of the core. The restored state machine must be empty, or hold
   a prefix of a state that some server had before this restart. The host ensures this, usually by loading its own
-  snapshot. It may also rely on `Safe.olderEpochsAreDelivered`. -/
+  snapshot. It may also rely on `Safe.olderEpochsAreDelivered`. With `MayLose`, this move is the loss of a disk. -/
   | restart config event disk snapshot applied rest :
-    Settings quorums id config → server.host.MayLeave disk → Recovers quorums id event disk snapshot applied rest →
+    Settings quorums id config → (server.host.MayLeave disk ∨ server.host.MayLose disk) →
+    Recovers quorums id event disk snapshot applied rest →
     (∃ other, (world other).host.MayApply (snapshot ++ applied)) →
     Moves quorums world id server
       (.afterStep config (Core.Peer.initial config) event (server.host.restart disk (snapshot ++ applied)))
-  /-- **Rule 8: lost disks.** The server crashes, and restarts without its log and its snapshots. Its epochs may have
-  any consistent values, so it may have forgotten its promises too. All that it has sent can still arrive. This can
-  happen to any number of servers, and again before the repair. -/
-  | loseDisk config event (disk : Disk) :
-    Settings quorums id config → disk.loss ≠ none → 0 ≤ disk.currentEpoch → disk.currentEpoch ≤ disk.acceptedEpoch →
-    Recovers quorums id event disk [] [] [] →
-    Moves quorums world id server (.afterStep config (Core.Peer.initial config) event (server.host.restart disk []))
 
 /-- The worlds that can occur in an ensemble with these quorums. -/
 inductive Reachable (quorums : V) : World → Prop
@@ -487,12 +507,12 @@ inductive Reachable (quorums : V) : World → Prop
 
 /-! ## 6. The theorem -/
 
+/-- What the theorem assumes of the quorums. -/
 structure AreValid (quorums : V) : Prop where
   /-- The ids of the voters are numbers, as their type in TypeScript says. -/
   ids : ∀ voter ∈ Core.Quorum.votersOf quorums, voter = .number voter.int
   /-- If the quorums are weighted groups, no weight is negative. -/
-  weights :
-    ∀ group ∈ (quorums.get "groups").list, ∀ member ∈ (group.get "members").list, 0 ≤ (member.get "weight").int
+  weights : ∀ group ∈ (quorums.get "groups").list, ∀ member ∈ (group.get "members").list, 0 ≤ (member.get "weight").int
 
 /-- The property holds in every world that any ensemble can reach. -/
 def Always (property : V → World → Prop) : Prop :=
@@ -526,6 +546,8 @@ structure Safe (quorums : V) (world : World) : Prop where
   snapshotZxid : ∀ n effect later zxid, (world n).todo = effect :: later →
     (effect = .install zxid ∨ ∃ token entries, effect = .write token (.snapshot zxid entries)) →
     zxid = last (world n).host.snapshot
+  /-- If reconfiguration is enabled, servers exchange and store their configuration, but its quorums never change. -/
+  sameVoters : ∀ n, (world n).todo = [] → (((world n).peer.get "configuration").get "committed").get "quorums" = quorums
 
 /--
 **The theorem.** Theorem.lean proves it. Properties.lean states the six delivery properties of the Zab paper under the

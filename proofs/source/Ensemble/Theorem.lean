@@ -22,7 +22,7 @@ theorem isQuorumSystem {quorums} (valid : AreValid quorums) : IsQuorumSystem (Qu
     (Source.Quorums.quorums_intersect valid.weights first second).imp fun m => And.imp (allFirst m) (allSecond m)
 
 /-- Every reachable world satisfies the invariant, because the translated `step` obeys the contract. -/
-theorem always_worldOk : Always fun quorums w => ∃ g cs, WorldOk (Quorums quorums) g w cs :=
+theorem always_worldOk : Always fun quorums w => ∃ g cs, WorldOk (Quorums quorums) quorums g w cs :=
   fun quorums _ valid =>
     WorldOk.of_reachable (isQuorumSystem valid) fun n config settings =>
       ⟨_, step_implements ⟨quorums, config, n, settings⟩⟩

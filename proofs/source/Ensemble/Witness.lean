@@ -5,8 +5,8 @@ import Source.Values
 
 A theorem about all reachable worlds would say little if no server could ever deliver an entry. This file builds a
 reachable world in which three servers go through DIFF, TRUNC, SNAP and a change of the leader. A server then crashes,
-loses a write and restores a snapshot, and an observer joins. Finally, two servers lose their disks and are repaired. The
-file uses nothing from the proof. Start with the section "The scenario", near the end.
+loses a write and restores a snapshot, and an observer joins. Finally, two servers lose their disks and are repaired.
+The file uses nothing from the proof. Start with the section "The scenario", near the end.
 
 Every value of the type `Run` carries a proof that its world is `Reachable`. An action whose precondition fails leaves
 the run unchanged, so the scenario itself needs no proof. The kernel checks that, in `isReachable`. The `#guard`
@@ -36,8 +36,9 @@ def quorums : V := object [("kind", .string "Majority"), ("voters", .array (vote
 entries needs a snapshot. -/
 def config (n : Int) : V := object [
   ("self", .number n),
-  ("reconfiguration", .string "Disabled"),
-  ("ensemble", object [("version", zeroZxid), ("quorums", quorums)]),
+  ("reconfiguration", .string "Enabled"),
+  ("ensemble", object [("version", zeroZxid), ("quorums", quorums),
+    ("members", .array ((4 :: voters).map fun id => object [("id", .number id)]))]),
   ("limits", object [
     ("committedWindow", .number 1), ("learnerInbox", .number 100), ("snapshotSizeFactor", .number (-1))])]
 
@@ -96,12 +97,13 @@ def Run.report (r : Run) (n event) {h} (reports : (r.host n).MayReport n event h
     (down : ∀ k, h.receivedDown k = (r.host n).receivedDown k ∨ h.receivedDown k <+: (r.host k.leader).sentDown k := by
       exact fun _ => .inl rfl)
     (up : ∀ k, h.receivedUp k = (r.host n).receivedUp k ∨ h.receivedUp k <+: (r.host k.learner).sentUp k := by
-      exact fun _ => .inl rfl) : Run :=
+      exact fun _ => .inl rfl)
+    (fixed : AsksForNoChange quorums event := by constructor <;> simp +zetaDelta [KeepsVoters]) : Run :=
   have down (k) (mine : k.learner = n) := (down k).elim (fun old => old ▸ mine ▸ r.down k) id
   have up (k) (mine : k.leader = n) := (up k).elim (fun old => old ▸ mine ▸ r.up k) id
   if idle : (r.world n).todo.isEmpty then
     have moves := Moves.event event h (List.isEmpty_iff.1 idle) reports
-      ⟨fun k mine => (down k mine).filter _, fun k mine => (up k mine).sublist.filter _⟩
+      ⟨fun k mine => (down k mine).filter _, fun k mine => (up k mine).sublist.filter _⟩ fixed
     (r.move n _ moves (by simp [Server.afterStep, sent]) down up).drain n
   else r
 
@@ -113,6 +115,8 @@ def event (kind : String) (fields : List (String × V)) : V := object (("kind", 
 /-- An event on the connection to the leader or the learner `id`. -/
 def linkEvent (kind side : String) (id : Int) (message : V := .undefined) : V :=
   event kind [("side", .string side), ("from", .number id), ("message", message)]
+
+attribute [local simp] object event linkEvent KeepsVoters
 
 theorem linkEvent_concerns {kind side id message} : Concerns (linkEvent kind side id message) kind side id := by
   simp [Concerns, linkEvent, event, object]
@@ -145,15 +149,17 @@ def Run.restart (r : Run) (n : Int) (lost inSnapshot replayed : Nat := 0) : Run 
       ("acceptedEpoch", .number disk.acceptedEpoch), ("currentEpoch", .number disk.currentEpoch),
       ("base", Core.Zxid.zxid (last snapshot).epoch (last snapshot).counter),
       ("entries", Core.Sequence.fromArray entries), ("delivered", .number applied.length)])]
-    have recovers (intact : disk.loss = none) : Recovers quorums n started disk snapshot applied (entries.drop replayed) := by
+    have recovers (intact : disk.loss = none) :
+        Recovers quorums n started disk snapshot applied (entries.drop replayed) := by
       have split : applied ++ entries.drop replayed = entries := List.take_append_drop ..
       have whole : snapshot ++ entries = disk.log := List.take_append_drop ..
       constructor <;> simp [started, event, object, Core.Zxid.zxid, Zxid.of, split, whole, intact]
     have leaves : (r.host n).MayLeave disk :=
       have member := List.mem_of_getElem? possible
       ⟨disk.log, disk.log, member, member, List.prefix_rfl, List.prefix_rfl⟩
-    if known : disk.loss = none ∧ ∃ state ∈ [] :: (r.host n).states, isSame (.array (snapshot ++ applied)) (.array state) then
-      have moves := Moves.restart (config n) started disk _ _ _ (settings n) leaves (recovers known.left)
+    if known : disk.loss = none ∧ ∃ state ∈ [] :: (r.host n).states,
+        isSame (.array (snapshot ++ applied)) (.array state) then
+      have moves := Moves.restart (config n) started disk _ _ _ (settings n) (.inl leaves) (recovers known.left)
         ⟨n, known.right.imp fun _ => And.imp_right fun same => by cases eq_of_isSame same; exact List.prefix_rfl⟩
       (r.move n _ moves (by simp [Server.afterStep, Host.restart]) (fun k mine => mine ▸ r.down k)
         (fun k mine => mine ▸ r.up k)).drain n
@@ -170,7 +176,8 @@ def Run.loseDisk (r : Run) (n : Nat) (loss : Loss) (epoch : Nat := 0)
   have recovers : Recovers quorums n started ⟨epoch, epoch, [], loss⟩ [] [] [] := by
     constructor <;> simp [started, event, object, zeroZxid, Core.Zxid.zxid, Zxid.of, last, Zxid.zero]
     exact ⟨by simp, by rintro rfl; simp, survives, by simp⟩
-  have moves := Moves.loseDisk (config n) started _ (settings n) (by simp) (by simp) (by simp) recovers
+  have moves := Moves.restart (config n) started _ _ _ _ (settings n)
+    (.inr ⟨by simp, ⟨_, .head _, List.nil_prefix⟩, by simp [last, Zxid.zero]⟩) recovers ⟨n, _, .head _, List.prefix_rfl⟩
   (r.move n _ moves (by simp [Server.afterStep, Host.restart]) (fun k mine => mine ▸ r.down k)
     (fun k mine => mine ▸ r.up k)).drain n
 
@@ -181,7 +188,7 @@ def Run.submit (r : Run) (n : Int) (transaction : String) : Run :=
 
 /-- Server `n` receives a forged vote for `leader` from each voter. An observer or a server with a lost disk takes no
 part in elections, so for it the voters claim that they already lead or follow. -/
-def Run.elect (r : Run) (n leader : Int) : Run := voters.foldl (init := r) fun r voter =>
+def Run.receiveVotes (r : Run) (n leader : Int) : Run := voters.foldl (init := r) fun r voter =>
   let vote := object [("leader", .number leader), ("zxid", Core.Zxid.zxid 99 1), ("peerEpoch", .number 99)]
   let state :=
     if n ∈ voters ∧ (r.host n).disk.loss = none then "LOOKING" else if voter = leader then "LEADING" else "FOLLOWING"
@@ -189,6 +196,11 @@ def Run.elect (r : Run) (n leader : Int) : Run := voters.foldl (init := r) fun r
   r.report n (event "Notified" [("from", .number voter), ("notification", notification)])
     (.other (by simp [event, object])
       (by simp [IsBlankVote, event, object, notification, vote, Core.Zxid.zxid, Zxid.of, Zxid.zero]))
+
+/-- Server `n` receives the votes for `leader`, and then stops waiting for a better vote. -/
+def Run.elect (r : Run) (n leader : Int) : Run :=
+  (r.receiveVotes n leader).report n (event "TimerFired" [("timer", .string "election.finalize")])
+    (.other (by simp) (by simp [IsBlankVote]))
 
 /-- The learner opens its end of an unused connection. -/
 def Run.dial (r : Run) (k : Connection) : Run :=
@@ -339,6 +351,10 @@ def Run.proposals (r : Run) (n : Int) : List (Int × String × List String) :=
 #guard (afterCrash.host 1).state.map transactionOf = ["a", "c"]
 #guard Zxid.of (((afterCrash.world 1).peer.get "history").get "base") = ⟨1, 1⟩
 
+-- Reconfiguration is enabled, so the servers have agreed on a version of their configuration.
+#guard voters.all fun n =>
+  Zxid.of ((((scenario.world n).peer.get "configuration").get "committed").get "version") = ⟨2, 0⟩
+
 -- Server 4 observes, and has received e in an INFORM.
 #guard (((scenario.world 4).peer.get "role").get "kind").str = "Observing"
 #guard ((scenario.host 4).receivedDown (link 4 2)).any fun packet => (packet.message.get "type").str = "INFORM"
@@ -348,7 +364,8 @@ def Run.proposals (r : Run) (n : Int) : List (Int × String × List String) :=
 #guard voters.map (fun n => (afterLoss.host n).disk.log.length) = [4, 5, 0]
 
 -- The leader has received server 3's ACKEPOCH, but sends SNAP only after the fresh entry.
-#guard ((atFence.host 2).receivedUp (link 3 2 (serial := 2))).any fun packet => (packet.message.get "type").str = "ACKEPOCH"
+#guard ((atFence.host 2).receivedUp (link 3 2 (serial := 2))).any fun packet =>
+  (packet.message.get "type").str = "ACKEPOCH"
 #guard [atFence, scenario].map (·.mode (link 3 2 (serial := 2))) = [none, some "SNAP"]
 
 -- Both disks are repaired. The voters and the observer end with the same state.

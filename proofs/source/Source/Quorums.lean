@@ -60,14 +60,16 @@ theorem same_sums {p q : V → Bool} (weight : V → Int) {l : List V} (same : �
 def HasNumericIds (system : V) : Prop := ∀ voter ∈ Quorum.votersOf system, voter = .number voter.int
 
 /-- OBS-1: only voters count toward a quorum. -/
-theorem only_voters {system : V} (ids : HasNumericIds system) (same : ∀ server, Quorum.isVoter system server → p server = q server) :
+theorem only_voters {system : V} (ids : HasNumericIds system)
+    (same : ∀ server, Quorum.isVoter system server → p server = q server) :
     Quorum.isQuorum system p = Quorum.isQuorum system q := by
   replace same (voter) (member : voter ∈ Quorum.votersOf system) := same voter.int <|
     List.any_eq_true.2 ⟨_, ids voter member ▸ member, by simp [Js.same]⟩
   by_cases majority : (system.get "kind").str = "Majority" <;> simp [Quorum.votersOf, majority] at same
   · have counts : Quorum.count _ p = Quorum.count _ q := same_sums (fun _ => 1) same 0
     simp [Quorum.isQuorum, majority, counts]
-  · have weights (group) (member : group ∈ (system.get "groups").list) : Quorum.totalWeight group p = Quorum.totalWeight group q :=
+  · have weights (group) (member : group ∈ (system.get "groups").list) :
+      Quorum.totalWeight group p = Quorum.totalWeight group q :=
       same_sums (p := (p ·.id)) (q := (q ·.id)) V.weight (by simp; grind) 0
     simp [Quorum.isQuorum, majority, -decide_eq_decide]
     rw [List.filter_congr (p := fun _ => _ && _) fun group member => by rw [weights group member]]

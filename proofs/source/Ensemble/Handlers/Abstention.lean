@@ -3,7 +3,8 @@ import Ensemble.Handlers.Storage
 # The votes of a server with a lost disk
 
 Such a server never detects a first start, because it has found damage or lacks a blank vote from its survivor. A voter
-therefore keeps abstaining, and an observer never votes for itself. Election.lean concludes that neither becomes a leader.
+therefore keeps abstaining, and an observer never votes for itself. Election.lean concludes that neither becomes a
+leader.
 
 `p` is a state of the core. `votes` is a Map from the id of a server to its recorded vote.
 -/
@@ -91,7 +92,8 @@ theorem detectFirstStart (all : loss.AdmitsAll votes) (rules) :
     have member := base.static.allVoters (includes_number.1 voter)
     have notBlank := all.get survivor rfl
     simp [incomplete, self, Zxid.zero] at member notBlank ⊢
-    exact fun _ _ => ⟨_, mem_newSet (id := survivor) (by simpa using member), by simpa [other, Zxid.zero] using fun _ => notBlank⟩
+    exact fun _ _ => ⟨_, mem_newSet (id := survivor) (by simpa using member),
+      by simpa [other, Zxid.zero] using fun _ => notBlank⟩
 
 theorem ownVote : IsModest env (ElectionElection.ownVote env.config p) := by
   have incomplete : p.get "incomplete" ≠ .undefined := (base.aware.lost (by simp [lost])).1

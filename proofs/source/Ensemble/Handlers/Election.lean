@@ -86,11 +86,12 @@ theorem close_all {l : List Effect} {post : Host → Memory → Prop} (only : �
 theorem persisted_inactive {token} (base : Base env E (fields p) h.disk h.unsynced h.state)
     (done : ∀ old ∈ h.unsynced, token < old.1)
     (role : ((p.get "role").get "kind").str = "Stopped" ∨ ((p.get "role").get "kind").str = "Looking")
-    (keeps : ∀ E q, q.get "role" = p.get "role" → Base env E (fields q) h.disk h.unsynced h.state → K q h c)
-    (real : ∀ h c, ¬K .undefined h c) : Good env 3 K h c (Peer.onPersisted env.config p token) := by
-  refine persisted_good base done (keeps _) (fun _ q _ same base _ _ => ?_) fun _ q _ same base _ => ?_
-  all_goals
-    have unchanged := keeps _ q same base
+    (keeps : ∀ q, q.get "role" = p.get "role" → Base env E (fields q) h.disk h.unsynced h.state → K q h c)
+    (real : ∀ h c, ¬K .undefined h c) : Good env 5 K h c (Peer.onPersisted env.config p token) := by
+  refine persisted_good base done keeps (fun last q _ same base _ _ => ?_) fun _ q _ same base _ => ?_
+  · have unchanged := keeps q same { base with queue := base.queue.mono nofun, chain := by simp [last] }
+    walk given [same, role]
+  · have unchanged := keeps q same base
     walk given [same, role]
 
 /-! ## A stopped server -/
@@ -116,13 +117,14 @@ theorem reported_kind (reports : h.MayReport env.n event h') :
 
 /-- A stopped server only refuses connections and transactions. -/
 theorem Stopped.handle (stopped : Stopped env p h c) (reports : h.MayReport env.n event h')
-    (other : (event.get "kind").str ≠ "Notified") : Good env 3 (Stopped env) h' c (Peer.handle env.config p event) := by
+    (other : (event.get "kind").str ≠ "Notified") (fixed : AsksForNoChange env.quorums event) :
+    Good env 5 (Stopped env) h' c (Peer.handle env.config p event) := by
   obtain ⟨role, E, base⟩ := stopped
   have base := base_after base reports
   have ⟨kind, durable⟩ := reported_kind reports
-  walk given [role, kind, other] with
+  walk given [role, kind, other, fixed.submitted] with
   | Peer.onPersisted _ _ _ =>
-    exact persisted_inactive base (durable (by path)) (.inl role) (fun E _ same base => ⟨same ▸ role, E, base⟩)
+    exact persisted_inactive base (durable (by path)) (.inl role) (fun _ same base => ⟨same ▸ role, E, base⟩)
       fun _ _ stopped => by simpa using stopped.role
   | Step.stay _ _ => exact .stay ⟨by path, E, by simpa using base⟩
   | Step.outcome _ _ _ => exact .outcome (close_all (by path) fun _ _ _ _ => ⟨by path, E, by simpa using base⟩)
@@ -153,13 +155,13 @@ theorem _root_.Ensemble.Waiting.move {downlink : Int → Option Connection} {rec
 /-- The coupling of a LOOKING server. -/
 structure Looking (env : Env) (p : V) (h : Host) (c : Memory) : Prop where
   role : ((p.get "role").get "kind").str = "Looking"
-  base : ∃ E, Base env E (fields p) h.disk h.unsynced h.state
+  base : Base env .idle (fields p) h.disk h.unsynced h.state
   closed : h.uplink = none
   blank : Waiting ((p.get "role").get "waiting").list (lines% h)
   abstains : ∀ loss ∈ h.disk.loss, Abstains env loss (p.get "role")
 
 theorem Looking.leaving (looking : Looking env p h c) : Leaving env (fields p) (p.get "role") h :=
-  ⟨looking.base, by simp [looking.closed], fun _ => looking.blank⟩
+  ⟨⟨_, looking.base⟩, by simp [looking.closed], fun _ => looking.blank⟩
 
 /-- `q` is a LOOKING server with these waiting learners, and with the fields of `p`, except that it may have detected a
 first start. -/
@@ -176,13 +178,14 @@ attribute [local simp low] fields.eq_1
     (if test then v else w).isUndefined = if test then v.isUndefined else w.isUndefined := apply_ite ..
 
 /-- Without a loss, the election may change anything but the fields, the kind of the role, and the waiting learners. -/
-theorem looking_like (base : ∃ E, Base env E (fields p) h.disk h.unsynced h.state) (closed : h.uplink = none)
+theorem looking_like (base : Base env .idle (fields p) h.disk h.unsynced h.state) (closed : h.uplink = none)
     (blank : Waiting waiting (lines% h)) (intact : h.disk.loss = none) (q) (like : IsLookingLike p waiting q) :
     Looking env q h c := by
   have ⟨role, learners, same, incomplete⟩ := like
-  refine ⟨role, base.imp fun _ base => same ▸ { base with static := { base.static with }, aware := ?_ }, closed,
+  refine ⟨role, same ▸ { base with static := { base.static with }, aware := ?_ }, closed,
     learners ▸ blank, by simp [intact]⟩
-  exact ⟨fun _ defined => base.aware.intact intact (isUndefined_not.1 (incomplete.symm.trans (isUndefined_not.2 defined))),
+  exact ⟨fun _ defined =>
+    base.aware.intact intact (isUndefined_not.1 (incomplete.symm.trans (isUndefined_not.2 defined))),
     absurd intact, by simp [intact]⟩
 
 /-! ## A LOOKING server with a lost disk -/
@@ -197,29 +200,29 @@ theorem Looking.abstain (looking : Looking env p h c)
     (abstains : Abstains env loss (q.get "role")) : Looking env q h c :=
   ⟨same.2.1.trans looking.role, same.1 ▸ looking.base, looking.closed, same.2.2 ▸ looking.blank, by simpa [lost]⟩
 
-attribute [local path_simp] Abstains IsModest IsBlankVote
+attribute [local path_simp] Abstains IsModest
 
 /-- An abstention ends no election, and an observer's vote names another server. -/
-theorem tryFinalize_lost {role l clauses} (looking : Looking env p h c) (same : p.get "role" = role) (low : 2 ≤ r)
-    (none : l.flatMap Effect.of = []) :
+theorem tryFinalize_lost {role l clauses} (looking : Looking env p h c) (same : p.get "role" = role)
+    (low : 4 ≤ r ∨ 2 ≤ r ∧ (role.get "waiting").list = []) (none : l.flatMap Effect.of = []) :
     Good env r (Looking env) h c (ElectionElection.tryFinalize env.config (Step.outcome p l clauses) role) := by
   subst same
-  have self : (p.get "self").int = env.n := looking.base.elim fun _ base => base.static.self
+  have self : (p.get "self").int = env.n := looking.base.static.self
   walk [looking.abstain lost, Looking.leaving (c := c)] given [looking.abstains loss lost, self, low, none]
 
 /-- The server records a vote that does not name it. -/
 theorem countVote_lost {role sender notification} (looking : Looking env p h c) (same : role = p.get "role")
     (admits : loss.Admits sender notification) (other : (notification.get "vote").leader ≠ env.n) :
-    Good env 3 (Looking env) h c (ElectionElection.countVote env.config p role sender notification) := by
+    Good env 5 (Looking env) h c (ElectionElection.countVote env.config p role sender notification) := by
   subst same
-  have ⟨E, base⟩ := looking.base
+  have base := looking.base
   have ⟨old, modest, waits⟩ := looking.abstains loss lost
   unfold ElectionElection.countVote
   extract_lets _ _ vote round isLater kept sent votes informed inRound current offered proposal received
   have add {votes} (all : loss.AdmitsAll votes) : loss.AdmitsAll (Js.newMap (votes ++ [.array sent])) :=
     all.add (by simpa [Loss.Admits] using admits)
   have keeps : loss.AdmitsAll kept := by unfold kept; split; nofun; exact old
-  have base : Base env E (fields inRound) h.disk h.unsynced h.state := by
+  have base : Base env .idle (fields inRound) h.disk h.unsynced h.state := by
     simp only [inRound, fields_round, informed]
     split
     · exact base.detectFirstStart lost (add keeps) _
@@ -234,52 +237,48 @@ theorem countVote_lost {role sender notification} (looking : Looking env p h c) 
     · exact best
   have all : loss.AdmitsAll received := add (base.recordOwnVote lost keeps)
   clear_value received proposal inRound
-  exact tryFinalize_lost lost ⟨by path [looking.role], ⟨E, by rwa [fields_role]⟩, looking.closed,
+  exact tryFinalize_lost lost ⟨by path [looking.role], by rwa [fields_role], looking.closed,
     by simpa +zetaDelta using looking.blank, by path [lost, all, new, modest, waits]⟩ (by simp) (by simp)
     (by open Blind in path)
 
-/-- A notification or a timer makes the server at most a learner. -/
-theorem Looking.vote_lost (looking : Looking env p h c)
-    (kind : (event.get "kind").str ∈ ["Notified", "TimerFired", "Submitted", "Progressed", "LogSought"])
-    (survives : ∀ survivor, loss = .wiped survivor → ¬IsBlankVote event survivor) :
-    Good env 3 (Looking env) h c (Peer.handle env.config p event) := by
-  have ⟨E, base⟩ := looking.base
+/-- A vote makes the server at most a learner. -/
+theorem onVote_lost {sender notification} (looking : Looking env p h c) (admits : loss.Admits sender notification) :
+    Good env 5 (Looking env) h c (ElectionElection.onVote env.config p sender notification) := by
   have abstains := looking.abstains loss lost
-  have self : (p.get "self").int = env.n := base.static.self
-  walk [looking.abstain lost, Looking.leaving (c := c)] given [kind, looking.role, abstains, self] with
-  | ElectionElection.onVote _ ?next _ _ =>
-    rw [show next = p by path]
-    have admits : loss.Admits (event.get "from").int (event.get "notification") := fun wiped => by
-      path [survives _ wiped]
-    walk [countVote_lost lost looking, looking.abstain lost, Looking.leaving (c := c)]
-      given [base.abstains (by simp [lost])] with
-    | ElectionJoin.onDecidedPeer _ _ _ _ _ =>
-      have leaving {q} (same : fields q = fields p ∧ q.role.get "waiting" = p.role.get "waiting") :
-          Leaving env (fields q) (q.get "role") h :=
-        ⟨same.1 ▸ ⟨_, base⟩, by simp [looking.closed], fun _ => same.2 ▸ looking.blank⟩
-      walk [leaving] with
-      | Step.stay _ _ =>
-        refine .stay (looking.abstain lost (by path) ⟨?_, by path⟩)
-        simp
-        split
-        · exact abstains.1.add (by simpa [Loss.Admits] using admits)
-        · exact abstains.1
+  have self : (p.get "self").int = env.n := looking.base.static.self
+  have leaving {q} (same : fields q = fields p ∧ q.role.get "waiting" = p.role.get "waiting") :
+      Leaving env (fields q) (q.get "role") h :=
+    ⟨same.1 ▸ ⟨_, looking.base⟩, by simp [looking.closed], fun _ => same.2 ▸ looking.blank⟩
+  walk [countVote_lost lost looking, leaving] given [looking.role, self, looking.base.abstains (by simp [lost])] with
+  -- The server records the vote of a peer that has a leader.
+  | Step.stay (V.set _ _ _) _ =>
+    refine .stay (looking.abstain lost (by path) ⟨?_, by path [abstains]⟩)
+    simp
+    split
+    · exact abstains.1.add (by simpa [Loss.Admits] using admits)
+    · exact abstains.1
+
+theorem onTimer_lost (looking : Looking env p h c) (kind : (event.get "kind").str = "TimerFired") :
+    Good env 5 (Looking env) h c (Peer.handle env.config p event) := by
+  have self : (p.get "self").int = env.n := looking.base.static.self
+  walk [looking.abstain lost, Looking.leaving (c := c)] given [kind, looking.role, looking.abstains loss lost, self]
+
 end
 
 /-! ## The events -/
 
 /-- A new election may end at once, for example if the server is the only voter. -/
-theorem startElection_good (base : Base env E (fields p) h.disk h.unsynced h.state) (closed : h.uplink = none)
-    (blank : Waiting waiting (lines% h)) (low : 2 ≤ r) :
+theorem startElection_good (base : Base env .idle (fields p) h.disk h.unsynced h.state) (closed : h.uplink = none)
+    (blank : Waiting waiting (lines% h)) (low : 4 ≤ r ∨ 2 ≤ r ∧ waiting = []) :
     Good env r (Looking env) h c (ElectionElection.startElection env.config p waiting) := by
   cases lost : h.disk.loss with
   | none =>
-    open Blind in walk [either, looking_like (c := c) ⟨E, base⟩ closed blank lost, Looking.leaving (c := c)]
+    open Blind in walk [either, looking_like (c := c) base closed blank lost, Looking.leaving (c := c)]
       given [low, lost]
   | some loss =>
     have informed := base.detectFirstStart (votes := []) lost nofun (env.config.get "rules")
-    refine tryFinalize_lost lost ⟨by simp, ⟨E, by rwa [fields_role, fields_round]⟩, closed, by simpa using blank, ?_⟩
-      (get_set.trans (if_pos rfl)) low (by path)
+    refine tryFinalize_lost lost ⟨by simp, by rwa [fields_role, fields_round], closed, by simpa using blank, ?_⟩
+      (get_set.trans (if_pos rfl)) (by simpa using low) (by path)
     simp only [lost, Option.mem_some, forall_eq', Abstains, get_set, String.reduceEq, if_true, if_false]
     exact ⟨base.recordOwnVote (votes := []) lost nofun, informed.ownVote lost, by simp⟩
 
@@ -287,26 +286,49 @@ theorem startElection_good (base : Base env E (fields p) h.disk h.unsynced h.sta
 theorem notified_elsewhere (kind : (event.get "kind").str = "Notified")
     (role : ((p.get "role").get "kind").str ≠ "Looking")
     (keeps : ∀ q, q.get "role" = p.get "role" → fields q = fields p → K q h c) :
-    Good env 3 K h c (Peer.handle env.config p event) := by
+    Good env 5 K h c (Peer.handle env.config p event) := by
   walk [keeps] given [kind, role]
+
+/-- A LOOKING server handles the vote in a notification. -/
+theorem Looking.onVote {sender notification} (looking : Looking env p h c)
+    (admits : ∀ loss ∈ h.disk.loss, loss.Admits sender notification) :
+    Good env 5 (Looking env) h c (ElectionElection.onVote env.config p sender notification) := by
+  cases lost : h.disk.loss with
+  | some loss => exact onVote_lost lost looking (admits loss lost)
+  | none =>
+    have like := looking_like (c := c) looking.base looking.closed looking.blank lost
+    open Blind in walk [either, like, Looking.leaving (c := c)] given [looking.role, lost]
 
 /-- Notifications, timers, and the other events that do not change the host. -/
 theorem Looking.vote (looking : Looking env p h c)
     (kind : (event.get "kind").str ∈ ["Notified", "TimerFired", "Submitted", "Progressed", "LogSought"])
+    (fixed : AsksForNoChange env.quorums event)
     (survives : ∀ survivor, h.disk.loss = some (.wiped survivor) → ¬IsBlankVote event survivor) :
-    Good env 3 (Looking env) h c (Peer.handle env.config p event) := by
-  cases lost : h.disk.loss
-  case some => exact looking.vote_lost lost kind (by simpa [lost] using survives)
-  have like := looking_like (c := c) looking.base looking.closed looking.blank lost
-  -- The conditions matter only until the first `stay`, which shows that a notification changes no configuration.
-  walk [like, Looking.leaving (c := c)] given [kind, looking.role, lost] with
-  | Step.stay _ _ => open Blind in walk [either, like, Looking.leaving (c := c)]
+    Good env 5 (Looking env) h c (Peer.handle env.config p event) := by
+  by_cases timer : (event.get "kind").str = "TimerFired"
+  · cases lost : h.disk.loss with
+    | some => exact onTimer_lost lost looking timer
+    | none =>
+      have like := looking_like (c := c) looking.base looking.closed looking.blank lost
+      walk [like, Looking.leaving (c := c)] given [timer, looking.role, lost]
+  by_cases notified : (event.get "kind").str = "Notified"
+  case neg => walk given [kind, timer, notified, looking.role, fixed.submitted]
+  have votes {q} (looking : Looking env q h c) :=
+    looking.onVote (sender := (event.get "from").int) (notification := event.get "notification")
+      fun _ lost wiped state zero => Decidable.by_contra fun blank =>
+        survives _ (wiped ▸ lost) ⟨notified, rfl, state, zero, blank⟩
+  walk [votes] given [notified] with
+  | KnownConfigurations.activate _ _ =>
+    refine activate_good looking.base nofun (fixed.notified notified) fun q role base => ?_
+    have looking : Looking env q h c :=
+      ⟨role ▸ looking.role, base, looking.closed, role ▸ looking.blank, role ▸ looking.abstains⟩
+    walk [either, votes, looking.leaving]
 
 /-- An event on a learner's connection may change the waiting learners. Only a new connection adds a learner. -/
 theorem Looking.wait {kind id} (looking : Looking env p h c) (concerns : Concerns event kind "learner" id)
     (known : kind ∈ ["Connected", "Disconnected", "Received"])
     (new : kind = "Connected" → ∀ line ∈ (lines% h) id, line.down = []) :
-    Good env 3 (Looking env) h c (Peer.handle env.config p event) := by
+    Good env 5 (Looking env) h c (Peer.handle env.config p event) := by
   have ⟨kind, side, sender⟩ := concerns
   walk given [kind, side, sender, known, looking.role] with
   | Step.stay ?next _ =>
@@ -320,23 +342,23 @@ theorem Looking.wait {kind id} (looking : Looking env p h c) (concerns : Concern
     · exact same ▸ new (kind ▸ connected)
 
 /-- A LOOKING server obeys the contract at each event. -/
-theorem Looking.handle (looking : Looking env p h c) (reports : h.MayReport env.n event h') :
-    Good env 3 (Looking env) h' c (Peer.handle env.config p event) := by
-  have ⟨role, ⟨E, base⟩, closed, blank, abstains⟩ := looking
+theorem Looking.handle (looking : Looking env p h c) (reports : h.MayReport env.n event h')
+    (fixed : AsksForNoChange env.quorums event) : Good env 5 (Looking env) h' c (Peer.handle env.config p event) := by
+  have ⟨role, base, closed, blank, abstains⟩ := looking
   cases reports with
-  | other kind survives => exact looking.vote (by path [kind]) survives
-  | sought kind => exact looking.vote (by path [kind]) (by simp [IsBlankVote, kind])
+  | other kind survives => exact looking.vote (by path [kind]) fixed survives
+  | sought kind => exact looking.vote (by path [kind]) fixed (by simp [IsBlankVote, kind])
   | persisted kind =>
     walk given [kind] with
     | Peer.onPersisted _ _ _ =>
       exact persisted_inactive base.filter (by simp) (.inr role)
-        (fun E _ same base => ⟨same ▸ role, ⟨E, base⟩, closed, same ▸ blank, same ▸ abstains⟩)
+        (fun _ same base => ⟨same ▸ role, base, closed, same ▸ blank, same ▸ abstains⟩)
         fun _ _ wrong => by simpa using wrong.role
   | dialed k concerns =>
     walk given [role, concerns.1, concerns.2.1] with
     | Step.outcome _ _ _ =>
       refine .outcome (close_all (by path) fun uplink downlink up down =>
-        ⟨by path, ⟨E, by simpa using base⟩, ?_, ?_, abstains⟩)
+        ⟨by path, by simpa using base, ?_, ?_, abstains⟩)
       · cases uplink <;> path [up, concerns.2.2]
       · simpa using blank.move (by path [down])
   | lostLeader id concerns =>
@@ -347,6 +369,6 @@ theorem Looking.handle (looking : Looking env p h c) (reports : h.MayReport env.
     exact Looking.wait (by exact { looking with blank := blank.move (by path [sent]) }) concerns (by simp)
       (by simp [lines, Transcripts.on, sent])
   | lostLearner _ concerns | fromLearner _ _ concerns =>
-    exact Looking.wait ⟨role, ⟨E, base⟩, closed, blank.move (by path [Host.run]), abstains⟩ concerns (by simp) (by simp)
+    exact Looking.wait ⟨role, base, closed, blank.move (by path [Host.run]), abstains⟩ concerns (by simp) (by simp)
 
 end Ensemble.Election

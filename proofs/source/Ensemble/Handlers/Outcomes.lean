@@ -16,7 +16,7 @@ open Source Core Unfolding
 
 attribute [folded] KnownConfigurations.isEnabled FastCopy.withRole FastCopy.withHistory FastCopy.withWrites
   Step.outcome Step.stay Step.become Step.persist Step.andThen Step.forEach
-attribute [path_simp] Effect.of Write.of Message.of
+attribute [path_simp] Effect.of Write.of Message.of KeepsVoters IsPlain
 
 /-- The fixed settings of server `n`. -/
 structure Env where
@@ -26,14 +26,12 @@ structure Env where
 
 /-- The voters and the quorums, as the core defines them. -/
 def Quorums (system : V) : QuorumSystem where
+  IsKeptBy := KeepsVoters system
   IsVoter m := Quorum.isVoter system m
   HasQuorum property := ∃ servers, Quorum.isQuorum system servers ∧ ∀ m, servers m → property m
 
 /-- The contract of this server. -/
 abbrev Env.Accepts (env : Env) := Ensemble.Accepts (Quorums env.quorums) env.n
-
-@[simp] theorem Env.disabled (env : Env) : KnownConfigurations.isEnabled env.config = false := by
-  simp [KnownConfigurations.isEnabled, env.settings.fixedVoters]
 
 /-! ## Lists of effects -/
 
@@ -90,12 +88,14 @@ theorem closeAll {env : Env} {post : Host → Memory → Prop} {h : Host} {c : M
 /-- The fields of a `Peer` that safety depends on, apart from its role. -/
 structure Fields where
   (self accepted current incarnation nextToken : Int)
-  (committed lastSeen history pending incomplete : V)
+  /-- The quorums of the two configurations. Their versions do not matter. -/
+  (committed lastSeen : V)
+  (history pending incomplete : V)
 
 def fields (p : V) : Fields :=
   ⟨(p.get "self").int, (p.get "acceptedEpoch").int, (p.get "currentEpoch").int, (p.get "incarnation").int,
-    (p.get "nextToken").int, (p.get "configuration").get "committed", (p.get "configuration").get "lastSeen",
-    p.get "history", p.get "pending", p.get "incomplete"⟩
+    (p.get "nextToken").int, ((p.get "configuration").get "committed").get "quorums",
+    ((p.get "configuration").get "lastSeen").get "quorums", p.get "history", p.get "pending", p.get "incomplete"⟩
 
 /-- What the core may do when a pending write completes: nothing, continue after its last write, or acknowledge. -/
 inductive Expect | idle | last | entries
@@ -166,8 +166,8 @@ theorem Queue.push {pending nextToken incarnation before after} (queue : Queue p
 /-- The facts about the fields that do not depend on the host. -/
 structure Static (env : Env) (f : Fields) : Prop where
   self : f.self = env.n
-  committed : f.committed = env.config.get "ensemble"
-  lastSeen : f.lastSeen = env.config.get "ensemble"
+  committed : f.committed = env.quorums
+  lastSeen : f.lastSeen = env.quorums
 
 /-- The field `incomplete` fits the disk. -/
 structure IsAware (env : Env) (incomplete : V) (current : Int) (loss : Option Loss) : Prop where
@@ -196,7 +196,8 @@ theorem Base.withHistory {history later} (base : Base env E f disk unsynced stat
 
 /-- A server may start to acknowledge entries once its adoption of the epoch is durable. -/
 theorem Base.adopted (base : Base env .idle f disk [] state) (adopted : disk.HasAdopted) :
-    Base env .entries f disk [] state := { base with queue := base.queue.mono nofun, chain := fun _ => ⟨adopted, nofun⟩ }
+    Base env .entries f disk [] state :=
+      { base with queue := base.queue.mono nofun, chain := fun _ => ⟨adopted, nofun⟩ }
 
 /-- A prefix of the log is durable if every possible disk has reached its last zxid. -/
 theorem Base.stored (base : Base env .entries f h.disk h.unsynced state) (sorted : Sorted h.disk.log) {log z}
@@ -231,9 +232,14 @@ structure Leaving (env : Env) (f : Fields) (role : V) (h : Host) : Prop where
   uplink : ∀ k ∈ h.uplink, IsLearner role ∧ k.leader = (role.get "leader").int
   waiting : (role.get "kind").str = "Looking" → Waiting (role.get "waiting").list (lines% h)
 
-/-- The rank decreases with each change of role within one step, so the step ends. -/
-@[path_simp] def rank (become : V) : Nat :=
-  if (become.get "role").str = "Stopped" then 1 else if (become.get "role").str = "Looking" then 3 else 2
+/-- The rank decreases with each change of role within one step, so the step ends. A waiting learner can make a new
+leader step down at once, but no learner waits in the election after that. -/
+@[path_simp] def rank (become old : V) : Nat :=
+  let extra := if (old.get "kind").str = "Looking" ∧ (old.get "waiting").list ≠ [] then 2 else 0
+  if (become.get "role").str = "Stopped" then 1
+  else if (become.get "role").str = "Looking" then 3 + extra else 2 + extra
+
+@[simp ↓] theorem rank_le {become old} : rank become old ≤ 5 := by grind [rank]
 
 /-- The effects of an outcome that matter to the contract. -/
 def effects (o : V) : List Effect := (o.get "effects").list.flatMap Effect.of
@@ -241,7 +247,8 @@ def effects (o : V) : List Effect := (o.get "effects").list.flatMap Effect.of
 /-- `K` holds if the outcome keeps its role. Otherwise, the server can change to a role of rank `r` or less. It does
 not become a leader with a lost disk. -/
 def Ends (env : Env) (r : Nat) (K : V → Host → Memory → Prop) (become state : V) (h : Host) (c : Memory) : Prop :=
-  if become = .undefined then K state h c else rank become ≤ r ∧ Leaving env (fields state) (state.get "role") h ∧
+  if become = .undefined then K state h c else
+    rank become (state.get "role") ≤ r ∧ Leaving env (fields state) (state.get "role") h ∧
     ((become.get "role").str = "Leading" → h.disk.loss = none)
 
 /-- The contract accepts the effects of the outcome. Then `K` holds, or the server can change its role. -/
@@ -289,7 +296,7 @@ theorem silent {l : List V} {clauses} (none : l.flatMap Effect.of = [])
 
 theorem become {role clauses} {l : V} (leaving : Leaving env (fields p) (p.get "role") h)
     (none : l.list.flatMap Effect.of = [] := by simp [Effect.of])
-    (low : role ≠ .undefined ∧ rank role ≤ r := by simp [rank])
+    (low : role ≠ .undefined ∧ rank role (p.get "role") ≤ r := by simp)
     (intact : (role.get "role").str ≠ "Leading" ∨ h.disk.loss = .none := by simp) :
     Good env r K h c (Step.become p role clauses l) := by
   simp only [Good, effects, become_fields, none]

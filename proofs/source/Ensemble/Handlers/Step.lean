@@ -1,7 +1,6 @@
 import Ensemble.Handlers.Election
 import Ensemble.Handlers.Leader.Events
 import Ensemble.Handlers.Learner.Events
-import Ensemble.Protocol.Implements
 /-!
 # `step` obeys the contract
 
@@ -30,43 +29,44 @@ theorem Coupled.move (coupled : Coupled env p h c) (role : q.get "role" = p.get 
     Coupled env q h c :=
   match coupled with
   | .stopped old => .stopped ⟨role ▸ old.role, old.base.imp keeps⟩
-  | .looking old => .looking ⟨role ▸ old.role, old.base.imp keeps, old.closed, role ▸ old.blank, role ▸ old.abstains⟩
+  | .looking old => .looking ⟨role ▸ old.role, keeps _ old.base, old.closed, role ▸ old.blank, role ▸ old.abstains⟩
   | .learning old => .learning (old.move role keeps)
   | .leading old => .leading (old.move role keeps)
 
 /-- In every role, the common fields describe the disk and the state machine. -/
 theorem Coupled.base : Coupled env p h c → ∃ E, Base env E (fields p) h.disk h.unsynced h.state
-  | .stopped old | .looking old => old.base
-  | .learning old => old.leaving.base
+  | .stopped old => old.base
+  | .looking old | .learning old => old.leaving.base
   | .leading ⟨E, _, leader⟩ => ⟨E, leader.base⟩
 
 /-! ## Events -/
 
 /-- The outcome of each event is good, in each role. -/
-theorem handle_good (coupled : Coupled env p h c) (reports : h.MayReport env.n event h') :
-    Good env 3 (Coupled env) h' c (Peer.handle env.config p event) := by
+theorem handle_good (coupled : Coupled env p h c) (reports : h.MayReport env.n event h')
+    (fixed : AsksForNoChange env.quorums event) (voters : h'.HasReceivedNoChange (Quorums env.quorums)) :
+    Good env 5 (Coupled env) h' c (Peer.handle env.config p event) := by
   have anyEvent (role : ((p.get "role").get "kind").str ≠ "Looking")
-      (others : (event.get "kind").str ≠ "Notified" → Good env 3 (Coupled env) h' c (Peer.handle env.config p event)) :
-      Good env 3 (Coupled env) h' c (Peer.handle env.config p event) := by
+      (others : (event.get "kind").str ≠ "Notified" → Good env 5 (Coupled env) h' c (Peer.handle env.config p event)) :
+      Good env 5 (Coupled env) h' c (Peer.handle env.config p event) := by
     refine Classical.byCases (fun notified => ?_) others
     obtain rfl : h' = h := by
-      clear others
+      clear others voters fixed
       cases reports <;> simp_all [Concerns]
     exact notified_elsewhere notified role fun q role same => coupled.move role fun _ base => same ▸ base
   cases coupled with
-  | looking old => exact (old.handle reports).mono fun _ _ _ => .looking
+  | looking old => exact (old.handle reports fixed).mono fun _ _ _ => .looking
   | stopped old =>
-    exact anyEvent (by path [old.role]) fun other => (old.handle reports other).mono fun _ _ _ => .stopped
+    exact anyEvent (by path [old.role]) fun other => (old.handle reports other fixed).mono fun _ _ _ => .stopped
   | leading old =>
-    exact anyEvent (by path [old.role]) fun other => (old.handle reports other).mono fun _ _ _ => .leading
+    exact anyEvent (by path [old.role]) fun other => (old.handle reports other fixed).mono fun _ _ _ => .leading
   | learning old =>
-    exact anyEvent (by path [old.role]) fun other => (old.handle reports other).mono fun _ _ _ => .learning
+    exact anyEvent (by path [old.role]) fun other => (old.handle reports other fixed voters).mono fun _ _ _ => .learning
 
 /-! ## The start of a server -/
 
 /-- `Base` holds if the fields describe the disk, and no write is pending. -/
 theorem Base.start {f : Fields} {disk state} (mem : Mem f.history disk.log state)
-    (static : f.self = env.n ∧ f.committed = env.config.get "ensemble" ∧ f.lastSeen = env.config.get "ensemble")
+    (static : f.self = env.n ∧ f.committed = env.quorums ∧ f.lastSeen = env.quorums)
     (epochs : f.accepted = disk.acceptedEpoch ∧ f.current = disk.currentEpoch)
     (aware : IsAware env f.incomplete disk.currentEpoch disk.loss)
     (empty : Holds f.pending []) : Base env .idle f disk [] state where
@@ -81,14 +81,16 @@ theorem Base.start {f : Fields} {disk state} (mem : Mem f.history disk.log state
 
 theorem initial_stopped : Stopped env (Peer.initial env.config) {} c := by
   refine ⟨by path, .idle,
-    .start ?_ (by path [fields, env.settings.self]) (by path [fields]) (by constructor <;> simp)
+    .start ?_ (by path [fields, env.settings.self, env.settings.sameVoters]) (by path [fields])
+      (by constructor <;> simp)
       (by path [fields, holds_empty])⟩
   simp [fields]
   exact Mem.fromBase of_zxid (by simp [Core.Zxid.zxid])
 
 /-- A server that starts from its disk can begin an election. -/
-theorem started_good {disk snapshot applied rest} (recovers : Recovers env.quorums env.n event disk snapshot applied rest) :
-    Good env 3 (Coupled env) (h.restart disk (snapshot ++ applied)) c
+theorem started_good {disk snapshot applied rest}
+    (recovers : Recovers env.quorums env.n event disk snapshot applied rest) :
+    Good env 5 (Coupled env) (h.restart disk (snapshot ++ applied)) c
       (Peer.handle env.config (Peer.initial env.config) event) := by
   refine .rely fun sane => ?_
   have epochs : _ ∧ 0 ≤ disk.currentEpoch ∧ disk.currentEpoch ≤ disk.acceptedEpoch := sane.epochs
@@ -97,12 +99,15 @@ theorem started_good {disk snapshot applied rest} (recovers : Recovers env.quoru
     have mem : Mem (fields next).history disk.log (snapshot ++ applied) :=
       ⟨snapshot, applied, rest, recovers.log, rfl, by
         path [fields, recovers.entries, holds_fromArray (applied ++ rest), recovers.base, recovers.delivered]⟩
+    have fromLog := mem.fromLog sane.plain
+    simp [fields, next] at fromLog
     have aware : IsAware env (next.get "incomplete") disk.currentEpoch disk.loss := by
       cases lost : disk.loss with
       | none => constructor <;> path [recovers.intact lost]
       | some loss => have knows := recovers.lost loss lost; constructor <;> simp [next, knows, knows.present]
     have base : Base env .idle (fields next) disk [] (snapshot ++ applied) :=
-      .start mem (by path [fields, env.settings.self]) (by path [fields]) aware (by path [fields, holds_empty])
+      .start mem (by path [fields, env.settings.self, env.settings.sameVoters, recovers.voters, fromLog])
+        (by path [fields]) aware (by path [fields, holds_empty])
     exact .become ⟨⟨_, base⟩, nofun, by path⟩
 
 /-! ## Changes of role -/
@@ -133,10 +138,11 @@ theorem Good.replace {other r'} (good : Good env r J h c o) (same : effects othe
 @[local simp] private theorem newMap_nil : Js.newMap [] = [] := rfl
 
 /-- `enter` makes each requested change of role. No rank is zero, so the result requests no further change. -/
-theorem enter_good (good : Good env 3 (Coupled env) h c o) :
+theorem enter_good (good : Good env 5 (Coupled env) h c o) :
     Good env 0 (Coupled env) h c (Peer.enter env.config o) := by
-  have deep : 3 ≤ Js.depth := by with_unfolding_all decide
-  replace good : Good env Js.depth (Coupled env) h c o := good.replace rfl (by path [Ends, deep])
+  have deep : 5 ≤ Js.depth := by with_unfolding_all decide
+  replace good : Good env Js.depth (Coupled env) h c o := good.replace rfl fun _ _ => by
+    simp [Ends, Nat.le_trans rank_le deep]
   unfold Peer.enter
   generalize Js.depth = depth at good
   induction depth generalizing o with
@@ -170,7 +176,7 @@ theorem enter_good (good : Good env 3 (Coupled env) h c o) :
         · nofun
         · exact (blank looking).move (by path [down])
       clear_value next
-      walk [startElection_good (E := .idle), startLeading_good, waiting, Coupled.looking, Coupled.leading]
+      walk [startElection_good, startLeading_good, waiting, Coupled.looking, Coupled.leading]
         given [low, intact] with
       -- A new learner closes the connections of the waiting learners, and then connects to its leader.
       | Step.outcome _ _ _ =>
@@ -180,7 +186,7 @@ theorem enter_good (good : Good env 3 (Coupled env) h c o) :
         | Step.outcome _ _ _ => exact .quiet (.learning (.start (by path) (by path) (by simpa using base) rfl))
 
 /-- The effects of a step obey the contract if the outcome of its event is good. -/
-theorem step_obeys (good : Good env 3 (Coupled env) h c (Peer.handle env.config p event)) :
+theorem step_obeys (good : Good env 5 (Coupled env) h c (Peer.handle env.config p event)) :
     Obeys (Quorums env.quorums) env.n (Coupled env) h c (Peer.step env.config p event) := by
   have final : Good env 0 (Coupled env) h c (Peer.step env.config p event) := by
     delta Peer.step
@@ -195,9 +201,10 @@ theorem step_obeys (good : Good env 3 (Coupled env) h c (Peer.handle env.config 
 theorem step_implements (env : Env) : Implements (Quorums env.quorums) env.n env.quorums env.config (Coupled env) where
   initially := .stopped initial_stopped
   restart _ _ _ _ _ _ recovers := step_obeys (started_good recovers)
-  event _ _ _ _ _ coupled reports := step_obeys (handle_good coupled reports)
+  event _ _ _ _ _ coupled reports fixed voters := step_obeys (handle_good coupled reports fixed voters)
   trim p _ _ weigh maxWeight coupled := .rely fun sane => .done <| coupled.move (by simp) fun _ base => by
     simpa using base.withHistory (Mem.trim (history := p.get "history") base.mem sane.sorted weigh maxWeight)
   applied _ _ _ coupled := coupled.base.elim fun _ base => base.mem.state_prefix
+  voters _ _ _ coupled := coupled.base.elim fun _ base => base.static.committed
 
 end Ensemble

@@ -3,7 +3,8 @@ import Ensemble.Tactics.Walk
 # Writes and their completion
 
 Each write of an epoch or an entry keeps `Base`, and so does the event that reports writes as durable. Both roles use
-these rules. The last section shows that the hooks of reconfiguration do nothing while the voters are fixed.
+these rules. The last section shows that the hooks of reconfiguration change only the version of a configuration
+while the voters are fixed.
 
 `p` and `q` are states of the core, and `f` holds their fields. `h` is the host, and `c` is the contract's memory. `E`
 says which completions may be pending, `K` is a postcondition, and `r` bounds the rank of a change of role. `x` is an
@@ -293,43 +294,86 @@ theorem persisted_good {token} (base : Base env E (fields p) h.disk h.unsynced h
 /-! ## Fixed voters -/
 
 attribute [folded] KnownConfigurations.proposedConfigurationOf KnownConfigurations.lastProposedConfiguration
-  ReconfigurationHooks.isRetired ReconfigurationHooks.onLogged
+  KnownConfigurations.fromLog KnownConfigurations.newer KnownConfigurations.activate KnownConfigurations.canLead
+  ReconfigurationHooks.onLogged Membership.isVotingMember
 
-@[simp] theorem no_configuration : KnownConfigurations.proposedConfigurationOf env.config x = .undefined := by
-  simp [KnownConfigurations.proposedConfigurationOf]
+theorem no_configuration (plain : IsPlain x) {config} :
+    KnownConfigurations.proposedConfigurationOf config x = .undefined := by
+  simp [KnownConfigurations.proposedConfigurationOf, show x.get _ = _ from plain]
 
-@[simp] theorem no_last_configuration {l} :
-    KnownConfigurations.lastProposedConfiguration env.config l = .undefined := by
-  simp [KnownConfigurations.lastProposedConfiguration]
-  induction l <;> simp [*]
+theorem no_last_configuration {l : Log} (plain : ∀ x ∈ l, IsPlain x) (config) :
+    KnownConfigurations.lastProposedConfiguration config l = .undefined :=
+  List.foldlRecOn (motive := (· = V.undefined)) l _ rfl fun _ none x member =>
+    by simpa [no_configuration (plain x member)]
 
-@[simp] theorem not_retired : ReconfigurationHooks.isRetired env.config p = false := by
-  simp [ReconfigurationHooks.isRetired]
+/-- A log without reconfigurations leaves the committed configuration as the last one. -/
+theorem Mem.fromLog {history log} (mem : Mem history log state) (plain : ∀ x ∈ log, IsPlain x) (config committed) :
+    KnownConfigurations.fromLog config committed history =
+      (V.empty.set "committed" committed).set "lastSeen" committed := by
+  obtain ⟨old, done, todo, rfl, _, holds, _⟩ := mem
+  refine ite_eq_right_iff.2 fun _ => List.foldlRecOn (motive := (· = _)) _ _ rfl fun _ same x member => ?_
+  have member : x ∈ Sequence.slice (history.get "entries") (.number _) (.number _) := member
+  rw [holds.slice] at member
+  simpa [no_configuration (plain x (List.mem_append_right _ (List.mem_of_mem_take (List.mem_of_mem_drop member))))]
 
-@[simp] theorem onLogged_same : fields (ReconfigurationHooks.onLogged env.config p x) = fields p ∧
-    (ReconfigurationHooks.onLogged env.config p x).get "role" = p.get "role" ∧
+/-- Whichever configuration is newer, the result has the quorums of one of them. -/
+theorem newer_cases (a b : V) : KnownConfigurations.newer a b = a ∨ KnownConfigurations.newer a b = b := by
+  simp only [KnownConfigurations.newer, Js.maxBy]
+  split <;> simp
+
+grind_pattern newer_cases => KnownConfigurations.newer a b
+
+@[simp] theorem onLogged_same : (ReconfigurationHooks.onLogged env.config p x).get "role" = p.get "role" ∧
     (ReconfigurationHooks.onLogged env.config p x).get "history" = p.get "history" := by
-  path [ReconfigurationHooks.onLogged, fields]
+  simp [ReconfigurationHooks.onLogged]
 
-/-- The server has one quorum system, which is that of the settings. -/
+theorem onLogged_fields (plain : IsPlain x) (config p) :
+    fields (ReconfigurationHooks.onLogged config p x) = fields p := by
+  simp [ReconfigurationHooks.onLogged, fields, no_configuration plain]
+
+theorem Static.quorums (static : Static env (fields p)) : p.configuration.committed.get "quorums" = env.quorums ∧
+    p.configuration.lastSeen.get "quorums" = env.quorums := ⟨static.committed, static.lastSeen⟩
+
+/-- A server may store a newer version of its configuration, unless it waits for its last write. -/
+theorem activate_good (base : Base env E (fields p) h.disk h.unsynced h.state) (free : E ≠ .last)
+    (same : v = .undefined ∨ v.get "quorums" = env.quorums)
+    (next : ∀ q, q.get "role" = p.get "role" → Base env E (fields q) h.disk h.unsynced h.state → K q h c) :
+    Good env r K h c (KnownConfigurations.activate p v) := by
+  have unchanged := next p rfl base
+  walk given [same, base.static.quorums] with
+  | Step.persist ?newer ?write _ =>
+    refine .persist fun q role pushed => ?_
+    rw [show Write.of write = [] by path]
+    refine .done (next q (by path [role]) ?_)
+    rw [pushed, show fields newer = fields p by path [fields]]
+    exact { base with
+      static := { base.static with }
+      tokens := fun old member => Int.lt_trans (base.tokens old member) (Int.lt_succ _)
+      queue := base.queue.push _ (fun _ _ _ allows => by cases E <;> trivial) (by simp) }
+
+/-- The server has the quorum system of the settings, twice if a new version is pending. -/
 theorem Static.systems (static : Static env (fields p)) :
-    Membership.isReconfiguring p = false ∧ Membership.quorumSystems p = [env.quorums] := by
-  have ⟨_, committed, lastSeen⟩ := static
-  simp only [fields] at committed lastSeen
-  path [committed, lastSeen, env.settings.sameVoters]
-
-attribute [folded] Membership.isVotingMember
+    Membership.quorumSystems p = [env.quorums] ∨ Membership.quorumSystems p = [env.quorums, env.quorums] := by
+  path [static.quorums]
 
 theorem Static.isVotingMember (static : Static env (fields p)) (id) :
     Membership.isVotingMember p id = Quorum.isVoter env.quorums id := by
-  simp [Membership.isVotingMember, ↓static.systems]
+  rcases static.systems with same | same <;> simp [Membership.isVotingMember, ↓same]
 
 theorem Static.allVoters (static : Static env (fields p)) (voter : v ∈ Quorum.votersOf env.quorums) :
-    v ∈ (Membership.quorumSystems p).flatMap Quorum.votersOf := by simpa [↓static.systems]
+    v ∈ (Membership.quorumSystems p).flatMap Quorum.votersOf := by
+  rcases static.systems with same | same <;> simpa [↓same]
+
+theorem Static.systemsFor (static : Static env (fields p)) (z servers) :
+    Rules.isQuorumOfEach (Membership.quorumSystemsFor p z) servers =
+      Rules.isQuorumOfEach (Membership.quorumSystems p) servers := by
+  rw [Membership.quorumSystemsFor]
+  rcases static.systems with same | same <;> split <;> simp [↓same, static.quorums]
 
 /-- A quorum that the core has counted is a quorum of the contract. -/
 theorem Static.quorum {servers} {post : Int → Prop} (static : Static env (fields p))
     (quorum : Rules.isQuorumOfEach (Membership.quorumSystems p) servers) (each : ∀ m, servers m → post m) :
-    Quorums env.quorums post := ⟨servers, by simpa [↓static.systems] using quorum, each⟩
+    Quorums env.quorums post :=
+      ⟨servers, by rcases static.systems with same | same <;> simpa [↓same] using quorum, each⟩
 
 end Ensemble

@@ -112,8 +112,13 @@ def isMarked (up down : List Message) : Bool := ((stream up down).bind (·.mark)
 structure QuorumSystem where
   IsVoter : Int → Prop
   HasQuorum : (Int → Prop) → Prop
+  /-- The message carries no other quorums. -/
+  IsKeptBy : V → Prop
 
 instance : CoeFun QuorumSystem fun _ => (Int → Prop) → Prop := ⟨QuorumSystem.HasQuorum⟩
+
+/-- The entry is not a reconfiguration. -/
+abbrev IsPlain (entry : V) : Prop := entry.get "configuration" = .undefined
 
 /-- The zxid in the ACKEPOCH of a server that does not trust its disk. -/
 def Zxid.untrusted : Zxid := ⟨-1, 4294967295⟩
@@ -241,7 +246,7 @@ def Allows : Effect → Prop
   | .write _ (.snapshot zxid entries) => zxid = last h.snapshot ∧ MayLog h c (h.snapshot ++ entries)
   | .write _ write => MayLog h c (h.written write).log
   | .toLeader _ message => ∀ k ∈ h.uplink, MaySendUp h c k (.of ⟨message, h.state⟩)
-  | .toLearner id message => ∀ k ∈ h.downlink id, MaySendDown h c k (.of ⟨message, h.state⟩) ∧
+  | .toLearner id message => Quorum.IsKeptBy message ∧ ∀ k ∈ h.downlink id, MaySendDown h c k (.of ⟨message, h.state⟩) ∧
     MayOpen Quorum c h.disk.acceptedEpoch k (h.receivedUp.on k) (h.sentDown.on k) (.of ⟨message, h.state⟩)
   | .deliver entry =>
     (∃ lead ∈ c.lead, lead.isEstablished ∧ h.state ++ [entry] <+: lead.floor) ∨
@@ -249,7 +254,8 @@ def Allows : Effect → Prop
   | .install zxid => zxid = last h.snapshot ∧ Following h c fun _ s _ => s.snapshot = some h.snapshot
   | .proposed entry =>
     ∃ lead ∈ c.lead, lead.isEstablished ∧ lead.history = h.disk.log ∧ lead.floor = h.state ∧
-      last h.disk.log < zxidOf entry ∧ (zxidOf entry).epoch = h.disk.acceptedEpoch ∧ 0 < (zxidOf entry).counter
+      last h.disk.log < zxidOf entry ∧ (zxidOf entry).epoch = h.disk.acceptedEpoch ∧
+      0 < (zxidOf entry).counter ∧ IsPlain entry
   | .closeLeader _ | .closeLearner _ => True
   | .sendLog .. => False
 
@@ -277,6 +283,7 @@ def Zxid.IsLast (zxid : Zxid) : Prop := zxid.counter = 0 → zxid.epoch ≤ 0
 /-- What a server may rely on at any time, because all servers obey the contract. `At.sane` proves it. -/
 structure Sane : Prop where
   sorted : Sorted h.disk.log
+  plain : ∀ entry ∈ h.disk.log, IsPlain entry
   small : h.disk.log.length < 2 ^ 30
   epochs : (last h.disk.log).epoch ≤ h.disk.acceptedEpoch ∧ 0 ≤ h.disk.currentEpoch ∧
     h.disk.currentEpoch ≤ h.disk.acceptedEpoch
@@ -284,6 +291,8 @@ structure Sane : Prop where
   /-- The leader's stream describes a sorted log. -/
   stream : ∀ k ∈ h.uplink, ∀ s ∈ stream (h.sentUp.on k) (h.receivedDown.on k),
     ∃ start, last start = s.base ∧ Sorted (start ++ s.entries) ∧ ∀ snapshot ∈ s.snapshot, snapshot = start
+  plainStream : ∀ k ∈ h.uplink, ∀ s ∈ Ensemble.stream (h.sentUp.on k) (h.receivedDown.on k),
+    ∀ entry ∈ s.snapshot.getD [] ++ s.entries, IsPlain entry
   /-- A learner's report never changes on one connection. -/
   downlink : ∀ id, ∀ k ∈ h.downlink id, k.learner = id ∧
     ∀ current zxid, .ackEpoch current zxid ∈ h.receivedUp.on k →

@@ -12,8 +12,8 @@ leader's quorum intersects every quorum that may still commit a log in an earlie
 is not ahead of the new leader, so the new leader has that log too.
 
 A server that loses its disk changes no fact, but its disk no longer backs them. `Ghost.Ok.repair` shows that it backs
-them again after the fence of epoch `e`: the server has acknowledged nothing after `e`, and each of its votes for a later
-epoch went to a candidate that can no longer win.
+them again after the fence of epoch `e`: the server has acknowledged nothing after `e`, and each of its votes for a
+later epoch went to a candidate that can no longer win.
 
 `Q p` means that all members of some quorum satisfy `p`. `g` is the ghost state and `g'` a later one. `n`, `m` and `l`
 are servers, `e` and `f` are epochs, `d` is a disk and `x` an entry. The other capital letters are logs.
@@ -38,11 +38,11 @@ structure Ghost where
   history : Int → Log
   /-- The initial history: the leader's log when it started the epoch. -/
   initial : Int → Log
-  /-- The disk of each server after its last new promise, until it starts that epoch. It is a *candidate* with that disk,
-  whether or not it tries to lead. -/
+  /-- The disk of each server after its last new promise, until it starts that epoch. It is a *candidate* with that
+  disk, whether or not it tries to lead. -/
   candidate : Int → Option Disk
-  /-- `vote n l d`: server `n` has given its one new promise of `d.acceptedEpoch` to the candidate `l` with the disk `d`,
-  and was not ahead of it. The candidate has not used that vote yet. -/
+  /-- `vote n l d`: server `n` has given its one new promise of `d.acceptedEpoch` to the candidate `l` with the disk
+  `d`, and was not ahead of it. The candidate has not used that vote yet. -/
   vote : Int → Int → Disk → Prop
   /-- `counted n e`: epoch `e` has started with the vote of server `n`. -/
   counted : Int → Int → Prop
@@ -116,7 +116,7 @@ structure Ghost.Ok (Q : QuorumSystem) (g : Ghost) : Prop where
   bounded : ∀ e, 0 ≤ e → (last (g.history e)).epoch ≤ e
   /-- In every history, an entry follows the same entries as in the epoch that created it. -/
   origin : ∀ e P x, P ++ [x] <+: g.history e → P ++ [x] <+: g.history (epochOf x)
-  counters : ∀ e, ∀ x ∈ g.history e, 0 < (zxidOf x).counter
+  entries : ∀ e, ∀ x ∈ g.history e, 0 < (zxidOf x).counter ∧ IsPlain x
   candidates : ∀ {l d}, g.candidate l = some d ∨ (∃ n, g.vote n l d) → d.loss = none ∧ g.Fits Q d
   /-- A server votes once per epoch, apart from votes that can no longer count. -/
   once : ∀ {n l d l' d'}, g.vote n l d → g.IsViable d → g.vote n l' d' → g.IsViable d' →
@@ -234,7 +234,7 @@ theorem epoch_le (member : x ∈ g.history e) : epochOf x ≤ e := by
 theorem isLast (part : A <+: g.history e) : (last A).IsLast := by
   rcases log_cases A with rfl | ⟨A, x, rfl⟩
   · exact fun _ => Int.le_refl _
-  · have := ok.counters e x (part.subset (by simp))
+  · have ⟨_, _⟩ := ok.entries e x (part.subset (by simp))
     simp only [Zxid.IsLast, last_concat]
     omega
 
@@ -300,7 +300,8 @@ theorem chosen_complete (chosen : g.chosen e L) (committed : g.Committed A) (mem
   exact (ok.chosen_initial chosen).subset ((ok.inherited e x).2 ⟨known, older⟩)
 
 omit q in
-/-- Leader completeness. If `L` may still commit in epoch `e` and is not ahead of a disk, then that disk contains `L`. -/
+/-- Leader completeness. If `L` may still commit in epoch `e` and is not ahead of a disk, then that disk contains
+`L`. -/
 theorem complete (intact : d.loss = none) (fits : g.Fits Q d) (alive : g.Alive Q e L) (holds : g.holds m e L) :
     IsNotAhead d e (last L) → L <+: d.log
   | .inl earlier => fits.older intact e L alive earlier
@@ -430,7 +431,7 @@ include q
 
 /-- A leader may propose an entry of its own epoch that comes after its whole history. -/
 theorem propose (reported) (leads : g.Leads n e) (later : last (g.history e) < zxidOf x) (epoch : epochOf x = e)
-    (counter : 0 < (zxidOf x).counter) : Ghost.Step Q n g (g.withProposal e x reported) := by
+    (valid : 0 < (zxidOf x).counter ∧ IsPlain x) : Ghost.Step Q n g (g.withProposal e x reported) := by
   have le : Ghost.Le n g (g.withProposal e x reported) := by constructor <;> simp <;> grind [List.prefix_append]
   refine ⟨le, { ok with
     blank := by have := ok.blank; simp; grind
@@ -438,7 +439,7 @@ theorem propose (reported) (leads : g.Leads n e) (later : last (g.history e) < z
     inherited := by have := ok.inherited; simp; grind
     sorted := by have := ok.sorted; have := (ok.sorted e).concat later; simp; grind
     bounded := by have := ok.bounded; simp; grind [last_concat, epochOf]
-    counters := by have := ok.counters; simp; grind
+    entries := by have := ok.entries; simp; grind
     holds_history := fun holds => (ok.holds_history holds).trans (le.history _)
     candidates := fun known => (ok.candidates known).imp_right (le.fits q)
     predates_history := fun predates => (ok.predates_history predates).imp fun f => ((le.history f).subset ·)
@@ -547,7 +548,7 @@ theorem start (positive : 0 < d.acceptedEpoch) (won : Q (g.vote · n d)) : Ghost
     inherited := by have := ok.inherited; simp; grind
     sorted := by have := ok.sorted; have := (ok.sorted _).prefix source.log; simp; grind
     bounded := by have := ok.bounded; have := ok.last_epoch_le source.log nonneg; simp; grind
-    counters := by have := ok.counters; have := source.log.subset; simp; grind
+    entries := by have := ok.entries; have := source.log.subset; simp; grind
     holds_started := fun holds => .inl (ok.holds_started holds)
     holds_history := fun holds => (ok.holds_history holds).trans (le.history _)
     chosen_initial := fun chosen => le.initial _ (ok.chosen_started q chosen) ▸ ok.chosen_initial chosen
@@ -619,7 +620,8 @@ theorem discard (m) (floor : ∀ P, g.chosen e P → P <+: L) : Ghost.Step Q n g
     covers := fun alive holds => ok.covers (le.alive q alive) holds.left
     blocked := fun l d doomed =>
       have ⟨f, F, misses, against⟩ := ok.blocked l d doomed
-      ⟨f, F, misses, q.mono against fun _ => And.imp_left fun holds => ⟨holds, fun _ same => floor _ (same ▸ misses.left)⟩⟩
+      ⟨f, F, misses, q.mono against fun _ => And.imp_left fun holds =>
+        ⟨holds, fun _ same => floor _ (same ▸ misses.left)⟩⟩
     holds_predates := fun ⟨old, _⟩ => ok.holds_predates old
     holds_started := fun ⟨old, _⟩ => ok.holds_started old
     holds_history := fun ⟨old, _⟩ => ok.holds_history old

@@ -261,7 +261,8 @@ theorem WireOk.mono (ok : WireOk Q g k x) (le : Ghost.Le n g g') (grows : Wire.L
   fresh entry fresh := by
     rcases grows.fresh entry fresh with old | ⟨sent, new⟩
     · have ⟨sent, new⟩ := ok.fresh entry old
-      exact ⟨grows.report sent ▸ sent, fun quiet => new (grows.wasQuiet sent quiet) ∘ (grows.quiet sent quiet).predates _⟩
+      exact ⟨grows.report sent ▸ sent, fun quiet =>
+        new (grows.wasQuiet sent quiet) ∘ (grows.quiet sent quiet).predates _⟩
     · exact ⟨sent, fun _ => new⟩
 
 /-- Either end may receive messages or close at any time. An end may open only if it has sent nothing. -/
@@ -318,6 +319,18 @@ theorem HostOk.disk (ok : HostOk Q g n h c) : DiskOk Q g n h.disk := ok.disks _ 
 /-- Every disk that a crash can leave is valid. -/
 theorem HostOk.afterCrash {disk} (ok : HostOk Q g n h c) : h.MayLeave disk → DiskOk Q g n disk
   | ⟨_, _, shorter, longer, lower, upper⟩ => .between (ok.disks _ shorter) (ok.disks _ longer) lower upper
+
+/-- A lost disk is valid, because it backs nothing. Its log comes from the epoch of its last entry. -/
+theorem HostOk.afterLoss {disk} (ok : HostOk Q g n h c) (ghost : g.Ok Q) : h.MayLose disk → DiskOk Q g n disk := by
+  intro ⟨lost, ⟨old, possible, part⟩, nonneg, consistent, promised⟩
+  suffices g.started (last disk.log).epoch ∧ disk.log <+: g.history (last disk.log).epoch from
+    ⟨⟨nonneg, consistent, ⟨_, this.1, (absurd · lost), promised, this.2⟩, (absurd · lost)⟩, fun _ => (absurd · lost)⟩
+  have ⟨_, source⟩ := (ok.disks old possible).source
+  obtain same | ⟨P, entry, same⟩ := log_cases disk.log <;> rw [same] at part ⊢
+  · exact ⟨ghost.genesis, List.nil_prefix⟩
+  have origin := ghost.origin _ P entry (part.trans source.log)
+  rw [last_concat]
+  exact ⟨ghost.started_of_mem (x := entry) (origin.subset (by simp)), origin⟩
 
 /-- A server has broadcast only in epochs that it leads. -/
 theorem HostOk.leads {entry} (ok : HostOk Q g n h c) (member : entry ∈ h.broadcasts) : g.Leads n (epochOf entry) := by
@@ -414,8 +427,9 @@ theorem change {disk unsynced state states proposals} (step : Ghost.Step Q n g g
     simp only [put] at kept ⊢
     split <;> split <;> simp_all only [wire, if_true, if_false]
   have old := inv.wires k
-  refine old.mono step.le (receivedUp := old.receivedUp) (receivedDown := old.receivedDown)
-    { up := List.prefix_rfl, down := List.prefix_rfl, quiet := ?quiet, kept := ?kept, candidate := ?stands, fresh := ?new }
+  refine old.mono step.le (receivedUp := old.receivedUp) (receivedDown := old.receivedDown) {
+    up := List.prefix_rfl, down := List.prefix_rfl
+    quiet := ?quiet, kept := ?kept, candidate := ?stands, fresh := ?new }
   case quiet =>
     intro sent ⟨isOpen, _⟩
     by_cases same : k.learner = n

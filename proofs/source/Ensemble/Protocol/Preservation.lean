@@ -17,7 +17,8 @@ variable {Q : QuorumSystem} {g : Ghost} {n : Int} {k : Connection} {h h' : Host}
 
 /-- The meaning of `Following`: the stream `s` on the open connection `k` describes a prefix of the history of the
 promised epoch. -/
-structure FollowerOk (Q : QuorumSystem) (g : Ghost) (h : Host) (k : Connection) (s : Stream) (described : Log) : Prop where
+structure FollowerOk (Q : QuorumSystem) (g : Ghost) (h : Host) (k : Connection) (s : Stream) (described : Log) :
+    Prop where
   isOpen : h.uplink = some k
   epoch : offered (h.receivedDown.on k) = some h.disk.acceptedEpoch
   known : stream (h.sentUp.on k) (h.receivedDown.on k) = some s
@@ -76,8 +77,8 @@ theorem following {rule} (follows : Following h c rule) :
     simp only [sent, Option.getD_none] at base ⊢
     rwa [inv.ghost.matching (upTo_prefix.trans source.log) ((List.prefix_append ..).trans log) (base.trans ends.symm)]
 
-/-- A quiet learner whose log reaches the mark has all its ACKs up to the promised epoch. The initial history contains all
-that may commit in earlier epochs, and the leader has discarded the ACKs after the mark. -/
+/-- A quiet learner whose log reaches the mark has all its ACKs up to the promised epoch. The initial history contains
+all that may commit in earlier epochs, and the leader has discarded the ACKs after the mark. -/
 theorem keeps {s described log e L} (ok : FollowerOk Q g h k s described) (part : log <+: described)
     (quiet : acks (h.sentUp.on k) = []) (reaches : ∃ mark ∈ s.mark, mark ≤ last log) (alive : g.Alive Q e L)
     (holds : g.holds n e L) (promised : e ≤ h.disk.acceptedEpoch) : L <+: log := by
@@ -92,6 +93,13 @@ theorem sane (small : h.disk.log.length < 2 ^ 30) : Sane h c :=
   have ⟨e, source⟩ := inv.own.disk.source
   { sorted := (inv.ghost.sorted e).prefix source.log
     small
+    plain := fun entry member => (inv.ghost.entries e entry (source.log.subset member)).right
+    plainStream := fun k isOpen s known entry member =>
+      have ⟨f, _, valid, _⟩ := inv.receivedStream isOpen known
+      have ⟨start, _, part, snapshot⟩ := valid.log
+      have known : entry ∈ start ++ s.entries := by
+        cases found : s.snapshot <;> simp [found] at snapshot member <;> grind
+      (inv.ghost.entries f entry (part.subset known)).right
     epochs := ⟨Int.le_trans (inv.ghost.last_epoch_le source.log (inv.ghost.nonneg e source.started)) source.le_accepted,
       inv.own.disk.nonneg, inv.own.disk.current_le_accepted⟩
     lead := fun lead leading =>
@@ -125,7 +133,8 @@ theorem setUplink (uplink : Option Connection)
 theorem setDownlink (downlink : Int → Option Connection)
     (fits : ∀ id, ∀ k ∈ downlink id, h.downlink id = some k ∨ k.learner = id ∧ k.leader = n ∧ h.sentDown k = []) :
     At Q w cs n g { h with downlink } c :=
-  inv.asLeader q (by have := inv.own.downlink; grind) (by have := inv.own.offers; grind [Transcripts.on, offered]) fun k _ ok =>
+  inv.asLeader q (by have := inv.own.downlink; grind) (by have := inv.own.offers; grind [Transcripts.on, offered])
+    fun k _ ok =>
     ok.sameTraffic ok.receivedUp ok.receivedDown (opens := .inl)
       (serves := fun isOpen => (fits _ k isOpen).imp_right (by simp +contextual [wire, Transcripts.on]))
 
@@ -242,7 +251,8 @@ theorem adopt (token) (started : g.started h.disk.acceptedEpoch) (part : h.disk.
       { backs with adopted := fun e L holds => Int.le_trans (backs.adopted e L holds) old.current_le_accepted } }
   inv.change q inv.ghost.stay { inv.own with disks := List.forall_mem_cons.2 ⟨new, inv.own.disks⟩, lost := absurd rfl }
 
-/-- A voter with a lost disk has sent an untrusted report and no ACK. So its stream shows that it has passed the fence. -/
+/-- A voter with a lost disk has sent an untrusted report and no ACK. So its stream shows that it has passed the
+fence. -/
 theorem repair {s described} (ok : FollowerOk Q g h k s described) (part : h.disk.log <+: described)
     (reaches : ∃ mark ∈ s.mark, mark ≤ last h.disk.log) (lost : h.disk.loss ≠ none) (voter : Q.IsVoter n) :
     g.Backs Q n (h.written (.current h.disk.acceptedEpoch)) := by
@@ -346,7 +356,8 @@ theorem sendAckEpoch {packet current z} (isOpen : h.uplink = some k) (message : 
   have ⟨g', voted, _, vote⟩ := inv.vote q k.leader unused durable (by simpa [isOpen])
   refine ⟨_, voted.sendUp q mine (.inl isOpen) (absurd intact) ?_⟩
   subst mine
-  exact message ▸ ⟨first, isLast, fun _ _ => ⟨_, (inv.uplink isOpen).receivedDown.offered epoch, fun voter _ => vote voter⟩⟩
+  exact message ▸ ⟨first, isLast, fun _ _ =>
+    ⟨_, (inv.uplink isOpen).receivedDown.offered epoch, fun voter _ => vote voter⟩⟩
 
 /-- With an ACK, the learner acknowledges its whole durable log. -/
 theorem sendAck {packet z} (isOpen : h.uplink = some k) (message : Message.of packet = .ack z)
@@ -369,7 +380,8 @@ theorem sendAck {packet z} (isOpen : h.uplink = some k) (message : Message.of pa
     epoch := received.offered ok.epoch
     leads := le.leads ok.valid.leads
     holds := fun voter _ =>
-      ⟨d.log, mine ▸ holds (mine ▸ voter) stored, le.initial _ ok.started ▸ ok.initial inv.ghost part reaches, covers⟩ }⟩
+      ⟨d.log, mine ▸ holds (mine ▸ voter) stored, le.initial _ ok.started ▸ ok.initial inv.ghost part reaches,
+        covers⟩ }⟩
 
 /-- The learner may send any message that `MaySendUp` allows. -/
 theorem toLeader {packet} (isOpen : h.uplink = some k) (may : MaySendUp h c k (.of packet)) :
@@ -425,7 +437,8 @@ theorem wins (closed : h.uplink = none) (may : MayStart Q n h c) :
 
 /-- The server votes for itself, starts the promised epoch with its own log, and adopts that epoch. -/
 theorem start (token) (closed : h.uplink = none) (may : MayStart Q n h c) :
-    ∃ g', At Q w cs n g' (h.run (.write token (.current h.disk.acceptedEpoch))) { lead := some (.start h.disk.log) } := by
+    ∃ g', At Q w cs n g' (h.run (.write token (.current h.disk.acceptedEpoch)))
+      { lead := some (.start h.disk.log) } := by
   have ⟨positive, candidate, _⟩ := inv.own.promise _ may.left
   have ⟨intact, _⟩ := inv.ghost.candidates (.inl candidate)
   have ⟨g, inv, won⟩ := inv.wins q closed may
@@ -456,7 +469,8 @@ theorem propose {entry} (may : Allows Q n h c (.proposed entry)) :
     (epoch : epochOf entry = h.disk.acceptedEpoch), counter⟩ := may
   have ok := inv.own.lead lead leading
   rw [← ok.history.trans logged] at later
-  have step := inv.ghost.propose q (fun k => k.leader = n ∧ reported (h.receivedUp.on k) ≠ none) ok.leads later epoch counter
+  have step := inv.ghost.propose q (fun k => k.leader = n ∧ reported (h.receivedUp.on k) ≠ none)
+    ok.leads later epoch counter
   have new (m) : ¬g.predates entry m := inv.ghost.isNew (epoch ▸ later)
   refine ⟨_, inv.change q step (proposes := by simp; grind) { inv.own with
     disks := fun d member => (inv.own.disks d member).mono q step.le
@@ -547,7 +561,9 @@ theorem discard {lead} (leading : c.lead = some lead) (isOpen : h.downlink k.lea
     At Q w cs n (g.withoutAcks k.learner h.disk.acceptedEpoch lead.floor) h c := by
   have ok := inv.own.lead lead leading
   have step := inv.ghost.discard (n := n) q k.learner ok.chosen
-  refine inv.change q step (adds := .inr { holds := fun _ _ => And.left }) (discards := fun m e L holds => ?_) { inv.own with
+  have silent : g.IsSilent (g.withoutAcks k.learner h.disk.acceptedEpoch lead.floor) n :=
+    { holds := fun _ _ => And.left }
+  refine inv.change q step (adds := .inr silent) (discards := fun m e L holds => ?_) { inv.own with
     disks := fun d member => (inv.own.disks d member).mono q step.le (holds := fun _ _ ⟨old, _⟩ => .inl old)
     lead := fun lead leading => { inv.own.lead lead leading with } }
   by_cases target : m = k.learner ∧ e = h.disk.acceptedEpoch
@@ -559,7 +575,8 @@ omit q in
 /-- A leader that has selected a mode, now or earlier, has let the learner pass the fence. -/
 theorem passed {message} (isOpen : h.downlink k.learner = some k)
     (opens : MayOpen Q c h.disk.acceptedEpoch k (h.receivedUp.on k) (h.sentDown.on k) message)
-    (mode : (h.sentDown.on k ++ [message]).any (·.isMode)) (epoch : offered (h.sentDown.on k) = some h.disk.acceptedEpoch)
+    (mode : (h.sentDown.on k ++ [message]).any (·.isMode))
+      (epoch : offered (h.sentDown.on k) = some h.disk.acceptedEpoch)
     (report : reported ((put w n h k.learner).sentUp.on k) = reported (h.receivedUp.on k)) :
     HasPassedFence Q g k ((put w n h k.learner).sentUp.on k) h.disk.acceptedEpoch := by
   cases earlier : (h.sentDown.on k).any (·.isMode) with
@@ -651,7 +668,7 @@ theorem effect {effect} (may : Allows Q n h c effect) : ∃ g', At Q w cs n g' (
     simp only [Host.run]
     cases isOpen : h.downlink id with
     | none => exact ⟨g, inv⟩
-    | some k => exact inv.toLearner q isOpen (may k isOpen).left (may k isOpen).right
+    | some k => exact inv.toLearner q isOpen (may.right k isOpen).left (may.right k isOpen).right
   | .closeLeader id => exact ⟨g, inv.closeLeader q id⟩
   | .closeLearner id => exact ⟨g, inv.closeLearner q id⟩
   | .deliver _ => exact ⟨g, inv.deliver q may⟩

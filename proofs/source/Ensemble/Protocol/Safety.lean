@@ -108,7 +108,7 @@ theorem Moves.isRecorded {quorums w n server next} (moves : Moves quorums w n se
   | event _ _ _ reports => cases reports <;> exact recorded
   | effect effect => cases effect <;> grind [Host.run, Host.IsRecorded]
   | trim => exact recorded
-  | restart | loseDisk => grind [Server.afterStep, Host.restart, Host.IsRecorded]
+  | restart => grind [Server.afterStep, Host.restart, Host.IsRecorded]
 
 theorem Reachable.isRecorded {quorums w} (reachable : Reachable quorums w) (n) : (w n).host.IsRecorded := by
   induction reachable generalizing n with
@@ -127,65 +127,85 @@ def IsImplemented (Q : QuorumSystem) (quorums : V) : Prop :=
 
 /-- The running core of server `n` obeys the contract, and the contract accepts its pending effects. A restart may
 change the settings, and with them the relation `Coupled`. -/
-def Server.IsObeying (server : Server) (Q : QuorumSystem) (n : Int) (c : Memory) : Prop :=
-  ∃ quorums Coupled, Implements Q n quorums server.config Coupled ∧
+def Server.IsObeying (server : Server) (Q : QuorumSystem) (quorums : V) (n : Int) (c : Memory) : Prop :=
+  ∃ Coupled, Implements Q n quorums server.config Coupled ∧
     Accepts Q n (Coupled server.peer) server.host c server.todo
 
 /-- The invariant of a world: `Inv` for its hosts, and the contract for its cores. -/
-structure WorldOk (Q : QuorumSystem) (g : Ghost) (w : World) (cs : Int → Memory) : Prop where
+structure WorldOk (Q : QuorumSystem) (quorums : V) (g : Ghost) (w : World) (cs : Int → Memory) : Prop where
   inv : Inv Q g (fun n => (w n).host) cs
   small : ∀ n, (w n).host.disk.log.length < 2 ^ 30
-  obeys : ∀ n, (w n).IsObeying Q n (cs n)
+  sent : ∀ n k, ∀ packet ∈ (w n).host.sentDown k, Q.IsKeptBy packet.message
+  obeys : ∀ n, (w n).IsObeying Q quorums n (cs n)
 
 namespace WorldOk
 variable {quorums : V} {w : World}
 
 /-- One move of server `n` preserves the invariant, and the contract accepts the effects that are then pending. -/
-theorem move {n next} (ok : WorldOk Q g w cs) (q : IsQuorumSystem Q) (implemented : IsImplemented Q quorums)
+theorem move {n next} (ok : WorldOk Q quorums g w cs) (q : IsQuorumSystem Q) (implemented : IsImplemented Q quorums)
     (moves : Moves quorums w n (w n) next) :
-    ∃ g' c, At Q (fun m => (w m).host) cs n g' next.host c ∧ next.IsObeying Q n c := by
-  have ⟨_, Coupled, code, pending⟩ := ok.obeys n
+    ∃ g' c, At Q (fun m => (w m).host) cs n g' next.host c ∧ next.IsObeying Q quorums n c := by
+  have ⟨Coupled, code, pending⟩ := ok.obeys n
   have advance {todo} (same : (w n).todo = todo) := (ok.inv.at n).advance q (same ▸ pending) (ok.small n) (todo := todo)
   cases moves with
-  | event event host idle reports received =>
+  | event event host idle reports received fixed =>
     have hosts : put (fun m => (w m).host) n (w n).host = fun m => (w m).host := put_old (all := fun m => (w m).host)
     have ⟨g, c, inv, coupled⟩ := advance idle
-    exact ⟨g, c, inv.event q reports (hosts.symm ▸ received.fromLeaders) (hosts.symm ▸ received.fromLearners),
-      _, Coupled, code, code.event _ _ _ _ _ coupled reports⟩
+    have inv := inv.event q reports (hosts.symm ▸ received.fromLeaders) (hosts.symm ▸ received.fromLearners)
+    exact ⟨g, c, inv, Coupled, code, code.event _ _ _ _ _ coupled reports fixed fun k isOpen packet member =>
+      ok.sent _ k packet (List.mem_filter.1 ((received.fromLeaders k (inv.own.uplink k isOpen)).subset member)).left⟩
   | effect effect later first =>
     have ⟨g, c, _, inv, accepts⟩ := advance first
-    exact ⟨g, c, inv, _, Coupled, code, accepts⟩
+    exact ⟨g, c, inv, Coupled, code, accepts⟩
   | trim weigh maxWeight idle =>
     have ⟨g, c, inv, coupled⟩ := advance idle
-    exact ⟨g, c, inv, _, Coupled, code, idle ▸ code.trim _ _ _ _ _ coupled⟩
+    exact ⟨g, c, inv, Coupled, code, idle ▸ code.trim _ _ _ _ _ coupled⟩
   | restart config event disk snapshot applied rest settings possible recovers earlier =>
     have ⟨Coupled, code⟩ := implemented n config settings
-    exact ⟨g, _, (ok.inv.at n).restart q ((ok.inv.hosts n).afterCrash possible) (earlier.elim fun _ => ok.inv.applied),
-      _, Coupled, code, code.restart _ _ _ _ _ _ recovers⟩
-  -- A lost disk backs nothing, so the loss changes no ghost fact.
-  | loseDisk config event disk settings lost nonneg consistent recovers =>
-    have ⟨Coupled, code⟩ := implemented n config settings
-    have source : g.IsSource disk 0 := ⟨ok.inv.ghost.genesis, (absurd · lost), by omega, by simp [recovers.log]⟩
-    have valid : DiskOk Q g n disk := ⟨⟨nonneg, consistent, ⟨0, source⟩, (absurd · lost)⟩, fun _ => (absurd · lost)⟩
-    exact ⟨g, _, (ok.inv.at n).restart q valid (.inl rfl), _, Coupled, code, code.restart _ _ _ _ _ _ recovers⟩
+    have valid := possible.elim (ok.inv.hosts n).afterCrash ((ok.inv.hosts n).afterLoss ok.inv.ghost)
+    exact ⟨g, _, (ok.inv.at n).restart q valid (earlier.elim fun _ => ok.inv.applied),
+      Coupled, code, code.restart _ _ _ _ _ _ recovers⟩
+
+/-- The contract allows no message with other quorums. -/
+theorem move_sent {n next} (ok : WorldOk Q quorums g w cs) (q : IsQuorumSystem Q)
+    (moves : Moves quorums w n (w n) next) :
+    ∀ k, ∀ packet ∈ next.host.sentDown k, Q.IsKeptBy packet.message := by
+  have old := ok.sent n
+  cases moves with
+  | event _ _ _ reports => cases reports <;> exact old
+  | effect effect later first =>
+    have ⟨_, _, pending⟩ := ok.obeys n
+    have ⟨_, _, next, _⟩ := (ok.inv.at n).advance q (first ▸ pending) (ok.small n) (todo := effect :: later)
+    cases effect with
+    | toLearner =>
+      have ⟨_, keeps, _⟩ := next.resolve_left nofun
+      simp only [Host.run]
+      split
+      · simp only [Transcripts.push]
+        grind
+      · exact old
+    | toLeader => simp only [Host.run]; split <;> exact old
+    | _ => exact old
+  | _ => exact old
 
 /-- If every server obeys the contract, every reachable world satisfies the invariant. -/
 theorem of_reachable (q : IsQuorumSystem Q) (implemented : IsImplemented Q quorums) (reachable : Reachable quorums w) :
-    ∃ g cs, WorldOk Q g w cs := by
+    ∃ g cs, WorldOk Q quorums g w cs := by
   induction reachable with
   | initially config settings =>
-    exact ⟨_, _, .initially, by simp,
-      fun n => ⟨_, (implemented n _ (settings n)).imp fun _ code => ⟨code, .done code.initially⟩⟩⟩
+    exact ⟨_, _, .initially, by simp, by simp,
+      fun n => (implemented n _ (settings n)).imp fun _ code => ⟨code, .done code.initially⟩⟩
   | @step w n next _ moves staysSmall ih =>
     have ⟨g, cs, ok⟩ := ih
     have ⟨g', c, inv, obeys⟩ := ok.move q implemented moves
-    refine ⟨g', put cs n c, by simp only [apply_ite Server.host]; exact inv, by have := ok.small; grind, fun m => ?_⟩
+    refine ⟨g', put cs n c, by simp only [apply_ite Server.host]; exact inv, by have := ok.small; grind,
+      by have := ok.sent; have := ok.move_sent q moves; grind, fun m => ?_⟩
     by_cases same : m = n
     · simpa [same] using obeys
     · simpa [put, same] using ok.obeys m
 
 /-- A world that satisfies the invariant is safe, if the core's `isQuorum` accepts the quorums of `Q`. -/
-theorem safe (ok : WorldOk Q g w cs) (q : IsQuorumSystem Q) (reachable : Reachable quorums w)
+theorem safe (ok : WorldOk Q quorums g w cs) (q : IsQuorumSystem Q) (reachable : Reachable quorums w)
     (members : ∀ {p}, Q p → ∃ isMember, Core.Quorum.isQuorum quorums isMember ∧ ∀ n, isMember n → p n) :
     Safe quorums w where
   agreement _ _ _ _ first second := ok.inv.ghost.agreement q (ok.inv.applied first) (ok.inv.applied second)
@@ -202,16 +222,20 @@ theorem safe (ok : WorldOk Q g w cs) (q : IsQuorumSystem Q) (reachable : Reachab
     have valid := ((ok.inv.hosts n).afterCrash possible).backs voter intact
     exact (part.trans (valid.keeps e log (ok.inv.ghost.chosen_alive q chosen) holds)).subset member
   appliedIsLogged n _ idle part := by
-    have ⟨_, _, code, pending⟩ := ok.obeys n
+    have ⟨_, code, pending⟩ := ok.obeys n
     have ⟨_, _, _, coupled⟩ := (ok.inv.at n).advance q (idle ▸ pending) (ok.small n) (todo := [])
     exact part.trans (code.applied _ _ _ coupled)
+  sameVoters n idle := by
+    have ⟨_, code, pending⟩ := ok.obeys n
+    have ⟨_, _, _, coupled⟩ := (ok.inv.at n).advance q (idle ▸ pending) (ok.small n) (todo := [])
+    exact code.voters _ _ _ coupled
   olderEpochsAreDelivered n disk older possible part entry member earlier :=
     have ⟨_, source⟩ := ((ok.inv.hosts n).afterCrash possible).source
     have ⟨m, _, proposed, within⟩ := ok.inv.delivered_before (part.trans source.log) (source.log.subset member) earlier
     ⟨m, _, (reachable.isRecorded m).right _ proposed, within⟩
   -- The contract allows the next effect, and its rules for both effects demand this zxid.
   snapshotZxid n effect later zxid first isSnapshot := by
-    have ⟨_, _, _, pending⟩ := ok.obeys n
+    have ⟨_, _, pending⟩ := ok.obeys n
     have ⟨_, _, next, _⟩ := (ok.inv.at n).advance q (first ▸ pending) (ok.small n) (todo := effect :: later)
     obtain rfl | ⟨_, _, rfl⟩ := isSnapshot <;> exact (next.resolve_left nofun).elim fun _ => And.left
 

@@ -23,8 +23,8 @@ attribute [folded] FastCopy.concatMap
 
 /-- The leader adds the entry to its history, sends it to its followers, and logs it. -/
 theorem propose_good (leader : Leader env E x p h c) (kind : (top p).kind = "Broadcasting")
-    (next : Zxid.of (entry.get "zxid") = ⟨(top p).lastProposed.epoch, (top p).lastProposed.counter + 1⟩) :
-    Good env 3 (Leading env) h c (Broadcast.propose p entry) := by
+    (next : Zxid.of (entry.get "zxid") = ⟨(top p).lastProposed.epoch, (top p).lastProposed.counter + 1⟩)
+    (plain : IsPlain entry) : Good env 5 (Leading env) h c (Broadcast.propose p entry) := by
   obtain ⟨initial, fresh, rfl, rfl, serving⟩ := leader.whenServing kind
   have ⟨epoch, positive⟩ := serving.proposed
   have latest := serving.latest
@@ -36,12 +36,12 @@ theorem propose_good (leader : Leader env E x p h c) (kind : (top p).kind = "Bro
   | Step.outcome (V.get _ "state") _ _ =>
     refine .prepend persist_become ?_
     conv => arg -1; simp [Effect.of]
-    refine .effect ⟨_, serving.leads, rfl, rfl, rfl, later, by simp [next], by simp [next]; omega⟩ ?_
+    refine .effect ⟨_, serving.leads, rfl, rfl, rfl, later, by simp [next], by simp [next]; omega, plain⟩ ?_
     simp only [Memory.next, serving.leads, Option.map_some, Host.run]
     refine Links.broadcast (p := p) (lead := .propose ⟨h.disk.log, initial, h.state, true, fresh⟩ h.receivedUp entry)
       (proposed' := h.disk.log ++ [entry]) (informed' := h.state)
-      (by exact leader.links.grow (List.prefix_append ..) (by simp) rfl (List.prefix_refl _) Lead.propose_keepsFences) rfl
-      (fun l => if l.isObserver then none else some (.proposal entry)) (fun _ => by path) (fun l s flow => ?_)
+      (by exact leader.links.grow (List.prefix_append ..) (by simp) rfl (List.prefix_refl _) Lead.propose_keepsFences)
+      rfl (fun l => if l.isObserver then none else some (.proposal entry)) (fun _ => by path) (fun l s flow => ?_)
       fun sentDown links => ?_
     · cases observer : l.isObserver <;> rw [observer] at flow
       · exact flow.proposal (List.prefix_refl _)
@@ -61,7 +61,7 @@ private theorem announce_all {announce : V → List Effect} (entries : Log)
     (links : Links env (.sent h.disk.acceptedEpoch lead h.state lead.history h.state) (records p) (lines% h))
     (leads : c.lead = some lead) (established : lead.isEstablished) (whole : h.state ++ entries = lead.floor)
     (announces : ∀ entry ∈ entries, ∃ send, announce entry = (learners p).flatMap send ++ [.deliver entry] ∧
-      ∀ v log state, Sends log state (idOf v) (send v) (if (record v).IsForwarded then
+      ∀ v log state, Sends env log state (idOf v) (send v) (if (record v).IsForwarded then
         [if (record v).isObserver then .inform entry else .commit (zxidOf entry)] else []))
     (next : ∀ sentDown states, Links env (.leading h.disk.acceptedEpoch lead lead.floor) (records p)
       (lines h.downlink h.receivedUp sentDown) → post { h with sentDown, state := lead.floor, states } c) :
@@ -94,7 +94,8 @@ def IsCommittable (env : Env) (h : Host) (initial : Log) (z : V) : Prop :=
 
 /-- A zxid is committable if the leader's own ACK and the ACKs in its records reach it in a quorum. -/
 theorem Leader.committable {servers}
-    (leader : Leader env .entries (.leading h.disk.acceptedEpoch ⟨h.disk.log, initial, h.state, true, fresh⟩ h.state) p h c)
+    (leader : Leader env .entries
+      (.leading h.disk.acceptedEpoch ⟨h.disk.log, initial, h.state, true, fresh⟩ h.state) p h c)
     (serving : Serving (top p) h.disk h.unsynced h.state initial fresh c) (sane : Sane h c)
     (quorum : Rules.isQuorumOfEach (Membership.quorumSystems p) servers = true)
     (members : ∀ id, servers id → id = (p.get "self").int ∧ .of z ≤ (top p).ownAck ∨
@@ -122,22 +123,26 @@ theorem Leader.committable {servers}
 
 /-- An established leader commits the entries that a quorum has stored. -/
 theorem commitUpTo_good
-    (leader : Leader env .entries (.leading h.disk.acceptedEpoch ⟨h.disk.log, initial, h.state, true, fresh⟩ h.state) p h c)
-    (serving : Serving (top p) h.disk h.unsynced h.state initial fresh c) (committable : IsCommittable env h initial z) :
-    Good env 3 (Leading env) h c (Broadcast.commitUpTo env.config p z) := by
+    (leader : Leader env .entries
+      (.leading h.disk.acceptedEpoch ⟨h.disk.log, initial, h.state, true, fresh⟩ h.state) p h c)
+    (serving : Serving (top p) h.disk h.unsynced h.state initial fresh c)
+      (committable : IsCommittable env h initial z) :
+    Good env 5 (fun q h c => ∃ x, Leader env .entries x q h c) h c (Broadcast.commitUpTo env.config p z) := by
   refine .rely fun sane => ?_
   have ⟨part, early, _⟩ := Mem.undelivered (history := p.get "history") leader.base.mem sane.sorted sane.small z
   have sorted := sane.sorted.prefix part
   have old : last initial ≤ last h.state :=
     (sorted.prefix (List.prefix_append ..)).last_le (sane.lead _ serving.leads).2.1
   have kind := leader.hasEntries.1 rfl
-  walk [leader.leading] with
-  | Step.outcome p _ _ => walk [leader.leading]
+  have plain := (List.forall_mem_append.1 (sane.plain · <| part.subset ·)).2
+  have unchanged : ∃ x, Leader env .entries x p h c := ⟨_, leader⟩
+  walk given [no_last_configuration plain env.config] with
+  | Step.outcome p _ _ => walk
   | Step.outcome ?next _ _ =>
     have some : History.undeliveredUpTo (p.get "history") z ≠ [] := by path
     have base := leader.base.deliver (q := next) sane.sorted part
     read_loops
-    generalize History.undeliveredUpTo (p.get "history") z = entries at some base part early sorted
+    generalize History.undeliveredUpTo (p.get "history") z = entries at some base part early sorted plain
     have ⟨final, member, ends⟩ : ∃ final ∈ entries, last (h.state ++ entries) = zxidOf final := by
       obtain ⟨entries, final, rfl⟩ := (log_cases entries).resolve_left some
       exact ⟨final, by simp, by simp [← List.append_assoc]⟩
@@ -148,24 +153,36 @@ theorem commitUpTo_good
       (fun entry member => ?_) fun sentDown states links => ?_
     · have new : Zxid.of ((p.get "role").get "committedFloor") < zxidOf entry := by
         path [serving.floor, old, sorted.after member]
-      simp only [new, Std.not_le.2 new, if_true, if_false]
+      simp only [new, Std.not_le.2 new, no_configuration (plain entry member), if_true, if_false]
       exact ⟨_, rfl, fun v _ _ => by cases observer : (v.get "isObserver").bool <;> path [observer]⟩
-    · exact Leader.leading (leader.advance (by exact base) (top p)
+    · exact Exists.intro _ (leader.advance (by exact base) (top p)
         (.serving (by path [kind, leader.epoch]) (by exact { serving with leads := rfl })) (by exact links) (by path))
 
-/-- With fixed voters, the recursive call is unreachable. -/
+/-- The leader may commit less than a quorum has stored. -/
+theorem IsCommittable.limit (committable : IsCommittable env h initial z) :
+    IsCommittable env h initial (ReconfigurationHooks.limitCommit p v z) :=
+  have less : Zxid.of (ReconfigurationHooks.limitCommit p v z) ≤ .of z := by path
+  committable.imp fun _ => And.imp_right fun all id voter log part early =>
+    all id voter log part (Zxid.le_trans early less)
+
 theorem tryCommit_good (leader : Leader env E x p h c) (kind : (top p).kind = "Broadcasting") :
-    Good env 3 (Leading env) h c (Broadcast.tryCommit env.config p) := by
+    Good env 5 (Leading env) h c (Broadcast.tryCommit env.config p) := by
+  rw [Broadcast.tryCommit]
+  induction Js.depth generalizing E x p h c with
+  | zero => simpa [Js.fix, Good, effects, Js.idle] using .done (by simpa [Ends] using leader.leading)
+  | succ depth ih =>
   refine .rely fun sane => ?_
   obtain ⟨initial, fresh, rfl, rfl, serving⟩ := leader.whenServing kind
-  have fixed := leader.base.static.systems.1
-  rw [Broadcast.tryCommit, show Js.depth = (2 ^ 64 - 1) + 1 by with_unfolding_all rfl, Js.fix]
-  generalize Js.fix _ _ _ = again
-  walk [leader.leading] given [fixed] with
+  rw [Js.fix]
+  generalize Js.fix _ _ depth = again at ih
+  walk [leader.leading] with
   | Broadcast.commitUpTo _ _ _ =>
-    refine commitUpTo_good leader serving ?_
+    refine (commitUpTo_good leader serving ?_).mono fun _ _ _ ⟨_, next⟩ => by
+      first | exact next.leading | exact ih next (next.hasEntries.1 rfl)
+    try with_reducible refine .limit ?_
     -- Every zxid that the search for the commit point selects has passed the test for a quorum.
-    simp [OnPath, fixed] at *
+    clear ih
+    simp [OnPath, leader.base.static.systemsFor] at *
     repeat' first
       | with_reducible assumption
       | with_reducible refine List.foldlRecOn (motive := IsCommittable env h initial) _ _ ?_ fun _ _ _ _ => ?_
@@ -174,7 +191,7 @@ theorem tryCommit_good (leader : Leader env E x p h c) (kind : (top p).kind = "B
 
 theorem onLeaderProposalsStored_good {zxids : List V} (leader : Leader env .entries x p h c)
     (durable : ∀ z ∈ zxids, Reaches h.disk h.unsynced (.of z)) :
-    Good env 3 (Leading env) h c (Broadcast.onLeaderProposalsStored env.config p zxids) := by
+    Good env 5 (Leading env) h c (Broadcast.onLeaderProposalsStored env.config p zxids) := by
   have kind := leader.hasEntries.1 rfl
   obtain ⟨initial, fresh, -, rfl, serving⟩ := leader.whenServing kind
   walk [leader.leading] given [leader.role, kind, leader.epoch] with
@@ -194,7 +211,7 @@ theorem commitUpTo_initial {K} (base : Base env E (fields p) h.disk h.unsynced h
     (ends : Zxid.of z = last h.disk.log ∧ (top p).floor = last h.disk.log)
     (leads : c.lead = some { Lead.start h.disk.log with isEstablished := true })
     (next : ∀ q states, q.get "role" = p.get "role" → Base env E (fields q) h.disk h.unsynced h.disk.log →
-      K q { h with state := h.disk.log, states } c) : Good env 3 K h c (Broadcast.commitUpTo env.config p z) := by
+      K q { h with state := h.disk.log, states } c) : Good env 5 K h c (Broadcast.commitUpTo env.config p z) := by
   refine .rely fun sane => ?_
   have ⟨part, early, all⟩ := Mem.undelivered (history := p.get "history") base.mem sane.sorted sane.small z
   replace all := all (by simp [ends])
@@ -202,7 +219,8 @@ theorem commitUpTo_initial {K} (base : Base env E (fields p) h.disk h.unsynced h
     rw [List.eq_nil_of_length_eq_zero (l := History.undeliveredUpTo (p.get "history") z) (by omega),
       List.append_nil] at all
     simpa only [← all] using next p h.states rfl (all ▸ base)
-  walk [nothing] with
+  have plain := (List.forall_mem_append.1 (sane.plain · <| part.subset ·)).2
+  walk [nothing] given [no_last_configuration plain env.config] with
   | Step.outcome p _ _ => walk [nothing]
   | Step.outcome ?delivered _ _ =>
     have base := base.deliver (q := delivered) sane.sorted part
@@ -218,22 +236,42 @@ theorem commitUpTo_initial {K} (base : Base env E (fields p) h.disk h.unsynced h
 theorem Leader.notify {send : V → List Effect} {list} (leader : Leader env E x p h c) (message : Message)
     (chosen : Record → Bool) (harmless : message = .upToDate ∨ message = .other := by simp)
     (kind : (top p).kind = "Broadcasting" ∧ list = learners p := by path)
-    (sends : ∀ v, Sends h.disk.log h.state (idOf v) (send v)
+    (sends : ∀ v, Sends env h.disk.log h.state (idOf v) (send v)
       (if (record v).IsForwarded ∧ chosen (record v) then [message] else []) := by intro; path) :
-    env.Accepts (Leading env p) h c (list.flatMap send) := by
+    env.Accepts (Leader env E x p) h c (list.flatMap send) := by
   obtain ⟨initial, fresh, rfl, rfl, serving⟩ := leader.whenServing kind.1
   refine kind.2 ▸ leader.links.broadcast serving.leads (fun l => if chosen l then some message else none)
-    (fun v => by have := sends v; grind) (fun l s flow => ?_) fun _ links => (leader.relink ⟨rfl, rfl⟩ links).leading
+    (fun v => by have := sends v; grind) (fun l s flow => ?_) fun _ links => leader.relink ⟨rfl, rfl⟩ links
   cases chosen l
   · exact flow
   rcases harmless with rfl | rfl
   · exact { flow with upToDate := fun _ => rfl }
   · exact flow
 
+/-- After discovery, it does not matter which learners the core counts, because `isQuorum` asks only about voters. -/
+theorem Leader.recount (leader : Leader env E x p h c) (late : x.lead ≠ none) :
+    Leader env E x (ReconfigurationHooks.updateCountedLearners env.config p) h c := by
+  refine leader.relink (by path)
+    ⟨by simpa [records, learners, List.pairwise_map, record, idOf] using leader.links.unique, ?_⟩
+  simp only [records, List.forall_mem_map]
+  intro new member
+  have ⟨old, listed, same⟩ :
+      ∃ old ∈ learners p, record new = { record old with isCounted := (record new).isCounted } := by
+    simp [learners] at member
+    obtain ⟨old, listed, rfl⟩ := member
+    exact ⟨old, listed, by path⟩
+  rw [same]
+  cases leader.links.each _ (List.mem_map_of_mem listed) with
+  | new stage blank => exact .new stage blank
+  | offered stage offered => exact .offered stage offered
+  | promised stage isOpen promised _ searching => exact .promised stage isOpen promised (absurd · late) searching
+  | fenced stage isOpen promised serving placed => exact .fenced stage isOpen promised serving placed
+  | forwarding stage isOpen forwarding => exact .forwarding stage isOpen { forwarding with }
+
 /-- The leader commits its initial history once a quorum has acknowledged NEWLEADER. -/
 theorem tryEstablish_good (leader : Leader env E x p h c) (kind : (top p).kind = "CollectingAcks")
     (epoch : e = h.disk.acceptedEpoch) :
-    Good env 3 (Leading env) h c (Synchronization.tryEstablish env.config p e) := by
+    Good env 5 (Leading env) h c (Synchronization.tryEstablish env.config p e) := by
   refine .rely fun sane => ?_
   obtain ⟨rfl, rfl, prospective, durable, floor, ownAck⟩ := leader.whenSyncing kind
   have base : Base env .entries (fields p) h.disk h.unsynced h.state :=
@@ -258,9 +296,16 @@ theorem tryEstablish_good (leader : Leader env E x p h c) (kind : (top p).kind =
           show (top q).lastProposed.epoch = _ ∧ 0 ≤ (top q).lastProposed.counter by simp [proposed],
           show _ ≤ (top q).lastProposed from proposed ▸ .inl prospective.unused,
           fun _ member => .inl (sane.sorted.le_last member)⟩)
-    walk given [base.static.systems.1] with
+    walk with
+    | KnownConfigurations.activate _ _ =>
+      refine activate_good next.base nofun (.inr base.static.lastSeen) fun activated same base => ?_
+      walk with
+      | Step.outcome _ _ _ =>
+        read_loops
+        exact ((next.move same base).notify .upToDate (·.stage = "Synced") (kind := by path [same, role])).mono
+          fun _ _ leader => (leader.recount nofun).leading
     | Step.outcome _ _ _ =>
       read_loops
-      exact next.notify .upToDate (·.stage = "Synced") (kind := by path [role])
+      exact (next.notify .upToDate (·.stage = "Synced") (kind := by path [role])).mono fun _ _ => Leader.leading
 
 end Ensemble

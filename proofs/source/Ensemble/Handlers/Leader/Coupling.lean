@@ -119,7 +119,8 @@ inductive LinkOk (env : Env) (x : Context) (l : Record) (line : Option Line) : P
   | offered (stage : l.stage = "Offered") (offered : ∀ t ∈ line, Offered x t)
   | promised {t current} (stage : l.stage = "AcknowledgedEpoch") (isOpen : line = some t)
     (promised : Promised x t current l.lastZxid)
-    (counted : l.counts → l.isCounted → current ≠ -1 ∧ l.lastZxid ≠ .untrusted ∧ x.isNotAhead current l.lastZxid)
+    (counted : x.lead = none → l.counts → l.isCounted → current ≠ -1 ∧ l.lastZxid ≠ .untrusted ∧
+      x.isNotAhead current l.lastZxid)
     (searching : l.isSearching → x.lead.isSome ∧ IsExempt env l.id l.lastZxid)
   | fenced {t current} (stage : l.stage = "Fenced") (isOpen : line = some t)
     (promised : Promised x t current .untrusted) (serving : x.lead.isSome)
@@ -142,7 +143,8 @@ theorem whenOffered (stage : l.stage = "Offered" := by path) : ∀ t ∈ line, O
 
 theorem whenPromised (stage : l.stage = "AcknowledgedEpoch" := by path) :
     ∃ t current, line = some t ∧ Promised x t current l.lastZxid ∧
-      (l.counts → l.isCounted → current ≠ -1 ∧ l.lastZxid ≠ .untrusted ∧ x.isNotAhead current l.lastZxid) ∧
+      (x.lead = none → l.counts → l.isCounted → current ≠ -1 ∧ l.lastZxid ≠ .untrusted ∧
+        x.isNotAhead current l.lastZxid) ∧
       (l.isSearching → x.lead.isSome ∧ IsExempt env l.id l.lastZxid) := by
   cases ok with
   | promised _ isOpen promised counted searching => exact ⟨_, _, isOpen, promised, counted, searching⟩
@@ -272,7 +274,8 @@ theorem whenSyncing (kind : (top p).kind = "CollectingAcks" := by path) :
   | _ => grind
 
 theorem whenServing (kind : (top p).kind = "Broadcasting" := by path) :
-    ∃ initial fresh, E = .entries ∧ x = .leading h.disk.acceptedEpoch ⟨h.disk.log, initial, h.state, true, fresh⟩ h.state ∧
+    ∃ initial fresh, E = .entries ∧
+      x = .leading h.disk.acceptedEpoch ⟨h.disk.log, initial, h.state, true, fresh⟩ h.state ∧
       Serving (top p) h.disk h.unsynced h.state initial fresh c := by
   cases leader.phase with
   | serving _ serving => exact ⟨_, _, rfl, rfl, serving⟩

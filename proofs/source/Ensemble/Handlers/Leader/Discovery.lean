@@ -18,7 +18,7 @@ variable {env : Env} {p q v message : V} {E : Expect} {h : Host} {c : Memory} {x
 
 /-- The leader sends LEADERINFO as the first message of a connection. -/
 theorem Leader.offer {effects clauses} (leader : Leader env E x p h c) (blank : IsBlank ((lines% h) id))
-    (sends : Sends h.disk.log h.state id (List.flatMap Effect.of effects) [.leaderInfo h.disk.acceptedEpoch])
+    (sends : Sends env h.disk.log h.state id (List.flatMap Effect.of effects) [.leaderInfo h.disk.acceptedEpoch])
     (epoch : x.epoch = some h.disk.acceptedEpoch) (new : (recordOf q id).stage = "Offered") (puts : Puts p id q) :
     Good env r (Replaces env E x p h id) h c (Step.outcome q effects clauses) := by
   refine .outcome (leader.send puts sends (fun t isOpen => by simp [MaySend, MayOpen, blank t isOpen, Message.isMode])
@@ -36,9 +36,7 @@ structure Registers (env : Env) (E : Expect) (x : Context) (p : V) (before : Hos
 theorem Registers.leading {before} (registers : Registers env E x p before q h c) : Leading env q h c :=
   registers.leader.leading
 
-/-- A leader that has not chosen an epoch never steps down here, so any bound `r` will do. -/
-theorem register_good (leader : Leader env E x p h c) (blank : IsBlank ((lines% h) (idOf v)))
-    (low : 3 ≤ r ∨ (top p).kind = "CollectingEpochs") :
+theorem register_good (leader : Leader env E x p h c) (blank : IsBlank ((lines% h) (idOf v))) (low : 3 ≤ r) :
     Good env r (Registers env E x p h) h c (Discovery.register env.config p v message) := by
   have silent {q} (new : Replaces env E x p h (idOf v) q h c) : Registers env E x p h q h c :=
     ⟨new.leader, new.top, fun _ _ blank => blank⟩
@@ -76,7 +74,7 @@ theorem tryChooseEpoch_good (leading : Leading env p h c) (low : 1 ≤ r) :
         ⟨summary, if_pos ⟨later, summary.1⟩, Int.lt_of_le_of_lt sane.epochs.1 later⟩)
 
 theorem onFollowerInfo_good (receives : Receives env p v message h c) :
-    Good env 3 (Leading env) h c (Discovery.onFollowerInfo env.config p v message) := by
+    Good env 5 (Leading env) h c (Discovery.onFollowerInfo env.config p v message) := by
   have ⟨leading, member, _⟩ := receives
   have ⟨E, x, leader⟩ := leading
   have blank (new : (record v).IsNew) : IsBlank ((lines% h) (idOf v)) := (leader.links.each _ member).whenNew new
@@ -94,7 +92,7 @@ theorem Leader.adopt {servers durable then'}
       (top q).epoch = h.disk.acceptedEpoch)
     (changed : fields q = { fields p with current := h.disk.acceptedEpoch, incomplete := .undefined })
     (same : top q = { top p with phase := (top q).phase } ∧ records q = records p) :
-    Good env 3 (Leading env) h c (Step.persist q durable then') := by
+    Good env 5 (Leading env) h c (Step.persist q durable then') := by
   have ⟨E, x, leader⟩ := leading
   obtain ⟨rfl, rfl, chosen, stored⟩ := leader.whenOffering kind.1
   refine adopt_good leader.base rfl ⟨rfl, .inl ⟨leader.uplink, chosen.promise, ?_, ?_⟩⟩ ?_ write changed
@@ -102,7 +100,7 @@ theorem Leader.adopt {servers durable then'}
   · refine leader.quorum quorum True (fun l => l.stage = "AcknowledgedEpoch" ∧ l.counts ∧ l.isCounted)
       (fun _ => .inl rfl) (fun l ok ⟨stage, counts, isCounted⟩ => ?_) (by simpa only [and_true] using members)
     have ⟨t, current, isOpen, promised, counted, _⟩ := ok.whenPromised stage
-    exact .inr (Line.received isOpen promised.offer ⟨_, promised.report, counted counts isCounted⟩)
+    exact .inr (Line.received isOpen promised.offer ⟨_, promised.report, counted rfl counts isCounted⟩)
   · intro next unsynced role base
     exact Leader.leading (leader.advance base { top p with phase := (top q).phase }
       (.adopting kind.2 ⟨⟨rfl, rfl⟩, by simp [Memory.next, leader.uplink], chosen.unused⟩) leader.links.advance
@@ -134,7 +132,7 @@ theorem Receives.promise (receives : Receives env p v message h c) (leader : Lea
   have ⟨report, isLast⟩ := (sane.downlink _ k link).2 (message.get "currentEpoch").int (.of (message.get "lastZxid"))
     (by simpa [Message.of, type] using received)
   refine (leader.put puts (.promised acknowledged isOpen ⟨offered, by rwa [same], by rwa [same]⟩
-    (current := (message.get "currentEpoch").int) (fun counts isCounted => ?_) (by simp [idle]))).leader
+    (current := (message.get "currentEpoch").int) (fun _ counts isCounted => ?_) (by simp [idle]))).leader
   have ⟨isNew, trusted, behind⟩ := counted counts isCounted
   refine ⟨isNew, trusted, ?_⟩
   cases leader.phase with
@@ -142,7 +140,7 @@ theorem Receives.promise (receives : Receives env p v message h c) (leader : Lea
   | _ => trivial
 
 theorem onAckEpoch_good (receives : Receives env p v message h c) (type : (message.get "type").str = "ACKEPOCH") :
-    Good env 3 (Leading env) h c (Discovery.onAckEpoch env.config p v message) := by
+    Good env 5 (Leading env) h c (Discovery.onAckEpoch env.config p v message) := by
   refine .rely fun sane => ?_
   have leading := receives.leading
   have ⟨E, x, leader⟩ := leading
@@ -153,7 +151,7 @@ theorem onAckEpoch_good (receives : Receives env p v message h c) (type : (messa
 
 theorem onLeaderPromiseStored_good (leader : Leader env E x p h c) (kind : (top p).kind = "StoringAcceptedEpoch")
     (base : Base env .idle (fields p) h.disk h.unsynced h.state) (durable : h.unsynced = [])
-    (epoch : e = (top p).epoch) : Good env 3 (Leading env) h c (Discovery.onLeaderPromiseStored env.config p e) := by
+    (epoch : e = (top p).epoch) : Good env 5 (Leading env) h c (Discovery.onLeaderPromiseStored env.config p e) := by
   obtain ⟨rfl, promised, chosen⟩ := leader.whenStoring kind
   obtain rfl := epoch.trans promised
   walk given [leader.role] with
@@ -172,7 +170,7 @@ theorem onLeaderPromiseStored_good (leader : Leader env E x p h c) (kind : (top 
 theorem onLeaderEpochStored_good (leader : Leader env E x p h c) (kind : (top p).kind = "StoringCurrentEpoch")
     (base : Base env .idle (fields p) h.disk h.unsynced h.state) (durable : h.unsynced = [])
     (epoch : e = (top p).epoch) :
-    Good env 3 (Leading env) h c (Synchronization.onLeaderEpochStored env.config p e) := by
+    Good env 5 (Leading env) h c (Synchronization.onLeaderEpochStored env.config p e) := by
   refine .rely fun sane => ?_
   obtain ⟨rfl, promised, prospective⟩ := leader.whenAdopting kind
   obtain rfl := epoch.trans promised
@@ -180,7 +178,7 @@ theorem onLeaderEpochStored_good (leader : Leader env E x p h c) (kind : (top p)
   walk given [leader.role, ends] with
   | Step.forEach _ _ ?next =>
     have syncing : (top next).kind = "CollectingAcks" := by path
-    have leader : Leader env _ _ next h c := leader.advance ((show fields next = fields p by path) ▸ base)
+    have leader : Leader env _ _ next h c := leader.advance ((show fields next = fields p by path [fields]) ▸ base)
       { top next with role := (top p).role } (.syncing (by path) prospective durable (by path)) leader.links.advance
       (by path)
     refine leader.forEach (by path) (fun q v h' c leader same disk member _ => ?_) fun q h' c leader same disk => ?_

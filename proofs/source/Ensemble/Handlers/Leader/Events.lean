@@ -14,7 +14,7 @@ open Source Core Unfolding LeaderSimp
 variable {env : Env} {p q v z message event : V} {E : Expect} {h h' : Host} {c : Memory} {x : Context} {k : Connection}
   {id : Int} {r : Nat}
 
-attribute [local path_simp] Zxid.max Js.isRight Js.left Js.right
+attribute [local path_simp] Zxid.max
 
 theorem Leading.role (leading : Leading env p h c) : ((p.get "role").get "kind").str = "Leading" :=
   have ⟨_, _, leader⟩ := leading
@@ -60,11 +60,11 @@ theorem Receives.update (receives : Receives env p v message h c) (leader : Lead
 /-- An established leader replies to the ACK of NEWLEADER with UPTODATE. -/
 theorem Receives.admit {effects clauses} (receives : Receives env p v message h c) (leader : Leader env E x p h c)
     (type : (message.get "type").str = "ACK")
-    (sends : Sends h.disk.log h.state (idOf v) (List.flatMap Effect.of effects) [.upToDate])
+    (sends : Sends env h.disk.log h.state (idOf v) (List.flatMap Effect.of effects) [.upToDate])
     (kind : (top p).kind = "Broadcasting")
     (acknowledges : (recordOf q (idOf v)).Acknowledges (record v) h.disk.acceptedEpoch (message.get "zxid"))
     (puts : Puts p (idOf v) q) :
-    Good env 3 (fun q h c => Leader env E x q h c ∧ top q = top p) h c (Step.outcome q effects clauses) := by
+    Good env 5 (fun q h c => Leader env E x q h c ∧ top q = top p) h c (Step.outcome q effects clauses) := by
   refine .rely fun sane => .outcome ?_
   obtain ⟨t, lead, s, isOpen, old⟩ := receives.acknowledged leader type acknowledges
   obtain ⟨_, _, rfl, rfl, serving⟩ := leader.whenServing kind
@@ -75,12 +75,12 @@ theorem Receives.admit {effects clauses} (receives : Receives env p v message h 
     (.forwarding acknowledges.2.1 (congrArg _ isOpen) new)).mono fun _ _ new => ⟨new.leader, new.top⟩
 
 theorem onAck_good (receives : Receives env p v message h c) (type : (message.get "type").str = "ACK") :
-    Good env 3 (Leading env) h c (Broadcast.onAck env.config p v (message.get "zxid")) := by
+    Good env 5 (Leading env) h c (Broadcast.onAck env.config p v (message.get "zxid")) := by
   have ⟨E, x, leader⟩ := receives.leading
   walk [leader.leading, tryCommit_good (E := E) (x := x), receives.update leader type] given [leader.role, leader.epoch]
 
 theorem onNewLeaderAck_good (receives : Receives env p v message h c) (type : (message.get "type").str = "ACK") :
-    Good env 3 (Leading env) h c (Synchronization.onNewLeaderAck env.config p v (message.get "zxid")) := by
+    Good env 5 (Leading env) h c (Synchronization.onNewLeaderAck env.config p v (message.get "zxid")) := by
   have leading := receives.leading
   have ⟨E, x, leader⟩ := leading
   have late (stage : (record v).IsForwarded) : (top p).kind = "CollectingAcks" ∨ (top p).kind = "Broadcasting" :=
@@ -134,7 +134,7 @@ private theorem Good.select {test} {_ : Decidable test} {first second : V → V 
 
 theorem Leader.onReceived {state} (leader : Leader env E x p h c) (is : Concerns event "Received" "learner" k.learner)
     (link : h.downlink k.learner = some k) (received : Message.of ⟨event.get "message", state⟩ ∈ h.receivedUp.on k) :
-    Good env 3 (Leading env) h c (Peer.handle env.config p event) := by
+    Good env 5 (Leading env) h c (Peer.handle env.config p event) := by
   obtain ⟨kind, side, sender⟩ := is
   rw [← sender] at link
   have receives {q} (found : LeaderLearners.learnerOf (q.get "role") (event.get "from").int ≠ .undefined)
@@ -169,12 +169,15 @@ theorem Leader.check {keep : V → List V} {close : V → List Effect} (leader :
   exact effects ▸ closeAll _ fun _ others => (leader.remove same part fun l member => others _ (by grind)).leading
 
 theorem onPingTimer_good (leader : Leader env E x p h c) :
-    Good env 3 (Leading env) h c (LeaderLiveness.onPingTimer env.config p) := by
+    Good env 5 (Leading env) h c (LeaderLiveness.onPingTimer env.config p) := by
   walk [leader.leading, leader.leaving] with
-  | Step.outcome _ _ _ => first | walk [leader.leading] | read_loops; exact leader.notify .other fun _ => true
+  | Step.outcome _ _ _ =>
+    first
+    | walk [leader.leading]
+    | read_loops; exact (leader.notify .other fun _ => true).mono fun _ _ => Leader.leading
 
 theorem Leader.onTimer (leader : Leader env E x p h c) (kind : (event.get "kind").str = "TimerFired") :
-    Good env 3 (Leading env) h c (Peer.handle env.config p event) := by
+    Good env 5 (Leading env) h c (Peer.handle env.config p event) := by
   walk [onPingTimer_good leader, leader.leading, leader.leaving] given [leader.role, kind] with
   | Step.outcome p _ _ => walk [leader.leading]
   | Step.outcome ?next _ _ =>
@@ -182,7 +185,7 @@ theorem Leader.onTimer (leader : Leader env E x p h c) (kind : (event.get "kind"
     exact leader.check (by simp [next, learners]; rfl) (by path) (by intro; path)
 
 theorem Leader.onProgress (leader : Leader env E x p h c) (kind : (event.get "kind").str = "Progressed") :
-    Good env 3 (Leading env) h c (Peer.handle env.config p event) := by
+    Good env 5 (Leading env) h c (Peer.handle env.config p event) := by
   walk [Leader.leading (E := E) (x := x), leader.same] given [leader.role, kind, leader.rewrites (event.get "from").int]
 
 /-! ## The disk -/
@@ -201,8 +204,8 @@ theorem Leader.filter (leader : Leader env E x p h c) (test) :
 
 theorem Leader.onPersisted (leader : Leader env E x p h c) (kind : (event.get "kind").str = "Persisted")
     (done : ∀ old ∈ h.unsynced, (event.get "token").int < old.1) :
-    Good env 3 (Leading env) h c (Peer.handle env.config p event) := by
-  have persisted := persisted_good (r := 3) (K := Leading env) (c := c) leader.base done
+    Good env 5 (Leading env) h c (Peer.handle env.config p event) := by
+  have persisted := persisted_good (r := 5) (K := Leading env) (c := c) leader.base done
     (fun q role base => (leader.move role base).leading) ?stored ?entries
     (fun _ _ leading => by simpa using leading.role)
   · walk [persisted] given [kind]
@@ -218,7 +221,7 @@ theorem Leader.onPersisted (leader : Leader env E x p h c) (kind : (event.get "k
 theorem Leader.onLogSought (leader : Leader env E x p h c) (kind : (event.get "kind").str = "LogSought")
     (whole : ((event.get "found").get "isWhole").bool →
       ∃ part, part <+: h.disk.log ∧ last part = .of ((event.get "range").get "after")) :
-    Good env 3 (Leading env) h c (Peer.handle env.config p event) := by
+    Good env 5 (Leading env) h c (Peer.handle env.config p event) := by
   walk [leader.leading] given [leader.role, kind] with
   | Synchronization.sendSyncBatch _ _ ?learner _ =>
     have member : record learner ∈ records p := (learnerOf_mem (p := p) (by path)).1
@@ -232,15 +235,15 @@ theorem Leader.onLogSought (leader : Leader env E x p h c) (kind : (event.get "k
 
 /-- A leader obeys the contract for every event but a notification, which all roles handle alike. -/
 theorem Leading.handle (leading : Leading env p h c) (reports : h.MayReport env.n event h')
-    (other : (event.get "kind").str ≠ "Notified") :
-    Good env 3 (Leading env) h' c (Peer.handle env.config p event) := by
+    (other : (event.get "kind").str ≠ "Notified") (fixed : AsksForNoChange env.quorums event) :
+    Good env 5 (Leading env) h' c (Peer.handle env.config p event) := by
   have ⟨E, x, leader⟩ := leading
   cases reports with
   | other kind =>
     obtain kind | kind | kind : (event.get "kind").str = "TimerFired" ∨ (event.get "kind").str = "Submitted" ∨
       (event.get "kind").str = "Progressed" := by grind
     · exact leader.onTimer kind
-    · walk [propose_good leader, leader.leaving] given [leader.role, kind]
+    · walk [propose_good leader, leader.leaving] given [leader.role, kind, fixed.submitted]
     · exact leader.onProgress kind
   | persisted kind => exact (leader.filter _).onPersisted kind (by simp)
   | sought kind whole => exact leader.onLogSought kind whole
@@ -271,7 +274,8 @@ theorem Leading.handle (leading : Leading env p h c) (reports : h.MayReport env.
 
 /-- An elected server registers the learners that wait for it, and may choose its epoch at once. -/
 theorem startLeading_good {waiting} (base : Base env .idle (fields p) h.disk h.unsynced h.state)
-    (closed : h.uplink = none) (blank : Waiting waiting (lines% h)) (low : 1 ≤ r) (intact : h.disk.loss = none) :
+    (closed : h.uplink = none) (blank : Waiting waiting (lines% h)) (low : 3 ≤ r ∨ 1 ≤ r ∧ waiting = [])
+    (intact : h.disk.loss = none) :
     Good env r (Leading env) h c (LeaderLeading.startLeading env.config p v waiting) := by
   refine .rely fun sane => ?_
   have ends : Zxid.of (History.lastZxid (p.get "history")) = _ := base.mem.lastZxid sane.sorted
@@ -283,17 +287,18 @@ theorem startLeading_good {waiting} (base : Base env .idle (fields p) h.disk h.u
     have leader : Leader env .idle {} first h c := ⟨(show fields first = fields p by path) ▸ base, by path, closed,
       .collecting collecting summary, (show records first = [] by path) ▸ ⟨.nil, nofun⟩⟩
     refine (Good.forEach (fun rest q h c => Leader env .idle {} q h c ∧ (top q).kind = "CollectingEpochs" ∧
-      Waiting rest (lines% h)) ⟨leader, collecting, blank⟩ (by defined) ?step
-      (.inr fun _ _ _ _ _ => .imp_right (.imp_right fun blank => (List.forall_mem_append.1 blank).2))).mono
-      fun q h c ⟨leader, _⟩ => by walk [tryChooseEpoch_good leader.leading low]
-    intro pair rest q h c ⟨leader, collecting, blank⟩
+      Waiting rest (lines% h) ∧ (3 ≤ r ∨ rest = [])) ⟨leader, collecting, blank, by grind⟩ (by defined) ?step
+      (.inr fun _ _ _ _ _ => .imp_right (.imp_right (.imp (List.forall_mem_append.1 · |>.2) (by simp; grind))))).mono
+      fun q h c ⟨leader, _⟩ => by walk [tryChooseEpoch_good leader.leading (r := r) (by omega)]
+    intro pair rest q h c ⟨leader, collecting, blank, low⟩
+    replace low := low.resolve_right nofun
     have ⟨own, (blank : Waiting rest _)⟩ := List.forall_mem_cons.1 blank
     have connect {next} (new : (recordOf next (Js.index pair.list 0).int).IsNew)
       (puts : Puts q (Js.index pair.list 0).int next) := (leader.connect own new puts).leader
-    walk [connect] given [leader.role, collecting] with
+    walk [connect] given [leader.role, collecting, low] with
     | Discovery.register _ _ _ _ =>
       exact (register_good (connect (by path) (by path)) (by simpa [idOf, IsBlank, Js.key] using own)
-        (.inr (by path))).mono fun _ _ _ new => ⟨new.leader, by path [new.same], fun pair member =>
-          new.quiet (by path) _ (blank pair member)⟩
+        low).mono fun _ _ _ new => ⟨new.leader, by path [new.same], fun pair member =>
+          new.quiet (by path) _ (blank pair member), .inl low⟩
 
 end Ensemble

@@ -17,6 +17,20 @@ variable {env : Env} {p q v z : V} {E : Expect} {h : Host} {c : Memory} {x : Con
 
 attribute [folded] LeaderSyncMode.chooseSync
 
+attribute [folded] ReconfigurationHooks.annotate
+
+/-- The configuration that the leader adds does not change the meaning of a message. -/
+@[simp] theorem annotate_get {key} (other : key ≠ "configuration") :
+    (ReconfigurationHooks.annotate env.config p v).get key = v.get key := by simp [ReconfigurationHooks.annotate, other]
+
+theorem Static.annotate (static : Static env (fields p)) (v : V) (plain : v.get "configuration" = .undefined) :
+    KeepsVoters env.quorums (ReconfigurationHooks.annotate env.config p v) := by
+  path [ReconfigurationHooks.annotate, static.quorums, plain]
+
+@[simp] theorem chooseSync_plain {source} :
+    ((LeaderSyncMode.chooseSync v source z).get "mode").get "configuration" = .undefined := by
+  simp [LeaderSyncMode.chooseSync]
+
 /-- After the message `mode`, a learner whose last zxid was `z` has the log `start`, and its stream is `s`. -/
 structure Opens (z : Zxid) (mode : Message) (state floor start : Log) (s : Stream) : Prop where
   read : Stream.read z none mode = some s
@@ -88,7 +102,8 @@ theorem chooseSync_spec {source choice} (chosen : LeaderSyncMode.chooseSync v so
 /-! ## The rest of the batch -/
 
 /-- The leader may send these messages. The stream then has its mark, and describes the log `whole`. -/
-def Completes (env : Env) (c : Memory) (e : Int) (lead : Lead) (state whole : Log) (t : Line) (messages : List Message) : Prop :=
+def Completes (env : Env) (c : Memory) (e : Int) (lead : Lead) (state whole : Log) (t : Line)
+    (messages : List Message) : Prop :=
   MaySend env c e state t messages ∧
     ∃ s, stream t.up (t.down ++ messages) = some s ∧ s.mark.isSome ∧ Flow lead state whole s
 
@@ -105,7 +120,8 @@ theorem Completes.cons {message rest now} (flow : Flow lead state now (s.next me
     (offer : offered t.down = some e) (known : stream t.up t.down = some s)
     (mark : ∀ z ∈ (s.next message).mark, last lead.floor ≤ z)
     (later : offered (t.add [message]).down = some e → stream t.up (t.add [message]).down = some (s.next message) →
-      Completes env c e lead state whole (t.add [message]) rest) : Completes env c e lead state whole t (message :: rest) :=
+      Completes env c e lead state whole (t.add [message]) rest) :
+        Completes env c e lead state whole t (message :: rest) :=
   have later := later (offered_mono (List.prefix_append ..) offer) (stream_push known)
   ⟨flow.maySend leads sorted offer known (fun _ => mark) later.1, by simpa [Line.add] using later.2⟩
 
@@ -183,7 +199,7 @@ theorem sendSyncBatch_good {request : V} {z} (leader : Leader env E x p h c) (is
     (asks : Zxid.of (request.get "learnerZxid") = z ∧ (request.get "epoch").int = h.disk.acceptedEpoch)
     (found : ((request.get "log").get "isWhole").bool = true → ∃ part, part <+: h.disk.log ∧ last part = z)
     (passed : IsExempt env (idOf v) z ∨ ∀ lead ∈ x.lead, lead.Admits t.link) :
-    Good env 3 (Replaces env E x p h (idOf v)) h c (Synchronization.sendSyncBatch env.config p v request) := by
+    Good env 5 (Replaces env E x p h (idOf v)) h c (Synchronization.sendSyncBatch env.config p v request) := by
   refine .rely fun sane => ?_
   obtain ⟨rfl, epoch⟩ := asks
   obtain ⟨lead, rfl, leads, history, low, floor⟩ := leader.whenForwarding sane serving
@@ -220,9 +236,12 @@ theorem sendSyncBatch_good {request : V} {z} (leader : Leader env E x p h c) (is
       batchMessages (batchEntries h.disk.log choice) (if (record v).isObserver then [] else outstanding))
       (by path) ?sends (by rw [isOpen]; rintro _ ⟨⟩; exact may) ?ok
     case sends =>
+      have plain : (choice.get "mode").get "configuration" = .undefined := chosen ▸ chooseSync_plain
+      have voters := leader.base.static.annotate
+      simp only [KeepsVoters] at voters
       by_cases absent : choice.get "fromDisk" = .undefined <;> cases observer : (v.get "isObserver").bool <;>
         simp [path_simp, batchEntries, withCommits, absent, observer, between, committed, ends,
-          mem.lastZxid sane.sorted]
+          mem.lastZxid sane.sorted, voters, plain]
     case ok =>
       refine .forwarding (.inl new.1) (congrArg _ isOpen) ⟨rfl, rfl,
         offered_mono (List.prefix_append ..) promised.offer, known, marked, ?_, by grind [Acked], by simp [new.1]⟩
@@ -235,7 +254,7 @@ theorem tryPassFence_good {z} (leader : Leader env E x p h c) (isOpen : (lines% 
     (promised : Promised x t current z) (serving : x.lead.isSome) (untrusted : z = .untrusted)
     (placed : (record v).stage ≠ "Fenced" ∨
       ((record v).fence ≠ .undefined → ∀ lead ∈ x.lead, lead.IsFence t.link (.of (record v).fence))) :
-    Good env 3 (Replaces env E x p h (idOf v)) h c (Synchronization.tryPassFence env.config p v) := by
+    Good env 5 (Replaces env E x p h (idOf v)) h c (Synchronization.tryPassFence env.config p v) := by
   refine .rely fun sane => ?_
   subst untrusted
   obtain ⟨lead, rfl, _, history, low, _⟩ := leader.whenForwarding sane serving
@@ -254,14 +273,15 @@ theorem tryPassFence_good {z} (leader : Leader env E x p h c) (isOpen : (lines% 
 
 theorem synchronize_good (leader : Leader env E x p h c) (member : record v ∈ records p)
     (kind : (top p).kind = "CollectingAcks" ∨ (top p).kind = "Broadcasting") (epoch : e = h.disk.acceptedEpoch) :
-    Good env 3 (Replaces env E x p h (idOf v)) h c (Synchronization.synchronize env.config p v e) := by
+    Good env 5 (Replaces env E x p h (idOf v)) h c (Synchronization.synchronize env.config p v e) := by
   have serving := leader.hasLead.2 kind
   by_cases stage : (record v).stage = "AcknowledgedEpoch"
   case neg => walk [leader.unchanged] given [stage]
   have ⟨t, current, isOpen, promised, counted, _⟩ := (leader.links.each _ member).whenPromised stage
   have voters := leader.base.static.isVotingMember (idOf v)
   have search {q} (new : { recordOf q (idOf v) with isSearching := true } = { record v with isSearching := true })
-      (exempt : IsExempt env (idOf v) (record v).lastZxid) (puts : Puts p (idOf v) q) : Replaces env E x p h (idOf v) q h c := by
+      (exempt : IsExempt env (idOf v) (record v).lastZxid) (puts : Puts p (idOf v) q) :
+        Replaces env E x p h (idOf v) q h c := by
     have ok : LinkOk env x { record v with isSearching := (recordOf q (idOf v)).isSearching } _ :=
       .promised stage isOpen promised counted fun _ => ⟨serving, exempt⟩
     exact leader.put puts (by rw [show recordOf q (idOf v) = _ from
@@ -270,9 +290,9 @@ theorem synchronize_good (leader : Leader env E x p h c) (member : record v ∈ 
     tryPassFence_good leader isOpen promised serving, search] given [leader.role, stage, epoch, voters]
 
 /-- After any outcome, the leader may send a snapshot to the voters at the fence. -/
-theorem afterAck_good {acked} (good : Good env 3 (Leading env) h c acked) :
-    Good env 3 (Leading env) h c (Synchronization.afterAck env.config acked) := by
-  have withState : Good env 3 (fun q h c => acked.get "state" = q ∧ Leading env q h c) h c acked :=
+theorem afterAck_good {acked} (good : Good env 5 (Leading env) h c acked) :
+    Good env 5 (Leading env) h c (Synchronization.afterAck env.config acked) := by
+  have withState : Good env 5 (fun q h c => acked.get "state" = q ∧ Leading env q h c) h c acked :=
     Accepts.mono good fun _ _ => by simp [Ends]
   walk [withState] with
   | Step.forEach _ _ ?next =>

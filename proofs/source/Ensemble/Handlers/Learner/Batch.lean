@@ -48,8 +48,8 @@ theorem Linked.write {durable then' writes history state states} (linked : Linke
     (write : Write.of durable = writes ∧
       (E = .idle ∧ then' = .undefined ∨ E = .last ∧ then' = .string "HistoryStored"))
     (changed : fields q = { fields p with history })
-    (same : HasSameLeader q p ∧ IsInEpoch q.role.phase h.disk.acceptedEpoch := by path) :
-    Good env 3 (Follows env k s [] []) { h with state, states } c (Step.persist q durable then') := by
+    (same : HasSameLeader q p ∧ IsInEpoch env q.role.phase h.disk.acceptedEpoch := by path) :
+    Good env 5 (Follows env k s [] []) { h with state, states } c (Step.persist q durable then') := by
   refine .persist fun stored (role : stored.role = q.role) pushed => write.1 ▸ allowed _ _ fun unsynced tokens => ?_
   refine ⟨⟨linked.move ?_ (by path [role, same.1]), streams, role ▸ same.2⟩, role ▸ phase unsynced⟩
   have base := linked.base
@@ -59,10 +59,23 @@ theorem Linked.write {durable then' writes history state states} (linked : Linke
   rcases write.2 with ⟨rfl, rfl⟩ | ⟨rfl, rfl⟩ <;>
     exact base.write ⟨base.accepted, base.current⟩ mem tokens nofun (by simp [Expect.Allows, incarnation]) base.aware
 
-/-- The committed configuration and the last one are those of the settings. -/
-theorem Linked.configuration (linked : Linked env k E p h) :
-    p.configuration.committed = env.config.get "ensemble" ∧ p.configuration.lastSeen = env.config.get "ensemble" :=
-  ⟨linked.base.static.committed, linked.base.static.lastSeen⟩
+attribute [folded] ReconfigurationHooks.onHistoryReplaced
+
+@[simp] theorem onHistoryReplaced_role :
+    (ReconfigurationHooks.onHistoryReplaced env.config q).get "role" = q.get "role" := by
+  simp [ReconfigurationHooks.onHistoryReplaced]
+
+/-- The log, the snapshot and NEWLEADER all yield the fixed voters. `q` is `p` with the new history. -/
+theorem Linked.replaced {history state} (linked : Linked env k E p h) (mem : Mem history log state)
+    (plain : ∀ x ∈ log, IsPlain x) (same : fields q = { fields p with history })
+    (voters : q.role.phase.kind = "Acknowledging" → KeepsVoters env.quorums q.role.phase ∧
+      HasOwnSnapshot env q.role.phase) :
+    fields (ReconfigurationHooks.onHistoryReplaced env.config q) = { fields p with history } := by
+  obtain rfl : q.get "history" = history := congrArg Fields.history same
+  have static : Static env (fields q) := same ▸ { linked.base.static with }
+  rw [← same]
+  by_cases kind : (((q.get "role").get "phase").get "kind").str = "Acknowledging" <;>
+    path [ReconfigurationHooks.onHistoryReplaced, fields, mem.fromLog plain, static.quorums, voters, kind]
 
 /-! ## DIFF, TRUNC and SNAP -/
 
@@ -100,7 +113,7 @@ theorem Receiving.afterLog {mark : Option Zxid} {ends} (quiet : acks up = []) (s
 
 /-- DIFF starts a stream that continues the log. -/
 theorem onDiff_good (discovers : Discovers env k E down p h c) (received : h.receivedDown.on k = down ++ [.diff]) :
-    Good env 3 (Learning env) h c (Synchronization.onDiff p) := by
+    Good env 5 (Learning env) h c (Synchronization.onDiff p) := by
   refine .rely fun sane => ?_
   have leaving := discovers.linked.leaving
   have ends : Zxid.of (History.lastZxid p.history) = last h.disk.log := discovers.linked.base.mem.lastZxid sane.sorted
@@ -113,7 +126,8 @@ theorem onDiff_good (discovers : Discovers env k E down p h c) (received : h.rec
 /-- SNAP starts a stream that continues the snapshot. -/
 theorem onSnap_good {snap : V} {state} (discovers : Discovers env k E down p h c)
     (received : h.receivedDown.on k = down ++ [.snap (if snap.zxid = .undefined then ⟨-1, 0⟩ else zxidOf snap) state])
-    (kept : h.snapshot = state) : Good env 3 (Learning env) h c (Synchronization.onSnap p snap) := by
+    (kept : h.snapshot = state) (voters : KeepsVoters env.quorums snap) :
+    Good env 5 (Learning env) h c (Synchronization.onSnap p snap) := by
   subst kept
   refine .rely fun sane => ?_
   have leaving := discovers.linked.leaving
@@ -123,14 +137,14 @@ theorem onSnap_good {snap : V} {state} (discovers : Discovers env k E down p h c
     have defined : snap.zxid ≠ .undefined := fun missing => by
       simpa [missing, Zxid.le_iff, Zxid.zero] using sane.zero_le_base linked.uplink streams.stream
     simp only [defined, if_false] at streams
-    refine .stay (.follows ⟨⟨linked.move (by simpa using linked.base), streams, by path [epoch]⟩,
+    refine .stay (.follows ⟨⟨linked.move (by simpa using linked.base), streams, by path [epoch, voters]⟩,
       .receiving (buffer := []) (batch := ⟨Sequence.empty, snap.zxid, zxidOf snap⟩) ?_ (by path)⟩)
     exact ⟨discovers.quiet, holds_empty, by simp, rfl, by simp, by simp, .inl rfl, nofun, by simp [defined]⟩
 
 /-- TRUNC drops the entries after `z`, which the learner has not delivered. -/
 theorem onTrunc_good (discovers : Discovers env k E down p h c)
     (received : h.receivedDown.on k = down ++ [.trunc (.of z)]) :
-    Good env 3 (Learning env) h c (Synchronization.onTrunc env.config p z) := by
+    Good env 5 (Learning env) h c (Synchronization.onTrunc env.config p z) := by
   refine .rely fun sane => ?_
   have leaving := discovers.linked.leaving
   have mem : Mem p.history _ _ := discovers.linked.base.mem
@@ -145,7 +159,8 @@ theorem onTrunc_good (discovers : Discovers env k E down p h c)
     exact (linked.write streams (.truncate may) truncated
       (fun _ => .receiving (.afterLog discovers.quiet ends (by simp))
         (by path [truncated.lastZxid (sane.sorted.prefix short), ends]))
-      (by path) (by path [fields, linked.configuration]) (by path [epoch])).mono fun _ _ _ => .follows
+      (by path) (fields_role.trans (linked.replaced truncated (sane.plain · <| short.subset ·) (by path) (by path)))
+      (by path [epoch])).mono fun _ _ _ => .follows
 
 /-! ## Proposals and commits -/
 
@@ -179,7 +194,7 @@ private theorem last_before {entries start} (holds : Holds entries buffer)
 
 /-- A proposal joins the batch. It is never a duplicate, because the stream is sorted. -/
 theorem onEarlyProposal_good (follows : Follows env k s [x] late p h c) :
-    Good env 3 (Follows env k s [] late) h c (Synchronization.onEarlyProposal env.config p x) := by
+    Good env 5 (Follows env k s [] late) h c (Synchronization.onEarlyProposal env.config p x) := by
   refine .rely fun sane => ?_
   have leaving := follows.leaving
   obtain ⟨joined, phase⟩ := follows
@@ -207,7 +222,7 @@ theorem onEarlyProposal_good (follows : Follows env k s [x] late p h c) :
 
 /-- A commit before UPTODATE only moves the commit point of the phase. -/
 theorem onEarlyCommit_good (follows : Follows env k s [] [.of z] p h c) (sent : .of z ≤ s.commit) :
-    Good env 3 (Follows env k s [] []) h c (Synchronization.onEarlyCommit env.config p z) := by
+    Good env 5 (Follows env k s [] []) h c (Synchronization.onEarlyCommit env.config p z) := by
   have leaving := follows.leaving
   obtain ⟨joined, phase⟩ := follows
   cases phase with

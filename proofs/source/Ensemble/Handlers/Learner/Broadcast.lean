@@ -58,11 +58,20 @@ theorem Adopted.isNew (adopted : Adopted env k s (x :: todo) p h c) (sane : Sane
   ⟨adopted.linked.base.mem.lastZxid sane.sorted,
     (adopted.tracks.sorted sane adopted.linked.uplink adopted.streams).after (by simp)⟩
 
+/-- Logging the next entry of the stream changes no configuration. -/
+theorem Adopted.onLogged (adopted : Adopted env k s (x :: todo) p h c) (sane : Sane h c) :
+    fields (ReconfigurationHooks.onLogged env.config p x) = fields p := by
+  have ⟨start, part, _, _, same⟩ := adopted.tracks
+  refine onLogged_fields ?_ _ _
+  obtain old | new := List.mem_append.1 (show x ∈ start ++ s.entries by simp [same])
+  · exact sane.plain x (part.subset old)
+  · exact sane.plainStream k adopted.linked.uplink s adopted.streams.stream x (by simp [new])
+
 /-- The learner logs the next entry of the stream. `q` is `p` with that entry in its history. -/
 theorem Adopted.append {durable then'} (adopted : Adopted env k s (x :: todo) p h c) (role : q.role = p.role)
     (appended : fields q = { fields p with history := History.append p.history x })
     (write : Write.of durable = [.append x] ∧ (then' = .undefined ∨ then' = .string "ProposalStored")) :
-    Good env 3 (fun next h c => next.role = p.role ∧ Adopted env k s todo next h c) h c
+    Good env 5 (fun next h c => next.role = p.role ∧ Adopted env k s todo next h c) h c
       (Step.persist q durable then') := by
   refine .rely fun sane => ?_
   have later := (adopted.isNew sane).2
@@ -75,16 +84,16 @@ theorem Adopted.append {durable then'} (adopted : Adopted env k s (x :: todo) p 
 
 /-- PROPOSAL appends the entry to the log. -/
 theorem onProposal_good (adopted : Adopted env k s (x :: todo) p h c) :
-    Good env 3 (fun q h c => q.role = p.role ∧ Adopted env k s todo q h c) h c
+    Good env 5 (fun q h c => q.role = p.role ∧ Adopted env k s todo q h c) h c
       (Broadcast.onProposal env.config p x) := by
   refine .rely fun sane => ?_
   have leaving := adopted.linked.leaving
-  walk [adopted.append] given [adopted.isNew sane, adopted.kind]
+  walk [adopted.append] given [adopted.isNew sane, adopted.onLogged sane, adopted.kind]
 
 /-- A learner that has received UPTODATE may deliver the entries that the stream has committed. -/
 theorem deliverUpTo_good (adopted : Adopted env k s [] p h c)
     (serving : p.role.phase.kind = "Broadcasting") (sent : .of z ≤ s.commit) :
-    Good env 3 (fun q h c => q.role = p.role ∧ Adopted env k s [] q h c) h c
+    Good env 5 (fun q h c => q.role = p.role ∧ Adopted env k s [] q h c) h c
       (Broadcast.deliverUpTo env.config p z) := by
   refine .rely fun sane => ?_
   have base := adopted.linked.base
@@ -104,17 +113,20 @@ theorem deliverUpTo_good (adopted : Adopted env k s [] p h c)
 /-- COMMIT delivers at most the entry that it names. -/
 theorem onCommit_good (adopted : Adopted env k s [] p h c)
     (serving : p.role.phase.kind = "Broadcasting") (sent : .of z ≤ s.commit) :
-    Good env 3 (Adopted env k s []) h c (Broadcast.onCommit env.config p z v) := by
+    Good env 5 (Adopted env k s []) h c (Broadcast.onCommit env.config p z v) := by
   have leaving := adopted.linked.leaving
-  walk [deliverUpTo_good] given [serving, sent]
+  refine .rely fun sane => ?_
+  have plain := (Mem.next (history := p.history) adopted.linked.base.mem).imp_right fun part =>
+    no_configuration (config := env.config) (sane.plain (History.nextUndelivered p.history) (part.subset (by simp)))
+  walk [deliverUpTo_good] given [serving, sent, plain]
 
 /-- INFORM is a proposal and its commit in one message. -/
 theorem onInform_good (adopted : Adopted env k s [x] p h c)
     (serving : p.role.phase.kind = "Broadcasting") (sent : zxidOf x ≤ s.commit) :
-    Good env 3 (Adopted env k s []) h c (Broadcast.onInform env.config p x v) := by
+    Good env 5 (Adopted env k s []) h c (Broadcast.onInform env.config p x v) := by
   refine .rely fun sane => ?_
   have leaving := adopted.linked.leaving
-  walk [adopted.append, onCommit_good] given [adopted.isNew sane, serving, sent]
+  walk [adopted.append, onCommit_good] given [adopted.isNew sane, adopted.onLogged sane, serving, sent]
 
 /-! ## Acknowledgements -/
 
@@ -160,7 +172,7 @@ theorem Adopted.mayAck {zxid : Zxid} (adopted : Adopted env k s todo p h c) (san
 /-- A learner that has adopted the epoch may send any number of replies. -/
 theorem Adopted.reply {effects clauses} (adopted : Adopted env k s todo p h c)
     (replies : AreReplies p.role.leader h.disk h.unsynced effects)
-    (next : ∀ h c, Adopted env k s todo p h c → K p h c) : Good env 3 K h c (Step.outcome p effects clauses) := by
+    (next : ∀ h c, Adopted env k s todo p h c → K p h c) : Good env 5 K h c (Step.outcome p effects clauses) := by
   refine .outcome ?_
   replace replies := List.forall_mem_flatMap.2 replies
   generalize effects.flatMap Effect.of = meanings at replies

@@ -166,15 +166,20 @@ structure Streams (k : Connection) (s : Stream) (accepted : Int) (sentUp receive
   offered : offered (receivedDown.on k) = some accepted
   stream : stream (sentUp.on k) (receivedDown.on k) = some s
 
-/-- The phase is in the promised epoch, and has no new configuration. -/
-@[path_simp] def IsInEpoch (phase : V) (accepted : Int) : Prop :=
-  phase.epoch = accepted ∧ phase.configuration = .undefined
+/-- If the batch has the configuration of a snapshot, that has the fixed voters. -/
+@[path_simp] def HasOwnSnapshot (env : Env) (phase : V) : Prop :=
+  let configuration := phase.batch.get "snapshotConfiguration"
+  configuration = .undefined ∨ configuration.get "quorums" = env.quorums
+
+/-- The phase is in the promised epoch, and its configurations have the fixed voters. -/
+@[path_simp] def IsInEpoch (env : Env) (phase : V) (accepted : Int) : Prop :=
+  phase.epoch = accepted ∧ KeepsVoters env.quorums phase ∧ (phase.kind = "Receiving" → HasOwnSnapshot env phase)
 
 /-- The facts that hold in all phases of `Syncing`. -/
 structure Joined (env : Env) (k : Connection) (s : Stream) (E : Expect) (p : V) (h : Host) (c : Memory) : Prop where
   linked : Linked env k E p h
   streams : Streams k s h.disk.acceptedEpoch h.sentUp h.receivedDown c
-  epoch : IsInEpoch p.role.phase h.disk.acceptedEpoch
+  epoch : IsInEpoch env p.role.phase h.disk.acceptedEpoch
 
 /-- The learner reads the stream `s`. -/
 inductive Follows (env : Env) (k : Connection) (s : Stream) (todo : Log) (late : List Zxid) (p : V) (h : Host)
@@ -187,10 +192,10 @@ structure Adopted (env : Env) (k : Connection) (s : Stream) (todo : Log) (p : V)
   extends Joined env k s .entries p h c, Logging p.role.phase h.disk h.unsynced s todo
 
 /-- `q` is `p` in another phase of the same epoch. -/
-@[path_simp] def IsRephased (q p : V) (accepted : Int) : Prop :=
-  fields q = fields p ∧ HasSameLeader q p ∧ IsInEpoch q.role.phase accepted
+@[path_simp] def IsRephased (env : Env) (q p : V) (accepted : Int) : Prop :=
+  fields q = fields p ∧ HasSameLeader q p ∧ IsInEpoch env q.role.phase accepted
 
-theorem Joined.move (joined : Joined env k s E p h c) (same : IsRephased q p h.disk.acceptedEpoch := by path) :
+theorem Joined.move (joined : Joined env k s E p h c) (same : IsRephased env q p h.disk.acceptedEpoch := by path) :
     Joined env k s E q h c :=
   ⟨joined.linked.move (same.1 ▸ joined.linked.base) same.2.1, joined.streams, same.2.2⟩
 

@@ -31,7 +31,7 @@ theorem Linked.introduce {id message} (linked : Linked env k .idle q h) (sent : 
 /-- LEADERINFO makes the learner write its promise. -/
 theorem onLeaderInfo_good {epoch} (discovers : Discovers env k E down p h c)
     (received : h.receivedDown.on k = down ++ [.leaderInfo epoch]) :
-    Good env 3 (Learning env) h c (Discovery.onLeaderInfo env.config p epoch) := by
+    Good env 5 (Learning env) h c (Discovery.onLeaderInfo env.config p epoch) := by
   have ⟨linked, quiet, early, phase⟩ := discovers
   have leaving := linked.leaving
   have base := linked.base
@@ -76,7 +76,8 @@ theorem Discovers.report {id message} (discovers : Discovers env k .last (h.rece
   refine linked.send ?_ (.done (.discovers (k := k) ⟨{ linked with }, ?_, early,
     .promised kind ⟨promise.offered, epoch.trans promise.epoch, promise.lead⟩ ?_⟩)) leader
   · rw [meaning]
-    exact ⟨unreported, ends.imp_right fun ⟨intact, same⟩ => ⟨intact, same, (truthful intact).imp_right fun ⟨fresh, current⟩ =>
+    exact ⟨unreported, ends.imp_right fun ⟨intact, same⟩ =>
+      ⟨intact, same, (truthful intact).imp_right fun ⟨fresh, current⟩ =>
       ⟨fresh, by simp [Host.HasPromised, Host.disks, durable], promise.offered, current⟩⟩⟩
   · simp only [acks] at quiet
     simp [acks, meaning, quiet, -List.filterMap_eq_nil_iff]
@@ -86,7 +87,7 @@ theorem Discovers.report {id message} (discovers : Discovers env k .last (h.rece
 /-- During discovery, the only write whose completion matters is the promise. `h` already reflects the event. -/
 theorem Discovers.persisted {token} (discovers : Discovers env k E (h.receivedDown.on k) p h c)
     (done : ∀ old ∈ h.unsynced, token < old.1) :
-    Good env 3 (Learning env) h c (Peer.onPersisted env.config p token) := by
+    Good env 5 (Learning env) h c (Peer.onPersisted env.config p token) := by
   have ⟨linked, quiet, early, phase⟩ := discovers
   refine .rely fun sane => persisted_good linked.base done ?_ ?_ (by rintro rfl; cases phase) Learning.defined
   · exact fun q (role : q.role = p.role) base =>

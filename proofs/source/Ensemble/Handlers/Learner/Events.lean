@@ -1,5 +1,6 @@
 import Ensemble.Handlers.Learner.Discovery
 import Ensemble.Handlers.Learner.Synchronization
+import Ensemble.Protocol.Implements
 /-!
 # Every event at a learner
 
@@ -14,7 +15,7 @@ namespace Ensemble
 open Source Core Unfolding
 variable {env : Env} {p q event : V} {E : Expect} {h h' : Host} {c : Memory} {k : Connection} {s : Stream}
 
-attribute [local path_simp] Concerns Js.left Js.isRight
+attribute [local path_simp] Concerns
 
 /-! ## Changes that the coupling ignores -/
 
@@ -126,8 +127,9 @@ theorem Follows.receive (follows : Follows env k s [] [] p h c) (packet) :
 
 /-- Every message from the leader. The learner first records that its leader is active, and then reads the message. -/
 theorem Learning.received {state} (learning : Learning env p h c)
-    (concerns : Concerns event "Received" "leader" k.leader) (uplink : h.uplink = some k) :
-    Good env 3 (Learning env) { h with
+    (concerns : Concerns event "Received" "leader" k.leader) (uplink : h.uplink = some k)
+    (voters : (event.get "message").type ∉ ["PING", "FOLLOWERINFO"] → KeepsVoters env.quorums (event.get "message")) :
+    Good env 5 (Learning env) { h with
       receivedDown := h.receivedDown.push k ⟨event.get "message", state⟩
       snapshot := if (event.get "message").type = "SNAP" then state else h.snapshot } c
       (Peer.handle env.config p event) := by
@@ -154,7 +156,7 @@ theorem Learning.received {state} (learning : Learning env p h c)
       all_goals
         simp [Message.of, type] at received
         walk [onLeaderInfo_good discovers, onDiff_good discovers, onTrunc_good discovers,
-          onSnap_good (state := state) discovers, discovers.ignore] given [discovers.kind, snapshot, type]
+          onSnap_good (state := state) discovers, discovers.ignore] given [discovers.kind, snapshot, type, voters]
     | @follows other s old =>
       obtain rfl : k = other := Option.some.inj (uplink.symm.trans (old.linked.elim fun _ => Linked.uplink))
       by_cases accepted : (event.get "message").type ∈ ["NEWLEADER", "UPTODATE", "PROPOSAL", "COMMIT",
@@ -169,13 +171,13 @@ theorem Learning.received {state} (learning : Learning env p h c)
         simp [Message.of, type, Message.entries, Message.commits, Stream.next] at follows
         walk [onNewLeader_good, onUptodate_good, onProposal_good (todo := []), onEarlyProposal_good, onCommit_good,
           onEarlyCommit_good, onInform_good, Adopted.reply (todo := []), Follows.adopted, Adopted.follows,
-          Learning.follows] given [old.kind, type]
+          Learning.follows] given [old.kind, type, voters]
 
 /-! ## The other events -/
 
 /-- A completed write. `h` already reflects the event. -/
 theorem Learning.persisted {token} (learning : Learning env p h c) (done : ∀ old ∈ h.unsynced, token < old.1) :
-    Good env 3 (Learning env) h c (Peer.onPersisted env.config p token) := by
+    Good env 5 (Learning env) h c (Peer.onPersisted env.config p token) := by
   cases learning with
   | connecting role kind base closed =>
     exact persisted_good base done (fun _ same base => .start (same ▸ role) (same ▸ kind) base closed) nofun nofun
@@ -206,18 +208,22 @@ theorem Learning.isConnecting (learning : Learning env p h c) (closed : h.uplink
 
 /-- A learner obeys the contract on every event except a notification. -/
 theorem Learning.handle (learning : Learning env p h c) (reports : h.MayReport env.n event h')
-    (other : (event.get "kind").str ≠ "Notified") :
-    Good env 3 (Learning env) h' c (Peer.handle env.config p event) := by
+    (other : (event.get "kind").str ≠ "Notified") (fixed : AsksForNoChange env.quorums event)
+    (voters : h'.HasReceivedNoChange (Quorums env.quorums)) :
+    Good env 5 (Learning env) h' c (Peer.handle env.config p event) := by
   have role := learning.role
   have leaving := learning.leaving
   cases reports with
-  | other kind => walk [learning.keep] given [role, kind, other]
+  | other kind => walk [learning.keep] given [role, kind, other, fixed.submitted]
   | sought kind => walk given [role, kind]
   | persisted kind =>
     have filtered : Learning env p { h with unsynced := h.unsynced.filter ((event.get "token").int < ·.1) } c :=
       learning.change (by path) List.filter_sublist.subset fun _ => Base.filter
     walk [filtered.persisted (token := (event.get "token").int) (by simp)] given [kind]
-  | fromLeader k state concerns uplink => exact learning.received concerns uplink
+  | fromLeader k state concerns uplink =>
+    exact learning.received concerns uplink fun matters =>
+      voters k uplink ⟨event.get "message", state⟩
+        (List.mem_filter.2 ⟨by simp [Transcripts.push], decide_eq_true matters⟩)
   | dialed k concerns _ sent received closed =>
     have ⟨kind, side, source⟩ := concerns
     by_cases expected : k.leader = p.role.leader

@@ -18,9 +18,10 @@ theorem Joined.adopt {durable then'} (joined : Joined env k s .idle p h c)
     (acknowledging : Acknowledging batch buffer h.disk.log s [])
     (shape : q.role.phase.kind = "Acknowledging" ∧ Batch.of q.role.phase = batch := by path)
     (write : Write.of durable = [.current h.disk.acceptedEpoch] ∧ then' = .string "EpochStored" := by path)
-    (changed : fields q = { fields p with current := h.disk.acceptedEpoch, incomplete := .undefined } := by path [fields])
-    (same : HasSameLeader q p ∧ IsInEpoch q.role.phase h.disk.acceptedEpoch := by path) :
-    Good env 3 (Follows env k s [] []) h c (Step.persist q durable then') := by
+    (changed : fields q = { fields p with current := h.disk.acceptedEpoch, incomplete := .undefined } :=
+      by path [fields])
+    (same : HasSameLeader q p ∧ IsInEpoch env q.role.phase h.disk.acceptedEpoch := by path) :
+    Good env 5 (Follows env k s [] []) h c (Step.persist q durable then') := by
   have ⟨linked, streams, _⟩ := joined
   refine .rely fun sane => adopt_good linked.base rfl
     ⟨rfl, .inr (acknowledging.tracks.following sane.sorted linked.uplink streams ⟨by simp, acknowledging.marked⟩)⟩
@@ -47,8 +48,9 @@ theorem Receiving.divide {log snapshot up start} (receiving : Receiving batch bu
   · exact same ▸ sorted.le_last (by grind)
 
 /-- NEWLEADER makes the learner write the snapshot, if there is one, and the committed part of its batch. -/
-theorem onNewLeader_good {message} (follows : Follows env k s [] [] p h c) (marked : s.mark.isSome) :
-    Good env 3 (Follows env k s [] []) h c (Synchronization.onNewLeader env.config p message) := by
+theorem onNewLeader_good {message} (follows : Follows env k s [] [] p h c) (marked : s.mark.isSome)
+    (voters : KeepsVoters env.quorums message) :
+    Good env 5 (Follows env k s [] []) h c (Synchronization.onNewLeader env.config p message) := by
   refine .rely fun sane => ?_
   have leaving := follows.leaving
   obtain ⟨joined, phase⟩ := follows
@@ -57,7 +59,9 @@ theorem onNewLeader_good {message} (follows : Follows env k s [] [] p h c) (mark
   | logging logging => walk given [logging.kind]
   | @receiving batch buffer receiving shape =>
   obtain ⟨kind, rfl⟩ := shape
-  have ⟨linked, streams, _⟩ := joined
+  have ⟨linked, streams, epoch⟩ := joined
+  have plainStream := sane.plainStream k linked.uplink s streams.stream
+  have fixed := And.intro linked.base.static.quorums (And.intro voters (epoch.2.2 kind))
   have accepted : (p.get "acceptedEpoch").int = h.disk.acceptedEpoch := linked.base.accepted
   have ⟨start, base, sorted, snapshot⟩ := sane.stream k linked.uplink s streams.stream
   obtain ⟨early, rest, rfl, reaches, index⟩ := receiving.divide base sorted marked
@@ -72,15 +76,18 @@ theorem onNewLeader_good {message} (follows : Follows env k s [] [] p h c) (mark
   rcases receiving.start with ⟨absent, plain, ends⟩ | ⟨present, installs, ends⟩
   · have tracks : Tracks s h.disk.log (early ++ rest) := ⟨_, List.prefix_refl _, ends, by simp [plain], by rw [entries]⟩
     have ends := last_append (l := early) (ends.trans base.symm)
-    walk given [accepted, absent] with
+    have mem := Mem.appendAll (history := p.history) linked.base.mem early
+    have unchanged : ∀ x ∈ h.disk.log ++ early, IsPlain x :=
+      List.forall_mem_append.2 ⟨sane.plain, fun x member => plainStream x (by simp [entries, member])⟩
+    walk given [accepted, absent, fixed] with
     | Step.persist _ _ (.string "EpochStored") =>
       obtain rfl : early = [] := by path [index, holds.slice]
       exact joined.adopt (acknowledging tracks (by simpa using ends)) (by path [index])
     | Step.persist _ _ _ =>
-      exact linked.write (E := .last) streams (.append tracks linked.uplink streams)
-        (Mem.appendAll (history := p.history) linked.base.mem early)
+      exact linked.write (E := .last) streams (.append tracks linked.uplink streams) mem
         (fun _ => .acknowledging (acknowledging tracks.append ends) (by path [index]))
-        (by path [index, holds.slice]) (by path [fields, linked.configuration, index, holds.slice])
+        (by path [index, holds.slice])
+        (linked.replaced mem unchanged (by path [fields, index, holds.slice]) (by path))
   · obtain rfl := snapshot _ installs
     have following {rule : Connection → Stream → Log → Prop} {state states}
         (holds : rule k s (h.snapshot ++ (early ++ rest))) : Following { h with state, states } c rule :=
@@ -88,21 +95,24 @@ theorem onNewLeader_good {message} (follows : Follows env k s [] [] p h c) (mark
         by simpa [installs, entries]⟩
     have tracks : Tracks s (h.snapshot ++ early) rest := ⟨_, by simp, base, by simp [installs], by simp [entries]⟩
     have label : Zxid.of (p.role.phase.batch.get "snapshot") = last h.snapshot := ends.trans base.symm
-    walk given [accepted, present, label] with
+    have mem := (Mem.fromBase label present).appendAll early
+    have unchanged (x) (member : x ∈ h.snapshot ++ early) :=
+      plainStream x (by simp [entries, installs] at member ⊢; grind)
+    walk given [accepted, present, label, fixed] with
     | Step.outcome _ _ _ =>
       refine .prepend persist_become ?_
       conv => arg -1; simp [Effect.of]
       refine .effect ⟨by path, following (rule := fun _ s _ => s.snapshot = some h.snapshot) installs⟩ (.done ?_)
       exact linked.write (E := .last) streams (.install (later := early) (.inr (following
-          ⟨by simp, .inr ⟨receiving.quiet, reaches⟩⟩)))
-        ((Mem.fromBase label present).appendAll early)
+          ⟨by simp, .inr ⟨receiving.quiet, reaches⟩⟩))) mem
         (fun _ => .acknowledging (acknowledging tracks rfl) (by path [index]))
-        (by path [index, holds.slice]) (by path [fields, linked.configuration, index, holds.slice])
+        (by path [index, holds.slice])
+        (linked.replaced mem unchanged (by path [fields, index, holds.slice]) (by path))
 
 /-- After the epoch is durable, the learner logs the batch like proposals that have just arrived. -/
 theorem Joined.startLogging (joined : Joined env k s .idle p h c)
     (acknowledging : Acknowledging batch buffer h.disk.log s []) (durable : h.unsynced = [])
-    (current : h.disk.HasAdopted) (same : IsRephased q p h.disk.acceptedEpoch)
+    (current : h.disk.HasAdopted) (same : IsRephased env q p h.disk.acceptedEpoch)
     (kind : q.role.phase.kind = "AwaitingUptodate" ∧ Zxid.of q.role.phase.committedZxid = batch.committed) :
     Adopted env k s buffer q h c :=
   have ⟨linked, streams, epoch⟩ := joined.move same
@@ -115,7 +125,7 @@ theorem Joined.startLogging (joined : Joined env k s .idle p h c)
 
 /-- A completed write moves the learner to its next write, or causes ACKs. `h` already reflects the event. -/
 theorem Follows.persisted {token} (follows : Follows env k s [] [] p h c) (done : ∀ old ∈ h.unsynced, token < old.1) :
-    Good env 3 (Follows env k s [] []) h c (Peer.onPersisted env.config p token) := by
+    Good env 5 (Follows env k s [] []) h c (Peer.onPersisted env.config p token) := by
   have ⟨joined, phase⟩ := follows
   have moved {E q} (role : V.role q = p.role) (base) : Joined env k s E q h c :=
     ⟨joined.linked.move base (by path [role]), joined.streams, role ▸ joined.epoch⟩
@@ -138,17 +148,35 @@ theorem Follows.persisted {token} (follows : Follows env k s [] [] p h c) (done 
     have adopted : Adopted env k s [] q h c := ⟨moved role base, role ▸ logging⟩
     walk [adopted.reply, Adopted.follows] given [adopted.linked.role, durable]
 
+/-- The learner stores the version of the configuration from NEWLEADER. It keeps its leader, or starts an election. -/
+theorem Adopted.activate {configuration} (adopted : Adopted env k s [] p h c)
+    (same : configuration = .undefined ∨ configuration.get "quorums" = env.quorums) :
+    Good env 5 (Follows env k s [] []) h c
+      (ReconfigurationHooks.activateAtLearner env.config p configuration .undefined) := by
+  walk with
+  | KnownConfigurations.activate _ _ =>
+    refine activate_good adopted.linked.base nofun same fun q (role : q.role = p.role) base => ?_
+    have follows : Follows env k s [] [] q h c := Adopted.follows
+      ⟨⟨adopted.linked.move base (by path [role]), adopted.streams, role ▸ adopted.epoch⟩, role ▸ adopted.toLogging⟩
+    have leaving := follows.leaving
+    walk given [role]
+
 attribute [local grind =] get_set in
 /-- UPTODATE makes the learner deliver up to the commit point of its phase. -/
 theorem onUptodate_good (follows : Follows env k s [] [] p h c) (sent : s.isUpToDate) :
-    Good env 3 (Follows env k s [] []) h c (Synchronization.onUptodate env.config p) := by
+    Good env 5 (Follows env k s [] []) h c (Synchronization.onUptodate env.config p) := by
   have leaving := follows.leaving
   obtain ⟨joined, phase⟩ := follows
   cases phase with
   | receiving _ shape | acknowledging _ shape => walk given [shape.1]
   | logging logging =>
-    have serves {q} (same : IsRephased q p h.disk.acceptedEpoch) (kind : q.role.phase.kind = "Broadcasting") :
+    have serves {q} (same : IsRephased env q p h.disk.acceptedEpoch) (kind : q.role.phase.kind = "Broadcasting") :
       Adopted env k s [] q h c := ⟨joined.move same, { logging with kind := .inr ⟨kind, sent⟩ }⟩
-    walk [deliverUpTo_good, Adopted.reply (todo := []), Adopted.follows, serves] given [logging.kind, joined.epoch]
+    refine .rely fun sane => ?_
+    have ⟨part, _⟩ :=
+      Mem.undelivered (history := p.history) joined.linked.base.mem sane.sorted sane.small p.role.phase.committedZxid
+    have plain := no_last_configuration (List.forall_mem_append.1 (sane.plain · <| part.subset ·)).2 env.config
+    walk [deliverUpTo_good, Adopted.reply (todo := []), Adopted.follows, serves, Adopted.activate]
+      given [logging.kind, joined.epoch, plain]
 
 end Ensemble
