@@ -69,6 +69,11 @@ describe('ELEC-10.5: the leader', () => {
     expect([leader.delivered(), sentToFirst(leader), needsFreshEntry(leader.peer)]).toEqual([['reconfig'], [], false])
   })
 
+  it('fences a voter that registers as an observer', () => {
+    const leader = reportsLoss(commits(established(), '1:1'), 1, 'observer')
+    expect([leader.effects, sentToFirst(commits(leader, '1:2'))]).toEqual([[], ['1: SNAP 1:2', '1: NEWLEADER 1']])
+  })
+
   it.each([
     ['synchronizes an observer at once', { observers: [4] }, 'observer', ['4: SNAP 0:0', '4: NEWLEADER 1']],
     ['fences a non-member, which a later epoch may have made a voter', enabled, 'participant', []],

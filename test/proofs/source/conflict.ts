@@ -11,7 +11,7 @@ import * as server from '../../../src/server/server.js'
 
 const CONFLICT = 'CONFLICT'
 
-/** The theorem assumes fixed voters, and disks that keep what they have synced and write in order. */
+/** Fixed voters, and disks that keep what they have synced and write in order, are within the theorem. */
 const isAssumed = (command: Command): boolean =>
   !['reconfigure', 'replaceDisk', 'flip', 'failDisk'].includes(command.kind) &&
   !(command.kind === 'crash' && command.loss === 'scattered')

@@ -1,6 +1,6 @@
 /**
  * Tests that each theorem about one server fails after a bug, and that all theorems survive harmless refactorings.
- * museum.test.ts has the bugs for the theorems about an ensemble.
+ * The theorem about an ensemble must fail without the rules for lost disks. museum.test.ts has more bugs for it.
  */
 import { beforeAll, expect, it } from 'vitest'
 import { checkSource } from '../../../proofs/source/check.js'
@@ -17,9 +17,9 @@ beforeAll(addLeanToPath)
 
 const BUGS = [CHEAP_BUG, ...BUILDS.flatMap(([, bugs]) => bugs)]
 
-it('has a bug for each theorem about one server', () => {
+it('has a bug for each theorem about one server, and for safety', () => {
   const theorems = [...THEOREMS].filter(([, module]) => module.startsWith('OneServer.')).map(([name]) => name)
-  expect(new Set(BUGS.map(({ theorem }) => theorem))).toEqual(new Set(theorems))
+  expect(new Set(BUGS.map(({ theorem }) => theorem))).toEqual(new Set([...theorems, 'Ensemble.isSafe']))
 })
 
 it('has a bug for each rule of one server', () => {

@@ -44,6 +44,46 @@ export const CHEAP_BUG: Bug = {
   culprit: 'vote.ts summaryOf',
 }
 
+/** These bugs matter only after a lost disk. Each breaks another lemma, so one build shows them all. */
+const LOST_DISK_BUGS: readonly Bug[] = [
+  {
+    title: 'has no fence',
+    file: 'rules.ts',
+    from: 'mayVote && Zxids.equals(reported, Zxids.UNTRUSTED)',
+    to: 'mayVote && Zxids.isBefore(reported, Zxids.UNTRUSTED)',
+    theorem: 'Ensemble.isSafe',
+    module: 'Ensemble.Handlers.Leader.Synchronization',
+    culprit: 'synchronization.ts synchronize',
+  },
+  {
+    title: 'counts an entry that was in flight as fresh',
+    file: 'leader/fence.ts',
+    from: '? lastZxid(history) :',
+    to: '? (lastZxid(history).counter > 1 ? committedZxid(history) : lastZxid(history)) :',
+    theorem: 'Ensemble.isSafe',
+    module: 'Ensemble.Handlers.Leader.Synchronization',
+    culprit: 'synchronization.ts tryPassFence',
+  },
+  {
+    title: 'reports an empty log as trusted',
+    file: 'discovery.ts',
+    from: 'lastZxid(peer.history) : Zxids.UNTRUSTED',
+    to: 'lastZxid(peer.history) : lastZxid(peer.history)',
+    theorem: 'Ensemble.isSafe',
+    module: 'Ensemble.Handlers.Learner.Discovery',
+    culprit: 'discovery.ts onLearnerPromiseStored',
+  },
+  {
+    title: 'leads its former followers',
+    file: 'election/join.ts',
+    from: 'vote.leader === peer.self && !canSupport',
+    to: 'round !== peer.round && vote.leader === peer.self && !canSupport',
+    theorem: 'Ensemble.isSafe',
+    module: 'Ensemble.Handlers.Election',
+    culprit: 'election/join.ts onDecidedPeer',
+  },
+]
+
 const ONE_SERVER = 'Source.oneServerRules'
 
 /** This bug breaks the proof of every handler that writes, so it needs its own build. */
@@ -250,6 +290,7 @@ export const BUILDS: readonly (readonly [title: string, bugs: readonly Bug[]])[]
   ['bugs in the guards of handlers', GUARD_BUGS],
   ['bugs in the effects of handlers', EFFECT_BUGS],
   ['bugs in what a server claims', CLAIM_BUGS],
+  ['bugs in the rules for lost disks', LOST_DISK_BUGS],
 ]
 
 /** Harmless changes of handlers, keyed by their kind. */

@@ -1,0 +1,54 @@
+/**
+ * Shows why the theorem about the source needs its assumptions about votes and voters. Each test runs the real core
+ * twice: within the assumption, and just outside it, where servers deliver conflicting histories.
+ */
+import { expect, it } from 'vitest'
+import { EMPTY_EPOCH } from '../../src/core/vote.js'
+import * as Zxids from '../../src/core/zxid.js'
+import { ensembleOf, Network } from './support/network.js'
+import { configuration, emptyDisk, vote } from './support/server.js'
+
+const WIPED = { ...emptyDisk, loss: { kind: 'Empty' } } as const
+const LOOKING = { state: 'LOOKING', round: 1n, configurationVersion: Zxids.ZERO } as const
+
+it.each([
+  ['waits after a current vote of its survivor', vote(3, '1:1', 1), []],
+  [
+    'discards a commit after the blank vote that its survivor sent at the first start',
+    vote(3, '0:0', EMPTY_EPOCH),
+    ['b'],
+  ],
+])('a single wiped voter %s', (_, delayed, delivered) => {
+  const network = new Network(ensembleOf([1, 2, 3])).start(1, 2, 3).elect()
+  // Server 1 misses the first transaction, so server 3 has the only copy once server 2 is wiped.
+  expect(network.crash(1).submit(3, 'a').settle().deliveredBy(3)).toEqual(['a'])
+  network.crash(2).crash(3).settle().node(2).disk = WIPED
+  network.start(1, 2).forgeNotification(2, 3, { ...LOOKING, vote: delayed })
+  expect(network.elect().submit(1, 'b').settle().deliveredBy(1)).toEqual(delivered)
+})
+
+it.each([
+  ['waits if a forged configuration has the same voters', [1, 2, 3], []],
+  ['elects itself if a forged configuration makes it the only voter', [1], ['b']],
+])('with reconfiguration enabled, an isolated server %s', (_, voters, delivered) => {
+  const network = new Network(ensembleOf([1, 2, 3]), { reconfiguration: 'Enabled' }).start(1, 2, 3).elect()
+  expect(network.isolate(1).settle().submit(3, 'a').settle().deliveredBy(3)).toEqual(['a'])
+  network.forgeNotification(1, 2, { ...LOOKING, vote: vote(2), configuration: configuration(voters, '1:9') })
+  expect(network.elect().submit(1, 'b').settle().deliveredBy(1)).toEqual(delivered)
+})
+
+it.each([
+  ['join the first two if they all know the same voters', [1, 2], ['a']],
+  ['form a second ensemble if they list themselves as voters', [1, 2, 3, 4, 5], ['b']],
+])('during a first start, three more servers %s', (_, voters, delivered) => {
+  const joiners = [3, 4, 5]
+  const network = new Network(ensembleOf([1, 2]), { reconfiguration: 'Enabled', joiners })
+  for (const [id, node] of network.nodes) {
+    const config = joiners.includes(id) ? { ...node.config, ensemble: ensembleOf(voters) } : node.config
+    network.nodes.set(id, { ...node, config, disk: WIPED })
+  }
+  network.start(1, 2, ...joiners).settle()
+  for (const id of [5, 4, 3, 2, 1]) network.fire(id, 'election.finalize')
+  network.elect().submit(2, 'a').submit(5, 'b').settle()
+  expect([network.deliveredBy(2).at(-1), network.deliveredBy(5).at(-1)]).toEqual(['a', ...delivered])
+})
