@@ -13,9 +13,9 @@ written here. You also trust the translation from TypeScript, whose assumptions 
 of this file describes what a host may do. For the claim alone, read `Safe` at the end.
 
 **The theorem assumes** that the voters are fixed, that every server runs this core, that all disks start empty, and
-that no log reaches 2³⁰ entries. A server that loses synced data must know it, and must not mistake the ensemble for a
-new one (rule 8). The theorem does not say that the ensemble makes progress, or that the code in src/server and
-src/shell is such a host.
+that no log reaches 2³⁰ entries. A server that loses synced data must know it, and a wiped one needs a surviving voter
+(rule 8). The theorem does not say that the ensemble makes progress, or that the code in src/server and src/shell is
+such a host.
 
 Comments marked **Rule 1** to **Rule 8** match the caller's contract in src/core/README.md. The file has six sections:
 
@@ -289,13 +289,13 @@ it then becomes `next`. Read a case `| name x : A → B → C` as: for any `x`, 
 of the event that a case does not mention can have any value.
 -/
 inductive Host.MayReport (host : Host) (self : Int) (event : V) : Host → Prop
-  /-- Clocks may be wrong, clients may submit anything, and votes may be lost, duplicated or even forged. The election
-  can therefore choose any leader, or several at once.
+  /-- Clocks may be wrong, clients may submit any transaction, and votes may be lost, duplicated or even forged. The
+  election can therefore choose any leader, or several at once.
 
   **Rule 8: lost disks.** There is one condition. An empty server that gets blank votes from all other voters concludes
   that the ensemble is new. So until its repair, a wiped server must get no blank vote from its survivor, not even an
-  old one. This excludes wiping all voters, and wiping a server before the first transaction. A voter that has
-  delivered a transaction sends no more blank votes, but the theorem does not claim that. -/
+  old one. This excludes wiping all voters, and wiping a server before the first transaction. proofs/README.md says
+  which voters can be survivors. -/
   | other :
     (event.get "kind").str ∈ ["Notified", "TimerFired", "Submitted", "Progressed"] →
     (∀ survivor, host.disk.loss = some (.wiped survivor) → ¬IsBlankVote event survivor) →
@@ -326,7 +326,7 @@ inductive Host.MayReport (host : Host) (self : Int) (event : V) : Host → Prop
     host.sentDown connection = [] → host.receivedUp connection = [] →
     host.MayReport self event { host with
       downlink := fun each => if each = connection.learner then some connection else host.downlink each }
-  /-- The host may report a loss at any time. It then closes its end of the connection to that leader. -/
+  /-- The host may report a lost connection at any time. It then closes its end of the connection to that leader. -/
   | lostLeader id :
     Concerns event "Disconnected" "leader" id →
     host.MayReport self event (host.run (.closeLeader id))
@@ -346,16 +346,22 @@ inductive Host.MayReport (host : Host) (self : Int) (event : V) : Host → Prop
     Concerns event "Received" "learner" connection.learner → host.downlink connection.learner = some connection →
     host.MayReport self event { host with receivedUp := host.receivedUp.push connection ⟨event.get "message", state⟩ }
 
-/-- If the object has a `configuration`, it has these quorums. Its version may be any. -/
+/-- If the object has a `configuration`, it has these quorums. It may have any version. -/
 abbrev KeepsVoters (quorums object : V) : Prop :=
   object.get "configuration" = .undefined ∨ (object.get "configuration").get "quorums" = quorums
 
-/-- The voters are fixed, so the event does not ask to change them. -/
+/-- The voters are fixed, so the event does not ask to change them. Only a server that has enabled reconfiguration needs
+this assumption. -/
 structure AsksForNoChange (quorums event : V) : Prop where
   /-- No client requests a reconfiguration. -/
   submitted : (event.get "kind").str = "Submitted" → event.get "configuration" = .undefined
-  /-- A vote may be forged, but not the configuration in it. That is its sender's, so see `Safe.sameVoters`. -/
+  /-- A vote may be forged, but not the quorums in it. A real sender attaches its own, and `Safe.sameVoters` shows that
+  these never change. -/
   notified : (event.get "kind").str = "Notified" → KeepsVoters quorums (event.get "notification")
+  /-- The same holds for a stored configuration. -/
+  started : (event.get "kind").str = "Started" → KeepsVoters quorums (event.get "durable")
+
+def AllowsReconfiguration (config : V) : Prop := (config.get "reconfiguration").str = "Enabled"
 
 /-- The disk after all writes, and the disk before each unsynced write. -/
 def Host.disks (host : Host) : List Disk := host.disk :: host.unsynced.map (·.2)
@@ -372,8 +378,8 @@ def Host.MayLeave (host : Host) (disk : Disk) : Prop := ∃ shorter longer,
 
 /--
 **Rule 8: lost disks.** A crash may also leave a wiped or damaged disk. Its log is any prefix of the old one, usually
-the empty one. Its epochs are any that fit this log, so the server may have forgotten its promises too. All that it has
-sent can still arrive. This can happen to any number of servers, and again before the repair.
+the empty one. It may have any epochs that fit this log, so the server may have forgotten its promises too. All that it
+has sent can still arrive. This can happen to any number of servers, and again before the repair.
 -/
 structure Host.MayLose (host : Host) (disk : Disk) : Prop where
   isLost : disk.loss ≠ none
@@ -408,8 +414,6 @@ structure Recovers (quorums : V) (id : Int) (event : V) (disk : Disk) (snapshot 
   entries : (event.get "durable").get "entries" = Core.Sequence.fromArray (applied ++ rest)
   /-- `delivered ?? 0` counts the applied entries. -/
   delivered : Js.orElse ((event.get "durable").get "delivered") (.number 0) = .number applied.length
-  /-- A stored configuration has the fixed voters. -/
-  voters : KeepsVoters quorums (event.get "durable")
   /-- The host reports a loss at every start until the repair. -/
   lost : ∀ loss ∈ disk.loss, KnowsOfLoss quorums id ((event.get "durable").get "loss") loss
   /-- A new server cannot know that it has lost nothing. So it may report `loss` too, until it first adopts an epoch. -/
@@ -471,7 +475,7 @@ inductive Moves (quorums : V) (world : World) (id : Int) (server : Server) : Ser
   /-- **Rule 2: one step at a time.** The host has executed all earlier effects, and now passes an event to `step`. -/
   | event reported host :
     server.todo = [] → server.host.MayReport id reported host → host.HasReceivedInOrder id world →
-    AsksForNoChange quorums reported →
+    (AllowsReconfiguration server.config → AsksForNoChange quorums reported) →
     Moves quorums world id server (.afterStep server.config server.peer reported host)
   /-- The host executes the next effect. Other servers can move between any two effects. -/
   | effect first later :
@@ -489,6 +493,7 @@ inductive Moves (quorums : V) (world : World) (id : Int) (server : Server) : Ser
   | restart config event disk snapshot applied rest :
     Settings quorums id config → (server.host.MayLeave disk ∨ server.host.MayLose disk) →
     Recovers quorums id event disk snapshot applied rest →
+    (AllowsReconfiguration config → AsksForNoChange quorums event) →
     (∃ other, (world other).host.MayApply (snapshot ++ applied)) →
     Moves quorums world id server
       (.afterStep config (Core.Peer.initial config) event (server.host.restart disk (snapshot ++ applied)))
@@ -528,8 +533,8 @@ structure Safe (quorums : V) (world : World) : Prop where
   agreement : ∀ m n a b, (world m).host.MayApply a → (world n).host.MayApply b → a <+: b ∨ b <+: a
   /-- The zxids in each state increase, so no state contains an entry twice. -/
   order : ∀ m state, (world m).host.MayApply state → Sorted state
-  /-- Once any server has applied an entry, some quorum keeps it through any crash, at every later moment. A
-  member that loses its disk has the entry again from its repair on. -/
+  /-- Once any server has applied an entry, there is always a quorum in which each member either keeps it through any
+  crash, or awaits its repair. While a whole quorum awaits repair, this claims nothing. -/
   durability : ∀ m state, (world m).host.MayApply state → ∀ entry ∈ state,
     ∃ isMember, Core.Quorum.isQuorum quorums isMember ∧
       ∀ n disk, isMember n → (world n).host.MayLeave disk → disk.loss = none → entry ∈ disk.log

@@ -103,7 +103,7 @@ def Run.report (r : Run) (n event) {h} (reports : (r.host n).MayReport n event h
   have up (k) (mine : k.leader = n) := (up k).elim (fun old => old ▸ mine ▸ r.up k) id
   if idle : (r.world n).todo.isEmpty then
     have moves := Moves.event event h (List.isEmpty_iff.1 idle) reports
-      ⟨fun k mine => (down k mine).filter _, fun k mine => (up k mine).sublist.filter _⟩ fixed
+      ⟨fun k mine => (down k mine).filter _, fun k mine => (up k mine).sublist.filter _⟩ fun _ => fixed
     (r.move n _ moves (by simp [Server.afterStep, sent]) down up).drain n
   else r
 
@@ -160,6 +160,7 @@ def Run.restart (r : Run) (n : Int) (lost inSnapshot replayed : Nat := 0) : Run 
     if known : disk.loss = none ∧ ∃ state ∈ [] :: (r.host n).states,
         isSame (.array (snapshot ++ applied)) (.array state) then
       have moves := Moves.restart (config n) started disk _ _ _ (settings n) (.inl leaves) (recovers known.left)
+        (fun _ => by constructor <;> simp [started])
         ⟨n, known.right.imp fun _ => And.imp_right fun same => by cases eq_of_isSame same; exact List.prefix_rfl⟩
       (r.move n _ moves (by simp [Server.afterStep, Host.restart]) (fun k mine => mine ▸ r.down k)
         (fun k mine => mine ▸ r.up k)).drain n
@@ -177,7 +178,8 @@ def Run.loseDisk (r : Run) (n : Nat) (loss : Loss) (epoch : Nat := 0)
     constructor <;> simp [started, event, object, zeroZxid, Core.Zxid.zxid, Zxid.of, last, Zxid.zero]
     exact ⟨by simp, by rintro rfl; simp, survives, by simp⟩
   have moves := Moves.restart (config n) started _ _ _ _ (settings n)
-    (.inr ⟨by simp, ⟨_, .head _, List.nil_prefix⟩, by simp [last, Zxid.zero]⟩) recovers ⟨n, _, .head _, List.prefix_rfl⟩
+    (.inr ⟨by simp, ⟨_, .head _, List.nil_prefix⟩, by simp [last, Zxid.zero]⟩) recovers
+    (fun _ => by constructor <;> simp [started]) ⟨n, _, .head _, List.prefix_rfl⟩
   (r.move n _ moves (by simp [Server.afterStep, Host.restart]) (fun k mine => mine ▸ r.down k)
     (fun k mine => mine ▸ r.up k)).drain n
 

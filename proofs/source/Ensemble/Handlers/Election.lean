@@ -117,12 +117,11 @@ theorem reported_kind (reports : h.MayReport env.n event h') :
 
 /-- A stopped server only refuses connections and transactions. -/
 theorem Stopped.handle (stopped : Stopped env p h c) (reports : h.MayReport env.n event h')
-    (other : (event.get "kind").str ≠ "Notified") (fixed : AsksForNoChange env.quorums event) :
-    Good env 5 (Stopped env) h' c (Peer.handle env.config p event) := by
+    (other : (event.get "kind").str ≠ "Notified") : Good env 5 (Stopped env) h' c (Peer.handle env.config p event) := by
   obtain ⟨role, E, base⟩ := stopped
   have base := base_after base reports
   have ⟨kind, durable⟩ := reported_kind reports
-  walk given [role, kind, other, fixed.submitted] with
+  walk given [role, kind, other] with
   | Peer.onPersisted _ _ _ =>
     exact persisted_inactive base (durable (by path)) (.inl role) (fun _ same base => ⟨same ▸ role, E, base⟩)
       fun _ _ stopped => by simpa using stopped.role
@@ -302,7 +301,7 @@ theorem Looking.onVote {sender notification} (looking : Looking env p h c)
 /-- Notifications, timers, and the other events that do not change the host. -/
 theorem Looking.vote (looking : Looking env p h c)
     (kind : (event.get "kind").str ∈ ["Notified", "TimerFired", "Submitted", "Progressed", "LogSought"])
-    (fixed : AsksForNoChange env.quorums event)
+    (fixed : env.IsFixed event)
     (survives : ∀ survivor, h.disk.loss = some (.wiped survivor) → ¬IsBlankVote event survivor) :
     Good env 5 (Looking env) h c (Peer.handle env.config p event) := by
   by_cases timer : (event.get "kind").str = "TimerFired"
@@ -312,14 +311,14 @@ theorem Looking.vote (looking : Looking env p h c)
       have like := looking_like (c := c) looking.base looking.closed looking.blank lost
       walk [like, Looking.leaving (c := c)] given [timer, looking.role, lost]
   by_cases notified : (event.get "kind").str = "Notified"
-  case neg => walk given [kind, timer, notified, looking.role, fixed.submitted]
+  case neg => walk given [kind, timer, notified, looking.role]
   have votes {q} (looking : Looking env q h c) :=
     looking.onVote (sender := (event.get "from").int) (notification := event.get "notification")
       fun _ lost wiped state zero => Decidable.by_contra fun blank =>
         survives _ (wiped ▸ lost) ⟨notified, rfl, state, zero, blank⟩
   walk [votes] given [notified] with
   | KnownConfigurations.activate _ _ =>
-    refine activate_good looking.base nofun (fixed.notified notified) fun q role base => ?_
+    refine activate_good looking.base nofun ((fixed.whenEnabled (by path)).notified notified) fun q role base => ?_
     have looking : Looking env q h c :=
       ⟨role ▸ looking.role, base, looking.closed, role ▸ looking.blank, role ▸ looking.abstains⟩
     walk [either, votes, looking.leaving]
@@ -343,7 +342,7 @@ theorem Looking.wait {kind id} (looking : Looking env p h c) (concerns : Concern
 
 /-- A LOOKING server obeys the contract at each event. -/
 theorem Looking.handle (looking : Looking env p h c) (reports : h.MayReport env.n event h')
-    (fixed : AsksForNoChange env.quorums event) : Good env 5 (Looking env) h' c (Peer.handle env.config p event) := by
+    (fixed : env.IsFixed event) : Good env 5 (Looking env) h' c (Peer.handle env.config p event) := by
   have ⟨role, base, closed, blank, abstains⟩ := looking
   cases reports with
   | other kind survives => exact looking.vote (by path [kind]) fixed survives

@@ -33,6 +33,13 @@ def Quorums (system : V) : QuorumSystem where
 /-- The contract of this server. -/
 abbrev Env.Accepts (env : Env) := Ensemble.Accepts (Quorums env.quorums) env.n
 
+/-- The event does not change the voters of this server. -/
+def Env.IsFixed (env : Env) (event : V) : Prop := AllowsReconfiguration env.config → AsksForNoChange env.quorums event
+
+theorem Env.IsFixed.whenEnabled {env : Env} {event} (fixed : env.IsFixed event)
+    (enabled : KnownConfigurations.isEnabled env.config) : AsksForNoChange env.quorums event :=
+      fixed (eq_of_beq enabled)
+
 /-! ## Lists of effects -/
 
 section

@@ -43,7 +43,7 @@ theorem Coupled.base : Coupled env p h c → ∃ E, Base env E (fields p) h.disk
 
 /-- The outcome of each event is good, in each role. -/
 theorem handle_good (coupled : Coupled env p h c) (reports : h.MayReport env.n event h')
-    (fixed : AsksForNoChange env.quorums event) (voters : h'.HasReceivedNoChange (Quorums env.quorums)) :
+    (fixed : env.IsFixed event) (voters : h'.HasReceivedNoChange (Quorums env.quorums)) :
     Good env 5 (Coupled env) h' c (Peer.handle env.config p event) := by
   have anyEvent (role : ((p.get "role").get "kind").str ≠ "Looking")
       (others : (event.get "kind").str ≠ "Notified" → Good env 5 (Coupled env) h' c (Peer.handle env.config p event)) :
@@ -56,11 +56,11 @@ theorem handle_good (coupled : Coupled env p h c) (reports : h.MayReport env.n e
   cases coupled with
   | looking old => exact (old.handle reports fixed).mono fun _ _ _ => .looking
   | stopped old =>
-    exact anyEvent (by path [old.role]) fun other => (old.handle reports other fixed).mono fun _ _ _ => .stopped
+    exact anyEvent (by path [old.role]) fun other => (old.handle reports other).mono fun _ _ _ => .stopped
   | leading old =>
     exact anyEvent (by path [old.role]) fun other => (old.handle reports other fixed).mono fun _ _ _ => .leading
   | learning old =>
-    exact anyEvent (by path [old.role]) fun other => (old.handle reports other fixed voters).mono fun _ _ _ => .learning
+    exact anyEvent (by path [old.role]) fun other => (old.handle reports other voters).mono fun _ _ _ => .learning
 
 /-! ## The start of a server -/
 
@@ -89,7 +89,7 @@ theorem initial_stopped : Stopped env (Peer.initial env.config) {} c := by
 
 /-- A server that starts from its disk can begin an election. -/
 theorem started_good {disk snapshot applied rest}
-    (recovers : Recovers env.quorums env.n event disk snapshot applied rest) :
+    (recovers : Recovers env.quorums env.n event disk snapshot applied rest) (fixed : env.IsFixed event) :
     Good env 5 (Coupled env) (h.restart disk (snapshot ++ applied)) c
       (Peer.handle env.config (Peer.initial env.config) event) := by
   refine .rely fun sane => ?_
@@ -99,6 +99,7 @@ theorem started_good {disk snapshot applied rest}
     have mem : Mem (fields next).history disk.log (snapshot ++ applied) :=
       ⟨snapshot, applied, rest, recovers.log, rfl, by
         path [fields, recovers.entries, holds_fromArray (applied ++ rest), recovers.base, recovers.delivered]⟩
+    have voters (enabled) := (fixed.whenEnabled enabled).started recovers.kind
     have fromLog := mem.fromLog sane.plain
     simp [fields, next] at fromLog
     have aware : IsAware env (next.get "incomplete") disk.currentEpoch disk.loss := by
@@ -106,7 +107,7 @@ theorem started_good {disk snapshot applied rest}
       | none => constructor <;> path [recovers.intact lost]
       | some loss => have knows := recovers.lost loss lost; constructor <;> simp [next, knows, knows.present]
     have base : Base env .idle (fields next) disk [] (snapshot ++ applied) :=
-      .start mem (by path [fields, env.settings.self, env.settings.sameVoters, recovers.voters, fromLog])
+      .start mem (by path [fields, env.settings.self, env.settings.sameVoters, voters, fromLog])
         (by path [fields]) aware (by path [fields, holds_empty])
     exact .become ⟨⟨_, base⟩, nofun, by path⟩
 
@@ -200,7 +201,7 @@ theorem step_obeys (good : Good env 5 (Coupled env) h c (Peer.handle env.config 
 /-- The translated `step` obeys the contract. -/
 theorem step_implements (env : Env) : Implements (Quorums env.quorums) env.n env.quorums env.config (Coupled env) where
   initially := .stopped initial_stopped
-  restart _ _ _ _ _ _ recovers := step_obeys (started_good recovers)
+  restart _ _ _ _ _ _ recovers fixed := step_obeys (started_good recovers fixed)
   event _ _ _ _ _ coupled reports fixed voters := step_obeys (handle_good coupled reports fixed voters)
   trim p _ _ weigh maxWeight coupled := .rely fun sane => .done <| coupled.move (by simp) fun _ base => by
     simpa using base.withHistory (Mem.trim (history := p.get "history") base.mem sane.sorted weigh maxWeight)

@@ -15,6 +15,8 @@ A server that loses its disk changes no fact, but its disk no longer backs them.
 them again after the fence of epoch `e`: the server has acknowledged nothing after `e`, and each of its votes for a
 later epoch went to a candidate that can no longer win.
 
+In this folder, a *vote* is a promise in ACKEPOCH, not a vote of the election.
+
 `Q p` means that all members of some quorum satisfy `p`. `g` is the ghost state and `g'` a later one. `n`, `m` and `l`
 are servers, `e` and `f` are epochs, `d` is a disk and `x` an entry. The other capital letters are logs.
 -/
@@ -183,7 +185,7 @@ theorem Ghost.Le.committed (le : Ghost.Le n g g') : g.Committed L → g'.Committ
 theorem Ghost.Le.viable (le : Ghost.Le n g g') (viable : g'.IsViable d) : g.IsViable d :=
   fun e L misses => viable e L (misses.imp_left (le.chosen e L))
 
-/-- Only a new vote binds a server anew. -/
+/-- A server becomes bound only through a new vote. -/
 theorem Ghost.Le.bound (le : Ghost.Le n g g') :
     g'.IsBound m f → g.IsBound m f ∨ ∃ l d, g'.vote m l d ∧ ¬g.vote m l d ∧ d.acceptedEpoch = f
   | .inl counted => .inl ((le.newCounted m f counted).elim .inl id)

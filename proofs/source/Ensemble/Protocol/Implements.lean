@@ -23,10 +23,12 @@ the memory. It holds whenever the host has executed all effects. -/
 structure Implements (Q : QuorumSystem) (n : Int) (quorums config : V) (Coupled : V → Host → Memory → Prop) : Prop where
   initially : Coupled (Core.Peer.initial config) {} {}
   restart : ∀ (h : Host) event disk snapshot applied rest, Recovers quorums n event disk snapshot applied rest →
+    (AllowsReconfiguration config → AsksForNoChange quorums event) →
     Obeys Q n Coupled (h.restart disk (snapshot ++ applied)) {}
       (Core.Peer.step config (Core.Peer.initial config) event)
-  event : ∀ peer h c event h', Coupled peer h c → h.MayReport n event h' → AsksForNoChange quorums event →
-    h'.HasReceivedNoChange Q → Obeys Q n Coupled h' c (Core.Peer.step config peer event)
+  event : ∀ peer h c event h', Coupled peer h c → h.MayReport n event h' →
+    (AllowsReconfiguration config → AsksForNoChange quorums event) → h'.HasReceivedNoChange Q →
+    Obeys Q n Coupled h' c (Core.Peer.step config peer event)
   trim : ∀ peer h c weigh maxWeight, Coupled peer h c →
     Accepts Q n (Coupled (Core.Peer.trimWindow peer weigh maxWeight)) h c []
   applied : ∀ peer h c, Coupled peer h c → h.state <+: h.disk.log

@@ -160,11 +160,11 @@ theorem move {n next} (ok : WorldOk Q quorums g w cs) (q : IsQuorumSystem Q) (im
   | trim weigh maxWeight idle =>
     have ⟨g, c, inv, coupled⟩ := advance idle
     exact ⟨g, c, inv, Coupled, code, idle ▸ code.trim _ _ _ _ _ coupled⟩
-  | restart config event disk snapshot applied rest settings possible recovers earlier =>
+  | restart config event disk snapshot applied rest settings possible recovers fixed earlier =>
     have ⟨Coupled, code⟩ := implemented n config settings
     have valid := possible.elim (ok.inv.hosts n).afterCrash ((ok.inv.hosts n).afterLoss ok.inv.ghost)
     exact ⟨g, _, (ok.inv.at n).restart q valid (earlier.elim fun _ => ok.inv.applied),
-      Coupled, code, code.restart _ _ _ _ _ _ recovers⟩
+      Coupled, code, code.restart _ _ _ _ _ _ recovers fixed⟩
 
 /-- The contract allows no message with other quorums. -/
 theorem move_sent {n next} (ok : WorldOk Q quorums g w cs) (q : IsQuorumSystem Q)

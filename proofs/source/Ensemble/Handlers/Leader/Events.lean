@@ -14,7 +14,7 @@ open Source Core Unfolding LeaderSimp
 variable {env : Env} {p q v z message event : V} {E : Expect} {h h' : Host} {c : Memory} {x : Context} {k : Connection}
   {id : Int} {r : Nat}
 
-attribute [local path_simp] Zxid.max
+attribute [local path_simp] Zxid.max Js.isRight Js.left Js.right
 
 theorem Leading.role (leading : Leading env p h c) : ((p.get "role").get "kind").str = "Leading" :=
   have ⟨_, _, leader⟩ := leading
@@ -235,7 +235,7 @@ theorem Leader.onLogSought (leader : Leader env E x p h c) (kind : (event.get "k
 
 /-- A leader obeys the contract for every event but a notification, which all roles handle alike. -/
 theorem Leading.handle (leading : Leading env p h c) (reports : h.MayReport env.n event h')
-    (other : (event.get "kind").str ≠ "Notified") (fixed : AsksForNoChange env.quorums event) :
+    (other : (event.get "kind").str ≠ "Notified") (fixed : env.IsFixed event) :
     Good env 5 (Leading env) h' c (Peer.handle env.config p event) := by
   have ⟨E, x, leader⟩ := leading
   cases reports with
@@ -243,7 +243,8 @@ theorem Leading.handle (leading : Leading env p h c) (reports : h.MayReport env.
     obtain kind | kind | kind : (event.get "kind").str = "TimerFired" ∨ (event.get "kind").str = "Submitted" ∨
       (event.get "kind").str = "Progressed" := by grind
     · exact leader.onTimer kind
-    · walk [propose_good leader, leader.leaving] given [leader.role, kind, fixed.submitted]
+    · walk [propose_good leader, leader.leaving]
+        given [leader.role, kind, fun enabled => (fixed.whenEnabled enabled).submitted]
     · exact leader.onProgress kind
   | persisted kind => exact (leader.filter _).onPersisted kind (by simp)
   | sought kind whole => exact leader.onLogSought kind whole

@@ -166,7 +166,7 @@ structure Streams (k : Connection) (s : Stream) (accepted : Int) (sentUp receive
   offered : offered (receivedDown.on k) = some accepted
   stream : stream (sentUp.on k) (receivedDown.on k) = some s
 
-/-- If the batch has the configuration of a snapshot, that has the fixed voters. -/
+/-- If the batch has the configuration of a snapshot, that configuration has the fixed voters. -/
 @[path_simp] def HasOwnSnapshot (env : Env) (phase : V) : Prop :=
   let configuration := phase.batch.get "snapshotConfiguration"
   configuration = .undefined ∨ configuration.get "quorums" = env.quorums

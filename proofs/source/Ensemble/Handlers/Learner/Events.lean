@@ -15,7 +15,7 @@ namespace Ensemble
 open Source Core Unfolding
 variable {env : Env} {p q event : V} {E : Expect} {h h' : Host} {c : Memory} {k : Connection} {s : Stream}
 
-attribute [local path_simp] Concerns
+attribute [local path_simp] Concerns Js.left Js.isRight
 
 /-! ## Changes that the coupling ignores -/
 
@@ -208,13 +208,12 @@ theorem Learning.isConnecting (learning : Learning env p h c) (closed : h.uplink
 
 /-- A learner obeys the contract on every event except a notification. -/
 theorem Learning.handle (learning : Learning env p h c) (reports : h.MayReport env.n event h')
-    (other : (event.get "kind").str ≠ "Notified") (fixed : AsksForNoChange env.quorums event)
-    (voters : h'.HasReceivedNoChange (Quorums env.quorums)) :
+    (other : (event.get "kind").str ≠ "Notified") (voters : h'.HasReceivedNoChange (Quorums env.quorums)) :
     Good env 5 (Learning env) h' c (Peer.handle env.config p event) := by
   have role := learning.role
   have leaving := learning.leaving
   cases reports with
-  | other kind => walk [learning.keep] given [role, kind, other, fixed.submitted]
+  | other kind => walk [learning.keep] given [role, kind, other]
   | sought kind => walk given [role, kind]
   | persisted kind =>
     have filtered : Learning env p { h with unsynced := h.unsynced.filter ((event.get "token").int < ·.1) } c :=
