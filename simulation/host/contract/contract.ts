@@ -42,7 +42,6 @@ export const checkContract = (ensemble: Ensemble, clients: Node): HostHooks => {
   const refinement = ensemble.schedule.checksRefinement === true ? checkRefinement(ensemble, contexts) : {}
   const survivors = new SurvivorCheck(ensemble, contexts)
   const checkersOf = (context: Context): readonly HostHooks[] => [
-    survivors,
     notifications,
     refinement,
     new TimerCheck(context),
@@ -51,6 +50,8 @@ export const checkContract = (ensemble: Ensemble, clients: Node): HostHooks => {
     ...(context.server.hasForeignData
       ? []
       : [new StorageCheck(context, copies), new StepCheck(context), new ConnectionCheck(context, inFlight)]),
+    // It reads the disk that `StorageCheck` has recorded at a start.
+    survivors,
   ]
   /** The checkers of each running process. */
   const processes = new Map<ServerId, readonly HostHooks[]>()

@@ -143,7 +143,7 @@ export const findMisreportedLoss = (
   const found = diskOf(logs, recovered)
   if (found === undefined || harm === 'Declared') return undefined
   const { acceptedEpoch, currentEpoch, log, loss } = found
-  if (loss === undefined) return latest(promised).loss && 'no loss, although it has adopted no epoch since its last one'
+  if (loss === undefined) return latest(promised).loss && 'no loss, although it has adopted no epoch since it lost data'
   if (currentEpoch < 0 || Math.max(currentEpoch, log.zxid.epoch) > acceptedEpoch)
     return `a loss, but with acceptedEpoch ${acceptedEpoch}, currentEpoch ${currentEpoch} and zxid ${Zxids.show(log.zxid)}`
   if (![promised.durable, ...promised.unsynced.map(({ disk }) => disk)].some((old) => isPrefix(log, old.log)))

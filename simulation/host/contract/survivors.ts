@@ -1,5 +1,5 @@
 /**
- * Checks that a wiped voter receives no blank vote from a survivor (rule 8). Blank votes of all other voters would make
+ * Checks that a wiped server receives no blank vote from a survivor (rule 8). Blank votes of all other voters would make
  * it start a new ensemble (ELEC-10.3). The theorem needs only one survivor, but this check covers each of them.
  */
 import type { ServerId } from '../../../src/core/configuration.js'
@@ -13,7 +13,7 @@ import type { Context } from './context.js'
 import { isEmpty } from './promised-disk.js'
 
 export class SurvivorCheck implements HostHooks {
-  /** The survivors of each voter that has started empty, until it adopts an epoch. */
+  /** The survivors of each server that has started empty, until it adopts an epoch. */
   private readonly survivors = new Map<ServerId, Set<ServerId>>()
   private readonly voters: readonly ServerId[]
   private firstCommitEpoch = Infinity
@@ -29,16 +29,16 @@ export class SurvivorCheck implements HostHooks {
     for (const { effects, event } of core) {
       if (this.firstCommitEpoch === Infinity && effects.some(({ kind }) => kind === 'Deliver'))
         this.firstCommitEpoch = after.peer.currentEpoch
-      if (event.kind === 'Started' && event.durable.loss?.kind === 'Empty' && this.voters.includes(id))
+      if (event.kind === 'Started' && event.durable.loss?.kind === 'Empty')
         this.survivors.set(id, new Set(this.voters.filter((other) => other !== id && this.isSurvivor(other))))
+      // A survivor that is wiped in turn, or that is declared complete without its history, may send blank votes.
+      if (event.kind === 'Started' && !this.isSurvivor(id)) for (const each of this.survivors.values()) each.delete(id)
       if (event.kind === 'Notified') this.receive(event.from, id, event.notification)
     }
   }
 
   beforeEffect(id: ServerId, effect: ServerEffect): void {
     if (effect.kind === 'Persist' && effect.durable.kind === 'CurrentEpoch') this.survivors.delete(id)
-    // A survivor that is wiped in turn may send blank votes.
-    if (effect.kind === 'Notify' && !this.isSurvivor(id)) for (const each of this.survivors.values()) each.delete(id)
   }
 
   /** A committed transaction alone is not enough, because a voter adopts a blank vote with a higher epoch (ELEC-3). */
