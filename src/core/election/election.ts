@@ -1,7 +1,7 @@
 /**
  * Phase 0: fast leader election (ELEC-1 … ELEC-12).
  *
- * Except in a first start, safety does not depend on the result (ELEC-12). The election tries to pick the server
+ * Safety depends on the result only while a server is incomplete (ELEC-12). The election tries to pick the server
  * with the most recent history, so that discovery succeeds on the first attempt.
  */
 import { pipe } from 'fp-ts/lib/function.js'

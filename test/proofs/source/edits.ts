@@ -44,7 +44,7 @@ export const CHEAP_BUG: Bug = {
   culprit: 'vote.ts summaryOf',
 }
 
-/** These bugs matter only after a lost disk. Each breaks another lemma, so one build shows them all. */
+/** These bugs matter only after a lost disk. Each breaks a different lemma, so one build shows them all. */
 const LOST_DISK_BUGS: readonly Bug[] = [
   {
     title: 'has no fence',
