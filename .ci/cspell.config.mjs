@@ -31,6 +31,8 @@ const entries = Object.entries(REJECTED).flatMap(([advice, texts]) => texts.map(
 const joined = (text) => text.replaceAll(' ', 'x')
 const capitalized = (text) => text[0].toUpperCase() + text.slice(1)
 const phrases = entries.filter(({ text }) => text.includes(' ')).flatMap(({ text }) => [text, capitalized(text)])
+/** Patterns that find a rejected text, also inside an identifier. */
+const spellings = entries.flatMap(({ text }) => [`(?<![a-z])${text}`, capitalized(text), text.toUpperCase()])
 
 export default {
   globRoot: '..',
@@ -43,6 +45,8 @@ export default {
   ignorePaths: ['node_modules', '.lake', '/dist', '/data', '/.git', '/.ci/cspell.config.mjs'],
   enableGlobDot: true,
   loadDefaultConfiguration: false,
+  // Without a dictionary, CSpell tries to split every word, which is slow. It therefore gets only the suspect lines.
+  includeRegExpList: [new RegExp(`^.*(?:Who|${spellings.join('|')})(?![a-z]).*`, 'gm')],
   unknownWords: 'report-flagged',
   minWordLength: 2,
   // Unknown words count toward this limit, although they are not reported.
