@@ -11,7 +11,7 @@ import { LONG_TIMEOUT_MS, filesOf, testFiles } from './test/groups/groups.js'
 import { SHORT_LIVED, sized } from './test/support/campaign.js'
 
 /** These files load or disturb real servers for a fixed time, so no other file of their group runs beside them. */
-const EXCLUSIVE = /^test\/(tools\/bench\/|hostile\/processes\/impostor|interop\/conform-peer)/
+const EXCLUSIVE = /^test\/(tools\/bench\/|hostile\/processes\/(brief-stalls|impostor)|interop\/conform-peer)/
 
 const BUILT = /\/dist\/(src|spec|model|proofs|simulation|oracle|tools)\/.*\.js$/
 /** Keep in step with `exclude` in tools/build/tsconfig.build.json. */

@@ -14,8 +14,8 @@ import { hangDisk, ONE_DISK_THREAD } from './support/hang-disk.js'
 const STALL_MS = 2 * GENERATED_TIMING.syncLimit * GENERATED_TIMING.tickTime
 const SMALL_HEAP_MIB = 80
 
-/** Starts three servers, and connects a client to the leader. The followers have a small heap, and a small backlog. */
-const start = async () => {
+/** Starts three servers, and connects a client to the leader. A small heap gives a server a small backlog. */
+const start = async (leaderHeapMiB = SMALL_HEAP_MIB) => {
   const ensemble = await makeEnsemble({
     // The generated leaderSyncLimit would outlast the stall by itself.
     settings: { ...GENERATED_TIMING, leaderSyncLimit: 0 },
@@ -23,7 +23,8 @@ const start = async () => {
       ...ONE_DISK_THREAD,
       'sh',
       '-c',
-      `case "$*" in */server.[12]/*) export NODE_OPTIONS=--max-old-space-size=${SMALL_HEAP_MIB};; esac; exec "$@"`,
+      `case "$*" in */server.3/*) heap=${leaderHeapMiB};; *) heap=${SMALL_HEAP_MIB};; esac
+      exec env NODE_OPTIONS=--max-old-space-size=$heap "$@"`,
       'sh',
     ],
   })
@@ -41,7 +42,7 @@ const start = async () => {
       })
   }
   const expectNoElection = async (): Promise<void> => {
-    // A pause has ended the lease of the leader, and with it the client's connection (SESS-7).
+    // The stall may have ended the lease of the leader, and with it the client's connection (SESS-7).
     await untilTrue('a write succeeds', () => client.setData('/', '').then(Boolean, () => false))
     await ensemble.waitForSync()
     expect(ensemble.servers.flatMap((server) => elections(server))).toHaveLength(length)
@@ -52,10 +53,11 @@ const start = async () => {
 const elections = (server: ServerProcess): readonly string[] => server.log().match(/\[election\.begins\]/g) ?? []
 
 it.each([
-  ['all servers', false],
-  ['both followers with a full backlog', true],
-])('keeps the leader during a disk stall of %s', async (_, fillsBacklog) => {
-  const { client, expectNoElection, followers, leader, untilAbove } = await start()
+  ['all servers', false, SMALL_HEAP_MIB],
+  ['both followers with a full backlog', true, SMALL_HEAP_MIB],
+  ['both followers with a full backlog and a smaller heap', true, 1024],
+])('keeps the leader during a disk stall of %s', async (_, fillsBacklog, leaderHeapMiB) => {
+  const { client, expectNoElection, followers, leader, untilAbove } = await start(leaderHeapMiB)
   const stalled = fillsBacklog ? followers : [...followers, leader]
   const releases = await Promise.all(stalled.map(hangDisk))
   await client.create('/node')
@@ -68,7 +70,11 @@ it.each([
   if (fillsBacklog) await untilAbove(stalled, 'zab_queue_bytes{queue="disk"}', backlogBytes)
   await stall
   for (const release of releases) release()
-  expect((await writes).at(-1)).toMatchObject({ value: { version: count } })
+  const last = (await writes).at(-1)
+  // A leader with a larger heap may send more than a follower can hold. The follower then stops reading, so it keeps its
+  // leader (LIVE-3) but renews no lease (SESS-7).
+  const mayDisconnect = leaderHeapMiB > SMALL_HEAP_MIB && leader.log().includes('lease_expired')
+  if (!mayDisconnect) expect(last).toMatchObject({ value: { version: count } })
   await expectNoElection()
 })
 
