@@ -46,6 +46,8 @@ const common = {
 
 const computing = {
   ...common,
+  // Simulations allocate many short-lived objects, and every core has a worker, so parallel collection only adds work.
+  execArgv: [...SHORT_LIVED, '--min-semi-space-size=32', '--max-semi-space-size=32', '--single-threaded-gc'],
   // Workers are reused, because loading the sources takes longer than running most files.
   isolate: false,
   maxWorkers: Math.min(8, availableParallelism()),
@@ -73,7 +75,7 @@ const optionsFor = (mode: string) => {
       return { ...computing, include }
     case 'explore':
     case 'lean':
-      return { ...computing, include, execArgv: [], testTimeout: LONG_TIMEOUT_MS, hookTimeout: LONG_TIMEOUT_MS }
+      return { ...computing, include, testTimeout: LONG_TIMEOUT_MS, hookTimeout: LONG_TIMEOUT_MS }
     default:
       return { projects: serverStages(include) }
   }

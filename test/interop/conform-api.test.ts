@@ -6,6 +6,7 @@ import { isLeft } from 'fp-ts/lib/Either.js'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { reportCodec } from '../../oracle/report/json.js'
 import { readJson } from '../../src/wire/json.js'
+import { SHORT_LIVED } from '../support/campaign.js'
 import type { Behaviour } from '../support/client-dialects.js'
 import * as dialects from '../support/client-dialects.js'
 import { listen, startRelay } from '../support/client-relay.js'
@@ -25,7 +26,16 @@ const SETTINGS = { tickTime: 2000, forceSync: 'no' }
 
 /** Runs the command, and returns its exit code, its JSON report and the ids of the violations in that report. */
 const runApiTest = async (hosts: string | number, ...options: readonly string[]) => {
-  const args = [zabProgram(), 'conform', String(hosts), '--json', '--out-dir', temporaryDirectory(), ...options]
+  const args = [
+    ...SHORT_LIVED,
+    zabProgram(),
+    'conform',
+    String(hosts),
+    '--json',
+    '--out-dir',
+    temporaryDirectory(),
+    ...options,
+  ]
   const { code, stdout } = await new Promise<{ code: unknown; stdout: string }>((resolve) => {
     execFile(process.execPath, args, (error, text) => resolve({ code: error?.code ?? 0, stdout: text }))
   })
