@@ -1,6 +1,7 @@
 // The history checker accepts client histories of correct ensembles and rejects buggy or altered ones.
 import { describe, expect, it } from 'vitest'
 import { catalogue } from '../../../simulation/museum/catalogue.js'
+import { sized } from '../../support/campaign.js'
 import { mentioning } from '../../support/messages.js'
 import { sampleBugs } from '../../support/museum.js'
 import { EXACT, invokeLine, get, returnLine, checkLines, kindOf, written } from './lines.js'
@@ -8,10 +9,10 @@ import { linesOfRun } from './simulated.js'
 
 describe('the client history of a simulated ensemble', () => {
   it('does not have a violation under random faults', () => {
-    const kinds = Array.from({ length: 60 }, (_, seed) => kindOf(checkLines(linesOfRun({}, seed))))
+    const kinds = Array.from({ length: sized(15, 60) }, (_, seed) => kindOf(checkLines(linesOfRun({}, seed))))
     expect(kinds.filter((kind) => kind === 'Violation')).toEqual([])
     // The verdict may be inconclusive if a write with an unknown outcome triggered a watch event.
-    expect(kinds.filter((kind) => kind === 'Consistent').length).toBeGreaterThan(55)
+    expect(kinds.filter((kind) => kind === 'Consistent').length).toBeGreaterThan(sized(13, 55))
   })
 
   // These bugs lose writes or make servers diverge. The other known bugs are rarely visible to clients.

@@ -10,13 +10,14 @@ import type { CatalogueId } from '../../../simulation/museum/catalogue.js'
 import { catalogue } from '../../../simulation/museum/catalogue.js'
 import type { Rules } from '../../../src/core/rules.js'
 import { rules } from '../../../src/core/rules.js'
+import { sized } from '../../support/campaign.js'
 import { mentioning } from '../../support/messages.js'
 import { sampleBugs } from '../../support/museum.js'
 import type { EvidenceKind } from './runs.js'
 import { checkRecording, run } from './runs.js'
 import { refuted, refutedBy, scriptedBugs } from './refuted.js'
 
-const SEEDS = Array.from({ length: 12 }, (_, index) => index + 1)
+const SEEDS = Array.from({ length: sized(3, 12) }, (_, index) => index + 1)
 
 const RECONFIGURED = { joiners: 2, reconfiguration: true } as const
 
@@ -125,7 +126,7 @@ describe('the protocol checker', () => {
             )
         },
       ),
-      { seed: 1, numRuns: 200 },
+      { seed: 1, numRuns: sized(40, 200) },
     )
   })
 

@@ -9,6 +9,7 @@ import type { Bug, Variation } from '../../../simulation/museum/bug.js'
 import { catalogue } from '../../../simulation/museum/catalogue.js'
 import { ZERO } from '../../../src/core/zxid.js'
 import { encodeHandshake, encodeNotification } from '../../../src/wire/election.js'
+import { sized } from '../../support/campaign.js'
 import { messageWith } from '../../support/messages.js'
 import { refutedBy, scriptedBugs } from '../protocol/refuted.js'
 import { sampleBugs } from '../../support/museum.js'
@@ -34,7 +35,7 @@ it.each<readonly [string, Variation]>([
   ['crashes during synchronization', { schedule: 'crashesDuringSync' }],
   ['isolated leaders with uncommitted entries', { schedule: 'uncommittedTails' }],
 ])('accepts a correct ensemble with %s', (_, variation) => {
-  for (let seed = 1; seed <= 10; seed += 1)
+  for (let seed = 1; seed <= sized(3, 10); seed += 1)
     expect({ seed, verdict: check(trafficOf(variation, seed)) }).toMatchObject({ verdict: { kind: 'Consistent' } })
 })
 
@@ -84,7 +85,7 @@ describe('the traffic of one correct run', () => {
         const damaged = chunks.map((chunk, index) => (index === at ? { ...chunk, bytes: corrupt(chunk.bytes) } : chunk))
         expect(['Violation', 'Consistent', 'Inconclusive']).toContain(check({ ...traffic, chunks: damaged }).kind)
       }),
-      { seed: 1, numRuns: 300 },
+      { seed: 1, numRuns: sized(50, 300) },
     )
   })
 })

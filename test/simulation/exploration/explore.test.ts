@@ -40,13 +40,13 @@ describe('the correct core', () => {
   it.each<readonly [GivenBounds, number]>([
     [{ servers: 1, transactions: 2, timeouts: 1, restarts: 1 }, 734],
     [{ servers: 2, transactions: 1, timeouts: 1 }, 10_097],
-    [{ servers: 2, transactions: 1, restarts: 1 }, 12_281],
     [{ servers: 3, transactions: 1 }, 7909],
-    [{ servers: 3, transactions: 1, window: 0 }, 7885],
     [{ servers: 1, observers: 1, transactions: 1, restarts: 1, window: 0 }, 3301],
     [{ servers: 2, transactions: 1, timeouts: 1, elections: 4 }, 2087],
     [{ servers: 2, transactions: 1, restarts: 1, elections: 4 }, 2928],
     ...inFullRun(
+      [{ servers: 2, transactions: 1, restarts: 1 }, 12_281],
+      [{ servers: 3, transactions: 1, window: 0 }, 7885],
       [{ servers: 1, observers: 1, transactions: 2, restarts: 1, window: 0 }, 21_768],
       [{ servers: 2, transactions: 2, timeouts: 1 }, 97_721],
       [{ servers: 2, transactions: 2, restarts: 1 }, 135_461],
@@ -77,7 +77,9 @@ describe('the model', () => {
     expect(counterexample?.violation).toMatchObject({ entries: { length: 1 } })
   })
 
-  it('reaches with the election oracle every set of disks that the real election reaches, and more (ELEC-12)', () => {
+  it('reaches with the election oracle every set of disks that the real election reaches, and more (ELEC-12)', {
+    tags: 'full',
+  }, () => {
     const given = { servers: 2, transactions: 1, timeouts: 1 }
     const elected = reachableDisks(boundsOf({ ...given, elections: 4 }))
     const chosen = reachableDisks(boundsOf(given))

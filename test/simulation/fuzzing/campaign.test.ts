@@ -8,6 +8,7 @@ import { shrinkRun } from '../../../simulation/schedules/simplify.js'
 import { faultNames } from '../../../simulation/world/faults.js'
 import { unreachedProbes, unseenPremiseOutcomes } from '../../../simulation/fuzzing/coverage-gaps.js'
 import { faults } from '../../../simulation/bugs/catalogue.js'
+import { sized } from '../../support/campaign.js'
 
 const optionsWith = (changed: Partial<CampaignOptions> = {}): CampaignOptions => ({
   seed: 1,
@@ -49,6 +50,7 @@ const gapsOf = ({ reached }: Campaign): readonly string[] => [
 
 /** About as many schedules as `zab fuzz --level world` runs in a minute on a slow machine. */
 const MAX_CASES = 200
+const REPEATED_CASES = sized(5, 20)
 
 describe('a fuzzing campaign', () => {
   const campaign = makeCampaign(optionsWith())
@@ -97,7 +99,7 @@ describe('a fuzzing campaign', () => {
   })
 
   it('produces cases that replay with the same fingerprint', () => {
-    for (const { run, scenario } of cases.slice(0, 20)) {
+    for (const { run, scenario } of cases.slice(0, REPEATED_CASES)) {
       const again = makeExecutor({})(scenario.options, scenario.commands)
       expect(again.world.fingerprint()).toBe(run.world.fingerprint())
     }
@@ -105,7 +107,9 @@ describe('a fuzzing campaign', () => {
 
   it('is deterministic for a given seed', () => {
     const fingerprints = (some: readonly CampaignCase[]) => some.map(({ run }) => run.world.fingerprint())
-    expect(fingerprints(casesOf(makeCampaign(optionsWith()), 20))).toEqual(fingerprints(cases.slice(0, 20)))
+    expect(fingerprints(casesOf(makeCampaign(optionsWith()), REPEATED_CASES))).toEqual(
+      fingerprints(cases.slice(0, REPEATED_CASES)),
+    )
   })
 
   it('gives each case a distinct seed', () => {

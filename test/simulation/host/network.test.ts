@@ -9,6 +9,7 @@ import { runHostSchedule } from '../../../simulation/host/run.js'
 import type { HostCommand, HostSchedule } from '../../../simulation/host/schedule.js'
 import type { Socket } from '../../../src/shell/host/socket.js'
 import { codeOf } from '../../../src/shell/runtime/problem.js'
+import { inFullRun } from '../../support/campaign.js'
 
 /** Two machines. The far one listens, and `accepted` holds its sockets. */
 const twoMachines = () => {
@@ -79,7 +80,7 @@ describe('whole servers on a real network', { tags: 'gate' }, () => {
     return (await runOf(commands, { observers: 1, hasLocks: true }, patch)).violation?.clause
   }
 
-  it.each([3, 4])('keep their leases and locks while the links of server %i are busy', async (server) => {
+  it.each([...inFullRun(3), 4])('keep their leases and locks while the links of server %i are busy', async (server) => {
     expect(await clauseOnBusyLink(server)).toBeUndefined()
   })
 

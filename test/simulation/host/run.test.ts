@@ -12,6 +12,7 @@ import { systemError } from '../../../simulation/host/tcp-socket.js'
 import { GENERATED_TIMING } from '../../../src/configuration/generated.js'
 import { limits } from '../../../src/configuration/limits.js'
 import { safeSessionTimeoutMs } from '../../../src/server/lease.js'
+import { inFullRun } from '../../support/campaign.js'
 import { rewriteInput, rewriteOutput, withFiles } from './tampering.js'
 
 const scheduleOf = (commands: readonly HostCommand[], setup: Partial<HostSchedule> = {}): HostSchedule => ({
@@ -173,8 +174,7 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
   })
 
   it.each<HostCommand>([
-    { kind: 'isolate', server: 5 },
-    { kind: 'isolate', server: 1, direction: 'out' },
+    ...inFullRun({ kind: 'isolate', server: 5 }, { kind: 'isolate', server: 1, direction: 'out' }),
     { kind: 'partition', group: [4, 5, 6] },
   ])('accept the locks of servers that keep their roles after %j (SESS-7)', async (cut) => {
     const setup = { voters: 5, observers: 1, settings: ['leaderSyncLimit=60'], hasLocks: true } as const

@@ -11,6 +11,7 @@ import { showHostCommand } from '../../../simulation/host/schedule.js'
 import type { HostPatch } from '../../../simulation/host/server.js'
 import { hostFaultGroups } from '../../../simulation/world/faults.js'
 import { type Database, empty } from '../../../src/service/database.js'
+import { sampled } from '../../support/campaign.js'
 import { withFiles } from './tampering.js'
 
 type Runbook = Operation['runbook']
@@ -42,7 +43,7 @@ it.each(hostFaultGroups.runbooks)('accepts %s', async (runbook) => {
   expect(await verdictOf(runbook)).toBe('held')
 })
 
-it.each<Runbook>(['editId', 'moveHosts', 'clone', 'migrate', 'restore'])(
+it.each<Runbook>(sampled(4, ['editId', 'moveHosts', 'clone', 'migrate', 'restore']))(
   'accepts %s with reconfiguration and without an id',
   async (runbook) => {
     expect(await verdictOf(runbook, { lacksId: true, settings: ['reconfigEnabled=true'] })).toBe('held')

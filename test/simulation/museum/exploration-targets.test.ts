@@ -14,6 +14,7 @@ import type { Detectable } from '../../../simulation/museum/exploration-targets.
 import { explorationTargets, exploreBug } from '../../../simulation/museum/exploration-targets.js'
 import { renderExplorationReport } from '../../../simulation/museum/exploration-report.js'
 import { readClauseTitles } from '../../../tools/cli/clauses/clause-files.js'
+import { sampleBugs } from '../../support/museum.js'
 
 const golden = fileURLToPath(new URL('../../../simulation/museum/shortest/', import.meta.url))
 const titles = readClauseTitles()
@@ -25,7 +26,7 @@ const detectable = ids.flatMap((id): readonly (readonly [CatalogueId, Detectable
 })
 
 describe('exploration', () => {
-  it.each(detectable)('finds the recorded counterexample for %s', (id, target) => {
+  it.each(sampleBugs(detectable))('finds the recorded counterexample for %s', (id, target) => {
     const exploration = exploreBug(catalogue[id], target)
     const { verdict, counterexample } = exploration
     expect([verdict, counterexample?.violation.id, counterexample?.path.length]).toEqual([

@@ -11,8 +11,9 @@ import { runSchedule } from '../../../simulation/checks/schedule.js'
 import type { CheckedWorld } from '../../../simulation/checks/checked-world.js'
 import { makeCheckedWorld } from '../../../simulation/checks/checked-world.js'
 import { refinement } from '../../../simulation/refinement/refinement.js'
+import { sized } from '../../support/campaign.js'
 
-const SCHEDULES_PER_FAULT = 4
+const SCHEDULES_PER_FAULT = sized(2, 4)
 const COMMANDS = 50
 
 const expectNoViolation = (options: WorldOptions, commands: readonly Command[]): void => {

@@ -13,6 +13,7 @@ import { isQuorum } from '../../../src/core/quorum.js'
 import type { Premises, Rules } from '../../../src/core/rules.js'
 import { rules } from '../../../src/core/rules.js'
 import { refinement } from '../../../simulation/refinement/refinement.js'
+import { sized } from '../../support/campaign.js'
 
 type QuorumCheck = Premises['BCAST-5.quorum']
 
@@ -114,10 +115,10 @@ describe('an interrupted reconfiguration', () => {
 
 describe('safety is preserved', () => {
   it('if a LOOKING server ignores configurations in election messages', () => {
-    expect(find({ rules: withPremises({ 'RECFG-7.newer': () => false }) }, 20, true)).toBeUndefined()
+    expect(find({ rules: withPremises({ 'RECFG-7.newer': () => false }) }, sized(4, 20), true)).toBeUndefined()
   })
 
   it('if discovery starts with only the old voters, because DISC-5 still requires both quorums', () => {
-    expect(find({ rules: withPremises({ 'DISC-2.quorum': committedOnly }) }, 20, true)).toBeUndefined()
+    expect(find({ rules: withPremises({ 'DISC-2.quorum': committedOnly }) }, sized(4, 20), true)).toBeUndefined()
   })
 })

@@ -204,7 +204,7 @@ describe('a preset with a defect', () => {
   )
 })
 
-it('draws the gap in the log of the server that loses 50 writes', () => {
+it('draws the gap in the log of the server that loses 50 writes', { tags: 'full' }, () => {
   const [last] = apachePresets.slice(0, 1).map((preset) => Players.seek(unwrap(Players.openPreset(preset)), Infinity))
   const shapes = last === undefined ? [] : drawStage(momentOf(last), undefined)
   const gaps = shapes.filter(({ attributes }) => attributes['class'] === 'entry gap')
