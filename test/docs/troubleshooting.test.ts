@@ -5,6 +5,7 @@ import { expect, it } from 'vitest'
 import { exitCode } from '../../src/configuration/limits.js'
 import { MAX_EPOCH } from '../../src/core/zxid.js'
 import { decodeSuperblock, encodeSuperblock } from '../../src/shell/storage/superblock.js'
+import { inFullRun } from '../support/campaign.js'
 import { connect } from '../support/client.js'
 import { makeEnsemble, type Options, temporaryDirectory } from '../support/ensemble.js'
 import { eventLine } from '../support/messages.js'
@@ -50,23 +51,29 @@ const storeEpochs = (
   for (const [name, epoch] of Object.entries(epochs)) writeFileSync(join(filesOf(server), name), String(epoch))
 }
 
-it.each([1, MAX_EPOCH - 1])('recovers from exhausted epochs with currentEpoch %d', async (currentEpoch) => {
-  const { server } = await prepare({ kinds: ['zab'] })
-  await server.stop()
-  storeEpochs(server, { acceptedEpoch: MAX_EPOCH - 1, currentEpoch })
-  server.start()
-  expect(await server.waitForExit()).toBe(exitCode.fatal)
-  await server.waitForLog(eventLine('server.fails', MAX_EPOCH - 1, 'docs/troubleshooting.md'))
-  await expectRecovery(server, 'troubleshooting.md', 'Exhausted epochs')
-})
+it.each([...inFullRun(1), MAX_EPOCH - 1])(
+  'recovers from exhausted epochs with currentEpoch %d',
+  async (currentEpoch) => {
+    const { server } = await prepare({ kinds: ['zab'] })
+    await server.stop()
+    storeEpochs(server, { acceptedEpoch: MAX_EPOCH - 1, currentEpoch })
+    server.start()
+    expect(await server.waitForExit()).toBe(exitCode.fatal)
+    await server.waitForLog(eventLine('server.fails', MAX_EPOCH - 1, 'docs/troubleshooting.md'))
+    await expectRecovery(server, 'troubleshooting.md', 'Exhausted epochs')
+  },
+)
 
-it.each(['false', 'true'])('continues with one survivor with reconfigEnabled=%s', async (reconfigEnabled) => {
-  const { ensemble, server } = await prepare({ settings: { reconfigEnabled, standaloneEnabled: 'false' } })
-  await server.stop()
-  await ensemble.killAll()
-  writeFileSync(zooCfgOf(server), readFileSync(zooCfgOf(server), 'utf8').replaceAll(/^server\.[23]=.*/gm, ''))
-  await expectRecovery(server, 'troubleshooting.md', 'Running an ensemble member alone')
-})
+it.each([...inFullRun('false'), 'true'])(
+  'continues with one survivor with reconfigEnabled=%s',
+  async (reconfigEnabled) => {
+    const { ensemble, server } = await prepare({ settings: { reconfigEnabled, standaloneEnabled: 'false' } })
+    await server.stop()
+    await ensemble.killAll()
+    writeFileSync(zooCfgOf(server), readFileSync(zooCfgOf(server), 'utf8').replaceAll(/^server\.[23]=.*/gm, ''))
+    await expectRecovery(server, 'troubleshooting.md', 'Running an ensemble member alone')
+  },
+)
 
 it('restores a copy whose superblock is newer than its log', async () => {
   const { client, server } = await prepare({ kinds: ['zab'] })

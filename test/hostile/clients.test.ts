@@ -51,7 +51,7 @@ const MAX_STEP_BYTES = serverLimits.answerBytesPerStep + MEGABYTE + MIB
 const MAX_OUTPUT_BYTES = limits.transitBytes + 4 * MIB
 
 describe('reads that are pipelined after a write', () => {
-  it.each([[70, MEGABYTE], [900, MEGABYTE], ...inFullRun([9000, 100_000])] as const)(
+  it.each([[70, MEGABYTE], ...inFullRun([900, MEGABYTE], [9000, 100_000])] as const)(
     'complete in bounded batches: %i reads of %i bytes',
     async (reads, length) => {
       const server = await start()

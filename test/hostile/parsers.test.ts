@@ -179,7 +179,7 @@ describe('128 KiB of repetitive input', () => {
       const module = (await import(pathToFileURL(path.join(root, file)).href)) as Readonly<Record<string, unknown>>
       const subject = module[name]
       if (typeof subject !== 'function') throw new Error(`${file} does not export ${name}`)
-      for (const text of sampled(4, texts))
+      for (const text of sampled(8, texts))
         for (const [position] of types.entries()) {
           // Any return value is acceptable, but the function must not throw.
           const args = types.map((__, index) => (index === position ? text : '10.0.0.0/8'))
@@ -189,7 +189,7 @@ describe('128 KiB of repetitive input', () => {
   )
 
   it.each(others)('is processed within the timeout by %s', (_, read) => {
-    for (const text of sampled(4, texts)) expect(() => void read(text)).not.toThrow()
+    for (const text of sampled(8, texts)) expect(() => void read(text)).not.toThrow()
   })
 })
 

@@ -57,7 +57,9 @@ const times = <A>(count: number, make: (index: number) => A): readonly A[] =>
   Array.from({ length: count }, (_, index) => make(index))
 
 describe('a request of up to 1 MB', () => {
-  it('creates and deletes 18,000 children of a 1 MB node, updating the parent’s digest each time', () => {
+  it('creates and deletes 18,000 children of a 1 MB node, updating the parent’s digest each time', {
+    tags: 'full',
+  }, () => {
     const big = execute(empty, create('/big', { data: new Uint8Array(1_000_000).fill(7) }))
     const full = execute(big, multi(times(18_000, (index) => create(`/big/${index}`, { acl: OPEN }))))
     const emptied = execute(
@@ -124,7 +126,7 @@ describe('nodes whose names have the same hash', () => {
     expect(rest.tree.nodeCount).toBe(empty.tree.nodeCount + 1)
   })
 
-  it('are deleted with their session if they are ephemeral', () => {
+  it('are deleted with their session if they are ephemeral', { tags: 'full' }, () => {
     const full = populate(1)
     expect(execute(full, { op: 'closeSession' }).tree.nodeCount).toBe(empty.tree.nodeCount + 1)
   })

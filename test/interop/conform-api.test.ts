@@ -92,7 +92,9 @@ describe('behind a relay', () => {
     expect(report).toMatchObject({ code: 1, ids: ['clients/reordered-reply'] })
   })
 
-  it('runs only generated programs for a budget, and fails on a habit only with --strict', async () => {
+  it('runs only generated programs for a budget, and fails on a habit only with --strict', {
+    tags: 'full',
+  }, async () => {
     const port = await relayed(dialects.numbersFromOne)
     const options = ['--scenario', 'generated', '--budget', '10m', '--cases', '1']
     expect(await runApiTest(port, ...options)).toMatchObject({ code: 0 })
@@ -177,7 +179,7 @@ it('runs the concurrent clients before the invalid requests', { tags: 'full' }, 
   expect([...new Set(kinds)]).toEqual(['round', 'invalid'])
 })
 
-it('passes Apache ZooKeeper, apart from a write that is pipelined behind setACL', async () => {
+it('passes Apache ZooKeeper, apart from a write that is pipelined behind setACL', { tags: 'full' }, async () => {
   const directory = temporaryDirectory()
   const server = await startWithShortTimers('apache', directory)
   onTestFinished(() => server.kill())

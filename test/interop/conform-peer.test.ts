@@ -54,7 +54,7 @@ const SILENCED_LEADER: readonly TimedMove[] = [
   { afterMs: 3000, move: { kind: 'wait' } },
 ]
 
-it('forces a new epoch by dropping one direction', async () => {
+it('forces a new epoch by dropping one direction', { tags: 'full' }, async () => {
   const directory = temporaryDirectory()
   const { code, output } = await runPeerTest(directory, SERVER, ...replaying({ seed: 2, moves: SILENCED_LEADER }))
   expect(code, output).toBe(0)

@@ -134,7 +134,7 @@ describe('the documented procedures for an ensemble from zab init', () => {
     return { cli, fileOf, out, replaceDisk, start }
   }
 
-  it('need no other step after a disk is replaced', async () => {
+  it('need no other step after a disk is replaced', { tags: 'full' }, async () => {
     const { cli, out, replaceDisk, start } = await makeUsedServers()
     replaceDisk(2)
     for (const server of [1, 2, 3].map(start)) await server.waitForOutput(SERVES)

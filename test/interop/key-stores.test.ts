@@ -172,7 +172,7 @@ describe('a trust store from keytool', () => {
     expect(await credentialsOf({ trustStore })).toEqual(await credentialsOf({}))
   })
 
-  it('can be read with the encryption of Java 8', async () => {
+  it('can be read with the encryption of Java 8', { tags: 'full' }, async () => {
     const trustStore = { ...importAuthority('java8.p12', 'PKCS12', '-J-Dkeystore.pkcs12.legacy'), password }
     expect(await credentialsOf({ trustStore })).toEqual(await credentialsOf({}))
   })

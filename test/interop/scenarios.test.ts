@@ -11,6 +11,7 @@ import type { Bug } from '../../simulation/museum/bug.js'
 import { catalogue } from '../../simulation/museum/catalogue.js'
 import { refutedInScenario } from '../oracle/protocol/refuted.js'
 import { PORTS } from '../../oracle/runners/peer/ensemble.js'
+import { sampled } from '../support/campaign.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { freePorts } from '../support/ports.js'
 import { ROOT } from '../support/server-process.js'
@@ -27,7 +28,7 @@ const play = async (name: Selection, command: string): Promise<ScenarioResult> =
   })
 
 describe('the unmodified server', () => {
-  it.each(scenarioNames)('passes scenario %s', async (name) => {
+  it.each(sampled(3, scenarioNames))('passes scenario %s', async (name) => {
     const { verdict } = await play(name, SERVER)
     expect(verdict).toMatchObject({ kind: 'Consistent' })
   })

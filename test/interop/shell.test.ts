@@ -154,7 +154,7 @@ it('prints the result of a single command and sets the exit code', async () => {
   expect(unreachable.stderr).not.toContain('--tls-ca')
 })
 
-it('ls -R lists readable nodes, reports unreadable ones on stderr and exits with 1', async () => {
+it('ls -R lists readable nodes, reports unreadable ones on stderr and exits with 1', { tags: 'full' }, async () => {
   const server = await startStandalone('zab', temporaryDirectory())
   const owner = await connect(server.address, { credentials: [{ scheme: 'digest', auth: 'bob:secret' }] })
   for (const path of ['/a', '/a/below', '/b', '/b/hidden', '/c', '/c/below']) await owner.create(path)
@@ -213,7 +213,7 @@ it.each(['redo 0', '--json redo 0', '"redo" 0'])('redo refuses to repeat itself:
 /** Runs a program in a pseudo-terminal that is connected to the test's pipes. */
 const TERMINAL = 'import pty, sys; sys.exit(pty.spawn(sys.argv[1:]) >> 8)'
 
-it('supports line editing and shows events and connection state in a terminal', async () => {
+it('supports line editing and shows events and connection state in a terminal', { tags: 'full' }, async () => {
   const directory = temporaryDirectory()
   const server = await startStandalone('zab', directory)
   const program = [process.execPath, zabProgram(), 'cli', server.address]

@@ -75,7 +75,7 @@ it('does not retain the full path of a created znode', () => {
   )
 })
 
-it('does not retain the full path of an updated znode', () => {
+it('does not retain the full path of an updated znode', { tags: 'full' }, () => {
   const parent = `/${'parent'.repeat(LONG / 6)}`
   const pathOf = (index: number): string => `${parent}/a child with a name of its own ${index}`
   let database = applyEncoded(empty, 1, create(parent))
@@ -160,7 +160,7 @@ const releaseAcls = async (): Promise<void> => {
 }
 
 it.each<[string, count: number, (index: number) => SimpleRecord]>(
-  sampled(3, [
+  sampled(4, [
     ['empty znodes', 30_000, (index) => create(`/${index}`)],
     ['small values', 30_000, (index) => create(`/${index}`, new Uint8Array(64))],
     ['values just too large to pack', 5_000, (index) => create(`/${index}`, new Uint8Array(MAX_PACKED_BYTES + 1))],
@@ -217,14 +217,16 @@ const applyAll = (held: { database: Database }, records: Iterable<SimpleRecord>)
 const VALUE = new Uint8Array(260)
 const parent = (path: string): readonly SimpleRecord[] => [create(path, VALUE), create(`${path}/a`)]
 
-it.each<[string, () => Iterable<SimpleRecord>]>([
-  ['one survivor per slab', () => withSurvivors(14, (path) => [create(path, VALUE)])],
-  ['deletes of 99 % of the znodes', () => withSurvivors(99, (path) => [create(path, new Uint8Array(100))])],
-  ['random overwrites', randomOverwrites],
-  ['leaves that gain children', () => withSurvivors(7, parent)],
-  ['overwrites of parents', () => withSurvivors(7, (path) => [...parent(path), set(path, VALUE.length, 1)])],
-  ['parents that lose their children', () => withSurvivors(0, (path) => [...parent(path), remove(`${path}/a`)])],
-])('stays within the estimate after %s', { tags: 'gate' }, async (_, records) => {
+it.each<[string, () => Iterable<SimpleRecord>]>(
+  sampled(5, [
+    ['one survivor per slab', () => withSurvivors(14, (path) => [create(path, VALUE)])],
+    ['deletes of 99 % of the znodes', () => withSurvivors(99, (path) => [create(path, new Uint8Array(100))])],
+    ['random overwrites', randomOverwrites],
+    ['leaves that gain children', () => withSurvivors(7, parent)],
+    ['overwrites of parents', () => withSurvivors(7, (path) => [...parent(path), set(path, VALUE.length, 1)])],
+    ['parents that lose their children', () => withSurvivors(0, (path) => [...parent(path), remove(`${path}/a`)])],
+  ]),
+)('stays within the estimate after %s', { tags: 'gate' }, async (_, records) => {
   const held = { database: empty }
   const bytes = applyAll(held, records())
   await releaseAcls()

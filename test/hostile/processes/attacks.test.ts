@@ -307,6 +307,10 @@ const WRITING_ATTACKS: Readonly<Record<string, Attack>> = {
 
 /** Only the full run includes these attacks. */
 const LONG_ATTACKS = [
+  'silent clients',
+  'a log flood',
+  'names that collide in FNV-1a',
+  'wide multis',
   'wide listings that are never read',
   'garbage on every port',
   'more ephemerals than one record can list (ZOOKEEPER-4306)',

@@ -33,7 +33,10 @@ const repeat = async (server: ServerProcess, operationOf: (index: number) => Mul
 /** Long non-ASCII names are entirely on the heap, and the estimate has little slack for them. */
 const pathOf = (index: number): string => `/${index}€`.padEnd(900, 'n')
 
-it('refuses growth, restarts and receives a snapshot while the tree is full', { timeout: 180_000 }, async () => {
+it('refuses growth, restarts and receives a snapshot while the tree is full', {
+  tags: 'full',
+  timeout: 180_000,
+}, async () => {
   const ensemble = await makeEnsemble({
     settings: { snapshotSizeFactor: -1, commitLogCount: 20, snapCount: 50 },
     // With the default young generation, V8 would run full collections all the time in such a small heap.

@@ -8,6 +8,7 @@ import { ZERO, zxid } from '../../../src/core/zxid.js'
 import { packetType } from '../../../src/wire/quorum.js'
 import { persistedStat } from '../../../src/wire/record.js'
 import { Writer } from '../../../src/wire/jute.js'
+import { inFullRun } from '../../support/campaign.js'
 import { connect } from '../../support/client.js'
 import { makeEnsemble } from '../../support/ensemble.js'
 import { until } from '../../support/wait.js'
@@ -51,7 +52,7 @@ const endlessSnapshot: Behaviour = (socket) => {
 }
 
 const behaviours: readonly (readonly [string, Behaviour, initLimit: number])[] = [
-  ['sends an endless snapshot', endlessSnapshot, 50],
+  ...inFullRun(['sends an endless snapshot', endlessSnapshot, 50]),
   ['sends invalid bytes', (socket) => socket.write(new Uint8Array(1000).fill(0x7f)), 10],
   ['stops responding', () => undefined, 10],
 ]

@@ -144,7 +144,7 @@ const TABLES = {
 
 describe('zab compared with a live Apache ZooKeeper server', () => {
   it.each([
-    ['plain', sized<Tables>({ basics }, TABLES)],
+    ['plain', sized<Tables>({ basics, watches }, TABLES)],
     ['ensemble', { basics, reconfigurations }],
   ] as const)('gives the same responses in the %s configuration', async (name, tables) => {
     const servers = await startBoth(join(directory, name), name)
@@ -153,7 +153,7 @@ describe('zab compared with a live Apache ZooKeeper server', () => {
     await servers.stop()
   })
 
-  it("gives the same responses, and each server can load the other's data directory", async () => {
+  it("gives the same responses, and each server can load the other's data directory", { tags: 'full' }, async () => {
     const servers = await startBoth(directory, 'extended')
     const { own, apache } = servers
     running.push(own, apache)

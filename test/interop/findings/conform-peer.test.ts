@@ -6,6 +6,7 @@ import { parseReport } from '../../../oracle/report/json.js'
 import type { CheckResult } from '../../../oracle/report/results.js'
 import type { ScenarioName } from '../../../oracle/runners/peer/scenarios/scenarios.js'
 import { scenarioNames } from '../../../oracle/runners/peer/scenarios/scenarios.js'
+import { sampled } from '../../support/campaign.js'
 import type { Release } from '../../support/apache.js'
 import { apacheCommand, RELEASE } from '../../support/apache.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
@@ -48,7 +49,7 @@ const REFUTED: Readonly<Record<Release, readonly (readonly [ScenarioName, clause
   ],
 }
 
-it.each(REFUTED[RELEASE])('scenario %s finds a violation of %s (%s)', async (name, clause, property) => {
+it.each(sampled(2, REFUTED[RELEASE]))('scenario %s finds a violation of %s (%s)', async (name, clause, property) => {
   expect(await runPeerTest(['--scenario', name])).toMatchObject({ code: 1, results: [violation(clause, property)] })
 })
 

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { sized } from '../../support/campaign.js'
+import { inFullRun, sampled, sized } from '../../support/campaign.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 import { ROOT } from '../../support/server-process.js'
 import { startZab } from '../../support/zab-process.js'
@@ -14,7 +14,7 @@ const solution = (stage: number): string => python(`docs/course/stage${stage}.py
 const EXAMPLE = solution(5)
 /** A search ends at its first failure, so this limit rarely costs time. */
 const SEARCH = ['--cases', '300', '--shrink', '1ms']
-const SAMPLE = ['--cases', String(sized(10, 200))]
+const SAMPLE = ['--cases', String(sized(3, 200))]
 
 const fuzz = (node: string, ...more: readonly string[]) => startZab(['fuzz', ...SEARCH, '--node', node, ...more])
 
@@ -36,12 +36,18 @@ describe('docs/build-your-own-zab.md', () => {
   const page = readFileSync(join(ROOT, 'docs/build-your-own-zab.md'), 'utf8')
   const shown = Array.from(page.matchAll(/^violated: (\S+)$/gm), ([, property]) => `1 ${property}`)
 
-  it.each([1, 2, 3, 4, 5])('has a solution for stage %i, which the one before fails as shown', async (stage) => {
-    const before = stage === 1 ? python('docs/course/skeleton.py') : solution(stage - 1)
-    const option = ['--stage', String(stage)]
-    const verdicts = await Promise.all([verdictOn(before, ...option), verdictOn(solution(stage), ...option, ...SAMPLE)])
-    expect(verdicts).toEqual([shown[stage - 1], '0'])
-  })
+  it.each([1, ...inFullRun(2, 3, 4), 5])(
+    'has a solution for stage %i, which the one before fails as shown',
+    async (stage) => {
+      const before = stage === 1 ? python('docs/course/skeleton.py') : solution(stage - 1)
+      const option = ['--stage', String(stage)]
+      const verdicts = await Promise.all([
+        verdictOn(before, ...option),
+        verdictOn(solution(stage), ...option, ...SAMPLE),
+      ])
+      expect(verdicts).toEqual([shown[stage - 1], '0'])
+    },
+  )
 
   it('has a skeleton in TypeScript that fails in the same way', async () => {
     expect(await verdictOn('node --import tsx docs/course/skeleton.ts', '--stage', '1')).toBe(shown[0])
@@ -53,7 +59,7 @@ describe.each(Object.entries(MISTAKES))('%s', (file, mistakes) => {
     expect(await verdictOn(python(file), '--servers', '5', ...SAMPLE)).toBe('0')
   })
 
-  it.each(mistakes)('fails if it %s', async (_, correct, wrong) => {
+  it.each(sampled(8, mistakes))('fails if it %s', async (_, correct, wrong) => {
     expect(await verdictOn(withMistake(file, correct, wrong))).toMatch(/^1 (?!NODE-FAILED)/)
   })
 })

@@ -71,7 +71,7 @@ describe('runBench', () => {
     expect(pids.map((pid) => [...new Set(pids)].indexOf(pid)).join('')).toBe('01011001' + '23233223')
   })
 
-  it('measures single writes on the floor too', async () => {
+  it('measures single writes on the floor too', { tags: 'full' }, async () => {
     const { floor, ours } = await run({ phases: new Set(['latency']), seconds: 0.4 })
     expect(Object.keys(floor)).toEqual(['latencyP50Ms', 'latencyP99Ms', 'cpuUsPerLoneWrite'])
     expect(Object.keys(ours)).toHaveLength(6)

@@ -144,7 +144,7 @@ describe('a faulty server', () => {
     expectSavedViolation(result)
   })
 
-  it('gets one line for each of two bugs, and for no bug that is already known', async () => {
+  it('gets one line for each of two bugs, and for no bug that is already known', { tags: 'full' }, async () => {
     const changes = (): Changes => ({ ...withWrongCversion, event: () => [] })
     const first = await runBehindRelay(changes, { rounds: 2 })
     expect(idsOf(first).toSorted()).toEqual(['clients/stat.cversion', 'clients/watches'])
@@ -165,19 +165,23 @@ describe('a faulty server', () => {
         return { ...reply, body: { op: 'multi', results: changed } }
       },
     ],
-  ])('still gets multis after %s, and is not reported for that difference again', async (id, change) => {
-    let failedMultis = 0
-    const behaviour: Behaviour = () => ({
-      reply: (reply) => {
-        if (reply.body?.op !== 'multi' || failureIn(reply.body.results) === errorCode.OK) return [reply]
-        failedMultis += 1
-        return [change(reply, reply.body.results)]
-      },
-    })
-    const result = await runBehindRelay(behaviour, { violations: new Map([[id, []]]), rounds: ROUND.multis })
-    expect(result).toMatchObject({ differences: [], reasons: [] })
-    expect(failedMultis).toBeGreaterThan(0)
-  })
+  ])(
+    'still gets multis after %s, and is not reported for that difference again',
+    { tags: 'full' },
+    async (id, change) => {
+      let failedMultis = 0
+      const behaviour: Behaviour = () => ({
+        reply: (reply) => {
+          if (reply.body?.op !== 'multi' || failureIn(reply.body.results) === errorCode.OK) return [reply]
+          failedMultis += 1
+          return [change(reply, reply.body.results)]
+        },
+      })
+      const result = await runBehindRelay(behaviour, { violations: new Map([[id, []]]), rounds: ROUND.multis })
+      expect(result).toMatchObject({ differences: [], reasons: [] })
+      expect(failedMultis).toBeGreaterThan(0)
+    },
+  )
 
   it('is reported if it crashes, and is tested further when it returns', async () => {
     let connections = 0
@@ -199,7 +203,7 @@ describe('a faulty server', () => {
     expectSavedViolation(result)
   })
 
-  it('ends the whole run if it never returns, so that no later scenario is blamed', async () => {
+  it('ends the whole run if it never returns, so that no later scenario is blamed', { tags: 'full' }, async () => {
     const server = await startServer()
     const target = { servers: [{ host: '127.0.0.1', port: server.clientPort }], dial: plaintext.dial }
     const outcome = await testApi(target, {

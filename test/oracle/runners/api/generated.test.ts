@@ -35,7 +35,7 @@ it('passes a server with its own sequence numbers, and leaves no node behind', a
   await client.close()
 })
 
-it('sends no unsupported operation', async () => {
+it('sends no unsupported operation', { tags: 'full' }, async () => {
   const unsupported = ['auth', 'create2', 'multi', 'setWatches2']
   const sent = new Set<string>()
   await run(() => ({ intercept: ({ op }) => void sent.add(op) }), unsupported)
