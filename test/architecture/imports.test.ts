@@ -134,7 +134,7 @@ describe('import rules', () => {
     expect(status).toBe(1)
   })
 
-  it('detect a cycle that mixes type imports and value imports', () => {
+  it('detect a cycle that mixes type imports and value imports', { tags: 'full' }, () => {
     write('src/core/a.ts', "import type { B } from './b.js'\nexport type A = B | 1\n")
     write('src/core/b.ts', "import { c } from './c.js'\nexport type B = typeof c\n")
     write('src/core/c.ts', "import type { A } from './a.js'\nexport const c: A[] = []\n")

@@ -14,7 +14,7 @@ import { describeCommand } from '../../tools/explainer/run/vocabulary.js'
 import { servePage } from '../../tools/explainer/serve.js'
 import { FAILOVER_CHAPTERS } from '../../tools/explainer/stage/captions.js'
 import { openPreset, tick } from '../../tools/explainer/stage/player.js'
-import { inFullRun } from '../support/campaign.js'
+import { inFullRun, sampled } from '../support/campaign.js'
 import type { BrowserPage, Device, Point } from '../support/browser.mjs'
 import { jsonOf } from '../support/json.js'
 import { mentioning } from '../support/messages.js'
@@ -77,7 +77,7 @@ const INPUTS: readonly Input[] = [
 ]
 
 describe('the first two scenarios', () => {
-  it.each(INPUTS)('can be played with $name, and no control moves', async ({ device, activate }) => {
+  it.each(sampled(3, INPUTS))('can be played with $name, and no control moves', async ({ device, activate }) => {
     const page = await openExplainer(PAGE, device)
     const controls = await readAll(page, '[data-control], .timeline', BOX)
     await chooseSpeed(page, 4)
@@ -105,7 +105,7 @@ describe('the first two scenarios', () => {
   })
 })
 
-describe('a timeout', () => {
+describe('a timeout', { tags: 'full' }, () => {
   it.each([DESKTOP, { ...PHONE, reducedMotion: 'reduce' } as const])(
     'runs down and expires when the leader freezes, at a width of $viewport.width',
     async (device) => {
@@ -128,7 +128,7 @@ describe('a timeout', () => {
   )
 })
 
-describe('the controls', () => {
+describe('the controls', { tags: 'full' }, () => {
   it('step with the arrow keys wherever the focus is', async () => {
     const page = await openPaused('change-of-leader')
     for (const selector of [
@@ -243,7 +243,7 @@ describe('links', () => {
     expect(gzipSync(readFileSync(new URL(PAGE))).length).toBeLessThan(MAX_COMPRESSED_BYTES)
   })
 
-  it('lead from the single file to the documentation, and from there to a scenario', async () => {
+  it('lead from the single file to the documentation, and from there to a scenario', { tags: 'full' }, async () => {
     const page = await openPaused(opening.id)
     await page.click(control('docs'))
     await page.click('.documentation summary')
@@ -272,7 +272,7 @@ describe('links', () => {
     expect(await readAll(other, '[data-server]')).toEqual(await readAll(page, '[data-server]'))
   })
 
-  it('open the first scenario with a message if they are damaged', async () => {
+  it('open the first scenario with a message if they are damaged', { tags: 'full' }, async () => {
     const page = await openPaused('snap')
     const truncated = packToken(opening.scenario).slice(0, -9)
     for (const hash of ['#scenario=no-such', `#run=${truncated}`, '#run=%', '#scenario=snap&at=x', '#other']) {
@@ -314,7 +314,7 @@ describe('the details', () => {
     await expectAll(page, '.findings .clause b').toContain('SYNC-2')
   })
 
-  it('use the colours and the words of the stage', async () => {
+  it('use the colours and the words of the stage', { tags: 'full' }, async () => {
     // Without motion, no colour is in a transition while it is measured.
     const page = await openPaused('change-of-leader', { ...DESKTOP, reducedMotion: 'reduce' })
     const paint = (fill: string, border: string): string =>
@@ -348,7 +348,7 @@ describe('the details', () => {
     }
   })
 
-  it('show the newest entries of long logs, and clip nothing, at any width', async () => {
+  it('show the newest entries of long logs, and clip nothing, at any width', { tags: 'full' }, async () => {
     const page = await openExplainer(`${PAGE}#scenario=lost-writes&at=99999`)
     const entries = await readAll(page, '.entry')
     expect(entries).toContain('2:51')
@@ -365,7 +365,7 @@ describe('the details', () => {
     expect(await Pages.clippedElements(page)).not.toHaveLength(0)
   })
 
-  it('deliver or drop a message when it is dragged', async () => {
+  it('deliver or drop a message when it is dragged', { tags: 'full' }, async () => {
     // Without motion, a message is not in a transition while its position is measured.
     const page = await openPaused(opening.id, { ...DESKTOP, reducedMotion: 'reduce' })
     const middleOf = async (selector: string): Promise<Point> => Pages.middleOf(await boxOf(page, selector))
@@ -386,45 +386,45 @@ describe('the details', () => {
   })
 })
 
-describe.each([
-  ['light', [DESKTOP, ...inFullRun(PHONE)]],
-  ['dark', [PHONE, ...inFullRun(DESKTOP)]],
-] as const)('the %s colour scheme', (colorScheme, screens) => {
-  it.each(screens)('is accessible and fits a width of $viewport.width', async (screen) => {
-    // Without motion, no fade is in progress while the contrast is measured.
-    const page = await openPaused('change-of-leader', { ...screen, colorScheme, reducedMotion: 'reduce' })
-    const check = async (name: string): Promise<void> => {
-      await Pages.saveScreenshot(page, `${name}-${colorScheme}-${screen.viewport.width}`)
-      expect(await Pages.accessibilityViolations(page)).toEqual([])
-      expect(await Pages.clippedElements(page)).toEqual([])
-      expect(await readAll(page, 'html', '[node.scrollWidth, node.scrollHeight]')).toEqual([
-        Object.values(screen.viewport),
-      ])
-    }
-    for (const chapter of FAILOVER_CHAPTERS) {
-      await page.click(`.chapters [data-chapter=${chapter}]`)
-      await waitFor(page, `.narration[data-chapter=${chapter}]`)
-      await check(chapter)
-      // The slider's thumb is below the middle of the chapter's name.
-      const { left, right } = await boxOf(page, '.timeline input')
-      const place = Number(await readAll(page, '.timeline input', 'node.value'))
-      const thumbX = left + THUMB_PIXELS / 2 + place * (right - left - THUMB_PIXELS)
-      expect(Math.abs(thumbX - Pages.middleOf(await boxOf(page, '.chapters [aria-current]')).x)).toBeLessThan(1)
-    }
-    const isSmall = `node.checkVisibility() && Math.min(...${BOX}.slice(2)) < ${MIN_TARGET_PIXELS}`
-    expect(await readAll(page, 'button, input, select', isSmall)).not.toContain(true)
-    await page.click(control('scenarios'))
-    await check('scenarios')
-    await page.click('details:has([data-open=bug-ZK-4643]) > summary')
-    await page.click('[data-open=bug-ZK-4643]')
-    await page.click('.chapters [data-chapter=outcome]')
-    await check('bug')
-    await page.click(control('details'))
-    await page.evaluate(`document.querySelectorAll('details').forEach((each) => { each.open = true })`)
-    await waitFor(page, '.proof h3')
-    await check('details')
-    // Confirm that the check can fail, by lowering a heading's contrast.
-    await page.evaluate(`document.querySelector('.details h2').style.color = 'var(--rule)'`)
-    expect(await Pages.accessibilityViolations(page)).toHaveLength(1)
-  })
-})
+describe.each([...inFullRun(['light', [DESKTOP, PHONE]]), ['dark', [PHONE, ...inFullRun(DESKTOP)]]] as const)(
+  'the %s colour scheme',
+  (colorScheme, screens) => {
+    it.each(screens)('is accessible and fits a width of $viewport.width', async (screen) => {
+      // Without motion, no fade is in progress while the contrast is measured.
+      const page = await openPaused('change-of-leader', { ...screen, colorScheme, reducedMotion: 'reduce' })
+      const check = async (name: string): Promise<void> => {
+        await Pages.saveScreenshot(page, `${name}-${colorScheme}-${screen.viewport.width}`)
+        expect(await Pages.accessibilityViolations(page)).toEqual([])
+        expect(await Pages.clippedElements(page)).toEqual([])
+        expect(await readAll(page, 'html', '[node.scrollWidth, node.scrollHeight]')).toEqual([
+          Object.values(screen.viewport),
+        ])
+      }
+      for (const chapter of FAILOVER_CHAPTERS) {
+        await page.click(`.chapters [data-chapter=${chapter}]`)
+        await waitFor(page, `.narration[data-chapter=${chapter}]`)
+        await check(chapter)
+        // The slider's thumb is below the middle of the chapter's name.
+        const { left, right } = await boxOf(page, '.timeline input')
+        const place = Number(await readAll(page, '.timeline input', 'node.value'))
+        const thumbX = left + THUMB_PIXELS / 2 + place * (right - left - THUMB_PIXELS)
+        expect(Math.abs(thumbX - Pages.middleOf(await boxOf(page, '.chapters [aria-current]')).x)).toBeLessThan(1)
+      }
+      const isSmall = `node.checkVisibility() && Math.min(...${BOX}.slice(2)) < ${MIN_TARGET_PIXELS}`
+      expect(await readAll(page, 'button, input, select', isSmall)).not.toContain(true)
+      await page.click(control('scenarios'))
+      await check('scenarios')
+      await page.click('details:has([data-open=bug-ZK-4643]) > summary')
+      await page.click('[data-open=bug-ZK-4643]')
+      await page.click('.chapters [data-chapter=outcome]')
+      await check('bug')
+      await page.click(control('details'))
+      await page.evaluate(`document.querySelectorAll('details').forEach((each) => { each.open = true })`)
+      await waitFor(page, '.proof h3')
+      await check('details')
+      // Confirm that the check can fail, by lowering a heading's contrast.
+      await page.evaluate(`document.querySelector('.details h2').style.color = 'var(--rule)'`)
+      expect(await Pages.accessibilityViolations(page)).toHaveLength(1)
+    })
+  },
+)

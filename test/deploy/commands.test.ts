@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { sized } from '../support/campaign.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import type { Packed } from '../support/packed.js'
 import { install, pack } from '../support/packed.js'
@@ -76,7 +77,7 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
     expect(await run(0, 'init', '--hosts', '127.0.0.1')).toMatch(/^ +zab server \S+\/server\.1\/zoo\.cfg$/m)
   },
   fuzz: async ({ directory, run }) => {
-    await run(0, 'fuzz', '--cases', '2')
+    await run(0, 'fuzz', '--cases', '2', ...sized(['--faults', 'none'], []))
     const output = await run(1, 'fuzz', '--bug', 'commit-without-quorum', '--html', 'failure.html')
     expect(existsSync(join(directory, 'failure.html'))).toBe(true)
     await run(1, 'fuzz', '--replay', /zab1\.[\w-]+/.exec(output)?.[0] ?? '')
@@ -91,14 +92,14 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
     await run(0, 'conform', '--server', `${zab} server {cfg}`, '--scenario', '3:sync', '--out-dir', 'run')
   },
   'explore museum': async ({ run }) => {
-    await run(0, 'explore', '--restarts', '0')
+    await run(0, 'explore', '--restarts', '0', ...sized(['--servers', '2'], []))
     await run(1, 'explore', '--bug', 'commit-without-quorum')
     expect(await run(0, 'museum')).toContain('ZK-2845')
     await run(0, 'museum', 'ZK-2845')
   },
   prove: async ({ run }) => {
     expect(await run(2, 'prove', '--lean')).toContain('src/core')
-    const args = ['prove', '--only', 'startEpoch']
+    const args = ['prove', '--only', sized('flush', 'startEpoch')]
     // Z3 is an optional peer dependency, because it is larger than the package.
     expect(await run(2, ...args)).toContain('z3-solver')
     const peer = join(packed.folder, 'installed/lib/node_modules/z3-solver')

@@ -106,7 +106,7 @@ describe('the tutorial of docs/testing.md', () => {
     )
   })
 
-  it('fails with delayRequest if the correct join.ts omits its sync', () => {
+  it('fails with delayRequest if the correct join.ts omits its sync', { tags: 'full' }, () => {
     expect(run('lock.test.ts', { 'join.ts': correctJoin.replace(/^.*client\.sync\(.*\n/m, '') })).toMatchObject(
       failure(/FAULT delayRequest[^]*TOOK EFFECT: \/lock\/n-/),
     )
@@ -118,7 +118,7 @@ describe('the tutorial of docs/testing.md', () => {
     )
   })
 
-  it('fails with an isolated follower if election.ts trusts the state of its connection', () => {
+  it('fails with an isolated follower if election.ts trusts the state of its connection', { tags: 'full' }, () => {
     const trusting = obviousElection.replace('count < 10', "count < 10 && client.state === 'connected'")
     expect(run('election.test.ts', { 'election.ts': trusting })).toMatchObject(
       failure(/expected \[ 'n-[^]*FAULT isolate(?:Holder|Follower)/),
@@ -132,7 +132,7 @@ describe('the tutorial of docs/testing.md', () => {
     expect(run('election.test.ts', { 'election.test.ts': longSessions })).toMatchObject([{ status: 'passed' }])
   })
 
-  it.each(['lock.test.ts', 'election.test.ts', 'library.test.ts', 'listen.test.ts'])(
+  it.each(['lock.test.ts', ...inFullRun('election.test.ts'), 'library.test.ts', 'listen.test.ts'])(
     'passes %s with the correct files',
     (test) => {
       expect(run(test)).toMatchObject([{ status: 'passed', failureMessages: [] }])
@@ -177,8 +177,8 @@ test('names an escaped timer', async () => {
 
   it.each([
     { type: 'module', flags: ['--experimental-vm-modules'], config: { transform: {} } },
-    ...inFullRun({ type: 'commonjs', flags: [], config: commonJs }),
-  ])('pass under Jest in a project of type $type', ({ type, flags, config }) => {
+    { type: 'commonjs', flags: [], config: commonJs },
+  ])('pass under Jest in a project of type $type', { tags: 'full' }, ({ type, flags, config }) => {
     saveSamples(type, "import { expect, test } from '@jest/globals'")
     const jest = { ...config, cacheDirectory: join(packed.folder, 'jest'), testTimeout: 120_000 }
     save(`${type}/package.json`, JSON.stringify({ type, jest }))

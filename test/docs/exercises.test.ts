@@ -96,7 +96,7 @@ describe('exercises', () => {
     expect(page).toContain(`lists ${catalogueIds.length} bugs`)
   })
 
-  it.each(sized(exercises.slice(0, 3), exercises))('$title', (exercise) => {
+  it.each(sized(exercises.slice(1, 2), exercises))('$title', (exercise) => {
     // Ignore line wrapping.
     const output = run(exercise).replace(/\s+/g, ' ')
     expect(exercise.expected.filter((word) => !output.includes(word))).toEqual([])

@@ -7,7 +7,7 @@ export const digestOf = (seed: number): string => {
   const constraints = { voters: 3, observers: 1, clients: 3, faults: faultNames }
   const campaign = makeCampaign({ seed, constraints, subject: {} })
   return JSON.stringify(
-    Array.from({ length: sized(4, 12) }, () => campaign.next().run).map(({ world }) => ({
+    Array.from({ length: sized(1, 12) }, () => campaign.next().run).map(({ world }) => ({
       steps: world.steps(),
       commits: world.commits().length,
       simulatedMs: world.nowMs(),

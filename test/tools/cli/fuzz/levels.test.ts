@@ -38,7 +38,7 @@ describe('the levels of zab fuzz', () => {
     expect(levelsOf(level, faultsOf(faults))).toEqual(right(levels))
   })
 
-  it('take turns, and the world draws the same schedules as alone', async () => {
+  it('take turns, and the world draws the same schedules as alone', { tags: 'full' }, async () => {
     const both = JSON.parse((await fuzz('--cases', '3', '--faults', 'none')).stdout)
     const world = JSON.parse((await fuzz('--cases', '2', '--faults', 'none', '--clients', '3')).stdout)
     expect([both.levels, world.levels]).toEqual([{ world: 2, host: 1 }, { world: 2 }])

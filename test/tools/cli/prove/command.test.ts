@@ -3,6 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { subjects } from '../../../../tools/cli/prove/subjects.js'
+import { inFullRun, sampled } from '../../../support/campaign.js'
 import { runZab } from '../../../support/zab-process.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
 import { lastLine, numbersIn } from '../../../support/messages.js'
@@ -13,14 +14,17 @@ const prove = (...args: readonly string[]) => runZab('prove', ...args)
 describe('zab prove', () => {
   it.each([
     [['--only', 'nonsense'], /nonsense.*initially, promise, .*sendDiff/],
-    [['--system', 'abstract', '--only', 'sendDiff'], /sendDiff.*initially, promise, startEpoch, synchronize/],
+    ...inFullRun([
+      ['--system', 'abstract', '--only', 'sendDiff'],
+      /sendDiff.*initially, promise, startEpoch, synchronize/,
+    ]),
     [['--system', 'nonsense'], /--system.*protocol, abstract/],
-    [['--only', 'flush', '--conjunct', 'nonsense'], /nonsense/],
+    ...inFullRun([['--only', 'flush', '--conjunct', 'nonsense'], /nonsense/]),
     [['--lean', '--system', 'protocol'], /--lean.*--system/],
     [['--lean', '--only', 'flush'], /--lean.*--only/],
     [['--smtlib', 'out', '--record'], /--smtlib.*--record/],
     [['--seeds', '0'], /--seeds.*\b1\b/],
-  ])('rejects %j as a usage error', (args, values) => {
+  ] as const)('rejects %j as a usage error', (args, values) => {
     const { status, stderr } = prove(...args)
     expect(stderr).toMatch(values)
     expect(status).toBe(2)
@@ -39,12 +43,12 @@ describe('zab prove', () => {
     expect(status).toBe(0)
   })
 
-  it('prints one JSON document for several seeds', () => {
+  it('prints one JSON document for several seeds', { tags: 'full' }, () => {
     const { stdout } = prove('--only', 'properties', '--conjunct', 'integrity', '--jobs', '1', '--seeds', '2', '--json')
     expect(JSON.parse(stdout)).toMatchObject([0, 1].map((seed) => ({ proved: true, system: 'protocol', seed })))
   })
 
-  it.each(Object.entries(subjects))(
+  it.each(sampled(2, Object.entries(subjects)))(
     'records the valid unsat cores of the system %s unchanged',
     (system, { coresFile }) => {
       const root = temporaryDirectory()

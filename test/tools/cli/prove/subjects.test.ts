@@ -8,6 +8,7 @@ import { leaderOf, log } from '../../../../spec/protocol/symbols.js'
 import type { Subject } from '../../../../tools/cli/prove/subjects.js'
 import { subjectOf, subjects } from '../../../../tools/cli/prove/subjects.js'
 import { reconfigurationFaults } from '../../../proofs/induction/reconfiguration-faults.js'
+import { sampled } from '../../../support/campaign.js'
 import { changeGuards, proveAsJson, proveBothAsJson, without } from './harness.js'
 
 it('proves both systems from their recorded unsat cores', { timeout: 900_000 }, async () => {
@@ -36,7 +37,7 @@ describe('the proof of the protocol', () => {
     ['ZOOKEEPER-1154', 'sendDiff', 'the history contains the last zxid', 'the basis is within the commit point'],
     ['a stale TRUNC', 'applyTrunc', 'the connection is open', 'truncation is safe'],
     ['no fence', 'sendSnap', 'a fresh entry is committed', 'a lost disk is replaced only after a fresh commit'],
-  ])('fails for %s, which is %s without "%s", at "%s"', (_, action, name, conjunct) =>
+  ])('fails for %s, which is %s without "%s", at "%s"', { tags: 'full' }, (_, action, name, conjunct) =>
     expectRefuted(subjectOf(changeGuards(action, without(name))), action, conjunct),
   )
 
@@ -55,11 +56,13 @@ describe('the proof of the abstract system', () => {
     audit: () => [],
   })
 
-  it.each([
-    ['commit', 'a quorum has acknowledged', 'commit quorum'],
-    ['adopt', 'the log is synchronized with the epoch', 'a log is at least as recent as the adopted epoch'],
-    ['deliver', 'the transaction is committed', 'past deliveries are committed'],
-  ])('fails for %s without "%s", at "%s"', (action, name, conjunct) => {
+  it.each(
+    sampled(3, [
+      ['commit', 'a quorum has acknowledged', 'commit quorum'],
+      ['adopt', 'the log is synchronized with the epoch', 'a log is at least as recent as the adopted epoch'],
+      ['deliver', 'the transaction is committed', 'past deliveries are committed'],
+    ]),
+  )('fails for %s without "%s", at "%s"', (action, name, conjunct) => {
     const actions = abstractProof.system.actions.map((each) =>
       each.name === action ? { ...each, guards: without(name)(each.guards) } : each,
     )
@@ -67,7 +70,7 @@ describe('the proof of the abstract system', () => {
   })
 
   /** Z3 needs up to minutes per fault. test/proofs/induction/executions.test.ts detects all of them without Z3. */
-  const GATE_FAULTS = ['commit uses only the old configuration', 'leader allows concurrent reconfigurations']
+  const GATE_FAULTS = ['commit uses only the old configuration']
 
   for (const { name, system, action, breaks } of reconfigurationFaults) {
     const options = GATE_FAULTS.includes(name) ? {} : { tags: 'full', timeout: 1_800_000 }
