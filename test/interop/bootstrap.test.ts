@@ -10,7 +10,9 @@ it('bootstraps a mixed ensemble without an `initialize` file', async () => {
   expect(modes.toSorted()).toEqual(['follower', 'follower', 'leader'])
 })
 
-it('does not complete a quorum of Apache ZooKeeper while it abstains, and then joins their leader', async () => {
+it('does not complete a quorum of Apache ZooKeeper while it abstains, and then joins their leader', {
+  tags: 'full',
+}, async () => {
   // With this setting, an empty server abstains as a damaged one does.
   const ensemble = await makeEnsemble({
     kinds: ['apache', 'apache', 'zab'],

@@ -49,7 +49,7 @@ const lintErrors = (metrics: string): readonly string[] => {
 }
 
 describe('metrics', () => {
-  it('provide data for every dashboard query and alert rule', async () => {
+  it('provide data for every dashboard query and alert rule', { tags: 'full' }, async () => {
     const ensemble = await makeEnsemble()
     const ports = await withHttp(ensemble.servers)
     const keyStore = new Authority(temporaryDirectory()).issue({ days: 100 })

@@ -128,7 +128,7 @@ describe('a reconfigurable ensemble', () => {
     await expectConfiguration(ensemble, text)
   })
 
-  it('rejects a change that lacks a quorum, is malformed or is unauthorized', async () => {
+  it('rejects a change that lacks a quorum, is malformed or is unauthorized', { tags: 'full' }, async () => {
     const ensemble = await makeEnsemble({ kinds: ['zab', 'zab', 'zab', 'zab'], joiners: [4], settings: RECONFIGURABLE })
     for (const id of [1, 2]) ensemble.server(id).start()
     await ensemble.waitUntilServing()

@@ -13,7 +13,7 @@ import { temporaryDirectory } from '../support/ensemble.js'
 import { mentioning } from '../support/messages.js'
 import { untilTrue } from '../support/wait.js'
 import { zabProgram } from '../support/zab-process.js'
-import { sized } from '../support/campaign.js'
+import {} from '../support/campaign.js'
 
 interface CommandResult {
   readonly status: number | null
@@ -252,11 +252,11 @@ it('supports line editing and shows events and connection state in a terminal', 
   await server.kill()
 })
 
-it('dumps and loads a subtree, and skips or overwrites existing nodes on request', async () => {
+it('dumps and loads a subtree, and skips or overwrites existing nodes on request', { tags: 'full' }, async () => {
   const directory = temporaryDirectory()
   const server = await startStandalone('zab', directory)
   const file = join(directory, 'nodes.ndjson')
-  const numbers = Array.from({ length: sized(300, 3000) }, (_, index) => index)
+  const numbers = Array.from({ length: 3000 }, (_, index) => index)
   const lines = [
     '{"path":"/app","data":null}',
     '{"path":"/app/bytes","base64":"AP8="}',

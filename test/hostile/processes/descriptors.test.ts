@@ -44,7 +44,7 @@ it('recovers after connections to all ports exhaust its file descriptors', async
   expect(await ensemble.stopAll()).toEqual([0, 0, 0])
 })
 
-it('delays a write that needs a new file until a file descriptor is free', async () => {
+it('delays a write that needs a new file until a file descriptor is free', { tags: 'full' }, async () => {
   // The server starts a new log after every few transactions.
   const ensemble = await makeEnsemble({ kinds: ['zab'], settings: { snapCount: 4, maxSessionTimeout: 60_000 } })
   await ensemble.start()

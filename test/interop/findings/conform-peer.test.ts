@@ -53,7 +53,7 @@ it.each(sampled(2, REFUTED[RELEASE]))('scenario %s finds a violation of %s (%s)'
   expect(await runPeerTest(['--scenario', name])).toMatchObject({ code: 1, results: [violation(clause, property)] })
 })
 
-it('finds no log gap with snapshotSizeFactor=-1', async () => {
+it('finds no log gap with snapshotSizeFactor=-1', { tags: 'full' }, async () => {
   const server = serverWith('-Dzookeeper.snapshotSizeFactor=-1')
   expect(await runPeerTest(['--scenario', 'log-gap-3', 'log-gap-5'], server)).toMatchObject({ code: 0 })
 })

@@ -55,7 +55,7 @@ describe('docs/build-your-own-zab.md', () => {
 })
 
 describe.each(Object.entries(MISTAKES))('%s', (file, mistakes) => {
-  it('passes with five servers', async () => {
+  it('passes with five servers', { tags: 'full' }, async () => {
     expect(await verdictOn(python(file), '--servers', '5', ...SAMPLE)).toBe('0')
   })
 
@@ -64,7 +64,7 @@ describe.each(Object.entries(MISTAKES))('%s', (file, mistakes) => {
   })
 })
 
-it('traces the lost value, draws it first, and replays every step', async () => {
+it('traces the lost value, draws it first, and replays every step', { tags: 'full' }, async () => {
   const html = join(temporaryDirectory(), 'trace.html')
   const { output } = await fuzz(solution(2), '--stage', '3', '--html', html).waitForExit()
   const [, value = ''] = /^trace of (v\d+):$/m.exec(output) ?? []

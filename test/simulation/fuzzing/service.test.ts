@@ -193,7 +193,7 @@ describe('simulations of service features', () => {
     expect(firstViolation(program, cases.slice(0, 10))).toBe('SESS-3')
   })
 
-  it.each(sampled(4, limitNames))('detect a server that ignores %s', (name) => {
+  it.each(sampled(8, limitNames))('detect a server that ignores %s', (name) => {
     const limited = cases.filter(({ options }) => options.profile?.limits.some((limit) => limit.name === name))
     expect(firstViolation(ignoringLimit(name), limited)).toBeDefined()
   })

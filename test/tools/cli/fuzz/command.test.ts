@@ -180,7 +180,7 @@ describe('zab fuzz', () => {
     expect(readFileSync(summary, 'utf8')).toMatch(/^### zab fuzz: DISC-3\n[^]*\n```mermaid\nsequenceDiagram\n/)
   })
 
-  it('exits normally when standard output is closed', async () => {
+  it('exits normally when standard output is closed', { tags: 'full' }, async () => {
     const child = spawn(process.execPath, [zabProgram(), ...WORLD, '--cases', '2', '--seed', '3'], {
       cwd: root,
       stdio: ['ignore', 'pipe', 'pipe'],
