@@ -177,8 +177,8 @@ const findViolation = (before: Peer<string>, after: Peer<string>): string | unde
 }
 
 /** Returns every violation, with the event that caused it. */
-const run = (step: StepFunction): readonly string[] =>
-  Object.entries(situations).flatMap(([name, situation]) => {
+const run = (step: StepFunction, among = Object.entries(situations)): readonly string[] =>
+  among.flatMap(([name, situation]) => {
     const own = situation(step).peer.acceptedEpoch
     return events(own).flatMap((event) => {
       const server = situation(step)
@@ -227,6 +227,6 @@ describe('extreme values in messages', () => {
   ] as const)('detects out-of-bounds state if %s events reach the core unchecked: %s', (kind, pattern) => {
     const step: StepFunction = (config, peer, event) =>
       (event.kind === kind ? uncheckedStep : checkedStep)(config, peer, event)
-    expect(run(step).join('\n')).toMatch(pattern)
+    expect(Object.entries(situations).some((each) => pattern.test(run(step, [each]).join('\n')))).toBe(true)
   })
 })
