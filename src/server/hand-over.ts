@@ -5,6 +5,7 @@
  * helps them elect a successor (ELEC-14).
  */
 import { shutdownVoteOf } from '../core/election/shutdown-vote.js'
+import { committedZxid } from '../core/history.js'
 import { allVoters } from '../core/membership.js'
 import type { Notified, ServerEvent } from './event.js'
 import type { Server, Turn } from './state.js'
@@ -30,7 +31,8 @@ export const collectVote = ({ clauses, effects, server }: Turn, { from, notifica
   const voters = allVoters(peer)
   if (handOver?.stage !== 'Voting' || !voters.includes(from)) return
   const votes = new Map(handOver.votes).set(from, notification)
-  const finalVote = shutdownVoteOf(peer.self, voters, peer.configuration.committed.version, votes)
+  const { version } = peer.configuration.committed
+  const finalVote = shutdownVoteOf(peer.self, voters, version, committedZxid(peer.history), votes)
   server.handOver = { stage: finalVote === undefined ? 'Voting' : 'Voted', votes }
   if (finalVote === undefined) return
   clauses.push('ELEC-14')

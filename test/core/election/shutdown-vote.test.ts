@@ -14,16 +14,16 @@ const notificationFor = (candidate: number, round = 1n, state: Notification['sta
 })
 
 const shutdownVote = (...received: readonly (readonly [number, Notification])[]): Notification | undefined =>
-  shutdownVoteOf(1, [1, 2, 3], Zxids.ZERO, new Map(received))
+  shutdownVoteOf(1, [1, 2, 3], Zxids.ZERO, Zxids.ZERO, new Map(received))
 
 it('a leader that shuts down repeats the vote on which all other voters agree', () => {
   expect(shutdownVote([2, notificationFor(3)], [3, notificationFor(3)])).toEqual(notificationFor(3))
 })
 
 describe('a leader that shuts down', () => {
-  it('does not repeat the abstention of the only other voter', () => {
-    const abstention = { ...notificationFor(2), vote: vote(2, '0:0', EMPTY_EPOCH) }
-    expect(shutdownVoteOf(1, [1, 2], Zxids.ZERO, new Map([[2, abstention]]))).toBeUndefined()
+  it.each([EMPTY_EPOCH, 1])('does not repeat a vote with epoch %i that lacks its last commit', (epoch) => {
+    const blank = { ...notificationFor(2), vote: vote(2, '0:0', epoch) }
+    expect(shutdownVoteOf(1, [1, 2], Zxids.ZERO, Zxids.zxid(1, 1), new Map([[2, blank]]))).toBeUndefined()
   })
 
   it.each<[string, readonly (readonly [number, Notification])[]]>([
