@@ -70,9 +70,7 @@ const prepareAccident = async () => {
   return { address, backUpFiles, cli, clients, hosts, servers, start }
 }
 
-it('recovers a deleted subtree with its ACLs, without losing later writes to other paths', {
-  tags: 'full',
-}, async () => {
+it('recovers a deleted subtree with its ACLs, without losing later writes to other paths', async () => {
   const { address, cli, clients, hosts } = await prepareAccident()
   const scratchPort = String(await freePort())
   const code = codeIn('docs/troubleshooting.md', 'Recover a subtree').map((text) =>

@@ -102,9 +102,9 @@ describe('a mixed ensemble of zab and Apache ZooKeeper servers', () => {
   })
 
   it.each([
-    { observer: 'Apache ZooKeeper', kinds: ['zab', 'zab', 'apache'] },
+    ...inFullRun({ observer: 'Apache ZooKeeper', kinds: ['zab', 'zab', 'apache'] }),
     { observer: 'zab', kinds: ['apache', 'apache', 'zab'] },
-  ] as const)('replicates to an observer ($observer)', { tags: 'full' }, async ({ kinds }) => {
+  ] as const)('replicates to an observer ($observer)', async ({ kinds }) => {
     const ensemble = await makeEnsemble({ kinds, observers: 1 })
     await ensemble.start()
     await ensemble.server(3).waitForMode('observer')

@@ -31,9 +31,7 @@ const mixtures: readonly (readonly [string, readonly Kind[]])[] = [
 ]
 
 describe.each(mixtures)('a restored ensemble (%s)', (_, kinds) => {
-  it('keeps the restored state when an Apache ZooKeeper server rejoins with writes made after the backup', {
-    tags: 'full',
-  }, async () => {
+  it('keeps the restored state when an Apache ZooKeeper server rejoins with writes made after the backup', async () => {
     const ensemble = await makeEnsemble({ kinds, settings })
     const ports = await withHttp(ensemble.servers)
     await ensemble.start()

@@ -179,7 +179,7 @@ it('runs the concurrent clients before the invalid requests', { tags: 'full' }, 
   expect([...new Set(kinds)]).toEqual(['round', 'invalid'])
 })
 
-it('passes Apache ZooKeeper, apart from a write that is pipelined behind setACL', { tags: 'full' }, async () => {
+it('passes Apache ZooKeeper, apart from a write that is pipelined behind setACL', async () => {
   const directory = temporaryDirectory()
   const server = await startWithShortTimers('apache', directory)
   onTestFinished(() => server.kill())

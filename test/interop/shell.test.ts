@@ -13,7 +13,6 @@ import { temporaryDirectory } from '../support/ensemble.js'
 import { mentioning } from '../support/messages.js'
 import { untilTrue } from '../support/wait.js'
 import { zabProgram } from '../support/zab-process.js'
-import {} from '../support/campaign.js'
 
 interface CommandResult {
   readonly status: number | null

@@ -13,6 +13,7 @@ import { hangDisk, ONE_DISK_THREAD } from './support/hang-disk.js'
 /** Twice syncLimit. A leader detects a silent follower within 1.5 times syncLimit. */
 const STALL_MS = 2 * GENERATED_TIMING.syncLimit * GENERATED_TIMING.tickTime
 const SMALL_HEAP_MIB = 80
+const LARGE_HEAP_MIB = 1024
 
 /** Starts three servers, and connects a client to the leader. A small heap gives a server a small backlog. */
 const start = async (leaderHeapMiB = SMALL_HEAP_MIB) => {
@@ -55,7 +56,7 @@ const elections = (server: ServerProcess): readonly string[] => server.log().mat
 it.each([
   ['all servers', false, SMALL_HEAP_MIB],
   ['both followers with a full backlog', true, SMALL_HEAP_MIB],
-  ['both followers with a full backlog and a smaller heap', true, 1024],
+  ['both followers with a full backlog and a smaller heap', true, LARGE_HEAP_MIB],
 ])('keeps the leader during a disk stall of %s', async (_, fillsBacklog, leaderHeapMiB) => {
   const { client, expectNoElection, followers, leader, untilAbove } = await start(leaderHeapMiB)
   const stalled = fillsBacklog ? followers : [...followers, leader]
@@ -73,8 +74,8 @@ it.each([
   const last = (await writes).at(-1)
   // A leader with a larger heap may send more than a follower can hold. The follower then stops reading, so it keeps its
   // leader (LIVE-3) but renews no lease (SESS-7).
-  const mayDisconnect = leaderHeapMiB > SMALL_HEAP_MIB && leader.log().includes('lease_expired')
-  if (!mayDisconnect) expect(last).toMatchObject({ value: { version: count } })
+  const hasLostLease = leaderHeapMiB > SMALL_HEAP_MIB && leader.log().includes('lease_expired')
+  if (!hasLostLease) expect(last).toMatchObject({ value: { version: count } })
   await expectNoElection()
 })
 

@@ -1,7 +1,7 @@
 /**
  * Tests that exploration detects each bug within the recorded bounds, with the recorded violation and trace. The
  * reports must match the files in simulation/museum/shortest, which the explainer shows. Also tests that the bounds are
- * minimal and that the unmodified core passes. Set `ZAB_GOLDEN=write` to regenerate the reports.
+ * minimal and that the unmodified core passes. Set `ZAB_FULL=1 ZAB_GOLDEN=write` to regenerate the reports.
  */
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'

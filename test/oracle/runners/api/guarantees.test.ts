@@ -128,7 +128,7 @@ it('reports each server that breaks a guarantee about time', async () => {
   ])
 })
 
-it('gives a timed scenario no verdict without evidence', { tags: 'full' }, async () => {
+it('gives a timed scenario no verdict without evidence', async () => {
   let closed = 0
   const failsOnce: Behaviour = (inject) => ({
     close: () => (++closed <= 2 ? inject({ op: 'closeSession' }) : undefined),

@@ -37,7 +37,7 @@ describe('the proof of the protocol', () => {
     ['ZOOKEEPER-1154', 'sendDiff', 'the history contains the last zxid', 'the basis is within the commit point'],
     ['a stale TRUNC', 'applyTrunc', 'the connection is open', 'truncation is safe'],
     ['no fence', 'sendSnap', 'a fresh entry is committed', 'a lost disk is replaced only after a fresh commit'],
-  ])('fails for %s, which is %s without "%s", at "%s"', { tags: 'full' }, (_, action, name, conjunct) =>
+  ])('fails for %s, which is %s without "%s", at "%s"', (_, action, name, conjunct) =>
     expectRefuted(subjectOf(changeGuards(action, without(name))), action, conjunct),
   )
 
