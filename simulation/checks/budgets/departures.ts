@@ -4,10 +4,10 @@
  * In a step, `own` is the checker's record of the server that takes the step. A learner is a follower or an observer.
  */
 import type { ServerId } from '../../../src/core/configuration.js'
-import { lastZxid } from '../../../src/core/history.js'
+import { committedZxid, lastZxid } from '../../../src/core/history.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { showEvent } from '../../world/reports/show.js'
-import type { ObservedStep } from './activity.js'
+import type { LearnerConnection, ObservedStep } from './activity.js'
 import { hasChangedRole } from './activity.js'
 import type { Context } from './context.js'
 import { hasSyncedQuorum, isVoter } from './context.js'
@@ -134,9 +134,9 @@ const canStepDown = (context: Context, step: ObservedStep): boolean => {
 }
 
 /**
- * Returns whether a leader has a valid reason to disconnect the learner. A synchronized learner must be silent, or be a
- * voter whose ACK is overdue at two checks in a row. Any other learner must be too slow or ahead of the leader.
- * Unidentified peers may always be dropped.
+ * Returns whether a leader has a valid reason to disconnect the learner. A synchronized learner must be silent, lag on
+ * a busy link, or be a voter whose ACK is overdue at two checks in a row. Any other learner must be too slow or ahead of
+ * the leader. Unidentified peers may always be dropped.
  */
 const canDrop = (context: Context, step: ObservedStep, id: ServerId): boolean => {
   const learner = step.own.learners.get(id)
@@ -146,6 +146,7 @@ const canDrop = (context: Context, step: ObservedStep, id: ServerId): boolean =>
   if (learner.syncedAtMs < Infinity)
     return (
       hasTimedOut(context, step, learner.receivedAtMs, budgets.leaderSyncMs) ||
+      hasLaggedTooLong(context, step, id, learner) ||
       (info.role === 'participant' && learner.lateChecks > budgets.checksPerLagCheck)
     )
   const { acceptedEpoch, configuration } = step.before.peer
@@ -157,6 +158,19 @@ const canDrop = (context: Context, step: ObservedStep, id: ServerId): boolean =>
     reportsLaterHistory(step)
   )
 }
+
+/** BCAST-8: the learner's packets have waited for initLimit, it lacks a commit, and the quorum does not need it. */
+const hasLaggedTooLong = (
+  context: Context,
+  { own, before, event }: ObservedStep,
+  id: ServerId,
+  { acknowledged }: LearnerConnection,
+): boolean =>
+  event.kind === 'Delayed' &&
+  event.to === id &&
+  event.waitedMs >= context.budgets.initMs &&
+  Zxids.isBefore(acknowledged, committedZxid(before.peer.history)) &&
+  hasSyncedQuorum(context, { ...own, learners: new Map([...own.learners].filter(([other]) => other !== id)) })
 
 /** DISC-5: the event is an ACKEPOCH with a more recent history than the leader's. */
 const reportsLaterHistory = ({ before, event }: ObservedStep): boolean => {
