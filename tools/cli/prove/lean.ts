@@ -13,7 +13,7 @@ import { reportInterruption } from '../task.js'
 import type { Flags } from './flags.js'
 
 /** The CPU time that building and replaying the proofs takes. */
-const DURATION = 'about seven minutes'
+const DURATION = 'about fifteen minutes'
 
 const NEEDS_CHECKOUT = '--lean proves the source in src/core, which this package lacks. Run zab in a checkout.'
 
