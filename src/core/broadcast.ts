@@ -76,8 +76,13 @@ export const onProposal = <T>(config: CoreConfig, peer: LearnerPeer<T>, entry: E
   // BCAST-2.2
   if (!isNextInEpoch(config, peer, entry)) return abandon(peer, ['BCAST-2'])
   // BCAST-2.3
-  const { state, effects } = log(Reconfiguration.onLogged(config, peer, entry), entry)
-  return outcome(state, effects, ['BCAST-2'])
+  return pipe(
+    Reconfiguration.beforeLogging(config, peer, entry),
+    andThen((learner) => {
+      const { state, effects } = log(Reconfiguration.onLogged(config, learner, entry), entry)
+      return outcome(state, effects, ['BCAST-2'])
+    }),
+  )
 }
 
 const isDuplicate = <T>({ rules }: CoreConfig, { history }: Peer<T>, { zxid }: Entry<T>): boolean =>

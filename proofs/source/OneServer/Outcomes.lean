@@ -18,6 +18,10 @@ def Safe (m : Monitor) (K : V → Prop) (outcome : V) : Prop :=
   other.role.kind = peer.role.kind ∧ other.role.phase.kind = peer.role.phase.kind ∧
     other.acceptedEpoch = peer.acceptedEpoch
 
+/-- The history and its epoch are those of `peer` too. -/
+@[simp] def HasSameLog (peer other : V) : Prop :=
+  Like peer other ∧ other.history = peer.history ∧ other.currentEpoch = peer.currentEpoch
+
 /-- The rule for `if`. -/
 theorem branch {α} (P : α → Prop) (c) [Decidable c] (a b : α) (yes : c → P a) (no : ¬c → P b) : P (ite c a b) := by
   split <;> simp [*]
@@ -56,6 +60,15 @@ theorem Safe.andThen (J) (safe : Safe m J first) (second : ∀ (later : Monitor)
     Invariant since(m, later) (view state) → J state → Safe since(m, later) K (next state))
     (stopped : ∀ state, J state → K state) : Safe m K (Step.andThen next first) :=
   safe.andThen_exact (fun later => second later _) stopped
+
+/-- `andThen` after the hook that runs between the guards of a proposal and its write. The guards must still hold. -/
+theorem Safe.andThen_beforeLogging {config entry}
+    (safe : Safe m (HasSameLog peer) (ReconfigurationHooks.beforeLogging config peer entry))
+    (second : ∀ (later : Monitor) state, HasSameLog peer state → Invariant since(m, later) (view state) →
+      Safe since(m, later) K (next state))
+    (stopped : ∀ state, HasSameLog peer state → K state) :
+    Safe m K (Step.andThen next (ReconfigurationHooks.beforeLogging config peer entry)) :=
+  safe.andThen _ (fun later state invariant same => second later state same invariant) stopped
 
 /-- `andThen` after an outcome whose state need not satisfy the invariant. -/
 theorem Safe.andThen_outcome {clauses} (runs : Runs m (watched l) (Safe · K (next peer))) :

@@ -12,9 +12,15 @@ set_option maxHeartbeats 2000000 -- One call of `walk` follows dozens of paths.
     message.entry.zxid ≠ .undefined ∧ (m.isPlausible → message.entry.zxid.epoch ≤ peer.acceptedEpoch)) ∧
   (message.type = "SNAP" → message.zxid ≠ .undefined ∧ (m.isPlausible → message.zxid.epoch ≤ peer.acceptedEpoch))
 
+/-- Three messages carry a proposal, so this lemma saves two walks. -/
+theorem proposal_safe {entry : V} : Invariant m (view peer) → config.limits.learnerInbox < 2 ^ 31 →
+    LearnerLearner.isLearning peer → entry.zxid ≠ .undefined → (m.isPlausible → entry.zxid.epoch ≤ peer.acceptedEpoch) →
+    Safe m (Like peer) (LearnerLearning.dispatchProposal config peer entry) := by
+  walk [Safe.andThen_beforeLogging]
+
 theorem learnerEvent_safe : Invariant m (view peer) → 0 ≤ config.limits.committedWindow →
     config.limits.learnerInbox < 2 ^ 31 → LearnerLearner.isLearning peer → IsRecorded m peer event.message →
     Safe m Any (LearnerLearning.onLearnerEvent config peer event) := by
-  walk []
+  walk [proposal_safe]
 
 end Source.OneServer

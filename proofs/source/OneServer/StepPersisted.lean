@@ -11,7 +11,7 @@ set_option maxHeartbeats 2000000 -- One call of `walk` follows dozens of paths.
 theorem stored_safe {continuation} : Invariant m (view peer) → 0 ≤ config.limits.committedWindow → m.pending = [] →
     (continuation = "EpochStored" ↔ m.durable.isSyncing = false) →
     Safe m Any (Peer.onStored config peer continuation) := by
-  walk [commitUpTo_safe, sendSyncBatch_safe]
+  walk [commitUpTo_safe, sendSyncBatch_safe, Safe.andThen_beforeLogging]
 
 theorem proposalsStored_safe {zxids} : Invariant m (view peer) → 0 ≤ config.limits.committedWindow →
     IsAdopted peer.role.phase.kind → (∀ zxid ∈ zxids, zxid.epoch = peer.acceptedEpoch ∧

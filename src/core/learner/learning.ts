@@ -7,7 +7,6 @@ import { onLeaderConnected, onLeaderInfo } from '../discovery.js'
 import type { RoleEvent } from '../event.js'
 import { isVotingMember, learnerRoleOf } from '../membership.js'
 import type { Entry, QuorumMessage } from '../message.js'
-import { isPrematureReconfiguration } from '../reconfiguration/hooks.js'
 import type { FinalVote, Learning, Peer } from '../state.js'
 import type { Outcome } from '../step.js'
 import { andThen, outcome, stay } from '../step.js'
@@ -93,12 +92,10 @@ const onMessage = <T>(config: CoreConfig, peer: LearnerPeer<T>, message: QuorumM
 }
 
 /** A learner buffers proposals until it has acknowledged NEWLEADER, and logs them afterwards. */
-const dispatchProposal = <T>(config: CoreConfig, peer: LearnerPeer<T>, entry: Entry<T>): Outcome<T, Learning<T>> => {
-  if (isPrematureReconfiguration(config, peer, entry)) return abandon(peer, ['RECFG-9'])
-  return peer.role.phase.kind === 'Broadcasting' || peer.role.phase.kind === 'AwaitingUptodate'
+const dispatchProposal = <T>(config: CoreConfig, peer: LearnerPeer<T>, entry: Entry<T>): Outcome<T, Learning<T>> =>
+  peer.role.phase.kind === 'Broadcasting' || peer.role.phase.kind === 'AwaitingUptodate'
     ? onProposal(config, peer, entry)
     : onEarlyProposal(config, peer, entry)
-}
 
 /** A learner delivers only after UPTODATE. `designated` is the leader after a reconfiguration (RECFG-5). */
 const dispatchCommit = <T>(config: CoreConfig, peer: LearnerPeer<T>, zxid: Zxid, designated?: ServerId): Outcome<T> =>

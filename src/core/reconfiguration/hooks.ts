@@ -1,6 +1,6 @@
 /**
  * The points at which discovery, synchronization and broadcast handle a change of membership, in protocol order. If the
- * membership is fixed, the `on…` and `after…` functions return their input unchanged.
+ * membership is fixed, the `before…`, `on…` and `after…` functions return their input unchanged.
  */
 import { pipe } from 'fp-ts/lib/function.js'
 import type { CoreConfig } from '../config.js'
@@ -55,16 +55,6 @@ export const annotate = <T>(config: CoreConfig, peer: Leader<T>, message: Leader
   if (message.type !== 'NEWLEADER') return message
   return { ...message, configuration: peer.role.phase.kind === 'Broadcasting' ? committed : lastSeen }
 }
-
-/**
- * Returns whether the entry is a reconfiguration that reaches a synchronizing learner before any agreed configuration
- * (RECFG-9). If the learner logged it and restarted, it would take the old voters from its own zoo.cfg, which may list
- * other voters. The learner returns to the election instead, where it stores the agreed configuration (RECFG-7).
- */
-export const isPrematureReconfiguration = <T>(config: CoreConfig, peer: LearnerPeer<T>, entry: Entry<T>): boolean =>
-  Configurations.proposedConfigurationOf(config, entry) !== undefined &&
-  peer.role.phase.kind !== 'Broadcasting' &&
-  Zxids.equals(peer.configuration.committed.version, Zxids.ZERO)
 
 /** Enters `phase`. The configuration in NEWLEADER becomes the pending one, until UPTODATE activates it (RECFG-6). */
 export const onNewLeader = <T>(
@@ -121,6 +111,25 @@ export const onUptodate = <T>(
  */
 export const isRetired = <T>(config: CoreConfig, peer: Peer<T>): boolean =>
   !Configurations.canLead(config, peer, peer.self)
+
+/**
+ * Stores the agreed configuration before a learner logs a reconfiguration that has overtaken UPTODATE (RECFG-9). No log
+ * entry names the first voters, so after a restart the learner would otherwise take them from its own zoo.cfg.
+ */
+export const beforeLogging = <T>(
+  config: CoreConfig,
+  peer: LearnerPeer<T>,
+  entry: Entry<T>,
+): Outcome<T, Learning<T>> => {
+  const { phase } = peer.role
+  if (phase.kind !== 'AwaitingUptodate' || Configurations.proposedConfigurationOf(config, entry) === undefined)
+    return stay(peer)
+  // The configuration from NEWLEADER is committed if a later one follows it (RECFG-1).
+  const isAgreed = phase.configuration !== undefined && Zxids.isBefore(phase.configuration.version, entry.zxid)
+  return isAgreed && Zxids.equals(peer.configuration.committed.version, Zxids.ZERO)
+    ? Configurations.activate(peer, phase.configuration)
+    : stay(peer)
+}
 
 /** A reconfiguration becomes the pending configuration as soon as a server logs it (RECFG-4, RECV-9). */
 export const onLogged = <T, R extends Role<T>>(config: CoreConfig, peer: Peer<T, R>, entry: Entry<T>): Peer<T, R> => {

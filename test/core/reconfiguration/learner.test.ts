@@ -8,7 +8,6 @@ import {
   enabled,
   broadcasting,
   commit,
-  emptyDisk,
   entry,
   following,
   newLeader,
@@ -30,9 +29,6 @@ const activated = (zxid: string, leader = 3): QuorumMessage<string> => ({
   zxid: z(zxid),
   leader,
 })
-
-/** The setting of a server that has stored the first version, for example from a notification. */
-const agreed = { ...enabled, disk: { ...emptyDisk, configuration: configuration([1, 2, 3], '1:0') } }
 
 /** Returns server 1 as a follower of server 3 in epoch 1, with configuration version 1:0. */
 const serving = (setting = {}): Server =>
@@ -75,7 +71,7 @@ describe('RECFG-4: logging a reconfiguration', () => {
   })
 
   it('takes the committed configuration from SNAP and the pending one from NEWLEADER', () => {
-    const server = promised(agreed, 3)
+    const server = promised(enabled, 3)
     server.receives(3, 'leader', { ...sync('SNAP', '2:4'), configuration: configuration([1, 3, 4], '2:2') })
     server.receives(3, 'leader', proposed('2:5', configuration([1, 3])), commit('2:5'))
     server.receives(3, 'leader', newLeader(3, configuration([1, 3], '2:5')))
@@ -158,22 +154,22 @@ describe('messages that activate no configuration', () => {
 describe('RECFG-6: UPTODATE', () => {
   const offered = configuration([1, 2, 3], '1:1')
   const synced = (): Server =>
-    promised(agreed)
+    promised(enabled)
       .receives(3, 'leader', sync('DIFF', '0:0'), newLeader(1, offered))
       .syncs()
       .receives(3, 'leader', proposed('1:2', configuration([1, 2, 3, 4])))
 
   it('activates the configuration from NEWLEADER, but not a configuration proposed later', () => {
-    const server = promised(agreed, 2)
-      .receives(3, 'leader', sync('DIFF', '0:0'), newLeader(2, configuration([1, 2, 3], '2:0')))
+    const server = promised(enabled)
+      .receives(3, 'leader', sync('DIFF', '0:0'), newLeader(1, configuration([1, 2, 3], '1:0')))
       .syncs()
-    expect(server.configurations()).toBe('C 1:0 S 2:0')
-    server.receives(3, 'leader', proposed('2:1', configuration([1, 2, 3, 4])), upToDate)
-    expect(server.configurations()).toBe('C 2:0 S 2:1')
+    expect(server.configurations()).toBe('C 0:0 S 1:0')
+    server.receives(3, 'leader', proposed('1:1', configuration([1, 2, 3, 4])), upToDate)
+    expect(server.configurations()).toBe('C 1:0 S 1:1')
   })
 
   it('activates a configuration that was committed during synchronization, and disconnects if it removes the leader', () => {
-    const server = promised(agreed)
+    const server = promised(enabled)
       .receives(3, 'leader', sync('DIFF', '0:0'), newLeader(1, configuration([1, 2, 3], '1:0')))
       .syncs()
     server.receives(3, 'leader', proposed('1:1', configuration([1, 2])), activated('1:1', 2))
@@ -189,16 +185,13 @@ describe('RECFG-6: UPTODATE', () => {
   })
 })
 
-describe('RECFG-9: a learner whose configuration has version zero', () => {
+describe('RECFG-9: a learner that logs a reconfiguration before UPTODATE', () => {
   it.each([
-    ['in the sync batch', []],
-    ['between NEWLEADER and UPTODATE', [newLeader(1, configuration([1, 2, 3], '1:0'))]],
-  ])('returns to LOOKING when it receives a reconfiguration %s', (_, earlier) => {
-    const server = promised(enabled)
-      .receives(3, 'leader', sync('DIFF', '0:0'), ...earlier)
-      .syncs()
-      .receives(3, 'leader', proposed('1:1', configuration([1, 2, 3, 4])))
-    expect([server.role, ...server.written()]).toEqual(['Looking'])
-    expect(server.clauses).toContain('RECFG-9')
+    ['first stores the configuration from NEWLEADER', configuration([1, 2, 3], '1:0'), ['Configuration', 'Append']],
+    ['stores no configuration if NEWLEADER has named the pending one', configuration([1, 2], '1:1'), ['Append']],
+  ])('%s', (_, offered, writes) => {
+    const learner = promised(enabled).receives(3, 'leader', sync('DIFF', '0:0'), newLeader(1, offered)).syncs()
+    const { effects } = learner.receives(3, 'leader', proposed('1:1', configuration([1, 2])))
+    expect(effects.flatMap((effect) => (effect.kind === 'Persist' ? [effect.durable.kind] : []))).toEqual(writes)
   })
 })

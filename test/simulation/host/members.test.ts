@@ -4,6 +4,7 @@
  * @module-tag gate
  */
 import { describe, expect, it } from 'vitest'
+import { convertToApache } from '../../../simulation/host/directories.js'
 import { ADMIN, PORTS, ZOO_CFG } from '../../../simulation/host/installation.js'
 import { dynamicFileIn } from '../../../src/configuration/dynamic-file.js'
 import { UNTRUSTED } from '../../../src/core/zxid.js'
@@ -120,6 +121,18 @@ const publishedLines = async (zab: Scenario): Promise<string> => {
   client.close()
   return Buffer.from((body?.op === 'getData' && body.data) || []).toString()
 }
+
+it('serves imported data if the quorum needs a voter that has missed the first reconfiguration (RECFG-9)', () =>
+  simulate({ observers: 1, settings: 'reconfigEnabled=true' }, async (zab) => {
+    await zab.serve(1, 2, 3)
+    await zab.write(1, ['kept'])
+    await zab.stop(2)
+    await zab.serve(1, 3)
+    expect(await reconfig(zab, null, '4')).toBe(0)
+    zab.kill(1, 3)
+    for (const id of [1, 2]) await convertToApache(zab.server(id).machine, zab.loop)
+    expect(await zab.read(1, 2)).toEqual(KEPT)
+  }))
 
 it('publishes corrected addresses without reconfiguration', () =>
   simulate({}, async (zab) => {

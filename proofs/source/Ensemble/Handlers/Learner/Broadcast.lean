@@ -60,9 +60,10 @@ theorem Adopted.isNew (adopted : Adopted env k s (x :: todo) p h c) (sane : Sane
 
 /-- Logging the next entry of the stream changes no configuration. -/
 theorem Adopted.onLogged (adopted : Adopted env k s (x :: todo) p h c) (sane : Sane h c) :
-    fields (ReconfigurationHooks.onLogged env.config p x) = fields p := by
+    fields (ReconfigurationHooks.onLogged env.config p x) = fields p ∧
+      KnownConfigurations.proposedConfigurationOf env.config x = .undefined := by
   have ⟨start, part, _, _, same⟩ := adopted.tracks
-  refine onLogged_fields ?_ _ _
+  suffices plain : IsPlain x from ⟨onLogged_fields plain _ _, no_configuration plain⟩
   obtain old | new := List.mem_append.1 (show x ∈ start ++ s.entries by simp [same])
   · exact sane.plain x (part.subset old)
   · exact sane.plainStream k adopted.linked.uplink s adopted.streams.stream x (by simp [new])
