@@ -42,7 +42,6 @@ export const checkContract = (ensemble: Ensemble, clients: Node): HostHooks => {
   const refinement = ensemble.schedule.checksRefinement === true ? checkRefinement(ensemble, contexts) : {}
   const survivors = new SurvivorCheck(ensemble, contexts)
   const checkersOf = (context: Context): readonly HostHooks[] => [
-    notifications,
     refinement,
     new TimerCheck(context),
     new ClientCheck(context),
@@ -52,6 +51,7 @@ export const checkContract = (ensemble: Ensemble, clients: Node): HostHooks => {
       : [new StorageCheck(context, copies), new StepCheck(context), new ConnectionCheck(context, inFlight)]),
     // It reads the disk that `StorageCheck` has recorded at a start.
     survivors,
+    notifications,
   ]
   /** The checkers of each running process. */
   const processes = new Map<ServerId, readonly HostHooks[]>()

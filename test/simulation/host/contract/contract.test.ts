@@ -338,7 +338,7 @@ describe('the rule for lost disks', { tags: 'gate' }, () => {
   it('holds if a wiped voter receives the current vote of a survivor', async () => {
     const { reached, violation } = await runAfter(wipe)
     expect(violation).toBeUndefined()
-    expect(reached).toContain('a wiped voter receives a vote of a survivor')
+    expect(reached.has('a wiped voter receives a vote of a survivor')).toBe(true)
   })
 
   it('holds if a survivor is wiped too, and then sends blank votes', async () => {
