@@ -124,7 +124,7 @@ const checks: Readonly<Record<string, Check>> = {
     by: 'test/tools/cli/fuzz/command.test.ts',
     evidence: 'docs/fuzz.md',
   },
-  'zab fuzz --level world --cases 100': { kind: 'sample', more: '--cases 3 --seed 1' },
+  'zab fuzz --level world --cases 20': { kind: 'sample', more: '--cases 3 --seed 1' },
   'zab fuzz --level world --budget 60s': {
     kind: 'elsewhere',
     by: 'test/docs/exercises.test.ts',
