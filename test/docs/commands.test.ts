@@ -236,13 +236,13 @@ const checks: Readonly<Record<string, Check>> = {
 /** Returns the key of a command in `checks`. `npm run zab --` and the installed `zab` share their checks. */
 const normalize = (command: string): string => command.replace(/^npm run (?:-s )?zab -- /, 'zab ')
 
-/** Returns the lines of all `sh` code blocks, except comments and blank lines, and the commands in tables of evidence or uses. */
+/** Returns the commands in `sh` code blocks, in tables of evidence and in the list of uses. */
 const commandsIn = (markdown: string): readonly string[] => [
   ...Array.from(markdown.matchAll(/^```sh\n([^]*?)^```$/gm)).flatMap(([, block]) =>
     (block ?? '').split('\n').filter((line) => line.trim() !== '' && !line.startsWith('#')),
   ),
   ...(markdown.match(/(?<=^\|(?: \*\*(?:Proved|Only tested)[^|]*| )\|.*\| `)[^`]+(?=` \|$)/gm) ?? []),
-  ...(markdown.match(/(?<=^\| \*\*(?:Learn|Fuzz|Check|Run)\*\* [^|]*\| `)[^`]+/gm) ?? []),
+  ...(markdown.match(/(?<=^- \*\*(?:Learn|Fuzz|Check|Run) [^`\n]*`)zab [^`]+/gm) ?? []),
 ]
 
 const scripts = (): Readonly<Record<string, string>> => {
@@ -263,7 +263,7 @@ describe('documented commands', () => {
   const commands = [...new Set(pages.flatMap((page) => commandsIn(read(page))).map(normalize))]
 
   it('every documented command has an entry that says how to check it', () => {
-    // One command from a code block, and one from each kind of table.
+    // One command each from a code block, a table and the README's list of uses.
     expect(commands).toEqual(
       expect.arrayContaining([
         'npm start',
