@@ -22,7 +22,7 @@ export const excuses = {
   damagedNewVoters: {
     page: 'docs/data-directory.md',
     sentence:
-      'During a reconfiguration, at least half of the new voters are damaged, are still empty, or are observers that are being promoted.',
+      'The ensemble waits if at least half of the new voters are damaged, are still empty, or are observers that are being promoted.',
   },
   unrecordedEnd: {
     page: 'docs/data-directory.md',
@@ -32,11 +32,11 @@ export const excuses = {
   // The previous case, on a copy of a disk. Copies are so frequent that they would hide the other counts.
   unrecordedEndOfCopy: {
     page: 'docs/data-directory.md',
-    sentence: 'The damage looks like a torn write.',
+    sentence: 'Damage looks like a torn write',
   },
   rolledBack: {
     page: 'docs/data-directory.md',
-    sentence: 'That is a disk that was rolled back, for example to a virtual machine snapshot.',
+    sentence: 'No server can detect a disk that was rolled back',
   },
   changedConfiguration: {
     page: 'docs/data-directory.md',
@@ -46,7 +46,7 @@ export const excuses = {
   plannedChange: {
     page: 'docs/data-directory.md',
     sentence:
-      "Without reconfiguration, it takes the loss of observers' lines, or of one voter's, for a planned change.",
+      'If the line of one voter or the lines of observers disappear, and reconfiguration is disabled, the server assumes that you removed those members on purpose.',
   },
 
   // --- Reconfigurations that the operator does not request
@@ -64,11 +64,11 @@ export const excuses = {
     page: 'docs/operate.md',
     sentence: 'An incomplete server counts again once a leader has repaired it.',
   },
-  emptyVoter: { page: 'docs/data-directory.md', sentence: 'A damaged or empty server is *incomplete*.' },
+  emptyVoter: { page: 'docs/data-directory.md', sentence: 'A damaged or empty server is therefore *incomplete*' },
   needsOperator: {
     page: 'docs/data-directory.md',
     sentence:
-      "A server has another ensemble's data, a `myid` that names another server, a damaged zoo.cfg, or files that it may not access.",
+      "It does so if it finds another ensemble's data, a `myid` that names another server, a damaged zoo.cfg, or files that it may not access.",
   },
   newVoter: {
     page: 'docs/reconfiguration.md',
