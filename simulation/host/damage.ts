@@ -1,6 +1,14 @@
 /**
  * Damages the files of a server. The damage knows no file format. It stays within the promise of
- * docs/data-directory.md, and avoids the exceptions that the page lists.
+ * docs/data-directory.md, and avoids the exceptions that the page lists. So the fuzzer omits:
+ *
+ * - Damage that leaves no majority of intact voters, because the ensemble may then wait for an operator. Once a server
+ *   no longer counts as damaged (`Server.isDamaged`), another one may take its place.
+ * - The loss of the end of the newest log, if neither the superblock nor a snapshot reveals it. A power cut leaves the
+ *   same files, so recovery cannot know that it has lost an acknowledged write.
+ * - An earlier copy of the server's own directory, because all its files are valid.
+ * - Changes to the configuration that an operator could have intended, such as one missing `server.N` line without
+ *   reconfiguration. It flips no bit there, because the result could be another valid address or setting.
  */
 import { basename, dirname } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'

@@ -127,11 +127,11 @@ export const excuses = {
     page: 'proofs/README.md',
     sentence: 'It applies those that it has recorded as delivered, and those that an entry of a later epoch follows',
   },
-  // This too ends only the check of refinement.
+  // This too ends only the check of refinement. It limits no promise to users, so a comment explains it.
   lateVoter: {
-    page: 'docs/fuzz.md',
+    page: 'simulation/host/contract/refinement.ts',
     sentence:
-      'The check also ends if a voter misses the first start, because all voters of the specification begin complete.',
+      'A voter misses the first start. It is then incomplete, but the specification begins with complete voters.',
   },
   unwrittenZxid: { page: 'docs/monitoring.md', sentence: 'The server could not record its last committed zxid.' },
   damagedHistory: {

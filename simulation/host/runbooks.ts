@@ -1,6 +1,11 @@
 /**
  * An operator who follows the runbooks, and sometimes makes a likely slip. Each runbook starts from an ensemble whose
  * members all serve, and ends with all of them running. The usual checks apply throughout, unless a runbook ends them.
+ *
+ * `restore` and `skipSync` give up committed writes on purpose, which the checks inside the servers would report. They
+ * therefore come last in a schedule, and only the checks of what users see continue after them.
+ *
+ * The operator calls the storage code directly, so these runs do not test the commands `zab init` and `zab restore`.
  */
 import type { ServerId } from '../../src/core/configuration.js'
 import * as Zxids from '../../src/core/zxid.js'

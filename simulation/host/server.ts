@@ -288,7 +288,10 @@ export class Server {
     return code === exitCode.storage ? this.excuseForFailure() : undefined
   }
 
-  /** A fault excuses an exit only if the server has given it as the reason. */
+  /**
+   * A fault of the disk excuses an exit only if the server has given it as the reason. A damaged log or snapshot
+   * excuses the remaining failures of storage after the start, whatever their reason.
+   */
   private excuseForFailure(): Excuse | undefined {
     const { failure, isStarting, machine, view } = this
     const faults = machine.files?.faults ?? new Set()

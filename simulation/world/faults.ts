@@ -10,7 +10,17 @@ export const faultGroups = {
   operators: ['reconfigure'],
 } as const
 
-/** The faults that only whole servers can meet. simulation/host/schedule.ts describes their commands. */
+/**
+ * The faults that only whole servers can meet. ../host/schedule.ts describes their commands, and ../host/runbooks.ts
+ * the runbooks. These names need an explanation:
+ *
+ * - `distantServer` and `steadySlowDisk` slow one server's links or disk for the whole run. Every promise still holds.
+ * - `busyLink` narrows one server's links, and fills them with a burst of writes. No server may lose its lease.
+ * - `tornSectors` lets a power cut keep any sectors of an unfinished write, and not only a prefix.
+ * - `shortSession` adds clients that hold locks with the shortest session timeout.
+ * - `foreignDisk` gives a server the data of another ensemble, or a copy of a peer's data.
+ * - `divergence` changes the digest of a learner's tree in memory, so the learner must discard its history.
+ */
 export const hostFaultGroups = {
   network: ['slowDns', 'failingDns', 'distantServer', 'busyLink', 'firewall'],
   process: ['shutdown', 'kill'],
@@ -40,7 +50,11 @@ export const hostFaultNames: readonly AnyFault[] = [
   ...Object.values(hostFaultGroups).flat(),
 ]
 
-/** On whole servers, these faults only vary a stop or a damaged file. Alone, they inject nothing. */
+/**
+ * On whole servers, these faults only vary a stop or a damaged file. Alone, they inject nothing. Select `tornSectors`
+ * together with `crash` and `crashAtEffect`. The last four extend a kind of damage, such as `shortenedFile`, to a
+ * running server, several files, older files or the configuration.
+ */
 export const hostFaultModifiers: readonly AnyFault[] = [
   'crashAtEffect',
   'tornSectors',

@@ -1,7 +1,9 @@
 /**
  * Checks the progress budgets at every step, also during faults. It draws no random numbers and schedules nothing.
  *
- * A budget is a limit on how long a server may take to make progress.
+ * A budget is a limit on how long a server may take to make progress. Time counts only while the processes, disks and
+ * links that it needs are healthy. An election has no budget during a partial partition, because the ensemble may have
+ * no leader until that ends. A run with `--bug` has no budgets, because they could end it before the bug shows.
  */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { ServerConfig } from '../../../src/server/config.js'

@@ -1,6 +1,11 @@
 /**
- * Passes the steps of whole servers to the world's refinement checker. The check ends at the first damage, because the
- * specification knows only losses of a whole disk or of its end.
+ * Passes the steps of whole servers to the world's refinement checker. That is slow, so only about one schedule in 20
+ * has this check. It ends at the first of these events, and the other checks continue:
+ *
+ * - A server is damaged. The specification knows only losses of a whole disk or of its end.
+ * - The servers exceed `MAX_WRITES` reports of durability.
+ * - Recovery applies an entry because a later epoch follows it. Lean's theorem allows that, but not the specification.
+ * - A voter misses the first start. It is then incomplete, but the specification begins with complete voters.
  */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { DurableState } from '../../../src/core/effect.js'

@@ -1,6 +1,11 @@
 /**
  * Applies the world's checks of progress and elections to whole servers, together with those that only whole servers
  * need. A lost leader, a retry or a slow synchronization is a violation unless a fault explains it.
+ *
+ * Time counts only while the disks and links involved are healthy and idle, so a deadline can be very short. For
+ * example, an ACK that waits for the next heartbeat is a violation. In return, most deadlines that involve a link do
+ * not apply during a fault of that link or of DNS. The deadline for a server's responses pauses while one of its
+ * clients reads slowly. In a run with a distant server, all deadlines allow for the delay of its links.
  */
 import { defaultTiming } from '../../../src/core/config.js'
 import * as Zxids from '../../../src/core/zxid.js'
