@@ -164,7 +164,7 @@ export const blankPasswordMatches = (): Behaviour => {
   })
 }
 
-export const sessionEndsWithConnection: Behaviour = (inject) => ({ close: () => inject({ op: 'closeSession' }) })
+export const sessionEndsWithConnection: Behaviour = () => ({ shouldCloseSession: () => true })
 
 /** A client that resumes its session gets a new one under the old id, so no check can refuse it. */
 export const resumptionIsFaked: Behaviour = () => {

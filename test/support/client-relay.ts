@@ -23,8 +23,8 @@ export interface Changes {
   readonly event?: (event: WatchNotification) => readonly WatchNotification[]
   /** Returns the relay's own reply, if the server should not see the request. */
   readonly intercept?: (request: Request) => Pick<Reply, 'error' | 'body'> | undefined
-  /** Runs when the client has closed the connection, before the relay closes its own. */
-  readonly close?: () => void
+  /** Runs when the client has closed the connection. Returns whether the relay then closes the session too. */
+  readonly shouldCloseSession?: () => boolean
   /** The role in the response to `srvr`. Without it, the relay does not respond. */
   readonly role?: string
 }
@@ -39,13 +39,15 @@ export const startRelay = (serverPort: number, changes: (inject: Inject) => Chan
   listen((socket) => {
     const upstream = connect({ host: '127.0.0.1', port: serverPort, noDelay: true })
     const server = new RawConnection(upstream)
-    const hooks = changes((request) => server.write([{ xid: INJECTED_XID, request }]))
+    const inject: Inject = (request) => server.write([{ xid: INJECTED_XID, request }])
+    const hooks = changes(inject)
     socket.once('data', (chunk: Buffer) => {
       if (hooks.role !== undefined && chunk.toString().startsWith('srvr')) socket.end(`Mode: ${hooks.role}\n`)
     })
     socket.on('close', () => {
-      hooks.close?.()
-      upstream.end()
+      // A busy server drops the waiting requests of a closed connection, so the relay lets the server disconnect.
+      if (hooks.shouldCloseSession?.() === true) inject({ op: 'closeSession' })
+      else upstream.end()
     })
     upstream.on('close', () => socket.end())
     relay(new RawConnection(socket), server, hooks)

@@ -101,6 +101,9 @@ const IMMEDIATE: readonly Row[] = [
   ['a recursive watch covers descendants', 'path of the descendant', changing('addWatch', (r) => ({ ...r, mode: 0 })), 'event.missing'],
 ]
 
+/** After a stall, a read on another connection can overtake the end of the session. The resumption then shows it. */
+const SESSION_IS_GONE = '(?:exists.fails|session.refused)'
+
 // biome-ignore format: one row per line
 const TIMED: readonly Row[] = [
   ['a silent session expires', 'an open connection', faults.sessionsNeverExpire, 'session.expiry/overdue', SHORT_GRACE],
@@ -108,7 +111,7 @@ const TIMED: readonly Row[] = [
   ['a session lasts for its timeout', 'an open connection', faults.sessionsExpireEarly, 'session.expiry/early'],
   ['an expired session cannot write', 'an open connection', faults.onlyNodesExpire(BRIEF_TIMEOUT_MS), 'session.expiry/session-survives'],
   ['expiry triggers watches', 'a closed connection', () => ({ event: () => [] }), 'event.missing'],
-  ['a session outlives its connection', 'outlives its connection', faults.sessionEndsWithConnection, 'exists.fails'],
+  ['a session outlives its connection', 'outlives its connection', faults.sessionEndsWithConnection, SESSION_IS_GONE],
   ['pings keep a session alive', 'pings keep', faults.pingsDoNotCount, 'exists.fails'],
   ['requests keep a session alive', 'reads keep', faults.readsDoNotCount, 'getChildren.children'],
   ['mtime is the time of the last write', 'later mtime', changingStats(({ ctimeMs }) => ({ mtimeMs: ctimeMs })), 'stat.mtime'],
@@ -130,9 +133,7 @@ it('reports each server that breaks a guarantee about time', async () => {
 
 it('gives a timed scenario no verdict without evidence', async () => {
   let closed = 0
-  const failsOnce: Behaviour = (inject) => ({
-    close: () => (++closed <= 2 ? inject({ op: 'closeSession' }) : undefined),
-  })
+  const failsOnce: Behaviour = () => ({ shouldCloseSession: () => ++closed <= 2 })
   const runs = await Promise.all([
     play('pings keep', [correct], { budgetMs: BRIEF_TIMEOUT_MS }),
     play('TTL: the node is deleted', [correct], { budgetMs: 60_000 }),
