@@ -1,8 +1,6 @@
 /** Violations of the guarantees in ZooKeeper's programmer's guide, for the relay of client-relay.ts. */
 import { fromBigInt, toBigInt, ZERO } from '../../src/core/zxid.js'
-import { errorCode } from '../../src/service/error.js'
 import type { Request } from '../../src/service/request.js'
-import type { Reply } from '../../src/service/response.js'
 import type { Stat } from '../../src/service/stat.js'
 import type { Behaviour } from './client-dialects.js'
 import { withStat } from './client-dialects.js'
@@ -126,21 +124,28 @@ export const onlyNodesExpire =
     return { ...sessionsNeverExpire(inject), ...deleting(inject) }
   }
 
-export const pingsDoNotCount: Behaviour = () => ({
-  intercept: ({ op }) => (op === 'ping' ? { error: errorCode.OK, body: undefined } : undefined),
-})
-
-/** A cache answers every `exists` after the first, so the server sees no sign of life. */
-export const readsDoNotCount: Behaviour = () => {
-  let cached: Pick<Reply, 'error' | 'body'> | undefined
-  return {
-    intercept: ({ op }) => (op === 'exists' ? cached : undefined),
-    reply: (reply, { op }) => {
-      if (op === 'exists') cached = { error: reply.error, body: reply.body }
-      return [reply]
-    },
+/**
+ * A session expires if its client sends only this operation. The relay measures the timeout itself, because a server
+ * that has stalled postpones its expiries, possibly beyond the end of the scenario.
+ */
+const expiringDespite =
+  (op: Request['op']): Behaviour =>
+  (inject) => {
+    let expiry: NodeJS.Timeout | undefined
+    return {
+      connectResponse: (response) => {
+        expiry = setTimeout(() => inject({ op: 'closeSession' }), response.timeoutMs).unref()
+        return response
+      },
+      request: (request) => {
+        if (request.op !== op) expiry?.refresh()
+        return request
+      },
+    }
   }
-}
+
+export const pingsDoNotCount = expiringDespite('ping')
+export const readsDoNotCount = expiringDespite('exists')
 
 export const onlyFirstAuthCounts: Behaviour = () => {
   let first: Request | undefined
