@@ -25,6 +25,8 @@ export interface GeneratedOptions extends Pick<PlayOptions, 'stop' | 'limits'> {
   readonly rounds: number
   /** No further round starts after this time. May be Infinity. */
   readonly durationMs: number
+  /** The time limit for shrinking one program. May be Infinity. */
+  readonly shrinkMs?: number
   readonly unsupported: readonly Feature[]
   /** What the server did in the recorded scenarios. */
   readonly transcripts: readonly Transcript[]
@@ -145,7 +147,7 @@ class Campaign {
   }
 
   private async shrink(id: string, program: Program, transcript: Transcript) {
-    const endMs = Math.min(performance.now(), this.endMs) + SHRINK_MS
+    const endMs = Math.min(performance.now(), this.endMs) + (this.options.shrinkMs ?? SHRINK_MS)
     const isOver = (): boolean => this.obstacle !== undefined || performance.now() > endMs
     let smallest = transcript
     const retry = async (candidate: Program): Promise<Program | undefined> => {

@@ -23,7 +23,7 @@ const run = async (behaviour: Behaviour, unsupported: readonly string[] = []) =>
   const servers = [{ host: '127.0.0.1', port: await startRelay(server.clientPort, behaviour) }]
   return runPrograms(
     { servers, dial: plaintext.dial },
-    { seed: 1, rounds: 3, durationMs: Infinity, unsupported, transcripts: [] },
+    { seed: 1, rounds: 3, durationMs: Infinity, shrinkMs: Infinity, unsupported, transcripts: [] },
   )
 }
 
