@@ -24,6 +24,8 @@ export interface ClientsOptions extends Limitations {
   /** The time for which a client waits for a reply or for a session. The default suits real servers. */
   readonly timeoutMs?: number
   readonly stop: AbortSignal
+  /** The time allowed for the cleanup after an interrupt. The default is short, because a user is waiting. */
+  readonly cleanupMs?: number
   /** Receives the history of every round. */
   readonly onHistory?: ((name: string, text: string) => void) | undefined
   readonly onProgress?: (counts: ReadonlyMap<string, number>) => void
@@ -44,6 +46,7 @@ export interface ClientsResult {
 
 /** The default timeout. An ensemble may first have to detect the loss of its leader, and then elect another. */
 const TIMEOUT_MS = 30_000
+const CLEANUP_MS = 2000
 /** A run with fewer checked responses is inconclusive, as is a run in which most requests have none. */
 const MIN_RESPONSES = 100
 /** A round that loses more connections is inconclusive. The failure of a server costs each client about one. */
@@ -56,7 +59,7 @@ const MAX_PROBLEMS = 10
 
 /** Runs concurrent clients against a server or an ensemble, and checks their histories. */
 export const runClients = async (target: Target, options: ClientsOptions): Promise<ClientsResult> => {
-  const { seed, durationMs, rounds = Infinity, timeoutMs = TIMEOUT_MS, stop } = options
+  const { seed, durationMs, rounds = Infinity, timeoutMs = TIMEOUT_MS, cleanupMs = CLEANUP_MS, stop } = options
   const plans = plansFor(options)
   const findings = new Findings(options.onHistory)
   const prefix = `/zab-conform-${randomBytes(4).toString('hex')}`
@@ -68,8 +71,8 @@ export const runClients = async (target: Target, options: ClientsOptions): Promi
     if (done >= rounds || isLate || stop.aborted || findings.isBlocked()) break
     done += 1
     const root = `${prefix}-${done}`
-    const maxDurationMs = Math.min(durationMs * ROUND_SHARE, MAX_ROUND_MS)
-    const round = await recordRound({ ...target, plan, root, seed: seed * 1000 + done, timeoutMs, maxDurationMs, stop })
+    const limits = { timeoutMs, cleanupMs, maxDurationMs: Math.min(durationMs * ROUND_SHARE, MAX_ROUND_MS) }
+    const round = await recordRound({ ...target, ...limits, plan, root, seed: seed * 1000 + done, stop })
     findings.add(`history-${done}.ndjson`, root, plan, round)
     options.onProgress?.(findings.counts)
   }

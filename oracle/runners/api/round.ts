@@ -25,6 +25,8 @@ export interface RoundOptions extends Target {
   /** The clients send no further requests after this time. */
   readonly maxDurationMs: number
   readonly stop: AbortSignal
+  /** The time allowed for the cleanup after an interrupt. */
+  readonly cleanupMs: number
 }
 
 export interface Round {
@@ -40,8 +42,6 @@ export interface Round {
 const CONFIG = { sessionTimeoutMs: 20_000, reconnectDelayMs: 20, maxPending: 1000 }
 /** The time allowed for a handshake if there is another server to try. */
 const CONNECT_TIMEOUT_MS = 2000
-/** The time allowed for the cleanup after an interrupt. */
-const INTERRUPT_TIMEOUT_MS = 2000
 /** A round's history has about 100,000 characters. The round ends early if a server floods the clients. */
 const MAX_CHARACTERS = 2_000_000
 /** The clients send no further requests after this many unknown outcomes, because each can double the checker's work. */
@@ -68,10 +68,10 @@ class RoundRecorder {
   }
 
   async run(): Promise<Round> {
-    const { stop, maxDurationMs, timeoutMs } = this.options
+    const { stop, maxDurationMs, timeoutMs, cleanupMs } = this.options
     const deadlines: NodeJS.Timeout[] = []
     const stopAfter = (delayMs: number): void => void deadlines.push(setTimeout(() => this.stopClients(), delayMs))
-    const onInterrupt = (): void => stopAfter(INTERRUPT_TIMEOUT_MS)
+    const onInterrupt = (): void => stopAfter(cleanupMs)
     stopAfter(maxDurationMs + DRAIN_TIMEOUTS * timeoutMs)
     stop.addEventListener('abort', onInterrupt)
     try {

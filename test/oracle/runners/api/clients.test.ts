@@ -39,6 +39,7 @@ const run = (ports: readonly number[], options: Partial<ClientsOptions>): Promis
       durationMs: Infinity,
       rounds: 1,
       timeoutMs: WAIT_TIMEOUT_MS,
+      cleanupMs: WAIT_TIMEOUT_MS,
       stop: new AbortController().signal,
       ...options,
     },
