@@ -4,7 +4,6 @@ import type { Socket } from 'node:net'
 import { connect, createServer } from 'node:net'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { onTestFinished } from 'vitest'
-import { ZERO } from '../../src/core/zxid.js'
 import type { ConnectRequest, Request } from '../../src/service/request.js'
 import type { ConnectResponse, Reply, WatchNotification } from '../../src/service/response.js'
 import { decodeClientRequest, decodeConnectRequest, decodeConnectResponse, decodeReply } from '../../src/wire/client.js'
@@ -21,8 +20,6 @@ export interface Changes {
   /** `request` is what the client sent, and `outstanding` counts its later requests that have no reply yet. */
   readonly reply?: (reply: Reply, request: Request, outstanding: number) => readonly Reply[]
   readonly event?: (event: WatchNotification) => readonly WatchNotification[]
-  /** Returns the relay's own reply, if the server should not see the request. */
-  readonly intercept?: (request: Request) => Pick<Reply, 'error' | 'body'> | undefined
   /** Runs when the client has closed the connection. Returns whether the relay then closes the session too. */
   readonly shouldCloseSession?: () => boolean
   /** The role in the response to `srvr`. Without it, the relay does not respond. */
@@ -68,8 +65,6 @@ const relay = (client: RawConnection, server: RawConnection, changes: Changes): 
     const decoded = decodeClientRequest(frame)
     if (isLeft(decoded)) return server.write([framed(frame)])
     const { xid, request: original } = decoded.right
-    const own = changes.intercept?.(original)
-    if (own !== undefined) return client.write([{ kind: 'Reply', xid, zxid: ZERO, ...own }])
     const sent = changes.request?.(original) ?? original
     pending.set(xid, { original, sent })
     // A malformed request cannot be encoded again.

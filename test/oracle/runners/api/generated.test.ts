@@ -38,7 +38,13 @@ it('passes a server with its own sequence numbers, and leaves no node behind', a
 it('sends no unsupported operation', { tags: 'full' }, async () => {
   const unsupported = ['auth', 'create2', 'multi', 'setWatches2']
   const sent = new Set<string>()
-  await run(() => ({ intercept: ({ op }) => void sent.add(op) }), unsupported)
+  const recording: Behaviour = () => ({
+    request: (request) => {
+      sent.add(request.op)
+      return request
+    },
+  })
+  await run(recording, unsupported)
   expect(unsupported.filter((op) => sent.has(op))).toEqual([])
   expect(sent).toContain('setWatches')
 })
