@@ -1,17 +1,14 @@
 /** Lists the probes, clauses and premise outcomes that a fuzzing campaign did not reach. */
 import type { CampaignCoverage } from './campaign.js'
-import { clauseIds, withdrawnClauseIds } from '../../src/core/clause.js'
+import { clauseIds } from '../../src/core/clause.js'
 
 /** Returns the probes that no run reached. */
 export const unreachedProbes = ({ probes }: CampaignCoverage): readonly string[] =>
   [...probes].flatMap(([name, count]) => (count === 0 ? [name] : []))
 
-/** The clauses that count toward coverage. No step can cite a withdrawn clause. */
-export const currentClauseIds = clauseIds.filter((id) => !withdrawnClauseIds.includes(id))
-
-/** Returns the current clauses that no step cited. */
+/** Returns the clauses that no step cited. */
 export const uncitedClauses = ({ clauses }: CampaignCoverage): readonly string[] =>
-  currentClauseIds.filter((id) => !clauses.has(id))
+  clauseIds.filter((id) => !clauses.has(id))
 
 /** Returns the premise outcomes that never occurred, such as `ELEC-3.better: true`. */
 export const unseenPremiseOutcomes = ({ premises }: CampaignCoverage): readonly string[] =>

@@ -47,7 +47,7 @@ export interface Clause {
   readonly sources: readonly Source[]
   /** `must` is required of every implementation. `may` is optional behaviour that a checker must accept. */
   readonly force: 'must' | 'may'
-  readonly status: 'implemented' | 'later' | 'withdrawn'
+  readonly status: 'implemented' | 'later'
   /** Guards in the core, named as in src/core/rules.ts. */
   readonly premises: readonly Premise[]
   /** Guards outside the core. */
@@ -100,11 +100,6 @@ export const renderModule = (clauses: readonly Clause[]): string =>
     '',
     '/** A clause id, such as `ELEC-1` or `DISC-4`. Each step cites the clauses that justify it. */',
     'export type ClauseId = (typeof clauseIds)[number]',
-    '',
-    '/** The clauses that keep their ids but no longer apply. */',
-    'export const withdrawnClauseIds: readonly ClauseId[] = [',
-    ...clauses.filter(({ status }) => status === 'withdrawn').map((clause) => `  '${clause.id}',`),
-    ']',
     '',
   ].join('\n')
 
@@ -168,20 +163,30 @@ const proseOf = (lines: readonly string[]): readonly string[] => {
 
 /** Parses the line below a heading, of the form `sources · force · status`. Returns undefined if it is malformed. */
 const parseTags = (line: string): Pick<Clause, 'sources' | 'force' | 'status'> | undefined => {
-  const tags = /^((?:`(?:paper|zab-1\.0|today|ours)` )+)· `(must|may)` · `(implemented|later|withdrawn)`$/.exec(line)
+  const tags = /^((?:`(?:paper|zab-1\.0|today|ours)` )+)· `(must|may)` · `(implemented|later)`$/.exec(line)
   const force = tags?.[2]
   const status = tags?.[3]
   if (force !== 'must' && force !== 'may') return undefined
-  if (status !== 'implemented' && status !== 'later' && status !== 'withdrawn') return undefined
+  if (status !== 'implemented' && status !== 'later') return undefined
   const named = tags?.[1] ?? ''
   const sources = (['paper', 'zab-1.0', 'today', 'ours'] as const).filter((source) => named.includes(`\`${source}\``))
   return { sources, force, status }
 }
 
-/** Returns an error for each clause that breaks the consecutive numbering of its family. */
-const misnumbered = (clauses: readonly Clause[]): readonly string[] =>
-  clauses.flatMap((clause, index) => {
-    const family = familyOf(clause.id)
-    const expected = `${family}-${clauses.slice(0, index).filter((other) => familyOf(other.id) === family).length + 1}`
-    return clause.id === expected ? [] : [`${clause.file}:${clause.line}: found ${clause.id}, expected ${expected}`]
+/** The ids of deleted clauses. Old reports may cite them, so a new clause must not take one. */
+const DELETED_IDS = ['ELEC-13', 'DISC-9', 'DISC-10', 'DISC-11', 'DISC-12', 'OBS-4', 'FWD-5']
+
+/**
+ * Returns an error for each clause that reuses an id or leaves a gap in its family. The order does not matter, because a
+ * clause keeps its id when it moves to another page.
+ */
+const misnumbered = (clauses: readonly Clause[]): readonly string[] => {
+  const ids = clauses.map(({ id }) => id)
+  return clauses.flatMap(({ id, file, line }, index) => {
+    if (DELETED_IDS.includes(id) || ids.indexOf(id) < index)
+      return [`${file}:${line}: ${id} has been used before. Take the next free number.`]
+    const previous = id.replace(/(?<=-)\d+$/, (number) => `${Number(number) - 1}`)
+    if (id.endsWith('-1') || ids.includes(previous) || DELETED_IDS.includes(previous)) return []
+    return [`${file}:${line}: found ${id}, but no ${previous}. If that clause was deleted, add it to DELETED_IDS.`]
   })
+}

@@ -12,7 +12,6 @@ export const clauseIds = [
   'ELEC-10',
   'ELEC-11',
   'ELEC-12',
-  'ELEC-13',
   'ELEC-14',
   'ELEC-15',
   'DISC-1',
@@ -23,10 +22,6 @@ export const clauseIds = [
   'DISC-6',
   'DISC-7',
   'DISC-8',
-  'DISC-9',
-  'DISC-10',
-  'DISC-11',
-  'DISC-12',
   'SYNC-1',
   'SYNC-2',
   'SYNC-3',
@@ -75,12 +70,10 @@ export const clauseIds = [
   'OBS-1',
   'OBS-2',
   'OBS-3',
-  'OBS-4',
   'FWD-1',
   'FWD-2',
   'FWD-3',
   'FWD-4',
-  'FWD-5',
   'QUO-1',
   'QUO-2',
   'QUO-3',
@@ -115,14 +108,3 @@ export const clauseIds = [
 
 /** A clause id, such as `ELEC-1` or `DISC-4`. Each step cites the clauses that justify it. */
 export type ClauseId = (typeof clauseIds)[number]
-
-/** The clauses that keep their ids but no longer apply. */
-export const withdrawnClauseIds: readonly ClauseId[] = [
-  'ELEC-13',
-  'DISC-9',
-  'DISC-10',
-  'DISC-11',
-  'DISC-12',
-  'OBS-4',
-  'FWD-5',
-]

@@ -1,4 +1,4 @@
-/** Checks that the clauses parse, are numbered consecutively and agree with src/core/clause.ts and rules.ts. */
+/** Checks that the clauses parse, have unique ids and agree with src/core/clause.ts and rules.ts. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -26,14 +26,14 @@ describe('clauses', () => {
       {},
     )
     expect(sizes).toEqual({
-      ELEC: 15,
-      DISC: 12,
+      ELEC: 14,
+      DISC: 8,
       SYNC: 15,
       BCAST: 9,
       RECV: 16,
       SM: 5,
-      OBS: 4,
-      FWD: 5,
+      OBS: 3,
+      FWD: 4,
       QUO: 3,
       READ: 2,
       SESS: 8,
@@ -134,7 +134,8 @@ describe('the parser', () => {
 
   it.each([
     ['a gap in the numbering', ['### A-1 — One', tags, '### A-3 — Three', tags], mentioning('x.md:3', 'A-3', 'A-2')],
-    ['a duplicate number', ['### A-1 — One', tags, '### A-1 — One', tags], mentioning('x.md:3', 'A-1', 'A-2')],
+    ['a duplicate number', ['### A-1 — One', tags, '### A-1 — One', tags], mentioning('x.md:3', 'A-1', 'used')],
+    ['the id of a deleted clause', ['### DISC-10 — Ten', tags], mentioning('x.md:1', 'DISC-10', 'used')],
     ['a heading without a title', ['### A-1'], mentioning('x.md:1', '###')],
     ['an unknown tag', ['### A-1 — One', '`paper` · `should` · `implemented`'], mentioning('x.md:1', 'A-1', '`must`')],
     [
