@@ -7,7 +7,7 @@ import path from 'node:path'
 import { escapeText } from '../../simulation/reports/markup.js'
 import { checkout } from '../../src/shell/node/project.js'
 
-const PAGES = ['why-zab-is-safe.md', 'zab-in-one-page.md', 'glossary.md']
+const PAGES = ['zab-in-one-page.md', 'why-zab-is-safe.md', 'glossary.md']
 
 /** Pages link to scenarios at the address of `npm run explain`. */
 export const LOCAL_EXPLAINER = 'http://127.0.0.1:8765/'
