@@ -12,9 +12,12 @@ import type { Point, Shape } from './shape.js'
 import { between, box, circle, group, line, pill, text } from './shape.js'
 
 /** Returns the shapes of a moment, from back to front. If `overlap` is given, both of its quorums light up. */
-export const drawStage = (moment: Moment, overlap: Overlap | undefined): readonly Shape[] => {
+export const drawStage = (
+  moment: Moment,
+  overlap: Overlap | undefined,
+  layout = layoutOf(moment.view),
+): readonly Shape[] => {
   const { view } = moment
-  const layout = layoutOf(view)
   return [
     ...(overlap === undefined ? [] : drawQuorums(layout, overlap)),
     ...drawLinks(layout, view),

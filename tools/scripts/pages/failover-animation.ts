@@ -8,25 +8,20 @@
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { changeOfLeader } from '../../explainer/run/failover.js'
 import type { Caption } from '../../explainer/stage/captions.js'
-import { drawMessages } from '../../explainer/stage/draw-messages.js'
-import { drawStage } from '../../explainer/stage/draw-stage.js'
-import { STAGE_WIDTH, layoutOf } from '../../explainer/stage/layout.js'
 import type { Moment } from '../../explainer/stage/narration.js'
 import { motionMs } from '../../explainer/stage/pacing.js'
 import { captionAt, momentsOf, openPreset, seek } from '../../explainer/stage/player.js'
 import type { Shape } from '../../explainer/stage/shape.js'
-import { group, text } from '../../explainer/stage/shape.js'
-import { wrap } from '../../../simulation/reports/columns.js'
+import { showPoint } from '../../explainer/stage/shape.js'
 import { escapeText } from '../../../simulation/reports/markup.js'
+import { FRAME, drawNarrowMessages, drawNarrowStage, positionOf } from './narrow-stage.js'
 
-const WIDTH = 720
-const MARGIN = 12
+/** Pixels per unit on a wide screen. Without a size of its own, the image would grow to the width of the page. */
+const DESKTOP_SCALE = 1.25
 const SPEEDUP = 2
 const HEADLINE_MS = 2000
 /** The time for which the picture of the two quorums, and the last picture, stay. */
 const HOLD_MS = 4000
-const LINE_CHARACTERS = 24
-const LINE_HEIGHT = 25
 
 /** The time during which one moment is shown. */
 interface Interval {
@@ -44,12 +39,13 @@ export const failoverAnimation = (css: string): string => {
   // A reader who prefers reduced motion sees only this picture, which shows how the two quorums overlap.
   const still = intervals.find(({ caption }) => caption.overlap !== undefined)
   if (last === undefined || still === undefined) throw new Error('the preset has no change of leader')
-  const [width, height] = [WIDTH + 2 * MARGIN, layoutOf(last.moment.view).height + 2 * MARGIN]
+  const { x, y, width, height } = FRAME
+  const size = `width="${width * DESKTOP_SCALE}" height="${height * DESKTOP_SCALE}"`
   return [
-    `<svg xmlns="http://www.w3.org/2000/svg" class="stage" viewBox="${-MARGIN} ${-MARGIN} ${width} ${height}" role="img">`,
+    `<svg xmlns="http://www.w3.org/2000/svg" class="stage" ${size} viewBox="${x} ${y} ${width} ${height}" role="img">`,
     `<title>${escapeText(`${changeOfLeader.title}. ${changeOfLeader.ending ?? ''}`)}</title>`,
     `<style>${css}${EXTRA_CSS}</style>`,
-    `<rect class="paper" x="${-MARGIN}" y="${-MARGIN}" width="${width}" height="${height}" rx="10"/>`,
+    `<rect class="paper" x="${x}" y="${y}" width="${width}" height="${height}" rx="10"/>`,
     `<g class="still">${pictureOf(still)
       .map((shape) => markupOf(shape))
       .join('')}</g>`,
@@ -63,7 +59,8 @@ export const failoverAnimation = (css: string): string => {
 /** A reader who prefers reduced motion sees only the picture of the two quorums. */
 const EXTRA_CSS = `
 .paper { fill: var(--paper) }
-.stage .headline { text-anchor: start; font-size: 18px }
+.stage .headline { text-anchor: start; font-size: 14px }
+.stage .key .note { font-size: 10px }
 .still { display: none }
 @media (prefers-reduced-motion: reduce) { .still { display: inline } .moving { display: none } }
 `
@@ -95,13 +92,7 @@ const durationOf = (moment: Moment, next: Moment | undefined): number => {
   return moment.caption === undefined ? motionMs(moment, next) / SPEEDUP : HEADLINE_MS
 }
 
-/** Returns the stage with the headline on its right. */
-const pictureOf = ({ moment, caption }: Interval): readonly Shape[] => {
-  const headline = wrap(caption.headline, LINE_CHARACTERS).map((line, index) =>
-    text('headline', index * LINE_HEIGHT, line),
-  )
-  return [...drawStage(moment, caption.overlap), group('caption', 'caption', { x: STAGE_WIDTH + 28, y: 140 }, headline)]
-}
+const pictureOf = ({ moment, caption }: Interval): readonly Shape[] => drawNarrowStage(moment, caption)
 
 /** Serializes a shape. `animations` are added to its children. */
 const markupOf = ({ tag, attributes, children }: Shape, animations = ''): string => {
@@ -145,10 +136,10 @@ interface Track {
 
 /**
  * Returns one animated SVG element per track. A track holds one message's positions at the start and the end of each
- * interval that shows it. A message that becomes blocked has another CSS class, so it starts a new track.
+ * interval that shows it.
  */
 const animateMessages = (intervals: readonly Interval[], totalMs: number): readonly string[] => {
-  const tracks = new Map<string, Track>()
+  const tracks = new Map<string | number, Track>()
   for (const interval of intervals) {
     const { moment, next, fromMs, toMs } = interval
     // `progress` runs from 0 to 1 within an interval. Start just above 0, because at 0 a client's message is not drawn.
@@ -156,13 +147,12 @@ const animateMessages = (intervals: readonly Interval[], totalMs: number): reado
       [fromMs, Number.EPSILON],
       [toMs, 1],
     ] as const)
-      for (const shape of drawMessages(moment.view, next?.view, progress)) {
-        const { key = '', class: className = '', transform = '' } = shape.attributes
-        const track = tracks.get(`${key} ${className}`) ?? { shape, shown: [], points: [] }
-        tracks.set(`${key} ${className}`, track)
+      for (const shape of drawNarrowMessages(moment.view, next?.view, progress)) {
+        const { key = '' } = shape.attributes
+        const track = tracks.get(key) ?? { shape, shown: [], points: [] }
+        tracks.set(key, track)
         track.shown.push(interval)
-        const coordinates = String(transform).slice('translate('.length, -')'.length)
-        track.points.push([atMs, coordinates])
+        track.points.push([atMs, showPoint(positionOf(shape))])
       }
   }
   return [...tracks.values()].map(({ shape, shown, points }) => {
