@@ -100,7 +100,8 @@ export const reportAdded = (
   const rest = (existing.shared.reconfigEnabled ? joinByReconfig : joinByRestart)(lines, specs, existing)
   const text = [
     `Created ${pluralize(servers.length, 'server')} in ${existing.out}, and updated zoo.cfg in the other folders.`,
-    'Copy each new folder to its host and start the server:',
+    'Check that the ensemble already serves clients, because the new servers could otherwise form a second one.',
+    'Then copy each new folder to its host and start the server:',
     ...startInstructions(servers, existing),
     '',
     rest.text,
