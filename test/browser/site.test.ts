@@ -1,6 +1,6 @@
 /**
  * Builds the documentation site under a base path and uses it in Chromium. `ZAB_SCREENSHOTS=directory` saves images.
- * The build takes a minute, so the gate checks only the links of the pages, in test/docs/pages.test.ts.
+ * The build takes a minute, so the gate checks only the links of the pages, in test/docs/links.test.ts.
  *
  * @module-tag full
  */

@@ -59,7 +59,7 @@ const renderBlock = (block: string): string => {
 }
 
 /** Matches code, strong text, emphasis, a link or picture, or a line break. Subscripts are HTML already. */
-const INLINE = /(`[^`]+`|\*\*[^*]+\*\*|\*[^*]+\*|!?\[[^[\]]+\]\([^()]+\)|\\\n)/
+export const INLINE = /(`[^`]+`|\*\*[^*]+\*\*|\*[^*]+\*|!?\[[^[\]]+\]\([^()]+\)|\\\n)/
 
 const renderInline = (text: string): string =>
   text
