@@ -45,7 +45,7 @@ const exercisesIn = (page: string): readonly Exercise[] =>
 const copy = sharedDirectory()
 
 // The copy has no .ci folder, so this test also fails if the build reads a file from there.
-for (const part of [...FOLDERS, 'package.json', 'tsconfig.json'])
+for (const part of [...FOLDERS, 'package.json', 'package-lock.json', 'tsconfig.json'])
   cpSync(join(root, part), join(copy, part), { recursive: true })
 symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'))
 

@@ -2,7 +2,7 @@
 import { existsSync, realpathSync } from 'node:fs'
 import path from 'node:path'
 import { shellQuote } from '../../src/configuration/shell-quote.js'
-import { checkout } from '../../src/shell/node/project.js'
+import { checkout, isCheckout } from '../../src/shell/node/project.js'
 import { MAIN } from './executable.js'
 
 /** Returns the command line that runs this installation of `zab` with the given arguments or lists of them. */
@@ -36,8 +36,7 @@ const RUNNERS: ReadonlyMap<string, readonly string[]> = new Map([
 export const launcherOf = ({ root, main, directory, environment }: Launch): readonly string[] => {
   // A package manager may change the directory. INIT_CWD is then the directory of the user's shell.
   const projects = ancestorsOf(environment['INIT_CWD'] ?? directory)
-  const isCheckout = existsSync(path.join(root, 'tools/build/bootstrap.mjs'))
-  if (isCheckout && directory === root && projects.includes(root)) return ['npm', 'run', '-s', 'zab', '--']
+  if (isCheckout(root) && directory === root && projects.includes(root)) return ['npm', 'run', '-s', 'zab', '--']
   if (isOnPath('zab', main, environment)) return ['zab']
   // Yarn's Plug'n'Play keeps packages in archives, which plain Node cannot read.
   const isDependency =

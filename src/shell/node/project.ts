@@ -15,6 +15,9 @@ const rootAbove = (directory: string): string =>
 /** Returns the root directory of the checkout or package that contains this program. */
 export const checkout = (): string => rootAbove(dirname(fileURLToPath(import.meta.url)))
 
+/** Tells a checkout from an installed package. Both contain the sources, but npm never packs the lock file. */
+export const isCheckout = (root: string): boolean => existsSync(join(root, 'package-lock.json'))
+
 /** Returns the version in package.json, or `unknown` if that file is missing or invalid. */
 export const projectVersion = (): string => {
   const file = join(checkout(), 'package.json')

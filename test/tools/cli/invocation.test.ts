@@ -19,7 +19,7 @@ describe('the launcher', () => {
   const top = sharedDirectory()
   const [GLOBAL, LOCAL, CACHED] = ['lib/node_modules/zab', 'app/node_modules/zab', 'cache/node_modules/zab']
   const mainOf = (root: string): string => join(top, root, 'main.js')
-  for (const file of [...[GLOBAL, LOCAL, CACHED, 'git'].map(mainOf), join(top, 'git/tools/build/bootstrap.mjs')]) {
+  for (const file of [...[GLOBAL, LOCAL, CACHED, 'git'].map(mainOf), join(top, 'git/package-lock.json')]) {
     mkdirSync(dirname(file), { recursive: true })
     writeFileSync(file, '')
   }

@@ -1,10 +1,10 @@
 /** Implements `zab prove --lean`, which builds the proofs about src/core in a temporary directory. */
 import { spawnSync } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import path from 'node:path'
 import type { Verdict } from '../../../proofs/source/verdict.js'
 import { showProblem } from '../../../proofs/source/verdict.js'
-import { checkout } from '../../../src/shell/node/project.js'
+import { checkout, isCheckout } from '../../../src/shell/node/project.js'
 import { stopOnSignal } from '../command.js'
 import { EXIT } from '../exit-code.js'
 import { printResult, reportUsageError } from '../output.js'
@@ -15,7 +15,7 @@ import type { Flags } from './flags.js'
 /** The CPU time that building and replaying the proofs takes. */
 const DURATION = 'about fifteen minutes'
 
-const NEEDS_CHECKOUT = '--lean proves the source in src/core, which this package lacks. Run zab in a checkout.'
+const NEEDS_CHECKOUT = '--lean translates src/core with build tools that this package lacks. Run zab in a checkout.'
 
 const REMEDY = 'If the change to src/core is harmless, see CONTRIBUTING.md#repair-a-proof.'
 
@@ -29,7 +29,7 @@ interface Result extends Verdict {
 
 /** Checks the proofs with Lean, prints the verdict and returns the exit code. */
 export const proveWithLean = async (flags: Flags): Promise<number> => {
-  if (!existsSync(path.join(checkout(), 'src/core'))) return reportUsageError(NEEDS_CHECKOUT)
+  if (!isCheckout(checkout())) return reportUsageError(NEEDS_CHECKOUT)
   const lean = findLean()
   if (lean === undefined) return EXIT.usage
   const stop = stopOnSignal()
