@@ -1,13 +1,15 @@
 /** Checks that the package installs offline, can be imported with its types, and runs. */
 import { spawnSync } from 'node:child_process'
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join, relative } from 'node:path'
 import { checkPackage, createPackageFromTarballData, Package } from '@arethetypeswrong/core'
 import { publint } from 'publint'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import manifest from '../../package.json' with { type: 'json' }
 import { startStandalone } from '../support/standalone.js'
 import { temporaryDirectory } from '../support/ensemble.js'
+import type { Files } from '../support/links.js'
+import { deadLinks, filesIn, repositoryFiles, withFile } from '../support/links.js'
 import type { Packed } from '../support/packed.js'
 import { install, installInProject, pack } from '../support/packed.js'
 import { freePorts } from '../support/ports.js'
@@ -16,10 +18,16 @@ import { ROOT } from '../support/server-process.js'
 let packed: Packed = { folder: '', tarball: '' }
 let zab = ''
 let project = ''
+let contents: Files
 beforeAll(() => {
   packed = pack()
   zab = install(packed)
   project = installInProject(packed)
+  const root = join(project, 'node_modules/zab')
+  const names = readdirSync(root, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => relative(root, join(entry.parentPath, entry.name)))
+  contents = filesIn(root, names)
 })
 afterAll(() => rmSync(packed.folder, { recursive: true, force: true }))
 
@@ -52,14 +60,15 @@ describe('the package', () => {
     expect(await typeProblems(new Package(files, found.packageName, found.packageVersion))).not.toEqual([])
   })
 
-  it('includes docs and deployment files, but no tests or sources', () => {
-    const installed = join(packed.folder, 'installed/lib/node_modules/zab')
+  it('includes docs and deployment files', () => {
     for (const name of ['docs/install.md', 'deploy/systemd/zab.service', 'LICENSE', 'README.md'])
-      expect(existsSync(join(installed, name)), name).toBe(true)
-    for (const name of ['test', 'src', '.ci', 'spec/vectors'])
-      expect(existsSync(join(installed, name)), name).toBe(false)
-    // In a checkout, dist also contains compiled modules, tools and older versions, which must not be packed.
-    expect(readdirSync(join(installed, 'dist'))).toEqual(['bundle'])
+      expect(contents.names).toContain(name)
+  })
+
+  // npm does not apply .gitignore to the folders in `files`, so package.json must exclude build products itself.
+  it('includes no file that git ignores, except for the bundle', () => {
+    const known = new Set(repositoryFiles().names)
+    expect(contents.names.filter((name) => !known.has(name) && !name.startsWith('dist/bundle/'))).toEqual([])
   })
 
   it('includes the licenses of the packages in its bundle', () => {
@@ -79,6 +88,22 @@ describe('the package', () => {
   it('prints its version', () => {
     const { stdout } = spawnSync(zab, ['--version'], { encoding: 'utf8' })
     expect(stdout).toBe('0.1.0\n')
+  })
+})
+
+// The pages link to sources, proofs and tests. There is no public repository to link to, so the package includes them.
+describe('the check of links in the package', () => {
+  it('finds no dead link, picture or anchor', () => {
+    expect(deadLinks(contents)).toEqual([])
+  })
+
+  it('reports a link to a file that only a checkout has, and accepts a link to a packed file', () => {
+    const injected = withFile(contents, 'docs/new.md', '[dead](../package-lock.json) [live](../package.json)')
+    expect(deadLinks(injected, ['docs/new.md'])).toEqual(['docs/new.md: ../package-lock.json'])
+  })
+
+  it('fails if the package has no pages', () => {
+    expect(() => deadLinks({ ...contents, names: ['package.json'] })).toThrow('no links')
   })
 })
 
