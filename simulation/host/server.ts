@@ -283,8 +283,8 @@ export class Server {
     // The server exits directly after its last lookup, unless its shutdown waits for the disk.
     const lacksAddress = node.missedOwnNameAtMs >= this.loop.nowMs - limits.stopTimeoutMs
     if (code === exitCode.cannotListen) return lacksAddress ? 'unresolvedSelf' : undefined
-    const isRefusal = code === exitCode.fatal && this.view === undefined
-    if (this.needsOperator && (isRefusal || code !== exitCode.fatal)) return 'needsOperator'
+    const isRefusal = this.view === undefined
+    if (this.needsOperator && isRefusal) return 'needsOperator'
     return code === exitCode.storage ? this.excuseForFailure() : undefined
   }
 

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { excuses } from '../../../simulation/host/excuses.js'
+import { ZOO_CFG } from '../../../simulation/host/installation.js'
 import { runHostSchedule } from '../../../simulation/host/run.js'
 import type { Damage, HostCommand, HostSchedule } from '../../../simulation/host/schedule.js'
 import type { HostPatch } from '../../../simulation/host/server.js'
@@ -36,6 +37,21 @@ describe('the excuses for damage', { tags: 'gate' }, () => {
     const withDamage = (how: Damage['how']) => outcomeOf([write, damage(1, { how, family: 'log', permille: 990 })])
     expect(await withDamage('shorten')).toEqual(['held', 'unrecordedEnd'])
     expect(await withDamage('flip')).toEqual(['held', 'damagedFiles'])
+  })
+
+  it('cover a refusal to start with a damaged configuration, but not the exit of a running server', async () => {
+    const files = [{ how: 'empty', family: 'zoo', isConfiguration: true }] as const
+    const damaged = [wait(SERVED_MS), { kind: 'damage', server: 1, files, isLive: true }] as const
+    let hasFailed = false
+    const failsOnce = withFiles(({ open, readFile }) => ({
+      open: async (path, mode) => {
+        if (hasFailed || mode !== 'createDurable' || (await readFile(ZOO_CFG)).length > 0) return open(path, mode)
+        hasFailed = true
+        throw ioFailure('open', path, { code: 'EBADF', message: 'injected' })
+      },
+    }))
+    expect(await outcomeOf([...damaged, stop(1), start(1), check])).toEqual(['held', 'needsOperator'])
+    expect(await outcomeOf([...damaged, write, write], { settings: ['snapCount=5'] }, failsOnce)).toEqual(['ALARM'])
   })
 
   it('end when the server is repaired, so that another server may be damaged', async () => {
