@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Reproduces three bugs of Apache ZooKeeper 3.9.6. Needs Java and Python 3.8+ on a Unix system.
+"""Reproduces four bugs of Apache ZooKeeper 3.9.6. Needs Java and Python 3.8+ on a Unix system.
 
 The script starts unmodified servers on free loopback ports, with the timeouts of zoo_sample.cfg.
 It injects faults only with signals. JVMFLAGS adds options for Java.
@@ -8,6 +8,7 @@ bugs:
   lost-writes     five servers lose 50 acknowledged writes, and two clients hold the same lock
   failed-restart  a server that is killed while it catches up cannot start again
   lock-deadlock   the lock recipe misses its own node after a reconnect, and then waits for that node
+  stale-acl       a write that is pipelined behind setACL is checked against the old ACL
 
 exit codes:
   0  the schedule completed and the bug did not occur
@@ -34,6 +35,8 @@ from pathlib import Path
 HOST = '127.0.0.1'
 SETTINGS = ['tickTime=2000', 'initLimit=10', 'syncLimit=5', 'admin.enableServer=false']
 EPHEMERAL, SEQUENTIAL = 1, 2
+ALL_PERMISSIONS, ALL_BUT_WRITE = 0b11111, 0b11101
+ANY_VERSION = -1
 WRITES = 50
 STALL_SECONDS = 3
 ATTEMPTS = 8
@@ -193,6 +196,45 @@ def lock_deadlock(ensemble, should_sync=False):
     return len(nodes) > 1, f'nodes_found={len(found)} nodes_owned={len(nodes)}'
 
 
+def stale_acl(ensemble):
+    """Returns whether the bug occurred, and the observations."""
+    report('Step 1: three servers start. The client may write to /revoked, but not to /granted.')
+    ensemble.start(1, 2, 3)
+    ensemble.wait_for_leader()
+    followers = {n for n in ensemble.active if ensemble.mode(n) == 'follower'}
+    leader, = ensemble.active - followers
+    client = Client(ensemble, leader)
+    client.create('/revoked')
+    client.request(Client.CREATE, create_request('/granted', permissions=ALL_BUT_WRITE))
+
+    report('Step 2: while the followers are paused, the client swaps the two ACLs and writes to both nodes.')
+    for server in followers:
+        ensemble.pause(server)
+    client.send(Client.SET_ACL, set_acl_request('/revoked', ALL_BUT_WRITE))
+    client.send(Client.SET_ACL, set_acl_request('/granted', ALL_PERMISSIONS))
+    client.send(Client.SET_DATA, set_data_request('/revoked'))
+    client.send(Client.SET_DATA, set_data_request('/granted'))
+    # The leader checks requests in order, so it has checked both writes once it logs the marker.
+    client.send(Client.CREATE, create_request('/marker'))
+    ensemble.wait('the leader to log the marker', lambda: ensemble.has_logged(leader, '/marker'))
+    for server in followers:
+        ensemble.resume(server)
+    *acl_results, revoked, granted, _ = [client.receive_result() for _ in range(5)]
+    if acl_results != ['OK', 'OK']:
+        raise Inconclusive(f'the two setACL requests returned {acl_results}')
+    report(f'  setData returns {revoked} for /revoked and {granted} for /granted.')
+
+    report('Step 3: the client repeats both writes, now that no request is pending.')
+    client.send(Client.SET_DATA, set_data_request('/revoked'))
+    client.send(Client.SET_DATA, set_data_request('/granted'))
+    repeated = client.receive_result(), client.receive_result()
+    report(f'  setData returns {repeated[0]} for /revoked and {repeated[1]} for /granted.')
+    if repeated != ('NoAuth', 'OK'):
+        raise Inconclusive('the new ACLs did not take effect')
+    accepted, rejected = revoked == 'OK', granted == 'NoAuth'
+    return accepted or rejected, f'wrongly_accepted={accepted:d} wrongly_rejected={rejected:d}'
+
+
 class Ensemble:
     """The server processes and their files. Servers are numbered from 1."""
 
@@ -318,8 +360,8 @@ class Ensemble:
 class Client:
     """A minimal ZooKeeper client that uses one server. It sends no pings, so only requests keep its session alive."""
 
-    CREATE, EXISTS, GET_CHILDREN, SYNC, CLOSE = 1, 3, 8, 9, -11
-    NODE_EXISTS = -110
+    CREATE, EXISTS, SET_DATA, SET_ACL, GET_CHILDREN, SYNC, CLOSE = 1, 3, 5, 7, 8, 9, -11
+    NO_AUTH, NODE_EXISTS = -102, -110
 
     def __init__(self, ensemble, server, timeout_ms=40_000):
         self.ensemble, self.server, self.timeout_ms = ensemble, server, timeout_ms
@@ -369,6 +411,13 @@ class Client:
             raise Inconclusive(f'server {self.server} returned error {error} for opcode {opcode}')
         return reply[16:]
 
+    def receive_result(self):
+        """Returns 'OK' or 'NoAuth' for the oldest pending request."""
+        self.zxid, error = struct.unpack_from('>4xqi', self.receive())
+        if error not in (0, self.NO_AUTH):
+            raise Inconclusive(f'server {self.server} returned error {error}')
+        return 'NoAuth' if error else 'OK'
+
     def send(self, opcode, body):
         self.xid += 1
         self.write(struct.pack('>ii', self.xid, opcode) + body)
@@ -384,9 +433,20 @@ class Client:
         return self.stream.read(length)
 
 
-def create_request(path, data=b'', flags=0):
-    open_acl = struct.pack('>ii', 1, 31) + sized(b'world') + sized(b'anyone')
-    return sized(path.encode()) + sized(data) + open_acl + struct.pack('>i', flags)
+def create_request(path, data=b'', flags=0, permissions=ALL_PERMISSIONS):
+    return sized(path.encode()) + sized(data) + world_acl(permissions) + struct.pack('>i', flags)
+
+
+def set_acl_request(path, permissions):
+    return sized(path.encode()) + world_acl(permissions) + struct.pack('>i', ANY_VERSION)
+
+
+def set_data_request(path):
+    return sized(path.encode()) + sized(b'changed') + struct.pack('>i', ANY_VERSION)
+
+
+def world_acl(permissions):
+    return struct.pack('>ii', 1, permissions) + sized(b'world') + sized(b'anyone')
 
 
 def sized(data):
@@ -420,7 +480,12 @@ def class_path_of(location):
     return location if any(map(os.path.exists, jars)) else None
 
 
-BUGS = {'lost-writes': (lost_writes, 5), 'failed-restart': (failed_restart, 3), 'lock-deadlock': (lock_deadlock, 5)}
+BUGS = {
+    'lost-writes': (lost_writes, 5),
+    'failed-restart': (failed_restart, 3),
+    'lock-deadlock': (lock_deadlock, 5),
+    'stale-acl': (stale_acl, 3),
+}
 
 
 def parse_arguments():

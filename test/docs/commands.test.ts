@@ -139,6 +139,7 @@ const checks: Readonly<Record<string, Check>> = {
   'python3 docs/findings/reproduce.py failed-restart': finding('failed_starts=3'),
   'python3 docs/findings/reproduce.py lock-deadlock': finding('nodes_owned=2'),
   'python3 docs/findings/reproduce.py lock-deadlock --sync': finding('nodes_owned=1'),
+  'python3 docs/findings/reproduce.py stale-acl': finding('wrongly_accepted=1'),
   [ADDRESS]: apiTest("'conform'"),
   [`${ADDRESS} --write-expect known-differences.txt`]: apiTest("'--write-expect'"),
   [`${ADDRESS} --expect known-differences.txt`]: apiTest("'--expect'"),

@@ -1,12 +1,13 @@
 /** Behaviour across several servers: session moves, syncs, leader failures, catch-up and observers. */
 import { describe, expect, it } from 'vitest'
 import * as Zxids from '../../src/core/zxid.js'
+import { OPEN, permission } from '../../src/service/acl.js'
 import { errorCode } from '../../src/service/error.js'
 import { metricsOf } from '../../src/server/metrics.js'
 import { Ensemble, withoutZxids } from './ensemble.js'
-import { create, createEphemeral, exists, getData, sync } from './requests.js'
+import { create, createEphemeral, exists, getData, setData, sync } from './requests.js'
 
-const { OK, NONODE } = errorCode
+const { OK, NOAUTH, NONODE } = errorCode
 
 describe('with three servers', () => {
   const start = (): Ensemble => Ensemble.started({ participants: 3 })
@@ -40,6 +41,22 @@ describe('with three servers', () => {
     expect(back.request(create('/b'))?.error).toBe(OK)
     expect(atLeader.request(create('/c'))).toBeUndefined()
     expect(atLeader.isClosed).toBe(true)
+  })
+
+  it('checks a write against the ACL of a pending setACL', () => {
+    const ensemble = start()
+    const client = ensemble.connect(ensemble.leader)
+    const adminOnly = OPEN.map((entry) => ({ ...entry, permissions: permission.ADMIN }))
+    client.request(create('/revoked'))
+    client.request({ ...create('/granted'), acl: adminOnly })
+    ensemble.holdsPersisted = true
+    const revocation = client.send({ op: 'setACL', path: '/revoked', acl: adminOnly, version: -1 })
+    client.send({ op: 'setACL', path: '/granted', acl: OPEN, version: -1 })
+    const writes = ['/revoked', '/granted'].map((path) => client.send(setData(path, 'changed')))
+    ensemble.run()
+    expect(client.replyTo(revocation)).toBeUndefined()
+    ensemble.releasePersisted()
+    expect(writes.map((xid) => client.replyTo(xid)?.error)).toEqual([NOAUTH, OK])
   })
 
   it('completes a sync only after all earlier proposals commit (READ-2)', () => {
