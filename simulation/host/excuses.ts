@@ -125,7 +125,7 @@ export const excuses = {
   // This ends only the check of refinement.
   inferredCommit: {
     page: 'proofs/README.md',
-    sentence: 'It applies those that it has recorded as delivered, and those that an entry of a later epoch follows',
+    sentence: 'It applies those that it has recorded as delivered, and those that precede an entry of a later epoch',
   },
   // This too ends only the check of refinement. It limits no promise to users, so a comment explains it.
   lateVoter: {

@@ -197,7 +197,7 @@ export const knownDifferences: readonly KnownDifference[] = [
  * - The requests that divergences.ts tests individually.
  * - Invalid requests for which Apache ZooKeeper has no defined response.
  * - A null path in a multi. Both return −5, but Apache ZooKeeper appends an end marker.
- * - Writes pipelined after a setACL. Apache ZooKeeper checks the old ACL until the new one is applied.
+ * - Writes pipelined after a setACL. Apache ZooKeeper checks the old ACL while the node has pending changes.
  * - Pipelined writes, or several writes in a multi, under a quota. See divergences.ts.
  * - A null SASL token. Apache ZooKeeper disconnects. Zab treats it as an empty token, which starts an exchange.
  * - A setWatches with valid paths before a null path. Apache ZooKeeper registers the valid paths and returns −5.
