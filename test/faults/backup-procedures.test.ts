@@ -22,7 +22,8 @@ const codeIn = (page: string, heading: string): readonly string[] => {
   return Array.from(section.matchAll(/```sh\n(.*)\n```|`([^`]+)`/g), ([, block, span]) => block ?? span ?? '')
 }
 
-const commandsIn = (code: readonly string[]): readonly string[] => code.filter((text) => /^(?:zab|mv) /.test(text))
+/** A command without arguments is only a name in a sentence. */
+const commandsIn = (code: readonly string[]): readonly string[] => code.filter((text) => /^(?:zab \w+|mv) /.test(text))
 
 /** Runs a shell command that must succeed, and returns its output. */
 const run = (cwd: string, command: string): string => {
