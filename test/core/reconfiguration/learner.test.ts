@@ -194,4 +194,13 @@ describe('RECFG-9: a learner that logs a reconfiguration before UPTODATE', () =>
     const { effects } = learner.receives(3, 'leader', proposed('1:1', configuration([1, 2])))
     expect(effects.flatMap((effect) => (effect.kind === 'Persist' ? [effect.durable.kind] : []))).toEqual(writes)
   })
+
+  it('first stores the configuration from NEWLEADER if the proposal has arrived before it', () => {
+    const offer = newLeader(1, configuration([1, 2, 3], '1:0'))
+    const { effects } = promised(enabled)
+      .receives(3, 'leader', sync('DIFF', '0:0'), proposed('1:1', configuration([1, 2])), offer)
+      .syncs()
+    const writes = effects.flatMap((effect) => (effect.kind === 'Persist' ? [effect.durable.kind] : []))
+    expect(writes.slice(-2)).toEqual(['Configuration', 'Append'])
+  })
 })
