@@ -285,10 +285,12 @@ const restore = async (task: Task): Promise<void> => {
   }
   const restored = hasSlip ? without(server, ensemble.servers) : ensemble.servers
   for (const each of restored) await restoreOn(each)
-  await start(task, ensemble.members())
   if (hasSlip) {
     server.hasForeignData = true
     server.noteDamage()
+  }
+  await start(task, ensemble.members())
+  if (hasSlip) {
     await expectSilence(task, server)
     server.stop('kill')
     server.hasForeignData = false

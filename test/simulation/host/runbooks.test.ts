@@ -11,7 +11,7 @@ import { showHostCommand } from '../../../simulation/host/schedule.js'
 import type { HostPatch } from '../../../simulation/host/server.js'
 import { hostFaultGroups } from '../../../simulation/world/faults.js'
 import { type Database, empty } from '../../../src/service/database.js'
-import { sampled } from '../../support/campaign.js'
+import { sampled, sized } from '../../support/campaign.js'
 import { withFiles } from './tampering.js'
 
 type Runbook = Operation['runbook']
@@ -20,7 +20,7 @@ type Runbook = Operation['runbook']
 const verdictOf = async (runbook: Runbook, setup: Partial<HostSchedule> = {}, patch?: HostPatch): Promise<string> => {
   const write = { kind: 'write', count: 4, bytes: 600 } as const
   const operation = { kind: 'operate', runbook, server: 3 } as const
-  const commands = [write, { ...operation, server: 2, hasSlip: true }, write, operation] as const
+  const { commands = [write, { ...operation, server: 2, hasSlip: true }, write, operation] } = setup
   const base = {
     level: 'host',
     seed: 1,
@@ -42,6 +42,14 @@ const verdictOf = async (runbook: Runbook, setup: Partial<HostSchedule> = {}, pa
 it.each(hostFaultGroups.runbooks)('accepts %s', async (runbook) => {
   expect(await verdictOf(runbook)).toBe('held')
 })
+
+it.each(sized<readonly Runbook[]>(['restore'], hostFaultGroups.runbooks))(
+  'accepts %s with its slip and a late power cut',
+  async (runbook) => {
+    const commands = [{ kind: 'operate', runbook, server: 1, hasSlip: true, operations: 200 }] as const
+    expect(await verdictOf(runbook, { commands })).toBe('held')
+  },
+)
 
 it.each<Runbook>(sampled(4, ['editId', 'moveHosts', 'clone', 'migrate', 'restore']))(
   'accepts %s with reconfiguration and without an id',
