@@ -79,12 +79,18 @@ describe('ELEC-10.2: while a server abstains', () => {
   })
 
   it('an echo of its abstention changes nothing', () => {
-    expect(new Server(1, { disk: empty }).receivesVote(2, asEmpty(1), 4).effects).toEqual([])
+    const server = new Server(1, { disk: empty }).receivesVote(2, asEmpty(1), 4)
+    expect([server.effects, server.clauses]).toEqual([[], ['ELEC-10']])
   })
 
   it('a vote for its lost history starts a new round', () => {
     const server = new Server(1, { disk: empty }).receivesVote(2, vote(1, '1:3', 1), 4)
     expect([server.peer.round, proposalOf(server), server.clauses[0]]).toEqual([5n, asEmpty(1), 'ELEC-10'])
+  })
+
+  it('a vote for its lost history changes nothing if the next round would wrap around', () => {
+    const server = new Server(1, { disk: empty }).receivesVote(2, vote(1, '1:3', 1), 2n ** 63n - 1n)
+    expect([server.peer.round, server.effects, server.clauses]).toEqual([1n, [], ['ELEC-10']])
   })
 })
 
@@ -111,6 +117,11 @@ describe('ELEC-10.3: the first start', () => {
     expect(proposalOf(server)).toEqual(vote(2, '1:1', 1))
     expect(proposalOf(server.receivesVote(2, vote(2), 2))).toEqual(asEmpty(1))
     expect(proposalOf(informed(empty, [vote(3), vote(3)]).fires('phase.limit'))).toEqual(asEmpty(1))
+  })
+
+  it('ends when a vote for the lost history of this server arrives', () => {
+    const server = informed(empty, [asEmpty(2), asEmpty(3)]).receivesVote(2, vote(1, '1:3', 1))
+    expect([server.peer.round, proposalOf(server)]).toEqual([2n, asEmpty(1)])
   })
 
   const looking = (each: Vote) => [each, 'LOOKING'] as const

@@ -189,10 +189,18 @@ describe('RECFG-9: a learner that logs a reconfiguration before UPTODATE', () =>
   it.each([
     ['first stores the configuration from NEWLEADER', configuration([1, 2, 3], '1:0'), ['Configuration', 'Append']],
     ['stores no configuration if NEWLEADER has named the pending one', configuration([1, 2], '1:1'), ['Append']],
+    ['stores no configuration if NEWLEADER has named none', undefined, ['Append']],
   ])('%s', (_, offered, writes) => {
     const learner = promised(enabled).receives(3, 'leader', sync('DIFF', '0:0'), newLeader(1, offered)).syncs()
-    const { effects } = learner.receives(3, 'leader', proposed('1:1', configuration([1, 2])))
-    expect(effects.flatMap((effect) => (effect.kind === 'Persist' ? [effect.durable.kind] : []))).toEqual(writes)
+    expect(learner.receives(3, 'leader', proposed('1:1', configuration([1, 2]))).written()).toEqual(writes)
+  })
+})
+
+describe('RECFG-9: a learner that logs an ordinary proposal before UPTODATE', () => {
+  it('does not store the configuration from NEWLEADER yet', () => {
+    const offered = configuration([1, 2, 3], '1:0')
+    const learner = promised(enabled).receives(3, 'leader', sync('DIFF', '0:0'), newLeader(1, offered)).syncs()
+    expect(learner.receives(3, 'leader', proposal('1:1')).written()).toEqual(['Append'])
   })
 
   it('first stores the configuration from NEWLEADER if the proposal has arrived before it', () => {
