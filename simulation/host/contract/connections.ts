@@ -9,6 +9,7 @@ import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
 import type { ServerEvent } from '../../../src/server/event.js'
+import { isWithheld } from '../../../src/server/hand-over.js'
 import type { Packet } from '../../../src/server/packet.js'
 import { digestOf } from '../../../src/service/database.js'
 import type { Transaction } from '../../../src/service/transaction.js'
@@ -169,10 +170,8 @@ export class ConnectionCheck implements HostHooks {
       ])
   }
 
-  private receive(
-    { core }: HostStep,
-    { from, side, packet }: Extract<ServerEvent, { readonly kind: 'Received' }>,
-  ): void {
+  private receive({ before, core }: HostStep, event: Extract<ServerEvent, { readonly kind: 'Received' }>): void {
+    const { from, side, packet } = event
     const { ensemble, report } = this.context
     const socket = this.links[side].get(from)?.socket
     if (socket === undefined) return report('HOST-4', `reports a ${packet.type} of server ${from} without a connection`)
@@ -183,7 +182,9 @@ export class ConnectionCheck implements HostHooks {
     const isForeign = ensemble.select([from])[0]?.hasForeignData === true
     if (isForeign || (socket.peer?.isClosed === true && !this.inFlight.has(socket.peer))) return
     const packets = this.packetsFor(socket)
-    const index = packets.findIndex((earlier) => !mayOvertake(packet, earlier))
+    // This check does not see the requests that a stopping leader ignores, so they remain in the list.
+    const isIgnored = (earlier: Packet): boolean => isWithheld(before, { ...event, packet: earlier })
+    const index = packets.findIndex((earlier) => !mayOvertake(packet, earlier) && !isIgnored(earlier))
     const sent = packets[index]
     const given = core[0]?.event
     const isTranslated = given?.kind !== 'Received' || given.message.type === 'PING' || given.message.type === 'SNAP'

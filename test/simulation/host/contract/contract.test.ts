@@ -362,3 +362,23 @@ describe('the refinement check on whole servers', { tags: 'gate' }, () => {
     expect(await verdictOf(commitsAlone, changes)).toBe('commit')
   })
 })
+
+it('accepts that a stopping leader ignores a request, but revalidates its session', { tags: 'gate' }, async () => {
+  const packets = [
+    { type: 'REQUEST', request: { sessionId: 7n, cxid: 0, request: { op: 'sync', path: '/' }, ids: [] } },
+    { type: 'REVALIDATE', sessionId: 7n, timeoutMs: 6000 },
+  ] as const
+  // A stopping leader waits for the ACKs of its proposals, so it receives any packet that precedes them.
+  const withPackets = (effect: ServerEffect): readonly ServerEffect[] =>
+    effect.kind === 'Send' && effect.packet.type === 'ACK' && effect.packet.zxid.counter > 0
+      ? [...packets.map((packet) => ({ ...effect, packet })), effect]
+      : [effect]
+  const patch = below(({ step }) => ({
+    step: (...input) => {
+      const result = step(...input)
+      return { ...result, effects: result.effects.flatMap(withPackets) }
+    },
+  }))
+  const commands = [check, { ...write, isBackground: true }, { kind: 'advance', ms: 5 }, stop(3)] as const
+  expect(await verdictOf(patch, { commands, syncMicros: 10_000 })).toBe('held')
+})
