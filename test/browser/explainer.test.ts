@@ -246,7 +246,7 @@ describe('links', () => {
   it('lead from the single file to the documentation, and from there to a scenario', { tags: 'full' }, async () => {
     const page = await openPaused(opening.id)
     await page.click(control('docs'))
-    await page.click('.documentation summary')
+    await page.click('.documentation details:has(img) summary')
     await expectAll(page, '.documentation details[open] img', 'node.naturalWidth > 0').toContain(true)
     expect(await Pages.accessibilityViolations(page)).toEqual([])
     const [link = ''] = String(await readAll(page, '.documentation a[href^="#"]', 'node.hash')).split(',')
