@@ -21,7 +21,7 @@ concurrency:
 jobs:
   checks:
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: 240
     container:
       image: node:20-bookworm
       # The checks create namespaces and run containers, whose storage cannot be on an overlay file system.
