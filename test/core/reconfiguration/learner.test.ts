@@ -194,6 +194,14 @@ describe('RECFG-9: a learner that logs a reconfiguration before UPTODATE', () =>
     const learner = promised(enabled).receives(3, 'leader', sync('DIFF', '0:0'), newLeader(1, offered)).syncs()
     expect(learner.receives(3, 'leader', proposed('1:1', configuration([1, 2]))).written()).toEqual(writes)
   })
+
+  it('first stores the configuration from NEWLEADER if the proposal has arrived before it', () => {
+    const offer = newLeader(1, configuration([1, 2, 3], '1:0'))
+    const learner = promised(enabled)
+      .receives(3, 'leader', sync('DIFF', '0:0'), proposed('1:1', configuration([1, 2])), offer)
+      .syncs()
+    expect(learner.written().slice(-2)).toEqual(['Configuration', 'Append'])
+  })
 })
 
 describe('RECFG-9: a learner that logs an ordinary proposal before UPTODATE', () => {
@@ -201,14 +209,5 @@ describe('RECFG-9: a learner that logs an ordinary proposal before UPTODATE', ()
     const offered = configuration([1, 2, 3], '1:0')
     const learner = promised(enabled).receives(3, 'leader', sync('DIFF', '0:0'), newLeader(1, offered)).syncs()
     expect(learner.receives(3, 'leader', proposal('1:1')).written()).toEqual(['Append'])
-  })
-
-  it('first stores the configuration from NEWLEADER if the proposal has arrived before it', () => {
-    const offer = newLeader(1, configuration([1, 2, 3], '1:0'))
-    const { effects } = promised(enabled)
-      .receives(3, 'leader', sync('DIFF', '0:0'), proposed('1:1', configuration([1, 2])), offer)
-      .syncs()
-    const writes = effects.flatMap((effect) => (effect.kind === 'Persist' ? [effect.durable.kind] : []))
-    expect(writes.slice(-2)).toEqual(['Configuration', 'Append'])
   })
 })
