@@ -135,6 +135,8 @@ export interface Standstill {
   readonly incomplete: readonly ServerId[]
   /** The voters that take no part in the election. They may have more data than `best`. */
   readonly absent: readonly ServerId[]
+  /** The damaged servers that report no data. A suspect history counts as empty, even if it is ahead of `best`. */
+  readonly unverified: readonly ServerId[]
   /** The history that will win the election. */
   readonly best: Vote
   /** The server to declare complete next. It has the most data of all incomplete ones, so `best` cannot be outvoted. */
@@ -153,8 +155,13 @@ export const standstillOf = (peer: WaitingPeer): Standstill | undefined => {
   const isVoting = (id: ServerId): boolean => looking.has(id) && !incomplete.includes(id)
   if (incomplete.length === 0 || quorumSystems(peer).every((system) => isQuorum(system, isVoting))) return undefined
   const absent = allVoters(peer).filter((id) => !looking.has(id))
-  return { incomplete, absent, best: bestOf(votes), next: bestOf(abstentions).leader }
+  const unverified = abstentions.filter((vote) => isDamaged(vote) && !hasData(vote)).map(({ leader }) => leader)
+  return { incomplete, absent, unverified, best: bestOf(votes), next: bestOf(abstentions).leader }
 }
+
+const isDamaged = ({ peerEpoch }: Vote): boolean => peerEpoch === Votes.DAMAGED_EPOCH
+
+const hasData = ({ zxid }: Vote): boolean => Zxids.isAfter(zxid, Zxids.ZERO)
 
 /** A declared server takes the epoch of its last zxid. */
 const summaryOf = (vote: Vote): Summaries.Summary => ({
@@ -165,8 +172,8 @@ const summaryOf = (vote: Vote): Summaries.Summary => ({
 /** Returns the vote with the most data. A damaged server wins a tie, because a suspect history is reported as empty. */
 const bestOf = (votes: readonly Vote[]): Vote =>
   votes.reduce((best, vote) => {
-    const isDamaged = ({ peerEpoch }: Vote): number => Number(peerEpoch === Votes.DAMAGED_EPOCH)
-    const order = Summaries.Ord.compare(summaryOf(vote), summaryOf(best)) || isDamaged(vote) - isDamaged(best)
+    const order =
+      Summaries.Ord.compare(summaryOf(vote), summaryOf(best)) || Number(isDamaged(vote)) - Number(isDamaged(best))
     return (order || vote.leader - best.leader) > 0 ? vote : best
   })
 
@@ -177,14 +184,19 @@ const bestOf = (votes: readonly Vote[]): Vote =>
 export const describeStandstill = (peer: WaitingPeer, command?: string): string | undefined => {
   const standstill = standstillOf(peer)
   if (standstill === undefined) return undefined
-  const { incomplete, absent, best, next } = standstill
+  const { incomplete, absent, unverified, best, next } = standstill
   const last = Zxids.show(best.zxid)
-  const [data, lost] = Zxids.isAfter(best.zxid, Zxids.ZERO)
+  const [data, lost] = hasData(best)
     ? [
         `Of the voters in this election, server ${best.leader} has the most data, up to ${last}`,
         `any write after ${last}. Keep server ${best.leader} running, or earlier writes can be lost too`,
       ]
     : ['No voter in this election has verified data', 'any data that the ensemble has had']
+  const warning =
+    unverified.length === 0
+      ? ''
+      : `The files of ${serversOf(unverified)} may contain writes that this election does not count. ` +
+        'Before you declare a server complete, check where their history ends, in the last "storage.recovered" log line. '
   const condition =
     absent.length === 0
       ? 'copy all data directories, keep all voters running, and'
@@ -192,7 +204,7 @@ export const describeStandstill = (peer: WaitingPeer, command?: string): string 
   const act =
     next === peer.self && command !== undefined ? `run "${command}"` : 'create the file "initialize" in its dataDir'
   return (
-    `no quorum, because empty or damaged servers do not vote (${serversOf(incomplete)}). ${data}. ` +
+    `no quorum, because empty or damaged servers do not vote (${serversOf(incomplete)}). ${data}. ${warning}` +
     `Remedy: ${condition} declare server ${next} complete so that it votes, and no other: ${act} and restart it. That loses ${lost}. ` +
     'See docs/troubleshooting.md#when-the-ensemble-waits'
   )
