@@ -1,5 +1,5 @@
 /**
- * Tests that each theorem about one server fails after a bug, and that all theorems survive harmless refactorings.
+ * Tests that each theorem about one server fails after a bug. repair.test.ts has the harmless changes.
  * The theorem about an ensemble must fail without the rules for lost disks. museum.test.ts has more bugs for it.
  */
 import { beforeAll, expect, it } from 'vitest'
@@ -11,7 +11,7 @@ import { addLeanToPath } from '../../groups/lean.js'
 import { inFullRun } from '../../support/campaign.js'
 import { ROOT } from '../../support/server-process.js'
 import type { Bug } from './edits.js'
-import { applied, BUILDS, CHEAP_BUG, REFACTORINGS } from './edits.js'
+import { applied, BUILDS, CHEAP_BUG } from './edits.js'
 
 beforeAll(addLeanToPath)
 
@@ -29,7 +29,7 @@ it('has a bug for each rule of one server', () => {
 })
 
 it('has only edits that apply to the current source', () => {
-  for (const edits of [...BUILDS.map(([, bugs]) => bugs), Object.values(REFACTORINGS)]) applied(edits)
+  for (const [, bugs] of BUILDS) applied(bugs)
 })
 
 /** Returns whether one problem names the bug's theorem, its function and its goal. */
@@ -50,9 +50,4 @@ it('rejects the witness if the core is safe because it proposes nothing', { tags
   const edit = { file: 'rules.ts', from: 'last.counter < Zxids.MAX_COUNTER - 1', to: 'last.counter < 0' }
   const { problems } = await checkSource(ROOT, { jobs: 2, targets: ['Ensemble.Witness'] }, applied([edit]))
   expect(problems[0]).toMatchObject({ declaration: '#guard', theorems: ['Ensemble.Witness.isReachable'] })
-})
-
-it('proves every theorem after refactorings of handlers', { tags: 'full' }, async () => {
-  const { problems } = await checkSource(ROOT, { jobs: 2 }, applied(Object.values(REFACTORINGS)))
-  expect(problems.map(showProblem)).toEqual([])
 })

@@ -293,15 +293,10 @@ export const BUILDS: readonly (readonly [title: string, bugs: readonly Bug[]])[]
   ['bugs in the rules for lost disks', LOST_DISK_BUGS],
 ]
 
-/** Harmless changes of handlers, keyed by their kind. */
+/** Changes of handlers that are harmless together, keyed by what they do. */
 export const REFACTORINGS: Readonly<Record<string, Edit>> = {
-  'renames a local': {
-    file: 'discovery.ts',
-    from: `  const reply = sendToLeader(peer, { type: 'ACKEPOCH', currentEpoch: reported, lastZxid: last })
-  return outcome(withPhase(peer, { kind: 'AwaitingSync', epoch }), [reply],`,
-    to: `  const ackEpoch = sendToLeader(peer, { type: 'ACKEPOCH', currentEpoch: reported, lastZxid: last })
-  return outcome(withPhase(peer, { kind: 'AwaitingSync', epoch }), [ackEpoch],`,
-  },
+  'renames a local': { file: 'discovery.ts', from: 'const reply =', to: 'const ackEpoch =' },
+  'renames its use': { file: 'discovery.ts', from: '[reply]', to: '[ackEpoch]' },
   'extracts a function': {
     file: 'broadcast.ts',
     from: `  // BCAST-2.3

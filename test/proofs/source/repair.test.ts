@@ -1,14 +1,17 @@
-/** Tests the example under "Repair a proof" in CONTRIBUTING.md. */
+/** Tests "Repair a proof" in CONTRIBUTING.md: its example, and the refactorings that need no repair. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { beforeAll, expect, it } from 'vitest'
+import type { Files } from '../../../proofs/source/lake.js'
 import { buildWithLake } from '../../../proofs/source/lake.js'
-import { filesOf, ROOTS } from '../../../proofs/source/project.js'
+import { filesOf, ROOTS, THEOREMS } from '../../../proofs/source/project.js'
 import { loadCore, translate } from '../../../proofs/source/translator/translate.js'
+import { showProblem, verdictOf } from '../../../proofs/source/verdict.js'
 import { addLeanToPath } from '../../groups/lean.js'
 import { ROOT } from '../../support/server-process.js'
-import { applied } from './edits.js'
+import type { Edit } from './edits.js'
+import { applied, REFACTORINGS } from './edits.js'
 
 beforeAll(addLeanToPath)
 
@@ -22,27 +25,41 @@ const linesWith = (sign: string, hunk: string): string =>
     .flatMap((line) => (line.startsWith(sign) ? [line.slice(1)] : []))
     .join('\n')
 
-/** Returns the files after the page's diff for a file in the folder. */
-const afterDiff = (folder: string): ReadonlyMap<string, string> => {
+/** Returns the edits in the page's diff for a file in the folder. */
+const diffIn = (folder: string): readonly Edit[] => {
   const [, file = '', body = ''] = new RegExp(`^--- ${folder}/(\\S+)\\n([^]*?)^\`\`\``, 'm').exec(PAGE) ?? []
-  const edits = body.split('@@\n').map((hunk) => ({ file, from: linesWith('-', hunk), to: linesWith('+', hunk) }))
-  return applied(edits, folder)
+  return body.split('@@\n').map((hunk) => ({ file, from: linesWith('-', hunk), to: linesWith('+', hunk) }))
 }
 
-it('has diffs that apply to the current source', () => {
-  expect([afterDiff('src/core').size, afterDiff(PROOFS).size]).toEqual([1, 1])
+const EXAMPLE = diffIn('src/core')
+const REPAIR = diffIn(PROOFS)
+/** These changes share one build, which takes several minutes. The example uses a name that a refactoring changes. */
+const HARMLESS = [...EXAMPLE, ...Object.values(REFACTORINGS)]
+
+/** Returns the Lean project for the edited core. */
+const projectAfter = (edits: readonly Edit[]): Files => {
+  const translation = translate(loadCore(ROOT, applied(edits)), ROOTS)
+  if (isLeft(translation)) throw new Error(translation.left.reason)
+  return filesOf(ROOT, translation.right)
+}
+
+it('has only edits that apply to the current source', () => {
+  applied(HARMLESS)
+  applied(REPAIR, PROOFS)
 })
 
-it('leaves the goal that the page shows, and is proved after the repair', { tags: 'full' }, async () => {
-  const translation = translate(loadCore(ROOT, afterDiff('src/core')), ROOTS)
-  if (isLeft(translation)) throw new Error(translation.left.reason)
-  const files = filesOf(ROOT, translation.right)
-  const broken = await buildWithLake(files, { jobs: 2, targets: ['Ensemble.Handlers.Learner.Discovery'] })
+it('leaves the goal that the page shows', { tags: 'full' }, async () => {
+  const targets = ['Ensemble.Handlers.Learner.Discovery']
+  const broken = await buildWithLake(projectAfter(EXAMPLE), { jobs: 2, targets })
   expect(PAGE.match(/^⊢ .*/gm)).toHaveLength(1)
   expect(broken.output.match(/^⊢ .*/gm)).toEqual(PAGE.match(/^⊢ .*/gm))
   expect(broken.output).toContain('Core.Discovery.onLearnerPromiseStored')
+})
 
-  const repairs = [...afterDiff(PROOFS)].map(([path, text]) => [path.slice(PROOFS.length + 1), text] as const)
-  const repaired = await buildWithLake(new Map([...files, ...repairs]), { jobs: 2, targets: ['Audit'] })
-  expect(repaired.isSuccess, repaired.output).toBe(true)
+it('proves every theorem after the repair, and needs none for refactorings', { tags: 'full' }, async () => {
+  const repairs = [...applied(REPAIR, PROOFS)].map(([path, text]) => [path.slice(PROOFS.length + 1), text] as const)
+  const files = new Map([...projectAfter(HARMLESS), ...repairs])
+  const repaired = await buildWithLake(files, { jobs: 2, targets: ['Audit'] })
+  const { problems } = verdictOf([...THEOREMS.keys()], repaired, () => expect.unreachable(repaired.output))
+  expect(problems.map(showProblem)).toEqual([])
 })
