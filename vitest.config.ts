@@ -37,8 +37,8 @@ const common = {
   ],
   tagsFilter: sized(['!full'], undefined),
   // Timeouts only detect hangs. They are long enough for a machine that is busy with other work.
-  testTimeout: 300_000,
-  hookTimeout: 300_000,
+  testTimeout: sized(300_000, 900_000),
+  hookTimeout: sized(300_000, 900_000),
   execArgv: SHORT_LIVED,
   setupFiles: 'test/support/seed.ts',
   server: { deps: { external: [BUILT] } },
