@@ -31,6 +31,10 @@ export const recover = async (
 ): Promise<Recovered> => {
   const { fileSystem, dataDirectory, directory } = directories
   for (const each of [dataDirectory, directory]) await fileSystem.makeDirectory(each)
+  // After a process crash, directory entries may exist only in the page cache. They must be durable before a write
+  // relies on them (RECV-12). The parent directories hold `version-2` and `initialize`.
+  for (const each of new Set([dataDirectory, directory, path.dirname(dataDirectory), path.dirname(directory)]))
+    await fileSystem.syncDirectory(each)
   const found = await openSuperblock(directories, options)
   const facts = await readFacts(directories, found, options)
   for (const reason of facts.damage) directories.log('warn', reason, 'storage.damaged')
@@ -58,8 +62,6 @@ export const recover = async (
     }
   }
   for (const write of writes) await perform(write)
-  // The entries of the directories may exist only in the page cache (RECV-12).
-  for (const each of [dataDirectory, directory]) await fileSystem.syncDirectory(each)
   // A leftover declaration would hide a later loss.
   for (const location of facts.declarations) await removeDurably(fileSystem, location, INITIALIZE)
   return recovered

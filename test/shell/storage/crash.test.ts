@@ -231,6 +231,14 @@ const explore = async ({ survivals, prepare, scenario = fullScenario }: Plan): P
   return findings
 }
 
+/** Keeps only the last unsynced change of the disk. This exposes a change that depends on an earlier one. */
+const keepLast = (disk: SimulatedDisk): Survival => {
+  let remaining = 0
+  // This restart only counts the unsynced changes.
+  disk.restart(() => Math.sign(++remaining))
+  return () => Number(--remaining === 0)
+}
+
 /** The number of trials per crash point. In each trial, a random subset of the unsynced writes survives. */
 const SEEDS = sized(1, 5)
 
@@ -278,20 +286,35 @@ describe('crash recovery', () => {
     },
   )
 
-  test('survives a second crash during recovery', async () => {
+  test('removes a declaration durably, even if a crashed process has already deleted it', async () => {
+    const disk = makeDisk()
+    await open(disk)
+    disk.put('/data/initialize', new Uint8Array())
+    await disk.remove('/data/initialize')
+    await open(disk.nextProcess())
+    expect(disk.restart(loseUnsynced).paths()).not.toContain('/data/initialize')
+  })
+
+  test.each<[string, Scenario, number]>([
+    ['the first epoch', { ...fullScenario, steps: fullScenario.steps.slice(0, 3) }, 1],
+    ['two directories', twoDirectories, sized(24, 1)],
+  ])('survives a process crash, and then a power failure during recovery: %s', async (_, scenario, stride) => {
     const whole = makeDisk()
-    await run(whole, twoDirectories)
+    await run(whole, scenario)
     const findings: string[] = []
-    for (let operation = 5; operation <= whole.operations(); operation += sized(12, 3)) {
-      for (let second = 1; second < 25; second += 2) {
-        const disk = makeDisk()
-        disk.crashAfter(operation)
-        const result = await run(disk, twoDirectories)
-        const recovering = disk.nextProcess()
+    for (let operation = 1; operation <= whole.operations(); operation += stride) {
+      const disk = makeDisk()
+      disk.crashAfter(operation)
+      const result = await run(disk, scenario)
+      for (let second = 1, isInterrupted = true; isInterrupted; second += 1) {
+        const recovering = disk.copy()
         recovering.crashAfter(second)
-        await errorOf(open(recovering, { dataLogDir: '/logs' }))
-        const finding = await verdict(recovering.restart(keepSome(operation + second)), twoDirectories, result)
-        if (finding !== undefined) findings.push(`operations ${operation}, ${second}: ${finding}`)
+        await errorOf(open(recovering, { dataLogDir: scenario.dataLogDir }))
+        isInterrupted = recovering.operations() === second
+        for (const survival of [keepSome(operation + second), keepLast(recovering)]) {
+          const finding = await verdict(recovering.restart(survival), scenario, result)
+          if (finding !== undefined) findings.push(`operations ${operation}, ${second}: ${finding}`)
+        }
       }
     }
     expect(findings).toEqual([])
