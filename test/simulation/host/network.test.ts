@@ -89,6 +89,12 @@ describe('whole servers on a real network', { tags: 'gate' }, () => {
     expect(await clauseOnBusyLink(4, unpaced)).toBe('SESS-7')
   })
 
+  it('time out without an alarm after the leader loses power, although no packet is lost', async () => {
+    const powerCut: HostCommand = { kind: 'stop', how: 'powerCut', group: [3] }
+    const { violation } = await runOf([wait(10_000), powerCut, { kind: 'start', group: [3] }, wait(3000)])
+    expect(violation).toBeUndefined()
+  })
+
   it('a failover succeeds after a firewall has forgotten the election links', async () => {
     const firewall: HostCommand = { kind: 'firewall', idleMs: 10_000 }
     const { violation } = await runOf([
