@@ -98,6 +98,9 @@ const checkSearch = (ensemble: Ensemble, context: Context, own: Activity, leader
     serving.map(({ id }) => id),
   )
   if (!reached.includes(leader) || !hasQuorum(context, own, isAlone ? [own, ...reached] : reached)) return
+  // An election that is about to end takes precedence over a leader without a quorum (ELEC-6.5).
+  const { role } = own.server.peer
+  if (isAlone && role.kind === 'Looking' && role.finalizing) return
   const sinceMs = Math.max(...[own, ...reached].map((each) => steadySinceMs(context, each, [own])))
   const waitedMs = nowMs() - repeatedAtMs(own, sinceMs)
   if (waitedMs <= budgets.joinMs) return

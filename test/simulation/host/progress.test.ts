@@ -166,6 +166,10 @@ describe('the progress of whole servers', { tags: 'gate' }, () => {
     ['a frozen leader', frozenLeader],
     ['a reset connection', scheduleOf([{ kind: 'reset', first: 1, second: 3 }, write, wait(1000)])],
     ['a leader that has lost its quorum silently', scheduleOf([powerCut(1, 2), start(1), wait(9000)])],
+    [
+      'the restart of two voters, which finish their election instead of joining a lone leader',
+      scheduleOf([stop(1), wait(500), start(1), powerCut(2), wait(100), start(2), wait(1000)]),
+    ],
     ['repeated power cuts', scheduleOf(Array.from({ length: 5 }, () => [powerCut(1), start(1), wait(700)]).flat())],
   ])('accepts the delays after %s', async (_, schedule) => {
     expect(await verdictOf(schedule)).toBe('held')
