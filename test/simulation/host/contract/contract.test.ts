@@ -36,6 +36,12 @@ const schedule: HostSchedule = {
 const verdictOf = async (patch?: HostPatch, changes: Partial<HostSchedule> = {}): Promise<string> =>
   (await runHostSchedule({ ...schedule, ...changes }, patch)).violation?.clause ?? 'held'
 
+/** Returns the first violation among 30 seeds. */
+const findingOf = async (patch: HostPatch, changes: Partial<HostSchedule> = {}, seed = 1): Promise<string> => {
+  const verdict = await verdictOf(patch, { ...changes, seed })
+  return verdict === 'held' && seed < 30 ? findingOf(patch, changes, seed + 1) : verdict
+}
+
 /** Puts a change between the checkers and the server. It stands for a bug in the pure server, or in `perform`. */
 const below =
   (change: (driver: Driver) => Partial<Driver>): HostPatch =>
@@ -133,13 +139,6 @@ describe('the contract of a host', { tags: 'gate' }, () => {
       ),
     ],
     [
-      'SYNC-4',
-      'a search misses the log',
-      onEvents((event) =>
-        event.kind === 'LogSought' ? { ...event, found: { ...event.found, isWhole: false } } : event,
-      ),
-    ],
-    [
       'RECV-15',
       'the committed zxid is recorded late',
       (host) => ({ ...host, limits: { ...host.limits, intervalMs: 3000 } }),
@@ -201,6 +200,14 @@ describe('the contract of a host', { tags: 'gate' }, () => {
     ],
   ])('reports %s if %s', async (clause, _, patch) => {
     expect(await verdictOf(patch)).toBe(clause)
+  })
+
+  // A random stall excuses the search in some runs.
+  it('reports SYNC-4 if a search misses the log', async () => {
+    const misses = onEvents((event) =>
+      event.kind === 'LogSought' ? { ...event, found: { ...event.found, isWhole: false } } : event,
+    )
+    expect(await findingOf(misses)).toBe('SYNC-4')
   })
 
   it('reports TOTAL-ORDER if an isolated leader and its successor deliver different transactions', async () => {
@@ -271,10 +278,7 @@ describe('the contract of a host', { tags: 'gate' }, () => {
   ])('reports %s if %s', async (clause, _, patch) => {
     const changes = { settings: [], commands: [write, write, write] }
     const recordsOften: HostPatch = (host) => patch({ ...host, limits: { ...host.limits, intervalMs: 20 } })
-    let verdict = 'held'
-    for (let seed = 1; seed <= 30 && verdict === 'held'; seed += 1)
-      verdict = await verdictOf(recordsOften, { ...changes, seed })
-    expect(verdict).toBe(clause)
+    expect(await findingOf(recordsOften, changes)).toBe(clause)
   })
 
   it.each<[string, HostPatch]>([
