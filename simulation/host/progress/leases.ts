@@ -14,7 +14,7 @@ import type { HostHooks, HostStep } from '../observe.js'
 export const checkLeases = (ensemble: Ensemble, { budgets, nowMs, report }: Context): HostHooks => {
   const health = healthOf(ensemble)
   let disturbedAtMs = 0
-  /** The servers that have connected to a peer since they started. The stop of any other server disturbs nobody. */
+  /** The servers that have connected to a peer since they started. The stop of any other server affects no peer. */
   const connected = new Set<ServerId>()
 
   const lastFaultMs = (): number =>
