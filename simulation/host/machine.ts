@@ -25,6 +25,8 @@ export class Machine {
   files: ProcessFiles | undefined
   /** The start of the latest pause of a process. */
   pausedAtMs = 0
+  /** When a former process was last paused, or the power was last cut. Peers notice both only through a timeout. */
+  silencedAtMs = 0
   /** True with `forceSync=no`, when several unsynced appends to a log can share a sector. */
   skipsSync = false
   /** Multiplies the duration of an fsync. */
@@ -71,6 +73,7 @@ export class Machine {
 
   /** Ends the process at once. The kernel closes its connections, and keeps its unsynced writes in memory. */
   kill(): void {
+    this.silencedAtMs = Math.max(this.silencedAtMs, Math.min(this.loop.nowMs, this.process?.pausedUntilMs ?? 0))
     if (this.process !== undefined) this.process.isDead = true
     this.process = undefined
     this.node.closeAll()
@@ -79,6 +82,7 @@ export class Machine {
   /** Ends the process without notifying its peers. Each unsynced write is kept, lost or torn. */
   cutPower(): void {
     this.node.isOn = false
+    this.silencedAtMs = this.loop.nowMs
     this.kill()
     if (this.skipsSync) for (const path of this.disk.paths()) if (path.includes('/log.')) this.disk.mergeAppends(path)
     const keep = this.hardware.tearsSectors === true || this.skipsSync ? keepSectors : keepSome

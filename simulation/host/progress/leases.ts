@@ -1,9 +1,8 @@
 /**
  * Checks that a merely busy ensemble keeps its leases and its learners (SESS-7.8). The other checks of progress count a
- * queue on a link as a fault. This check counts only a lost or slow packet, a pause, a slow disk, a stopped server and
- * a changed connection.
+ * queue on a link as a fault. This check counts only a lost or slow packet, a pause, a slow disk, a power cut and a
+ * changed connection.
  */
-import type { ServerId } from '../../../src/core/configuration.js'
 import type { Context } from '../../checks/budgets/context.js'
 import type { Ensemble } from '../ensemble.js'
 import { healthOf } from '../health.js'
@@ -14,23 +13,16 @@ import type { HostHooks, HostStep } from '../observe.js'
 export const checkLeases = (ensemble: Ensemble, { budgets, nowMs, report }: Context): HostHooks => {
   const health = healthOf(ensemble)
   let disturbedAtMs = 0
-  /** The servers that have connected to a peer since they started. The stop of any other server affects no peer. */
-  const connected = new Set<ServerId>()
 
   const lastFaultMs = (): number =>
-    ensemble.servers
-      .filter(({ machine }) => machine.process !== undefined)
-      .map(({ id }) => health.process(id))
-      .reduce(
-        (one, other) => Math.max(one, other),
-        Math.max(disturbedAtMs, ensemble.network.impairedUntilMs.get(PORTS.quorum) ?? 0),
-      )
+    Math.max(
+      disturbedAtMs,
+      ensemble.network.impairedUntilMs.get(PORTS.quorum) ?? 0,
+      ...ensemble.servers.map(({ machine }) => machine.silencedAtMs),
+      ...ensemble.servers.filter(({ isRunning }) => isRunning).map(({ id }) => health.process(id)),
+    )
 
   return {
-    // A stop counts as a fault, because after a power cut the peers notice it only through a timeout.
-    stopped: (id) => {
-      if (connected.delete(id)) disturbedAtMs = nowMs()
-    },
     beforeEffects: (step) => {
       const { after, before, effects, event, id } = step
       const isDropping = effects.some(({ kind }) => kind === 'Disconnect')
@@ -41,7 +33,6 @@ export const checkLeases = (ensemble: Ensemble, { budgets, nowMs, report }: Cont
           'SESS-7',
           `server ${id} loses ${isTimeout ? 'a peer' : 'its lease'}, although its links are at most busy`,
         )
-      if (event.kind === 'Connected') connected.add(id)
       const isChange = event.kind === 'Connected' || event.kind === 'Disconnected' || after.service !== before.service
       const isDiskSlow = health.disk(id) > nowMs() + budgets.heartbeatMs
       if (isChange || isDropping || isDiskSlow) disturbedAtMs = nowMs()

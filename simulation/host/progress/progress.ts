@@ -48,9 +48,7 @@ export const checkProgress = (ensemble: Ensemble): HostHooks => {
   ]
   let checkedAtMs = 0
   return {
-    stopped: (id) => {
-      for (const each of [...checkers, monitor]) each.stopped?.(id)
-    },
+    stopped: monitor.stopped,
     stepped: (step) => {
       // A server with foreign data or a damaged zoo.cfg has another history or other limits, so it counts as down.
       if (ensemble.servers[step.id - 1]?.needsOperator === true) return monitor.stopped(step.id)

@@ -3,8 +3,10 @@ import { once } from 'node:events'
 import { buffer } from 'node:stream/consumers'
 import { describe, expect, it } from 'vitest'
 import { EventLoop } from '../../../simulation/host/event-loop.js'
+import { PORTS } from '../../../simulation/host/installation.js'
 import { SimulatedNetwork } from '../../../simulation/host/network.js'
 import type { HostPatch } from '../../../simulation/host/server.js'
+import { TcpSocket } from '../../../simulation/host/tcp-socket.js'
 import { runHostSchedule } from '../../../simulation/host/run.js'
 import type { HostCommand, HostSchedule } from '../../../simulation/host/schedule.js'
 import type { Socket } from '../../../src/shell/host/socket.js'
@@ -93,6 +95,26 @@ describe('whole servers on a real network', { tags: 'gate' }, () => {
     const powerCut: HostCommand = { kind: 'stop', how: 'powerCut', group: [3] }
     const { violation } = await runOf([wait(10_000), powerCut, { kind: 'start', group: [3] }, wait(3000)])
     expect(violation).toBeUndefined()
+  })
+
+  it('violate SESS-7 if they notice a killed leader only through a timeout', async () => {
+    const leaking: HostPatch = (host) => ({
+      ...host,
+      listen: (address, accepted, failed) => {
+        const leak = (socket: Socket): void => {
+          // A kill closes only the sockets that the machine lists.
+          if (socket instanceof TcpSocket && address.port === PORTS.quorum) socket.node.sockets.delete(socket)
+          accepted(socket)
+        }
+        return host.listen(address, leak, failed)
+      },
+    })
+    const { violation } = await runOf(
+      [wait(10_000), { kind: 'stop', how: 'kill', group: [3] }, wait(3000)],
+      {},
+      leaking,
+    )
+    expect(violation?.clause).toBe('SESS-7')
   })
 
   it('a failover succeeds after a firewall has forgotten the election links', async () => {
