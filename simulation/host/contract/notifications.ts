@@ -48,7 +48,7 @@ const hasAddress = ({ after, config, event }: HostStep, other: ServerId): boolea
 
 export class NotificationCheck implements HostHooks {
   private readonly sent: Sent[] = []
-  private readonly sockets = new Map<ServerId, readonly TcpSocket[]>()
+  private readonly sockets = new Map<ServerId, Set<TcpSocket>>()
   private readonly lastSteps = new Map<ServerId, HostStep>()
 
   constructor(
@@ -57,7 +57,10 @@ export class NotificationCheck implements HostHooks {
   ) {}
 
   opened(id: ServerId, socket: TcpSocket): void {
-    if (socket.port === PORTS.election) this.sockets.set(id, [...this.openSockets(id), socket])
+    if (socket.port !== PORTS.election) return
+    const sockets = this.sockets.get(id) ?? new Set()
+    this.sockets.set(id, sockets.add(socket))
+    socket.once('close', () => sockets.delete(socket))
   }
 
   stopped(id: ServerId): void {
@@ -77,8 +80,9 @@ export class NotificationCheck implements HostHooks {
     if (effect.kind === 'ServiceChanged' && effect.service.kind !== 'NotServing') this.makeStale(id)
   }
 
+  /** Returns the sockets that a server regards as open. It uses a failed socket until the `close` event. */
   private openSockets(id: ServerId): readonly TcpSocket[] {
-    return this.sockets.get(id)?.filter(({ destroyed }) => !destroyed) ?? []
+    return [...(this.sockets.get(id) ?? [])].filter(({ destroyed, errored }) => !destroyed || errored !== null)
   }
 
   private makeStale(id: ServerId): void {

@@ -13,6 +13,7 @@ import type { ServerEffect } from '../../../../src/server/effect.js'
 import type { ServerEvent } from '../../../../src/server/event.js'
 import * as Databases from '../../../../src/service/database.js'
 import type { Driver } from '../../../../src/shell/host.js'
+import type { Socket } from '../../../../src/shell/host/socket.js'
 import { withFiles, withSockets } from '../tampering.js'
 
 const write = { kind: 'write', count: 8, bytes: 600 } as const
@@ -385,4 +386,21 @@ it('accepts that a stopping leader ignores a request, but revalidates its sessio
   }))
   const commands = [check, { ...write, isBackground: true }, { kind: 'advance', ms: 5 }, stop(3)] as const
   expect(await verdictOf(patch, { commands, syncMicros: 10_000 })).toBe('held')
+})
+
+it('accepts the loss of a vote on a link that has failed, but has not closed yet', { tags: 'gate' }, async () => {
+  const sockets: Socket[] = []
+  let hasFailed = false
+  const listing = withSockets((socket, port) => port === PORTS.election && sockets.push(socket))
+  const failing = above(({ perform }) => ({
+    perform: (effect) => {
+      if (effect.kind === 'Notify' && performance.now() > 2000 && !hasFailed) {
+        hasFailed = true
+        for (const socket of sockets) socket.destroy(new Error('the link has failed'))
+      }
+      perform(effect)
+    },
+  }))
+  const commands = [{ kind: 'advance', ms: 2000 }, { kind: 'reset', first: 1, second: 3 }, check] as const
+  expect([await verdictOf((host) => failing(listing(host)), { commands }), hasFailed]).toEqual(['held', true])
 })
