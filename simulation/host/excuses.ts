@@ -96,6 +96,10 @@ export const excuses = {
     page: 'spec/clauses/state-machine.md',
     sentence: 'A replica that computes a different digest has diverged',
   },
+  unsyncedCommit: {
+    page: 'docs/guarantees.md',
+    sentence: 'A server that has kept such a write may then refuse a leader that has lost it',
+  },
   foreignData: {
     page: 'docs/monitoring.md',
     sentence: 'This server and a peer have different ensemble ids, so they ignore each other.',

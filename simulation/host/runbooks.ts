@@ -9,6 +9,7 @@
  */
 import type { ServerId } from '../../src/core/configuration.js'
 import * as Zxids from '../../src/core/zxid.js'
+import type { LogEvent } from '../../src/server/log-event.js'
 import { errorCode } from '../../src/service/error.js'
 import type { Network } from '../../src/shell/host.js'
 import { restoreDirectory } from '../../src/shell/storage/restore.js'
@@ -23,7 +24,7 @@ import { intervene, stop } from './operator.js'
 import { recoveryLimitMs } from './promises.js'
 import { SILENT } from './run-log.js'
 import type { Operation } from './schedule.js'
-import type { Server } from './server.js'
+import { type Server, SERVING_EVENTS } from './server.js'
 import type { Workload } from './workload.js'
 
 /** One use of a runbook. */
@@ -308,6 +309,20 @@ const restore = async (task: Task): Promise<void> => {
   for (const client of [reader, holder]) client.close()
 }
 
+/** A server refuses a leader that has lost one of its commits (SYNC-9). This operator then accepts the loss. */
+const expectServiceAfterLoss = async (task: Task, server: Server): Promise<void> => {
+  const { ensemble } = task
+  const hasLogged = (event: LogEvent): boolean => ensemble.log.hasLogged(server.id, `[${event}]`, server.startedAtMs)
+  const outcomes: readonly LogEvent[] = [...SERVING_EVENTS, 'history.differs']
+  await ensemble.loop.waitFor(() => outcomes.some(hasLogged), recoveryLimitMs(ensemble))
+  if (hasLogged('history.differs')) {
+    await stop(ensemble, { group: [server.id] })
+    await wipe(server)
+    server.start()
+  }
+  await expectService(task, [server])
+}
+
 /** Runs with `forceSync=no` until all servers lose their power. Only the writes of that time may be lost. */
 const skipSync = async (task: Task): Promise<void> => {
   const { ensemble, operations = 20 } = task
@@ -329,7 +344,7 @@ const skipSync = async (task: Task): Promise<void> => {
   await stop(ensemble, { group: idsOf(members), how: 'powerCut', operations })
   writer.close()
   for (const server of members) server.start()
-  await expectService(task, members)
+  for (const server of members) await expectServiceAfterLoss(task, server)
   await stopAll(ensemble)
   for (const { machine } of members) machine.skipsSync = false
   await installAll(ensemble)

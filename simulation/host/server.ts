@@ -34,6 +34,9 @@ const ALARMS: readonly LogEvent[] = [
 /** After these events, a server takes no further step. */
 const FAILURES: readonly LogEvent[] = ['storage.failed', 'server.fails', 'data.suspect']
 
+/** The events that a server logs when it begins to serve. */
+export const SERVING_EVENTS: readonly LogEvent[] = ['election.leads', 'election.follows', 'election.observes']
+
 const UNEXPLAINED = 'and no fault explains that'
 
 const isHistory = (path: string): boolean => isDataFile(path) && /^(?:log|snapshot)\./.test(basename(path))
@@ -240,7 +243,7 @@ export class Server {
     if (text.includes('internal error')) log.report('TOTAL', `server ${id} logs: ${text}`)
     if (ALARMS.includes(event) || (event === 'storage.recovered' && text.startsWith('empty: ') && this.hasServed))
       reportUnless(log, this.excuseForAlarm(event), 'ALARM', `server ${id} logs ${event}, ${UNEXPLAINED}`)
-    if (!['election.leads', 'election.follows', 'election.observes'].includes(event)) return
+    if (!SERVING_EVENTS.includes(event)) return
     this.hasServed = true
     this.isDeclared = false
     if (this.damages.beforeStart < this.damages.total || this.needsOperator) return
@@ -252,6 +255,7 @@ export class Server {
 
   private excuseForAlarm(event: LogEvent): Excuse | undefined {
     if (event === 'data.differs') return this.hasDiverged ? 'divergedTree' : undefined
+    if (event === 'history.differs') return this.machine.skipsSync ? 'unsyncedCommit' : undefined
     if (event === 'ensemble.differs')
       return this.ensemble.servers.some(({ wasForeign }) => wasForeign) ? 'foreignData' : undefined
     if (

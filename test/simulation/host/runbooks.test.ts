@@ -58,6 +58,19 @@ it.each<Runbook>(sampled(4, ['editId', 'moveHosts', 'clone', 'migrate', 'restore
   },
 )
 
+it('accepts that a server refuses a leader which has lost unsynced commits', async () => {
+  // The slow disk makes server 1 miss the election. In some runs, it has also kept the most commits.
+  const setup = { level: 'host', voters: 3, observers: 1, settings: [], slowDiskOf: 1 } as const
+  const commands = [{ kind: 'operate', runbook: 'skipSync', server: 2, operations: 280 }] as const
+  let hasRefused = false
+  for (let seed = 1; seed <= 30 && !hasRefused; seed += 1) {
+    const { excused, violation } = await runHostSchedule({ ...setup, commands, seed }, undefined, 'outside')
+    expect(violation).toBeUndefined()
+    hasRefused = excused.has('unsyncedCommit')
+  }
+  expect(hasRefused).toBe(true)
+})
+
 const overlookWrongId = withFiles(({ readFile }) => ({
   readFile: async (path) => Buffer.from(String(Buffer.from(await readFile(path))).replace('mistyped', 'example')),
 }))
