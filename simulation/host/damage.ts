@@ -45,8 +45,8 @@ export const excuseForServer = (ensemble: Ensemble, { id }: Server): Excuse | un
     ensemble.memberships().every((each) => isMinority(ensemble, each, others))
   const empty = ensemble.servers.filter(({ hasServed }) => !hasServed).map((each) => each.id)
   if (!isCovered([id])) return 'damagedMajority'
-  if (isCovered([id, ...ensemble.membership.observers, ...empty])) return undefined
-  return ensemble.requested === undefined ? 'incompleteMajority' : 'damagedNewVoters'
+  // Every first voter has served, so only a new voter can be empty.
+  return isCovered([id, ...ensemble.membership.observers, ...empty]) ? undefined : 'damagedNewVoters'
 }
 
 /** Returns the reason why the promise does not cover a new directory for this server, if there is one. */

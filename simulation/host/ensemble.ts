@@ -2,10 +2,10 @@
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Links } from '../world/network/links.js'
 import { makeLinks, MAX_DELAY_MS } from '../world/network/links.js'
-import { type EventLoop, USUAL_FACTOR } from './event-loop.js'
+import type { EventLoop } from './event-loop.js'
 import type { Installation, Membership } from './installation.js'
 import { hostNameOf, install, membersOf, PORTS, zooCfgOf } from './installation.js'
-import { type Link, usualDelayMs } from './link.js'
+import type { Link } from './link.js'
 import { type Hardware, Machine } from './machine.js'
 import type { Node, SimulatedNetwork } from './network.js'
 import type { HostHooks } from './observe.js'
@@ -21,17 +21,18 @@ export class Ensemble {
   readonly loop: EventLoop
   readonly servers: readonly Server[]
   readonly links: Links
-  /** The longest time that a packet needs without a fault, on the slowest link of the run. */
-  readonly packetMs: number
   /** The checkers that watch the servers from inside. Add them before the first server starts. */
   readonly hooks: HostHooks[] = []
   /** True without reconfiguration. */
   readonly isStatic: boolean
+  /** The timeouts in zoo.cfg. The checkers do not rely on a server's translation of them. */
+  readonly tickMs: number
+  readonly syncLimitMs: number
   /** The `ensembleId` in zoo.cfg. */
   id: string | undefined
   membership: Membership
-  /** The last membership with which all members have served, followed by those that have taken effect since. */
-  recentMemberships: readonly Membership[]
+  /** The last membership with which all members have served. */
+  servedMembership: Membership | undefined
   /** The membership that the operator has requested. It may take effect at any time. */
   requested: Membership | undefined
 
@@ -51,14 +52,13 @@ export class Ensemble {
       limits: schedule.limits,
     })
     this.loop = network.loop
-    this.isStatic = zooCfgOf(schedule)['reconfigEnabled'] !== 'true'
+    const { reconfigEnabled, syncLimit, tickTime } = zooCfgOf(schedule)
+    this.isStatic = reconfigEnabled !== 'true'
+    this.tickMs = Number(tickTime)
+    this.syncLimitMs = Number(syncLimit) * this.tickMs
     this.id = schedule.lacksId ? undefined : domain
     this.links = makeLinks(this.loop.random)
-    const relocations = schedule.commands.filter((command) => command.kind === 'relocate')
-    const distanceMs = Math.max(0, ...relocations.map(({ ms, bytesPerSecond }) => usualDelayMs(ms, bytesPerSecond)))
-    this.packetMs = USUAL_FACTOR * network.latencyMs + distanceMs
     this.membership = { voters: countTo(voters), observers: countTo(voters + observers).slice(voters) }
-    this.recentMemberships = [this.membership]
     this.servers = countTo(voters + observers + joiners).map(
       (id) => new Server(id, new Machine(network, hostNameOf(id, domain), hardwareOf(id)), this, patch),
     )
@@ -71,6 +71,15 @@ export class Ensemble {
 
   members(): readonly Server[] {
     return this.select(membersOf(this.membership))
+  }
+
+  voters(): readonly Server[] {
+    return this.select(this.membership.voters)
+  }
+
+  /** Returns whether the servers include a majority of the voters. */
+  isQuorum(servers: readonly Server[]): boolean {
+    return 2 * this.voters().filter((each) => servers.includes(each)).length > this.membership.voters.length
   }
 
   /** Returns the memberships that may be in effect. */
@@ -86,7 +95,6 @@ export class Ensemble {
   /** Records that a membership has taken effect. */
   adopt(membership: Membership): void {
     this.membership = membership
-    this.recentMemberships = [...this.recentMemberships, membership]
     this.requested = undefined
   }
 

@@ -37,9 +37,6 @@ const BATCH = 200
 /** A run with more events would take minutes. */
 const MAX_STEPS = 5_000_000
 
-/** A usual `latency` is at most this multiple of the typical one. */
-export const USUAL_FACTOR = 1.2
-
 /** The interval at which `waitFor` tests its condition. */
 export const POLL_MS = 20
 
@@ -50,6 +47,8 @@ export class EventLoop {
   nowMs = 0
   /** The number of events that have run. */
   steps = 0
+  /** While this is true, one delay in a hundred is much longer than usual. */
+  hasStalls = true
   readonly random: Random
   /** The process of `run`'s program. It also carries the packets in flight. */
   readonly main: Process = { isDead: false, pausedUntilMs: 0, onUncaught: (error) => this.end({ error }) }
@@ -92,11 +91,10 @@ export class EventLoop {
       .map(({ atMs }) => atMs)
   }
 
-  /** Returns a random delay around `typicalMs`. One delay in a hundred is much longer. */
+  /** Returns a random delay of 0.2 to 1.2 times `typicalMs`, unless it stalls. */
   latency(typicalMs: number): number {
-    return (
-      ((typicalMs * this.random.between(200, 1000 * USUAL_FACTOR)) / 1000) * (this.random.below(100) === 0 ? 30 : 1)
-    )
+    const usualMs = (typicalMs * this.random.between(200, 1200)) / 1000
+    return this.hasStalls && this.random.below(100) === 0 ? 30 * usualMs : usualMs
   }
 
   /** Ends the run before the next event. */

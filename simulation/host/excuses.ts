@@ -15,10 +15,6 @@ export const excuses = {
     page: 'docs/data-directory.md',
     sentence: 'During a reconfiguration, the damaged servers must be a minority of both the old and the new voters.',
   },
-  incompleteMajority: {
-    page: 'docs/data-directory.md',
-    sentence: 'While the other voters are healthy, a damaged server returns without an operator.',
-  },
   damagedNewVoters: {
     page: 'docs/data-directory.md',
     sentence:
@@ -59,35 +55,12 @@ export const excuses = {
     sentence: 'Observers do not count, so promote only a minority of the new voters at a time.',
   },
 
-  // --- Servers that need not serve
-  damagedVoter: {
-    page: 'docs/operate.md',
-    sentence: 'An incomplete server counts again once a leader has repaired it.',
-  },
-  emptyVoter: { page: 'docs/data-directory.md', sentence: 'A damaged or empty server is therefore *incomplete*' },
+  // --- Alarms and exits
   needsOperator: {
     page: 'docs/data-directory.md',
     sentence:
       "It does so if it finds another ensemble's data, a `myid` that names another server, a damaged zoo.cfg, or files that it may not access.",
   },
-  newVoter: {
-    page: 'docs/reconfiguration.md',
-    sentence: 'Before that, an election may need a majority of both configurations among the old voters alone.',
-  },
-  unresolvedPeers: {
-    page: 'docs/operate.md',
-    sentence: 'Addresses are not stored on disk, so a server that starts needs working DNS',
-  },
-  faultyDisk: {
-    page: 'docs/operate.md',
-    sentence: 'A server does not count if its disk is full, fails, or takes more than 100 ms for a typical fsync.',
-  },
-  partialPartition: {
-    page: 'docs/operate.md',
-    sentence: 'The ensemble may have no leader until such a partial partition ends.',
-  },
-
-  // --- Alarms and exits
   damagedFiles: {
     page: 'docs/data-directory.md',
     sentence: 'It logs each finding as `storage.damaged`.',
@@ -126,18 +99,6 @@ export const excuses = {
     page: 'docs/data-directory.md',
     sentence: 'If the data files of a minority of the voters are damaged, no acknowledged write is lost',
   },
-  // This ends only the check of refinement.
-  inferredCommit: {
-    page: 'proofs/README.md',
-    sentence: 'It applies those that it has recorded as delivered, and those that precede an entry of a later epoch',
-  },
-  // This too ends only the check of refinement. It limits no promise to users, so a comment explains it.
-  lateVoter: {
-    page: 'simulation/host/contract/refinement.ts',
-    sentence:
-      'A voter misses the first start. It is then incomplete, but the specification begins with complete voters.',
-  },
-  unwrittenZxid: { page: 'docs/monitoring.md', sentence: 'The server could not record its last committed zxid.' },
   damagedHistory: {
     page: 'docs/operate.md',
     sentence: 'Damaged snapshots do not count toward that number, so a damaged server may keep more files.',
@@ -148,24 +109,7 @@ export const excuses = {
   },
   noPurge: { page: 'docs/operate.md', sentence: 'Both need more for the files that accumulate between two purges.' },
 
-  // --- Slow joins and lost connections
-  unknownLeader: {
-    page: 'spec/clauses/invariants.md',
-    sentence:
-      'During a reconfiguration, a server may fail to connect to a new voter that it votes for, because it does not know the address yet.',
-  },
-  laterPromise: {
-    page: 'spec/clauses/discovery.md',
-    sentence: 'keeps serving until its next check of joining learners, which runs once per `initLimit`.',
-  },
-  activeConnection: {
-    page: 'spec/clauses/edge.md',
-    sentence: 'The old connection has been sent its sync batch, and has sent data within the last tick.',
-  },
-  replacedLink: {
-    page: 'spec/clauses/edge.md',
-    sentence: 'A server that restarts more often after power cuts must wait before it can join.',
-  },
+  // --- Lost connections
   unreadableLog: {
     page: 'spec/clauses/synchronization.md',
     sentence: 'If a file is damaged or purged during the transfer, the leader closes the connection.',

@@ -3,8 +3,6 @@ import { limits } from '../../src/configuration/limits.js'
 import { impair } from '../world/network/links.js'
 import type { Ensemble } from './ensemble.js'
 import type { EventLoop } from './event-loop.js'
-import { POLL_MS } from './event-loop.js'
-import { zooCfgOf } from './installation.js'
 import type { Machine } from './machine.js'
 import { LOOKUP_MS } from './network.js'
 import { type HostCommand, MAX_WRITE_BYTES } from './schedule.js'
@@ -19,11 +17,8 @@ type MachineCommand = Extract<HostCommand, { readonly kind: MachineKind }>
 const AFTER_TIMER_MS = 0.001
 
 /** Returns the bytes per second that docs/operate.md requires of a link. */
-const leastBandwidth = ({ schedule }: Ensemble): number => {
-  const zooCfg = zooCfgOf(schedule)
-  const syncSeconds = (Number(zooCfg['syncLimit']) * Number(zooCfg['tickTime'])) / 1000
-  return (MAX_WRITE_BYTES + limits.unpacedBytes) / (syncSeconds / 6)
-}
+export const leastBandwidth = ({ syncLimitMs }: Ensemble): number =>
+  (MAX_WRITE_BYTES + limits.unpacedBytes) / (syncLimitMs / 6000)
 
 /** Executes a command on the network or on a machine. */
 export const inject = (
@@ -39,10 +34,7 @@ export const inject = (
     case 'slowLink':
       return impair(links, ids, command)
     case 'heal':
-      noteDisturbance(ensemble, servers)
-      network.dns.isFailing = false
-      network.dns.delayMs = LOOKUP_MS
-      for (const link of ensemble.linksOf()) link.narrowBytesPerSecond = Infinity
+      restoreNetwork(ensemble)
       return links.heal()
     case 'relocate':
       for (const link of ensemble.linksOf(command.server)) {
@@ -64,16 +56,18 @@ export const inject = (
       network.dns.isFailing = true
       return
     case 'reset':
-      noteDisturbance(ensemble, ensemble.select([command.first, command.second]))
       return resetConnections(ensemble.select([command.first, command.second]))
     default:
       for (const { machine } of ensemble.select([command.server])) impairMachine(machine, command, loop)
   }
 }
 
-/** Records that the links among these servers were not healthy until now. */
-const noteDisturbance = ({ network }: Ensemble, servers: readonly Server[]): void => {
-  for (const one of servers) for (const other of servers) network.noteLate(one.machine.node, other.machine.node, 0)
+/** Restores DNS, and the bandwidth of all links. */
+export const restoreNetwork = (ensemble: Ensemble): void => {
+  const { dns } = ensemble.network
+  dns.isFailing = false
+  dns.delayMs = LOOKUP_MS
+  for (const link of ensemble.linksOf()) link.narrowBytesPerSecond = Infinity
 }
 
 /** Makes both ends of every connection between two servers fail. */
@@ -110,8 +104,6 @@ const impairMachine = (machine: Machine, command: MachineCommand, loop: EventLoo
       machine.failingPart = command.part
       return
     case 'repair':
-      // A stalled operation notices the repair a little later.
-      if (machine.diskSlowdown !== 1 || machine.diskError !== undefined) machine.noteSlowDisk(POLL_MS)
       machine.diskSlowdown = 1
       machine.diskError = undefined
   }

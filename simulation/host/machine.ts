@@ -25,22 +25,16 @@ export class Machine {
   files: ProcessFiles | undefined
   /** The start of the latest pause of a process. */
   pausedAtMs = 0
-  /** When a former process was last paused, or the power was last cut. Peers notice both only through a timeout. */
-  silencedAtMs = 0
   /** True with `forceSync=no`, when several unsynced appends to a log can share a sector. */
   skipsSync = false
-  /** Multiplies the duration of an fsync. */
+  /** The typical duration of an fsync without a fault. */
+  syncMs: number
+  /** Multiplies the duration of an fsync during a fault. */
   diskSlowdown = 1
   /** With EIO, the next fsync or durable write fails. With ENOSPC, writes fail, and other operations may. */
   diskError: 'EIO' | 'ENOSPC' | undefined
   /** `diskError` affects only the paths that contain this text. */
   failingPart = ''
-  /** The end of the latest disk operation that took longer than a usual fsync. */
-  diskSlowUntilMs = 0
-  /** The end of the latest disk operation. */
-  diskBusyUntilMs = 0
-  /** The time until which a client of this machine reads slowly, so that its server cannot respond in time. */
-  slowReadUntilMs = 0
   /** Called after each disk operation, before the process learns its result. */
   readonly onOperation = new Set<() => void>()
   /** Called after each operation that changes a file or a directory. `operation` is a verb, such as "removes". */
@@ -60,6 +54,7 @@ export class Machine {
     readonly hardware: Hardware,
   ) {
     this.loop = network.loop
+    this.syncMs = hardware.syncMs
     this.node = network.addNode(name)
   }
 
@@ -73,7 +68,6 @@ export class Machine {
 
   /** Ends the process at once. The kernel closes its connections, and keeps its unsynced writes in memory. */
   kill(): void {
-    this.silencedAtMs = Math.max(this.silencedAtMs, Math.min(this.loop.nowMs, this.process?.pausedUntilMs ?? 0))
     if (this.process !== undefined) this.process.isDead = true
     this.process = undefined
     this.node.closeAll()
@@ -82,7 +76,6 @@ export class Machine {
   /** Ends the process without notifying its peers. Each unsynced write is kept, lost or torn. */
   cutPower(): void {
     this.node.isOn = false
-    this.silencedAtMs = this.loop.nowMs
     this.kill()
     if (this.skipsSync) for (const path of this.disk.paths()) if (path.includes('/log.')) this.disk.mergeAppends(path)
     const keep = this.hardware.tearsSectors === true || this.skipsSync ? keepSectors : keepSome
@@ -104,11 +97,6 @@ export class Machine {
       machine: { memoryBytes, heapBytes: memoryBytes, descriptors: DESCRIPTORS },
       limits: { ...limitsFor(memoryBytes), ...this.hardware.limits },
     }
-  }
-
-  /** Records that the disk stays slow for this long. */
-  noteSlowDisk(forMs: number): void {
-    this.diskSlowUntilMs = Math.max(this.diskSlowUntilMs, this.loop.nowMs + forMs)
   }
 }
 

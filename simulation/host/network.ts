@@ -5,7 +5,6 @@ import type { Socket } from '../../src/shell/host/socket.js'
 import type { Kernel, Route } from './tcp-socket.js'
 import { systemError, TcpSocket } from './tcp-socket.js'
 import type { EventLoop, Process } from './event-loop.js'
-import { USUAL_FACTOR } from './event-loop.js'
 import { Link } from './link.js'
 
 interface Listener {
@@ -21,12 +20,8 @@ export class Node {
   isOn = true
   readonly listeners = new Map<number, Listener>()
   readonly sockets = new Set<TcpSocket>()
-  /** The names that the current process has resolved. */
-  readonly resolved = new Set<string>()
   /** The time at which a lookup of the machine's own name last failed. */
   missedOwnNameAtMs = -Infinity
-  /** For each other machine, the time until which a packet or a lookup was unusually late, in either direction. */
-  readonly lateUntilMs = new Map<Node, number>()
   private readonly links = new Map<Node, Link>()
 
   constructor(
@@ -43,7 +38,6 @@ export class Node {
   /** Closes the ports and connections of a process that has died. */
   closeAll(): void {
     this.listeners.clear()
-    this.resolved.clear()
     for (const socket of this.sockets) socket.close(this.isOn ? 'FIN' : undefined)
   }
 }
@@ -59,17 +53,12 @@ const SYN = { firstMs: 1000, longestMs: 64_000 } as const
 export const LOOKUP_MS = 1
 /** Node runs two lookups at once, on half of its threads. */
 const LOOKUP_THREADS = 2
-/** This delay ends no lease, even on the narrowest link and with the shortest syncLimit. */
-const HARMLESS_LATENCY_MS = 25
 
 export class SimulatedNetwork {
   slowdown: Slowdown = () => 1
   /** The behaviour of all name servers. */
   readonly dns = { delayMs: LOOKUP_MS, isFailing: false }
-  /** For each listening port, the time until which a packet was lost, or was slow for another reason than a queue. */
-  readonly impairedUntilMs = new Map<number, number>()
   private readonly nodes: Node[] = []
-  private slowLookupsEndMs = 0
   private nextPort = FIRST_FREE_PORT
 
   /** @param latencyMs the typical one-way delay */
@@ -77,11 +66,6 @@ export class SimulatedNetwork {
     readonly loop: EventLoop,
     readonly latencyMs: number,
   ) {}
-
-  /** During a fault of DNS, and until the last slow lookup has ended, this time is in the future. */
-  get dnsHealthySinceMs(): number {
-    return this.dns.isFailing || this.dns.delayMs > LOOKUP_MS ? Infinity : this.slowLookupsEndMs
-  }
 
   /** Connects a new machine. DNS resolves its name. */
   addNode(name: string): Node {
@@ -99,29 +83,14 @@ export class SimulatedNetwork {
   /** Returns one direction of a connection. Both directions share the firewall's `entry`. */
   private routeOf(from: Node, to: Node, port: number, entry: { usedAtMs: number }): Route {
     const link = from.linkTo(to)
-    return (kernelBytes, processBytes, retryMs) => {
+    return (waitingBytes) => {
       const { nowMs } = this.loop
       const latencyMs = nowMs - entry.usedAtMs > link.idleLimitMs ? Infinity : this.delayOf(from, to, port)
-      const untilMs = nowMs + (latencyMs === Infinity ? retryMs : latencyMs)
-      if (latencyMs > HARMLESS_LATENCY_MS)
-        this.impairedUntilMs.set(port, Math.max(this.impairedUntilMs.get(port) ?? 0, untilMs))
-      if (latencyMs === Infinity) {
-        this.noteLate(from, to, retryMs)
-        return undefined
-      }
+      if (latencyMs === Infinity) return undefined
       entry.usedAtMs = nowMs
-      const { bytes, delayMs } = link.enqueue(kernelBytes, nowMs)
-      const waitMs = latencyMs + delayMs + link.durationOf(Math.max(0, kernelBytes - bytes) + processBytes)
-      if (waitMs > USUAL_FACTOR * this.latencyMs + link.usualMs) this.noteLate(from, to, waitMs)
+      const { bytes, delayMs } = link.enqueue(waitingBytes, nowMs)
       return { bytes, delayMs: latencyMs + delayMs }
     }
-  }
-
-  /** Records that the link between two machines stays disturbed for this long. */
-  noteLate(one: Node, other: Node, forMs: number): void {
-    const untilMs = Math.max(one.lateUntilMs.get(other) ?? 0, this.loop.nowMs + forMs)
-    one.lateUntilMs.set(other, untilMs)
-    other.lateUntilMs.set(one, untilMs)
   }
 
   /** Returns the network as a process on the machine sees it. */
@@ -133,14 +102,11 @@ export class SimulatedNetwork {
       const delayMs = Math.max(0, (threadsBusyUntilMs.shift() ?? 0) - loop.nowMs) + dns.delayMs
       threadsBusyUntilMs.push(loop.nowMs + delayMs)
       const target = this.nodes.find((each) => each.name === name)
-      if (target !== undefined && (dns.isFailing || delayMs > LOOKUP_MS)) this.noteLate(node, target, delayMs)
-      if (dns.delayMs > LOOKUP_MS) this.slowLookupsEndMs = Math.max(this.slowLookupsEndMs, loop.nowMs + delayMs)
       await loop.sleep(delayMs)
       if (dns.isFailing || target === undefined) {
         if (name === node.name) node.missedOwnNameAtMs = loop.nowMs
         throw systemError(target ? 'EAI_AGAIN' : 'ENOTFOUND', name)
       }
-      node.resolved.add(name)
       return [target.ip]
     }
     return {
@@ -188,7 +154,6 @@ export class SimulatedNetwork {
     if (retryMs > SYN.longestMs) return fail('ETIMEDOUT')
     const roundTripMs = this.delayOf(node, target, port) + this.delayOf(target, node, port)
     const waitMs = Math.min(roundTripMs, retryMs)
-    if (waitMs > 2 * (USUAL_FACTOR * this.latencyMs + node.linkTo(target).usualMs)) this.noteLate(node, target, waitMs)
     loop.schedule(loop.main, waitMs, () => {
       if (roundTripMs > retryMs || socket.isClosed || !target.isOn) return this.connect(socket, node, ip, 2 * retryMs)
       const listener = target.listeners.get(port)
@@ -198,7 +163,7 @@ export class SimulatedNetwork {
       // The kernel completes the handshake even for a paused process, and resets it if the listener closes first.
       accepted.kernel.wake(() => {
         if (target.listeners.get(port) !== listener) return reset(accepted)
-        node.linkTo(target).accepted.push({ port, atMs: loop.nowMs })
+        node.linkTo(target).accepted.push(port)
         listener.accepted(accepted)
       })
       const entry = { usedAtMs: loop.nowMs }

@@ -32,21 +32,20 @@ export interface HostHooks extends Pick<WorldHooks, 'beforeEffect' | 'stopped'> 
   readonly beforeEffects?: (step: HostStep) => void
   /** Called when the shell has executed an effect. */
   readonly afterEffect?: (id: ServerId, effect: ServerEffect) => void
-  readonly stepped?: (step: HostStep) => void
   /** Called when a process has dialled a socket, or has passed an accepted one to its server. */
   readonly opened?: (id: ServerId, socket: TcpSocket) => void
 }
 
 /** Returns the host of one process, whose driver and network call the hooks. */
-export const observed = (host: Host, id: ServerId, hooks: readonly HostHooks[]): Host => {
+export const observed = (host: Host, id: ServerId, hooks: () => readonly HostHooks[]): Host => {
   let hasStarted = false
   const wrapDriver = (driver: Driver): Driver => {
-    if (hasStarted) for (const each of hooks) each.stopped?.(id)
+    if (hasStarted) for (const each of hooks()) each.stopped?.(id)
     hasStarted = true
     return observedDriver(driver, id, hooks)
   }
   const opened = (socket: Socket): Socket => {
-    if (socket instanceof TcpSocket) for (const each of hooks) each.opened?.(id, socket)
+    if (socket instanceof TcpSocket) for (const each of hooks()) each.opened?.(id, socket)
     return socket
   }
   const listen: Host['listen'] = (address, accepted, failed) =>
@@ -65,13 +64,10 @@ export const observed = (host: Host, id: ServerId, hooks: readonly HostHooks[]):
  * The checkers expect a server to handle each event. They therefore do not see the events that it must ignore, because
  * it is stopping or the sender belongs to another ensemble. They see a poll that ends an attempt as the core's timeout.
  */
-const observedDriver = (driver: Driver, id: ServerId, hooks: readonly HostHooks[]): Driver => {
+const observedDriver = (driver: Driver, id: ServerId, hooks: () => readonly HostHooks[]): Driver => {
   let core: CoreStep[] = []
-  let current: HostStep | undefined
   /** The states before and after the latest run of ignored events, until another event follows. */
   let ignored: Pick<Step, 'before' | 'after'> | undefined
-  /** The number of effects of the current step that the shell has yet to execute. */
-  let remaining = 0
   /** The server's configuration, and its copy that records the steps of the core. */
   let configs: { readonly given: ServerConfig; readonly recording: ServerConfig } | undefined
   const recordingStep: typeof Core.step<Transaction> = (config, peer, event) => {
@@ -80,9 +76,6 @@ const observedDriver = (driver: Driver, id: ServerId, hooks: readonly HostHooks[
     return result
   }
   const stepCore: StepCore = (config, peer, event) => checkedStep(config, peer, event, recordingStep)
-  const finishStep = (): void => {
-    if (remaining === 0 && current !== undefined) for (const each of hooks) each.stepped?.(current)
-  }
   return {
     step: (config, state, given, now) => {
       if (configs?.given !== config) configs = { given: config, recording: { ...config, stepCore } }
@@ -94,19 +87,15 @@ const observedDriver = (driver: Driver, id: ServerId, hooks: readonly HostHooks[
       ignored = isIgnored && core.length === 0 ? { before, after } : undefined
       if (ignored !== undefined) return result
       const event = given.kind === 'Polled' && core[0]?.event.kind === 'TimerFired' ? core[0].event : given
-      current = { id, config, event, now, before, after, effects, clauses, core }
-      remaining = effects.length
-      for (const each of hooks) each.beforeEffects?.(current)
-      finishStep()
+      const step = { id, config, event, now, before, after, effects, clauses, core }
+      for (const each of hooks()) each.beforeEffects?.(step)
       return result
     },
     perform: (effect) => {
       if (ignored !== undefined) return driver.perform(effect)
-      for (const each of hooks) each.beforeEffect?.(id, effect)
+      for (const each of hooks()) each.beforeEffect?.(id, effect)
       driver.perform(effect)
-      for (const each of hooks) each.afterEffect?.(id, effect)
-      remaining -= 1
-      finishStep()
+      for (const each of hooks()) each.afterEffect?.(id, effect)
     },
   }
 }

@@ -4,21 +4,20 @@ import type { File, OpenMode } from '../../src/shell/host/file-system.js'
 import { StorageFailure } from '../../src/shell/storage/error.js'
 import { ioFailure, withDurableWrites } from '../../src/shell/storage/file-operations.js'
 import { VERSION_DIRECTORY } from '../../src/shell/storage/names.js'
+import { shuffle } from '../world/random.js'
 import type { SimulatedDisk, SimulatedFile } from './disk.js'
 import type { EventLoop, Process } from './event-loop.js'
-import { TooLong, USUAL_FACTOR } from './event-loop.js'
+import { TooLong } from './event-loop.js'
 import { systemError } from './tcp-socket.js'
 
 /** The parts of a `Machine` that its files use. */
 interface Device {
   readonly disk: SimulatedDisk
-  readonly hardware: { readonly syncMs: number }
+  readonly syncMs: number
   readonly diskSlowdown: number
   diskError: 'EIO' | 'ENOSPC' | undefined
   readonly failingPart: string
-  diskBusyUntilMs: number
   readonly written: Set<string>
-  readonly noteSlowDisk: (forMs: number) => void
   readonly onOperation: ReadonlySet<() => void>
   readonly onChange: (operation: string, path: string) => void
   readonly onMisuse: (what: string) => void
@@ -52,12 +51,8 @@ export class ProcessFiles implements Files {
     this.disk = device.disk
   }
 
-  readonly list: Files['list'] = async (directory) => {
-    const names = await this.perform(() => this.disk.list(directory))
-    const shuffled: string[] = []
-    for (const name of names) shuffled.splice(this.loop.random.below(shuffled.length + 1), 0, name)
-    return shuffled
-  }
+  readonly list: Files['list'] = async (directory) =>
+    shuffle(this.loop.random, await this.perform(() => this.disk.list(directory)))
 
   readonly makeDirectory: Files['makeDirectory'] = (directory) => this.perform(() => this.disk.makeDirectory(directory))
 
@@ -73,7 +68,7 @@ export class ProcessFiles implements Files {
     return this.wrap(file, mode)
   }
 
-  /** Takes no time, because a periodic check must not make an idle disk look busy to the checks of progress. */
+  /** Counts as no operation, so that a server's periodic check of its files triggers no fault. */
   readonly status: Files['status'] = (path) => this.disk.status(path)
 
   readonly rename: Files['rename'] = (from, to) =>
@@ -159,30 +154,24 @@ export class ProcessFiles implements Files {
   private async perform<A>(act: () => Promise<A>, typicalMs = OPERATION_MS): Promise<A> {
     const { device, loop } = this
     const delayMs = loop.latency(typicalMs)
-    // A pause of the process can separate the two parts of the delay, so each is recorded when it begins.
-    const wait = (ms: number): Promise<void> => {
-      if (delayMs > USUAL_FACTOR * device.hardware.syncMs) device.noteSlowDisk(ms)
-      device.diskBusyUntilMs = Math.max(device.diskBusyUntilMs, loop.nowMs + ms)
-      return loop.sleep(ms)
-    }
     const resultMs = loop.random.below(8) === 0 ? 0.9 * delayMs : 0
-    await wait(delayMs - resultMs)
+    await loop.sleep(delayMs - resultMs)
     return act().finally(() => {
       for (const each of device.onOperation) each()
       if (this.process.isDead) return new Promise(() => undefined)
-      return resultMs > 0 ? wait(resultMs) : undefined
+      return resultMs > 0 ? loop.sleep(resultMs) : undefined
     })
   }
 
   private durably(path: string, act: () => Promise<void>): Promise<void> {
-    const { diskSlowdown, hardware } = this.device
-    return diskSlowdown === 1 ? this.perform(act, hardware.syncMs) : this.stall(path).then(() => this.perform(act))
+    const { diskSlowdown, syncMs } = this.device
+    return diskSlowdown === 1 ? this.perform(act, syncMs) : this.stall(path).then(() => this.perform(act))
   }
 
   /** Waits for a slow disk, or until it is repaired. */
   private async stall(path: string): Promise<void> {
     const { device, loop } = this
-    const delayMs = loop.latency(device.hardware.syncMs * device.diskSlowdown)
+    const delayMs = loop.latency(device.syncMs * device.diskSlowdown)
     const isRepaired = (): boolean => device.diskSlowdown === 1
     this.faults.add('stall')
     let waitedMs = 0
@@ -192,7 +181,6 @@ export class ProcessFiles implements Files {
       this.faults.add('hang')
       device.onHang(path, waitedMs)
     }
-    device.noteSlowDisk(0)
   }
 
   private async stat(path: string): Promise<'file' | 'directory'> {

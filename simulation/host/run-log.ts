@@ -28,7 +28,9 @@ const LOGGED_PROBES: readonly (readonly [name: string, event: LogEvent, text?: s
 /** The checkers that run only at some moments, or in some runs. */
 const CHECKER_PROBES = [
   'a copy of a disk is recovered',
-  'refinement checks a restart',
+  'the final phase leaves a member impaired',
+  'a failover is timed',
+  'a voter passes the fence',
   'a wiped voter receives a vote of a survivor',
 ] as const
 

@@ -1,7 +1,7 @@
 /**
  * Runs a schedule against whole production servers. This file checks what their users can see: the replies to clients,
  * exit codes, log events and the names of files. Replication hides one server's mistakes from its users, so contract/
- * and progress/ also check every step inside each server.
+ * also checks every step inside each server. final-phase.ts checks progress after the last command.
  */
 import type { Network } from '../../src/shell/host.js'
 import type { RunReport } from '../checks/report.js'
@@ -12,22 +12,23 @@ import { hashOf } from '../world/reports/fingerprint.js'
 import { renderNarrative } from '../world/reports/narrative.js'
 import type { Violation } from '../world/state.js'
 import { checkContract } from './contract/contract.js'
+import { checkCounters } from './counters.js'
 import { damageFiles, excuseForReplacement, excuseForServer, replaceData } from './damage.js'
 import { Ensemble } from './ensemble.js'
 import { EventLoop, TooLong } from './event-loop.js'
 import type { Excuse } from './excuses.js'
+import { FinalPhase } from './final-phase.js'
 import { inject } from './inject.js'
 import { competeForLocks } from './lock.js'
 import type { Machine } from './machine.js'
 import { SimulatedNetwork } from './network.js'
 import { awaitJoin, canReconfigure, intervene, reconfigure, stop } from './operator.js'
-import { checkProgress } from './progress/progress.js'
-import { excuseForSilence, findWrongFiles, recoveryLimitMs, serversThatMustServe } from './promises.js'
+import { completeMembers, findWrongFiles, recoveryLimitMs, serversThatMustServe } from './promises.js'
 import { Roaming } from './roaming.js'
 import { reportUnless, RunLog, SILENT } from './run-log.js'
 import { isApplicable, RUNBOOKS } from './runbooks.js'
 import type { HostCommand, HostSchedule, Operation } from './schedule.js'
-import { showHostCommand, showServers } from './schedule.js'
+import { showHostCommand } from './schedule.js'
 import type { HostPatch, Server } from './server.js'
 import { connectIdly, flood } from './silent-connections.js'
 import { readSlowly } from './slow-reader.js'
@@ -47,7 +48,7 @@ export interface HostRun {
 }
 
 /**
- * Runs the commands, ends all faults and checks the ensemble. The result depends only on the arguments.
+ * Runs the commands and the final phase, ends all faults and checks the ensemble. The result depends only on the arguments.
  * Only one run may be active in a process.
  * @param view `outside` omits the checks inside the servers, which would preempt a test of the other checks
  */
@@ -62,7 +63,7 @@ export const runHostSchedule = async (
   const ensemble = new Ensemble(network, schedule, log, 'example', patch)
   network.slowdown = ensemble.slowdown
   const clients = network.addNode('client')
-  if (view === 'inside') ensemble.hooks.push(checkContract(ensemble, clients), checkProgress(ensemble))
+  if (view === 'inside') ensemble.hooks.push(checkContract(ensemble))
   const runner = new Runner(ensemble, network.viewOf(clients, loop.main))
   await loop
     .run(() => runner.play())
@@ -128,8 +129,14 @@ class Runner {
     await this.bootstrap()
     if (ensemble.schedule.hasLocks === true) competeForLocks(ensemble, this.network)
     for (const command of ensemble.schedule.commands) await this.perform(command)
+    const { final } = ensemble.schedule
+    if (final !== undefined) {
+      if (!ensemble.isQuorum(completeMembers(ensemble))) await this.settle()
+      await new FinalPhase(ensemble, this.network, this.workload, final).run()
+    }
     await this.settle()
     await this.roaming.check()
+    await checkCounters(ensemble, this.network, ensemble.members())
     await this.checkDisks()
   }
 
@@ -255,7 +262,7 @@ class Runner {
 
   private async isolateLeader(count: number): Promise<void> {
     const { ensemble } = this
-    const leader = ensemble.servers.find(({ isRunning, view }) => isRunning && view?.().state.service.kind === 'Leader')
+    const leader = ensemble.servers.find(({ state }) => state?.service.kind === 'Leader')
     if (leader === undefined) return
     ensemble.log.note('essential', 'is the leader', leader.id)
     await this.workload.writeAfter(leader, count, () => inject(ensemble, { kind: 'isolate', server: leader.id }))
@@ -295,25 +302,15 @@ class Runner {
   /** Reads from every running server, and reports those of `required` that do not serve. Returns whether any serves. */
   private async read(required: readonly Server[]): Promise<boolean> {
     const { ensemble, workload } = this
-    const limitMs = recoveryLimitMs(ensemble)
     const running = ensemble.servers.filter(({ isEnabled }) => isEnabled)
     const { membership } = ensemble
     const members = ensemble.members()
     const results = await Promise.all(
-      running.map((each) => workload.read(each, required.includes(each) ? limitMs : ATTEMPT_MS)),
+      running.map((each) =>
+        required.includes(each) ? workload.expectService([each]) : workload.read(each, ATTEMPT_MS),
+      ),
     )
-    if (members.every((each) => results[running.indexOf(each)]))
-      ensemble.recentMemberships = ensemble.recentMemberships.slice(ensemble.recentMemberships.lastIndexOf(membership))
-    // A server that has restarted meanwhile may have lost the addresses of its peers.
-    const promised = required.length === members.length ? required : serversThatMustServe(ensemble)
-    const failed = running.filter((_, index) => !results[index])
-    for (const each of failed) if (!promised.includes(each)) this.isExcused(excuseForSilence(ensemble, each))
-    const silent = failed.filter((each) => required.includes(each) && promised.includes(each))
-    if (silent.length > 0)
-      ensemble.log.report(
-        'NO-RECOVERY',
-        `a healthy majority runs, but ${showServers(silent.map(({ id }) => id))} did not serve for ${limitMs / 1000} s`,
-      )
+    if (members.every((each) => results[running.indexOf(each)])) ensemble.servedMembership = membership
     return results.includes(true)
   }
 

@@ -9,7 +9,7 @@
  */
 import type { ServerId } from '../../src/core/configuration.js'
 import * as Zxids from '../../src/core/zxid.js'
-import type { LogEvent } from '../../src/server/log-event.js'
+import type { Database } from '../../src/service/database.js'
 import { errorCode } from '../../src/service/error.js'
 import type { Network } from '../../src/shell/host.js'
 import { restoreDirectory } from '../../src/shell/storage/restore.js'
@@ -19,21 +19,21 @@ import { evidenceOf, replaceData, superblockOf } from './damage.js'
 import { contentOf, convertToApache, directoryOf, emptySuperblock, raiseFormat } from './directories.js'
 import { Ensemble } from './ensemble.js'
 import type { Membership } from './installation.js'
-import { zooCfgOf } from './installation.js'
+import { isDataFile, membersOf, zooCfgOf } from './installation.js'
 import { intervene, stop } from './operator.js'
 import { recoveryLimitMs } from './promises.js'
 import { SILENT } from './run-log.js'
-import type { Operation } from './schedule.js'
-import { type Server, SERVING_EVENTS } from './server.js'
+import { OMISSIONS, type Operation, type RunbookStep } from './schedule.js'
+import type { Server } from './server.js'
 import type { Workload } from './workload.js'
 
 /** One use of a runbook. */
-export interface Task extends Pick<Operation, 'hasSlip' | 'operations'> {
+export interface Task extends Pick<Operation, 'hasSlip' | 'omits' | 'operations'> {
   readonly ensemble: Ensemble
   /** The view of the clients' machine. */
   readonly network: Network
   readonly workload: Workload
-  /** The voter that the runbook or its slip singles out. */
+  /** The member that the runbook or its slip singles out. */
   readonly server: Server
 }
 
@@ -43,11 +43,14 @@ const ELECTION_WAIT_MS = 3000
 // --- Steps
 
 const idsOf = (servers: readonly Server[]) => servers.map(({ id }) => id)
-const votersOf = (ensemble: Ensemble) => ensemble.select(ensemble.membership.voters)
 const without = (server: Server, servers: readonly Server[]) => servers.filter((each) => each !== server)
 const spareOf = (ensemble: Ensemble) => ensemble.servers.find((each) => !ensemble.members().includes(each))
 const majorityOf = (ensemble: Ensemble): number => (ensemble.membership.voters.length >> 1) + 1
 const stopAll = (ensemble: Ensemble) => stop(ensemble, { group: idsOf(ensemble.servers) })
+
+/** Returns false for the one step that the operator omits on one server. */
+const performs = ({ omits, server }: Task, step: RunbookStep, target: Server): boolean =>
+  step !== omits || target !== server
 
 const installAll = async (ensemble: Ensemble): Promise<void> => {
   for (const server of ensemble.servers) await ensemble.install(server)
@@ -58,12 +61,6 @@ const start = async ({ ensemble, operations }: Task, servers: readonly Server[])
   for (const server of servers) server.start()
   if (operations !== undefined) await stop(ensemble, { group: idsOf(servers), how: 'powerCut', operations })
   for (const server of servers) server.start()
-}
-
-const expectService = async ({ ensemble, workload }: Task, servers: readonly Server[]): Promise<void> => {
-  for (const server of servers)
-    if (!(await workload.read(server, recoveryLimitMs(ensemble))))
-      ensemble.log.report('NO-RECOVERY', `server ${server.id} does not serve after a step of the runbook`)
 }
 
 const expectSilence = async ({ ensemble, workload }: Task, server: Server): Promise<void> => {
@@ -115,16 +112,23 @@ const connect = ({ ensemble, network }: Task): Client =>
 
 // --- Runbooks
 
-/** Adds the id with a rolling restart. If there is one, a server gets another id instead, or by a slip none. */
+/** Adds the id with a rolling restart, if there is none. A server must then refuse another id, and a missing one. */
 const editId = async (task: Task): Promise<void> => {
-  const { ensemble, hasSlip, server } = task
-  if (ensemble.id !== undefined)
-    return expectRefusal(task, () => ensemble.install(server, { ensembleId: hasSlip ? undefined : 'mistyped' }))
-  ensemble.id = ensemble.domain
-  for (const each of ensemble.deployed()) {
-    await restart(task, each, ensemble.membership)
-    if (ensemble.members().includes(each)) await expectService(task, [each])
+  const { ensemble, omits, server, workload } = task
+  if (ensemble.id === undefined) {
+    ensemble.id = ensemble.domain
+    for (const each of ensemble.deployed()) {
+      void workload.write(3, 1, 1)
+      if (performs(task, 'stop', each)) await stop(ensemble, { group: [each.id] })
+      if (performs(task, 'setId', each)) await ensemble.install(each)
+      if (performs(task, 'start', each)) await start(task, [each])
+      if (each.isEnabled && ensemble.members().includes(each)) await workload.expectService([each])
+    }
+    if (omits !== undefined) await restart(task, server, ensemble.membership)
+    await workload.expectService([server])
   }
+  for (const ensembleId of ['mistyped', undefined])
+    await expectRefusal(task, () => ensemble.install(server, { ensembleId }))
 }
 
 /** Swaps another voter for two new ones in one step. The slip lists the server alone. */
@@ -133,7 +137,7 @@ const unsafeEdit = (task: Task): Promise<void> => {
   const last = ensemble.servers.length
   const voters = hasSlip
     ? [server.id]
-    : [server.id, ...idsOf(without(server, votersOf(ensemble))).slice(1), last + 1, last + 2]
+    : [server.id, ...idsOf(without(server, ensemble.voters())).slice(1), last + 1, last + 2]
   return expectRefusal(task, () => ensemble.install(server, { membership: { voters, observers: [] } }))
 }
 
@@ -143,7 +147,7 @@ const downgrade = (task: Task): Promise<void> => expectRefusal(task, () => raise
 const moveHosts = async (task: Task): Promise<void> => {
   const { ensemble, hasSlip, server } = task
   await stopAll(ensemble)
-  for (const { id, machine } of votersOf(ensemble)) if (id <= server.id) machine.node.name = `new.${machine.node.name}`
+  for (const { id, machine } of ensemble.voters()) if (id <= server.id) machine.node.name = `new.${machine.node.name}`
   if (hasSlip) await wipe(server)
   await installAll(ensemble)
   await start(task, ensemble.members())
@@ -168,14 +172,14 @@ const changeVoters = async (
     await ensemble.loop.sleep(pick(ensemble.loop.random, [1, 300, ELECTION_WAIT_MS]))
   }
   await finish?.()
-  await expectService(task, servers)
+  await task.workload.expectService(servers)
   ensemble.adopt(wanted)
 }
 
 const removeVoter = async (task: Task): Promise<void> => {
   const { ensemble, server } = task
   await stop(ensemble, { group: [server.id] })
-  await changeVoters(task, idsOf(without(server, votersOf(ensemble))), without(server, ensemble.members()))
+  await changeVoters(task, idsOf(without(server, ensemble.voters())), without(server, ensemble.members()))
 }
 
 /** Adds an empty voter if a machine is spare, and otherwise removes one. The slip starts the new voter last. */
@@ -232,7 +236,7 @@ const migrate = async (task: Task): Promise<void> => {
     await convertToApache(server.machine, ensemble.loop)
   }
   if (ensemble.id !== undefined) {
-    if (hasSlip) return declareInTurn(task, votersOf(ensemble).slice(0, majorityOf(ensemble)))
+    if (hasSlip) return declareInTurn(task, ensemble.voters().slice(0, majorityOf(ensemble)))
     for (const server of ensemble.members()) server.declare()
   }
   await start(task, ensemble.members())
@@ -245,7 +249,7 @@ const migrate = async (task: Task): Promise<void> => {
 const acceptLoss = async (task: Task): Promise<void> => {
   const { ensemble, hasSlip, server } = task
   await stopAll(ensemble)
-  const voters = votersOf(ensemble)
+  const voters = ensemble.voters()
   const intact = without(server, voters).slice(0, majorityOf(ensemble) - 1)
   const endOf = (servers: readonly Server[]) => servers.map(({ machine }) => evidenceOf(machine.disk)).reduce(Zxids.max)
   const isWiped = hasSlip === true && Zxids.equals(endOf(intact), endOf(ensemble.servers))
@@ -257,49 +261,54 @@ const acceptLoss = async (task: Task): Promise<void> => {
   await declareInTurn(task, [server])
 }
 
-/** Restores a backup that holds a lock, and lacks a later write. By the slip, one host first keeps its old files. */
+/** Replaces the ensemble with a new one that starts from the backup. A server with old data or the old id must not serve. */
+const restoreAll = async (task: Task, backup: Database): Promise<void> => {
+  const { ensemble, omits, server, workload } = task
+  const { loop, servers } = ensemble
+  ensemble.endInsideChecks()
+  for (const each of servers) if (performs(task, 'stop', each)) each.stop('kill')
+  await outlastLocks(ensemble)
+  const epoch = 1 + Math.max(...servers.map(({ machine }) => superblockOf(machine.disk)?.acceptedEpoch ?? 0))
+  const id = (ensemble.id = `restored-${epoch}-00000000-00000000`)
+  server.hasForeignData = omits === 'stop' || omits === 'moveFiles' || omits === 'setId'
+  if (omits !== undefined) server.noteDamage()
+  for (const each of servers) {
+    if (performs(task, 'moveFiles', each)) await replaceData(each)
+    // `zab restore` refuses a directory that is in use or has data.
+    const isRefused = each.isRunning || each.machine.disk.paths().some(isDataFile)
+    if (performs(task, 'restore', each) && !isRefused) {
+      const directory = await directoryOf(each.machine, loop)
+      await restoreDirectory(directory, backup, Zxids.zxid(epoch, 0), { ensemble: id, server: each.id })
+    }
+    if (performs(task, 'setId', each)) await ensemble.install(each)
+  }
+  await start(
+    task,
+    ensemble.members().filter((each) => performs(task, 'start', each) && !each.isRunning),
+  )
+  await workload.expectService(without(server, ensemble.members()))
+  if (server.hasForeignData) await expectSilence(task, server)
+  await ensemble.install(server)
+  await intervene(ensemble, server)
+  server.start()
+  await workload.expectService([server])
+}
+
+/** Restores a backup that holds a lock, and lacks a later write. */
 const restore = async (task: Task): Promise<void> => {
-  const { ensemble, hasSlip, server } = task
+  const { ensemble, server, workload } = task
   const { log, loop } = ensemble
   const [lock, later] = [`/held${loop.steps}`, `/later${loop.steps}`]
   const holder = connect(task)
   await holder.request(create(lock, undefined, EPHEMERAL))
-  await expectService(task, [server])
-  const backup = server.view?.().state.database
+  await workload.expectService([server])
+  const backup = server.state?.database
   await holder.request(create(later))
   if (backup === undefined) {
     holder.close()
     return
   }
-  const epoch = 1 + Math.max(...ensemble.servers.map(({ machine }) => superblockOf(machine.disk)?.acceptedEpoch ?? 0))
-  for (const each of ensemble.servers) each.stop('kill')
-  await outlastLocks(ensemble)
-  ensemble.endInsideChecks()
-  const id = (ensemble.id = `restored-${epoch}-00000000-00000000`)
-  const restoreOn = async (each: Server): Promise<void> => {
-    each.stop('kill')
-    each.hasForeignData = false
-    await replaceData(each)
-    await ensemble.install(each)
-    const directory = await directoryOf(each.machine, loop)
-    await restoreDirectory(directory, backup, Zxids.zxid(epoch, 0), { ensemble: id, server: each.id })
-  }
-  const restored = hasSlip ? without(server, ensemble.servers) : ensemble.servers
-  for (const each of restored) await restoreOn(each)
-  if (hasSlip) {
-    server.hasForeignData = true
-    server.noteDamage()
-  }
-  await start(task, ensemble.members())
-  if (hasSlip) {
-    await expectSilence(task, server)
-    server.stop('kill')
-    server.hasForeignData = false
-    await wipe(server)
-    await ensemble.install(server)
-    server.start()
-  }
-  await expectService(task, ensemble.members())
+  await restoreAll(task, backup)
   const reader = connect(task)
   for (const path of [lock, later])
     if ((await reader.request({ op: 'exists', path, watch: false }))?.error === errorCode.OK)
@@ -307,20 +316,6 @@ const restore = async (task: Task): Promise<void> => {
   if ((await holder.request({ op: 'sync', path: '/' }))?.error === errorCode.OK)
     log.report('RESTORE', 'a session continues after the restore')
   for (const client of [reader, holder]) client.close()
-}
-
-/** A server refuses a leader that has lost one of its commits (SYNC-9). This operator then accepts the loss. */
-const expectServiceAfterLoss = async (task: Task, server: Server): Promise<void> => {
-  const { ensemble } = task
-  const hasLogged = (event: LogEvent): boolean => ensemble.log.hasLogged(server.id, `[${event}]`, server.startedAtMs)
-  const outcomes: readonly LogEvent[] = [...SERVING_EVENTS, 'history.differs']
-  await ensemble.loop.waitFor(() => outcomes.some(hasLogged), recoveryLimitMs(ensemble))
-  if (hasLogged('history.differs')) {
-    await stop(ensemble, { group: [server.id] })
-    await wipe(server)
-    server.start()
-  }
-  await expectService(task, [server])
 }
 
 /** Runs with `forceSync=no` until all servers lose their power. Only the writes of that time may be lost. */
@@ -334,7 +329,7 @@ const skipSync = async (task: Task): Promise<void> => {
     server.machine.skipsSync = true
     server.start()
   }
-  await expectService(task, members)
+  await task.workload.expectService(members)
   const writer = connect(task)
   const data = new Uint8Array(600).fill(1)
   const write = async (): Promise<void> => {
@@ -344,7 +339,18 @@ const skipSync = async (task: Task): Promise<void> => {
   await stop(ensemble, { group: idsOf(members), how: 'powerCut', operations })
   writer.close()
   for (const server of members) server.start()
-  for (const server of members) await expectServiceAfterLoss(task, server)
+  // A server refuses a leader that has lost one of its commits (SYNC-9). The operator then restores that server's data.
+  const hasRefused = ({ id, startedAtMs }: Server): boolean =>
+    ensemble.log.hasLogged(id, '[history.differs]', startedAtMs)
+  if (
+    !(await ensemble.loop.waitFor(
+      () => members.every((each) => each.isServing || hasRefused(each)),
+      recoveryLimitMs(ensemble),
+    ))
+  )
+    ensemble.log.report('NO-RECOVERY', 'a server neither serves nor refuses its leader after the power cut')
+  const backup = members.find((each) => !each.isServing)?.state?.database
+  await (backup === undefined ? task.workload.expectService(members) : restoreAll(task, backup))
   await stopAll(ensemble)
   for (const { machine } of members) machine.skipsSync = false
   await installAll(ensemble)
@@ -369,7 +375,8 @@ export const RUNBOOKS = {
 export const isApplicable = (ensemble: Ensemble, { runbook, server }: Operation): boolean => {
   const { isStatic, membership, schedule } = ensemble
   const hasSpare = spareOf(ensemble) !== undefined
-  if (membership.voters.length < 3 || !membership.voters.includes(server)) return false
+  const targets = runbook in OMISSIONS ? membersOf(membership) : membership.voters
+  if (membership.voters.length < 3 || !targets.includes(server)) return false
   if (runbook === 'unsafeEdit') return isStatic
   if (runbook === 'editVoters') return isStatic && (hasSpare || membership.voters.length > 3)
   if (runbook === 'replaceVoter') return isStatic && hasSpare

@@ -28,8 +28,6 @@ export interface HostSchedule {
   readonly hasDynamicFile?: true
   /** Adds one client per server, which compete for locks. They ask for the shortest session timeout. */
   readonly hasLocks?: true
-  /** Checks the steps against the specification, until the first damage or until the logs are long. That is slow. */
-  readonly checksRefinement?: true
   /** The typical delay of a packet. */
   readonly networkMicros?: number
   /** The typical duration of an fsync. */
@@ -44,8 +42,24 @@ export interface HostSchedule {
   readonly memoryKiB?: number
   readonly limits?: SmallLimits
   readonly commands: readonly HostCommand[]
+  /** Adds the final phase. Every generated schedule has it, until shrinking finds that a failure does not need it. */
+  readonly final?: FinalConditions
   /** The fingerprint of the original run. A mismatch on replay means that the code has changed. */
   readonly fingerprint?: number
+}
+
+/** The conditions of the final phase, which follows the commands. The servers must make progress under all of them. */
+export interface FinalConditions {
+  /** Slows every fsync down to a twentieth of syncLimit. */
+  readonly hasSlowDisks?: true
+  /** Adds a delay to every link between servers. */
+  readonly hasSlowLinks?: true
+  /** Adds a burst of large writes, on links with the lowest supported bandwidth. */
+  readonly hasNarrowLinks?: true
+  /** Fails every lookup during the failover. */
+  readonly lacksDns?: true
+  /** The way to stop the leader, instead of a kill. */
+  readonly stop?: 'signal' | 'powerCut'
 }
 
 /** The typical duration of an fsync on a disk that is slow but sufficient. */
@@ -71,7 +85,7 @@ export type HostCommand =
   /** A new client drops its connection during `count` writes, and reconnects at once. The next command starts. */
   | { readonly kind: 'roam'; readonly count: number }
   /**
-   * Reads from each running server. It must serve if a healthy majority runs, and must have every acknowledged write.
+   * Reads from each running server. It must have every acknowledged write, and must serve if the faults have ended.
    * With `orStartAll`, the operator starts the other members if no server serves, and reads again.
    */
   | { readonly kind: 'check'; readonly orStartAll?: true }
@@ -117,8 +131,20 @@ export interface Operation {
   readonly runbook: (typeof hostFaultGroups.runbooks)[number]
   readonly server: ServerId
   readonly hasSlip?: true
+  /** The step that the operator omits on `server`. The runbooks in `OMISSIONS` have this slip instead of their own. */
+  readonly omits?: RunbookStep
   /** The servers that the runbook starts lose their power after this many disk operations, and start again. */
   readonly operations?: number
+}
+
+const RUNBOOK_STEPS = ['stop', 'moveFiles', 'restore', 'setId', 'start'] as const
+
+export type RunbookStep = (typeof RUNBOOK_STEPS)[number]
+
+/** The runbooks that change the ensemble's id, and the steps that they take on each server. */
+export const OMISSIONS: Partial<Readonly<Record<Operation['runbook'], readonly RunbookStep[]>>> = {
+  editId: ['stop', 'setId', 'start'],
+  restore: RUNBOOK_STEPS,
 }
 
 /** A join advances by the disk operations after recovery, and by the bytes that arrive on a quorum connection. */
@@ -220,7 +246,7 @@ export const faultsIn = (schedule: HostSchedule): readonly AnyFault[] => [
 export const showServers = (ids: readonly ServerId[]): string =>
   `${ids.length === 1 ? 'server' : 'servers'} ${ids.join(', ')}`
 
-const STOPS = { signal: 'stop', kill: 'kill', powerCut: 'cut the power of' } as const
+export const STOPS = { signal: 'stop', kill: 'kill', powerCut: 'cut the power of' } as const
 
 /** Returns a one-line description of a command. A run describes damage itself, because it selects the files. */
 export const showHostCommand = (command: HostCommand): string => {
@@ -237,9 +263,10 @@ export const showHostCommand = (command: HostCommand): string => {
       return `write ${pluralize(count, 'node')} of ${pluralize(bytes, 'byte')}${isBackground ? ' in the background' : ''}`
     }
     case 'operate': {
-      const { hasSlip, operations, runbook } = command
+      const { hasSlip, omits, operations, runbook } = command
+      const omission = omits === undefined ? '' : `, but omit its step ${omits}`
       const cuts = operations === undefined ? '' : `, with power cuts after ${pluralize(operations, 'disk operation')}`
-      return `follow the runbook ${runbook} for server ${command.server}${hasSlip ? ', with its slip' : ''}${cuts}`
+      return `follow the runbook ${runbook} for server ${command.server}${hasSlip ? ', with its slip' : ''}${omission}${cuts}`
     }
     case 'roam':
       return `a client reconnects during ${pluralize(command.count, 'write')}`
@@ -289,7 +316,7 @@ export const showHostCommand = (command: HostCommand): string => {
 
 /** Returns one line per setting that differs from the default. */
 export const describeHostSettings = (schedule: HostSchedule): readonly string[] => {
-  const { settings, joiners, hasDynamicFile, hasLocks, networkMicros, syncMicros, memoryKiB } = schedule
+  const { settings, joiners, hasDynamicFile, hasLocks, networkMicros, syncMicros, memoryKiB, final } = schedule
   return [
     ...settings.map((pairs) => `zoo.cfg has ${pairs}`),
     joiners && `${pluralize(joiners, 'server')} outside the initial configuration`,
@@ -303,6 +330,12 @@ export const describeHostSettings = (schedule: HostSchedule): readonly string[] 
       `a power cut interrupts the first start after ${pluralize(schedule.firstCut, 'disk operation')}`,
     schedule.tearsSectors && 'a power cut keeps any sectors of an unfinished write',
     memoryKiB && `each server has ${memoryKiB} KiB of memory`,
+    final && 'a final phase heals one quorum, and times its writes and a failover',
+    final?.hasSlowDisks && 'the final phase has slow disks',
+    final?.hasSlowLinks && 'the final phase has slow links',
+    final?.hasNarrowLinks && 'the final phase fills narrow links with writes',
+    final?.lacksDns && 'DNS fails during the final failover',
+    final?.stop && `the final phase stops the leader with ${final.stop === 'signal' ? 'SIGTERM' : 'a power cut'}`,
     ...Object.entries(schedule.limits ?? {}).map(([name, value]) => `the limit ${name} is ${value}`),
   ].filter((line) => typeof line === 'string')
 }
@@ -338,7 +371,13 @@ export const hostCommand = taggedUnion<HostCommand, 'kind'>('a command', 'kind',
   isolateLeader: { count: wholeNumber(1, 200) },
   awaitJoin: { server, count: wholeNumber(1, MAX_NUMBER), unit: oneOf('disk operation', 'byte') },
   failFile: { server, part: textUpTo(100) },
-  operate: { runbook: oneOf(...hostFaultGroups.runbooks), server, hasSlip: flag, operations: positive },
+  operate: {
+    runbook: oneOf(...hostFaultGroups.runbooks),
+    server,
+    hasSlip: flag,
+    omits: optional(oneOf(...RUNBOOK_STEPS)),
+    operations: positive,
+  },
   diverge: { server },
   flood: { server },
   advance: { ms: number },
@@ -358,6 +397,14 @@ export const hostCommand = taggedUnion<HostCommand, 'kind'>('a command', 'kind',
   replaceData: { server, foreignEpoch: optional(wholeNumber(1, 100)), peer: optional(server) },
 })
 
+const finalConditions = record<FinalConditions>('the conditions of the final phase', {
+  hasSlowDisks: flag,
+  hasSlowLinks: flag,
+  hasNarrowLinks: flag,
+  lacksDns: flag,
+  stop: optional(oneOf('signal', 'powerCut')),
+})
+
 export const hostSchedule = record<HostSchedule>('a schedule', {
   level: oneOf('host'),
   seed: number,
@@ -368,7 +415,6 @@ export const hostSchedule = record<HostSchedule>('a schedule', {
   lacksId: flag,
   hasDynamicFile: flag,
   hasLocks: flag,
-  checksRefinement: flag,
   networkMicros: optional(wholeNumber(1, 50_000)),
   syncMicros: optional(wholeNumber(1, 50_000)),
   slowDiskOf: optional(server),
@@ -377,5 +423,6 @@ export const hostSchedule = record<HostSchedule>('a schedule', {
   memoryKiB: optional(wholeNumber(1024, MAX_NUMBER)),
   limits: optional(smallLimits),
   commands: t.readonlyArray(hostCommand, 'a list of commands'),
+  final: optional(finalConditions),
   fingerprint: optional(number),
 })

@@ -1,9 +1,12 @@
 /** The production server on a simulated machine, under a service manager that restarts it after a failure. */
 import { basename } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
+import type { AdminView } from '../../src/admin/view.js'
 import { exitCode, limits } from '../../src/configuration/limits.js'
 import type { ServerId } from '../../src/core/configuration.js'
-import type { Loss } from '../../src/core/effect.js'
+import type { Loss, Token } from '../../src/core/effect.js'
+import { lastZxid } from '../../src/core/history.js'
+import * as Zxids from '../../src/core/zxid.js'
 import type { LogEvent } from '../../src/server/log-event.js'
 import { showError } from '../../src/service/configuration/error.js'
 import { readStartConfiguration } from '../../src/shell/configuration/read.js'
@@ -17,7 +20,7 @@ import type { EventLoop } from './event-loop.js'
 import type { Excuse } from './excuses.js'
 import { INITIALIZE, isDataFile, ZOO_CFG } from './installation.js'
 import type { Machine } from './machine.js'
-import type { HostHooks } from './observe.js'
+import type { HostHooks, HostStep } from './observe.js'
 import { observed } from './observe.js'
 import type { Recorder } from './run-log.js'
 import { reportUnless } from './run-log.js'
@@ -35,7 +38,7 @@ const ALARMS: readonly LogEvent[] = [
 const FAILURES: readonly LogEvent[] = ['storage.failed', 'server.fails', 'data.suspect']
 
 /** The events that a server logs when it begins to serve. */
-export const SERVING_EVENTS: readonly LogEvent[] = ['election.leads', 'election.follows', 'election.observes']
+const SERVING_EVENTS: readonly LogEvent[] = ['election.leads', 'election.follows', 'election.observes']
 
 const UNEXPLAINED = 'and no fault explains that'
 
@@ -52,7 +55,7 @@ interface Surroundings {
   readonly servers: readonly Server[]
 }
 
-export class Server {
+export class Server implements HostHooks {
   /** True from `start` until the operator stops the server, even while it waits for a restart. */
   isEnabled = false
   /** The former content of the files that the operator must put back, by path. */
@@ -83,6 +86,10 @@ export class Server {
   private wasForeign = false
   /** The logs and snapshots that existed when one of them was damaged. Together, they may still have a gap. */
   private damagedHistory: readonly string[] = []
+  /** The lowest zxid at which the log has ended in the latest process: at its start, or after a truncation. */
+  private keptZxid = Zxids.ZERO
+  /** The token of the truncation that storage has not finished, if there is one. */
+  private truncation: Token | undefined
   /** The first error of storage that the current process has logged as fatal. */
   private failure = ''
   private shutdown = new AbortController()
@@ -103,6 +110,15 @@ export class Server {
 
   get isRunning(): boolean {
     return this.machine.process !== undefined
+  }
+
+  /** The state that admin commands show, or undefined unless a process runs and has finished its startup. */
+  get state(): AdminView['state'] | undefined {
+    return this.isRunning ? this.view?.().state : undefined
+  }
+
+  get isServing(): boolean {
+    return (this.state?.service.kind ?? 'NotServing') !== 'NotServing'
   }
 
   /** True if the server has damage that only an operator can repair. */
@@ -143,7 +159,6 @@ export class Server {
     this.damages.beforeStart = this.damages.total
     this.hasDiverged = true
     this.isStarting = true
-    this.machine.node.resolved.clear()
     this.stoppedAtMs = this.loop.nowMs
   }
 
@@ -155,6 +170,16 @@ export class Server {
     this.isStarting = false
     this.isStopping = !this.isEnabled
     this.startedAtMs = this.loop.nowMs
+  }
+
+  /** Records the changes of the history on which excuses depend. */
+  beforeEffects({ after, effects, event }: HostStep): void {
+    const end = lastZxid(after.peer.history)
+    if (event.kind === 'Started' || Zxids.isBefore(end, this.keptZxid)) this.keptZxid = end
+    if (event.kind === 'Started' || (event.kind === 'Persisted' && event.token >= (this.truncation ?? 0)))
+      this.truncation = undefined
+    for (const effect of effects)
+      if (effect.kind === 'Persist' && effect.durable.kind === 'Truncate') this.truncation = effect.token
   }
 
   /** Describes the open files, or returns undefined if the only one is the log that the server appends to. */
@@ -178,7 +203,10 @@ export class Server {
     this.damages.beforeStart = this.damages.total
     this.machine.spawn(
       async (host) => {
-        const checked = diverging(observed(host, this.id, this.ensemble.hooks), this)
+        const checked = diverging(
+          observed(host, this.id, () => [this, ...this.ensemble.hooks]),
+          this,
+        )
         this.exit(await this.main(this.patch(checked), this.shutdown.signal))
       },
       (error) => {
@@ -242,7 +270,7 @@ export class Server {
     if (event === 'storage.failed' || event === 'storage.refused') this.failure ||= text
     if (text.includes('internal error')) log.report('TOTAL', `server ${id} logs: ${text}`)
     if (ALARMS.includes(event) || (event === 'storage.recovered' && text.startsWith('empty: ') && this.hasServed))
-      reportUnless(log, this.excuseForAlarm(event), 'ALARM', `server ${id} logs ${event}, ${UNEXPLAINED}`)
+      reportUnless(log, this.excuseForAlarm(event, text), 'ALARM', `server ${id} logs ${event}, ${UNEXPLAINED}`)
     if (!SERVING_EVENTS.includes(event)) return
     this.hasServed = true
     this.isDeclared = false
@@ -253,9 +281,15 @@ export class Server {
     if (!this.isDamaged) this.damagedHistory = []
   }
 
-  private excuseForAlarm(event: LogEvent): Excuse | undefined {
+  private excuseForAlarm(event: LogEvent, text: string): Excuse | undefined {
     if (event === 'data.differs') return this.hasDiverged ? 'divergedTree' : undefined
-    if (event === 'history.differs') return this.machine.skipsSync ? 'unsyncedCommit' : undefined
+    if (event === 'history.differs') {
+      const leader = this.ensemble.servers.find(({ id }) => text.startsWith(`leader ${id} `))
+      const commit = this.state?.database.lastProcessed ?? Zxids.ZERO
+      return leader?.machine.skipsSync === true && Zxids.isBefore(leader.keptZxid, commit)
+        ? 'unsyncedCommit'
+        : undefined
+    }
     if (event === 'ensemble.differs')
       return this.ensemble.servers.some(({ wasForeign }) => wasForeign) ? 'foreignData' : undefined
     if (
@@ -292,10 +326,7 @@ export class Server {
     return code === exitCode.storage ? this.excuseForFailure() : undefined
   }
 
-  /**
-   * A fault of the disk excuses an exit only if the server has given it as the reason. A damaged log or snapshot
-   * excuses the remaining failures of storage after the start, whatever their reason.
-   */
+  /** A fault of the disk, or a damaged file, excuses an exit only if the server has given it as the reason. */
   private excuseForFailure(): Excuse | undefined {
     const { failure, isStarting, machine, view } = this
     const faults = machine.files?.faults ?? new Set()
@@ -305,6 +336,11 @@ export class Server {
       return hasStarted && failure.includes('saving-snapshot') ? undefined : 'failedDisk'
     if (failure.includes('ETIMEDOUT')) return faults.has('hang') ? 'failedDisk' : undefined
     if (failure.startsWith('cannot restart')) return faults.has('stall') ? 'slowShutdown' : undefined
-    return hasStarted && this.damagedHistory.length > 0 ? 'unreadableData' : undefined
+    // Only a truncation reads the history in order to change it.
+    const blamesHistory =
+      failure.includes('cannot truncate') || this.damagedHistory.some((path) => failure.includes(path))
+    return this.truncation !== undefined && this.damagedHistory.length > 0 && blamesHistory
+      ? 'unreadableData'
+      : undefined
   }
 }

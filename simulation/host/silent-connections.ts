@@ -34,9 +34,14 @@ export const connectIdly = ({ log, loop }: Ensemble, network: Network, { id, mac
 const FLOOD_CONNECTIONS = 70
 const FLOOD_MS = 200
 
-/** Fills every port of a server with silent connections, and then closes them. */
-export const flood = async ({ loop }: Ensemble, network: Network, { machine }: Server): Promise<void> => {
-  const sockets = Object.values(PORTS).flatMap((port) =>
+/** Fills ports of a server with silent connections, and then closes them. */
+export const flood = async (
+  { loop }: Ensemble,
+  network: Network,
+  { machine }: Server,
+  ports: readonly number[] = Object.values(PORTS),
+): Promise<void> => {
+  const sockets = ports.flatMap((port) =>
     Array.from({ length: FLOOD_CONNECTIONS }, () => network.dial({ host: machine.node.ip, port })),
   )
   for (const socket of sockets) socket.on('error', () => undefined)

@@ -34,12 +34,10 @@ export const readSlowly = async (ensemble: Ensemble, network: Network, ms: numbe
     void client.request(create(path, DATA, EPHEMERAL))
     for (let count = 0; count < READS; count += 1)
       void client.request(pick(loop.random, choices)).then((reply) => replies.push(reply))
-    server.machine.slowReadUntilMs = Infinity
     const paused = socket?.pause()
     await loop.sleep(ms)
     paused?.resume()
     await loop.waitFor(() => replies.length === READS, SESSION_TIMEOUT_MS)
-    server.machine.slowReadUntilMs = loop.nowMs
     if (replies.flatMap(dataIn).some((data) => data === null || Buffer.compare(data, DATA) !== 0))
       log.report('CLIENT-PORT', `server ${server.id} sends wrong data for ${path} to a client that reads slowly`)
   }

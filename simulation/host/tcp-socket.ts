@@ -19,17 +19,8 @@ export interface Kernel {
 export const systemError = (code: string, subject: string): Error =>
   Object.assign(new Error(`${code} ${subject}`), { code })
 
-/**
- * Sends packets to the peer. Returns how many bytes they carry at most, and their delay, or undefined if they are lost.
- * @param kernelBytes the bytes that the kernel holds
- * @param processBytes the bytes that wait behind them in the process
- * @param retryMs the time until the kernel would repeat a lost packet
- */
-export type Route = (
-  kernelBytes: number,
-  processBytes: number,
-  retryMs: number,
-) => { readonly bytes: number; readonly delayMs: number } | undefined
+/** Sends packets to the peer. Returns how many bytes they carry at most, and their delay, or undefined if they are lost. */
+export type Route = (waitingBytes: number) => { readonly bytes: number; readonly delayMs: number } | undefined
 
 type Segment = Uint8Array | 'FIN' | 'RST'
 
@@ -182,7 +173,7 @@ export class TcpSocket extends Duplex {
     if (losses > RETRANSMIT.limit) return this.abort('ETIMEDOUT')
     this.isTransmitting = true
     const retryMs = Math.min(RETRANSMIT.firstMs * 2 ** losses, RETRANSMIT.longestMs)
-    const packets = this.route(bytesIn(this.outbox), this.bytesWritten - this.acceptedBytes, retryMs)
+    const packets = this.route(bytesIn(this.outbox))
     kernel.schedule(packets?.delayMs ?? retryMs, () => {
       this.isTransmitting = false
       if (!node.isOn) this.outbox = []

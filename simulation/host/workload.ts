@@ -13,6 +13,7 @@ import { pick } from '../world/random.js'
 import { askConfiguration, Client, create } from './clients.js'
 import type { Ensemble } from './ensemble.js'
 import { isListed } from './installation.js'
+import { recoveryLimitMs } from './promises.js'
 import { reportUnless } from './run-log.js'
 import type { Server } from './server.js'
 
@@ -149,6 +150,17 @@ export class Workload {
       }
       return used !== undefined
     })
+  }
+
+  /** Reads from these servers, and reports one that does not serve in time. Returns whether all of them serve. */
+  async expectService(servers: readonly Server[], limitMs = recoveryLimitMs(this.ensemble)): Promise<boolean> {
+    const results = await Promise.all(servers.map((each) => this.read(each, limitMs)))
+    for (const { id } of servers.filter((_, index) => !results[index]))
+      this.ensemble.log.report(
+        'NO-RECOVERY',
+        `a healthy quorum runs, but server ${id} did not serve for ${Math.round(limitMs / 1000)} s`,
+      )
+    return !results.includes(false)
   }
 
   /**

@@ -34,6 +34,10 @@ const invariantTitles: Readonly<Record<string, string>> = {
   RESTORE: 'A restored ensemble has no later write and no old session.',
   'WRONG-MEMBERS': 'A server that serves uses the configured members.',
   'NO-RECOVERY': 'Servers serve in time while a healthy majority runs.',
+  'SLOW-WRITES': 'A healed quorum finishes writes in a few round trips and fsyncs.',
+  DISRUPTION: 'A healed quorum keeps its leader and its leases.',
+  'SLOW-FAILOVER': 'A healed quorum replaces its leader in one election.',
+  COUNTERS: 'A server accounts for every socket and file that is open on its machine.',
   ALARM: 'A server exits, or logs damage, a gap or a divergence, only after a fault that explains it.',
   IDLE: 'A server closes a connection that never identifies itself.',
   ASSERTION: 'No assertion in the code of a server fails.',
@@ -41,7 +45,7 @@ const invariantTitles: Readonly<Record<string, string>> = {
   'DISK-USE': 'An idle server has the snapshots and logs that it needs, and no others.',
   'HOST-1': 'A server starts with a disk that a crash could have left.',
   'HOST-2': 'A server executes all effects of a step in order, before the next step.',
-  'HOST-3': 'Storage reports each write once, in order and promptly.',
+  'HOST-3': 'Storage reports each write once and in order.',
   'HOST-4': 'The reported connections are the open ones.',
   'HOST-5': 'A connection delivers a prefix of what was sent.',
   'HOST-6': 'The state machine is the result of the deliveries.',
@@ -49,7 +53,7 @@ const invariantTitles: Readonly<Record<string, string>> = {
   'HOST-8': 'A server that has lost data reports the loss, and gets no blank vote from a survivor.',
   RECOVERABLE: 'After a power cut at any moment, recovery finds what storage has reported as durable.',
   TIMER: 'A timer fires when it is due, unless it was cancelled.',
-  NOTIFICATION: 'The last notification arrives, and no stale vote does.',
+  NOTIFICATION: 'No stale vote arrives.',
   'CLIENT-PORT': 'The client port passes on every request and response.',
 }
 

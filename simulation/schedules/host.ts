@@ -9,10 +9,11 @@ import fc from 'fast-check'
 import { RECOMMENDED_TIMINGS } from '../../src/configuration/generated.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import { safeSessionTimeoutMs } from '../../src/server/lease.js'
+import { FIREWALL_IDLE_MS } from '../host/final-phase.js'
 import { zooCfgOf } from '../host/installation.js'
 import { FREQUENT_PURGES } from '../host/promises.js'
-import type { Damage, HostCommand, HostSchedule, JoinUnit, Operation } from '../host/schedule.js'
-import { DAMAGE_FAULTS, faultsOf, hostCommand, hostSchedule } from '../host/schedule.js'
+import type { Damage, FinalConditions, HostCommand, HostSchedule, JoinUnit, Operation } from '../host/schedule.js'
+import { DAMAGE_FAULTS, faultsOf, hostCommand, hostSchedule, OMISSIONS } from '../host/schedule.js'
 import { SMALL_LIMITS } from '../host/small-limits.js'
 import type { AnyFault } from '../world/faults.js'
 import { hostFaultGroups } from '../world/faults.js'
@@ -43,14 +44,10 @@ export const hostSchedules = ({ voters, observers, faults }: HostConstraints): f
             lasting(setup),
             firstWrite,
             rounds.map((each) => round(...each)),
-            rounds.slice(-1).map(([cast]) => runbook(cast, LAST_RUNBOOKS)),
+            rounds.slice(-1).map(([cast]) => [runbook(cast, LAST_RUNBOOKS), lastFaults(cast)]),
           ]),
         )
-        .map((commands) => commands.filter((command) => isEnabled(command, enabled)))
-        .map((commands) => ({
-          ...setup,
-          commands: setup.checksRefinement ? commands.flatMap(forRefinement) : commands,
-        })),
+        .map((commands) => ({ ...setup, commands: commands.filter((command) => isEnabled(command, enabled)) })),
     ),
   )
 
@@ -61,14 +58,6 @@ type Enabled = ReadonlySet<AnyFault>
 
 const isEnabled = (command: HostCommand, enabled: Enabled): boolean =>
   faultsOf(command).every((name) => enabled.has(name))
-
-/** The check of refinement ends at the first damage, and is slow on long logs. */
-const forRefinement = (command: HostCommand): readonly HostCommand[] => {
-  if (command.kind === 'replaceData' || command.kind === 'diverge' || command.kind === 'operate') return []
-  return [
-    'count' in command && command.kind !== 'awaitJoin' ? { ...command, count: Math.min(command.count, 2) } : command,
-  ]
-}
 
 /** Most runs need these faults to stop servers, or to make use of the other faults. */
 const COMMON: readonly AnyFault[] = [
@@ -85,7 +74,6 @@ const COMMON: readonly AnyFault[] = [
 const RARITY: Partial<Readonly<Record<AnyFault, number>>> = {
   distantServer: 4,
   busyLink: 2,
-  firewall: 16,
   foreignDisk: 4,
 }
 /** Locks are at risk only when these faults strike, and late heartbeats matter only to short sessions. */
@@ -158,6 +146,7 @@ const SETTINGS: readonly (readonly string[])[] = [
   ['', '', '', 'preAllocSize=0'],
   ['', '', '', 'snapshot.compression.method=gz'],
   ['', 'dataLogDir=/log'],
+  ['', 'maxCnxns=50'],
   ['', '', '', 'globalOutstandingLimit=2'],
 ]
 
@@ -177,6 +166,21 @@ const smallLimits = (voters: number | undefined): fc.Arbitrary<Partial<Setup>> =
     .map((pairs) => pairs.filter(([name]) => voters !== 1 || name !== 'windowBytes'))
     .map((pairs) => ({ limits: Object.fromEntries(pairs) }))
 
+/** Generates conditions whose faults are enabled. */
+const finalConditions = (enabled: Enabled): fc.Arbitrary<FinalConditions> => {
+  const choices: readonly (readonly [AnyFault, oneIn: number, FinalConditions])[] = [
+    ['slowDisk', 4, { hasSlowDisks: true }],
+    ['slowLink', 2, { hasSlowLinks: true }],
+    ['busyLink', 1, { hasNarrowLinks: true }],
+    ['failingDns', 3, { lacksDns: true }],
+    ['shutdown', 3, { stop: 'signal' }],
+    ['crash', 3, { stop: 'powerCut' }],
+  ]
+  return subset(choices.filter(([name]) => enabled.has(name)).map(([, oneIn, each]) => [oneIn, fc.constant(each)])).map(
+    (chosen) => chosen.reduce((conditions, each) => ({ ...conditions, ...each }), {}),
+  )
+}
+
 const setups = (voters: number | undefined, observers: number, enabled: Enabled): fc.Arbitrary<Setup> => {
   const reconfiguration = enabled.has('reconfigure') ? [] : [['', 'reconfigEnabled=false', 'reconfigEnabled=false']]
   const settings = fc.tuple(timings, ...[...SETTINGS, ...reconfiguration].map((values) => fc.constantFrom(...values)))
@@ -186,16 +190,12 @@ const setups = (voters: number | undefined, observers: number, enabled: Enabled)
     [{}, ...(enabled.has('configurationDamage') ? [dynamic, dynamic, dynamic, dynamic] : [dynamic])],
     [enabled.has('shortSession') ? { hasLocks: true } : {}],
     // Only an id tells the data of two ensembles apart.
-    enabled.has('foreignDisk') ? [{}] : [{}, {}, {}, { lacksId: true }],
+    enabled.has('foreignDisk') ? [{}] : [{}, { lacksId: true }],
     [{}, { networkMicros: 100 }, { networkMicros: 5000 }],
     [{}, { syncMicros: 200 }, { syncMicros: 10_000 }],
     enabled.has('steadySlowDisk') ? [1, 2, 3].map((slowDiskOf) => ({ slowDiskOf })) : [{}],
     [enabled.has('tornSectors') ? { tearsSectors: true } : {}],
     [{}, {}, {}, { memoryKiB: 16_384 }],
-    // Damage ends the check of refinement. About one schedule in 20 has that check.
-    DAMAGE.some((name) => enabled.has(name) && !COMMON.includes(name))
-      ? [{}]
-      : [{}, {}, {}, { checksRefinement: true }],
   ]
   const required = objects(
     { level: 'host' },
@@ -204,6 +204,7 @@ const setups = (voters: number | undefined, observers: number, enabled: Enabled)
       voters: voters === undefined ? fc.constantFrom(3, 3, 3, 5) : fc.constant(voters),
       observers: weighted([3, fc.constant(0)], [1, fc.nat(observers)]),
       settings: settings.map((all) => all.filter((pairs) => pairs !== '')),
+      final: finalConditions(enabled),
     },
   )
   const limited = merged(required, weighted([1, fc.constant({})], [3, smallLimits(voters)]))
@@ -225,6 +226,7 @@ interface Cast {
   readonly tickMs: number
   readonly syncLimit: number
   readonly voters: number
+  readonly observers: number
   readonly servers: readonly ServerId[]
   /** The servers whose files get damaged. */
   readonly victims: readonly ServerId[]
@@ -241,7 +243,7 @@ const casts = (setup: Setup, enabled: Enabled): fc.Arbitrary<readonly Cast[]> =>
   const servers = Array.from({ length: voters + observers + joiners }, (_, index) => index + 1)
   const sizes = { minLength: 1, maxLength: Math.max(1, minorityOf(voters)) }
   const cast: fc.Arbitrary<Cast> = objects(
-    { enabled, tickMs, syncLimit, voters, servers },
+    { enabled, tickMs, syncLimit, voters, observers, servers },
     { victims: fc.shuffledSubarray(servers.slice(0, voters), sizes) },
   )
   return fc
@@ -302,9 +304,6 @@ const lasting = ({ voters, observers }: Setup): HostSteps => [
   { kind: 'firewall', idleMs: FIREWALL_IDLE_MS },
 ]
 
-/** Real firewalls wait for minutes, which would only cost more heartbeats. */
-const FIREWALL_IDLE_MS = 20_000
-
 /** Stops the absent servers and perhaps more, starts the others, checks them and writes. */
 const round = (cast: Cast, absent: readonly ServerId[]): HostSteps => {
   const { enabled, servers, victims } = cast
@@ -343,16 +342,18 @@ const LAST_RUNBOOKS: Runbooks = ['restore', 'skipSync']
 const EARLY_RUNBOOKS: Runbooks = hostFaultGroups.runbooks.filter((name) => !LAST_RUNBOOKS.includes(name))
 
 /** Follows one of the runbooks, and sometimes again: a second restore, or the removal of a voter after an addition. */
-const runbook = ({ enabled, voters }: Cast, candidates: Runbooks): HostSteps => {
+const runbook = ({ enabled, observers, voters }: Cast, candidates: Runbooks): HostSteps => {
   const names = candidates.filter((name) => enabled.has(name))
   if (names.length === 0) return []
   const powerCut = objects({}, { operations: fc.oneof(between(1, 60), between(1, 100 * voters)) })
-  const variation = merged(
-    fc.constantFrom({}, { hasSlip: true } as const),
-    weighted([1, fc.constant({})], [Number(enabled.has('crash')), powerCut]),
-  )
+  const cuts = weighted([1, fc.constant({})], [Number(enabled.has('crash')), powerCut])
   return fc.constantFrom(...names).chain((name) => {
-    const operation = merged(objects({ kind: 'operate', runbook: name }, { server: between(1, voters) }), variation)
+    const slips: readonly Partial<Operation>[] = OMISSIONS[name]?.map((omits) => ({ omits })) ?? [{ hasSlip: true }]
+    const server = between(1, name in OMISSIONS ? voters + observers : voters)
+    const operation = merged(
+      objects({ kind: 'operate', runbook: name }, { server }),
+      merged(fc.constantFrom({}, ...slips), cuts),
+    )
     return all([operation, sometimes(30, write, operation)])
   })
 }
@@ -430,17 +431,15 @@ const SHARED = [
   'full',
 ] as const
 
-/** Injects one fault into the running ensemble, which keeps writing. Most faults end with the round. */
-const disturbance = (cast: Cast): HostSteps => {
-  const { enabled, servers, syncLimit, tickMs } = cast
-  const longMs = (4 * syncLimit + 8) * tickMs
+/** Returns a time that exceeds a failover and a short session. */
+const longMsOf = ({ syncLimit, tickMs }: Cast): number => (4 * syncLimit + 8) * tickMs
+
+/** Returns the enabled faults that can strike a running ensemble. */
+const liveFaults = (cast: Cast): readonly HostSteps[] => {
+  const { enabled, servers, tickMs } = cast
+  const longMs = longMsOf(cast)
   const targets = targetsOf({ servers: servers.length, clients: 1 })
   const { server } = targets
-  const idleFailover: HostSteps = [
-    wait(FIREWALL_IDLE_MS + 5000),
-    server.chain((id) => all(stop(cast, [id]))),
-    { kind: 'check' },
-  ]
   const damageSoon: HostSteps = [wait(1, 5, 20, 300), damage(cast, false), { kind: 'start', group: cast.victims }]
   const choices: readonly (readonly [AnyFault, HostSteps])[] = [
     ...SHARED.map(
@@ -455,12 +454,23 @@ const disturbance = (cast: Cast): HostSteps => {
       [{ kind: 'failDns' }, server.chain((id) => all([stop(cast, [id]), { kind: 'start', group: [id] }]))],
     ],
     // A choice that is listed several times is taken more often.
-    ...[1, 2, 3, 4].map(() => ['firewall', idleFailover] as const),
     ...[1, 2].map(() => ['busyLink', [congestion(server), wait(longMs, 2 * longMs)]] as const),
     ...[1, 2, 3].map(() => ['shortSession', server.chain((id) => all(isolation(cast, id, longMs)))] as const),
     ...[1, 2, 3].map(() => ['reconfigure', [reconfiguration(cast), sometimes(50, damageSoon)]] as const),
   ]
-  const faults = choices.filter(([name]) => enabled.has(name)).map(([, steps]) => steps)
+  return choices.filter(([name]) => enabled.has(name)).map(([, steps]) => steps)
+}
+
+/** Leaves faults behind, so that the final phase must make progress beside them. */
+const lastFaults = (cast: Cast): HostSteps => [
+  sometimes(70, either([], ...liveFaults(cast)), load, wait(10, 5 * cast.tickMs)),
+  sometimes(25, stop(cast, cast.victims)),
+]
+
+/** Injects one fault into the running ensemble, which keeps writing. Most faults end with the round. */
+const disturbance = (cast: Cast): HostSteps => {
+  const { servers, tickMs } = cast
+  const [faults, longMs] = [liveFaults(cast), longMsOf(cast)]
   if (faults.length === 0) return []
   return either(...faults).chain((injected) =>
     all([
@@ -577,6 +587,14 @@ const drill = (cast: Cast): HostSteps => {
     [roam, roam, roam, wait(20, 100), { kind: 'write', count: 16, bytes: 100, isBackground: true }, wait(1000)],
     repairAll(cast),
   ]
+  /** Slow disks keep proposals outstanding while a wiped voter arrives at the fence. */
+  const repairUnderLoad = onOne((server) => [
+    { kind: 'replaceData', server },
+    { kind: 'check' },
+    servers.filter((id) => id !== server).map((id) => ({ kind: 'slowDisk', server: id, factor: 50 })),
+    [start(server), repeat(4, [{ kind: 'write', count: 2, bytes: 1, isBackground: true }, wait(5, 20)]), wait(500)],
+    repairAll(cast),
+  ])
   /** The server must report the stall after 5 s, and must exit after 30 s. */
   const hang = onOne((server) => [
     [{ kind: 'slowDisk', server, factor: 500_000 }, load, wait(10_000, 35_000), { kind: 'repair', server }],
@@ -595,6 +613,7 @@ const drill = (cast: Cast): HostSteps => {
     ['full', fileError],
     ['slowDisk', overload],
     ['slowDisk', hang],
+    ['emptyDisk', repairUnderLoad],
     ['flood', onOne((server) => [load, repeat(2, { kind: 'flood', server })])],
     ['failingDns', dnsOutage({ kind: 'failDns' }, wait(100, 1500))],
     ['slowDns', dnsOutage(slowDns, { kind: 'check' })],

@@ -15,7 +15,7 @@ export const faultGroups = {
  * the runbooks. These names need an explanation:
  *
  * - `distantServer` and `steadySlowDisk` slow one server's links or disk for the whole run. Every promise still holds.
- * - `busyLink` narrows one server's links, and fills them with a burst of writes. No server may lose its lease.
+ * - `busyLink` narrows links, and fills them with a burst of writes. In the final phase, no server may lose its lease.
  * - `tornSectors` lets a power cut keep any sectors of an unfinished write, and not only a prefix.
  * - `shortSession` adds clients that hold locks with the shortest session timeout.
  * - `foreignDisk` gives a server the data of another ensemble, or a copy of a peer's data.

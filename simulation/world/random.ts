@@ -27,5 +27,12 @@ export const makeRandom = (seed: number): Random => {
 export const pick = <A>(random: Random, elements: readonly [A, ...(readonly A[])]): A =>
   elements[random.below(elements.length)] ?? elements[0]
 
+/** Returns the elements in a random order. */
+export const shuffle = <A>(random: Random, elements: readonly A[]): A[] => {
+  const shuffled: A[] = []
+  for (const each of elements) shuffled.splice(random.below(shuffled.length + 1), 0, each)
+  return shuffled
+}
+
 /** Returns the seed of a search's n-th case. The multiplier is odd, so the cases of a search have distinct seeds. */
 export const seedOfCase = (seed: number, n: number): number => (seed + Math.imul(n, 0x9e3779b1)) >>> 0

@@ -2,7 +2,6 @@
  * Checks the quorum connections of one process (rules 4, 5 and 7). The simulated sockets show which two ends belong
  * together, and which end has closed first.
  */
-import { limits } from '../../../src/configuration/limits.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { ConnectionSide, QuorumMessage } from '../../../src/core/message.js'
 import type { Zxid } from '../../../src/core/zxid.js'
@@ -18,7 +17,6 @@ import { isSameValue } from '../../world/equality.js'
 import { PORTS } from '../installation.js'
 import type { HostHooks, HostStep } from '../observe.js'
 import { reportUnless } from '../run-log.js'
-import type { Server } from '../server.js'
 import type { TcpSocket } from '../tcp-socket.js'
 import type { Context } from './context.js'
 import { entriesAfter, isSameEntry, upTo } from './logs.js'
@@ -31,7 +29,6 @@ export type InFlight = WeakMap<TcpSocket, Packet[]>
 /** A connection that the server knows. */
 interface Link {
   readonly socket: TcpSocket
-  readonly ends: readonly (() => void)[]
   /** The zxid after which the server has streamed its log, if it has. */
   logStart?: Zxid
 }
@@ -40,8 +37,6 @@ export class ConnectionCheck implements HostHooks {
   /** The sockets that the shell has not reported yet. */
   private unreported: TcpSocket[] = []
   private readonly links = { leader: new Map<ServerId, Link>(), learner: new Map<ServerId, Link>() }
-  /** Ends the obligation to answer the last `Connect`. */
-  private endDial = (): void => undefined
 
   constructor(
     private readonly context: Context,
@@ -63,7 +58,6 @@ export class ConnectionCheck implements HostHooks {
   beforeEffect(_: ServerId, effect: ServerEffect): void {
     if (effect.kind === 'Send') this.send(this.links[effect.side].get(effect.to), [effect.packet])
     if (effect.kind === 'SendLog') this.sendLog(effect)
-    if (effect.kind === 'Connect') this.dial(effect.to)
   }
 
   afterEffect(_: ServerId, effect: ServerEffect): void {
@@ -71,54 +65,17 @@ export class ConnectionCheck implements HostHooks {
     if (effect.kind === 'Connect') for (const former of this.links.leader.keys()) this.close(former, 'leader')
   }
 
-  /** A slow name server may delay a dial only briefly, unless the server has never resolved that name. */
-  private dial(to: ServerId): void {
-    const { ensemble, obligations, server } = this.context
-    const { loop, network } = ensemble
-    const others = ensemble.select([to])
-    const isKnown = others.every(({ machine }) => server.machine.node.resolved.has(machine.node.name))
-    const resolvedAtMs = isKnown ? loop.nowMs + limits.slowLookupMs : Infinity
-    this.endDial()
-    this.endDial = obligations.add({
-      clause: 'HOST-4',
-      servers: [server, ...others],
-      outstanding: () => `server ${server.id} has not reported whether it is connected to server ${to}`,
-      progress: () => 0,
-      healthySinceMs: () => Math.min(network.dnsHealthySinceMs, resolvedAtMs),
-    })
-  }
-
   private connect(from: ServerId, side: ConnectionSide): void {
-    const { ensemble, report } = this.context
-    const [other] = ensemble.select([from])
+    const { report } = this.context
     // A leader reports a connection when it has read the first packet. A learner's older sockets are path tests.
     const sockets = this.newSocketsOf(from, side).toSorted((one, another) => another.bytesRead - one.bytesRead)
     const socket = sockets.at(side === 'leader' ? -1 : 0)
-    if (socket === undefined || other === undefined)
-      return report('HOST-4', `reports a connection to server ${from} that is not new`)
+    if (socket === undefined) return report('HOST-4', `reports a connection to server ${from} that is not new`)
     if (side === 'leader' && this.links.leader.size > 0) report('HOST-4', 'reports a second connection to a leader')
     this.close(from, side)
     this.unreported = this.unreported.filter((each) => each !== socket)
     this.inFlight.set(socket, [])
-    this.links[side].set(from, { socket, ends: this.oblige(socket, other) })
-  }
-
-  /** The shell must report each packet, and the end of the connection. Returns the functions that end these duties. */
-  private oblige(socket: TcpSocket, other: Server): Link['ends'] {
-    const { obligations, server } = this.context
-    const progress = (): number => socket.bytesRead + this.packetsFor(socket).length
-    const describePacket = (): string | undefined => {
-      const [first] = socket.peer?.isClosed === false ? this.packetsFor(socket) : []
-      return first && `server ${server.id} has not received the ${first.type} of server ${other.id}`
-    }
-    const describeEnd = (): string | undefined =>
-      socket.hasEnded || socket.isClosed
-        ? `server ${server.id} has not reported the loss of server ${other.id}`
-        : undefined
-    return [
-      obligations.add({ clause: 'HOST-5', servers: [server, other], outstanding: describePacket, progress }),
-      obligations.add({ clause: 'HOST-4', servers: [server], outstanding: describeEnd, progress }),
-    ]
+    this.links[side].set(from, { socket })
   }
 
   /** Returns the open and unreported sockets whose other end is this server, in this role. */
@@ -137,10 +94,8 @@ export class ConnectionCheck implements HostHooks {
   /** Forgets a connection, whose socket must be closed by now. */
   private close(from: ServerId, side: ConnectionSide): void {
     const link = this.links[side].get(from)
-    if (side === 'leader') this.endDial()
     if (link === undefined) return
     if (!link.socket.isClosed) this.context.report('HOST-4', `keeps its former connection to server ${from} open`)
-    for (const end of link.ends) end()
     this.links[side].delete(from)
   }
 

@@ -1,19 +1,14 @@
 /** What the checkers of the contract share. */
 import type { Ensemble } from '../ensemble.js'
-import type { Node } from '../network.js'
 import type { Server } from '../server.js'
 import type { Logs } from './logs.js'
-import type { Obligations } from './obligations.js'
 import type { Harm, PromisedDisk } from './promised-disk.js'
 
 /** The checkers' record of one server. It outlives the server's processes. */
 export interface Context {
   readonly ensemble: Ensemble
   readonly server: Server
-  /** The machine of all clients. */
-  readonly clients: Node
   readonly logs: Logs
-  readonly obligations: Obligations
   /** Reports a violation by this server. `what` continues the words "server 1". */
   readonly report: (clause: string, what: string) => void
   promised: PromisedDisk

@@ -4,8 +4,8 @@
  * all checks of this folder.
  */
 import type { ServerId } from '../../../src/core/configuration.js'
+import { checkElections, checkVotes } from '../../checks/elections.js'
 import type { Ensemble } from '../ensemble.js'
-import type { Node } from '../network.js'
 import type { HostHooks } from '../observe.js'
 import type { Server } from '../server.js'
 import { ClientCheck } from './clients.js'
@@ -13,38 +13,39 @@ import type { InFlight } from './connections.js'
 import { ConnectionCheck } from './connections.js'
 import type { Context } from './context.js'
 import { Copies } from './copies.js'
+import { FenceCheck } from './fence.js'
+import { type Grants, LeaseCheck } from './leases.js'
 import { Logs } from './logs.js'
 import { NotificationCheck } from './notifications.js'
-import { Obligations } from './obligations.js'
 import { newDisk } from './promised-disk.js'
-import { checkRefinement } from './refinement.js'
 import { StepCheck } from './steps.js'
 import { StorageCheck } from './storage.js'
 import { SurvivorCheck } from './survivors.js'
 import { TimerCheck } from './timers.js'
 
-/**
- * Returns the hooks that check all servers of an ensemble.
- * @param clients the machine of all clients
- */
-export const checkContract = (ensemble: Ensemble, clients: Node): HostHooks => {
-  const shared = { ensemble, clients, logs: new Logs(), obligations: new Obligations(ensemble) }
+/** Returns the hooks that check all servers of an ensemble. */
+export const checkContract = (ensemble: Ensemble): HostHooks => {
+  const logs = new Logs()
   const copies = new Copies(ensemble.schedule.seed)
   const inFlight: InFlight = new WeakMap()
-  const notifications = new NotificationCheck(ensemble, shared.obligations)
+  const grants: Grants = new Map()
+  const notifications = new NotificationCheck(ensemble)
   const contextOf = (server: Server): Context => {
     const report = (clause: string, what: string): void => ensemble.log.report(clause, `server ${server.id} ${what}`)
-    const context = { ...shared, server, report, promised: newDisk(shared.logs), knownDamages: 0 }
+    const context = { ensemble, logs, server, report, promised: newDisk(logs), knownDamages: 0 }
     server.machine.onChange = (operation, path) => copies.afterChange(context, operation, path)
     return context
   }
   const contexts = new Map(ensemble.servers.map((server) => [server.id, contextOf(server)]))
-  const refinement = ensemble.schedule.checksRefinement === true ? checkRefinement(ensemble, contexts) : {}
   const survivors = new SurvivorCheck(ensemble, contexts)
+  const elections = [checkElections, checkVotes].map((check) =>
+    check(ensemble.schedule, (clause, what) => ensemble.log.report(clause, what)),
+  )
   const checkersOf = (context: Context): readonly HostHooks[] => [
-    refinement,
     new TimerCheck(context),
     new ClientCheck(context),
+    new LeaseCheck(context, grants),
+    new FenceCheck(context),
     // The history of another ensemble is not among the logs of this run.
     ...(context.server.hasForeignData
       ? []
@@ -52,6 +53,7 @@ export const checkContract = (ensemble: Ensemble, clients: Node): HostHooks => {
     // It reads the disk that `StorageCheck` has recorded at a start.
     survivors,
     notifications,
+    ...elections,
   ]
   /** The checkers of each running process. */
   const processes = new Map<ServerId, readonly HostHooks[]>()
@@ -68,7 +70,6 @@ export const checkContract = (ensemble: Ensemble, clients: Node): HostHooks => {
     stopped: (id) => {
       processes.delete(id)
       notifications.stopped(id)
-      shared.obligations.stopped(id)
     },
   }
 }

@@ -6,7 +6,7 @@ import * as Zxids from '../../../src/core/zxid.js'
 import type { Database } from '../../../src/service/database.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import type { Log, Logs } from './logs.js'
-import { entriesAfter, isPrefix, isStateOf, upTo } from './logs.js'
+import { isPrefix, isStateOf, upTo } from './logs.js'
 
 type Write = Durable<Transaction>
 
@@ -81,28 +81,19 @@ export const diskOf = (logs: Logs, { durable }: Recovered): Disk | undefined => 
   return log && { acceptedEpoch, currentEpoch, log, loss, isWiped, configurationVersion }
 }
 
-/** Returns the unsynced writes that lead to the disk, or undefined if none do. The last one may be partial. */
-export const survivingWrites = ({ durable, unsynced }: PromisedDisk, found: Disk): readonly Write[] | undefined => {
-  const writes: Write[] = []
-  let before = durable
-  for (const { write, disk } of unsynced) {
-    if (isSameDisk(before, found)) return writes
-    const part = isSameDisk({ ...before, log: found.log }, found) && partOf(write, before.log, disk.log, found.log)
-    if (part) return [...writes, part]
-    writes.push(write)
-    before = disk
-  }
-  return isSameDisk(before, found) ? writes : undefined
-}
+/** Returns whether a prefix of the unsynced writes leads to the disk. The last one may be partial. */
+const canRemain = ({ durable, unsynced }: PromisedDisk, found: Disk): boolean =>
+  isSameDisk(durable, found) ||
+  unsynced.some(({ write, disk }, index) => {
+    const before = unsynced[index - 1]?.disk ?? durable
+    if (isSameDisk(disk, found)) return true
+    return isSameDisk({ ...before, log: found.log }, found) && isPartOf(write, before.log, disk.log, found.log)
+  })
 
 /** A crash may interrupt an append or a truncation, but it leaves no gap. */
-const partOf = (write: Write, before: Log, after: Log, found: Log): Write | undefined => {
-  if (write.kind === 'Append' && isPrefix(before, found) && isPrefix(found, after))
-    return { kind: 'Append', entries: entriesAfter(found, before.zxid) }
-  if (write.kind === 'Truncate' && isPrefix(after, found) && isPrefix(found, before))
-    return { kind: 'Truncate', zxid: found.zxid }
-  return undefined
-}
+const isPartOf = ({ kind }: Write, before: Log, after: Log, found: Log): boolean =>
+  (kind === 'Append' && isPrefix(before, found) && isPrefix(found, after)) ||
+  (kind === 'Truncate' && isPrefix(after, found) && isPrefix(found, before))
 
 export const isEmpty = ({ log }: Disk): boolean => log.last === undefined
 
@@ -171,7 +162,7 @@ export const findBrokenPromise = (
   if (harm === 'Declared') return found.loss && 'a loss, although the operator has declared it complete'
   if (found.loss !== undefined && harm === 'Damage') return undefined
   if (harm === 'Flaw' && admitsFlaw(promised, found)) return undefined
-  if (survivingWrites(promised, found) !== undefined) return undefined
+  if (canRemain(promised, found)) return undefined
   const [reported, actual] = [fieldsOf(promised.durable), fieldsOf(found)]
   const differences = reported.flatMap((field, index) => (field === actual[index] ? [] : [index]))
   const show = (disk: Disk): string => differences.map((index) => fieldsOf(disk)[index]).join(' and ')

@@ -1,12 +1,12 @@
 /** Checks what one process reports about its disk: its start (rules 1 and 8), writes (rule 3) and searches (rule 7). */
 import { basename } from 'node:path'
+import { limits } from '../../../src/configuration/limits.js'
 import type { Token } from '../../../src/core/effect.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
 import type { ServerEvent } from '../../../src/server/event.js'
 import { filesOf } from '../../../src/shell/storage/names.js'
-import { superblockOf } from '../damage.js'
 import type { HostHooks, HostStep } from '../observe.js'
 import type { Server } from '../server.js'
 import { type Context, harmOf, isTampered } from './context.js'
@@ -16,9 +16,6 @@ import type { Recovered } from './promised-disk.js'
 import { afterWrite, diskOf, findBrokenPromise, findMisreportedLoss, latest } from './promised-disk.js'
 
 type Search = Extract<ServerEffect, { readonly kind: 'SeekLog' }>
-
-/** docs/data-directory.md: "The server records a write within a second of learning that it is committed." */
-const RECORD_LIMIT_MS = 1000
 
 /** Returns whether a log file starts at or before the zxid. A purge deletes the oldest files. */
 export const hasLogFrom = ({ machine }: Server, zxid: Zxid): boolean => {
@@ -30,27 +27,16 @@ export class StorageCheck implements HostHooks {
   /** The log on disk has every entry after this zxid, unless a purge has deleted it. */
   private wholeSince = Zxids.ZERO
   private readonly searches: { readonly search: Search; readonly sinceMs: number; readonly durable: Zxid }[] = []
-  /** A zxid that the server has applied while it served, and that the superblock may lack. */
-  private unrecorded: { readonly zxid: Zxid; readonly sinceMs: number } | undefined
-  private responses = 0
-  private hasStarted = false
 
   constructor(
     private readonly context: Context,
     private readonly copies: Copies,
-  ) {
-    const { obligations, server } = context
-    const shared = { servers: [server], progress: () => this.responses }
-    obligations.add({ ...shared, clause: 'HOST-3', outstanding: () => this.describeUnreported() })
-    obligations.add({ ...shared, clause: 'RECV-15', outstanding: () => this.describeUnrecorded() })
-  }
+  ) {}
 
-  beforeEffects({ event, before, after }: HostStep): void {
+  beforeEffects({ event }: HostStep): void {
     if (event.kind === 'Started') this.start(event)
     if (event.kind === 'Persisted') this.complete(event.token)
     if (event.kind === 'LogSought') this.checkSearch(event)
-    if (after.service.kind !== 'NotServing' && after.database !== before.database)
-      this.unrecorded ??= { zxid: after.database.lastProcessed, sinceMs: this.context.ensemble.loop.nowMs }
   }
 
   beforeEffect(_: number, effect: ServerEffect): void {
@@ -76,7 +62,6 @@ export class StorageCheck implements HostHooks {
     context.promised = { durable: diskOf(logs, recovered) ?? promised.durable, unsynced: [] }
     context.knownDamages = server.damages.beforeStart
     this.wholeSince = recovered.durable.base
-    this.hasStarted = true
     this.copies.afterReport(context, `its ${wasTampered ? 'damaged ' : ''}state at the start`)
   }
 
@@ -86,7 +71,6 @@ export class StorageCheck implements HostHooks {
     const last = unsynced[index]
     if (last === undefined) return this.context.report('HOST-3', `reports write ${token}, which is not pending`)
     this.context.promised = { durable: last.disk, unsynced: unsynced.slice(index + 1) }
-    this.responses += 1
     this.copies.afterReport(
       this.context,
       `${last.write.kind}${index + 1 < unsynced.length ? ', but not a later write,' : ''}`,
@@ -95,11 +79,10 @@ export class StorageCheck implements HostHooks {
 
   /** A wrong "yes" is unsafe. A wrong "no" costs a snapshot. */
   private checkSearch({ found, learner, range }: Extract<ServerEvent, { readonly kind: 'LogSought' }>): void {
-    const { obligations, promised, report, server } = this.context
+    const { ensemble, promised, report, server } = this.context
     const index = this.searches.findIndex(({ search }) => search.learner === learner && search.range === range)
     const [request] = index < 0 ? [] : this.searches.splice(index, 1)
     if (request === undefined) return report('HOST-7', `answers a search for server ${learner} that is not pending`)
-    this.responses += 1
     const log = upTo(latest(promised).log, range.upTo)
     const hasStart = Zxids.equals(upTo(log, range.after).zxid, range.after)
     const count = entriesAfter(log, range.after).length
@@ -108,34 +91,12 @@ export class StorageCheck implements HostHooks {
     const what = `its log from ${Zxids.show(range.after)} to ${Zxids.show(range.upTo)}`
     if (found.isWhole && (!hasStart || (found.transactions !== count && !isCutShort)))
       report('HOST-7', `claims ${found.transactions} transactions in ${what}, which is not its history`)
-    const isHealthy =
-      Math.max(obligations.health.disk(server.id), obligations.health.process(server.id)) < request.sinceMs
+    const hasTimedOut = ensemble.loop.nowMs - request.sinceMs >= limits.timeoutMs
     const isLogged =
       Zxids.isAfter(range.after, this.wholeSince) &&
       !Zxids.isAfter(range.upTo, request.durable) &&
       hasLogFrom(server, range.after)
-    if (!found.isWhole && hasStart && isHealthy && !server.isDamaged && isLogged)
+    if (!found.isWhole && hasStart && !hasTimedOut && !server.isDamaged && isLogged)
       report('SYNC-4', `does not find ${what}, so server ${learner} needlessly gets a snapshot`)
-  }
-
-  private describeUnreported(): string | undefined {
-    const { promised, server } = this.context
-    const kind = this.searches[0]?.search.kind ?? (this.hasStarted ? promised.unsynced[0]?.write.kind : undefined)
-    return kind && `server ${server.id} has not reported the result of its ${kind}`
-  }
-
-  private describeUnrecorded(): string | undefined {
-    const { ensemble, server } = this.context
-    const { unrecorded } = this
-    if (unrecorded === undefined || ensemble.loop.nowMs < unrecorded.sinceMs + RECORD_LIMIT_MS) return undefined
-    const recorded = superblockOf(server.machine.disk)?.committed ?? Zxids.ZERO
-    const isExcused = (): boolean =>
-      server.machine.files?.faults.has('error') === true &&
-      ensemble.log.hasLogged(server.id, '[committed-zxid.unwritten]', unrecorded.sinceMs) &&
-      ensemble.log.excuse('unwrittenZxid')
-    if (!isTampered(this.context) && Zxids.isBefore(recorded, unrecorded.zxid) && !isExcused())
-      return `server ${server.id} has not recorded within a second that ${Zxids.show(unrecorded.zxid)} is committed`
-    this.unrecorded = undefined
-    return undefined
   }
 }

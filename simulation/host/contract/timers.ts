@@ -13,22 +13,18 @@ export class TimerCheck implements HostHooks {
   private readonly dueAtMs = new Map<ServerTimer | 'Continue', number>()
   private tickTimeMs = 0
 
-  constructor(private readonly context: Context) {
-    const { obligations, server } = context
-    const outstanding = (): string | undefined => {
-      const [name] = [...this.dueAtMs].find(([, dueAtMs]) => this.isOverdue(dueAtMs)) ?? []
-      return name && `server ${server.id} does not fire the timer ${name}`
-    }
-    obligations.add({ clause: 'TIMER', servers: [server], outstanding, progress: () => 0 })
-  }
+  constructor(private readonly context: Context) {}
 
   beforeEffects({ before, config, event, now }: HostStep): void {
-    const { ensemble, report } = this.context
+    const { ensemble, report, server } = this.context
     const { nowMs } = ensemble.loop
     this.tickTimeMs = config.tickTimeMs
     const isOnOneClock = Math.abs(now.wallMs - WALL_START_MS - now.monotonicMs) < TOLERANCE_MS
     if (now.monotonicMs > nowMs || this.isOverdue(now.monotonicMs) || !isOnOneClock)
       report('TIMER', `passes the time ${now.monotonicMs} ms to a step at ${nowMs} ms`)
+    for (const [name, dueAtMs] of this.dueAtMs)
+      if (this.isOverdue(dueAtMs) && !server.isStopping)
+        report('TIMER', `has not fired the timer ${name}, which was due at ${Math.round(dueAtMs)} ms`)
     if (event.kind === 'Continued') this.dueAtMs.delete('Continue')
     if (event.kind !== 'TimerFired') return
     const dueAtMs = this.dueAtMs.get(event.timer)

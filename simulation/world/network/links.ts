@@ -11,6 +11,8 @@ export interface Links {
   readonly slow: (from: ServerId, to: ServerId, factor: number) => void
   /** Draws a random latency for one message. */
   readonly delayMs: (from: ServerId, to: ServerId) => number
+  /** Ends the faults of one link. */
+  readonly repair: (from: ServerId, to: ServerId) => void
   readonly heal: () => void
   readonly hasFaults: () => boolean
 }
@@ -41,6 +43,9 @@ export const makeLinks = (random: Random): Links => {
       const usual = random.between(MIN_DELAY_MS, MAX_DELAY_MS)
       return factors.size === 0 ? usual : usual * (factors.get(keyOf(from, to)) ?? 1)
     },
+    repair: (from, to) => {
+      for (const faults of [cuts.election, cuts.quorum, factors]) faults.delete(keyOf(from, to))
+    },
     heal: () => {
       cuts.election.clear()
       cuts.quorum.clear()
@@ -49,6 +54,14 @@ export const makeLinks = (random: Random): Links => {
     hasFaults: () => cuts.election.size + cuts.quorum.size + factors.size > 0,
   }
 }
+
+/** Returns whether traffic between two servers is blocked, for each direction and port. */
+export const cutsBetween = (links: Links, first: ServerId, second: ServerId): readonly boolean[] => [
+  links.isCut(first, second, 'quorum'),
+  links.isCut(second, first, 'quorum'),
+  links.isCut(first, second, 'election'),
+  links.isCut(second, first, 'election'),
+]
 
 type LinkFault = Extract<Command, { readonly kind: 'cut' | 'isolate' | 'partition' | 'slowLink' }>
 

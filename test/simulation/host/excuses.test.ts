@@ -127,20 +127,29 @@ describe('a server whose tree has diverged', { tags: 'gate' }, () => {
   })
 })
 
-describe('a recovery that infers a commit from a later epoch', { tags: 'gate' }, () => {
-  it('ends the check of refinement, and no other recovery does', async () => {
-    const setup = { checksRefinement: true, limits: { replayRecords: 1 } } as const
-    const missEpoch = [stop(1), { ...write, count: 1 }, stop(2, 3), start(2, 3), check]
-    // The server logs the history of the new epoch, but exits before it delivers any of it.
-    const failedJoin = [{ kind: 'failFile', server: 1, part: 'currentEpoch.tmp' } as const, start(1), wait(1000)]
-    // Whether the recovery infers a commit depends on timing, so not every seed shows it.
-    let outcome: readonly string[] = []
-    for (let seed = 1; seed <= 5 && !outcome.includes('inferredCommit'); seed += 1) {
-      outcome = await outcomeOf([...missEpoch, ...failedJoin], { ...setup, seed })
-      expect(outcome[0]).toBe('held')
-    }
-    expect(outcome).toEqual(['held', 'failedDisk', 'inferredCommit'])
-    expect(await outcomeOf([...missEpoch, start(1), check, stop(1)], setup)).toEqual(['held'])
+describe('a damaged log', { tags: 'gate' }, () => {
+  const files = [{ how: 'flip', family: 'log', permille: 200 }] as const
+  const damaged = [write, wait(1200), { kind: 'damage', server: 3, files, isLive: true }] as const
+
+  it('excuses the exit of a server that must truncate it', async () => {
+    const deposed = [{ kind: 'isolateLeader', count: 3 }, wait(2500), { kind: 'heal' }, wait(9000)] as const
+    expect(await outcomeOf([...damaged, ...deposed])).toEqual(['held', 'unreadableData', 'damagedFiles'])
+  })
+
+  it('does not excuse a failed append to it', async () => {
+    let processes = 0
+    const failsToAppend = withFiles(({ open }) => {
+      const id = (processes += 1)
+      return {
+        open: async (path, mode) => {
+          const file = await open(path, mode)
+          const failure = ioFailure('write', path, { code: 'EBADF', message: 'injected' })
+          const fails = (): boolean => id === 3 && mode === 'createDurable' && performance.now() > 3000
+          return { ...file, write: (...request) => (fails() ? Promise.reject(failure) : file.write(...request)) }
+        },
+      }
+    })
+    expect(await outcomeOf([...damaged, wait(2000), write], {}, failsToAppend)).toEqual(['ALARM'])
   })
 })
 
@@ -183,7 +192,7 @@ describe('the files of a process', { tags: 'gate' }, () => {
   })
 
   it.each<[string, string, readonly HostCommand[], HostPatch]>([
-    ['DISK-USE', 'an idle server has leaked a descriptor', [], leak],
+    ['COUNTERS', 'an idle server has leaked a descriptor', [], leak],
     ['DISK-USE', 'a server stops with a leaked descriptor', [stop(1)], leak],
     [
       'TOTAL',

@@ -1,7 +1,6 @@
 /** Tests failovers over connections that have died unnoticed, and the tests of the paths that a failover needs. */
 import { describe, expect, it } from 'vitest'
 import { PORTS } from '../../../simulation/host/installation.js'
-import { runHostSchedule } from '../../../simulation/host/run.js'
 import { limits } from '../../../src/configuration/limits.js'
 import { alarmsIn, type Scenario, simulate } from './scenario.js'
 
@@ -81,18 +80,6 @@ it.each([
     await zab.write(1, ['after'])
   }),
 )
-
-it("a returning follower meets the fuzzer's deadline for joining such a leader", async () => {
-  const commands = [
-    { kind: 'stop', group: [1, 2], how: 'powerCut' },
-    { kind: 'advance', ms: 2000 },
-    { kind: 'start', group: [1] },
-    { kind: 'advance', ms: 4000 },
-  ] as const
-  const settings = ['leaderSyncLimit=40']
-  const { violation } = await runHostSchedule({ level: 'host', seed: 1, voters: 3, observers: 0, settings, commands })
-  expect(violation).toBeUndefined()
-})
 
 describe('the tests of failover paths', () => {
   it('log nothing in a healthy ensemble', () =>

@@ -181,6 +181,12 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
     expect(await verdictOf(scheduleOf([wait(2000), cut, wait(12_000)], setup))).toBe('held')
   })
 
+  it.each([...inFullRun(3), 4])('accept the locks while the links of server %i are busy', async (server) => {
+    const burst = { kind: 'write', count: 100, bytes: 20_000, isBackground: true } as const
+    const commands = [wait(4000), { kind: 'narrowLinks', server }, burst, wait(20_000)] as const
+    expect(await verdictOf(scheduleOf(commands, { observers: 1, hasLocks: true }))).toBe('held')
+  })
+
   it('give no verdict if a file outgrows the simulated disk', async () => {
     expect(await verdictOf(scheduleOf([], { settings: ['preAllocSize=65536'] }))).toBe('UNKNOWN')
   })
@@ -310,13 +316,8 @@ describe('the loss of both the superblock and server lines', { tags: 'gate' }, (
   })
 })
 
-describe('a failover', { tags: 'gate' }, () => {
-  it.each<[string, HostCommand]>([
-    ['is slow', { kind: 'slowDns', ms: 5000 }],
-    ['fails', { kind: 'failDns' }],
-  ])('succeeds while DNS %s', async (_, fault) => {
-    expect(await verdictOf(scheduleOf([fault, stop(3), check]))).toBe('held')
-  })
+it('fails over while DNS is slow', { tags: 'gate' }, async () => {
+  expect(await verdictOf(scheduleOf([{ kind: 'slowDns', ms: 5000 }, stop(3), check]))).toBe('held')
 })
 
 describe('generated schedules of whole servers', () => {

@@ -7,12 +7,12 @@ import { expect, it } from 'vitest'
 import { HOME, INITIALIZE } from '../../../simulation/host/installation.js'
 import { runHostSchedule } from '../../../simulation/host/run.js'
 import type { HostSchedule, Operation } from '../../../simulation/host/schedule.js'
-import { showHostCommand } from '../../../simulation/host/schedule.js'
+import { OMISSIONS, showHostCommand } from '../../../simulation/host/schedule.js'
 import type { HostPatch } from '../../../simulation/host/server.js'
 import { hostFaultGroups } from '../../../simulation/world/faults.js'
 import { type Database, empty } from '../../../src/service/database.js'
 import { sampled, sized } from '../../support/campaign.js'
-import { withFiles } from './tampering.js'
+import { below, withFiles } from './tampering.js'
 
 type Runbook = Operation['runbook']
 
@@ -57,6 +57,27 @@ it.each<Runbook>(sampled(4, ['editId', 'moveHosts', 'clone', 'migrate', 'restore
     expect(await verdictOf(runbook, { lacksId: true, settings: ['reconfigEnabled=true'] })).toBe('held')
   },
 )
+
+const omissions = hostFaultGroups.runbooks.flatMap(
+  (runbook) => OMISSIONS[runbook]?.map((omits) => ({ runbook, omits })) ?? [],
+)
+
+it.each(omissions)('accepts $runbook without its step $omits on one server', async (slip) => {
+  const commands = [3, 1].map((server) => ({ kind: 'operate', server, ...slip }) as const)
+  expect(await verdictOf(slip.runbook, { commands, lacksId: true })).toBe('held')
+})
+
+it('reports ALARM if a server with forceSync=no refuses a leader that has lost none of its commits', async () => {
+  const refuses = below(({ perform }) => ({
+    perform: (effect) => {
+      perform(effect)
+      // The runbook sets forceSync=no before the second epoch.
+      if (effect.kind === 'ServiceChanged' && effect.service.kind === 'Follower' && effect.service.epoch === 2)
+        perform({ kind: 'HistoriesDiffer', reason: `leader ${effect.service.leader} is refused` })
+    },
+  }))
+  expect(await verdictOf('skipSync', {}, refuses)).toBe('ALARM')
+})
 
 it('accepts that a server refuses a leader which has lost unsynced commits', async () => {
   // The slow disk makes server 1 miss the election. In some runs, it has also kept the most commits.

@@ -1,10 +1,41 @@
-/** Host patches that change a server's files, or the bytes on its connections. */
+/** Host patches that change a server's steps, limits or files, or the bytes on its connections. */
+import { expect } from 'vitest'
 import type { HostPatch } from '../../../simulation/host/server.js'
-import type { Files } from '../../../src/shell/host.js'
+import type { ServerEvent } from '../../../src/server/event.js'
+import type { Driver, Files, Host } from '../../../src/shell/host.js'
 import type { Socket } from '../../../src/shell/host/socket.js'
 
 /** Returns the replacement of a chunk. It may modify `chunk`. `port` is the listening port of the connection. */
 type Rewrite = (chunk: Buffer, port: number) => Buffer
+
+/** Puts a change between the checkers and the server. It stands for a bug in the pure server, or in `perform`. */
+export const below =
+  (change: (driver: Driver) => Partial<Driver>): HostPatch =>
+  (host) => ({ ...host, wrapDriver: (driver) => host.wrapDriver?.({ ...driver, ...change(driver) }) ?? expect.fail() })
+
+/** Puts a change between the engine and the checkers. It stands for a bug in the engine, or in an event's source. */
+export const above =
+  (change: (driver: Driver) => Partial<Driver>): HostPatch =>
+  (host) => ({
+    ...host,
+    wrapDriver: (plain) => {
+      const driver = host.wrapDriver?.(plain) ?? expect.fail()
+      return { ...driver, ...change(driver) }
+    },
+  })
+
+/** Replaces events. Undefined drops one. */
+export const onEvents = (replace: (event: ServerEvent) => ServerEvent | undefined): HostPatch =>
+  above(({ step }) => ({
+    step: (config, server, event, now) => {
+      const other = replace(event)
+      return other === undefined ? { server, effects: [], clauses: [] } : step(config, server, other, now)
+    },
+  }))
+
+export const withLimits =
+  (changed: Partial<Host['limits']>): HostPatch =>
+  (host) => ({ ...host, limits: { ...host.limits, ...changed } })
 
 /** Replaces some operations on files. */
 export const withFiles =

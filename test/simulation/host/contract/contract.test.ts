@@ -12,9 +12,7 @@ import type { ServerConfig } from '../../../../src/server/config.js'
 import type { ServerEffect } from '../../../../src/server/effect.js'
 import type { ServerEvent } from '../../../../src/server/event.js'
 import * as Databases from '../../../../src/service/database.js'
-import type { Driver } from '../../../../src/shell/host.js'
-import type { Socket } from '../../../../src/shell/host/socket.js'
-import { withFiles, withSockets } from '../tampering.js'
+import { above, below, onEvents, withFiles, withSockets } from '../tampering.js'
 
 const write = { kind: 'write', count: 8, bytes: 600 } as const
 const start = (...group: readonly number[]): HostCommand => ({ kind: 'start', group })
@@ -42,31 +40,6 @@ const findingOf = async (patch: HostPatch, changes: Partial<HostSchedule> = {}, 
   const verdict = await verdictOf(patch, { ...changes, seed })
   return verdict === 'held' && seed < 30 ? findingOf(patch, changes, seed + 1) : verdict
 }
-
-/** Puts a change between the checkers and the server. It stands for a bug in the pure server, or in `perform`. */
-const below =
-  (change: (driver: Driver) => Partial<Driver>): HostPatch =>
-  (host) => ({ ...host, wrapDriver: (driver) => host.wrapDriver?.({ ...driver, ...change(driver) }) ?? expect.fail() })
-
-/** Puts a change between the engine and the checkers. It stands for a bug in the engine, or in an event's source. */
-const above =
-  (change: (driver: Driver) => Partial<Driver>): HostPatch =>
-  (host) => ({
-    ...host,
-    wrapDriver: (plain) => {
-      const driver = host.wrapDriver?.(plain) ?? expect.fail()
-      return { ...driver, ...change(driver) }
-    },
-  })
-
-/** Replaces events. Undefined drops one. */
-const onEvents = (replace: (event: ServerEvent) => ServerEvent | undefined): HostPatch =>
-  above(({ step }) => ({
-    step: (config, server, event, now) => {
-      const other = replace(event)
-      return other === undefined ? { server, effects: [], clauses: [] } : step(config, server, other, now)
-    },
-  }))
 
 /** Executes any number of effects in place of each one. */
 const onEffects = (replace: (effect: ServerEffect) => readonly ServerEffect[]): HostPatch =>
@@ -110,17 +83,17 @@ describe('the contract of a host', { tags: 'gate' }, () => {
         },
       })),
     ],
-    ['HOST-3', 'storage reports no write', onEvents((event) => (event.kind === 'Persisted' ? undefined : event))],
+    ['NO-RECOVERY', 'storage reports no write', onEvents((event) => (event.kind === 'Persisted' ? undefined : event))],
     [
       'HOST-3',
       'storage reports an old write',
       onEvents((event) => (event.kind === 'Persisted' ? { ...event, token: Math.min(event.token, 3) } : event)),
     ],
     ['HOST-4', 'a connection stays open', without('Disconnect')],
-    ['HOST-4', 'a dial has no result', without('Connect')],
+    ['NO-RECOVERY', 'a dial has no result', without('Connect')],
     ['HOST-5', 'an ACK is sent twice', onEffects((effect) => (isPacket(effect, 'ACK') ? [effect, effect] : [effect]))],
-    ['HOST-5', 'a PING is lost', onEvents((event) => (isPacket(event, 'PING') ? undefined : event))],
-    ['HOST-4', 'a loss is not reported', onEvents((event) => (event.kind === 'Disconnected' ? undefined : event))],
+    ['HOST-5', 'a COMMIT is lost', onEvents((event) => (isPacket(event, 'COMMIT') ? undefined : event))],
+    ['SESS-7', 'a PING is lost', onEvents((event) => (isPacket(event, 'PING') ? undefined : event))],
     [
       'HOST-6',
       'the server does not apply a delivery',
@@ -138,11 +111,6 @@ describe('the contract of a host', { tags: 'gate' }, () => {
       onEvents((event) =>
         event.kind === 'LogSought' ? { ...event, found: { isWhole: true, transactions: 1, share: 0 } } : event,
       ),
-    ],
-    [
-      'RECV-15',
-      'the committed zxid is recorded late',
-      (host) => ({ ...host, limits: { ...host.limits, intervalMs: 3000 } }),
     ],
     [
       'LIVE-4',
@@ -170,6 +138,11 @@ describe('the contract of a host', { tags: 'gate' }, () => {
       'the log is never synced',
       withFiles(({ open }) => ({ open: (path, mode) => open(path, mode === 'createDurable' ? 'create' : mode) })),
     ],
+    [
+      'TIMER',
+      'a timer never fires',
+      onEffects((effect) => (effect.kind === 'SetTimer' && effect.timer === 'leader.ping' ? [] : [effect])),
+    ],
     ['TIMER', 'a cancelled timer fires', without('CancelTimer')],
     [
       'TIMER',
@@ -177,7 +150,7 @@ describe('the contract of a host', { tags: 'gate' }, () => {
       onEffects((effect) => [effect.kind === 'SetTimer' ? { ...effect, afterMs: effect.afterMs + 10 } : effect]),
     ],
     [
-      'NOTIFICATION',
+      'NO-RECOVERY',
       'notifications are lost',
       onEffects((effect) => (effect.kind === 'Notify' && performance.now() > 1000 ? [] : [effect])),
     ],
@@ -188,27 +161,26 @@ describe('the contract of a host', { tags: 'gate' }, () => {
         event.kind === 'Notified' ? { ...event, notification: { ...event.notification, round: 99n } } : event,
       ),
     ],
-    ['CLIENT-PORT', 'a client is never resumed', without('ClientResume')],
-    ['CLIENT-PORT', 'a response is not written', without('ClientSend')],
+    ['NO-RECOVERY', 'a client is never resumed', without('ClientResume')],
+    ['NO-RECOVERY', 'a response is not written', without('ClientSend')],
     [
-      'CLIENT-PORT',
+      'COUNTERS',
       'the port never forgets a connection',
       withSockets((socket, port) => {
         // The port registers three listeners, and the last one deletes its record.
         if (port === PORTS.client)
-          queueMicrotask(() => socket.off('close', socket.rawListeners('close')[2] as () => void))
+          queueMicrotask(() => socket.destroyed || socket.off('close', socket.rawListeners('close')[2] as () => void))
       }),
     ],
   ])('reports %s if %s', async (clause, _, patch) => {
     expect(await verdictOf(patch)).toBe(clause)
   })
 
-  // A random stall excuses the search in some runs.
   it('reports SYNC-4 if a search misses the log', async () => {
     const misses = onEvents((event) =>
       event.kind === 'LogSought' ? { ...event, found: { ...event.found, isWhole: false } } : event,
     )
-    expect(await findingOf(misses)).toBe('SYNC-4')
+    expect(await verdictOf(misses)).toBe('SYNC-4')
   })
 
   it('reports TOTAL-ORDER if an isolated leader and its successor deliver different transactions', async () => {
@@ -241,17 +213,14 @@ describe('the contract of a host', { tags: 'gate' }, () => {
     ])
   })
 
-  it('reports CLIENT-PORT if a server refuses clients after a flood has ended', async () => {
+  it('reports COUNTERS if a server refuses clients after a flood has ended', async () => {
     const changes = { commands: [{ kind: 'flood', server: 1 } as const, check] }
     const keepsCounting = withSockets((socket, port) => {
       // The port's first listener updates its count.
       if (port === PORTS.client)
         queueMicrotask(() => socket.destroyed || socket.off('close', socket.rawListeners('close')[0] as () => void))
     })
-    expect([await verdictOf(keepsCounting, changes), await verdictOf(undefined, changes)]).toEqual([
-      'CLIENT-PORT',
-      'held',
-    ])
+    expect([await verdictOf(keepsCounting, changes), await verdictOf(undefined, changes)]).toEqual(['COUNTERS', 'held'])
   })
 
   // A run gives each fault to only some of its copies, so these bugs may need several seeds.
@@ -352,22 +321,6 @@ describe('the rule for lost disks', { tags: 'gate' }, () => {
   })
 })
 
-describe('the refinement check on whole servers', { tags: 'gate' }, () => {
-  const small = { ...write, count: 2 }
-  const changes: Partial<HostSchedule> = {
-    checksRefinement: true,
-    commands: [small, { kind: 'stop', how: 'powerCut', group: [1, 3] }, start(1), small],
-  }
-
-  it('accepts a power cut and a failover', async () => {
-    expect(await verdictOf(undefined, changes)).toBe('held')
-  })
-
-  it('rejects a leader that commits without a quorum', async () => {
-    expect(await verdictOf(commitsAlone, changes)).toBe('commit')
-  })
-})
-
 it('accepts that a stopping leader ignores a request, but revalidates its session', { tags: 'gate' }, async () => {
   const packets = [
     { type: 'REQUEST', request: { sessionId: 7n, cxid: 0, request: { op: 'sync', path: '/' }, ids: [] } },
@@ -386,21 +339,4 @@ it('accepts that a stopping leader ignores a request, but revalidates its sessio
   }))
   const commands = [check, { ...write, isBackground: true }, { kind: 'advance', ms: 5 }, stop(3)] as const
   expect(await verdictOf(patch, { commands, syncMicros: 10_000 })).toBe('held')
-})
-
-it('accepts the loss of a vote on a link that has failed, but has not closed yet', { tags: 'gate' }, async () => {
-  const sockets: Socket[] = []
-  let hasFailed = false
-  const listing = withSockets((socket, port) => port === PORTS.election && sockets.push(socket))
-  const failing = above(({ perform }) => ({
-    perform: (effect) => {
-      if (effect.kind === 'Notify' && performance.now() > 2000 && !hasFailed) {
-        hasFailed = true
-        for (const socket of sockets) socket.destroy(new Error('the link has failed'))
-      }
-      perform(effect)
-    },
-  }))
-  const commands = [{ kind: 'advance', ms: 2000 }, { kind: 'reset', first: 1, second: 3 }, check] as const
-  expect([await verdictOf((host) => failing(listing(host)), { commands }), hasFailed]).toEqual(['held', true])
 })

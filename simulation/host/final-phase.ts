@@ -1,0 +1,262 @@
+/**
+ * Checks progress after the last command of a schedule, as TigerBeetle's VOPR does. It heals one quorum, leaves the other
+ * servers as they are, and times what the clients of that quorum see. No new fault strikes the quorum, so a deadline
+ * depends only on the settings, the disks and the links, and has no excuse.
+ */
+import type { ClientOperation } from '../../src/client/protocol.js'
+import * as Zxids from '../../src/core/zxid.js'
+import { errorCode } from '../../src/service/error.js'
+import { pluralize } from '../../src/service/format.js'
+import type { Network } from '../../src/shell/host.js'
+import { cutsBetween } from '../world/network/links.js'
+import { shuffle } from '../world/random.js'
+import { Client, create, EPHEMERAL } from './clients.js'
+import { checkCounters } from './counters.js'
+import { superblockOf } from './damage.js'
+import type { Ensemble } from './ensemble.js'
+import { POLL_MS } from './event-loop.js'
+import { inject, leastBandwidth, restoreNetwork } from './inject.js'
+import { zooCfgOf } from './installation.js'
+import { intervene } from './operator.js'
+import { completeMembers, recoveryLimitMs } from './promises.js'
+import { type FinalConditions, MAX_WRITE_BYTES, STOPS, showServers } from './schedule.js'
+import type { Server } from './server.js'
+import type { Workload } from './workload.js'
+
+/** Real firewalls forget a connection after minutes, which would only cost more heartbeats. */
+export const FIREWALL_IDLE_MS = 10_000
+/** An idle period outlasts a firewall's memory, the longest generated lease, and the rate limits of the election port. */
+const IDLE_MS = FIREWALL_IDLE_MS + 3000
+
+/** A slow fsync takes this share of syncLimit. With much slower disks, every attempt to start an epoch times out. */
+const SLOW_SYNC_SHARE = 1 / 20
+/** With this delay, a round trip takes less than a quarter of the shortest generated syncLimit. */
+const SLOW_LINK_MS = 30
+/** The turns of the event loop and the disk operations other than fsync that accompany a round trip. */
+const OVERHEAD_MS = 2
+
+/**
+ * The deadlines, in *rounds*. A round is one round trip on the slowest link, and one fsync on the slowest disk. A write
+ * may wait for a new log and for the superblock, and a new epoch needs eight fsyncs per server.
+ */
+const ROUNDS = { firstBatch: 12, nextBatch: 4, failover: 30 }
+/** The waits of a failover: two repeated votes (ELEC-11), finalizeWait, and the reconnects of a follower and a client. */
+const ELECTION_MS = 1500
+const BURST_WRITES = 40
+/** On the narrowest link, these writes take longer than a lease, but less than initLimit. */
+const LARGE_WRITES = 18
+/** docs/data-directory.md: "The server records a write within a second of learning that it is committed." */
+const RECORD_MS = 1000
+const SESSION_TIMEOUT_MS = 40_000
+
+export class FinalPhase {
+  /** The servers whose faults have ended. */
+  private readonly healed: Server[] = []
+
+  /** @param network the view of the clients' machine */
+  constructor(
+    private readonly ensemble: Ensemble,
+    private readonly network: Network,
+    private readonly workload: Workload,
+    private readonly conditions: FinalConditions,
+  ) {}
+
+  /** Requires a quorum of complete voters, or that all members serve. It leaves some servers stopped. */
+  async run(): Promise<void> {
+    const { ensemble } = this
+    this.applyConditions()
+    await this.heal(this.chooseQuorum())
+    if (ensemble.members().some(({ isServing }) => !isServing))
+      ensemble.log.reach('the final phase leaves a member impaired')
+    await this.checkService()
+    await this.heal(this.unhealedVoters().slice(0, 1))
+    await checkCounters(ensemble, this.network, this.healed)
+    await ensemble.loop.sleep(IDLE_MS)
+    await this.checkFailover()
+    for (const { machine } of ensemble.servers) machine.syncMs = machine.hardware.syncMs
+  }
+
+  // --- Healing
+
+  private applyConditions(): void {
+    const { conditions, ensemble } = this
+    ensemble.loop.hasStalls = false
+    restoreNetwork(ensemble)
+    if (conditions.hasSlowDisks)
+      for (const { machine } of ensemble.servers) machine.syncMs = SLOW_SYNC_SHARE * ensemble.syncLimitMs
+    if (conditions.hasSlowLinks) for (const link of ensemble.linksOf()) link.distanceMs = SLOW_LINK_MS
+  }
+
+  /** Returns a bare majority of complete voters, and perhaps some observers. */
+  private chooseQuorum(): readonly Server[] {
+    const { ensemble } = this
+    const complete = completeMembers(ensemble)
+    return this.bareQuorumOf(ensemble.isQuorum(complete) ? complete : ensemble.members())
+  }
+
+  /** Draws servers until they are a quorum. */
+  private bareQuorumOf(servers: readonly Server[]): readonly Server[] {
+    const { ensemble } = this
+    return shuffle(ensemble.loop.random, servers).filter((_, index, all) => !ensemble.isQuorum(all.slice(0, index)))
+  }
+
+  private unhealedVoters(): readonly Server[] {
+    return this.ensemble.voters().filter((each) => !this.healed.includes(each))
+  }
+
+  /** Ends the faults of these servers, and checks that all healed servers serve. */
+  private async heal(servers: readonly Server[]): Promise<void> {
+    const { ensemble, healed, workload } = this
+    const { log, loop } = ensemble
+    if (servers.length === 0) return
+    log.note('essential', `the final phase heals ${showServers(servers.map(({ id }) => id))}`)
+    healed.push(...servers)
+    this.healLinks()
+    for (const server of servers) {
+      inject(ensemble, { kind: 'repair', server: server.id })
+      await intervene(ensemble, server)
+      server.start()
+    }
+    // A pause ends only by itself, and a fault may cause a timeout after it has ended.
+    const isPaused = ({ machine }: Server): boolean => (machine.process?.pausedUntilMs ?? 0) > loop.nowMs
+    await loop.waitFor(() => workload.writers === 0 && !ensemble.servers.some(isPaused), Infinity)
+    await loop.sleep(ensemble.syncLimitMs + ensemble.tickMs)
+    await workload.expectService(healed)
+    await this.heal(this.unhealedVoters().filter((each) => this.canEndEpoch(each)))
+  }
+
+  /** Connects the healed servers, and each server that has any path to one of them. The others remain isolated. */
+  private healLinks(): void {
+    const { links, servers } = this.ensemble
+    const side = new Set(this.healed)
+    // The loop also visits the servers that it adds.
+    for (const { id } of side)
+      for (const other of servers) if (cutsBetween(links, id, other.id).includes(false)) side.add(other)
+    for (const from of side) for (const to of side) links.repair(from.id, to.id)
+  }
+
+  /** The quorum depends on its leader, which must also step down for a voter with a later promise (DISC-2). */
+  private canEndEpoch({ id, isEnabled, machine }: Server): boolean {
+    const promise = superblockOf(machine.disk)?.acceptedEpoch ?? 0
+    return this.healed.some(({ state }) => {
+      if (state === undefined || state.service.kind === 'NotServing') return false
+      const { service } = state
+      return (service.kind !== 'Leader' && service.leader === id) || (isEnabled && promise > service.epoch)
+    })
+  }
+
+  // --- Deadlines
+
+  private get roundMs(): number {
+    const { ensemble, healed } = this
+    const distanceMs = Math.max(0, ...ensemble.linksOf().map((link) => link.distanceMs))
+    const syncMs = Math.max(...healed.map(({ machine }) => machine.syncMs))
+    return 2 * (ensemble.network.latencyMs + distanceMs) + syncMs + OVERHEAD_MS
+  }
+
+  /** Reports a violation unless the work ends in time. */
+  private within<A>(limitMs: number, clause: string, what: string, work: Promise<A>): Promise<A> {
+    const { log, loop } = this.ensemble
+    const report = (): void => log.report(clause, `${what} takes more than ${Math.round(limitMs)} ms`)
+    return work.finally(loop.schedule(loop.main, limitMs, report))
+  }
+
+  /** Times writes through each healed server. An election or a lost lease would close the connections of its clients. */
+  private async checkService(): Promise<void> {
+    const { conditions, ensemble, healed } = this
+    const sessions = await Promise.all(healed.map((server) => this.openSession(server)))
+    for (const session of sessions) await this.checkWrites(session, 1, 1)
+    for (const session of sessions.slice(0, 1)) {
+      await this.checkWrites(session, BURST_WRITES, 1)
+      if (conditions.hasNarrowLinks !== true) continue
+      for (const { id } of healed) inject(ensemble, { kind: 'narrowLinks', server: id })
+      await this.checkWrites(session, LARGE_WRITES, MAX_WRITE_BYTES, leastBandwidth(ensemble))
+      restoreNetwork(ensemble)
+    }
+    ensemble.log.note('essential', `the clients are idle for ${IDLE_MS} ms`)
+    await Promise.all([ensemble.loop.sleep(IDLE_MS), ...healed.map((server) => this.checkRecord(server))])
+    for (const { client } of sessions) {
+      client.onChange = () => undefined
+      client.close()
+    }
+  }
+
+  private async openSession(server: Server): Promise<Session> {
+    const { ensemble, network } = this
+    const client = new Client(network, { servers: [server], sessionTimeoutMs: SESSION_TIMEOUT_MS })
+    const path = `/final${server.id}`
+    client.onChange = () => {
+      if (client.state !== 'connected')
+        ensemble.log.report('DISRUPTION', `server ${server.id} disconnects a client, although its quorum is healthy`)
+    }
+    const created = client.request(create(path, undefined, EPHEMERAL))
+    await this.within(recoveryLimitMs(ensemble), 'NO-RECOVERY', `a new session on server ${server.id}`, created)
+    return { client, path, server }
+  }
+
+  /** Sends the writes at once. Each may cross a narrow link twice: as a request, and as a proposal. */
+  private async checkWrites(session: Session, most: number, bytes: number, bytesPerSecond = Infinity): Promise<void> {
+    const { ensemble } = this
+    const { client, path, server } = session
+    // A leader that holds more requests of a learner stops reading from it, so the learner may lose its lease.
+    const count = Math.min(most, ensemble.schedule.limits?.queueItems ?? Infinity)
+    const what = `writing ${pluralize(count, 'value')} of ${pluralize(bytes, 'byte')} through server ${server.id}`
+    ensemble.log.note('helpful', what)
+    const write: ClientOperation = { op: 'setData', path, data: new Uint8Array(bytes).fill(1), version: -1 }
+    const replies = Promise.all(Array.from({ length: count }, () => client.request(write)))
+    const transferMs = (1000 * count * bytes) / bytesPerSecond
+    const batches = bytes > 1 ? count : batchesOf(ensemble, count)
+    const limitMs = (ROUNDS.firstBatch + ROUNDS.nextBatch * (batches - 1)) * this.roundMs + 3 * transferMs
+    for (const reply of await this.within(limitMs, 'SLOW-WRITES', what, replies))
+      if (reply?.error !== errorCode.OK) ensemble.log.report('DISRUPTION', `${what} fails`)
+  }
+
+  /** Recovery notices the loss of a commit only once the superblock records it. */
+  private async checkRecord({ id, machine, state }: Server): Promise<void> {
+    const applied = state?.database.lastProcessed ?? Zxids.ZERO
+    const isRecorded = (): boolean => !Zxids.isBefore(superblockOf(machine.disk)?.committed ?? Zxids.ZERO, applied)
+    const what = `recording the commit of ${Zxids.show(applied)} on server ${id}`
+    const limitMs = RECORD_MS + POLL_MS + ROUNDS.firstBatch * this.roundMs
+    await this.within(limitMs, 'RECV-15', what, this.ensemble.loop.waitFor(isRecorded, Infinity))
+  }
+
+  /** Stops the leader, and all voters beyond a bare quorum. They could win the election with a fault, or split the vote. */
+  private async checkFailover(): Promise<void> {
+    const { conditions, ensemble, healed, workload } = this
+    const voters = ensemble.voters()
+    const leader = healed.find(({ state }) => state?.service.kind === 'Leader')
+    if (leader === undefined) {
+      ensemble.log.report('DISRUPTION', 'the healed servers have lost their leader')
+      return
+    }
+    const survivors = this.bareQuorumOf(voters.filter((each) => healed.includes(each) && each !== leader))
+    // One or two voters survive no failure.
+    if (!ensemble.isQuorum(survivors)) return
+    const { stop: how = 'kill' } = conditions
+    const ids = showServers(survivors.map(({ id }) => id))
+    ensemble.log.note('essential', `${STOPS[how]} leader ${leader.id}, and leave only ${ids} to vote`)
+    if (conditions.lacksDns) inject(ensemble, { kind: 'failDns' })
+    for (const each of voters) if (each !== leader && !survivors.includes(each)) each.stop('kill')
+    leader.stop(how === 'signal' ? undefined : how)
+    const detectionMs = how === 'powerCut' ? ensemble.syncLimitMs + ensemble.tickMs : 0
+    const limitMs = detectionMs + ELECTION_MS + ROUNDS.failover * this.roundMs
+    const recovered = ensemble.loop
+      .waitFor(() => !leader.isRunning, Infinity)
+      .then(() => workload.expectService(survivors))
+    await this.within(limitMs, 'SLOW-FAILOVER', `the failover to ${ids}`, recovered)
+    ensemble.log.reach('a failover is timed')
+  }
+}
+
+interface Session {
+  readonly server: Server
+  readonly client: Client
+  readonly path: string
+}
+
+/** Returns the number of batches into which the settings may split a burst. Each snapshot starts a new log. */
+const batchesOf = ({ schedule }: Ensemble, count: number): number => {
+  const { globalOutstandingLimit, snapCount = Infinity } = zooCfgOf(schedule)
+  const isThrottled = globalOutstandingLimit !== undefined || schedule.limits !== undefined
+  return isThrottled ? count : 1 + Math.ceil((2 * count) / Number(snapCount))
+}
