@@ -4,7 +4,7 @@ import * as server from '../../src/server/server.js'
 import { apply } from '../../src/service/apply.js'
 import * as Databases from '../../src/service/database.js'
 import type { Commit, History } from '../../model/consistency/history/history.js'
-import { makeWorldMonitor } from './budgets/monitor.js'
+import { makeBudgetMonitor } from './budgets/monitor.js'
 import { checkFuzzyReplay } from './fuzzy-replay.js'
 import type { Checks } from './invariants/checks.js'
 import { makeChecks } from './invariants/checks.js'
@@ -51,7 +51,7 @@ export const makeCheckedWorld = (options: WorldOptions, program: Program = serve
   const unstarted = makeWorld(options, program)
   const { view } = unstarted
   const checks = makeInvariantChecks(options, view)
-  const budgets = options.hasBudgets === true ? makeWorldMonitor(view, options, checks.committed) : undefined
+  const budgets = options.hasBudgets === true ? makeBudgetMonitor({ ...view, options, checks }) : undefined
   const hooks = [
     options.profile && checkService(view.report),
     invariantHooks(checks),

@@ -9,7 +9,7 @@ import type { Checker, WorldOptions } from '../world/options.js'
 import { ensembleOf, isReconfigurable, serversOf, votersOf } from '../world/options.js'
 import { quorumsOf } from '../world/quorums.js'
 import { showEvent } from '../world/reports/show.js'
-import type { Report, WorldHooks } from '../world/world-hooks.js'
+import type { Report } from '../world/world-hooks.js'
 import type { Configuration, ServerId } from '../../src/core/configuration.js'
 import type { Durable, DurableState } from '../../src/core/effect.js'
 import type { QuorumMessage } from '../../src/core/message.js'
@@ -74,25 +74,23 @@ export const onCore =
   (checker: CoreChecker<Transaction>, isActive = (): boolean => true): Checker =>
   (options, report) => {
     const hooks = checker(hostOf(options, report))
-    return fromServers(() => (isActive() ? hooks : undefined))
+    const active = (): CoreHooks<Transaction> | undefined => (isActive() ? hooks : undefined)
+    return {
+      started: (id, { durable }) => active()?.started(id, durable),
+      beforeEffects: ({ id, event, before, after, effects }) => {
+        const sends = () => effects.flatMap(coreMessagesOf)
+        // The state machine lags behind the core while transactions are deferred.
+        const applied = after.deferred.length === 0 ? after.database.lastProcessed : undefined
+        active()?.stepped(id, before.peer, after.peer, () => showEvent(event), applied, sends)
+      },
+      beforeEffect: (id, effect) => {
+        if (effect.kind === 'Persist') active()?.written(id, effect.durable)
+        if (effect.kind === 'Send' && isCorePacket(effect.packet)) active()?.sent(id, effect.to, effect.packet)
+      },
+      stored: (id, durable) => active()?.synced(id, durable),
+      stopped: (id) => active()?.crashed(id),
+    }
   }
-
-/** Returns hooks that pass the core's part of each server's steps to the hooks that `active` returns, if any. */
-export const fromServers = (active: () => CoreHooks<Transaction> | undefined): WorldHooks => ({
-  started: (id, { durable }) => active()?.started(id, durable),
-  beforeEffects: ({ id, event, before, after, effects }) => {
-    const sends = () => effects.flatMap(coreMessagesOf)
-    // The state machine lags behind the core while transactions are deferred.
-    const applied = after.deferred.length === 0 ? after.database.lastProcessed : undefined
-    active()?.stepped(id, before.peer, after.peer, () => showEvent(event), applied, sends)
-  },
-  beforeEffect: (id, effect) => {
-    if (effect.kind === 'Persist') active()?.written(id, effect.durable)
-    if (effect.kind === 'Send' && isCorePacket(effect.packet)) active()?.sent(id, effect.to, effect.packet)
-  },
-  stored: (id, durable) => active()?.synced(id, durable),
-  stopped: (id) => active()?.crashed(id),
-})
 
 const hostOf = (options: WorldOptions, report: Report): CoreHost => {
   const voters = votersOf(options)

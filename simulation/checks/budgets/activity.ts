@@ -8,13 +8,12 @@ import { committedZxid } from '../../../src/core/history.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
-import type { ConnectionId, ServerEvent, ServerTimer } from '../../../src/server/event.js'
+import type { ConnectionId, ServerEvent } from '../../../src/server/event.js'
 import type { Packet } from '../../../src/server/packet.js'
 import type { Server } from '../../../src/server/state.js'
-import { allVoters } from '../../../src/core/membership.js'
 import { firstIndex } from '../../../model/consistency/lists.js'
 import { isCorePacket } from '../../world/machines/node.js'
-import type { Budgets } from './budgets.js'
+import { budgets } from './budgets.js'
 
 /** A zxid with the time of its proposal or commit. */
 export interface TimedZxid {
@@ -32,8 +31,6 @@ export interface LearnerConnection {
   syncedAtMs: number
   receivedAtMs: number
   pingedAtMs: number
-  /** The last time at which a busy link gave the learner more time for its ACKs (BCAST-8). */
-  delayedAtMs?: number
   acknowledged: Zxid
   /** The number of consecutive liveness checks at which an acknowledgement was overdue. */
   lateChecks: number
@@ -44,12 +41,9 @@ export interface Activity {
   readonly id: ServerId
   /** The state before the step that is being checked. */
   server: Server
-  readonly startedAtMs: number
   roleAtMs: number
   /** The number of times that the server has retried connecting to the leader in its current role. */
   connectRetries: number
-  /** The time of the latest attempt to connect to a leader. */
-  dialledAtMs: number
   serviceAtMs: number
   configuredAtMs: number
   /** The time of the latest protocol message from the leader. */
@@ -57,16 +51,8 @@ export interface Activity {
   /** Latest time at which this leader had a quorum. */
   quorumAtMs: number
   resendMs: number
-  /** The times at which a LOOKING server has sent its current vote. */
-  votedAtMs: number[]
   /** The zxid of the latest state that was saved, installed or recovered. */
   snapshot: Zxid
-  /** The number of transactions before `snapshot` that no snapshot contains, because recovery has replayed them. */
-  replayed: number
-  /** The time at which a long transfer last extended initLimit (LIVE-2). */
-  progressedAtMs: number
-  /** The timers that have been set, and have neither fired nor been cancelled. */
-  readonly timers: Set<ServerTimer>
   /** The proposals made since this server became leader. */
   proposals: TimedZxid[]
   commits: TimedZxid[]
@@ -89,10 +75,9 @@ export interface ObservedStep {
 }
 
 /** Creates the activity record for a process that is about to start. */
-export const makeActivity = (id: ServerId, server: Server, startedAtMs: number): Activity => ({
+export const makeActivity = (id: ServerId, server: Server): Activity => ({
   ...{ id, server, roleAtMs: 0, serviceAtMs: 0, configuredAtMs: 0, receivedAtMs: 0, quorumAtMs: 0, resendMs: 0 },
   ...{ snapshot: Zxids.ZERO, connectRetries: 0, proposals: [], commits: [], learners: new Map(), clients: new Map() },
-  ...{ startedAtMs, replayed: 0, progressedAtMs: 0, dialledAtMs: 0, votedAtMs: [], timers: new Set() },
 })
 
 /** Returns the timestamp of the first entry after `zxid`, or Infinity if there is none. */
@@ -104,17 +89,11 @@ export const hasChangedRole = ({ before, after }: ObservedStep): boolean =>
   before.peer.incarnation !== after.peer.incarnation || before.peer.role.kind !== after.peer.role.kind
 
 /** Updates the server's record from the event of a step: connections, receive times and timer counts. */
-export const recordEvent = (budgets: Budgets, { own, nowMs, event }: ObservedStep): void => {
+export const recordEvent = ({ own, nowMs, event }: ObservedStep): void => {
   switch (event.kind) {
     case 'Started':
       own.snapshot = event.database.lastProcessed
-      own.replayed = event.applied
       return
-    case 'Progressed':
-      own.progressedAtMs = nowMs
-      return
-    case 'Delayed':
-      return recordDelay(budgets, own, event, nowMs)
     case 'Connected':
       if (event.side === 'learner')
         own.learners.set(event.from, {
@@ -138,32 +117,15 @@ export const recordEvent = (budgets: Budgets, { own, nowMs, event }: ObservedSte
       return
     case 'TimerFired':
       if (event.timer === 'learner.reconnect') own.connectRetries += 1
-      if (event.timer === 'liveness') countLateAcks(budgets, own, nowMs)
+      if (event.timer === 'liveness') countLateAcks(own, nowMs)
       return
     default:
   }
 }
 
-/** After initLimit, a learner gets more time only if it is current, or if the quorum may need it because a voter is missing. */
-const recordDelay = (
-  budgets: Budgets,
-  { id: self, learners, server }: Activity,
-  { to, waitedMs }: Extract<ServerEvent, { readonly kind: 'Delayed' }>,
-  nowMs: number,
-): void => {
-  const learner = learners.get(to)
-  if (learner === undefined) return
-  const isMissing = (id: ServerId): boolean =>
-    (learners.get(id)?.syncedAtMs ?? Infinity) === Infinity ||
-    (server.contacts.get(id)?.askedAtMs ?? -Infinity) < nowMs - budgets.syncMs
-  const isCurrent = !Zxids.isAfter(server.database.lastProcessed, learner.acknowledged)
-  const mayBeNeeded = allVoters(server.peer).some((id) => id !== self && id !== to && isMissing(id))
-  if (isCurrent || mayBeNeeded || waitedMs < budgets.initMs) learner.delayedAtMs = nowMs
-}
-
 /** Counts, for each learner of a leader, the consecutive liveness checks at which its ACK was late. */
-const countLateAcks = (budgets: Budgets, { learners, proposals }: Activity, nowMs: number): void => {
-  const checkIntervalMs = budgets.leaderSyncMs / 2 - budgets.timerMs
+const countLateAcks = ({ learners, proposals }: Activity, nowMs: number): void => {
+  const checkIntervalMs = budgets.syncMs / 2
   for (const learner of learners.values()) {
     const unacknowledgedForMs = nowMs - firstAfterMs(proposals, learner.acknowledged)
     learner.lateChecks = unacknowledgedForMs >= checkIntervalMs ? learner.lateChecks + 1 : 0
@@ -217,9 +179,6 @@ const adjustPendingRequests = ({ own, nowMs }: ObservedStep, connection: Connect
 const recordEffect = (step: ObservedStep, effect: ServerEffect): void => {
   const { own, nowMs, after } = step
   switch (effect.kind) {
-    case 'Connect':
-      own.dialledAtMs = nowMs
-      return
     case 'ServiceChanged':
       own.serviceAtMs = nowMs
       own.proposals = []

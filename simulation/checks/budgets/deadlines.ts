@@ -9,31 +9,27 @@
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Activity, LearnerConnection } from './activity.js'
 import { firstAfterMs } from './activity.js'
+import { budgets } from './budgets.js'
 import type { Context } from './context.js'
 import { hasSyncedQuorum, isQuorum, isVoter, votersIn } from './context.js'
 
 /** Reports a violation of the clause if more than `budgetMs` has passed since `sinceMs`. */
 type Deadline = (clause: string, budgetMs: number, sinceMs: number, what: string, peer?: ServerId) => void
 
-/** Describes a wait that has exceeded its budget. */
-export const showExcess = (waitedMs: number, budgetMs: number): string =>
-  `${Number(waitedMs.toFixed(1))} ms, which exceeds the limit of ${Number(budgetMs.toFixed(1))} ms`
-
 /** Checks whether the server has missed a deadline, based on its state after the previous step. */
 export const checkDeadlines = (context: Context, own: Activity): void => {
-  const { budgets } = context
   const nowMs = context.nowMs()
   const startMs = Math.max(context.health.process(own.id), own.roleAtMs, own.serviceAtMs, own.configuredAtMs)
   /** Reports an overdue wait. Time before the server's latest fault or change of role or configuration is free. */
   const deadline: Deadline = (clause, budgetMs, sinceMs, what, peer) => {
     const waitedMs = nowMs - Math.max(startMs, sinceMs)
-    if (waitedMs > budgetMs + budgets.timerMs) {
+    if (waitedMs > budgetMs) {
       const wait = peer === undefined ? what : `${what} ${peer}`
-      context.report(clause, `server ${own.id} ${wait} for ${showExcess(waitedMs, budgetMs)}`)
+      context.report(clause, `server ${own.id} ${wait} for ${waitedMs} ms, which exceeds the limit of ${budgetMs} ms`)
     }
   }
   // The three cases are an established leader, a serving learner, and a server that is elected or has a leader but does
-  // not serve yet.
+  // not serve yet. The last wait has no start of its own (0), so it counts from `startMs`.
   const { service, peer } = own.server
   if (service.kind === 'Leader') checkLeader(context, own, deadline)
   else if (service.kind !== 'NotServing') {
@@ -41,12 +37,11 @@ export const checkDeadlines = (context: Context, own: Activity): void => {
     const leader = context.activities.get(service.leader)
     if (leader !== undefined) checkLearner(context, own, leader, deadline)
   } else if (peer.role.kind !== 'Looking' && peer.role.kind !== 'Stopped')
-    deadline('LIVE-2', budgets.initMs, own.progressedAtMs, 'has been in discovery or synchronization')
+    deadline('LIVE-2', budgets.initMs, 0, 'has been in discovery or synchronization')
 }
 
 /** Checks that a leader steps down without a quorum, commits with one, and serves its learners and clients in time. */
 const checkLeader = (context: Context, own: Activity, deadline: Deadline): void => {
-  const { budgets } = context
   if (hasSyncedQuorum(context, own)) own.quorumAtMs = context.nowMs()
   // The leader checks its quorum at each heartbeat, so it must step down within one heartbeat.
   deadline('BCAST-8', budgets.heartbeatMs, own.quorumAtMs, 'has led without a quorum')
@@ -70,13 +65,11 @@ const checkConnection = (
   learner: LearnerConnection,
   deadline: Deadline,
 ): void => {
-  const { budgets } = context
   const { syncedAtMs, receivedAtMs, pingedAtMs } = learner
   if (syncedAtMs === Infinity) {
     // The learner has not acknowledged NEWLEADER. Allow two initLimit periods and the handshake's round trips.
     const handshakeMs = 2 * budgets.initMs + budgets.joinMs
-    const sinceMs = Math.max(receivedAtMs, own.progressedAtMs)
-    return deadline('LIVE-2', handshakeMs, sinceMs, 'has failed to disconnect the unsynchronized learner', id)
+    return deadline('LIVE-2', handshakeMs, receivedAtMs, 'has failed to disconnect the unsynchronized learner', id)
   }
   deadline('LIVE-3', budgets.heartbeatMs, Math.max(syncedAtMs, pingedAtMs), 'has sent no PING to server', id)
   deadline('LIVE-3', budgets.dropMs, receivedAtMs, 'has failed to disconnect the silent learner', id)
@@ -88,8 +81,7 @@ const checkConnection = (
   // The time of the oldest proposal that the learner has not acknowledged. Only voters must acknowledge.
   const proposedAtMs = Math.max(syncedAtMs, firstAfterMs(own.proposals, learner.acknowledged))
   if (proposedAtMs === Infinity || learner.info?.role !== 'participant' || !isVoter(own.server, id)) return
-  const dueFromMs = Math.max(proposedAtMs, learner.delayedAtMs ?? 0)
-  deadline('BCAST-8', budgets.lagMs, dueFromMs, 'has failed to disconnect the lagging follower', id)
+  deadline('BCAST-8', budgets.dropMs, proposedAtMs, 'has failed to disconnect the lagging follower', id)
   // If its disk is healthy too, the follower must acknowledge within a round trip.
   const healthyMs = Math.max(proposedAtMs, connectedMs, context.health.disk(id))
   deadline('LIVE-4', budgets.roundTripMs, healthyMs, 'has waited for an ACK from the healthy follower', id)
@@ -101,22 +93,24 @@ const checkLearner = (context: Context, own: Activity, leader: Activity, deadlin
   const committedAtMs = firstAfterMs(leader.commits, own.server.database.lastProcessed)
   deadline(
     'LIVE-4',
-    context.budgets.roundTripMs,
+    budgets.roundTripMs,
     Math.max(connectedMs, committedAtMs),
     'has not applied a transaction committed by leader',
     leader.id,
   )
-  if (!context.mayBeIgnored(own.id)) checkClients(context, own, leader, deadline)
+  // Skip servers that join later, which have the highest ids. The leader may have ignored a request that such a server
+  // forwarded before it became a member (EDGE-3).
+  const isInitialMember = own.id <= context.options.voters + context.options.observers
+  if (isInitialMember) checkClients(context, own, leader, deadline)
 }
 
 /**
  * Checks that the server responds to pending client requests in time, provided that its leader has a healthy quorum.
  */
 const checkClients = (context: Context, own: Activity, leader: Activity, deadline: Deadline): void => {
-  const { budgets } = context
   for (const [connection, { pending, atMs }] of own.clients) {
     if (pending <= 0) continue
-    const sinceMs = Math.max(atMs, connectedSinceMs(context, leader, own.id), context.health.clients?.(own.id) ?? 0)
+    const sinceMs = Math.max(atMs, connectedSinceMs(context, leader, own.id))
     if (hasHealthyQuorum(context, leader, sinceMs, budgets.responseMs))
       deadline(
         'LIVE-4',

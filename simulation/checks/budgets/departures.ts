@@ -4,11 +4,12 @@
  * In a step, `own` is the checker's record of the server that takes the step. A learner is a follower or an observer.
  */
 import type { ServerId } from '../../../src/core/configuration.js'
-import { committedZxid, lastZxid } from '../../../src/core/history.js'
+import { lastZxid } from '../../../src/core/history.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { showEvent } from '../../world/reports/show.js'
-import type { LearnerConnection, ObservedStep } from './activity.js'
+import type { ObservedStep } from './activity.js'
 import { hasChangedRole } from './activity.js'
+import { budgets } from './budgets.js'
 import type { Context } from './context.js'
 import { hasSyncedQuorum, isVoter } from './context.js'
 
@@ -38,7 +39,7 @@ export const checkDepartures = (context: Context, step: ObservedStep): void => {
  * Checks that state left over from a server's previous role cannot delay its current role. Call this after the step is
  * recorded.
  */
-export const checkLeftovers = ({ budgets, report }: Context, { own, before, after }: ObservedStep): void => {
+export const checkLeftovers = ({ report }: Context, { own, before, after }: ObservedStep): void => {
   const { role, failedLeaders } = after.peer
   const isLearner = 'leader' in role
   if (isLearner && own.learners.size > 0)
@@ -60,13 +61,12 @@ export const isCounterExhausted = ({ after }: ObservedStep): boolean =>
  * after a process fault, such as clock drift.
  */
 const hasTimedOut = (
-  { budgets, health }: Context,
+  { health }: Context,
   { own, event, nowMs }: ObservedStep,
   sinceMs: number,
   limitMs: number,
 ): boolean =>
-  event.kind === 'TimerFired' &&
-  (nowMs - sinceMs >= limitMs - budgets.timerMs || health.process(own.id) > nowMs - 2 * limitMs)
+  event.kind === 'TimerFired' && (nowMs - sinceMs >= limitMs || health.process(own.id) > nowMs - 2 * limitMs)
 
 /**
  * Returns whether a learner has a valid reason to leave its leader: a lost connection, a stale or implausible epoch, a
@@ -83,13 +83,13 @@ const canLeave = (context: Context, step: ObservedStep): boolean => {
   // initLimit bounds the time to join the leader. After that, syncLimit bounds the leader's silence.
   if (event.kind === 'TimerFired')
     return before.service.kind === 'NotServing'
-      ? hasTimedOut(context, step, own.roleAtMs, context.budgets.attemptMs)
-      : hasTimedOut(context, step, own.receivedAtMs, context.budgets.syncMs)
+      ? hasTimedOut(context, step, own.roleAtMs, budgets.initMs)
+      : hasTimedOut(context, step, own.receivedAtMs, budgets.syncMs)
   return context.options.reconfiguration === true && isDisplacedByConfiguration(step)
 }
 
 /** Returns whether a learner must reconnect instead of leaving, because its leader has offered no epoch (DISC-1). */
-const mustRetryConnection = ({ budgets, health }: Context, { own, before, nowMs }: ObservedStep): boolean => {
+const mustRetryConnection = ({ health }: Context, { own, before, nowMs }: ObservedStep): boolean => {
   const { role } = before.peer
   const awaitsEpoch = 'leader' in role && !('epoch' in role.phase)
   // A process fault since the role began may have used up the retries.
@@ -125,7 +125,7 @@ const canStepDown = (context: Context, step: ObservedStep): boolean => {
     if (info?.role === 'participant' && info.acceptedEpoch > acceptedEpoch && isVoter(before, id)) return true
   if (before.service.kind === 'Leader') return !hasSyncedQuorum(context, own) || isCounterExhausted(step)
   // From here on, the leader is not established yet.
-  if (event.kind !== 'Received') return hasTimedOut(context, step, own.roleAtMs, context.budgets.attemptMs)
+  if (event.kind !== 'Received') return hasTimedOut(context, step, own.roleAtMs, budgets.initMs)
   const { packet } = event
   // During discovery, a voter may report a later history (DISC-5), or a learner a later configuration (DISC-8).
   return packet.type === 'ACKEPOCH'
@@ -134,20 +134,18 @@ const canStepDown = (context: Context, step: ObservedStep): boolean => {
 }
 
 /**
- * Returns whether a leader has a valid reason to disconnect the learner. A synchronized learner must be silent, lag on
- * a busy link, or be a voter whose ACK is overdue at two checks in a row. Any other learner must be too slow or ahead of
- * the leader. Unidentified peers may always be dropped.
+ * Returns whether a leader has a valid reason to disconnect the learner. A synchronized learner must be silent, or be a
+ * voter whose ACK is overdue at two checks in a row. Any other learner must be too slow or ahead of the leader.
+ * Unidentified peers may always be dropped.
  */
 const canDrop = (context: Context, step: ObservedStep, id: ServerId): boolean => {
   const learner = step.own.learners.get(id)
   if (learner?.info === undefined) return true
-  const { budgets } = context
   const { info } = learner
   if (learner.syncedAtMs < Infinity)
     return (
-      hasTimedOut(context, step, learner.receivedAtMs, budgets.leaderSyncMs) ||
-      hasLaggedTooLong(context, step, id, learner) ||
-      (info.role === 'participant' && learner.lateChecks > budgets.checksPerLagCheck)
+      hasTimedOut(context, step, learner.receivedAtMs, budgets.syncMs) ||
+      (info.role === 'participant' && learner.lateChecks >= 2)
     )
   const { acceptedEpoch, configuration } = step.before.peer
   // The learner exceeds initLimit (LIVE-2), or has a later configuration (DISC-8), epoch (EDGE-2) or history.
@@ -158,19 +156,6 @@ const canDrop = (context: Context, step: ObservedStep, id: ServerId): boolean =>
     reportsLaterHistory(step)
   )
 }
-
-/** BCAST-8: the learner's packets have waited for initLimit, it lacks a commit, and the quorum does not need it. */
-const hasLaggedTooLong = (
-  context: Context,
-  { own, before, event }: ObservedStep,
-  id: ServerId,
-  { acknowledged }: LearnerConnection,
-): boolean =>
-  event.kind === 'Delayed' &&
-  event.to === id &&
-  event.waitedMs >= context.budgets.initMs &&
-  Zxids.isBefore(acknowledged, committedZxid(before.peer.history)) &&
-  hasSyncedQuorum(context, { ...own, learners: new Map([...own.learners].filter(([other]) => other !== id)) })
 
 /** DISC-5: the event is an ACKEPOCH with a more recent history than the leader's. */
 const reportsLaterHistory = ({ before, event }: ObservedStep): boolean => {

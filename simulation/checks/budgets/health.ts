@@ -7,8 +7,7 @@ import type { ServerId } from '../../../src/core/configuration.js'
 import { timerNames } from '../../../src/core/timer.js'
 import type { Command } from '../../world/command.js'
 import type { MachineNode } from '../../world/machines/node.js'
-import type { Links } from '../../world/network/links.js'
-import { MAX_DELAY_MS } from '../../world/network/links.js'
+import { cutsBetween, MAX_DELAY_MS } from '../../world/network/links.js'
 import type { Network } from '../../world/network/network.js'
 
 /** The parts of the world that faults affect. */
@@ -29,12 +28,6 @@ export interface Health {
   readonly disk: (server: ServerId) => number
   /** A link is healthy only if it works in both directions and on both ports. */
   readonly link: (first: ServerId, second: ServerId) => number
-  /** The clients of a server are healthy if they read its responses. By default, they always do. */
-  readonly clients?: (server: ServerId) => number
-}
-
-/** The world's health, which it derives from its commands. */
-export interface WorldHealth extends Health {
   /**
    * Returns the time from which all processes, disks and links are healthy. Links that are still partitioned are
    * ignored.
@@ -71,7 +64,7 @@ const makeTable = (): ((key: number) => Part) => {
  * which those components are healthy, or Infinity during a fault that lasts until it is repaired. `record` takes each
  * command before it runs, and returns whether it injects or repairs a fault.
  */
-export const makeHealth = (host: HealthHost): WorldHealth => {
+export const makeHealth = (host: HealthHost): Health => {
   const links = makeTable()
   const parts: Parts = {
     ...host,
@@ -114,14 +107,6 @@ const WORKLOAD: readonly Command['kind'][] = [
   'drop',
   'storm',
   'restart',
-]
-
-/** Returns whether traffic between two servers is blocked, for each direction and port. */
-export const cutsBetween = (links: Pick<Links, 'isCut'>, first: ServerId, second: ServerId): readonly boolean[] => [
-  links.isCut(first, second, 'quorum'),
-  links.isCut(second, first, 'quorum'),
-  links.isCut(first, second, 'election'),
-  links.isCut(second, first, 'election'),
 ]
 
 const extendFault = (part: Part, untilMs: number): void => {

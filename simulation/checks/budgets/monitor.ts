@@ -7,13 +7,12 @@
  */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { ServerConfig } from '../../../src/server/config.js'
-import type { WorldOptions } from '../../world/options.js'
+import type { Command } from '../../world/command.js'
 import type { WorldHooks } from '../../world/world-hooks.js'
-import type { WorldView } from '../../world/world.js'
 import type { Activity, ObservedStep } from './activity.js'
 import { hasChangedRole, makeActivity, recordEvent, recordOutcome } from './activity.js'
 import { budgets } from './budgets.js'
-import type { Context, Level } from './context.js'
+import type { BudgetHost, Context } from './context.js'
 import { checkDeadlines } from './deadlines.js'
 import { checkDepartures, checkLeftovers, isCounterExhausted } from './departures.js'
 import { makeHealth } from './health.js'
@@ -22,12 +21,8 @@ import { checkTimeouts } from './timeouts.js'
 import { checkTransfers } from './transfers.js'
 import { checkVoting } from './voting.js'
 
-export interface Monitor extends Required<Pick<WorldHooks, 'stepped' | 'stopped'>> {
-  readonly context: Context
-  /** Checks all deadlines, because a server without timers may never take another step. */
-  readonly check: () => void
-  /** Records a fault or a repair. */
-  readonly disturb: () => void
+export interface BudgetMonitor extends WorldHooks {
+  readonly isRecovering: () => boolean
 }
 
 /** The monitor's state for one run. */
@@ -40,27 +35,35 @@ interface MonitorState extends Context {
   disturbedAtMs: number
 }
 
-/** Creates the monitor for one run of either level. */
-export const makeMonitor = (level: Level): Monitor => {
-  const state: MonitorState = { ...level, activities: new Map(), epochsAtMs: [], disturbedAtMs: 0 }
-  const disturb = (): void => void (state.disturbedAtMs = level.nowMs())
+/** Creates the budget monitor for one run. */
+export const makeBudgetMonitor = (host: BudgetHost): BudgetMonitor => {
+  const health = makeHealth(host)
+  const state: MonitorState = { ...host, health, activities: new Map(), epochsAtMs: [], disturbedAtMs: 0 }
   return {
-    context: state,
-    disturb,
-    check: () => {
-      for (const own of state.activities.values()) checkDeadlines(state, own)
-      checkRecovery(state, state.disturbedAtMs, state.epochsAtMs)
+    beforeCommand: (command) => beforeCommand(state, command),
+    beforeEffect: (id, effect) => {
+      if (effect.kind === 'Fatal' || effect.kind === 'HistoriesDiffer')
+        host.report('LIVENESS', `server ${id} stops itself: ${effect.reason}`)
     },
     stepped: ({ id, config, event, before, after, effects }) => {
-      const own = state.activities.get(id) ?? makeActivity(id, before, level.nowMs())
+      const own = state.activities.get(id) ?? makeActivity(id, before)
       state.activities.set(id, own)
-      checkStep(state, { own, nowMs: level.nowMs(), event, before, after, effects }, config)
+      checkStep(state, { own, nowMs: host.nowMs(), event, before, after, effects }, config)
     },
     stopped: (id) => {
       state.activities.delete(id)
-      disturb()
+      state.disturbedAtMs = host.nowMs()
     },
+    isRecovering: () => isRecovering(state),
   }
+}
+
+/** Checks all deadlines, because a server without timers may never take another step. Then records the command. */
+const beforeCommand = (state: MonitorState, command: Command): void => {
+  for (const own of state.activities.values()) checkDeadlines(state, own)
+  checkRecovery(state, state.disturbedAtMs, state.epochsAtMs)
+  const isFaultOrRepair = state.health.record(command)
+  if (isFaultOrRepair) state.disturbedAtMs = state.nowMs()
 }
 
 /** Runs every check on one step of a server, and updates the monitor's record of that server (`step.own`). */
@@ -68,7 +71,7 @@ const checkStep = (state: MonitorState, step: ObservedStep, config: ServerConfig
   const { own, event, before, after, nowMs } = step
   checkDeadlines(state, own)
   // The next four checks need a record that includes the step's event but not yet its outcome.
-  recordEvent(state.budgets, step)
+  recordEvent(step)
   checkDepartures(state, step)
   checkTimeouts(state, step)
   checkVoting(state, step)
@@ -81,38 +84,9 @@ const checkStep = (state: MonitorState, step: ObservedStep, config: ServerConfig
   if (event.kind === 'Started' || hasRunOutOfZxids) state.disturbedAtMs = nowMs
 }
 
-export interface WorldMonitor extends WorldHooks {
-  /** Returns whether a recent fault may still cause a timeout, or a healthy member does not serve yet. */
-  readonly isRecovering: () => boolean
-}
-
-/** Creates the monitor for one run of the world. */
-export const makeWorldMonitor = (
-  view: WorldView,
-  options: WorldOptions,
-  committed: Level['committed'],
-): WorldMonitor => {
-  const { network, nodeOf, nowMs, report, servers } = view
-  const health = makeHealth(view)
-  const { check, context, disturb, stepped, stopped } = makeMonitor({
-    ...{ budgets, committed, health, nowMs, options, report, servers },
-    links: network.links,
-    seekLog: (id, range) => nodeOf(id)?.disk.seek(range),
-    // The servers that join later have the highest ids.
-    mayBeIgnored: (id) => id > options.voters + options.observers,
-  })
-  return {
-    stepped,
-    stopped,
-    beforeCommand: (command) => {
-      check()
-      const isFaultOrRepair = health.record(command)
-      if (isFaultOrRepair) disturb()
-    },
-    beforeEffect: (id, effect) => {
-      if (effect.kind === 'Fatal' || effect.kind === 'HistoriesDiffer')
-        report('LIVENESS', `server ${id} stops itself: ${effect.reason}`)
-    },
-    isRecovering: () => health.all() > nowMs() - budgets.leaveMs || (healthyGroup(context)?.waiting.length ?? 0) > 0,
-  }
+/** Returns whether a recent fault may still cause a timeout, or a healthy member does not serve yet. */
+const isRecovering = (context: Context): boolean => {
+  const healthySinceMs = context.health.all()
+  if (healthySinceMs > context.nowMs() - budgets.leaveMs) return true
+  return (healthyGroup(context)?.waiting.length ?? 0) > 0
 }

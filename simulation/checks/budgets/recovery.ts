@@ -1,8 +1,9 @@
 /** Checks that all members of a healthy quorum start serving within a bounded time and number of epochs (LIVE-1). */
 import type { Activity } from './activity.js'
+import { budgets } from './budgets.js'
 import type { Context } from './context.js'
 import { isQuorum, isVoter } from './context.js'
-import { cutsBetween } from './health.js'
+import { cutsBetween } from '../../world/network/links.js'
 
 /**
  * A set of servers that can all reach each other and that contains a quorum. All other servers are down or isolated
@@ -21,7 +22,7 @@ export interface HealthyGroup {
 export const healthyGroup = (context: Context): HealthyGroup | undefined => {
   const running = [...context.activities.values()]
   const canTalk = (first: Activity, second: Activity): boolean =>
-    first === second || cutsBetween(context.links, first.id, second.id).includes(false)
+    first === second || cutsBetween(context.network.links, first.id, second.id).includes(false)
   for (const first of running) {
     // Try the servers that `first` can reach, in any direction and on any port.
     const group = running.filter((other) => canTalk(first, other))
@@ -69,7 +70,6 @@ const canJoin = ({ id, server }: Activity, { server: leader }: Activity): boolea
  * `epochsAtMs` lists the times at which leaders were established.
  */
 export const checkRecovery = (context: Context, disturbedAtMs: number, epochsAtMs: readonly number[]): void => {
-  const { budgets } = context
   const isOverBudget = (sinceMs: number): { readonly time: boolean; readonly epochs: boolean } => ({
     time: context.nowMs() - sinceMs > budgets.recoveryMs,
     // More than N epochs began after `sinceMs` if the (N + 1)-th latest one did.

@@ -5,15 +5,16 @@
 import type { Role } from '../../../src/core/state.js'
 import type { TimerName } from '../../../src/core/timer.js'
 import { timerNames } from '../../../src/core/timer.js'
+import { worldTiming } from '../../world/options.js'
 import type { ObservedStep } from './activity.js'
 import { hasChangedRole } from './activity.js'
-import type { Budgets } from './budgets.js'
+import { budgets } from './budgets.js'
 import type { Context } from './context.js'
 
 interface Timeout {
   readonly clause: string
   /** The expected duration of the timer. Absent if the duration varies. */
-  readonly ms?: (budgets: Budgets) => number
+  readonly ms?: number
   readonly isNeeded: (role: Role<unknown>, step: ObservedStep) => boolean
 }
 
@@ -23,23 +24,23 @@ const timeouts: Readonly<Record<TimerName, Timeout>> = {
   'election.resend': { clause: 'ELEC-11', isNeeded: (role) => role.kind === 'Looking' },
   'election.finalize': {
     clause: 'ELEC-5',
-    ms: ({ timing }) => timing.finalizeWaitMs,
+    ms: worldTiming.finalizeWaitMs,
     isNeeded: (role) => role.kind === 'Looking' && role.finalizing,
   },
   'phase.limit': {
     clause: 'LIVE-2',
-    ms: ({ initMs }) => initMs,
+    ms: budgets.initMs,
     isNeeded: (role) => role.kind === 'Leading' || ('leader' in role && !isBroadcasting(role)),
   },
   'leader.ping': {
     clause: 'LIVE-3',
-    ms: ({ heartbeatMs }) => heartbeatMs,
+    ms: budgets.heartbeatMs,
     isNeeded: (role) => role.kind === 'Leading' && isBroadcasting(role),
   },
   liveness: { clause: 'LIVE-3', isNeeded: isBroadcasting },
   'learner.reconnect': {
     clause: 'DISC-1',
-    ms: ({ timing }) => timing.reconnectDelayMs,
+    ms: worldTiming.reconnectDelayMs,
     isNeeded: (role, { event }) =>
       'leader' in role && event.kind === 'Disconnected' && event.side === 'leader' && event.from === role.leader,
   },
@@ -47,21 +48,17 @@ const timeouts: Readonly<Record<TimerName, Timeout>> = {
 
 /**
  * Checks that every timer that the server's role needs is running after a step, and is set to the right duration. Skips
- * steps that cannot have changed which timers are needed. Also records the running timers.
+ * steps that cannot have changed which timers are needed.
  */
-export const checkTimeouts = ({ budgets, report }: Context, step: ObservedStep): void => {
+export const checkTimeouts = ({ nodeOf, report }: Context, step: ObservedStep): void => {
   const { own, event, before, after, effects } = step
   const timerEffects = effects.filter((effect) => 'timer' in effect)
-  if (event.kind === 'TimerFired') own.timers.delete(event.timer)
-  for (const { kind, timer } of timerEffects)
-    if (kind === 'SetTimer') own.timers.add(timer)
-    else own.timers.delete(timer)
   const isRoutine = event.kind !== 'TimerFired' && event.kind !== 'Disconnected' && before.service === after.service
   if (isRoutine && timerEffects.length === 0 && !hasChangedRole(step)) return
+  const running = nodeOf(own.id)?.timers.running() ?? []
   for (const name of timerNames) {
-    const { clause, isNeeded } = timeouts[name]
-    const ms = timeouts[name].ms?.(budgets)
-    if (isNeeded(after.peer.role, step) && !own.timers.has(name))
+    const { clause, ms, isNeeded } = timeouts[name]
+    if (isNeeded(after.peer.role, step) && !running.some(({ timer }) => timer === name))
       report(clause, `server ${own.id} is waiting but has not set the timer ${name}`)
     for (const change of timerEffects)
       if (change.kind === 'SetTimer' && change.timer === name && ms !== undefined && change.afterMs !== ms)

@@ -97,7 +97,7 @@ const checkObservers = ({ report }: Context, { own, after, effects }: ObservedSt
  * `last`, and the leader's committed window starts after `history.base`. The log on disk must cover that gap.
  */
 const canSendLog = (
-  { seekLog }: Context,
+  { nodeOf }: Context,
   { own, before, event }: ObservedStep,
   { core }: ServerConfig,
   last: Zxid,
@@ -106,7 +106,8 @@ const canSendLog = (
   // Counter 0 names no log record. Entries after `ownAck` are not on the leader's disk yet.
   if (last.counter === 0 || role.kind !== 'Leading' || Zxids.isAfter(history.base, role.ownAck)) return false
   // Use the server's own search result if this step delivers one. Otherwise search its disk directly.
-  const found = event.kind === 'LogSought' ? event.found : seekLog(own.id, { after: last, upTo: history.base })
+  const found =
+    event.kind === 'LogSought' ? event.found : nodeOf(own.id)?.disk.seek({ after: last, upTo: history.base })
   return (
     found?.isWhole === true &&
     // `share` is the size of the gap as a fraction of a snapshot's size.
@@ -131,8 +132,7 @@ const checkWindow = (
   const isTrimmed = after.service.kind !== 'NotServing' && !Zxids.equals(base, before.peer.history.base)
   // A byte limit below the default may legitimately shorten the window.
   const hasDefaultByteLimit = limits.windowBytes >= serverLimits.windowBytes
-  // Recovery may load a longer window, which the next delivery trims.
-  const isTooLong = delivered > committedWindow && before.peer.history.delivered !== delivered
+  const isTooLong = delivered > committedWindow
   if (isTooLong || (delivered < committedWindow && isTrimmed && hasDefaultByteLimit))
     report('SYNC-4', `server ${own.id} keeps ${delivered} committed entries in memory instead of ${committedWindow}`)
 }
@@ -142,29 +142,24 @@ const checkWindow = (
  * Also records the latest snapshot.
  */
 const checkSnapshots = (
-  { report, committed }: Context,
+  { report, checks }: Context,
   { own, after, effects }: ObservedStep,
-  { snapCount, snapSizeBytes }: ServerConfig,
+  { snapCount }: ServerConfig,
 ): void => {
   // The number of committed transactions up to and including `zxid`.
-  const positionOf = (zxid: Zxid): number => firstIndex(committed(), (entry) => Zxids.isAfter(entry.zxid, zxid))
+  const positionOf = (zxid: Zxid): number => firstIndex(checks.committed(), (entry) => Zxids.isAfter(entry.zxid, zxid))
   const countUpTo = (zxid: Zxid): number => positionOf(zxid) - positionOf(own.snapshot)
   const reportCount = (count: number): void =>
     report('SM-2', `server ${own.id} applied ${count} transactions between snapshots; snapCount is ${snapCount}`)
-  const restart = (zxid: Zxid): void => {
-    own.snapshot = zxid
-    own.replayed = 0
-  }
   for (const effect of effects) {
     // A snapshot received from the leader restarts the count, and may come at any time.
-    if (effect.kind === 'Persist' && effect.durable.kind === 'Snapshot') restart(effect.durable.zxid)
+    if (effect.kind === 'Persist' && effect.durable.kind === 'Snapshot') own.snapshot = effect.durable.zxid
     if (effect.kind !== 'SaveSnapshot') continue
-    const count = own.replayed + countUpTo(effect.zxid)
-    // A limit on the bytes may cause an earlier snapshot.
-    if (count < Math.floor(snapCount / 2) && snapSizeBytes === undefined) reportCount(count)
-    restart(effect.zxid)
+    const count = countUpTo(effect.zxid)
+    if (count < Math.floor(snapCount / 2)) reportCount(count)
+    own.snapshot = effect.zxid
   }
   // A snapshot follows the step in which it becomes due, so none may be overdue now.
   const unsaved = countUpTo(after.database.lastProcessed)
-  if (unsaved > Math.max(1, snapCount - own.replayed)) reportCount(own.replayed + unsaved)
+  if (unsaved > Math.max(1, snapCount)) reportCount(unsaved)
 }

@@ -10,6 +10,7 @@ import type { Looking } from '../../../src/core/state.js'
 import type { TimerName } from '../../../src/core/timer.js'
 import { isAbstention } from '../../../src/core/vote.js'
 import { isSameValue } from '../../world/equality.js'
+import { worldTiming } from '../../world/options.js'
 import type { ObservedStep } from './activity.js'
 import { hasChangedRole } from './activity.js'
 import type { Context } from './context.js'
@@ -42,13 +43,13 @@ const timeoutSet = ({ effects }: ObservedStep, name: TimerName): number | undefi
 }
 
 /** Checks that the interval for resending a vote starts at the minimum and doubles up to the maximum (ELEC-11). */
-const checkBackoff = ({ budgets: { timing }, report }: Context, step: ObservedStep, { proposal }: Looking): void => {
+const checkBackoff = ({ report }: Context, step: ObservedStep, { proposal }: Looking): void => {
   const { own } = step
   // A server that abstains starts again at the minimum when it receives a new vote (ELEC-10.2).
   const asksAgain =
     isAbstention(proposal) && step.event.kind === 'Notified' && timeoutSet(step, 'election.resend') !== undefined
-  if (hasChangedRole(step) || asksAgain) own.resendMs = timing.minNotificationIntervalMs
-  else if (isResend(step)) own.resendMs = Math.min(2 * own.resendMs, timing.maxNotificationIntervalMs)
+  if (hasChangedRole(step) || asksAgain) own.resendMs = worldTiming.minNotificationIntervalMs
+  else if (isResend(step)) own.resendMs = Math.min(2 * own.resendMs, worldTiming.maxNotificationIntervalMs)
   else return
   const afterMs = timeoutSet(step, 'election.resend') ?? Infinity
   if (afterMs !== own.resendMs)
@@ -83,11 +84,10 @@ const hasVoteChanged = ({ before, after }: ObservedStep, { proposal }: Looking):
   return role.kind !== 'Looking' || round !== after.peer.round || !isSameValue(role.proposal, proposal)
 }
 
-/** Checks that a server sends a changed (ELEC-4) or repeated vote (ELEC-11) to all other voters, and records when. */
+/** Checks that a server sends a changed vote (ELEC-4) or a repeated vote (ELEC-11) to every other voter. */
 const checkVoteIsSent = ({ report }: Context, step: ObservedStep, election: Looking): void => {
   const isChanged = hasVoteChanged(step, election)
   if (!isChanged && !isResend(step)) return
-  step.own.votedAtMs = isChanged ? [step.nowMs] : [...step.own.votedAtMs, step.nowMs]
   const { committed, lastSeen } = step.after.peer.configuration
   for (const id of [...votersIn(committed), ...votersIn(lastSeen)])
     if (id !== step.own.id && !hasNotified(step, id))
@@ -95,7 +95,7 @@ const checkVoteIsSent = ({ report }: Context, step: ObservedStep, election: Look
 }
 
 /** Checks that the final wait for a better vote starts only with a quorum, and has the right duration (ELEC-5). */
-const checkFinalWait = ({ budgets, report, options }: Context, step: ObservedStep, election: Looking): void => {
+const checkFinalWait = ({ report, options }: Context, step: ObservedStep, election: Looking): void => {
   const { own, before, after } = step
   if (!election.finalizing) return
   const wasWaiting = before.peer.role.kind === 'Looking' && before.peer.role.finalizing
@@ -104,7 +104,7 @@ const checkFinalWait = ({ budgets, report, options }: Context, step: ObservedSte
     .filter(([, { round, vote }]) => round === after.peer.round && isSameValue(vote, election.proposal))
     .map(([id]) => id)
   const lacksQuorum = isVoter(after, own.id) && !isQuorum(options, after, supporters)
-  if (lacksQuorum || timeoutSet(step, 'election.finalize') !== budgets.timing.finalizeWaitMs)
+  if (lacksQuorum || timeoutSet(step, 'election.finalize') !== worldTiming.finalizeWaitMs)
     report(
       'ELEC-5',
       `server ${own.id} starts the finalizeWait timer without a quorum of votes, ` +
