@@ -1,4 +1,7 @@
-/** Every injected fault, by name. The museum, the explorer and the tests select from this list. */
+/**
+ * Every injected fault of the core and the server, by name. The museum, the explorer and the tests select from this list.
+ * shell-catalogue.ts has those of the shell.
+ */
 import type { ServerId } from '../../src/core/configuration.js'
 import { isQuorum, votersOf } from '../../src/core/quorum.js'
 import type { Premises } from '../../src/core/rules.js'
@@ -159,6 +162,12 @@ export const faults = {
   'truncation keeps the pending configuration': patchCore(Core.keepsTruncatedLastSeen),
   'restart loses the pending configuration': patchCore(Core.forgetsLastSeen),
   'server activates an uncommitted configuration': patchCore(Core.activatesOnAppend),
+
+  // --- whole servers
+  'lease lasts one tick too long': patchServer(Server.extendsLease),
+  'grant ignores the age of the quorum': patchServer(Server.grantsWithoutAge),
+  'fence stands at the commit point': patchServer(Server.fencesAtCommit),
+  'server without an id joins a restored ensemble': patchServer(Server.overlooksMissingId),
 } as const satisfies Readonly<Record<string, Fault>>
 
 export type FaultName = keyof typeof faults

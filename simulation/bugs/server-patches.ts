@@ -4,13 +4,14 @@ import * as Histories from '../../src/core/history.js'
 import * as Sequences from '../../src/core/sequence.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
+import { checkedStep } from '../../src/server/claims.js'
 import type { ServerEffect } from '../../src/server/effect.js'
 import type { ServerEvent } from '../../src/server/event.js'
 import type { Server } from '../../src/server/server.js'
 import * as Databases from '../../src/service/database.js'
 import * as SortedMaps from '../../src/service/sorted-map.js'
 import type { Transaction } from '../../src/service/transaction.js'
-import { rewriteEffects, rewriteEvents, rewriteSteps, rewriteStepsWithState } from './fault.js'
+import { rewriteConfig, rewriteEffects, rewriteEvents, rewriteSteps, rewriteStepsWithState } from './fault.js'
 
 /** Violates SESS-6 by dropping all watch events. */
 export const dropsWatchEvents = rewriteEffects((effect) =>
@@ -20,6 +21,36 @@ export const dropsWatchEvents = rewriteEffects((effect) =>
 /** Violates RECV-10 by resetting both epochs to 0 on recovery. */
 export const forgetsEpochs = rewriteEvents((event) =>
   event.kind === 'Started' ? { ...event, durable: { ...event.durable, acceptedEpoch: 0, currentEpoch: 0 } } : event,
+)
+
+/** Violates SESS-7.1 and SESS-7.3. Only the lease uses the longer syncLimit, and the core keeps its timeouts. */
+export const extendsLease = rewriteConfig(({ core, stepCore = checkedStep, ...config }) => ({
+  ...config,
+  core: { ...core, timing: { ...core.timing, syncLimit: core.timing.syncLimit + 1 } },
+  stepCore: (_, peer, event) => stepCore(core, peer, event),
+}))
+
+/** Violates SESS-7.2, so a leader without a quorum keeps renewing the leases of its learners. */
+export const grantsWithoutAge = rewriteEffects((effect) =>
+  effect.kind === 'Send' && effect.packet.type === 'PING' && effect.packet.grant !== undefined
+    ? [{ ...effect, packet: { ...effect.packet, grant: { ...effect.packet.grant, quorumAgeMs: 0 } } }]
+    : [effect],
+)
+
+/** Violates ELEC-10.5: the commit of a proposal that was already outstanding lets a voter pass the fence. */
+export const fencesAtCommit = rewriteSteps((_before, _event, step) => {
+  const { peer } = step.server
+  if (peer.role.kind !== 'Leading') return step
+  const stage = { kind: 'Fenced', fence: Histories.committedZxid(peer.history) } as const
+  const learners = peer.role.learners.map((each) =>
+    each.stage.kind === 'Fenced' && each.stage.fence !== undefined ? { ...each, stage } : each,
+  )
+  return { ...step, server: { ...step.server, peer: { ...peer, role: { ...peer.role, learners } } } }
+})
+
+/** Violates RECV-16.3 by treating every peer like Apache ZooKeeper, which has no id, if either id is missing. */
+export const overlooksMissingId = rewriteEvents((event, { ensembleId }) =>
+  event.kind === 'Notified' && event.ensembleId !== ensembleId ? { ...event, isOtherImplementation: true } : event,
 )
 
 const isFromLeader = (event: ServerEvent, type: 'NEWLEADER' | 'UPTODATE'): boolean =>

@@ -5,17 +5,24 @@ import type { FaultName } from '../../../simulation/bugs/catalogue.js'
 import { faults } from '../../../simulation/bugs/catalogue.js'
 import type { Fault } from '../../../simulation/bugs/fault.js'
 import { noFault } from '../../../simulation/bugs/fault.js'
+import { shellFaults } from '../../../simulation/bugs/shell-catalogue.js'
 import type { GivenBounds } from '../../../simulation/exploration/bounds.js'
 import { boundsOf } from '../../../simulation/exploration/bounds.js'
 import { explore } from '../../../simulation/exploration/explore.js'
 import type { FuzzTarget } from '../../../simulation/fuzzing/execute.js'
 import { makeExecutor } from '../../../simulation/fuzzing/execute.js'
 import { subjectOf } from '../../../simulation/fuzzing/subject.js'
+import { runHostSchedule } from '../../../simulation/host/run.js'
+import type { HostPatch } from '../../../simulation/host/server.js'
 import type { CatalogueId } from '../../../simulation/museum/catalogue.js'
 import { catalogue } from '../../../simulation/museum/catalogue.js'
+import { sample } from '../../../simulation/schedules/combinators.js'
+import { hostSchedules } from '../../../simulation/schedules/host.js'
 import type { WorkloadName } from '../../../simulation/schedules/workloads/workloads.js'
 import { drawCommands } from '../../../simulation/schedules/workloads/workloads.js'
+import type { AnyFault } from '../../../simulation/world/faults.js'
 import type { PlainOptions } from '../../../simulation/world/options.js'
+import { below } from '../host/tampering.js'
 
 interface Setting {
   /** Options in addition to three voters and three clients. */
@@ -29,8 +36,11 @@ const RECONFIGURING: Setting = { world: { reconfiguration: true, joiners: 2 } }
 /** Omits the checkers that reject the first wrong step, so that the run shows the harm that the fault does. */
 const INVARIANTS_ONLY: Setting = { target: {} }
 
+type Injected = Fault & { readonly host?: HostPatch }
+type ShellFaultName = keyof typeof shellFaults
+
 /** Defines the tests that detect one fault. */
-type Detection = (fault: Fault) => void
+type Detection = (fault: Injected) => void
 
 /** The fault is a museum bug. test/simulation/museum/bugs.test.ts fuzzes each of those, and names its check. */
 const museum =
@@ -62,30 +72,42 @@ const productionTarget = (): FuzzTarget => {
 
 const MAX_SCHEDULES = 500
 
+/** Runs the schedule of a seed, and returns the id of the check that fails. */
+type Run = (fault: Injected, seed: number) => Promise<string | undefined>
+
 /**
  * The fuzzer finds the fault. `firstSeed` is a seed that exposes it, so the search normally runs one schedule. After a
  * change to the workload, the search continues with the next seeds, and prints the seed that it finds.
  */
-const fuzzed =
-  (check: string, workload: WorkloadName, firstSeed: number, { world, target }: Setting = {}): Detection =>
+const searched =
+  (check: string, firstSeed: number, run: Run): Detection =>
   (fault) => {
-    const failedCheck = (injected: Fault, seed: number): string | undefined => {
-      const options = { voters: 3, observers: 0, clients: 3, ...world, seed }
-      const execute = makeExecutor({ ...(target ?? productionTarget()), ...injected })
-      return execute(options, drawCommands(options, workload)).violation?.clause
-    }
-
-    it(`fails ${check} in the fuzzer, in a schedule that passes without it`, () => {
-      const seeds = Array.from({ length: MAX_SCHEDULES }, (_, index) => firstSeed + index)
-      const seed =
-        seeds.find((each) => failedCheck(fault, each) === check) ??
-        expect.fail(`none of ${MAX_SCHEDULES} schedules fails ${check}. Try later seeds or another workload.`)
+    it(`fails ${check} in the fuzzer, in a schedule that passes without it`, async () => {
+      let seed = firstSeed
+      while ((await run(fault, seed)) !== check)
+        if ((seed += 1) === firstSeed + MAX_SCHEDULES)
+          expect.fail(`none of ${MAX_SCHEDULES} schedules fails ${check}. Try later seeds or another workload.`)
       if (seed !== firstSeed) console.warn(`To skip the search, change this row's seed from ${firstSeed} to ${seed}.`)
-      expect(failedCheck(noFault, seed)).toBeUndefined()
+      expect(await run(noFault, seed)).toBeUndefined()
     })
   }
 
-const detections: Readonly<Record<FaultName, Detection>> = {
+/** Searches the world with one workload. */
+const fuzzed = (check: string, workload: WorkloadName, firstSeed: number, { world, target }: Setting = {}): Detection =>
+  searched(check, firstSeed, async (fault, seed) => {
+    const options = { voters: 3, observers: 0, clients: 3, ...world, seed }
+    const execute = makeExecutor({ ...(target ?? productionTarget()), ...fault })
+    return execute(options, drawCommands(options, workload)).violation?.clause
+  })
+
+/** Searches whole servers, as `zab fuzz --level host --faults` does. */
+const hosted = (check: string, enabled: readonly AnyFault[], firstSeed: number): Detection =>
+  searched(check, firstSeed, async ({ host, program }, seed) => {
+    const schedule = sample(hostSchedules({ voters: 3, observers: 0, faults: enabled }), seed)
+    return (await runHostSchedule(schedule, program ? below(() => program) : host)).violation?.clause
+  })
+
+const detections: Readonly<Record<FaultName | ShellFaultName, Detection>> = {
   // --- elections
   'histories are compared by zxid only': museum('ZK-335'),
   'histories are never compared': museum('follower-ahead-ignored'),
@@ -190,9 +212,23 @@ const detections: Readonly<Record<FaultName, Detection>> = {
   'truncation keeps the pending configuration': fuzzed('RECFG-5', 'reconfigurations', 3, RECONFIGURING),
   'restart loses the pending configuration': fuzzed('RECFG-4', 'reconfigurations', 1, RECONFIGURING),
   'server activates an uncommitted configuration': fuzzed('RECFG-5', 'reconfigurations', 1, RECONFIGURING),
+
+  // --- whole servers
+  'lease lasts one tick too long': hosted('SESS-7', ['isolation'], 1),
+  'grant ignores the age of the quorum': hosted('SESS-7', [], 1),
+  'fence stands at the commit point': hosted('ELEC-10', ['emptyDisk', 'slowDisk'], 1),
+  'server without an id joins a restored ensemble': hosted('NO-GUESS', ['restore'], 8),
+  'client port keeps counting a closed socket': hosted('COUNTERS', [], 1),
+  'storage leaks the files that it reads': hosted('COUNTERS', ['kill'], 1),
+  'heartbeats wait behind writes on a busy link': hosted('DISRUPTION', ['busyLink'], 5),
+  'server never replaces a silent election link': hosted('SLOW-FAILOVER', ['firewall'], 1),
 }
 
 // Object.keys loses the key type.
 describe.each(Object.keys(faults) as FaultName[])('the fault "%s"', (name) => {
   detections[name](faults[name])
+})
+
+describe.each(Object.keys(shellFaults) as ShellFaultName[])('the fault "%s"', (name) => {
+  detections[name]({ ...noFault, host: shellFaults[name] })
 })
