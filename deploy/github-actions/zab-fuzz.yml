@@ -44,7 +44,7 @@ jobs:
           ref: ${{ vars.ZAB_REF }}
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 24
           cache: npm
       - run: npm ci --ignore-scripts
       - run: npm run -s build

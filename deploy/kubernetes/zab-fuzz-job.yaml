@@ -8,7 +8,7 @@
 #
 # The image must contain a built checkout of this project, or of your fork, at /zab:
 #
-#   FROM node:20-slim
+#   FROM node:24-slim
 #   WORKDIR /zab
 #   COPY . .
 #   RUN npm ci --ignore-scripts && npm run -s build && chown -R node /zab
