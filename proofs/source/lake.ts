@@ -18,7 +18,7 @@ export interface Build {
 export interface BuildOptions {
   /** The number of Lean processes. */
   readonly jobs: number
-  /** The modules to build. The default is the whole proof. */
+  /** The modules to build without a replay. The default is to build and replay the whole proof. */
   readonly targets?: readonly string[]
   readonly signal?: AbortSignal
   /** Called with a line of text whenever Lean has finished a module. */

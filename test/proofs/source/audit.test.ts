@@ -1,12 +1,30 @@
-/** Tests that a proof cannot use Lean's syntax extensions or options to pass off a statement as proved. */
+/**
+ * Tests that the theorems about an ensemble pass the audit, and that a proof cannot use Lean's syntax extensions or
+ * options to pass off a statement as proved.
+ */
 import { beforeAll, expect, it } from 'vitest'
 import { buildWithLake } from '../../../proofs/source/lake.js'
-import { read } from '../../../proofs/source/project.js'
-import { verdictOf } from '../../../proofs/source/verdict.js'
+import { read, THEOREMS } from '../../../proofs/source/project.js'
+import { showProblem, verdictOf } from '../../../proofs/source/verdict.js'
 import { addLeanToPath } from '../../groups/lean.js'
 import { ROOT } from '../../support/server-process.js'
+import { projectAfter } from './edits.js'
 
 beforeAll(addLeanToPath)
+
+// `zab prove --lean` also proves the rules for one server and replays the proofs, which is too slow for the gate.
+it('proves the theorems about an ensemble from the standard axioms', async () => {
+  const files = new Map([
+    ...[...projectAfter([])].filter(([file]) => !file.startsWith('OneServer/')),
+    ['lakefile.toml', read(ROOT, 'lakefile.toml').replace(', "OneServer"]', ']')],
+    ['Audit.lean', read(ROOT, 'Audit.lean').replace(/^#eval .*OneServer.*/m, '')],
+  ])
+  const names = [...THEOREMS.keys()].filter((name) => name.startsWith('Ensemble.'))
+  const build = await buildWithLake(files, { jobs: 2, targets: ['Audit'] })
+  const { theorems, problems } = verdictOf(names, build, () => expect.unreachable(build.output))
+  expect(problems.map(showProblem)).toEqual([])
+  expect(theorems.map(({ name }) => name)).toContain('Ensemble.isSafe')
+})
 
 const STATEMENTS = `def Source.Honest : Prop := 1 = 1
 def Source.Disguised : Prop := False

@@ -8,14 +8,13 @@ import { read, THEOREMS } from '../../../proofs/source/project.js'
 import type { Problem } from '../../../proofs/source/verdict.js'
 import { showProblem } from '../../../proofs/source/verdict.js'
 import { addLeanToPath } from '../../groups/lean.js'
-import { inFullRun } from '../../support/campaign.js'
 import { ROOT } from '../../support/server-process.js'
 import type { Bug } from './edits.js'
-import { applied, BUILDS, CHEAP_BUG } from './edits.js'
+import { applied, BUILDS } from './edits.js'
 
 beforeAll(addLeanToPath)
 
-const BUGS = [CHEAP_BUG, ...BUILDS.flatMap(([, bugs]) => bugs)]
+const BUGS = BUILDS.flatMap(([, bugs]) => bugs)
 
 it('has a bug for each theorem about one server, and for safety', () => {
   const theorems = [...THEOREMS].filter(([, module]) => module.startsWith('OneServer.')).map(([name]) => name)
@@ -39,7 +38,7 @@ const isReportOf = ({ theorem, culprit, rule = '', goal = rule }: Bug, problem: 
   problem.functions.some((origin) => origin.replace(/:\d+/, '') === `src/core/${culprit}`) &&
   problem.message.includes(goal)
 
-it.each([['a bug in vote.ts', [CHEAP_BUG]] as const, ...inFullRun(...BUILDS)])('reports %s', async (_, bugs) => {
+it.each(BUILDS)('reports %s', { tags: 'full' }, async (_, bugs) => {
   const targets = [...new Set(bugs.map(({ module }) => module))]
   const { problems } = await checkSource(ROOT, { jobs: 2, targets }, applied(bugs))
   const missed = bugs.filter((bug) => !problems.some((problem) => isReportOf(bug, problem))).map(({ title }) => title)

@@ -1,7 +1,11 @@
 /** Edits of src/core: bugs that must break a theorem about the source, and refactorings that must not. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { isLeft } from 'fp-ts/lib/Either.js'
 import { expect } from 'vitest'
+import type { Files } from '../../../proofs/source/lake.js'
+import { filesOf, ROOTS } from '../../../proofs/source/project.js'
+import { loadCore, translate } from '../../../proofs/source/translator/translate.js'
 import { ROOT } from '../../support/server-process.js'
 
 /** Replaces a text that occurs exactly once. `file` is relative to src/core, unless `applied` gets another folder. */
@@ -20,6 +24,13 @@ export const applied = (edits: readonly Edit[], folder = 'src/core'): ReadonlyMa
     return files.set(path, parts.join(to))
   }, new Map<string, string>())
 
+/** Returns the Lean project for the edited core. */
+export const projectAfter = (edits: readonly Edit[]): Files => {
+  const translation = translate(loadCore(ROOT, applied(edits)), ROOTS)
+  if (isLeft(translation)) throw new Error(translation.left.reason)
+  return filesOf(ROOT, translation.right)
+}
+
 export interface Bug extends Edit {
   readonly title: string
   readonly theorem: string
@@ -33,8 +44,7 @@ export interface Bug extends Edit {
   readonly culprit: string
 }
 
-/** The bug that the gate injects. Its proof is the shortest. */
-export const CHEAP_BUG: Bug = {
+const VOTE_BUG: Bug = {
   title: 'orders votes by the epoch of their zxid',
   file: 'vote.ts',
   from: '({ peerEpoch, zxid }: Vote): Summary => ({ currentEpoch: peerEpoch,',
@@ -286,6 +296,7 @@ const CLAIM_BUGS: readonly Bug[] = [
 
 /** The bugs of the full run. A build takes minutes, so bugs that break different goals share one. */
 export const BUILDS: readonly (readonly [title: string, bugs: readonly Bug[]])[] = [
+  ['a bug in vote.ts', [VOTE_BUG]],
   ['a bug in step.ts', [TOKEN_BUG]],
   ['bugs in the guards of handlers', GUARD_BUGS],
   ['bugs in the effects of handlers', EFFECT_BUGS],

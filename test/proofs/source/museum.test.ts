@@ -11,6 +11,7 @@ import { showProblem } from '../../../proofs/source/verdict.js'
 import type { Variation } from '../../../simulation/museum/bug.js'
 import type { CatalogueId } from '../../../simulation/museum/catalogue.js'
 import { addLeanToPath } from '../../groups/lean.js'
+import { sized } from '../../support/campaign.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 import { ROOT } from '../../support/server-process.js'
 import * as Conflict from './conflict.js'
@@ -124,7 +125,10 @@ it.each(BUGS)('finds a conflict that only $id causes', async ({ edits, variation
   expect(Conflict.hasConflict(variation, seed ?? 0), `the unedited core, with seed ${seed}`).toBe(false)
 })
 
-it.each(BUGS)('rejects $id in Lean', { tags: 'full' }, async ({ edits, module, culprit }) => {
+/** The gate injects only the bug that needs the shortest build. */
+const GATE_BUGS = BUGS.filter(({ id }) => id === 'ZK-2959')
+
+it.each(sized(GATE_BUGS, BUGS))('rejects $id in Lean', async ({ edits, module, culprit }) => {
   const { problems } = await checkSource(ROOT, { jobs: 2, targets: [module] }, applied(edits))
   const functions = problems.flatMap((problem) =>
     problem.kind === 'Rejected' && problem.theorems.includes('Ensemble.isSafe') ? problem.functions : [],

@@ -1,17 +1,14 @@
 /** Tests "Repair a proof" in CONTRIBUTING.md: its example, and the refactorings that need no repair. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { isLeft } from 'fp-ts/lib/Either.js'
 import { beforeAll, expect, it } from 'vitest'
-import type { Files } from '../../../proofs/source/lake.js'
 import { buildWithLake } from '../../../proofs/source/lake.js'
-import { filesOf, ROOTS, THEOREMS } from '../../../proofs/source/project.js'
-import { loadCore, translate } from '../../../proofs/source/translator/translate.js'
+import { THEOREMS } from '../../../proofs/source/project.js'
 import { showProblem, verdictOf } from '../../../proofs/source/verdict.js'
 import { addLeanToPath } from '../../groups/lean.js'
 import { ROOT } from '../../support/server-process.js'
 import type { Edit } from './edits.js'
-import { applied, REFACTORINGS } from './edits.js'
+import { applied, projectAfter, REFACTORINGS } from './edits.js'
 
 beforeAll(addLeanToPath)
 
@@ -35,13 +32,6 @@ const EXAMPLE = diffIn('src/core')
 const REPAIR = diffIn(PROOFS)
 /** These changes share one build, which takes several minutes. The example uses a name that a refactoring changes. */
 const HARMLESS = [...EXAMPLE, ...Object.values(REFACTORINGS)]
-
-/** Returns the Lean project for the edited core. */
-const projectAfter = (edits: readonly Edit[]): Files => {
-  const translation = translate(loadCore(ROOT, applied(edits)), ROOTS)
-  if (isLeft(translation)) throw new Error(translation.left.reason)
-  return filesOf(ROOT, translation.right)
-}
 
 it('has only edits that apply to the current source', () => {
   applied(HARMLESS)

@@ -16,7 +16,7 @@ const PROVE = [join(ROOT, 'dist/bundle/main.js'), 'prove', '--lean']
 
 beforeAll(addLeanToPath)
 
-it('proves every theorem about the source', () => {
+it('proves every theorem about the source', { tags: 'full' }, () => {
   const { status, stdout, stderr } = spawnSync(process.execPath, PROVE, { encoding: 'utf8' })
   expect(status, `${stdout}${stderr}`).toBe(0)
   for (const name of THEOREMS.keys()) expect(stdout).toContain(expectedStatementOf(name))
