@@ -45,7 +45,7 @@ export const excuseForServer = (ensemble: Ensemble, { id }: Server): Excuse | un
     ensemble.memberships().every((each) => isMinority(ensemble, each, others))
   const empty = ensemble.servers.filter(({ hasServed }) => !hasServed).map((each) => each.id)
   if (!isCovered([id])) return 'damagedMajority'
-  // Every first voter has served, so only a new voter can be empty.
+  // Every initial voter has served, so only a new voter can be empty.
   return isCovered([id, ...ensemble.membership.observers, ...empty]) ? undefined : 'damagedNewVoters'
 }
 

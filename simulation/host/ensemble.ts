@@ -109,7 +109,7 @@ export class Ensemble {
     return install(machine, { ...schedule, id, ensembleId: this.id, domain, hosts: this.hosts(), membership, ...edits })
   }
 
-  /** Ends the checks inside the servers, which assume that no committed write is given up. Stop all servers first. */
+  /** Ends the checks inside the servers, which assume that no committed write is given up. */
   endInsideChecks(): void {
     this.hooks.length = 0
     for (const { machine } of this.servers) machine.onChange = () => undefined

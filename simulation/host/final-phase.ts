@@ -1,7 +1,7 @@
 /**
  * Checks progress after the last command of a schedule, as TigerBeetle's VOPR does. It heals one quorum, leaves the other
- * servers as they are, and times what the clients of that quorum see. No new fault strikes the quorum, so a deadline
- * depends only on the settings, the disks and the links, and has no excuse.
+ * servers as they are, and times what the clients of that quorum see. Its disks and links no longer fail, so a
+ * deadline depends only on their speed and on the settings.
  */
 import type { ClientOperation } from '../../src/client/protocol.js'
 import * as Zxids from '../../src/core/zxid.js'
@@ -71,7 +71,6 @@ export class FinalPhase {
     await this.checkService()
     await this.heal(this.unhealedVoters().slice(0, 1))
     await checkCounters(ensemble, this.network, this.healed)
-    await ensemble.loop.sleep(IDLE_MS)
     await this.checkFailover()
     for (const { machine } of ensemble.servers) machine.syncMs = machine.hardware.syncMs
   }
@@ -104,7 +103,11 @@ export class FinalPhase {
     return this.ensemble.voters().filter((each) => !this.healed.includes(each))
   }
 
-  /** Ends the faults of these servers, and checks that all healed servers serve. */
+  private healedLeader(): Server | undefined {
+    return this.healed.find(({ state }) => state?.service.kind === 'Leader')
+  }
+
+  /** Ends the faults of these servers, and of each voter that can end their epoch. All healed servers must then serve. */
   private async heal(servers: readonly Server[]): Promise<void> {
     const { ensemble, healed, workload } = this
     const { log, loop } = ensemble
@@ -121,8 +124,11 @@ export class FinalPhase {
     const isPaused = ({ machine }: Server): boolean => (machine.process?.pausedUntilMs ?? 0) > loop.nowMs
     await loop.waitFor(() => workload.writers === 0 && !ensemble.servers.some(isPaused), Infinity)
     await loop.sleep(ensemble.syncLimitMs + ensemble.tickMs)
-    await workload.expectService(healed)
-    await this.heal(this.unhealedVoters().filter((each) => this.canEndEpoch(each)))
+    const missing = () => this.unhealedVoters().filter((each) => this.canEndEpoch(each))
+    const elected = loop.waitFor(() => this.healedLeader() !== undefined || missing().length > 0, Infinity)
+    await this.within(recoveryLimitMs(ensemble), 'NO-RECOVERY', 'the election among the healed servers', elected)
+    if (missing().length === 0) await workload.expectService(healed)
+    await this.heal(missing())
   }
 
   /** Connects the healed servers, and each server that has any path to one of them. The others remain isolated. */
@@ -135,7 +141,7 @@ export class FinalPhase {
     for (const from of side) for (const to of side) links.repair(from.id, to.id)
   }
 
-  /** The quorum depends on its leader, which must also step down for a voter with a later promise (DISC-2). */
+  /** Returns whether the voter leads a healed server, or has a later promise, for which a leader steps down (DISC-2). */
   private canEndEpoch({ id, isEnabled, machine }: Server): boolean {
     const promise = superblockOf(machine.disk)?.acceptedEpoch ?? 0
     return this.healed.some(({ state }) => {
@@ -166,19 +172,25 @@ export class FinalPhase {
     const { conditions, ensemble, healed } = this
     const sessions = await Promise.all(healed.map((server) => this.openSession(server)))
     for (const session of sessions) await this.checkWrites(session, 1, 1)
-    for (const session of sessions.slice(0, 1)) {
+    // A leader stops reading from a learner whose waiting requests exceed `queueItems`, so heartbeats would wait too.
+    const canForward = ensemble.schedule.limits?.queueItems === undefined
+    for (const session of sessions.filter(({ server }) => canForward || server === this.healedLeader()).slice(0, 1)) {
       await this.checkWrites(session, BURST_WRITES, 1)
       if (conditions.hasNarrowLinks !== true) continue
       for (const { id } of healed) inject(ensemble, { kind: 'narrowLinks', server: id })
       await this.checkWrites(session, LARGE_WRITES, MAX_WRITE_BYTES, leastBandwidth(ensemble))
       restoreNetwork(ensemble)
     }
-    ensemble.log.note('essential', `the clients are idle for ${IDLE_MS} ms`)
-    await Promise.all([ensemble.loop.sleep(IDLE_MS), ...healed.map((server) => this.checkRecord(server))])
+    await Promise.all([this.stayIdle(), ...healed.map((server) => this.checkRecord(server))])
     for (const { client } of sessions) {
       client.onChange = () => undefined
       client.close()
     }
+  }
+
+  private stayIdle(): Promise<void> {
+    this.ensemble.log.note('essential', `the clients are idle for ${IDLE_MS} ms`)
+    return this.ensemble.loop.sleep(IDLE_MS)
   }
 
   private async openSession(server: Server): Promise<Session> {
@@ -195,11 +207,9 @@ export class FinalPhase {
   }
 
   /** Sends the writes at once. Each may cross a narrow link twice: as a request, and as a proposal. */
-  private async checkWrites(session: Session, most: number, bytes: number, bytesPerSecond = Infinity): Promise<void> {
+  private async checkWrites(session: Session, count: number, bytes: number, bytesPerSecond = Infinity): Promise<void> {
     const { ensemble } = this
     const { client, path, server } = session
-    // A leader that holds more requests of a learner stops reading from it, so the learner may lose its lease.
-    const count = Math.min(most, ensemble.schedule.limits?.queueItems ?? Infinity)
     const what = `writing ${pluralize(count, 'value')} of ${pluralize(bytes, 'byte')} through server ${server.id}`
     ensemble.log.note('helpful', what)
     const write: ClientOperation = { op: 'setData', path, data: new Uint8Array(bytes).fill(1), version: -1 }
@@ -220,12 +230,15 @@ export class FinalPhase {
     await this.within(limitMs, 'RECV-15', what, this.ensemble.loop.waitFor(isRecorded, Infinity))
   }
 
-  /** Stops the leader, and all voters beyond a bare quorum. They could win the election with a fault, or split the vote. */
+  /** Stops the leader, and leaves a bare quorum. An extra voter could win despite its fault, or split the vote. */
   private async checkFailover(): Promise<void> {
     const { conditions, ensemble, healed, workload } = this
     const voters = ensemble.voters()
-    const leader = healed.find(({ state }) => state?.service.kind === 'Leader')
-    if (leader === undefined) {
+    const leader = this.healedLeader()
+    const service = leader?.state?.service
+    // Healing has used the election links. They must be idle again, as they are before a real failure.
+    await this.stayIdle()
+    if (leader === undefined || leader.state?.service !== service) {
       ensemble.log.report('DISRUPTION', 'the healed servers have lost their leader')
       return
     }

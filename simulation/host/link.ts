@@ -12,8 +12,8 @@ export class Link {
   narrowBytesPerSecond = Infinity
   /** A firewall silently drops all packets of a connection that has once been idle for this long. */
   idleLimitMs = Infinity
-  /** The ports on which the receiving machine has accepted connections, in order. */
-  readonly accepted: number[] = []
+  /** The number of connections that the receiving machine has accepted. */
+  accepted = 0
   private busyUntilMs = 0
 
   /** Queues one turn of a connection's bytes. Returns their number, and the time until they have passed. */
@@ -21,6 +21,7 @@ export class Link {
     const bytesPerSecond = Math.min(this.bytesPerSecond, this.narrowBytesPerSecond)
     if (bytesPerSecond === Infinity) return { bytes: Infinity, delayMs: 0 }
     // A simulated connection waits for each turn to arrive. Distant turns are larger, so that this costs no bandwidth.
+    // Several busy connections on a distant link can therefore exceed its bandwidth together.
     const turnBytes = Math.ceil((bytesPerSecond * (TURN_MS + this.distanceMs)) / 1000)
     const bytes = Math.min(waitingBytes, turnBytes)
     this.busyUntilMs = Math.max(this.busyUntilMs, nowMs) + (TURN_MS * bytes) / turnBytes

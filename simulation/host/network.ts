@@ -56,6 +56,8 @@ const LOOKUP_THREADS = 2
 
 export class SimulatedNetwork {
   slowdown: Slowdown = () => 1
+  /** Called for each packet of a connection that a firewall has forgotten. */
+  onFirewallDrop: (from: Node, to: Node, port: number) => void = () => undefined
   /** The behaviour of all name servers. */
   readonly dns = { delayMs: LOOKUP_MS, isFailing: false }
   private readonly nodes: Node[] = []
@@ -85,7 +87,9 @@ export class SimulatedNetwork {
     const link = from.linkTo(to)
     return (waitingBytes) => {
       const { nowMs } = this.loop
-      const latencyMs = nowMs - entry.usedAtMs > link.idleLimitMs ? Infinity : this.delayOf(from, to, port)
+      const isForgotten = nowMs - entry.usedAtMs > link.idleLimitMs
+      if (isForgotten) this.onFirewallDrop(from, to, port)
+      const latencyMs = isForgotten ? Infinity : this.delayOf(from, to, port)
       if (latencyMs === Infinity) return undefined
       entry.usedAtMs = nowMs
       const { bytes, delayMs } = link.enqueue(waitingBytes, nowMs)
@@ -163,7 +167,7 @@ export class SimulatedNetwork {
       // The kernel completes the handshake even for a paused process, and resets it if the listener closes first.
       accepted.kernel.wake(() => {
         if (target.listeners.get(port) !== listener) return reset(accepted)
-        node.linkTo(target).accepted.push(port)
+        node.linkTo(target).accepted += 1
         listener.accepted(accepted)
       })
       const entry = { usedAtMs: loop.nowMs }

@@ -21,7 +21,6 @@ const LOGGED_PROBES: readonly (readonly [name: string, event: LogEvent, text?: s
   ['a disk fails', 'storage.failed'],
   ['a disk stalls', 'disk.stalled'],
   ['a server suspects its history', 'data.suspect'],
-  ['a server refuses a client', 'client.closed', 'maxClientCnxns'],
   ['a leader loses its quorum', 'quorum.lost'],
 ]
 

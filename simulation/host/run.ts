@@ -62,6 +62,8 @@ export const runHostSchedule = async (
   const network = new SimulatedNetwork(loop, (schedule.networkMicros ?? 500) / 1000)
   const ensemble = new Ensemble(network, schedule, log, 'example', patch)
   network.slowdown = ensemble.slowdown
+  network.onFirewallDrop = (from, to, port) =>
+    log.note('helpful', `a firewall drops a packet from ${from.name} to ${to.name} on an old connection (port ${port})`)
   const clients = network.addNode('client')
   if (view === 'inside') ensemble.hooks.push(checkContract(ensemble))
   const runner = new Runner(ensemble, network.viewOf(clients, loop.main))

@@ -112,11 +112,11 @@ const connect = ({ ensemble, network }: Task): Client =>
 
 // --- Runbooks
 
-/** Adds the id with a rolling restart, if there is none. A server must then refuse another id, and a missing one. */
+/** Sets the id with a rolling restart, if it is new or a step is omitted. A server must then refuse another id, or none. */
 const editId = async (task: Task): Promise<void> => {
   const { ensemble, omits, server, workload } = task
-  if (ensemble.id === undefined) {
-    ensemble.id = ensemble.domain
+  if (ensemble.id === undefined || omits !== undefined) {
+    ensemble.id ??= ensemble.domain
     for (const each of ensemble.deployed()) {
       void workload.write(3, 1, 1)
       if (performs(task, 'stop', each)) await stop(ensemble, { group: [each.id] })
@@ -221,7 +221,7 @@ const clone = async ({ ensemble, hasSlip, server }: Task): Promise<void> => {
   for (const copy of staging.members()) {
     copy.stop('kill')
     for (const { id, machine } of ensemble.servers)
-      if (copy.machine.node.linkTo(machine.node).accepted.length > 0)
+      if (copy.machine.node.linkTo(machine.node).accepted > 0)
         log.report('NO-GUESS', `the clone of server ${copy.id} connects to server ${id}, which its zoo.cfg omits`)
   }
 }

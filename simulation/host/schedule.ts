@@ -50,7 +50,7 @@ export interface HostSchedule {
 
 /** The conditions of the final phase, which follows the commands. The servers must make progress under all of them. */
 export interface FinalConditions {
-  /** Slows every fsync down to a twentieth of syncLimit. */
+  /** Sets every fsync to a twentieth of syncLimit. */
   readonly hasSlowDisks?: true
   /** Adds a delay to every link between servers. */
   readonly hasSlowLinks?: true
@@ -264,7 +264,7 @@ export const showHostCommand = (command: HostCommand): string => {
     }
     case 'operate': {
       const { hasSlip, omits, operations, runbook } = command
-      const omission = omits === undefined ? '' : `, but omit its step ${omits}`
+      const omission = omits === undefined ? '' : `, but omit the step "${omits}"`
       const cuts = operations === undefined ? '' : `, with power cuts after ${pluralize(operations, 'disk operation')}`
       return `follow the runbook ${runbook} for server ${command.server}${hasSlip ? ', with its slip' : ''}${omission}${cuts}`
     }
@@ -298,7 +298,7 @@ export const showHostCommand = (command: HostCommand): string => {
     case 'narrowLinks':
       return `the links of server ${command.server} carry ${command.bytesPerSecond ?? 'the fewest supported'} bytes per second until they heal`
     case 'firewall':
-      return `from now on, firewalls forget connections that are idle for ${command.idleMs} ms`
+      return `for the rest of the run, firewalls forget connections that are idle for ${command.idleMs} ms`
     case 'setMembers':
       return `reconfigure to voters ${command.voters.join(', ')} and observers ${command.observers.join(', ') || 'none'}`
     case 'damage':

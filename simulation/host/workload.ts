@@ -153,12 +153,13 @@ export class Workload {
   }
 
   /** Reads from these servers, and reports one that does not serve in time. Returns whether all of them serve. */
-  async expectService(servers: readonly Server[], limitMs = recoveryLimitMs(this.ensemble)): Promise<boolean> {
+  async expectService(servers: readonly Server[]): Promise<boolean> {
+    const limitMs = recoveryLimitMs(this.ensemble)
     const results = await Promise.all(servers.map((each) => this.read(each, limitMs)))
     for (const { id } of servers.filter((_, index) => !results[index]))
       this.ensemble.log.report(
         'NO-RECOVERY',
-        `a healthy quorum runs, but server ${id} did not serve for ${Math.round(limitMs / 1000)} s`,
+        `a healthy quorum runs, but server ${id} did not serve for ${limitMs / 1000} s`,
       )
     return !results.includes(false)
   }

@@ -295,7 +295,7 @@ const load = objects({ kind: 'write', isBackground: true }, sizes)
 const slowRead = objects({ kind: 'readSlowly' }, { ms: fc.constantFrom(0, 30, 300) })
 const roam = objects({ kind: 'roam' }, { count: fc.constantFrom(2, 6) })
 
-/** The conditions that last for the whole run. They excuse nothing. */
+/** The conditions that last for the whole run. Every promise still applies. */
 const lasting = ({ voters, observers }: Setup): HostSteps => [
   merged(
     objects({ kind: 'relocate' }, { server: between(1, voters + observers), ms: fc.constantFrom(0, 5, 20) }),

@@ -1,7 +1,7 @@
 /**
  * Checks that each whole server is a host of the theorem. proofs/source/Ensemble/Statement.lean assumes eight rules.
- * HOST-1 to HOST-8 check each of them at the moment when a server could break it. spec/clauses/invariants.md describes
- * all checks of this folder.
+ * HOST-1 to HOST-8 check each of them at the moment when a server could break it. Further checks cover elections, leases,
+ * the fence, timers and clients. spec/clauses/invariants.md describes all checks of this folder.
  */
 import type { ServerId } from '../../../src/core/configuration.js'
 import { checkElections, checkVotes } from '../../checks/elections.js'

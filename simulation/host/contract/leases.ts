@@ -8,7 +8,7 @@ import type { Packet } from '../../../src/server/packet.js'
 import type { HostHooks, HostStep } from '../observe.js'
 import type { Context } from './context.js'
 
-/** For each PING with a grant, the latest time from which it lets a lease count. The key names the PING. */
+/** For each PING with a grant, the latest start of a lease that the grant allows. The key names the PING. */
 export type Grants = Map<string, number>
 
 /** The leader's clock is in the counter of a PING. */

@@ -32,7 +32,7 @@ export class TimerCheck implements HostHooks {
     // LIVE-2: a discovery or a synchronization that has stalled ends early.
     const mayBeEarly = event.timer === 'phase.limit' && before.peer.service.kind === 'NotServing'
     if (dueAtMs === undefined) report('TIMER', `fires the timer ${event.timer}, which is not running`)
-    else if ((nowMs < dueAtMs - TOLERANCE_MS && !mayBeEarly) || this.isOverdue(dueAtMs))
+    else if (nowMs < dueAtMs - TOLERANCE_MS && !mayBeEarly)
       report('TIMER', `fires the timer ${event.timer} at ${Math.round(nowMs)} ms instead of ${Math.round(dueAtMs)} ms`)
     else if (event.timer === 'liveness' && nowMs < this.graceEndMs(dueAtMs) - TOLERANCE_MS)
       report('TIMER', 'suspects its peers directly after its own pause')

@@ -48,12 +48,12 @@ it('replaces no link because of a response in an earlier election', () =>
     await zab.stop(2)
     await zab.serve(2)
     await zab.loop.sleep(3000)
-    const { accepted } = nodeOf(zab, 1).linkTo(nodeOf(zab, 2))
-    const { length } = accepted
+    const link = nodeOf(zab, 1).linkTo(nodeOf(zab, 2))
+    const { accepted } = link
     zab.pause(2, 50)
     zab.kill(3)
     await zab.loop.sleep(150)
-    expect(accepted.slice(length)).toEqual([])
+    expect(link.accepted).toBe(accepted)
   }))
 
 it('reopens lost election links without an election', () =>

@@ -76,12 +76,19 @@ it.each<[string, Setup, HostPatch?]>([
     'a silent leader behind firewalls, without DNS',
     { commands: [firewall], final: { lacksDns: true, stop: 'powerCut' } },
   ],
-  ['a hand-over among five voters', { voters: 5, observers: 1, final: { stop: 'signal' } }],
+  ['SIGTERM for the leader of five voters', { voters: 5, observers: 1, final: { stop: 'signal' } }],
   ['a leader whose disk hangs', { commands: [{ kind: 'slowDisk', server: 3, factor: 500_000 }] }],
   ['a partial partition', { commands: [{ kind: 'isolate', server: 3, direction: 'in' }] }],
 ])('accepts %s', async (_, setup, patch) => {
   const { reached, violation } = await runOf(setup, patch)
   expect([violation, reached.has('a failover is timed')]).toEqual([undefined, true])
+})
+
+it.each([1, 2, 6])('heals a leader whose slow disk delays all requests, with seed %i', async (seed) => {
+  const write = { kind: 'write', count: 8, bytes: 100 } as const
+  const commands = [write, { kind: 'slowDisk', server: 3, factor: 5000 }, write] as const
+  const setup = { hasLocks: true, settings: ['snapCount=5'], limits: { backlogBytes: 1, syncBytes: 128 } } as const
+  expect((await runOf({ ...setup, commands, seed })).violation).toBeUndefined()
 })
 
 it('starts only a quorum after an outage', async () => {

@@ -16,11 +16,13 @@ import { below, withFiles } from './tampering.js'
 
 type Runbook = Operation['runbook']
 
+const slipOf = (runbook: Runbook): Partial<Operation> => (runbook in OMISSIONS ? { omits: 'stop' } : { hasSlip: true })
+
 /** Follows the runbook with its slip, and then without. */
 const verdictOf = async (runbook: Runbook, setup: Partial<HostSchedule> = {}, patch?: HostPatch): Promise<string> => {
   const write = { kind: 'write', count: 4, bytes: 600 } as const
   const operation = { kind: 'operate', runbook, server: 3 } as const
-  const { commands = [write, { ...operation, server: 2, hasSlip: true }, write, operation] } = setup
+  const { commands = [write, { ...operation, server: 2, ...slipOf(runbook) }, write, operation] } = setup
   const base = {
     level: 'host',
     seed: 1,
@@ -46,7 +48,7 @@ it.each(hostFaultGroups.runbooks)('accepts %s', async (runbook) => {
 it.each(sized<readonly Runbook[]>(['restore'], hostFaultGroups.runbooks))(
   'accepts %s with its slip and a late power cut',
   async (runbook) => {
-    const commands = [{ kind: 'operate', runbook, server: 1, hasSlip: true, operations: 200 }] as const
+    const commands = [{ kind: 'operate', runbook, server: 1, ...slipOf(runbook), operations: 200 }] as const
     expect(await verdictOf(runbook, { commands })).toBe('held')
   },
 )
