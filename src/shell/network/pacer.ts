@@ -13,6 +13,7 @@ import type { Limits } from '../../configuration/limits.js'
 import type { Packet } from '../../server/packet.js'
 import { Writer } from '../../wire/jute.js'
 import { type DecodedPacket, encodePacket, type PacketContext } from '../../wire/quorum.js'
+import { assert } from '../runtime/assert.js'
 import type { Connection } from './connection.js'
 
 interface PacerOptions extends PacketContext {
@@ -132,6 +133,7 @@ export class Pacer {
 
   /** Handles one socket read of `chunkBytes`, and returns its packets without the receipts. */
   receive(packets: readonly DecodedPacket[], chunkBytes: number, isSynced: boolean): readonly DecodedPacket[] {
+    assert(!this.isReceiptDue, 'a receipt does not wait for further input')
     this.receivedBytes += chunkBytes
     for (const { packet } of packets) {
       if (packet.type !== 'PING') continue
@@ -162,8 +164,12 @@ export class Pacer {
     )
   }
 
+  private get isReceiptDue(): boolean {
+    return this.sendsReceipts && !this.isInputPaused && this.receivedBytes - this.receiptBytes >= this.stepBytes
+  }
+
   private confirmInput(): void {
-    if (!this.sendsReceipts || this.isInputPaused || this.receivedBytes - this.receiptBytes < this.stepBytes) return
+    if (!this.isReceiptDue) return
     this.receiptBytes = this.receivedBytes
     const zxid = { epoch: RECEIPT_EPOCH, counter: this.receivedBytes >>> 0 }
     // Only a learner's PING has a list of sessions.
