@@ -91,7 +91,6 @@ export const excuses = {
     page: 'docs/operate.md',
     sentence: 'A starting server exits with code 13 if its own name does not resolve for 120 s.',
   },
-  slowRecovery: { page: 'docs/configuration.md', sentence: 'The timeouts do not cover the recovery at startup.' },
   slowShutdown: { page: 'docs/configuration.md', sentence: '| Graceful shutdown | 10 s | exits |' },
 
   // --- The content of a disk
@@ -102,10 +101,6 @@ export const excuses = {
   damagedHistory: {
     page: 'docs/operate.md',
     sentence: 'Damaged snapshots do not count toward that number, so a damaged server may keep more files.',
-  },
-  skippedSnapshot: {
-    page: 'docs/operate.md',
-    sentence: 'A server skips a snapshot while it still writes the previous one, and takes the next after more writes.',
   },
   noPurge: { page: 'docs/operate.md', sentence: 'Both need more for the files that accumulate between two purges.' },
 

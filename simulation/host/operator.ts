@@ -9,7 +9,6 @@ import type { Excuse } from './excuses.js'
 import type { Membership } from './installation.js'
 import { ADMIN, isListed, membersOf, PORTS, serverLinesOf } from './installation.js'
 import type { HostHooks } from './observe.js'
-import { reportUnless } from './run-log.js'
 import type { HostCommand } from './schedule.js'
 import type { Server } from './server.js'
 
@@ -40,10 +39,10 @@ export const stop = async (
   for (const { machine } of servers) machine.onOperation.add(countDown)
   if (remaining === 0 || !(await loop.waitFor(() => remaining === 0, OPERATIONS_LIMIT_MS))) stopNow()
   for (const server of servers) {
-    if (await loop.waitFor(() => !server.isRunning, EXIT_LIMIT_MS)) continue
-    const excuse = server.isStarting && server.machine.diskSlowdown > 1 ? 'slowRecovery' : undefined
-    reportUnless(log, excuse, 'NO-EXIT', `server ${server.id} still runs ${EXIT_LIMIT_MS / 1000} s after SIGTERM`)
-    server.stop('kill')
+    // Recovery has no timeout, so its disk must become fast again before the server can exit.
+    if (server.isRunning && server.isStarting) server.machine.diskSlowdown = 1
+    if (!(await loop.waitFor(() => !server.isRunning, EXIT_LIMIT_MS)))
+      log.report('NO-EXIT', `server ${server.id} still runs ${EXIT_LIMIT_MS / 1000} s after SIGTERM`)
   }
 }
 

@@ -69,10 +69,8 @@ export const findWrongFiles = (
   const isLogged = (write: Zxids.Zxid): boolean => logs.some(({ zxid }) => !Zxids.isAfter(zxid, write))
   if (acknowledged.some((zxid) => Zxids.isAfter(zxid, oldest) && !isLogged(zxid)))
     return { what: `lacks the log that follows its oldest snapshot, ${Zxids.show(oldest)}`, excuse: damage }
-  if (unsaved > 3 * snapCount) {
-    const what = `has no snapshot of its last ${unsaved} writes, with snapCount=${snapCount}`
-    return { what, excuse: damage ?? 'skippedSnapshot' }
-  }
+  if (unsaved > 3 * snapCount)
+    return { what: `has no snapshot of its last ${unsaved} writes, with snapCount=${snapCount}`, excuse: damage }
   const excuse = zooCfg['autopurge.purgeInterval'] === FREQUENT_PURGES ? damage : 'noPurge'
   if (snapshots.length > retained)
     return { what: `keeps ${snapshots.length} snapshots, although it should retain ${retained}`, excuse }

@@ -103,8 +103,6 @@ export const runHostSchedule = async (
 const ATTEMPT_MS = 3000
 /** Closing sessions may cause more snapshots, which take seconds with small limits. A purge then follows. */
 const PURGE_LIMIT_MS = 60_000
-/** Exceeds every `snapCount` for which a run is long enough to miss three snapshots. */
-const SNAPSHOT_WRITES = 100
 /** The number of clients that share the writes of a command in the background. */
 const BACKGROUND_SESSIONS = 3
 
@@ -341,16 +339,10 @@ class Runner {
     const acknowledged = [...this.workload.acknowledged.values()]
     for (const server of ensemble.members()) {
       const find = () => findWrongFiles(ensemble, server, acknowledged)
-      // A skipped snapshot is excused only until the next writes.
-      const lasting = (excuse?: Excuse) => (excuse === 'skippedSnapshot' ? undefined : excuse)
-      const isAcceptable = (wrong = find()): boolean => wrong === undefined || lasting(wrong.excuse) !== undefined
+      const isAcceptable = (wrong = find()): boolean => wrong === undefined || wrong.excuse !== undefined
       await loop.waitFor(isAcceptable, PURGE_LIMIT_MS)
-      if (find()?.excuse === 'skippedSnapshot' && log.excuse('skippedSnapshot')) {
-        await this.workload.write(SNAPSHOT_WRITES, 1, 1)
-        await loop.waitFor(isAcceptable, PURGE_LIMIT_MS)
-      }
       const wrong = find()
-      if (wrong !== undefined) reportUnless(log, lasting(wrong.excuse), 'DISK-USE', `server ${server.id} ${wrong.what}`)
+      if (wrong !== undefined) reportUnless(log, wrong.excuse, 'DISK-USE', `server ${server.id} ${wrong.what}`)
     }
   }
 }

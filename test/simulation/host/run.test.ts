@@ -192,7 +192,7 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
   })
 
   it('accept that a server skips a snapshot during a burst of writes', async () => {
-    const setup = { settings: ['snapCount=5'], syncMicros: 50_000 }
+    const setup = { settings: ['snapCount=5'], syncMicros: 50_000, final: {} }
     expect(await verdictOf(scheduleOf([{ ...write, count: 40 }], setup))).toBe('held')
   })
 
