@@ -36,14 +36,16 @@ const SLOW_LINK_MS = 30
 const OVERHEAD_MS = 2
 
 /**
- * The deadlines, in *rounds*. A round is one round trip on the slowest link, and one fsync on the slowest disk. A write
+ * The deadlines, in *rounds*. A round is one round trip on the slowest link, and one fsync. A write
  * may wait for a new log and for the superblock, and a new epoch needs eight fsyncs per server.
  */
 const ROUNDS = { firstBatch: 12, nextBatch: 4, failover: 30 }
 /** The waits of a failover: two repeated votes (ELEC-11), finalizeWait, and the reconnects of a follower and a client. */
 const ELECTION_MS = 1500
-const BURST_WRITES = 40
-/** On the narrowest link, these writes take longer than a lease, but less than initLimit. */
+const BURST_REQUESTS = 40
+/** A burst of reads of this size fills a socket. */
+const VALUE_BYTES = 2000
+/** On the narrowest link, these writes take longer than a lease. */
 const LARGE_WRITES = 18
 /** docs/data-directory.md: "The server records a write within a second of learning that it is committed." */
 const RECORD_MS = 1000
@@ -81,8 +83,10 @@ export class FinalPhase {
     const { conditions, ensemble } = this
     ensemble.loop.hasStalls = false
     restoreNetwork(ensemble)
-    if (conditions.hasSlowDisks)
-      for (const { machine } of ensemble.servers) machine.syncMs = SLOW_SYNC_SHARE * ensemble.syncLimitMs
+    // All disks get the same speed, because a leader may drop a follower that lags behind the others (BCAST-8).
+    const usualMs = Math.min(...ensemble.servers.map(({ machine }) => machine.syncMs))
+    for (const { machine } of ensemble.servers)
+      machine.syncMs = conditions.hasSlowDisks ? SLOW_SYNC_SHARE * ensemble.syncLimitMs : usualMs
     if (conditions.hasSlowLinks) for (const link of ensemble.linksOf()) link.distanceMs = SLOW_LINK_MS
   }
 
@@ -167,15 +171,16 @@ export class FinalPhase {
     return work.finally(loop.schedule(loop.main, limitMs, report))
   }
 
-  /** Times writes through each healed server. An election or a lost lease would close the connections of its clients. */
+  /** Times requests to each healed server. An election or a lost lease would close the connections of its clients. */
   private async checkService(): Promise<void> {
     const { conditions, ensemble, healed } = this
     const sessions = await Promise.all(healed.map((server) => this.openSession(server)))
-    for (const session of sessions) await this.checkWrites(session, 1, 1)
+    for (const session of sessions) await this.checkWrites(session, 1, VALUE_BYTES)
     // A leader stops reading from a learner whose waiting requests exceed `queueItems`, so heartbeats would wait too.
     const canForward = ensemble.schedule.limits?.queueItems === undefined
     for (const session of sessions.filter(({ server }) => canForward || server === this.healedLeader()).slice(0, 1)) {
-      await this.checkWrites(session, BURST_WRITES, 1)
+      await this.checkReads(session)
+      await this.checkWrites(session, BURST_REQUESTS, 1)
       if (conditions.hasNarrowLinks !== true) continue
       for (const { id } of healed) inject(ensemble, { kind: 'narrowLinks', server: id })
       await this.checkWrites(session, LARGE_WRITES, MAX_WRITE_BYTES, leastBandwidth(ensemble))
@@ -206,7 +211,7 @@ export class FinalPhase {
     return { client, path, server }
   }
 
-  /** Sends the writes at once. Each may cross a narrow link twice: as a request, and as a proposal. */
+  /** Sends the writes at once. Each may cross three narrow links in turn: as a request, a proposal and an INFORM. */
   private async checkWrites(session: Session, count: number, bytes: number, bytesPerSecond = Infinity): Promise<void> {
     const { ensemble } = this
     const { client, path, server } = session
@@ -216,9 +221,15 @@ export class FinalPhase {
     const replies = Promise.all(Array.from({ length: count }, () => client.request(write)))
     const transferMs = (1000 * count * bytes) / bytesPerSecond
     const batches = bytes > 1 ? count : batchesOf(ensemble, count)
-    const limitMs = (ROUNDS.firstBatch + ROUNDS.nextBatch * (batches - 1)) * this.roundMs + 3 * transferMs
-    for (const reply of await this.within(limitMs, 'SLOW-WRITES', what, replies))
+    const limitMs = (ROUNDS.firstBatch + ROUNDS.nextBatch * (batches - 1)) * this.roundMs + 4 * transferMs
+    for (const reply of await this.within(limitMs, 'SLOW-REQUESTS', what, replies))
       if (reply?.error !== errorCode.OK) ensemble.log.report('DISRUPTION', `${what} fails`)
+  }
+
+  private async checkReads({ client, path, server }: Session): Promise<void> {
+    const replies = Array.from({ length: BURST_REQUESTS }, () => client.request({ op: 'getData', path, watch: false }))
+    const what = `reading ${BURST_REQUESTS} values from server ${server.id}`
+    await this.within(BURST_REQUESTS * this.roundMs, 'SLOW-REQUESTS', what, Promise.all(replies))
   }
 
   /** Recovery notices the loss of a commit only once the superblock records it. */

@@ -32,7 +32,7 @@ export interface HostSchedule {
   readonly networkMicros?: number
   /** The typical duration of an fsync. */
   readonly syncMicros?: number
-  /** The server whose fsync takes `STEADY_SLOW_SYNC_MS` for the whole run. Every promise still applies. */
+  /** The server whose fsync takes `STEADY_SLOW_SYNC_MS`, except in the final phase. Every promise still applies. */
   readonly slowDiskOf?: ServerId
   /** Some members lose their power during the first start, after this many of their disk operations. */
   readonly firstCut?: number

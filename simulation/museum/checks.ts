@@ -34,7 +34,7 @@ const invariantTitles: Readonly<Record<string, string>> = {
   RESTORE: 'A restored ensemble has no later write and no old session.',
   'WRONG-MEMBERS': 'A server that serves uses the configured members.',
   'NO-RECOVERY': 'Servers serve in time while a healthy majority runs.',
-  'SLOW-WRITES': 'A healed quorum finishes writes in a few round trips and fsyncs.',
+  'SLOW-REQUESTS': 'A healed quorum finishes requests in a few round trips and fsyncs.',
   DISRUPTION: 'A healed quorum keeps its leader and its leases.',
   'SLOW-FAILOVER': 'A healed quorum replaces its leader in one election.',
   COUNTERS: 'A server accounts for every socket and file that is open on its machine.',

@@ -171,7 +171,7 @@ const finalConditions = (enabled: Enabled): fc.Arbitrary<FinalConditions> => {
   const choices: readonly (readonly [AnyFault, oneIn: number, FinalConditions])[] = [
     ['slowDisk', 4, { hasSlowDisks: true }],
     ['slowLink', 2, { hasSlowLinks: true }],
-    ['busyLink', 1, { hasNarrowLinks: true }],
+    ['busyLink', 2, { hasNarrowLinks: true }],
     ['failingDns', 3, { lacksDns: true }],
     ['shutdown', 3, { stop: 'signal' }],
     ['crash', 3, { stop: 'powerCut' }],
@@ -214,8 +214,17 @@ const setups = (voters: number | undefined, observers: number, enabled: Enabled)
   )
   return options.reduce<fc.Arbitrary<Setup>>(
     (setup, each) => merged(setup, fc.constantFrom(...each)),
-    merged(limited, firstCut),
+    merged(limited, firstCut).map(fitLargeWrites),
   )
+}
+
+/**
+ * A learner may lose its lease if one write exceeds its small buffers, and its leader drops it if writes wait for
+ * initLimit. The large writes of the final phase must cause neither, so they get the default limits.
+ */
+const fitLargeWrites = (setup: Setup): Setup => {
+  const { limits: _, settings, ...rest } = setup
+  return setup.final?.hasNarrowLinks ? { ...rest, settings: [...settings, 'initLimit=40'] } : setup
 }
 
 // --- Rounds
@@ -349,11 +358,13 @@ const runbook = ({ enabled, observers, voters }: Cast, candidates: Runbooks): Ho
   const cuts = weighted([1, fc.constant({})], [Number(enabled.has('crash')), powerCut])
   return fc.constantFrom(...names).chain((name) => {
     const slips: readonly Partial<Operation>[] = OMISSIONS[name]?.map((omits) => ({ omits })) ?? [{ hasSlip: true }]
-    const server = between(1, name in OMISSIONS ? voters + observers : voters)
-    const operation = merged(
-      objects({ kind: 'operate', runbook: name }, { server }),
-      merged(fc.constantFrom({}, ...slips), cuts),
+    // Only a server that keeps running during a restore meets the new ensemble with the old id.
+    const slip = weighted(
+      [3, fc.constantFrom({}, ...slips)],
+      [Number(name === 'restore'), fc.constant({ omits: 'stop' } as const)],
     )
+    const server = between(1, name in OMISSIONS ? voters + observers : voters)
+    const operation = merged(objects({ kind: 'operate', runbook: name }, { server }), merged(slip, cuts))
     return all([operation, sometimes(30, write, operation)])
   })
 }

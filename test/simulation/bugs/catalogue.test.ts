@@ -220,7 +220,7 @@ const detections: Readonly<Record<FaultName | ShellFaultName, Detection>> = {
   'server without an id joins a restored ensemble': hosted('NO-GUESS', ['restore'], 8),
   'client port keeps counting a closed socket': hosted('COUNTERS', [], 1),
   'storage leaks the files that it reads': hosted('COUNTERS', ['kill'], 1),
-  'heartbeats wait behind writes on a busy link': hosted('DISRUPTION', ['busyLink'], 5),
+  'heartbeats wait behind writes on a busy link': hosted('DISRUPTION', ['busyLink'], 7),
   'server never replaces a silent election link': hosted('SLOW-FAILOVER', ['firewall'], 1),
 }
 

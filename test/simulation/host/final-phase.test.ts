@@ -41,6 +41,7 @@ const isVote = ({ kind }: ServerEffect): boolean => kind === 'Notify'
 const omitsPacing = shellFaults['heartbeats wait behind writes on a busy link']
 const keepsSilentLinks = shellFaults['server never replaces a silent election link']
 const closesLinks = withSockets((socket, port) => port === PORTS.quorum && setTimeout(() => socket.destroy(), 10_000))
+const missesDrains = withSockets((socket) => queueMicrotask(() => socket.removeAllListeners('drain')))
 const ignoresLosses = onEvents((event) => (event.kind === 'Disconnected' ? undefined : event))
 const forgetsAddresses: HostPatch = (host) => ({ ...host, dial: (to, ready) => host.dial(to, ready) })
 
@@ -54,8 +55,9 @@ const outage: Setup = {
 
 it.each<[string, string, Setup, HostPatch]>([
   ['NO-RECOVERY', 'no vote arrives', outage, delaying(1_000_000, isVote)],
-  ['SLOW-WRITES', 'an ACK waits for the next heartbeat', {}, delaying(100, isAck)],
-  ['SLOW-WRITES', 'each write has its own fsync', { final: { hasSlowDisks: true } }, withLimits({ syncBytes: 1 })],
+  ['SLOW-REQUESTS', 'an ACK waits for the next heartbeat', {}, delaying(100, isAck)],
+  ['SLOW-REQUESTS', 'each write has its own fsync', { final: { hasSlowDisks: true } }, withLimits({ syncBytes: 1 })],
+  ['SLOW-REQUESTS', 'responses wait although their socket has drained', {}, missesDrains],
   ['DISRUPTION', 'heartbeats wait on a busy link', { final: { hasNarrowLinks: true } }, omitsPacing],
   ['DISRUPTION', 'an idle server closes a connection', {}, closesLinks],
   ['RECV-15', 'a commit is recorded late', {}, withLimits({ intervalMs: 5000 })],
