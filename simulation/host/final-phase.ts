@@ -1,7 +1,7 @@
 /**
  * Checks progress after the last command of a schedule, as TigerBeetle's VOPR does. It heals one quorum, leaves the other
- * servers as they are, and times what the clients of that quorum see. Its disks and links no longer fail, so a
- * deadline depends only on their speed and on the settings.
+ * servers as they are, and times what the clients of that quorum see. The quorum's disks and links no longer
+ * fail, so a deadline depends only on their speed and on the settings.
  */
 import type { ClientOperation } from '../../src/client/protocol.js'
 import * as Zxids from '../../src/core/zxid.js'
@@ -218,18 +218,24 @@ export class FinalPhase {
     const what = `writing ${pluralize(count, 'value')} of ${pluralize(bytes, 'byte')} through server ${server.id}`
     ensemble.log.note('helpful', what)
     const write: ClientOperation = { op: 'setData', path, data: new Uint8Array(bytes).fill(1), version: -1 }
-    const replies = Promise.all(Array.from({ length: count }, () => client.request(write)))
     const transferMs = (1000 * count * bytes) / bytesPerSecond
     const batches = bytes > 1 ? count : batchesOf(ensemble, count)
+    // The fourth transfer is a margin.
     const limitMs = (ROUNDS.firstBatch + ROUNDS.nextBatch * (batches - 1)) * this.roundMs + 4 * transferMs
-    for (const reply of await this.within(limitMs, 'SLOW-REQUESTS', what, replies))
-      if (reply?.error !== errorCode.OK) ensemble.log.report('DISRUPTION', `${what} fails`)
+    await this.checkRequests(client, write, count, limitMs, what)
   }
 
-  private async checkReads({ client, path, server }: Session): Promise<void> {
-    const replies = Array.from({ length: BURST_REQUESTS }, () => client.request({ op: 'getData', path, watch: false }))
+  /** Each read may take one round, because a server with a full backlog reads no request until its disk catches up. */
+  private checkReads({ client, path, server }: Session): Promise<void> {
     const what = `reading ${BURST_REQUESTS} values from server ${server.id}`
-    await this.within(BURST_REQUESTS * this.roundMs, 'SLOW-REQUESTS', what, Promise.all(replies))
+    const limitMs = BURST_REQUESTS * this.roundMs
+    return this.checkRequests(client, { op: 'getData', path, watch: false }, BURST_REQUESTS, limitMs, what)
+  }
+
+  private async checkRequests(client: Client, request: ClientOperation, count: number, limitMs: number, what: string) {
+    const replies = Promise.all(Array.from({ length: count }, () => client.request(request)))
+    for (const reply of await this.within(limitMs, 'SLOW-REQUESTS', what, replies))
+      if (reply?.error !== errorCode.OK) this.ensemble.log.report('DISRUPTION', `${what} fails`)
   }
 
   /** Recovery notices the loss of a commit only once the superblock records it. */

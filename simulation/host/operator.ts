@@ -39,10 +39,12 @@ export const stop = async (
   for (const { machine } of servers) machine.onOperation.add(countDown)
   if (remaining === 0 || !(await loop.waitFor(() => remaining === 0, OPERATIONS_LIMIT_MS))) stopNow()
   for (const server of servers) {
-    // Recovery has no timeout, so its disk must become fast again before the server can exit.
+    // Recovery has no timeout, so its disk must be fast until the server has exited.
+    const { diskSlowdown } = server.machine
     if (server.isRunning && server.isStarting) server.machine.diskSlowdown = 1
     if (!(await loop.waitFor(() => !server.isRunning, EXIT_LIMIT_MS)))
       log.report('NO-EXIT', `server ${server.id} still runs ${EXIT_LIMIT_MS / 1000} s after SIGTERM`)
+    server.machine.diskSlowdown = diskSlowdown
   }
 }
 

@@ -69,7 +69,8 @@ export const findWrongFiles = (
   const isLogged = (write: Zxids.Zxid): boolean => logs.some(({ zxid }) => !Zxids.isAfter(zxid, write))
   if (acknowledged.some((zxid) => Zxids.isAfter(zxid, oldest) && !isLogged(zxid)))
     return { what: `lacks the log that follows its oldest snapshot, ${Zxids.show(oldest)}`, excuse: damage }
-  if (unsaved > 3 * snapCount)
+  // A busy server may skip a snapshot until later writes, which the final phase supplies.
+  if (schedule.final !== undefined && unsaved > 3 * snapCount)
     return { what: `has no snapshot of its last ${unsaved} writes, with snapCount=${snapCount}`, excuse: damage }
   const excuse = zooCfg['autopurge.purgeInterval'] === FREQUENT_PURGES ? damage : 'noPurge'
   if (snapshots.length > retained)

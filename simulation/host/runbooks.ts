@@ -112,7 +112,10 @@ const connect = ({ ensemble, network }: Task): Client =>
 
 // --- Runbooks
 
-/** Sets the id with a rolling restart, if it is new or a step is omitted. A server must then refuse another id, or none. */
+/**
+ * Adds the id with a rolling restart. If there is one already, only a slip needs the restarts, and they change no id.
+ * A server must then refuse a different id, and a missing one.
+ */
 const editId = async (task: Task): Promise<void> => {
   const { ensemble, omits, server, workload } = task
   if (ensemble.id === undefined || omits !== undefined) {

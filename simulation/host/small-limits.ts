@@ -2,8 +2,9 @@
  * The limits that a schedule may shrink, so that its small workload takes the paths of a large one. FoundationDB does
  * the same with its knobs.
  *
- * These limits only split or delay work, so a server must keep every promise with any combination of them. Hard limits,
- * at which a server closes a connection or refuses a request, keep their defaults.
+ * These limits only split or delay work, so a server must stay safe and must recover with any combination of them. A
+ * burst that exceeds `queueItems` or `transitBytes` delays heartbeats too, and can end a lease. Hard limits, at which a
+ * server closes a connection or refuses a request, keep their defaults.
  */
 import * as t from 'io-ts'
 import type { Limits } from '../../src/configuration/limits.js'

@@ -220,11 +220,13 @@ const setups = (voters: number | undefined, observers: number, enabled: Enabled)
 
 /**
  * A learner may lose its lease if one write exceeds its small buffers, and its leader drops it if writes wait for
- * initLimit. The large writes of the final phase must cause neither, so they get the default limits.
+ * initLimit. A schedule with large writes in its final phase therefore keeps the default limits, and a long initLimit.
  */
 const fitLargeWrites = (setup: Setup): Setup => {
   const { limits: _, settings, ...rest } = setup
-  return setup.final?.hasNarrowLinks ? { ...rest, settings: [...settings, 'initLimit=40'] } : setup
+  return setup.final?.hasNarrowLinks
+    ? { ...rest, settings: settings.map((pairs) => pairs.replace('initLimit=10', 'initLimit=40')) }
+    : setup
 }
 
 // --- Rounds

@@ -110,9 +110,9 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
     [
       'DISK-USE',
       'new snapshots are discarded',
-      scheduleOf([write, write, write], { settings: ['snapCount=5'] }),
+      scheduleOf([write, write, write], { settings: ['snapCount=5'], final: {} }),
       withFiles(({ remove, rename }) => ({
-        rename: (from, to) => (to.includes('snapshot.1') ? remove(from) : rename(from, to)),
+        rename: (from, to) => (/\/snapshot\.[^0]/.test(to) ? remove(from) : rename(from, to)),
         status: hidesLosses,
       })),
     ],
@@ -191,10 +191,13 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
     expect(await verdictOf(scheduleOf([], { settings: ['preAllocSize=65536'] }))).toBe('UNKNOWN')
   })
 
-  it('accept that a server skips a snapshot during a burst of writes', async () => {
-    const setup = { settings: ['snapCount=5'], syncMicros: 50_000, final: {} }
-    expect(await verdictOf(scheduleOf([{ ...write, count: 40 }], setup))).toBe('held')
-  })
+  it.each([{}, { final: {} }])(
+    'accept that a server skips a snapshot during a burst of writes, with %j',
+    async (phase) => {
+      const setup = { settings: ['snapCount=5'], syncMicros: 50_000, ...phase }
+      expect(await verdictOf(scheduleOf([{ ...write, count: 40 }], setup))).toBe('held')
+    },
+  )
 
   it.each<[string, readonly HostCommand[]]>([
     ['a learner receives a TRUNC', [{ kind: 'isolateLeader', count: 3 }, wait(2000), { kind: 'heal' }, wait(3000)]],
