@@ -1,7 +1,7 @@
 /** Storage statistics. The `srst` command resets the measurements but not the counters. */
 import * as path from 'node:path'
 import { Meter, MILLISECONDS } from '../../admin/meter.js'
-import { type DataDirectory, withFile } from './file-operations.js'
+import type { DataDirectory } from './file-operations.js'
 import type { LogDirectory } from './logs.js'
 import { filesOf, type NamedFile } from './names.js'
 import { listSnapshots } from './snapshots.js'
@@ -31,9 +31,9 @@ export class StorageStatistics {
   async measureDirectories({ fileSystem, dataDirectory, directory }: DataDirectory & LogDirectory): Promise<void> {
     /** Returns the total size of the files in the directory `parent`. */
     const sizeOf = async (parent: string, files: readonly NamedFile[]): Promise<number> => {
-      let sum = 0
-      for (const { name } of files) sum += await withFile(fileSystem, path.join(parent, name), (file) => file.size())
-      return sum
+      // Appends wait for this, and a server that never purges has many files, so they are examined concurrently.
+      const found = await Promise.all(files.map(({ name }) => fileSystem.status(path.join(parent, name))))
+      return found.reduce((sum, status) => sum + (status?.size ?? 0), 0)
     }
     this.dataBytes = await sizeOf(dataDirectory, listSnapshots(await fileSystem.list(dataDirectory)))
     this.logBytes = await sizeOf(directory, filesOf('log', await fileSystem.list(directory)))
