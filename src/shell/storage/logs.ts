@@ -185,6 +185,8 @@ const repairTail = async (logs: LogDirectory, { location, end, last }: FileEnd, 
   const { syncBytes } = logs.host.limits
   await withFile(logs.fileSystem, location, async (file) => {
     if (end.kind === 'Torn') await file.truncate(end.offset)
+    // The last change may have been a truncation whose fsync failed, so that is repeated too.
+    else if (isNewest) await file.truncate(await file.size())
     if (isNewest) await rewrite(file, Math.max(0, last.offset - syncBytes - LOG_HEADER_SIZE), end.offset)
     await file.sync()
   })

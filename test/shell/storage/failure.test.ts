@@ -56,6 +56,17 @@ describe('RECV-14: storage after an I/O error', () => {
     expect((await open(disk.restart(loseUnsynced))).names()).toEqual(['1:1', '1:2', '1:3'])
   })
 
+  test('stores a truncation whose fsync has failed before it recovers the shorter log (RECV-12)', async () => {
+    const disk = makeDisk()
+    await (await open(disk)).append(entries(1, 1, 3))
+    const second = disk.nextProcess()
+    const each = await open(second)
+    second.refuse('sync', 'log.', 'EIO')
+    await errorOf(each.persist({ kind: 'Truncate', zxid: Zxids.zxid(1, 1) }))
+    expect((await open(disk.nextProcess())).names()).toEqual(['1:1'])
+    expect((await open(disk.restart(loseUnsynced))).names()).toEqual(['1:1'])
+  })
+
   test.each([
     ['write', 'superblock.tmp'],
     ['sync', 'superblock.tmp'],

@@ -109,7 +109,7 @@ const openOnDisk = async (
     // Recovery writes into an existing file only the bytes that it has just read there.
     write: () => Promise.resolve(),
     truncate: (to) => {
-      changes.push({ kind: 'Cut', path: location, from: size(), to })
+      if (to !== size()) changes.push({ kind: 'Cut', path: location, from: size(), to })
       entry.size = to
       entries.set(location, entry)
       return Promise.resolve()
