@@ -94,6 +94,8 @@ describe('a learner', () => {
       await zab.serve(1, 2, 3, 4, 5)
       await zab.stop(1, 2, 3, 4, 5)
       const { node } = zab.server(1).machine
+      // On so slow a link, one random stall would take longer than the recovery may.
+      zab.loop.hasStalls = false
       zab.ensemble.network.slowdown = (_, to, port) => (to === node && port === PORTS.quorum ? 400 : 1)
       zab.start(1, 4, 5)
       await zab.until('both are synchronized', () => zab.find(5, 'learner.synchronized').length === 2)
