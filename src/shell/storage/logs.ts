@@ -4,7 +4,7 @@ import * as path from 'node:path'
 import { isNext } from '../../core/history.js'
 import type { Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
-import { LOG_HEADER_SIZE, MAXIMUM_LOG_PAYLOAD } from '../../wire/log.js'
+import { LOG_HEADER_SIZE, MAXIMUM_LOG_PAYLOAD, setPreviousZxid } from '../../wire/log.js'
 import type { Host } from '../host.js'
 import { type Damage, isDamage, StorageFailure } from './error.js'
 import type { File, FileSystem } from '../host/file-system.js'
@@ -81,6 +81,8 @@ export interface FileEnd {
   readonly end: LogEnd
   /** The last valid record, if the file has one. */
   readonly last: Pick<ScannedRecord, 'zxid' | 'offset'> | undefined
+  /** The preceding zxid, if the file starts an epoch and its header does not name it, as in Apache ZooKeeper's logs. */
+  readonly missingLink: Zxid | undefined
 }
 
 /** Adds the records of one file to the history. Rejects with a StorageFailure if they do not continue it. */
@@ -92,8 +94,11 @@ const replayFile = async (
   onRecord: (record: ScannedRecord) => void,
 ): Promise<FileEnd> => {
   let last: ScannedRecord | undefined
+  let missingLink: Zxid | undefined
+  const previous = history.last
   const add = (record: ScannedRecord): boolean => {
     last = record
+    if (record.zxid.epoch > previous.epoch && !history.isLinked(previous, record)) missingLink = previous
     if (history.add(record)) onRecord(record)
     return true
   }
@@ -106,7 +111,8 @@ const replayFile = async (
     if (isNew && tornBytes !== undefined && tornBytes <= maxBytes) return { kind: 'Torn', offset, reason }
     throw thrown
   })
-  return { location: path.join(directory, file.name), end, last: last && { zxid: last.zxid, offset: last.offset } }
+  const location = path.join(directory, file.name)
+  return { location, end, last: last && { zxid: last.zxid, offset: last.offset }, missingLink }
 }
 
 /**
@@ -170,7 +176,8 @@ export class LogSequence {
 }
 
 /** Truncates a torn record and fsyncs the file. Deletes a file without records, so that its name can be reused. */
-const repairTail = async (logs: LogDirectory, { location, end, last }: FileEnd, isNewest: boolean): Promise<void> => {
+const repairTail = async (logs: LogDirectory, found: FileEnd, isNewest: boolean): Promise<void> => {
+  const { location, end, last, missingLink } = found
   if (end.kind === 'Torn') {
     logs.log(
       'warn',
@@ -188,8 +195,17 @@ const repairTail = async (logs: LogDirectory, { location, end, last }: FileEnd, 
     // The last change may have been a truncation whose fsync failed, so that is repeated too.
     else if (isNewest) await file.truncate(await file.size())
     if (isNewest) await rewrite(file, Math.max(0, last.offset - syncBytes - LOG_HEADER_SIZE), end.offset)
+    if (missingLink !== undefined) await link(file, missingLink)
     await file.sync()
   })
+}
+
+/** Names the preceding zxid in the header, so that a later recovery notices if the previous log has lost its end. */
+const link = async (file: File, previous: Zxid): Promise<void> => {
+  const header = new Uint8Array(LOG_HEADER_SIZE)
+  await file.read(header, header.length, 0)
+  setPreviousZxid(header, previous)
+  await file.write(header, header.length, 0)
 }
 
 /**

@@ -419,3 +419,10 @@ describe('a repair', () => {
     },
   )
 })
+
+test('notices a gap between the epochs of imported logs', async () => {
+  const disk = await damagedBy(asApache, fill(NEWER, 0, 8, 16))
+  expect(await start(disk)).toEqual(['imported', '2:3'])
+  await remove(OLDER)(disk)
+  expect(await start(disk)).toEqual(['damaged', '0:0'])
+})

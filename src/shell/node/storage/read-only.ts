@@ -106,7 +106,7 @@ const openOnDisk = async (
     path: location,
     size: () => Promise.resolve(size()),
     read: (target, length, position) => file.read(target, Math.max(0, Math.min(length, size() - position)), position),
-    // Recovery writes into an existing file only the bytes that it has just read there.
+    // Recovery changes no record of an existing file.
     write: () => Promise.resolve(),
     truncate: (to) => {
       if (to !== size()) changes.push({ kind: 'Cut', path: location, from: size(), to })
