@@ -54,7 +54,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'the data of {{ $labels.instance }} differs from the data of the leader, and either may be wrong'
-          remedy: Keep all data, and run zab check data on the directories of all servers. Replace the data of a server only if that check shows that it lacks committed transactions. See "Diverged histories" in docs/troubleshooting.md.
+          remedy: Keep all data. See "Diverged histories" in docs/troubleshooting.md.
 
       - alert: ZabNoSnapshots
         expr: increase(snapshot_error_count[1h]) > 0

@@ -2,7 +2,6 @@
  * The table of admin commands. The admin server responds with JSON. Some commands are also four-letter words, which
  * respond with text. Names and formats match ZooKeeper 3.9.6 exactly, because monitoring tools parse them.
  */
-import { describeStandstill } from '../server/waiting.js'
 import * as Sequences from '../core/sequence.js'
 import { toBigInt } from '../core/zxid.js'
 import { dataWatchCounts } from '../service/watch-listings.js'
@@ -123,8 +122,8 @@ const reasonLine = (reason: string | undefined): string => (reason === undefined
 const servingText = (view: AdminView): string =>
   headerText(view) + statisticsText(view) + reasonLine(divergenceOf(view))
 
-const notServingText = ({ state }: AdminView): string =>
-  `${NOT_SERVING}\n${reasonLine(describeStandstill(state.peer) ?? state.leaderRefusal)}`
+const notServingText = ({ obstacle, state }: AdminView): string =>
+  `${NOT_SERVING}\n${reasonLine(obstacle() ?? state.leaderRefusal)}`
 
 /** Converts a numeric string to a JSON number, and leaves other values unchanged. */
 const numberOrText = (value: string | number): Json =>

@@ -5,7 +5,7 @@
 import * as t from 'io-ts'
 import { isReconfiguring } from '../core/membership.js'
 import { toHex } from '../core/zxid.js'
-import { describeStandstill, waitingFor } from '../server/waiting.js'
+import { waitingFor } from '../server/waiting.js'
 import { renderConfigurationText } from '../service/configuration/text.js'
 import type { ServiceSettings } from '../service/settings.js'
 import { costOf } from '../service/watch.js'
@@ -92,7 +92,7 @@ const problemOf = (view: AdminView): string | undefined => {
   const { leaderRefusal, peer } = view.state
   const failed = readinessOf(view).find(({ name, holds }) => !holds && name !== 'serving')
   if (failed?.name !== 'synced') return failed?.why
-  return describeStandstill(peer) ?? leaderRefusal ?? waitingFor(peer) ?? failed.why
+  return view.obstacle() ?? leaderRefusal ?? waitingFor(peer) ?? failed.why
 }
 
 /**

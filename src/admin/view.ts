@@ -147,6 +147,8 @@ export interface AdminView {
   readonly config: Pick<ServerConfig, 'ensembleId' | 'limits' | 'service' | 'sessionIdStartMs'>
   /** Returns the replicated data that does not fit this server. */
   readonly misfits: () => readonly Misfit[]
+  /** Returns why the election cannot end without an operator, in the words of the log. */
+  readonly obstacle: () => string | undefined
   /** Returns the limit on client connections, which may be Infinity. */
   readonly maxConnections: () => number
   readonly metrics: ServerMetrics

@@ -178,7 +178,7 @@ const checkMyId = (serverId: ServerId, file: string, myId: MyId): Either<Configu
     line: 1,
     key: 'myid',
     reason: `this directory belongs to server ${owner}, but ${file} sets serverId=${serverId}`,
-    remedy: `mount the volume of server ${serverId} or an empty one. If only myid is damaged, delete that file`,
+    remedy: `check the id, and that the volume of server ${serverId} is mounted. If it is, follow docs/troubleshooting.md#lost-disk`,
   })
 }
 

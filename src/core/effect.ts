@@ -37,10 +37,13 @@ export interface DurableState<T> {
 
 /** What a server knows about the transactions that it may have lost. */
 export type Loss =
-  /** The storage is empty. The server is either new or has lost everything. */
-  | { readonly kind: 'Empty' }
-  /** The server may have lost data. `readable` is the last zxid that an operator could still recover from its files. */
-  | { readonly kind: 'Unknown'; readonly readable?: Zxid }
+  /**
+   * The storage is empty. The server is either new or has lost everything. By default, it takes part in a first start
+   * once all voters are blank. If the operator has declared the ensemble new, a `Quorum` of them is enough.
+   */
+  | { readonly kind: 'Empty'; readonly firstStart?: 'Quorum' | 'Never' }
+  /** The server may have lost data. */
+  | { readonly kind: 'Unknown' }
 
 /** A write to stable storage. */
 export type Durable<T> =

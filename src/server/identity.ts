@@ -38,8 +38,7 @@ export const refuseForeign = (turn: Turn, { ensembleId = 'unset', from, notifica
   server.foreignReportedAtMs = now.monotonicMs
   const text =
     `ignoring server ${from}: its ensembleId is ${ensembleId}, and this server's is ${config.ensembleId ?? 'unset'}. ` +
-    'Remedy: check the server.N lines of both. A server that has missed a restore needs the new id and an empty ' +
-    'directory. See docs/troubleshooting.md#data-of-another-ensemble'
+    'Remedy: follow docs/troubleshooting.md#data-of-another-ensemble'
   effects.push({ kind: 'Log', line: ['error', text, 'ensemble.differs'] })
 }
 

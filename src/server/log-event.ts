@@ -14,9 +14,7 @@ interface EventDescription {
 }
 
 /** The remedy for every disagreement between servers. The server that reports one may hold the only correct copy. */
-export const COMPARE_FIRST =
-  'Keep all data, and run `zab check data` on the directories of all servers. Replace the data of a server only if ' +
-  'that check shows that it lacks committed transactions. See "Diverged histories" in docs/troubleshooting.md'
+export const COMPARE_FIRST = 'Keep all data, and follow docs/troubleshooting.md#diverged-histories'
 
 /** All log events, roughly in the order in which an operator encounters them. */
 export const LOG_EVENTS = {
@@ -178,7 +176,7 @@ export const LOG_EVENTS = {
   'storage.failed': {
     level: 'error',
     means: 'A disk operation failed or timed out, so the server exits. It has acknowledged only durable writes.',
-    remedy: 'Free disk space, or copy the data to another disk.',
+    remedy: 'Check the disk and its free space. See docs/troubleshooting.md.',
   },
   'storage.damaged': {
     level: 'warn',
@@ -193,8 +191,7 @@ export const LOG_EVENTS = {
   'storage.set-aside': {
     level: 'warn',
     means: 'The server kept damaged files, or a replaced history that may be the last copy, under new names.',
-    remedy:
-      'Keep them if you have accepted a loss. Otherwise, delete them once `zab check data` finds that all servers agree.',
+    remedy: 'Check the disk. See docs/data-directory.md.',
   },
   'disk.stalled': {
     level: 'warn',
@@ -202,11 +199,9 @@ export const LOG_EVENTS = {
     remedy: 'Check the disk. See docs/troubleshooting.md.',
   },
   'disk.resumed': { level: 'info', means: 'The disk responds again after a stall.' },
-  'initialize.unsafe': {
-    level: 'warn',
-    means: 'An `initialize` file declared a damaged history complete.',
-    remedy:
-      'This is expected after you accept a loss. Otherwise, check for missing writes, and remove `initialize` from deployment images and templates.',
+  'initialize.removed': {
+    level: 'info',
+    means: 'The server deleted the file `initialize`, because the ensemble is no longer new.',
   },
   'log.torn': {
     level: 'warn',
@@ -308,7 +303,7 @@ export const LOG_EVENTS = {
   'membership.refused': {
     level: 'error',
     means: 'The data belongs to an ensemble with other voters, so the server does not start.',
-    remedy: 'Choose one of the remedies in the message.',
+    remedy: 'Follow the remedy in the message.',
   },
 
   'port.busy': {

@@ -1,12 +1,10 @@
 /** Describes why a server is not serving yet. */
 import type { ServerId } from '../core/configuration.js'
+import { isBlank } from '../core/election/incomplete.js'
 import { allVoters, electionWeight, quorumSystems } from '../core/membership.js'
 import { isQuorum } from '../core/quorum.js'
 import type { Leading, Learner, Learning, Looking, Peer } from '../core/state.js'
-import * as Summaries from '../core/summary.js'
-import type { Vote } from '../core/vote.js'
 import * as Votes from '../core/vote.js'
-import * as Zxids from '../core/zxid.js'
 
 /** The part of the core's state that `waitOf` reads. */
 export type WaitingPeer = Pick<Peer<unknown>, 'self' | 'configuration' | 'role'>
@@ -132,80 +130,56 @@ const serversOf = (ids: readonly ServerId[]): string =>
 
 /** An election that cannot end, because too many voters abstain (ELEC-10). */
 export interface Standstill {
+  readonly kind: /** The voters in this election are blank, and would be a quorum if the operator declared the ensemble new. */
+    | 'BlankQuorum'
+    | 'BlankMinority'
+    /** A voter has reported a transaction, damage or a leader. */
+    | 'NotNew'
   readonly incomplete: readonly ServerId[]
-  /** The voters that take no part in the election. They may have more data than `best`. */
+  /** The voters that take no part in the election. */
   readonly absent: readonly ServerId[]
-  /** The damaged servers that report no data. A suspect history counts as empty, even if it is ahead of `best`. */
-  readonly unverified: readonly ServerId[]
-  /** The history that will win the election. */
-  readonly best: Vote
-  /** The server to declare complete next. It has the most data of all incomplete ones, so `best` cannot be outvoted. */
-  readonly next: ServerId
 }
 
-/** Returns the standstill of this server's election, if any. Servers with the same votes name the same `next`. */
+/** Returns the standstill of this server's election, if any. */
 export const standstillOf = (peer: WaitingPeer): Standstill | undefined => {
   if (peer.role.kind !== 'Looking') return undefined
   const looking = new Map([...peer.role.received].filter(([, { state }]) => state === 'LOOKING'))
+  const hasLeader = peer.role.outOfElection.size > 0
   // The other voters have a leader, which this server cannot reach.
-  if (peer.role.outOfElection.size > 0 && [...looking.keys()].every((id) => id === peer.self)) return undefined
-  const votes = [...looking.values()].map(({ vote }) => vote).filter(({ leader }) => electionWeight(peer, leader) > 0)
-  const abstentions = votes.filter(Votes.isAbstention)
-  const incomplete = abstentions.map(({ leader }) => leader)
-  const isVoting = (id: ServerId): boolean => looking.has(id) && !incomplete.includes(id)
-  if (incomplete.length === 0 || quorumSystems(peer).every((system) => isQuorum(system, isVoting))) return undefined
+  if (hasLeader && [...looking.keys()].every((id) => id === peer.self)) return undefined
+  const votes = [...looking.values()].map(({ vote }) => vote)
+  const incomplete = votes.flatMap((vote) =>
+    Votes.isAbstention(vote) && electionWeight(peer, vote.leader) > 0 ? vote.leader : [],
+  )
+  const hasQuorum = (counts: (id: ServerId) => boolean): boolean =>
+    quorumSystems(peer).every((system) => isQuorum(system, counts))
+  if (incomplete.length === 0 || hasQuorum((id) => looking.has(id) && !incomplete.includes(id))) return undefined
   const absent = allVoters(peer).filter((id) => !looking.has(id))
-  const unverified = abstentions.filter((vote) => isDamaged(vote) && !hasData(vote)).map(({ leader }) => leader)
-  return { incomplete, absent, unverified, best: bestOf(votes), next: bestOf(abstentions).leader }
+  if (hasLeader || !votes.every(isBlank)) return { kind: 'NotNew', incomplete, absent }
+  return { kind: hasQuorum((id) => looking.has(id)) ? 'BlankQuorum' : 'BlankMinority', incomplete, absent }
 }
 
-const isDamaged = ({ peerEpoch }: Vote): boolean => peerEpoch === Votes.DAMAGED_EPOCH
+/** The only advice that mentions the file `initialize`. */
+export const IF_NEW =
+  'Only if this ensemble is new and has never had data, create the file "initialize" in the dataDir of each empty ' +
+  'server, and restart it. In any other ensemble, that loses all data. See docs/data-directory.md#the-first-start'
 
-const hasData = ({ zxid }: Vote): boolean => Zxids.isAfter(zxid, Zxids.ZERO)
-
-/** A declared server takes the epoch of its last zxid. */
-const summaryOf = (vote: Vote): Summaries.Summary => ({
-  currentEpoch: Votes.isAbstention(vote) ? vote.zxid.epoch : vote.peerEpoch,
-  lastZxid: vote.zxid,
-})
-
-/** Returns the vote with the most data. A damaged server wins a tie, because a suspect history is reported as empty. */
-const bestOf = (votes: readonly Vote[]): Vote =>
-  votes.reduce((best, vote) => {
-    const order =
-      Summaries.Ord.compare(summaryOf(vote), summaryOf(best)) || Number(isDamaged(vote)) - Number(isDamaged(best))
-    return (order || vote.leader - best.leader) > 0 ? vote : best
-  })
-
-/**
- * Explains a standstill and its remedy to the operator. Returns undefined if there is none.
- * @param command the shell command that creates this server's `initialize` file, if the reader may see its path
- */
-export const describeStandstill = (peer: WaitingPeer, command?: string): string | undefined => {
+/** Explains a standstill and its remedy to the operator. Returns undefined if there is none. */
+export const describeStandstill = (peer: WaitingPeer): string | undefined => {
   const standstill = standstillOf(peer)
   if (standstill === undefined) return undefined
-  const { incomplete, absent, unverified, best, next } = standstill
-  const last = Zxids.show(best.zxid)
-  const [data, lost] = hasData(best)
-    ? [
-        `Of the voters in this election, server ${best.leader} has the most data, up to ${last}`,
-        `any write after ${last}. Keep server ${best.leader} running, or earlier writes can be lost too`,
-      ]
-    : ['No voter in this election has verified data', 'any data that the ensemble has had']
-  const warning =
-    unverified.length === 0
-      ? ''
-      : `The files of ${serversOf(unverified)} may contain writes that this election does not count. ` +
-        'Before you declare a server complete, check where their history ends, in the last "storage.recovered" log line. '
-  const condition =
+  const { kind, incomplete, absent } = standstill
+  const remedy =
     absent.length === 0
-      ? 'copy all data directories, keep all voters running, and'
-      : `start ${serversOf(absent)} with the same server lines and ensembleId as this server. Only if they are permanently lost,`
-  const act =
-    next === peer.self && command !== undefined ? `run "${command}"` : 'create the file "initialize" in its dataDir'
-  return (
-    `no quorum, because empty or damaged servers do not vote (${serversOf(incomplete)}). ${data}. ${warning}` +
-    `Remedy: ${condition} declare server ${next} complete so that it votes, and no other: ${act} and restart it. That loses ${lost}. ` +
-    'See docs/troubleshooting.md#when-the-ensemble-waits'
-  )
+      ? 'Remedy: check that dataDir and dataLogDir are correct and mounted'
+      : `No vote arrives from ${serversOf(absent)}. Remedy: check that all voters run, with the ensemble's server ` +
+        "lines and ensembleId, and can reach each other's election ports"
+  if (kind === 'NotNew')
+    return (
+      `no quorum, because servers with missing or unverified data do not vote (${serversOf(incomplete)}). ${remedy}. ` +
+      'If that does not help, follow docs/troubleshooting.md#when-the-ensemble-waits'
+    )
+  const cause = absent.length === 0 ? 'db.autocreate is false' : 'an absent voter may have data'
+  const wait = `no quorum, because empty servers do not vote while ${cause} (${serversOf(incomplete)}). ${remedy}`
+  return kind === 'BlankQuorum' ? `${wait}. ${IF_NEW}` : wait
 }

@@ -150,6 +150,7 @@ const withoutWatches: AdminView = {
   standalone: false,
   config: { limits: serverLimits, service: withoutSecrets, sessionIdStartMs: 1n },
   misfits: () => [],
+  obstacle: () => undefined,
   maxConnections: () => Infinity,
   metrics: {
     mode: 'leader',

@@ -7,7 +7,7 @@
 import type { ServerId } from '../configuration.js'
 import type { Loss } from '../effect.js'
 import { lastZxid } from '../history.js'
-import { allVoters } from '../membership.js'
+import { allVoters, quorumSystems } from '../membership.js'
 import type { Rules } from '../rules.js'
 import type { Looking, Peer } from '../state.js'
 import type { Vote } from '../vote.js'
@@ -21,14 +21,19 @@ export const voteForSelf = ({ self, currentEpoch, history, incomplete }: Peer<un
   return { leader: self, zxid, peerEpoch: Zxids.NO_EPOCH }
 }
 
-/** Returns what an incomplete voter sends instead of a vote. Its zxid shows how much data is left (ELEC-10.1). */
-export const abstentionOf = ({ self, history }: Peer<unknown>, loss: Loss): Vote =>
-  loss.kind === 'Unknown'
-    ? { leader: self, zxid: loss.readable ?? lastZxid(history), peerEpoch: Votes.DAMAGED_EPOCH }
-    : { leader: self, zxid: lastZxid(history), peerEpoch: Votes.EMPTY_EPOCH }
+/** Returns what an incomplete voter sends instead of a vote (ELEC-10.1). */
+export const abstentionOf = ({ self, history }: Peer<unknown>, loss: Loss): Vote => ({
+  leader: self,
+  zxid: lastZxid(history),
+  peerEpoch: loss.kind === 'Unknown' ? Votes.DAMAGED_EPOCH : Votes.EMPTY_EPOCH,
+})
+
+/** Returns whether this server is empty, and still relies on the operator's word that the ensemble is new. */
+export const isDeclared = ({ incomplete }: Pick<Peer<unknown>, 'incomplete'>): boolean =>
+  incomplete !== undefined && incomplete.loss.kind === 'Empty' && incomplete.loss.firstStart === 'Quorum'
 
 /** Returns whether a vote or an abstention reports neither a transaction nor damage. */
-const isBlank = ({ zxid, peerEpoch }: Vote): boolean =>
+export const isBlank = ({ zxid, peerEpoch }: Vote): boolean =>
   Zxids.equals(zxid, Zxids.ZERO) && peerEpoch !== Votes.DAMAGED_EPOCH
 
 /** Records whether the `votes` of the current round show an incomplete server that the ensemble is new (ELEC-10.3). */
@@ -36,13 +41,16 @@ export const detectFirstStart = <T>(rules: Rules, peer: Peer<T>, votes: Looking[
   if (peer.incomplete === undefined) return peer
   const { loss } = peer.incomplete
   const isNew = (id: ServerId): boolean => {
-    if (id === peer.self) return isBlank(abstentionOf(peer, loss))
+    if (id === peer.self)
+      return loss.kind === 'Empty' && loss.firstStart !== 'Never' && isBlank(abstentionOf(peer, loss))
     const recorded = votes.get(id)
     // A voter that has a leader repeats the winning vote, which omits all later transactions.
     return recorded !== undefined && recorded.state === 'LOOKING' && isBlank(recorded.vote)
   }
   const highest = [...votes.values()].reduce((max, { vote }) => Math.max(max, vote.peerEpoch), Zxids.NO_EPOCH)
-  const isFirstStart = rules.premises['ELEC-10.firstStart']([peer.self, ...allVoters(peer)], isNew)
+  const isFirstStart = isDeclared(peer)
+    ? rules.premises['ELEC-5.quorum'](quorumSystems(peer), isNew) && [...votes.keys()].every((id) => isNew(id))
+    : rules.premises['ELEC-10.firstStart']([peer.self, ...allVoters(peer)], isNew)
   return { ...peer, incomplete: { loss, firstStartEpoch: isFirstStart ? highest : undefined } }
 }
 

@@ -17,7 +17,7 @@ import type { StorageStatistics } from '../storage/statistics.js'
 import type { Storage } from '../storage/storage.js'
 import { descriptorShares } from './descriptors.js'
 
-export interface AdminSources extends Pick<AdminView, 'config' | 'misfits'> {
+export interface AdminSources extends Pick<AdminView, 'config' | 'misfits' | 'obstacle'> {
   readonly host: Host
   readonly configuration: StartConfiguration
   readonly server: Server
@@ -43,6 +43,7 @@ export const adminViewOf = (sources: AdminSources): AdminView => {
     standalone: configuration.standalone,
     config: sources.config,
     misfits: sources.misfits,
+    obstacle: sources.obstacle,
     maxConnections: () => descriptorShares(machine.descriptors, configuration.maxCnxns, sources.host.limits).clients,
     metrics: sources.isServing ? metricsOf(server) : { ...metricsOf(server), mode: 'not serving' },
     statistics: sources.statistics,

@@ -31,6 +31,8 @@ export const writeEpoch = (
 
 export interface FoundEpochs extends Epochs {
   readonly files: Files
+  /** True if the files agree on an epoch that the superblock has never promised. They then replace its epochs. */
+  readonly isAhead: boolean
   /** Describes a contradiction that no crash explains. The epochs are then only lower bounds. */
   readonly damage: string | undefined
 }
@@ -52,11 +54,12 @@ export const readEpochs = async (
     acceptedEpoch: await readEpoch(directory, ACCEPTED_EPOCH),
     currentEpoch: await readEpoch(directory, CURRENT_EPOCH),
   }
-  const { acceptedEpoch, currentEpoch } = superblock.content
-  const hasCopy = superblock.state === 'valid'
-  const { epochs, problem } = hasCopy
-    ? withCopy(files, { acceptedEpoch, currentEpoch }, logged)
-    : withoutCopy(files, logged)
+  const { acceptedEpoch, currentEpoch, standing } = superblock.content
+  const alone = withoutCopy(files, logged)
+  const isAhead =
+    standing === 'Complete' && alone.problem === undefined && numberOr(files.currentEpoch, 0) > acceptedEpoch
+  const hasCopy = superblock.state === 'valid' && !isAhead
+  const { epochs, problem } = hasCopy ? withCopy(files, { acceptedEpoch, currentEpoch }, logged) : alone
   const found = EPOCH_FILES.map((name) => `${name} is ${files[name]}`).join(' and ')
   const outdated = EPOCH_FILES.filter((name) => files[name] !== epochs[name]).join(' and ')
   // The first start creates the files after the superblock.
@@ -66,7 +69,7 @@ export const readEpochs = async (
       `${directory.dataDirectory}: ${found}. Restoring ${outdated} from the ${SUPERBLOCK}`,
       'epoch.rewritten',
     )
-  return { ...epochs, files, damage: problem && `${found}, ${problem}` }
+  return { ...epochs, files, isAhead, damage: problem && `${found}, ${problem}` }
 }
 
 interface Checked {
@@ -74,7 +77,7 @@ interface Checked {
   readonly problem: string | undefined
 }
 
-/** The superblock replaces a file that is lower or unreadable. A higher file is damaged, or comes from Apache ZooKeeper. */
+/** The superblock replaces a file that is lower or unreadable. A higher file is damage. */
 const withCopy = (files: Files, copy: Epochs, logged: Epoch): Checked => {
   const problem = `but the ${SUPERBLOCK} has ${copy.acceptedEpoch} and ${copy.currentEpoch}, and the history ends in epoch ${logged}`
   // A crash leaves at most one file behind the copy. A server promises an epoch before it logs in it (DISC-4).

@@ -112,10 +112,10 @@ export const showStorageError = (error: StorageError): string => {
     case 'MisplacedFile':
       return (
         `${error.path}: the file is in the wrong directory, because dataDir and dataLogDir differ. ` +
-        'Remedy: move log.* to dataLogDir/version-2 and snapshot.* to dataDir/version-2'
+        'Remedy: give both keys the values that they had when the file was written. See docs/data-directory.md#files'
       )
     case 'Locked':
-      return `${error.path}: another process is using this data directory. Remedy: stop that process, or configure another directory`
+      return `${error.path}: another process is using this data directory. Remedy: stop that process. Each server needs a directory of its own`
     case 'LockUnsupported':
       return (
         `${error.path}: ${error.operation} failed: ${error.code}: cannot lock the directory on this file system. ` +
@@ -139,7 +139,7 @@ export const remedyFor = (code: string): string => {
   switch (code) {
     case 'ENOSPC':
     case 'EDQUOT':
-      return 'Remedy: free space on that file system, then restart the server. Set autopurge.purgeInterval=1 to delete old files at startup, or see docs/troubleshooting.md for the files that are safe to delete'
+      return 'Remedy: enlarge that file system, or set autopurge.purgeInterval=1, and restart the server. See docs/troubleshooting.md#disk-full'
     case 'EACCES':
     case 'EPERM':
       return "Remedy: make the server's user the owner of the data directory and its contents (chown -R)"
@@ -151,7 +151,7 @@ export const remedyFor = (code: string): string => {
     case 'ENOTDIR':
     case 'ELOOP':
     case 'ESPIPE':
-      return 'Remedy: check the path for a broken link or a file of the wrong type, and fix or move it'
+      return 'Remedy: check the path for a broken link or a file of the wrong type'
     case 'EMFILE':
     case 'ENFILE':
       return 'Remedy: raise the limit on open files (ulimit -n)'

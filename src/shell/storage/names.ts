@@ -4,7 +4,6 @@
  * ZooKeeper recognizes logs and snapshots by the prefix before the first dot. This implementation's extra files use
  * other prefixes, so ZooKeeper ignores them.
  */
-import { shellQuote } from '../../configuration/shell-quote.js'
 import type { Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
 
@@ -19,9 +18,6 @@ export const SUPERBLOCK = 'superblock'
 
 /** The operator's declaration that the history is complete, as in ZooKeeper. It is located next to `version-2`. */
 export const INITIALIZE = 'initialize'
-
-/** Returns the shell command that creates this file. */
-export const initializeCommandOf = (dataDir: string): string => `touch ${shellQuote(`${dataDir}/${INITIALIZE}`)}`
 
 /** The base name of the lock files. A generation number is appended to it. */
 export const LOCK = 'zab.lock'

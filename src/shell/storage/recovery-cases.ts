@@ -2,9 +2,7 @@
  * The table that decides how a server starts (RECV-15). The first case that applies wins. The server logs its label,
  * and docs/data-directory.md shows the same table.
  */
-import * as path from 'node:path'
 import {
-  hasDisjointQuorums,
   isAgreed,
   isAlone,
   isElsewhere,
@@ -17,8 +15,8 @@ import { newest } from '../../core/known-configurations.js'
 import { areSame, votersOf } from '../../core/quorum.js'
 import * as Zxids from '../../core/zxid.js'
 import { epochInId } from '../../server/identity.js'
+import { IF_NEW } from '../../server/waiting.js'
 import { configurationIn, configurationOf } from '../../service/configuration/data.js'
-import { initializeCommandOf } from './names.js'
 import type { Facts } from './recovery-facts.js'
 import type { Superblock } from './superblock.js'
 
@@ -26,8 +24,6 @@ import type { Superblock } from './superblock.js'
 export type Outcome =
   /** It has every write that it has acknowledged, so it votes. */
   | 'Complete'
-  /** It makes its readable history complete. */
-  | 'Accepted'
   /** It has never adopted an epoch. It votes only in a first start (ELEC-10). */
   | 'Empty'
   /** It starts without its history, and waits for a leader's snapshot. */
@@ -48,17 +44,16 @@ const isOfOtherEnsemble = (superblock: Superblock, { ensembleId }: Listed): bool
   return identity.ensemble === undefined ? currentEpoch < epochInId(ensembleId) : identity.ensemble !== ensembleId
 }
 
-const isDeclared = ({ declarations }: Facts): boolean => declarations.length > 0
-
 /** True if the superblock is valid and this server's. A standalone server may have any id. */
 export const isOwn = ({ listed, superblock: { content, state } }: Facts): boolean =>
   state === 'valid' &&
   (listed === undefined || listed.standalone || [undefined, listed.self].includes(content.identity.server))
 
 const isIntact = (facts: Facts): boolean =>
-  isOwn(facts) && facts.superblock.content.standing === 'Complete' && facts.damage.length === 0
+  isOwn(facts) && facts.superblock.content.standing === 'Complete' && facts.damage.length === 0 && !facts.isContinued
 
-const isBlank = ({ damage, epochs, history, superblock }: Facts): boolean =>
+/** True if the directory shows neither a transaction, nor an adopted epoch, nor damage. */
+export const isBlank = ({ damage, epochs, history, superblock }: Facts): boolean =>
   superblock.content.standing === 'Empty' &&
   damage.length === 0 &&
   epochs.currentEpoch === 0 &&
@@ -66,18 +61,20 @@ const isBlank = ({ damage, epochs, history, superblock }: Facts): boolean =>
 
 /** A superblock that is missing beside this implementation's snapshot counts as damage. */
 const isFromZooKeeper = (facts: Facts): boolean =>
-  facts.superblock.state === 'missing' && facts.damage.length === 0 && !isBlank(facts)
+  (facts.superblock.state === 'missing' || (facts.isContinued && isOwn(facts))) &&
+  facts.damage.length === 0 &&
+  !isBlank(facts)
 
 const isImported = (facts: Facts): boolean =>
-  isFromZooKeeper(facts) && (facts.listed?.ensembleId === undefined || isDeclared(facts))
+  isFromZooKeeper(facts) && (facts.listed?.ensembleId ?? facts.superblock.content.identity.ensemble) === undefined
 
-const usesHistory = (facts: Facts): boolean => isIntact(facts) || isImported(facts) || isDeclared(facts)
+const usesHistory = (facts: Facts): boolean => isIntact(facts) || isImported(facts)
 
 // --- The members
 
-/** Returns the members with which this server last adopted an epoch. A declared copy has those of its original. */
+/** Returns the members with which this server last adopted an epoch. */
 const recordedMembers = (facts: Facts): Configuration | undefined =>
-  isOwn(facts) || isDeclared(facts) ? facts.superblock.content.configuration : undefined
+  isOwn(facts) ? facts.superblock.content.configuration : undefined
 
 /** Returns the members for this start. Apache ZooKeeper keeps its newest ones in the dynamic file. */
 export const startMembers = (facts: Facts, listed: Listed): Configuration => {
@@ -100,7 +97,7 @@ const ofMembers =
 
 const hasChangedVoters = ofMembers(({ self }, now, facts) => {
   const { identity, standing } = facts.superblock.content
-  if (isDeclared(facts) || standing === 'Empty') return false
+  if (standing === 'Empty') return false
   if (identity.server === undefined) return !isAlone(self, now)
   const before = recordedMembers(facts)
   return before !== undefined && !isAgreed(now) && isUnsafeChange(self, before, now)
@@ -119,13 +116,25 @@ const showVoters = (facts: Facts): string => {
   return `The voters were ${before}, and would now be ${now}`
 }
 
-const showListing = (facts: Facts): string => {
-  const members = facts.listed === undefined ? [] : latestMembers(facts, facts.listed).members
-  return `Remedy: list the servers ${members.map(({ id }) => id).join(', ')} in zoo.cfg`
+/** Only the id of a later restore is safe to adopt. Another id could revive an old ensemble, or admit a foreign one. */
+const explainIds = (stored = 'none', listed = 'none'): string =>
+  `The data has ${stored}, and zoo.cfg has ${listed}. Remedy: ` +
+  (epochInId(stored) > epochInId(listed)
+    ? `if you have restored this ensemble, set ensembleId=${stored}, also wherever zoo.cfg comes from. Otherwise, `
+    : '') +
+  'follow docs/troubleshooting.md#data-of-another-ensemble'
+
+const explainNoPeer = (facts: Facts): string => {
+  if (isFromZooKeeper(facts))
+    return `${NOT_IMPORTED} Remedy: follow docs/migrate.md#if-zoocfg-already-has-an-ensembleid`
+  const remedy = 'Remedy: check that dataDir and dataLogDir are correct and mounted'
+  return isBlank(facts)
+    ? `The directory is empty, and db.autocreate is false. ${remedy}. ${IF_NEW}`
+    : `${facts.damage[0] ?? 'Its superblock records a loss, or another server'}. ${remedy}. ` +
+        'If they are, follow docs/troubleshooting.md#lost-majority'
 }
 
-const showDeclaration = ({ dataDirectory }: Facts): string =>
-  `run "${initializeCommandOf(path.dirname(dataDirectory))}" and restart`
+const NOT_IMPORTED = "Apache ZooKeeper's files verify, but zoo.cfg has an ensemble id."
 
 // --- The table
 
@@ -144,33 +153,19 @@ export const SUPERBLOCK_CASES = [
     situation: 'The data has an ensemble id that zoo.cfg lacks. Or it has none, and is older than the last restore.',
     applies: ({ listed, superblock }) => listed !== undefined && isOfOtherEnsemble(superblock.content, listed),
     outcome: 'Refused',
-    explain: ({ listed, superblock }) =>
-      `The data has ${superblock.content.identity.ensemble ?? 'none'}, and zoo.cfg has ${listed?.ensembleId ?? 'none'}. ` +
-      'Remedy: give ensembleId the value that the other servers have. If the data still differs, mount the right ' +
-      'volume, or move version-2 aside. To start a new ensemble from this data, use "zab backup" and "zab restore"',
+    explain: ({ listed, superblock }) => explainIds(superblock.content.identity.ensemble, listed?.ensembleId),
   },
 ] as const satisfies readonly RecoveryCase<Pick<Facts, 'listed' | 'superblock'>>[]
 
 const MEMBERSHIP_CASES = [
   {
     label: 'changed-voters',
-    situation: 'The quorums in zoo.cfg might not overlap the recorded ones, and the change is not declared.',
+    situation: 'The quorums in zoo.cfg might not overlap the recorded ones.',
     applies: hasChangedVoters,
     outcome: 'Refused',
     explain: (facts) =>
-      `${showVoters(facts)}. Remedy: restore the server lines, and follow docs/reconfiguration.md. To use the new ` +
-      `lines anyway, ${showDeclaration(facts)}. That can lose any write that a quorum of the new voters lacks`,
-  },
-  {
-    label: 'replicated-voters',
-    situation: 'The directory is declared, but the quorums in zoo.cfg might not overlap the replicated ones.',
-    applies: ofMembers(
-      ({ ensemble }, now, facts) =>
-        isDeclared(facts) && isAgreed(now) && hasDisjointQuorums(now.quorums, ensemble.quorums),
-    ),
-    outcome: 'Refused',
-    explain: (facts) =>
-      `${showListing(facts)}. To change the voters, delete "initialize", and use reconfig or "zab restore"`,
+      `${showVoters(facts)}. Remedy: use the server lines with which the ensemble has last served. If zoo.cfg has ` +
+      'them already, or to change the voters, follow docs/reconfiguration.md#if-a-server-refuses-the-change',
   },
   {
     label: 'outdated-voters',
@@ -186,8 +181,13 @@ const MEMBERSHIP_CASES = [
       (listed, now, facts) => isElsewhere(listed, now) || isElsewhere(listed, latestMembers(facts, listed)),
     ),
     outcome: 'Refused',
-    explain: (facts) =>
-      `${showListing(facts)}. To start a new ensemble from this data, use "zab backup" and "zab restore"`,
+    explain: (facts) => {
+      const ids = facts.listed && latestMembers(facts, facts.listed).members.map(({ id }) => id)
+      return (
+        `Remedy: if the ensemble has moved, list the servers ${ids?.join(', ')} in zoo.cfg. ` +
+        'If this is a copy, follow docs/operate.md#start-from-a-copy-of-the-files'
+      )
+    },
   },
 ] as const satisfies readonly RecoveryCase<Facts>[]
 
@@ -215,43 +215,24 @@ export const RECOVERY_CASES = [
   },
   {
     label: 'imported',
-    situation: "Apache ZooKeeper's files verify. They are declared, or zoo.cfg has no ensemble id.",
+    situation: "Apache ZooKeeper's files verify, and zoo.cfg has no ensemble id.",
     applies: isImported,
     outcome: 'Complete',
   },
   {
-    label: 'declared-new',
-    situation: 'The directory has no transaction and no damage, and is declared.',
-    applies: (facts) => isBlank(facts) && isDeclared(facts),
-    outcome: 'Complete',
-  },
-  {
-    label: 'declared-data',
-    situation: 'The data is damaged or copied, and is declared.',
-    applies: isDeclared,
-    outcome: 'Accepted',
+    label: 'no-peer',
+    situation: 'The server is incomplete, and has no other voter that could repair it.',
+    applies: ofMembers(
+      ({ self }, now, facts) => isAlone(self, now) && !(isBlank(facts) && (facts.autocreate || facts.isDeclared)),
+    ),
+    outcome: 'Refused',
+    explain: explainNoPeer,
   },
   {
     label: 'empty',
-    situation: 'The directory has no transaction and no damage, and db.autocreate is true.',
-    applies: (facts) => isBlank(facts) && facts.autocreate,
-    outcome: 'Empty',
-  },
-  {
-    label: 'no-peer',
-    situation: 'The server is incomplete, and has no other voter that could repair it.',
-    applies: ofMembers(({ self }, now) => isAlone(self, now)),
-    outcome: 'Refused',
-    explain: (facts) =>
-      `${facts.damage[0] ?? 'The directory is not declared complete'}. Remedy: check that dataDir and dataLogDir are ` +
-      `mounted, and put back any missing files. To continue without any writes after ${Zxids.show(facts.history.last)}, ` +
-      `${showDeclaration(facts)}. The server then keeps the damaged files aside`,
-  },
-  {
-    label: 'not-created',
-    situation: 'The directory has no transaction and no damage, and db.autocreate is false.',
+    situation: 'The directory has no transaction, so the server is new or was wiped.',
     applies: isBlank,
-    outcome: 'Damaged',
+    outcome: 'Empty',
   },
   {
     label: 'interrupted-join',
@@ -265,7 +246,7 @@ export const RECOVERY_CASES = [
   },
   {
     label: 'not-imported',
-    situation: "Apache ZooKeeper's files verify, but zoo.cfg has an ensemble id.",
+    situation: NOT_IMPORTED,
     applies: isFromZooKeeper,
     outcome: 'Damaged',
   },

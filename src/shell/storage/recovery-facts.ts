@@ -39,8 +39,10 @@ export interface RecoveryOptions {
 export interface Facts extends FoundSnapshot, Pick<RecoveryOptions, 'autocreate' | 'listed'> {
   readonly dataDirectory: string
   readonly superblock: FoundSuperblock
-  /** The directories that contain the file `initialize`. */
-  readonly declarations: readonly string[]
+  /** True if the file `initialize` exists. */
+  readonly isDeclared: boolean
+  /** True if Apache ZooKeeper has written a snapshot or adopted an epoch since the superblock was written. */
+  readonly isContinued: boolean
   /** True if the directory has neither snapshots nor logs. */
   readonly isEmpty: boolean
   readonly hasLogs: boolean
@@ -48,8 +50,6 @@ export interface Facts extends FoundSnapshot, Pick<RecoveryOptions, 'autocreate'
   readonly history: VerifiedHistory
   /** The zxid at which the history contradicts its digest, if it does. */
   readonly mismatch: Zxid | undefined
-  /** True if the readable history may be wrong, and not only short. */
-  readonly isSuspect: boolean
   readonly epochs: FoundEpochs
   /** The highest epoch in the name of a log or snapshot. */
   readonly namedEpoch: Epoch
@@ -78,12 +78,16 @@ export const readFacts = async (
   const readable = isEmpty ? historyAt(NO_SNAPSHOT) : await readHistory(directories, found, superblock, options)
   // RECV-10.4
   const epochs = await readEpochs(directories, superblock, readable.last.epoch)
+  const isContinued =
+    epochs.isAhead ||
+    (content.standing === 'Complete' && found.snapshot?.isMarked === false && isBeyondLimit(content, found))
   const mismatch = findDigestMismatch(readable)
   const wrong =
     findWrongTree(content, mismatch) ??
     (options.isBackup === true ? undefined : findForeignFiles(content, found, readable))
   const missing =
-    findMissingEnd(content, found, readable.last) ??
+    // A later leader may have truncated the history that this server had adopted.
+    findMissingEnd(isContinued ? { ...content, adopted: undefined } : content, found, readable.last) ??
     (isEmpty && epochs.currentEpoch > 0 ? 'the server has adopted an epoch, but has no snapshot or log' : undefined)
   const located = (...reasons: readonly (string | undefined)[]): readonly string[] =>
     reasons.flatMap((reason) => (reason === undefined ? [] : `${dataDirectory}: ${reason}`))
@@ -94,12 +98,12 @@ export const readFacts = async (
     listed: options.listed,
     dataDirectory,
     superblock,
-    declarations: await findDeclarations(directories),
+    isDeclared: (await findDeclarations(directories)).length > 0,
+    isContinued,
     isEmpty,
     hasLogs: logs.length > 0,
     history,
     mismatch,
-    isSuspect: wrong !== undefined,
     epochs,
     namedEpoch: files.reduce((highest, { zxid }) => Math.max(highest, zxid.epoch), 0),
     damage: [...history.damage, ...located(findLostSuperblock(superblock, found), epochs.damage)],
@@ -117,7 +121,7 @@ const refuseMisplaced = async ({ fileSystem, dataDirectory, directory }: Directo
 }
 
 /** ZooKeeper's server reads the file `initialize` from dataLogDir, while its setup script creates it in dataDir. */
-const findDeclarations = async ({ fileSystem, dataDirectory, directory }: Directories): Promise<string[]> => {
+export const findDeclarations = async ({ fileSystem, dataDirectory, directory }: Directories): Promise<string[]> => {
   const found: string[] = []
   for (const location of new Set([path.dirname(directory), path.dirname(dataDirectory)]))
     if ((await fileSystem.list(location)).includes(INITIALIZE)) found.push(location)
@@ -147,7 +151,9 @@ const readHistory = async (
     return replayHistory(directories, NO_SNAPSHOT, replay)
   }
   const hint =
-    unusable.length > 0 ? '' : '. For data from ZooKeeper before 3.5, start once with snapshot.trust.empty=true'
+    unusable.length > 0 || state !== 'missing'
+      ? ''
+      : '. For data from ZooKeeper before 3.5, start once with snapshot.trust.empty=true'
   return { ...historyAt(NO_SNAPSHOT), damage: [`${dataDirectory}: no valid snapshot${hint}`] }
 }
 
@@ -158,13 +164,13 @@ const findWrongTree = ({ differsAt, standing }: Superblock, mismatch: Zxid | und
   return `the state does not match the digest of transaction ${Zxids.show(mismatch)}, so a log may be missing`
 }
 
+const isBeyondLimit = ({ snapshotLimit }: Superblock, { snapshot }: FoundSnapshot): boolean =>
+  snapshot !== undefined && snapshotLimit !== undefined && Zxids.isAfter(snapshot.base, snapshotLimit)
+
 /** Finds logs and snapshots that agree with each other, but are not those that the superblock records. */
-const findForeignFiles = (
-  { committed, digest, snapshotLimit }: Superblock,
-  { snapshot }: FoundSnapshot,
-  history: VerifiedHistory,
-): string | undefined => {
-  if (snapshot !== undefined && snapshotLimit !== undefined && Zxids.isAfter(snapshot.base, snapshotLimit))
+const findForeignFiles = (content: Superblock, found: FoundSnapshot, history: VerifiedHistory): string | undefined => {
+  const { committed, digest, standing } = content
+  if (isBeyondLimit(content, found) && (found.snapshot?.isMarked === true || standing !== 'Complete'))
     return 'this server has not written the newest snapshot'
   const isComparable = !Zxids.isAfter(history.base, committed) && !Zxids.isAfter(committed, history.last)
   if (digest === undefined || !isComparable || digestOf(treeAt(history, committed)).toString(16) === digest)

@@ -11,10 +11,10 @@ import type { Transaction } from '../../service/transaction.js'
 import { EPOCH_FILES, type Epochs, withPromise } from './epoch-files.js'
 import type { Refusal } from './error.js'
 import type { NamedFile } from './names.js'
-import { caseOf, isOwn, type Outcome, type RecoveryLabel, startMembers } from './recovery-cases.js'
+import { caseOf, isBlank, isOwn, type Outcome, type RecoveryLabel, startMembers } from './recovery-cases.js'
 import type { Facts } from './recovery-facts.js'
 import { BLANK, type Superblock } from './superblock.js'
-import { historyAt, NO_SNAPSHOT, treeAt, type VerifiedHistory } from './verified-history.js'
+import { historyAt, NO_SNAPSHOT, type VerifiedHistory } from './verified-history.js'
 
 export interface Recovered extends Pick<VerifiedHistory, 'applied' | 'appliedBytes'>, Pick<Facts, 'damage'> {
   readonly label: RecoveryLabel
@@ -40,8 +40,6 @@ export type Write =
   /** Writes the empty state as a snapshot, as ZooKeeper does in a new directory. */
   | { readonly kind: 'FirstSnapshot' }
   | { readonly kind: 'RepairTails' }
-  /** Replaces the logs and snapshots, and keeps the old files aside. */
-  | { readonly kind: 'Rewrite'; readonly history: VerifiedHistory }
 
 /** Decides how the server starts. A crash after any of the writes leads to the same outcome at the next start. */
 export const planRecovery = (facts: Facts): Either<Refusal, readonly [Recovered, readonly Write[]]> => {
@@ -72,51 +70,26 @@ interface Plan {
 }
 
 const PLANS: Readonly<Record<Outcome, (facts: Facts) => Plan>> = {
-  Complete: (facts) => keepFiles(facts, { ...superblockOf(facts), ...declaredMembers(facts), standing: 'Complete' }),
+  Complete: (facts) => keepFiles(facts, { ...superblockOf(facts), ...importedState(facts), standing: 'Complete' }),
 
-  Empty: (facts) => {
-    const readable = facts.history.last
-    const loss: Loss = Zxids.equals(readable, Zxids.ZERO) ? { kind: 'Empty' } : { kind: 'Unknown', readable }
-    return { ...keepFiles(facts, superblockOf(facts)), loss }
-  },
+  Empty: (facts) => ({ ...keepFiles(facts, superblockOf(facts)), loss: lossOfEmpty(facts) }),
 
   // RECV-15.2: the logs and snapshots stay as they are, because they may hold the last copy of a write.
   Damaged: (facts) => {
     const standing = facts.superblock.content.standing === 'Suspect' ? 'Suspect' : 'Damaged'
     const superblock = { ...superblockOf(facts), ...shownEpochs(facts), standing } as const
-    const loss = { kind: 'Unknown', readable: facts.isSuspect ? Zxids.ZERO : facts.history.last } as const
     // Only an epoch file may hold the higher promise, and further damage could lower it again.
     const { content, state } = facts.superblock
     const hasHigherPromise = state === 'valid' && superblock.acceptedEpoch > content.acceptedEpoch
     const writes = mayHaveHiddenFiles(facts) && !hasHigherPromise ? [] : record(facts, superblock)
-    return { history: historyAt(NO_SNAPSHOT), loss, superblock, writes }
+    return { history: historyAt(NO_SNAPSHOT), loss: { kind: 'Unknown' }, superblock, writes }
   },
+}
 
-  Accepted: (facts) => {
-    const { isSuspect, mismatch } = facts
-    const { damage, last } = facts.history
-    // A learner would suspect its own data if it received a transaction with a wrong digest (SM-5).
-    const applied = mismatch && { base: last, database: treeAt(facts.history, last), entries: [] }
-    const history = { ...facts.history, ...applied }
-    const found = { ...superblockOf(facts), ...shownEpochs(facts), ...declaredMembers(facts) }
-    const before: Superblock = {
-      ...found,
-      standing: isSuspect ? 'Suspect' : 'Damaged',
-      // A shortened history may lack part of the adopted epoch's initial history. A suspect one must lose to every other.
-      currentEpoch: isSuspect ? 0 : last.epoch,
-      committed: Zxids.isAfter(found.committed, last) ? last : found.committed,
-      adopted: undefined,
-      digest: undefined,
-      snapshotLimit: Zxids.max(history.base, found.snapshotLimit ?? history.base),
-    }
-    const superblock: Superblock = { ...before, standing: 'Complete', differsAt: undefined }
-    const files = damage.length > 0 || mismatch !== undefined ? [{ kind: 'Rewrite', history } as const] : repair(facts)
-    return {
-      history,
-      superblock,
-      writes: [...record(facts, before), ...files, { kind: 'Superblock', content: superblock }],
-    }
-  },
+const lossOfEmpty = (facts: Facts): Loss => {
+  if (!isBlank(facts)) return { kind: 'Unknown' }
+  if (facts.isDeclared) return { kind: 'Empty', firstStart: 'Quorum' }
+  return facts.autocreate ? { kind: 'Empty' } : { kind: 'Empty', firstStart: 'Never' }
 }
 
 /**
@@ -162,9 +135,10 @@ const superblockOf = (facts: Facts): Superblock => {
   }
 }
 
-/** A declaration or an import records the members at once. Any other change waits until the server adopts an epoch. */
-const declaredMembers = (facts: Facts): Pick<Superblock, 'configuration'> => {
-  const { declarations, listed, superblock } = facts
-  const isNew = declarations.length > 0 || superblock.state === 'missing'
-  return isNew && listed?.standalone === false ? { configuration: startMembers(facts, listed) } : {}
+/** An import records the members at once. Any other change of them waits until the server adopts an epoch. */
+const importedState = (facts: Facts): Partial<Superblock> => {
+  const { isContinued, listed, snapshot, superblock } = facts
+  if (superblock.state !== 'missing' && !isContinued) return {}
+  const configuration = listed?.standalone === false ? startMembers(facts, listed) : undefined
+  return { adopted: undefined, configuration, snapshotLimit: snapshot?.base ?? Zxids.ZERO }
 }

@@ -7,17 +7,17 @@ import { isLeft } from 'fp-ts/lib/Either.js'
 import { indexAfter } from '../../core/history.js'
 import { slice } from '../../core/sequence.js'
 import * as Zxids from '../../core/zxid.js'
-import { type Directories, installSnapshot, purge, setAside } from './cleaning.js'
-import { writeEpoch } from './epoch-files.js'
-import { StorageFailure } from './error.js'
+import { type Directories, purge, setAside } from './cleaning.js'
+import { EPOCH_FILES, writeEpoch } from './epoch-files.js'
+import { StorageFailure, toStorageError } from './error.js'
 import { removeDurably } from './file-operations.js'
 import { repairTails } from './logs.js'
 import { fileName, INITIALIZE } from './names.js'
-import { SUPERBLOCK_CASES } from './recovery-cases.js'
-import { type Facts, findAbsentLog, readFacts, type RecoveryOptions } from './recovery-facts.js'
+import { isBlank, SUPERBLOCK_CASES } from './recovery-cases.js'
+import { type Facts, findAbsentLog, findDeclarations, readFacts, type RecoveryOptions } from './recovery-facts.js'
 import { planRecovery, type Recovered, type Write } from './recovery-plan.js'
 import { renameToSnapshot, writeSnapshot } from './snapshots.js'
-import { type FoundSuperblock, recoverSuperblock, SuperblockWriter } from './superblock.js'
+import { BLANK, type FoundSuperblock, recoverSuperblock, SuperblockWriter } from './superblock.js'
 import { newestSnapshot, NO_SNAPSHOT, treeAt } from './verified-history.js'
 
 /**
@@ -31,12 +31,13 @@ export const recover = async (
 ): Promise<Recovered> => {
   const { fileSystem, dataDirectory, directory } = directories
   for (const each of [dataDirectory, directory]) await fileSystem.makeDirectory(each)
-  // After a process crash, directory entries may exist only in the page cache. They must be durable before a write
-  // relies on them (RECV-12). The parent directories hold `version-2` and `initialize`.
-  for (const each of new Set([dataDirectory, directory, path.dirname(dataDirectory), path.dirname(directory)]))
-    await fileSystem.syncDirectory(each)
-  const found = await openSuperblock(directories, options)
+  await syncEntries(directories)
+  const stored = await recoverSuperblock(directories)
+  const found = (await isTrial(directories, stored, options)) ? await forgetTrial(directories) : stored
+  checkSuperblock(directories, found, options)
+  if (found.state === 'missing') await syncAncestors(directories)
   const facts = await readFacts(directories, found, options)
+  if (facts.isDeclared && !isBlank(facts)) await removeDeclaration(directories)
   for (const reason of facts.damage) directories.log('warn', reason, 'storage.damaged')
   const plan = planRecovery(facts)
   if (isLeft(plan)) throw new StorageFailure(plan.left)
@@ -57,22 +58,74 @@ export const recover = async (
         return writeFirstSnapshot(directories)
       case 'RepairTails':
         return repairTails(directories, facts.history.ends)
-      case 'Rewrite':
-        return installSnapshot(directories, write.history.base, write.history.database, write.history.entries, 'Keep')
     }
   }
   for (const write of writes) await perform(write)
-  // A leftover declaration would hide a later loss.
-  for (const location of facts.declarations) await removeDurably(fileSystem, location, INITIALIZE)
   return recovered
 }
 
-/** Reads the superblock. Rejects with a StorageFailure if it forbids any use of the directory. */
-export const openSuperblock = async (
+/**
+ * After a process crash, directory entries may exist only in the page cache. They must be durable before a write relies
+ * on them (RECV-12). The parent directories hold `version-2` and `initialize`.
+ */
+const syncEntries = async ({ fileSystem, dataDirectory, directory }: Directories): Promise<void> => {
+  for (const each of new Set([dataDirectory, directory, path.dirname(dataDirectory), path.dirname(directory)]))
+    await fileSystem.syncDirectory(each)
+}
+
+/** Makes the path to a new data directory durable. Skips an ancestor that this server cannot have changed. */
+const syncAncestors = async ({ fileSystem, dataDirectory, directory }: Directories): Promise<void> => {
+  for (const each of new Set([dataDirectory, directory].flatMap((version) => ancestorsOf(path.dirname(version)))))
+    await fileSystem.syncDirectory(each).catch((thrown: unknown) => {
+      const error = toStorageError(thrown)
+      if (error.kind !== 'Io' || !['EACCES', 'EPERM', 'EROFS', 'EINVAL', 'ENOTSUP'].includes(error.code)) throw thrown
+    })
+}
+
+const ancestorsOf = (directory: string): readonly string[] => {
+  const parent = path.dirname(directory)
+  return parent === directory ? [] : [parent, ...ancestorsOf(parent)]
+}
+
+/** True if a standalone server that has never held a transaction now joins an ensemble. */
+const isTrial = async (
   directories: Directories,
+  found: FoundSuperblock,
+  options: RecoveryOptions,
+): Promise<boolean> => {
+  const { committed, identity, standing } = found.content
+  const isJoining = standing === 'Complete' && identity.server === undefined && options.listed?.standalone === false
+  if (!isJoining || !Zxids.equals(committed, Zxids.ZERO)) return false
+  const { damage, history, isContinued } = await readFacts(directories, found, options)
+  return damage.length === 0 && !isContinued && Zxids.equals(history.last, Zxids.ZERO)
+}
+
+/** Makes such a directory empty. The epoch files go first, because they count as damage if they are ahead. */
+const forgetTrial = async (directories: Directories): Promise<FoundSuperblock> => {
+  for (const name of EPOCH_FILES) await removeDurably(directories.fileSystem, directories.dataDirectory, name)
+  await new SuperblockWriter(directories, BLANK, false).replace(BLANK)
+  return { state: 'valid', content: BLANK }
+}
+
+/** Deletes the file `initialize`, which would otherwise declare this server again after a later wipe. */
+export const removeDeclaration = async (directories: Directories): Promise<void> => {
+  for (const location of await findDeclarations(directories)) {
+    await removeDurably(directories.fileSystem, location, INITIALIZE)
+    const text = `deleted ${path.join(location, INITIALIZE)}, because the ensemble is no longer new`
+    directories.log('info', text, 'initialize.removed')
+  }
+}
+
+/** Reads the superblock. Rejects with a StorageFailure if it forbids any use of the directory. */
+export const openSuperblock = async (directories: Directories, options: RecoveryOptions): Promise<FoundSuperblock> =>
+  checkSuperblock(directories, await recoverSuperblock(directories), options)
+
+const checkSuperblock = (
+  directories: Directories,
+  superblock: FoundSuperblock,
   { listed }: RecoveryOptions,
-): Promise<FoundSuperblock> => {
-  const facts = { listed, superblock: await recoverSuperblock(directories) }
+): FoundSuperblock => {
+  const facts = { listed, superblock }
   const refusal = SUPERBLOCK_CASES.find(({ applies }) => applies(facts))
   if (refusal === undefined) return facts.superblock
   const reason = `${refusal.situation} ${refusal.explain(facts)}`
@@ -86,12 +139,6 @@ const logRecovery = (
 ): void => {
   const last = Zxids.show(facts.history.last)
   log('info', `${label}: ${dataDirectory}: ${situation} The readable history ends at ${last}`, 'storage.recovered')
-  if (label === 'declared-data')
-    log(
-      'warn',
-      `the file ${INITIALIZE} declares the history up to ${last} complete. Later writes may be lost`,
-      'initialize.unsafe',
-    )
   // With a superblock, the committed zxid detects missing logs without false alarms.
   const absent = label === 'imported' ? findAbsentLog(directory, facts) : undefined
   if (absent !== undefined)
@@ -130,6 +177,7 @@ export const purgeWithoutRecovery = async (
   options: RecoveryOptions,
   retain: number,
 ): Promise<void> => {
+  await syncEntries(directories)
   await openSuperblock(directories, options)
   const { snapshot, unusable } = await newestSnapshot(directories)
   if (snapshot !== undefined) await purge(directories, retain, unusable)

@@ -17,7 +17,7 @@ import { isDamage } from './error.js'
 import { type DataDirectory, replaceFile, withFile } from './file-operations.js'
 import { SUPERBLOCK } from './names.js'
 
-/** What the server knows about its history. Adopting an epoch makes it `Complete`, and so does a declaration. */
+/** What the server knows about its history. Adopting an epoch makes it `Complete`, and so does an import. */
 export type Standing =
   /** The directory was empty, so the server is new or has lost everything. */
   | 'Empty'

@@ -5,7 +5,6 @@ import { pluralize } from '../../../src/service/format.js'
 import type { ServerPlan, ServerSpec } from '../../../oracle/runners/launcher/plan.js'
 import { connectString, advertisedEnsembleOf } from '../../../oracle/runners/launcher/plan.js'
 import { shellQuote } from '../../../src/configuration/shell-quote.js'
-import { initializeCommandOf } from '../../../src/shell/storage/names.js'
 import { zabCommand } from '../invocation.js'
 import { FILES } from '../../provision/files.js'
 import type { ExistingEnsemble } from '../../provision/existing-ensemble.js'
@@ -133,16 +132,8 @@ const joinByReconfig: JoinSteps = (lines, specs, { out, specs: members, unadvert
 
 const joinByRestart: JoinSteps = (lines, specs, existing) => {
   const [voter] = votersIn(specs)
-  // An empty voter does not vote, and one voter is no quorum of two. A larger ensemble needs no declaration.
-  const isSecond = voter !== undefined && votersIn(existing.specs).length === 1
-  const declarations = isSecond ? [initializeCommandOf(hostPathsOf(existing, voter.id).dataDir)] : []
   const status = zabCommand('status', withTls(existing.out), clientAddressesOf([...existing.specs, ...specs]))
   const text = [
-    ...declarations.flatMap((command) => [
-      'The next election needs the new voter. Declare it new with this command on its host, and restart it:',
-      indent(command),
-      '',
-    ]),
     'Replace the server lines in zoo.cfg on the other hosts with these:',
     ...lines.map(indent),
     '',
@@ -154,7 +145,7 @@ const joinByRestart: JoinSteps = (lines, specs, existing) => {
     'Make no other change to the members until all servers are serving:',
     indent(status),
   ].join('\n')
-  return { text, facts: { declarations, status } }
+  return { text, facts: { status } }
 }
 
 const indent = (line: string): string => `  ${line}`
