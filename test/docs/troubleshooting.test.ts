@@ -71,7 +71,7 @@ it.each([...inFullRun('false'), 'true'])(
     await server.stop()
     await ensemble.killAll()
     writeFileSync(zooCfgOf(server), readFileSync(zooCfgOf(server), 'utf8').replaceAll(/^server\.[23]=.*/gm, ''))
-    await expectRecovery(server, 'troubleshooting.md', 'Running an ensemble member alone')
+    await expectRecovery(server, 'troubleshooting.md', 'Lost majority')
   },
 )
 
