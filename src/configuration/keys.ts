@@ -189,8 +189,8 @@ const storageKeys = (key: Key) => ({
   },
   autocreateDatabase: key('db.autocreate', booleanProperty, true, {
     description:
-      'Let a server with an empty data directory vote once all voters respond. With `false`, it needs an ' +
-      '`initialize` file or data from a leader.',
+      'Let a server with an empty data directory vote once all voters respond. With `false`, it gets its ' +
+      'data from a leader, unless you declare the ensemble new.',
   }),
   trustsEmptySnapshot: key('snapshot.trust.empty', booleanProperty, false, {
     description:

@@ -150,7 +150,10 @@ const findMisnamed = (
   const known = new Set(read.map(({ name }) => name))
   return names
     .filter((name) => name.startsWith(`${prefix}.`) && !known.has(name) && !name.endsWith('.tmp'))
-    .map((name) => `${path.join(directory, name)}: not read, because of its name. Unpack, rename or remove the file`)
+    .map(
+      (name) =>
+        `${path.join(directory, name)}: not read, because of its name. To check it, unpack or rename it in a copy`,
+    )
 }
 
 const newer = (one: Configuration | undefined, other: Configuration | undefined): Configuration | undefined =>

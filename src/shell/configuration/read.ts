@@ -158,7 +158,8 @@ const directoryProblem = async (
       return isRequired
         ? {
             reason: `the directory ${directory} does not exist`,
-            remedy: "mount its volume, correct the path, or create an empty directory that the server's user owns",
+            remedy:
+              "mount its volume, or correct the path. Only on a new host, create the directory for the server's user",
           }
         : undefined
     case 'ENOTDIR':

@@ -31,8 +31,6 @@ export const writeEpoch = (
 
 export interface FoundEpochs extends Epochs {
   readonly files: Files
-  /** True if the files agree on an epoch that the superblock has never promised. They then replace its epochs. */
-  readonly isAhead: boolean
   /** Describes a contradiction that no crash explains. The epochs are then only lower bounds. */
   readonly damage: string | undefined
 }
@@ -44,20 +42,21 @@ type Files = Readonly<Record<keyof Epochs, Stored>>
 /**
  * Reads the epochs, and checks them against each other, the superblock and the log (RECV-15). Changes no file.
  * @param logged the epoch of the last zxid
+ * @param isContinued true if Apache ZooKeeper has continued the history, so that the files may outrank the superblock
  */
 export const readEpochs = async (
   directory: Directories,
   superblock: FoundSuperblock,
   logged: Epoch,
+  isContinued: boolean,
 ): Promise<FoundEpochs> => {
   const files = {
     acceptedEpoch: await readEpoch(directory, ACCEPTED_EPOCH),
     currentEpoch: await readEpoch(directory, CURRENT_EPOCH),
   }
-  const { acceptedEpoch, currentEpoch, standing } = superblock.content
+  const { acceptedEpoch, currentEpoch } = superblock.content
   const alone = withoutCopy(files, logged)
-  const isAhead =
-    standing === 'Complete' && alone.problem === undefined && numberOr(files.currentEpoch, 0) > acceptedEpoch
+  const isAhead = isContinued && alone.problem === undefined && numberOr(files.currentEpoch, 0) > acceptedEpoch
   const hasCopy = superblock.state === 'valid' && !isAhead
   const { epochs, problem } = hasCopy ? withCopy(files, { acceptedEpoch, currentEpoch }, logged) : alone
   const found = EPOCH_FILES.map((name) => `${name} is ${files[name]}`).join(' and ')
@@ -69,7 +68,7 @@ export const readEpochs = async (
       `${directory.dataDirectory}: ${found}. Restoring ${outdated} from the ${SUPERBLOCK}`,
       'epoch.rewritten',
     )
-  return { ...epochs, files, isAhead, damage: problem && `${found}, ${problem}` }
+  return { ...epochs, files, damage: problem && `${found}, ${problem}` }
 }
 
 interface Checked {

@@ -41,7 +41,7 @@ export interface Facts extends FoundSnapshot, Pick<RecoveryOptions, 'autocreate'
   readonly superblock: FoundSuperblock
   /** True if the file `initialize` exists. */
   readonly isDeclared: boolean
-  /** True if Apache ZooKeeper has written a snapshot or adopted an epoch since the superblock was written. */
+  /** True if Apache ZooKeeper has continued the history since the superblock was written. */
   readonly isContinued: boolean
   /** True if the directory has neither snapshots nor logs. */
   readonly isEmpty: boolean
@@ -76,11 +76,9 @@ export const readFacts = async (
   const found = await newestSnapshot(directories)
   // RECV-10.3
   const readable = isEmpty ? historyAt(NO_SNAPSHOT) : await readHistory(directories, found, superblock, options)
+  const isContinued = showsContinuation(content, found, readable)
   // RECV-10.4
-  const epochs = await readEpochs(directories, superblock, readable.last.epoch)
-  const isContinued =
-    epochs.isAhead ||
-    (content.standing === 'Complete' && found.snapshot?.isMarked === false && isBeyondLimit(content, found))
+  const epochs = await readEpochs(directories, superblock, readable.last.epoch, isContinued)
   const mismatch = findDigestMismatch(readable)
   const wrong =
     findWrongTree(content, mismatch) ??
@@ -167,10 +165,23 @@ const findWrongTree = ({ differsAt, standing }: Superblock, mismatch: Zxid | und
 const isBeyondLimit = ({ snapshotLimit }: Superblock, { snapshot }: FoundSnapshot): boolean =>
   snapshot !== undefined && snapshotLimit !== undefined && Zxids.isAfter(snapshot.base, snapshotLimit)
 
+/** Only checksummed data counts as evidence, because a flipped bit can raise an epoch file or the name of a snapshot. */
+const showsContinuation = (
+  content: Superblock,
+  found: FoundSnapshot,
+  { last, reachesBase }: VerifiedHistory,
+): boolean =>
+  content.standing === 'Complete' &&
+  reachesBase &&
+  (last.epoch > content.acceptedEpoch || (found.snapshot?.isMarked === false && isBeyondLimit(content, found)))
+
 /** Finds logs and snapshots that agree with each other, but are not those that the superblock records. */
 const findForeignFiles = (content: Superblock, found: FoundSnapshot, history: VerifiedHistory): string | undefined => {
-  const { committed, digest, standing } = content
-  if (isBeyondLimit(content, found) && (found.snapshot?.isMarked === true || standing !== 'Complete'))
+  const { committed, digest } = content
+  if (
+    isBeyondLimit(content, found) &&
+    (found.snapshot?.isMarked === true || !showsContinuation(content, found, history))
+  )
     return 'this server has not written the newest snapshot'
   const isComparable = !Zxids.isAfter(history.base, committed) && !Zxids.isAfter(committed, history.last)
   if (digest === undefined || !isComparable || digestOf(treeAt(history, committed)).toString(16) === digest)

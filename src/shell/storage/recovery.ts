@@ -96,8 +96,8 @@ const isTrial = async (
   const { committed, identity, standing } = found.content
   const isJoining = standing === 'Complete' && identity.server === undefined && options.listed?.standalone === false
   if (!isJoining || !Zxids.equals(committed, Zxids.ZERO)) return false
-  const { damage, history, isContinued } = await readFacts(directories, found, options)
-  return damage.length === 0 && !isContinued && Zxids.equals(history.last, Zxids.ZERO)
+  const { damage, history } = await readFacts(directories, found, options)
+  return damage.length === 0 && Zxids.equals(history.last, Zxids.ZERO)
 }
 
 /** Makes such a directory empty. The epoch files go first, because they count as damage if they are ahead. */

@@ -25,7 +25,6 @@ afterEach(() => fs.rmSync(root, { recursive: true, force: true }))
 
 const dataDir = (): string => path.join(root, 'data')
 const logDir = (): string => path.join(root, 'log')
-const version2 = (...names: readonly string[]): string => path.join(dataDir(), 'version-2', ...names)
 
 /** Opens the directory, uses it, and closes it. */
 const run = async <A>(options: Partial<StorageOptions>, use: (storage: Storage) => A | Promise<A>): Promise<A> => {
@@ -49,46 +48,29 @@ const stateOf = (options: Partial<StorageOptions> = {}): Promise<readonly [strin
   run(options, ({ recovered }) => [recovered.label, recovered.durable.loss?.kind] as const)
 
 describe('an empty directory', () => {
-  test('may be new by default', async () => {
-    for (let start = 0; start < 2; start += 1) expect(await stateOf()).toEqual(['empty', 'Empty'])
-  })
+  const lossOf = (autocreate: boolean) => run({ autocreate }, ({ recovered }) => recovered.durable.loss)
 
-  test('has lost data with db.autocreate=false, until it adopts the epoch of a leader', { tags: 'gate' }, async () => {
-    for (let start = 0; start < 2; start += 1)
-      expect(await stateOf({ autocreate: false })).toEqual(['not-created', 'Unknown'])
-    const { on, bind } = watch()
-    const opened = await openStorage(
-      nodeHost,
-      { ...defaultOptions, dataDir: dataDir(), dataLogDir: logDir(), autocreate: false },
-      on,
-    )
-    if (isLeft(opened)) throw new Error(showStorageError(opened.left))
-    const bound = bind(opened.right)
-    await bound.persist({ kind: 'AcceptedEpoch', epoch: 1 })
-    await bound.persist({ kind: 'Snapshot', zxid: Zxids.zxid(1, 7), entries: [] }, databaseAt(Zxids.zxid(1, 7)))
-    await bound.persist({ kind: 'CurrentEpoch', epoch: 1 })
-    await opened.right.close()
-    expect(await stateOf({ autocreate: false })).toEqual(['intact', undefined])
+  test('takes part in a first start, except with db.autocreate=false', async () => {
+    expect(await lossOf(true)).toEqual({ kind: 'Empty' })
+    expect(await lossOf(false)).toEqual({ kind: 'Empty', firstStart: 'Never' })
   })
 
   test.each([
     ['dataLogDir, where ZooKeeper reads it', logDir],
     ["dataDir, where ZooKeeper's script writes it", dataDir],
-  ])('is complete until it is wiped if %s contains the "initialize" file', async (_, location) => {
+  ])('keeps the "initialize" file in %s, until it adopts an epoch', async (_, location) => {
+    const file = path.join(location(), 'initialize')
     fs.mkdirSync(location())
-    fs.writeFileSync(path.join(location(), 'initialize'), '')
-    expect(await stateOf({ autocreate: false })).toEqual(['declared-new', undefined])
-    expect(await stateOf()).toEqual(['intact', undefined])
-    expect(fs.existsSync(path.join(location(), 'initialize'))).toBe(false)
-    fs.rmSync(version2(), { recursive: true })
-    expect(await stateOf({ autocreate: false })).toEqual(['not-created', 'Unknown'])
-  })
-
-  test('deletes the "initialize" file even if the directory already has a history', async () => {
-    await stateOf()
-    fs.writeFileSync(path.join(logDir(), 'initialize'), '')
-    expect(await stateOf()).toEqual(['declared-new', undefined])
-    expect(fs.existsSync(path.join(logDir(), 'initialize'))).toBe(false)
+    fs.writeFileSync(file, '')
+    for (const autocreate of [true, false])
+      expect(await lossOf(autocreate)).toEqual({ kind: 'Empty', firstStart: 'Quorum' })
+    await run({}, (storage) => {
+      storage.persist(0, { kind: 'AcceptedEpoch', epoch: 1 }, undefined)
+      storage.persist(1, { kind: 'CurrentEpoch', epoch: 1 }, undefined)
+    })
+    expect(fs.existsSync(file)).toBe(false)
+    fs.writeFileSync(file, '')
+    expect([await lossOf(false), fs.existsSync(file)]).toEqual([undefined, false])
   })
 })
 

@@ -1,8 +1,11 @@
 /** Purging deletes only files that recovery does not need (RECV-8). */
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import * as Zxids from '../../../src/core/zxid.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
+import { ioFailure } from '../../../src/shell/storage/file-operations.js'
+import { openStorage } from '../../../src/shell/storage/storage.js'
 import type { LoggedLine, Opened } from './support/harness.js'
-import { databaseAt, entries, errorOf, open } from './support/harness.js'
+import { databaseAt, defaultOptions, entries, errorOf, open, watch } from './support/harness.js'
 import type { SimulatedDisk } from '../../../simulation/host/disk.js'
 import { makeDisk } from '../../../simulation/host/disk.js'
 
@@ -101,6 +104,17 @@ describe('the purge schedule', () => {
     await disk.remove('/data/version-2/currentEpoch')
     disk.refuse('write', '/data', 'ENOSPC')
     expect(await errorOf(open(disk, { purgeIntervalMs: HOUR_MS }))).toMatchObject({ code: 'ENOSPC' })
+    expect(files(disk)).toHaveLength(6)
+  })
+
+  test('makes the retained snapshots durable first, if the disk is too full for the lock', async () => {
+    const disk = makeDisk()
+    await run(disk, 6, 0)
+    const [sync, remove] = [vi.spyOn(disk, 'syncDirectory'), vi.spyOn(disk, 'remove')]
+    const lock = () => Promise.reject(ioFailure('listen', '/data', { code: 'ENOSPC', message: 'full' }))
+    await openStorage({ ...nodeHost, files: disk, lock }, { ...defaultOptions, purgeIntervalMs: HOUR_MS }, watch().on)
+    expect(sync.mock.calls[0]).toEqual(['/data/version-2'])
+    expect(sync).toHaveBeenCalledBefore(remove)
     expect(files(disk)).toHaveLength(6)
   })
 

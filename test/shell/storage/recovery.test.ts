@@ -5,6 +5,7 @@ import { RECOVERY_CASES, type RecoveryLabel } from '../../../src/shell/storage/r
 import { withConfigurationText } from '../../../src/service/database.js'
 import { renderConfigurationText } from '../../../src/service/configuration/text.js'
 import * as Zxids from '../../../src/core/zxid.js'
+import { ioFailure } from '../../../src/shell/storage/file-operations.js'
 import { fileName } from '../../../src/shell/storage/names.js'
 import { snapshotChunks } from '../../../src/shell/storage/snapshots.js'
 import type { StorageOptions } from '../../../src/shell/storage/storage.js'
@@ -84,11 +85,13 @@ const wipe: Damage = (disk) => Promise.all(disk.paths().map((path) => disk.remov
 
 /** Starts and stops storage. Returns the case, and the last readable zxid. */
 const start = async (disk: SimulatedDisk, options: Partial<StorageOptions> = {}) => {
-  const { names, storage } = await open(disk, { listed: listing(), ...options })
+  let readable: string | undefined
+  const log: StorageOptions['log'] = (_, text, event) => {
+    if (event === 'storage.recovered') readable = /\d+:\d+$/.exec(text)?.[0]
+  }
+  const { names, storage } = await open(disk, { listed: listing(), log, ...options })
   await storage.close()
-  const { base, loss } = storage.recovered.durable
-  const readable = loss?.kind === 'Unknown' ? loss.readable : undefined
-  return [storage.recovered.label, names().at(-1) ?? Zxids.show(readable ?? base)]
+  return [storage.recovered.label, names().at(-1) ?? readable]
 }
 
 describe('the table of cases', () => {
@@ -106,6 +109,8 @@ describe('the table of cases', () => {
   const treeWithFive = withConfigurationText(databaseAt(Zxids.ZERO), renderConfigurationText(five), five.version)
   const foreign = record({ identity: { ensemble: 'b', server: 1 } })
   const peer = record({ identity: { server: 2 } })
+  const tried = record({ identity: {}, committed: Zxids.ZERO, adopted: Zxids.ZERO })
+  const inEpochOne = record({ acceptedEpoch: 1, currentEpoch: 1, committed: Zxids.zxid(1, 1) })
 
   type Row = readonly [RecoveryLabel, string, readonly Damage[], Partial<StorageOptions>]
   const refusals: readonly Row[] = [
@@ -127,12 +132,11 @@ describe('the table of cases', () => {
       { listed: listing(undefined, { ensembleId: 'restored-1002-00000000-00000000' }) },
     ],
     ['other-ensemble', 'a promise to another ensemble', [foreign, record({ standing: 'Empty' })], named],
-    ['replicated-voters', 'a declared edit', [record({ configuration: five }), declare], dynamic()],
     ['changed-voters', 'three of five voters', [ranWith(1, 2, 3, 4, 5)], {}],
     ['changed-voters', 'a swapped voter', [ranWith(1, 2, 4)], {}],
     ['changed-voters', 'one of two voters', [ranWith(1, 2)], voters(1)],
     ['changed-voters', 'a member that runs standalone', [record({ configuration: five })], standalone],
-    ['changed-voters', 'standalone data in an ensemble', [record({ identity: {} })], voters(1, 2)],
+    ['changed-voters', 'standalone data in an ensemble', [tried], voters(1, 2)],
     [
       'outdated-voters',
       'old voters in the tree',
@@ -146,20 +150,20 @@ describe('the table of cases', () => {
   const starts: readonly (readonly [...Row, last: string, next: RecoveryLabel])[] = [
     ['intact', 'a new id', [], named, '2:3', 'intact'],
     ['intact', 'one more voter', [ranWith(1, 2, 3)], voters(1, 2, 3, 4), '2:3', 'intact'],
-    ['intact', 'a declared change of voters', [ranWith(1, 2, 4), declare], {}, '2:3', 'intact'],
-    ['intact', 'a member that is declared standalone', [ranWith(1, 2, 3), declare], standalone, '2:3', 'intact'],
     ['intact', 'members that have all moved', [record({ configuration: five })], moved(1, 2, 3, 4, 5), '2:3', 'intact'],
     ['torn-write', 'a lost sector', [fill(NEWER, 0, 1536, 2048)], standalone, '2:1', 'intact'],
     ['imported', 'no id', [asApache], {}, '2:3', 'intact'],
     ['imported', 'a snapshot from a leader', [asApache, storedSnapshot(Zxids.zxid(2, 9))], {}, '2:9', 'intact'],
-    ['imported', 'an id and a declaration', [asApache, declare], named, '2:3', 'intact'],
-    ['declared-new', 'a new voter', [wipe, declare], named, '0:0', 'intact'],
-    ['declared-data', 'a missing log', [remove(NEWER), declare], named, '1:3', 'intact'],
-    ['declared-data', 'a copy', [peer, declare], named, '2:3', 'intact'],
+    ['imported', 'a later epoch of Apache ZooKeeper', [inEpochOne], {}, '2:3', 'intact'],
+    ['imported', 'a later snapshot of Apache ZooKeeper', [storedSnapshot(Zxids.zxid(2, 2))], {}, '2:3', 'intact'],
+    ['not-imported', 'a later epoch of Apache ZooKeeper', [inEpochOne], named, '2:3', 'damaged'],
+    ['damaged', 'a later epoch with a gap', [inEpochOne, fill(OLDER, 0, 1536)], {}, '1:1', 'damaged'],
+    ['damaged', 'a missing log and a declaration', [remove(NEWER), declare], named, '1:3', 'damaged'],
+    ['empty', 'a standalone trial', [remove(OLDER, NEWER), tried], named, '0:0', 'empty'],
+    ['empty', 'a declaration', [wipe, declare], { ...standalone, autocreate: false }, '0:0', 'empty'],
     ['empty', 'no files', [wipe], named, '0:0', 'empty'],
-    ['not-created', 'no files', [wipe], { autocreate: false }, '0:0', 'not-created'],
     ['interrupted-join', 'a history', [record({ standing: 'Empty' })], {}, '2:3', 'interrupted-join'],
-    ['not-imported', 'an id', [asApache], named, '2:3', 'not-imported'],
+    ['not-imported', 'an id, even if declared', [asApache, declare], named, '2:3', 'not-imported'],
     ['other-server', 'a copy with other voters', [peer, ranWith(2, 4, 5)], {}, '2:3', 'damaged'],
     ['damaged', 'no superblock', [remove('superblock')], {}, '2:3', 'damaged'],
   ]
@@ -231,7 +235,7 @@ describe('damage', () => {
       [storedSnapshot(Zxids.zxid(2, 3), Zxids.zxid(2, 2), true), remove('snapshot.0')],
       '0:0',
     ],
-    ['a snapshot that no log leads to', [storedSnapshot(Zxids.zxid(2, 9))], '0:0'],
+    ['a snapshot that no log leads to', [storedSnapshot(Zxids.zxid(2, 9))], '2:9'],
   ])('is the same at every start with %s', async (_, damages, readable) => {
     const disk = await damagedBy(...damages)
     for (let count = 0; count < 2; count += 1) expect(await start(disk)).toEqual(['damaged', readable])
@@ -261,14 +265,12 @@ describe('damage', () => {
     expect(await start(await damagedBy(fill(NEWER, 99, 1500, 1501)), { forceSync: false })).toEqual(['damaged', '2:1'])
   })
 
-  test('remains after the operator has put back a log, until the directory is declared', async () => {
+  test('remains after the operator has put back a log', async () => {
     const disk = await makeDiskWithLogs()
     await disk.rename(at(NEWER), at('away'))
     expect(await start(disk)).toEqual(['damaged', '1:3'])
     await disk.rename(at('away'), at(NEWER))
     expect(await start(disk)).toEqual(['damaged', '2:3'])
-    declare(disk)
-    expect(await start(disk)).toEqual(['declared-data', '2:3'])
   })
 
   test.each([true, false])('never follows from a power cut, with forceSync=%s', { tags: 'gate' }, async (forceSync) => {
@@ -305,21 +307,12 @@ describe('a tree that does not match the last digest', () => {
     return disk
   }
 
-  test('leaves nothing verified', async () => {
-    expect(await start(await withWrongDigest(false))).toEqual(['damaged', '0:0'])
+  test('is damage', async () => {
+    expect(await start(await withWrongDigest(false))).toEqual(['damaged', '2:4'])
   })
 
   test("is kept if it already differed from the leader's while the server ran", async () => {
     expect(await start(await withWrongDigest(true))).toEqual(['intact', '2:4'])
-  })
-
-  test('is kept with epoch 0 if the operator creates the "initialize" file', async () => {
-    const disk = await withWrongDigest(false)
-    disk.put('/data/initialize', new Uint8Array())
-    expect((await open(disk)).storage.recovered.durable).toMatchObject({ currentEpoch: 0, loss: undefined })
-    // The transaction with the wrong digest is now part of a snapshot, so no learner receives it.
-    const { damage, durable } = (await open(disk)).storage.recovered
-    expect([damage, durable.base, durable.entries.length]).toEqual([[], Zxids.zxid(2, 4), 0])
   })
 })
 
@@ -364,7 +357,7 @@ describe('the epochs', () => {
     await adopt(opened, 3)
     await opened.append(entries(3, 1, 1))
     disk.put(at('superblock'), copy)
-    expect((await open(disk)).storage.recovered.durable).toMatchObject({ acceptedEpoch: 3, loss: { kind: 'Unknown' } })
+    expect((await open(disk)).storage.recovered.durable).toMatchObject({ acceptedEpoch: 3, currentEpoch: 3 })
   })
 
   test('keep a higher promise although all logs are missing', async () => {
@@ -372,13 +365,6 @@ describe('the epochs', () => {
     await open(disk)
     disk.put(at('acceptedEpoch'), new TextEncoder().encode('2'))
     expect((await open(disk)).storage.recovered.durable.acceptedEpoch).toBe(3)
-  })
-
-  test('fall to that of the last zxid if the operator accepts a loss', async () => {
-    const disk = await damagedBy(remove(NEWER))
-    disk.put('/data/initialize', new Uint8Array())
-    for (let count = 0; count < 2; count += 1)
-      expect((await open(disk)).storage.recovered.durable).toMatchObject({ currentEpoch: 1, loss: undefined })
   })
 })
 
@@ -425,4 +411,16 @@ test('notices a gap between the epochs of imported logs', async () => {
   expect(await start(disk)).toEqual(['imported', '2:3'])
   await remove(OLDER)(disk)
   expect(await start(disk)).toEqual(['damaged', '0:0'])
+})
+
+test('syncs every directory above a new dataDir that it may read', async () => {
+  const disk = makeDisk()
+  const synced = new Set<string>()
+  const syncDirectory = async (directory: string): Promise<void> => {
+    if (directory === '/') throw ioFailure('open', directory, { code: 'EACCES', message: 'denied' })
+    synced.add(directory)
+    await disk.syncDirectory(directory)
+  }
+  await open({ ...disk, syncDirectory }, { dataDir: '/a/b/data', dataLogDir: '/c/log' })
+  expect([...synced]).toEqual(expect.arrayContaining(['/a', '/a/b', '/c']))
 })

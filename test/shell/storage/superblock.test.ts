@@ -116,7 +116,7 @@ test.each<[string, (opened: Opened) => Promise<void>]>([
 ])('a suspect history stays empty until %s replaces it, and is kept aside', async (_, synchronize) => {
   const disk = makeDisk()
   const { storage } = await openWithHistory(disk)
-  const loss = { kind: 'Unknown', readable: ZERO }
+  const loss = { kind: 'Unknown' }
   storage.markSuspect()
   await storage.close()
   const state = (await restart(disk)).durable
