@@ -1,12 +1,17 @@
-/** Changes a stopped server's data files as other software would: Apache ZooKeeper, or a later release. */
-import { basename } from 'node:path'
+/** Uses a stopped server's data files as other software would: `zab backup`, Apache ZooKeeper, or a later release. */
+import { basename, dirname } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
+import * as Zxids from '../../src/core/zxid.js'
+import { type Database, empty } from '../../src/service/database.js'
 import { crc32OfText } from '../../src/service/digest.js'
 import { compressionOf } from '../../src/shell/storage/compression.js'
 import { removeDurably } from '../../src/shell/storage/file-operations.js'
 import { SUPERBLOCK, VERSION_DIRECTORY } from '../../src/shell/storage/names.js'
+import { readFacts } from '../../src/shell/storage/recovery-facts.js'
 import type { SnapshotDirectory } from '../../src/shell/storage/snapshots.js'
 import { listSnapshots, readSnapshot, writeSnapshot } from '../../src/shell/storage/snapshots.js'
+import { recoverSuperblock } from '../../src/shell/storage/superblock.js'
+import { treeAt } from '../../src/shell/storage/verified-history.js'
 import type { SimulatedDisk } from './disk.js'
 import type { EventLoop } from './event-loop.js'
 import { HOME } from './installation.js'
@@ -19,6 +24,20 @@ export const directoryOf = async (machine: Machine, loop: EventLoop): Promise<Sn
   await machine.disk.makeDirectory(DATA)
   machine.disk.writeBack()
   return { host: machine.hostOf(loop.main), fileSystem: machine.disk, dataDirectory: DATA }
+}
+
+/** Reads each machine's files as `zab backup --allow-incomplete` does, and returns the state with the highest zxid. */
+export const bestBackupOf = async (machines: readonly Machine[], loop: EventLoop): Promise<Database> => {
+  let best = empty
+  for (const machine of machines) {
+    const anyLog = machine.disk.paths().find((path) => basename(path).startsWith('log.'))
+    const directory = anyLog === undefined ? DATA : dirname(anyLog)
+    const directories = { ...(await directoryOf(machine, loop)), directory, log: () => undefined }
+    const options = { listed: undefined, isBackup: true, autocreate: true, decidesAlone: true }
+    const { history } = await readFacts(directories, await recoverSuperblock(directories), options)
+    if (Zxids.isAfter(history.last, best.lastProcessed)) best = treeAt(history, history.last)
+  }
+  return best
 }
 
 /** Returns a text that changes with the name or the content of any file. */

@@ -12,7 +12,7 @@ import type { HostSchedule } from './schedule.js'
 /** The server's dataDir. */
 export const HOME = '/zab'
 export const ZOO_CFG = '/etc/zab/zoo.cfg'
-/** The operator creates this file to declare a server's data complete. */
+/** The operator creates this file to declare the ensemble new. */
 export const INITIALIZE = `${HOME}/initialize`
 export const PORTS = { client: 2181, quorum: 2888, election: 3888 } as const
 

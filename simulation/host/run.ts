@@ -21,6 +21,7 @@ import { FinalPhase } from './final-phase.js'
 import { inject } from './inject.js'
 import { competeForLocks } from './lock.js'
 import type { Machine } from './machine.js'
+import { INITIALIZE } from './installation.js'
 import { SimulatedNetwork } from './network.js'
 import { awaitJoin, canReconfigure, intervene, reconfigure, stop } from './operator.js'
 import { completeMembers, findWrongFiles, recoveryLimitMs, serversThatMustServe } from './promises.js'
@@ -140,18 +141,22 @@ class Runner {
     await this.checkDisks()
   }
 
-  /** Installs and starts the members, because the first start needs all voters. */
+  /** Installs and starts the members. The first start needs all voters, unless the ensemble is declared new. */
   private async bootstrap(): Promise<void> {
     const { ensemble } = this
     for (const server of ensemble.servers) await ensemble.install(server)
-    for (const server of ensemble.members()) server.start()
-    const { firstCut: operations, voters } = ensemble.schedule
+    const { firstCut: operations, isDeclared, voters } = ensemble.schedule
+    if (isDeclared) for (const { machine } of ensemble.members()) machine.disk.put(INITIALIZE, new Uint8Array(0))
+    const founders = isDeclared ? ensemble.voters().slice((voters - 1) >> 1) : ensemble.members()
+    for (const server of founders) server.start()
     if (operations !== undefined) {
       const group = ensemble.membership.voters.filter((id) => id === voters || ensemble.loop.random.below(2) === 0)
       await stop(ensemble, { group, how: 'powerCut', operations })
-      for (const server of ensemble.members()) server.start()
+      for (const server of founders) server.start()
     }
-    if (await this.workload.prepare(recoveryLimitMs(ensemble))) await this.read(ensemble.members())
+    const isServing = await this.workload.prepare(recoveryLimitMs(ensemble))
+    for (const server of ensemble.members()) server.start()
+    if (isServing) await this.read(ensemble.members())
     else ensemble.log.report('NO-RECOVERY', 'the new ensemble does not serve')
   }
 

@@ -2,7 +2,7 @@
  * An operator who follows the runbooks, and sometimes makes a likely slip. Each runbook starts from an ensemble whose
  * members all serve, and ends with all of them running. The usual checks apply throughout, unless a runbook ends them.
  *
- * `restore` and `skipSync` give up committed writes on purpose, which the checks inside the servers would report. They
+ * `acceptLoss`, `restore` and `skipSync` replace the history, which the checks inside the servers would report. They
  * therefore come last in a schedule, and only the checks of what users see continue after them.
  *
  * The operator calls the storage code directly, so these runs do not test the commands `zab init` and `zab restore`.
@@ -16,7 +16,7 @@ import { restoreDirectory } from '../../src/shell/storage/restore.js'
 import { pick } from '../world/random.js'
 import { Client, create, EPHEMERAL } from './clients.js'
 import { evidenceOf, replaceData, superblockOf } from './damage.js'
-import { contentOf, convertToApache, directoryOf, emptySuperblock, raiseFormat } from './directories.js'
+import { bestBackupOf, contentOf, convertToApache, directoryOf, emptySuperblock, raiseFormat } from './directories.js'
 import { Ensemble } from './ensemble.js'
 import type { Membership } from './installation.js'
 import { isDataFile, membersOf, zooCfgOf } from './installation.js'
@@ -90,20 +90,6 @@ const restart = async (task: Task, server: Server, membership: Membership): Prom
   await start(task, [server])
 }
 
-/** Checks that a server waits, and restarts it with the `initialize` file. */
-const declare = async (task: Task, server: Server): Promise<void> => {
-  await expectSilence(task, server)
-  await stop(task.ensemble, { group: [server.id] })
-  server.declare()
-  await start(task, [server])
-}
-
-/** Starts all members, which must wait. Then declares these voters complete, one at a time. */
-const declareInTurn = async (task: Task, voters: readonly Server[]): Promise<void> => {
-  await start(task, task.ensemble.members())
-  for (const server of voters) await declare(task, server)
-}
-
 /** Waits until no client relies on a lock from before the servers stopped. */
 const outlastLocks = ({ loop, schedule }: Ensemble) => loop.sleep(Number(zooCfgOf(schedule)['minSessionTimeout']))
 
@@ -161,20 +147,14 @@ const wipe = (server: Server): Promise<void> => {
   return replaceData(server)
 }
 
-/** Restarts the servers with these voters. They need not serve before the last restart, and `finish`, are over. */
-const changeVoters = async (
-  task: Task,
-  voters: readonly ServerId[],
-  servers: readonly Server[],
-  finish?: () => Promise<void>,
-): Promise<void> => {
+/** Restarts the servers with these voters. They need not serve before the last restart is over. */
+const changeVoters = async (task: Task, voters: readonly ServerId[], servers: readonly Server[]): Promise<void> => {
   const { ensemble } = task
   const wanted = (ensemble.requested = { ...ensemble.membership, voters })
   for (const server of servers) {
     await restart(task, server, wanted)
     await ensemble.loop.sleep(pick(ensemble.loop.random, [1, 300, ELECTION_WAIT_MS]))
   }
-  await finish?.()
   await task.workload.expectService(servers)
   ensemble.adopt(wanted)
 }
@@ -185,28 +165,27 @@ const removeVoter = async (task: Task): Promise<void> => {
   await changeVoters(task, idsOf(without(server, ensemble.voters())), without(server, ensemble.members()))
 }
 
-/** Adds an empty voter if a machine is spare, and otherwise removes one. The slip starts the new voter last. */
-const editVoters = async (task: Task): Promise<void> => {
+/** The slip starts the new voter last. */
+const addVoter = async (task: Task, spare: Server): Promise<void> => {
   const { ensemble, hasSlip } = task
-  const spare = spareOf(ensemble)
-  if (spare === undefined) return removeVoter(task)
   await wipe(spare)
   const order = hasSlip ? [...ensemble.members(), spare] : [spare, ...ensemble.members()]
   await changeVoters(task, [...ensemble.membership.voters, spare.id], order)
 }
 
-/** Adds a declared voter in place of a dead one. The slip omits `initialize`, until the ensemble waits for it. */
+/** Adds an empty voter if a machine is spare, and otherwise removes one. */
+const editVoters = (task: Task): Promise<void> => {
+  const spare = spareOf(task.ensemble)
+  return spare === undefined ? removeVoter(task) : addVoter(task, spare)
+}
+
+/** Removes a dead voter, and then adds its successor. */
 const replaceVoter = async (task: Task): Promise<void> => {
-  const { ensemble, hasSlip, server } = task
-  const { voters } = ensemble.membership
-  const spare = spareOf(ensemble)
+  const spare = spareOf(task.ensemble)
   if (spare === undefined) return
-  server.stop('powerCut')
-  await wipe(spare)
-  if (hasSlip !== true) spare.declare()
-  const finish = hasSlip && voters.length === 3 ? () => declare(task, spare) : undefined
-  await changeVoters(task, [...voters, spare.id], [spare, ...without(server, ensemble.members())], finish)
+  task.server.stop('powerCut')
   await removeVoter(task)
+  await addVoter(task, spare)
 }
 
 /** Starts a staging ensemble from copies of all files, with edited addresses. The slip omits one voter's line. */
@@ -229,25 +208,22 @@ const clone = async ({ ensemble, hasSlip, server }: Task): Promise<void> => {
   }
 }
 
-/** Starts from Apache ZooKeeper's files. With an id, they need `initialize`, which the slip omits at first. */
+/** Starts from Apache ZooKeeper's files. With an id, only one server does so, because a leader must repair it. */
 const migrate = async (task: Task): Promise<void> => {
-  const { ensemble, hasSlip } = task
-  await stopAll(ensemble)
-  for (const server of ensemble.members()) {
+  const { ensemble } = task
+  const servers = ensemble.id === undefined ? ensemble.members() : [task.server]
+  await stop(ensemble, { group: idsOf(ensemble.id === undefined ? ensemble.servers : servers) })
+  for (const server of servers) {
     server.noteDamage()
-    server.isDeclared = ensemble.id === undefined
+    server.isImported = ensemble.id === undefined
     await convertToApache(server.machine, ensemble.loop)
   }
-  if (ensemble.id !== undefined) {
-    if (hasSlip) return declareInTurn(task, ensemble.voters().slice(0, majorityOf(ensemble)))
-    for (const server of ensemble.members()) server.declare()
-  }
-  await start(task, ensemble.members())
+  await start(task, servers)
 }
 
 /**
  * Damages the superblocks of just enough voters to leave no majority. The slip wipes them, provided that another voter
- * has the whole history. One declared voter must then bring every write back.
+ * has the whole history. The ensemble must wait, and a restore of the longest history must bring every write back.
  */
 const acceptLoss = async (task: Task): Promise<void> => {
   const { ensemble, hasSlip, server } = task
@@ -261,7 +237,11 @@ const acceptLoss = async (task: Task): Promise<void> => {
     if (isWiped) await replaceData(victim)
     else emptySuperblock(victim.machine.disk)
   }
-  await declareInTurn(task, [server])
+  await start(task, ensemble.members())
+  await expectSilence(task, server)
+  await stopAll(ensemble)
+  const machines = voters.map(({ machine }) => machine)
+  await restoreAll(task, await bestBackupOf(machines, ensemble.loop))
 }
 
 /** Replaces the ensemble with a new one that starts from the backup. A server with old data or the old id must not serve. */

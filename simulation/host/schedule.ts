@@ -36,6 +36,8 @@ export interface HostSchedule {
   readonly slowDiskOf?: ServerId
   /** Some members lose their power during the first start, after this many of their disk operations. */
   readonly firstCut?: number
+  /** The operator creates the file `initialize`, and starts only a majority of the voters at first. */
+  readonly isDeclared?: true
   /** Lets a power cut keep any sectors of a write, and not only a prefix. */
   readonly tearsSectors?: true
   /** The memory of each server, from which it derives its limits. */
@@ -326,6 +328,7 @@ export const describeHostSettings = (schedule: HostSchedule): readonly string[] 
     networkMicros && `a packet takes about ${networkMicros / 1000} ms`,
     syncMicros && `an fsync takes about ${syncMicros / 1000} ms`,
     schedule.slowDiskOf && `an fsync of server ${schedule.slowDiskOf} takes about ${STEADY_SLOW_SYNC_MS} ms`,
+    schedule.isDeclared && 'a majority starts first, with the file initialize',
     schedule.firstCut &&
       `a power cut interrupts the first start after ${pluralize(schedule.firstCut, 'disk operation')}`,
     schedule.tearsSectors && 'a power cut keeps any sectors of an unfinished write',
@@ -419,6 +422,7 @@ export const hostSchedule = record<HostSchedule>('a schedule', {
   syncMicros: optional(wholeNumber(1, 50_000)),
   slowDiskOf: optional(server),
   firstCut: positive,
+  isDeclared: flag,
   tearsSectors: flag,
   memoryKiB: optional(wholeNumber(1024, MAX_NUMBER)),
   limits: optional(smallLimits),

@@ -18,7 +18,7 @@ import { startServer } from '../../src/shell/server/running-server.js'
 import { diverging } from './divergence.js'
 import type { EventLoop } from './event-loop.js'
 import type { Excuse } from './excuses.js'
-import { INITIALIZE, isDataFile, ZOO_CFG } from './installation.js'
+import { isDataFile, ZOO_CFG } from './installation.js'
 import type { Machine } from './machine.js'
 import type { HostHooks, HostStep } from './observe.js'
 import { observed } from './observe.js'
@@ -78,8 +78,8 @@ export class Server implements HostHooks {
   confirmDivergence: (() => boolean) | undefined
   /** True from such a change until the server has restarted. */
   hasDiverged = false
-  /** True from the creation of the `initialize` file, or from an import that needs none, until the server serves. */
-  isDeclared = false
+  /** True from an import of Apache ZooKeeper's files until the server serves. */
+  isImported = false
   /** The data for the admin commands of the running server. */
   view: RunningServer['view'] | undefined
   /** True from the arrival of foreign data until the server serves again. Until then, peers may report it. */
@@ -135,13 +135,6 @@ export class Server implements HostHooks {
     return (
       this.damagedHistory.length > 0 && this.machine.disk.paths().some((each) => this.damagedHistory.includes(each))
     )
-  }
-
-  /** Declares the data of a stopped server complete. */
-  declare(): void {
-    this.log.note('essential', `the operator declares server ${this.id} complete`)
-    this.machine.disk.put(INITIALIZE, new Uint8Array(0))
-    this.isDeclared = true
   }
 
   /** Records damage to a file, or by default the replacement of all data files. */
@@ -273,7 +266,7 @@ export class Server implements HostHooks {
       reportUnless(log, this.excuseForAlarm(event, text), 'ALARM', `server ${id} logs ${event}, ${UNEXPLAINED}`)
     if (!SERVING_EVENTS.includes(event)) return
     this.hasServed = true
-    this.isDeclared = false
+    this.isImported = false
     if (this.damages.beforeStart < this.damages.total || this.needsOperator) return
     this.damages.repaired = this.damages.total
     this.wasForeign = false

@@ -196,6 +196,7 @@ const setups = (voters: number | undefined, observers: number, enabled: Enabled)
     enabled.has('steadySlowDisk') ? [1, 2, 3].map((slowDiskOf) => ({ slowDiskOf })) : [{}],
     [enabled.has('tornSectors') ? { tearsSectors: true } : {}],
     [{}, {}, {}, { memoryKiB: 16_384 }],
+    [{}, {}, { isDeclared: true }],
   ]
   const required = objects(
     { level: 'host' },
@@ -349,7 +350,7 @@ const round = (cast: Cast, absent: readonly ServerId[]): HostSteps => {
 type Runbooks = readonly Operation['runbook'][]
 
 /** These runbooks give up committed writes, which ends the checks inside the servers. They follow the last round. */
-const LAST_RUNBOOKS: Runbooks = ['restore', 'skipSync']
+const LAST_RUNBOOKS: Runbooks = ['acceptLoss', 'restore', 'skipSync']
 const EARLY_RUNBOOKS: Runbooks = hostFaultGroups.runbooks.filter((name) => !LAST_RUNBOOKS.includes(name))
 
 /** Follows one of the runbooks, and sometimes again: a second restore, or the removal of a voter after an addition. */

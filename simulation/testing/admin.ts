@@ -14,6 +14,7 @@ import type { ServerId } from '../../src/core/configuration.js'
 import type { ServerConfig } from '../../src/server/config.js'
 import type { ConnectionId, Now, ServerEvent } from '../../src/server/event.js'
 import { metricsOf } from '../../src/server/metrics.js'
+import { describeStandstill } from '../../src/server/waiting.js'
 import type { Server, ServerStep } from '../../src/server/server.js'
 import { renderConfigurationText } from '../../src/service/configuration/text.js'
 import { opcodeOf } from '../../src/wire/client.js'
@@ -95,6 +96,7 @@ export class MeteredServer implements AdminTarget {
       now,
       statistics,
       protocol,
+      obstacle: () => describeStandstill(state.peer),
       metrics: metricsOf(state),
       tickTimeMs: config.tickTimeMs,
       ...countMembers(committed, learners),

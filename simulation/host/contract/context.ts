@@ -18,7 +18,7 @@ export interface Context {
 
 /** Returns the harm that recovery may find. It can read a damaged file that an earlier start did not need. */
 export const harmOf = (context: Context): Harm => {
-  if (context.server.isDeclared) return 'Declared'
+  if (context.server.isImported) return 'Imported'
   if (isTampered(context)) return 'Damage'
   return context.server.isDamaged ? 'Flaw' : 'None'
 }

@@ -114,9 +114,9 @@ const coversLoss = ({ loss }: Disk, found: Disk): boolean =>
 
 /**
  * What has happened to the files apart from a crash. After any harm, recovery may admit a loss. A `Flaw` spares the
- * superblock, and `Damage` may not. A `Declared` server starts with whatever history it can read.
+ * superblock, and `Damage` may not. `Imported` files have no superblock.
  */
-export type Harm = 'None' | 'Flaw' | 'Damage' | 'Declared'
+export type Harm = 'None' | 'Flaw' | 'Damage' | 'Imported'
 
 /** Returns whether recovery admits a loss, and keeps the promise and the configuration of its superblock. */
 const admitsFlaw = (promised: PromisedDisk, found: Disk): boolean =>
@@ -132,13 +132,15 @@ export const findMisreportedLoss = (
   harm: Harm,
 ): string | undefined => {
   const found = diskOf(logs, recovered)
-  if (found === undefined || harm === 'Declared') return undefined
+  if (found === undefined || harm === 'Imported') return undefined
   const { acceptedEpoch, currentEpoch, log, loss } = found
   if (loss === undefined) return latest(promised).loss && 'no loss, although it has adopted no epoch since it lost data'
   if (currentEpoch < 0 || Math.max(currentEpoch, log.zxid.epoch) > acceptedEpoch)
     return `a loss, but with acceptedEpoch ${acceptedEpoch}, currentEpoch ${currentEpoch} and zxid ${Zxids.show(log.zxid)}`
   if (![promised.durable, ...promised.unsynced.map(({ disk }) => disk)].some((old) => isPrefix(log, old.log)))
     return `a loss, but with a history up to ${Zxids.show(log.zxid)} that it has not stored`
+  if (loss.kind === 'Empty' && loss.firstStart === 'Quorum' && !promised.durable.isWiped)
+    return 'a declaration, although it has adopted an epoch since the operator made it'
   const mayBeWiped = promised.durable.isWiped || harm === 'Damage'
   return loss.kind === 'Empty' && !mayBeWiped ? 'the loss Empty, although its disk was not wiped' : undefined
 }
@@ -157,9 +159,9 @@ export const findBrokenPromise = (
   const label = Zxids.show(applied.zxid)
   if (!logs.isDelivered(applied)) return `a state machine at ${label}, which no server has delivered`
   if (!isStateOf(recovered.database, applied)) return `a state machine that is not the result of the log up to ${label}`
-  if (harm === 'Declared' && !isEmpty(found) && found.acceptedEpoch < promised.durable.acceptedEpoch)
+  if (harm === 'Imported' && !isEmpty(found) && found.acceptedEpoch < promised.durable.acceptedEpoch)
     return `acceptedEpoch ${found.acceptedEpoch}, which is below its promise`
-  if (harm === 'Declared') return found.loss && 'a loss, although the operator has declared it complete'
+  if (harm === 'Imported') return found.loss && 'a loss, although it has imported intact files'
   if (found.loss !== undefined && harm === 'Damage') return undefined
   if (harm === 'Flaw' && admitsFlaw(promised, found)) return undefined
   if (canRemain(promised, found)) return undefined

@@ -31,7 +31,7 @@ export class SurvivorCheck implements HostHooks {
         this.firstCommitEpoch = after.peer.currentEpoch
       if (event.kind === 'Started' && event.durable.loss?.kind === 'Empty')
         this.survivors.set(id, new Set(this.voters.filter((other) => other !== id && this.isSurvivor(other))))
-      // A survivor that is wiped in turn, or that is declared complete without its history, may send blank votes.
+      // A survivor that is wiped in turn may send blank votes.
       if (event.kind === 'Started' && !this.isSurvivor(id)) for (const each of this.survivors.values()) each.delete(id)
       if (event.kind === 'Notified') this.receive(event.from, id, event.notification)
     }

@@ -12,7 +12,7 @@ import { decodeSuperblock } from '../../../src/shell/storage/superblock.js'
 import { LOG_HEADER_SIZE } from '../../../src/wire/log.js'
 import { changeSuperblock } from '../../shell/storage/support/harness.js'
 import { logOf, recordsIn } from '../../support/log-files.js'
-import { DATA, type DataFiles, INITIALIZE, namesOf, nodesOf, type Scenario, type Script, simulate } from './scenario.js'
+import { DATA, type DataFiles, namesOf, nodesOf, type Scenario, type Script, simulate } from './scenario.js'
 
 const VALUE = 'v'.repeat(300)
 const PAGE = 4096
@@ -153,7 +153,7 @@ describe('one damaged server', () => {
       zab.start(1, 2)
       if (name in REPAIRED_ALONE) await expectEveryWrite(zab, 1, 2)
       else {
-        await zab.logs(1, 'quorum.awaited', 3, INITIALIZE)
+        await zab.logs(1, 'quorum.awaited', 3)
         expect(await zab.modesOf(1, 2)).toEqual([undefined, undefined])
       }
       await expectEveryWrite(zab, 1, 2, 3)
@@ -203,27 +203,23 @@ describe('two damaged servers beside one that lags', () => {
     ['a zeroed block before the committed zxid', midLogPage],
     ['a bit after the committed zxid', both(midLogBit, staleCommit)],
     ['wiped directories', wipe],
-  ])('wait after %s, until the operator accepts the loss on the named server', (_, damage) =>
+  ])('wait after %s, until the operator restores the longest history', (_, damage) =>
     withDamage([1, 3], damage, async (zab) => {
       zab.start(1, 2, 3)
       for (const id of [1, 3]) await zab.logs(id, 'quorum.awaited', 1, 3)
-      // Only the server that the operator should choose logs the path of its own file.
-      const named = [1, 2, 3].filter((id) => zab.find(id, 'quorum.awaited', INITIALIZE).length > 0)
-      expect(named).toHaveLength(1)
       expect(await zab.modesOf(1, 2, 3)).toEqual([undefined, undefined, undefined])
-      await zab.stop(...named)
-      zab.initialize(...named)
+      await zab.restore([1, 2, 3])
       expect(await zab.read(1, 2, 3)).toMatchObject(nodesOf([...FIRST, ...SECOND, ...THIRD], VALUE))
     }),
   )
 
-  it('serve every write once the operator restores the missing files and declares them', () =>
+  it('serve every write once the operator puts the missing files back, and restores them', () =>
     withDamage([1, 3], deleteLog(0), async (zab) => {
       zab.start(1, 2, 3)
       await zab.until('the loss is recorded', () => superblockOf(zab.dataOf(3)).standing === 'Damaged')
       zab.kill(3)
       await zab.setData(3, zab.dataOf(3).set(newest(saved(3), 'log'), logAt(saved(3))))
-      zab.initialize(3)
+      await zab.restore([1, 2, 3])
       await expectEveryWrite(zab, 1, 2, 3)
     }))
 
@@ -258,7 +254,7 @@ it('a server repairs a dynamic file that has lost lines', () =>
     expect(String(Buffer.from(zab.server(1).machine.disk.read(path))).match(/^server/gm)).toHaveLength(5)
   }))
 
-it('a damaged standalone server refuses to start, until the operator accepts the loss', () =>
+it('a damaged standalone server refuses to start, until the operator restores what is readable', () =>
   simulate({ voters: 1 }, async (zab) => {
     zab.configure(1, [])
     await zab.serve(1)
@@ -267,8 +263,8 @@ it('a damaged standalone server refuses to start, until the operator accepts the
     await zab.setData(1, zab.dataOf(1), midLogBit)
     zab.start(1)
     expect(await zab.exitCodeOf(1)).toBe(exitCode.storage)
-    await zab.logs(1, 'storage.refused', `${DATA}/${newest(zab.dataOf(1), 'log')}`, INITIALIZE)
-    zab.initialize(1)
+    await zab.logs(1, 'storage.refused', `${DATA}/${newest(zab.dataOf(1), 'log')}`)
+    await zab.restore([1])
     // The damage is near the middle of the log.
     const beforeDamage = LAST.slice(0, LAST.length / 2 - 5)
     for (let start = 0; start < 2; start += 1) {

@@ -172,9 +172,7 @@ describe('a server whose tree contradicts a digest (SM-5)', () => {
         zab.kill(1, 2, 3)
         zab.start(1, 2, 3)
       }
-      zab.kill(1, 2, 3)
-      zab.initialize(1, 2)
-      await zab.wipe(3)
+      await zab.restore(ALL, [1])
       expect(await zab.read(1, 2, 3)).toEqual({ x: 'right' })
     }))
 

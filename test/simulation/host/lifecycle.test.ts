@@ -22,7 +22,6 @@ describe('the server log', () => {
 
   it('lists the missing servers when there is no quorum, and later warns', () =>
     simulate({}, async (zab) => {
-      zab.initialize(2)
       zab.start(2)
       await zab.logs(2, 'quorum.awaited', 1, 2, 3)
       await zab.logs(2, 'quorum.missing')

@@ -18,15 +18,6 @@ const withData = (settings: string, script: Script) =>
     await script(zab)
   })
 
-const removeFiles = (zab: Scenario, id: number, pattern: RegExp) =>
-  zab.setData(id, new Map([...zab.dataOf(id)].filter(([name]) => !pattern.test(name))))
-
-const declareComplete = async (zab: Scenario, id: number): Promise<void> => {
-  await zab.stop(id)
-  zab.initialize(id)
-  zab.start(id)
-}
-
 it('commits empty transactions only for a wiped voter of an idle ensemble, also beside a stopped voter', () =>
   simulate({ voters: 5, observers: 1 }, async (zab) => {
     const zxidAfterWiping = async (...ids: readonly number[]): Promise<string | undefined> => {
@@ -65,25 +56,16 @@ describe('two of three servers that have lost their data', () => {
       expect(await zab.modesOf(2, 3)).toEqual([undefined, undefined])
     }))
 
-  it('wait beside the intact server until the operator declares the server that all of them name', () =>
+  it('withdraw a false declaration for good if the intact server responds', () =>
     withData('', async (zab) => {
-      await removeFiles(zab, 2, /^log\./)
-      await removeFiles(zab, 3, /^(?:log|snapshot)\./)
+      await zab.wipe(2, 3)
+      zab.initialize(2, 3)
       zab.start(1, 2, 3)
-      const last = /\b1:\d+/.exec(await zab.logs(1, 'storage.recovered'))?.[0] ?? expect.fail()
-      await zab.logs(3, 'quorum.missing', INITIALIZE, last)
-      for (const id of [1, 2]) await zab.logs(id, 'quorum.missing', 'initialize', last)
-      const statuses = new Set(await Promise.all([1, 2, 3].map((id) => zab.send(id, 'srvr'))))
-      expect([...statuses]).toEqual([expect.stringContaining('initialize')])
-      // Server 2 joins at once, although its resends have backed off.
-      const declaredAtMs = zab.loop.nowMs
-      await declareComplete(zab, 3)
-      await zab.serve(1, 2, 3)
-      expect(zab.loop.nowMs - declaredAtMs).toBeLessThan(3000)
-      // A single damaged server rejoins the running ensemble.
-      await zab.stop(3)
-      await removeFiles(zab, 3, /^(?:log|snapshot)\./)
-      expect(await zab.read(1, 2, 3)).toEqual({ x: 'kept' })
+      for (const id of [2, 3]) await zab.logs(id, 'initialize.removed', INITIALIZE)
+      await zab.stop(1, 2)
+      zab.start(2)
+      await zab.logs(2, 'quorum.awaited')
+      expect(await zab.modesOf(2, 3)).toEqual([undefined, undefined])
     }))
 
   /** Erases and reinitializes servers 1 and 2, which then serve without /x. The intact server 3 stays down. */
@@ -107,12 +89,12 @@ describe('two of three servers that have lost their data', () => {
       await reinitializeMajority(zab)
       await zab.write(1, namesOf('other', 20))
       zab.start(3)
-      await zab.logs(3, 'data.differs', 'zab check data')
+      await zab.logs(3, 'data.differs', '#diverged-histories')
       await zab.logs(3, 'storage.set-aside')
       expect([...zab.dataOf(3)].some(([name, bytes]) => /^damaged-/.test(name) && bytes.includes('kept'))).toBe(true)
     }))
 
-  it('cause no loss of writes when db.autocreate is false', () =>
+  it('need no survivor when db.autocreate is false', () =>
     simulate({ settings: 'db.autocreate=false' }, async (zab) => {
       // New servers elect a leader without warnings, and delete their "initialize" files.
       zab.initialize(1, 2, 3)
@@ -122,53 +104,27 @@ describe('two of three servers that have lost their data', () => {
       await zab.write(3, ['x'], 'kept')
       await zab.stop(1, 2, 3)
 
-      // No leader may be elected, because one intact server cannot determine which writes a quorum acknowledged.
-      await zab.wipe(1, 2)
-      zab.start(1, 2, 3)
-      for (const id of [1, 2]) await zab.logs(id, 'storage.recovered', 'not-created')
-      await zab.logs(3, 'quorum.awaited')
-      await zab.stop(1, 2, 3)
-      expect([1, 2, 3].flatMap((id) => zab.find(id, 'election.leads'))).toEqual([])
-      expect([...zab.dataOf(1).keys()].filter((name) => name.startsWith('snapshot'))).toEqual([])
-
-      // The operator copies the data from server 3 to server 2. Server 1 then receives it from the leader.
-      await zab.setData(2, zab.dataOf(3))
-      zab.initialize(2)
+      await zab.wipe(1)
       expect(await zab.read(1, 2, 3)).toEqual({ x: 'kept' })
-      // Server 1 now has a history, so it restarts without a warning.
       await zab.stop(1, 2, 3)
-      await zab.serve(1, 2, 3)
-      expect(alarmsIn(zab.linesOf(1))).toEqual([])
+      await zab.wipe(1, 2, 3)
+      zab.start(1, 2, 3)
+      await zab.logs(3, 'quorum.awaited')
+      expect(await zab.modesOf(1, 2, 3)).toEqual([undefined, undefined, undefined])
     }))
 })
 
-it('starts with only a majority of new servers once the operator adds the "initialize" files', () =>
+it('forms an ensemble from servers that have run standalone without a transaction', () =>
   simulate({}, async (zab) => {
-    for (const id of [2, 3]) {
-      zab.start(id)
-      await zab.logs(id, 'storage.recovered', 'empty')
-      zab.kill(id)
-      zab.initialize(id)
-      zab.start(id)
+    for (const id of [1, 1, 2, 3]) {
+      zab.configure(id, [])
+      await zab.serve(id)
+      await zab.stop(id)
+      zab.configure(id, [1, 2, 3])
     }
-    expect(await zab.read(2, 3)).toEqual({})
+    expect(await zab.read(1, 2, 3)).toEqual({})
+    expect(alarmsIn(zab.log)).toEqual([])
   }))
-
-it.each(['standaloneEnabled=false', 'standaloneEnabled=true'])(
-  'refuses a configuration without the other servers with %s, unless the operator declares the change',
-  (setting) =>
-    withData(setting, async (zab) => {
-      zab.configure(1, [1])
-      zab.start(1)
-      await zab.logs(1, 'membership.refused', 'changed-voters', 2, 3)
-      expect(await zab.exitCodeOf(1)).toBe(exitCode.fatal)
-      zab.initialize(1)
-      await zab.serve(1)
-      await zab.stop(1)
-      // The server has recorded its new membership and no longer needs a declaration.
-      await zab.serve(1)
-    }),
-)
 
 it('never overwrites the history of an ensemble with standalone data, even if the standalone epoch is higher', () =>
   simulate({}, async (zab) => {
@@ -189,20 +145,14 @@ it('never overwrites the history of an ensemble with standalone data, even if th
     await zab.logs(1, 'membership.refused', 'changed-voters')
     expect(await zab.exitCodeOf(1)).toBe(exitCode.fatal)
     expect(await zab.read(2, 3)).toEqual({ x: 'kept' })
-
-    // To keep the standalone history instead, the operator copies it to the other servers, and declares it.
-    await zab.stop(2, 3)
-    for (const id of [2, 3]) await zab.setData(id, zab.dataOf(1))
-    zab.initialize(1, 2, 3)
-    expect(await zab.read(1, 2, 3)).toEqual({ a: 'alone', b: 'alone', c: 'alone' })
   }))
 
 // As in a StatefulSet, the new, empty servers start first, and then the old ones restart.
 it.each([
-  { from: 1, to: 5, settings: 'standaloneEnabled=true reconfigEnabled=true', event: 'quorum.awaited', named: [5, 4] },
-  { from: 1, to: 3, settings: 'standaloneEnabled=false reconfigEnabled=true', event: 'election.follows', named: [] },
-  { from: 3, to: 7, settings: 'standaloneEnabled=false reconfigEnabled=false', event: 'quorum.awaited', named: [7] },
-] as const)('keeps the data when scaling from $from to $to servers', ({ event, from, named, to, settings }) =>
+  { from: 1, to: 5, settings: 'standaloneEnabled=true reconfigEnabled=true', event: 'quorum.awaited' },
+  { from: 1, to: 3, settings: 'standaloneEnabled=false reconfigEnabled=true', event: 'election.follows' },
+  { from: 3, to: 7, settings: 'standaloneEnabled=false reconfigEnabled=false', event: 'quorum.awaited' },
+] as const)('keeps the data when scaling from $from to $to servers', ({ event, from, to, settings }) =>
   simulate({ voters: to, settings }, async (zab) => {
     const all = zab.ensemble.membership.voters
     const [old, added] = [all.slice(0, from), all.slice(from)]
@@ -217,16 +167,11 @@ it.each([
       zab.start(id)
     }
     if (event === 'quorum.awaited') {
-      // Without reconfiguration, the old servers refuse the change until the operator declares it.
+      // Without reconfiguration, the old servers refuse the change, so it takes a restore.
       for (const id of old) await zab.logs(id, 'membership.refused', 'changed-voters')
       await zab.loop.sleep(10_000)
       expect(await zab.modesOf(...added)).toEqual(added.map(() => undefined))
-      zab.initialize(...old)
-      zab.start(...old)
-    }
-    for (const id of named) {
-      await zab.logs(id, 'quorum.missing', INITIALIZE, '1:3')
-      await declareComplete(zab, id)
+      await zab.restore(all)
     }
     expect(await zab.read(...all)).toEqual({ orders: 'paid' })
   }),

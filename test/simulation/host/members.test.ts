@@ -38,36 +38,29 @@ const changeVoters = async (zab: Scenario, voters: readonly number[], order = vo
 }
 
 describe('editing the voters in zoo.cfg', () => {
-  it('grows from a standalone server to five voters and back, one voter at a time', () =>
+  it('grows from a standalone server to five voters and back to two, one voter at a time', () =>
     simulate({ voters: 5 }, async (zab) => {
       await begin(zab, [1])
-      await restart(zab, [2])
-      zab.initialize(1, 2)
+      for (const id of [1, 2]) {
+        zab.configure(id, [1, 2], 'standaloneEnabled=false')
+        editLines(zab, id, (text) => text.replace(/^(server\.2=.*)participant/m, '$1observer'))
+      }
+      await restart(zab, [2, 1])
+      await zab.serve(1, 2)
       const upTo = (last: number) => zab.ensemble.membership.voters.slice(0, last)
       for (const id of [2, 3, 4, 5]) await changeVoters(zab, upTo(id), [id, ...upTo(id - 1)])
-      for (const id of [5, 4, 3, 2]) {
+      for (const id of [5, 4, 3]) {
         await zab.stop(id)
-        if (id === 2) zab.initialize(1)
         await changeVoters(zab, upTo(id - 1))
       }
     }))
 
-  it('replaces a dead voter once its successor is declared new', () =>
+  it('replaces a dead voter by removing it first', () =>
     simulate({ voters: 4 }, async (zab) => {
       await begin(zab, [1, 2, 3])
       zab.kill(3)
-      zab.initialize(4)
-      await changeVoters(zab, [1, 2, 3, 4], [4, 1, 2])
+      await changeVoters(zab, [1, 2])
       await changeVoters(zab, [1, 2, 4])
-    }))
-
-  it('grows from one server in one step if every voter has a declared copy', () =>
-    simulate({}, async (zab) => {
-      await begin(zab, [1])
-      await zab.stop(1)
-      for (const id of [2, 3]) await zab.setData(id, zab.dataOf(1))
-      zab.initialize(1, 2, 3)
-      await changeVoters(zab, [1, 2, 3], [3, 2, 1])
     }))
 
   it('refuses a server that has missed two changes, until its directory is empty', () =>

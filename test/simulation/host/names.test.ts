@@ -5,7 +5,7 @@
  */
 import { describe, expect, it } from 'vitest'
 import type { HostPatch } from '../../../simulation/host/server.js'
-import { INITIALIZE, nodesOf, simulate } from './scenario.js'
+import { nodesOf, simulate } from './scenario.js'
 
 describe.each([1, 5000, 10_000])('with lookups of %i ms', (delayMs) => {
   it('a new ensemble starts without a timeout of a connection', () =>
@@ -42,11 +42,12 @@ describe('a server whose own name resolves to 127.0.1.1', () => {
         ip === '127.0.1.1' ? { ip, port, close: () => undefined } : host.listen({ ip, port }, ...handlers),
     })
 
-  it('names that address instead of the initialize file', () =>
+  it('names that address in its log and in its status', () =>
     simulate({ patch: mapToLoopback(/^zab1/) }, async (zab) => {
       zab.start(1)
       await zab.logs(1, 'port.loopback', '127.0.1.1', 'quorumListenOnAllIPs')
-      expect(await zab.logs(1, 'quorum.awaited', '127.0.1.1')).not.toContain(INITIALIZE)
+      await zab.logs(1, 'quorum.awaited', '127.0.1.1')
+      expect(await zab.send(1, 'srvr')).toContain('127.0.1.1')
     }))
 
   it.each([
@@ -55,7 +56,7 @@ describe('a server whose own name resolves to 127.0.1.1', () => {
   ])('does not warn if %s', (_, names, settings) =>
     simulate({ patch: mapToLoopback(names), settings }, async (zab) => {
       zab.start(1)
-      await zab.logs(1, 'quorum.awaited', INITIALIZE)
+      await zab.logs(1, 'quorum.awaited')
       expect(zab.find(1, 'port.loopback')).toEqual([])
     }),
   )

@@ -109,6 +109,26 @@ const createAtStart =
     },
   })
 
+const ignoreLoss: HostPatch = (host) => ({
+  ...host,
+  wrapDriver: (driver) => ({
+    ...driver,
+    step: (config, server, event, now) => {
+      const told = event.kind === 'Started' ? { ...event, durable: { ...event.durable, loss: undefined } } : event
+      return driver.step(config, server, told, now)
+    },
+  }),
+})
+
+it.each([
+  [undefined, 'a declared majority starts first', undefined],
+  ['HOST-8', 'a declaration outlives the first start', createAtStart(() => INITIALIZE)],
+])('reports %s if %s', async (clause, _, patch) => {
+  const setup = { level: 'host', seed: 1, voters: 5, observers: 0, settings: [], isDeclared: true } as const
+  const commands = [{ kind: 'operate', runbook: 'moveHosts', server: 3, hasSlip: true }] as const
+  expect((await runHostSchedule({ ...setup, commands }, patch)).violation?.clause).toBe(clause)
+})
+
 const dialOriginal: HostPatch = (host) => ({
   ...host,
   dial: (to, ready) => host.dial({ ...to, host: to.host.replace(/staging\d+/, 'example') }, ready),
@@ -135,7 +155,7 @@ const carryOver = (part: 'tree' | 'sessions'): HostPatch => {
 it.each<[string, string, Runbook, HostPatch]>([
   ['NO-GUESS', 'a server overlooks a wrong id', 'editId', overlookWrongId],
   ['NO-GUESS', 'a refusal leaves a file', 'downgrade', createAtStart(() => `${HOME}/start${performance.now()}`)],
-  ['NO-GUESS', 'servers declare themselves complete', 'migrate', createAtStart(() => INITIALIZE)],
+  ['NO-GUESS', 'servers ignore their loss', 'acceptLoss', ignoreLoss],
   ['NO-GUESS', 'a clone dials the original', 'clone', dialOriginal],
   ['RESTORE', 'old nodes remain', 'restore', carryOver('tree')],
   ['RESTORE', 'old sessions remain', 'restore', carryOver('sessions')],

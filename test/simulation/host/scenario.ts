@@ -6,6 +6,7 @@ import { basename, dirname } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { expect } from 'vitest'
 import { Client, create } from '../../../simulation/host/clients.js'
+import { bestBackupOf, directoryOf } from '../../../simulation/host/directories.js'
 import { makeDisk } from '../../../simulation/host/disk.js'
 import { Ensemble } from '../../../simulation/host/ensemble.js'
 import { EventLoop } from '../../../simulation/host/event-loop.js'
@@ -21,14 +22,17 @@ import {
 import { SimulatedNetwork } from '../../../simulation/host/network.js'
 import type { HostPatch, Server } from '../../../simulation/host/server.js'
 import { type ClientLog, makeClientLog } from '../../../simulation/world/clients/client-log.js'
+import { zxid } from '../../../src/core/zxid.js'
 import { LOG_EVENTS, type LogEvent } from '../../../src/server/log-event.js'
 import { renderProperties } from '../../../src/service/configuration/properties.js'
 import type { WatchNotification } from '../../../src/service/response.js'
 import type { Network } from '../../../src/shell/host.js'
+import { restoreDirectory } from '../../../src/shell/storage/restore.js'
 import { eventLine, integersIn, tagged, type Value } from '../../support/messages.js'
 
 export const DATA = `${HOME}/version-2`
 export { INITIALIZE }
+export const RESTORED_ID = 'restored-1000-00000000-00000000'
 
 /** The content of a server's data files, by name. */
 export type DataFiles = Map<string, Buffer>
@@ -191,6 +195,19 @@ export class Scenario {
 
   initialize(...ids: readonly number[]): void {
     for (const id of ids) this.server(id).machine.disk.put(INITIALIZE, new Uint8Array(0))
+  }
+
+  /** Kills all servers, and restores the longest history of the sources on these voters. */
+  async restore(voters: readonly number[], sources = voters): Promise<void> {
+    this.kill(...this.ensemble.servers.map(({ id }) => id))
+    const machines = sources.map((id) => this.server(id).machine)
+    const backup = await bestBackupOf(machines, this.loop)
+    for (const id of voters) {
+      await this.wipe(id)
+      const directory = await directoryOf(this.server(id).machine, this.loop)
+      await restoreDirectory(directory, backup, zxid(1000, 1), { ensemble: RESTORED_ID, server: id })
+      this.configure(id, voters, `ensembleId=${RESTORED_ID}`)
+    }
   }
 
   /** Rewrites the zoo.cfg of a server with these voters and additional settings. */
