@@ -39,7 +39,8 @@ export interface DurableState<T> {
 export type Loss =
   /**
    * The storage is empty. The server is either new or has lost everything. By default, it takes part in a first start
-   * once all voters are blank. If the operator has declared the ensemble new, a `Quorum` of them is enough.
+   * once all voters are blank. If the operator has declared the ensemble new, a `Quorum` of them is enough. With
+   * `Never`, it only joins a leader that other voters have elected.
    */
   | { readonly kind: 'Empty'; readonly firstStart?: 'Quorum' | 'Never' }
   /** The server may have lost data. */

@@ -11,13 +11,13 @@ import type { CoreConfig } from '../config.js'
 import { allVoters, isVotingMember, quorumSystems } from '../membership.js'
 import type { Notification } from '../message.js'
 import { isEnabled } from '../known-configurations.js'
-import type { Looking, Peer, RecordedVote } from '../state.js'
+import type { Incomplete, Looking, Peer, RecordedVote } from '../state.js'
 import type { Outcome } from '../step.js'
 import { andThen, become, outcome, roleFor, stay } from '../step.js'
 import type { SetTimer } from '../timer.js'
 import type { Round, Vote } from '../vote.js'
 import * as Votes from '../vote.js'
-import { abstentionOf, canSupport, detectFirstStart, voteForSelf } from './incomplete.js'
+import { abstentionOf, canSupport, detectFirstStart, shouldWithdraw, voteForSelf } from './incomplete.js'
 import { onDecidedPeer } from './join.js'
 import { notifyOne, notifyVoters } from './notify.js'
 import { adoptConfiguration, isOutdated, shouldReplyToNonVoter, weightOfCandidate } from './reconfiguration.js'
@@ -82,11 +82,17 @@ export const onNotification = <T>(
   peer: Peer<T>,
   from: ServerId,
   notification: Notification,
-): Outcome<T> =>
-  pipe(
+): Outcome<T> => {
+  // ELEC-10.3: the new round also discards any vote that this server has cast because of the declaration.
+  if (shouldWithdraw(config.rules, peer, from, notification))
+    return become({ ...peer, incomplete: UNDECLARED }, { role: 'Looking' }, ['ELEC-10'])
+  return pipe(
     adoptConfiguration(config, peer, notification),
     andThen((state) => onVote(config, state, from, notification)),
   )
+}
+
+const UNDECLARED: Incomplete = { loss: { kind: 'Empty' }, firstStartEpoch: undefined }
 
 /** Handles the vote in a notification. Counts it only if this server is LOOKING and the sender is a voter. */
 const onVote = <T>(config: CoreConfig, peer: Peer<T>, from: ServerId, notification: Notification): Outcome<T> => {

@@ -7,7 +7,8 @@
 import type { ServerId } from '../configuration.js'
 import type { Loss } from '../effect.js'
 import { lastZxid } from '../history.js'
-import { allVoters, quorumSystems } from '../membership.js'
+import { allVoters, isVotingMember, quorumSystems } from '../membership.js'
+import type { Notification } from '../message.js'
 import type { Rules } from '../rules.js'
 import type { Looking, Peer } from '../state.js'
 import type { Vote } from '../vote.js'
@@ -32,6 +33,13 @@ export const abstentionOf = ({ self, history }: Peer<unknown>, loss: Loss): Vote
 export const isDeclared = ({ incomplete }: Pick<Peer<unknown>, 'incomplete'>): boolean =>
   incomplete !== undefined && incomplete.loss.kind === 'Empty' && incomplete.loss.firstStart === 'Quorum'
 
+/** Returns whether a notification shows a declared server that the ensemble is not new (ELEC-10.3). */
+export const shouldWithdraw = (rules: Rules, peer: Peer<unknown>, from: ServerId, notification: Notification): boolean =>
+  isDeclared(peer) &&
+  peer.role.kind !== 'Stopped' &&
+  isVotingMember(peer, from) &&
+  rules.premises['ELEC-10.notNew'](notification, peer.acceptedEpoch)
+
 /** Returns whether a vote or an abstention reports neither a transaction nor damage. */
 export const isBlank = ({ zxid, peerEpoch }: Vote): boolean =>
   Zxids.equals(zxid, Zxids.ZERO) && peerEpoch !== Votes.DAMAGED_EPOCH
@@ -49,7 +57,7 @@ export const detectFirstStart = <T>(rules: Rules, peer: Peer<T>, votes: Looking[
   }
   const highest = [...votes.values()].reduce((max, { vote }) => Math.max(max, vote.peerEpoch), Zxids.NO_EPOCH)
   const isFirstStart = isDeclared(peer)
-    ? rules.premises['ELEC-5.quorum'](quorumSystems(peer), isNew) && [...votes.keys()].every((id) => isNew(id))
+    ? isNew(peer.self) && rules.premises['ELEC-10.blankQuorum'](quorumSystems(peer), isNew)
     : rules.premises['ELEC-10.firstStart']([peer.self, ...allVoters(peer)], isNew)
   return { ...peer, incomplete: { loss, firstStartEpoch: isFirstStart ? highest : undefined } }
 }
