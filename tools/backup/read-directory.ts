@@ -3,19 +3,23 @@ import * as path from 'node:path'
 import type { Location } from '../../oracle/runners/directories/location.js'
 import { NAME_BOTH_DIRECTORIES } from '../../oracle/runners/directories/location.js'
 import { nodeHost } from '../../src/shell/node/host.js'
-import { readOnlyFiles } from '../../src/shell/node/storage/read-only.js'
+import { type ReadOnlyFiles, readOnlyFiles } from '../../src/shell/node/storage/read-only.js'
+import type { Configuration } from '../../src/core/configuration.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import { equals, isAfter, show, ZERO } from '../../src/core/zxid.js'
 import type { LogEvent } from '../../src/server/log-event.js'
-import type { Database } from '../../src/service/database.js'
+import { configurationIn } from '../../src/service/configuration/data.js'
+import { renderConfigurationText } from '../../src/service/configuration/text.js'
+import { type Database, withConfigurationText } from '../../src/service/database.js'
 import type { FileSystem } from '../../src/shell/host/file-system.js'
+import type { Directories } from '../../src/shell/storage/cleaning.js'
 import { withFile } from '../../src/shell/storage/file-operations.js'
 import type { FileEnd } from '../../src/shell/storage/logs.js'
 import { filesOf, SUPERBLOCK } from '../../src/shell/storage/names.js'
 import { openSuperblock } from '../../src/shell/storage/recovery.js'
 import { type Facts, findAbsentLog, readFacts } from '../../src/shell/storage/recovery-facts.js'
-import { isDamaged } from '../../src/shell/storage/superblock.js'
-import { treeAt } from '../../src/shell/storage/verified-history.js'
+import { type FoundSuperblock, isDamaged } from '../../src/shell/storage/superblock.js'
+import { findDigestMismatch, NO_SNAPSHOT, replayHistory, treeAt } from '../../src/shell/storage/verified-history.js'
 import { LOG_RECORD_OVERHEAD } from '../../src/wire/log.js'
 
 /** A server's directories as the source of a backup. */
@@ -25,6 +29,11 @@ export interface DirectorySource {
   readonly allowsIncomplete: boolean
   readonly warn: (text: string) => void
 }
+
+/** The ensemble id in the superblock while a restore replaces the files. */
+export const UNFINISHED_RESTORE = 'an unfinished restore'
+
+const OPTIONS = { listed: undefined, isBackup: true, autocreate: true, decidesAlone: true }
 
 /**
  * Returns the state at the end of the log, which may include uncommitted transactions. Does not modify the files.
@@ -43,8 +52,9 @@ export const readDirectory = async (source: DirectorySource): Promise<Database> 
   // List the files first, because a running server may create another log during recovery.
   const names = await fileSystem.list(directory)
   const directories = { host: nodeHost, fileSystem, dataDirectory, directory, log }
-  const options = { listed: undefined, isBackup: true, autocreate: true, decidesAlone: true }
-  const facts = await readFacts(directories, await openSuperblock(directories, options), options)
+  const facts = await salvageFacts(directories, await openSuperblock(directories, OPTIONS))
+  if (facts.superblock.content.identity.ensemble === UNFINISHED_RESTORE)
+    throw new Error(`${dataDirectory}: a restore was interrupted. Repeat that command, with the same backup`)
   if (facts.isEmpty) throw new Error(`${dataDirectory}: there is no snapshot. ${NAME_BOTH_DIRECTORIES}`)
   const { damage, history, superblock } = facts
   const database = treeAt(history, history.last)
@@ -59,7 +69,29 @@ export const readDirectory = async (source: DirectorySource): Promise<Database> 
   ]
   const problems = evidence.filter((problem) => problem !== undefined)
   reportProblems(source, problems, database.lastProcessed)
-  return database
+  // A restore checks that these members have stopped. No transaction records those of a static ensemble.
+  const members = membersIn(facts) ?? location.configuration
+  return members ? withConfigurationText(database, renderConfigurationText(members), members.version) : database
+}
+
+/** Reads the whole history. Without a valid snapshot, it uses the logs alone if their digest confirms the result. */
+export const salvageFacts = async (
+  directories: Directories & { readonly fileSystem: ReadOnlyFiles },
+  superblock: FoundSuperblock,
+): Promise<Facts> => {
+  const facts = await readFacts(directories, superblock, OPTIONS)
+  if (facts.snapshot !== undefined) return facts
+  const history = await replayHistory(directories, NO_SNAPSHOT, { committed: ZERO, decidesAlone: true, tear: 'Record' })
+  const hasDigest = history.entries.some(({ transaction }) => transaction.digest !== undefined)
+  return hasDigest && findDigestMismatch(history) === undefined ? { ...facts, history } : facts
+}
+
+/** Returns the newest members that the files record. */
+export const membersIn = ({ history, superblock }: Facts): Configuration | undefined => {
+  const [recorded, inTree] = [superblock.content.configuration, configurationIn(treeAt(history, history.last))]
+  return recorded === undefined || (inTree !== undefined && isAfter(inTree.version, recorded.version))
+    ? inTree
+    : recorded
 }
 
 /** Throws the first problem with a remedy. If an incomplete backup is allowed, warns about each problem instead. */

@@ -41,7 +41,7 @@ export const addBackup: AddCommand = (program, finish) => {
     .description('Save the state of an ensemble to a file')
     .argument('<source>', 'host:port of an admin server, or a zoo.cfg, dataDir or dataDir:dataLogDir')
     .requiredOption('--out <file>', 'write the backup to this new file')
-    .option('--allow-incomplete', 'save the state even if logs seem to be missing')
+    .option('--allow-incomplete', 'save the readable state of damaged or incomplete files')
     .option('--json', 'print the summary as JSON')
   withTls(withAuth(command, 'digest:user:password of the superuser')).action(async (source: string, flags: Flags) =>
     finish(await backUp(source, flags)),
@@ -73,11 +73,7 @@ const backUp = async (source: string, flags: Flags): Promise<number> => {
     if (isLeft(written)) return reportFailure(written.left)
     const { database, zxid } = written.right
     const summary = { file: out, zxid: Zxids.show(zxid), nodes: nodeCount(database) }
-    await printResult(
-      flags,
-      summary,
-      `${out}: saved ${summary.nodes} nodes, with all writes up to zxid ${Zxids.show(zxid)}`,
-    )
+    await printResult(flags, summary, `${out}: saved ${summary.nodes} nodes, up to zxid ${Zxids.show(zxid)}`)
     return EXIT.held
   } catch (thrown) {
     return reportFailure(problemOf(thrown))
