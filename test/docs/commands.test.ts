@@ -208,7 +208,7 @@ const checks: Readonly<Record<string, Check>> = {
   'zab backup /etc/zab/zoo.cfg --out monday.snapshot': BACKUPS,
   "tar --create --file copy-1.tar --exclude 'zab.lock*' --directory /var/lib/zab .": COPIES,
   'mkdir copy-1 && cp -R /var/lib/zab/version-2 copy-1': COPIES,
-  'zab restore monday.snapshot --config /etc/zab/zoo.cfg': BACKUPS,
+  'zab restore last.snapshot --config /etc/zab/zoo.cfg': BACKUPS,
   'zab server /etc/zookeeper/zoo.cfg': {
     kind: 'elsewhere',
     by: 'test/support/server-process.ts',

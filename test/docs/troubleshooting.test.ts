@@ -1,5 +1,5 @@
 /** Runs the procedures that start a new ensemble from a server's files, with the commands in the pages. */
-import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { exitCode } from '../../src/configuration/limits.js'
@@ -32,7 +32,6 @@ const expectRecovery = async (server: ServerProcess, page: string, heading: stri
   const backup = join(temporaryDirectory(), 'backup')
   const saved = runZab('backup', zooCfgOf(server), ...options, backup)
   expect(saved.status, saved.stderr).toBe(0)
-  rmSync(filesOf(server), { recursive: true })
   const restored = runZab('restore', backup, '--config', zooCfgOf(server))
   expect(restored.status, restored.stderr).toBe(0)
   server.start()

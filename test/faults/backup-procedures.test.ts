@@ -23,7 +23,7 @@ const codeIn = (page: string, heading: string): readonly string[] => {
 }
 
 /** A command without arguments is only a name in a sentence. */
-const commandsIn = (code: readonly string[]): readonly string[] => code.filter((text) => /^(?:zab \w+|mv) /.test(text))
+const commandsIn = (code: readonly string[]): readonly string[] => code.filter((text) => /^zab \w+ /.test(text))
 
 /** Runs a shell command that must succeed, and returns its output. */
 const run = (cwd: string, command: string): string => {
@@ -82,6 +82,8 @@ it('recovers a deleted subtree with its ACLs, without losing later writes to oth
 
   const [restore = '', serve = '', dump = '', load = '', ...untested] = commandsIn(code)
   expect(untested).toEqual([])
+  // The download names the voters, whose ports require TLS.
+  run(clients, `${restore.replace(' --clone', '')} && exit 1 || test $? = 1`)
   run(clients, restore)
   const scratch = startInstallation([process.execPath, zabProgram()], serve.split(' ').slice(1), clients)
   await scratch.waitForOutput(SERVES)
@@ -95,10 +97,10 @@ it('recovers a deleted subtree with its ACLs, without losing later writes to oth
 it('restores a backup on every host, and can still back up the files', { tags: 'full' }, async () => {
   const { backUpFiles, cli, clients, hosts, servers, start } = await prepareAccident()
   await Promise.all(servers.map((server) => server.interrupt()))
-  const [moveAside = '', restore = ''] = commandsIn(codeIn('docs/operate.md', 'Restore a backup'))
-  for (const { relocate } of hosts) run(clients, relocate(moveAside))
+  const [backUp = '', restore = ''] = commandsIn(codeIn('docs/operate.md', 'Restore a backup'))
+  run(clients, hosts[0].relocate(backUp))
   const [first, ...others] = hosts
-  const printed = lastLine(run(clients, first.relocate(restore)))
+  const printed = lastLine(run(clients, first.relocate(restore).replace('last.', 'monday.')))
   for (const { zooCfg } of others) run(clients, printed.replace(first.zooCfg, zooCfg))
 
   const restored = await start()

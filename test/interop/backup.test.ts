@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto'
 import { cpSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import type { Client } from '../support/client.js'
 import { connect } from '../support/client.js'
 import { expectNoMismatch } from '../support/digests.js'
@@ -15,10 +15,11 @@ import { withHttp } from '../support/http.js'
 import { logsContain } from '../support/log-files.js'
 import { mentioning } from '../support/messages.js'
 import type { Kind, ServerProcess } from '../support/server-process.js'
+import { startStandalone } from '../support/standalone.js'
 import { expectEqualTrees } from '../support/trees.js'
 import { within } from '../support/wait.js'
 import { startWriting } from '../support/writer.js'
-import { runZab } from '../support/zab-process.js'
+import { runZab, startZab } from '../support/zab-process.js'
 import { inFullRun } from '../support/campaign.js'
 
 const settings = {
@@ -53,11 +54,9 @@ describe.each(mixtures)('a restored ensemble (%s)', (_, kinds) => {
       const { status, stderr, stdout } = runZab('restore', file, '--config', ...configurations, ...args)
       return `${status ?? ''} ${stdout}${stderr}`
     }
-    // The refusal names the address of the server that is still running.
-    expect(restore()).toMatch(mentioning(/^1 /, 'server 1', /127\.0\.0\.1:\d+/))
+    expect(restore()).toMatch(/^1 /)
     await ensemble.killAll()
-    expect(restore()).toMatch(mentioning(/^1 /, ensemble.server(1).dataDirectory))
-    const aside = ensemble.servers.map((server) => moveAside(server))
+    const aside = moveAside(ensemble.server(3))
     const oldZooCfg = readFileSync(zooCfgOf(ensemble.server(3)))
     expect(restore()).toMatch(/^0 /)
 
@@ -71,16 +70,15 @@ describe.each(mixtures)('a restored ensemble (%s)', (_, kinds) => {
     expect(await fresh.exists('/after')).toBe(false)
     // Apache ZooKeeper sends no id, so the new ensemble accepts server 3.
     writeFileSync(zooCfgOf(ensemble.server(3)), oldZooCfg)
-    await rejoinWithOldData(ensemble, ensemble.server(3), aside[2] ?? '')
+    await rejoinWithOldData(ensemble, ensemble.server(3), aside)
     const tree = await expectEqualTrees(ensemble)
     expect([tree.has('/before'), tree.has('/again'), tree.has('/after')]).toEqual([true, true, false])
     await expectNoMismatch(ensemble)
 
-    // Restore a second time with the procedure in docs/operate.md. It reads the epoch before moving the data aside.
+    // A second restore reads the epoch from the old files.
     await ensemble.killAll()
     const reached = Math.max(...ensemble.servers.map(promisedEpoch))
-    for (const server of ensemble.servers) moveAside(server, 'first')
-    const zxids = restore('--reached', String(reached)).match(/\b\d+:\d+\b/g) ?? []
+    const zxids = restore().match(/\b\d+:\d+\b/g) ?? []
     expect(zxids.map((zxid) => Number(zxid.split(':')[0]))).toContain(reached + 1000)
   })
 })
@@ -94,7 +92,6 @@ it('ignores a server that has missed a second restore, until it has the new id a
   expect(runZab('backup', zooCfgOf(first), '--out', file).status).toBe(0)
   const restoreAndCreate = async (name: string, servers: readonly ServerProcess[]): Promise<string> => {
     await ensemble.killAll()
-    for (const server of servers) moveAside(server, name)
     const { stdout } = runZab('restore', file, '--json', '--config', ...servers.map(zooCfgOf))
     const { ensembleId }: { readonly ensembleId: string } = JSON.parse(stdout)
     for (const server of servers) server.start()
@@ -117,9 +114,41 @@ it('ignores a server that has missed a second restore, until it has the new id a
   expect(['/saved', '/first', '/second'].filter((path) => tree.has(path))).toEqual(['/saved', '/second'])
 })
 
+it.each<Kind>(['zab', 'apache'])(
+  'restores a sole voter from the files of %s only once the others stop',
+  async (kind) => {
+    const ensemble = await makeEnsemble({ kinds: [kind, 'zab', 'zab'], settings: { standaloneEnabled: 'false' } })
+    const [server, file] = [ensemble.server(1), join(temporaryDirectory(), 'backup')]
+    const zooCfg = zooCfgOf(server)
+    await ensemble.start()
+    await (await connect(server.address)).create('/saved')
+    await server.stop()
+    expect(runZab('backup', zooCfg, '--allow-incomplete', '--out', file).status).toBe(0)
+    writeFileSync(zooCfg, readFileSync(zooCfg, 'utf8').replaceAll(/^server\.[23]=.*/gm, ''))
+    const restore = (...flags: readonly string[]) => runZab('restore', file, '--config', zooCfg, '--json', ...flags)
+    expect(restore().status).toBe(1)
+    moveAside(server)
+    expect([restore().status, restore('--clone').status]).toEqual([1, 1])
+    await ensemble.killAll()
+    expect(JSON.parse(restore().stdout)).toMatchObject({ leftOut: [2, 3] })
+  },
+)
+
+it('restores a standalone Apache ZooKeeper server under an id, but not while it runs', async () => {
+  const apache = await startStandalone('apache', temporaryDirectory(), ['ensembleId=named'])
+  onTestFinished(() => apache.kill())
+  const [zooCfg, file] = [zooCfgOf(apache), join(temporaryDirectory(), 'backup')]
+  expect(runZab('cli', apache.address, 'create', '/saved', 'value').status).toBe(0)
+  expect(runZab('backup', zooCfg, '--out', file).status).toBe(0)
+  expect(runZab('restore', file, '--config', zooCfg).status).toBe(1)
+  await apache.kill()
+  expect(runZab('restore', file, '--config', zooCfg).status).toBe(0)
+  await startZab(['server', zooCfg]).waitForOutput(/\[election\.leads\]/)
+  expect(runZab('cli', apache.address, 'get', '/saved').stdout).toBe('value\n')
+})
+
 const zooCfgOf = ({ directory }: ServerProcess): string => join(directory, 'zoo.cfg')
 
-/** Reads the accepted epoch with the documented command. */
 const promisedEpoch = ({ dataDirectory }: ServerProcess): number => {
   const [{ acceptedEpoch }]: readonly [{ readonly acceptedEpoch: number }] = JSON.parse(
     runZab('check', 'data', '--explain', dataDirectory, '--json').stdout,
@@ -128,8 +157,8 @@ const promisedEpoch = ({ dataDirectory }: ServerProcess): number => {
 }
 
 /** Simulates a lost disk by moving the data. Returns the new location. */
-const moveAside = ({ dataDirectory }: ServerProcess, name = 'old'): string => {
-  const aside = `${dataDirectory}/${name}`
+const moveAside = ({ dataDirectory }: ServerProcess): string => {
+  const aside = `${dataDirectory}/old`
   renameSync(join(dataDirectory, 'version-2'), aside)
   return aside
 }

@@ -9,7 +9,6 @@
  * - An old Apache ZooKeeper server is not ignored, but elections prefer every restored server to it (ELEC-1).
  */
 import { statSync } from 'node:fs'
-import * as path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { epochLimits, RESERVED_EPOCH } from '../../src/server/claims.js'
@@ -17,25 +16,29 @@ import { epochInId } from '../../src/server/identity.js'
 import type { Member, ServerId } from '../../src/core/configuration.js'
 import type { Epoch, Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
+import { configurationIn } from '../../src/service/configuration/data.js'
 import { nodeCount } from '../../src/service/database.js'
 import { listedMembers } from '../../src/configuration/membership.js'
 import type { StartConfiguration } from '../../src/configuration/start-configuration.js'
 import { writeMissingMyId } from '../../src/shell/configuration/my-id-writer.js'
 import { nodeHost } from '../../src/shell/node/host.js'
-import { plaintext } from '../../src/shell/node/network.js'
 import { nodeFileSystem } from '../../src/shell/node/storage/file-system.js'
-import { StorageFailure } from '../../src/shell/storage/error.js'
+import { showDamage, StorageFailure } from '../../src/shell/storage/error.js'
 import { acquireLocks } from '../../src/shell/node/storage/lock.js'
-import { VERSION_DIRECTORY } from '../../src/shell/storage/names.js'
 import { restoredDatabase, restoreDirectory } from '../../src/shell/storage/restore.js'
 import { type Backup, readBackup } from './backup-file.js'
 import { drawId, isIdOf } from './ensemble-id.js'
+import { keepAside, type OldData, readOldData, versionIn } from './old-data.js'
+import { findRunning, isLeftOut, newMembersOf, oldVotersOf } from './old-servers.js'
+import { UNFINISHED_RESTORE } from './read-directory.js'
 
 export interface RestoreOptions {
   /** The id that the first restore drew, or `new` to draw one. By default, only the lowest server id may draw one. */
   readonly ensembleId?: string
   /** The highest epoch that the old ensemble is known to have reached. */
   readonly reached: Epoch
+  /** The new ensemble is a separate copy, so the backup's servers may keep running. */
+  readonly clone?: true
 }
 
 export interface Restored {
@@ -45,11 +48,20 @@ export interface Restored {
   readonly zxid: Zxid
   /** The members that this call has not restored. */
   readonly otherServers: readonly ServerId[]
+  /** The old voters that the new ensemble omits. */
+  readonly leftOut: readonly Member[]
+  /** The last transaction of the replaced data. */
+  readonly replacedZxid: Zxid
+  /** The folders with the replaced files. */
+  readonly kept: readonly string[]
 }
 
+const RUNBOOK = 'docs/operate.md#restore-a-backup'
+const TO_REJOIN = 'To bring one server back into an ensemble that serves, see docs/troubleshooting.md#lost-disk'
+
 /**
- * Restores the backup in `file` into the data directories of the given servers. They refuse to start until zoo.cfg has
- * the new id. Returns Left if the backup or the id is invalid, a server is running or has data, or storage fails.
+ * Replaces the data of the given servers with the backup in `file`. They refuse to start until zoo.cfg has the new id.
+ * Returns Left if the backup or the id is invalid, a server is running, or storage fails.
  */
 export const restore = async (
   file: string,
@@ -57,160 +69,126 @@ export const restore = async (
   options: RestoreOptions,
 ): Promise<Either<string, Restored>> => {
   try {
-    const read = await readBackup(file)
-    if (isLeft(read)) return read
-    const backup = read.right
-    const chosen = chooseId(backup, servers, options)
-    if (isLeft(chosen)) return chosen
-    const ensembleId = chosen.right
-    const members = new Map(servers.flatMap(({ ensemble }) => ensemble.members).map((one) => [one.id, one]))
-    const problem = checkId(ensembleId, backup, servers) ?? (await findConflict(members.values(), servers))
-    if (problem !== undefined) return left(problem)
-    const zxid = Zxids.zxid(epochInId(ensembleId), backup.zxid.counter)
-    for (const server of servers) await restoreInto(server, backup, zxid, ensembleId)
-    const otherServers = [...members.keys()].filter((id) => !servers.some(({ self }) => self === id))
-    return right({
-      ensembleId,
-      nodes: nodeCount(restoredDatabase(backup.database, zxid)),
-      backupZxid: backup.zxid,
-      zxid,
-      otherServers,
-    })
+    const directories = servers.flatMap(({ dataDir, dataLogDir }) => [dataDir, dataLogDir])
+    for (const directory of directories) await nodeFileSystem.makeDirectory(directory)
+    const lock = await acquireLocks(directories)
+    return await restoreLocked(file, servers, options).finally(lock.release)
   } catch (thrown) {
-    if (thrown instanceof StorageFailure) return left(thrown.message)
-    throw thrown
+    if (!(thrown instanceof StorageFailure)) throw thrown
+    const { error, message } = thrown
+    if (error.kind === 'Locked') return left(explainRunning(`another process holds ${error.path}`))
+    return left(error.kind === 'Io' ? `${showDamage(error)}. Fix the cause, and repeat this command` : message)
   }
 }
 
+/** All checks precede the first write, so a refusal changes no data. */
+const restoreLocked = async (
+  file: string,
+  servers: readonly StartConfiguration[],
+  options: RestoreOptions,
+): Promise<Either<string, Restored>> => {
+  // The old data comes first, so that only one tree is in memory at a time.
+  const local: OldData[] = []
+  for (const server of servers) local.push(await readOldData(server))
+  const read = await readBackup(file)
+  if (isLeft(read)) return read
+  const backup = read.right
+  const oldVoters = oldVotersOf(local, configurationIn(backup.database), options.clone === true)
+  const running = await findRunning(local, oldVoters)
+  if (running !== undefined) return left(explainRunning(running))
+  const chosen = chooseId(backup, local, options)
+  if (isLeft(chosen)) return chosen
+  const ensembleId = chosen.right
+  const problem = local.map((old) => checkId(ensembleId, backup, old)).find((each) => each !== undefined)
+  if (problem !== undefined) return left(problem)
+
+  const zxid = Zxids.zxid(epochInId(ensembleId), backup.zxid.counter)
+  const kept: (readonly string[])[] = []
+  for (const old of local) kept.push(await keepAside(old))
+  for (const server of servers) await restoreInto(server, backup, zxid, ensembleId)
+  const ids = new Set(newMembersOf(local).map(({ id }) => id))
+  return right({
+    ensembleId,
+    nodes: nodeCount(restoredDatabase(backup.database, zxid)),
+    backupZxid: backup.zxid,
+    zxid,
+    otherServers: [...ids].filter((id) => servers.every(({ self }) => self !== id)),
+    leftOut: oldVoters.filter((voter) => isLeftOut(local, voter)),
+    replacedZxid: local.map(({ last }) => last).reduce(Zxids.max, Zxids.ZERO),
+    kept: kept.flat(),
+  })
+}
+
+/** Does not mention --clone, with which an operator in a hurry could start a second leader for the same clients. */
+const explainRunning = (evidence: string): string =>
+  `${evidence}. A restore replaces a whole ensemble, so all old and new servers must be stopped: see ${RUNBOOK}. ${TO_REJOIN}`
+
 /**
- * Returns the given id, or draws one. Its epoch is one step (EDGE-2) above the backup, `reached` and the previous restore.
+ * Returns the given id, or draws one. Its epoch is one step (EDGE-2) above the backup, `reached` and the local servers.
  * Only one server draws by default, so the same command on every host cannot create several ensembles.
  */
 const chooseId = (
   backup: Backup,
-  servers: readonly StartConfiguration[],
+  local: readonly OldData[],
   { ensembleId, reached }: RestoreOptions,
 ): Either<string, string> => {
   if (ensembleId !== undefined && ensembleId !== 'new')
     return reached > 0
       ? left('--reached applies only to the first restore. Omit it, or restore all servers again with a new id')
       : right(ensembleId)
-  const lowest = servers
-    .flatMap(({ ensemble }) => ensemble.members)
-    .reduce((least, { id }) => Math.min(least, id), Infinity)
-  const first = servers.find(({ self }) => ensembleId === 'new' || self === lowest)
+  const lowest = newMembersOf(local).reduce((least, { id }) => Math.min(least, id), Infinity)
+  const first = local.find(({ server }) => ensembleId === 'new' || server.self === lowest)
   if (first === undefined)
     return left(
       `--ensemble-id is missing. Restore server ${lowest} first, and run the command that it prints. ` +
-        'If that server is unavailable, add "--ensemble-id new" on one host only',
+        'If that server is unavailable, see docs/operate.md#if-a-host-is-unavailable',
     )
-  const epoch = Math.max(backup.zxid.epoch, reached, lastRestoreOf(servers)) + epochLimits.step
+  const known = local.reduce((highest, old) => Math.max(highest, reachedBy(old)), reached)
+  const epoch = Math.max(backup.zxid.epoch, known) + epochLimits.step
   return epoch < RESERVED_EPOCH
-    ? right(drawId(epoch, backup, first.ensemble))
+    ? right(drawId(epoch, backup, first.server.ensemble))
     : left(
         `epoch ${epoch} is too close to the maximum. Check --reached, and see docs/troubleshooting.md#exhausted-epochs`,
       )
 }
 
-const lastRestoreOf = (servers: readonly StartConfiguration[]): Epoch =>
-  servers.reduce((highest, { ensembleId }) => Math.max(highest, epochInId(ensembleId)), 0)
+const reachedBy = ({ epoch, server }: OldData): Epoch => Math.max(epoch, epochInId(server.ensembleId))
 
-/** Returns an error message if a server has used the id before, or would differ from the first restored server. */
-const checkId = (id: string, backup: Backup, servers: readonly StartConfiguration[]): string | undefined => {
-  if (servers.some(({ ensembleId }) => ensembleId === id))
+/** Returns an error message if the server would differ from the first restored one, has used the id, or is beyond it. */
+const checkId = (id: string, backup: Backup, old: OldData): string | undefined => {
+  const { epoch, identity, isUnused, server } = old
+  if (!isIdOf(id, backup, server.ensemble))
     return (
-      `zoo.cfg already has ensembleId=${id}, but a restore starts a new ensemble. To rejoin the existing ensemble, ` +
-      'start this server with an empty directory. To restore all servers, omit --ensemble-id on the first one'
-    )
-  const other = servers.find(({ ensemble }) => !isIdOf(id, backup, ensemble))
-  if (other !== undefined)
-    return (
-      `the id ${id} does not match this backup and the voters that server ${other.self} lists. ` +
+      `the id ${id} does not match this backup and the voters that server ${server.self} lists. ` +
       'Use the same backup and server lines for every server, and the id that the first restore printed'
     )
-  const previous = lastRestoreOf(servers)
-  return previous + epochLimits.step > epochInId(id)
-    ? `zoo.cfg shows an earlier restore in epoch ${previous}, so zxids could fall. ` +
-        `Restore all servers again, and add --reached ${previous} on the first one`
+  const isRepeated = identity.ensemble === UNFINISHED_RESTORE || (identity.ensemble === id && isUnused)
+  if (isRepeated && reachedBy(old) <= epochInId(id)) return undefined
+  if (identity.ensemble === id || server.ensembleId === id)
+    return (
+      `server ${server.self} already has the id ${id}, so it may have acknowledged writes that the backup lacks. ` +
+      `${TO_REJOIN}. To restore all servers again, see ${RUNBOOK}`
+    )
+  return epoch >= epochInId(id) || epochInId(server.ensembleId) + epochLimits.step > epochInId(id)
+    ? `server ${server.self} has reached epoch ${reachedBy(old)}, so zxids could fall. If this is the id of a restore in ` +
+        `progress, repeat its first command with --reached ${reachedBy(old)}, and use the new id on all other servers`
     : undefined
 }
 
-/** Returns an error message if a server is running or has data. This precedes all writes, to avoid a partial restore. */
-const findConflict = async (
-  members: Iterable<Member>,
-  servers: readonly DataDirectories[],
-): Promise<string | undefined> => {
-  for (const member of members)
-    if (await isRunning(member))
-      return (
-        `server ${member.id} is running (${member.host}:${member.electionPort}). Check the server lines, and stop all ` +
-        'servers first. To join a restored ensemble that already serves, copy its ensembleId and start with an empty directory'
-      )
-  for (const server of servers) {
-    const directory = await findExistingData(server)
-    if (directory !== undefined)
-      return (
-        `${directory} already contains data. Move it aside and keep it, because it may hold the only copy of ` +
-        'writes made after the backup'
-      )
-  }
-  return undefined
-}
-
-type DataDirectories = Pick<StartConfiguration, 'dataDir' | 'dataLogDir'>
-
-/**
- * Returns the first directory that already contains data, if any. Creates missing directories, and rejects on a storage
- * error.
- */
-const findExistingData = async ({ dataDir, dataLogDir }: DataDirectories): Promise<string | undefined> => {
-  for (const directory of new Set([dataDir, dataLogDir])) {
-    const version = path.join(directory, VERSION_DIRECTORY)
-    await nodeFileSystem.makeDirectory(version)
-    if ((await nodeFileSystem.list(version)).length > 0) return version
-  }
-  return undefined
-}
-
-/** Writes the files of one server. Rejects on a storage error or if a server has locked the directory. */
+/** Writes the files of one server. Rejects on a storage error. */
 const restoreInto = async (
   configuration: StartConfiguration,
   { database }: Backup,
   zxid: Zxid,
   ensemble: string,
 ): Promise<void> => {
-  const { dataDir, dataLogDir, self } = configuration
-  const lock = await acquireLocks([dataDir, dataLogDir])
-  const directory = { host: nodeHost, fileSystem: nodeFileSystem, dataDirectory: path.join(dataDir, VERSION_DIRECTORY) }
-  try {
-    await writeMissingMyId(nodeFileSystem, configuration)
-    if (configuration.standalone) await restoreDirectory(directory, database, zxid, { ensemble })
-    else await restoreDirectory(directory, database, zxid, { ensemble, server: self }, listedMembers(configuration))
-  } finally {
-    await lock.release()
-  }
+  const { dataDir, self } = configuration
+  const directory = { host: nodeHost, fileSystem: nodeFileSystem, dataDirectory: versionIn(dataDir) }
+  await writeMissingMyId(nodeFileSystem, configuration)
+  if (configuration.standalone) await restoreDirectory(directory, database, zxid, { ensemble })
+  else await restoreDirectory(directory, database, zxid, { ensemble, server: self }, listedMembers(configuration))
 }
 
 /** Returns the restored directories that belong to root. A server running as another user cannot use them. */
-export const ownedByRoot = ({ dataDir, dataLogDir }: DataDirectories): readonly string[] =>
-  [...new Set([dataDir, dataLogDir])].filter((directory) => statSync(path.join(directory, VERSION_DIRECTORY)).uid === 0)
-
-/** A server that does not accept a connection within this time counts as stopped. */
-const CONNECT_TIMEOUT_MS = 1000
-
-/**
- * Returns true if the member's election port is open. A running old ensemble would keep acknowledging writes, which the
- * restored one lacks. A running new one may rely on writes that this server had.
- */
-const isRunning = ({ host, electionPort }: Pick<Member, 'host' | 'electionPort'>): Promise<boolean> =>
-  new Promise((resolve) => {
-    const socket = plaintext.dial({ host, port: electionPort })
-    /** Releases the timer and the socket, and reports the result. */
-    const end = (isOpen: boolean): void => {
-      clearTimeout(timer)
-      socket.destroy()
-      resolve(isOpen)
-    }
-    const timer = setTimeout(() => end(false), CONNECT_TIMEOUT_MS)
-    socket.on('connect', () => end(true)).on('error', () => end(false))
-  })
+export const ownedByRoot = ({ dataDir, dataLogDir }: StartConfiguration): readonly string[] =>
+  [...new Set([dataDir, dataLogDir])].filter((directory) => statSync(versionIn(directory)).uid === 0)

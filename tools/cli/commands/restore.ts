@@ -1,10 +1,10 @@
 /**
- * `zab restore <file> --config <zoo.cfg…>` creates data directories from a backup.
+ * `zab restore <file> --config <zoo.cfg…>` replaces the data of stopped servers with a backup.
  *
- * Exit codes: 0 success, 1 invalid backup or id, running server or existing data, 2 usage error, 4 interrupted.
+ * Exit codes: 0 success, 1 invalid backup or id, running server or storage error, 2 usage error, 4 interrupted.
  */
 import { existsSync } from 'node:fs'
-import { isLeft } from 'fp-ts/lib/Either.js'
+import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { showError } from '../../../src/service/configuration/error.js'
 import { readStartConfiguration } from '../../../src/shell/configuration/read.js'
@@ -22,17 +22,19 @@ import { reportError, reportUsageError, printResult, printText, checkReadable } 
 import { reportInterruption, runTask } from '../task.js'
 
 interface Flags extends JsonFlag, RestoreOptions {
-  readonly config: readonly string[]
+  readonly config?: readonly string[]
+  readonly fromEnv?: true
 }
 
 /** Registers `zab restore`. */
 export const addRestore: AddCommand = (program, finish) => {
   const command = program
     .command('restore')
-    .summary('Create data directories from a backup')
+    .summary('Create a new ensemble from a backup')
     .description('Create a new ensemble from a backup. Stop all servers first.')
     .argument('<file>', 'file written by zab backup')
-    .requiredOption('--config <zoo.cfg...>', 'zoo.cfg of each local server (data directories must be empty)')
+    .option('--config <zoo.cfg...>', 'zoo.cfg of each local server')
+    .option('--from-env', 'create missing zoo.cfg and myid from ZOO_* environment variables')
     .option('--ensemble-id <id>', 'id that the first restore printed, or "new"')
     .option(
       '--reached <epoch>',
@@ -40,6 +42,7 @@ export const addRestore: AddCommand = (program, finish) => {
       integerBetween(0, Zxids.MAX_EPOCH),
       0,
     )
+    .option('--clone', 'make a separate copy, for other clients than the original')
     .option('--json', 'print the result as JSON')
     .action(async (file: string, flags: Flags) => finish(await restoreBackup(file, flags)))
   withExample(command, 'zab restore monday.snapshot --config /etc/zab/zoo.cfg')
@@ -49,7 +52,9 @@ export const addRestore: AddCommand = (program, finish) => {
  * Restores the backup into the data directory of each given zoo.cfg, and prints the next steps. Returns the exit code.
  */
 const restoreBackup = async (file: string, flags: Flags): Promise<number> => {
-  const zooCfgs = flags.config.flatMap((name) => (existsSync(name) ? [name] : name.split(',')))
+  const found = await findZooCfgs(flags)
+  if (isLeft(found)) return reportUsageError(found.left)
+  const zooCfgs = found.right
   const problem = checkReadable([file, ...zooCfgs])
   if (problem !== undefined) return reportUsageError(problem)
   const configurations: StartConfiguration[] = []
@@ -61,17 +66,12 @@ const restoreBackup = async (file: string, flags: Flags): Promise<number> => {
   const { ownedByRoot, restore } = await import('../../backup/restore.js')
   const directories = configurations.map(({ dataDir }) => dataDir).join(', ')
   const task = await runTask(`${directories}: not yet fully restored`, () => restore(file, configurations, flags))
-  if (isLeft(task)) return reportInterruption(flags, `${task.left}. Move the restored files aside before you retry`)
+  if (isLeft(task)) return reportInterruption(flags, `${task.left}. Repeat this command`)
   const restored = task.right
   if (isLeft(restored)) return reportError(`restore failed: ${restored.left}`, EXIT.violated)
-  const { backupZxid, ensembleId, nodes, otherServers, zxid } = restored.right
-  const unedited = await writeIds(zooCfgs, ensembleId)
-  await printResult(
-    flags,
-    { ensembleId, nodes, backupZxid: Zxids.show(backupZxid), zxid: Zxids.show(zxid), otherServers, unedited },
-    `${directories}: restored ${nodes} nodes from zxid ${Zxids.show(backupZxid)}. ` +
-      `The new zxid is ${Zxids.show(zxid)}.\n${showNextSteps(file, zooCfgs, restored.right)}`,
-  )
+  const unedited = await writeIds(zooCfgs, restored.right.ensembleId)
+  const lines = [...showOutcome(directories, restored.right), ...showNextSteps(file, zooCfgs, flags, restored.right)]
+  await printResult(flags, { ...summaryOf(restored.right), unedited }, lines.join('\n'))
   for (const directory of configurations.flatMap(ownedByRoot))
     await printText(
       'warning: the restored files belong to root. ' +
@@ -79,6 +79,15 @@ const restoreBackup = async (file: string, flags: Flags): Promise<number> => {
       process.stderr,
     )
   return EXIT.held
+}
+
+/** Returns the zoo.cfg files that the flags select, or a usage error. */
+const findZooCfgs = async ({ config, fromEnv }: Flags): Promise<Either<string, readonly string[]>> => {
+  if ((config === undefined) === (fromEnv === undefined)) return left('pass either --config <zoo.cfg> or --from-env')
+  if (config !== undefined) return right(config.flatMap((name) => (existsSync(name) ? [name] : name.split(','))))
+  const { writeImageFiles } = await import('../../../src/shell/node/image-files.js')
+  const written = await writeImageFiles(process.env)
+  return isLeft(written) ? left(written.left.map(showError).join('\n')) : right([written.right])
 }
 
 /** Sets the id in each zoo.cfg. Warns about the files that it cannot edit, and returns them. */
@@ -94,14 +103,44 @@ const writeIds = async (zooCfgs: readonly string[], id: string): Promise<readonl
   return unedited
 }
 
+const summaryOf = ({ backupZxid, leftOut, replacedZxid, zxid, ...rest }: Restored): object => ({
+  ...rest,
+  backupZxid: Zxids.show(backupZxid),
+  replacedZxid: Zxids.show(replacedZxid),
+  zxid: Zxids.show(zxid),
+  leftOut: leftOut.map(({ id }) => id),
+})
+
+const showOutcome = (directories: string, restored: Restored): readonly string[] => {
+  const { backupZxid, kept, leftOut, nodes, replacedZxid, zxid } = restored
+  const lines = [
+    `${directories}: restored ${nodes} nodes. The new zxid is ${Zxids.show(zxid)}.`,
+    `In the new ensemble, all writes after zxid ${Zxids.show(backupZxid)} are lost, and all sessions have ended.`,
+  ]
+  if (Zxids.isAfter(replacedZxid, backupZxid) && !Zxids.equals(replacedZxid, zxid))
+    lines.push(`The backup is older than the replaced data, which had reached zxid ${Zxids.show(replacedZxid)}.`)
+  if (kept.length > 0) lines.push(`The old files are in ${kept.join(', ')}`)
+  for (const { host, id } of leftOut)
+    lines.push(
+      `The old server ${id} (${host}) does not respond. It must stay stopped, or it may elect a second leader.`,
+    )
+  return lines
+}
+
 const showNextSteps = (
   file: string,
   [zooCfg = '']: readonly string[],
+  { clone, fromEnv }: Flags,
   { ensembleId, otherServers }: Restored,
-): string =>
-  `The new ensemble has ensembleId=${ensembleId}. If zoo.cfg is generated or copied, set the id at its source too: ` +
-  "ZOO_ENSEMBLE_ID, the chart's ensembleId, or the folders of zab init.\n" +
-  (otherServers.length === 0
-    ? 'Then start the ensemble.'
-    : `Before you start any server, run this for each of the other servers (${otherServers.join(', ')}) that is not restored yet:\n` +
-      `  ${zabCommand('restore', file, '--config', zooCfg, '--ensemble-id', ensembleId)}`)
+): readonly string[] => {
+  const start =
+    `The new ensemble has ensembleId=${ensembleId}. When all servers are restored, set this id wherever zoo.cfg comes ` +
+    "from (ZOO_ENSEMBLE_ID, the chart's ensembleId, or the folders of zab init), and start them."
+  if (otherServers.length === 0) return [start]
+  const configuration = fromEnv ? ['--from-env'] : ['--config', zooCfg]
+  return [
+    start,
+    `Each of the other servers (${otherServers.join(', ')}) must stay stopped until it is restored with this id:`,
+    `  ${zabCommand('restore', file, configuration, clone ? ['--clone'] : [], '--ensemble-id', ensembleId)}`,
+  ]
+}

@@ -15,11 +15,12 @@ import { addRestore } from '../../../../tools/cli/commands/restore.js'
 import { ZERO, zxid } from '../../../../src/core/zxid.js'
 import { OPEN } from '../../../../src/service/acl.js'
 import { applyRecord } from '../../../../src/service/apply.js'
-import { digestOf, empty } from '../../../../src/service/database.js'
+import { digestOf, empty, nodeCount } from '../../../../src/service/database.js'
 import { acquireLock } from '../../../../src/shell/node/storage/lock.js'
 import { makeRecordBatch } from '../../../../src/shell/storage/log-writer.js'
 import { fileName } from '../../../../src/shell/storage/names.js'
 import { snapshotChunks } from '../../../../src/shell/storage/snapshots.js'
+import { BLANK, encodeSuperblock, type Superblock } from '../../../../src/shell/storage/superblock.js'
 import { encodeTransaction } from '../../../../src/wire/transaction.js'
 import { startTestServer } from '../../../shell/server/support.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
@@ -85,6 +86,53 @@ it.each<[string, (files: Files) => void, readonly number[]]>([
   expect(JSON.parse(complete.stdout)).toMatchObject({ zxid: '2:2' })
   for (const index of lost) fs.rmSync(files.log(index))
   expect((await backUp(files.both)).status).toBe(1)
+})
+
+const overwrite =
+  (name: string, bytes: string | Buffer) =>
+  ({ data }: Files) =>
+    fs.writeFileSync(join(data, 'version-2', name), bytes)
+const record = (content: Partial<Superblock>) => overwrite('superblock', encodeSuperblock({ ...BLANK, ...content }))
+const corruptLog = ({ log }: Files) => fs.writeFileSync(log(3), fs.readFileSync(log(3)).fill(7, 40, 44))
+const loseLog =
+  (index: number) =>
+  ({ log }: Files) =>
+    fs.rmSync(log(index))
+
+it.each<[string, readonly ((files: Files) => void)[], string, number]>([
+  ['a corrupt record', [corruptLog], '1:3', 3],
+  ['a corrupt superblock', [overwrite('superblock', 'x')], '2:2', 5],
+  ['an old superblock', [record({ standing: 'Complete', acceptedEpoch: 1, committed: zxid(1, 1) })], '2:2', 5],
+  ['a suspect history', [record({ standing: 'Suspect', acceptedEpoch: 2 })], '2:2', 5],
+  ['a wrong digest', [loseLog(2)], '2:2', 4],
+  ['no valid snapshot', [overwrite('snapshot.0', 'x')], '2:2', 5],
+  ['no valid snapshot and no first epoch', [overwrite('snapshot.0', 'x'), ...[0, 1, 2].map(loseLog)], '0:0', 0],
+])('restores the readable writes over a directory with %s', async (_, faults, backupZxid, created) => {
+  const files = makeFiles()
+  for (const inject of faults) inject(files)
+  const zooCfg = join(files.data, 'zoo.cfg')
+  fs.writeFileSync(
+    zooCfg,
+    `dataDir=${files.data}\ndataLogDir=${files.logs}\nclientPort=${await freePort()}\nensembleId=a`,
+  )
+  expect((await backUp(zooCfg)).status).toBe(1)
+  const { out } = await backUp(zooCfg, '--allow-incomplete')
+  const { stderr, stdout } = await runCommand(addRestore, ['restore', out, '--config', zooCfg, '--json'])
+  expect(JSON.parse(stdout || '{}'), stderr).toMatchObject({ backupZxid, nodes: nodeCount(empty) + created })
+  expect(await backUp(zooCfg)).toMatchObject({ status: 0, stderr: '' })
+  const { kept }: { readonly kept: readonly string[] } = JSON.parse(stdout)
+  const old = [files.data, files.logs].map((parent) => kept.find((folder) => folder.includes(parent)))
+  expect(JSON.parse((await backUp(old.join(':'), '--allow-incomplete')).stdout)).toMatchObject({ zxid: backupZxid })
+})
+
+it('backs up a directory that has lost its superblock only on request', async () => {
+  const directory = temporaryDirectory()
+  const zooCfg = join(directory, 'zoo.cfg')
+  fs.writeFileSync(zooCfg, `dataDir=${directory}\nclientPort=${await freePort()}`)
+  await runCommand(addRestore, ['restore', (await backUp(makeFiles().both)).out, '--config', zooCfg])
+  fs.rmSync(join(directory, 'version-2/superblock'))
+  expect((await backUp(zooCfg)).status).toBe(1)
+  expect(JSON.parse((await backUp(zooCfg, '--allow-incomplete')).stdout)).toMatchObject({ zxid: '1002:2' })
 })
 
 it('refuses a partially copied log file, but accepts a log whose last record was torn by a crash', async () => {

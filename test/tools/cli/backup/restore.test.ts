@@ -1,13 +1,18 @@
 /** Tests that `zab restore` gives all hosts one new ensemble, and refuses the likely mistakes. */
+import { once } from 'node:events'
 import * as fs from 'node:fs'
+import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { type Zxid, zxid } from '../../../../src/core/zxid.js'
 import { RESERVED_EPOCH } from '../../../../src/server/claims.js'
 import { empty, withLastProcessed } from '../../../../src/service/database.js'
 import { nodeHost } from '../../../../src/shell/node/host.js'
 import { nodeFileSystem } from '../../../../src/shell/node/storage/file-system.js'
+import { ioFailure } from '../../../../src/shell/storage/file-operations.js'
 import { writeSnapshot } from '../../../../src/shell/storage/snapshots.js'
+import { decodeSuperblock, encodeSuperblock } from '../../../../src/shell/storage/superblock.js'
+import { UNFINISHED_RESTORE } from '../../../../tools/backup/read-directory.js'
 import { addRestore } from '../../../../tools/cli/commands/restore.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
 import { lastLine } from '../../../support/messages.js'
@@ -33,22 +38,40 @@ const makeHost = async (self: number, last = 'ensembleId=old\n', voters = [1, 2,
 const textOf = (file: string): string => fs.readFileSync(file, 'utf8')
 const dataOf = (zooCfg: string): string => join(dirname(zooCfg), 'version-2')
 
+const superblockOf = (zooCfg: string) =>
+  decodeSuperblock(fs.readFileSync(join(dataOf(zooCfg), 'superblock'))) ?? expect.unreachable()
+
+/** Returns the name and content of each file. */
+const filesIn = (directory: string) =>
+  fs.existsSync(directory) &&
+  fs
+    .readdirSync(directory, { withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ name }) => [name, textOf(join(directory, name))])
+
+const promise = (zooCfg: string, acceptedEpoch: number): void =>
+  fs.writeFileSync(join(dataOf(zooCfg), 'superblock'), encodeSuperblock({ ...superblockOf(zooCfg), acceptedEpoch }))
+
+interface Summary {
+  readonly ensembleId: string
+  readonly zxid: string
+  readonly kept: readonly string[]
+}
+
 const run = (backup: string, zooCfg: string, ...options: readonly string[]) =>
   runCommand(addRestore, ['restore', backup, '--config', zooCfg, ...options])
 
-const restore = async (
-  ...args: Parameters<typeof run>
-): Promise<{ readonly ensembleId: string; readonly zxid: string }> => {
+const restore = async (...args: Parameters<typeof run>): Promise<Summary> => {
   const { status, stdout, stderr } = await run(...args, '--json')
   expect(status, stderr).toBe(0)
-  const result: { readonly ensembleId: string; readonly zxid: string } = JSON.parse(stdout)
+  const result: Summary = JSON.parse(stdout)
   return result
 }
 
 const expectRefusal = async (backup: string, zooCfg: string, ...options: readonly string[]): Promise<void> => {
-  const before = textOf(zooCfg)
+  const before = [textOf(zooCfg), filesIn(dataOf(zooCfg))]
   const { status } = await run(backup, zooCfg, ...options)
-  expect([status, textOf(zooCfg), fs.existsSync(dataOf(zooCfg))]).toEqual([1, before, false])
+  expect([status, textOf(zooCfg), filesIn(dataOf(zooCfg))]).toEqual([1, ...before])
 }
 
 it('prints a command that gives another host the same id and snapshot', async () => {
@@ -87,6 +110,104 @@ it('gives a second restore of one backup a later epoch, and refuses the id of th
   fs.rmSync(dataOf(host), { recursive: true })
   await expectRefusal(backup, host, '--ensemble-id', first.ensembleId)
   expect([first.zxid, (await restore(backup, host)).zxid]).toEqual(['1003:7', '2003:7'])
+})
+
+/** Returns a server with data up to 1003:7, whose zoo.cfg does not show that epoch. */
+const makeUsedHost = async (self: number): Promise<string> => {
+  const host = await makeHost(self)
+  const text = textOf(host)
+  await restore(await makeBackup(), host, '--ensemble-id', 'new')
+  fs.writeFileSync(host, text)
+  return host
+}
+
+it('accepts the printed command again, until the server has promised an epoch', async () => {
+  const [backup, host] = [await makeBackup(), await makeUsedHost(2)]
+  const [id = '', generated] = [superblockOf(host).identity.ensemble, textOf(host)]
+  await restore(backup, host, '--ensemble-id', id)
+  await restore(backup, host, '--ensemble-id', id)
+  promise(host, 1004)
+  await expectRefusal(backup, host, '--ensemble-id', id)
+  fs.writeFileSync(host, generated)
+  await expectRefusal(backup, host, '--ensemble-id', id)
+})
+
+it.each([
+  [5000, '6000:7'],
+  [RESERVED_EPOCH - 2000, '2003:7'],
+])('restores over a promise of epoch %d at %s', async (epoch, expected) => {
+  const host = await makeUsedHost(1)
+  promise(host, epoch)
+  expect(await restore(await makeBackup(), host)).toMatchObject({ zxid: expected, replacedZxid: '1003:7' })
+})
+
+it('refuses an id whose epoch a later host has reached', async () => {
+  const [backup, first, second] = [await makeBackup(), await makeHost(1), await makeUsedHost(2)]
+  await expectRefusal(backup, second, '--ensemble-id', (await restore(backup, first)).ensembleId)
+  await restore(backup, second, '--ensemble-id', (await restore(backup, first, '--reached', '1003')).ensembleId)
+})
+
+it('refuses even a clone while a voter that only the old files name responds', async () => {
+  const [backup, host] = [await makeBackup(), await makeUsedHost(1)]
+  fs.writeFileSync(host, textOf(host).replaceAll(/^server\.[23].*/gm, 'standaloneEnabled=false'))
+  const voter = createServer().listen(superblockOf(host).configuration?.members[2]?.electionPort, '127.0.0.1')
+  onTestFinished(() => void voter.close())
+  await once(voter, 'listening')
+  await expectRefusal(backup, host, '--clone')
+  await once(voter.close(), 'close')
+  expect(await restore(backup, host)).toMatchObject({ leftOut: [2, 3] })
+})
+
+it('keeps a linked version-2 in place, and removes the file initialize', async () => {
+  const [host, disk] = [await makeUsedHost(1), join(temporaryDirectory(), 'disk')]
+  const initialize = join(dirname(host), 'initialize')
+  fs.renameSync(dataOf(host), disk)
+  fs.symlinkSync(disk, dataOf(host))
+  fs.writeFileSync(initialize, '')
+  await restore(await makeBackup(), host)
+  expect([fs.readlinkSync(dataOf(host)), fs.existsSync(initialize)]).toEqual([disk, false])
+})
+
+it.each(['remove', 'rename'] as const)('completes a restore that was interrupted at any %s', async (operation) => {
+  const backup = await makeBackup()
+  const { ensembleId } = await restore(backup, await makeHost(1), '--reached', '2000')
+  const original = nodeFileSystem[operation]
+  for (let allowed = 0; ; allowed += 1) {
+    const host = await makeUsedHost(2)
+    const before = filesIn(dataOf(host))
+    let calls = 0
+    const spy = vi
+      .spyOn(nodeFileSystem, operation)
+      .mockImplementation((from: string, to = '') =>
+        calls++ < allowed ? original(from, to) : Promise.reject(ioFailure(operation, from, { message: 'injected' })),
+      )
+    const { status } = await run(backup, host, '--ensemble-id', ensembleId).finally(() => spy.mockRestore())
+    if (status === 0) return expect(allowed).toBeGreaterThan(3)
+    const untouched = expect.arrayContaining(before || [])
+    if (superblockOf(host).identity.ensemble !== UNFINISHED_RESTORE) expect(filesIn(dataOf(host))).toEqual(untouched)
+    const { kept } = await restore(backup, host, '--ensemble-id', ensembleId)
+    expect(filesIn(join(kept[0] ?? '', 'version-2'))).toEqual(before)
+    expect(superblockOf(host)).toMatchObject({ identity: { ensemble: ensembleId }, standing: 'Complete' })
+  }
+})
+
+it('restores containers from their variables, and prints a command for the next one', async () => {
+  onTestFinished(() => void vi.unstubAllEnvs())
+  vi.stubEnv(
+    'ZOO_SERVERS',
+    textOf(await makeHost(1))
+      .match(/^server\..*/gm)
+      ?.join(' '),
+  )
+  let args = ['restore', await makeBackup(), '--from-env']
+  for (const server of [1, 2]) {
+    const directory = temporaryDirectory()
+    for (const name of ['ZOO_CONF_DIR', 'ZOO_DATA_DIR', 'ZOO_DATA_LOG_DIR']) vi.stubEnv(name, directory)
+    vi.stubEnv('ZOO_MY_ID', String(server))
+    const words = lastLine((await runCommand(addRestore, args)).stdout).split(' ')
+    args = words.slice(words.indexOf('restore'))
+    expect(superblockOf(join(directory, 'zoo.cfg')).identity).toEqual({ ensemble: args.at(-1), server })
+  }
 })
 
 it('refuses to restore into a reserved epoch', async () => {

@@ -1,0 +1,106 @@
+/** Reads and retires the data that a restore replaces. The caller must hold the lock on the directories. */
+import * as fs from 'node:fs/promises'
+import * as path from 'node:path'
+import type { StartConfiguration } from '../../src/configuration/start-configuration.js'
+import type { Configuration } from '../../src/core/configuration.js'
+import { type Epoch, max, type Zxid } from '../../src/core/zxid.js'
+import { epochLimits, RESERVED_EPOCH } from '../../src/server/claims.js'
+import { nodeHost } from '../../src/shell/node/host.js'
+import { attempt, nodeFileSystem } from '../../src/shell/node/storage/file-system.js'
+import { readOnlyFiles } from '../../src/shell/node/storage/read-only.js'
+import { removeDurably, replaceFile } from '../../src/shell/storage/file-operations.js'
+import { INITIALIZE, SUPERBLOCK, VERSION_DIRECTORY } from '../../src/shell/storage/names.js'
+import { BLANK, encodeSuperblock, recoverSuperblock, type Superblock } from '../../src/shell/storage/superblock.js'
+import { membersIn, salvageFacts, UNFINISHED_RESTORE } from './read-directory.js'
+
+/** A server to restore, and a summary of its present files. */
+export interface OldData {
+  readonly server: StartConfiguration
+  readonly identity: Superblock['identity']
+  readonly members: Configuration | undefined
+  /** The last transaction that the server is known to have had. */
+  readonly last: Zxid
+  /** The highest epoch in the files, apart from forged and exhausted ones. */
+  readonly epoch: Epoch
+  /** True if the files are intact, and the server has neither logged nor promised anything since its snapshot. */
+  readonly isUnused: boolean
+}
+
+/** Summarizes a server's files, which may be damaged or absent. Changes nothing. */
+export const readOldData = async (server: StartConfiguration): Promise<OldData> => {
+  const directories = {
+    host: nodeHost,
+    fileSystem: readOnlyFiles(),
+    dataDirectory: await fs.realpath(server.dataDir).then(versionIn),
+    directory: await fs.realpath(server.dataLogDir).then(versionIn),
+    log: () => undefined,
+  }
+  const facts = await salvageFacts(directories, await recoverSuperblock(directories))
+  const { damage, epochs, hasLogs, history, namedEpoch } = facts
+  const { committed, identity, standing } = facts.superblock.content
+  const last = max(history.last, committed)
+  // Only forged messages or damage put an epoch this far beyond the last transaction (EDGE-2).
+  const limit = Math.min(last.epoch + epochLimits.catchUp, RESERVED_EPOCH - epochLimits.step)
+  const plausible = [last.epoch, namedEpoch, epochs.acceptedEpoch].filter((each) => each < limit)
+  const epoch = plausible.reduce((highest, each) => Math.max(highest, each), 0)
+  const isUnused = standing === 'Complete' && damage.length === 0 && !hasLogs && epochs.acceptedEpoch === last.epoch
+  return { server, identity, members: membersIn(facts), last, epoch, isUnused }
+}
+
+/** Returns the directory that holds the files of a dataDir or dataLogDir. */
+export const versionIn = (directory: string): string => path.join(directory, VERSION_DIRECTORY)
+
+const KEPT_PREFIX = 'before-restore-'
+
+/**
+ * Moves the files to `version-2/before-restore-TIME`, which has the layout of a dataDir. It is inside `version-2`,
+ * because that may be a mount point or a link. Returns all such folders, including those of earlier attempts.
+ *
+ * After an interruption, either the old files are unchanged, or the server refuses to start.
+ */
+export const keepAside = async (old: OldData): Promise<readonly string[]> => {
+  const parents = new Set([await fs.realpath(old.server.dataDir), await fs.realpath(old.server.dataLogDir)])
+  const folder = KEPT_PREFIX + new Date().toISOString().replaceAll(/[-:]/g, '')
+  for (const parent of parents) {
+    await removeDurably(nodeFileSystem, parent, INITIALIZE)
+    await nodeFileSystem.makeDirectory(versionIn(parent))
+    await linkFiles(versionIn(parent), versionIn(path.join(versionIn(parent), folder)))
+  }
+  await markUnfinished(old)
+  const kept: string[] = []
+  for (const directory of [...parents].map(versionIn)) {
+    for (const name of await filesIn(directory))
+      if (name !== SUPERBLOCK) await nodeFileSystem.remove(path.join(directory, name))
+    await nodeFileSystem.syncDirectory(directory)
+    for (const name of await nodeFileSystem.list(directory))
+      if (name.startsWith(KEPT_PREFIX)) kept.push(path.join(directory, name))
+  }
+  return kept.toSorted()
+}
+
+/** Unlike renames, hard links never leave a history split between two folders. */
+const linkFiles = async (from: string, to: string): Promise<void> => {
+  const names = await filesIn(from)
+  if (names.length === 0) return
+  await nodeFileSystem.makeDirectory(to)
+  for (const name of names) await attempt('link', to, () => fs.link(path.join(from, name), path.join(to, name)))
+  await nodeFileSystem.syncDirectory(to)
+}
+
+const filesIn = async (directory: string): Promise<readonly string[]> => {
+  const entries = await attempt('list', directory, () => fs.readdir(directory, { withFileTypes: true }))
+  return entries.filter((entry) => !entry.isDirectory()).map(({ name }) => name)
+}
+
+/** Writes a superblock that no server accepts. It preserves the summary for a repeated restore. */
+const markUnfinished = ({ epoch, identity, last, members, server }: OldData): Promise<void> => {
+  const bytes = encodeSuperblock({
+    ...BLANK,
+    identity: { ...identity, ensemble: UNFINISHED_RESTORE },
+    standing: 'Damaged',
+    acceptedEpoch: epoch,
+    committed: last,
+    configuration: members,
+  })
+  return replaceFile(nodeFileSystem, versionIn(server.dataDir), SUPERBLOCK, bytes)
+}
