@@ -102,6 +102,12 @@ describe('the Helm chart', () => {
     expect(render('--set', 'replicas=1')).toMatch(/ZOO_STANDALONE_ENABLED\s+value: "false"/)
   })
 
+  it('runs pods in maintenance without a server, and without a probe that would restart them', () => {
+    const text = render('--set', 'maintenance=true')
+    expect(text.match(/command:|\w+Probe:/g)).toEqual(['command:', 'readinessProbe:'])
+    expect(typeErrors(objectsIn(text))).toBe('')
+  })
+
   it('fixes no user, and leaves the group to OpenShift', () => {
     const idsOf = (...args: readonly string[]) => render(...args).match(/(?:runAsUser|runAsGroup|fsGroup): .*/g) ?? []
     expect(idsOf()).toEqual(['fsGroup: 1000'])

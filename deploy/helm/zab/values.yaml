@@ -31,6 +31,9 @@ configuration:
 # After a restore, set it to the id that `zab restore` printed.
 ensembleId: ''
 
+# If true, the pods mount their volumes but run no server. See docs/install.md#restore-in-kubernetes.
+maintenance: false
+
 # The name of a Secret with the key `sessionSecrets`. If the name is empty, the chart generates <release>-sessions.
 # Set it if you render the chart without a cluster, as Argo CD does. Otherwise, each rendering has a new secret.
 existingSessionSecret: ''

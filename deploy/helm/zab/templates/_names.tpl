@@ -30,11 +30,11 @@ quorumListenOnAllIPs=true admin.serverAddress=0.0.0.0
 {{- range $key, $value := .Values.configuration }} {{ $key }}={{ kindIs "string" $value | ternary $value (toJson $value) }}{{ end }}
 {{- end }}
 
-{{- /* A new server can join only if reconfiguration is enabled. Fail early, because the rollout would stall silently. */}}
+{{- /* A new server can join only by reconfiguration or a restore. Fail early, because the rollout would stall silently. */}}
 {{- define "zab.replicas" -}}
 {{- $present := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
 {{- $replicas := dig "spec" "replicas" 0 $present | int }}
-{{- if and $replicas (ne $replicas (int .Values.replicas)) (not (contains "reconfigEnabled=true" (toJson $present))) }}
+{{- if and $replicas (not .Values.maintenance) (ne $replicas (int .Values.replicas)) (not (contains "reconfigEnabled=true" (toJson $present))) }}
 {{- fail "cannot change replicas: first roll out configuration.reconfigEnabled=true to all servers. See docs/install.md" }}
 {{- end }}
 {{- .Values.replicas }}

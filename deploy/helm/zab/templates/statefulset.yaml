@@ -85,6 +85,9 @@ spec:
               containerPort: 3888
             - name: admin
               containerPort: 8080
+          {{- if .Values.maintenance }}
+          command: [node, --eval, "process.on('SIGTERM', () => process.exit()); setInterval(() => {}, 60000)"]
+          {{- else }}
           # Replaying a long transaction log can take minutes.
           startupProbe:
             httpGet: { path: /livez, port: admin }
@@ -95,6 +98,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+          {{- end }}
           readinessProbe:
             httpGet: { path: /readyz, port: admin }
             periodSeconds: 2
