@@ -160,8 +160,26 @@ export const superblockOf = (disk: SimulatedDisk): Superblock | undefined =>
 const excuseForData = (server: Server, change: Change): Excuse | undefined => {
   const { disk } = server.machine
   if (basename(change.path) === SUPERBLOCK && server.lostConfiguration.size > 0) return 'changedConfiguration'
+  if (leavesImport(server, disk, change)) return 'repeatedImport'
   // A running server may yet replace a damaged superblock.
   return excuseForLog(disk, change, superblockOf(disk)?.committed ?? (server.isRunning ? Zxids.ZERO : undefined))
+}
+
+/** Returns the name and size of each snapshot. A server's own snapshot is larger than ZooKeeper's, because of its mark. */
+export const snapshotKeysOf = (disk: SimulatedDisk, paths = disk.paths()): readonly string[] =>
+  paths.flatMap((path) => (familyOf(path) === 'snapshot' ? `${path} ${disk.read(path).length}` : []))
+
+/** Returns whether the damage leaves a server without an id with no superblock, and only imported snapshots. */
+export const leavesImport = ({ importedSnapshots }: Server, disk: SimulatedDisk, { how, path }: Change): boolean => {
+  const hasSuperblock = disk
+    .paths()
+    .some((each) => basename(each) === SUPERBLOCK && (each !== path || how !== 'delete'))
+  if (hasSuperblock || new TextDecoder().decode(disk.read(ZOO_CFG)).includes('ensembleId')) return false
+  const left = snapshotKeysOf(
+    disk,
+    disk.paths().filter((each) => each !== path),
+  )
+  return left.length > 0 && left.every((key) => importedSnapshots.includes(key))
 }
 
 /**

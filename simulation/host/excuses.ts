@@ -30,6 +30,11 @@ export const excuses = {
     page: 'docs/data-directory.md',
     sentence: 'Damage looks like a torn write',
   },
+  repeatedImport: {
+    page: 'docs/data-directory.md',
+    sentence:
+      'Its own directory looks the same after losing the superblock and every snapshot that the server has written.',
+  },
   rolledBack: {
     page: 'docs/data-directory.md',
     sentence: 'No server can detect a disk that was rolled back',

@@ -15,7 +15,7 @@ import type { Network } from '../../src/shell/host.js'
 import { restoreDirectory } from '../../src/shell/storage/restore.js'
 import { pick } from '../world/random.js'
 import { Client, create, EPHEMERAL } from './clients.js'
-import { evidenceOf, replaceData, superblockOf } from './damage.js'
+import { evidenceOf, replaceData, snapshotKeysOf, superblockOf } from './damage.js'
 import { bestBackupOf, contentOf, convertToApache, directoryOf, emptySuperblock, raiseFormat } from './directories.js'
 import { Ensemble } from './ensemble.js'
 import type { Membership } from './installation.js'
@@ -217,6 +217,7 @@ const migrate = async (task: Task): Promise<void> => {
     server.noteDamage()
     server.isImported = ensemble.id === undefined
     await convertToApache(server.machine, ensemble.loop)
+    server.importedSnapshots = snapshotKeysOf(server.machine.disk)
   }
   await start(task, servers)
 }

@@ -80,6 +80,8 @@ export class Server implements HostHooks {
   hasDiverged = false
   /** True from an import of Apache ZooKeeper's files until the server serves. */
   isImported = false
+  /** The result of `snapshotKeysOf` at the last import. */
+  importedSnapshots: readonly string[] = []
   /** The data for the admin commands of the running server. */
   view: RunningServer['view'] | undefined
   /** True from the arrival of foreign data until the server serves again. Until then, peers may report it. */
