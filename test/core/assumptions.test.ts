@@ -28,6 +28,16 @@ it.each([
 })
 
 it.each([
+  ['waits if it is not declared', WIPED.loss, []],
+  ['discards a commit if it is declared', { kind: 'Empty', firstStart: 'Quorum' } as const, ['b']],
+])('while its survivor is down, a wiped voter %s', (_, loss, delivered) => {
+  const network = new Network(ensembleOf([1, 2, 3])).start(1, 2, 3).elect()
+  expect(network.crash(1).submit(3, 'a').settle().deliveredBy(3)).toEqual(['a'])
+  network.crash(2).crash(3).settle().node(2).disk = { ...emptyDisk, loss }
+  expect(network.start(1, 2).elect().submit(1, 'b').settle().deliveredBy(1)).toEqual(delivered)
+})
+
+it.each([
   ['waits if a forged configuration has the same voters', [1, 2, 3], []],
   ['elects itself if a forged configuration makes it the only voter', [1], ['b']],
 ])('with reconfiguration enabled, an isolated server %s', (_, voters, delivered) => {

@@ -34,7 +34,12 @@ export const isDeclared = ({ incomplete }: Pick<Peer<unknown>, 'incomplete'>): b
   incomplete !== undefined && incomplete.loss.kind === 'Empty' && incomplete.loss.firstStart === 'Quorum'
 
 /** Returns whether a notification shows a declared server that the ensemble is not new (ELEC-10.3). */
-export const shouldWithdraw = (rules: Rules, peer: Peer<unknown>, from: ServerId, notification: Notification): boolean =>
+export const shouldWithdraw = (
+  rules: Rules,
+  peer: Peer<unknown>,
+  from: ServerId,
+  notification: Notification,
+): boolean =>
   isDeclared(peer) &&
   peer.role.kind !== 'Stopped' &&
   isVotingMember(peer, from) &&

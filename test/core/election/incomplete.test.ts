@@ -2,6 +2,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { DurableState } from '../../../src/core/effect.js'
+import { isDeclared } from '../../../src/core/election/incomplete.js'
 import type { ServerState } from '../../../src/core/message.js'
 import type { Vote } from '../../../src/core/vote.js'
 import { DAMAGED_EPOCH, EMPTY_EPOCH, MINIMAL_VOTE } from '../../../src/core/vote.js'
@@ -13,9 +14,11 @@ import { configuration, diskOf, enabled, leaderInfo, Server, vote, z } from '../
 type Disk = DurableState<string>
 
 const empty: Disk = { ...diskOf(0, 0), loss: { kind: 'Empty' } }
-const damaged = (readable: string): Disk => ({ ...diskOf(1, 1), loss: { kind: 'Unknown', readable: z(readable) } })
+const declared: Disk = { ...empty, loss: { kind: 'Empty', firstStart: 'Quorum' } }
+const neverNew: Disk = { ...empty, loss: { kind: 'Empty', firstStart: 'Never' } }
+const damaged: Disk = { ...diskOf(1, 1), loss: { kind: 'Unknown' } }
 const asEmpty = (id: number): Vote => vote(id, '0:0', EMPTY_EPOCH)
-const asDamaged = (id: number, readable = '0:0'): Vote => vote(id, readable, DAMAGED_EPOCH)
+const asDamaged = (id: number, last = '0:0'): Vote => vote(id, last, DAMAGED_EPOCH)
 const untrusted = (leader: number, peerEpoch = 0): Vote => ({ leader, zxid: Zxids.UNTRUSTED, peerEpoch })
 const idsUpTo = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index + 1)
 
@@ -36,7 +39,7 @@ const decide = (server: Server): number | undefined => {
 describe('ELEC-10.1: abstentions', () => {
   it.each<[string, Disk, Vote]>([
     ['an empty server', { ...empty, acceptedEpoch: 3 }, asEmpty(1)],
-    ['a damaged server', damaged('2:5'), asDamaged(1, '2:5')],
+    ['a damaged server', { ...diskOf(1, 1, '1:1'), loss: { kind: 'Unknown' } }, asDamaged(1, '1:1')],
     ['a damaged server without data', { ...diskOf(0, 0), loss: { kind: 'Unknown' } }, asDamaged(1)],
   ])('%s abstains, even if all other voters agree', (_, disk, expected) => {
     const server = new Server(1, { disk })
@@ -60,7 +63,7 @@ describe('ELEC-10.1: abstentions', () => {
   })
 
   it('an incomplete observer follows the votes of a quorum', () => {
-    const server = new Server(9, { disk: damaged('1:1'), observers: [9] })
+    const server = new Server(9, { disk: damaged, observers: [9] })
     expect(decide(server.receivesVote(2, vote(3)).receivesVote(3, vote(3)))).toBe(3)
   })
 })
@@ -103,13 +106,17 @@ describe('ELEC-10.3: the first start', () => {
     ['abstains beside a transaction', empty, [vote(2, '0:1'), asEmpty(3)], asEmpty(1)],
     ['abstains beside damage', empty, [asDamaged(2), asEmpty(3)], asEmpty(1)],
     ['abstains beside zxid −1', empty, [untrusted(2), asEmpty(3)], asEmpty(1)],
-    ['abstains if it is damaged', damaged('0:0'), [vote(2), vote(3)], asDamaged(1)],
+    ['abstains if it is never new', neverNew, [vote(2), vote(3)], asEmpty(1)],
+    ['votes beside a blank quorum if it is declared', declared, [asEmpty(2)], vote(1)],
+    ['abstains alone although it is declared', declared, [], asEmpty(1)],
+    ['does not count zxid −1 although it is declared', declared, [untrusted(2)], asEmpty(1)],
+    ['abstains if it is damaged', damaged, [vote(2), vote(3)], asDamaged(1)],
   ])('a server %s', (_, disk, votes, expected) => {
     expect(proposalOf(informed(disk, votes))).toEqual(expected)
   })
 
   it('a sole voter leads if it is empty, but not if it is damaged', () => {
-    expect([empty, damaged('0:0')].map((disk) => decide(new Server(1, { disk, voters: [1] })))).toEqual([1, undefined])
+    expect([empty, damaged].map((disk) => decide(new Server(1, { disk, voters: [1] })))).toEqual([1, undefined])
   })
 
   it('lasts until the end of the round', () => {
@@ -154,6 +161,45 @@ describe('ELEC-10.3: the first start', () => {
   })
 })
 
+describe('ELEC-10.3: withdrawing a declaration', () => {
+  const withData = vote(3, '1:1', 1)
+
+  it.each<[string, Vote, number, ServerState]>([
+    ['a transaction', withData, 1, 'LOOKING'],
+    ['a transaction in an earlier round', withData, 0, 'LOOKING'],
+    ['damage', asDamaged(3), 1, 'LOOKING'],
+    ['an established leader with a blank vote', vote(3, '0:0', 1), 7, 'LEADING'],
+  ])('a server withdraws for good after a report of %s', (_, reported, round, state) => {
+    const server = new Server(1, { disk: declared }).receivesVote(3, reported, round, state)
+    expect([isDeclared(server.peer), server.clauses[0]]).toEqual([false, 'ELEC-10'])
+    expect(proposalOf(server.receivesVote(2, vote(2), 9))).toEqual(asEmpty(1))
+  })
+
+  it.each<[string, number, Vote, ServerState]>([
+    ['zxid −1', 3, untrusted(3), 'LOOKING'],
+    ['a placeholder vote', 3, MINIMAL_VOTE, 'LOOKING'],
+    ['an epoch without transactions', 3, vote(3, '0:0', 2), 'LOOKING'],
+    ['a leader whose epoch it has promised', 3, vote(3, '0:0', 1), 'LEADING'],
+    ['a transaction from an observer', 9, withData, 'LOOKING'],
+  ])('a server stays declared after a report of %s', (_, from, reported, state) => {
+    const server = new Server(1, { disk: { ...declared, acceptedEpoch: 1 }, observers: [9] })
+    expect(isDeclared(server.receivesVote(from, reported, 1, state).peer)).toBe(true)
+  })
+
+  it.each([
+    ['Looking', 2],
+    ['Following', 2],
+    ['Leading', 1],
+  ])('a %s server replaces its vote with an abstention in a new round', (role, candidate) => {
+    const server = informed(declared, [asEmpty(2)]).receivesVote(2, vote(candidate))
+    if (role !== 'Looking') decide(server)
+    expect(server.role).toBe(role)
+    const notification = { state: 'LOOKING', vote: asEmpty(1), round: 2n }
+    expect(server.receivesVote(3, withData).notified()).toMatchObject([{ notification }, { notification }])
+    expect(decide(server)).toBeUndefined()
+  })
+})
+
 describe('ELEC-10 with a newer configuration', () => {
   const learns = (disk: Disk, voters: readonly number[], round: bigint): Server => {
     const announced = { configurationVersion: z('1:0'), configuration: configuration(voters, '1:0') }
@@ -187,7 +233,7 @@ describe('ELEC-10.4: ACKEPOCH', () => {
       Zxids.UNTRUSTED,
     ],
     ['does not count outside a first start', empty, [], Zxids.UNTRUSTED],
-    ['does not count after damage', damaged('1:2'), [vote(2), vote(3)], Zxids.UNTRUSTED],
+    ['does not count after damage', damaged, [vote(2), vote(3)], Zxids.UNTRUSTED],
   ])('%s', (_, disk, votes, lastZxid) => {
     const voted = vote(3, '0:0', 1)
     const server = informed(disk, votes).receivesVote(2, voted, 4, 'FOLLOWING').receivesVote(3, voted, 4, 'LEADING')
@@ -197,12 +243,12 @@ describe('ELEC-10.4: ACKEPOCH', () => {
 })
 
 /** Starts one real core per disk. The refinement check is off, because it starts from empty disks. */
-const ensembleWith = (disks: readonly Disk[]): Network => {
+const ensembleWith = (disks: readonly Disk[], running = disks.length): Network => {
   const ids = idsUpTo(disks.length)
   const network = new Network(ensembleOf(ids))
   network.hooks = undefined
   for (const [index, disk] of disks.entries()) network.node(index + 1).disk = disk
-  return network.start(...ids)
+  return network.start(...idsUpTo(running))
 }
 
 /** Returns the transactions that the server has delivered, without those that only let a voter pass the fence. */
@@ -265,15 +311,48 @@ describe('ELEC-10 in an ensemble', () => {
   })
 
   it('waits if two of three voters are damaged', () => {
-    const network = ensembleWith([damaged('1:1'), damaged('1:1'), diskOf(1, 1, '1:1')])
+    const network = ensembleWith([damaged, damaged, diskOf(1, 1, '1:1')])
     expect(rolesIn(network.elect())).toEqual(['Looking', 'Looking', 'Looking'])
   })
 
   it('elects the data among complete voters that have never adopted an epoch', () => {
     fc.assert(
-      fc.property(fc.constantFrom(empty, damaged('9:9')), orders, (third, order) => {
+      fc.property(fc.constantFrom(empty, damaged), orders, (third, order) => {
         const network = electInOrder(ensembleWith([diskOf(0, 0, '0:1'), diskOf(0, 0), third]), order)
         for (const id of idsUpTo(3)) expect(writesAt(network, id)).toEqual(['0:1'])
+      }),
+      runs,
+    )
+  })
+
+  it.each<[string, readonly Disk[], number | undefined]>([
+    ['elect a leader if all three are declared', [declared, declared, declared], 3],
+    ['wait if only two are declared', [declared, declared, empty], undefined],
+  ])('three of five new voters %s', (_, disks, leader) => {
+    expect(
+      ensembleWith([...disks, empty, empty], 3)
+        .elect()
+        .leader(),
+    ).toBe(leader)
+  })
+
+  it('a declared quorum completes a first start despite crashes and late voters of any kind', () => {
+    const voting = fc.constantFrom(declared, declared, diskOf(0, 0))
+    const late = fc.constantFrom(declared, empty, neverNew, diskOf(0, 0))
+    const restarts = fc.array(fc.tuple(orders, fc.subarray([1, 2, 3, 4, 5])), { maxLength: 4 })
+    fc.assert(
+      fc.property(fc.tuple(voting, voting, voting, late, late), restarts, (disks, rounds) => {
+        const network = ensembleWith(disks, 3)
+        for (const [order, victims] of rounds) {
+          for (const choice of order) {
+            const id = 1 + (choice % disks.length)
+            network.deliver((channels) => choice % channels)
+            network.sync(id, 1)
+            if (network.node(id).timers.has('election.finalize')) network.fire(id, 'election.finalize')
+          }
+          for (const id of victims) network.crash(id).start(id)
+        }
+        expect(electInOrder(network, []).isServing()).toBe(true)
       }),
       runs,
     )

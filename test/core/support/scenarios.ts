@@ -40,6 +40,10 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
       .receivesVote(3, vote(3)).clauses,
   'an empty server meets a voter that has data': (rules) =>
     new Server(1, { rules, disk: { loss: { kind: 'Empty' } } }).receivesVote(2, vote(2, '1:1', 1)).clauses,
+  'a declared server meets a blank voter, and then one that has data': (rules) =>
+    new Server(1, { rules, disk: { loss: { kind: 'Empty', firstStart: 'Quorum' } } })
+      .receivesVote(2, vote(2))
+      .receivesVote(3, vote(3, '1:1', 1)).clauses,
   'a voter that has lost data passes the fence': (rules) =>
     established({ rules })
       .connects(1, 'learner')
