@@ -1,8 +1,10 @@
 /** Checks leader election, which the abstract system omits. Only a first start needs it for safety (ELEC-12). */
-import { allVoters } from '../../src/core/membership.js'
+import { allVoters, isVotingMember, quorumSystems } from '../../src/core/membership.js'
 import type { ServerId } from '../../src/core/configuration.js'
+import * as Incomplete from '../../src/core/election/incomplete.js'
 import type { Notification } from '../../src/core/message.js'
 import type { Peer } from '../../src/core/peer.js'
+import { isQuorum } from '../../src/core/quorum.js'
 import type { Vote } from '../../src/core/vote.js'
 import * as Votes from '../../src/core/vote.js'
 import * as Zxids from '../../src/core/zxid.js'
@@ -45,12 +47,15 @@ const compareVotes = (first: Vote, second: Vote): number =>
 
 /**
  * Checks a server that votes, leads or sends a promise which counts. An incomplete voter may do so only in a first
- * start (ELEC-10.3). `blank` holds the voters that have reported neither a transaction nor damage in this round.
+ * start (ELEC-10.3). `blank` holds the voters that have reported neither a transaction nor damage in this round. A
+ * declared server needs a quorum of them, and any other server needs all voters.
  */
-const checkSupport = <T>(peer: Peer<T>, blank: readonly ServerId[], report: Report): void => {
+const checkSupport = <T>(peer: Peer<T>, blank: readonly ServerId[], isDeclared: boolean, report: Report): void => {
   const { self, incomplete } = peer
+  const canBeNew = incomplete?.loss.kind === 'Empty' && incomplete.loss.firstStart !== 'Never'
   const voters = allVoters(peer)
-  const others = voters.filter((id) => (id === self ? incomplete?.loss.kind !== 'Empty' : !blank.includes(id)))
+  const others = voters.filter((id) => (id === self ? !canBeNew : !blank.includes(id)))
+  if (isDeclared && quorumSystems(peer).every((system) => isQuorum(system, (id) => !others.includes(id)))) return
   if (voters.includes(self) && others.length > 0)
     report(
       'ELEC-10',
@@ -61,10 +66,15 @@ const checkSupport = <T>(peer: Peer<T>, blank: readonly ServerId[], report: Repo
 /** Applies `checkWinningRound` and `checkSupport` to every step of a run. */
 export const checkElections = (options: VotingOptions, report: Report): WorldHooks => {
   const blankReports = new Map<ServerId, readonly ServerId[]>()
+  /** Whether each server has started with a declaration that no voter has contradicted since. */
+  const declarations = new Map<ServerId, boolean>()
   return {
     beforeEffects: ({ before, after: { peer }, event, effects }) => {
       checkWinningRound(before.peer, peer, options.voters, report)
       if (peer.incomplete === undefined) return
+      if (event.kind === 'Started') declarations.set(peer.self, Incomplete.isDeclared(peer))
+      if (event.kind === 'Notified' && isVotingMember(before.peer, event.from) && hasDataOrDamage(event.notification))
+        declarations.set(peer.self, false)
       const isNewRound = event.kind === 'Started' || (peer.role.kind === 'Looking' && peer.round !== before.peer.round)
       const earlier = isNewRound ? [] : (blankReports.get(peer.self) ?? [])
       const blank = event.kind === 'Notified' && isBlank(event.notification) ? [...earlier, event.from] : earlier
@@ -76,10 +86,14 @@ export const checkElections = (options: VotingOptions, report: Report): WorldHoo
           each.packet.type === 'ACKEPOCH' &&
           !Zxids.equals(each.packet.lastZxid, Zxids.UNTRUSTED),
       )
-      if (isVoting || isPromising || peer.role.kind === 'Leading') checkSupport(peer, blank, report)
+      if (isVoting || isPromising || peer.role.kind === 'Leading')
+        checkSupport(peer, blank, declarations.get(peer.self) === true, report)
     },
   }
 }
+
+const hasDataOrDamage = ({ vote }: Notification): boolean =>
+  Zxids.isAfter(vote.zxid, Zxids.ZERO) || vote.peerEpoch === Votes.DAMAGED_EPOCH
 
 const isBlank = ({ state, vote }: Notification): boolean =>
   state === 'LOOKING' && Zxids.equals(vote.zxid, Zxids.ZERO) && vote.peerEpoch !== Votes.DAMAGED_EPOCH
