@@ -99,7 +99,8 @@ def Sorted (log : Log) : Prop := (Zxid.zero :: log.map zxidOf).Pairwise (· < ·
 
 /-- How a server has lost its disk. -/
 inductive Loss
-  /-- The server has found damage, so it knows that it is not new. -/
+  /-- The server has found damage, so it knows that it is not new. This case also covers an empty disk under
+  `db.autocreate=false`, with which the server never takes the ensemble for a new one. -/
   | damaged
   /-- The disk is empty, so the server looks like a new one. `survivor` is the id of another voter, whose votes show
   that the ensemble is not new. The server does not know which voter that is. -/
@@ -394,8 +395,10 @@ def Host.restart (host : Host) (disk : Disk) (state : Log) : Host := { host with
 /-- **Rule 8: lost disks.** The server `id` knows of its loss. `reported` is the field `loss` in `Started`. -/
 structure KnowsOfLoss (quorums : V) (id : Int) (reported : V) (loss : Loss) : Prop where
   present : reported ≠ .undefined
-  damaged : loss = .damaged → (reported.get "kind").str = "Unknown"
+  damaged : loss = .damaged → (reported.get "kind").str = "Unknown" ∨ (reported.get "firstStart").str = "Never"
   wiped : ∀ survivor, loss = .wiped survivor → survivor ≠ id ∧ Core.Quorum.isVoter quorums survivor
+  /-- The operator has not told this server that the ensemble is new. A server that has lost nothing may be declared. -/
+  undeclared : (reported.get "kind").str = "Empty" → (reported.get "firstStart").str ≠ "Quorum"
   /-- In a vote, the core uses a negative id for "no server". -/
   validId : 0 ≤ id
 

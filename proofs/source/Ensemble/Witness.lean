@@ -176,7 +176,7 @@ def Run.loseDisk (r : Run) (n : Nat) (loss : Loss) (epoch : Nat := 0)
     ("loss", object [("kind", .string (if loss matches .damaged then "Unknown" else "Empty"))])])]
   have recovers : Recovers quorums n started ⟨epoch, epoch, [], loss⟩ [] [] [] := by
     constructor <;> simp [started, event, object, zeroZxid, Core.Zxid.zxid, Zxid.of, last, Zxid.zero]
-    exact ⟨by simp, by rintro rfl; simp, survives, by simp⟩
+    exact ⟨by simp, by rintro rfl; simp, survives, by simp, by simp⟩
   have moves := Moves.restart (config n) started _ _ _ _ (settings n)
     (.inr ⟨by simp, ⟨_, .head _, List.nil_prefix⟩, by simp [last, Zxid.zero]⟩) recovers
     (fun _ => by constructor <;> simp [started]) ⟨n, _, .head _, List.prefix_rfl⟩

@@ -20,6 +20,8 @@ export interface Call {
   readonly output: string
 }
 
+const DECLARED = { loss: { kind: 'Empty', firstStart: 'Quorum' }, firstStartEpoch: undefined } as const
+
 /** Runs one schedule per seed. Returns the first step of each kind, and direct calls on the states of some steps. */
 export const recordCalls = (seeds: readonly number[]): readonly Call[] => {
   const kinds = new Set<string>()
@@ -32,6 +34,11 @@ export const recordCalls = (seeds: readonly number[]): readonly Call[] => {
       kinds.add(kind)
       calls.push(callOf(['step', config, peer, event], result))
       if (tagOf(event) === 'NEWLEADER') calls.push(...directCalls(config, peer))
+      // The world declares no server.
+      if (event.kind === 'Notified' && peer.incomplete !== undefined) {
+        const declared = { ...peer, incomplete: DECLARED }
+        calls.push(callOf(['step', config, declared, event], step({ ...config, rules }, declared, event)))
+      }
       // The world transfers a snapshot at once, so it reports no progress.
       if (event.kind === 'Received') record(config, peer, { kind: 'Progressed', from: event.from, side: event.side })
     }

@@ -58,7 +58,7 @@ theorem Loss.AdmitsAll.get (all : loss.AdmitsAll votes) (id) : loss.Admits id (J
 
 /-! ## The server's own vote -/
 
-attribute [folded] Vote.isAbstention
+attribute [folded] Vote.isAbstention ElectionIncomplete.isDeclared ElectionIncomplete.shouldWithdraw
 
 /-- The vote cannot make this server a leader. A voter abstains, and an observer names another server. -/
 def IsModest (env : Env) (vote : V) : Prop :=
@@ -73,12 +73,17 @@ namespace Base
 variable (base : Base env E (fields p) disk unsynced state) (lost : disk.loss = some loss)
 include base lost
 
+theorem undeclared : ElectionIncomplete.isDeclared p = false := by
+  have knows : KnowsOfLoss _ _ ((p.get "incomplete").get "loss") _ := base.aware.knows loss lost
+  path [ElectionIncomplete.isDeclared, knows.undeclared]
+
 /-- The server does not take the ensemble for a new one. -/
 theorem detectFirstStart (all : loss.AdmitsAll votes) (rules) :
     Base env E (fields (ElectionIncomplete.detectFirstStart rules p votes)) disk unsynced state := by
   have incomplete : p.get "incomplete" ≠ .undefined := (base.aware.lost (by simp [lost])).1
   have knows : KnowsOfLoss _ _ ((p.get "incomplete").get "loss") _ := base.aware.knows loss lost
   have self : (p.get "self").int = env.n := base.static.self
+  have undeclared := base.undeclared lost
   generalize result : ElectionIncomplete.detectFirstStart rules p votes = q
   rw [show fields q = { fields p with incomplete := q.get "incomplete" } by simp [← result, incomplete, fields]]
   subst result
@@ -86,13 +91,14 @@ theorem detectFirstStart (all : loss.AdmitsAll votes) (rules) :
     static := { base.static with }
     aware := ⟨by simp [lost], fun _ => ⟨by simp [incomplete], ?_⟩, by simpa [lost, incomplete] using knows⟩ }
   cases loss with
-  | damaged => simp [incomplete, knows.damaged rfl]
+  | damaged => rcases knows.damaged rfl with reported | reported <;> simp [incomplete, undeclared, reported]
   | wiped survivor =>
     have ⟨other, voter⟩ := knows.wiped survivor rfl
     have member := base.static.allVoters (includes_number.1 voter)
     have notBlank := all.get survivor rfl
-    simp [incomplete, self, Zxid.zero] at member notBlank ⊢
-    exact fun _ _ => ⟨_, mem_newSet (id := survivor) (by simpa using member),
+    simp [incomplete, undeclared, self, Zxid.zero] at member notBlank ⊢
+    intros
+    exact ⟨_, mem_newSet (id := survivor) (by simpa using member),
       by simpa [other, Zxid.zero] using fun _ => notBlank⟩
 
 theorem ownVote : IsModest env (ElectionElection.ownVote env.config p) := by
@@ -116,4 +122,18 @@ theorem recordOwnVote (all : loss.AdmitsAll votes) {round} :
   · exact all
 
 end Base
+
+/-- A declared server has an intact disk, so it may change what it records about its loss. -/
+theorem Base.withdraw {incomplete} (base : Base env E (fields p) disk unsynced state)
+    (declared : ElectionIncomplete.isDeclared p) :
+    Base env E (fields (p.set "incomplete" incomplete)) disk unsynced state := by
+  have intact : disk.loss = none :=
+    Option.eq_none_iff_forall_ne_some.2 fun _ lost => by simp [base.undeclared lost] at declared
+  have defined : p.get "incomplete" ≠ .undefined := fun none => by
+    simp [ElectionIncomplete.isDeclared, none] at declared
+  rw [show fields (p.set "incomplete" incomplete) = { fields p with incomplete } by simp [fields]]
+  exact { base with
+    static := { base.static with }
+    aware := ⟨fun _ _ => base.aware.intact intact defined, absurd intact, by simp [intact]⟩ }
+
 end Ensemble

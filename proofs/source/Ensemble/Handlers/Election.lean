@@ -281,12 +281,28 @@ theorem startElection_good (base : Base env .idle (fields p) h.disk h.unsynced h
     simp only [lost, Option.mem_some, forall_eq', Abstains, get_set, String.reduceEq, if_true, if_false]
     exact ⟨base.recordOwnVote (votes := []) lost nofun, informed.ownVote lost, by simp⟩
 
-/-- A server that is not LOOKING only answers a notification. -/
+/-- A declared server has lost nothing, so it may withdraw in any role that it can leave. -/
+theorem withdraw_good {clauses}
+    (leaving : ((p.get "role").get "kind").str ≠ "Stopped" → Leaving env (fields p) (p.get "role") h)
+    (withdraws : ElectionIncomplete.shouldWithdraw (env.config.get "rules") p (event.get "from").int
+      (event.get "notification")) :
+    Good env 5 K h c (Step.become (p.set "incomplete" ElectionElection.UNDECLARED)
+      (V.empty.set "role" (.string "Looking")) clauses .undefined) := by
+  unfold ElectionIncomplete.shouldWithdraw at withdraws
+  simp only [Bool.and_eq_true] at withdraws
+  have ⟨declared, running⟩ := withdraws.1.1
+  have ⟨⟨E, base⟩, uplink, waiting⟩ := leaving (by simpa using running)
+  exact .become ⟨⟨E, base.withdraw declared⟩, by simpa using uplink, by simpa using waiting⟩
+
+/-- A server that is not LOOKING only answers a notification, unless it withdraws. -/
 theorem notified_elsewhere (kind : (event.get "kind").str = "Notified")
     (role : ((p.get "role").get "kind").str ≠ "Looking")
+    (leaving : ((p.get "role").get "kind").str ≠ "Stopped" → Leaving env (fields p) (p.get "role") h)
     (keeps : ∀ q, q.get "role" = p.get "role" → fields q = fields p → K q h c) :
     Good env 5 K h c (Peer.handle env.config p event) := by
-  walk [keeps] given [kind, role]
+  walk [keeps] given [kind, role] with
+  | Step.become (V.set _ "incomplete" _) _ _ _ =>
+    exact withdraw_good (event := event) leaving (by path)
 
 /-- A LOOKING server handles the vote in a notification. -/
 theorem Looking.onVote {sender notification} (looking : Looking env p h c)
@@ -317,6 +333,8 @@ theorem Looking.vote (looking : Looking env p h c)
       fun _ lost wiped state zero => Decidable.by_contra fun blank =>
         survives _ (wiped ▸ lost) ⟨notified, rfl, state, zero, blank⟩
   walk [votes] given [notified] with
+  | Step.become (V.set _ "incomplete" _) _ _ _ =>
+    exact withdraw_good (event := event) (fun _ => looking.leaving) (by path)
   | KnownConfigurations.activate _ _ =>
     refine activate_good looking.base nofun ((fixed.whenEnabled (by path)).notified notified) fun q role base => ?_
     have looking : Looking env q h c :=

@@ -39,6 +39,14 @@ theorem Coupled.base : Coupled env p h c → ∃ E, Base env E (fields p) h.disk
   | .looking old | .learning old => old.leaving.base
   | .leading ⟨E, _, leader⟩ => ⟨E, leader.base⟩
 
+/-- A running server can leave its role at any time. -/
+theorem Coupled.leaving (coupled : Coupled env p h c) (running : ((p.get "role").get "kind").str ≠ "Stopped") :
+    Leaving env (fields p) (p.get "role") h :=
+  match coupled with
+  | .stopped old => absurd old.role running
+  | .looking old | .learning old => old.leaving
+  | .leading ⟨_, _, leader⟩ => leader.leaving ⟨rfl, rfl⟩
+
 /-! ## Events -/
 
 /-- The outcome of each event is good, in each role. -/
@@ -52,7 +60,8 @@ theorem handle_good (coupled : Coupled env p h c) (reports : h.MayReport env.n e
     obtain rfl : h' = h := by
       clear others voters fixed
       cases reports <;> simp_all [Concerns]
-    exact notified_elsewhere notified role fun q role same => coupled.move role fun _ base => same ▸ base
+    exact notified_elsewhere notified role coupled.leaving
+      fun q role same => coupled.move role fun _ base => same ▸ base
   cases coupled with
   | looking old => exact (old.handle reports fixed).mono fun _ _ _ => .looking
   | stopped old =>
