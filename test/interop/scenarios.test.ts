@@ -20,6 +20,8 @@ import { mutantCommand } from './mutants/server.js'
 
 const SEED = 1
 const SERVER = `exec ${process.execPath} ${join(ROOT, 'dist/bundle/main.js')} server {cfg}`
+/** The scenarios whose last step a correct server refuses. */
+const ENDS_EARLY = /^(?:full-disk-|longer-log|later-epoch|older-epoch)/
 
 const play = async (name: Selection, command: string): Promise<ScenarioResult> =>
   runScenario(name, {
@@ -29,8 +31,15 @@ const play = async (name: Selection, command: string): Promise<ScenarioResult> =
 
 describe('the unmodified server', () => {
   it.each(sampled(3, scenarioNames))('passes scenario %s', async (name) => {
-    const { verdict } = await play(name, SERVER)
+    const { abortReason, verdict } = await play(name, SERVER)
     expect(verdict).toMatchObject({ kind: 'Consistent' })
+    if (!ENDS_EARLY.test(name)) expect(abortReason).toBeUndefined()
+  })
+
+  it('leads the first epoch', async () => {
+    expect(await play({ voters: 5, steps: ['lead', 'write'] }, SERVER)).toMatchObject({
+      verdict: { kind: 'Consistent' },
+    })
   })
 })
 

@@ -19,8 +19,8 @@ export const prepareDirectory = (plan: ServerPlan): void => {
 }
 
 /**
- * Creates the `initialize` file, so that a server without data votes before all voters are up. Use it only for
- * disposable ensembles. A host that is later rebuilt from this folder would vote as if the ensemble were new.
+ * Creates the `initialize` file, so that a quorum of empty servers starts without the other voters. Use it only for
+ * disposable ensembles. Hosts that are later rebuilt from such folders could form a second ensemble.
  */
 export const markAsNew = ({ dataDirectory }: ServerLocation): void =>
   writeFileSync(path.join(dataDirectory, 'initialize'), '')

@@ -63,7 +63,7 @@ export class Member extends LaunchedServer {
     super({ id: spec.id, directory, dataDirectory: join(directory, 'data'), client }, { command, logWriter: 'Parent' })
     this.onExit = onExit
     prepareDirectory(planServer(this.location, configuration, { ...settings, ...COMMON_SETTINGS }))
-    // Some runs start only a majority, so an empty server must not wait for all voters.
+    // In some scenarios only a quorum votes, so an empty server must not wait for all voters.
     markAsNew(this.location)
   }
 

@@ -4,6 +4,7 @@ import { connect } from 'node:net'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import type { ServerId } from '../../../../src/core/configuration.js'
 import type { Notification } from '../../../../src/core/message.js'
+import { isAbstention } from '../../../../src/core/vote.js'
 import { ZERO } from '../../../../src/core/zxid.js'
 import { encodeHandshake, encodeNotification } from '../../../../src/wire/election.js'
 import type { Address } from '../../../../src/shell/network/address.js'
@@ -106,6 +107,12 @@ export class ScriptedElection {
     if (choice === undefined || pending?.state !== 'LOOKING' || !choice.voters.includes(peer)) return
     link.pending = undefined
     const { leader, isSettled } = choice
+    // ELEC-10.3: an empty server votes for itself only after its peers have reported that they are empty too.
+    if (leader === 'subject' && isAbstention(pending.vote)) {
+      const vote = { ...pending.vote, leader: peer.id, zxid: peer.last }
+      send(link, encodeNotification({ ...pending, vote }, this.options.configurationText))
+      return
+    }
     const state = isSettled !== true ? 'LOOKING' : peer === leader ? 'LEADING' : 'FOLLOWING'
     // To elect the server under test, echo its own vote.
     const notification = leader === 'subject' ? pending : voteOf(leader, pending.round, state)

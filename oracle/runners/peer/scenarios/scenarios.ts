@@ -176,6 +176,8 @@ export const SCENARIOS = {
     run: async (harness, [first, second], random) => {
       const followers = establishEpoch(harness, first, [second], 1)
       commitBetweenPeers(first, followers, random.between(3, 30))
+      // An empty server need not help to elect a leader that has data (ELEC-10), so the peers start the epoch alone.
+      establishEpoch(harness, first, [second], 2)
       const [connection, end] = await AsLeader.discover(harness, first, 2)
       const isSnapshot = true
       AsLeader.synchronize(connection, first, end, isSnapshot)
