@@ -2,7 +2,7 @@
  * Tests mixed ensembles with Apache ZooKeeper in each role, including failover. Also moves data directories between
  * the two implementations.
  */
-import { readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import type { Client } from '../support/client.js'
@@ -131,9 +131,27 @@ describe('a mixed ensemble of zab and Apache ZooKeeper servers', () => {
   })
 })
 
+it('imports its directories again after Apache ZooKeeper has continued them', async () => {
+  let ensemble = await makeEnsemble()
+  let before: ReadonlyMap<string, string> = new Map()
+  for (const [index, kind] of (['zab', 'apache', 'zab'] as const).entries()) {
+    await ensemble.stopAll()
+    for (const { id } of ensemble.servers) ensemble = swap(ensemble, id, kind)
+    await ensemble.start()
+    if (index > 0) expect(await expectEqualTrees(ensemble)).toEqual(before)
+    const client = await connect(ensemble.connectString)
+    await write(client, `/round-${index}`)
+    await client.close()
+    before = await expectEqualTrees(ensemble)
+  }
+  for (const server of ensemble.servers) expect(server.recentLog()).toMatch(/(?<!not-)imported: /)
+  for (const index of [0, 1, 2]) expect([...before.keys()]).toContain(`/round-${index}/changed`)
+  await expectNoMismatch(ensemble)
+})
+
 describe('digests', () => {
   it('reveal a corrupted tree in both implementations', { tags: 'full' }, async () => {
-    const ensemble = await makeEnsemble({ kinds: ['apache', 'zab', 'zab'] })
+    const ensemble = await makeEnsemble({ kinds: ['apache', 'zab', 'apache'] })
     await ensemble.startLedByThird()
     const client = await connect(ensemble.connectString)
     await client.create('/planted', 'right')
@@ -141,15 +159,15 @@ describe('digests', () => {
     await ensemble.waitForSync()
     await expectNoMismatch(ensemble)
     await ensemble.stopAll()
-    const wrong = (payload: Uint8Array): Uint8Array =>
-      Buffer.from(Buffer.from(payload).toString('latin1').replace('right', 'wrong'), 'latin1')
+    const plant =
+      (data: string) =>
+      (payload: Uint8Array): Uint8Array =>
+        Buffer.from(Buffer.from(payload).toString('latin1').replace('right', data), 'latin1')
     // The mismatch must be reported even if the Apache ZooKeeper log also contains duplicate records.
-    rewriteLog(ensemble.server(1), (payloads) => [...payloads, ...payloads].map(wrong))
-    rewriteLog(ensemble.server(2), (payloads) => payloads.map(wrong))
-    // Without this file, recovery would find the mismatch and the leader would repair the server.
-    writeFileSync(join(ensemble.server(2).dataDirectory, 'initialize'), '')
+    rewriteLog(ensemble.server(1), (payloads) => [...payloads, ...payloads].map(plant('wrong')))
+    // Server 2 would find a corrupted log during recovery, so its leader gets one instead.
+    rewriteLog(ensemble.server(3), (payloads) => payloads.map(plant('other')))
     await ensemble.startLedByThird()
-    // Server 2 has accepted its history, so it reports the first write of the new epoch.
     await expect(expectNoMismatch(ensemble)).rejects.toThrow(/server 1 \(apache\)\D+1:\d[^]*server 2 \(zab\)\D+2:1/)
   })
 
@@ -251,9 +269,7 @@ const expectFailover = async (ensemble: Ensemble, id: number): Promise<void> => 
 
 /** Switches a stopped server to another implementation, keeping its directory and ports. */
 const swap = (ensemble: Ensemble, id: number, kind: ServerProcess['kind']): Ensemble => {
-  const { clientPort, dataDirectory, directory } = ensemble.server(id)
-  // A rollback removes the superblock (docs/migrate.md).
-  if (kind === 'apache') rmSync(join(dataDirectory, 'version-2/superblock'), { force: true })
+  const { clientPort, directory } = ensemble.server(id)
   return ensemble.with(new ServerProcess(id, kind, directory, clientPort))
 }
 

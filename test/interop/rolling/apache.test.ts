@@ -1,5 +1,5 @@
 /** Performs the rolling migration in docs/migrate.md under load, from Apache ZooKeeper to zab and back. */
-import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { makeEnsemble } from '../../support/ensemble.js'
@@ -13,27 +13,23 @@ const replaceWith =
   ({ clientPort, directory, id }) =>
     new ServerProcess(id, kind, directory, clientPort)
 
-const ID_LINE = '\nensembleId=migrated\n'
-
 const addId: Successor = (server) => {
-  appendFileSync(join(server.directory, 'zoo.cfg'), ID_LINE)
+  appendFileSync(join(server.directory, 'zoo.cfg'), '\nensembleId=migrated\n')
   return server
 }
 
 const rollBack: Successor = (server) => {
-  const [zooCfg, superblock] = [join(server.directory, 'zoo.cfg'), join(server.dataDirectory, 'version-2/superblock')]
-  expect(readFileSync(superblock, 'utf8')).toContain('"migrated"')
+  expect(readFileSync(join(server.dataDirectory, 'version-2/superblock'), 'utf8')).toContain('"migrated"')
   expect(server.log()).not.toContain('[storage.damaged]')
-  writeFileSync(zooCfg, readFileSync(zooCfg, 'utf8').replace(ID_LINE, ''))
-  rmSync(superblock)
   return replaceWith('apache')(server)
 }
 
-it('migrates from Apache ZooKeeper and back without losing an acknowledged write', { tags: 'full' }, async () => {
+it('migrates, rolls back and migrates again without losing an acknowledged write', { tags: 'full' }, async () => {
   const ensemble = await makeEnsemble({ kinds: ['apache', 'apache', 'apache'] })
-  const { acknowledged, unknown } = await roll(ensemble, [replaceWith('zab'), addId, rollBack])
+  const { acknowledged, unknown } = await roll(ensemble, [replaceWith('zab'), addId, rollBack, replaceWith('zab')])
   process.stdout.write(`${acknowledged} writes, ${unknown} with connection loss\n`)
   expect(acknowledged).toBeGreaterThan(100)
+  for (const server of ensemble.servers) expect(server.log()).toContain('not-imported: ')
 })
 
 it('migrates to servers that have an id from their first start', { tags: 'full' }, async () => {
