@@ -21,16 +21,16 @@ beforeAll(build)
 
 const PORTS_EACH = 3
 
-/** Generates the directories of three local servers. */
-const makeServers = async () => {
+/** Generates the directories of local servers. */
+const makeServers = async (ids = [1, 2, 3]) => {
   const out = join(temporaryDirectory(), 'ensemble')
-  const ports = await freePorts(3 * PORTS_EACH)
-  const servers = [0, 1, 2].map((index) =>
+  const ports = await freePorts(ids.length * PORTS_EACH)
+  const servers = ids.map((_, index) =>
     ['127.0.0.1', ...ports.slice(index * PORTS_EACH, (index + 1) * PORTS_EACH)].join(':'),
   )
   const result = runZab('init', '--hosts', servers.join(','), '--out-dir', out)
   expect(result).toMatchObject({ status: 0, stderr: '' })
-  const hosts = [0, 1, 2].map((index) => `127.0.0.1:${ports[index * PORTS_EACH]}`)
+  const hosts = ids.map((_, index) => `127.0.0.1:${ports[index * PORTS_EACH]}`)
   return { out, hosts }
 }
 
@@ -113,8 +113,8 @@ describe('the documented procedures for an ensemble from zab init', () => {
   const SERVES = /\[election\.(?:leads|follows)\]/
 
   /** Returns a stopped ensemble that contains /kept. */
-  const makeUsedServers = async () => {
-    const { hosts, out } = await makeServers()
+  const makeUsedServers = async (ids = [1, 2, 3]) => {
+    const { hosts, out } = await makeServers(ids)
     const fileOf = (id: number): string => join(out, `server.${id}/zoo.cfg`)
     const start = (id: number) => {
       appendFileSync(fileOf(id), 'syncLimit=20\nadmin.enableServer=false\nmetricsProvider.httpPort=0\n')
@@ -122,7 +122,7 @@ describe('the documented procedures for an ensemble from zab init', () => {
     }
     const access = ['--tls-ca', join(out, 'clients/authority.pem'), '--tls-key', join(out, 'clients/program.pem')]
     const cli = (id: number, ...args: readonly string[]) => runZab('cli', ...access, hosts[id - 1] ?? '', ...args)
-    const servers = [1, 2, 3].map(start)
+    const servers = ids.map(start)
     for (const server of servers) await server.waitForOutput(SERVES)
     expect(cli(1, 'create', '/kept', 'yes').status).toBe(0)
     await Promise.all(servers.map((server) => server.interrupt()))
@@ -142,45 +142,37 @@ describe('the documented procedures for an ensemble from zab init', () => {
     expect(readFileSync(join(out, 'data.2/myid'), 'utf8')).toBe('2\n')
   })
 
-  it('replace two lost disks, once the operator accepts the loss', { tags: 'full' }, async () => {
-    const { cli, out, replaceDisk, start } = await makeUsedServers()
-    for (const id of [2, 3]) replaceDisk(id)
-    const [first, second, third] = [start(1), start(2), start(3)]
-    const initialize = join(out, 'data.3/initialize')
-    await third.waitForOutput(eventLine('quorum.awaited', initialize))
-    await third.interrupt()
-    writeFileSync(initialize, '')
-    for (const server of [first, second, start(3)]) await server.waitForOutput(SERVES)
-    expect(cli(2, 'get', '/kept').stdout).toBe('yes\n')
-  })
-
-  it('recover from a single surviving server and then add two voters', { tags: 'full' }, async () => {
-    const { cli, fileOf, out, start } = await makeUsedServers()
-    const alone = readFileSync(fileOf(1), 'utf8').replace(/^server\.[23]=.*\n/gm, '')
-    writeFileSync(fileOf(1), alone)
-    for (const id of [2, 3]) rmSync(join(out, `server.${id}`), { recursive: true })
-    writeFileSync(join(out, 'data.1/initialize'), '')
-    const survivor = start(1)
-    await survivor.waitForOutput(SERVES)
-    expect(cli(1, 'create', '/kept/alone', 'too').status).toBe(0)
-
-    const servers = new Map([[1, survivor]])
-    const restart = async (id: number): Promise<void> => {
-      await servers.get(id)?.interrupt()
-      servers.set(id, start(id))
-    }
-    const shell = (line: string) => spawnSync('sh', ['-c', line], { cwd: ROOT }).status
-    for (const id of [4, 5]) {
+  it('grow from one voter to three', { tags: 'full' }, async () => {
+    const { cli, fileOf, out, start } = await makeUsedServers([1])
+    const servers = new Map([[1, start(1)]])
+    await servers.get(1)?.waitForOutput(SERVES)
+    const add = async () => {
       const ports = (await freePorts(PORTS_EACH)).join(':')
       const added = runZab('init', '--add', '--hosts', `127.0.0.1:${ports}`, '--out-dir', out, '--json')
-      const steps: { readonly declarations: readonly string[]; readonly status: string } = JSON.parse(added.stdout)
-      expect(steps.declarations.map(shell)).toEqual(id === 4 ? [0] : [])
-      for (const each of [...servers.keys(), id].toReversed()) await restart(each)
-      for (const server of servers.values()) await server.waitForOutput(SERVES)
-      await untilTrue('all servers serve', () => shell(steps.status) === 0)
+      const steps: { readonly promotion?: string; readonly status: string } = JSON.parse(added.stdout)
+      return steps
     }
-    expect(cli(1, 'get', '/zookeeper/config').stdout.match(/(?<=^server\.)\d/gm)).toEqual(['1', '4', '5'])
-    expect(cli(1, 'get', '/kept/alone').stdout).toBe('too\n')
+    const restartAndWrite = async (ids: readonly number[], status: string, name: string): Promise<void> => {
+      for (const id of ids) {
+        await servers.get(id)?.interrupt()
+        servers.set(id, start(id))
+      }
+      await untilTrue('all servers serve', () => spawnSync('sh', ['-c', status], { cwd: ROOT }).status === 0)
+      expect(cli(1, 'create', `/kept/${name}`).status).toBe(0)
+    }
+
+    const { promotion = '', status } = await add()
+    await restartAndWrite([2, 1], status, 'observed')
+    for (const file of [1, 2].map(fileOf))
+      writeFileSync(file, readFileSync(file, 'utf8').replace(/^server\.2=.*/m, promotion))
+    await restartAndWrite([1, 2], status, 'promoted')
+    await restartAndWrite([3, 2, 1], (await add()).status, 'three')
+    expect(cli(1, 'get', '/zookeeper/config').stdout.match(/(?<=^server\.)\d(?=.*participant)/gm)).toEqual([
+      '1',
+      '2',
+      '3',
+    ])
+    expect(cli(1, 'ls', '/kept').stdout).toBe('[observed, promoted, three]\n')
   })
 
   it('expose the metrics and the admin server to other hosts', async () => {

@@ -28,9 +28,7 @@ export interface Options {
   readonly hasDistinctAddresses?: boolean
   /** A command prefix for each server. See {@link ServerProcess}. */
   readonly wrapper?: readonly string[]
-  /**
-   * Whether to create the `initialize` file on every server. The file lets a test start only a majority. Default: true.
-   */
+  /** Whether the members get the `initialize` file, so that a majority can start the ensemble. Default: true. */
   readonly isInitialized?: boolean
 }
 
@@ -152,7 +150,7 @@ export const makeEnsemble = async (options: Options = {}): Promise<Ensemble> => 
     const members = specs.length > 1 ? specs.filter((other) => other.id === id || !joiners.includes(other.id)) : []
     const peerType = role === 'observer' ? role : undefined
     prepareDirectory(planServer(server.location, ensembleOf(members), { ...SETTINGS, peerType, ...settings }))
-    if (options.isInitialized ?? true) markAsNew(server.location)
+    if ((options.isInitialized ?? true) && !joiners.includes(id)) markAsNew(server.location)
     return server
   })
   const created = new Set<ServerProcess>()

@@ -88,15 +88,21 @@ const clientAddressesOf = (specs: readonly ServerSpec[]): string =>
 const linesOf = (specs: readonly ServerSpec[]): readonly string[] =>
   advertisedEnsembleOf(specs).members.map((member) => `server.${member.id}=${renderServerLine(member)}`)
 
-/** Returns the instructions for adding servers to a running ensemble. `plans` and `specs` describe the new servers. */
+/**
+ * Returns the instructions for adding servers to a running ensemble. `plans` and `specs` describe the new servers.
+ *
+ * @param promoted the new voter that `specs` lists as an observer, if any
+ */
 export const reportAdded = (
   plans: readonly ServerPlan[],
   specs: readonly ServerSpec[],
   existing: ExistingEnsemble,
+  promoted: ServerSpec | undefined,
 ): InitReport => {
   const servers = describeServers(plans, existing)
   const lines = linesOf([...existing.specs, ...specs])
   const rest = (existing.shared.reconfigEnabled ? joinByReconfig : joinByRestart)(lines, specs, existing)
+  const promotion = promoted && promote(promoted, existing)
   const text = [
     `Created ${pluralize(servers.length, 'server')} in ${existing.out}, and updated zoo.cfg in the other folders.`,
     'Check that the ensemble already serves clients, because the new servers could otherwise form a second one.',
@@ -104,8 +110,9 @@ export const reportAdded = (
     ...startInstructions(servers, existing),
     '',
     rest.text,
+    ...(promotion === undefined ? [] : ['', promotion.text]),
   ].join('\n')
-  return { text, facts: { servers, lines, ...rest.facts } }
+  return { text, facts: { servers, lines, ...rest.facts, ...promotion?.facts } }
 }
 
 /** Returns the steps that make the started servers in `specs` members. `lines` lists all servers. */
@@ -122,7 +129,7 @@ const joinByReconfig: JoinSteps = (lines, specs, { out, specs: members, unadvert
       ? []
       : ['This also gives the existing servers a client address. First delete any removed server from the command.']),
     'If another reconfig request comes first, the ensemble refuses the new servers.',
-    'In that case, stop them, delete their folders and their data, and repeat --add.',
+    'In that case, follow docs/reconfiguration.md#if-the-invitation-has-ended',
     '',
     'Replace the server lines in zoo.cfg on the other hosts with these, for their next start:',
     ...lines.map(indent),
@@ -134,18 +141,34 @@ const joinByRestart: JoinSteps = (lines, specs, existing) => {
   const [voter] = votersIn(specs)
   const status = zabCommand('status', withTls(existing.out), clientAddressesOf([...existing.specs, ...specs]))
   const text = [
+    ...(voter === undefined
+      ? []
+      : [
+          'If a voter is down, start it or remove it before you continue: docs/reconfiguration.md#replace-a-dead-voter',
+        ]),
     'Replace the server lines in zoo.cfg on the other hosts with these:',
     ...lines.map(indent),
     '',
     voter === undefined
       ? 'Restart those servers one at a time, and wait until each serves again.'
-      : 'Restart those servers one after the other, without waiting for them to serve. Expect a short outage.\n' +
-        'If one of the voters is down, first read "Replace a dead voter" in docs/reconfiguration.md.',
+      : 'Restart those servers one after the other, without waiting for them to serve. Expect a short outage.',
     '',
     'Make no other change to the members until all servers are serving:',
     indent(status),
   ].join('\n')
   return { text, facts: { status } }
+}
+
+/** Returns the steps that turn a serving observer into `voter`. */
+const promote = (voter: ServerSpec, { out }: Layout): InitReport => {
+  const promotion = linesOf([voter]).join()
+  const text = [
+    `Server ${voter.id} has joined as an observer, because it needs the data before it can vote. Once it serves, promote it.`,
+    `Replace its line in zoo.cfg on every host, and in every server folder in ${out}, with this one:`,
+    indent(promotion),
+    'Restart all servers without waiting for each to serve, and repeat the check. Expect a short outage.',
+  ].join('\n')
+  return { text, facts: { promotion } }
 }
 
 const indent = (line: string): string => `  ${line}`

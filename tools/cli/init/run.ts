@@ -12,7 +12,7 @@ import { type Layout, locationOf, writeZooCfg } from '../../provision/layout.js'
 import { parseServerSpecs } from '../../provision/server-specs.js'
 import type { InitReport } from './report.js'
 import { checkTolerance, reportAdded, reportOf, reportRenewed, votersIn } from './report.js'
-import { readExistingEnsemble, readLastId } from '../../provision/existing-ensemble.js'
+import { type ExistingEnsemble, readExistingEnsemble, readLastId } from '../../provision/existing-ensemble.js'
 
 const CLIENT_PORT = 2181
 const TLS_CLIENT_PORT = 2281
@@ -105,9 +105,18 @@ const addServers = async (options: InitOptions): Promise<Either<string, InitRepo
   const shared = checkSharedHosts([...ensemble.specs, ...specs.right], ensemble)
   if (shared !== undefined) return left(shared)
   const { writeAddedServers } = await import('../../provision/folders.js')
-  const report = reportAdded(await writeAddedServers(specs.right, ensemble), specs.right, ensemble)
+  const promoted = secondVoterIn(specs.right, ensemble)
+  const joining = specs.right.map((spec): ServerSpec => (spec === promoted ? { ...spec, role: 'observer' } : spec))
+  const report = reportAdded(await writeAddedServers(joining, ensemble), joining, ensemble, promoted)
   return right({ ...report, warning: checkTolerance([...ensemble.specs, ...specs.right]) })
 }
+
+/**
+ * Returns the added voter if it must first join as an observer. An empty server does not vote, and without
+ * reconfiguration, a sole voter would need that vote to lead again.
+ */
+const secondVoterIn = (added: readonly ServerSpec[], { shared, specs }: ExistingEnsemble): ServerSpec | undefined =>
+  !shared.reconfigEnabled && votersIn(specs).length === 1 ? votersIn(added)[0] : undefined
 
 /** Returns an error message if two servers would use the same directories on one host. */
 const checkSharedHosts = (specs: readonly ServerSpec[], { isForSystemd }: Layout): string | undefined => {

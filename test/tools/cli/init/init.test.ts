@@ -118,8 +118,9 @@ describe('zab init', () => {
     const kept = readFileSync(join(out, 'server.1/zoo.cfg'), 'utf8')
     const added = await run({ servers: 'four.example.org', observers: '[::1]', isAddition: true })
     expect(added).toMatchObject({
-      right: { text: expect.stringContaining('server.3=four.example.org:'), facts: { declarations: [] } },
+      right: { text: expect.stringContaining('server.3=four.example.org:') },
     })
+    expect(added).not.toHaveProperty('right.facts.promotion')
     expect(readFileSync(join(out, 'server.1/zoo.cfg'), 'utf8')).toContain(kept)
     expect(certificate('server.3/server.pem').checkHost('four.example.org')).toBe('four.example.org')
     expect(readdirSync(join(out, 'server.4')).toSorted()).toEqual(['authority.pem', 'server.pem', 'zoo.cfg'])
@@ -140,13 +141,18 @@ describe('zab init', () => {
       })
   })
 
-  it('adds one voter at a time, and asks for a declaration only for the second voter', async () => {
+  it('adds one voter at a time, and lets the second voter join as an observer', async () => {
     const single = join(directory, 'single')
     const add = (servers?: string, observers?: string) => run({ out: single, servers, observers, isAddition: true })
     await run({ out: single, servers: 'a' })
     expect(await add('b,c')).toEqual(left(expect.stringContaining('--hosts')))
-    expect(await add(undefined, 'b')).toMatchObject({ right: { facts: { declarations: [] } } })
-    expect(await add('c')).toMatchObject({ right: { facts: { declarations: [`touch ${single}/data.3/initialize`] } } })
+    expect(await add(undefined, 'b')).toMatchObject({
+      right: { facts: expect.not.objectContaining({ promotion: expect.anything() }) },
+    })
+    const promotion = 'server.3=c:2888:3888:participant;c:2281'
+    expect(await add('c')).toMatchObject({ right: { text: expect.stringContaining(promotion), facts: { promotion } } })
+    for (const id of [1, 2, 3])
+      expect(readFileSync(join(single, `server.${id}/zoo.cfg`), 'utf8')).toContain('server.3=c:2888:3888:observer;')
     expect(readdirSync(join(single, 'data.3'))).toEqual([])
     rmSync(join(single, 'server.3'), { recursive: true })
     expect(await add('d')).toEqual(left(expect.stringContaining('server.3')))
