@@ -85,14 +85,14 @@ export const onNotification = <T>(
 ): Outcome<T> => {
   // ELEC-10.3: the new round also discards any vote that this server has cast because of the declaration.
   if (shouldWithdraw(config.rules, peer, from, notification))
-    return become({ ...peer, incomplete: UNDECLARED }, { role: 'Looking' }, ['ELEC-10'])
+    return become({ ...peer, incomplete: WITHDRAWN }, { role: 'Looking' }, ['ELEC-10'])
   return pipe(
     adoptConfiguration(config, peer, notification),
     andThen((state) => onVote(config, state, from, notification)),
   )
 }
 
-const UNDECLARED: Incomplete = { loss: { kind: 'Empty' }, firstStartEpoch: undefined }
+const WITHDRAWN: Incomplete = { loss: { kind: 'Empty', firstStart: 'Never' }, firstStartEpoch: undefined }
 
 /** Handles the vote in a notification. Counts it only if this server is LOOKING and the sender is a voter. */
 const onVote = <T>(config: CoreConfig, peer: Peer<T>, from: ServerId, notification: Notification): Outcome<T> => {

@@ -286,7 +286,7 @@ theorem withdraw_good {clauses}
     (leaving : ((p.get "role").get "kind").str ≠ "Stopped" → Leaving env (fields p) (p.get "role") h)
     (withdraws : ElectionIncomplete.shouldWithdraw (env.config.get "rules") p (event.get "from").int
       (event.get "notification")) :
-    Good env 5 K h c (Step.become (p.set "incomplete" ElectionElection.UNDECLARED)
+    Good env 5 K h c (Step.become (p.set "incomplete" ElectionElection.WITHDRAWN)
       (V.empty.set "role" (.string "Looking")) clauses .undefined) := by
   unfold ElectionIncomplete.shouldWithdraw at withdraws
   simp only [Bool.and_eq_true] at withdraws
