@@ -98,7 +98,9 @@ const replayFile = async (
   const previous = history.last
   const add = (record: ScannedRecord): boolean => {
     last = record
-    if (record.zxid.epoch > previous.epoch && !history.isLinked(previous, record)) missingLink = previous
+    // A zxid with counter 0 names a snapshot, and no record.
+    if (previous.counter > 0 && record.zxid.epoch > previous.epoch && !history.isLinked(previous, record))
+      missingLink = previous
     if (history.add(record)) onRecord(record)
     return true
   }

@@ -16,7 +16,7 @@ export const CURRENT_EPOCH = 'currentEpoch'
 /** The authoritative record of this server's state (superblock.ts). ZooKeeper ignores this file. */
 export const SUPERBLOCK = 'superblock'
 
-/** The operator's declaration that the history is complete, as in ZooKeeper. It is located next to `version-2`. */
+/** The operator's declaration that the ensemble is new (ELEC-10.3). */
 export const INITIALIZE = 'initialize'
 
 /** The base name of the lock files. A generation number is appended to it. */

@@ -97,14 +97,15 @@ const ofMembers =
 
 const hasChangedVoters = ofMembers(({ self }, now, facts) => {
   const { identity, standing } = facts.superblock.content
-  if (standing === 'Empty') return false
+  // The voters may have changed under Apache ZooKeeper.
+  if (standing === 'Empty' || (isImported(facts) && !isAlone(self, now))) return false
   if (identity.server === undefined) return !isAlone(self, now)
   const before = recordedMembers(facts)
   return before !== undefined && !isAgreed(now) && isUnsafeChange(self, before, now)
 })
 
 const hasOutdatedVoters = ofMembers((listed, _, facts) => {
-  const before = recordedMembers(facts)
+  const before = isImported(facts) ? undefined : recordedMembers(facts)
   const latest = latestMembers(facts, listed)
   return before !== undefined && !isAgreed(before) && isAgreed(latest) && !areSame([before.quorums], [latest.quorums])
 })
@@ -130,7 +131,7 @@ const explainNoPeer = (facts: Facts): string => {
   const remedy = 'Remedy: check that dataDir and dataLogDir are correct and mounted'
   return isBlank(facts)
     ? `The directory is empty, and db.autocreate is false. ${remedy}. ${IF_NEW}`
-    : `${facts.damage[0] ?? 'Its superblock records a loss, or another server'}. ${remedy}. ` +
+    : `${facts.damage[0] ?? 'Its superblock records a loss, or belongs to another server'}. ${remedy}. ` +
         'If they are, follow docs/troubleshooting.md#lost-majority'
 }
 

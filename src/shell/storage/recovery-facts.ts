@@ -142,7 +142,13 @@ const readHistory = async (
   const committed = decidesAlone && (isBackup || snapshot?.isMarked !== true) ? LAST_ZXID : content.committed
   const unsynced = forceSync ? 'Batch' : 'Tail'
   const replay = { committed, decidesAlone, tear: state === 'valid' && !isBackup ? unsynced : 'Record' } as const
-  if (snapshot !== undefined) return replayHistory(directories, snapshot, replay)
+  if (snapshot !== undefined) {
+    const history = await replayHistory(directories, snapshot, replay)
+    // After Apache ZooKeeper has run, the recorded commit no longer shows where the last write began.
+    const isUnproven =
+      history.ends.at(-1)?.end.kind === 'Torn' && showsContinuation(content, { snapshot, unusable }, history)
+    return isUnproven ? replayHistory(directories, snapshot, { ...replay, tear: 'Record' }) : history
+  }
   if (trustsEmpty && unusable.length === 0) {
     const text = `${dataDirectory} has no snapshot. Recovering from the log because snapshot.trust.empty is set`
     log('warn', `${text}. Remove that key from zoo.cfg now`, 'snapshot.missing')

@@ -1,7 +1,7 @@
 /**
  * The one record that this implementation adds to a data directory (RECV-10). It is authoritative: recovery checks
  * ZooKeeper's files against it. It has a checksum and is replaced atomically and durably, so no crash can explain an
- * invalid one. ZooKeeper ignores it.
+ * invalid one. ZooKeeper ignores it, so it is outdated after ZooKeeper has continued the history (RECV-15).
  */
 import * as path from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'

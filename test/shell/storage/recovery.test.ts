@@ -157,6 +157,8 @@ describe('the table of cases', () => {
     ['imported', 'a later epoch of Apache ZooKeeper', [inEpochOne], {}, '2:3', 'intact'],
     ['imported', 'a later snapshot of Apache ZooKeeper', [storedSnapshot(Zxids.zxid(2, 2))], {}, '2:3', 'intact'],
     ['not-imported', 'a later epoch of Apache ZooKeeper', [inEpochOne], named, '2:3', 'damaged'],
+    ['imported', 'a later epoch with other voters', [inEpochOne, ranWith(1, 4, 5)], {}, '2:3', 'intact'],
+    ['damaged', 'a later epoch with a lost sector', [inEpochOne, fill(NEWER, 0, 1536, 2048)], {}, '2:1', 'damaged'],
     ['damaged', 'a later epoch with a gap', [inEpochOne, fill(OLDER, 0, 1536)], {}, '1:1', 'damaged'],
     ['damaged', 'a missing log and a declaration', [remove(NEWER), declare], named, '1:3', 'damaged'],
     ['empty', 'a standalone trial', [remove(OLDER, NEWER), tried], named, '0:0', 'empty'],
