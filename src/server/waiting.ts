@@ -130,11 +130,8 @@ const serversOf = (ids: readonly ServerId[]): string =>
 
 /** An election that cannot end, because too many voters abstain (ELEC-10). */
 export interface Standstill {
-  readonly kind: /** The voters in this election are blank, and would be a quorum if the operator declared the ensemble new. */
-    | 'BlankQuorum'
-    | 'BlankMinority'
-    /** A voter has reported a transaction, damage or a leader. */
-    | 'NotNew'
+  /** `NotNew` if a voter has reported a transaction, damage or a leader. A blank quorum can start if it is declared. */
+  readonly kind: 'BlankQuorum' | 'BlankMinority' | 'NotNew'
   readonly incomplete: readonly ServerId[]
   /** The voters that take no part in the election. */
   readonly absent: readonly ServerId[]
@@ -161,7 +158,7 @@ export const standstillOf = (peer: WaitingPeer): Standstill | undefined => {
 
 /** The only advice that mentions the file `initialize`. */
 export const IF_NEW =
-  'Only if this ensemble is new and has never had data, create the file "initialize" in the dataDir of each empty ' +
+  'Only if this ensemble is new, and no voter has ever served, create the file "initialize" in the dataDir of each empty ' +
   'server, and restart it. In any other ensemble, that loses all data. See docs/data-directory.md#the-first-start'
 
 /** Explains a standstill and its remedy to the operator. Returns undefined if there is none. */
@@ -170,16 +167,15 @@ export const describeStandstill = (peer: WaitingPeer): string | undefined => {
   if (standstill === undefined) return undefined
   const { kind, incomplete, absent } = standstill
   const remedy =
-    absent.length === 0
-      ? 'Remedy: check that dataDir and dataLogDir are correct and mounted'
-      : `No vote arrives from ${serversOf(absent)}. Remedy: check that all voters run, with the ensemble's server ` +
-        "lines and ensembleId, and can reach each other's election ports"
+    (absent.length === 0 ? '' : `No vote arrives from ${serversOf(absent)}. `) +
+    "Remedy: check that all voters run, reach each other's election ports, and have the right server lines, " +
+    'ensembleId, dataDir and dataLogDir'
   if (kind === 'NotNew')
     return (
       `no quorum, because servers with missing or unverified data do not vote (${serversOf(incomplete)}). ${remedy}. ` +
       'If that does not help, follow docs/troubleshooting.md#when-the-ensemble-waits'
     )
-  const cause = absent.length === 0 ? 'db.autocreate is false' : 'an absent voter may have data'
-  const wait = `no quorum, because empty servers do not vote while ${cause} (${serversOf(incomplete)}). ${remedy}`
+  const condition = absent.length === 0 ? 'they reach all voters, and db.autocreate is true' : 'they reach all voters'
+  const wait = `no quorum, because empty servers (${serversOf(incomplete)}) vote only if ${condition}. ${remedy}`
   return kind === 'BlankQuorum' ? `${wait}. ${IF_NEW}` : wait
 }

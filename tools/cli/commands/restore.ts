@@ -136,9 +136,13 @@ const showNextSteps = (
   const start =
     `The new ensemble has ensembleId=${ensembleId}. When all servers are restored, set this id wherever zoo.cfg comes ` +
     "from (ZOO_ENSEMBLE_ID, the chart's ensembleId, or the folders of zab init), and start them."
-  if (otherServers.length === 0) return [start]
+  const warnings = clone
+    ? []
+    : ['Every old server that you do not restore must stay stopped, even if it is unreachable.']
+  if (otherServers.length === 0) return [...warnings, start]
   const configuration = fromEnv ? ['--from-env'] : ['--config', zooCfg]
   return [
+    ...warnings,
     start,
     `Each of the other servers (${otherServers.join(', ')}) must stay stopped until it is restored with this id:`,
     `  ${zabCommand('restore', file, configuration, clone ? ['--clone'] : [], '--ensemble-id', ensembleId)}`,
