@@ -56,6 +56,11 @@ export const readExistingEnsemble = (out: string): Either<string, ExistingEnsemb
   if (first === undefined) return left(`no server folders found in ${out}`)
   const specs = folders.right.map(({ spec }) => spec)
   for (const { file, settings } of folders.right) {
+    const omitted = specs.find(({ id }) => !settings.ensemble.members.some((member) => member.id === id))
+    if (omitted !== undefined)
+      return left(
+        `${file} omits server.${omitted.id}, which has a folder. Add its line, or finish its removal as in docs/reconfiguration.md#remove-a-voter`,
+      )
     const key = differingKeyOf(first.settings, settings)
     if (key !== undefined)
       return left(`${key} in ${file} differs from another server's folder. Set the current value in all folders`)

@@ -118,7 +118,9 @@ const showOutcome = (directories: string, restored: Restored): readonly string[]
     `In the new ensemble, all writes after zxid ${Zxids.show(backupZxid)} are lost, and all sessions have ended.`,
   ]
   if (Zxids.isAfter(replacedZxid, backupZxid) && !Zxids.equals(replacedZxid, zxid))
-    lines.push(`The backup is older than the replaced data, which had reached zxid ${Zxids.show(replacedZxid)}.`)
+    lines.push(
+      `The replaced data had reached the later zxid ${Zxids.show(replacedZxid)}, although it may not be readable that far.`,
+    )
   if (kept.length > 0) lines.push(`The old files are in ${kept.join(', ')}`)
   for (const { host, id } of leftOut)
     lines.push(
@@ -144,7 +146,7 @@ const showNextSteps = (
   return [
     ...warnings,
     start,
-    `Each of the other servers (${otherServers.join(', ')}) must stay stopped until it is restored with this id:`,
+    `Before you start any server, run this for each other server (${otherServers.join(', ')}) that is not restored yet, with its own configuration:`,
     `  ${zabCommand('restore', file, configuration, clone ? ['--clone'] : [], '--ensemble-id', ensembleId)}`,
   ]
 }

@@ -144,7 +144,7 @@ const joinByRestart: JoinSteps = (lines, specs, existing) => {
     ...(voter === undefined
       ? []
       : [
-          'If a voter is down, start it or remove it before you continue: docs/reconfiguration.md#replace-a-dead-voter',
+          'If a voter is down, start it first. If it is lost, do not use the lines below, and follow docs/reconfiguration.md#replace-a-dead-voter',
         ]),
     'Replace the server lines in zoo.cfg on the other hosts with these:',
     ...lines.map(indent),
@@ -163,7 +163,7 @@ const joinByRestart: JoinSteps = (lines, specs, existing) => {
 const promote = (voter: ServerSpec, { out }: Layout): InitReport => {
   const promotion = linesOf([voter]).join()
   const text = [
-    `Server ${voter.id} has joined as an observer, because it needs the data before it can vote. Once it serves, promote it.`,
+    `Server ${voter.id} first joins as an observer, because it needs the data before it can vote. Once it serves, promote it.`,
     `Replace its line in zoo.cfg on every host, and in every server folder in ${out}, with this one:`,
     indent(promotion),
     'Restart all servers without waiting for each to serve, and repeat the check. Expect a short outage.',

@@ -158,6 +158,16 @@ describe('zab init', () => {
     expect(await add('d')).toEqual(left(expect.stringContaining('server.3')))
   })
 
+  it('does not bring back a removed voter whose folder remains', async () => {
+    const shrunk = join(directory, 'shrunk')
+    const file = join(shrunk, 'server.1/zoo.cfg')
+    await run({ out: shrunk, servers: 'a,b' })
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/^server\.2=.*/m, ''))
+    expect(await run({ out: shrunk, servers: 'c', isAddition: true })).toEqual(
+      left(expect.stringContaining('server.2')),
+    )
+  })
+
   it('prints reconfig commands if the ensemble allows them, and enables them on the added servers', async () => {
     const dynamic = join(directory, 'dynamic')
     await run({ out: dynamic, servers: 'a' })
