@@ -46,8 +46,8 @@ export const parse = (text: string, file: string, dynamic?: DynamicFile): Result
   parseFiles({ path: file, text }, dynamic, objectionTo)
 
 /** Like {@link parse}, but ignores unsupported features. Use it to inspect a configuration, never to start a server. */
-export const parseForInspection = (text: string, file: string): Result<Parsed> =>
-  parseFiles({ path: file, text }, undefined, () => undefined)
+export const parseForInspection = (text: string, file: string, dynamic?: DynamicFile): Result<Parsed> =>
+  parseFiles({ path: file, text }, dynamic, () => undefined)
 
 /**
  * Parses zoo.cfg and the dynamic file, if there is one. Returns the settings with their warnings, or all errors.

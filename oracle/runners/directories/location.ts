@@ -5,6 +5,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
 import { showError } from '../../../src/service/configuration/error.js'
+import { dynamicFileIn } from '../../../src/configuration/dynamic-file.js'
 import { parseForInspection } from '../../../src/configuration/zoo-cfg.js'
 import { resolveSettings } from '../../../src/configuration/start-configuration.js'
 import type { RecoveryOptions } from '../../../src/shell/storage/recovery-facts.js'
@@ -64,7 +65,9 @@ export const NAME_BOTH_DIRECTORIES = "Pass the server's zoo.cfg, or both directo
 /** Resolves the directories and the ensemble that a zoo.cfg names. */
 const fromZooCfg = (file: string): Either<string, Location> => {
   const text = fs.readFileSync(file, 'utf8')
-  const parsed = parseForInspection(text, file)
+  const named = dynamicFileIn(text) ?? ''
+  const dynamic = isFile(named) ? { path: named, text: fs.readFileSync(named, 'utf8') } : undefined
+  const parsed = parseForInspection(text, file, dynamic)
   if (isLeft(parsed)) {
     const reason = parsed.left.map(showError).join('; ')
     return left(`${file}: neither a data directory nor a valid zoo.cfg: ${reason}`)
@@ -74,7 +77,7 @@ const fromZooCfg = (file: string): Either<string, Location> => {
   const located = locationOf(file, dataDir, dataLogDir, ensemble.members.length > 0 ? ensemble : undefined)
   if (isLeft(located)) return located
   const resolved = resolveSettings(settings, file, { path: 'myid', text: located.right.server?.toString() })
-  const listed = isLeft(resolved) || /^\s*dynamicConfigFile\b/m.test(text) ? undefined : resolved.right
+  const listed = isLeft(resolved) ? undefined : resolved.right
   return right({ ...located.right, recovery: { autocreate, forceSync, listed, trustsEmpty: trustsEmptySnapshot } })
 }
 
