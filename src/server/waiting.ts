@@ -158,8 +158,8 @@ export const standstillOf = (peer: WaitingPeer): Standstill | undefined => {
 
 /** The only advice that mentions the file `initialize`. */
 export const IF_NEW =
-  'Only if this ensemble is new, and no voter has ever served, create the file "initialize" in the dataDir of each empty ' +
-  'server, and restart it. In any other ensemble, that loses all data. See docs/data-directory.md#the-first-start'
+  'Only if this ensemble is new, and no listed server has ever had data, even standalone, create the file "initialize" ' +
+  'in the dataDir of each empty server, and restart it. Otherwise that loses all data. See docs/data-directory.md#the-first-start'
 
 /** Explains a standstill and its remedy to the operator. Returns undefined if there is none. */
 export const describeStandstill = (peer: WaitingPeer): string | undefined => {

@@ -60,7 +60,7 @@ export const isBlank = ({ damage, epochs, history, superblock }: Facts): boolean
   Zxids.equals(history.last, Zxids.ZERO)
 
 /** A superblock that is missing beside this implementation's snapshot counts as damage. */
-const isFromZooKeeper = (facts: Facts): boolean =>
+export const isFromZooKeeper = (facts: Facts): boolean =>
   (facts.superblock.state === 'missing' || (facts.isContinued && isOwn(facts))) &&
   facts.damage.length === 0 &&
   !isBlank(facts)

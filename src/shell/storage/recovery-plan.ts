@@ -11,7 +11,15 @@ import type { Transaction } from '../../service/transaction.js'
 import { EPOCH_FILES, type Epochs, withPromise } from './epoch-files.js'
 import type { Refusal } from './error.js'
 import type { NamedFile } from './names.js'
-import { caseOf, isBlank, isOwn, type Outcome, type RecoveryLabel, startMembers } from './recovery-cases.js'
+import {
+  caseOf,
+  isBlank,
+  isFromZooKeeper,
+  isOwn,
+  type Outcome,
+  type RecoveryLabel,
+  startMembers,
+} from './recovery-cases.js'
 import type { Facts } from './recovery-facts.js'
 import { BLANK, type Superblock } from './superblock.js'
 import { historyAt, NO_SNAPSHOT, type VerifiedHistory } from './verified-history.js'
@@ -81,7 +89,9 @@ const PLANS: Readonly<Record<Outcome, (facts: Facts) => Plan>> = {
     // Only an epoch file may hold the higher promise, and further damage could lower it again.
     const { content, state } = facts.superblock
     const hasHigherPromise = state === 'valid' && superblock.acceptedEpoch > content.acceptedEpoch
-    const writes = mayHaveHiddenFiles(facts) && !hasHigherPromise ? [] : record(facts, superblock)
+    // Without a record, the operator can still remove the id, and import the files.
+    const canWait = isFromZooKeeper(facts) || (mayHaveHiddenFiles(facts) && !hasHigherPromise)
+    const writes = canWait ? [] : record(facts, superblock)
     return { history: historyAt(NO_SNAPSHOT), loss: { kind: 'Unknown' }, superblock, writes }
   },
 }

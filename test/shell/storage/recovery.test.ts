@@ -156,7 +156,7 @@ describe('the table of cases', () => {
     ['imported', 'a snapshot from a leader', [asApache, storedSnapshot(Zxids.zxid(2, 9))], {}, '2:9', 'intact'],
     ['imported', 'a later epoch of Apache ZooKeeper', [inEpochOne], {}, '2:3', 'intact'],
     ['imported', 'a later snapshot of Apache ZooKeeper', [storedSnapshot(Zxids.zxid(2, 2))], {}, '2:3', 'intact'],
-    ['not-imported', 'a later epoch of Apache ZooKeeper', [inEpochOne], named, '2:3', 'damaged'],
+    ['not-imported', 'a later epoch of Apache ZooKeeper', [inEpochOne], named, '2:3', 'not-imported'],
     ['imported', 'a later epoch with other voters', [inEpochOne, ranWith(1, 4, 5)], {}, '2:3', 'intact'],
     ['damaged', 'a later epoch with a lost sector', [inEpochOne, fill(NEWER, 0, 1536, 2048)], {}, '2:1', 'damaged'],
     ['damaged', 'a later epoch with a gap', [inEpochOne, fill(OLDER, 0, 1536)], {}, '1:1', 'damaged'],
