@@ -50,7 +50,11 @@ export const findRunning = async (
   const clientPorts = local.flatMap(({ server: { clientAddress, secureClientAddress, self } }) =>
     [clientAddress, secureClientAddress].flatMap((address) => (address === undefined ? [] : { ...address, id: self })),
   )
-  const ports = new Map([...electionPorts, ...clientPorts].map((each) => [showAddress(each), each]))
+  // An old voter may have been restored as a standalone server.
+  const oldClientPorts = oldVoters.flatMap(({ clientAddress, host, id }) =>
+    clientAddress === undefined ? [] : { id, host, port: clientAddress.port },
+  )
+  const ports = new Map([...electionPorts, ...clientPorts, ...oldClientPorts].map((each) => [showAddress(each), each]))
   for (const [name, { host, id, port }] of ports)
     if (port !== 0 && (await isOpen({ host, port }))) return `server ${id} responds at ${name}`
   return undefined

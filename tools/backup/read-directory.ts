@@ -7,6 +7,7 @@ import { type ReadOnlyFiles, readOnlyFiles } from '../../src/shell/node/storage/
 import type { Configuration } from '../../src/core/configuration.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import { equals, isAfter, show, ZERO } from '../../src/core/zxid.js'
+import { epochInId } from '../../src/server/identity.js'
 import type { LogEvent } from '../../src/server/log-event.js'
 import { configurationIn } from '../../src/service/configuration/data.js'
 import { renderConfigurationText } from '../../src/service/configuration/text.js'
@@ -69,8 +70,14 @@ export const readDirectory = async (source: DirectorySource): Promise<Database> 
   ]
   const problems = evidence.filter((problem) => problem !== undefined)
   reportProblems(source, problems, database.lastProcessed)
+  const { ensemble } = superblock.content.identity
+  if (history.last.epoch > 0 && history.last.epoch === epochInId(ensemble))
+    warn(
+      `${dataDirectory}: the server has logged nothing since the restore ${ensemble}, which has raised its zxid. ` +
+        'A server that was not restored may have later writes, despite a lower zxid',
+    )
   // A restore checks that these members have stopped. No transaction records those of a static ensemble.
-  const members = membersIn(facts) ?? location.configuration
+  const members = (facts.isContinued ? location.configuration : undefined) ?? membersIn(facts) ?? location.configuration
   return members ? withConfigurationText(database, renderConfigurationText(members), members.version) : database
 }
 
@@ -87,9 +94,10 @@ export const salvageFacts = async (
 }
 
 /** Returns the newest members that the files record. */
-export const membersIn = ({ history, superblock }: Facts): Configuration | undefined => {
+export const membersIn = ({ history, isContinued, superblock }: Facts): Configuration | undefined => {
   const [recorded, inTree] = [superblock.content.configuration, configurationIn(treeAt(history, history.last))]
-  return recorded === undefined || (inTree !== undefined && isAfter(inTree.version, recorded.version))
+  // Apache ZooKeeper may have changed the voters without a new version.
+  return recorded === undefined || (inTree !== undefined && (isContinued || isAfter(inTree.version, recorded.version)))
     ? inTree
     : recorded
 }

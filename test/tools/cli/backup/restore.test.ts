@@ -13,6 +13,7 @@ import { ioFailure } from '../../../../src/shell/storage/file-operations.js'
 import { writeSnapshot } from '../../../../src/shell/storage/snapshots.js'
 import { decodeSuperblock, encodeSuperblock } from '../../../../src/shell/storage/superblock.js'
 import { UNFINISHED_RESTORE } from '../../../../tools/backup/read-directory.js'
+import { addBackup } from '../../../../tools/cli/commands/backup.js'
 import { addRestore } from '../../../../tools/cli/commands/restore.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
 import { lastLine } from '../../../support/messages.js'
@@ -208,6 +209,27 @@ it('restores containers from their variables, and prints a command for the next 
     args = words.slice(words.indexOf('restore'))
     expect(superblockOf(join(directory, 'zoo.cfg')).identity).toEqual({ ensemble: args.at(-1), server })
   }
+})
+
+it('backs up a server with a dynamic file, and warns that only a restore has raised its zxid', async () => {
+  const host = await makeHost(1)
+  const lines = /^server\..*\n/gm
+  fs.writeFileSync(`${host}.dynamic`, textOf(host).match(lines)?.join('') ?? '')
+  fs.writeFileSync(host, `${textOf(host).replace(lines, '')}dynamicConfigFile=${host}.dynamic\n`)
+  const { ensembleId } = await restore(await makeBackup(), host)
+  const { status, stderr } = await runCommand(addBackup, ['backup', host, '--out', `${host}.snapshot`])
+  expect([status, stderr]).toEqual([0, expect.stringContaining(ensembleId)])
+})
+
+it('refuses while an old voter responds only on its client port', async () => {
+  const [port = 0] = await freePorts(1)
+  const [backup, host] = [await makeBackup(), await makeHost(1)]
+  fs.writeFileSync(host, textOf(host).replace(/^server\.2=.*/m, `$&;${port}`))
+  await restore(backup, host)
+  const standalone = createServer().listen(port, '127.0.0.1')
+  onTestFinished(() => void standalone.close())
+  await once(standalone, 'listening')
+  await expectRefusal(backup, host)
 })
 
 it('refuses to restore into a reserved epoch', async () => {
