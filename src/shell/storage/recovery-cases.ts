@@ -96,9 +96,10 @@ const ofMembers =
     facts.listed !== undefined && test(facts.listed, startMembers(facts, facts.listed), facts)
 
 const hasChangedVoters = ofMembers(({ self }, now, facts) => {
-  const { identity, standing } = facts.superblock.content
-  // The voters may have changed under Apache ZooKeeper.
-  if (standing === 'Empty' || (isImported(facts) && !isAlone(self, now))) return false
+  const { acceptedEpoch, identity, standing } = facts.superblock.content
+  // An ensemble of Apache ZooKeeper may have changed its voters. A standalone server of it starts no epoch.
+  const isOutdated = isImported(facts) && facts.history.last.epoch > acceptedEpoch
+  if (standing === 'Empty' || (isOutdated && !isAlone(self, now))) return false
   if (identity.server === undefined) return !isAlone(self, now)
   const before = recordedMembers(facts)
   return before !== undefined && !isAgreed(now) && isUnsafeChange(self, before, now)

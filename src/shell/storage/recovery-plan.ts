@@ -90,8 +90,8 @@ const PLANS: Readonly<Record<Outcome, (facts: Facts) => Plan>> = {
     const { content, state } = facts.superblock
     const hasHigherPromise = state === 'valid' && superblock.acceptedEpoch > content.acceptedEpoch
     // Without a record, the operator can still remove the id, and import the files.
-    const canWait = isFromZooKeeper(facts) || (mayHaveHiddenFiles(facts) && !hasHigherPromise)
-    const writes = canWait ? [] : record(facts, superblock)
+    const canImport = isFromZooKeeper(facts) && content.identity.ensemble === undefined
+    const writes = canImport || (mayHaveHiddenFiles(facts) && !hasHigherPromise) ? [] : record(facts, superblock)
     return { history: historyAt(NO_SNAPSHOT), loss: { kind: 'Unknown' }, superblock, writes }
   },
 }

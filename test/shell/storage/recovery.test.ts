@@ -133,6 +133,7 @@ describe('the table of cases', () => {
     ],
     ['other-ensemble', 'a promise to another ensemble', [foreign, record({ standing: 'Empty' })], named],
     ['changed-voters', 'three of five voters', [ranWith(1, 2, 3, 4, 5)], {}],
+    ['changed-voters', 'continued standalone data', [tried, storedSnapshot(Zxids.zxid(2, 2))], {}],
     ['changed-voters', 'a swapped voter', [ranWith(1, 2, 4)], {}],
     ['changed-voters', 'one of two voters', [ranWith(1, 2)], voters(1)],
     ['changed-voters', 'a member that runs standalone', [record({ configuration: five })], standalone],
