@@ -77,7 +77,7 @@ export const readDirectory = async (source: DirectorySource): Promise<Database> 
         'A server that was not restored may have later writes, despite a lower zxid',
     )
   // A restore checks that these members have stopped. No transaction records those of a static ensemble.
-  const members = (facts.isContinued ? location.configuration : undefined) ?? membersIn(facts) ?? location.configuration
+  const members = membersIn(facts, location.configuration)
   return members ? withConfigurationText(database, renderConfigurationText(members), members.version) : database
 }
 
@@ -93,13 +93,16 @@ export const salvageFacts = async (
   return hasDigest && findDigestMismatch(history) === undefined ? { ...facts, history } : facts
 }
 
-/** Returns the newest members that the files record. */
-export const membersIn = ({ history, isContinued, superblock }: Facts): Configuration | undefined => {
+/** Returns the newest members that the files record, or else the `listed` ones. */
+export const membersIn = (facts: Facts, listed?: Configuration): Configuration | undefined => {
+  const { history, isContinued, superblock } = facts
   const [recorded, inTree] = [superblock.content.configuration, configurationIn(treeAt(history, history.last))]
-  // Apache ZooKeeper may have changed the voters without a new version.
-  return recorded === undefined || (inTree !== undefined && (isContinued || isAfter(inTree.version, recorded.version)))
-    ? inTree
-    : recorded
+  // Apache ZooKeeper may have added voters without a new version, so the longest list is the safest.
+  if (isContinued)
+    return [listed, inTree, recorded].toSorted(
+      (one, other) => (other?.members.length ?? 0) - (one?.members.length ?? 0),
+    )[0]
+  return (inTree && recorded && isAfter(inTree.version, recorded.version) ? inTree : recorded) ?? inTree ?? listed
 }
 
 /** Throws the first problem with a remedy. If an incomplete backup is allowed, warns about each problem instead. */

@@ -59,7 +59,7 @@ export const readExistingEnsemble = (out: string): Either<string, ExistingEnsemb
     const omitted = specs.find(({ id }) => !settings.ensemble.members.some((member) => member.id === id))
     if (omitted !== undefined)
       return left(
-        `${file} omits server.${omitted.id}, which has a folder. Add its line, or finish its removal as in docs/reconfiguration.md#remove-a-voter`,
+        `${file} omits server.${omitted.id}, which has a folder. If you have removed that server, finish docs/reconfiguration.md#remove-a-voter. Otherwise, add its line`,
       )
     const key = differingKeyOf(first.settings, settings)
     if (key !== undefined)

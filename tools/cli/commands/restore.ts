@@ -146,7 +146,7 @@ const showNextSteps = (
   return [
     ...warnings,
     start,
-    `Before you start any server, run this for each other server (${otherServers.join(', ')}) that is not restored yet, with its own configuration:`,
+    `Before you start any server, run this for each other server (${otherServers.join(', ')}) that is reachable and not restored yet, with its own configuration:`,
     `  ${zabCommand('restore', file, configuration, clone ? ['--clone'] : [], '--ensemble-id', ensembleId)}`,
   ]
 }
