@@ -99,6 +99,9 @@ const loseLog =
   ({ log }: Files) =>
     fs.rmSync(log(index))
 
+/** A backup of a restored server that has logged nothing gives one warning, with the id. */
+const ONLY_RESTORED: unknown = expect.stringMatching(/^.*restored-\d+-.*\n$/)
+
 it.each<[string, readonly ((files: Files) => void)[], string, number]>([
   ['a corrupt record', [corruptLog], '1:3', 3],
   ['a corrupt superblock', [overwrite('superblock', 'x')], '2:2', 5],
@@ -119,7 +122,7 @@ it.each<[string, readonly ((files: Files) => void)[], string, number]>([
   const { out } = await backUp(zooCfg, '--allow-incomplete')
   const { stderr, stdout } = await runCommand(addRestore, ['restore', out, '--config', zooCfg, '--json'])
   expect(JSON.parse(stdout || '{}'), stderr).toMatchObject({ backupZxid, nodes: nodeCount(empty) + created })
-  expect(await backUp(zooCfg)).toMatchObject({ status: 0, stderr: '' })
+  expect(await backUp(zooCfg)).toMatchObject({ status: 0, stderr: ONLY_RESTORED })
   const { kept }: { readonly kept: readonly string[] } = JSON.parse(stdout)
   const old = [files.data, files.logs].map((parent) => kept.find((folder) => folder.includes(parent)))
   expect(JSON.parse((await backUp(old.join(':'), '--allow-incomplete')).stdout)).toMatchObject({ zxid: backupZxid })
@@ -192,7 +195,7 @@ it.each([
     fs.writeFileSync(join(directory, 'myid'), '1')
     const { status, stdout } = await runCommand(addRestore, ['restore', out, '--config', configuration, '--json'])
     expect([status, JSON.parse(stdout)]).toMatchObject([0, { otherServers: remaining }])
-    expect(await backUp(configuration)).toMatchObject({ status: 0, stderr: '' })
+    expect(await backUp(configuration)).toMatchObject({ status: 0, stderr: ONLY_RESTORED })
   },
 )
 
