@@ -169,7 +169,7 @@ describe('ELEC-10.3: withdrawing a declaration', () => {
     ['a transaction in an earlier round', withData, 0, 'LOOKING'],
     ['damage', asDamaged(3), 1, 'LOOKING'],
     ['an established leader with a blank vote', vote(3, '0:0', 1), 7, 'LEADING'],
-  ])('a server withdraws for good after a report of %s', (_, reported, round, state) => {
+  ])('a server withdraws permanently after a report of %s', (_, reported, round, state) => {
     const server = new Server(1, { disk: declared }).receivesVote(3, reported, round, state)
     expect([isDeclared(server.peer), server.clauses[0]]).toEqual([false, 'ELEC-10'])
     expect(proposalOf(server.receivesVote(2, vote(2), 9))).toEqual(asEmpty(1))

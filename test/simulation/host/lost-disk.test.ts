@@ -56,7 +56,7 @@ describe('two of three servers that have lost their data', () => {
       expect(await zab.modesOf(2, 3)).toEqual([undefined, undefined])
     }))
 
-  it('withdraw a false declaration for good if the intact server responds', () =>
+  it('withdraw a false declaration permanently if the intact server responds', () =>
     withData('', async (zab) => {
       await zab.wipe(2, 3)
       zab.initialize(2, 3)
