@@ -18,7 +18,7 @@ import { empty } from '../../src/service/database.js'
 import { proposedConfiguration } from '../../src/service/reconfigure.js'
 import type { ReconfigRequest } from '../../src/service/request.js'
 import { parseDecimal } from '../../src/service/whole-number.js'
-import { parse } from '../../src/configuration/zoo-cfg.js'
+import { parse, parseForInspection } from '../../src/configuration/zoo-cfg.js'
 import { isValidForHost } from '../../src/shell/node/tls/names.js'
 import { draftOf, find, remove } from '../../src/service/tree.js'
 import { decodeHandshake, decodeNotification } from '../../src/wire/election.js'
@@ -143,6 +143,7 @@ const others: readonly (readonly [string, (text: string) => unknown])[] = [
   ['parseDecimal', decimal],
   ['parse', (text) => parse(text, 'zoo.cfg')],
   ['parse, a dynamic file', (text) => parse('dynamicConfigFile=a', 'zoo.cfg', { path: 'a', text })],
+  ['parseForInspection', (text) => parseForInspection(text, 'zoo.cfg')],
   ['decodeEpoch', (text) => decodeEpoch(bytesOf(text))],
   ['isValidForHost', (text) => isValidForHost(new X509Certificate(rootCertificates[0] ?? ''), text)],
   ['find', (text) => find(empty.tree, text)],
