@@ -5,7 +5,7 @@
  * history is sorted by zxid. A prefix is a downward-closed subset, and truncation removes all transactions above a
  * zxid. Avoiding sequences and arithmetic keeps every formula in a decidable fragment.
  *
- * zab.ts adds the configurations of configurations.ts. protocol/symbols.ts adds connections and messages.
+ * protocol/symbols.ts adds connections and messages.
  */
 import type { Formula, Term, Variable } from './logic/formula.js'
 import { all, and, constant, different, equal, functionOf, or, relation, variable, when } from './logic/formula.js'

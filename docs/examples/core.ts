@@ -36,8 +36,6 @@ const withWrite = (disk: Disk, write: Durable<number>, counter: Counter): Disk =
       return { ...disk, log: disk.log.filter(({ zxid }) => !Zxids.isAfter(zxid, write.zxid)) }
     case 'Snapshot':
       return { ...disk, snapshot: counter, log: write.entries }
-    case 'Configuration':
-      throw new Error('reconfiguration is disabled')
   }
 }
 

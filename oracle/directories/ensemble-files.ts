@@ -3,7 +3,7 @@ import type { Configuration, ServerId } from '../../src/core/configuration.js'
 import type { QuorumSystem } from '../../src/core/quorum.js'
 import { isQuorum, votersOf } from '../../src/core/quorum.js'
 import type { Zxid } from '../../src/core/zxid.js'
-import { byVersion } from '../../src/core/configuration.js'
+import { isAfter } from '../../src/core/zxid.js'
 import type { ServerFiles } from './server-files.js'
 
 /**
@@ -26,7 +26,7 @@ export interface EnsembleFiles {
 export const newestConfiguration = (servers: readonly ServerFiles[]): Configuration | undefined =>
   servers.reduce<Configuration | undefined>((newest, { configuration }) => {
     if (configuration === undefined || configuration.members.length === 0) return newest
-    return newest === undefined || byVersion.compare(configuration, newest) > 0 ? configuration : newest
+    return newest === undefined || isAfter(configuration.version, newest.version) ? configuration : newest
   }, undefined)
 
 /** Returns the voters whose directories were not supplied. */
@@ -35,8 +35,8 @@ export const missingVoters = ({ quorums, servers }: EnsembleFiles): readonly Ser
 
 /**
  * Returns whether the servers that satisfy `holds` form a quorum.
- * Returns `Maybe` if that depends on missing or damaged directories. Returns undefined if the voters are unknown or the
- * servers were running.
+ * Returns `Maybe` if that depends on missing or damaged directories, or on a pending change of the voters. Returns
+ * undefined if the voters are unknown or the servers were running.
  */
 export const quorumHolds = (
   { timing, quorums, servers }: EnsembleFiles,
@@ -53,5 +53,9 @@ export const quorumHolds = (
     const files = filesOf(id)
     return files === undefined || files.isPartial || holds(files)
   }
-  return isQuorum(quorums, surely) ? 'Yes' : isQuorum(quorums, perhaps) ? 'Maybe' : 'No'
+  if (isQuorum(quorums, surely)) return 'Yes'
+  // A change takes effect before any disk has it (RECFG-3). Two of four voters then suffice, if another is removed.
+  const isReconfigurable = (newestConfiguration(servers)?.version.counter ?? 0) > 0
+  const meetsEveryQuorum = !isQuorum(quorums, (id) => !perhaps(id))
+  return isQuorum(quorums, perhaps) || (isReconfigurable && meetsEveryQuorum) ? 'Maybe' : 'No'
 }

@@ -108,7 +108,7 @@ const gaps = (ensemble: EnsembleFiles): readonly string[] => {
   if (lastKnownCommit?.held === 'Maybe')
     reasons.push(
       `cannot confirm that a quorum stores the committed transaction ${Zxids.show(lastKnownCommit.zxid)}, ` +
-        'because a directory is missing or damaged',
+        'because a directory is missing or damaged, or a change of the voters may have been pending',
     )
   return reasons
 }

@@ -3,30 +3,28 @@
  * A failed guard or message predicate becomes a violation. The violation lists the facts that caused the failure and
  * the valid alternatives.
  */
-import type { Configuration, ServerId } from '../../src/core/configuration.js'
+import type { ServerId } from '../../src/core/configuration.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import { zab } from '../../spec/zab.js'
 import type { AbstractSystem, FailedGuard } from '../../simulation/refinement/abstract-system.js'
 import { makeAbstractSystem } from '../../simulation/refinement/abstract-system.js'
-import { makeConfigurationTracker } from '../../simulation/refinement/configuration-tracker.js'
 import { describeFacts, factsOf } from '../../simulation/refinement/facts.js'
 import type { Observation } from '../../simulation/refinement/mapping.js'
 import { applyObservation } from '../../simulation/refinement/mapping.js'
-import type { QuorumElement } from '../../simulation/refinement/quorums.js'
 import { makeUniverse } from '../../simulation/refinement/universe.js'
 import type { Histories } from './histories.js'
 import { makeHistories } from './histories.js'
 import type { Journal } from './journal.js'
 import { makeJournal } from './journal.js'
 import type { Members } from './members.js'
-import { asConfiguration, quorumsOf } from './members.js'
+import { quorumsOf } from './members.js'
 import type { ViolationReport } from './violations.js'
 import { Violations } from './violations.js'
 import { checkedSystem } from './system.js'
 import type { Window } from './window.js'
 import { makeWindow } from './window.js'
 
-export interface Abstract extends Pick<AbstractSystem, 'reader' | 'isOver'> {
+export interface Abstract extends Pick<AbstractSystem, 'reader' | 'isOver' | 'configurations'> {
   readonly window: Window
   readonly histories: Histories
   readonly violations: Violations
@@ -35,10 +33,6 @@ export interface Abstract extends Pick<AbstractSystem, 'reader' | 'isOver'> {
   /** Applies the refinement mapping to a fact that the checker has seen or inferred. */
   readonly observe: (server: { readonly id: ServerId }, observation: Observation) => void
   readonly refute: (found: ViolationReport) => void
-  /** Records a reconfiguration that was first known only by its zxid. */
-  readonly learnReconfiguration: (server: ServerId, zxid: Zxid, configuration: Configuration) => void
-  /** Returns the quorums that can commit the transaction. */
-  readonly quorumsToCommit: (zxid: Zxid) => readonly QuorumElement[]
 }
 
 /** The maximum number of epochs. This is enough for several days of a real ensemble. */
@@ -69,8 +63,6 @@ export const makeAbstract = (members: Members, origin: Zxid, except: readonly st
       if (violations.current !== undefined && changes.length > 0) journal.note(violations.current, changes)
     },
   })
-  // The initial quorums apply until the first reconfiguration. Later quorums are derived from the history (RECFG-3).
-  const tracker = makeConfigurationTracker(asConfiguration(members), system)
   return {
     reader: system.reader,
     isOver: system.isOver,
@@ -78,18 +70,9 @@ export const makeAbstract = (members: Members, origin: Zxid, except: readonly st
     histories,
     violations,
     counts,
-    observe: ({ id }, observation) => {
-      // Start tracking configurations at the first proposed reconfiguration.
-      if (observation.kind === 'Proposed' && observation.entry.configuration !== undefined)
-        system.configurations = tracker
-      applyObservation(system, id, observation)
-    },
+    configurations: system.configurations,
+    observe: ({ id }, observation) => applyObservation(system, id, observation),
     refute: (found) => violations.refute(found),
-    learnReconfiguration: (server, zxid, configuration) => {
-      system.configurations = tracker
-      tracker.proposed(server, zxid, configuration)
-    },
-    quorumsToCommit: (zxid) => (system.configurations?.toCommit(zxid) ?? window).quorums,
   }
 }
 

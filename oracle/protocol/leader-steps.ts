@@ -108,7 +108,7 @@ const checkRepeatedProposal = (
   if (known === undefined) {
     // The original leader logged this proposal without sending it.
     abstract.histories.learn(zxid, transaction)
-    if (configuration !== undefined) abstract.learnReconfiguration(leader.id, zxid, configuration)
+    if (configuration !== undefined) abstract.configurations.proposed(leader.id, zxid, configuration.quorums)
   } else if (known !== transaction)
     abstract.refute({
       property: 'H2',
@@ -160,9 +160,8 @@ export const commit = (
     reader.holds(Symbols.acknowledged, reader.nodeOf(id), transaction),
   )
   // If the followers' ACKs do not form a quorum, assume that the leader has also persisted the proposal.
-  const isQuorum = abstract
-    .quorumsToCommit(zxid)
-    .some(({ members }) => members.every((id) => ackedFollowers.includes(id)))
+  const { quorums } = abstract.configurations.toCommit(zxid)
+  const isQuorum = quorums.some(({ members }) => members.every((id) => ackedFollowers.includes(id)))
   if (!isQuorum) persistLog(context, leader, zxid.epoch, zxid)
   const isDurable = reader.holds(Symbols.durable, node, transaction)
   // The leader sends no ACK. Its own durable copy counts as one.

@@ -1,6 +1,5 @@
 /** The parts of a configuration that the checker needs: voters, observers and quorums. */
 import type { Configuration, Member, ServerId } from '../../src/core/configuration.js'
-import { staticConfiguration } from '../../src/core/configuration.js'
 import type { QuorumSystem } from '../../src/core/quorum.js'
 
 export interface Members {
@@ -14,12 +13,6 @@ export interface Members {
 
 /** Returns the members' quorum system, which defaults to majorities. */
 export const quorumsOf = ({ voters, quorums }: Members): QuorumSystem => quorums ?? { kind: 'Majority', voters }
-
-/** Returns a configuration with empty addresses, which the checker does not use. */
-export const asConfiguration = (members: Members): Configuration => ({
-  ...staticConfiguration(members.voters, members.observers),
-  quorums: quorumsOf(members),
-})
 
 /** Returns the voters, observers and quorums of a configuration. */
 export const membersIn = ({ members, quorums }: Configuration): Members => {

@@ -283,8 +283,8 @@ const checkLeaderInfo = (
 }
 
 /**
- * A vote normally reports a leader's log, but a leader that a reconfiguration appoints casts none (RECFG-5). Assumes
- * that it has logged every transaction that it was sent.
+ * A vote normally reports a leader's log. Apache ZooKeeper's reconfiguration can appoint a leader, which casts no vote
+ * (RECFG-5). Assumes that such a leader has logged every transaction that it was sent.
  */
 const inferLogOfAppointedLeader = (context: CheckContext, leader: ObservedServer): void => {
   if (leader.endAtActivation === undefined) return

@@ -31,8 +31,8 @@ export interface ObservedServer {
   /** The round in which the server voted for itself during the current election. */
   votedInRound: bigint | undefined
   /**
-   * The last zxid sent to the server before COMMITANDACTIVATE. If a reconfiguration makes this server the leader, there
-   * is no election, so no vote reports its last zxid (RECFG-5).
+   * The last zxid sent to the server before COMMITANDACTIVATE. If Apache ZooKeeper appoints this server as leader,
+   * there is no election, so no vote reports its last zxid (RECFG-5).
    */
   endAtActivation: Zxid | undefined
 }

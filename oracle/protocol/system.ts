@@ -1,11 +1,7 @@
 /**
  * The abstract system, without the state variables that only the proof uses. Updating those variables would slow down
  * every action.
- *
- * It also lacks the guards about configurations, because the window may evict a configuration's version. The
- * configuration tracker applies the same rules, and offers an action only the quorums that they allow.
  */
-import { isAboutConfigurations } from '../../spec/configurations.js'
 import type { Formula } from '../../spec/logic/formula.js'
 import { and, choose, equal } from '../../spec/logic/formula.js'
 import { occurrencesIn } from '../../spec/logic/occurrences.js'
@@ -53,7 +49,6 @@ const withLastQuorum = (update: Definition): Definition =>
 const actions = zab.actions.map((action) => ({
   ...action,
   updates: action.updates.map(withLastQuorum),
-  guards: action.guards.filter((guard) => !isAboutConfigurations(guard)),
 }))
 
 /** The symbols that guards and message predicates depend on. */

@@ -38,8 +38,6 @@ export const makeWindow = (universe: Universe, histories: Histories, origin: Zxi
   const pool = new ElementPool(universe, origin)
   return {
     ...universe,
-    // No guard that the oracle checks reads a configuration (system.ts).
-    configurations: undefined,
     transactionOf: (zxid) => {
       if (!Zxids.isAfter(zxid, origin)) return ORIGIN_ELEMENT
       return pool.find(zxid) ?? (histories.has(zxid) ? pool.restore(zxid) : undefined)

@@ -31,7 +31,7 @@ export class TrafficChecker {
   constructor(private readonly options: TrafficOptions) {
     const { source: _source, onEvent: _onEvent, ...setting } = options
     this.checker = createProtocolChecker(setting)
-    this.decoder = new TrafficDecoder([...setting.voters, ...setting.observers], {
+    this.decoder = new TrafficDecoder(setting, {
       onEvent: (detail) => this.add(detail),
       onProposal: (entry) => this.transactions.add(entry),
       onGap: (why) => this.addGap(why),

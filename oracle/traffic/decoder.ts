@@ -2,9 +2,13 @@
 import { isLeft } from 'fp-ts/lib/Either.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Entry, QuorumMessage } from '../../src/core/message.js'
+import { areSame } from '../../src/core/quorum.js'
 import type { Packet } from '../../src/server/packet.js'
+import { configurationOf } from '../../src/service/configuration/data.js'
 import type { Transaction } from '../../src/service/transaction.js'
 import type { Content, EventDetail } from '../protocol/event.js'
+import type { Members } from '../protocol/members.js'
+import { quorumsOf } from '../protocol/members.js'
 import type { Destination, Feed, Side } from './connection.js'
 import { DuplicateFilter } from './duplicate-filter.js'
 import { ElectionStream } from './election-stream.js'
@@ -34,7 +38,7 @@ export class TrafficDecoder {
   private readonly latest = new Map<ServerId, QuorumConnection>()
 
   constructor(
-    private readonly members: readonly ServerId[],
+    private readonly members: Members,
     private readonly listener: TrafficListener,
   ) {}
 
@@ -77,7 +81,7 @@ export class TrafficDecoder {
       const { learner } = connection.stream
       for (const packet of packets.right) {
         if (!this.isMember(learner)) return unknownDialler(learner)
-        if (isReconfiguration(packet)) return 'reconfiguration is not supported'
+        if (changesVoters(this.members, packet)) return 'a change of the voters is not supported'
         if ('entry' in packet) this.listener.onProposal(packet.entry)
         const message = messageOf(packet)
         if (message !== undefined) this.emitMessage(connection, learner, from, message)
@@ -102,7 +106,7 @@ export class TrafficDecoder {
   }
 
   private isMember(server: ServerId | undefined): server is ServerId {
-    return server !== undefined && this.members.includes(server)
+    return server !== undefined && (this.members.voters.includes(server) || this.members.observers.includes(server))
   }
 }
 
@@ -131,8 +135,12 @@ const messageOf = (packet: Packet): QuorumMessage<Content> | undefined => {
   }
 }
 
-const isReconfiguration = (packet: Packet): boolean =>
-  'entry' in packet && packet.entry.transaction.record.type === 'reconfig'
+/** A reconfiguration may keep the voters. For example, the first entry only records them (RECFG-9). */
+const changesVoters = (members: Members, packet: Packet): boolean => {
+  if (!('entry' in packet) || packet.entry.transaction.record.type !== 'reconfig') return false
+  const configuration = configurationOf(packet.entry.transaction)
+  return configuration === undefined || !areSame(configuration.quorums, quorumsOf(members))
+}
 
 const unknownDialler = (id: ServerId | undefined): string =>
   id === undefined ? 'the connecting server did not send its id' : `server ${id} is not a member of the ensemble`

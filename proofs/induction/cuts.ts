@@ -3,7 +3,7 @@
  * action's guards. Once proved, it serves as a hypothesis for later lemmas and for the action's other obligations. Free
  * variables are the action's parameters.
  *
- * Both systems use the lemmas in this file. Each passes the lemmas that it needs first, if any.
+ * The lemmas in this file mention no message. ../protocol/cuts.ts has the others.
  */
 import { all, and, different, not, variable, when } from '../../spec/logic/formula.js'
 import type { Statement } from '../../spec/logic/system.js'
@@ -14,14 +14,14 @@ const { acknowledged, adopted, atMost, committed, committedIn, epochAtMost, epoc
 const { epochOf, established, genesis, initialHistory, left, member, reported, skipped, started } = Symbols
 const { e, f, n, t, u } = Symbols
 
-export const [epoch, adoptedEpoch] = [variable('epoch', 'epoch'), variable('adoptedEpoch', 'epoch')]
-export const [source, quorum] = [variable('source', 'node'), variable('quorum', 'quorum')]
-export const zxid = variable('zxid', 'transaction')
+const [epoch, adoptedEpoch] = [variable('epoch', 'epoch'), variable('adoptedEpoch', 'epoch')]
+const [source, quorum] = [variable('source', 'node'), variable('quorum', 'quorum')]
+const zxid = variable('zxid', 'transaction')
 const sourceLineage = variable('sourceLineage', 'epoch')
 
-/** Returns the lemmas of `startEpoch`. `aboutQuorums` must show that its quorum intersects the earlier ones. */
+/** The lemmas of `startEpoch`. */
 // biome-ignore format: two lines per lemma keep the argument compact.
-export const startEpochCuts = (aboutQuorums: readonly Statement[]): readonly Statement[] => [
+export const startEpochCuts: readonly Statement[] = [
   fact('the report is from an older epoch', 'a server reports its log when it promises the epoch',
     and(started(sourceLineage), epochBelow(sourceLineage, epoch), epochAtMost(adoptedEpoch, sourceLineage),
       all(t)(when(reported(source, epoch, t)).then(epochHistory(sourceLineage, t))))),
@@ -38,7 +38,6 @@ export const startEpochCuts = (aboutQuorums: readonly Statement[]): readonly Sta
     all(n, e, t)(when(member(n, quorum), hasAcknowledged(n, e, t), epochBelow(e, epoch), isKept(e, t)).then(reported(source, epoch, t)))),
   fact('the report has the kept initial histories', 'the source adopted that epoch or a later one',
     all(e, t)(when(initialHistory(e, t), epochAtMost(e, adoptedEpoch), isKept(e, t)).then(reported(source, epoch, t)))),
-  ...aboutQuorums,
   fact('the epoch is new', 'otherwise two intersecting quorums would have promised the epoch to different leaders',
     not(started(epoch))),
   fact('the new epoch has no state', 'an epoch has no epoch history, adoptions or commits before it starts',
@@ -56,11 +55,10 @@ export const startEpochCuts = (aboutQuorums: readonly Statement[]): readonly Sta
     all(e, t)(when(epochAtMost(e, adoptedEpoch), reported(source, epoch, t), epochBelow(epochOf(t), e), not(skipped(e))).then(epochHistory(e, t)))),
 ]
 
-/** Returns the lemmas of `establish`. `aboutQuorums` must show that K1b applies to its quorum. */
+/** The lemmas of `establish`. */
 // biome-ignore format: two lines per lemma keep the argument compact.
-export const establishCuts = (aboutQuorums: readonly Statement[]): readonly Statement[] => [
+export const establishCuts: readonly Statement[] = [
   fact('the epoch has started', 'a quorum is not empty', started(epoch)),
-  ...aboutQuorums,
   fact('the epoch is not skipped', 'by K1b', not(skipped(epoch))),
   fact('later epochs contain the initial history', 'by K2a',
     all(f, t)(when(initialHistory(epoch, t), started(f), epochAtMost(epoch, f)).then(epochHistory(f, t)))),
@@ -69,12 +67,11 @@ export const establishCuts = (aboutQuorums: readonly Statement[]): readonly Stat
       and(when(atMost(t, u)).then(epochHistory(epochOf(u), t)), when(atMost(u, t)).then(epochHistory(epochOf(t), u)))))),
 ]
 
-/** Returns the lemmas of `commit`. `aboutQuorums` must show that K1a applies to its quorum. */
+/** The lemmas of `commit`. */
 // biome-ignore format: two lines per lemma keep the argument compact.
-export const commitCuts = (aboutQuorums: readonly Statement[]): readonly Statement[] => [
+export const commitCuts: readonly Statement[] = [
   fact('the zxid was proposed', 'a quorum is not empty',
     and(epochHistory(epochOf(zxid), zxid), different(epochOf(zxid), genesis), established(epochOf(zxid)))),
-  ...aboutQuorums,
   fact('the history up to the zxid is kept', 'by K1a, because an ACK covers the earlier proposals',
     all(t)(when(epochHistory(epochOf(zxid), t), atMost(t, zxid)).then(isKept(epochOf(zxid), t)))),
 ]

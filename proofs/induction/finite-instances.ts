@@ -12,7 +12,6 @@ import {
   sizeOf,
 } from '../../spec/logic/structure.js'
 import type { CompiledSystem } from '../../spec/logic/perform.js'
-import { quorumOf, reconfigures, version } from '../../spec/configurations.js'
 import { epochOn, learnerOf } from '../../spec/protocol/symbols.js'
 import { atMost, epochAtMost, epochOf, genesis, member, origin } from '../../spec/symbols.js'
 
@@ -24,11 +23,6 @@ export interface FiniteInstance {
   readonly epochs: readonly string[]
   /** The zxids in ascending order, starting with `0:0`. `2:1` belongs to epoch `2`. */
   readonly transactions: readonly string[]
-  /**
-   * For the abstract system: the voters of each configuration by its version, such as `{ '0:0': '123' }`. Quorums are
-   * majorities. By default, there is one configuration of all servers.
-   */
-  readonly configurations?: Readonly<Record<string, string>>
   /** For the protocol. `2@1` joins server 2 to the leader of epoch 1. A suffix may follow. */
   readonly connections?: readonly string[]
 }
@@ -56,9 +50,7 @@ export const fiveServers: FiniteInstance = {
  * quorum membership, the epoch of each zxid, epoch 0 (`genesis`) and zxid 0:0 (`origin`).
  */
 export const structureOf = (compiled: CompiledSystem, world: FiniteInstance): Structure => {
-  const configurations = world.configurations ?? { [EMPTY]: world.nodes.join('') }
   const structure = makeStructure(compiled.system, {
-    configuration: Object.keys(configurations),
     node: world.nodes,
     quorum: world.quorums,
     epoch: world.epochs,
@@ -86,28 +78,12 @@ export const structureOf = (compiled: CompiledSystem, world: FiniteInstance): St
     assign(structure, learnerOf.symbol, [id], world.nodes.indexOf(name.charAt(0)))
     assign(structure, epochOn.symbol, [id], Number(name.charAt(2)))
   })
-  if (sorts.has('configuration')) interpretConfigurations(structure, world, configurations)
   // The first epoch and the first transaction of the instance (index 0) are `genesis` and `origin`.
   assign(structure, genesis.symbol, [], 0)
   assign(structure, origin.symbol, [], 0)
   compiled.initialize(structure)
   return structure
 }
-
-/** Gives each configuration its version, and every set with a majority of its voters as a quorum. */
-const interpretConfigurations = (
-  structure: Structure,
-  { quorums, transactions }: FiniteInstance,
-  configurations: NonNullable<FiniteInstance['configurations']>,
-): void =>
-  Object.entries(configurations).forEach(([zxid, voters], id) => {
-    assign(structure, version.symbol, [id], transactions.indexOf(zxid))
-    setRelation(structure, reconfigures.symbol, [transactions.indexOf(zxid)], true)
-    quorums.forEach((members, quorum) => {
-      const { length } = [...voters].filter((voter) => members.includes(voter))
-      setRelation(structure, quorumOf.symbol, [quorum, id], 2 * length > voters.length)
-    })
-  })
 
 /** Returns the names of the elements of a sort, in order. */
 export const elementsOf = (structure: Structure, sort: string): readonly string[] =>

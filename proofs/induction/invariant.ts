@@ -1,5 +1,5 @@
 /**
- * The part of the inductive invariant that both systems share. It implies the six delivery properties for any number of
+ * The part of the inductive invariant that does not mention messages. It implies the six delivery properties for any number of
  * servers, epochs and transactions. obligations.ts generates the proof obligations, and recorded-cores.json lists the
  * hypotheses of each.
  *
@@ -12,8 +12,8 @@
  * - K2: unless an epoch is skipped, later epochs agree with its initial history.
  * - C1: a committed transaction is therefore kept.
  *
- * Only K1 quantifies over quorums, so each system has its own: configurations.ts and ../protocol/invariant.ts. Most
- * other conjuncts state that logs and reports are prefixes of epoch histories.
+ * Only K1 quantifies over quorums. It needs fixed voters, and is in ../protocol/invariant.ts. Most other conjuncts
+ * state that logs and reports are prefixes of epoch histories.
  */
 import type { Formula, Term } from '../../spec/logic/formula.js'
 import { all, and, different, equal, iff, not, or, when } from '../../spec/logic/formula.js'
@@ -219,3 +219,6 @@ export const commonInvariant: readonly Statement[] = [
   fact('primaries deliver first', 'a primary delivers its initial history before it broadcasts (BCAST-1)',
     all(e, t, u)(when(epochHistory(e, u), equal(epochOf(u), e), different(e, genesis), initialHistory(e, t)).then(deliveredAtBroadcast(u, t)))),
 ]
+
+/** The conjuncts that runs of spec/zab.ts must preserve. K1 is not among them, because their voters may change. */
+export const abstractInvariant: readonly Statement[] = [...commonInvariant, ...storageInvariant()]

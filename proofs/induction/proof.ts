@@ -1,12 +1,9 @@
 /** An inductive safety proof, as the input of Z3. */
 import type { Statement, System } from '../../spec/logic/system.js'
 import { properties } from '../../spec/properties.js'
-import { zab } from '../../spec/zab.js'
-import { cuts, invariant } from './configurations.js'
 import type { Cores } from './cores.js'
 import type { Obligation } from './obligations.js'
 import { obligationsOf } from './obligations.js'
-import recordedCores from './recorded-cores.json' with { type: 'json' }
 
 /** The statements to prove about a system, and the information that guides their proofs. */
 export interface Proof {
@@ -23,6 +20,3 @@ export const proofOf = (parts: Omit<Proof, 'obligations'>): Proof => ({
   ...parts,
   obligations: obligationsOf(parts.system, parts.invariant, properties, parts.cuts),
 })
-
-/** The proof that the abstract system (spec/zab.ts) is safe. */
-export const abstractProof = proofOf({ system: zab, invariant, cuts, cores: recordedCores })

@@ -29,8 +29,6 @@ export interface Result {
 }
 
 export interface Report {
-  /** The value of `--system`. */
-  readonly system: string
   readonly engine: string
   readonly seed: number
   readonly results: readonly Result[]
@@ -162,7 +160,6 @@ export const renderJson = (report: Report): string =>
   JSON.stringify(
     {
       proved: isProved(report),
-      system: report.system,
       ...(isOutOfTime(report) && { endedBy: 'timeout' }),
       engine: report.engine,
       seed: report.seed,

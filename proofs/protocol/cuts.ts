@@ -2,7 +2,6 @@
  * The lemmas (*cuts*) of each action of the protocol. Each is proved before it is used. A guard that spec/zab.ts
  * assumes is a lemma here, and follows from the local guards and the invariant.
  */
-import { isAboutConfigurations } from '../../spec/configurations.js'
 import type { Formula, Term } from '../../spec/logic/formula.js'
 import { all, and, different, equal, iff, not, when } from '../../spec/logic/formula.js'
 import { substitute } from '../../spec/logic/substitute.js'
@@ -25,7 +24,7 @@ const { initialHistory, reported, skipped, snapCommitPoint, started, withinCommi
 
 const lemma = (name: string, why: string, formula: Formula): Statement => ({ name, why, formula })
 
-/** Returns the guards that the action of the same name has only in spec/zab.ts, except those about configurations. */
+/** Returns the guards that the action of the same name has only in spec/zab.ts. */
 const abstractGuardsOf = (action: Action): readonly Statement[] => {
   const ends = new Map<string, Term>([
     ['server', learner],
@@ -36,7 +35,6 @@ const abstractGuardsOf = (action: Action): readonly Statement[] => {
     .filter(({ name }) => name === action.name)
     .flatMap(({ guards }) => guards)
     .filter((abstract) => !action.guards.some(({ name }) => name === abstract.name))
-    .filter((abstract) => !isAboutConfigurations(abstract))
     .map(({ name, formula }) => lemma(name, 'a guard of spec/zab.ts', atLearner(formula)))
 }
 
@@ -140,7 +138,7 @@ const starting: readonly Statement[] = [
   ),
   ...[
     ...abstractGuardsOf(startEpoch).filter(({ name }) => name !== 'the source is in the quorum'),
-    ...startEpochCuts([]),
+    ...startEpochCuts,
   ].map((each) => ({ ...each, formula: inCandidacy(each.formula) })),
 ]
 
@@ -263,9 +261,9 @@ export const cuts: Readonly<Record<string, readonly Statement[]>> = {
   ],
   recover: recovering,
   adopt: abstractGuardsOf(adopt),
-  establish: [...abstractGuardsOf(establish), ...establishCuts([])],
+  establish: [...abstractGuardsOf(establish), ...establishCuts],
   acknowledge: abstractGuardsOf(acknowledge),
-  commit: [...abstractGuardsOf(commit), ...commitCuts([])],
+  commit: [...abstractGuardsOf(commit), ...commitCuts],
   deliver: [
     ...following,
     lemma('the leader has committed the entry', 'commit points are true', committedIn(ownEpoch, zxid)),

@@ -33,9 +33,9 @@ type Attempt =
 
 /** Without a limit, Z3 rarely finds a model of the whole invariant. Within these limits, it takes seconds. */
 const SIZES: readonly Sizes[] = [
-  { node: 1, quorum: 1, epoch: 2, transaction: 2, connection: 2, configuration: 2 },
-  { node: 2, quorum: 1, epoch: 3, transaction: 3, connection: 2, configuration: 3 },
-  { node: 3, quorum: 2, epoch: 4, transaction: 4, connection: 2, configuration: 3 },
+  { node: 1, quorum: 1, epoch: 2, transaction: 2, connection: 2 },
+  { node: 2, quorum: 1, epoch: 3, transaction: 3, connection: 2 },
+  { node: 3, quorum: 2, epoch: 4, transaction: 4, connection: 2 },
 ]
 
 /** Returns the results in input order. Calls `onResult` when an obligation is discharged or refuted. */

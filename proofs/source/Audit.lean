@@ -28,5 +28,6 @@ def audit (statements proofs : Array Name) : CoreM Unit := do
     let some index := library.getModuleIdx? module | throwError "{module} is missing"
     library.header.moduleData[index.toNat]!.constNames.forM (report library)
 
-#eval audit #[`Ensemble.Statement, `Ensemble.Properties, `Ensemble.Witness] #[`Ensemble.Theorem, `Ensemble.Witness]
-#eval audit #[`OneServer.Statement, `OneServer.Functions] #[`OneServer.Step, `OneServer.FunctionProofs]
+#eval audit #[`Ensemble.Statement, `Ensemble.Properties, `Ensemble.Witness]
+  #[`Ensemble.Theorem, `Ensemble.Tokens, `Ensemble.Witness]
+#eval audit #[`Reconfiguration.Statement, `Reconfiguration.Witness] #[`Reconfiguration.Witness]

@@ -16,12 +16,13 @@ export const THEOREMS: ReadonlyMap<string, string> = new Map([
   ['Ensemble.isSafe', 'Ensemble.Theorem'],
   ['Ensemble.hasDeliveryProperties', 'Ensemble.Theorem'],
   ['Ensemble.Witness.isReachable', 'Ensemble.Witness'],
-  ['Source.oneServerRules', 'OneServer.Step'],
-  ['Source.votesAreOrdered', 'OneServer.FunctionProofs'],
-  ['Source.commitIsRecorded', 'OneServer.FunctionProofs'],
+  ['Ensemble.consecutiveTokens', 'Ensemble.Tokens'],
+  ['Reconfiguration.isSafe', 'Reconfiguration.Proof'],
+  ['Reconfiguration.oneVoterOverlaps', 'Reconfiguration.Proof'],
+  ['Reconfiguration.Witness.isReachable', 'Reconfiguration.Witness'],
 ])
 
-/** Each library is a folder of proofs/source. The proofs share only `Source`. */
+/** Each library is a folder of proofs/source. `Source` has the translation. */
 const LIBRARIES = new Set(['Source', ...[...THEOREMS.values()].map((module) => module.replace(/\..*/, ''))])
 
 /** The translation of src/core. It is the only file of the project that is not checked in. */

@@ -69,7 +69,7 @@ export const verdictOf = (
   return { theorems, problems: isComplete || problems.length > 0 ? problems : [{ kind: 'Incomplete', output }] }
 }
 
-/** The theorem `Source.oneServerRules` must prove the statement `Source.OneServerRules`. See Audit.lean. */
+/** The theorem `Ensemble.isSafe` must prove the statement `Ensemble.IsSafe`. See Audit.lean. */
 export const expectedStatementOf = (name: string): string =>
   `${name} : ${name.replace(/(?<=\.)\w/g, (initial) => initial.toUpperCase())}`
 

@@ -17,20 +17,13 @@ const premises = (changed: Partial<Premises>): Fault => ({ rules: withPremises(c
 type IsQuorum = Premises['BCAST-5.quorum']
 
 /** Accepts any non-empty set of voters as a quorum. */
-const anyVoter: IsQuorum = (systems, isIn) => systems.every((system) => votersOf(system).some(isIn))
+const anyVoter: IsQuorum = (quorums, isIn) => votersOf(quorums).some(isIn)
 
 /** A superset of the server ids used in simulations and tests. */
 const EVERY_SERVER: readonly ServerId[] = Array.from({ length: 16 }, (_, index) => index + 1)
 
 /** Accepts any set as large as a majority of the voters, even if its members are not voters. */
-const anyMajority: IsQuorum = (systems, isIn) =>
-  systems.every((system) => 2 * EVERY_SERVER.filter(isIn).length > votersOf(system).length)
-
-// During a reconfiguration, `systems` lists the committed configuration first and the proposed one last.
-const oldQuorum: IsQuorum = (systems, isIn) => systems.slice(0, 1).every((system) => isQuorum(system, isIn))
-const newQuorum: IsQuorum = (systems, isIn) => systems.slice(-1).every((system) => isQuorum(system, isIn))
-
-const discoveryWith = (quorum: IsQuorum): Fault => premises({ 'DISC-2.quorum': quorum, 'DISC-5.quorum': quorum })
+const anyMajority: IsQuorum = (quorums, isIn) => 2 * EVERY_SERVER.filter(isIn).length > votersOf(quorums).length
 
 /** Accepts gaps between zxids. Apache ZooKeeper's learners only logged a warning for a gap. */
 const gapsTolerated = withPremises({
@@ -88,7 +81,7 @@ export const faults = {
     'SYNC-3.quorum': anyMajority,
     'BCAST-5.quorum': anyMajority,
   }),
-  'one voter completes discovery': discoveryWith(anyVoter),
+  'one voter completes discovery': premises({ 'DISC-2.quorum': anyVoter, 'DISC-5.quorum': anyVoter }),
   'one voter establishes an epoch': premises({ 'SYNC-3.quorum': anyVoter }),
   'one voter commits a proposal': premises({ 'BCAST-5.quorum': anyVoter }),
   'leader completes discovery without a quorum': premises({ 'DISC-5.quorum': () => true }),
@@ -140,28 +133,28 @@ export const faults = {
   'incomplete server never becomes complete': patchCore(Core.staysIncomplete),
 
   // --- progress
-  'leader waits for every voter': premises({
-    'SYNC-3.quorum': (systems, isIn) => systems.every((system) => votersOf(system).every(isIn)),
-  }),
+  'leader waits for every voter': premises({ 'SYNC-3.quorum': (quorums, isIn) => votersOf(quorums).every(isIn) }),
   'server never resends its vote': patchCore(Core.omitsResendTimer),
   'leader never commits': premises({ 'BCAST-5.quorum': () => false }),
   'learner does not detect a hung leader': patchCore(Core.ignoresSilentLeader),
 
   // --- reconfiguration
-  'commit uses only the old configuration': premises({ 'BCAST-5.quorum': oldQuorum }),
-  'commit uses only the new configuration': premises({ 'BCAST-5.quorum': newQuorum }),
-  'old quorum commits across a reconfiguration': patchCore(Core.commitsAcrossReconfiguration),
-  'discovery uses only the old configuration': discoveryWith(oldQuorum),
-  'discovery uses only the new configuration': discoveryWith(newQuorum),
-  'establishment uses only the old configuration': premises({ 'SYNC-3.quorum': oldQuorum }),
-  'establishment uses only the new configuration': premises({ 'SYNC-3.quorum': newQuorum }),
+  'commit uses the old voters': patchCore(Core.countsOldVoters('BCAST-5.quorum')),
+  'discovery uses the old voters': patchCore(Core.countsOldVoters('DISC-2.quorum', 'DISC-5.quorum')),
+  'establishment uses the old voters': patchCore(Core.countsOldVoters('SYNC-3.quorum')),
   'leader allows concurrent reconfigurations': premises({ 'RECFG-1.single': () => true }),
-  'NEWLEADER carries an uncommitted configuration': patchCore(Core.offersLastSeen),
-  'notifications carry an uncommitted configuration': patchCore(Core.advertisesLastSeen),
+  'leader changes several voters at once': premises({ 'RECFG-1.overlap': () => true }),
+  'leader adds a voter that is not synchronized': premises({ 'RECFG-2.synchronized': () => true }),
+  'first leader does not log the founders': premises({ 'RECFG-9.logged': () => true }),
+  'joiners take part in a first start': premises({ 'RECFG-9.sameVoters': () => true }),
+  'a majority of joiners is enough for a first start': premises({
+    'ELEC-10.firstStart': (voters, isNew) => isQuorum({ kind: 'Majority', voters: [...new Set(voters)] }, isNew),
+  }),
+  'server takes votes from any sender': premises({ 'ELEC-9.sender': () => true }),
+  'leader synchronizes an empty observer at once': patchServer(Server.fencesOnlyVoters),
   'non-voter sends no notifications': patchCore(Core.dropsLowestVotes),
   'truncation keeps the pending configuration': patchCore(Core.keepsTruncatedLastSeen),
   'restart loses the pending configuration': patchCore(Core.forgetsLastSeen),
-  'server activates an uncommitted configuration': patchCore(Core.activatesOnAppend),
 
   // --- whole servers
   'lease lasts one tick too long': patchServer(Server.extendsLease),

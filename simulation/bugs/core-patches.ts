@@ -10,6 +10,8 @@ import { isLearning } from '../../src/core/learner/learner.js'
 import type { QuorumMessage } from '../../src/core/message.js'
 import type { Peer, Step } from '../../src/core/peer.js'
 import { step } from '../../src/core/peer.js'
+import { isQuorum } from '../../src/core/quorum.js'
+import type { Premises } from '../../src/core/rules.js'
 import * as Sequences from '../../src/core/sequence.js'
 import type { Learner, Role } from '../../src/core/state.js'
 import { learnerLivenessTimer } from '../../src/core/timer.js'
@@ -17,6 +19,7 @@ import type { Vote } from '../../src/core/vote.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import type { CoreProgram } from './fault.js'
+import { withPremises } from './fault.js'
 
 // --- constructors
 
@@ -292,18 +295,6 @@ export const ignoresSilentLeader: CoreProgram = (config, before, event) =>
 
 // --- reconfiguration
 
-/** Sends the `lastSeen` configuration in NEWLEADER even if it is uncommitted. Apache ZooKeeper behaves this way. */
-export const offersLastSeen = rewriteMessages((message, { configuration }) =>
-  message.type === 'NEWLEADER' ? { ...message, configuration: configuration.lastSeen } : message,
-)
-
-/** Advertises the `lastSeen` configuration in notifications, as if it were committed. */
-export const advertisesLastSeen = rewriteEffects((effect, { state }) => [
-  effect.kind === 'Notify'
-    ? { ...effect, notification: { ...effect.notification, configuration: state.configuration.lastSeen } }
-    : effect,
-])
-
 /** Drops notifications with the lowest possible vote, which a non-voter sends to find the leader. */
 export const dropsLowestVotes = dropEffects(
   (effect) =>
@@ -318,26 +309,17 @@ export const keepsTruncatedLastSeen = rewriteState((state, { configuration: { la
     : state,
 )
 
-/** Violates RECFG-4 by recovering only the committed configuration after a restart. */
+/** Violates RECFG-3 by recovering only the committed configuration after a restart. */
 export const forgetsLastSeen = rewriteState((state, _, event) => {
   const { committed } = state.configuration
   return event.kind === 'Started' ? { ...state, configuration: { committed, lastSeen: committed } } : state
 })
 
-/** Violates RECFG-5 by activating a configuration as soon as it is logged. */
-export const activatesOnAppend = rewriteState((state, before) => {
-  const { lastSeen } = state.configuration
-  const isNew = lastSeen !== before.configuration.lastSeen && state.history !== before.history
-  return isNew ? { ...state, configuration: { committed: lastSeen, lastSeen } } : state
-})
-
-/** Violates RECFG-3. A commit that starts before a pending reconfiguration needs only the old quorum. */
-export const commitsAcrossReconfiguration: CoreProgram = (config, before, event) => {
-  const { committed, lastSeen } = before.configuration
-  const oldest = Histories.nextUndelivered(before.history)
-  const isBeforeChange = oldest !== undefined && Zxids.isBefore(oldest.zxid, lastSeen.version)
-  if (before.service.kind !== 'Leader' || event.kind !== 'Persisted' || !isBeforeChange)
-    return step(config, before, event)
-  const after = step(config, { ...before, configuration: { committed, lastSeen: committed } }, event)
-  return { ...after, state: { ...after.state, configuration: { ...after.state.configuration, lastSeen } } }
-}
+/** Violates RECFG-3. The given premises keep counting the old voters while a change is pending. */
+export const countsOldVoters =
+  (...names: readonly Extract<keyof Premises, `${string}.quorum`>[]): CoreProgram =>
+  (config, before, event) => {
+    const isOldQuorum: typeof isQuorum = (_, isIn) => isQuorum(before.configuration.committed.quorums, isIn)
+    const rules = withPremises(Object.fromEntries(names.map((name) => [name, isOldQuorum])), config.rules)
+    return step({ ...config, rules }, before, event)
+  }

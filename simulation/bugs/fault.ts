@@ -33,10 +33,10 @@ export interface Fault {
 /** The correct implementation. */
 export const noFault: Fault = { rules }
 
-/** Returns the standard rules with the given premises replaced. */
-export const withPremises = (changed: Partial<Premises>): Rules => ({
-  ...rules,
-  premises: { ...rules.premises, ...changed },
+/** Returns the rules, by default the standard ones, with the given premises replaced. */
+export const withPremises = (changed: Partial<Premises>, base = rules): Rules => ({
+  ...base,
+  premises: { ...base.premises, ...changed },
 })
 
 /** Returns the fault that replaces the core's `step`, both on its own and behind a server's packet check. */

@@ -1,6 +1,7 @@
 /** Patches of the server's `step`, for bugs outside the core. catalogue.ts names those of the museum. */
 import type { Program } from '../world/machines/node.js'
 import * as Histories from '../../src/core/history.js'
+import { isVoter } from '../../src/core/quorum.js'
 import * as Sequences from '../../src/core/sequence.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
@@ -11,7 +12,14 @@ import type { Server } from '../../src/server/server.js'
 import * as Databases from '../../src/service/database.js'
 import * as SortedMaps from '../../src/service/sorted-map.js'
 import type { Transaction } from '../../src/service/transaction.js'
-import { rewriteConfig, rewriteEffects, rewriteEvents, rewriteSteps, rewriteStepsWithState } from './fault.js'
+import {
+  rewriteConfig,
+  rewriteEffects,
+  rewriteEvents,
+  rewriteSteps,
+  rewriteStepsWithState,
+  withPremises,
+} from './fault.js'
 
 /** Violates SESS-6 by dropping all watch events. */
 export const dropsWatchEvents = rewriteEffects((effect) =>
@@ -46,6 +54,13 @@ export const fencesAtCommit = rewriteSteps((_before, _event, step) => {
     each.stage.kind === 'Fenced' && each.stage.fence !== undefined ? { ...each, stage } : each,
   )
   return { ...step, server: { ...step.server, peer: { ...peer, role: { ...peer.role, learners } } } }
+})
+
+/** Violates RECFG-10: an empty observer skips the fence, although a later leader may have made it a voter. */
+export const fencesOnlyVoters = rewriteConfig((config, event) => {
+  const { core } = config
+  if (event.kind !== 'Received' || isVoter(core.ensemble.quorums, event.from)) return config
+  return { ...config, core: { ...core, rules: withPremises({ 'ELEC-10.fenced': () => false }, core.rules) } }
 })
 
 /** Violates RECV-16.3 by treating every peer like Apache ZooKeeper, which has no id, if either id is missing. */

@@ -8,7 +8,6 @@ import { makeBudgetMonitor } from './budgets/monitor.js'
 import { checkFuzzyReplay } from './fuzzy-replay.js'
 import type { Checks } from './invariants/checks.js'
 import { makeChecks } from './invariants/checks.js'
-import { makeConfigurations } from './invariants/configurations.js'
 import { checkRestoration } from './restoration.js'
 import { historyOf } from '../world/clients/client-log.js'
 import { commitsOf } from './commits.js'
@@ -16,7 +15,7 @@ import { makeDisk } from '../world/disks/disk.js'
 import { initialWrites } from '../world/ensemble-age.js'
 import type { Program } from '../world/machines/node.js'
 import type { WorldOptions } from '../world/options.js'
-import { ensembleOf, isReconfigurable, votersOf } from '../world/options.js'
+import { isReconfigurable, votersOf } from '../world/options.js'
 import { quorumPredicateOf } from '../world/quorums.js'
 import { makeRandom } from '../world/random.js'
 import { checkService } from './service/service-checks.js'
@@ -81,11 +80,9 @@ const makeInvariantChecks = (options: WorldOptions, { servers, nodeOf, report }:
   const checks = makeChecks({
     voters,
     disk: (id) => nodeOf(id)?.disk ?? makeDisk(Databases.empty),
-    configurations: makeConfigurations(voters, isReconfigurable(options), report),
-    ensemble: isReconfigurable(options) ? ensembleOf(options) : undefined,
+    isReconfigurable: isReconfigurable(options),
     decide: options.groups && quorumPredicateOf(voters, options.groups),
     past: options,
-    isLeading: (id) => nodeOf(id)?.process?.server.peer.role.kind === 'Leading',
     digestOf: Databases.digestOf,
     report,
   })

@@ -1,15 +1,15 @@
 /** Checks leader election, which the abstract system omits. Only a first start needs it for safety (ELEC-12). */
-import { allVoters, isVotingMember, quorumSystems } from '../../src/core/membership.js'
+import { isEnabled, isVotingMember, quorumsOf } from '../../src/core/membership.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import * as Incomplete from '../../src/core/election/incomplete.js'
 import type { Notification } from '../../src/core/message.js'
 import type { Peer } from '../../src/core/peer.js'
-import { isQuorum } from '../../src/core/quorum.js'
+import { isQuorum, votersOf } from '../../src/core/quorum.js'
 import type { Vote } from '../../src/core/vote.js'
 import * as Votes from '../../src/core/vote.js'
 import * as Zxids from '../../src/core/zxid.js'
 import type { VotingOptions } from '../world/options.js'
-import type { Report, WorldHooks } from '../world/world-hooks.js'
+import type { Report, Step, WorldHooks } from '../world/world-hooks.js'
 
 /**
  * Checks that a server is elected with votes from its current round (ELEC-7). With three or more voters, a server that
@@ -33,6 +33,8 @@ export const checkVoteOrder = <T>(before: Peer<T>, after: Peer<T>, report: Repor
   if (before.role.kind !== 'Looking' || after.role.kind !== 'Looking' || before.round !== after.round) return
   const { proposal: former } = before.role
   const { proposal: latter } = after.role
+  // At a first start, an empty observer replaces its abstention with the placeholder of a non-voter.
+  if (Votes.isAbstention(former) && latter === Votes.MINIMAL_VOTE) return
   if (former !== latter && compareVotes(latter, former) < 0)
     report(
       'ELEC-3',
@@ -53,9 +55,9 @@ const compareVotes = (first: Vote, second: Vote): number =>
 const checkSupport = <T>(peer: Peer<T>, blank: readonly ServerId[], isDeclared: boolean, report: Report): void => {
   const { self, incomplete } = peer
   const canBeNew = incomplete?.loss.kind === 'Empty' && incomplete.loss.firstStart !== 'Never'
-  const voters = allVoters(peer)
+  const voters = votersOf(quorumsOf(peer))
   const others = voters.filter((id) => (id === self ? !canBeNew : !blank.includes(id)))
-  if (isDeclared && quorumSystems(peer).every((system) => isQuorum(system, (id) => !others.includes(id)))) return
+  if (isDeclared && isQuorum(quorumsOf(peer), (id) => !others.includes(id))) return
   if (voters.includes(self) && others.length > 0)
     report(
       'ELEC-10',
@@ -63,16 +65,44 @@ const checkSupport = <T>(peer: Peer<T>, blank: readonly ServerId[], isDeclared: 
     )
 }
 
-/** Applies `checkWinningRound` and `checkSupport` to every step of a run. */
-export const checkElections = (options: VotingOptions, report: Report): WorldHooks => {
+/** Checks that a server records votes only from its voters, and from those that they have named in this election. */
+const makeSenderCheck = (report: Report): ((step: Step) => void) => {
+  const vouched = new Map<ServerId, readonly ServerId[]>()
+  return ({ id, event, after: { peer } }) => {
+    const { role, configuration } = peer
+    if (role.kind !== 'Looking' || event.kind === 'Started') vouched.delete(id)
+    if (role.kind !== 'Looking' || event.kind !== 'Notified') return
+    const { from, notification } = event
+    const known =
+      vouched.get(id) ?? [configuration.committed, configuration.lastSeen].flatMap(({ quorums }) => votersOf(quorums))
+    const named = notification.configuration
+      ? [notification.vote.leader, ...votersOf(notification.configuration.quorums)]
+      : []
+    if (known.includes(from)) vouched.set(id, [...new Set([...known, ...named])])
+    else if (role.received.has(from) || role.outOfElection.has(from))
+      report('ELEC-9', `server ${id} records the vote of server ${from}, for which no voter has vouched`)
+  }
+}
+
+/** Applies `checkWinningRound`, `makeSenderCheck` and `checkSupport` to every step of a run. */
+export const checkElections = (_options: VotingOptions, report: Report): WorldHooks => {
   const blankReports = new Map<ServerId, readonly ServerId[]>()
   /** Whether each server has started with a declaration that no voter has contradicted since. */
   const declarations = new Map<ServerId, boolean>()
+  const checkSender = makeSenderCheck(report)
   return {
-    beforeEffects: ({ before, after: { peer }, event, effects }) => {
-      checkWinningRound(before.peer, peer, options.voters, report)
+    beforeEffects: (step) => {
+      const {
+        before,
+        after: { peer },
+        config,
+        event,
+        effects,
+      } = step
+      checkSender(step)
+      checkWinningRound(before.peer, peer, votersOf(quorumsOf(peer)).length, report)
       if (peer.incomplete === undefined) return
-      if (event.kind === 'Started') declarations.set(peer.self, Incomplete.isDeclared(peer))
+      if (event.kind === 'Started') declarations.set(peer.self, Incomplete.isDeclared(peer) && !isEnabled(config.core))
       if (event.kind === 'Notified' && isVotingMember(before.peer, event.from) && hasDataOrDamage(event.notification))
         declarations.set(peer.self, false)
       const isNewRound = event.kind === 'Started' || (peer.role.kind === 'Looking' && peer.round !== before.peer.round)

@@ -124,8 +124,7 @@ class Host {
     const before = this.peer
     const { state, effects, clauses } = this.setup.step(this.setup.configOf(before.self), before, event)
     const sends = effects.filter((effect) => effect.kind === 'Send')
-    // The voters are fixed, because the model has no reconfiguration.
-    const observations = observeStep(before, state, 'Fixed', () => sends)
+    const observations = observeStep(before, state, () => sends)
     this.peer = state
     this.observations.push(...observations)
     // The core cites ELEC-1 whenever it enters LOOKING.

@@ -45,7 +45,10 @@ const withoutVotes = <T>(role: Role<T>): Role<T> => {
       outOfElection: new Map(),
       finalizing: true,
     }
-  return { ...role, finalVote: { vote: { ...blank, leader: role.finalVote.vote.leader }, round: 0n } }
+  return {
+    ...role,
+    finalVote: { ...role.finalVote, vote: { ...blank, leader: role.finalVote.vote.leader }, round: 0n },
+  }
 }
 
 /** Resets the fields that measure time or count attempts. The explorer's timeouts occur regardless of them. */

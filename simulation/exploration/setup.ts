@@ -55,7 +55,8 @@ const withOracle = (rules: Rules): Rules => ({
     'ELEC-5.quorum': () => true,
     'ELEC-5.unanimous': () => false,
     'ELEC-7.leads': () => true,
-    'ELEC-9.voters': () => true,
+    'ELEC-9.sender': () => true,
+    'ELEC-9.candidate': () => true,
   },
 })
 

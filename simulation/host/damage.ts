@@ -40,14 +40,8 @@ export const isMinority = ({ servers }: Ensemble, { voters }: Membership, others
   voters.length
 
 /** Returns the reason why the promise does not cover damage to this server now, if there is one. */
-export const excuseForServer = (ensemble: Ensemble, { id }: Server): Excuse | undefined => {
-  const isCovered = (others: readonly ServerId[]): boolean =>
-    ensemble.memberships().every((each) => isMinority(ensemble, each, others))
-  const empty = ensemble.servers.filter(({ hasServed }) => !hasServed).map((each) => each.id)
-  if (!isCovered([id])) return 'damagedMajority'
-  // Every initial voter has served, so only a new voter can be empty.
-  return isCovered([id, ...ensemble.membership.observers, ...empty]) ? undefined : 'damagedNewVoters'
-}
+export const excuseForServer = (ensemble: Ensemble, { id }: Server): Excuse | undefined =>
+  ensemble.memberships().every((each) => isMinority(ensemble, each, [id])) ? undefined : 'damagedMajority'
 
 /** Returns the reason why the promise does not cover a new directory for this server, if there is one. */
 export const excuseForReplacement = (server: Server, peer?: Server): Excuse | undefined => {

@@ -4,23 +4,25 @@ import { isLeft } from 'fp-ts/lib/Either.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { type Database, empty } from '../../src/service/database.js'
 import { crc32OfText } from '../../src/service/digest.js'
+import { readStartConfiguration } from '../../src/shell/configuration/read.js'
 import { compressionOf } from '../../src/shell/storage/compression.js'
 import { removeDurably } from '../../src/shell/storage/file-operations.js'
 import { SUPERBLOCK, VERSION_DIRECTORY } from '../../src/shell/storage/names.js'
 import { readFacts } from '../../src/shell/storage/recovery-facts.js'
+import { restoreDirectory } from '../../src/shell/storage/restore.js'
 import type { SnapshotDirectory } from '../../src/shell/storage/snapshots.js'
 import { listSnapshots, readSnapshot, writeSnapshot } from '../../src/shell/storage/snapshots.js'
 import { recoverSuperblock } from '../../src/shell/storage/superblock.js'
 import { treeAt } from '../../src/shell/storage/verified-history.js'
 import type { SimulatedDisk } from './disk.js'
 import type { EventLoop } from './event-loop.js'
-import { HOME } from './installation.js'
+import { HOME, ZOO_CFG } from './installation.js'
 import type { Machine } from './machine.js'
 
 const DATA = `${HOME}/${VERSION_DIRECTORY}`
 
 /** Creates the directory of the snapshots if necessary, and returns it for a tool that meets no delays or faults. */
-export const directoryOf = async (machine: Machine, loop: EventLoop): Promise<SnapshotDirectory> => {
+const directoryOf = async (machine: Machine, loop: EventLoop): Promise<SnapshotDirectory> => {
   await machine.disk.makeDirectory(DATA)
   machine.disk.writeBack()
   return { host: machine.hostOf(loop.main), fileSystem: machine.disk, dataDirectory: DATA }
@@ -38,6 +40,27 @@ export const bestBackupOf = async (machines: readonly Machine[], loop: EventLoop
     if (Zxids.isAfter(history.last, best.lastProcessed)) best = treeAt(history, history.last)
   }
   return best
+}
+
+/** Writes the first files of a new ensemble, as `zab restore` does with the machine's zoo.cfg. */
+export const restoreBackup = async (
+  machine: Machine,
+  loop: EventLoop,
+  backup: Database,
+  zxid: Zxids.Zxid,
+  ensemble: string,
+): Promise<void> => {
+  const directory = await directoryOf(machine, loop)
+  const loaded = await readStartConfiguration(machine.hostOf(loop.main), ZOO_CFG)
+  if (isLeft(loaded)) throw new Error(`cannot read ${ZOO_CFG} for a restore`)
+  const { configuration } = loaded.right
+  await restoreDirectory(
+    directory,
+    backup,
+    zxid,
+    { ensemble, server: configuration.self },
+    configuration.standalone ? undefined : configuration,
+  )
 }
 
 /** Returns a text that changes with the name or the content of any file. */

@@ -33,8 +33,8 @@ export class Ensemble {
   membership: Membership
   /** The last membership with which all members have served. */
   servedMembership: Membership | undefined
-  /** The membership that the operator has requested. It may take effect at any time. */
-  requested: Membership | undefined
+  /** The memberships that the operator is requesting, in order. Each may take effect at any time. */
+  requested: readonly Membership[] = []
 
   /** @param domain the suffix of the host names */
   constructor(
@@ -84,7 +84,7 @@ export class Ensemble {
 
   /** Returns the memberships that may be in effect. */
   memberships(): readonly Membership[] {
-    return this.requested === undefined ? [this.membership] : [this.membership, this.requested]
+    return [this.membership, ...this.requested]
   }
 
   /** Returns the servers that the operator may start. Only reconfiguration lets a non-member follow. */
@@ -95,7 +95,7 @@ export class Ensemble {
   /** Records that a membership has taken effect. */
   adopt(membership: Membership): void {
     this.membership = membership
-    this.requested = undefined
+    this.requested = []
   }
 
   /** Returns the current host names, in the order of the ids. */

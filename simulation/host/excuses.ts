@@ -15,11 +15,6 @@ export const excuses = {
     page: 'docs/data-directory.md',
     sentence: 'During a reconfiguration, the damaged servers must be a minority of both the old and the new voters.',
   },
-  damagedNewVoters: {
-    page: 'docs/data-directory.md',
-    sentence:
-      'The ensemble waits if at least half of the new voters are damaged, are still empty, or are observers that are being promoted.',
-  },
   unrecordedEnd: {
     page: 'docs/data-directory.md',
     sentence:
@@ -48,16 +43,6 @@ export const excuses = {
     page: 'docs/data-directory.md',
     sentence:
       'If the line of one voter or the lines of observers disappear, and reconfiguration is disabled, the server assumes that you removed those members on purpose.',
-  },
-
-  // --- Reconfigurations that the operator does not request
-  unknownVoters: {
-    page: 'docs/reconfiguration.md',
-    sentence: 'A server accepts a new configuration only from a peer in its current configuration or its `zoo.cfg`.',
-  },
-  promotedMajority: {
-    page: 'docs/reconfiguration.md',
-    sentence: 'Observers do not count, so promote only a minority of the new voters at a time.',
   },
 
   // --- Alarms and exits

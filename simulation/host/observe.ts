@@ -62,7 +62,7 @@ export const observed = (host: Host, id: ServerId, hooks: () => readonly HostHoo
 
 /**
  * The checkers expect a server to handle each event. They therefore do not see the events that it must ignore, because
- * it is stopping or the sender belongs to another ensemble. They see a poll that ends an attempt as the core's timeout.
+ * it is stopping or the sender belongs to another ensemble.
  */
 const observedDriver = (driver: Driver, id: ServerId, hooks: () => readonly HostHooks[]): Driver => {
   let core: CoreStep[] = []
@@ -77,16 +77,15 @@ const observedDriver = (driver: Driver, id: ServerId, hooks: () => readonly Host
   }
   const stepCore: StepCore = (config, peer, event) => checkedStep(config, peer, event, recordingStep)
   return {
-    step: (config, state, given, now) => {
+    step: (config, state, event, now) => {
       if (configs?.given !== config) configs = { given: config, recording: { ...config, stepCore } }
       core = []
-      const result = driver.step(configs.recording, state, given, now)
+      const result = driver.step(configs.recording, state, event, now)
       const { server: after, effects, clauses } = result
       const before = ignored?.after === state ? ignored.before : state
-      const isIgnored = isWithheld(state, given) || (given.kind === 'Notified' && isForeign(config, given))
+      const isIgnored = isWithheld(state, event) || (event.kind === 'Notified' && isForeign(config, event))
       ignored = isIgnored && core.length === 0 ? { before, after } : undefined
       if (ignored !== undefined) return result
-      const event = given.kind === 'Polled' && core[0]?.event.kind === 'TimerFired' ? core[0].event : given
       const step = { id, config, event, now, before, after, effects, clauses, core }
       for (const each of hooks()) each.beforeEffects?.(step)
       return result

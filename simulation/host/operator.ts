@@ -77,28 +77,40 @@ export const awaitJoin = async (
 /** Returns whether the operator may request this membership now. */
 export const canReconfigure = (ensemble: Ensemble, wanted: Membership): boolean => {
   const members = membersOf(wanted)
-  if (ensemble.requested !== undefined || wanted.voters.length < 3) return false
+  if (ensemble.requested.length > 0 || wanted.voters.length < 3) return false
   if (ensemble.select(members).length < members.length) return false
   const excuse = excuseForMembers(ensemble, wanted)
   return excuse === undefined || !ensemble.log.excuse(excuse)
 }
 
 const excuseForMembers = (ensemble: Ensemble, wanted: Membership): Excuse | undefined => {
-  const initial = wanted.voters.filter((id) => id <= ensemble.schedule.voters)
-  const promoted = wanted.voters.filter((id) => ensemble.membership.observers.includes(id))
   if (ensemble.servers.some(({ needsOperator }) => needsOperator)) return 'needsOperator'
-  if (initial.length < 2) return 'unknownVoters'
-  if (2 * promoted.length >= wanted.voters.length) return 'promotedMajority'
-  return isMinority(ensemble, wanted) ? undefined : 'damagedMajority'
+  return stepsOf(ensemble.membership, wanted).every((each) => isMinority(ensemble, each))
+    ? undefined
+    : 'damagedMajority'
 }
 
-/** Follows docs/reconfiguration.md: starts the new servers, repeats the request, and finally updates every zoo.cfg. */
+/** Splits a change into requests that each add or remove at most one voter (RECFG-1). Additions come first. */
+const stepsOf = (current: Membership, wanted: Membership): readonly Membership[] => {
+  const [id, ...later] = [
+    ...wanted.voters.filter((each) => !current.voters.includes(each)),
+    ...current.voters.filter((each) => !wanted.voters.includes(each)),
+  ]
+  if (id === undefined || later.length === 0) return [wanted]
+  const voters = current.voters.includes(id) ? current.voters.filter((each) => each !== id) : [...current.voters, id]
+  const next = { voters, observers: current.observers.filter((each) => each !== id) }
+  return [next, ...stepsOf(next, wanted)]
+}
+
+/** Follows docs/reconfiguration.md: starts the new servers, repeats each request, and finally updates every zoo.cfg. */
 export const reconfigure = async (ensemble: Ensemble, network: Network, wanted: Membership): Promise<void> => {
   const { loop, log, schedule } = ensemble
-  ensemble.requested = wanted
+  ensemble.requested = stepsOf(ensemble.membership, wanted)
   for (const server of ensemble.select(membersOf(wanted))) if (!ensemble.members().includes(server)) server.start()
-  while (!(await tryToReconfigure(ensemble, network, wanted))) await loop.sleep(500)
-  log.note('helpful', `the voters are now ${wanted.voters.join(', ')}`)
+  for (const step of ensemble.requested) {
+    while (!(await tryToReconfigure(ensemble, network, step))) await loop.sleep(500)
+    log.note('helpful', `the voters are now ${step.voters.join(', ')}`)
+  }
   ensemble.adopt(wanted)
   // A member updates its own dynamic file.
   for (const server of ensemble.servers)

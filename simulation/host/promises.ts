@@ -9,7 +9,7 @@ import type { Server } from './server.js'
 
 /** Returns the members that are certain to count toward a quorum. There are none until all know the current members. */
 export const completeMembers = (ensemble: Ensemble): readonly Server[] =>
-  ensemble.requested === undefined && ensemble.servedMembership === ensemble.membership
+  ensemble.requested.length === 0 && ensemble.servedMembership === ensemble.membership
     ? ensemble.members().filter(({ isDamaged }) => !isDamaged)
     : []
 

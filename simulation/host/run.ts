@@ -141,18 +141,19 @@ class Runner {
     await this.checkDisks()
   }
 
-  /** Installs and starts the members. The first start needs all voters, unless the ensemble is declared new. */
+  /** Installs and starts the members. A declaration lets a majority start, but only without reconfiguration. */
   private async bootstrap(): Promise<void> {
     const { ensemble } = this
     for (const server of ensemble.servers) await ensemble.install(server)
-    const { firstCut: operations, isDeclared, voters } = ensemble.schedule
-    if (isDeclared) for (const { machine } of ensemble.members()) machine.disk.put(INITIALIZE, new Uint8Array(0))
-    const founders = isDeclared ? ensemble.voters().slice((voters - 1) >> 1) : ensemble.members()
-    for (const server of founders) server.start()
+    const { firstCut: operations, hasEarlyJoiners, isDeclared, voters } = ensemble.schedule
+    if (isDeclared) for (const { machine } of ensemble.deployed()) machine.disk.put(INITIALIZE, new Uint8Array(0))
+    const all = hasEarlyJoiners ? ensemble.deployed() : ensemble.members()
+    const first = isDeclared && ensemble.isStatic ? ensemble.voters().slice((voters - 1) >> 1) : all
+    for (const server of first) server.start()
     if (operations !== undefined) {
-      const group = ensemble.membership.voters.filter((id) => id === voters || ensemble.loop.random.below(2) === 0)
+      const group = first.map(({ id }) => id).filter((id) => id === voters || ensemble.loop.random.below(2) === 0)
       await stop(ensemble, { group, how: 'powerCut', operations })
-      for (const server of founders) server.start()
+      for (const server of first) server.start()
     }
     const isServing = await this.workload.prepare(recoveryLimitMs(ensemble))
     for (const server of ensemble.members()) server.start()
@@ -331,7 +332,7 @@ class Runner {
     }
     if (ensemble.servers.some(({ needsOperator }) => needsOperator)) await this.read([])
     for (const server of ensemble.servers) await intervene(ensemble, server)
-    if (!(await loop.waitFor(() => ensemble.requested === undefined, recoveryLimitMs(ensemble))))
+    if (!(await loop.waitFor(() => ensemble.requested.length === 0, recoveryLimitMs(ensemble))))
       log.report('NO-RECOVERY', 'all servers run, but the reconfiguration does not succeed')
     await loop.waitFor(() => workload.writers === 0, Infinity)
     await this.read(ensemble.members())

@@ -12,11 +12,10 @@ import * as Zxids from '../../src/core/zxid.js'
 import type { Database } from '../../src/service/database.js'
 import { errorCode } from '../../src/service/error.js'
 import type { Network } from '../../src/shell/host.js'
-import { restoreDirectory } from '../../src/shell/storage/restore.js'
 import { pick } from '../world/random.js'
 import { Client, create, EPHEMERAL } from './clients.js'
 import { evidenceOf, replaceData, snapshotKeysOf, superblockOf } from './damage.js'
-import { bestBackupOf, contentOf, convertToApache, directoryOf, emptySuperblock, raiseFormat } from './directories.js'
+import { bestBackupOf, contentOf, convertToApache, emptySuperblock, raiseFormat, restoreBackup } from './directories.js'
 import { Ensemble } from './ensemble.js'
 import type { Membership } from './installation.js'
 import { isDataFile, membersOf, zooCfgOf } from './installation.js'
@@ -150,7 +149,8 @@ const wipe = (server: Server): Promise<void> => {
 /** Restarts the servers with these voters. They need not serve before the last restart is over. */
 const changeVoters = async (task: Task, voters: readonly ServerId[], servers: readonly Server[]): Promise<void> => {
   const { ensemble } = task
-  const wanted = (ensemble.requested = { ...ensemble.membership, voters })
+  const wanted = { ...ensemble.membership, voters }
+  ensemble.requested = [wanted]
   for (const server of servers) {
     await restart(task, server, wanted)
     await ensemble.loop.sleep(pick(ensemble.loop.random, [1, 300, ELECTION_WAIT_MS]))
@@ -260,10 +260,10 @@ const restoreAll = async (task: Task, backup: Database): Promise<void> => {
     if (performs(task, 'moveFiles', each)) await replaceData(each)
     // `zab restore` refuses a directory that is in use or has data.
     const isRefused = each.isRunning || each.machine.disk.paths().some(isDataFile)
-    if (performs(task, 'restore', each) && !isRefused) {
-      const directory = await directoryOf(each.machine, loop)
-      await restoreDirectory(directory, backup, Zxids.zxid(epoch, 0), { ensemble: id, server: each.id })
-    }
+    // A non-member stays empty, because its zoo.cfg lists other voters.
+    if (!ensemble.members().includes(each)) each.noteDamage()
+    else if (performs(task, 'restore', each) && !isRefused)
+      await restoreBackup(each.machine, loop, backup, Zxids.zxid(epoch, 0), id)
     if (performs(task, 'setId', each)) await ensemble.install(each)
   }
   await start(

@@ -20,6 +20,8 @@ export interface HostSchedule {
   readonly observers: number
   /** The number of machines outside the initial configuration. They have the highest ids. */
   readonly joiners?: number
+  /** With reconfiguration, these machines start together with the founders. */
+  readonly hasEarlyJoiners?: true
   /** Overrides of the generated zoo.cfg. Each has one or more `key=value` pairs, separated by spaces. */
   readonly settings: readonly string[]
   /** Omits the `ensembleId`, as a zoo.cfg from Apache ZooKeeper does. */
@@ -36,7 +38,7 @@ export interface HostSchedule {
   readonly slowDiskOf?: ServerId
   /** Some members lose their power during the first start, after this many of their disk operations. */
   readonly firstCut?: number
-  /** The operator creates the file `initialize`, and starts only a majority of the voters at first. */
+  /** The operator creates the file `initialize`. Without reconfiguration, only a majority of the voters starts first. */
   readonly isDeclared?: true
   /** Lets a power cut keep any sectors of a write, and not only a prefix. */
   readonly tearsSectors?: true
@@ -322,13 +324,14 @@ export const describeHostSettings = (schedule: HostSchedule): readonly string[] 
   return [
     ...settings.map((pairs) => `zoo.cfg has ${pairs}`),
     joiners && `${pluralize(joiners, 'server')} outside the initial configuration`,
+    schedule.hasEarlyJoiners && 'the joiners start together with the founders',
     schedule.lacksId && 'zoo.cfg has no ensembleId',
     hasDynamicFile && 'the server lines are in a dynamicConfigFile',
     hasLocks && 'one client per server holds a lock, with the shortest session timeout',
     networkMicros && `a packet takes about ${networkMicros / 1000} ms`,
     syncMicros && `an fsync takes about ${syncMicros / 1000} ms`,
     schedule.slowDiskOf && `an fsync of server ${schedule.slowDiskOf} takes about ${STEADY_SLOW_SYNC_MS} ms`,
-    schedule.isDeclared && 'a majority starts first, with the file initialize',
+    schedule.isDeclared && 'the first start uses the file initialize',
     schedule.firstCut &&
       `a power cut interrupts the first start after ${pluralize(schedule.firstCut, 'disk operation')}`,
     schedule.tearsSectors && 'a power cut keeps any sectors of an unfinished write',
@@ -415,6 +418,7 @@ export const hostSchedule = record<HostSchedule>('a schedule', {
   observers: wholeNumber(0, 9),
   joiners: optional(wholeNumber(1, 9)),
   settings: t.readonlyArray(textUpTo(1000), 'a list of settings'),
+  hasEarlyJoiners: flag,
   lacksId: flag,
   hasDynamicFile: flag,
   hasLocks: flag,

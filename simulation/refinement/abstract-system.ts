@@ -11,7 +11,7 @@ import { compileSystem } from '../../spec/logic/perform.js'
 import type { Change } from '../../spec/logic/structure.js'
 import type { Guard } from '../../spec/logic/system.js'
 import { zab } from '../../spec/zab.js'
-import type { ConfigurationTracker } from './configuration-tracker.js'
+import { ConfigurationTracker } from './configuration-tracker.js'
 import type { QuorumRequirement } from './quorums.js'
 import type { Reader } from './reader.js'
 import { makeReader } from './reader.js'
@@ -50,23 +50,23 @@ export interface AbstractSystem {
   /** The content of each proposed transaction, by its index in the model. Every log must agree with it (H2). */
   readonly contents: unknown[]
   readonly isSame: (first: unknown, second: unknown) => boolean
-  /** Determines the required quorums. While it is undefined, the quorums of the initial voters apply. */
-  configurations: ConfigurationTracker | undefined
+  /** Determines the required quorums. */
+  readonly configurations: ConfigurationTracker
   readonly isOver: () => boolean
   /** Reports a violation, unless checking has already ended. */
   readonly violated: AbstractSystemOptions['onViolation']
   /** Performs an action, or reports its failed guards. `attempt` describes the concrete step for that report. */
   readonly perform: (action: string, attempt: string, parameters: Parameters) => void
   /**
-   * Adds the configurations and a required quorum within `among` to the parameters, preferably one that enables the
-   * action. Reports a violation and returns undefined if `among` contains no such quorum.
+   * Adds a required quorum within `among` to the parameters, preferably one that enables the action. Reports a
+   * violation and returns undefined if `among` contains no such quorum.
    */
   readonly chooseQuorum: (
     action: string,
     attempt: string,
     parameters: Parameters,
     among: readonly ServerId[],
-    required?: QuorumRequirement,
+    required: QuorumRequirement,
   ) => Parameters | undefined
 }
 
@@ -79,12 +79,6 @@ const clausesOf = ({ system }: CompiledSystem, action: string): readonly string[
 export const makeAbstractSystem = (options: AbstractSystemOptions): AbstractSystem => {
   const { universe, specification = compiledZab, isSame = Object.is, isOver, onViolation, onChange } = options
   const { structure } = universe
-  const voters: QuorumRequirement = {
-    quorums: universe.quorums,
-    parameters: { active: 0, latest: 0 },
-    description: 'the voters',
-    clauses: [],
-  }
   specification.initialize(structure)
 
   const violated: AbstractSystem['violated'] = (violation, failed) => {
@@ -106,12 +100,12 @@ export const makeAbstractSystem = (options: AbstractSystemOptions): AbstractSyst
     violated({ id: action, what, clauses }, failed[0] && { attempt, guard: failed[0], parameters })
   }
 
-  const chooseQuorum: AbstractSystem['chooseQuorum'] = (action, attempt, parameters, among, required = voters) => {
+  const chooseQuorum: AbstractSystem['chooseQuorum'] = (action, attempt, parameters, among, required) => {
     // If no quorum enables the action, the quorum with the fewest failed guards gives the clearest message.
     let best: { readonly chosen: Parameters; readonly failures: number } | undefined
     for (const { id: quorum, members } of required.quorums) {
       if (!members.every((member) => among.includes(member))) continue
-      const chosen = { ...parameters, ...required.parameters, quorum }
+      const chosen = { ...parameters, quorum }
       const failures = system.specification.failing(structure, action, chosen).length
       if (failures === 0) return chosen
       if (best === undefined || failures < best.failures) best = { chosen, failures }
@@ -133,7 +127,7 @@ export const makeAbstractSystem = (options: AbstractSystemOptions): AbstractSyst
     reader,
     contents: [],
     isSame,
-    configurations: undefined,
+    configurations: new ConfigurationTracker(universe, reader, violated),
     isOver,
     violated,
     perform,

@@ -16,7 +16,7 @@ export interface Actor {
     description: string,
     parameters: Parameters,
     among: readonly ServerId[],
-    required: QuorumRequirement | undefined,
+    required: QuorumRequirement,
   ) => void
   readonly violated: (id: string, description: string, clauses: readonly string[]) => void
 }

@@ -1,171 +1,115 @@
 /**
- * Applies the rules of configuration-rules.ts to a run. It records reconfigurations when they are proposed, and reads
- * everything else from the abstract state. It only chooses the quorums and configurations of an action. The guards in
- * spec/configurations.ts then check that choice, except in the oracle.
+ * Decides which quorums each action needs once the voters change. It reads the histories in the state of the
+ * specification, and does not rely on the configuration that a server has in memory.
  *
- * The *abstract state* is the state of the specification (spec/zab.ts). A reconfiguration is a transaction, and its
- * zxid is the `version` of the new configuration. `count` records that the run reached a rare case.
+ * A decision needs a quorum of the last configuration in the history (RECFG-3). Apache ZooKeeper also allows a change
+ * whose quorums do not overlap the previous ones. Until such a change commits, a decision needs a quorum of both.
  */
-import type { Configuration, ServerId } from '../../src/core/configuration.js'
-import type { Epoch, Zxid } from '../../src/core/zxid.js'
+import type { ServerId } from '../../src/core/configuration.js'
+import type { QuorumSystem } from '../../src/core/quorum.js'
+import { votersOf } from '../../src/core/quorum.js'
+import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
-import { sizeOf } from '../../spec/logic/structure.js'
 import * as Symbols from '../../spec/symbols.js'
-import type { Reconfigurations } from './configuration-rules.js'
-import { describeConfigurations, requiredConfigurations, canActivate, canPropose, upTo } from './configuration-rules.js'
-import { reconfigurationSituations } from './situations.js'
 import type { QuorumRequirement } from './quorums.js'
 import type { Reader, Relation } from './reader.js'
 import type { Universe } from './universe.js'
 import type { Violation } from './violation.js'
 
-export interface ConfigurationTracker {
-  // These return the quorums that each action requires. `epoch` and `node` are indices in the model (universe.ts).
-  readonly toStart: (leader: ServerId, node: number, epoch: number) => QuorumRequirement
-  readonly toEstablish: (epoch: number) => QuorumRequirement
-  readonly toCommit: (zxid: Zxid) => QuorumRequirement
-  /** Records a proposed reconfiguration and checks RECFG-1. */
-  readonly proposed: (server: ServerId, zxid: Zxid, configuration: Configuration) => void
-  /** Checks that the server may activate the configuration (RECFG-5, RECFG-9). */
-  readonly activated: (server: ServerId, configuration: Configuration) => void
+/** The quorums that a reconfiguration introduces, and the zxid of its transaction. */
+interface Voters {
+  readonly version: Zxid
+  readonly quorums: QuorumSystem
 }
 
-/** The parts of the abstract system that the tracker uses. */
-interface TrackedSystem {
-  readonly universe: Universe
-  readonly reader: Reader
-  readonly violated: (violation: Violation) => void
-}
-
-/** Creates a tracker for one run, starting from the `initial` configuration. */
-export const makeConfigurationTracker = (
-  initial: Configuration,
-  system: TrackedSystem,
-  count: (what: string) => void = () => undefined,
-): ConfigurationTracker => new Tracker(initial, system, count)
-
-class Tracker implements ConfigurationTracker {
+/** In all methods, `epoch` and `node` are indices in the model (universe.ts). */
+export class ConfigurationTracker {
   /** All proposed reconfigurations, in zxid order. */
-  private known: readonly Configuration[] = []
+  private known: readonly Voters[] = []
 
   constructor(
-    private readonly initial: Configuration,
-    private readonly system: TrackedSystem,
-    private readonly count: (what: string) => void,
+    private readonly universe: Universe,
+    private readonly reader: Reader,
+    private readonly violated: (violation: Violation) => void,
   ) {}
 
-  /**
-   * Returns the quorums that may start an epoch. Each includes the leader, which supplies the initial history, even if
-   * a pending reconfiguration removes the leader from the voters.
-   */
+  /** Returns the quorums that may start an epoch. Each includes the leader, even if its removal is pending. */
   toStart(leader: ServerId, node: number, epoch: number): QuorumRequirement {
-    const reported = this.reconfigurationsIn(epoch, Symbols.reported, node, epoch)
-    if (isLastPending(reported)) this.count(reconfigurationSituations.unfinished)
-    return this.requirementOf(reported, ['RECFG-6', 'RECFG-3'], leader)
+    return this.requirementOf(this.changesIn(Symbols.reported, node, epoch), epoch, leader)
   }
 
   toEstablish(epoch: number): QuorumRequirement {
     // An epoch has no proposals before it is established, so its epoch history is still the initial history.
-    return this.requirementOf(this.reconfigurationsIn(epoch, Symbols.epochHistory, epoch), ['RECFG-6'])
+    return this.requirementOf(this.changesIn(Symbols.epochHistory, epoch), epoch)
   }
 
-  /** Returns the quorums that may commit the zxid, given the reconfigurations up to it. */
+  /** Returns the quorums that may commit the zxid. Before a pending change, those of the old voters also suffice. */
   toCommit(zxid: Zxid): QuorumRequirement {
-    const before = upTo(this.inEpochOf(zxid), zxid)
-    if (isLastPending(before)) this.count(reconfigurationSituations.joint)
-    return this.requirementOf(before, ['RECFG-3'])
-  }
-
-  /** Checks that all earlier reconfigurations are committed (RECFG-1), and records the new one under its zxid. */
-  proposed(server: ServerId, zxid: Zxid, configuration: Configuration): void {
-    const before = this.inEpochOf(zxid).filter((other) => Zxids.isBefore(other.configuration.version, zxid))
-    const pending = before.at(-1)?.configuration.version ?? Zxids.ZERO
-    if (!canPropose(before))
-      this.system.violated({ id: 'RECFG-1', what: showEarlyProposal(server, zxid, pending), clauses: ['RECFG-1'] })
-    this.count(reconfigurationSituations.proposed)
-    const others = this.known.filter(({ version }) => !Zxids.equals(version, zxid))
-    this.known = [...others, { ...configuration, version: zxid }].toSorted(byVersion)
-    const { universe, reader } = this.system
-    universe.configurations?.define(reader.transactionOf(zxid), configuration.quorums)
-    // The invariant speaks of all quorums of the configuration, so add them before any action needs one.
-    universe.quorumsOf([configuration.quorums])
-  }
-
-  /** Checks that the server activates a committed configuration (RECFG-5, RECFG-9). */
-  activated(server: ServerId, configuration: Configuration): void {
-    const committed = this.known.filter((each) => this.isIn(each, Symbols.committed))
-    if (!canActivate(this.initial, committed, (epoch) => this.isAgreed(epoch), configuration)) {
-      const what = showEarlyActivation(server, configuration)
-      this.system.violated({ id: 'RECFG-5', what, clauses: ['RECFG-5', 'RECFG-9'] })
+    const epoch = this.reader.epochOf(zxid.epoch)
+    const changes = this.changesIn(Symbols.epochHistory, epoch)
+    const earlier = changes.filter(({ version }) => !Zxids.isAfter(version, zxid))
+    const latest = this.requirementOf(changes, epoch)
+    if (earlier.length === changes.length) return latest
+    const { quorums, description } = this.requirementOf(earlier, epoch)
+    return {
+      ...latest,
+      quorums: [...latest.quorums, ...quorums],
+      description: `${description}, or of ${latest.description}`,
     }
-    // A version e:0 only relabels the initial configuration, so it does not count as a reconfiguration.
-    if (!Zxids.isNewLeaderZxid(configuration.version)) this.count(reconfigurationSituations.activated)
   }
 
-  /** Returns whether `relation(...first, t)` holds for the transaction t that proposed the configuration. */
-  private isIn({ version }: Configuration, relation: Relation, ...first: readonly number[]): boolean {
-    const transaction = this.system.universe.transactionOf(version)
-    return transaction !== undefined && this.system.reader.holds(relation, ...first, transaction)
+  /** Records a reconfiguration, and checks that the previous one is committed (RECFG-1). */
+  proposed(server: ServerId, zxid: Zxid, quorums: QuorumSystem): void {
+    const epoch = this.reader.epochOf(zxid.epoch)
+    const previous = this.changesIn(Symbols.epochHistory, epoch).findLast(({ version }) =>
+      Zxids.isBefore(version, zxid),
+    )
+    if (previous !== undefined && !this.isCommittedBy(epoch, previous)) {
+      const proposes = `server ${server} proposes reconfiguration ${Zxids.show(zxid)}`
+      const what = `${proposes} before reconfiguration ${Zxids.show(previous.version)} is committed`
+      this.violated({ id: 'RECFG-1', what, clauses: ['RECFG-1'] })
+    }
+    const others = this.known.filter(({ version }) => !Zxids.equals(version, zxid))
+    this.known = [...others, { version: zxid, quorums }].sort((one, other) => Zxids.compare(one.version, other.version))
   }
 
-  /** Returns the proposed reconfigurations t for which `relation(...first, t)` holds, as `epoch` may regard them. */
-  private reconfigurationsIn(epoch: number, relation: Relation, ...first: readonly number[]): Reconfigurations {
-    return this.known
-      .filter((configuration) => this.isIn(configuration, relation, ...first))
-      .map((configuration) => ({ configuration, isCommitted: this.isCommittedBy(epoch, configuration) }))
+  /** Returns the quorums that a history with these changes requires. `including` is added to each quorum. */
+  private requirementOf(changes: readonly Voters[], epoch: number, including?: ServerId): QuorumRequirement {
+    const { universe } = this
+    const last = changes.at(-1)
+    if (last === undefined) return { quorums: universe.quorums, description: 'the voters', clauses: [] }
+    const previous = changes.at(-2) ?? { version: Zxids.ZERO, quorums: universe.quorumSystem }
+    const required = this.isCommittedBy(epoch, last) || this.overlap(previous, last) ? [last] : [previous, last]
+    const systems = required.map(({ quorums }) => quorums)
+    const description = required.map(showVoters).join(' and ')
+    return { quorums: universe.quorumsOf(systems, including), description, clauses: ['RECFG-3'] }
   }
 
-  /** Returns whether this epoch or an earlier one has committed the configuration. */
-  private isCommittedBy(epoch: number, configuration: Configuration): boolean {
-    for (let each = epoch; each > 0; each -= 1) if (this.isIn(configuration, Symbols.committedIn, each)) return true
+  /** Returns whether each quorum of one configuration shares a server with each quorum of the other. */
+  private overlap(first: Voters, second: Voters): boolean {
+    const { quorumsOf } = this.universe
+    return quorumsOf([first.quorums]).every((one) =>
+      quorumsOf([second.quorums]).every((other) => one.members.some((id) => other.members.includes(id))),
+    )
+  }
+
+  /** Returns the reconfigurations t for which `relation(...first, t)` holds. */
+  private changesIn(relation: Relation, ...first: readonly number[]): readonly Voters[] {
+    return this.known.filter((change) => this.isIn(change, relation, ...first))
+  }
+
+  /** A commit by a later epoch does not count, because an epoch in between may have started without the change. */
+  private isCommittedBy(epoch: number, change: Voters): boolean {
+    for (let each = epoch; each > 0; each -= 1) if (this.isIn(change, Symbols.committedIn, each)) return true
     return false
   }
 
-  private inEpochOf(zxid: Zxid): Reconfigurations {
-    const epoch = this.system.reader.epochOf(zxid.epoch)
-    return this.reconfigurationsIn(epoch, Symbols.epochHistory, epoch)
-  }
-
-  /**
-   * Returns the quorums that a history with these reconfigurations requires. `including` is added to each quorum, and a
-   * violation cites `clauses`.
-   */
-  private requirementOf(
-    history: Reconfigurations,
-    clauses: readonly string[],
-    including?: ServerId,
-  ): QuorumRequirement {
-    const configurations = requiredConfigurations(this.initial, history)
-    const systems = configurations.map(({ quorums }) => quorums)
-    const quorums = this.system.universe.quorumsOf(systems, including)
-    const [active = 0, latest = active] = configurations.map((each) => this.indexOf(each))
-    return { quorums, parameters: { active, latest }, description: describeConfigurations(configurations), clauses }
-  }
-
-  private indexOf(configuration: Configuration): number {
-    const { universe, reader } = this.system
-    if (configuration === this.initial) return 0
-    return universe.configurations?.idOf(reader.transactionOf(configuration.version)) ?? 0
-  }
-
-  /**
-   * Returns whether this epoch or a later epoch is established. A later leader can inherit the configuration version
-   * that an earlier leader assigned.
-   */
-  private isAgreed(epoch: Epoch): boolean {
-    const { universe, reader } = this.system
-    const epochs = Array.from({ length: sizeOf(universe.structure, 'epoch') }, (_, id) => id)
-    return epochs.slice(reader.epochOf(epoch)).some((id) => reader.holds(Symbols.established, id))
+  private isIn({ version }: Voters, relation: Relation, ...first: readonly number[]): boolean {
+    const transaction = this.universe.transactionOf(version)
+    return transaction !== undefined && this.reader.holds(relation, ...first, transaction)
   }
 }
 
-const isLastPending = (history: Reconfigurations): boolean => history.at(-1)?.isCommitted === false
-
-const byVersion = (one: Configuration, other: Configuration): number => Zxids.compare(one.version, other.version)
-
-const showEarlyProposal = (server: ServerId, zxid: Zxid, before: Zxid): string =>
-  `server ${server} proposes reconfiguration ${Zxids.show(zxid)} ` +
-  `before reconfiguration ${Zxids.show(before)} is committed`
-
-const showEarlyActivation = (server: ServerId, configuration: Configuration): string =>
-  `server ${server} activates the uncommitted configuration ${describeConfigurations([configuration])}`
+/** Returns a text such as `{1, 2, 3} (version 1:2)`. */
+const showVoters = ({ version, quorums }: Voters): string =>
+  `{${votersOf(quorums).join(', ')}} (version ${Zxids.show(version)})`

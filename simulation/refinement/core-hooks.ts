@@ -6,11 +6,11 @@ import { originOf } from '../world/ensemble-age.js'
 import { isSameTransaction } from '../world/equality.js'
 import { isCorePacket } from '../world/machines/node.js'
 import type { Checker, WorldOptions } from '../world/options.js'
-import { ensembleOf, isReconfigurable, serversOf, votersOf } from '../world/options.js'
+import { serversOf, votersOf } from '../world/options.js'
 import { quorumsOf } from '../world/quorums.js'
 import { showEvent } from '../world/reports/show.js'
 import type { Report } from '../world/world-hooks.js'
-import type { Configuration, ServerId } from '../../src/core/configuration.js'
+import type { ServerId } from '../../src/core/configuration.js'
 import type { Durable, DurableState } from '../../src/core/effect.js'
 import type { QuorumMessage } from '../../src/core/message.js'
 import type { Peer } from '../../src/core/peer.js'
@@ -55,10 +55,8 @@ export interface CoreHost {
   readonly voters: readonly ServerId[]
   /** All servers other than the initial voters: observers, and servers that may join later. */
   readonly observers: readonly ServerId[]
-  /** The quorum system. Defaults to majorities of the voters. */
+  /** The initial quorum system. Defaults to majorities of the voters. */
   readonly quorums?: QuorumSystem
-  /** The initial configuration, when the ensemble may be reconfigured. Without it the quorums never change. */
-  readonly configuration?: Configuration
   /** The zxid of every server's initial snapshot, which also sets the initial epoch. Defaults to zero. */
   readonly origin?: Zxid
   readonly report: Report
@@ -101,7 +99,6 @@ const hostOf = (options: WorldOptions, report: Report): CoreHost => {
     origin: originOf(options),
     isSame: isSameTransaction,
     quorums: quorumsOf(voters, options.groups),
-    ...(isReconfigurable(options) && { configuration: ensembleOf(options) }),
   }
 }
 

@@ -4,7 +4,7 @@
  * A voter performs `loseDisk` and `rejoin` when it sends ACKEPOCH. Until then, the other servers cannot tell its loss
  * from a crash. Its writes and its state machine stutter until its currentEpoch is durable, and then are `recover`.
  *
- * An observer passes no fence, and no quorum relies on its disk. In the protocol, it therefore keeps its former log and
+ * No quorum relies on the disk of an observer or a joiner. In the protocol, it therefore keeps its former log and
  * promises. Its recovery is an ordinary SNAP, which suits every learner.
  */
 import type { ServerId } from '../../src/core/configuration.js'

@@ -54,8 +54,6 @@ export const applyWrite = <T>(disk: DurableState<T>, durable: Durable<T>): Durab
     }
     case 'Snapshot':
       return { ...disk, base: durable.zxid, entries: Sequences.fromArray(durable.entries) }
-    case 'Configuration':
-      return { ...disk, configuration: durable.configuration }
   }
 }
 
@@ -78,8 +76,7 @@ const visibleLog = ({ disk, writes }: Storage<unknown>): readonly Zxid[] => [
 
 /** Counts the writes before the first one that holds back later appends: [Append, Truncate, Append] gives 1. */
 const visibleCount = (writes: readonly PendingWrite<unknown>[]): number => {
-  // A configuration write has no abstract action, so it holds nothing back.
-  const blocked = writes.findIndex(({ durable: { kind } }) => kind !== 'Append' && kind !== 'Configuration')
+  const blocked = writes.findIndex(({ durable: { kind } }) => kind !== 'Append')
   return blocked < 0 ? writes.length : blocked
 }
 
@@ -136,9 +133,6 @@ const observeDurable = (
         { kind: 'HasLog', log: logOf(disk) },
         { kind: 'Flushed', zxid: lastZxidOn(disk) },
       ]
-    // Configurations are checked on activation. A recovered configuration was already active before the crash.
-    case 'Configuration':
-      return []
   }
 }
 

@@ -6,7 +6,7 @@
  * core's state and writes (observe.ts, disk.ts). The oracle infers them from messages.
  * Elections, timers and pings produce no observation, so they are stuttering steps.
  */
-import type { Configuration, ServerId } from '../../src/core/configuration.js'
+import type { ServerId } from '../../src/core/configuration.js'
 import type { Entry } from '../../src/core/message.js'
 import type { Epoch, Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
@@ -53,7 +53,6 @@ interface Details {
   readonly Restored: { readonly zxid: Zxid }
   readonly SteppedDown: unknown
   readonly Sent: { readonly to: ServerId; readonly claim: SentClaim }
-  readonly Activated: { readonly configuration: Configuration }
   /** `log` lists the zxid of the snapshot, followed by the zxids of the entries. */
   readonly HasLog: { readonly log: readonly Zxid[] }
   readonly HasEntries: { readonly entries: readonly Entry<unknown>[] }
@@ -71,7 +70,7 @@ export type Mapping = { readonly [Kind in keyof Details]: (actor: Actor, observa
 /** Commits `zxid` as part of the observed step. A violation names the step's last zxid, which the ACKs belong to. */
 export const commit = (actor: Actor, zxid: Zxid, { zxid: last, among }: Observation<'Committed'>): void => {
   const parameters = { zxid: actor.reader.transactionOf(zxid) }
-  const required = actor.system.configurations?.toCommit(zxid)
+  const required = actor.system.configurations.toCommit(zxid)
   actor.performWithQuorum('commit', `commits ${Zxids.show(last)} with ACKs`, parameters, among, required)
 }
 
@@ -100,7 +99,7 @@ export const abstractMapping: Mapping = {
   Discovered: ({ performWithQuorum, server, node, reader, system }, { epoch, among }) => {
     const id = reader.epochOf(epoch)
     const parameters = { ...reader.reportOf(node, id), leader: node, source: node, epoch: id }
-    const required = system.configurations?.toStart(server, node, id)
+    const required = system.configurations.toStart(server, node, id)
     performWithQuorum('startEpoch', `starts epoch ${epoch} with promises`, parameters, among, required)
   },
 
@@ -132,14 +131,14 @@ export const abstractMapping: Mapping = {
 
   Established: ({ performWithQuorum, reader, system }, { epoch, among }) => {
     const id = reader.epochOf(epoch)
-    const required = system.configurations?.toEstablish(id)
+    const required = system.configurations.toEstablish(id)
     performWithQuorum('establish', `establishes epoch ${epoch} with ACKs`, { epoch: id }, among, required)
   },
 
   Proposed: ({ perform, server, reader, system }, { epoch, entry: { zxid, transaction, configuration } }) => {
     const id = system.universe.transactionOf(zxid) ?? system.universe.propose(zxid)
     system.contents[id] = transaction
-    if (configuration !== undefined) system.configurations?.proposed(server, zxid, configuration)
+    if (configuration !== undefined) system.configurations.proposed(server, zxid, configuration.quorums)
     perform('propose', `proposes ${Zxids.show(zxid)}`, { epoch: reader.epochOf(epoch), zxid: id })
   },
 
@@ -189,8 +188,6 @@ export const abstractMapping: Mapping = {
   SteppedDown: () => undefined,
 
   Sent: ({ system, server }, { to, claim }) => checkClaim(system, server, to, claim),
-
-  Activated: ({ system, server }, { configuration }) => system.configurations?.activated(server, configuration),
 
   HasLog: ({ violated, node, reader, system }, { log }) => {
     const [concrete, abstract] = [reader.transactionsOf(log), new Set(reader.rowOf(Symbols.log, node))]

@@ -7,17 +7,17 @@ import { makeMonitor } from '../../spec/logic/monitor.js'
 import type { Statement, System } from '../../spec/logic/system.js'
 import { properties } from '../../spec/properties.js'
 import { protocol } from '../../spec/protocol/system.js'
-import { invariant } from '../../proofs/induction/configurations.js'
+import { abstractInvariant } from '../../proofs/induction/invariant.js'
 import { fixedQuorumInvariant } from '../../proofs/protocol/invariant.js'
 import type { Violation } from './violation.js'
 
 /** Typical sizes of the sorts. They affect only speed. */
-const SIZES = { node: 4, quorum: 4, configuration: 2, epoch: 10, transaction: 50 }
+const SIZES = { node: 4, quorum: 4, epoch: 10, transaction: 50 }
 
 /** Returns the properties, and the invariant of the protocol or else of spec/zab.ts. They differ in K1 and K4. */
 export const statementsOf = ({ name }: System): readonly Statement[] => [
   ...properties,
-  ...(name === protocol.name ? fixedQuorumInvariant : invariant),
+  ...(name === protocol.name ? fixedQuorumInvariant : abstractInvariant),
 ]
 
 const monitors = new WeakMap<System, Monitor>()

@@ -12,9 +12,8 @@ import * as Histories from '../../src/core/history.js'
 import type { QuorumMessage } from '../../src/core/message.js'
 import type { Peer } from '../../src/core/peer.js'
 import type { LeaderPhase, Leading, Learner } from '../../src/core/state.js'
-import type { Epoch, Zxid } from '../../src/core/zxid.js'
+import type { Epoch } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
-import type { Quorums } from './quorums.js'
 import type { Observation } from './mapping.js'
 import { claimOf } from './messages.js'
 
@@ -59,54 +58,31 @@ export const observeMessage = (
 export const observeStep = (
   before: Peer<unknown>,
   after: Peer<unknown>,
-  quorums: Quorums,
   sends: Sends<unknown> = () => NONE,
 ): readonly Observation[] => {
-  const { committed } = after.configuration
-  // A change of the committed configuration means that the server has activated a new one.
-  const activation: readonly Observation[] =
-    committed === before.configuration.committed ? NONE : [{ kind: 'Activated', configuration: committed }]
   // States are immutable, so equal references mean that neither part changed.
-  if (before.role === after.role && before.history === after.history) return activation
-  // With reconfiguration, any follower may count toward a quorum, and a commit is split at each reconfiguration.
-  const canCount = quorums === 'Fixed' ? isCounted : isFollower
-  const ends = quorums === 'Fixed' ? wholeCommit : commitParts
-  return [
-    ...observeLeader(before, after, canCount, sends),
-    ...observeCommits(before, after, canCount, ends),
-    ...observeDeliveries(before, after),
-    ...activation,
-  ]
+  if (before.role === after.role && before.history === after.history) return NONE
+  return [...observeLeader(before, after, sends), ...observeCommits(before, after), ...observeDeliveries(before, after)]
 }
 
 const NONE: readonly never[] = []
 
-/** Returns whether a learner can count toward a quorum. */
-type CanCount = (learner: Learner) => boolean
-
-const isCounted: CanCount = (learner) => learner.isCounted
-
 /**
- * With reconfiguration, any follower may count, and configuration-rules.ts decides which ones are voters. The core's
- * `isCounted` flag is unsuitable, because it changes in the step that commits a reconfiguration.
+ * Returns whether the leader may have counted the learner. The flag `isCounted` is not enough, because one step can
+ * commit and then change the voters. configuration-tracker.ts decides which followers are voters.
  */
-const isFollower: CanCount = ({ isObserver }) => !isObserver
+const canCount = ({ isCounted, isObserver }: Learner): boolean => isCounted || !isObserver
 
 /** Returns what the server did as leader in this step, apart from commits. Empty if it was not a leader. */
-const observeLeader = (
-  before: Peer<unknown>,
-  after: Peer<unknown>,
-  canCount: CanCount,
-  sends: Sends<unknown>,
-): readonly Observation[] => {
+const observeLeader = (before: Peer<unknown>, after: Peer<unknown>, sends: Sends<unknown>): readonly Observation[] => {
   const role = after.role.kind === 'Leading' ? after.role : undefined
   const former = before.role.kind === 'Leading' ? before.role : undefined
   if (role === undefined)
     // A leader can propose and step down in the same step.
     return former === undefined ? NONE : [...observeProposals(former, before, after), { kind: 'SteppedDown' }]
   return [
-    ...observeDiscovery(former, role, after.self, canCount),
-    ...observeEstablishment(former, role, after.self, canCount, sends),
+    ...observeDiscovery(former, role, after.self),
+    ...observeEstablishment(former, role, after.self, sends),
     ...observeProposals(role, before, after),
     ...observeOwnAck(former, role),
   ]
@@ -121,7 +97,6 @@ const observeDiscovery = (
   former: Leading | undefined,
   { phase, learners }: Leading,
   self: ServerId,
-  canCount: CanCount,
 ): readonly Observation[] => {
   // The test for `CollectingEpochs` only narrows the type to the phases that have an epoch.
   if (hasStarted(former?.phase) || !hasStarted(phase) || phase.kind === 'CollectingEpochs') return NONE
@@ -141,7 +116,6 @@ const observeEstablishment = (
   former: Leading | undefined,
   role: Leading,
   self: ServerId,
-  canCount: CanCount,
   sends: Sends<unknown>,
 ): readonly Observation[] => {
   const { phase, learners, committedFloor } = role
@@ -177,49 +151,17 @@ const observeOwnAck = (former: Leading | undefined, { phase, ownAck }: Leading):
     : NONE
 
 /** Returns `Committed` if the leader committed proposals of its own epoch (BCAST-5). */
-const observeCommits = (
-  before: Peer<unknown>,
-  after: Peer<unknown>,
-  canCount: CanCount,
-  ends: CommitEnds,
-): readonly Observation[] => {
+const observeCommits = (before: Peer<unknown>, after: Peer<unknown>): readonly Observation[] => {
   const { role, history, self } = after
   if (role.kind !== 'Leading' || role.phase.kind !== 'Broadcasting') return NONE
   const last = Histories.committedZxid(history)
   if (last.epoch !== role.phase.epoch || !Zxids.isAfter(last, Histories.committedZxid(before.history))) return NONE
-  return ends(before.history, last).map((zxid) => {
-    const hasAcknowledged = (learner: Learner): boolean =>
-      canCount(learner) && learner.stage.kind === 'Synced' && !Zxids.isBefore(learner.stage.acked, zxid)
-    return {
-      kind: 'Committed',
-      zxid,
-      among: [
-        ...(Zxids.isBefore(role.ownAck, zxid) ? NONE : [self]),
-        ...role.learners.filter(hasAcknowledged).map(({ id }) => id),
-      ],
-    }
-  })
-}
-
-/** Returns the zxid of each abstract `commit` action for one real step that commits everything up to `last`. */
-type CommitEnds = (before: Histories.History<unknown>, last: Zxid) => readonly Zxid[]
-
-const wholeCommit: CommitEnds = (_, last) => [last]
-
-/**
- * Splits a commit before and after each reconfiguration, because each part needs different quorums (RECFG-3). For
- * example, committing 1:1 to 1:5 with a reconfiguration at 1:3 gives [1:2, 1:3, 1:5].
- */
-const commitParts: CommitEnds = (before, last) => {
-  const entries = Histories.between(before, Histories.committedZxid(before), last).filter(
-    ({ zxid }) => zxid.epoch === last.epoch,
-  )
-  // A part ends at each reconfiguration and at the entry just before it.
-  const boundaries = entries.filter((entry, index) =>
-    [entry, entries[index + 1]].some((other) => other?.configuration !== undefined),
-  )
-  const ends = boundaries.map(({ zxid }) => zxid).filter((zxid) => !Zxids.equals(zxid, last))
-  return [...ends, last]
+  const hasAcknowledged = (learner: Learner): boolean =>
+    canCount(learner) && learner.stage.kind === 'Synced' && !Zxids.isBefore(learner.stage.acked, last)
+  const followers = role.learners.filter(hasAcknowledged).map(({ id }) => id)
+  return [
+    { kind: 'Committed', zxid: last, among: Zxids.isBefore(role.ownAck, last) ? followers : [self, ...followers] },
+  ]
 }
 
 /** Returns `Delivered` if a commit (BCAST-6) or a snapshot changed the committed zxid. */

@@ -226,7 +226,7 @@ const promise = (actor: Actor, description: string, epoch: Epoch, leader: Server
 const startEpoch = (actor: Actor, { epoch, among }: Observation<'Discovered'>): void => {
   const { perform, performWithQuorum, server, node, reader, system } = actor
   const id = reader.epochOf(epoch)
-  const required = system.configurations?.toStart(server, node, id)
+  const required = system.configurations.toStart(server, node, id)
   const candidacy = findOrAddConnection(actor, Messages.sentLeaderInfo, server, epoch)
   // With reconfiguration, `among` also lists followers that do not vote. They may be ahead of the leader.
   for (const voter of among.filter((each) => reader.isVoter(reader.nodeOf(each)))) {

@@ -1,15 +1,12 @@
 /**
  * Gives each quorum an id, because the abstract system treats a quorum as a single value rather than as a set.
  *
- * The minimal quorums of the initial configuration exist from the start. Joint quorums (RECFG-3) are created on first
- * use. They are the minimal sets that contain a quorum of each configuration.
+ * The minimal quorums of the initial configuration exist from the start. Those of later configurations are created on
+ * first use.
  */
 import type { ServerId } from '../../src/core/configuration.js'
 import type { QuorumSystem } from '../../src/core/quorum.js'
 import { isQuorum, votersOf } from '../../src/core/quorum.js'
-
-/** Whether a run may reconfigure the ensemble. */
-export type Quorums = 'Fixed' | 'Changing'
 
 export interface QuorumElement {
   readonly id: number
@@ -19,8 +16,6 @@ export interface QuorumElement {
 /** The quorums that can authorize an action. */
 export interface QuorumRequirement {
   readonly quorums: readonly QuorumElement[]
-  /** The configurations that they are quorums of, as the action's parameters (spec/configurations.ts). */
-  readonly parameters: Readonly<Record<'active' | 'latest', number>>
   /** A description of the voters or configurations, for violation messages. */
   readonly description: string
   readonly clauses: readonly string[]

@@ -8,19 +8,13 @@
  * writes, failed fsyncs and lost disks (refinement/data-loss.ts). It stays there until the first of these events, which
  * the protocol does not describe:
  *
- * - A leader proposes a reconfiguration.
+ * - A leader proposes a change of the voters.
  * - A wiped server supports a leader or leads, because no voter has a transaction yet (ELEC-10.3).
  * - An operator restores the disk of a voter that has made a promise since its loss.
  * - An incomplete observer joins an epoch below a promise that it has lost.
  *
  * From that event on, the run is checked against the *abstract system* (spec/zab.ts, refinement/mapping.ts). It
- * continues in the same state, because that state is valid with one configuration.
- *
- * If the host supplies an initial configuration, the checker also supports reconfiguration:
- *
- * - It derives the required quorums from the abstract histories and commits, independently of the core's configuration
- *   (configuration-rules.ts: RECFG-1, 3, 6). Each such quorum is an element of the sort `quorum`.
- * - A server may activate only a committed configuration (RECFG-5, RECFG-9).
+ * continues in the same state. configuration-tracker.ts derives the required quorums from the abstract histories.
  *
  * The abstract system never loses durable data. There, an incomplete server keeps its former log and promises until it
  * adopts an epoch. A new leader may lack an uncommitted entry of that log, for example. The check then ends without a
@@ -41,11 +35,11 @@ import { zab } from '../../spec/zab.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import * as Histories from '../../src/core/history.js'
 import type { Peer } from '../../src/core/peer.js'
+import { areSame } from '../../src/core/quorum.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import type { AbstractSystem } from './abstract-system.js'
 import { makeAbstractSystem } from './abstract-system.js'
-import { makeConfigurationTracker } from './configuration-tracker.js'
 import type { CoreChecker, CoreHost, CoreHooks } from './core-hooks.js'
 import { onCore } from './core-hooks.js'
 import type { Loss } from './data-loss.js'
@@ -58,14 +52,13 @@ import { monitorFor, violationOfStatement } from './monitors.js'
 import type { Context } from './observe.js'
 import { contextOfStep, NO_CONTEXT, observeMessage, observeStep } from './observe.js'
 import { protocolMapping } from './protocol-mapping.js'
-import type { Quorums } from './quorums.js'
 import { countSituations, situations } from './situations.js'
 import type { Universe } from './universe.js'
 import { makeUniverse } from './universe.js'
 import type { Violation } from './violation.js'
 import { showViolation } from './violation.js'
 
-export { situations, reconfigurationSituations } from './situations.js'
+export { situations } from './situations.js'
 
 export interface RefinementOptions {
   /** Checks the whole invariant once per this many actions. Other steps check only what they changed. */
@@ -94,19 +87,9 @@ export const runEvents = {
 /** Returns the name under which `count` receives an action. The two systems share some names of actions. */
 export const actionEvent = (system: 'protocol' | 'abstract', action: string): string => `${system} action: ${action}`
 
-const union = <Item>(one: readonly Item[], other: readonly Item[]): readonly Item[] => [...new Set([...one, ...other])]
-
-/** The symbols of both systems, so that a run can continue from one on the other. */
-const jointVocabulary: System = {
-  ...protocol,
-  sorts: union(protocol.sorts, zab.sorts),
-  rigid: union(protocol.rigid, zab.rigid),
-  state: union(protocol.state, zab.state),
-  initial: union(protocol.initial, zab.initial),
-}
-
-const compiledProtocol = compileSystem(jointVocabulary)
-const abstractContinuation = compileSystem({ ...jointVocabulary, name: zab.name, actions: zab.actions })
+const compiledProtocol = compileSystem(protocol)
+/** The abstract system with all symbols of the protocol, so that a run can continue on it. */
+const abstractContinuation = compileSystem({ ...protocol, name: zab.name, actions: zab.actions })
 
 const isOnProtocol = ({ specification }: AbstractSystem): boolean => specification === compiledProtocol
 
@@ -122,7 +105,6 @@ export const coreRefinement =
 /** The abstract side of one run. */
 interface AbstractRun {
   readonly system: AbstractSystem
-  readonly quorums: Quorums
   readonly servers: Map<ServerId, TrackedServer>
   /** Marks the start of a real server's step. `what` describes that step in any violation that follows. */
   readonly begin: (what: () => string) => void
@@ -137,12 +119,10 @@ interface AbstractRun {
  * properties. The first violation goes to the host and ends checking.
  */
 const startRun = (host: CoreHost, options: RefinementOptions): AbstractRun => {
-  const { configuration, report, isSame } = host
+  const { report, isSame } = host
   const { count, performed, system: specification = compiledProtocol } = options
   const universe = universeOf(host, specification.system)
   const { structure } = universe
-  // The host supplies a configuration only with reconfiguration.
-  const quorums = configuration === undefined ? 'Fixed' : 'Changing'
   const checkState = makeStateCheck(structure, options)
   const show = (changes: readonly Change[]): readonly string[] =>
     changes.filter(isWorthShowing).map((each) => showChange(structure, each))
@@ -170,7 +150,6 @@ const startRun = (host: CoreHost, options: RefinementOptions): AbstractRun => {
       if (violation !== undefined) system.violated(violation)
     },
   })
-  system.configurations = configuration && makeConfigurationTracker(configuration, system, count)
   const attempt = (steps: () => void): void => {
     isAttempt = !isOnProtocol(system)
     steps()
@@ -184,7 +163,7 @@ const startRun = (host: CoreHost, options: RefinementOptions): AbstractRun => {
     for (const { id, loss } of servers.values()) if (loss !== undefined) attempt(() => undoLoss(system, id, loss))
   }
   count?.(runEvents.started)
-  return { system, quorums, servers, attempt, leaveProtocol, begin: (what) => (current = { what, changes: [] }) }
+  return { system, servers, attempt, leaveProtocol, begin: (what) => (current = { what, changes: [] }) }
 }
 
 /** `omitted` changes for every earlier epoch at once, which would hide the other changes. */
@@ -203,8 +182,8 @@ const countAction = (
 }
 
 /** Creates the model's servers and initial quorums. `origin` is the zxid of the initial snapshot. */
-const universeOf = ({ voters, observers, configuration, quorums, origin }: CoreHost, system: System): Universe => {
-  const quorumSystem = configuration?.quorums ?? quorums ?? { kind: 'Majority', voters }
+const universeOf = ({ voters, observers, quorums, origin }: CoreHost, system: System): Universe => {
+  const quorumSystem = quorums ?? { kind: 'Majority', voters }
   const useDefaultMaximumEpoch = undefined
   return makeUniverse([...voters, ...observers], quorumSystem, useDefaultMaximumEpoch, origin, system)
 }
@@ -239,7 +218,7 @@ interface TrackedServer {
 
 /** Returns the hooks that turn each server's steps, messages, writes and crashes into observations. */
 const hooksOf = (run: AbstractRun, { count }: RefinementOptions): CoreHooks<unknown> => {
-  const { system, quorums, servers, begin } = run
+  const { system, servers, begin } = run
   /** Returns the server's record, which it creates on first use. `what` begins a new step and describes it. */
   const track = (id: ServerId, what?: () => string): TrackedServer => {
     if (what !== undefined) begin(() => `server ${id} ${what()}`)
@@ -263,7 +242,7 @@ const hooksOf = (run: AbstractRun, { count }: RefinementOptions): CoreHooks<unkn
       const server = track(id, what)
       // The context is the epoch and the leader under which the server sends this step's messages and writes.
       server.context = contextOfStep(before, after)
-      const observations = observeStep(before, after, quorums, sends)
+      const observations = observeStep(before, after, sends)
       const reliesOnLoss = observations.some(
         (each) => each.kind === 'Discovered' && each.among.some((voter) => isIncomplete(track(voter))),
       )
@@ -376,7 +355,8 @@ const observeIncomplete = (run: AbstractRun, server: TrackedServer, observation:
 }
 
 const apply = ({ system, leaveProtocol }: AbstractRun, { id }: TrackedServer, observation: Observation): void => {
-  if (observation.kind === 'Proposed' && observation.entry.configuration !== undefined) leaveProtocol()
+  const proposed = observation.kind === 'Proposed' ? observation.entry.configuration : undefined
+  if (proposed !== undefined && !areSame(proposed.quorums, system.universe.quorumSystem)) leaveProtocol()
   applyObservation(system, id, observation, isOnProtocol(system) ? protocolMapping : abstractMapping)
 }
 

@@ -12,9 +12,8 @@ export const showMessage = (message: QuorumMessage<unknown>): string => {
     case 'ACKEPOCH':
       return `ACKEPOCH (current epoch ${message.currentEpoch}, last zxid ${Zxids.show(message.lastZxid)})`
     case 'LEADERINFO':
-      return `${message.type} ${message.epoch}`
     case 'NEWLEADER':
-      return `${message.type} ${message.epoch}${withConfiguration(message.configuration)}`
+      return `${message.type} ${message.epoch}`
     case 'PROPOSAL':
     case 'INFORM':
     case 'INFORMANDACTIVATE':

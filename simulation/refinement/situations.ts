@@ -10,14 +10,6 @@ export const situations = {
   snapshot: 'a server starts from a snapshot',
 } as const
 
-/** Additional coverage points for runs with reconfiguration. */
-export const reconfigurationSituations = {
-  proposed: 'a reconfiguration is proposed',
-  joint: 'a commit needs quorums of two configurations',
-  unfinished: 'an epoch starts with a reconfiguration that is not committed',
-  activated: 'a server activates a reconfiguration',
-} as const
-
 /** Counts the coverage points that an action reached. Only crashes, losses and synchronization remove entries. */
 export const countSituations = (count: (what: string) => void, action: string, changes: readonly Change[]): void => {
   const drops = (name: string): boolean =>

@@ -1,7 +1,7 @@
 /**
  * Maps the servers, quorums, epochs and zxids of a run to their indices in a specification's model. The model calls
- * each of these values an *element*, and calls a server a *node*. Epochs, transactions, later configurations and
- * their quorums (RECFG-3) are added on first use.
+ * each of these values an *element*, and calls a server a *node*. Epochs, transactions and the quorums of later
+ * configurations (RECFG-3) are added on first use.
  *
  * A `Structure` holds the model's state. `onGrowth` receives each added element and its initial facts, so that the
  * invariant can be checked for them.
@@ -28,19 +28,16 @@ import type { System } from '../../spec/logic/system.js'
 import { epochOn, learnerOf } from '../../spec/protocol/symbols.js'
 import * as Symbols from '../../spec/symbols.js'
 import { zab } from '../../spec/zab.js'
-import type { ConfigurationTable } from './configuration-table.js'
-import { makeConfigurationTable } from './configuration-table.js'
 import type { QuorumElement, QuorumsOf } from './quorums.js'
 import { initialQuorums, makeQuorumsOf } from './quorums.js'
 
 export interface Universe {
   readonly structure: Structure
-  /** The quorums of the initial voters. */
+  /** The quorum system of the initial voters, and its quorums. */
+  readonly quorumSystem: QuorumSystem
   readonly quorums: readonly QuorumElement[]
   /** Looks up quorums, and adds any quorum or member that the model does not have yet. */
   readonly quorumsOf: QuorumsOf
-  /** The configurations, unless the specification has no such sort. */
-  readonly configurations: ConfigurationTable | undefined
   /** Returns the server's node, or undefined if the server is unknown. */
   readonly nodeOf: (server: ServerId) => number | undefined
   /** Adds a node for an unknown server. The node is in the initial state and in no quorum. */
@@ -79,7 +76,6 @@ export const makeUniverse = (
     quorum: quorums.map(({ members }) => members.join('+')),
     epoch: ['0'],
     transaction: [Zxids.show(origin)],
-    configuration: [Zxids.show(origin)],
   })
   let growth: Change[] = []
   const onGrowth = (change: Change): void => {
@@ -90,19 +86,11 @@ export const makeUniverse = (
   assign(structure, Symbols.origin.symbol, [], 0)
   const nodes = new NodeTable(structure, servers, quorums, onGrowth)
   const history = new HistoryTable(structure, maximumEpoch, origin, onGrowth)
-  const hasConfigurations = specification.sorts.includes('configuration')
-  const configurations = hasConfigurations ? makeConfigurationTable(structure, onGrowth) : undefined
-  configurations?.define(0, system)
-  for (const { id, members } of quorums) configurations?.addQuorum(id, members)
   return {
     structure,
+    quorumSystem: system,
     quorums,
-    configurations,
-    quorumsOf: makeQuorumsOf(quorums, (members) => {
-      const id = nodes.addQuorum(members)
-      configurations?.addQuorum(id, members)
-      return id
-    }),
+    quorumsOf: makeQuorumsOf(quorums, (members) => nodes.addQuorum(members)),
     nodeOf: (server) => nodes.nodeOf(server),
     admit: (server) => void nodes.admit(server),
     epochOf: (epoch) => history.epochOf(epoch),

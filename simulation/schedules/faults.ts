@@ -135,7 +135,7 @@ export const faults: Readonly<Record<FaultName, (targets: Targets) => fc.Arbitra
 
 type MembershipChange = Pick<Reconfiguration, 'voters' | 'observers' | 'leaving'>
 
-/** Generates a change that adds, removes, demotes or replaces one server, or assigns every server a random role. */
+/** Generates a change, usually of one server. The leader must refuse most of the others (RECFG-1). */
 const membershipChange = ({ servers, server, link }: Targets): fc.Arbitrary<MembershipChange> => {
   const none = { voters: [], observers: [], leaving: [] }
   const role = fc.constantFrom('voter', 'voter', 'observer', 'none')
@@ -145,12 +145,12 @@ const membershipChange = ({ servers, server, link }: Targets): fc.Arbitrary<Memb
     return { voters: having('voter'), observers: having('observer'), ...(isIncremental && { leaving: having('none') }) }
   })
   return weighted<MembershipChange>(
-    [6, server.map((id) => ({ ...none, voters: [id] }))],
-    [4, server.map((id) => ({ ...none, leaving: [id] }))],
-    [2, server.map((id) => ({ ...none, observers: [id] }))],
+    [9, server.map((id) => ({ ...none, voters: [id] }))],
+    [5, server.map((id) => ({ ...none, leaving: [id] }))],
+    [3, server.map((id) => ({ ...none, observers: [id] }))],
     [1, link.map(({ from, to }) => ({ ...none, voters: [to], leaving: [from] }))],
     [1, link.map(({ from, to }) => ({ ...none, voters: [to], observers: [from] }))],
-    [4, reassignAll],
+    [2, reassignAll],
   )
 }
 

@@ -186,7 +186,9 @@ const setups = (voters: number | undefined, observers: number, enabled: Enabled)
   const settings = fc.tuple(timings, ...[...SETTINGS, ...reconfiguration].map((values) => fc.constantFrom(...values)))
   const dynamic = { hasDynamicFile: true } as const
   const options: readonly (readonly Partial<Setup>[])[] = [
-    [enabled.has('reconfigure') || enabled.has('editVoters') || enabled.has('replaceVoter') ? { joiners: 1 } : {}],
+    enabled.has('reconfigure')
+      ? [1, 1, 2].flatMap((joiners) => [{ joiners }, { joiners, hasEarlyJoiners: true }])
+      : [enabled.has('editVoters') || enabled.has('replaceVoter') ? { joiners: 1 } : {}],
     [{}, ...(enabled.has('configurationDamage') ? [dynamic, dynamic, dynamic, dynamic] : [dynamic])],
     [enabled.has('shortSession') ? { hasLocks: true } : {}],
     // Only an id tells the data of two ensembles apart.

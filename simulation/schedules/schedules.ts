@@ -46,7 +46,7 @@ const STATIC_MIX: readonly WorkloadName[] = [
 const RECONFIGURING_MIX: readonly WorkloadName[] = [
   'random',
   'reconfigurations',
-  'staleConfiguration',
+  'staggeredJoiners',
   'pipelinedReconfigurations',
 ]
 
@@ -83,6 +83,8 @@ const worlds = ({ voters, observers, clients, faults, fixed }: ScheduleConstrain
   // `NONE` generates no extra options, and `merged` combines several sets of options.
   const highEpoch = highEpochs()
   const groups = objects({}, { groups: groupsOf(fixed?.voters ?? voters) })
+  // Joiners that outnumber the founders can be a quorum of their own zoo.cfg (RECFG-9).
+  const joiners = weighted([3, between(1, 2)], [1, fc.constant((fixed?.voters ?? voters) + 1)])
   const canReconfigure = faults.includes('reconfigure')
   const conditions = weighted<Partial<PlainOptions>>(
     [
@@ -91,9 +93,9 @@ const worlds = ({ voters, observers, clients, faults, fixed }: ScheduleConstrain
       merged(weighted([3, NONE], [1, groups]), fc.oneof(NONE, highEpoch, persistentFaultOf(faults))),
     ],
     [
-      // Reconfigurable worlds, with one or two servers outside the initial configuration.
+      // Reconfigurable worlds, with servers outside the initial configuration.
       canReconfigure ? 1 : 0,
-      merged(objects({ reconfiguration: true }, { joiners: between(1, 2) }), fc.oneof(NONE, NONE, highEpoch)),
+      merged(objects({ reconfiguration: true }, { joiners }), fc.oneof(NONE, NONE, highEpoch)),
     ],
   )
   const common = objects(

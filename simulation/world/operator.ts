@@ -77,7 +77,7 @@ export const perform = (world: WorldState, command: Command): void => {
 type ClientCommand = Extract<Command, { readonly kind: 'request' | 'move' | 'drop' | 'reconfigure' }>
 
 /** Executes a command that addresses one simulated client. */
-const performOnClient = ({ membership }: WorldState, client: Client, command: ClientCommand): void => {
+const performOnClient = (world: WorldState, client: Client, command: ClientCommand): void => {
   switch (command.kind) {
     case 'request':
       client.request(requestOf(command.action))
@@ -89,7 +89,7 @@ const performOnClient = ({ membership }: WorldState, client: Client, command: Cl
       client.session().drop()
       return
     case 'reconfigure':
-      client.request(requestOfReconfiguration(command, membership.version))
+      client.request(requestOfReconfiguration(command, committedVersionOf(world)))
   }
 }
 
@@ -210,6 +210,12 @@ export const isNoteworthy = (world: WorldState, command: Command): boolean => {
   }
 }
 
+/** Returns the latest configuration version that a running server has committed. */
+const committedVersionOf = ({ nodes }: WorldState): Zxid =>
+  [...nodes.values()]
+    .flatMap(({ process }) => process?.server.peer.configuration.committed.version ?? [])
+    .reduce(Zxids.max, Zxids.ZERO)
+
 /** No configuration ever has this version. */
 const UNKNOWN_VERSION: Zxid = { epoch: 0x7fffffff, counter: 1 }
 
@@ -219,7 +225,7 @@ const lineOf =
     `server.${id}=${renderServerLine(reconfigurableMemberOf(id, role))}`
 
 /**
- * Builds an incremental or full reconfig request. `last` is the last activated configuration version. `UNTRUSTED` is
+ * Builds an incremental or full reconfig request. `last` is the last committed configuration version. `UNTRUSTED` is
  * ZooKeeper's version -1, which makes the request unconditional.
  */
 const requestOfReconfiguration = (command: Reconfiguration, last: Zxid): ReconfigRequest => {

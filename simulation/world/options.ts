@@ -38,7 +38,7 @@ export interface WorldOptions extends EnsembleAge {
   readonly clients: number
   /** Weighted voter groups for hierarchical quorums (QUO-2). Not supported with reconfiguration. */
   readonly groups?: Groups
-  /** The number of running servers outside the initial configuration. They get the highest ids (RECFG-10). */
+  /** The number of empty servers outside the initial configuration. They get the highest ids (RECFG-10). */
   readonly joiners?: number
   /** Enables reconfiguration and disables ACL checks. */
   readonly reconfiguration?: boolean
@@ -128,6 +128,10 @@ const countTo = (count: number): readonly ServerId[] => Array.from({ length: cou
 export const serversOf = ({ voters, observers, joiners = 0 }: WorldOptions): readonly ServerId[] =>
   countTo(voters + observers + joiners)
 
+/** Returns the servers outside the initial configuration. */
+export const joinersOf = (options: WorldOptions): readonly ServerId[] =>
+  serversOf(options).slice(options.voters + options.observers)
+
 /** Returns the voter ids of the initial configuration. */
 export const votersOf = ({ voters }: VotingOptions): readonly ServerId[] => countTo(voters)
 
@@ -166,16 +170,18 @@ const configurationWith = (
 }
 
 /**
- * Returns a server's static configuration. For a joining server, this lists the initial voters plus the server itself.
- * The ensemble must never adopt such a configuration (RECFG-9).
+ * Returns a server's zoo.cfg. A joiner adds itself to the initial voters, and for even seeds all other joiners too. The
+ * ensemble must never adopt such a configuration (RECFG-9).
  */
 const staticOf = (options: WorldOptions, self: ServerId): Configuration => {
-  const { members } = ensembleOf(options)
-  const voters = votersOf(options)
-  const listed = members.map(({ id }) => id)
-  return listed.includes(self)
-    ? configurationWith(options, listed, voters)
-    : configurationWith(options, [...listed, self], [...voters, self])
+  const [ensemble, joiners] = [ensembleOf(options), joinersOf(options)]
+  if (!joiners.includes(self)) return ensemble
+  const added = options.seed % 2 === 0 ? joiners : [self]
+  return configurationWith(
+    options,
+    [...ensemble.members.map(({ id }) => id), ...added],
+    [...votersOf(options), ...added],
+  )
 }
 
 /** Limits small enough for a few pipelined requests or watches to reach them. */

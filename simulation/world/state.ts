@@ -7,7 +7,6 @@ import type { ClientEndpoint } from './clients/client-link.js'
 import type { Clock } from './clock.js'
 import type { MachineNode } from './machines/node.js'
 import * as Nodes from './machines/node.js'
-import type { Membership } from './membership.js'
 import type { Network } from './network/network.js'
 import type { Random } from './random.js'
 import type { Fingerprint } from './reports/fingerprint.js'
@@ -34,7 +33,8 @@ export interface WorldState {
   /** The client endpoint and the server of each client connection. */
   readonly clientConnections: Map<ConnectionId, { readonly endpoint: ClientEndpoint; readonly server: ServerId }>
   connectionCount: number
-  membership: Membership
+  /** The founders and the voters of all configurations proposed so far. */
+  readonly everVoters: Set<ServerId>
   // Checkers and recorders.
   attachedHooks: readonly WorldHooks[]
   readonly journal: Journal

@@ -22,7 +22,7 @@ import type { Clock } from './clock.js'
 import { makeClock } from './clock.js'
 import type { Command, Port } from './command.js'
 import { showCommand } from './command.js'
-import { canLoseDisk, canLoseRestorably } from './disks/disk-loss.js'
+import { canLoseDisk, canLoseRestorably, proposedVotersOf } from './disks/disk-loss.js'
 import * as DiskQueues from './disks/disk-queue.js'
 import type { Disk } from './disks/disk.js'
 import { makeDisk } from './disks/disk.js'
@@ -32,13 +32,12 @@ import { makeMachineClock } from './machines/machine-clock.js'
 import type { NodeHost, Program } from './machines/node.js'
 import * as Nodes from './machines/node.js'
 import { initialWrites } from './ensemble-age.js'
-import { afterWrite } from './membership.js'
 import { makeCodec } from './network/codec.js'
 import type { NetworkHost } from './network/network.js'
 import * as Networks from './network/network.js'
 import { isNoteworthy, perform } from './operator.js'
 import type { WorldOptions } from './options.js'
-import { WALL_START_MS, configOf, serversOf, votersOf } from './options.js'
+import { WALL_START_MS, configOf, joinersOf, serversOf, votersOf } from './options.js'
 import type { Random } from './random.js'
 import { makeRandom } from './random.js'
 import { makeFingerprint } from './reports/fingerprint.js'
@@ -227,7 +226,7 @@ const initialState = (options: WorldOptions, program: Program): WorldState => {
     nodes: makeMachines(options, nodeHost),
     clients: makeClients(options, clientHost),
     rawClients: makeRawClients(options, clientHost),
-    membership: { everVoters: votersOf(options), version: Zxids.ZERO },
+    everVoters: new Set(votersOf(options)),
     attachedHooks: [],
     isUnchecked: options.isUnchecked === true,
     ...emptyRecords(options),
@@ -271,7 +270,7 @@ const makeMachines = (options: WorldOptions, host: NodeHost): WorldState['nodes'
   return new Map(serversOf(options).map((id) => [id, makeMachine(id)]))
 }
 
-/** Creates the disk of a server. All disks start with the same history. */
+/** Creates the disk of a server. A joiner starts empty, and all members start with the same history. */
 const diskOf = (options: WorldOptions, id: ServerId, { attachedHooks }: NodeHost): Disk => {
   const writes = initialWrites(options).map((durable) => ({
     kind: 'persist' as const,
@@ -283,7 +282,10 @@ const diskOf = (options: WorldOptions, id: ServerId, { attachedHooks }: NodeHost
   const stored = (durable: Durable<Transaction>): void => {
     for (const hooks of attachedHooks()) hooks.stored?.(id, durable)
   }
-  return makeDisk(Databases.empty, stored, writes, options.replayWindow)
+  const disk = makeDisk(Databases.empty, stored, writes, options.replayWindow)
+  // Joiners must not start an ensemble, even if the operator has declared them new (RECFG-9).
+  if (joinersOf(options).includes(id)) disk.damage({ kind: 'Wiped', isDeclared: true })
+  return disk
 }
 
 /** Creates the clients, and assigns their first servers in round-robin order. */
@@ -314,7 +316,7 @@ const nodeHostOf = (
   program,
   attachedHooks: () => world().attachedHooks,
   configAt: (id, wallMs) => configOf(options, id, wallMs - WALL_START_MS),
-  canLoseDisk: (id) => canLoseDisk(options, world().membership.everVoters, (voter) => isSound(world(), voter), id),
+  canLoseDisk: (id) => canLoseDisk(options, [...world().everVoters], (voter) => isSound(world(), voter), id),
   canLoseRestorably: (id) => {
     const others = votersOf(options).flatMap((voter) => (voter === id ? [] : (world().nodes.get(voter)?.disk ?? [])))
     return canLoseRestorably(options, others)
@@ -410,7 +412,7 @@ const act = (world: WorldState, id: ServerId, effect: ServerEffect): void => {
     case 'Persist':
       // The machine has already queued the write (machines/node.ts).
       if (effect.durable.kind === 'CurrentEpoch') Networks.forgetNotifications(network, id)
-      world.membership = afterWrite(world.membership, effect.durable)
+      for (const voter of proposedVotersOf(effect.durable)) world.everVoters.add(voter)
       if (journal.isEnabled) note(world, weightOf(effect.durable), id, showDurable(effect.durable))
       return
     default:

@@ -174,7 +174,19 @@ const parseTags = (line: string): Pick<Clause, 'sources' | 'force' | 'status'> |
 }
 
 /** The ids of deleted clauses. Old reports may cite them, so a new clause must not take one. */
-const DELETED_IDS = ['ELEC-13', 'DISC-9', 'DISC-10', 'DISC-11', 'DISC-12', 'OBS-4', 'FWD-5']
+const DELETED_IDS = [
+  'ELEC-13',
+  'DISC-8',
+  'DISC-9',
+  'DISC-10',
+  'DISC-11',
+  'DISC-12',
+  'OBS-4',
+  'FWD-5',
+  'RECFG-4',
+  'RECFG-6',
+  'RECFG-8',
+]
 
 /**
  * Returns an error for each clause that reuses an id or leaves a gap in its family. The order does not matter, because a

@@ -12,7 +12,7 @@
  *
  * Any number of servers may lose their disks at once. The protocol then stays safe, but it stops unless the complete
  * voters are a quorum. `src/core` stops too, unless no voter reports a transaction or damage (ELEC-10.3). ELEC-10
- * lists all hypotheses. An observer passes no fence. If it loses its disk, it is a new observer.
+ * lists all hypotheses. Here, an observer passes no fence. If it loses its disk, it is a new observer.
  */
 import { and, choose, equal, not, or } from '../logic/formula.js'
 import type { Definition } from '../logic/system.js'

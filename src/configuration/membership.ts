@@ -1,8 +1,8 @@
 /**
  * Decides with which members a server starts. Without reconfiguration, they come from zoo.cfg alone. With it, the
- * replicated configuration applies as soon as there is one (RECFG-4).
+ * replicated configuration applies as soon as there is one (RECFG-3).
  */
-import type { Configuration, ServerId } from '../core/configuration.js'
+import { type Configuration, isReplicated, type ServerId } from '../core/configuration.js'
 import { isQuorum, type QuorumSystem, votersOf } from '../core/quorum.js'
 import * as Zxids from '../core/zxid.js'
 import { hasWildcardHost } from '../service/configuration/server-line.js'
@@ -14,15 +14,12 @@ export type Listed = Pick<StartConfiguration, 'ensemble' | 'ensembleId' | 'recon
 /** True if the ensemble replicates its members. */
 export const isReconfigurable = ({ reconfigEnabled, standalone }: Listed): boolean => reconfigEnabled && !standalone
 
-/** True if the ensemble has agreed on the configuration (RECFG-9). */
-export const isAgreed = ({ version }: Configuration): boolean => Zxids.isAfter(version, Zxids.ZERO)
-
 /** Returns the listed members. A dynamic file has no checksum, so its version must not outrank a stored one. */
 export const listedMembers = ({ ensemble }: Listed): Configuration => ({ ...ensemble, version: Zxids.ZERO })
 
 /** Returns the members that the server starts with, given the newest configuration in its data. */
 export const membersOf = (listed: Listed, stored: Configuration | undefined): Configuration =>
-  isReconfigurable(listed) && stored !== undefined && isAgreed(stored) ? stored : listedMembers(listed)
+  isReconfigurable(listed) && stored !== undefined && isReplicated(stored) ? stored : listedMembers(listed)
 
 /** True if the server is a quorum by itself. */
 export const isAlone = (self: ServerId, { quorums }: Configuration): boolean => isQuorum(quorums, (id) => id === self)

@@ -3,9 +3,6 @@
  *
  * Reconfiguration changes it, so it is part of the server's state. The core does not interpret addresses.
  */
-import type { Ord } from 'fp-ts/lib/Ord.js'
-import { contramap } from 'fp-ts/lib/Ord.js'
-import { pipe } from 'fp-ts/lib/function.js'
 import type { QuorumSystem, ServerId } from './quorum.js'
 import type { Zxid } from './zxid.js'
 import * as Zxids from './zxid.js'
@@ -71,8 +68,5 @@ export const staticConfiguration = (
   quorums: { kind: 'Majority', voters },
 })
 
-/** Orders configurations by version. A higher version supersedes a lower one (RECFG-4, RECFG-7). */
-export const byVersion: Ord<Configuration> = pipe(
-  Zxids.Ord,
-  contramap(({ version }: Configuration) => version),
-)
+/** Returns false for a configuration that only a zoo.cfg lists, which has version zero (RECFG-9). */
+export const isReplicated = ({ version }: Configuration): boolean => Zxids.isAfter(version, Zxids.ZERO)

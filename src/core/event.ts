@@ -32,6 +32,22 @@ export type Event<T> =
     }
   /** A timer started by SetTimer has expired. */
   | { readonly kind: 'TimerFired'; readonly timer: TimerName }
+  /**
+   * Optional. Half a tick has passed while the server does not serve. The core can then end a stalled discovery or
+   * synchronization before initLimit (LIVE-2).
+   */
+  | {
+      readonly kind: 'Polled'
+      /** Whether any quorum connection has moved bytes since the last poll, or waits for this server to read. */
+      readonly hasProgressed: boolean
+      /** The peers that run another implementation, such as Apache ZooKeeper. */
+      readonly otherImplementations: readonly ServerId[]
+    }
+  /**
+   * Optional. The caller shuts a leader down, and closes its quorum connections. The core stops, except that it may
+   * respond to `Notified` with one final vote, which shortens the next election (ELEC-14).
+   */
+  | { readonly kind: 'Resigned' }
   /** All Persist effects up to and including this token are durable. */
   | { readonly kind: 'Persisted'; readonly token: Token }
   /** The result of a SeekLog effect (SYNC-4). */
@@ -50,4 +66,7 @@ export type Event<T> =
     }
 
 /** An event that the current role handles by itself: a connection event, a timer or a log search result. */
-export type RoleEvent<T> = Exclude<Event<T>, { readonly kind: 'Started' | 'Notified' | 'Persisted' | 'Submitted' }>
+export type RoleEvent<T> = Exclude<
+  Event<T>,
+  { readonly kind: 'Started' | 'Notified' | 'Polled' | 'Resigned' | 'Persisted' | 'Submitted' }
+>

@@ -5,10 +5,30 @@
  * admitted only if reconfiguration is enabled, and never replaces a member. The network layer checks source addresses.
  */
 import type { Configuration, ServerId } from '../core/configuration.js'
+import * as Zxids from '../core/zxid.js'
 import { reconfiguredAtMs } from '../service/configuration/data.js'
 import { allAddressesOf } from '../service/configuration/server-line.js'
 import type { Database } from '../service/database.js'
 import type { Server } from './state.js'
+
+/** Returns whether the history or zoo.cfg lists the server. */
+export const isKnownMember = (
+  { configuration: { committed, lastSeen } }: Pick<Server['peer'], 'configuration'>,
+  listed: Configuration,
+  server: ServerId,
+): boolean => [committed, lastSeen, listed].some(({ members }) => members.some(({ id }) => id === server))
+
+/** Returns the configurations of the history, and the election's hints until the server serves, newest first. RECFG-7. */
+export const configurationsOf = ({
+  configuration,
+  role,
+  service,
+}: MembershipView['peer']): readonly Configuration[] => {
+  const { committed, lastSeen } = configuration
+  if (service.kind !== 'NotServing' || role.kind === 'Stopped') return [lastSeen, committed]
+  const hints = role.kind === 'Looking' ? [...role.hints.values()] : [role.finalVote.configuration]
+  return [lastSeen, committed, ...hints].toSorted((one, other) => Zxids.Ord.compare(other.version, one.version))
+}
 
 export type Admission =
   | { readonly kind: 'Member' }
@@ -57,7 +77,7 @@ export interface ServerCertificate {
 
 /** What a server knows about the members. */
 export interface MembershipView {
-  readonly peer: Pick<Server['peer'], 'configuration' | 'service'>
+  readonly peer: Pick<Server['peer'], 'configuration' | 'role' | 'service'>
   readonly database: Database
   /** The members in zoo.cfg. */
   readonly listed: Configuration
@@ -105,12 +125,11 @@ export const certificateRefusalOf = (
  * suffices only until this server first serves. Before that, it may name a member that was added during a downtime.
  */
 const memberHostsOf = (server: ServerId, { peer, listed, hasServed }: MembershipView): readonly string[] => {
-  const { committed, lastSeen } = peer.configuration
   const hostsIn = ({ members }: Configuration): readonly string[] =>
     members
       .filter(({ id }) => id === server)
       .flatMap(allAddressesOf)
       .map(({ host }) => host)
-  const replicated = [committed, lastSeen].flatMap(hostsIn)
+  const replicated = configurationsOf(peer).flatMap(hostsIn)
   return replicated.length === 0 && hasServed ? [] : [...hostsIn(listed), ...replicated]
 }

@@ -5,19 +5,22 @@
  * Epochs are durable and never decrease, so one forged packet could use up all of them.
  */
 import type { CoreConfig } from '../core/config.js'
+import { NO_SERVER } from '../core/configuration.js'
 import type { Effect } from '../core/effect.js'
+import { knownVoters } from '../core/election/hints.js'
 import type { Event } from '../core/event.js'
 import { lastZxid } from '../core/history.js'
-import type { Leader } from '../core/leader/learners.js'
 import { isLeading, learnerOf } from '../core/leader/learners.js'
 import { isLearning } from '../core/learner/learner.js'
-import { isKnownMember } from '../core/membership.js'
+import { isEnabled } from '../core/membership.js'
 import type { Notification } from '../core/message.js'
 import type { Peer, Step } from '../core/peer.js'
 import { step } from '../core/peer.js'
+import { votersOf } from '../core/quorum.js'
 import { MINIMAL_VOTE, nextRound } from '../core/vote.js'
 import type { Epoch } from '../core/zxid.js'
-import { isAfter, MAX_EPOCH, show } from '../core/zxid.js'
+import { MAX_EPOCH, show } from '../core/zxid.js'
+import { MAX_MEMBERS } from '../service/configuration/text.js'
 
 /** How many epochs a peer's claim may be ahead of this server. */
 export const epochLimits = {
@@ -68,7 +71,8 @@ type Received<T> = Extract<Event<T>, { readonly kind: 'Received' }>
 
 /** Returns the first objection to an event, or undefined if it is plausible. `side` is the role of the sender. */
 const checkClaims = <T>(config: CoreConfig, peer: Peer<T>, event: Event<T>): Objection<T> | undefined => {
-  if (event.kind === 'Notified') return checkConfiguration(config, peer, event) ?? checkVote(peer, event)
+  if (event.kind === 'Notified')
+    return checkHint<T>(event) ?? checkSenders(config, peer, event) ?? checkVote(peer, event)
   if (event.kind !== 'Received') return undefined
   if (event.side === 'leader') return checkLeader(peer, event)
   return checkPromise(peer, event) ?? checkSummary(peer, event) ?? checkStepDown(config, peer, event)
@@ -76,17 +80,29 @@ const checkClaims = <T>(config: CoreConfig, peer: Peer<T>, event: Event<T>): Obj
 
 // --- the election port
 
-/** Removes a newer configuration unless a known member sent it, because it would define all later quorums. */
-const checkConfiguration = <T>(config: CoreConfig, peer: Peer<T>, event: Notified): Objection<T> | undefined => {
+/** Removes a hint whose version no leader can assign, because the election would wait for its voters (RECFG-7). */
+const checkHint = <T>(event: Notified): Objection<T> | undefined => {
   const { configuration, ...notification } = event.notification
-  if (configuration === undefined || peer.role.kind !== 'Looking') return undefined
-  const { version } = configuration
-  if (!isAfter(version, peer.configuration.committed.version)) return undefined
-  if (isKnownMember(peer, config.ensemble, event.from) && version.epoch < MAX_EPOCH) return undefined
-  const reason =
-    `ignored configuration ${show(version)} from server ${event.from}: the sender is not a known member, or the ` +
-    'version is out of range. If all known members have left the ensemble, see docs/reconfiguration.md'
+  if (configuration === undefined || configuration.version.epoch < MAX_EPOCH) return undefined
+  const reason = `ignored configuration ${show(configuration.version)} from server ${event.from}: its version is out of range`
   return { reason, instead: { ...event, notification } }
+}
+
+/** Bounds the servers in one election, because each sender can vouch for further ids (RECFG-7). */
+const checkSenders = <T>(
+  config: CoreConfig,
+  peer: Peer<T>,
+  { from, notification }: Notified,
+): Objection<T> | undefined => {
+  const { role } = peer
+  if (role.kind !== 'Looking' || !isEnabled(config)) return undefined
+  const senders = [role.hints, role.received, role.outOfElection].flatMap((each) => [...each.keys()])
+  const known = new Set([...knownVoters(peer), ...senders])
+  const named = notification.configuration === undefined ? [] : votersOf(notification.configuration.quorums)
+  const candidate = notification.vote.leader === NO_SERVER ? [] : [notification.vote.leader]
+  return new Set([...known, ...named, ...candidate]).size > Math.max(MAX_MEMBERS, known.size)
+    ? { reason: `ignored server ${from}: its vote would enlarge this election beyond ${MAX_MEMBERS} servers` }
+    : undefined
 }
 
 /**
@@ -171,27 +187,15 @@ const checkSummary = <T>(peer: Peer<T>, event: Received<T>): Objection<T> | unde
 const checkStepDown = <T>(config: CoreConfig, peer: Peer<T>, event: Received<T>): Objection<T> | undefined => {
   if (!isLeading(peer)) return undefined
   const { phase } = peer.role
-  if (phase.kind === 'CollectingEpochs' || phase.kind === 'Broadcasting') return undefined
+  if (phase.kind !== 'CollectingAckEpochs' || event.message.type !== 'ACKEPOCH') return undefined
   // An honest learner may be ahead, so allow the claim in the first few epochs after the last transaction.
   if (phase.epoch <= lastZxid(peer.history).epoch + epochLimits.stepDown) return undefined
-  return isAheadOfLeader(config, peer, event)
+  return config.rules.premises['DISC-5.followerAhead'](event.message, peer.role.summary)
     ? refuse(
         event,
         `it claims to be ahead of this server, which has reached epoch ${phase.epoch} without a transaction`,
       )
     : undefined
-}
-
-/** True if a learner reports a newer configuration (DISC-8), or a more recent history in discovery (DISC-5). */
-const isAheadOfLeader = <T>({ rules }: CoreConfig, peer: Leader<T>, { message }: Received<T>): boolean => {
-  const { configuration, role } = peer
-  if (message.type === 'FOLLOWERINFO')
-    return rules.premises['DISC-8.newerConfiguration'](message.configurationVersion, configuration.committed.version)
-  return (
-    message.type === 'ACKEPOCH' &&
-    role.phase.kind === 'CollectingAckEpochs' &&
-    rules.premises['DISC-5.followerAhead'](message, role.summary)
-  )
 }
 
 /** Refuses a leader that offers an implausibly high epoch, or whose sync batch has a zxid from a later epoch. */

@@ -7,8 +7,9 @@ import { isLearning } from '../core/learner/learner.js'
 import type { LearnerPeer } from '../core/learner/learner.js'
 import * as Batches from '../core/learner/batch.js'
 import type { LogRange } from '../core/log-range.js'
-import { allVoters } from '../core/membership.js'
+import { isVotingMember, quorumsOf } from '../core/membership.js'
 import type { QuorumMessage } from '../core/message.js'
+import { votersOf } from '../core/quorum.js'
 import type { Leading, Peer } from '../core/state.js'
 import { leaderSyncLimitMs } from '../core/timer.js'
 import { show } from '../core/zxid.js'
@@ -68,10 +69,10 @@ export const disconnectReasonOf = ({ config }: Turn, { before, event, step }: Tr
 const initLimitOf = ({ core: { timing } }: ServerConfig) =>
   ['initLimit', timing.initLimit * timing.tickTimeMs, 'ms'] as const
 
-/** Describes a discovery or synchronization that timed out. A stall ends it before the limit (stall-watch.ts). */
+/** Describes a discovery or synchronization that timed out. A stall ends it before the limit (core/stall.ts). */
 const stallOf = ({ config, server }: Turn, peer: Peer<Transaction>) => ({
   limit: initLimitOf(config),
-  detail: `no progress for ${server.attempt?.idleMs ?? 0} ms, which can end the attempt earlier; ${waitingFor(peer) ?? ''}`,
+  detail: `no progress for ${server.peer.attempt?.idleMs ?? 0} ms, which can end the attempt earlier; ${waitingFor(peer) ?? ''}`,
 })
 
 // --- On a learner
@@ -79,8 +80,8 @@ const stallOf = ({ config, server }: Turn, peer: Peer<Transaction>) => ({
 const leaderLossReason = (turn: Turn, { event, step }: Transition, peer: LearnerPeer<Transaction>): Reason => {
   const { syncLimit, tickTimeMs } = turn.config.core.timing
   if (step.clauses.includes('RECFG-5')) return { code: 'reconfigured' }
-  if (event.kind === 'TimerFired')
-    return event.timer === 'liveness'
+  if (event.kind === 'TimerFired' || event.kind === 'Polled')
+    return event.kind === 'TimerFired' && event.timer === 'liveness'
       ? { code: 'leader_silent', limit: ['syncLimit', syncLimit * tickTimeMs, 'ms'] }
       : { code: 'leader_silent', ...stallOf(turn, peer) }
   if (event.kind !== 'Received') return { code: 'leader_disconnected' }
@@ -105,9 +106,15 @@ const describeRefusal = (peer: LearnerPeer<Transaction>, message: QuorumMessage<
   }
   const detail =
     `refused ${showMessage(message)} from leader ${leader} in phase ${phase.kind}; this server's accepted epoch is ${peer.acceptedEpoch}. ` +
-    `If this repeats, restart server ${leader}`
+    remedyFor(peer, message)
   return { code: 'leader_refused', detail }
 }
+
+/** Only a voter can make a leader start a later epoch (DISC-2), so any other server must drop its own promise. */
+const remedyFor = ({ acceptedEpoch, role }: LearnerPeer<Transaction>, message: QuorumMessage<Transaction>): string =>
+  message.type === 'LEADERINFO' && message.epoch < acceptedEpoch
+    ? 'If this repeats, follow docs/troubleshooting.md#a-server-without-a-vote-is-ahead'
+    : `If this repeats, restart server ${role.leader}`
 
 /** The zxid that the next entry must follow. Undefined in phases that accept no entries. */
 const lastReceived = (peer: LearnerPeer<Transaction>): Zxid | undefined => {
@@ -139,12 +146,13 @@ export const reportSynchronization = (
 
 const stepDownReason = (turn: Turn, { before, event, step }: Transition, { learners, phase }: Leading): Reason => {
   const { config, now, server } = turn
-  if (step.clauses.includes('RECFG-5')) return { code: 'reconfigured' }
+  if (!isVotingMember(before, before.self)) return { code: 'reconfigured' }
+  if (event.kind === 'Polled') return { code: 'quorum_lost', ...stallOf(turn, before) }
   if (event.kind === 'Submitted') return { code: 'epoch_exhausted' }
   if (event.kind !== 'TimerFired' || step.clauses.includes('DISC-4'))
     return { code: 'voter_ahead', ...('from' in event && { detail: `server ${event.from}` }) }
   if (phase.kind !== 'Broadcasting') return { code: 'quorum_lost', ...stallOf(turn, before) }
-  const others = allVoters(before).filter((id) => id !== before.self)
+  const others = votersOf(quorumsOf(before)).filter((id) => id !== before.self)
   const inSync = new Set(
     learners.filter(({ isCounted, stage }) => isCounted && stage.kind === 'Synced').map(({ id }) => id),
   )

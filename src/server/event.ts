@@ -41,14 +41,9 @@ export interface ClientOpened {
 /** A notification. By default, its sender runs this implementation and has no ensemble id. */
 export interface Notified extends Extract<Event<Transaction>, { readonly kind: 'Notified' }> {
   readonly ensembleId?: string | undefined
+  /** True if the sender runs this implementation without reconfiguration. */
+  readonly hasFixedVoters?: boolean
   readonly isOtherImplementation?: boolean
-}
-
-/** The traffic of the quorum port, every half tick while the server does not serve. Without it, `initLimit` applies. */
-export interface Polled {
-  readonly kind: 'Polled'
-  readonly transferredBytes: number
-  readonly isInputPaused: boolean
 }
 
 export type ServerEvent =
@@ -66,9 +61,13 @@ export type ServerEvent =
       readonly hasToleratedMismatch?: boolean
     }
   /** The events that the core receives unchanged. */
-  | Exclude<Event<Transaction>, { readonly kind: 'Started' | 'Notified' | 'Received' | 'TimerFired' | 'Submitted' }>
+  | Exclude<
+      Event<Transaction>,
+      { readonly kind: 'Started' | 'Notified' | 'Polled' | 'Received' | 'Resigned' | 'TimerFired' | 'Submitted' }
+    >
   | Notified
-  | Polled
+  /** Every half tick while the server does not serve. Without it, `initLimit` applies. LIVE-2. */
+  | { readonly kind: 'Polled'; readonly hasProgressed: boolean }
   /** Starts a stage of a leader's hand-over. In `Voting`, only the election port is still open. */
   | { readonly kind: 'Stopping'; readonly stage: 'Draining' | 'Voting' }
   | {

@@ -1,7 +1,10 @@
-/** Ignores the servers of another ensemble (RECV-16), and records which voters run another implementation. */
+/** Ignores the servers of another ensemble (RECV-16), and records what a vote says about its sender. */
+import type { ServerId } from '../core/configuration.js'
 import { notifyOne } from '../core/election/notify.js'
-import { isVotingMember } from '../core/membership.js'
+import { isEnabled } from '../core/membership.js'
 import type { Epoch } from '../core/zxid.js'
+import { MAX_MEMBERS } from '../service/configuration/text.js'
+import { isKnownMember } from './admission.js'
 import type { ServerConfig } from './config.js'
 import type { Notified } from './event.js'
 import type { Turn } from './state.js'
@@ -13,19 +16,15 @@ export const epochInId = (id = ''): Epoch => Number(/^restored-(\d+)-[\da-f]{8}-
 
 /** Returns whether the sender belongs to another ensemble. RECV-16.3. */
 export const isForeign = (
-  { ensembleId: own }: ServerConfig,
-  { ensembleId, isOtherImplementation }: Notified,
+  { core, ensembleId: own }: ServerConfig,
+  { ensembleId, isOtherImplementation, notification }: Notified,
 ): boolean => {
   if (own !== undefined && ensembleId !== undefined) return ensembleId !== own
   // Every restored server has the id from its first start, so a server without one has missed the restore.
-  return isOtherImplementation !== true && epochInId(own ?? ensembleId) > 0
-}
-
-/** Drops a configuration from before the restore, which an old Apache ZooKeeper server may still send. RECV-16.4. */
-export const withoutOldMembers = ({ ensembleId }: ServerConfig, event: Notified): Notified => {
-  const { configurationVersion, round, state, vote } = event.notification
-  const isOld = configurationVersion.epoch > 0 && configurationVersion.epoch < epochInId(ensembleId)
-  return isOld ? { ...event, notification: { configurationVersion, round, state, vote } } : event
+  if (isOtherImplementation !== true) return epochInId(own ?? ensembleId) > 0
+  // RECV-16.4: Apache ZooKeeper sends no id, but its configuration may be older than the restore.
+  const { epoch } = notification.configurationVersion
+  return isEnabled(core) && epoch > 0 && epoch < epochInId(own)
 }
 
 /** Reports a server of another ensemble. A LOOKING sender gets a response, so that it can report this server too. */
@@ -42,8 +41,17 @@ export const refuseForeign = (turn: Turn, { ensembleId = 'unset', from, notifica
   effects.push({ kind: 'Log', line: ['error', text, 'ensemble.differs'] })
 }
 
-/** Records only voters, because other senders can claim any number of ids. */
-export const recordImplementation = ({ server }: Turn, { from, isOtherImplementation = false }: Notified): void => {
-  const rest = server.otherImplementations.filter((id) => id !== from)
-  server.otherImplementations = isOtherImplementation && isVotingMember(server.peer, from) ? [...rest, from] : rest
+/** Keeps only the latest non-members, because they can claim any number of ids. */
+export const recordSender = (
+  { config, server }: Turn,
+  { from, hasFixedVoters, isOtherImplementation }: Notified,
+): void => {
+  const update = (ids: readonly ServerId[], isIncluded = false): readonly ServerId[] => {
+    const rest = ids.filter(
+      (id, index) => id !== from && (index < MAX_MEMBERS || isKnownMember(server.peer, config.core.ensemble, id)),
+    )
+    return isIncluded ? [from, ...rest] : rest
+  }
+  server.otherImplementations = update(server.otherImplementations, isOtherImplementation)
+  server.fixedPeers = update(server.fixedPeers, hasFixedVoters)
 }

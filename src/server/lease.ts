@@ -12,11 +12,12 @@
 import type { Timing } from '../core/config.js'
 import type { ServerId } from '../core/configuration.js'
 import { isCountedWith, isLeading, learnerOf } from '../core/leader/learners.js'
-import { isKnownMember, quorumSystems } from '../core/membership.js'
+import { quorumsOf } from '../core/membership.js'
 import type { ConnectionSide } from '../core/message.js'
 import * as Sequences from '../core/sequence.js'
 import type { SessionId } from '../service/session.js'
 import * as SortedMaps from '../service/sorted-map.js'
+import { isKnownMember } from './admission.js'
 import { close, closeAll, connectionOfSession } from './connections.js'
 import { MAX_PENDING_REPORTS } from './limits.js'
 import type { Grant, Packet } from './packet.js'
@@ -222,7 +223,7 @@ const hasQuorum = ({ config, server: { contacts, peer } }: Turn, test: (contact:
     const contact = contacts.get(id)
     return stage.kind === 'Synced' && contact !== undefined && test(contact)
   })
-  return config.core.rules.premises['SYNC-3.quorum'](quorumSystems(peer), isIn)
+  return config.core.rules.premises['SYNC-3.quorum'](quorumsOf(peer), isIn)
 }
 
 /** Returns whether this leader has its lease, and a quorum has reported within the last tick. SESS-7.4. */

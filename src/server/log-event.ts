@@ -285,6 +285,11 @@ export const LOG_EVENTS = {
   },
 
   'configuration.committed': { level: 'info', means: 'The ensemble committed a new configuration.' },
+  'reconfig.refused': {
+    level: 'warn',
+    means: 'The leader refused a reconfig request that could lose data or stop the ensemble.',
+    remedy: 'Follow the steps in the message.',
+  },
   'configuration.outdated': {
     level: 'warn',
     means: 'The voters in zoo.cfg are no longer a quorum. After a disk loss, they could form a second ensemble.',

@@ -1,6 +1,7 @@
 /** The packets on a quorum connection. Core and service messages share one FIFO channel. FWD, SESS, READ-2. */
+import type { Configuration } from '../core/configuration.js'
 import type { LeaderMessage, LearnerMessage } from '../core/message.js'
-import type { Zxid } from '../core/zxid.js'
+import type { Epoch, Zxid } from '../core/zxid.js'
 import type { Database } from '../service/database.js'
 import type { Id } from '../service/acl.js'
 import type { Request } from '../service/request.js'
@@ -35,7 +36,9 @@ export interface Grant {
 
 export type Packet =
   | Exclude<LearnerMessage, { readonly type: 'PING' }>
-  | Exclude<LeaderMessage<Transaction>, { readonly type: 'PING' | 'SNAP' }>
+  | Exclude<LeaderMessage<Transaction>, { readonly type: 'NEWLEADER' | 'PING' | 'SNAP' }>
+  /** Only Apache ZooKeeper reads the configuration. By default, it is that of zoo.cfg. */
+  | { readonly type: 'NEWLEADER'; readonly epoch: Epoch; readonly configuration?: Configuration }
   /** In a learner's PING, `touched` lists the sessions active since its last PING. The leader leaves it undefined. */
   | {
       readonly type: 'PING'

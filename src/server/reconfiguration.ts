@@ -1,14 +1,14 @@
 /**
- * Extracts configurations from transactions and snapshots for the core, which treats both as opaque. RECFG-1, RECFG-4,
+ * Extracts configurations from transactions and snapshots for the core, which treats both as opaque. RECFG-1, RECFG-3,
  * RECFG-9.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type { Configuration, Member } from '../core/configuration.js'
+import { isReplicated } from '../core/configuration.js'
 import type { DurableState } from '../core/effect.js'
-import { isKnownMember } from '../core/membership.js'
 import type { Entry, LeaderMessage, MessageOf } from '../core/message.js'
 import * as Core from '../core/peer.js'
-import * as Reconfiguration from '../core/known-configurations.js'
+import { areSame, isVoter, votersOf } from '../core/quorum.js'
 import * as Sequences from '../core/sequence.js'
 import * as Zxids from '../core/zxid.js'
 import type { Zxid } from '../core/zxid.js'
@@ -18,13 +18,16 @@ import { hasWildcardHost } from '../service/configuration/server-line.js'
 import { renderConfigurationText } from '../service/configuration/text.js'
 import type { Database } from '../service/database.js'
 import { withConfigurationText } from '../service/database.js'
+import { type ErrorCode, errorCode } from '../service/error.js'
 import type { EnsembleView } from '../service/reconfigure.js'
 import type { Transaction } from '../service/transaction.js'
+import { isKnownMember } from './admission.js'
 import type { ServerConfig } from './config.js'
-import type { ServerEvent } from './event.js'
-import type { Server } from './state.js'
+import type { Notified } from './event.js'
+import type { Packet } from './packet.js'
+import type { Server, Turn } from './state.js'
 
-const isEnabled = ({ core }: ServerConfig): boolean => Reconfiguration.isEnabled(core)
+const isEnabled = ({ core }: ServerConfig): boolean => core.reconfiguration === 'Enabled'
 
 /** Returns the entry, annotated with the configuration that its transaction proposes, if any. */
 export const withConfiguration = (config: ServerConfig, entry: Entry<Transaction>): Entry<Transaction> => {
@@ -45,20 +48,27 @@ export const configurationErrorOf = (
     ? `cannot parse the configuration proposed by ${Zxids.show(zxid)}. Run a server version that supports its format`
     : undefined
 
-/** Returns the core's SNAP message, including the snapshot's configuration. RECFG-4. */
+/** Returns the configuration in a tree, unless it is only the copy of a zoo.cfg. */
+const replicatedIn = (database: Database): Configuration | undefined => {
+  const configuration = configurationIn(database)
+  return configuration !== undefined && isReplicated(configuration) ? configuration : undefined
+}
+
+/** Returns the core's SNAP message, including the snapshot's configuration. RECFG-3. */
 export const snapMessage = (config: ServerConfig, zxid: Zxid, snapshot: Database): LeaderMessage<Transaction> => {
-  const configuration = isEnabled(config) ? configurationIn(snapshot) : undefined
+  const configuration = isEnabled(config) ? replicatedIn(snapshot) : undefined
   return { type: 'SNAP', zxid, ...(configuration === undefined ? {} : { configuration }) }
 }
 
-/** Returns the core's NEWLEADER message. Every packet has a configuration, even if the leader's core sent none. */
-export const newLeaderMessage = (config: ServerConfig, packet: MessageOf<'NEWLEADER'>): LeaderMessage<Transaction> =>
-  isEnabled(config) ? packet : { type: 'NEWLEADER', epoch: packet.epoch }
+/** Adds the configuration that is committed by UPTODATE, because an Apache ZooKeeper learner activates it then. */
+export const newLeaderPacket = ({ config, server: { peer } }: Turn, message: MessageOf<'NEWLEADER'>): Packet => {
+  const { committed, lastSeen } = peer.configuration
+  return isEnabled(config)
+    ? { ...message, configuration: peer.service.kind === 'Leader' ? committed : lastSeen }
+    : message
+}
 
-/**
- * Adds configurations to the state recovered from disk. Annotates the log entries, and selects the newer of the stored
- * configuration and the snapshot's configuration. RECFG-4.
- */
+/** Adds the configurations of the snapshot and of the log entries to the state recovered from disk. RECFG-3. */
 export const withRecoveredConfigurations = (
   config: ServerConfig,
   durable: DurableState<Transaction>,
@@ -68,32 +78,30 @@ export const withRecoveredConfigurations = (
   const entries = Sequences.fromArray(
     Sequences.toArray(durable.entries).map((entry) => withConfiguration(config, entry)),
   )
-  const configuration = Reconfiguration.newest(durable.configuration, configurationIn(snapshot))
+  const configuration = replicatedIn(snapshot)
   return configuration === undefined ? { ...durable, entries } : { ...durable, entries, configuration }
 }
 
-/**
- * Replaces this server's wildcard or loopback address with the address that a member's notification lists for it.
- *
- * The first leader commits the lines of its own zoo.cfg (RECFG-9), in which its own line may be only a listen address.
- * A leader with other voters has received a vote before then, so it commits an address that the sender dials.
- */
-export const withDialledAddress = (
-  config: ServerConfig,
-  peer: Server['peer'],
-  { from, notification }: Extract<ServerEvent, { readonly kind: 'Notified' }>,
-): Server['peer'] => {
-  const { committed, lastSeen } = peer.configuration
-  const isProvisional = isEnabled(config) && Zxids.equals(lastSeen.version, Zxids.ZERO)
-  if (!isProvisional || !isKnownMember(peer, config.core.ensemble, from)) return peer
-  const own = committed.members.find(({ id }) => id === peer.self)
-  const dialled = notification.configuration?.members.find(({ id }) => id === peer.self)
-  if (own === undefined || dialled === undefined || scopeOf(dialled) <= scopeOf(own)) return peer
-  const { host, quorumPort, electionPort } = dialled
-  const { otherAddresses: _, ...rest } = own
-  const members = committed.members.map((each) => (each === own ? { ...rest, host, quorumPort, electionPort } : each))
-  const corrected = { ...committed, members }
-  return { ...peer, configuration: { committed: corrected, lastSeen: corrected } }
+/** Records the address at which a member dials this server. A leader learns it from the votes that elect it. */
+export const recordDialledAddress = ({ config: { core }, server }: Turn, { from, notification }: Notified): void => {
+  if (!Core.lacksConfiguration(core, server.peer) || !isKnownMember(server.peer, core.ensemble, from)) return
+  const dialled = notification.configuration?.members.find(({ id }) => id === core.self)
+  if (dialled !== undefined && (server.dialledAs === undefined || scopeOf(dialled) > scopeOf(server.dialledAs)))
+    server.dialledAs = dialled
+}
+
+/** Returns the members for the first entry. The leader's own line may be only a listen address. RECFG-9. */
+export const firstConfigurationOf = ({ dialledAs, peer }: Pick<Server, 'dialledAs' | 'peer'>): Configuration =>
+  withAddressOf(dialledAs, peer.configuration.lastSeen)
+
+/** Gives one member the address in `dialledAs`, if more peers can dial that one. */
+const withAddressOf = (dialledAs: Member | undefined, configuration: Configuration): Configuration => {
+  const members = configuration.members.map((member) => {
+    if (member.id !== dialledAs?.id || scopeOf(dialledAs) <= scopeOf(member)) return member
+    const { otherAddresses: _, ...rest } = member
+    return { ...rest, host: dialledAs.host, quorumPort: dialledAs.quorumPort, electionPort: dialledAs.electionPort }
+  })
+  return { ...configuration, members }
 }
 
 /** Ranks a member's address by the peers that can dial it: none, those on the same machine, or all. */
@@ -103,38 +111,79 @@ const scopeOf = (member: Member): 0 | 1 | 2 => {
 }
 
 /**
- * Returns the database with the current configuration in /zookeeper/config. Each server writes the initial
- * configuration and its first version number locally, because no transaction contains them (RECFG-9). Changes nothing
- * if `configurationText` is empty.
+ * Copies zoo.cfg to /zookeeper/config, unless a replicated configuration applies or `configurationText` is empty.
+ *
+ * A server without reconfiguration keeps the version of a logged configuration that has its quorums. During the rolling
+ * restart that enables reconfiguration, its next snapshot would otherwise name no voters.
  */
-export const withConfigurationNode = (config: ServerConfig, committed: Configuration, database: Database): Database => {
+export const withConfigurationNode = (config: ServerConfig, database: Database): Database => {
   const { configurationText, core } = config
   if (configurationText === '') return database
-  if (!isEnabled(config)) return withConfigurationText(database, configurationText, core.ensemble.version)
-  const known = configurationIn(database)
-  // Never overwrite the node with an older configuration.
-  return known !== undefined && !Zxids.isAfter(committed.version, known.version)
-    ? database
-    : withConfigurationText(database, renderConfigurationText(committed), committed.version)
+  const known = replicatedIn(database)
+  if (known !== undefined && isEnabled(config)) return database
+  if (known === undefined || known.version.counter === 0 || !areSame(known.quorums, core.ensemble.quorums))
+    return withConfigurationText(database, configurationText, core.ensemble.version)
+  const { members, version } = known
+  const own = members.find(({ id }) => id === core.self)
+  return withConfigurationText(
+    database,
+    renderConfigurationText(withAddressOf(own, { ...core.ensemble, version })),
+    version,
+  )
 }
 
-/**
- * Returns the context for validating a reconfig request. It is empty if reconfiguration is disabled. RECFG-1, RECFG-2.
- */
-export const ensembleOf = (
-  config: ServerConfig,
-  { peer }: Pick<Server, 'peer'>,
-): { readonly ensemble?: EnsembleView } =>
-  isEnabled(config)
-    ? {
-        ensemble: {
-          committed: peer.configuration.committed,
-          listed: config.core.ensemble,
-          check: (proposed) => {
-            const leader = Core.canReconfigure(config.core, peer, proposed)
-            if (E.isRight(leader)) return 'Possible'
-            return leader.left === 'InProgress' ? 'InProgress' : 'NoQuorum'
-          },
-        },
-      }
-    : {}
+/** Returns the context for validating a reconfig request. It is empty if reconfiguration is disabled. */
+export const ensembleOf = (turn: Turn): { readonly ensemble?: EnsembleView } => {
+  const { config, server } = turn
+  if (!isEnabled(config)) return {}
+  const check = (proposed: Configuration): ErrorCode | undefined => {
+    const refusal = refusalOf(turn, proposed)
+    if (refusal !== undefined)
+      turn.effects.push({
+        kind: 'Log',
+        line: ['warn', `refused a reconfig request: ${refusal.reason}`, 'reconfig.refused'],
+      })
+    return refusal?.error
+  }
+  const { committed, lastSeen } = server.peer.configuration
+  const isPending = !config.core.rules.premises['RECFG-1.single'](committed.version, lastSeen.version)
+  return { ensemble: { committed, listed: config.core.ensemble, isPending, check } }
+}
+
+/** Returns why the leader does not propose a valid configuration, if it does not. RECFG-1, RECFG-2. */
+const refusalOf = (
+  { config, server: { fixedPeers, otherImplementations, peer } }: Turn,
+  proposed: Configuration,
+): { readonly error: ErrorCode; readonly reason: string } | undefined => {
+  const { committed } = peer.configuration
+  const members = [...committed.members, ...proposed.members]
+  const fixed = members.find(({ id }) => fixedPeers.includes(id))
+  if (fixed !== undefined) {
+    const reason = `server ${fixed.id} would keep the old voters. Remedy: restart it with reconfigEnabled=true`
+    return { error: errorCode.RECONFIGDISABLED, reason }
+  }
+  const foreign = members.find(({ id }) => otherImplementations.includes(id))
+  if (foreign !== undefined) {
+    const reason = `server ${foreign.id} runs Apache ZooKeeper, which counts quorums differently. Remedy: migrate it first`
+    return { error: errorCode.BADARGUMENTS, reason }
+  }
+  const leader = Core.canReconfigure(config.core, peer, proposed)
+  if (E.isRight(leader)) return undefined
+  if (leader.left === 'NoOverlap') return { error: errorCode.BADARGUMENTS, reason: describeSteps(committed, proposed) }
+  const reason =
+    leader.left === 'NotSynchronized'
+      ? 'the new voter is not synchronized. Remedy: start it, and wait until it serves'
+      : 'too few of the new voters follow this leader, and observers do not count. Remedy: see docs/reconfiguration.md#if-a-request-fails'
+  return { error: errorCode.NEWCONFIGNOQUORUM, reason }
+}
+
+/** Lists the single changes that lead to the proposed voters. Additions come first, so that a voter always remains. */
+const describeSteps = ({ quorums: before }: Configuration, { quorums: after }: Configuration): string => {
+  if (before.kind !== 'Majority' || after.kind !== 'Majority')
+    return 'it changes groups or weights. Remedy: follow docs/reconfiguration.md#changes-that-need-a-restore'
+  const steps = [
+    ...votersOf(after).flatMap((id) => (isVoter(before, id) ? [] : `add voter ${id}`)),
+    ...votersOf(before).flatMap((id) => (isVoter(after, id) ? [] : `remove voter ${id}`)),
+  ]
+  return `it changes ${steps.length} voters. Remedy: send one request for each step: ${steps.join(', then ')}`
+}

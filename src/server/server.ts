@@ -21,18 +21,16 @@ import { checkSuspicion } from './divergence.js'
 import type { ServerEffect } from './effect.js'
 import type { Now, ServerEvent, ServerTimer } from './event.js'
 import { closeNext, detectPause, expireLocalSessions, expireSessions, reap } from './expiry.js'
-import { collectVote, isWithheld } from './hand-over.js'
-import { isForeign, recordImplementation, refuseForeign, withoutOldMembers } from './identity.js'
+import { isWithheld } from './hand-over.js'
+import { isForeign, recordSender, refuseForeign } from './identity.js'
 import { checkLease, renewLease } from './lease.js'
-import { joinLoneLeader } from './lone-leader.js'
 import type { Packet } from './packet.js'
 import {
   configurationErrorOf,
-  newLeaderMessage,
+  recordDialledAddress,
   snapMessage,
   withConfiguration,
   withConfigurationNode,
-  withDialledAddress,
   withRecoveredConfigurations,
 } from './reconfiguration.js'
 import {
@@ -49,9 +47,8 @@ import { onClientReady } from './replies.js'
 import { onClientRequest } from './requests.js'
 import { beginReadOnly } from './role.js'
 import { onClientConnect, onClientOpened, onRevalidated, onSessionTouches, revalidate } from './sessions.js'
-import { checkStall, watchVoter } from './stall-watch.js'
 import type { Server, Turn } from './state.js'
-import { onForwardedRequest, proposeFreshEntry } from './writes.js'
+import { onForwardedRequest, proposeFirstConfiguration, proposeFreshEntry } from './writes.js'
 
 export type { ServerConfig } from './config.js'
 export type { Server } from './state.js'
@@ -65,7 +62,7 @@ export interface ServerStep {
 
 /** Returns the initial state. The first event must be Started. */
 export const initial = (config: ServerConfig): Server => {
-  const database = withConfigurationNode(config, config.core.ensemble, Databases.empty)
+  const database = withConfigurationNode(config, Databases.empty)
   return {
     peer: Core.initial(config.core),
     service: { kind: 'NotServing' },
@@ -111,9 +108,9 @@ export const initial = (config: ServerConfig): Server => {
     checkedMismatches: 0,
     treeTrust: 'Confirmed',
     otherImplementations: [],
+    fixedPeers: [],
     foreignReportedAtMs: -Infinity,
-    attempt: undefined,
-    stalls: 0,
+    dialledAs: undefined,
     handOver: undefined,
   }
 }
@@ -126,7 +123,7 @@ export const step = (config: ServerConfig, server: Server, event: ServerEvent, n
   const turn: Turn = { config, now, server: draftOf(server), effects: [], clauses: [] }
   if (event.kind === 'Notified' && isForeign(config, event)) refuseForeign(turn, event)
   else if (!isWithheld(server, event)) advance(turn, event)
-  else if (event.kind === 'Notified') collectVote(turn, event)
+  else if (event.kind === 'Notified' && server.peer.role.kind === 'Stopped') runCore(turn, event)
   return { server: turn.server, effects: turn.effects, clauses: turn.clauses }
 }
 
@@ -135,6 +132,7 @@ const advance = (turn: Turn, event: ServerEvent): void => {
   const { deliveredSinceSnapshot } = turn.server
   checkLease(turn)
   handle(turn, event)
+  proposeFirstConfiguration(turn)
   // A snapshot follows all effects of the core, so that storage writes it after the entries that it contains.
   const hasApplied = turn.server.deliveredSinceSnapshot > deliveredSinceSnapshot && event.kind !== 'Started'
   if (hasApplied) saveSnapshotWhenDue(turn)
@@ -153,11 +151,9 @@ const handle = (turn: Turn, event: ServerEvent): void => {
       if (event.side === 'learner') dropOutputFor(turn, event.from)
       return runCore(turn, event)
     case 'Notified':
-      recordImplementation(turn, event)
-      watchVoter(turn, event)
-      turn.server.peer = withDialledAddress(turn.config, turn.server.peer, event)
-      runCore(turn, withoutOldMembers(turn.config, event))
-      return joinLoneLeader(turn, event)
+      recordSender(turn, event)
+      recordDialledAddress(turn, event)
+      return runCore(turn, event)
     case 'Delayed':
       return onDelayed(turn, event.to, event.waitedMs)
     case 'Progressed':
@@ -170,9 +166,10 @@ const handle = (turn: Turn, event: ServerEvent): void => {
     case 'TimerFired':
       return onTimerFired(turn, event.timer)
     case 'Polled':
-      return checkStall(turn, event)
+      return runCore(turn, { ...event, otherImplementations: turn.server.otherImplementations })
     case 'Stopping':
-      turn.server.handOver = { stage: event.stage, votes: new Map() }
+      turn.server.handOver = event.stage
+      if (event.stage === 'Voting') runCore(turn, { kind: 'Resigned' })
       return
     case 'ClientOpened':
       return onClientOpened(turn, event)
@@ -207,7 +204,7 @@ const handle = (turn: Turn, event: ServerEvent): void => {
 const onStarted = (turn: Turn, event: Extract<ServerEvent, { readonly kind: 'Started' }>): void => {
   const { server, config } = turn
   const durable = withRecoveredConfigurations(config, event.durable, event.database)
-  server.database = withConfigurationNode(config, durable.configuration ?? config.core.ensemble, event.database)
+  server.database = withConfigurationNode(config, event.database)
   server.lastProcessed = Sequences.at(durable.entries, (durable.delivered ?? 0) - 1)?.zxid ?? durable.base
   server.deliveredSinceSnapshot = countTowardSnapshot(config, event.applied, event.appliedBytes ?? 0)
   server.snapshotDueAfter = snapshotDueAfter(config, server.database)
@@ -258,7 +255,7 @@ const onPacket = (turn: Turn, from: ServerId, side: ConnectionSide, packet: Pack
       runCore(turn, { kind: 'Received', from, side, message: snapMessage(turn.config, packet.zxid, packet.snapshot) })
       break
     case 'NEWLEADER':
-      runCore(turn, { kind: 'Received', from, side, message: newLeaderMessage(turn.config, packet) })
+      runCore(turn, { kind: 'Received', from, side, message: { type: 'NEWLEADER', epoch: packet.epoch } })
       break
     case 'PING':
       if (side === 'learner' && packet.touched !== undefined) onSessionTouches(turn, from, packet.touched)
@@ -342,8 +339,8 @@ const draftOf = (server: Server): Turn['server'] => ({
   checkedMismatches: server.checkedMismatches,
   treeTrust: server.treeTrust,
   otherImplementations: server.otherImplementations,
+  fixedPeers: server.fixedPeers,
   foreignReportedAtMs: server.foreignReportedAtMs,
-  attempt: server.attempt,
-  stalls: server.stalls,
+  dialledAs: server.dialledAs,
   handOver: server.handOver,
 })

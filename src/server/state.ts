@@ -1,12 +1,10 @@
 /** The state of one server: the core, the replicated database, connections and pending requests. */
 import type { ClauseId } from '../core/clause.js'
-import type { Configuration, ServerId } from '../core/configuration.js'
+import type { Member, ServerId } from '../core/configuration.js'
 import type { Effect, ServiceState } from '../core/effect.js'
-import type { ReceivedVotes } from '../core/election/shutdown-vote.js'
 import type { Entry } from '../core/message.js'
 import type { Peer } from '../core/peer.js'
 import type { Sequence } from '../core/sequence.js'
-import type { Round } from '../core/vote.js'
 import type { Zxid } from '../core/zxid.js'
 import type { Id } from '../service/acl.js'
 import type { ApplyResult, RequestResult } from '../service/apply.js'
@@ -177,8 +175,8 @@ export type DeferrableEffect = Exclude<Effect<Transaction>, { readonly kind: 'Di
 export type Deferred =
   /** A committed transaction, and its approximate memory. */
   | { readonly kind: 'Transaction'; readonly entry: Entry<Transaction>; readonly bytes: number }
-  /** Another effect of the core, and the configuration that was committed at that time. */
-  | { readonly kind: 'Effect'; readonly effect: DeferrableEffect; readonly committed: Configuration }
+  /** Another effect of the core. */
+  | { readonly kind: 'Effect'; readonly effect: DeferrableEffect }
   /** A sync that the leader has completed for a client of this server. */
   | { readonly kind: 'Sync'; readonly connection: ConnectionId }
 
@@ -186,18 +184,6 @@ export type Deferred =
 export interface DigestEntry {
   readonly zxid: Zxid
   readonly digest: bigint
-}
-
-/** The time in one role, from the end of an election until the server serves. LIVE-2. */
-export interface Attempt {
-  readonly incarnation: number
-  readonly transferredBytes: number
-  /** The time without progress. It counts polls instead of reading a clock, so a pause of the process does not count. */
-  readonly idleMs: number
-  /** When each voter was first seen LOOKING in its current round. */
-  readonly looking: ReadonlyMap<ServerId, { readonly round: Round; readonly sinceMs: number }>
-  /** True if, since the last progress, a voter has failed to find a leader. A live leader would have responded to it. */
-  readonly isVoterStuck: boolean
 }
 
 /** What is known about the tree. SM-5. */
@@ -294,15 +280,16 @@ export interface Server {
   readonly digests: Sequence<DigestEntry>
   /** True if a Continue effect is pending. */
   readonly isContinuing: boolean
-  /** The voters whose last notification came from another implementation. */
+  /** The servers whose last notification came from another implementation. */
   readonly otherImplementations: readonly ServerId[]
+  /** The servers whose last notification showed that they would ignore a reconfiguration. */
+  readonly fixedPeers: readonly ServerId[]
   /** The time of the last log line about a server of another ensemble, on the monotonic clock. RECV-16. */
   readonly foreignReportedAtMs: number
-  readonly attempt: Attempt | undefined
-  /** The number of attempts that have stalled since the server last served. */
-  readonly stalls: number
+  /** This server's line in another member's zoo.cfg, for the first configuration. RECFG-9. */
+  readonly dialledAs: Member | undefined
   /** Defined once a leader has begun to shut down. ELEC-14. */
-  readonly handOver: { readonly stage: 'Draining' | 'Voting' | 'Voted'; readonly votes: ReceivedVotes } | undefined
+  readonly handOver: 'Draining' | 'Voting' | undefined
 }
 
 /** A shallow copy that one step may modify. */

@@ -1,8 +1,8 @@
 /** Describes why a server is not serving yet. */
 import type { ServerId } from '../core/configuration.js'
 import { isBlank } from '../core/election/incomplete.js'
-import { allVoters, electionWeight, quorumSystems } from '../core/membership.js'
-import { isQuorum } from '../core/quorum.js'
+import { quorumsOf } from '../core/membership.js'
+import { areSame, isQuorum, votersOf, weightOf } from '../core/quorum.js'
 import type { Leading, Learner, Learning, Looking, Peer } from '../core/state.js'
 import * as Votes from '../core/vote.js'
 
@@ -39,7 +39,7 @@ export const waitOf = (peer: WaitingPeer): Wait | undefined => {
 
 /** Lists the voters that have sent a vote. `outOfElection` holds the votes of servers that already have a leader. */
 const electionWait = (peer: WaitingPeer, { received, outOfElection }: Looking): Wait => {
-  const voters = allVoters(peer)
+  const voters = votersOf(quorumsOf(peer))
   const hasVoted = (id: ServerId): boolean => id === peer.self || received.has(id) || outOfElection.has(id)
   return { kind: 'Votes', ...responses(voters.filter(hasVoted), voters) }
 }
@@ -62,7 +62,7 @@ const learnerWait = ({ leader, phase }: Learning<unknown>): Wait | undefined => 
 }
 
 const leaderWait = (peer: WaitingPeer, { phase, learners }: Leading): Wait | undefined => {
-  const others = allVoters(peer).filter((id) => id !== peer.self)
+  const others = votersOf(quorumsOf(peer)).filter((id) => id !== peer.self)
   const arrived = (hasArrived: (learner: Learner) => boolean): Responses =>
     responses(
       learners.filter((learner) => learner.isCounted && hasArrived(learner)).map(({ id }) => id),
@@ -130,8 +130,11 @@ const serversOf = (ids: readonly ServerId[]): string =>
 
 /** An election that cannot end, because too many voters abstain (ELEC-10). */
 export interface Standstill {
-  /** `NotNew` if a voter has reported a transaction, damage or a leader. A blank quorum can start if it is declared. */
-  readonly kind: 'BlankQuorum' | 'BlankMinority' | 'NotNew'
+  /**
+   * `NotNew` if a voter has reported a transaction, damage or a leader. `OtherVoters` if a blank voter lists other voters
+   * (RECFG-9). Without reconfiguration, a blank quorum can start if it is declared.
+   */
+  readonly kind: 'BlankQuorum' | 'BlankMinority' | 'NotNew' | 'OtherVoters'
   readonly incomplete: readonly ServerId[]
   /** The voters that take no part in the election. */
   readonly absent: readonly ServerId[]
@@ -146,15 +149,23 @@ export const standstillOf = (peer: WaitingPeer): Standstill | undefined => {
   if (hasLeader && [...looking.keys()].every((id) => id === peer.self)) return undefined
   const votes = [...looking.values()].map(({ vote }) => vote)
   const incomplete = votes.flatMap((vote) =>
-    Votes.isAbstention(vote) && electionWeight(peer, vote.leader) > 0 ? vote.leader : [],
+    Votes.isAbstention(vote) && weightOf(quorumsOf(peer), vote.leader) > 0 ? vote.leader : [],
   )
-  const hasQuorum = (counts: (id: ServerId) => boolean): boolean =>
-    quorumSystems(peer).every((system) => isQuorum(system, counts))
+  const hasQuorum = (counts: (id: ServerId) => boolean): boolean => isQuorum(quorumsOf(peer), counts)
   if (incomplete.length === 0 || hasQuorum((id) => looking.has(id) && !incomplete.includes(id))) return undefined
-  const absent = allVoters(peer).filter((id) => !looking.has(id))
+  const absent = votersOf(quorumsOf(peer)).filter((id) => !looking.has(id))
   if (hasLeader || !votes.every(isBlank)) return { kind: 'NotNew', incomplete, absent }
+  if (otherListsOf(peer).length > 0) return { kind: 'OtherVoters', incomplete, absent }
   return { kind: hasQuorum((id) => looking.has(id)) ? 'BlankQuorum' : 'BlankMinority', incomplete, absent }
 }
+
+/** Describes each list of voters that another server has sent, and that differs from this server's. */
+const otherListsOf = (peer: WaitingPeer): readonly string[] =>
+  [...(peer.role.kind === 'Looking' ? peer.role.received : [])].flatMap(([id, { configuration }]) =>
+    areSame(configuration.quorums, quorumsOf(peer))
+      ? []
+      : `server ${id} lists ${serversOf(votersOf(configuration.quorums))}`,
+  )
 
 /** The only advice that mentions the file `initialize`. */
 export const IF_NEW =
@@ -162,10 +173,15 @@ export const IF_NEW =
   'in the dataDir of each empty server, and restart it. Otherwise that loses all data. See docs/data-directory.md#the-first-start'
 
 /** Explains a standstill and its remedy to the operator. Returns undefined if there is none. */
-export const describeStandstill = (peer: WaitingPeer): string | undefined => {
+export const describeStandstill = (peer: WaitingPeer, isReconfigurable = false): string | undefined => {
   const standstill = standstillOf(peer)
   if (standstill === undefined) return undefined
   const { kind, incomplete, absent } = standstill
+  if (kind === 'OtherVoters')
+    return (
+      `no quorum, because the voters or their groups differ: this server lists ${serversOf(votersOf(quorumsOf(peer)))}, ` +
+      `but ${otherListsOf(peer).join(', and ')}. Remedy: follow docs/reconfiguration.md#if-the-founders-list-different-voters`
+    )
   const remedy =
     (absent.length === 0 ? '' : `No vote arrives from ${serversOf(absent)}. `) +
     "Remedy: check that all voters run, reach each other's election ports, and have the right server lines, " +
@@ -177,5 +193,5 @@ export const describeStandstill = (peer: WaitingPeer): string | undefined => {
     )
   const condition = absent.length === 0 ? 'they reach all voters, and db.autocreate is true' : 'they reach all voters'
   const wait = `no quorum, because empty servers (${serversOf(incomplete)}) vote only if ${condition}. ${remedy}`
-  return kind === 'BlankQuorum' ? `${wait}. ${IF_NEW}` : wait
+  return kind === 'BlankQuorum' && !isReconfigurable ? `${wait}. ${IF_NEW}` : wait
 }

@@ -4,7 +4,6 @@
  */
 import type { ServerId } from '../core/configuration.js'
 import { isLeading, learnerOf } from '../core/leader/learners.js'
-import { isKnownMember } from '../core/membership.js'
 import * as Core from '../core/peer.js'
 import * as Sequences from '../core/sequence.js'
 import type { Zxid } from '../core/zxid.js'
@@ -15,16 +14,17 @@ import { configurationOf } from '../service/configuration/data.js'
 import { ephemeralBytesOf, ephemeralCountOf } from '../service/database.js'
 import type { Database } from '../service/database.js'
 import { errorCode } from '../service/error.js'
-import { expansionOf, prepare, prepareRemoval } from '../service/prepare.js'
+import { expansionOf, prepare, prepareConfiguration, prepareRemoval } from '../service/prepare.js'
 import type { PreparedTransaction } from '../service/prepare.js'
 import type { Request, WriteRequest } from '../service/request.js'
 import type { SessionId } from '../service/session.js'
 import * as SortedMaps from '../service/sorted-map.js'
 import type { Transaction } from '../service/transaction.js'
+import { isKnownMember } from './admission.js'
 import { CLOSING_OVERHEAD_BYTES } from './config.js'
 import { continueLater, NO_SESSION } from './connections.js'
 import type { ForwardedRequest, Packet } from './packet.js'
-import { ensembleOf } from './reconfiguration.js'
+import { ensembleOf, firstConfigurationOf } from './reconfiguration.js'
 import { queueSync, runCore } from './replica.js'
 import { isOrdered } from './ordered.js'
 import type { Closing, Connection, Draft, Leadership, Outstanding, SessionTracker, Turn } from './state.js'
@@ -175,7 +175,7 @@ export const prepareAndPropose = (turn: Turn, write: Write): void => {
     settings: config.service,
     ephemeralLimitBytes: config.ephemeralLimitBytes,
     treeLimitBytes: config.limits.treeBytes,
-    ...(request.op === 'reconfig' && ensembleOf(config, server)),
+    ...(request.op === 'reconfig' && ensembleOf(turn)),
   }
   const database = speculative(turn)
   // Check the size first. One megabyte of `auth` ACL entries could expand beyond the available memory.
@@ -232,7 +232,21 @@ export const propose = (turn: Turn, { zxid, transaction, applied }: EncodedPropo
   runCore(turn, { kind: 'Submitted', transaction, ...(configuration && { configuration }) }, { zxid, applied })
 }
 
-/** Proposes a multi without operations, if a voter waits at the fence of an idle leader. ELEC-10. */
+/** Logs the voters before any other transaction, if this server leads and no transaction names them yet. RECFG-9. */
+export const proposeFirstConfiguration = (turn: Turn): void => {
+  const { server, config, now } = turn
+  if (server.leadership === undefined || !Core.lacksConfiguration(config.core, server.peer)) return
+  const zxid = Core.nextZxid(config.core, server.peer)
+  if (zxid === undefined) return
+  const prepared = prepareConfiguration(
+    speculative(turn),
+    { ...firstConfigurationOf(server), version: zxid },
+    now.wallMs,
+  )
+  propose(turn, encode(turn, { zxid, sessionId: NO_SESSION, cxid: 0 }, prepared))
+}
+
+/** Proposes a multi without operations, if a learner waits at the fence of an idle leader. ELEC-10. */
 export const proposeFreshEntry = (turn: Turn): void => {
   const { server, config, now } = turn
   if (server.leadership === undefined || !Core.needsFreshEntry(server.peer)) return

@@ -241,13 +241,15 @@ const remove = (draft: Draft, { zxid }: RecordContext, path: string, changes: No
 
 const setData = (
   { tree }: Draft,
-  { zxid, timeMs }: RecordContext,
-  { path, data, version }: Extract<SimpleRecord, { readonly type: 'setData' | 'reconfig' }>,
+  { zxid, timeMs, sessionId }: RecordContext,
+  { type, path, data, version }: Extract<SimpleRecord, { readonly type: 'setData' | 'reconfig' }>,
   changes: NodeChange[],
 ): MultiResult => {
   const node = Trees.find(tree, path)
   if (node === undefined) return failure(errorCode.NONODE)
-  const stat = Stats.withDataChange(node.stat, zxid, timeMs, version)
+  // The first configuration changes no member, so it keeps the mtime, which would end all invitations (EDGE-1).
+  const mtimeMs = type === 'reconfig' && sessionId === 0n ? node.stat.mtimeMs : timeMs
+  const stat = Stats.withDataChange(node.stat, zxid, mtimeMs, version)
   Quotas.addUsage(tree, path, { count: 0, bytes: Trees.lengthOf(data) - Trees.lengthOf(node.data) })
   Trees.update(tree, path, { data, acl: node.acl, stat })
   changes.push({ type: 'dataChanged', path, acl: node.acl })

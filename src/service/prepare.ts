@@ -12,10 +12,11 @@ import { digestOf, draftOf, ephemeralBytesOf, ephemeralsOf, pathBytes } from './
 import { errorCode } from './error.js'
 import { hasNul, isUndeletable, isValid, parentOf, sequenceSuffix } from './path.js'
 import { LIMITS_OF_ROOT, violationOf } from './quota.js'
-import { reconfiguration } from './reconfigure.js'
+import { reconfigRecordOf, reconfiguration } from './reconfigure.js'
 import { sessionError } from './session.js'
 import { ephemeralKeyOf, isEphemeral, MAX_TTL_MS, nextVersion, REAPER } from './stat.js'
 import { find, lengthOf } from './tree.js'
+import type { Configuration } from '../core/configuration.js'
 import type { Acl, Id } from './acl.js'
 import type { ApplyResult, RecordContext } from './apply.js'
 import type { Database } from './database.js'
@@ -109,6 +110,10 @@ export const prepareRemoval = (
     { zxid, timeMs, sessionId: 0n },
     { record: { type: 'multi', records: paths.map((path) => ({ type: 'delete', path })) } },
   )
+
+/** Prepares the leader's own transaction that logs the first configuration, whose version is its zxid (RECFG-9). */
+export const prepareConfiguration = (database: Database, first: Configuration, timeMs: number): PreparedTransaction =>
+  withOutcome(database, { zxid: first.version, timeMs, sessionId: 0n }, { record: reconfigRecordOf(first) })
 
 /** Estimates how many bytes a request grows by when its `auth` ACL entries are expanded. */
 export const expansionOf = (request: Write, ids: readonly Id[]): number =>

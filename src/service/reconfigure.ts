@@ -42,8 +42,10 @@ export interface EnsembleView {
   readonly committed: Configuration
   /** The members in the leader's zoo.cfg, whose addresses it dials. */
   readonly listed: Configuration
-  /** Checks that no reconfig is in progress (RECFG-1) and that a new quorum is connected and in sync (RECFG-2). */
-  readonly check: (proposed: Configuration) => 'Possible' | 'InProgress' | 'NoQuorum'
+  /** Whether an earlier reconfig is in progress (RECFG-1). */
+  readonly isPending: boolean
+  /** Returns the error if the change is unsafe (RECFG-1), or if its voters are not in sync (RECFG-2). */
+  readonly check: (proposed: Configuration) => ErrorCode | undefined
 }
 
 export interface ReconfigurationContext {
@@ -71,23 +73,30 @@ export const reconfiguration = (
   const problem = sessionError(session)
   if (problem !== undefined) return E.left(problem)
   // Only one reconfiguration may be in progress (RECFG-1).
-  const { committed, check } = ensemble
-  if (check(committed) === 'InProgress') return E.left(errorCode.RECONFIGINPROGRESS)
+  const { committed, check, isPending } = ensemble
+  if (isPending) return E.left(errorCode.RECONFIGINPROGRESS)
   // Reject a request that is based on a stale configuration. Version −1, the value of UNTRUSTED, skips this check.
   const { fromConfig } = request
   if (!Zxids.equals(fromConfig, Zxids.UNTRUSTED) && !Zxids.equals(fromConfig, committed.version))
     return E.left(errorCode.BADVERSION)
   const proposed = proposedConfiguration(ensemble, request, zxid)
   if (E.isLeft(proposed)) return proposed
-  // A quorum of the new configuration must be in sync (RECFG-2).
-  if (check(proposed.right) !== 'Possible') return E.left(errorCode.NEWCONFIGNOQUORUM)
+  const refusal = check(proposed.right)
+  if (refusal !== undefined) return E.left(refusal)
   // ZooKeeper checks the permission last.
   const node = find(database.tree, CONFIGURATION_PATH)
   if (node === undefined) return E.left(errorCode.NONODE)
   if (!isAllowed(node.acl, permission.WRITE, ids)) return E.left(errorCode.NOAUTH)
-  const data = encodeConfiguration(proposed.right)
-  return E.right({ type: 'reconfig', path: CONFIGURATION_PATH, data, version: NODE_VERSION })
+  return E.right(reconfigRecordOf(proposed.right))
 }
+
+/** Returns the record that writes the configuration to /zookeeper/config. */
+export const reconfigRecordOf = (configuration: Configuration): ReconfigRecord => ({
+  type: 'reconfig',
+  path: CONFIGURATION_PATH,
+  data: encodeConfiguration(configuration),
+  version: NODE_VERSION,
+})
 
 /** Returns the configuration that results from the request, with version `zxid`. Fails with BADARGUMENTS. */
 export const proposedConfiguration = (

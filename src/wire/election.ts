@@ -180,12 +180,13 @@ const shortLayout = struct<Layout>({ ...fields, configuration: constant<string>(
  * @param configurationText sent if the notification has no configuration. It must end with the line `version=…`,
  * without a trailing newline.
  * @param tag the sender's `ensembleId`, or '' if it has none. It is a comment in the configuration, which
- * Apache ZooKeeper ignores (RECV-16.2).
+ * Apache ZooKeeper ignores (RECV-16.2). A second comment marks a sender with reconfiguration (RECFG-1).
  */
 export const encodeNotification = (notification: Notification, configurationText: string, tag?: string): Uint8Array => {
   const { configuration, state, vote, round } = notification
   const members = configuration === undefined ? configurationText : renderConfigurationText(configuration)
-  const text = tag === undefined ? members : `#ensemble=${tag}\n${members}`
+  const setting = configuration === undefined ? '' : '#reconfigEnabled\n'
+  const text = tag === undefined ? members : `#ensemble=${tag}\n${setting}${members}`
   const writer = new Writer(128 + text.length)
   writeFrame(writer, layout, { state, ...vote, round, configuration: text })
   return writer.written()
@@ -202,10 +203,18 @@ export const decodeNotification = (frame: Uint8Array): Either<WireError, Notific
   map(notificationOf)((frame.length === 28 || frame.length === 40 ? shortLayout : layout).decode(frame))
 
 /** Returns what the tag of a notification frame says about its sender. Only this implementation sends a tag. */
-export const decodeSender = (frame: Uint8Array): Pick<Notified, 'ensembleId' | 'isOtherImplementation'> => {
+export const decodeSender = (
+  frame: Uint8Array,
+): Pick<Notified, 'ensembleId' | 'hasFixedVoters' | 'isOtherImplementation'> => {
   const decoded = layout.decode(frame)
-  const tag = isRight(decoded) ? /^#ensemble=([\w.-]{1,128})?\n/.exec(decoded.right.configuration) : null
-  return { ensembleId: tag?.[1], isOtherImplementation: tag === null }
+  const tag = isRight(decoded)
+    ? /^#ensemble=([\w.-]{1,128})?\n(#reconfigEnabled\n)?/.exec(decoded.right.configuration)
+    : null
+  return {
+    ensembleId: tag?.[1],
+    hasFixedVoters: tag !== null && tag[2] === undefined,
+    isOtherImplementation: tag === null,
+  }
 }
 
 /** Converts the wire fields to a notification. The oldest format has no peer epoch, so the zxid's epoch stands in. */

@@ -23,6 +23,8 @@ const looking = as(
   {
     kind: 'Looking',
     proposal: leading.finalVote.vote,
+    electorate: leading.finalVote.configuration,
+    hints: new Map(),
     received: new Map(),
     outOfElection: new Map(),
     resendAfterMs: 1,

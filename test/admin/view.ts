@@ -97,10 +97,25 @@ const learnerOf = (id: number, isObserver: boolean, stage: Learner['stage']): Le
   activity: 'active',
 })
 
+const memberOf = (id: number, role: Member['role']): Member => ({
+  ...{ id, role, host: `zoo${id}`, quorumPort: 2888, electionPort: 3888 },
+})
+
+const committed: Configuration = {
+  version: zxid(0, 0),
+  members: [
+    memberOf(1, 'participant'),
+    memberOf(2, 'participant'),
+    memberOf(3, 'participant'),
+    memberOf(4, 'observer'),
+  ],
+  quorums: { kind: 'Majority', voters: [1, 2, 3] },
+}
+
 /** Server 2 lags by two proposals, server 3 is disconnected, and server 4 is an observer. */
 export const leading: Leading = {
   kind: 'Leading',
-  finalVote: { vote: { leader: 1, zxid: zxid(4, 9), peerEpoch: 4 }, round: 1n },
+  finalVote: { vote: { leader: 1, zxid: zxid(4, 9), peerEpoch: 4 }, round: 1n, configuration: committed },
   summary: { currentEpoch: 4, lastZxid: zxid(4, 9) },
   phase: { kind: 'Broadcasting', epoch: 5, lastProposed: zxid(5, 31) },
   learners: [
@@ -112,10 +127,6 @@ export const leading: Leading = {
   lagMark: zxid(5, 29),
   lagMarkAge: 0,
 }
-
-const memberOf = (id: number, role: Member['role']): Member => ({
-  ...{ id, role, host: `zoo${id}`, quorumPort: 2888, electionPort: 3888 },
-})
 
 type Watch = readonly [connection: number, path: string]
 
@@ -133,17 +144,6 @@ const statistics = new StatisticsRecorder(1000)
 const learnerConnection = {
   ...{ synced: true, remote: '10.0.0.2:40000', establishedAtMs: ESTABLISHED_AT_MS },
   ...{ packetsReceived: 9, packetsSent: 19, queuedBytes: 64 },
-}
-
-const committed: Configuration = {
-  version: zxid(0, 0),
-  members: [
-    memberOf(1, 'participant'),
-    memberOf(2, 'participant'),
-    memberOf(3, 'participant'),
-    memberOf(4, 'observer'),
-  ],
-  quorums: { kind: 'Majority', voters: [1, 2, 3] },
 }
 
 const withoutWatches: AdminView = {

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest'
 import { EMPTY_EPOCH } from '../../src/core/vote.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { ensembleOf, Network } from './support/network.js'
-import { configuration, emptyDisk, vote } from './support/server.js'
+import { emptyDisk, vote } from './support/server.js'
 
 const WIPED = { ...emptyDisk, loss: { kind: 'Empty' } } as const
 const LOOKING = { state: 'LOOKING', round: 1n, configurationVersion: Zxids.ZERO } as const
@@ -38,27 +38,15 @@ it.each([
 })
 
 it.each([
-  ['waits if a forged configuration has the same voters', [1, 2, 3], []],
-  ['elects itself if a forged configuration makes it the only voter', [1], ['b']],
-])('with reconfiguration enabled, an isolated server %s', (_, voters, delivered) => {
-  const network = new Network(ensembleOf([1, 2, 3]), { reconfiguration: 'Enabled' }).start(1, 2, 3).elect()
-  expect(network.isolate(1).settle().submit(3, 'a').settle().deliveredBy(3)).toEqual(['a'])
-  network.forgeNotification(1, 2, { ...LOOKING, vote: vote(2), configuration: configuration(voters, '1:9') })
-  expect(network.elect().submit(1, 'b').settle().deliveredBy(1)).toEqual(delivered)
-})
-
-it.each([
-  ['join the first two if they all know the same voters', [1, 2], ['a']],
-  ['form a second ensemble if they list themselves as voters', [1, 2, 3, 4, 5], ['b']],
+  ['join the founders if they list only the founders', [1, 2], 'a'],
+  ['join the founders if they list all five servers', [1, 2, 3, 4, 5], 'a'],
+  ['form a second ensemble if they list no founder', [3, 4, 5], 'b'],
 ])('during a first start, three more servers %s', (_, voters, delivered) => {
   const joiners = [3, 4, 5]
   const network = new Network(ensembleOf([1, 2]), { reconfiguration: 'Enabled', joiners })
-  for (const [id, node] of network.nodes) {
-    const config = joiners.includes(id) ? { ...node.config, ensemble: ensembleOf(voters) } : node.config
-    network.nodes.set(id, { ...node, config, disk: WIPED })
-  }
-  network.start(1, 2, ...joiners).settle()
-  for (const id of [5, 4, 3, 2, 1]) network.fire(id, 'election.finalize')
-  network.elect().submit(2, 'a').submit(5, 'b').settle()
-  expect([network.deliveredBy(2).at(-1), network.deliveredBy(5).at(-1)]).toEqual(['a', ...delivered])
+  for (const node of network.nodes.values()) node.disk = WIPED
+  for (const id of joiners) network.configure(id, { ensemble: ensembleOf(voters) })
+  network.start(...joiners, 1, 2).elect()
+  network.submit(2, 'a').submit(5, 'b').settle()
+  expect([network.deliveredBy(2).at(-1), network.deliveredBy(5).at(-1)]).toEqual(['a', delivered])
 })

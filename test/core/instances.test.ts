@@ -3,22 +3,17 @@ import fc from 'fast-check'
 import type { Ord } from 'fp-ts/lib/Ord.js'
 import type { Show } from 'fp-ts/lib/Show.js'
 import { describe, expect, it } from 'vitest'
-import * as Configurations from '../../src/core/configuration.js'
 import * as Summaries from '../../src/core/summary.js'
 import type { Vote } from '../../src/core/vote.js'
 import * as Votes from '../../src/core/vote.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { fails, holds } from './support/property.js'
-import { configuration } from './support/server.js'
 
 /** A small range makes equal values likely. */
 const small = fc.integer({ min: 0, max: 2 })
 const zxids = fc.record({ epoch: small, counter: small })
 const votes = fc.record({ leader: small, zxid: zxids, peerEpoch: small })
 const summaries = fc.record({ currentEpoch: small, lastZxid: zxids })
-const configurations = fc
-  .record({ version: zxids, voters: fc.constantFrom([1], [1, 2, 3]) })
-  .map(({ version, voters }) => ({ ...configuration(voters), version }))
 
 /** The property that `compare` is a total order and is consistent with `equals`. */
 const isLawful = <A>({ compare, equals }: Ord<A>, values: fc.Arbitrary<A>): fc.IProperty<[A, A, A]> =>
@@ -56,10 +51,6 @@ describe('fp-ts instances', () => {
   it('votes obey the Ord and Show laws', () => {
     holds(isLawful(Votes.Ord, votes), RUNS)
     holds(isInjective(Votes.Show, Votes.Ord, votes), RUNS)
-  })
-
-  it('configurations are totally ordered by version', () => {
-    holds(isLawful(Configurations.byVersion, configurations), RUNS)
   })
 })
 

@@ -1,50 +1,69 @@
-/** Tests of voters and quorums with and without a pending configuration (QUO-1, RECFG-7). */
+/** The voters are the last configuration in the server's own history (RECFG-3, RECV-9). */
 import { describe, expect, it } from 'vitest'
-import type { Configuration } from '../../src/core/configuration.js'
-import { allVoters, electionWeight, isKnownMember, isVotingMember, quorumSystems } from '../../src/core/membership.js'
-import { ensembleOf, z } from './support/server.js'
+import { candidatesOf, learnerRoleOf } from '../../src/core/membership.js'
+import { change, diskWith, FIRST, foundingFollower, proposed } from './support/reconfiguration.js'
+import { commit, configuration, enabled, entry, newLeader, promised, proposal, Server, sync } from './support/server.js'
 
-const old = ensembleOf([1, 2, 3], [9])
-const configured = (lastSeen: Configuration) => ({ configuration: { committed: old, lastSeen } })
-const newer: Configuration = { ...ensembleOf([3, 4, 5]), version: z('1:1') }
+const pending = diskWith(FIRST, entry('1:2'), change('1:3', [1, 2, 3, 4]), entry('1:4'))
 
-describe('membership', () => {
-  it('uses only the committed configuration if none is pending', () => {
-    expect(quorumSystems(configured(old))).toEqual([old.quorums])
-    expect(allVoters(configured(old))).toEqual([1, 2, 3])
-    expect(isVotingMember(configured(old), 9)).toBe(false)
-    expect(electionWeight(configured(old), 9)).toBe(0)
+describe('a server that starts', () => {
+  it.each([
+    ['uses zoo.cfg if its history has no configuration', {}, 'C 0:0 S 0:0', [1, 7, 8]],
+    ['prefers its snapshot to zoo.cfg', diskWith(FIRST), 'C 1:1 S 1:1', [1, 2, 3]],
+    ['uses a pending change', pending, 'C 1:1 S 1:3', [1, 2, 3, 4]],
+    ['treats a delivered change as committed', { ...pending, delivered: 2 }, 'C 1:3 S 1:3', [1, 2, 3, 4]],
+    [
+      'treats the first of two changes as committed',
+      diskWith(FIRST, change('1:2', [1, 2]), change('1:3', [1, 2, 5])),
+      'C 1:2 S 1:3',
+      [1, 2, 5],
+    ],
+    ['keeps a candidate whose removal is pending', diskWith(FIRST, change('1:2', [2, 3])), 'C 1:1 S 1:2', [2, 3, 1]],
+    [
+      'takes no candidate from zoo.cfg once its log has voters',
+      { entries: pending.entries },
+      'C 0:0 S 1:3',
+      [1, 2, 3, 4],
+    ],
+  ])('%s', (_, disk, versions, candidates) => {
+    const server = new Server(1, { ...enabled, voters: [1, 7, 8], disk })
+    expect([server.configurations(), candidatesOf(server.peer)]).toEqual([versions, candidates])
   })
 
-  it('uses both configurations during a reconfiguration', () => {
-    expect(quorumSystems(configured(newer))).toEqual([old.quorums, newer.quorums])
-    expect(allVoters(configured(newer))).toEqual([1, 2, 3, 4, 5])
-    expect(isVotingMember(configured(newer), 5)).toBe(true)
-    expect(electionWeight(configured(newer), 5)).toBe(1)
+  it('uses only zoo.cfg without reconfiguration', () => {
+    expect(new Server(1, { disk: pending }).configurations()).toBe('C 0:0 S 0:0')
+  })
+})
+
+describe('a learner', () => {
+  const returning = (): Server => promised({ ...enabled, disk: pending }, 3)
+
+  it('uses a change as soon as it logs it, and keeps it pending until its own commit', () => {
+    const server = foundingFollower().receives(3, 'leader', proposal('1:2'), proposed(change('1:3', [1, 3])))
+    expect([server.configurations(), server.written(), server.sent()]).toEqual(['C 1:1 S 1:3', ['Append'], []])
+    expect(server.receives(3, 'leader', commit('1:2')).configurations()).toBe('C 1:1 S 1:3')
   })
 
-  it('knows the voters and observers of the committed, pending and static configurations', () => {
-    const known = [1, 5, 7, 8, 9].filter((id) => isKnownMember(configured(newer), ensembleOf([7]), id))
-    expect(known).toEqual([1, 5, 7, 9])
+  it.each([
+    ['1:3', 'C 1:1 S 1:3'],
+    ['1:2', 'C 1:1 S 1:1'],
+  ])('after TRUNC to %s, has the versions %s', (zxid, versions) => {
+    expect(returning().receives(3, 'leader', sync('TRUNC', zxid)).configurations()).toBe(versions)
   })
 
-  it('gives a server the higher of its weights in the two configurations', () => {
-    const weighted: Configuration = {
-      ...newer,
-      quorums: {
-        kind: 'Hierarchical',
-        groups: [
-          {
-            id: 1,
-            members: [
-              { id: 1, weight: 0 },
-              { id: 4, weight: 7 },
-            ],
-          },
-        ],
-      },
-    }
-    expect(electionWeight(configured(weighted), 1)).toBe(1)
-    expect(electionWeight(configured(weighted), 4)).toBe(7)
+  it('takes the voters from a snapshot and its entries only when it replaces its history', () => {
+    const snap = { ...sync('SNAP', '2:4'), configuration: configuration([1, 3, 4], '2:2') }
+    const server = returning().receives(3, 'leader', snap, proposed(change('2:5', [1, 3])), commit('2:5'))
+    expect(server.configurations()).toBe('C 1:1 S 1:3')
+    expect(server.receives(3, 'leader', newLeader(3)).configurations()).toBe('C 2:2 S 2:5')
   })
+})
+
+it.each([
+  ['a voter follows', 1, enabled, 'Following'],
+  ['an observer observes', 8, enabled, 'Observing'],
+  ['a non-member follows, so that it can become a voter', 9, enabled, 'Following'],
+  ['a non-member observes without reconfiguration', 9, {}, 'Observing'],
+])('OBS-3, RECFG-10: %s', (_, id, setting, role) => {
+  expect(learnerRoleOf(new Server(id, setting).config, configuration([1, 2, 3], '1:1', [8]))).toBe(role)
 })

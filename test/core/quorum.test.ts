@@ -2,7 +2,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { HierarchicalQuorums, QuorumSystem } from '../../src/core/quorum.js'
-import { areSame, isQuorum, isVoter, votersOf, weightOf } from '../../src/core/quorum.js'
+import { areSame, isQuorum, isVoter, overlap, votersOf, weightOf } from '../../src/core/quorum.js'
 import { fails, holds } from './support/property.js'
 
 const majority = (count: number): QuorumSystem => ({
@@ -149,19 +149,39 @@ describe('areSame', () => {
   const second = group(2, [3, 1])
 
   it('ignores declaration order', () => {
-    expect(areSame([majority(1, 2, 10)], [majority(10, 2, 1)])).toBe(true)
-    expect(areSame([hierarchical(first, second)], [hierarchical(second, group(1, [2, 2], [1, 1]))])).toBe(true)
+    expect(areSame(majority(1, 2, 10), majority(10, 2, 1))).toBe(true)
+    expect(areSame(hierarchical(first, second), hierarchical(second, group(1, [2, 2], [1, 1])))).toBe(true)
   })
 
   it.each([
-    ['different voters', [majority(1, 2)], [majority(1, 3)]],
-    ['an additional system', [majority(1, 2)], [majority(1, 2), majority(1, 3)]],
-    ['a different second system', [majority(1, 2), majority(1)], [majority(1, 2), majority(2)]],
-    ['a different kind of system', [majority(1, 2)], [hierarchical(group(1, [1, 1], [2, 1]))]],
-    ['a different weight', [hierarchical(first, second)], [hierarchical(group(1, [1, 1], [2, 1]), second)]],
-    ['a different group member', [hierarchical(first)], [hierarchical(group(1, [1, 1], [3, 2]))]],
-    ['different groups', [hierarchical(first, second)], [hierarchical(group(1, [1, 1], [2, 2], [3, 1]))]],
+    ['different voters', majority(1, 2), majority(1, 3)],
+    ['a different kind of system', majority(1, 2), hierarchical(group(1, [1, 1], [2, 1]))],
+    ['a different weight', hierarchical(first, second), hierarchical(group(1, [1, 1], [2, 1]), second)],
+    ['a different group member', hierarchical(first), hierarchical(group(1, [1, 1], [3, 2]))],
+    ['different groups', hierarchical(first, second), hierarchical(group(1, [1, 1], [2, 2], [3, 1]))],
   ] as const)('detects %s', (_, one, other) => {
     expect(areSame(one, other)).toBe(false)
+  })
+})
+
+describe('overlap', () => {
+  it('holds only if no quorum of one system is disjoint from a quorum of the other', () => {
+    const small = fc
+      .subarray([1, 2, 3, 4], { minLength: 1 })
+      .map((voters): QuorumSystem => ({ kind: 'Majority', voters }))
+    const any = fc.oneof(small, systems)
+    holds(
+      fc.property(
+        any,
+        any,
+        subset,
+        (one, other, isIn) => !(overlap(one, other) && isQuorum(one, isIn) && isQuorum(other, (id) => !isIn(id))),
+      ),
+      1000,
+    )
+  })
+
+  it('holds for equal systems', () => {
+    holds(fc.property(systems, (system) => overlap(system, system)))
   })
 })

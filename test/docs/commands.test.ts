@@ -117,7 +117,7 @@ const checks: Readonly<Record<string, Check>> = {
   'npm run explain': { kind: 'elsewhere', by: 'test/browser/explainer.test.ts', evidence: 'servePage(explainerPage(' },
   'zab explain': { kind: 'elsewhere', by: 'package.json', evidence: 'bootstrap.mjs zab explain"' },
   'npm run build:explainer': { kind: 'elsewhere', by: 'test/browser/explainer.test.ts', evidence: 'build:explainer' },
-  'zab prove': { kind: 'elsewhere', by: 'test/tools/cli/prove/subjects.test.ts', evidence: 'proveBothAsJson()' },
+  'zab prove': { kind: 'elsewhere', by: 'test/tools/cli/prove/subject.test.ts', evidence: 'proveAllAsJson()' },
   'zab fuzz --budget 60s': { kind: 'sample', more: '--level world --cases 1' },
   'zab fuzz --bug ZK-1367 --cases 10': {
     kind: 'elsewhere',

@@ -1,4 +1,4 @@
-/** Follows docs/reconfiguration.md from one server to three. No server has an `initialize` file. */
+/** Grows an ensemble as in docs/reconfiguration.md and docs/install.md. No server has an `initialize` file. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { zooCfgFile } from '../../oracle/runners/launcher/directory.js'
@@ -6,10 +6,11 @@ import { connect } from '../support/client.js'
 import type { Options } from '../support/ensemble.js'
 import { makeEnsemble, memberLine } from '../support/ensemble.js'
 import { expectEqualTrees } from '../support/trees.js'
-import { runZab } from '../support/zab-process.js'
+import { startWriting } from '../support/writer.js'
+import { startZab } from '../support/zab-process.js'
 
-const makeServers = async (settings: Options['settings'] = {}) => {
-  const ensemble = await makeEnsemble({ isInitialized: false, settings })
+const makeServers = async (options: Options = {}) => {
+  const ensemble = await makeEnsemble({ isInitialized: false, ...options })
   const acknowledged: string[] = []
 
   /** Starts or restarts the servers with these server lines. Without any, a server runs standalone. */
@@ -74,21 +75,44 @@ it('serves again with the old lines after an empty second voter has stopped it',
   await expectService()
 })
 
-it('grows from one voter to three with reconfiguration', { tags: 'full' }, async () => {
-  const { ensemble, expectService, one, restart, three, two } = await makeServers({
-    reconfigEnabled: 'true',
-    skipACL: 'yes',
+it('grows from one voter to five and shrinks again under load, in the steps of the Helm chart', {
+  tags: 'full',
+}, async () => {
+  const { ensemble, restart } = await makeServers({
+    kinds: ['zab', 'zab', 'zab', 'zab', 'zab'],
+    settings: { reconfigEnabled: 'true', skipACL: 'yes' },
   })
-  await restart([1], [one])
-  await expectService()
-  // When `replicas` rises, the Helm chart also restarts the existing server with all lines.
-  await restart([3, 2, 1], [one, two, three])
-  for (const line of [two, three]) {
-    await expectService()
-    expect(runZab('cli', ensemble.server(1).address, 'reconfig', '-add', line)).toMatchObject({ status: 0 })
+  const lines = ensemble.servers.map(memberLine)
+  const { address } = ensemble.server(1)
+  /** Removes or creates pods, and restarts the other pods with the new lines. Every pod keeps its volume. */
+  const setReplicas = async (replicas: number): Promise<void> => {
+    for (const server of ensemble.running()) if (server.id > replicas) await server.stop()
+    for (let id = replicas; id > 0; id--) {
+      await restart([id], lines.slice(0, replicas))
+      await ensemble.waitUntilServing()
+    }
   }
-  await expectService()
+  await setReplicas(1)
+  const client = await connect(address)
+  const writer = startWriting(client, await client.create('/load'), 1)
+  const change = async (...args: readonly string[]): Promise<void> => {
+    expect(await startZab(['cli', address, 'reconfig', ...args]).waitForExit()).toMatchObject({ code: 0 })
+    await writer.waitForProgress()
+    await ensemble.waitUntilServing()
+  }
+
+  // In the last step, two servers return with the volumes that they had before their removal.
+  for (const replicas of [3, 5, 3, 1, 3]) {
+    const before = ensemble.running().length
+    for (let id = before; id > replicas; id--) await change('-remove', String(id))
+    await setReplicas(replicas)
+    for (const line of lines.slice(before, replicas)) await change('-add', line)
+    expect(await ensemble.server(1).metric('zk_quorum_size')).toBe(String(replicas))
+  }
+  await writer.stop()
   await ensemble.stopAll()
-  await restart([2, 3], [one, two, three])
-  await expectService()
+  await restart([2, 3], lines.slice(0, 3))
+  await ensemble.waitUntilServing()
+  const tree = await expectEqualTrees(ensemble)
+  expect(writer.acknowledged().filter((path) => !tree.has(path))).toEqual([])
 })

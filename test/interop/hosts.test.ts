@@ -3,8 +3,10 @@ import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, it, onTestFinished } from 'vitest'
 import { connect } from '../../src/shell/node/client/index.js'
-import { configurationFrom } from '../../src/service/configuration/text.js'
-import { BLANK, encodeSuperblock } from '../../src/shell/storage/superblock.js'
+import { zxid } from '../../src/core/zxid.js'
+import { empty, withConfigurationText } from '../../src/service/database.js'
+import { itemsOf } from '../../src/service/snapshot.js'
+import { encodeSnapshotFile } from '../../src/wire/snapshot-file.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { makeHosts, withHosts } from '../support/hosts.js'
 import { build } from '../support/server-process.js'
@@ -119,8 +121,10 @@ it.each([
     writeFileSync(join(directory, 'myid'), String(index + 1))
     if (stored !== undefined) {
       mkdirSync(join(directory, 'version-2'))
-      const configuration = configurationFrom(`${linesOf(stored)}version=100000000\n`)
-      writeFileSync(join(directory, 'version-2/superblock'), encodeSuperblock({ ...BLANK, configuration }))
+      const database = withConfigurationText(empty, `${linesOf(stored)}version=100000000`, zxid(1, 0))
+      const snapshot = Buffer.concat([...encodeSnapshotFile(itemsOf(database), undefined, undefined)])
+      const filesOfApache = { 'snapshot.100000000': snapshot, acceptedEpoch: '1', currentEpoch: '1' }
+      for (const [name, data] of Object.entries(filesOfApache)) writeFileSync(join(directory, 'version-2', name), data)
     }
     const start = (): ZabProcess => startZab(['server', file], wrapper)
     return { address, start, process: start() }

@@ -1,92 +1,59 @@
-/**
- * Reconfigures a loaded ensemble through kazoo (RECFG-1 … RECFG-10). A server joins, the leader leaves, and all servers
- * restart. No acknowledged write may be lost.
- */
-import { describe, expect, it, onTestFinished } from 'vitest'
-import type { Client } from '../support/client.js'
+/** Changes the members through third-party clients, also beside Apache ZooKeeper servers (RECFG-1 … RECFG-10). */
+import { join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { zkCliArguments } from '../support/apache.js'
 import { connect } from '../support/client.js'
+import { expectNoMismatch } from '../support/digests.js'
 import type { Ensemble } from '../support/ensemble.js'
 import { makeEnsemble, memberLine } from '../support/ensemble.js'
 import { reconfigure } from '../support/kazoo.js'
-import type { Kind, ServerProcess } from '../support/server-process.js'
-import { expectEqualTrees } from '../support/trees.js'
+import type { ServerProcess } from '../support/server-process.js'
+import { expectEqualTrees, expectToServe } from '../support/trees.js'
 import { untilTrue } from '../support/wait.js'
-import type { Writer } from '../support/writer.js'
 import { startWriting } from '../support/writer.js'
+import { startInstallation } from '../support/zab-process.js'
+import { curatorProgram } from './clients/libraries.js'
 
 const RECONFIGURABLE = { reconfigEnabled: 'true', skipACL: 'yes' }
 
-interface Topology {
-  readonly name: string
-  /** Servers 1 to 3 form the initial ensemble, with server 3 as leader. Server 4 joins later. */
-  readonly kinds: readonly Kind[]
-  /** The id of the server that receives the request to add server 4. */
-  readonly contactId: number
-}
-
-const TOPOLOGIES: readonly Topology[] = [
-  { name: 'zab', kinds: ['zab', 'zab', 'zab', 'zab'], contactId: 1 },
-  { name: 'Apache ZooKeeper leader, zab followers', kinds: ['zab', 'zab', 'apache', 'zab'], contactId: 3 },
-  { name: 'zab leader, mixed followers', kinds: ['apache', 'zab', 'zab', 'apache'], contactId: 1 },
-]
-
 describe('a reconfigurable ensemble', () => {
-  it.for(TOPOLOGIES)(
-    'adds a server, removes the leader and keeps both changes across restarts: $name',
-    { tags: 'full' },
-    async ({ kinds, contactId }) => {
-      const ensemble = await makeEnsemble({ kinds, joiners: [4], settings: RECONFIGURABLE })
-      await ensemble.startLedByThird([ensemble.server(2)])
-      const client = await connect([1, 2, 3].map((id) => ensemble.server(id).address).join(','))
-      const load = loadFrom(client)
-      await load.begin()
-      await load.expectProgress('before the change')
+  it('adds a server, removes the leader and keeps both changes across restarts', { tags: 'full' }, async () => {
+    const ensemble = await makeEnsemble({ kinds: ['zab', 'zab', 'zab', 'zab'], joiners: [4], settings: RECONFIGURABLE })
+    await ensemble.start()
+    const client = await connect(ensemble.connectString)
+    const writer = startWriting(client, await client.create('/load'), 5)
+    await writer.waitForProgress()
 
-      const joiner = ensemble.server(4)
-      // Read the server line now, because Apache ZooKeeper later rewrites its zoo.cfg. Also pause the load, because
-      // Apache ZooKeeper fails if it receives commits during synchronization (ZOOKEEPER-4394).
-      const line = memberLine(joiner)
-      if (joiner.kind === 'apache') await load.end()
-      joiner.start()
-      await joiner.waitForMode('follower')
-      expect(await joiner.metric('zk_quorum_size')).toBe('3')
-      if (joiner.kind === 'apache') await load.begin()
-      const joined = await reconfigure(ensemble.server(contactId).address, { joining: line })
-      expect(membersIn(joined), joined).toEqual([1, 2, 3, 4])
-      await expectConfiguration(ensemble, joined)
-      await load.expectProgress('with server 4')
+    const joiner = ensemble.server(4)
+    expect(await joiner.metric('zk_quorum_size')).toBe('3')
+    const joined = await reconfigure(ensemble.server(1).address, { joining: memberLine(joiner) })
+    expect(membersIn(joined), joined).toEqual([1, 2, 3, 4])
+    await expectConfiguration(ensemble, joined)
+    await writer.waitForProgress()
 
-      const former = await ensemble.leader()
-      expect(former.id).toBe(3)
-      const rest = [1, 2, 4].map((id) => ensemble.server(id))
-      const changed = await reconfigure(ensemble.server(2).address, { leaving: '3' })
-      expect(membersIn(changed), changed).toEqual([1, 2, 4])
+    const former = await ensemble.leader()
+    const rest = ensemble.servers.filter((server) => server !== former)
+    const changed = await reconfigure(joiner.address, { leaving: String(former.id) })
+    expect(membersIn(changed), changed).toEqual(rest.map(({ id }) => id))
+    await former.waitForMode('follower')
+    await writer.waitForProgress()
+
+    await writer.stop()
+    const expectNoLoss = async (): Promise<void> => {
       await expectConfiguration(ensemble, changed)
-      expect(await ensemble.leader()).not.toBe(former)
-      await load.expectProgress('without server 3')
-      await former.waitForMode('follower')
+      const tree = await expectEqualTrees(ensemble)
+      expect(writer.acknowledged().filter((path) => !tree.has(path))).toEqual([])
+    }
+    await expectNoLoss()
+    await ensemble.stopAll()
+    await ensemble.start()
+    await expectNoLoss()
 
-      await load.end()
-      const expectNoLoss = async (): Promise<void> => {
-        const tree = await expectEqualTrees(ensemble)
-        expect(load.acknowledged().filter((path) => !tree.has(path))).toEqual([])
-        await expectConfiguration(ensemble, changed)
-      }
-      await expectNoLoss()
-      await ensemble.stopAll()
-      // An Apache ZooKeeper server does not start unless its configuration lists it.
-      for (const server of former.kind === 'zab' ? ensemble.servers : rest) server.start()
-      await ensemble.waitUntilServing()
-      await expectNoLoss()
-
-      await former.stop()
-      await Promise.all(rest.map((server) => server.kill()))
-      for (const server of rest) server.start()
-      await ensemble.waitUntilServing()
-      await (await connect(ensemble.server(1).address)).create('/on')
-      await expectNoLoss()
-    },
-  )
+    await ensemble.killAll()
+    for (const server of rest) server.start()
+    await expectToServe(ensemble, 'restarted')
+    await expectNoLoss()
+  })
 
   it('adds an observer, promotes it to voter and demotes it again', async () => {
     const ensemble = await makeEnsemble({ kinds: ['zab', 'zab', 'zab', 'zab'], joiners: [4], settings: RECONFIGURABLE })
@@ -128,17 +95,65 @@ describe('a reconfigurable ensemble', () => {
     await expectConfiguration(ensemble, text)
   })
 
-  it('rejects a change that lacks a quorum, is malformed or is unauthorized', { tags: 'full' }, async () => {
+  it('accepts changes from zkCli.sh and from Curator, which tracks the members', { tags: 'full' }, async () => {
+    const ensemble = await makeEnsemble({ kinds: ['zab', 'zab', 'zab', 'zab'], settings: RECONFIGURABLE })
+    await ensemble.start()
+    const leader = await ensemble.leader()
+    const removed = ensemble.server(leader.id === 1 ? 2 : 1)
+    const without = (omitted: ServerProcess) => ensemble.servers.filter((server) => server !== omitted)
+    const members = without(removed).map(memberLine).join()
+    const zkCli = ['java', ...zkCliArguments(), '-server', leader.address]
+    expect(await startInstallation(zkCli, ['reconfig', '-members', members]).waitForExit()).toMatchObject({ code: 0 })
+
+    const curator = curatorProgram(join(import.meta.dirname, 'clients/Tracking.java'))
+    const tracking = startInstallation(curator, [leader.address, memberLine(removed), String(leader.id)])
+    const expected = [without(removed), ensemble.servers, without(leader)]
+    expect((await tracking.waitForExit()).output.match(/^127\..*/gm)).toEqual(
+      expected.map((servers) => servers.map(({ address }) => address).join()),
+    )
+  })
+
+  it('rejects a change that is unsafe, malformed or unauthorized', { tags: 'full' }, async () => {
     const ensemble = await makeEnsemble({ kinds: ['zab', 'zab', 'zab', 'zab'], joiners: [4], settings: RECONFIGURABLE })
-    for (const id of [1, 2]) ensemble.server(id).start()
+    for (const id of [1, 2, 3]) ensemble.server(id).start()
     await ensemble.waitUntilServing()
     const { address } = ensemble.server(1)
     expect(await reconfigure(address, { joining: memberLine(ensemble.server(4)) })).toBe('NewConfigNoQuorumError')
+    expect(await reconfigure(address, { leaving: '1,2' })).toBe('BadArgumentsError')
     expect(await reconfigure(address, { joining: 'server.4=nonsense' })).toBe('BadArgumentsError')
 
     const closed = await makeEnsemble({ kinds: ['zab', 'zab'], settings: { reconfigEnabled: 'true' } })
     await closed.start()
     expect(await reconfigure(closed.server(1).address, { leaving: '2' })).toBe('NoAuthError')
+  })
+})
+
+describe('a leader of Apache ZooKeeper servers', { tags: 'full' }, () => {
+  it('sends its first entry to a follower and an observer, and refuses to change the members', async () => {
+    const ensemble = await makeEnsemble({ kinds: ['apache', 'zab', 'apache'], observers: 1, settings: RECONFIGURABLE })
+    await ensemble.start()
+    const leader = await ensemble.leader()
+    expect(leader.kind).toBe('zab')
+    const first = await (await connect(leader.address)).text('/zookeeper/config')
+    expect(first).toMatch(/^version=\w+00000001$/m)
+    await expectConfiguration(ensemble, first, '2')
+    expect(await reconfigure(ensemble.server(1).address, { leaving: '3' })).toBe('BadArgumentsError')
+    await leader.waitForLog('reconfig.refused')
+
+    await ensemble.stopAll()
+    await ensemble.start()
+    await expectConfiguration(ensemble, first, '2')
+    await expectToServe(ensemble, 'restarted')
+    await expectNoMismatch(ensemble)
+  })
+
+  it('refuses to add one of them', async () => {
+    const ensemble = await makeEnsemble({ kinds: ['zab', 'zab', 'apache'], joiners: [3], settings: RECONFIGURABLE })
+    // Read the line now, because Apache ZooKeeper rewrites its zoo.cfg.
+    const joining = memberLine(ensemble.server(3))
+    await ensemble.start()
+    expect(await reconfigure(ensemble.server(1).address, { joining })).toBe('BadArgumentsError')
+    await (await ensemble.leader()).waitForLog('reconfig.refused')
   })
 })
 
@@ -167,35 +182,4 @@ const expectConfiguration = async (
       )
     }),
   )
-}
-
-interface Load {
-  readonly begin: () => Promise<void>
-  /** Stops writing and waits for the writes in flight. */
-  readonly end: () => Promise<void>
-  readonly acknowledged: () => readonly string[]
-  readonly expectProgress: (when: string) => Promise<void>
-}
-
-/** Returns a write load that can be paused. Each resumption uses a new parent node. */
-const loadFrom = (client: Client): Load => {
-  const writers: Writer[] = []
-  const acknowledged = (): readonly string[] => writers.flatMap((writer) => writer.acknowledged())
-  const end = async (): Promise<void> => {
-    await writers.at(-1)?.stop()
-  }
-  // Stop the writer even if the test fails, or it would retry forever.
-  onTestFinished(() => void end().catch(() => undefined))
-  return {
-    begin: async () => {
-      const parent = await client.create('/load-', '', 'PERSISTENT_SEQUENTIAL')
-      writers.push(startWriting(client, parent, 5))
-    },
-    end,
-    acknowledged,
-    expectProgress: async (when) => {
-      const before = acknowledged().length
-      await untilTrue(`writes continue ${when}`, () => acknowledged().length > before + 100)
-    },
-  }
 }

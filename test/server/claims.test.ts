@@ -1,7 +1,8 @@
 /** Tests the check of what a peer's packet claims (EDGE-2). extremes.test.ts tries every field in every phase. */
 import { describe, expect, it } from 'vitest'
-import { MAX_EPOCH, zxid } from '../../src/core/zxid.js'
+import { MAX_EPOCH } from '../../src/core/zxid.js'
 import { checkedStep, RESERVED_EPOCH } from '../../src/server/claims.js'
+import { MAX_MEMBERS } from '../../src/service/configuration/text.js'
 import {
   ackEpoch,
   configuration,
@@ -81,15 +82,6 @@ describe('EDGE-2: a learner that claims to be ahead of a prospective leader', ()
       register(leaderAt(own), 2, own).syncs().receives(2, 'learner', ackEpoch(1, '1:1'))
     expect(OWN_EPOCHS.map(claim).map(outcomeOf)).toEqual(['Looking', 'Looking', 'learner 2', 'learner 2'])
   })
-
-  it('cannot end every attempt with a newer configuration', () => {
-    const newer = { ...followerInfo(0), configurationVersion: zxid(1, 1) }
-    const claim = (own: number): Server =>
-      register(elected({ ...checked, ...enabled, disk: diskOf(own, 0) }), 2, own)
-        .connects(1, 'learner')
-        .receives(1, 'learner', newer)
-    expect(OWN_EPOCHS.map(claim).map(outcomeOf)).toEqual(['Looking', 'Looking', 'learner 1', 'learner 1'])
-  })
 })
 
 describe('EDGE-2: the epoch in LEADERINFO', () => {
@@ -151,19 +143,24 @@ describe('EDGE-2: a vote with an impossible epoch', () => {
   })
 })
 
+it.each(['LOOKING', 'FOLLOWING', 'OBSERVING'] as const)(
+  'EDGE-2: bounds a chain of %s senders that vouch for each other',
+  (state) => {
+    const server = new Server(1, { ...checked, ...enabled })
+    const isRefused = (from: number): boolean =>
+      server.receivesVote(from, vote(0), 1, state, configuration([from + 1], '1:1')).clauses.includes('EDGE-2')
+    const chain = Array.from({ length: MAX_MEMBERS + 1 }, (_, index) => index + 3)
+    expect(chain.findIndex(isRefused)).toBe(chain.indexOf(MAX_MEMBERS - 1))
+    // A voter of its own history and an earlier sender still count.
+    expect([2, 4].map(isRefused)).toEqual([false, false])
+  },
+)
+
 it.each([
-  ['adopts a configuration from a member', 2, '1:1', 'C 1:1 S 1:1'],
-  ['ignores a configuration from a non-member', 9, '1:1', 'C 0:0 S 0:0'],
-  ['ignores a configuration with an impossible version', 2, `${MAX_EPOCH}:1`, 'C 0:0 S 0:0'],
-])('EDGE-2: %s', (_, from, version, expected) => {
-  const offered = configuration([1, 2, 9], version)
-  const notification = {
-    state: 'LOOKING',
-    vote: vote(2),
-    round: 1n,
-    configurationVersion: offered.version,
-    configuration: offered,
-  } as const
-  const server = new Server(1, { ...checked, ...enabled }).on({ kind: 'Notified', from, notification })
-  expect(server.configurations()).toBe(expected)
+  ['waits for the voters of a hint with a possible version', MAX_EPOCH - 1, 'Looking'],
+  ['counts a vote without a hint that has an impossible version', MAX_EPOCH, 'Following'],
+])('EDGE-2: %s', (_, epoch, role) => {
+  const server = new Server(1, { ...checked, ...enabled })
+  server.receivesVote(2, vote(2), 1, 'LOOKING', configuration([9], `${epoch}:1`))
+  expect(server.fires('election.finalize').role).toBe(role)
 })

@@ -153,3 +153,11 @@ describe('an ensemble that keeps its quorum', () => {
     expect([1, 2, 3].flatMap((id) => warnings(ensemble, id))).toEqual([])
   })
 })
+
+it('an observer that has promised a later epoch than its leader names the remedy', () => {
+  const ensemble = Ensemble.started({ participants: 3, observers: 1 })
+  ensemble.alter(4, (server) => ({ ...server, peer: { ...server.peer, acceptedEpoch: 9 } }))
+  ensemble.post(4, { kind: 'Disconnected', from: LEADER, side: 'leader' })
+  ensemble.advance(5000)
+  expect(warnings(ensemble, 4)).toContainEqual(expect.stringContaining('#a-server-without-a-vote-is-ahead'))
+})

@@ -36,6 +36,7 @@ export interface EnsembleOptions {
   readonly timing?: Partial<Timing>
   readonly observers?: number
   readonly globalOutstandingLimit?: number
+  readonly committedWindow?: number
   readonly snapCount?: number
   readonly limits?: Partial<ServerLimits>
   /** Setting this option also enables transaction encoding. */
@@ -45,6 +46,8 @@ export interface EnsembleOptions {
   readonly joiners?: number
   /** Returns the host of `member` in the zoo.cfg of `server`. */
   readonly hostOf?: (member: ServerId, server: ServerId) => string
+  /** Replaces the server's step function. */
+  readonly step?: typeof step
 }
 
 export const configOf = (options: EnsembleOptions, self: ServerId): ServerConfig => {
@@ -67,7 +70,7 @@ export const configOf = (options: EnsembleOptions, self: ServerId): ServerConfig
       ensemble,
       reconfiguration: joiners > 0 ? 'Enabled' : 'Disabled',
       timing: { ...defaultTiming, ...options.timing },
-      limits: defaultLimits,
+      limits: { ...defaultLimits, committedWindow: options.committedWindow ?? defaultLimits.committedWindow },
       rules,
     },
     tickTimeMs: 2000,
@@ -113,7 +116,7 @@ export class Ensemble {
   private readonly failures: unknown[] = []
 
   /** Creates an ensemble whose servers are stopped. */
-  constructor(options: EnsembleOptions) {
+  constructor(private readonly options: EnsembleOptions) {
     const { participants: voters, observers = 0, joiners = 0 } = options
     // Tests alter states and erase disks, so the world's invariants do not apply.
     this.world = makeCheckedWorld(
@@ -319,7 +322,10 @@ export class Ensemble {
     if (node === undefined || (event.kind === 'Persisted' && this.holdsPersisted && !this.posted.has(event)))
       return undefined
     try {
-      const done = step(node.config, node.server, event, { wallMs: this.nowMs, monotonicMs: this.nowMs })
+      const done = (this.options.step ?? step)(node.config, node.server, event, {
+        wallMs: this.nowMs,
+        monotonicMs: this.nowMs,
+      })
       node.server = done.server
       node.steps.push(done.effects)
       for (const effect of done.effects) this.observe(id, node, effect)

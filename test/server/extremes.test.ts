@@ -52,7 +52,7 @@ const messages: Messages = {
   INFORM: { type: 'INFORM', entry: reconfiguration },
   COMMITANDACTIVATE: { type: 'COMMITANDACTIVATE', zxid: z('1:1'), leader: 2 },
   INFORMANDACTIVATE: { type: 'INFORMANDACTIVATE', entry: reconfiguration, leader: 2 },
-  NEWLEADER: { type: 'NEWLEADER', epoch: 1, configuration: advertised },
+  NEWLEADER: { type: 'NEWLEADER', epoch: 1 },
   UPTODATE: { type: 'UPTODATE' },
 }
 

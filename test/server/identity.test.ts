@@ -2,10 +2,11 @@
 import { expect, it } from 'vitest'
 import { ZERO } from '../../src/core/zxid.js'
 import type { Notified } from '../../src/server/event.js'
-import { withoutOldMembers } from '../../src/server/identity.js'
+import { isForeign } from '../../src/server/identity.js'
 import { step } from '../../src/server/server.js'
 import { decodeSender, encodeNotification } from '../../src/wire/election.js'
-import { Ensemble } from './ensemble.js'
+import { MAX_MEMBERS } from '../../src/service/configuration/text.js'
+import { configOf, Ensemble } from './ensemble.js'
 
 const RESTORED = 'restored-1003-5f0c9a1e-7b2d44c0'
 const vote = { leader: 2, zxid: ZERO, peerEpoch: 0 }
@@ -39,14 +40,16 @@ it.each([
 })
 
 it.each([
-  [0, true],
-  [2, false],
-  [1004, true],
-])('after a restore, passes on a configuration of epoch %i: %s', (epoch, isKept) => {
-  const config = { ...Ensemble.started({ participants: 3 }).configuration(1), ensembleId: RESTORED }
-  const members = { configuration: config.core.ensemble, configurationVersion: { epoch, counter: 0 } }
-  const event: Notified = { kind: 'Notified', from: 2, notification: { ...notification, ...members } }
-  expect('configuration' in withoutOldMembers(config, event).notification).toBe(isKept)
+  ['accepts a zoo.cfg', 0, 1, false],
+  ['ignores an older configuration', 1002, 1, true],
+  ['accepts the restored configuration', 1003, 1, false],
+  ['without reconfiguration accepts any version', 1002, 0, false],
+])('RECV-16.4: a restored server %s from Apache ZooKeeper', (_, epoch, joiners, isIgnored) => {
+  const config = { ...configOf({ participants: 3, joiners }, 1), ensembleId: RESTORED }
+  const sent = { ...notification, configurationVersion: { epoch, counter: 0 } }
+  expect(isForeign(config, { kind: 'Notified', from: 2, notification: sent, isOtherImplementation: true })).toBe(
+    isIgnored,
+  )
 })
 
 it('logs other ids once per minute, and responds only to a LOOKING sender', () => {
@@ -56,8 +59,15 @@ it('logs other ids once per minute, and responds only to a LOOKING sender', () =
   expect(steps.map(({ effects }) => effects.map(({ kind }) => kind))).toEqual([['Notify', 'Log'], ['Notify'], ['Log']])
 })
 
-it('records another implementation only for a voter, and only until it sends a tag', () => {
+it('records another implementation until the server sends a tag', () => {
   const receive = receiverWith('a')
   const steps = [receive(undefined), receive(undefined), receive(undefined, { from: 9 }), receive('')]
-  expect(steps.map(({ server }) => server.otherImplementations)).toEqual([[2], [2], [2], []])
+  expect(steps.map(({ server }) => server.otherImplementations)).toEqual([[2], [2], [9, 2], [9]])
+})
+
+it('bounds the recorded non-members, and never forgets a member for them', () => {
+  const receive = receiverWith('a')
+  for (let from = 3; from < 2 * MAX_MEMBERS; from += 1) receive(undefined, { from })
+  const { otherImplementations } = receive('').server
+  expect([otherImplementations.length, otherImplementations.at(-1)]).toEqual([MAX_MEMBERS + 1, 3])
 })

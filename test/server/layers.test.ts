@@ -6,7 +6,7 @@ import { expect, it } from 'vitest'
 const LAYERS = [
   ['server'],
   ['requests', 'sessions', 'expiry'],
-  ['writes', 'stall-watch', 'lone-leader'],
+  ['writes'],
   ['replica'],
   ['replies', 'watches', 'role', 'wrong-password'],
   ['lease'],

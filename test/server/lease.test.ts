@@ -8,12 +8,14 @@ import { errorCode } from '../../src/service/error.js'
 import * as SortedMaps from '../../src/service/sorted-map.js'
 import type { Client } from './client.js'
 import { Ensemble } from './ensemble.js'
+import { reconfig } from './requests.js'
 
 const TICK_MS = defaultTiming.tickTimeMs
 const LEASE_MS = defaultTiming.syncLimit * TICK_MS
 const INIT_MS = defaultTiming.initLimit * TICK_MS
 const TIMEOUT_MS = safeSessionTimeoutMs(defaultTiming)
 const [LEADER, FOLLOWER, OBSERVER] = [5, 4, 6]
+const FOURTH = 'server.4=127.0.0.1:2892:3892;2184'
 /** A learner's lease is longer than the leader's. */
 const LEARNER_LAG_TICKS = 1
 /** The time by which the leader may expire a session late, because deadlines and scans are aligned to ticks. */
@@ -70,6 +72,22 @@ describe('a server on the minority side of a partition', () => {
     ensemble.inject({ kind: 'partition', group: [LEADER, FOLLOWER] })
     ensemble.advance(TICK_MS + 1)
     expect(connect(id, client)).toMatchObject({ isClosed: true, received: [] })
+  })
+})
+
+describe('a leader that has logged a change, and still reaches a quorum of the old voters', () => {
+  it.each([
+    ['loses its lease if it would have to count itself after its removal', { leaving: '3' }, [1], false],
+    ['loses its lease if it would have to count a removed follower', { leaving: '2' }, [1], false],
+    ['loses its lease if it needs a new voter that is silent', { joining: FOURTH }, [1, 4], false],
+    ['keeps its lease with the help of a new voter', { joining: FOURTH }, [1], true],
+  ])('%s', (_, fields, silent, isHeld) => {
+    const ensemble = Ensemble.started({ participants: 3, joiners: 1, timing: { leaderSyncLimit: 1000 } })
+    const [operator, client] = [ensemble.connect(3), ensemble.connect(3, { timeoutMs: TIMEOUT_MS })]
+    for (const id of silent) ensemble.pause(id)
+    operator.request(reconfig(fields))
+    ensemble.advance(LEASE_MS + 1)
+    expect([isAnswered(client), ensemble.leader]).toEqual([isHeld, 3])
   })
 })
 

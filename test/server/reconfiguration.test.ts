@@ -1,32 +1,22 @@
 /** Reconfiguration through a client: responses, voter sets and /zookeeper/config. */
 import { describe, expect, it } from 'vitest'
 import * as Zxids from '../../src/core/zxid.js'
-import type { Request } from '../../src/service/request.js'
 import { renderConfigurationText } from '../../src/service/configuration/text.js'
 import { errorCode } from '../../src/service/error.js'
-import type { Learning } from '../../src/core/state.js'
-import type { ForwardedRequest, Packet } from '../../src/server/packet.js'
-import type { Transaction } from '../../src/service/transaction.js'
-import { Ensemble } from './ensemble.js'
-import { bytes, create, getData } from './requests.js'
-import { lineWith } from '../support/messages.js'
+import type { ForwardedRequest } from '../../src/server/packet.js'
+import * as Sequences from '../../src/core/sequence.js'
+import { withConfigurationNode } from '../../src/server/reconfiguration.js'
+import { configurationIn, reconfiguredAtMs } from '../../src/service/configuration/data.js'
+import { configOf, Ensemble } from './ensemble.js'
+import { bytes, create, getData, reconfig } from './requests.js'
+import { integersIn, lineWith } from '../support/messages.js'
 
-const { OK, BADVERSION, NEWCONFIGNOQUORUM, RECONFIGDISABLED, RECONFIGINPROGRESS } = errorCode
+const { OK, BADARGUMENTS, BADVERSION, NEWCONFIGNOQUORUM, RECONFIGDISABLED, RECONFIGINPROGRESS } = errorCode
 
 const lineOf = (id: number, role = 'participant'): string =>
   `server.${id}=127.0.0.1:${2888 + id}:${3888 + id}:${role};0.0.0.0:${2180 + id}`
 
-const ANY = Zxids.UNTRUSTED
-
-const change = (fields: Partial<Extract<Request, { readonly op: 'reconfig' }>>): Request => ({
-  op: 'reconfig',
-  joining: null,
-  leaving: null,
-  newMembers: null,
-  fromConfig: ANY,
-  ...fields,
-})
-
+const FIRST = Zxids.zxid(1, 1)
 const CONFIG = '/zookeeper/config'
 
 const textAt = (ensemble: Ensemble, server: number): string => {
@@ -39,13 +29,10 @@ const votersAt = (ensemble: Ensemble, server: number): readonly number[] => {
   return quorums.kind === 'Majority' ? quorums.voters : []
 }
 
-const awaitingSync = (leader: number): Learning<Transaction> => ({
-  kind: 'Following',
-  leader,
-  finalVote: { vote: { leader, zxid: Zxids.ZERO, peerEpoch: 1 }, round: 1n },
-  phase: { kind: 'AwaitingSync', epoch: 1 },
-  activity: 'active',
-})
+const refusalsAt = (ensemble: Ensemble, server: number): readonly string[] =>
+  ensemble
+    .effects(server)
+    .flatMap((each) => (each.kind === 'Log' && each.line[2] === 'reconfig.refused' ? each.line[1] : []))
 
 /** Advances the clock by 30 seconds without client requests. */
 const settle = (ensemble: Ensemble): void => ensemble.advance(30_000)
@@ -55,7 +42,7 @@ describe('a reconfiguration', () => {
     const ensemble = Ensemble.started({ participants: 3, joiners: 1 })
     expect(ensemble.followers).toContain(4)
     const client = ensemble.connect(1)
-    const reply = client.request(change({ joining: lineOf(4) }))
+    const reply = client.request(reconfig({ joining: lineOf(4) }))
     expect(reply).toMatchObject({ error: OK, body: { op: 'reconfig' } })
     for (const server of [1, 2, 3, 4]) {
       expect(votersAt(ensemble, server)).toEqual([1, 2, 3, 4])
@@ -66,7 +53,7 @@ describe('a reconfiguration', () => {
 
   it('returns the new configuration, whose version is the zxid of the transaction (RECFG-1)', () => {
     const ensemble = Ensemble.started({ participants: 3, joiners: 1 })
-    const reply = ensemble.connect(ensemble.leader).request(change({ joining: lineOf(4, 'observer') }))
+    const reply = ensemble.connect(ensemble.leader).request(reconfig({ joining: lineOf(4, 'observer') }))
     const { version } = ensemble.server(ensemble.leader).peer.configuration.committed
     expect(reply?.zxid).toEqual(version)
     const data = reply?.body?.op === 'reconfig' ? new TextDecoder().decode(reply.body.data ?? bytes('')) : ''
@@ -78,7 +65,7 @@ describe('a reconfiguration', () => {
     const ensemble = Ensemble.started({ participants: 3, joiners: 1 })
     const former = ensemble.leader
     const others = [1, 2, 3].filter((id) => id !== former)
-    ensemble.connect(former).request(change({ leaving: String(former) }))
+    ensemble.connect(former).request(reconfig({ leaving: String(former) }))
     settle(ensemble)
     expect(ensemble.leader).not.toBe(former)
     expect(others).toContain(ensemble.leader)
@@ -90,11 +77,13 @@ describe('a reconfiguration', () => {
     expect(client.request(create('/later'))).toMatchObject({ error: OK })
   })
 
-  it('can replace all servers at once', () => {
+  it('can replace all voters, one per request', () => {
     const ensemble = Ensemble.started({ participants: 3, joiners: 3 })
     expect(ensemble.connect(1).request(create('/before'))).toMatchObject({ error: OK })
-    ensemble.connect(1).request(change({ newMembers: [4, 5, 6].map((id) => lineOf(id)).join(',') }))
-    settle(ensemble)
+    for (const fields of [1, 2, 3].flatMap((id) => [{ joining: lineOf(id + 3) }, { leaving: String(id) }])) {
+      expect(ensemble.connect(ensemble.leader).request(reconfig(fields))).toMatchObject({ error: OK })
+      settle(ensemble)
+    }
     for (const server of [1, 2, 3]) ensemble.crash(server)
     settle(ensemble)
     expect([4, 5, 6]).toContain(ensemble.leader)
@@ -103,12 +92,29 @@ describe('a reconfiguration', () => {
     expect(client.request(create('/after'))).toMatchObject({ error: OK })
   })
 
-  it('starts from the static configuration, which gets a version and appears in /zookeeper/config on every server (RECFG-9)', () => {
+  it('appears in NEWLEADER only once it is committed, because Apache ZooKeeper would activate it', () => {
     const ensemble = Ensemble.started({ participants: 3, joiners: 1 })
-    for (const server of [1, 2, 3, 4]) {
-      expect(textAt(ensemble, server)).toContain('version=100000000')
-      expect(textAt(ensemble, server)).not.toContain('server.4')
-    }
+    const client = ensemble.connect(3)
+    ensemble.pause(1)
+    client.request(reconfig({ leaving: '2' }))
+    const { length } = ensemble.effects(3)
+    const info = {
+      type: 'FOLLOWERINFO',
+      role: 'participant',
+      acceptedEpoch: 1,
+      configurationVersion: Zxids.ZERO,
+    } as const
+    ensemble.pause(4)
+    ensemble.post(3, { kind: 'Connected', from: 4, side: 'learner' })
+    for (const packet of [info, { type: 'ACKEPOCH', currentEpoch: 1, lastZxid: FIRST } as const])
+      ensemble.post(3, { kind: 'Received', from: 4, side: 'learner', packet })
+    ensemble.run()
+    const sent = ensemble
+      .effects(3)
+      .slice(length)
+      .filter((each) => each.kind === 'Send' && each.packet.type === 'NEWLEADER')
+    expect(ensemble.server(3).peer.configuration.lastSeen.quorums).toMatchObject({ voters: [1, 3] })
+    expect(sent).toMatchObject([{ packet: { configuration: { version: FIRST } } }])
   })
 })
 
@@ -125,27 +131,20 @@ describe('skipACL on the leader', () => {
         packet: { type: 'REQUEST', request: forwarded },
       })
     received(request)
-    received({ ...request, cxid: 8, request: change({ joining: lineOf(4) }) })
+    received({ ...request, cxid: 8, request: reconfig({ joining: lineOf(4) }) })
     ensemble.run()
     expect(votersAt(ensemble, ensemble.leader)).toEqual([1, 2, 3, 4])
   })
 })
 
 describe('a server that receives a snapshot', () => {
-  it('adopts the configuration in the snapshot (RECFG-4)', () => {
-    const ensemble = Ensemble.started({ participants: 3, joiners: 2 })
-    ensemble.connect(1).request(change({ joining: lineOf(4) }))
-    const { leader } = ensemble
-    const snapshot = ensemble.server(leader).database
+  it('adopts the configuration in the snapshot (RECFG-3)', () => {
+    const ensemble = Ensemble.started({ participants: 3, joiners: 2, committedWindow: 1 })
+    ensemble.connect(1).request(reconfig({ joining: lineOf(4) }))
     ensemble.crash(5)
     ensemble.startEmpty(5)
     ensemble.advance(1000)
-    const received = (packet: Packet): void =>
-      ensemble.post(5, { kind: 'Received', from: ensemble.leader, side: 'leader', packet })
-    ensemble.alter(5, (server) => ({ ...server, peer: { ...server.peer, role: awaitingSync(leader) } }))
-    received({ type: 'SNAP', zxid: snapshot.lastProcessed, snapshot })
-    received({ type: 'NEWLEADER', epoch: ensemble.server(5).peer.acceptedEpoch })
-    ensemble.run()
+    expect(ensemble.server(5).peer.history.entries.length).toBe(0)
     expect(votersAt(ensemble, 5)).toEqual([1, 2, 3, 4])
   })
 })
@@ -165,36 +164,55 @@ describe('an unparsable configuration', () => {
 describe('a reconfig request', () => {
   it('fails if reconfiguration is disabled', () => {
     const ensemble = Ensemble.started({ participants: 3 })
-    expect(ensemble.connect(1).request(change({ leaving: '3' }))).toMatchObject({ error: RECONFIGDISABLED })
+    expect(ensemble.connect(1).request(reconfig({ leaving: '3' }))).toMatchObject({ error: RECONFIGDISABLED })
   })
 
   it('fails if it expects an older configuration version (RECFG-1)', () => {
     const ensemble = Ensemble.started({ participants: 3, joiners: 1 })
     const client = ensemble.connect(1)
     const { version } = ensemble.server(1).peer.configuration.committed
-    expect(client.request(change({ joining: lineOf(4), fromConfig: version }))).toMatchObject({ error: OK })
-    expect(client.request(change({ leaving: '4', fromConfig: version }))).toMatchObject({ error: BADVERSION })
+    expect(client.request(reconfig({ joining: lineOf(4), fromConfig: version }))).toMatchObject({ error: OK })
+    expect(client.request(reconfig({ leaving: '4', fromConfig: version }))).toMatchObject({ error: BADVERSION })
   })
 
-  it('fails if no quorum of the new configuration is connected (RECFG-2)', () => {
+  it.each([
+    ['swaps a voter', { joining: lineOf(4), leaving: '1' }, BADARGUMENTS],
+    ['adds two voters', { joining: `${lineOf(4)},${lineOf(5)}` }, BADARGUMENTS],
+    ['adds groups', { newMembers: [...[1, 2, 3].map((id) => lineOf(id)), 'group.1=1:2:3'].join() }, BADARGUMENTS],
+    ['adds an absent voter', { joining: lineOf(6) }, NEWCONFIGNOQUORUM],
+    ['leaves no connected quorum', { leaving: '2' }, NEWCONFIGNOQUORUM],
+  ])('fails and is logged if it %s (RECFG-1, RECFG-2)', (_, fields, error) => {
+    const ensemble = Ensemble.started({ participants: 3, joiners: 2 })
+    ensemble.crash(1)
+    const client = ensemble.connect(2)
+    expect([client.request(reconfig(fields))?.error, refusalsAt(ensemble, 3).length]).toEqual([error, 1])
+    expect([client.request(create('/after'))?.error, votersAt(ensemble, 3)]).toEqual([OK, [1, 2, 3]])
+  })
+
+  it('logs the number of single steps and their servers, with the additions first', () => {
     const ensemble = Ensemble.started({ participants: 3, joiners: 1 })
-    const { leader } = ensemble
-    const [follower = 0] = ensemble.followers.filter((id) => id !== 4)
-    ensemble.crash(follower)
-    expect(
-      ensemble.connect(leader).request(change({ newMembers: [lineOf(follower), lineOf(4)].join(',') })),
-    ).toMatchObject({
-      error: NEWCONFIGNOQUORUM,
-    })
-    expect(ensemble.connect(leader).request(create('/after'))).toMatchObject({ error: OK })
+    ensemble.connect(1).request(reconfig({ joining: lineOf(4), leaving: '1,2' }))
+    expect(refusalsAt(ensemble, 3).flatMap(integersIn)).toEqual([3, 4, 1, 2])
+  })
+
+  it.each([
+    ['fails if a member', 1, BADARGUMENTS],
+    ['fails if its joiner', 4, BADARGUMENTS],
+    ['succeeds if only a non-member', 5, OK],
+  ])('%s runs Apache ZooKeeper', (_, from, error) => {
+    const ensemble = Ensemble.started({ participants: 3, joiners: 2 })
+    const vote = { leader: 3, zxid: Zxids.ZERO, peerEpoch: 1 }
+    const notification = { state: 'FOLLOWING', vote, round: 1n, configurationVersion: FIRST } as const
+    ensemble.post(3, { kind: 'Notified', from, notification, isOtherImplementation: true })
+    expect(ensemble.connect(2).request(reconfig({ joining: lineOf(4) }))).toMatchObject({ error })
   })
 
   it('fails while another reconfiguration is in progress (RECFG-1)', () => {
     const ensemble = Ensemble.started({ participants: 3, joiners: 1 })
     const client = ensemble.connect(ensemble.leader)
     ensemble.holdsPersisted = true
-    const first = client.send(change({ joining: lineOf(4) }))
-    const second = client.send(change({ leaving: '1' }))
+    const first = client.send(reconfig({ joining: lineOf(4) }))
+    const second = client.send(reconfig({ leaving: '1' }))
     ensemble.run()
     expect(client.replyTo(first)).toBeUndefined()
     ensemble.releasePersisted()
@@ -204,6 +222,37 @@ describe('a reconfig request', () => {
 })
 
 describe('the first committed configuration (RECFG-9)', () => {
+  it('is the first transaction, and no later leader repeats it', () => {
+    const ensemble = Ensemble.started({ participants: 3, joiners: 1 })
+    const transaction = { sessionId: 0n, record: { type: 'reconfig' } }
+    expect(Sequences.at(ensemble.server(3).peer.history.entries, 0)).toMatchObject({ zxid: FIRST, transaction })
+    ensemble.crash(3)
+    settle(ensemble)
+    for (const server of [1, 2, 4]) expect(textAt(ensemble, server)).toContain('version=100000001')
+  })
+
+  it('ends no invitation, unlike a change', () => {
+    const ensemble = Ensemble.started({ participants: 3, joiners: 1 })
+    expect(reconfiguredAtMs(ensemble.server(1).database)).toBe(0)
+    ensemble.connect(1).request(reconfig({ joining: lineOf(4) }))
+    expect(reconfiguredAtMs(ensemble.server(1).database)).toBe(ensemble.nowMs)
+  })
+
+  it.each([
+    ['stays', 3, FIRST],
+    ['is replaced', 4, Zxids.ZERO],
+  ])('%s in the tree of a server without reconfiguration that lists %i voters', (_, participants, version) => {
+    const { database } = Ensemble.started({ participants: 3, joiners: 1 }).server(1)
+    const config = configOf({ participants, hostOf: (id) => (id === 1 ? '0.0.0.0' : '127.0.0.1') }, 1)
+    const configurationText = renderConfigurationText(config.core.ensemble)
+    expect(configurationIn(withConfigurationNode({ ...config, configurationText }, database))?.version).toEqual(version)
+  })
+
+  it('takes no address from a non-member', () => {
+    const hostOf = (_: number, server: number): string => (server === 4 ? 'elsewhere' : '127.0.0.1')
+    expect(textAt(Ensemble.started({ participants: 3, joiners: 1, hostOf }), 1)).not.toContain('elsewhere')
+  })
+
   it.each([
     { own: '0.0.0.0', others: 'host', leader: 'host' },
     { own: '::', others: '127.0.0.1', leader: '127.0.0.1' },

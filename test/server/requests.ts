@@ -1,5 +1,6 @@
 /** Requests that the tests of this folder send. */
 import type { Request } from '../../src/service/request.js'
+import { UNTRUSTED } from '../../src/core/zxid.js'
 
 export const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 
@@ -33,3 +34,12 @@ export const sync: Request = { op: 'sync', path: '/' }
 export const ping: Request = { op: 'ping' }
 
 export const closeSession: Request = { op: 'closeSession' }
+
+export const reconfig = (fields: Partial<Extract<Request, { readonly op: 'reconfig' }>>): Request => ({
+  op: 'reconfig',
+  joining: null,
+  leaving: null,
+  newMembers: null,
+  fromConfig: UNTRUSTED,
+  ...fields,
+})

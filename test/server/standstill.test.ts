@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import type { DurableState } from '../../src/core/effect.js'
 import { describeStandstill, type Standstill, standstillOf } from '../../src/server/waiting.js'
 import { ensembleOf, Network } from '../core/support/network.js'
-import { diskOf } from '../core/support/server.js'
+import { diskOf, enabled } from '../core/support/server.js'
 
 type Disk = DurableState<string>
 
@@ -34,6 +34,7 @@ it.each<[string, readonly Disk[], Standstill]>([
     const found = standstillOf(peer)
     expect({ ...found, incomplete: found?.incomplete.toSorted() }).toEqual(expected)
     expect(describeStandstill(peer)?.includes('initialize')).toBe(expected.kind === 'BlankQuorum')
+    expect(describeStandstill(peer, true)).not.toContain('initialize')
   }
 })
 
@@ -43,4 +44,13 @@ it.each<[string, readonly Disk[]]>([
   ['the ensemble is new', [empty, empty, empty]],
 ])('no server gives advice if %s', (_, disks) => {
   expect(standstillsWith(disks)).toEqual(disks.map(() => undefined))
+})
+
+it('all founders wait and name the remedy if their lists differ (RECFG-9)', () => {
+  const network = new Network(ensembleOf([1, 2, 3]), enabled).configure(3, { ensemble: ensembleOf([1, 2, 3, 4]) })
+  for (const node of network.nodes.values()) node.disk = empty
+  for (const { peer } of network.start(1, 2, 3).elect().nodes.values()) {
+    expect(standstillOf(peer)?.kind).toBe('OtherVoters')
+    expect(describeStandstill(peer, true)).toContain('#if-the-founders-list-different-voters')
+  }
 })

@@ -2,13 +2,11 @@
 import { describe, expect, it } from 'vitest'
 import type { LeaderPhase, Learner, LearnerPhase, LearnerStage, Role } from '../../src/core/state.js'
 import * as Sequences from '../../src/core/sequence.js'
-import { MINIMAL_VOTE } from '../../src/core/vote.js'
 import { ZERO } from '../../src/core/zxid.js'
 import { type Wait, waitingFor, waitOf } from '../../src/server/waiting.js'
-import { looking, peer } from './waiting-peer.js'
+import { finalVote, looking, peer } from './waiting-peer.js'
 import { lineWith } from '../support/messages.js'
 
-const finalVote = { vote: MINIMAL_VOTE, round: 1n }
 const following = (phase: LearnerPhase<unknown>): Role<unknown> => ({
   kind: 'Following',
   leader: 3,

@@ -217,14 +217,14 @@ describe('reconfig argument validation', () => {
   })
 })
 
-const view = (check: EnsembleView['check'] = () => 'Possible', committed = THREE): EnsembleView => ({
+const view = (check: EnsembleView['check'] = () => undefined, committed = THREE): EnsembleView => ({
   committed,
   listed: committed,
+  isPending: false,
   check,
 })
-const inProgress = view(() => 'InProgress')
-/** A leader's view of the ensemble in which only the committed configuration has a quorum. */
-const noQuorum = view((configuration) => (configuration === THREE ? 'Possible' : 'NoQuorum'))
+const inProgress = { ...view(), isPending: true }
+const noQuorum = view(() => errorCode.NEWCONFIGNOQUORUM)
 
 const SUPER = [{ scheme: 'super', id: '' }]
 
@@ -275,7 +275,7 @@ describe('a reconfig request', () => {
     const seen: Configuration[] = []
     const check: EnsembleView['check'] = (configuration) => {
       seen.push(configuration)
-      return 'Possible'
+      return undefined
     }
     prepare(start, contextOf({ ensemble: view(check) }), wanted)
     expect(seen.at(-1)).toEqual(versioned(line(1), line(2), line(4)))

@@ -27,7 +27,7 @@ describe('clauses', () => {
     )
     expect(sizes).toEqual({
       ELEC: 14,
-      DISC: 8,
+      DISC: 7,
       SYNC: 15,
       BCAST: 9,
       RECV: 16,
@@ -37,7 +37,7 @@ describe('clauses', () => {
       QUO: 3,
       READ: 2,
       SESS: 8,
-      RECFG: 10,
+      RECFG: 7,
       LIVE: 4,
       EDGE: 3,
     })

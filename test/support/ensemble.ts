@@ -28,7 +28,7 @@ export interface Options {
   readonly hasDistinctAddresses?: boolean
   /** A command prefix for each server. See {@link ServerProcess}. */
   readonly wrapper?: readonly string[]
-  /** Whether the members get the `initialize` file, so that a majority can start the ensemble. Default: true. */
+  /** Whether the members get `initialize`, so that a majority can start without reconfiguration. Default: true. */
   readonly isInitialized?: boolean
 }
 

@@ -2,12 +2,15 @@
 import { onTestFinished } from 'vitest'
 import type { Client } from './client.js'
 import { nameOf } from './client.js'
+import { untilTrue } from './wait.js'
 
 export interface Writer {
   /** Paths whose creation was acknowledged. */
   readonly acknowledged: () => readonly string[]
   /** Returns the number of writes with an unknown outcome. */
   readonly unknown: () => number
+  /** Waits until a write that starts after this call is acknowledged. */
+  readonly waitForProgress: () => Promise<void>
   /** Stops writing and waits for the writes in flight. */
   readonly stop: () => Promise<void>
 }
@@ -43,6 +46,10 @@ export const startWriting = (client: Client, parent: string, pipelined: number):
   return {
     acknowledged: () => acknowledged,
     unknown: () => unknown,
+    waitForProgress: () => {
+      const before = acknowledged.length
+      return untilTrue('the writes continue', () => acknowledged.length > before + pipelined)
+    },
     stop: async () => {
       stopped = true
       await loops

@@ -18,7 +18,6 @@ import type { Epoch, Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { configurationIn } from '../../src/service/configuration/data.js'
 import { nodeCount } from '../../src/service/database.js'
-import { listedMembers } from '../../src/configuration/membership.js'
 import type { StartConfiguration } from '../../src/configuration/start-configuration.js'
 import { writeMissingMyId } from '../../src/shell/configuration/my-id-writer.js'
 import { nodeHost } from '../../src/shell/node/host.js'
@@ -186,7 +185,7 @@ const restoreInto = async (
   const directory = { host: nodeHost, fileSystem: nodeFileSystem, dataDirectory: versionIn(dataDir) }
   await writeMissingMyId(nodeFileSystem, configuration)
   if (configuration.standalone) await restoreDirectory(directory, database, zxid, { ensemble })
-  else await restoreDirectory(directory, database, zxid, { ensemble, server: self }, listedMembers(configuration))
+  else await restoreDirectory(directory, database, zxid, { ensemble, server: self }, configuration)
 }
 
 /** Returns the restored directories that belong to root. A server running as another user cannot use them. */

@@ -181,7 +181,7 @@ inductive Write
 
 /--
 Reads the field `durable` of a `Persist` effect. An `Append` becomes one write per entry, so a crash can keep only its
-first entries. The kind `Configuration` has no write here, because the voters are fixed.
+first entries.
 -/
 def Write.of (durable : V) : List Write :=
   let kind := (durable.get "kind").str
@@ -298,11 +298,11 @@ inductive Host.MayReport (host : Host) (self : Int) (event : V) : Host → Prop
   old one. This excludes wiping all voters, and wiping a server before the first transaction. proofs/README.md says
   which voters can be survivors. -/
   | other :
-    (event.get "kind").str ∈ ["Notified", "TimerFired", "Submitted", "Progressed"] →
+    (event.get "kind").str ∈ ["Notified", "TimerFired", "Submitted", "Progressed", "Polled", "Resigned"] →
     (∀ survivor, host.disk.loss = some (.wiped survivor) → ¬IsBlankVote event survivor) →
     host.MayReport self event host
   /-- **Rule 3: writes.** `Persisted` promises that the writes up to its token are durable. Only those with a greater
-  token stay in `unsynced`. Tokens increase, by the rule `consecutiveTokens` of OneServer/Statement.lean. -/
+  token stay in `unsynced`. Tokens increase, as `ConsecutiveTokens` in section 6 says. -/
   | persisted :
     (event.get "kind").str = "Persisted" →
     host.MayReport self event { host with
@@ -336,11 +336,13 @@ inductive Host.MayReport (host : Host) (self : Int) (event : V) : Host → Prop
     Concerns event "Disconnected" "learner" id →
     host.MayReport self event (host.run (.closeLearner id))
   /-- The host reports a message from a leader only on the open connection. If it is SNAP, the host keeps the attached
-  state. `Moves.event` in section 5 adds that the leader must have sent this message and this state. -/
-  | fromLeader connection state :
+  state. `Moves.event` in section 5 adds that the leader must have sent this message and this state. The host may add
+  one field to the message: the `configuration` that it has read from the snapshot. -/
+  | fromLeader connection message state :
     Concerns event "Received" "leader" connection.leader → host.uplink = some connection →
+    (∀ field, field ≠ "configuration" → message.get field = (event.get "message").get field) →
     host.MayReport self event { host with
-      receivedDown := host.receivedDown.push connection ⟨event.get "message", state⟩
+      receivedDown := host.receivedDown.push connection ⟨message, state⟩
       snapshot := if ((event.get "message").get "type").str = "SNAP" then state else host.snapshot }
   /-- The same for a message from a learner. The host ignores the attached state. -/
   | fromLearner connection state :
@@ -354,13 +356,13 @@ abbrev KeepsVoters (quorums object : V) : Prop :=
 /-- The voters are fixed, so the event does not ask to change them. Only a server that has enabled reconfiguration needs
 this assumption. -/
 structure AsksForNoChange (quorums event : V) : Prop where
-  /-- No client requests a reconfiguration. -/
-  submitted : (event.get "kind").str = "Submitted" → event.get "configuration" = .undefined
-  /-- A vote may be forged, but not the quorums in it. A real sender attaches its own, and `Safe.sameVoters` shows that
-  these never change. -/
-  notified : (event.get "kind").str = "Notified" → KeepsVoters quorums (event.get "notification")
-  /-- The same holds for a stored configuration. -/
+  /-- A reconfiguration keeps the quorums, written in the same order. The leader's first entry is such a one. -/
+  submitted : (event.get "kind").str = "Submitted" → KeepsVoters quorums event
+  /-- The configuration that the host reads from its own snapshot has these quorums. `Safe.sameVotersApplied` shows that
+  no entry in a snapshot has others. -/
   started : (event.get "kind").str = "Started" → KeepsVoters quorums (event.get "durable")
+  /-- The same holds for the snapshot of a leader. -/
+  received : ((event.get "message").get "type").str = "SNAP" → KeepsVoters quorums (event.get "message")
 
 def AllowsReconfiguration (config : V) : Prop := (config.get "reconfiguration").str = "Enabled"
 
@@ -399,8 +401,6 @@ structure KnowsOfLoss (quorums : V) (id : Int) (reported : V) (loss : Loss) : Pr
   wiped : ∀ survivor, loss = .wiped survivor → survivor ≠ id ∧ Core.Quorum.isVoter quorums survivor
   /-- The operator has not told this server that the ensemble is new. A server that has lost nothing may be declared. -/
   undeclared : (reported.get "kind").str = "Empty" → (reported.get "firstStart").str ≠ "Quorum"
-  /-- In a vote, the core uses a negative id for "no server". -/
-  validId : 0 ≤ id
 
 /--
 **Rule 1: the start.** The event is `Started`, and it describes the disk truthfully. The log has three parts, any of
@@ -554,8 +554,11 @@ structure Safe (quorums : V) (world : World) : Prop where
   snapshotZxid : ∀ n effect later zxid, (world n).todo = effect :: later →
     (effect = .install zxid ∨ ∃ token entries, effect = .write token (.snapshot zxid entries)) →
     zxid = last (world n).host.snapshot
-  /-- If reconfiguration is enabled, servers exchange and store their configuration, but its quorums never change. -/
-  sameVoters : ∀ n, (world n).todo = [] → (((world n).peer.get "configuration").get "committed").get "quorums" = quorums
+  /-- If reconfiguration is enabled, a server takes its configurations from its log, but their quorums never change. -/
+  sameVoters : ∀ n, (world n).todo = [] → ∀ which ∈ ["committed", "lastSeen"],
+    (((world n).peer.get "configuration").get which).get "quorums" = quorums
+  /-- No applied entry has other quorums. -/
+  sameVotersApplied : ∀ m state, (world m).host.MayApply state → ∀ entry ∈ state, KeepsVoters quorums entry
 
 /--
 **The theorem.** Theorem.lean proves it. Properties.lean states the six delivery properties of the Zab paper under the
@@ -563,5 +566,26 @@ same assumptions, among them that a leader has proposed every applied entry. Wit
 the assumptions and delivers entries.
 -/
 def IsSafe : Prop := Always Safe
+
+/-- The tokens of the `Persist` effects in a list. -/
+def tokensOf (effects : List V) : List Int :=
+  effects.flatMap fun effect => if (effect.get "kind").str = "Persist" then [(effect.get "token").int] else []
+
+/-- The list counts from `first` up to just before `next`. For example, `Counts 4 [4, 5] 6`. -/
+def Counts (first : Int) : List Int → Int → Prop
+  | [], next => next = first
+  | token :: later, next => token = first ∧ Counts (first + 1) later next
+
+def nextTokenOf (peer : V) : Int := (peer.get "nextToken").int
+
+/--
+The tokens of a process number its writes from 1, whatever its settings and events. So a host that has completed the
+write with some token has completed all writes with lower ones, as rule 3 requires. Tokens.lean proves this.
+-/
+structure ConsecutiveTokens : Prop where
+  initial : ∀ config, nextTokenOf (Core.Peer.initial config) = 1
+  step : ∀ config peer event, let result := Core.Peer.step config peer event
+    Counts (nextTokenOf peer) (tokensOf (result.get "effects").list) (nextTokenOf (result.get "state"))
+  trim : ∀ peer weigh maxWeight, nextTokenOf (Core.Peer.trimWindow peer weigh maxWeight) = nextTokenOf peer
 
 end Ensemble

@@ -30,7 +30,7 @@ theorem always_worldOk : Always fun quorums w => ∃ g cs, WorldOk (Quorums quor
 /-- Every reachable world is safe. In particular, all states of all state machines are prefixes of one another. -/
 theorem isSafe : IsSafe := fun quorums w valid reachable =>
   have ⟨_, _, ok⟩ := always_worldOk quorums w valid reachable
-  ok.safe (isQuorumSystem valid) reachable id
+  ok.safe (isQuorumSystem valid) reachable id rfl
 
 /-- Every reachable world has the six delivery properties of the Zab paper, and the two facts that the paper assumes. -/
 theorem hasDeliveryProperties : HasDeliveryProperties := fun quorums w valid reachable =>

@@ -32,19 +32,22 @@ def voters : List Int := [1, 2, 3]
 /-- Any majority of the voters is a quorum. -/
 def quorums : V := object [("kind", .string "Majority"), ("voters", .array (voters.map .number))]
 
+/-- The configuration in each zoo.cfg. -/
+def ensemble : V := object [("version", zeroZxid), ("quorums", quorums),
+  ("members", .array ((4 :: voters).map fun id => object [("id", .number id)]))]
+
 /-- The leader keeps one committed entry in memory and never sends a DIFF from disk. So a learner that has missed two
 entries needs a snapshot. -/
 def config (n : Int) : V := object [
   ("self", .number n),
   ("reconfiguration", .string "Enabled"),
-  ("ensemble", object [("version", zeroZxid), ("quorums", quorums),
-    ("members", .array ((4 :: voters).map fun id => object [("id", .number id)]))]),
+  ("ensemble", ensemble),
   ("limits", object [
     ("committedWindow", .number 1), ("learnerInbox", .number 100), ("snapshotSizeFactor", .number (-1))])]
 
 theorem areValid : AreValid quorums := by constructor <;> simp [Core.Quorum.votersOf, quorums, object]
 
-theorem settings (n) : Settings quorums n (config n) := by constructor <;> simp [config, object]
+theorem settings (n) : Settings quorums n (config n) := by constructor <;> simp [config, ensemble, object]
 
 /-! ## Runs -/
 
@@ -135,6 +138,15 @@ def isSame : V → V → Bool
 
 theorem eq_of_isSame {a b : V} : isSame a b → a = b := by fun_induction isSame a b <;> grind
 
+/-- The configuration in a snapshot. In this scenario, only the first entry has one. -/
+def configurationIn : Log → V
+  | [] => .undefined
+  | first :: _ => ensemble.set "version" (first.get "zxid")
+
+theorem configurationIn_keeps (log) :
+    configurationIn log = .undefined ∨ (configurationIn log).get "quorums" = quorums := by
+  cases log <;> simp [configurationIn, ensemble]
+
 /-- Server `n` starts, or crashes and restarts. By default, it keeps all its writes, and its state machine is empty.
 It can instead lose its last `lost` writes, if they are unsynced. It can also restore an earlier state: a snapshot of
 the first `inSnapshot` entries of its log, and then `replayed` more entries. -/
@@ -148,6 +160,7 @@ def Run.restart (r : Run) (n : Int) (lost inSnapshot replayed : Nat := 0) : Run 
     let started := event "Started" [("durable", object [
       ("acceptedEpoch", .number disk.acceptedEpoch), ("currentEpoch", .number disk.currentEpoch),
       ("base", Core.Zxid.zxid (last snapshot).epoch (last snapshot).counter),
+      ("configuration", configurationIn snapshot),
       ("entries", Core.Sequence.fromArray entries), ("delivered", .number applied.length)])]
     have recovers (intact : disk.loss = none) :
         Recovers quorums n started disk snapshot applied (entries.drop replayed) := by
@@ -160,7 +173,7 @@ def Run.restart (r : Run) (n : Int) (lost inSnapshot replayed : Nat := 0) : Run 
     if known : disk.loss = none ∧ ∃ state ∈ [] :: (r.host n).states,
         isSame (.array (snapshot ++ applied)) (.array state) then
       have moves := Moves.restart (config n) started disk _ _ _ (settings n) (.inl leaves) (recovers known.left)
-        (fun _ => by constructor <;> simp [started])
+        (fun _ => by constructor <;> simp [started, configurationIn_keeps])
         ⟨n, known.right.imp fun _ => And.imp_right fun same => by cases eq_of_isSame same; exact List.prefix_rfl⟩
       (r.move n _ moves (by simp [Server.afterStep, Host.restart]) (fun k mine => mine ▸ r.down k)
         (fun k mine => mine ▸ r.up k)).drain n
@@ -176,7 +189,7 @@ def Run.loseDisk (r : Run) (n : Nat) (loss : Loss) (epoch : Nat := 0)
     ("loss", object [("kind", .string (if loss matches .damaged then "Unknown" else "Empty"))])])]
   have recovers : Recovers quorums n started ⟨epoch, epoch, [], loss⟩ [] [] [] := by
     constructor <;> simp [started, event, object, zeroZxid, Core.Zxid.zxid, Zxid.of, last, Zxid.zero]
-    exact ⟨by simp, by rintro rfl; simp, survives, by simp, by simp⟩
+    exact ⟨by simp, by rintro rfl; simp, survives, by simp⟩
   have moves := Moves.restart (config n) started _ _ _ _ (settings n)
     (.inr ⟨by simp, ⟨_, .head _, List.nil_prefix⟩, by simp [last, Zxid.zero]⟩) recovers
     (fun _ => by constructor <;> simp [started]) ⟨n, _, .head _, List.prefix_rfl⟩
@@ -187,6 +200,11 @@ def Run.loseDisk (r : Run) (n : Nat) (loss : Loss) (epoch : Nat := 0)
 def Run.submit (r : Run) (n : Int) (transaction : String) : Run :=
   r.report n (event "Submitted" [("transaction", .string transaction)])
     (.other (by simp [event, object]) (by simp [IsBlankVote, event, object]))
+
+/-- The leader `n` proposes the first entry, which records the voters. -/
+def Run.logVoters (r : Run) (n : Int) (transaction : String) : Run :=
+  r.report n (event "Submitted" [("transaction", .string transaction), ("configuration", ensemble)])
+    (.other (by simp) (by simp [IsBlankVote])) (fixed := by constructor <;> simp [ensemble])
 
 /-- Server `n` receives a forged vote for `leader` from each voter. An observer or a server with a lost disk takes no
 part in elections, so for it the voters claim that they already lead or follow. -/
@@ -235,15 +253,17 @@ theorem push_next {received : Transcripts} (sent : Transcripts) {k packet} (old 
     exact .inr ⟨later, by simpa [same, Transcripts.push] using all⟩
   · exact .inl (if_neg same)
 
-/-- The learner receives the next message from the leader. -/
+/-- The learner receives the next message from the leader. To SNAP, its host adds the configuration in the snapshot. -/
 def Run.receiveDown (r : Run) (k : Connection) : Run :=
   match next : ((r.host k.leader).sentDown k)[((r.host k.learner).receivedDown k).length]? with
   | none => r
-  | some packet =>
+  | some ⟨sent, state⟩ =>
     if isOpen : (r.host k.learner).uplink = some k then
-      r.report k.learner (linkEvent "Received" "leader" k.leader packet.message)
-        (.fromLeader k packet.state linkEvent_concerns isOpen)
-        (down := by rw [linkEvent_message]; exact push_next (fun j => (r.host j.leader).sentDown j) (r.down k) next)
+      let message := if (sent.get "type").str = "SNAP" then sent.set "configuration" (configurationIn state) else sent
+      r.report k.learner (linkEvent "Received" "leader" k.leader message)
+        (.fromLeader k sent state linkEvent_concerns isOpen (by simp +contextual [message]))
+        (down := push_next (fun j => (r.host j.leader).sentDown j) (r.down k) next)
+        (fixed := by constructor <;> simp +contextual [message, configurationIn_keeps])
     else r
 
 /-- The leader receives the next message from the learner. -/
@@ -251,9 +271,9 @@ def Run.receiveUp (r : Run) (k : Connection) : Run :=
   match next : ((r.host k.learner).sentUp k)[((r.host k.leader).receivedUp k).length]? with
   | none => r
   | some packet =>
-    if isOpen : (r.host k.leader).downlink k.learner = some k then
+    if isOpen : (r.host k.leader).downlink k.learner = some k ∧ (packet.message.get "type").str ≠ "SNAP" then
       r.report k.leader (linkEvent "Received" "learner" k.learner packet.message)
-        (.fromLearner k packet.state linkEvent_concerns isOpen)
+        (.fromLearner k packet.state linkEvent_concerns isOpen.1) (fixed := by constructor <;> simp [isOpen.2])
         (up := by rw [linkEvent_message]; exact push_next (fun j => (r.host j.learner).sentUp j) (r.up k) next)
     else r
 
@@ -281,8 +301,8 @@ def link (learner leader : Int) (serial : Int := 0) : Connection := { learner, l
 def synchronized : Run := Run.initial
   -- Server 1 leads epoch 1, and servers 2 and 3 follow it.
   |>.lead 1 |>.join (link 2 1) |>.join (link 3 1)
-  -- All three servers deliver a.
-  |>.submit 1 "a" |>.exchange [link 2 1, link 3 1]
+  -- All three servers deliver a, which records the voters.
+  |>.logVoters 1 "a" |>.exchange [link 2 1, link 3 1]
   -- Server 1 broadcasts and logs b, but no follower receives it.
   |>.submit 1 "b"
   -- Server 2 leads epoch 2. Server 3 has the same log, and gets a DIFF.
@@ -353,9 +373,9 @@ def Run.proposals (r : Run) (n : Int) : List (Int × String × List String) :=
 #guard (afterCrash.host 1).state.map transactionOf = ["a", "c"]
 #guard Zxid.of (((afterCrash.world 1).peer.get "history").get "base") = ⟨1, 1⟩
 
--- Reconfiguration is enabled, so the servers have agreed on a version of their configuration.
+-- Reconfiguration is enabled, so each server has the configuration of a, from its log or from a snapshot.
 #guard voters.all fun n =>
-  Zxid.of ((((scenario.world n).peer.get "configuration").get "committed").get "version") = ⟨2, 0⟩
+  Zxid.of ((((scenario.world n).peer.get "configuration").get "committed").get "version") = ⟨1, 1⟩
 
 -- Server 4 observes, and has received e in an INFORM.
 #guard (((scenario.world 4).peer.get "role").get "kind").str = "Observing"

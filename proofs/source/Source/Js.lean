@@ -13,9 +13,8 @@ This file is trusted, together with proofs/source/translator. The translation as
 5. Calls return, at a depth below 2^64. Exceptions, stack overflows and termination are not modelled.
 6. Comparators are consistent orders, and sorted strings are ASCII.
 7. The places in translator/reviewed.ts are harmless. The translator refuses these constructs elsewhere:
-   * Three fractions are unknown integers. They affect only `afterMs` of timers.
+   * A few fractions are unknown integers. They affect only when a server times out.
    * `Infinity` is an unknown integer. It is only compared with a finite duration.
-   * Two uses of `===` on objects are an unknown function of their contents. They only avoid a copy and a citation.
    * Type guards are truthful. `isFromIncarnation` may reject a value of its type, so it is only passed to `filter`.
 -/
 

@@ -1,8 +1,8 @@
 import Source.Js
 /-!
-# The vocabulary of the statements
+# The vocabulary of the proofs
 
-Every JavaScript value has the type `V`. This file lets a statement read its fields as TypeScript does:
+Every JavaScript value has the type `V`. This file lets a proof read its fields as TypeScript does:
 `peer.role.ownAck` stands for `(peer.get "role").get "ownAck"`. It also defines the order of zxids.
 -/
 
@@ -18,9 +18,9 @@ macro_rules
 
 fields% base batch become committed committedZxid configuration entries entry history lastSeen ownAck phase role stage
   state zxid
-fields% counter epoch id leader length peerEpoch weight via V.int
+fields% counter epoch id leader length weight via V.int
 fields% kind type via V.str
-fields% effects groups learners members via V.list
+fields% groups members via V.list
 
 namespace Source
 
@@ -34,8 +34,5 @@ def Same (a b : V) : Prop := a.epoch = b.epoch ∧ a.counter = b.counter
 
 instance (a b : V) : Decidable (a ≺ b) := by unfold Before; infer_instance
 instance (a b : V) : Decidable (Same a b) := by unfold Same; infer_instance
-
-/-- The zxids of the log are strictly increasing. -/
-def Ascending (log : List V) : Prop := log.Pairwise fun earlier later => earlier.zxid ≺ later.zxid
 
 end Source

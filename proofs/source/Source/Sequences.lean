@@ -259,12 +259,6 @@ theorem Holds.slice (holds : Holds s l) (a b : Int) :
     rw [listed, range.1, flat_parts (by omega) _ (by omega) share, slice_from (by omega)]
     exact congrArg _ (range_congr (by omega) (by omega))
 
-/-- `slice` with any start, including the default. -/
-theorem Holds.slice_start (holds : Holds s l) (start : V) (b : Int) :
-    Sequence.slice s start (.number b) = (l.take b.toNat).drop start.int.toNat := by
-  rw [← holds.slice]
-  cases start <;> rfl
-
 theorem Holds.toArray (holds : Holds s l) : Sequence.toArray s = l := by
   rw [show Sequence.toArray s = Sequence.slice s (.number 0) (.number (s.get "length").int) from rfl]
   simp [holds.slice, holds.length]

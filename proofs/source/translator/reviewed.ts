@@ -9,11 +9,11 @@ const REVIEWED: ReadonlyMap<string, string> = new Map([
   ['leaderLivenessTimer', 'leaderSyncLimitMs(timing) / 2'],
   ['pingTimer', 'tickTimeMs / 2'],
   ['SHORT_CHECK_TICKS', '1 / 50'],
+  // These fractions only decide when an attempt times out.
+  ['watchVoter', 'timing.tickTimeMs / 2'],
+  ['onPolled', 'config.timing.tickTimeMs / 2'],
   // This duration is only compared with finite ones, so a large integer behaves in the same way.
   ['onResend', 'Infinity'],
-  // These comparisons detect that a function has returned its argument unchanged.
-  ['onEpochAdopted', 'configuration === peer.configuration'],
-  ['onLogged', 'configuration === peer.configuration'],
   // These type guards accept only values of their type.
   ['isLeading', "peer.role.kind === 'Leading'"],
   ['isLearning', "peer.role.kind === 'Following' || peer.role.kind === 'Observing'"],

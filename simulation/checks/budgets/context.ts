@@ -25,19 +25,12 @@ export interface Context extends BudgetHost {
 export const votersIn = ({ members }: Configuration): readonly ServerId[] =>
   members.filter(({ role }) => role === 'participant').map(({ id }) => id)
 
-/** Returns whether `id` is a voter in the server's committed or pending configuration. */
-export const isVoter = ({ peer: { configuration } }: Server, id: ServerId): boolean =>
-  votersIn(configuration.committed).includes(id) || votersIn(configuration.lastSeen).includes(id)
+/** Returns whether `id` is a voter in the server's latest configuration. */
+export const isVoter = ({ peer }: Server, id: ServerId): boolean => votersIn(peer.configuration.lastSeen).includes(id)
 
-/** Returns whether `ids` form a quorum in both the committed and the pending configuration of the server. */
-export const isQuorum = ({ groups }: WorldOptions, { peer }: Server, ids: readonly ServerId[]): boolean => {
-  // `lastSeen` is the pending configuration, or the committed one if none is pending.
-  const { committed, lastSeen } = peer.configuration
-  return (
-    quorumPredicateOf(votersIn(committed), groups)(ids) &&
-    (committed === lastSeen || quorumPredicateOf(votersIn(lastSeen), groups)(ids))
-  )
-}
+/** Returns whether `ids` form a quorum in the server's latest configuration (RECFG-3). */
+export const isQuorum = ({ groups }: WorldOptions, { peer }: Server, ids: readonly ServerId[]): boolean =>
+  quorumPredicateOf(votersIn(peer.configuration.lastSeen), groups)(ids)
 
 /**
  * Returns whether the leader and its synchronized followers form a quorum. `syncedAtMs` is Infinity until a follower

@@ -11,7 +11,7 @@ import type { ObservedStep } from './activity.js'
 import { hasChangedRole } from './activity.js'
 import { budgets } from './budgets.js'
 import type { Context } from './context.js'
-import { hasSyncedQuorum, isVoter } from './context.js'
+import { hasSyncedQuorum, isVoter, votersIn } from './context.js'
 
 /** Checks a step in which a server may have left its role or dropped a learner. */
 export const checkDepartures = (context: Context, step: ObservedStep): void => {
@@ -97,40 +97,30 @@ const mustRetryConnection = ({ health }: Context, { own, before, nowMs }: Observ
   return awaitsEpoch && nowMs - own.roleAtMs < budgets.joinMs && !hasHadFault
 }
 
-/**
- * Returns whether a learner has adopted a configuration from an election message, or has one that changes its own role
- * or its leader's (RECFG-5, RECFG-7).
- */
+/** Returns whether a reconfiguration has removed a learner's leader, or changed the learner's role (RECFG-5). */
 const isDisplacedByConfiguration = ({ own, before, after, event }: ObservedStep): boolean => {
   const { role } = before.peer
-  if (!('leader' in role)) return false
-  const { committed } = after.peer.configuration
-  if (event.kind === 'Notified' && committed !== before.peer.configuration.committed) return true
-  const roleOf = (id: ServerId): string | undefined => committed.members.find((member) => member.id === id)?.role
-  const ownRole = role.kind === 'Following' ? 'participant' : 'observer'
-  return roleOf(role.leader) !== 'participant' || roleOf(own.id) !== ownRole
+  if (!('leader' in role) || event.kind === 'Notified') return false
+  const { committed, lastSeen } = after.peer.configuration
+  const isObserver = lastSeen.members.some((member) => member.id === own.id && member.role === 'observer')
+  return !votersIn(committed).includes(role.leader) || isObserver !== (role.kind === 'Observing')
 }
 
 /**
- * Returns whether a leader has a valid reason to step down: it learns of a newer configuration, epoch or history, loses
- * its quorum, runs out of zxids, or is not established in time.
+ * Returns whether a leader has a valid reason to step down: it learns of a later epoch or history, loses its quorum,
+ * runs out of zxids, or is not established in time.
  */
 const canStepDown = (context: Context, step: ObservedStep): boolean => {
-  const { own, before, after, event } = step
-  const { acceptedEpoch, configuration } = before.peer
-  // A vote justifies stepping down only if it carries a newer configuration (RECFG-7).
-  if (event.kind === 'Notified') return after.peer.configuration.committed !== configuration.committed
+  const { own, before, event } = step
+  const { acceptedEpoch } = before.peer
+  if (event.kind === 'Notified') return false
   // A voter that has promised a later epoch can never follow this leader (DISC-2).
   for (const [id, { info }] of own.learners)
     if (info?.role === 'participant' && info.acceptedEpoch > acceptedEpoch && isVoter(before, id)) return true
   if (before.service.kind === 'Leader') return !hasSyncedQuorum(context, own) || isCounterExhausted(step)
   // From here on, the leader is not established yet.
   if (event.kind !== 'Received') return hasTimedOut(context, step, own.roleAtMs, budgets.initMs)
-  const { packet } = event
-  // During discovery, a voter may report a later history (DISC-5), or a learner a later configuration (DISC-8).
-  return packet.type === 'ACKEPOCH'
-    ? isVoter(before, event.from) && reportsLaterHistory(step)
-    : packet.type === 'FOLLOWERINFO' && Zxids.isAfter(packet.configurationVersion, configuration.committed.version)
+  return isVoter(before, event.from) && reportsLaterHistory(step)
 }
 
 /**
@@ -147,11 +137,10 @@ const canDrop = (context: Context, step: ObservedStep, id: ServerId): boolean =>
       hasTimedOut(context, step, learner.receivedAtMs, budgets.syncMs) ||
       (info.role === 'participant' && learner.lateChecks >= 2)
     )
-  const { acceptedEpoch, configuration } = step.before.peer
-  // The learner exceeds initLimit (LIVE-2), or has a later configuration (DISC-8), epoch (EDGE-2) or history.
+  const { acceptedEpoch } = step.before.peer
+  // The learner exceeds initLimit (LIVE-2), or has a later epoch (EDGE-2) or history.
   return (
     hasTimedOut(context, step, learner.openedAtMs, budgets.initMs) ||
-    Zxids.isAfter(info.configurationVersion, configuration.committed.version) ||
     info.acceptedEpoch > acceptedEpoch ||
     reportsLaterHistory(step)
   )

@@ -11,10 +11,11 @@ import type { TimerName } from '../../../src/core/timer.js'
 import { isAbstention } from '../../../src/core/vote.js'
 import { isSameValue } from '../../world/equality.js'
 import { worldTiming } from '../../world/options.js'
+import { quorumPredicateOf } from '../../world/quorums.js'
 import type { ObservedStep } from './activity.js'
 import { hasChangedRole } from './activity.js'
 import type { Context } from './context.js'
-import { isQuorum, isVoter, votersIn } from './context.js'
+import { isVoter, votersIn } from './context.js'
 
 /**
  * Checks a server's election behaviour in one step. The checks do not depend on time, so they also apply during faults.
@@ -88,8 +89,7 @@ const hasVoteChanged = ({ before, after }: ObservedStep, { proposal }: Looking):
 const checkVoteIsSent = ({ report }: Context, step: ObservedStep, election: Looking): void => {
   const isChanged = hasVoteChanged(step, election)
   if (!isChanged && !isResend(step)) return
-  const { committed, lastSeen } = step.after.peer.configuration
-  for (const id of [...votersIn(committed), ...votersIn(lastSeen)])
+  for (const id of [step.after.peer.configuration.lastSeen, election.electorate].flatMap(votersIn))
     if (id !== step.own.id && !hasNotified(step, id))
       report(isChanged ? 'ELEC-4' : 'ELEC-11', `server ${step.own.id} does not send its vote to server ${id}`)
 }
@@ -103,7 +103,7 @@ const checkFinalWait = ({ report, options }: Context, step: ObservedStep, electi
   const supporters = [...election.received]
     .filter(([, { round, vote }]) => round === after.peer.round && isSameValue(vote, election.proposal))
     .map(([id]) => id)
-  const lacksQuorum = isVoter(after, own.id) && !isQuorum(options, after, supporters)
+  const lacksQuorum = !quorumPredicateOf(votersIn(election.electorate), options.groups)(supporters)
   if (lacksQuorum || timeoutSet(step, 'election.finalize') !== worldTiming.finalizeWaitMs)
     report(
       'ELEC-5',
@@ -113,20 +113,23 @@ const checkFinalWait = ({ report, options }: Context, step: ObservedStep, electi
 }
 
 /** ELEC-5.1: on receiving a LOOKING vote, a server ends the election immediately if and only if all voters agree. */
-const checkDecision = ({ report, options }: Context, { own, event, before, after }: ObservedStep): void => {
-  const { role, configuration } = before.peer
+const checkDecision = ({ report }: Context, { own, event, before, after }: ObservedStep): void => {
+  const { role } = before.peer
   if (event.kind !== 'Notified' || event.notification.state !== 'LOOKING' || role.kind !== 'Looking') return
-  // With reconfiguration, the set of voters can change during the election, so the rule is not checked.
-  if (options.reconfiguration === true || !isVoter(before, own.id)) return
   const next = after.peer.role
-  const others = votersIn(configuration.committed).filter((id) => id !== own.id)
+  if (next.kind === 'Stopped') return
+  const voters = votersIn(next.kind === 'Looking' ? next.electorate : next.finalVote.configuration)
+  if (!voters.includes(own.id)) return
   if (next.kind !== 'Looking') {
-    if (!others.every((id) => id === event.from || role.received.has(id)))
+    if (!voters.every((id) => id === event.from || role.received.has(id)))
       report('ELEC-5', `server ${own.id} ends the election without waiting for a better vote`)
     return
   }
-  const isUnanimous = others.every((id) => isSameValue(next.received.get(id), next.received.get(own.id)))
-  if (isUnanimous) report('ELEC-5', `server ${own.id} keeps waiting although all voters agree`)
+  const isUnanimous = voters
+    .map((id) => next.received.get(id))
+    .every((each) => each?.state === 'LOOKING' && isSameValue(each.vote, next.proposal))
+  if (isUnanimous && !isAbstention(next.proposal))
+    report('ELEC-5', `server ${own.id} keeps waiting although all voters agree`)
 }
 
 /** A voter must respond to a server that has missed the election result or is in an earlier round. */
@@ -134,9 +137,8 @@ const checkResponse = ({ report }: Context, step: ObservedStep): void => {
   const { own, event, before } = step
   if (event.kind !== 'Notified' || event.notification.state !== 'LOOKING' || hasChangedRole(step)) return
   const { from, notification } = event
-  const { role, round, configuration } = before.peer
-  // A step that adopts a new configuration need not respond. Neither must one that involves a non-voter.
-  if (hasNotified(step, from) || configuration !== step.after.peer.configuration) return
+  const { role, round } = before.peer
+  if (hasNotified(step, from)) return
   if (![own.id, from, notification.vote.leader].every((id) => isVoter(before, id))) return
   if (role.kind === 'Leading' || role.kind === 'Following')
     report('ELEC-8', `server ${own.id} does not report the current leader to server ${from}`)

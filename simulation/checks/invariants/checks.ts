@@ -5,14 +5,13 @@
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { ServiceState } from '../../../src/core/effect.js'
 import type { Entry } from '../../../src/core/message.js'
+import type { Configurations } from '../../../src/core/state.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
 import type { Packet } from '../../../src/server/packet.js'
 import type { Database } from '../../../src/service/database.js'
 import type { Transaction } from '../../../src/service/transaction.js'
-import type { Activation } from './activation.js'
-import { makeActivation } from './activation.js'
 import type { Durability } from './durability.js'
 import { makeDurability } from './durability.js'
 import type { ChecksHost } from './host.js'
@@ -22,14 +21,11 @@ import { makeSequence } from './sequence.js'
 import type { States } from './states.js'
 import { makeStates } from './states.js'
 import type { ServerRecord } from './server-record.js'
-import { makeServerRecords } from './server-record.js'
+import { lastWritten, makeServerRecords } from './server-record.js'
 import type { Persisting } from './writes.js'
 import { makeWrites } from './writes.js'
 
-export interface Checks
-  extends Pick<Durability, 'synced' | 'sending'>,
-    Pick<States, 'applied'>,
-    Pick<Activation, 'configured'> {
+export interface Checks extends Pick<Durability, 'synced' | 'sending'>, Pick<States, 'applied'> {
   /**
    * Called when a process starts with the given history. The recovered state may be older than the state that the
    * server served before the crash. Later leaders must still have every transaction that this server delivered
@@ -41,6 +37,8 @@ export interface Checks
   readonly persisting: Persisting
   readonly received: (server: ServerId, packet: Packet) => void
   readonly serving: (server: ServerId, service: ServiceState) => void
+  /** Checks a server's configurations after a step (RECFG-3, RECFG-5). */
+  readonly configured: (server: ServerId, known: Configurations) => void
   /** The committed sequence so far. */
   readonly committed: () => readonly Entry<Transaction>[]
 }
@@ -51,19 +49,16 @@ export const makeChecks = (host: ChecksHost): Checks => {
   const recordOf = makeServerRecords()
   const electorate = makeElectorate(host)
   const primaries = makePrimaries(report)
-  const sequence = makeSequence(electorate, primaries, report, host.past)
+  const sequence = makeSequence(electorate, primaries, recordOf, report, host.past)
   const durability = makeDurability(host, electorate, sequence, primaries, recordOf)
   const states = makeStates(host, sequence, recordOf, durability.initialEnd)
-  const isReconfigurable = host.ensemble !== undefined
-  const activation = isReconfigurable ? makeActivation(host, electorate.configurations, sequence, recordOf) : undefined
   return {
     started: (server, history, database) => {
       recoverEpochs(host, server, recordOf(server))
       recoverState(recordOf(server), history, database, states.positionOf(database))
-      activation?.started(server, database)
     },
     recovered: (server, effects) => checkStartup(host, server, effects),
-    persisting: makeWrites(sequence, electorate, recordOf, report, activation?.storing),
+    persisting: makeWrites(sequence, electorate, recordOf, report),
     synced: durability.synced,
     sending: durability.sending,
     received: (server, packet) => {
@@ -75,7 +70,12 @@ export const makeChecks = (host: ChecksHost): Checks => {
       if (service.kind === 'Leader') durability.leads(server, service.epoch)
     },
     applied: states.applied,
-    configured: (server, known) => activation?.configured(server, known),
+    configured: (server, { committed: { version }, lastSeen }) => {
+      if (host.isReconfigurable !== true) return
+      electorate.configurations.uses(server, lastSeen, lastWritten(recordOf(server)))
+      if (version.counter > 0 && !sequence.isCommitted(version))
+        report('RECFG-5', `server ${server} treats the pending configuration ${Zxids.show(version)} as committed`)
+    },
     committed: () => sequence.committed,
   }
 }

@@ -1,136 +1,114 @@
 /**
- * Derives the required quorums from the logs and the committed sequence, independently of server state (RECFG-3).
- * Let C be the last committed configuration. The next entry needs a quorum of C. A reconfiguration also needs a quorum
- * of the configuration that it proposes. Later entries commit only after the reconfiguration, so for them C is the new
- * configuration. This is equivalent to requiring both quorums from proposal until activation.
- * A leader needs a quorum of C. If the last configuration in its initial history is uncommitted, the leader needs a
- * quorum of that configuration too (RECFG-6).
+ * Derives the voters of every history from the logged transactions, independently of the servers' state (RECFG-3).
+ *
+ * A zxid identifies the history that ends with it (H4). The voters of a history are those of its last reconfiguration,
+ * or the founders if it has none.
  */
-import type { ServerId } from '../../../src/core/configuration.js'
-import type { Configuration } from '../../../src/core/configuration.js'
+import type { Configuration, ServerId } from '../../../src/core/configuration.js'
 import type { Entry } from '../../../src/core/message.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { configurationOf } from '../../../src/service/configuration/data.js'
 import { renderConfigurationText } from '../../../src/service/configuration/text.js'
 import type { Transaction } from '../../../src/service/transaction.js'
+import type { Disk } from '../../world/disks/disk.js'
 import type { Report } from '../../world/world-hooks.js'
 
 /** The voters of one configuration. Runs with reconfiguration use only majority quorums. */
 export type Voters = readonly ServerId[]
 
+export interface ConfigurationsHost {
+  /** The founders. */
+  readonly voters: Voters
+  readonly isReconfigurable?: boolean
+  readonly disk: (server: ServerId) => Disk
+  readonly report: Report
+}
+
 export interface ConfigurationsCheck {
-  /** Called when a server logs an entry. */
-  readonly logged: (server: ServerId, entry: Entry<Transaction>) => void
-  /** Called for each committed entry, in order. */
-  readonly committed: (entry: Entry<Transaction>) => void
-  /** Returns the voters of the last committed configuration. */
-  readonly current: () => Voters
-  /** Returns the last committed configuration version, or zero before the first reconfiguration. */
-  readonly version: () => Zxid
-  /** Returns the voter sets that apply to the next entry. Committing the entry requires a quorum of each set. */
-  readonly requiredVoters: (entry: Pick<Entry<Transaction>, 'zxid'>) => readonly Voters[]
-  /** Returns the voter sets that apply to a leader with this initial history. The leader needs a quorum of each set. */
-  readonly requiredVotersForLeader: (history: readonly Zxid[]) => readonly Voters[]
-  /**
-   * If `zxid` is a committed reconfiguration, returns the voters of the configuration that it replaced. Otherwise
-   * returns undefined.
-   */
-  readonly votersBefore: (zxid: Zxid) => Voters | undefined
-  /** Returns the configuration proposed at `zxid`, if any. */
-  readonly proposedAt: (zxid: Zxid) => Configuration | undefined
-  /** Returns the last configuration proposed in `history`. */
-  readonly lastIn: (history: readonly Zxid[]) => Configuration | undefined
-  /** Returns the voters of the initial configuration and of all configurations proposed so far. */
+  /** Called when the first server logs an entry. */
+  readonly proposed: (entry: Entry<Transaction>, previous: Zxid) => void
+  /** Checks the configuration that a server uses while its history ends with `last`. */
+  readonly uses: (server: ServerId, used: Configuration, last: Zxid) => void
+  /** Returns the voters of the history that ends with `last`. */
+  readonly votersAt: (last: Zxid) => Voters
+  /** Returns whether the entry is a reconfiguration. */
+  readonly isChange: (zxid: Zxid) => boolean
+  /** Returns the founders and the voters of all configurations proposed so far. */
   readonly everVoters: () => Voters
 }
 
-/** The reconfigurations of one run. The maps are keyed by the zxid of the proposal, as text. */
-interface Reconfigurations {
-  readonly proposals: Map<string, Configuration>
-  /** The voters that each committed reconfiguration replaced. */
-  readonly previousVoters: Map<string, Voters>
-  /** The voters and version of the last committed configuration. */
-  current: Voters
-  version: Zxid
-  everVoters: Voters
-}
-
-/** Creates the configuration tracker from the initial voters. */
-export const makeConfigurations = (first: Voters, isReconfigurable: boolean, report: Report): ConfigurationsCheck => {
-  const state: Reconfigurations = {
-    proposals: new Map(),
-    previousVoters: new Map(),
-    current: first,
-    version: Zxids.ZERO,
-    everVoters: first,
-  }
+/** Creates the configuration checker for one run. */
+export const makeConfigurations = (host: ConfigurationsHost): ConfigurationsCheck => {
+  const byLastZxid = new Map<string, Configuration | undefined>()
+  const at = (last: Zxid): Configuration | undefined => byLastZxid.get(Zxids.show(last))
+  const lastUsed = new Map<ServerId, { readonly used: Configuration; readonly logged: Configuration | undefined }>()
+  let everVoters = host.voters
   return {
-    logged: (server, entry) => {
-      const proposed = isReconfigurable ? configurationOf(entry.transaction) : undefined
-      checkParsed(report, server, entry, proposed)
-      if (proposed !== undefined) recordProposal(state, entry.zxid, proposed)
+    proposed: ({ zxid, transaction }, previous) => {
+      if (host.isReconfigurable !== true) return
+      const [before, after] = [at(previous), configurationOf(transaction)]
+      if (before === undefined) checkFirstEntry(host, zxid, after)
+      else if (after !== undefined) checkChange(host, zxid, votersIn(before), votersIn(after))
+      if (after !== undefined) everVoters = [...new Set([...everVoters, ...votersIn(after)])]
+      byLastZxid.set(Zxids.show(zxid), after ?? before)
     },
-    committed: ({ zxid }) => recordCommit(state, zxid),
-    current: () => state.current,
-    version: () => state.version,
-    requiredVoters: ({ zxid }) => requiredVoters(state, zxid),
-    requiredVotersForLeader: (history) => requiredVotersForLeader(state, history),
-    votersBefore: (zxid) => state.previousVoters.get(Zxids.show(zxid)),
-    proposedAt: (zxid) => state.proposals.get(Zxids.show(zxid)),
-    lastIn: (history) => lastProposalIn(state, history),
-    everVoters: () => state.everVoters,
+    uses: (server, used, last) => {
+      const [logged, checked] = [at(last), lastUsed.get(server)]
+      // Configurations are immutable, so an identical pair needs no second comparison.
+      if (checked?.used !== used || checked.logged !== logged) checkUsed(host, server, used, logged)
+      lastUsed.set(server, { used, logged })
+    },
+    votersAt: (last) => {
+      const logged = at(last)
+      return logged === undefined ? host.voters : votersIn(logged)
+    },
+    isChange: (zxid) => Zxids.equals(at(zxid)?.version ?? Zxids.ZERO, zxid),
+    everVoters: () => everVoters,
   }
 }
 
-/** Checks that the configuration that a server has parsed from an entry is the `proposed` one, if any (RECFG-1). */
-const checkParsed = (
-  report: Report,
-  server: ServerId,
-  { zxid, configuration: parsed }: Entry<Transaction>,
-  proposed: Configuration | undefined,
+/** Checks that a history begins with a configuration of the founders (RECFG-9). */
+const checkFirstEntry = (
+  { voters, report }: ConfigurationsHost,
+  zxid: Zxid,
+  first: Configuration | undefined,
 ): void => {
-  if (parsed === undefined && proposed === undefined) return
-  if (parsed === undefined || proposed === undefined) {
-    const mistakenFor = proposed === undefined ? 'a reconfiguration' : 'an ordinary transaction'
-    report('RECFG-1', `server ${server} treats ${Zxids.show(zxid)} as ${mistakenFor} by mistake`)
-  } else if (renderConfigurationText(parsed) !== renderConfigurationText(proposed))
-    report('RECFG-1', `server ${server} reads a configuration from ${Zxids.show(zxid)} that differs from the proposal`)
+  if (first === undefined || differenceOf(voters, votersIn(first)).length > 0)
+    report('RECFG-9', `the first entry, ${Zxids.show(zxid)}, does not name the founders [${voters.join(', ')}]`)
 }
 
-const recordProposal = (state: Reconfigurations, zxid: Zxid, proposed: Configuration): void => {
-  state.proposals.set(Zxids.show(zxid), proposed)
-  state.everVoters = [...new Set([...state.everVoters, ...votersIn(proposed)])]
+/** Checks that at most one voter changes (RECFG-1), and that a new voter has adopted the leader's epoch (RECFG-2). */
+const checkChange = ({ disk, report }: ConfigurationsHost, zxid: Zxid, before: Voters, after: Voters): void => {
+  const changed = differenceOf(before, after)
+  if (changed.length > 1)
+    return report('RECFG-1', `${Zxids.show(zxid)} changes the voters [${changed.join(', ')}] at once`)
+  for (const id of changed)
+    if (after.includes(id) && disk(id).vouched().currentEpoch() < zxid.epoch)
+      report('RECFG-2', `${Zxids.show(zxid)} adds voter ${id}, which is not synchronized`)
 }
 
-/** If the entry at `zxid` is a reconfiguration, makes its voters current and remembers the voters that they replace. */
-const recordCommit = (state: Reconfigurations, zxid: Zxid): void => {
-  const proposed = state.proposals.get(Zxids.show(zxid))
-  if (proposed === undefined) return
-  state.previousVoters.set(Zxids.show(zxid), state.current)
-  state.current = votersIn(proposed)
-  state.version = zxid
+/** Checks that a server uses the last configuration in its history, or else a zoo.cfg, whose version is zero. */
+const checkUsed = (
+  { report }: ConfigurationsHost,
+  server: ServerId,
+  used: Configuration,
+  logged: Configuration | undefined,
+): void => {
+  const expected = logged ?? { ...used, version: Zxids.ZERO }
+  if (renderConfigurationText(used) !== renderConfigurationText(expected))
+    report(
+      'RECFG-3',
+      `server ${server} uses configuration ${show(used)}, but its history has ${logged ? show(logged) : 'none'}`,
+    )
 }
 
-const requiredVoters = ({ proposals, current }: Reconfigurations, zxid: Zxid): readonly Voters[] => {
-  const proposed = proposals.get(Zxids.show(zxid))
-  return proposed === undefined ? [current] : [current, votersIn(proposed)]
-}
+const show = (configuration: Configuration): string =>
+  `${Zxids.show(configuration.version)} with voters [${votersIn(configuration).join(', ')}]`
 
-/** Returns the last configuration proposed in `history`, if any. */
-const lastProposalIn = ({ proposals }: Reconfigurations, history: readonly Zxid[]): Configuration | undefined => {
-  if (proposals.size === 0) return undefined
-  const last = history.findLast((zxid) => proposals.has(Zxids.show(zxid)))
-  return last === undefined ? undefined : proposals.get(Zxids.show(last))
-}
-
-/** Returns the current voters, and also those of the history's last configuration if that is uncommitted. */
-const requiredVotersForLeader = (state: Reconfigurations, history: readonly Zxid[]): readonly Voters[] => {
-  const last = lastProposalIn(state, history)
-  if (last === undefined) return [state.current]
-  const isLastCommitted = state.previousVoters.has(Zxids.show(last.version))
-  return isLastCommitted ? [state.current] : [state.current, votersIn(last)]
-}
+/** Returns the servers that are in exactly one of the lists. */
+const differenceOf = (one: Voters, other: Voters): Voters =>
+  [...one, ...other].filter((id) => one.includes(id) !== other.includes(id))
 
 const votersIn = ({ members }: Configuration): Voters =>
   members.filter(({ role }) => role === 'participant').map(({ id }) => id)

@@ -8,7 +8,6 @@ import type { ServerId } from '../../../src/core/configuration.js'
 import type { Epoch, Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Packet } from '../../../src/server/packet.js'
-import type { Voters } from './configurations.js'
 import type { ChecksHost, Electorate } from './host.js'
 import type { Primaries } from './primaries.js'
 import type { CommittedSequence } from './sequence.js'
@@ -27,11 +26,6 @@ export interface Durability {
 interface Epochs {
   readonly leaders: Map<Epoch, ServerId>
   readonly initialEnds: Map<Epoch, Zxid>
-  /**
-   * The voter sets of each epoch. A quorum of each set must adopt the epoch. The sets are determined when the initial
-   * history is fixed (RECFG-6).
-   */
-  readonly requiredVoters: Map<Epoch, readonly Voters[]>
 }
 
 /** The checker's dependencies and per-epoch state. */
@@ -49,7 +43,7 @@ export const makeDurability = (
   primaries: Pick<Primaries, 'leads'>,
   of: ServerRecords,
 ): Durability => {
-  const epochs: Epochs = { leaders: new Map(), initialEnds: new Map(), requiredVoters: new Map() }
+  const epochs: Epochs = { leaders: new Map(), initialEnds: new Map() }
   const context: Context = { ...host, electorate, primaries, commitUpTo, isCommitted, of, ...epochs }
   return {
     synced: (server) => {
@@ -127,16 +121,11 @@ const checkAck = (context: Context, server: ServerId, zxid: Zxid): void => {
 }
 
 /** Records the end of an epoch's initial history, which is the leader's last zxid before its first proposal. */
-const recordInitialHistory = (
-  { of, initialEnds, requiredVoters, electorate }: Context,
-  server: ServerId,
-  epoch: Epoch,
-): void => {
+const recordInitialHistory = ({ of, initialEnds }: Context, server: ServerId, epoch: Epoch): void => {
   if (initialEnds.has(epoch)) return
   // A zxid with counter 0 labels a snapshot from the start of an epoch. It is not a proposal.
   const initialHistory = of(server).written.filter((zxid) => zxid.epoch < epoch || zxid.counter === 0)
   initialEnds.set(epoch, initialHistory.at(-1) ?? Zxids.ZERO)
-  requiredVoters.set(epoch, electorate.configurations.requiredVotersForLeader(initialHistory))
 }
 
 /** Checks that the epoch and its initial history are durable on a follower (RECV-3, RECV-4) or leader (RECV-5). */
@@ -151,15 +140,13 @@ const checkAdoption = (context: Context, server: ServerId, epoch: Epoch, clause:
     report(clause, `${prefix}, but its disk lacks ${Zxids.show(end)} from that epoch's initial history`)
 }
 
-/** Records a commit that a leader announces. A leader that is no longer a voter must not commit (RECFG-5). */
+/** Records a commit that a leader announces. A removed leader commits nothing after its removal (RECFG-5). */
 const checkCommit = (context: Context, server: ServerId, zxid: Zxid): void => {
   const { of, report, electorate, isCommitted, commitUpTo } = context
   // Before the leader is established, its COMMITs only transfer history and take effect with NEWLEADER.
   if (of(server).service.kind !== 'Leader') return
-  if (
-    !isCommitted(zxid) &&
-    !electorate.configurations.requiredVoters({ zxid }).some((voters) => voters.includes(server))
-  )
+  const { isChange, votersAt } = electorate.configurations
+  if (!isCommitted(zxid) && !isChange(zxid) && !votersAt(zxid).includes(server))
     report('RECFG-5', `server ${server} commits ${Zxids.show(zxid)} but is not a voter`)
   commitUpTo(server, zxid)
 }
@@ -169,16 +156,17 @@ const checkCommit = (context: Context, server: ServerId, zxid: Zxid): void => {
  * it and a quorum have persisted the epoch.
  */
 const checkLeader = (context: Context, server: ServerId, epoch: Epoch): void => {
-  const { report, leaders, initialEnds, requiredVoters, electorate, primaries } = context
+  const { report, leaders, initialEnds, electorate, primaries } = context
   const { votersWhere, isQuorum, configurations } = electorate
   const former = leaders.get(epoch)
   if (former !== undefined) report('LEADERSHIP', `servers ${former} and ${server} both lead epoch ${epoch}`)
   leaders.set(epoch, server)
   recordInitialHistory(context, server, epoch)
   checkAdoption(context, server, epoch, 'RECV-5')
-  primaries.leads(server, epoch, initialEnds.get(epoch) ?? Zxids.ZERO)
+  const end = initialEnds.get(epoch) ?? Zxids.ZERO
+  primaries.leads(server, epoch, end)
   const adopters = votersWhere((disk) => disk.currentEpoch() >= epoch)
-  if (!isQuorum(adopters, requiredVoters.get(epoch) ?? [configurations.current()]))
+  if (!isQuorum(adopters, configurations.votersAt(end)))
     report(
       'Q1',
       `server ${server} leads epoch ${epoch}, ` +

@@ -14,8 +14,11 @@ import { isSameTransaction } from '../../world/equality.js'
 import type { EnsembleAge } from '../../world/ensemble-age.js'
 import { originOf } from '../../world/ensemble-age.js'
 import type { Report } from '../../world/world-hooks.js'
+import type { Voters } from './configurations.js'
 import type { Electorate } from './host.js'
 import type { Primaries } from './primaries.js'
+import type { ServerRecords } from './server-record.js'
+import { lastWritten } from './server-record.js'
 
 export interface CommittedSequence {
   /** Called when a server appends the entry after `previous`. */
@@ -23,6 +26,8 @@ export interface CommittedSequence {
   /** Called when a server treats all entries up to `zxid` as committed. */
   readonly commitUpTo: (server: ServerId, zxid: Zxid) => void
   readonly isCommitted: (zxid: Zxid) => boolean
+  /** Returns the voters whose quorum has made the latest commit. That quorum has all committed entries. */
+  readonly lastVoters: () => Voters
   /** The zxid that precedes the first entry. */
   readonly origin: Zxid
   /** The committed sequence so far. */
@@ -39,34 +44,46 @@ interface LoggedEntry {
 interface Context {
   readonly electorate: Electorate
   readonly primaries: Pick<Primaries, 'committed'>
+  readonly recordOf: ServerRecords
   readonly report: Report
   readonly origin: Zxid
   readonly keyOf: (zxid: Zxid) => number
   readonly logged: Map<number, LoggedEntry>
   readonly committed: Entry<Transaction>[]
   readonly committedKeys: Set<number>
+  lastVoters: Voters
 }
 
 /** Creates the ghost state, with an empty committed sequence. */
 export const makeSequence = (
   electorate: Electorate,
   primaries: Pick<Primaries, 'committed'>,
+  recordOf: ServerRecords,
   report: Report,
   past: EnsembleAge = {},
 ): CommittedSequence => {
   const origin = originOf(past)
   /** Maps a zxid to a unique safe integer, assuming that a run has fewer than 2^21 epochs. */
   const keyOf = (zxid: Zxid): number => (zxid.epoch - origin.epoch) * 0x100000000 + zxid.counter
-  const dependencies = { electorate, primaries, report, origin, keyOf }
-  const context: Context = { ...dependencies, logged: new Map(), committed: [], committedKeys: new Set() }
+  const dependencies = { electorate, primaries, recordOf, report, origin, keyOf }
+  const context: Context = {
+    ...dependencies,
+    logged: new Map(),
+    committed: [],
+    committedKeys: new Set(),
+    lastVoters: [],
+  }
   return {
     appended: (server, entry, previous) => {
-      checkOrder(report, server, previous, entry.zxid, past)
-      electorate.configurations.logged(server, entry)
+      // A leader proposes the first configuration in the step that establishes it, before the run can skip counters.
+      const isFirstConfiguration = entry.configuration !== undefined && Zxids.equals(previous, origin)
+      checkOrder(report, server, previous, entry.zxid, isFirstConfiguration ? {} : past)
+      if (!context.logged.has(keyOf(entry.zxid))) electorate.configurations.proposed(entry, previous)
       checkLogMatching(context, server, entry, previous)
     },
     commitUpTo: (server, zxid) => commitUpTo(context, server, zxid),
     isCommitted: (zxid) => context.committedKeys.has(keyOf(zxid)),
+    lastVoters: () => context.lastVoters,
     origin,
     committed: context.committed,
   }
@@ -113,18 +130,18 @@ const commitUpTo = (context: Context, server: ServerId, zxid: Zxid): void => {
   for (const entry of newestFirst.reverse()) commit(context, server, entry)
 }
 
-/** Appends an entry to the committed sequence. The entry must be durable on a quorum (Q2, RECFG-3). */
+/** Commits an entry. It must be durable on a quorum of the voters in the committing server's history (Q2, RECFG-3). */
 const commit = (context: Context, server: ServerId, entry: Entry<Transaction>): void => {
   const { configurations, votersWhere, isQuorum } = context.electorate
   const holders = votersWhere((disk) => disk.has(entry.zxid))
-  if (!isQuorum(holders, configurations.requiredVoters(entry)))
+  context.lastVoters = configurations.votersAt(lastWritten(context.recordOf(server)))
+  if (!isQuorum(holders, context.lastVoters))
     context.report(
       'Q2',
       `${Zxids.show(entry.zxid)} is committed at server ${server}, ` +
         `but durable only at [${holders.join(', ')}], which is not a quorum`,
     )
   context.committed.push(entry)
-  configurations.committed(entry)
   context.primaries.committed(server, entry.zxid)
   context.committedKeys.add(context.keyOf(entry.zxid))
 }

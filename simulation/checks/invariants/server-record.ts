@@ -24,6 +24,9 @@ export interface ServerRecord {
 
 export type ServerRecords = (server: ServerId) => ServerRecord
 
+/** Returns the last zxid of the server's history, whether synced or not. */
+export const lastWritten = ({ written }: ServerRecord): Zxid => written.at(-1) ?? Zxids.ZERO
+
 /** Returns a lookup function that creates each server's record on first use. */
 export const makeServerRecords = (): ServerRecords => {
   const records = new Map<ServerId, ServerRecord>()

@@ -3,14 +3,13 @@
  *
  * `recordOf(server)` is the checkers' record of a server. Its `written` field lists the zxids in the server's log.
  */
-import type { Configuration, ServerId } from '../../../src/core/configuration.js'
+import type { ServerId } from '../../../src/core/configuration.js'
 import type { Durable } from '../../../src/core/effect.js'
 import type { Entry } from '../../../src/core/message.js'
 import type { Epoch, Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import type { Report } from '../../world/world-hooks.js'
-import type { Voters } from './configurations.js'
 import type { Electorate } from './host.js'
 import type { CommittedSequence } from './sequence.js'
 import type { ServerRecords } from './server-record.js'
@@ -26,13 +25,12 @@ interface Context {
   readonly report: Report
 }
 
-/** Creates the write checker. It calls `activated` when a server persists a configuration. */
+/** Creates the write checker. */
 export const makeWrites = (
   sequence: CommittedSequence,
   electorate: Electorate,
   recordOf: ServerRecords,
   report: Report,
-  activated: (server: ServerId, configuration: Configuration) => void = () => undefined,
 ): Persisting => {
   const context: Context = { sequence, electorate, recordOf, report }
   return (server, durable) => {
@@ -51,8 +49,6 @@ export const makeWrites = (
         checkDiscard(context, server, durable.zxid, durable.entries)
         recordOf(server).written = [durable.zxid]
         return append(context, server, durable.entries)
-      case 'Configuration':
-        return activated(server, durable.configuration)
     }
   }
 }
@@ -68,25 +64,15 @@ const checkDiscard = (
   point: Zxid,
   rewritten: readonly Entry<Transaction>[] = [],
 ): void => {
-  const { configurations } = context.electorate
   const isKept = (zxid: Zxid): boolean =>
     !Zxids.isAfter(zxid, point) || rewritten.some((entry) => Zxids.equals(entry.zxid, zxid))
-  const lost = context.recordOf(server).written.filter((zxid) => context.sequence.isCommitted(zxid) && !isKept(zxid))
   // A disk that has the last lost entry also has the earlier ones, so one check covers them all.
-  const last = lost.at(-1)
-  if (last !== undefined) checkStillDurable(context, server, point, last, configurations.current())
-  // A reconfiguration must also survive on the previous voters, or they could continue without it (RECFG-3).
-  for (const zxid of lost) checkStillDurable(context, server, point, zxid, configurations.votersBefore(zxid) ?? [])
-}
-
-/** Checks that a quorum of `voters` still has the entry `lost` after `server` rolls back to `point`. */
-const checkStillDurable = (context: Context, server: ServerId, point: Zxid, lost: Zxid, voters: Voters): void => {
-  // The caller passes no voters for an entry that is not a reconfiguration.
-  if (voters.length === 0) return
+  const lost = context.recordOf(server).written.findLast((zxid) => context.sequence.isCommitted(zxid) && !isKept(zxid))
+  if (lost === undefined) return
   const { votersWhere, isVoter, isQuorum } = context.electorate
   // Exclude this server's copy. If it is incomplete, its former disk counts and is unaffected.
   const holders = votersWhere((disk) => disk.has(lost)).filter((voter) => voter !== server || !isVoter(server))
-  if (!isQuorum(holders, [voters]))
+  if (!isQuorum(holders, context.sequence.lastVoters()))
     context.report(
       'COMMITTED-DURABLE',
       `server ${server} rolls back to ${Zxids.show(point)}, ` +

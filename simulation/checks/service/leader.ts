@@ -6,7 +6,7 @@
  */
 import type { ServerId } from '../../../src/core/configuration.js'
 import { committedZxid, lastZxid } from '../../../src/core/history.js'
-import { quorumSystems } from '../../../src/core/membership.js'
+import { quorumsOf } from '../../../src/core/membership.js'
 import type { Entry } from '../../../src/core/message.js'
 import * as Sequences from '../../../src/core/sequence.js'
 import type { Learner } from '../../../src/core/state.js'
@@ -39,8 +39,7 @@ export const hasRecentQuorum = ({ after, config, now }: ObservedStep): boolean =
     ((after.contacts.get(server)?.receivedAtMs ?? -Infinity) >= oldestMs &&
       syncedLearnersOf(after).some(({ id, isCounted }) => id === server && isCounted))
   return (
-    after.leaseEndedAtMs === undefined &&
-    config.core.rules.premises['SYNC-3.quorum'](quorumSystems(after.peer), isRecent)
+    after.leaseEndedAtMs === undefined && config.core.rules.premises['SYNC-3.quorum'](quorumsOf(after.peer), isRecent)
   )
 }
 

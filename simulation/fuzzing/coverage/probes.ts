@@ -60,7 +60,9 @@ export const probes = {
   reconfigurationInterrupted: 'a leader crashes between the proposal of a reconfiguration and its commit',
   reconfigurationFinished: 'a new leader finishes a reconfiguration',
   reconfigurationCut: 'TRUNC discards a reconfiguration',
-  configurationAdopted: 'a server adopts a newer configuration during an election',
+  newerHint: 'a server counts votes in a configuration that is newer than its own',
+  earlyJoiner: 'a joiner sends a vote to a founder that has not logged the voters yet',
+  observerFenced: 'an empty observer waits at the fence',
   // clients
   sessionMoved: 'a session moves to another server',
   movedRefused: 'a request is rejected because its session has moved',

@@ -4,12 +4,14 @@
  * A *probe* is a named situation that the fuzzer should reach (probes.ts). `hit` records one occurrence.
  */
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
+import { isReplicated } from '../../../src/core/configuration.js'
 import { committedZxid } from '../../../src/core/history.js'
+import { isFenced } from '../../../src/core/leader/fence.js'
 import { isVoter } from '../../../src/core/quorum.js'
 import { isReconfiguring } from '../../../src/core/membership.js'
 import type { Peer } from '../../../src/core/peer.js'
 import * as Zxids from '../../../src/core/zxid.js'
-import type { ServerEvent } from '../../../src/server/event.js'
+import type { Notified } from '../../../src/server/event.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import type { Step } from '../../world/world-hooks.js'
 import type { Hit } from './probes.js'
@@ -28,14 +30,14 @@ export const monitorReconfigurations = (hit: Hit): ReconfigurationMonitor => {
   /** The servers that a reconfiguration has removed, and that have not been added again. */
   const removed = new Set<ServerId>()
   return {
-    /**
-     * Records the probes for one server step that changes the server's configuration or the role in which it serves.
-     */
     watch: ({ event, before, after }) => {
       const [old, next] = [before.peer, after.peer]
       peers.set(next.self, next)
+      if (event.kind === 'Notified') onNotified(hit, event, next)
+      if (next.role.kind === 'Leading' && next.role.learners.some((each) => each.isObserver && isFenced(each)))
+        hit('observerFenced')
       if (old.configuration === next.configuration && old.service === next.service) return
-      if (old.configuration.committed !== next.configuration.committed) onActivation(hit, removed, old, event, next)
+      if (old.configuration.committed !== next.configuration.committed) onDelivery(hit, removed, old, next)
       if (event.kind === 'Received' && event.packet.type === 'TRUNC' && hasDiscardedConfiguration(old, next))
         hit('reconfigurationCut')
       // A removed server starts to follow the leader as a non-voter.
@@ -44,24 +46,28 @@ export const monitorReconfigurations = (hit: Hit): ReconfigurationMonitor => {
     },
     crashed: (server) => {
       const peer = peers.get(server)
-      if (peer?.role.kind === 'Leading' && isReconfiguring(peer)) hit('reconfigurationInterrupted')
+      if (peer?.role.kind === 'Leading' && isReconfiguring(peer) && isReplicated(peer.configuration.committed))
+        hit('reconfigurationInterrupted')
       peers.delete(server)
     },
   }
 }
 
+const onNotified = (hit: Hit, { from }: Notified, { role, incomplete, configuration: { lastSeen } }: State): void => {
+  if (role.kind === 'Looking' && Zxids.isAfter(role.electorate.version, lastSeen.version)) hit('newerHint')
+  if (incomplete === undefined && !isReplicated(lastSeen) && !hasMember(lastSeen, from)) hit('earlyJoiner')
+}
+
 /** Records the probes for a change of a server's committed configuration, and updates the set of `removed` servers. */
-const onActivation = (hit: Hit, removed: Set<ServerId>, before: State, event: ServerEvent, after: State): void => {
+const onDelivery = (hit: Hit, removed: Set<ServerId>, before: State, after: State): void => {
   const { self } = after
   const [old, next] = [before.configuration.committed, after.configuration.committed]
-  // `Notified` is an election message, which carries the sender's configuration.
-  if (event.kind === 'Notified') hit('configurationAdopted')
   // A configuration with version 0 comes from a static file, so it does not prove that the server was ever a member.
-  const wasMember = hasMember(old, self) && !Zxids.equals(old.version, Zxids.ZERO)
+  const wasMember = hasMember(old, self) && isReplicated(old)
   if (hasMember(next, self)) removed.delete(self)
   else if (wasMember) removed.add(self)
-  // A version with counter 0 only labels the initial configuration and is not a reconfiguration.
-  if (before.role.kind === 'Leading' && next.version.counter !== 0) onCommit(hit, before, after)
+  // The first entry only records the founders.
+  if (before.role.kind === 'Leading' && isReplicated(old)) onCommit(hit, before, after)
 }
 
 const hasMember = ({ members }: Configuration, server: ServerId): boolean => members.some(({ id }) => id === server)

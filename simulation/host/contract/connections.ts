@@ -177,6 +177,8 @@ const isSamePacket = (sent: Packet, seen: Seen): boolean =>
 /** Replaces the large parts of a packet with values that identify them. */
 const summaryOf = (packet: Seen | undefined): unknown => {
   if (packet === undefined) return undefined
+  // The core does not see the configuration in NEWLEADER.
+  if (packet.type === 'NEWLEADER') return { type: packet.type, epoch: packet.epoch }
   if ('snapshot' in packet) return { ...packet, snapshot: [digestOf(packet.snapshot), packet.snapshot.sessions.size] }
   return 'entry' in packet
     ? { ...packet, entry: { zxid: packet.entry.zxid, bytes: packet.entry.transaction.bytes } }

@@ -36,9 +36,10 @@ export class LeaseCheck implements HostHooks {
     if (event.kind === 'Received' && event.side === 'leader') this.receiveGrant(event.from, event.packet)
     if (event.kind === 'Received' && event.side === 'learner') this.receiveReport(event.from, event.packet, nowMs)
     for (const { peer } of [before, after])
-      if (peer.role.kind === 'Leading') this.countQuorum(peer.configuration.committed, nowMs)
+      if (peer.role.kind === 'Leading') this.countQuorum(peer.configuration.lastSeen, nowMs)
     for (const effect of effects) if (effect.kind === 'Send') this.send(effect.to, effect.packet, nowMs)
-    if (after.service.kind !== 'NotServing' && after.leaseEndedAtMs === undefined) this.checkLease(step)
+    const isServing = after.service.kind !== 'NotServing' && after.handOver !== 'Voting'
+    if (isServing && after.leaseEndedAtMs === undefined) this.checkLease(step)
   }
 
   private send(to: ServerId, packet: Packet, nowMs: number): void {

@@ -42,16 +42,14 @@ export class NotificationCheck implements HostHooks {
       if (each.from === id) each.staleAtMs = Math.min(each.staleAtMs, this.ensemble.loop.nowMs)
   }
 
-  /** Only the core sends votes of the state LOOKING, except for the last vote of a leader that stops (ELEC-14). */
   private receive(from: ServerId, to: ServerId, notification: Notification): void {
     const { ensemble } = this
     const sent = this.sent.findLast(
       (each) => each.from === from && each.to === to && isSame(each.notification, notification),
     )
-    const [sender, receiver] = [from, to].map((id) => ensemble.select([id])[0])
-    if (notification.state !== 'LOOKING' || sender === undefined || receiver === undefined) return
-    const mayBeLastVote = sender.isStopping || sender.stoppedAtMs >= receiver.startedAtMs
-    if (!mayBeLastVote && (sent === undefined || sent.staleAtMs < receiver.startedAtMs))
+    const [receiver] = ensemble.select([to])
+    if (notification.state !== 'LOOKING' || receiver === undefined) return
+    if (sent === undefined || sent.staleAtMs < receiver.startedAtMs)
       ensemble.log.report('NOTIFICATION', `server ${to} receives a vote that is not a recent one of server ${from}`)
   }
 }

@@ -1,7 +1,6 @@
 /** What the storage of one server has promised, and the disks that a crash may therefore leave (rules 1, 3 and 8). */
 import type { Durable, DurableState, Loss, Token } from '../../../src/core/effect.js'
 import * as Sequences from '../../../src/core/sequence.js'
-import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Database } from '../../../src/service/database.js'
 import type { Transaction } from '../../../src/service/transaction.js'
@@ -10,7 +9,7 @@ import { isPrefix, isStateOf, upTo } from './logs.js'
 
 type Write = Durable<Transaction>
 
-/** The content of a disk, as in the theorem, and its configuration. */
+/** The content of a disk, as in the theorem. */
 export interface Disk {
   readonly acceptedEpoch: number
   readonly currentEpoch: number
@@ -18,7 +17,6 @@ export interface Disk {
   readonly loss: Loss | undefined
   /** True if the server is new or wiped, and has neither adopted an epoch nor found damage since. */
   readonly isWiped: boolean
-  readonly configurationVersion: Zxid
 }
 
 /** The value is immutable, so a check can finish after the server has moved on. */
@@ -37,14 +35,7 @@ export interface Recovered {
 
 /** Returns the disk of a new server. It cannot know that it has lost nothing. */
 export const newDisk = ({ empty }: Logs): PromisedDisk => ({
-  durable: {
-    acceptedEpoch: 0,
-    currentEpoch: 0,
-    log: empty,
-    loss: { kind: 'Empty' },
-    isWiped: true,
-    configurationVersion: Zxids.ZERO,
-  },
+  durable: { acceptedEpoch: 0, currentEpoch: 0, log: empty, loss: { kind: 'Empty' }, isWiped: true },
   unsynced: [],
 })
 
@@ -59,8 +50,6 @@ export const afterWrite = (logs: Logs, disk: Disk, write: Write): Disk | undefin
       return { ...disk, acceptedEpoch: write.epoch }
     case 'CurrentEpoch':
       return { ...disk, currentEpoch: write.epoch, loss: undefined, isWiped: false }
-    case 'Configuration':
-      return { ...disk, configurationVersion: write.configuration.version }
     case 'Append':
       return withLog(logs.extendAll(disk.log, write.entries))
     case 'Truncate':
@@ -72,13 +61,12 @@ export const afterWrite = (logs: Logs, disk: Disk, write: Write): Disk | undefin
 
 /** Returns the disk that recovery has found, or undefined if no server has written such a log. */
 export const diskOf = (logs: Logs, { durable }: Recovered): Disk | undefined => {
-  const { acceptedEpoch, currentEpoch, base, configuration, entries, loss } = durable
+  const { acceptedEpoch, currentEpoch, base, entries, loss } = durable
   const all = Sequences.toArray(entries)
   const log = logs.endingAt(all.at(-1)?.zxid ?? base) && logs.extendAll(logs.endingAt(base), all)
   // A damaged server starts without a history, so a loss with a history shows an interrupted join.
   const isWiped = loss !== undefined && currentEpoch === 0 && (loss.kind === 'Empty' || log !== logs.empty)
-  const configurationVersion = configuration?.version ?? Zxids.ZERO
-  return log && { acceptedEpoch, currentEpoch, log, loss, isWiped, configurationVersion }
+  return log && { acceptedEpoch, currentEpoch, log, loss, isWiped }
 }
 
 /** Returns whether a prefix of the unsynced writes leads to the disk. The last one may be partial. */
@@ -97,15 +85,11 @@ const isPartOf = ({ kind }: Write, before: Log, after: Log, found: Log): boolean
 
 export const isEmpty = ({ log }: Disk): boolean => log.last === undefined
 
-/**
- * The server also records a configuration by itself, so recovery may find a newer one. A damaged server starts without
- * a history until it has adopted an epoch (RECV-15).
- */
+/** A damaged server starts without a history until it has adopted an epoch (RECV-15). */
 const isSameDisk = (promised: Disk, found: Disk): boolean =>
   promised.acceptedEpoch === found.acceptedEpoch &&
   promised.currentEpoch === found.currentEpoch &&
   (promised.log === found.log || (promised.loss?.kind === 'Unknown' && isEmpty(found))) &&
-  !Zxids.isAfter(promised.configurationVersion, found.configurationVersion) &&
   coversLoss(promised, found)
 
 /** A server must report its loss at every start. It stays `Empty`, which allows a first start, until it has a history. */
@@ -118,11 +102,9 @@ const coversLoss = ({ loss }: Disk, found: Disk): boolean =>
  */
 export type Harm = 'None' | 'Flaw' | 'Damage' | 'Imported'
 
-/** Returns whether recovery admits a loss, and keeps the promise and the configuration of its superblock. */
+/** Returns whether recovery admits a loss, and keeps the promise of its superblock. */
 const admitsFlaw = (promised: PromisedDisk, found: Disk): boolean =>
-  found.loss !== undefined &&
-  found.acceptedEpoch >= promised.durable.acceptedEpoch &&
-  !Zxids.isBefore(found.configurationVersion, promised.durable.configurationVersion)
+  found.loss !== undefined && found.acceptedEpoch >= promised.durable.acceptedEpoch
 
 /** Describes how the recovered state breaks rule 8, or returns undefined. */
 export const findMisreportedLoss = (
@@ -172,10 +154,9 @@ export const findBrokenPromise = (
   return `${show(found)}, although storage has reported ${show(promised.durable)}${pending}`
 }
 
-const fieldsOf = ({ acceptedEpoch, currentEpoch, log, loss, configurationVersion }: Disk): readonly string[] => [
+const fieldsOf = ({ acceptedEpoch, currentEpoch, log, loss }: Disk): readonly string[] => [
   `acceptedEpoch ${acceptedEpoch}`,
   `currentEpoch ${currentEpoch}`,
   `the last zxid ${Zxids.show(log.zxid)}`,
-  `the configuration ${Zxids.show(configurationVersion)}`,
   loss === undefined ? 'no loss' : `the loss ${loss.kind}`,
 ]

@@ -116,6 +116,9 @@ const isExecutionOf = (actual: ServerEffect, expected: Effect<Transaction>, deli
     return expected.kind === 'Persist' && actual.durable === expected.durable && actual.token === expected.token
   if (actual.kind !== 'Send' || expected.kind !== 'Send') return actual === expected
   const { packet } = actual
+  // The server adds a configuration for Apache ZooKeeper's learners.
+  if (packet.type === 'NEWLEADER')
+    return expected.message.type === 'NEWLEADER' && packet.epoch === expected.message.epoch
   return packet.type === 'SNAP'
     ? expected.message.type === 'SNAP' && isStateOf(packet.snapshot, delivered)
     : packet === expected.message

@@ -33,8 +33,11 @@ export class StorageCheck implements HostHooks {
     private readonly copies: Copies,
   ) {}
 
-  beforeEffects({ event }: HostStep): void {
-    if (event.kind === 'Started') this.start(event)
+  beforeEffects({ after, event }: HostStep): void {
+    if (event.kind === 'Started') {
+      this.start(event)
+      this.checkConfiguration(after.peer.configuration.lastSeen.version)
+    }
     if (event.kind === 'Persisted') this.complete(event.token)
     if (event.kind === 'LogSought') this.checkSearch(event)
   }
@@ -63,6 +66,16 @@ export class StorageCheck implements HostHooks {
     context.knownDamages = server.damages.beforeStart
     this.wholeSince = recovered.durable.base
     this.copies.afterReport(context, `its ${wasTampered ? 'damaged ' : ''}state at the start`)
+  }
+
+  /** The last reconfiguration in the history names the voters, even if only a snapshot has it (RECFG-3). */
+  private checkConfiguration(version: Zxid): void {
+    const { ensemble, promised, report } = this.context
+    if (ensemble.isStatic) return
+    const entries = entriesAfter(promised.durable.log, Zxids.ZERO)
+    const logged = entries.findLast(({ transaction }) => transaction.record.type === 'reconfig')?.zxid ?? Zxids.ZERO
+    if (!Zxids.equals(version, logged))
+      report('RECFG-3', `starts with the configuration ${Zxids.show(version)} instead of ${Zxids.show(logged)}`)
   }
 
   private complete(token: Token): void {

@@ -15,7 +15,7 @@ export class TimerCheck implements HostHooks {
 
   constructor(private readonly context: Context) {}
 
-  beforeEffects({ before, config, event, now }: HostStep): void {
+  beforeEffects({ config, event, now }: HostStep): void {
     const { ensemble, report, server } = this.context
     const { nowMs } = ensemble.loop
     this.tickTimeMs = config.tickTimeMs
@@ -29,10 +29,8 @@ export class TimerCheck implements HostHooks {
     if (event.kind !== 'TimerFired') return
     const dueAtMs = this.dueAtMs.get(event.timer)
     this.dueAtMs.delete(event.timer)
-    // LIVE-2: a discovery or a synchronization that has stalled ends early.
-    const mayBeEarly = event.timer === 'phase.limit' && before.peer.service.kind === 'NotServing'
     if (dueAtMs === undefined) report('TIMER', `fires the timer ${event.timer}, which is not running`)
-    else if (nowMs < dueAtMs - TOLERANCE_MS && !mayBeEarly)
+    else if (nowMs < dueAtMs - TOLERANCE_MS)
       report('TIMER', `fires the timer ${event.timer} at ${Math.round(nowMs)} ms instead of ${Math.round(dueAtMs)} ms`)
     else if (event.timer === 'liveness' && nowMs < this.graceEndMs(dueAtMs) - TOLERANCE_MS)
       report('TIMER', 'suspects its peers directly after its own pause')

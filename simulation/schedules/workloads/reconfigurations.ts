@@ -1,14 +1,14 @@
 /** A workload in which reconfigurations are interrupted, truncated, completed by a new leader or sent back to back. */
 import fc from 'fast-check'
 import type { ServerId } from '../../../src/core/configuration.js'
-import type { Command, Reconfiguration } from '../../world/command.js'
-import { serversOf } from '../../world/options.js'
+import type { Command, Port, Reconfiguration } from '../../world/command.js'
+import { joinersOf, serversOf, votersOf } from '../../world/options.js'
 import { between } from '../combinators.js'
 import { fault } from '../commands.js'
 import type { Episode, Steps, Workload } from '../episodes.js'
-import { append, crash, cut, either, episodes, everyEpisode, heal, isolate, maybe, moveClient } from '../episodes.js'
+import { append, crash, cut, either, episodes, heal, isolate, maybe, moveClient } from '../episodes.js'
 import { flush, repeat, reset, restart, sequence, slowDisk, slowLink } from '../episodes.js'
-import { using, wait, waitOneOf, withKnownLeader } from '../episodes.js'
+import { using, wait, waitOneOf } from '../episodes.js'
 
 const change = (client: number, members: Partial<Reconfiguration>): Command => ({
   ...{ kind: 'reconfigure', client, voters: [], observers: [], leaving: [] },
@@ -37,7 +37,7 @@ const discardedReconfiguration: Episode = ({ server, other, third, joiner, clien
 /** The leader crashes after its followers log a reconfiguration, but before it sends the commit. */
 const crashBeforeCommit: Episode = ({ server, other, third, joiner, client }) => [
   [moveClient(client, server), slowLink(other, server), slowLink(third, server)],
-  either(addVoter(client, joiner), change(client, { voters: [joiner], leaving: [server] })),
+  either(addVoter(client, joiner), removeServer(client, server), removeServer(client, other)),
   [append(client), wait(8, 25), crash(server, 'none'), heal, waitOneOf(300, 3000)],
   [restart(server), wait(1000)],
 ]
@@ -57,7 +57,26 @@ const swapRoles: Episode = ({ server, other, client }) => [
   [restart(server), addVoter(client, server), wait(1000)],
 ]
 
+/** An operator adds a server that is down or still synchronizing, or removes a voter that the quorum needs. */
+const prematureChange: Episode = ({ server, other, joiner, client }) => [
+  moveClient(client, server),
+  either(
+    [crash(joiner), maybe(restart(joiner)), wait(1, 40), addVoter(client, joiner)],
+    [crash(other), wait(30), removeServer(client, server)],
+  ),
+  [wait(300), restart(joiner), restart(other), wait(1000)],
+]
+
+/** A voter misses two changes, and then takes part in an election among voters that it does not all know (RECFG-7). */
+const missedChanges: Episode = ({ server, other, third, joiner, client }) => [
+  [moveClient(client, server), crash(third), addVoter(client, joiner), wait(300)],
+  [removeServer(client, other), waitOneOf(8, 300), crash(server), restart(third), wait(1000)],
+  [restart(server), wait(1000), addVoter(client, other), wait(300)],
+]
+
 export const reconfigurations = episodes(
+  prematureChange,
+  missedChanges,
   replaceVoter,
   discardedReconfiguration,
   crashBeforeCommit,
@@ -66,27 +85,31 @@ export const reconfigurations = episodes(
 )
 
 /**
- * Only `third` stores a committed configuration. Its votes do not reach the next leader, which therefore first sees the
- * newer version in FOLLOWERINFO (DISC-8). The other servers stay disconnected, because they would report it earlier.
+ * Delays the founders' first election or first commit. Joiners start before that, during it, or after some
+ * reconfigurations, and may then be partitioned from the founders (RECFG-9, RECFG-10).
  */
-const learnerWithNewerConfiguration: Episode = ({ server, other, third, joiner, client }) => {
-  const separate: Command = { kind: 'partition', group: [server, other, third] }
-  return [
-    [moveClient(client, other), separate, slowDisk(server, 1000), slowDisk(third, 30)],
-    // `other` receives the proposal but not the commit, and the leader stores neither.
-    [change(client, { observers: [joiner] }), wait(25), cut(server, other, 'quorum'), wait(300)],
-    [reset(server, other), crash(server, 'all'), crash(third), slowDisk(server, 1), slowDisk(third, 1)],
-    [heal, separate, cut(third, server, 'election'), cut(third, other, 'election')],
-    [restart(third), restart(server), wait(500), heal, wait(1000)],
-  ]
-}
-
-/** Elects a leader with a stale configuration, while the voters are still known. Then runs `reconfigurations`. */
-export const staleConfiguration: Workload = (options, length) =>
-  sequence([
-    everyEpisode(withKnownLeader(learnerWithNewerConfiguration))(options, 0),
-    reconfigurations(options, length / 2),
+export const staggeredJoiners: Workload = (options, length) => {
+  const [founders, joiners] = [votersOf(options), joinersOf(options)]
+  const separateFounders = (port: Port): Steps => founders.map((from) => founders.map((to) => cut(from, to, port)))
+  const startSome = joiners.map((id) => maybe(restart(id), wait(1, 30)))
+  return sequence([
+    maybe(joiners.map((id) => crash(id))),
+    either(
+      separateFounders('election'),
+      separateFounders('quorum'),
+      founders.map((id) => slowDisk(id, 30)),
+    ),
+    [startSome, waitOneOf(30, 300, 1000), heal, startSome, wait(1, 300)],
+    maybe(
+      { kind: 'partition', group: joiners },
+      joiners.map((id) => [crash(id), restart(id)]),
+      wait(1000),
+      heal,
+    ),
+    founders.map((id) => slowDisk(id, 1)),
+    [reconfigurations(options, length / 3), joiners.map(restart), reconfigurations(options, length / 3)],
   ])
+}
 
 /**
  * Sends a random reconfiguration in the middle of a pipeline of writes, while all disks stall. The disks then resume in

@@ -5,7 +5,7 @@ import { sample } from '../combinators.js'
 import type { Workload } from '../episodes.js'
 import { episodes, everyEpisode, randomCommands, withKnownLeader } from '../episodes.js'
 import * as Elections from './elections.js'
-import { pipelinedReconfigurations, reconfigurations, staleConfiguration } from './reconfigurations.js'
+import { pipelinedReconfigurations, reconfigurations, staggeredJoiners } from './reconfigurations.js'
 import * as Recovery from './recovery.js'
 import { service } from './service.js'
 import * as Sessions from './sessions.js'
@@ -25,7 +25,7 @@ export const workloads = {
   watchers: Sessions.watchers,
   reconfigurations,
   pipelinedReconfigurations,
-  staleConfiguration,
+  staggeredJoiners,
   service,
   cornerCases: episodes(
     Elections.followerAhead,

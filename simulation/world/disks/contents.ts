@@ -1,5 +1,4 @@
 /** The durable contents of a simulated disk: epochs, snapshots and the log. */
-import type { Configuration } from '../../../src/core/configuration.js'
 import type { Durable, DurableState, Loss, Token } from '../../../src/core/effect.js'
 import type { LogRange } from '../../../src/core/log-range.js'
 import type { Entry } from '../../../src/core/message.js'
@@ -36,7 +35,6 @@ export interface Contents {
   /** The empty state, used if the disk has no snapshot. */
   readonly noSnapshot: Snapshot
   log: Entry<Transaction>[]
-  configuration: Configuration | undefined
   /** What the disk has lost, until the server adopts an epoch (ELEC-10). */
   loss: Loss | undefined
 }
@@ -55,7 +53,6 @@ export const contentsOf = (emptyDatabase: Database, writes: readonly DiskWrite[]
     snapshots: [noSnapshot],
     noSnapshot,
     log: [],
-    configuration: undefined,
     loss: undefined,
   }
   for (const write of writes) store(contents, write)
@@ -94,9 +91,6 @@ const storeDurable = (contents: Contents, durable: Durable<Transaction>, snapsho
     case 'Snapshot':
       contents.log = [...durable.entries]
       contents.snapshots = [{ zxid: durable.zxid, database: snapshot ?? contents.noSnapshot.database }]
-      return
-    case 'Configuration':
-      contents.configuration = durable.configuration
   }
 }
 
@@ -118,10 +112,10 @@ export const withoutLast = (contents: Contents, count: number): Contents => {
  * recent `replayWindow` records.
  */
 export const recover = (contents: Contents, replayWindow: number): Recovered => {
-  const { acceptedEpoch, currentEpoch, configuration, log, loss } = contents
+  const { acceptedEpoch, currentEpoch, log, loss } = contents
   const { zxid: base, database } = newestSnapshot(contents)
   const suffix = log.slice(indexAfter(log, base))
-  const metadata = { acceptedEpoch, currentEpoch, ...(configuration && { configuration }), ...(loss && { loss }) }
+  const metadata = { acceptedEpoch, currentEpoch, ...(loss && { loss }) }
   const count = countToApply(suffix, replayWindow)
   if (count === 0) return { durable: { ...metadata, base, entries: Sequences.fromArray(suffix) }, database }
   const replayed = suffix.slice(0, count).reduce((state, entry) => apply(state, entry).database, database)

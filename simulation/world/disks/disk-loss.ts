@@ -10,10 +10,18 @@
  *    command `repair` restores such a disk.
  */
 import type { ServerId } from '../../../src/core/configuration.js'
+import type { Durable } from '../../../src/core/effect.js'
+import { votersOf } from '../../../src/core/quorum.js'
 import type { WorldOptions } from '../options.js'
 import { isReconfigurable } from '../options.js'
 import { quorumPredicateOf } from '../quorums.js'
 import type { Disk } from './disk.js'
+
+/** Returns the voters of the configurations that a disk write logs. */
+export const proposedVotersOf = (durable: Durable<unknown>): readonly ServerId[] =>
+  durable.kind === 'Append' || durable.kind === 'Snapshot'
+    ? durable.entries.flatMap(({ configuration }) => (configuration ? votersOf(configuration.quorums) : []))
+    : []
 
 /** Applies rules 1 to 3 to `server`. `everVoters` lists the voters of all configurations proposed so far. */
 export const canLoseDisk = (

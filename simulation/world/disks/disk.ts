@@ -32,7 +32,7 @@ export type Damage =
   | { readonly kind: 'CorruptLog'; readonly records: number }
   /** No snapshot is readable, so the log is useless too. */
   | { readonly kind: 'CorruptSnapshots' }
-  | { readonly kind: 'Wiped' }
+  | { readonly kind: 'Wiped'; readonly isDeclared?: true }
 
 export interface Disk {
   readonly write: (operation: DiskWrite) => void
@@ -170,7 +170,10 @@ const afterDamage = (contents: Contents, damage: Damage): Contents => {
     case 'CorruptSnapshots':
       return { ...withoutLast(contents, Infinity), loss: { kind: 'Unknown' } }
     case 'Wiped':
-      return { ...contentsOf(contents.noSnapshot.database, []), loss: { kind: 'Empty' } }
+      return {
+        ...contentsOf(contents.noSnapshot.database, []),
+        loss: { kind: 'Empty', ...(damage.isDeclared && { firstStart: 'Quorum' }) },
+      }
   }
 }
 

@@ -3,6 +3,7 @@ import { isAbstention } from '../../../src/core/vote.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Configuration, MemberRole } from '../../../src/core/configuration.js'
 import type { Durable, ServiceState } from '../../../src/core/effect.js'
+import type { Entry } from '../../../src/core/message.js'
 import type { Packet } from '../../../src/server/packet.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
 import type { ServerEvent } from '../../../src/server/event.js'
@@ -143,6 +144,9 @@ export const showRole = ({ peer: { role } }: Server): string => {
   }
 }
 
+const showLogged = ({ zxid, configuration }: Entry<Transaction>): string =>
+  configuration === undefined ? Zxids.show(zxid) : `(${showConfiguration(configuration)})`
+
 /** Describes a disk write, as in `appends 1:2`. */
 export const showDurable = (durable: Durable<Transaction>): string => {
   switch (durable.kind) {
@@ -150,27 +154,16 @@ export const showDurable = (durable: Durable<Transaction>): string => {
     case 'CurrentEpoch':
       return `writes ${durable.kind} ${durable.epoch}`
     case 'Append':
-      return `appends ${durable.entries.map((entry) => Zxids.show(entry.zxid)).join(' ')}`
+      return `appends ${durable.entries.map(showLogged).join(' ')}`
     case 'Truncate':
       return `truncates to ${Zxids.show(durable.zxid)}`
     case 'Snapshot':
       return `stores the snapshot of ${Zxids.show(durable.zxid)}`
-    case 'Configuration':
-      return `activates ${showConfiguration(durable.configuration)}`
   }
 }
 
 /** Returns the journal priority of a disk write. Configuration changes rank highest because they change the quorums. */
-export const weightOf = ({ kind }: Durable<Transaction>): Weight => {
-  switch (kind) {
-    case 'Configuration':
-      return 'essential'
-    case 'Append':
-      return 'detail'
-    case 'AcceptedEpoch':
-    case 'CurrentEpoch':
-    case 'Truncate':
-    case 'Snapshot':
-      return 'helpful'
-  }
+export const weightOf = (durable: Durable<Transaction>): Weight => {
+  if (durable.kind !== 'Append') return 'helpful'
+  return durable.entries.some(({ configuration }) => configuration !== undefined) ? 'essential' : 'detail'
 }

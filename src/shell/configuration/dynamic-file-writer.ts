@@ -1,7 +1,7 @@
 /**
  * Writes each committed configuration next to zoo.cfg if `dynamicConfigFile` is set, as Apache ZooKeeper does.
  *
- * The superblock decides the ids and roles, so a failed write only causes a warning. The operator decides the addresses,
+ * The history decides the ids and roles, so a failed write only causes a warning. The operator decides the addresses,
  * so each file inherits them from the previous one (RECFG-9). The dynamic file and zoo.cfg are each replaced atomically.
  */
 import * as path from 'node:path'
@@ -66,7 +66,7 @@ export const makeDynamicFileWriter = (
       if (!hasFailed)
         log.warn(
           `cannot write the dynamic configuration next to ${zooCfg}: ${problemOf(error)}; ` +
-            'the authoritative copy, the superblock in dataDir, is not affected',
+            'the server takes the members from its log, which is not affected',
           'configuration.unwritten',
         )
       hasFailed = true

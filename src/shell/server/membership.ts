@@ -1,7 +1,7 @@
 /** Warns about differences between the members in zoo.cfg and the replicated ones. */
-import { isAgreed, isReconfigurable } from '../../configuration/membership.js'
+import { isReconfigurable } from '../../configuration/membership.js'
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
-import type { Configuration, Member } from '../../core/configuration.js'
+import { type Configuration, isReplicated, type Member } from '../../core/configuration.js'
 import { isQuorum, votersOf } from '../../core/quorum.js'
 import { show } from '../../core/zxid.js'
 import { hasSameAddresses, hasWildcardHost, renderServerLine } from '../../service/configuration/server-line.js'
@@ -22,7 +22,8 @@ export const warnIfOutdated = (
   committed: Configuration | undefined,
   log: Pick<Log, 'warn'>,
 ): void => {
-  if (committed === undefined || !isReconfigurable(configuration) || configuration.zooCfgToRewrite !== undefined) return
+  if (committed === undefined || !isReplicated(committed)) return
+  if (!isReconfigurable(configuration) || configuration.zooCfgToRewrite !== undefined) return
   const listed = votersOf(configuration.ensemble.quorums)
   if (isQuorum(committed.quorums, (id) => listed.includes(id))) return
   log.warn(
@@ -49,7 +50,6 @@ export const warnAboutAddresses = (
   committed: Configuration,
   log: Pick<Log, 'warn'>,
 ): void => {
-  if (!isReconfigurable(configuration) || !isAgreed(committed)) return
   // This server's own line may be only a listen address.
   const peers = configuration.ensemble.members.filter(({ id }) => id !== configuration.self)
   for (const member of committed.members) {

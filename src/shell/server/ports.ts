@@ -1,6 +1,7 @@
 /** Sets up a server's quorum, election and client ports. */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import type { Configuration, ServerId } from '../../core/configuration.js'
+import { configurationsOf } from '../../server/admission.js'
 import type { ServerConfig } from '../../server/server.js'
 import { hasJustLostLease } from '../../server/sessions.js'
 import { peerListenAddresses, type StartConfiguration } from '../../configuration/start-configuration.js'
@@ -111,10 +112,10 @@ export const makePorts = (context: PortsContext): ServerPorts => {
  * Returns the configurations in which to look up a member's address, in order (RECFG-9). zoo.cfg comes first, because
  * stored addresses are wrong after a host has moved, and belong to another ensemble after the data was copied.
  */
-const knownConfigurations = ({ configuration, engine }: PortsContext): readonly Configuration[] => {
-  const { committed, lastSeen } = engine.server().peer.configuration
-  return [configuration.ensemble, committed, lastSeen]
-}
+const knownConfigurations = ({ configuration, engine }: PortsContext): readonly Configuration[] => [
+  configuration.ensemble,
+  ...configurationsOf(engine.server().peer),
+]
 
 /** Starts to resolve the members' host names. This server's name comes first, because it must listen on it. */
 const startNameCache = (context: PortsContext, addressesOf: AddressesOf): NameCache => {

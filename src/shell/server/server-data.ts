@@ -37,7 +37,7 @@ export const openServerData = async (
     return left(isMembership ? exitCode.fatal : exitCode.storage)
   }
   const disk = storage.right
-  warnIfOutdated(configuration, disk.recovered.durable.configuration, log)
+  warnIfOutdated(configuration, disk.recovered.superblock.configuration, log)
   const failure = await writeMissingMyId(host.files, configuration).catch(toStorageError)
   if (failure !== undefined) {
     log.error(`storage failed: ${showStorageError(failure)}`, 'storage.failed')

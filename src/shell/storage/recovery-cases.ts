@@ -3,15 +3,14 @@
  * and docs/data-directory.md shows the same table.
  */
 import {
-  isAgreed,
+  isReconfigurable,
   isAlone,
   isElsewhere,
   isUnsafeChange,
   type Listed,
   membersOf,
 } from '../../configuration/membership.js'
-import type { Configuration } from '../../core/configuration.js'
-import { newest } from '../../core/known-configurations.js'
+import { type Configuration, isReplicated } from '../../core/configuration.js'
 import { areSame, votersOf } from '../../core/quorum.js'
 import * as Zxids from '../../core/zxid.js'
 import { epochInId } from '../../server/identity.js'
@@ -72,21 +71,20 @@ const usesHistory = (facts: Facts): boolean => isIntact(facts) || isImported(fac
 
 // --- The members
 
-/** Returns the members with which this server last adopted an epoch. */
+/** Returns the members of this server's last epoch, or of a later committed change. */
 const recordedMembers = (facts: Facts): Configuration | undefined =>
   isOwn(facts) ? facts.superblock.content.configuration : undefined
 
-/** Returns the members for this start. Apache ZooKeeper keeps its newest ones in the dynamic file. */
+/** Returns the members for this start: the last ones in the history, as in the core (RECFG-3), or else the listed ones. */
 export const startMembers = (facts: Facts, listed: Listed): Configuration => {
-  const stored = isImported(facts) ? listed.ensemble : recordedMembers(facts)
-  return membersOf(listed, newest(stored, usesHistory(facts) ? configurationIn(facts.history.database) : undefined))
-}
-
-/** Returns the newest members that the server would contact, including those of a reconfiguration in its log. */
-const latestMembers = (facts: Facts, listed: Listed): Configuration => {
-  const logged = facts.history.entries.findLast(({ transaction }) => transaction.record.type === 'reconfig')
-  const proposed = logged !== undefined && usesHistory(facts) ? configurationOf(logged.transaction) : undefined
-  return membersOf(listed, newest(startMembers(facts, listed), proposed))
+  const { database, entries } = facts.history
+  if (!usesHistory(facts)) return membersOf(listed, undefined)
+  const stored = configurationIn(database)
+  const logged = entries.findLast(
+    ({ transaction, zxid }) =>
+      transaction.record.type === 'reconfig' && Zxids.isAfter(zxid, stored?.version ?? Zxids.ZERO),
+  )
+  return membersOf(listed, logged === undefined ? stored : configurationOf(logged.transaction))
 }
 
 /** Turns a test of the members into a test of the facts. It is false without a zoo.cfg. */
@@ -95,20 +93,28 @@ const ofMembers =
   (facts: Facts): boolean =>
     facts.listed !== undefined && test(facts.listed, startMembers(facts, facts.listed), facts)
 
-const hasChangedVoters = ofMembers(({ self }, now, facts) => {
+const hasChangedVoters = ofMembers((listed, now, facts) => {
+  const { self } = listed
   const { acceptedEpoch, identity, standing } = facts.superblock.content
   // An ensemble of Apache ZooKeeper may have changed its voters. A standalone server of it starts no epoch.
   const isOutdated = isImported(facts) && facts.history.last.epoch > acceptedEpoch
   if (standing === 'Empty' || (isOutdated && !isAlone(self, now))) return false
   if (identity.server === undefined) return !isAlone(self, now)
+  // A damaged server takes the voters from its leader's snapshot, so it needs only a peer.
+  if (isReconfigurable(listed) && !usesHistory(facts) && !isAlone(self, now)) return false
   const before = recordedMembers(facts)
-  return before !== undefined && !isAgreed(now) && isUnsafeChange(self, before, now)
+  return before !== undefined && !isReplicated(now) && isUnsafeChange(self, before, now)
 })
 
-const hasOutdatedVoters = ofMembers((listed, _, facts) => {
-  const before = isImported(facts) ? undefined : recordedMembers(facts)
-  const latest = latestMembers(facts, listed)
-  return before !== undefined && !isAgreed(before) && isAgreed(latest) && !areSame([before.quorums], [latest.quorums])
+/** True if the server has run with other voters from a file, after its history last named any. */
+const hasOutdatedVoters = ofMembers(({ ensemble }, now, facts) => {
+  const before = isImported(facts) ? ensemble : recordedMembers(facts)
+  if (before === undefined || !isReplicated(now) || areSame(before.quorums, now.quorums)) return false
+  // Apache ZooKeeper gives the voters of an edited file the version ⟨epoch, 0⟩, and logs nothing. So the history is
+  // reliable only if the newer of the two versions comes from a transaction.
+  if (isImported(facts))
+    return (isReplicated(before) ? Zxids.max(before.version, now.version) : now.version).counter === 0
+  return !isReplicated(before) && now.version.epoch < facts.superblock.content.currentEpoch
 })
 
 const showVoters = (facts: Facts): string => {
@@ -171,20 +177,21 @@ const MEMBERSHIP_CASES = [
   },
   {
     label: 'outdated-voters',
-    situation: 'Reconfiguration is enabled again, and the history still has the voters from before an edit of zoo.cfg.',
+    situation: 'Reconfiguration is enabled, but the history still has the voters from before an edit of zoo.cfg.',
     applies: hasOutdatedVoters,
     outcome: 'Refused',
-    explain: () => 'Remedy: keep reconfigEnabled=false until every server has written a new snapshot',
+    explain: (facts) =>
+      isImported(facts)
+        ? 'Remedy: follow docs/migrate.md#if-you-have-edited-the-voters-with-reconfiguration-enabled'
+        : 'Remedy: keep reconfigEnabled=false until every server has written a new snapshot (see snapCount)',
   },
   {
     label: 'unlisted-members',
     situation: 'zoo.cfg has none of the replicated addresses and omits a member, so a copy could dial its original.',
-    applies: ofMembers(
-      (listed, now, facts) => isElsewhere(listed, now) || isElsewhere(listed, latestMembers(facts, listed)),
-    ),
+    applies: ofMembers(isElsewhere),
     outcome: 'Refused',
     explain: (facts) => {
-      const ids = facts.listed && latestMembers(facts, facts.listed).members.map(({ id }) => id)
+      const ids = facts.listed && startMembers(facts, facts.listed).members.map(({ id }) => id)
       return (
         `Remedy: if the ensemble has moved, list the servers ${ids?.join(', ')} in zoo.cfg. ` +
         'If this is a copy, follow docs/operate.md#start-from-a-copy-of-the-files'

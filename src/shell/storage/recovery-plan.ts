@@ -1,6 +1,5 @@
 /** Turns the facts of a directory into the state that the server starts with, and the writes that make it durable. */
 import { type Either, left, right } from 'fp-ts/lib/Either.js'
-import { isAgreed } from '../../configuration/membership.js'
 import type { DurableState, Loss } from '../../core/effect.js'
 import { fromArray } from '../../core/sequence.js'
 import type { Epoch, Zxid } from '../../core/zxid.js'
@@ -58,9 +57,8 @@ export const planRecovery = (facts: Facts): Either<Refusal, readonly [Recovered,
     return left({ kind: 'Refused', label, path: dataDirectory, reason: `${situation} ${found.explain(facts)}` })
   const { history, loss, superblock, writes } = PLANS[found.outcome](facts)
   const { applied, appliedBytes, base, database, entries } = history
-  const { acceptedEpoch, configuration, currentEpoch } = superblock
-  const agreed = configuration !== undefined && isAgreed(configuration) && { configuration }
-  const durable = { acceptedEpoch, currentEpoch, base, entries: fromArray(entries), loss, ...agreed }
+  const { acceptedEpoch, currentEpoch } = superblock
+  const durable = { acceptedEpoch, currentEpoch, base, entries: fromArray(entries), loss }
   const files = {
     damage,
     snapshotZxid: snapshot?.base ?? Zxids.ZERO,

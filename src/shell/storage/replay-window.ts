@@ -10,7 +10,7 @@
  *   have no committed zxid, and to records that exceed the limit on bytes.
  *
  * Applying these records early is safe. A correct leader never truncates them (SYNC-9). Snapshots still contain only
- * committed transactions (SYNC-4, SYNC-8), and any applied reconfiguration is in force (RECFG-4). The last zxid, by
+ * committed transactions (SYNC-4, SYNC-8), and any applied reconfiguration is in force (RECFG-3). The last zxid, by
  * which servers are compared, does not change (ELEC-1, DISC-5).
  *
  * Other records are not applied until they are delivered. Otherwise a learner could receive uncommitted transactions in

@@ -178,16 +178,6 @@ describe('DISC-2: an established leader', () => {
   })
 })
 
-describe('DISC-8', () => {
-  it('refuses a learner with a newer configuration', () => {
-    const leader = elected()
-      .connects(2, 'learner')
-      .receives(2, 'learner', followerInfo(0, 'participant', '1:1'))
-    expect(leader.closed()).toEqual(['learner 2'])
-    expect(leader.phase).toBe('CollectingEpochs')
-  })
-})
-
 describe('unexpected messages and timeouts', () => {
   it('ignores an early ACKEPOCH, a duplicate FOLLOWERINFO and messages without a connection', () => {
     const leader = elected().connects(2, 'learner')

@@ -27,7 +27,7 @@ describe('ELEC-1, ELEC-2: starting an election', () => {
     const server = new Server(9, { observers: [9] })
     expect(proposalOf(server)).toEqual(Votes.MINIMAL_VOTE)
     expect(server.notified().map(({ to }) => to)).toEqual([1, 2, 3])
-    expect(receivedBy(server)).toEqual([])
+    expect(server.receivesVote(2, vote(2)).fires('election.finalize').role).toBe('Looking')
   })
 
   it('the only voter of an ensemble elects itself immediately', () => {

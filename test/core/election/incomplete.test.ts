@@ -9,7 +9,7 @@ import { DAMAGED_EPOCH, EMPTY_EPOCH, MINIMAL_VOTE } from '../../../src/core/vote
 import * as Zxids from '../../../src/core/zxid.js'
 import { ensembleOf, Network } from '../support/network.js'
 import type { Setting } from '../support/server.js'
-import { configuration, diskOf, enabled, leaderInfo, Server, vote, z } from '../support/server.js'
+import { configuration, diskOf, enabled, leaderInfo, Server, vote } from '../support/server.js'
 
 type Disk = DurableState<string>
 
@@ -62,9 +62,12 @@ describe('ELEC-10.1: abstentions', () => {
     expect([proposalOf(server), decide(server)]).toEqual([own, undefined])
   })
 
-  it('an incomplete observer follows the votes of a quorum', () => {
-    const server = new Server(9, { disk: damaged, observers: [9] })
-    expect(decide(server.receivesVote(2, vote(3)).receivesVote(3, vote(3)))).toBe(3)
+  it('an incomplete observer abstains, and joins a leader that a quorum follows', () => {
+    const server = new Server(9, { observers: [9], disk: empty })
+    const winner = vote(3, '1:1', 1)
+    for (const id of [2, 3]) server.receivesVote(id, winner)
+    expect([proposalOf(server), decide(server)]).toEqual([asEmpty(9), undefined])
+    expect(server.receivesVote(3, winner, 1, 'LEADING').role).toBe('Observing')
   })
 })
 
@@ -200,26 +203,21 @@ describe('ELEC-10.3: withdrawing a declaration', () => {
   })
 })
 
-describe('ELEC-10 with a newer configuration', () => {
-  const learns = (disk: Disk, voters: readonly number[], round: bigint): Server => {
-    const announced = { configurationVersion: z('1:0'), configuration: configuration(voters, '1:0') }
-    const notification = { state: 'LOOKING', vote: vote(2, '0:0', 1), round, ...announced } as const
-    return new Server(1, { ...enabled, disk, voters: idsUpTo(5) }).on({ kind: 'Notified', from: 2, notification })
-  }
-
-  it('an incomplete server does not become the only voter', () => {
-    const server = learns(empty, [1], 1n)
-    expect([server.configurations(), server.clauses[0], decide(server)]).toEqual(['C 0:0 S 0:0', 'ELEC-10', undefined])
-    expect(decide(learns(diskOf(1, 1), [1], 1n))).toBe(1)
+describe('RECFG-9: a first start with reconfiguration', () => {
+  it.each([
+    ['begins if all founders list the same voters', empty, [2, 3], [3, 2, 1], vote(1)],
+    ['waits if the others list fewer voters', empty, [2, 3], [2, 3], asEmpty(1)],
+    ['waits if the others list more voters', empty, [2, 3], [1, 2, 3, 4], asEmpty(1)],
+    ['needs all founders although it is declared', declared, [2], [1, 2, 3], asEmpty(1)],
+  ])('%s', (_, disk, senders, listed, expected) => {
+    const server = new Server(1, { ...enabled, disk })
+    for (const id of senders) server.receivesVote(id, asEmpty(id), 1, 'LOOKING', configuration(listed))
+    expect(proposalOf(server)).toEqual(expected)
   })
 
-  it.each([[[1, 2]], [[1, 2, 3]], [[2]]])('an incomplete server adopts the voters %j', (voters) => {
-    expect(learns(empty, voters, 1n).configurations()).toBe('C 1:0 S 1:0')
-  })
-
-  it('an incomplete server does not wait for removed voters', () => {
-    const server = learns(empty, [1, 2], 2n).receivesVote(2, vote(2, '0:0', 1), 2)
-    expect(decide(server)).toBe(2)
+  it('does not begin because a hint names this server as the only voter', () => {
+    const server = new Server(1, { ...enabled, disk: empty })
+    expect(decide(server.receivesVote(2, vote(2, '0:0', 1), 1, 'LOOKING', configuration([1], '1:1')))).toBeUndefined()
   })
 })
 

@@ -1,70 +1,54 @@
 /** ELEC-14: a leader that shuts down only repeats a vote on which all other voters already agree. */
 import { describe, expect, it } from 'vitest'
-import { shutdownVoteOf } from '../../../src/core/election/shutdown-vote.js'
-import type { Notification } from '../../../src/core/message.js'
 import { EMPTY_EPOCH } from '../../../src/core/vote.js'
-import * as Zxids from '../../../src/core/zxid.js'
-import { Server, vote } from '../support/server.js'
+import { Network, ensembleOf } from '../support/network.js'
+import type { Server } from '../support/server.js'
+import { ack, broadcasting, established, vote } from '../support/server.js'
 
-const notificationFor = (candidate: number, round = 1n, state: Notification['state'] = 'LOOKING'): Notification => ({
-  state,
-  vote: vote(candidate),
-  round,
-  configurationVersion: Zxids.ZERO,
-})
+const SUCCESSOR = vote(2, '1:1', 1)
 
-const shutdownVote = (...received: readonly (readonly [number, Notification])[]): Notification | undefined =>
-  shutdownVoteOf(1, [1, 2, 3], Zxids.ZERO, Zxids.ZERO, new Map(received))
+/** Returns server 3, which has resigned after it committed 1:1. */
+const resigned = (): Server =>
+  established().submits('a').syncs().receives(2, 'learner', ack('1:1')).on({ kind: 'Resigned' })
 
-it('a leader that shuts down repeats the vote on which all other voters agree', () => {
-  expect(shutdownVote([2, notificationFor(3)], [3, notificationFor(3)])).toEqual(notificationFor(3))
-})
-
-describe('a leader that shuts down', () => {
-  it.each([EMPTY_EPOCH, 1])('does not repeat a vote with epoch %i that lacks its last commit', (epoch) => {
-    const blank = { ...notificationFor(2), vote: vote(2, '0:0', epoch) }
-    expect(shutdownVoteOf(1, [1, 2], Zxids.ZERO, Zxids.zxid(1, 1), new Map([[2, blank]]))).toBeUndefined()
+describe('a leader that has resigned', () => {
+  it('repeats the vote on which all other voters agree, once', () => {
+    const leader = resigned().receivesVote(1, SUCCESSOR, 2).receivesVote(2, SUCCESSOR, 2)
+    const notification = { state: 'LOOKING', vote: SUCCESSOR, round: 2n }
+    expect(leader.notified()).toMatchObject([1, 2].map((to) => ({ to, notification })))
+    expect([leader.role, leader.clauses]).toEqual(['Stopped', ['ELEC-14']])
+    expect(leader.receivesVote(1, SUCCESSOR, 2).receivesVote(2, SUCCESSOR, 2).effects).toEqual([])
   })
 
-  it.each<[string, readonly (readonly [number, Notification])[]]>([
-    ['sends no vote until the first of the other voters has voted', [[3, notificationFor(3)]]],
-    ['sends no vote until the last of the other voters has voted', [[2, notificationFor(3)]]],
-    [
-      'does not send a vote while the other voters disagree',
-      [
-        [2, notificationFor(2)],
-        [3, notificationFor(3)],
-      ],
-    ],
-    [
-      'does not send a vote if the rounds differ',
-      [
-        [2, notificationFor(3)],
-        [3, notificationFor(3, 2n)],
-      ],
-    ],
-    [
-      'does not send a vote if a voter already has a leader',
-      [
-        [2, notificationFor(3, 1n, 'FOLLOWING')],
-        [3, notificationFor(3)],
-      ],
-    ],
-    [
-      'does not send a vote for itself',
-      [
-        [2, notificationFor(1)],
-        [3, notificationFor(1)],
-      ],
-    ],
-  ])('%s', (_, received) => {
-    expect(shutdownVote(...received)).toBeUndefined()
+  it.each([
+    ['a voter has not voted', 9, SUCCESSOR, 1, 'LOOKING'],
+    ['the voters disagree', 1, vote(1, '1:1', 1), 1, 'LOOKING'],
+    ['the rounds differ', 1, SUCCESSOR, 2, 'LOOKING'],
+    ['a voter already has a leader', 1, SUCCESSOR, 1, 'FOLLOWING'],
+  ] as const)('sends no vote if %s', (_, from, voted, round, state) => {
+    expect(resigned().receivesVote(from, voted, round, state).receivesVote(2, SUCCESSOR).effects).toEqual([])
+  })
+
+  it.each([
+    ['a vote for itself', vote(3, '1:1', 1)],
+    ['a vote that lacks its last commit', vote(2, '0:0', 1)],
+    ['an abstention', vote(2, '0:0', EMPTY_EPOCH)],
+  ])('does not repeat %s', (_, voted) => {
+    expect(resigned().receivesVote(1, voted).receivesVote(2, voted).effects).toEqual([])
+  })
+
+  it('does not store the vote of a non-voter', () => {
+    expect(resigned().receivesVote(9, SUCCESSOR).peer.role).toEqual({ kind: 'Stopped', votes: new Map() })
+  })
+
+  it('lets its followers elect a successor without a timer', () => {
+    const network = new Network(ensembleOf([1, 2, 3])).start(1, 2, 3).elect()
+    network.dispatch(3, { kind: 'Resigned' })
+    for (const id of [1, 2]) network.dispatch(id, { kind: 'Disconnected', from: 3, side: 'leader' })
+    expect(network.settle().node(2).peer.service.kind).toBe('Leader')
   })
 })
 
-it('the vote that a leader sends at shutdown lets a follower decide without waiting for a better vote', () => {
-  const follower = new Server(2).receivesVote(3, vote(3))
-  expect(follower.role).toBe('Looking')
-  const notification = shutdownVote([2, notificationFor(3)], [3, notificationFor(3)])
-  expect(follower.receivesVote(1, notification?.vote ?? vote(1)).role).toBe('Following')
+it('a follower does not resign', () => {
+  expect(broadcasting().on({ kind: 'Resigned' }).role).toBe('Following')
 })

@@ -17,7 +17,7 @@ import type { Durable, DurableState, Effect } from '../../../src/core/effect.js'
 import type { Event } from '../../../src/core/event.js'
 import type { ConnectionSide, Entry, Notification } from '../../../src/core/message.js'
 import type { Peer } from '../../../src/core/peer.js'
-import { initial, needsFreshEntry, step } from '../../../src/core/peer.js'
+import { initial, lacksConfiguration, needsFreshEntry, step } from '../../../src/core/peer.js'
 import type { Rules } from '../../../src/core/rules.js'
 import { rules as productionRules } from '../../../src/core/rules.js'
 import * as Sequences from '../../../src/core/sequence.js'
@@ -42,7 +42,7 @@ interface Packet {
 }
 
 interface Node {
-  readonly config: CoreConfig
+  config: CoreConfig
   peer: Peer<Transaction>
   isUp: boolean
   disk: DurableState<Transaction>
@@ -115,6 +115,12 @@ export class Network {
     return node
   }
 
+  /** Changes the settings of one server. */
+  configure(id: ServerId, changes: Partial<CoreConfig>): this {
+    this.node(id).config = { ...this.node(id).config, ...changes }
+    return this
+  }
+
   start(...ids: readonly ServerId[]): this {
     for (const id of ids) {
       const node = this.node(id)
@@ -163,6 +169,11 @@ export class Network {
     return this
   }
 
+  reconfigure(id: ServerId, configuration: Configuration, transaction = 'reconfig'): this {
+    this.dispatch(id, { kind: 'Submitted', transaction, configuration })
+    return this
+  }
+
   /** Sends server `id` a forged notification from `claimed`. */
   forgeNotification(id: ServerId, claimed: ServerId, notification: Notification): this {
     if (this.node(id).isUp) this.dispatch(id, { kind: 'Notified', from: claimed, notification })
@@ -183,20 +194,17 @@ export class Network {
     if (last === undefined) return false
     for (const { durable } of synced) {
       node.disk = applyWrite(node.disk, durable)
-      if (durable.kind === 'Snapshot') node.disk = this.withSnapshot(node.disk, durable.zxid)
+      if (durable.kind === 'Snapshot') node.disk = { ...node.disk, ...this.configurationAt(durable.zxid) }
       this.hooks?.synced(id, durable)
     }
     this.dispatch(id, { kind: 'Persisted', token: last.token })
     return true
   }
 
-  /** Records the configuration that was committed at the snapshot's zxid (RECFG-4). */
-  private withSnapshot(disk: DurableState<Transaction>, base: Zxid): DurableState<Transaction> {
-    const configuration = this.stateUpTo(base).findLast((entry) => entry.configuration !== undefined)?.configuration
-    return configuration === undefined ||
-      Zxids.isAfter(disk.configuration?.version ?? Zxids.ZERO, configuration.version)
-      ? disk
-      : { ...disk, configuration }
+  /** Returns the last configuration in a snapshot, if it has one (RECFG-3). */
+  private configurationAt(zxid: Zxid): { readonly configuration?: Configuration } {
+    const configuration = this.stateUpTo(zxid).findLast((entry) => entry.configuration !== undefined)?.configuration
+    return configuration === undefined ? {} : { configuration }
   }
 
   /** Delivers the oldest packet of the channel that `choose` selects. Returns false if all channels are empty. */
@@ -268,6 +276,8 @@ export class Network {
     this.hooks?.stepped(id, node.peer, state, () => showEvent(event), undefined, sends)
     node.peer = state
     for (const effect of effects) this.execute(id, node, effect)
+    if (state.service.kind === 'Leader' && lacksConfiguration(node.config, state))
+      this.reconfigure(id, state.configuration.lastSeen, 'first')
   }
 
   private execute(id: ServerId, node: Node, effect: Effect<Transaction>): void {
@@ -357,6 +367,7 @@ export class Network {
   private send(id: ServerId, effect: Extract<Effect<Transaction>, { readonly kind: 'Send' }>): void {
     const link = this.linkOf(id, effect.to, effect.side)
     if (link === undefined) return
+    const { message } = effect
     this.packets.push({
       to: effect.to,
       link,
@@ -364,7 +375,7 @@ export class Network {
         kind: 'Received',
         from: id,
         side: effect.side === 'leader' ? 'learner' : 'leader',
-        message: effect.message,
+        message: message.type === 'SNAP' ? { ...message, ...this.configurationAt(message.zxid) } : message,
       },
     })
   }

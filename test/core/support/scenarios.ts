@@ -3,12 +3,15 @@
  */
 import type { Rules } from '../../../src/core/rules.js'
 import { UNTRUSTED } from '../../../src/core/zxid.js'
+import { foundingLeader } from './reconfiguration.js'
 import {
   ackEpoch,
   broadcasting,
   commit,
+  configuration,
   diskOf,
   elected,
+  enabled,
   established,
   ack,
   followerInfo,
@@ -54,12 +57,23 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
       .submits('fresh')
       .syncs()
       .receives(2, 'learner', ack('1:2')).clauses,
+  'a leader resigns': (rules) =>
+    established({ rules }).on({ kind: 'Resigned' }).receivesVote(1, vote(2)).receivesVote(2, vote(2)).clauses,
   'the leader offers an older epoch': (rules) =>
     following({ rules, disk: diskOf(3, 1) }).receives(3, 'leader', leaderInfo(2)).clauses,
-  'a learner reports a newer configuration': (rules) =>
-    elected({ rules })
-      .connects(2, 'learner')
-      .receives(2, 'learner', followerInfo(0, 'participant', '1:1')).clauses,
+  'an empty server meets a blank voter that lists other voters': (rules) =>
+    new Server(1, { ...enabled, rules, disk: { loss: { kind: 'Empty' } } }).receivesVote(
+      2,
+      vote(2),
+      1,
+      'LOOKING',
+      configuration([2, 3]),
+    ).clauses,
+  'requests change two voters, add an absent one, lack a quorum, and overtake a pending change': (rules) =>
+    [[3], [1, 2, 3, 4], [1, 3], [2, 3], [3]].reduce(
+      (leader, voters) => leader.reconfigures(configuration(voters)),
+      foundingLeader({ rules }),
+    ).clauses,
   'a voter registers with a higher acceptedEpoch': (rules) =>
     synchronizing({ rules }).connects(1, 'learner').receives(1, 'learner', followerInfo(9)).clauses,
   'a learner is ahead of the last committed zxid': (rules) =>

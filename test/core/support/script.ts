@@ -164,8 +164,6 @@ const showDurable = (durable: Durable<string>): string => {
       return `a truncation to ${Zxids.show(durable.zxid)}`
     case 'Snapshot':
       return `the snapshot up to ${[durable.zxid, ...durable.entries.map(({ zxid }) => zxid)].map(Zxids.show).join(', then ')}`
-    case 'Configuration':
-      return `the configuration ${Zxids.show(durable.configuration.version)}`
   }
 }
 

@@ -142,8 +142,20 @@ export class Server {
     return this
   }
 
-  receivesVote(from: ServerId, voted: Vote, round: number | bigint = 1, state: ServerState = 'LOOKING'): this {
-    const notification: Notification = { state, vote: voted, round: BigInt(round), configurationVersion: Zxids.ZERO }
+  receivesVote(
+    from: ServerId,
+    voted: Vote,
+    round: number | bigint = 1,
+    state: ServerState = 'LOOKING',
+    hint?: Configuration,
+  ): this {
+    const notification: Notification = {
+      state,
+      vote: voted,
+      round: BigInt(round),
+      configurationVersion: hint?.version ?? Zxids.ZERO,
+      ...(hint && { configuration: hint }),
+    }
     return this.on({ kind: 'Notified', from, notification })
   }
 
@@ -268,12 +280,9 @@ export const showMessage = (message: QuorumMessage<string>): string => {
   }
 }
 
-/** Builds a FOLLOWERINFO message. `version` is the learner's configuration version. */
-export const followerInfo = (
-  acceptedEpoch: number,
-  role: 'participant' | 'observer' = 'participant',
-  version = '0:0',
-) => ({ type: 'FOLLOWERINFO', role, acceptedEpoch, configurationVersion: z(version) }) as const
+/** Builds a FOLLOWERINFO message. */
+export const followerInfo = (acceptedEpoch: number, role: 'participant' | 'observer' = 'participant') =>
+  ({ type: 'FOLLOWERINFO', role, acceptedEpoch, configurationVersion: Zxids.ZERO }) as const
 /** Builds a LEADERINFO message that offers `epoch`. */
 export const leaderInfo = (epoch: number) => ({ type: 'LEADERINFO', epoch }) as const
 /** Builds an ACKEPOCH message with the learner's state summary. */
@@ -290,8 +299,7 @@ export const commit = (zxid: string) => ({ type: 'COMMIT', zxid: z(zxid) }) as c
 /** Builds the first message of a sync batch. */
 export const sync = (type: 'DIFF' | 'TRUNC' | 'SNAP', zxid: string) => ({ type, zxid: z(zxid) }) as const
 /** Builds the NEWLEADER message that ends a sync batch. */
-export const newLeader = (epoch: number, configuration?: Configuration) =>
-  ({ type: 'NEWLEADER', epoch, ...(configuration === undefined ? {} : { configuration }) }) as const
+export const newLeader = (epoch: number) => ({ type: 'NEWLEADER', epoch }) as const
 export const upToDate = { type: 'UPTODATE' } as const
 /** Builds a PING with a zxid such as `1:2`. */
 export const ping = (zxid: string) => ({ type: 'PING', zxid: z(zxid) }) as const
@@ -340,7 +348,7 @@ export const following = (setting: Setting = {}): Server => {
   const server = new Server(1, setting)
   const voted = vote(3, '9:9', 9)
   server.receivesVote(3, voted).receivesVote(2, voted)
-  // With reconfiguration enabled, even a unanimous election waits for the finalize timer.
+  // A non-voter, or a server that lacks some votes, waits for the finalize timer.
   if (server.role === 'Looking') server.fires('election.finalize')
   return server.connects(3, 'leader')
 }

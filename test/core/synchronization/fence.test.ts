@@ -62,10 +62,11 @@ describe('ELEC-10.5: the leader', () => {
   })
 
   it('needs no fresh entry once a reconfiguration has removed it', () => {
-    const leader = established(enabled)
-      .reconfigures(configuration([2]))
+    const leader = established({ ...enabled, voters: [2, 3] })
+      .reconfigures(configuration([2, 3]))
       .syncs()
-    reportsLoss(leader).receives(2, 'learner', ack('1:1'))
+    leader.receives(2, 'learner', ack('1:1')).reconfigures(configuration([2]))
+    reportsLoss(leader).receives(2, 'learner', ack('1:2'))
     expect([leader.delivered(), sentToFirst(leader), needsFreshEntry(leader.peer)]).toEqual([['reconfig'], [], false])
   })
 
@@ -75,11 +76,11 @@ describe('ELEC-10.5: the leader', () => {
   })
 
   it.each([
-    ['synchronizes an observer at once', { observers: [4] }, 'observer', ['4: SNAP 0:0', '4: NEWLEADER 1']],
-    ['fences a non-member, which a later epoch may have made a voter', enabled, 'participant', []],
-  ] as const)('%s', (_, setting, role, sent) => {
-    const leader = reportsLoss(established({ ...setting, limits: { snapshotSizeFactor: -1 } }), 4, role)
-    expect([leader.sent(), needsFreshEntry(leader.peer)]).toEqual([sent, sent.length === 0])
+    ['an observer', { observers: [4] }, 'observer'],
+    ['a non-member', enabled, 'participant'],
+  ] as const)('fences %s, which a later epoch may have made a voter', (_, setting, role) => {
+    const leader = reportsLoss(established(setting), 4, role)
+    expect([leader.sent(), needsFreshEntry(leader.peer)]).toEqual([[], true])
   })
 })
 

@@ -56,6 +56,9 @@ const CASES = isReference ? [...JAVA_CASES, ...NATIVE_CASES] : JAVA_CASES
 /** Adapts a recorded transcript to the client under test. The shell of 3.8.0 does not print the zxid of an event. */
 const expectedOf = (recorded: string): string => (isReference ? recorded : recorded.replace(/ zxid: \S+$/gm, ''))
 
+/** Unlike Apache ZooKeeper, zab logs the first voters, so their version is the zxid of that entry (RECFG-9). */
+const withFirstEntry = (recorded: string): string => recorded.replace(/^version=100000000$/m, 'version=100000001')
+
 /** On `quit`, zkCli.sh may exit before its event thread prints Closed. The client creates that event, not the server. */
 const withoutFinalClose = (transcript: string): string => transcript.replace(/WatchedEvent state:Closed .*\n$/, '')
 
@@ -68,7 +71,8 @@ const compareAll = async (kind: Kind, { programs, settings }: Case): Promise<voi
     const transcript = normalizeTranscript(await run(program(directory, ensemble.connectString), ensemble))
     const file = fileURLToPath(new URL(`transcripts/${name}.txt`, import.meta.url))
     if (kind === 'apache' && process.env['ZAB_GOLDEN'] === 'write') writeFileSync(file, transcript)
-    expect(withoutFinalClose(transcript), name).toBe(withoutFinalClose(expectedOf(readFileSync(file, 'utf8'))))
+    const expected = withoutFinalClose(expectedOf(readFileSync(file, 'utf8')))
+    expect(withoutFinalClose(transcript), name).toBe(kind === 'zab' ? withFirstEntry(expected) : expected)
   }
 }
 

@@ -149,12 +149,23 @@ export const knownDifferences: readonly KnownDifference[] = [
       isSameExceptError(-8, -13, ours, theirs),
   },
   {
-    name: 'the initial configuration node has an mtime of 0',
-    reason: 'Each Apache ZooKeeper server uses its own start time, so the servers disagree.',
+    name: 'a swap of two voters fails with BADARGUMENTS',
+    reason: 'Apache ZooKeeper allows it, and fails only because the new voter is not connected. See RECFG-1.',
+    applies: (step, ours, theirs) =>
+      step.kind === 'reconfigure' &&
+      step.newMembers?.startsWith('server.2=') === true &&
+      isSameExceptError(-8, -13, ours, theirs),
+  },
+  {
+    name: 'the initial configuration node has the zxid of the first entry, and an mtime of 0',
+    reason:
+      'Apache ZooKeeper does not log its first voters (RECFG-9), and each of its servers uses its own start time.',
     applies: (_, ours, theirs) =>
       isSameText(
-        theirs.map(({ text }) => text.replace('mtime=local', 'mtime=0')),
-        ours,
+        ours.map(({ text }) =>
+          text.replace(/version=-\d+"/, 'version=0"').replace(/ mzxid=-\d+ (.*) mtime=0/, ' mzxid=0 $1 mtime=local'),
+        ),
+        theirs,
       ),
   },
   {

@@ -222,8 +222,9 @@ export class Side {
       return id === 0n ? 'none' : index < 0 ? 'other' : `#${index}`
     },
     time: ({ counter }, timeMs) => {
+      if (timeMs === 0n) return '0'
       // The initial configuration node may be stamped with the server's local clock.
-      if (counter === 0) return timeMs === 0n ? '0' : 'local'
+      if (counter === 0) return 'local'
       const known = this.times.get(counter)
       if (known === undefined) this.times.set(counter, timeMs)
       return known === undefined || known === timeMs ? 'its' : 'ANOTHER'

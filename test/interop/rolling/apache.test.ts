@@ -1,8 +1,10 @@
 /** Performs the rolling migration in docs/migrate.md under load, from Apache ZooKeeper to zab and back. */
 import { appendFileSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, it } from 'vitest'
-import { makeEnsemble } from '../../support/ensemble.js'
+import { describe, expect, it } from 'vitest'
+import { connect } from '../../support/client.js'
+import { makeEnsemble, memberLine } from '../../support/ensemble.js'
+import { reconfigure } from '../../support/kazoo.js'
 import type { Kind } from '../../support/server-process.js'
 import { ServerProcess } from '../../support/server-process.js'
 import type { Successor } from './roll.js'
@@ -36,4 +38,30 @@ it('migrates to servers that have an id from their first start', { tags: 'full' 
   const ensemble = await makeEnsemble({ kinds: ['apache', 'apache', 'apache'] })
   await roll(ensemble, [(server) => addId(replaceWith('zab')(server))])
   for (const server of ensemble.servers) expect(server.log()).toContain('not-imported: ')
+})
+
+// The leader restarts last, so each implementation leads the mixed ensemble in one direction.
+describe('with reconfiguration', { tags: 'full' }, () => {
+  const settings = { reconfigEnabled: 'true', skipACL: 'yes' }
+
+  it('migrates and rolls back', async () => {
+    const ensemble = await makeEnsemble({ kinds: ['apache', 'apache', 'apache'], settings })
+    await roll(ensemble, [replaceWith('zab'), replaceWith('apache')])
+  })
+
+  it.for([
+    ['apache', 'zab'],
+    ['zab', 'apache'],
+  ] as const)('keeps a voter that %s has added, on the way to %s and back', async ([from, to]) => {
+    const ensemble = await makeEnsemble({ kinds: [from, from, from], joiners: [3], settings })
+    const joining = memberLine(ensemble.server(3))
+    for (const id of [1, 2]) ensemble.server(id).start()
+    await ensemble.waitUntilServing()
+    await ensemble.start()
+    const text = await reconfigure(ensemble.server(1).address, { joining })
+    expect(text).toContain(joining)
+    await roll(ensemble, [replaceWith(to), replaceWith(from)])
+    for (const { address } of ensemble.servers)
+      expect(await (await connect(address)).text('/zookeeper/config')).toBe(text)
+  })
 })

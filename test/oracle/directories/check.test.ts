@@ -8,6 +8,7 @@ import { checkDirectories } from '../../../oracle/runners/directories/check.js'
 import type { Location } from '../../../oracle/runners/directories/location.js'
 import type { Verdict } from '../../../oracle/verdict.js'
 import type { ServerId } from '../../../src/core/configuration.js'
+import { staticConfiguration } from '../../../src/core/configuration.js'
 import type { Entry } from '../../../src/core/message.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Transaction } from '../../../src/service/transaction.js'
@@ -189,4 +190,16 @@ describe('the directory checker', () => {
   ])('gives an inconclusive verdict if %s', async (_, servers, options) => {
     expect(await check(servers, options)).toMatchObject({ kind: 'Inconclusive' })
   })
+})
+
+it.each([
+  ['Violation', 'fixed', Zxids.ZERO],
+  ['Inconclusive', 'reconfigurable', Zxids.zxid(1, 1)],
+])('gives the verdict %s for a commit on two of four %s voters', async (kind, _, version) => {
+  const disk = makeDisk()
+  for (const id of [1, 2, 3, 4]) await write(disk, id, id <= 2 ? at(1, 1, ...FIRST) : at(1, 1, '1:1'))
+  const configuration = { ...staticConfiguration([1, 2, 3, 4]), version }
+  const locations = locationsOf(4).map((each) => ({ ...each, configuration }))
+  const options = { acknowledged: [Zxids.zxid(1, 3)] }
+  expect(await checkDirectories(disk.nextProcess(), locations, options)).toMatchObject({ kind })
 })

@@ -4,12 +4,9 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { EventDetail, ProtocolEvent } from '../../../oracle/protocol/event.js'
 import type { Violation } from '../../../oracle/verdict.js'
-import { withPremises } from '../../../simulation/bugs/fault.js'
 import type { Bug, Variation } from '../../../simulation/museum/bug.js'
 import type { CatalogueId } from '../../../simulation/museum/catalogue.js'
 import { catalogue } from '../../../simulation/museum/catalogue.js'
-import type { Rules } from '../../../src/core/rules.js'
-import { rules } from '../../../src/core/rules.js'
 import { sized } from '../../support/campaign.js'
 import { mentioning } from '../../support/messages.js'
 import { sampleBugs } from '../../support/museum.js'
@@ -64,22 +61,6 @@ describe('the protocol checker on known bugs', () => {
     const violation = firstViolation(variation, grain, firstSeeds[id])
     expect(violation?.clauses.filter((clause) => breaks.some((each) => each === clause))).not.toEqual([])
     expect(violation?.evidence.length).toBeGreaterThan(0)
-  })
-})
-
-describe('the protocol checker during reconfiguration', () => {
-  const { premises } = rules
-  it.each<readonly [string, Partial<Rules['premises']>, RegExp]>([
-    [
-      'commits with a quorum of the old voters only',
-      { 'BCAST-5.quorum': (systems, hasIt) => premises['BCAST-5.quorum'](systems.slice(0, 1), hasIt) },
-      /RECFG-3/,
-    ],
-    ['starts a reconfiguration while another is pending', { 'RECFG-1.single': () => true }, /RECFG-1/],
-  ])('detects a leader that %s', (_, changed, clause) => {
-    const variation = { options: RECONFIGURED, rules: withPremises(changed) }
-    for (const grain of ['restarts', 'wire'] as const)
-      expect(firstViolation(variation, grain)?.clauses.join(' ')).toMatch(clause)
   })
 })
 

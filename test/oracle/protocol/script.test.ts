@@ -1,7 +1,8 @@
 /** Runs the protocol checker on short message sequences that are based on real ensembles. */
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { checkProtocol } from '../../../oracle/protocol/checker.js'
 import type { Content, EventDetail, ProtocolEvent } from '../../../oracle/protocol/event.js'
+import { staticConfiguration } from '../../../src/core/configuration.js'
 import type { QuorumMessage } from '../../../src/core/message.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import { ZERO, zxid } from '../../../src/core/zxid.js'
@@ -226,4 +227,54 @@ it.each<readonly [string, QuorumMessage<Content>]>([
   const violation = { clauses: [clause, 'BCAST-2', 'ELEC-1', 'DISC-4'] }
   expect(check([...synchronized, votes(2, tail)])).toMatchObject(violation)
   expect(check([...synchronized, ...rejoins(1), votes(2, tail)])).toMatchObject(violation)
+})
+
+describe('a change of the voters 1, 2 and 3, of which server 2 leads', () => {
+  const LEARNERS = [1, 3, 4, 5]
+  const change = zxid(1, 2)
+  const broadcast = (message: QuorumMessage<Content>) => LEARNERS.map((to): SentMessage => [2, to, message])
+  const reconfigures = (at: Zxid, voters: readonly number[]) =>
+    broadcast({ type: 'PROPOSAL', entry: { zxid: at, transaction: 'r', configuration: staticConfiguration(voters) } })
+  const acks = (from: readonly number[], at: Zxid) => from.map((id): SentMessage => [id, 2, { type: 'ACK', zxid: at }])
+  /** A write and then the change are outstanding. */
+  const pending = (voters: readonly number[]): readonly SentMessage[] => [
+    ...LEARNERS.flatMap((id) => [...joins(id, 2, 1), ...starts(id, 2, 1)]),
+    ...broadcast(proposal),
+    ...reconfigures(change, voters),
+  ]
+  const commits = (voters: readonly number[], at: Zxid, from: readonly number[]) =>
+    check([...pending(voters), ...acks(from, at), ...broadcast({ type: 'COMMIT', zxid: at })])
+
+  it.each([
+    ['a single change with a new quorum', [1, 2, 3, 4], change, [1, 4]],
+    ['a larger change with both quorums', [2, 4, 5], change, [1, 4]],
+    ['the write before a single change with an old quorum', [1, 2, 3, 4], write, [1]],
+    ['the write before a larger change with an old quorum', [2, 4, 5], write, [1]],
+  ])('accepts the commit of %s', (_, voters, at, from) => {
+    expect(commits(voters, at, from)).toMatchObject({ kind: 'Consistent' })
+  })
+
+  it.each([
+    ['a single change with only an old quorum', [1, 2, 3, 4], change, [1]],
+    ['a larger change with only an old quorum', [2, 4, 5], change, [1, 3]],
+    ['a larger change with only a new quorum', [2, 4, 5], change, [4, 5]],
+    ['the write before a larger change with only a new quorum', [2, 4, 5], write, [4, 5]],
+  ])('rejects the commit of %s', (_, voters, at, from) => {
+    expect(commits(voters, at, from)).toMatchObject({
+      property: 'commit',
+      clauses: expect.arrayContaining(['RECFG-3']),
+    })
+  })
+
+  it('rejects a second change while the first is pending', () => {
+    expect(check([...pending([1, 2]), ...reconfigures(zxid(1, 3), [2])])).toMatchObject({ property: 'RECFG-1' })
+  })
+
+  it('accepts a leader that Apache ZooKeeper appoints without an election', () => {
+    const handOver = [
+      ...[...pending([3, 4, 5]), ...acks([1, 3, 4], change), ...broadcast({ type: 'COMMIT', zxid: write })],
+      ...broadcast({ type: 'COMMITANDACTIVATE', zxid: change, leader: 5 }),
+    ]
+    expect(check([...handOver, ...joins(4, 5, 2, change), ...starts(4, 5, 2)])).toMatchObject({ kind: 'Consistent' })
+  })
 })

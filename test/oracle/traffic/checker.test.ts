@@ -32,6 +32,7 @@ const check = (traffic: Traffic): Verdict => feedAll(traffic).verdict()
 it.each<readonly [string, Variation]>([
   ['three voters', {}],
   ['an observer', { options: { observers: 1 } }],
+  ['a first entry that records the voters', { options: { reconfiguration: true }, schedule: 'uncommittedTails' }],
   ['crashes during synchronization', { schedule: 'crashesDuringSync' }],
   ['isolated leaders with uncommitted entries', { schedule: 'uncommittedTails' }],
 ])('accepts a correct ensemble with %s', (_, variation) => {

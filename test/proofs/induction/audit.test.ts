@@ -3,7 +3,6 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { audit } from '../../../proofs/induction/audit.js'
 import type { Obligation } from '../../../proofs/induction/obligations.js'
-import { abstractProof } from '../../../proofs/induction/proof.js'
 import { protocolProof } from '../../../proofs/protocol/proof.js'
 import { commit, deliver, finalStateOf, propose, restart, violations } from '../../../proofs/induction/violations.js'
 import type { Formula } from '../../../spec/logic/formula.js'
@@ -31,10 +30,8 @@ import {
 } from '../../../spec/symbols.js'
 import { zab } from '../../../spec/zab.js'
 
-describe.each([
-  ['protocol', protocolProof],
-  ['abstract', abstractProof],
-])('the audit of the system %s', (_, { system, invariant, cuts, obligations }) => {
+describe('the audit', () => {
+  const { system, invariant, cuts, obligations } = protocolProof
   const gapsIn = (list: readonly Obligation[]) => audit(system, invariant, list)
   const kindsAfter = (fault: (obligation: Obligation) => readonly Obligation[]): readonly string[] => [
     ...new Set(gapsIn(obligations.flatMap(fault)).map(({ kind }) => kind)),

@@ -4,41 +4,40 @@ import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { staleCores, recordedCoreOf, renderCores } from '../../../proofs/induction/cores.js'
 import { hypothesesOf, isInductive } from '../../../proofs/induction/obligations.js'
-import { subjects } from '../../../tools/cli/prove/subjects.js'
+import { protocolSubject } from '../../../tools/cli/prove/subject.js'
 
-describe.each(Object.entries(subjects))(
-  'recorded unsat cores of the system %s',
-  (_, { cores, coresFile, obligations }) => {
-    it('are up to date for every obligation (to update, run zab prove --record)', () => {
-      expect(staleCores(cores, obligations.filter(isInductive))).toEqual([])
-    })
+const { cores, coresFile, obligations } = protocolSubject
 
-    it('are stored exactly as `renderCores` formats them', () => {
-      const file = fileURLToPath(new URL(`../../../${coresFile}`, import.meta.url))
-      expect(readFileSync(file, 'utf8')).toBe(renderCores(cores))
-    })
+describe('recorded unsat cores', () => {
+  it('are up to date for every obligation (to update, run zab prove --record)', () => {
+    expect(staleCores(cores, obligations.filter(isInductive))).toEqual([])
+  })
 
-    it('refer to obligations and hypotheses by unique names', () => {
-      expect(new Set(obligations.map(({ name }) => name)).size).toBe(obligations.length)
-      for (const obligation of obligations) {
-        const names = hypothesesOf(obligation).map(({ name }) => name)
-        expect(new Set(names).size, obligation.name).toBe(names.length)
-      }
-    })
+  it('are stored exactly as `renderCores` formats them', () => {
+    const file = fileURLToPath(new URL(`../../../${coresFile}`, import.meta.url))
+    expect(readFileSync(file, 'utf8')).toBe(renderCores(cores))
+  })
 
-    it('are ignored if they are missing or name an unknown hypothesis', () => {
-      for (const obligation of obligations.slice(0, 1)) {
-        expect(recordedCoreOf({ [obligation.name]: ['nonsense'] }, obligation)).toBeUndefined()
-        expect(recordedCoreOf({}, obligation)).toBeUndefined()
-        expect(staleCores({ nonsense: [] }, [obligation])).toEqual(['nonsense', obligation.name])
-      }
-    })
+  it('refer to obligations and hypotheses by unique names', () => {
+    expect(new Set(obligations.map(({ name }) => name)).size).toBe(obligations.length)
+    for (const obligation of obligations) {
+      const names = hypothesesOf(obligation).map(({ name }) => name)
+      expect(new Set(names).size, obligation.name).toBe(names.length)
+    }
+  })
 
-    it('contain only hypotheses of their own obligation', { tags: 'gate' }, () => {
-      for (const obligation of obligations) {
-        const hypotheses = hypothesesOf(obligation)
-        for (const chosen of recordedCoreOf(cores, obligation) ?? []) expect(hypotheses).toContain(chosen)
-      }
-    })
-  },
-)
+  it('are ignored if they are missing or name an unknown hypothesis', () => {
+    for (const obligation of obligations.slice(0, 1)) {
+      expect(recordedCoreOf({ [obligation.name]: ['nonsense'] }, obligation)).toBeUndefined()
+      expect(recordedCoreOf({}, obligation)).toBeUndefined()
+      expect(staleCores({ nonsense: [] }, [obligation])).toEqual(['nonsense', obligation.name])
+    }
+  })
+
+  it('contain only hypotheses of their own obligation', { tags: 'gate' }, () => {
+    for (const obligation of obligations) {
+      const hypotheses = hypothesesOf(obligation)
+      for (const chosen of recordedCoreOf(cores, obligation) ?? []) expect(hypotheses).toContain(chosen)
+    }
+  })
+})

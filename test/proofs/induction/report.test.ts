@@ -12,7 +12,7 @@ import {
 } from '../../../proofs/induction/report.js'
 import { truth } from '../../../spec/logic/formula.js'
 import { properties } from '../../../spec/properties.js'
-import { subjects } from '../../../tools/cli/prove/subjects.js'
+import { protocolSubject } from '../../../tools/cli/prove/subject.js'
 import { mentioning } from '../../support/messages.js'
 
 const obligation = (name: string): Obligation => ({
@@ -26,7 +26,6 @@ const obligation = (name: string): Obligation => ({
 })
 
 const report = (asked: number, ...verdicts: readonly Verdict[]): Report => ({
-  system: 'protocol',
   engine: 'Z3',
   seed: 3,
   seconds: 1,
@@ -56,7 +55,7 @@ describe('report', () => {
   ])('%s', (_, given, proved, refuted) => {
     expect(isProved(given)).toBe(proved)
     expect(isRefuted(given)).toBe(refuted)
-    expect(JSON.parse(renderJson(given))).toMatchObject({ proved, system: 'protocol', asked: 2, seed: 3 })
+    expect(JSON.parse(renderJson(given))).toMatchObject({ proved, asked: 2, seed: 3 })
     expect(conclusionOf(given) === conclusionOf(report(2, 'discharged', 'discharged'))).toBe(proved)
   })
 
@@ -67,14 +66,12 @@ describe('report', () => {
     expect(text).toContain('deletedGuard')
   })
 
-  it.each(Object.entries(subjects))(
-    'states the theorem for the system %s with all its axioms',
-    (name, { system, conclusion }) => {
-      const text = renderTheorem(system, conclusion)
-      expect(system.axioms.filter((axiom) => text.includes(axiom.name))).toHaveLength(name === 'protocol' ? 14 : 16)
-      expect(text.split('\n').filter(({ length }) => length > 80)).toEqual([])
-    },
-  )
+  it('states the theorem with all its axioms', () => {
+    const { system, conclusion } = protocolSubject
+    const text = renderTheorem(system, conclusion)
+    expect(system.axioms.filter((axiom) => text.includes(axiom.name))).toHaveLength(14)
+    expect(text.split('\n').filter(({ length }) => length > 80)).toEqual([])
+  })
 
   it('lists the anomaly that each property rules out, within 80 columns', () => {
     const lines = renderGuarantees(properties).split('\n')

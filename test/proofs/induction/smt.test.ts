@@ -2,9 +2,11 @@
 import { describe, expect, it } from 'vitest'
 import { hypothesesOf } from '../../../proofs/induction/obligations.js'
 import { labelledQueryOf, smtFile, smtFileName } from '../../../proofs/induction/smt.js'
-import { subjects } from '../../../tools/cli/prove/subjects.js'
+import { protocolSubject } from '../../../tools/cli/prove/subject.js'
 
-describe.each(Object.entries(subjects))('SMT-LIB files of the system %s', (_, { system, obligations }) => {
+const { system, obligations } = protocolSubject
+
+describe('SMT-LIB files', () => {
   it('have unique and portable names', () => {
     const names = obligations.map(smtFileName)
     expect(new Set(names.map((name) => name.toLowerCase())).size).toBe(obligations.length)

@@ -9,9 +9,9 @@ import { commit } from '../../../spec/protocol/broadcast.js'
 import { lineageOfSource, startEpoch } from '../../../spec/protocol/discovery.js'
 import { committed } from '../../../spec/protocol/symbols.js'
 import { protocol } from '../../../spec/protocol/system.js'
-import { subjects } from '../../../tools/cli/prove/subjects.js'
+import { protocolSubject } from '../../../tools/cli/prove/subject.js'
 
-const obligations = subjects.protocol.obligations.filter((each) => !isInductive(each))
+const obligations = protocolSubject.obligations.filter((each) => !isInductive(each))
 
 it('finds no gap in the generated obligations', () => {
   expect(auditLocality(protocol, obligations)).toEqual([])
@@ -43,6 +43,6 @@ it('reports the exempt guard if it says more than the lineage of the source', ()
 })
 
 it('rejects a locality obligation that assumes the invariant', () => {
-  const assuming = obligations.map((each) => ({ ...each, premises: subjects.protocol.invariant.slice(0, 1) }))
+  const assuming = obligations.map((each) => ({ ...each, premises: protocolSubject.invariant.slice(0, 1) }))
   expect(new Set(auditLocality(protocol, assuming).map(({ kind }) => kind))).toEqual(new Set(['UnjustifiedHypothesis']))
 })

@@ -1,11 +1,11 @@
 /** Checks which responses of the solver prove an obligation, and which refute it. */
 import { expect, it } from 'vitest'
-import { abstractProof } from '../../../proofs/induction/proof.js'
+import { protocolProof } from '../../../proofs/protocol/proof.js'
 import { dischargeAll } from '../../../proofs/solvers/discharge.js'
 import type { Engine, SolverVerdict } from '../../../proofs/solvers/engine.js'
 
-const { system, cores } = abstractProof
-const obligations = abstractProof.obligations.filter(({ kind }) => kind === 'safety')
+const { system, cores } = protocolProof
+const obligations = protocolProof.obligations.filter(({ kind }) => kind === 'safety')
 
 /** Discharges `count` obligations with a solver that gives these verdicts in order, and then times out. */
 const dischargeWith = (count: number, verdicts: readonly SolverVerdict[]) => {

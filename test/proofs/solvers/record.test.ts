@@ -1,13 +1,13 @@
 /** Checks the search for unsat cores, with a solver whose verdicts do not depend on time. */
 import { expect, it } from 'vitest'
 import { hypothesesOf } from '../../../proofs/induction/obligations.js'
-import { abstractProof } from '../../../proofs/induction/proof.js'
+import { protocolProof } from '../../../proofs/protocol/proof.js'
 import type { Engine } from '../../../proofs/solvers/engine.js'
 import { findCore, updateCore } from '../../../proofs/solvers/record.js'
 import { showFormula } from '../../../spec/logic/smt-lib.js'
 
-const obligation = abstractProof.obligations.at(-1) ?? expect.fail('no obligation')
-const [NEEDED, OTHER] = ['commit quorum', 'versions are unique']
+const obligation = protocolProof.obligations.at(-1) ?? expect.fail('no obligation')
+const [NEEDED, OTHER] = ['commit quorum', 'quorums intersect']
 const needed = hypothesesOf(obligation).find(({ name }) => name === NEEDED) ?? expect.fail(NEEDED)
 
 /** Returns a solver that proves exactly the queries that contain `part`. Its unsat cores contain every hypothesis. */
@@ -19,7 +19,7 @@ const needing = (part: string): Engine => ({
   },
   close: () => undefined,
 })
-const withCore = (core: readonly string[]) => ({ ...abstractProof, cores: { [obligation.name]: core } })
+const withCore = (core: readonly string[]) => ({ ...protocolProof, cores: { [obligation.name]: core } })
 
 it.each([
   ['keeps a valid core', updateCore, [OTHER, NEEDED], [OTHER, NEEDED]],

@@ -14,8 +14,8 @@ const definitions = [
 ].map((names) => ({ ...names, code: '', sort: arrow([V], V) }))
 
 const files = new Map([
-  ['OneServer/FunctionProofs.lean', 'import OneServer.Nested.Middle'],
-  ['OneServer/Nested/Middle.lean', 'import Source.Base'],
+  ['Ensemble/Theorem.lean', 'import Ensemble.Nested.Middle'],
+  ['Ensemble/Nested/Middle.lean', 'import Source.Base'],
   ['Source/Base.lean', 'theorem a :\n  Broadcast.tryCommit\ntheorem b :=\n  by\n  simp [Rules.«DISC-4.newer»]'],
 ])
 
@@ -30,7 +30,7 @@ it.each(['theorem', 'noncomputable abbrev', 'inductive'])('names the %s that con
 })
 
 it('names the theorems that depend on the module, and the functions in the failed proof', () => {
-  const theorems = ['Source.votesAreOrdered', 'Source.commitIsRecorded']
+  const theorems = ['Ensemble.isSafe', 'Ensemble.hasDeliveryProperties']
   expect(rejected('failed')).toMatchObject({ theorems, functions: [NEWER] })
 })
 
@@ -44,6 +44,6 @@ it.each(['identifier', 'constant'])('reports an unknown %s as missing, and blame
   expect(showProblem(problem)).toMatch(/Vote\.summaryOf.*src\/core/)
 })
 
-it.each(['Source.votesAreOrdered', NEWER])('prints %s', (name) => {
+it.each(['Ensemble.isSafe', NEWER])('prints %s', (name) => {
   expect(showProblem(rejected('failed'))).toContain(name)
 })

@@ -1,5 +1,5 @@
 /**
- * Tests that the theorems about an ensemble pass the audit, and that a proof cannot use Lean's syntax extensions or
+ * Tests that the theorems pass the audit, and that a proof cannot use Lean's syntax extensions or
  * options to pass off a statement as proved.
  */
 import { beforeAll, expect, it } from 'vitest'
@@ -12,16 +12,10 @@ import { projectAfter } from './edits.js'
 
 beforeAll(addLeanToPath)
 
-// `zab prove --lean` also proves the rules for one server and replays the proofs, which is too slow for the gate.
-it('proves the theorems about an ensemble from the standard axioms', async () => {
-  const files = new Map([
-    ...[...projectAfter([])].filter(([file]) => !file.startsWith('OneServer/')),
-    ['lakefile.toml', read(ROOT, 'lakefile.toml').replace(', "OneServer"]', ']')],
-    ['Audit.lean', read(ROOT, 'Audit.lean').replace(/^#eval .*OneServer.*/m, '')],
-  ])
-  const names = [...THEOREMS.keys()].filter((name) => name.startsWith('Ensemble.'))
-  const build = await buildWithLake(files, { jobs: 2, targets: ['Audit'] })
-  const { theorems, problems } = verdictOf(names, build, () => expect.unreachable(build.output))
+// `zab prove --lean` also replays the proofs, which is too slow for the gate.
+it('proves the theorems from the standard axioms', async () => {
+  const build = await buildWithLake(projectAfter([]), { jobs: 2, targets: ['Audit'] })
+  const { theorems, problems } = verdictOf([...THEOREMS.keys()], build, () => expect.unreachable(build.output))
   expect(problems.map(showProblem)).toEqual([])
   expect(theorems.map(({ name }) => name)).toContain('Ensemble.isSafe')
 })

@@ -21,6 +21,7 @@ export interface Call {
 }
 
 const DECLARED = { loss: { kind: 'Empty', firstStart: 'Quorum' }, firstStartEpoch: undefined } as const
+const POLLED = { kind: 'Polled', hasProgressed: false, otherImplementations: [] } as const
 
 /** Runs one schedule per seed. Returns the first step of each kind, and direct calls on the states of some steps. */
 export const recordCalls = (seeds: readonly number[]): readonly Call[] => {
@@ -39,6 +40,14 @@ export const recordCalls = (seeds: readonly number[]): readonly Call[] => {
         const declared = { ...peer, incomplete: DECLARED }
         calls.push(callOf(['step', config, declared, event], step({ ...config, rules }, declared, event)))
       }
+      // These runs have no polls. The core checks its limits only from the second poll on.
+      if (event.kind === 'Received' && peer.service.kind === 'NotServing') {
+        const polled = record(config, peer, POLLED).state
+        calls.push(callOf(['step', config, polled, POLLED], step({ ...config, rules }, polled, POLLED)))
+      }
+      // No leader in these runs resigns.
+      if (event.kind === 'Notified' && peer.role.kind === 'Leading')
+        record(config, record(config, peer, { kind: 'Resigned' }).state, event)
       // The world transfers a snapshot at once, so it reports no progress.
       if (event.kind === 'Received') record(config, peer, { kind: 'Progressed', from: event.from, side: event.side })
     }

@@ -1,52 +1,44 @@
 /**
- * Tests that each theorem about one server fails after a bug. repair.test.ts has the harmless changes.
- * The theorem about an ensemble must fail without the rules for lost disks. museum.test.ts has more bugs for it.
+ * Tests that Lean rejects a core that breaks the rules for lost disks or for tokens, or that does nothing.
+ * museum.test.ts has more bugs, and repair.test.ts has the harmless changes.
  */
 import { beforeAll, expect, it } from 'vitest'
 import { checkSource } from '../../../proofs/source/check.js'
-import { read, THEOREMS } from '../../../proofs/source/project.js'
 import type { Problem } from '../../../proofs/source/verdict.js'
 import { showProblem } from '../../../proofs/source/verdict.js'
 import { addLeanToPath } from '../../groups/lean.js'
 import { ROOT } from '../../support/server-process.js'
 import type { Bug } from './edits.js'
-import { applied, BUILDS } from './edits.js'
+import { applied, LOST_DISK_BUGS } from './edits.js'
 
 beforeAll(addLeanToPath)
 
-const BUGS = BUILDS.flatMap(([, bugs]) => bugs)
-
-it('has a bug for each theorem about one server, and for safety', () => {
-  const theorems = [...THEOREMS].filter(([, module]) => module.startsWith('OneServer.')).map(([name]) => name)
-  expect(new Set(BUGS.map(({ theorem }) => theorem))).toEqual(new Set([...theorems, 'Ensemble.isSafe']))
-})
-
-it('has a bug for each rule of one server', () => {
-  const structures = read(ROOT, 'OneServer/Statement.lean').match(/^structure \w+Rules .*(?:\n .*)*/gm) ?? []
-  const rules = structures.flatMap((text) => text.match(/(?<=^ {2})\w+(?= :)/gm) ?? [])
-  expect(new Set(BUGS.flatMap(({ rule }) => rule ?? []))).toEqual(new Set(rules))
-})
+const SKIPS_A_TOKEN = { file: 'step.ts', from: 'token: nextToken, durable', to: 'token: nextToken + 1, durable' }
+const PROPOSES_NOTHING = { file: 'rules.ts', from: 'last.counter < Zxids.MAX_COUNTER - 1', to: 'last.counter < 0' }
 
 it('has only edits that apply to the current source', () => {
-  for (const [, bugs] of BUILDS) applied(bugs)
+  applied([...LOST_DISK_BUGS, SKIPS_A_TOKEN, PROPOSES_NOTHING])
 })
 
-/** Returns whether one problem names the bug's theorem, its function and its goal. */
-const isReportOf = ({ theorem, culprit, rule = '', goal = rule }: Bug, problem: Problem): boolean =>
+/** Returns whether one problem names the main theorem and the bug's function. */
+const isReportOf = ({ culprit }: Bug, problem: Problem): boolean =>
   problem.kind === 'Rejected' &&
-  problem.theorems.includes(theorem) &&
-  problem.functions.some((origin) => origin.replace(/:\d+/, '') === `src/core/${culprit}`) &&
-  problem.message.includes(goal)
+  problem.theorems.includes('Ensemble.isSafe') &&
+  problem.functions.some((origin) => origin.replace(/:\d+/, '') === `src/core/${culprit}`)
 
-it.each(BUILDS)('reports %s', { tags: 'full' }, async (_, bugs) => {
-  const targets = [...new Set(bugs.map(({ module }) => module))]
-  const { problems } = await checkSource(ROOT, { jobs: 2, targets }, applied(bugs))
-  const missed = bugs.filter((bug) => !problems.some((problem) => isReportOf(bug, problem))).map(({ title }) => title)
+it('reports bugs in the rules for lost disks', { tags: 'full' }, async () => {
+  const targets = [...new Set(LOST_DISK_BUGS.map(({ module }) => module))]
+  const { problems } = await checkSource(ROOT, { jobs: 2, targets }, applied(LOST_DISK_BUGS))
+  const missed = LOST_DISK_BUGS.filter((bug) => !problems.some((problem) => isReportOf(bug, problem)))
   expect(missed, problems.map(showProblem).join('\n')).toEqual([])
 })
 
+it('rejects a core that skips a token', { tags: 'full' }, async () => {
+  const { problems } = await checkSource(ROOT, { jobs: 2, targets: ['Ensemble.Tokens'] }, applied([SKIPS_A_TOKEN]))
+  expect(problems[0]).toMatchObject({ kind: 'Rejected', theorems: ['Ensemble.consecutiveTokens'] })
+})
+
 it('rejects the witness if the core is safe because it proposes nothing', { tags: 'full' }, async () => {
-  const edit = { file: 'rules.ts', from: 'last.counter < Zxids.MAX_COUNTER - 1', to: 'last.counter < 0' }
-  const { problems } = await checkSource(ROOT, { jobs: 2, targets: ['Ensemble.Witness'] }, applied([edit]))
+  const { problems } = await checkSource(ROOT, { jobs: 2, targets: ['Ensemble.Witness'] }, applied([PROPOSES_NOTHING]))
   expect(problems[0]).toMatchObject({ declaration: '#guard', theorems: ['Ensemble.Witness.isReachable'] })
 })

@@ -7,6 +7,7 @@ import type { MembershipView } from '../../../src/server/admission.js'
 import { empty, withConfigurationText } from '../../../src/service/database.js'
 import { plaintextTransports } from '../../../src/shell/host/transport.js'
 import { MemberCertificates } from '../../../src/shell/network/member-certificates.js'
+import { looking } from '../../server/waiting-peer.js'
 
 vi.setSystemTime(1000)
 afterAll(() => void vi.useRealTimers())
@@ -19,6 +20,7 @@ type State = Pick<MembershipView, 'peer' | 'database'>
 /** The last reconfiguration was at time 100. */
 const stateOf = (isServing: boolean, committed: readonly number[], lastSeen = committed): State => ({
   peer: {
+    role: looking([]),
     service: isServing ? { kind: 'Leader', epoch: 1 } : { kind: 'NotServing' },
     configuration: { committed: membersOf(committed), lastSeen: membersOf(lastSeen) },
   },
@@ -57,6 +59,11 @@ const start = (state: State, id?: number, host = `host${id}`, issuedAtMs?: numbe
 }
 
 const serving = stateOf(true, [1, 2])
+const electing = stateOf(false, [1, 2])
+const hinted = {
+  ...electing,
+  peer: { ...electing.peer, role: { ...looking([]), hints: new Map([[2, membersOf([2, 4])]]) } },
+}
 const rewritten = { ...serving, database: withConfigurationText(serving.database, '', ZERO) }
 
 it.each([
@@ -72,6 +79,7 @@ it.each([
   ['a client', 5, start(stateOf(true, [1, 2]))],
   ['a member', 5, start(stateOf(true, [1, 4]), 4)],
   ['a proposed member', 5, start(stateOf(true, [1, 2], [1, 2, 4]), 4)],
+  ['a server for which a voter has vouched', 5, start(hinted, 4)],
   ['a listed server, before this server has joined', 5, start(stateOf(false, [1, 2]), 3)],
   ['a listed server, at a sole voter', 0, start(stateOf(true, [1]), 2)],
   ['a removed server that is still listed', 0, start(stateOf(true, [1, 2]), 3)],

@@ -1,21 +1,25 @@
 // Tests how a server chooses between the stored configuration and zoo.cfg.
-import { mkdir, writeFile } from 'node:fs/promises'
+import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
-import { ZERO } from '../../../src/core/zxid.js'
+import { ZERO, zxid } from '../../../src/core/zxid.js'
 import { warnAboutAddresses, warnAboutClientAddresses, warnIfOutdated } from '../../../src/shell/server/membership.js'
 import { closed, open } from '../network/support.js'
 import { configurationIn, startTestServer, type TestServer } from './support.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 import { eventLine } from '../../support/messages.js'
 import { configurationFrom } from '../../../src/service/configuration/text.js'
-import { BLANK, encodeSuperblock } from '../../../src/shell/storage/superblock.js'
+import { empty } from '../../../src/service/database.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
+import { restoreDirectory } from '../../../src/shell/storage/restore.js'
+import { listing } from '../storage/support/harness.js'
 
 const STORED = [
   'server.1=127.0.0.1:2001:3001:participant',
   'server.2=127.0.0.1:2002:3002:observer',
-  'version=700000005',
+  // The first leader after the restore in epoch 7 logs the members again.
+  'version=800000001',
 ].join('\n')
 
 /** Returns a zoo.cfg membership in which every server is a voter. */
@@ -30,11 +34,10 @@ let server: TestServer | undefined
 
 beforeEach(async () => {
   directory = temporaryDirectory()
-  await mkdir(join(directory, 'version-2'))
-  await writeFile(
-    join(directory, 'version-2', 'superblock'),
-    encodeSuperblock({ ...BLANK, configuration: configurationFrom(STORED) }),
-  )
+  const files = { host: nodeHost, fileSystem: nodeHost.files, dataDirectory: join(directory, 'version-2') }
+  const ensemble = configurationFrom(STORED) ?? expect.unreachable()
+  await mkdir(files.dataDirectory)
+  await restoreDirectory(files, empty, zxid(7, 5), { server: 1 }, listing([], { ensemble, reconfigEnabled: true }))
 })
 
 afterEach(async () => {
@@ -58,9 +61,11 @@ describe('a server with a committed configuration', () => {
       reconfigEnabled: true,
       fourLetterWords: 'all',
     })
-    expect(await sendCommand('conf')).toContain(`peerType=0\nmembership: \n${STORED}`)
+    await expect.poll(() => sendCommand('conf'), { timeout: 30_000 }).toContain(`peerType=0\nmembership: \n${STORED}`)
     expect(await sendCommand('mntr')).toContain('zk_quorum_size\t1\n')
-    expect(server.warnings.waiting).toEqual([expect.stringMatching(eventLine('configuration.address', 'server.2'))])
+    // The server warns once for each of the two versions.
+    const warning = eventLine('configuration.address', 'server.2')
+    expect(server.warnings.waiting).toEqual([expect.stringMatching(warning), expect.stringMatching(warning)])
   })
 
   it('uses zoo.cfg if reconfiguration is disabled', async () => {
@@ -77,22 +82,21 @@ it.each([
 ])('logs $warnings warnings when zoo.cfg lists $inFile and the voters are $voters', ({ inFile, voters, warnings }) => {
   const warn = vi.fn()
   const configuration = { ...configurationIn('/d'), ensemble: listed(...inFile), reconfigEnabled: true }
-  warnIfOutdated(configuration, listed(...voters), { warn })
+  warnIfOutdated(configuration, { ...listed(...voters), version: zxid(1, 1) }, { warn })
   expect(warn).toHaveBeenCalledTimes(warnings)
 })
 
 it.each([
-  { id: 1, host: '0.0.0.0', epoch: 1, events: ['configuration.address'] },
-  { id: 1, host: '0.0.0.0', epoch: 0, events: [] },
-  { id: 1, host: 'host', epoch: 1, events: [] },
-  { id: 2, host: 'host', epoch: 1, events: ['configuration.address'] },
-  { id: 2, host: '127.0.0.1', epoch: 1, events: [] },
-  { id: 3, host: 'host', epoch: 1, events: [] },
-])('logs $events for server $id on $host in a configuration of epoch $epoch', ({ id, host, epoch, events }) => {
+  { id: 1, host: '0.0.0.0', events: ['configuration.address'] },
+  { id: 1, host: 'host', events: [] },
+  { id: 2, host: 'host', events: ['configuration.address'] },
+  { id: 2, host: '127.0.0.1', events: [] },
+  { id: 3, host: 'host', events: [] },
+])('logs $events for server $id on $host', ({ id, host, events }) => {
   const logged: string[] = []
   const members = listed(id).members.map((member) => ({ ...member, host }))
   const configuration = { ...configurationIn('/d'), ensemble: listed(1, 2), reconfigEnabled: true }
-  const committed = { ...listed(id), members, version: { epoch, counter: 0 } }
+  const committed = { ...listed(id), members, version: zxid(1, 1) }
   warnAboutAddresses(configuration, committed, { warn: (_, event) => void logged.push(event) })
   expect(logged).toEqual(events)
 })

@@ -1,19 +1,17 @@
 /**
  * Injects a crash after every disk operation, with several models of write loss. Recovery must return the old or the
- * new state and keep everything that was reported as durable. Covers RECV-1…7, RECV-10…12, SYNC-8, SYNC-9 and RECFG-4.
+ * new state and keep everything that was reported as durable. Covers RECV-1…7, RECV-10…12, SYNC-8 and SYNC-9.
  */
 import { describe, expect, test } from 'vitest'
-import type { Configuration } from '../../../src/core/configuration.js'
 import type { Durable } from '../../../src/core/effect.js'
 import { toArray } from '../../../src/core/sequence.js'
 import type { Entry } from '../../../src/core/message.js'
 import * as Zxids from '../../../src/core/zxid.js'
-import { renderConfigurationText } from '../../../src/service/configuration/text.js'
 import type { Database } from '../../../src/service/database.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import { showStorageError } from '../../../src/shell/storage/error.js'
 import type { Opened } from './support/harness.js'
-import { configurationOf, databaseAt, entries, errorOf, nameOf, open, receive } from './support/harness.js'
+import { databaseAt, entries, errorOf, nameOf, open, receive } from './support/harness.js'
 import type { SimulatedDisk, Survival } from '../../../simulation/host/disk.js'
 import { keepAll, keepSome, loseUnsynced, makeDisk } from '../../../simulation/host/disk.js'
 import { inFullRun, sized } from '../../support/campaign.js'
@@ -28,9 +26,6 @@ const append = (epoch: number, from: number, to: number, tag = 0): Step => ({
 })
 const accepted = (epoch: number): Step => ({ durable: { kind: 'AcceptedEpoch', epoch } })
 const current = (epoch: number): Step => ({ durable: { kind: 'CurrentEpoch', epoch } })
-const committed = (epoch: number, counter: number, ...ids: readonly number[]): Step => ({
-  durable: { kind: 'Configuration', configuration: configurationOf(Zxids.zxid(epoch, counter), ids) },
-})
 const truncate = (zxid: Zxids.Zxid): Step => ({ durable: { kind: 'Truncate', zxid } })
 const install = (zxid: Zxids.Zxid, then: readonly Entry<Transaction>[] = []): Step => ({
   durable: { kind: 'Snapshot', zxid, entries: then },
@@ -42,13 +37,9 @@ interface Memory {
   readonly acceptedEpoch: number
   readonly currentEpoch: number
   readonly history: readonly string[]
-  readonly configuration: string
 }
 
-const blank: Memory = { acceptedEpoch: 0, currentEpoch: 0, history: [], configuration: 'none' }
-
-const showConfiguration = (configuration: Configuration | undefined): string =>
-  configuration === undefined ? 'none' : renderConfigurationText(configuration)
+const blank: Memory = { acceptedEpoch: 0, currentEpoch: 0, history: [] }
 
 const snapshotName = (zxid: Zxids.Zxid): string => `snapshot ${Zxids.show(zxid)}`
 
@@ -66,8 +57,6 @@ const after = (memory: Memory, { durable }: Step): Memory => {
     }
     case 'Snapshot':
       return { ...memory, history: [snapshotName(durable.zxid), ...durable.entries.map(nameOf)] }
-    case 'Configuration':
-      return { ...memory, configuration: showConfiguration(durable.configuration) }
   }
 }
 
@@ -86,13 +75,12 @@ const between = (memory: Memory, step: Step): readonly Memory[] => {
  * Converts the recovered state to the model. `saved` maps each local snapshot's zxid to the history that it contains.
  */
 const memoryOf = (each: Opened, saved: ReadonlyMap<string, readonly string[]>): Memory => {
-  const { acceptedEpoch, currentEpoch, base, entries: recorded, configuration } = each.storage.recovered.durable
+  const { acceptedEpoch, currentEpoch, base, entries: recorded } = each.storage.recovered.durable
   const past = Zxids.equals(base, Zxids.ZERO) ? [] : (saved.get(Zxids.show(base)) ?? [snapshotName(base)])
   return {
     acceptedEpoch,
     currentEpoch,
     history: [...past, ...toArray(recorded).map(nameOf)],
-    configuration: showConfiguration(configuration),
   }
 }
 
@@ -105,16 +93,14 @@ interface Scenario {
   readonly dataLogDir: string
 }
 
-/** Covers appends, epochs, configurations, local and installed snapshots, and truncations across files. */
+/** Covers appends, epochs, local and installed snapshots, and truncations across files. */
 const fullScenario: Scenario = {
   steps: [
     accepted(1),
     append(1, 1, 3),
     current(1),
-    committed(1, 0, 1, 2, 3),
     append(1, 4, 6),
     append(1, 7, 8),
-    committed(1, 4, 1, 2, 3, 4),
     truncate(Zxids.zxid(1, 5)),
     append(1, 6, 7, 1),
     truncate(Zxids.zxid(1, 2)),
@@ -123,8 +109,6 @@ const fullScenario: Scenario = {
     current(2),
     accepted(5),
     install(Zxids.zxid(3, 4)),
-    // This configuration is shorter than the previous one, so leftover bytes would be detected.
-    committed(3, 4, 2),
     append(3, 5, 6),
     truncate(Zxids.zxid(3, 4)),
     append(4, 1, 2),

@@ -10,6 +10,8 @@ import { fileName } from '../../../src/shell/storage/names.js'
 import { snapshotChunks } from '../../../src/shell/storage/snapshots.js'
 import type { StorageOptions } from '../../../src/shell/storage/storage.js'
 import type { Superblock } from '../../../src/shell/storage/superblock.js'
+import { reconfigRecordOf } from '../../../src/service/reconfigure.js'
+import { encodeTransaction } from '../../../src/wire/transaction.js'
 import {
   changeSuperblock,
   configurationOf,
@@ -107,6 +109,16 @@ describe('the table of cases', () => {
     return dynamic({ ...ensemble, members: ensemble.members.map((member) => ({ ...member, host: 'elsewhere' })) })
   }
   const treeWithFive = withConfigurationText(databaseAt(Zxids.ZERO), renderConfigurationText(five), five.version)
+  const fiveInTree = storedSnapshot(Zxids.ZERO, Zxids.ZERO, true, treeWithFive)
+  const fiveFromApache = [remove('superblock'), storedSnapshot(Zxids.ZERO, Zxids.ZERO, false, treeWithFive)]
+  const fiveInLog: Damage = async (disk) => {
+    const { zxid, transaction } = entry(2, 4)
+    const fields = { ...transaction, record: reconfigRecordOf({ ...five, version: zxid }) }
+    const { append, storage } = await open(disk, { listed: listing() })
+    await append([{ zxid, transaction: { ...fields, bytes: encodeTransaction(zxid, fields) } }])
+    await storage.close()
+  }
+  const dynamicFile = (counter: number) => dynamic(configurationOf(Zxids.zxid(2, counter), [1, 2, 3]))
   const foreign = record({ identity: { ensemble: 'b', server: 1 } })
   const peer = record({ identity: { server: 2 } })
   const tried = record({ identity: {}, committed: Zxids.ZERO, adopted: Zxids.ZERO })
@@ -138,20 +150,41 @@ describe('the table of cases', () => {
     ['changed-voters', 'one of two voters', [ranWith(1, 2)], voters(1)],
     ['changed-voters', 'a member that runs standalone', [record({ configuration: five })], standalone],
     ['changed-voters', 'standalone data in an ensemble', [tried], voters(1, 2)],
+    ['outdated-voters', 'old voters in the tree', [ranWith(1, 2, 3), fiveInTree], dynamic()],
+    ['outdated-voters', 'an edited dynamic file of Apache ZooKeeper', fiveFromApache, dynamicFile(0)],
+    ['outdated-voters', 'an edited static file of Apache ZooKeeper', fiveFromApache, dynamic()],
     [
-      'outdated-voters',
-      'old voters in the tree',
-      [ranWith(1, 2, 3), storedSnapshot(Zxids.ZERO, Zxids.ZERO, true, treeWithFive)],
-      dynamic(),
+      'changed-voters',
+      'damage at a member that lists only itself',
+      [fiveInTree, record({ configuration: five }), remove(NEWER)],
+      dynamic(listing([1]).ensemble),
     ],
-    ['unlisted-members', 'a smaller clone', [record({ configuration: five })], moved(1, 2, 3)],
+    ['unlisted-members', 'a smaller clone', [fiveInTree, record({ configuration: five })], moved(1, 2, 3)],
+    ['unlisted-members', 'a smaller clone with a change in its log', [fiveInLog], moved(1, 2, 3)],
     ['no-peer', 'a missing log', [remove(NEWER)], standalone],
     ['no-peer', 'db.autocreate=false', [wipe], { ...standalone, autocreate: false }],
   ]
   const starts: readonly (readonly [...Row, last: string, next: RecoveryLabel])[] = [
     ['intact', 'a new id', [], named, '2:3', 'intact'],
     ['intact', 'one more voter', [ranWith(1, 2, 3)], voters(1, 2, 3, 4), '2:3', 'intact'],
-    ['intact', 'members that have all moved', [record({ configuration: five })], moved(1, 2, 3, 4, 5), '2:3', 'intact'],
+    [
+      'intact',
+      'members that have all moved',
+      [fiveInTree, record({ configuration: five })],
+      moved(1, 2, 3, 4, 5),
+      '2:3',
+      'intact',
+    ],
+    ['intact', 'a change that the superblock has missed', [fiveInLog, ranWith(1, 2, 3)], dynamic(), '2:4', 'intact'],
+    ['imported', 'a change that only the dynamic file has', fiveFromApache, dynamicFile(9), '2:3', 'intact'],
+    [
+      'damaged',
+      'a missing log and an outdated zoo.cfg',
+      [fiveInTree, record({ configuration: five }), remove(NEWER)],
+      dynamic(),
+      '1:3',
+      'damaged',
+    ],
     ['torn-write', 'a lost sector', [fill(NEWER, 0, 1536, 2048)], standalone, '2:1', 'intact'],
     ['imported', 'no id', [asApache], {}, '2:3', 'intact'],
     ['imported', 'a snapshot from a leader', [asApache, storedSnapshot(Zxids.zxid(2, 9))], {}, '2:9', 'intact'],
@@ -200,17 +233,6 @@ describe('the table of cases', () => {
       }
     },
   )
-
-  test("trusts the version of a dynamic file only beside Apache ZooKeeper's files", async () => {
-    const later = configurationOf(Zxids.zxid(9, 0), [1, 2, 3])
-    const membersAfter = async (damage: Damage) =>
-      (await open(await damagedBy(damage), dynamic(later))).storage.recovered.durable.configuration
-    expect(await Promise.all([asApache, record({ configuration: five }), wipe].map(membersAfter))).toEqual([
-      later,
-      five,
-      undefined,
-    ])
-  })
 })
 
 describe('damage', () => {

@@ -1,4 +1,6 @@
 /** Tests the state with which a restored ensemble starts. */
+import { mkdirSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { zxid } from '../../../src/core/zxid.js'
 import { OPEN } from '../../../src/service/acl.js'
@@ -8,7 +10,10 @@ import { empty, reapableOf, withConfigurationText } from '../../../src/service/d
 import { keys } from '../../../src/service/sorted-map.js'
 import type { TransactionRecord } from '../../../src/service/transaction.js'
 import { find } from '../../../src/service/tree.js'
-import { restoredDatabase } from '../../../src/shell/storage/restore.js'
+import { restoredDatabase, restoreDirectory } from '../../../src/shell/storage/restore.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
+import { temporaryDirectory } from '../../support/ensemble.js'
+import { configurationOf, listing, open } from './support/harness.js'
 
 const [SAVED, RESTORED] = [zxid(1, 9), zxid(1001, 9)]
 const STATS = '/zookeeper/quota/locks/zookeeper_stats'
@@ -39,10 +44,22 @@ it('ends all sessions, updates quotas, and keeps containers and sequence counter
   expect(usage).toEqual(['count=3,bytes=0', 'count=1,bytes=0'])
 })
 
-it('removes the members of the old ensemble', () => {
+it.each([
+  ['removes the old members', false, undefined],
+  [
+    'with reconfiguration, replaces the old members by the listed ones (RECFG-9)',
+    true,
+    configurationOf(zxid(1001, 0), [1, 2, 3]),
+  ],
+])('%s', async (_, reconfigEnabled, expected) => {
   const backup = withConfigurationText(empty, 'server.1=one:2888:3888\nversion=100000009', SAVED)
-  expect([backup, restoredDatabase(backup, RESTORED)].map((each) => configurationIn(each)?.version)).toEqual([
-    SAVED,
-    undefined,
-  ])
+  const [dataDir, listed] = [temporaryDirectory(), listing([1, 2, 3], { reconfigEnabled })]
+  const directory = { host: nodeHost, fileSystem: nodeHost.files, dataDirectory: join(dataDir, 'version-2') }
+  mkdirSync(directory.dataDirectory)
+  await restoreDirectory(directory, backup, RESTORED, { server: 1 }, listed)
+  const { storage } = await open(nodeHost.files, { dataDir, dataLogDir: dataDir, listed })
+  await storage.close()
+  const { database, label, superblock } = storage.recovered
+  expect([label, configurationIn(database)]).toEqual(['intact', expected])
+  expect(superblock.configuration).toEqual(expected ?? listed.ensemble)
 })

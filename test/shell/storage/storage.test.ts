@@ -423,25 +423,15 @@ describe('epoch recovery', () => {
   })
 })
 
-describe('the committed configuration', () => {
+test('recovers the last recorded members, but does not pass them to the core', async () => {
   const committed = configurationOf(Zxids.zxid(1, 2), [1, 2, 3])
-
-  test('is persisted in order with log appends, and its latest version is recovered', async () => {
-    const first = await open()
-    await Promise.all([
-      first.persist({ kind: 'AcceptedEpoch', epoch: 1 }),
-      first.append(entries(1, 1, 2)),
-      first.append(entries(1, 3, 3)),
-      first.persist({ kind: 'Configuration', configuration: configurationOf(Zxids.zxid(1, 1), [1, 2, 3, 4, 5]) }),
-      first.append(entries(1, 4, 4)),
-      first.persist({ kind: 'Configuration', configuration: committed }),
-    ])
-    expect(first.persisted).toEqual([1, 3, 4, 5, 6])
-    await close(first)
-    const second = await open()
-    expect(second.storage.recovered.durable.configuration).toEqual(committed)
-    expect(second.names()).toEqual(['1:1', '1:2', '1:3', '1:4'])
-  })
+  const first = await open()
+  first.storage.recordMembers(configurationOf(Zxids.zxid(1, 1), [1, 2, 3, 4]))
+  first.storage.recordMembers(committed)
+  await first.persist({ kind: 'AcceptedEpoch', epoch: 1 })
+  await close(first)
+  const { durable, superblock } = (await open()).storage.recovered
+  expect([superblock.configuration, durable.configuration]).toEqual([committed, undefined])
 })
 
 describe('the lock', () => {

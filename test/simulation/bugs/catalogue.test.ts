@@ -32,6 +32,7 @@ interface Setting {
 }
 
 const RECONFIGURING: Setting = { world: { reconfiguration: true, joiners: 2 } }
+const MANY_JOINERS: Setting = { world: { reconfiguration: true, joiners: 4 } }
 
 /** Omits the checkers that reject the first wrong step, so that the run shows the harm that the fault does. */
 const INVARIANTS_ONLY: Setting = { target: {} }
@@ -101,9 +102,9 @@ const fuzzed = (check: string, workload: WorkloadName, firstSeed: number, { worl
   })
 
 /** Searches whole servers, as `zab fuzz --level host --faults` does. */
-const hosted = (check: string, enabled: readonly AnyFault[], firstSeed: number): Detection =>
+const hosted = (check: string, enabled: readonly AnyFault[], firstSeed: number, observers = 0): Detection =>
   searched(check, firstSeed, async ({ host, program }, seed) => {
-    const schedule = sample(hostSchedules({ voters: 3, observers: 0, faults: enabled }), seed)
+    const schedule = sample(hostSchedules({ voters: 3, observers, faults: enabled }), seed)
     return (await runHostSchedule(schedule, program ? below(() => program) : host)).violation?.clause
   })
 
@@ -198,26 +199,26 @@ const detections: Readonly<Record<FaultName | ShellFaultName, Detection>> = {
   'learner does not detect a hung leader': fuzzed('LIVE-3', 'random', 3),
 
   // --- reconfiguration
-  'commit uses only the old configuration': fuzzed('commit', 'pipelinedReconfigurations', 1, RECONFIGURING),
-  'commit uses only the new configuration': fuzzed('commit', 'pipelinedReconfigurations', 3, RECONFIGURING),
-  'old quorum commits across a reconfiguration': fuzzed('commit', 'pipelinedReconfigurations', 6, RECONFIGURING),
-  'discovery uses only the old configuration': fuzzed('startEpoch', 'reconfigurations', 204, RECONFIGURING),
-  'discovery uses only the new configuration': fuzzed('startEpoch', 'reconfigurations', 16, RECONFIGURING),
-  'establishment uses only the old configuration': fuzzed('establish', 'reconfigurations', 204, RECONFIGURING),
-  'establishment uses only the new configuration': fuzzed('establish', 'reconfigurations', 16, RECONFIGURING),
+  'commit uses the old voters': fuzzed('Q2', 'pipelinedReconfigurations', 1, RECONFIGURING),
+  'discovery uses the old voters': fuzzed('startEpoch', 'reconfigurations', 20, RECONFIGURING),
+  'establishment uses the old voters': fuzzed('establish', 'reconfigurations', 20, RECONFIGURING),
   'leader allows concurrent reconfigurations': fuzzed('RECFG-1', 'pipelinedReconfigurations', 1, RECONFIGURING),
-  'NEWLEADER carries an uncommitted configuration': fuzzed('RECFG-5', 'pipelinedReconfigurations', 51, RECONFIGURING),
-  'notifications carry an uncommitted configuration': fuzzed('RECFG-5', 'reconfigurations', 2, RECONFIGURING),
+  'leader changes several voters at once': fuzzed('RECFG-1', 'pipelinedReconfigurations', 2, RECONFIGURING),
+  'leader adds a voter that is not synchronized': fuzzed('RECFG-2', 'staggeredJoiners', 3, RECONFIGURING),
+  'first leader does not log the founders': fuzzed('RECFG-9', 'staggeredJoiners', 1, RECONFIGURING),
+  'joiners take part in a first start': fuzzed('Q1', 'staggeredJoiners', 4, MANY_JOINERS),
+  'a majority of joiners is enough for a first start': fuzzed('ELEC-10', 'staggeredJoiners', 4, MANY_JOINERS),
+  'server takes votes from any sender': fuzzed('ELEC-9', 'staggeredJoiners', 1, RECONFIGURING),
+  'leader synchronizes an empty observer at once': hosted('ELEC-10', ['emptyDisk'], 7, 1),
   'non-voter sends no notifications': fuzzed('ELEC-4', 'reconfigurations', 1, RECONFIGURING),
-  'truncation keeps the pending configuration': fuzzed('RECFG-5', 'reconfigurations', 3, RECONFIGURING),
-  'restart loses the pending configuration': fuzzed('RECFG-4', 'reconfigurations', 1, RECONFIGURING),
-  'server activates an uncommitted configuration': fuzzed('RECFG-5', 'reconfigurations', 1, RECONFIGURING),
+  'truncation keeps the pending configuration': fuzzed('RECFG-3', 'reconfigurations', 10, RECONFIGURING),
+  'restart loses the pending configuration': fuzzed('RECFG-3', 'reconfigurations', 1, RECONFIGURING),
 
   // --- whole servers
   'lease lasts one tick too long': hosted('SESS-7', ['isolation'], 1),
   'grant ignores the age of the quorum': hosted('SESS-7', [], 1),
   'fence stands at the commit point': hosted('ELEC-10', ['emptyDisk', 'slowDisk'], 1),
-  'server without an id joins a restored ensemble': hosted('NO-GUESS', ['restore'], 8),
+  'server without an id joins a restored ensemble': hosted('NO-GUESS', ['restore'], 18),
   'client port keeps counting a closed socket': hosted('COUNTERS', [], 1),
   'storage leaks the files that it reads': hosted('COUNTERS', ['kill'], 1),
   'heartbeats wait behind writes on a busy link': hosted('DISRUPTION', ['busyLink'], 7),

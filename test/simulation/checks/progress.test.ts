@@ -18,8 +18,8 @@ const runWith = (using: Rules, lasting: PersistentFault | undefined, seed = 1): 
     [],
   )
 
-const hasAllVoters = (systems: readonly QuorumSystem[], isIn: (server: number) => boolean): boolean =>
-  systems.every((system) => votersOf(system).every(isIn))
+const hasAllVoters = (quorums: QuorumSystem, isIn: (server: number) => boolean): boolean =>
+  votersOf(quorums).every(isIn)
 
 describe('with one permanently faulty voter', () => {
   it.each(persistentFaults)('the other voters make progress under one leader: %s', (lasting) => {
@@ -40,9 +40,9 @@ describe('the progress check', () => {
     // While a voter is missing, every 16th quorum check fails and triggers a new election.
     let calls = 0
     const unstable = withPremises({
-      'BCAST-8.quorum': (...[systems, isIn]) => {
+      'BCAST-8.quorum': (...[quorums, isIn]) => {
         calls += 1
-        return rules.premises['BCAST-8.quorum'](systems, isIn) && (hasAllVoters(systems, isIn) || calls % 16 !== 0)
+        return rules.premises['BCAST-8.quorum'](quorums, isIn) && (hasAllVoters(quorums, isIn) || calls % 16 !== 0)
       },
     })
     expect(runWith(unstable, 'crash').violation).toMatchObject({

@@ -21,7 +21,10 @@ const optionsWith = (changed: Partial<CampaignOptions> = {}): CampaignOptions =>
 const casesOf = (campaign: Campaign, count: number): readonly CampaignCase[] =>
   Array.from({ length: count }, () => campaign.next())
 
-/** The premise outcomes of discovery, synchronization and broadcast that a simulation cannot reach. */
+/** The premises of the three phases, of reconfiguration, of a vote's sender and of the fence. */
+const REQUIRED_PREMISES = /^(?:DISC-|SYNC-|BCAST-|RECFG-|ELEC-9\.sender|ELEC-10\.fenced)/
+
+/** The outcomes of those premises that a simulation cannot reach. */
 const UNREACHABLE = [
   // Only a peer that violates the protocol sends a message of another epoch, or leaves a gap.
   'SYNC-2.accepted: false',
@@ -40,12 +43,10 @@ const UNREACHABLE = [
   'DISC-2.epochLeft: false',
 ]
 
-/** Returns the probes, and the reachable premise outcomes of the three phases, that the campaign has missed so far. */
+/** Returns the probes, and the reachable premise outcomes, that the campaign has missed so far. */
 const gapsOf = ({ reached }: Campaign): readonly string[] => [
   ...unreachedProbes(reached()),
-  ...unseenPremiseOutcomes(reached()).filter(
-    (name) => /^(?:DISC|SYNC|BCAST)-/.test(name) && !UNREACHABLE.includes(name),
-  ),
+  ...unseenPremiseOutcomes(reached()).filter((name) => REQUIRED_PREMISES.test(name) && !UNREACHABLE.includes(name)),
 ]
 
 /** About as many schedules as `zab fuzz --level world` runs in a minute on a slow machine. */

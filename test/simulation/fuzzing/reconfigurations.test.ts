@@ -13,7 +13,8 @@ const PROBES = [
   'reconfigurationInterrupted',
   'reconfigurationFinished',
   'reconfigurationCut',
-  'configurationAdopted',
+  'newerHint',
+  'earlyJoiner',
 ] as const
 
 const campaignWith = (fixed: { readonly reconfiguration: boolean; readonly joiners: number }) =>

@@ -243,7 +243,7 @@ it('a server repairs a dynamic file that has lost lines', () =>
   simulate({ voters: 5, settings: 'reconfigEnabled=true 4lw.commands.whitelist=*' }, async (zab) => {
     await zab.serve(1, 2, 3, 4, 5)
     await zab.stop(1)
-    const path = `${ZOO_CFG}.dynamic.100000000`
+    const path = `${ZOO_CFG}.dynamic.100000001`
     const lines = serverLinesOf({ voters: [1, 2, 3], observers: [] }, 'example')
     zab.configure(1, [], `dynamicConfigFile=${path}`)
     const { disk } = zab.server(1).machine

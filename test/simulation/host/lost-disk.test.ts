@@ -18,7 +18,7 @@ const withData = (settings: string, script: Script) =>
     await script(zab)
   })
 
-it('commits empty transactions only for a wiped voter of an idle ensemble, also beside a stopped voter', () =>
+it('commits empty transactions only for an empty server of an idle ensemble, also beside a stopped voter', () =>
   simulate({ voters: 5, observers: 1 }, async (zab) => {
     const zxidAfterWiping = async (...ids: readonly number[]): Promise<string | undefined> => {
       await zab.stop(...ids)
@@ -26,11 +26,12 @@ it('commits empty transactions only for a wiped voter of an idle ensemble, also 
       await zab.serve(...ids)
       return /^Zxid: (.*)$/m.exec(await zab.send(5, 'srvr'))?.[1]
     }
-    await zab.serve(1, 2, 3, 4, 5, 6)
-    expect(await zxidAfterWiping(6)).toBe('0x100000000')
-    expect(await zxidAfterWiping(1)).toBe('0x100000002')
-    await zab.stop(2)
+    await zab.serve(1, 2, 3, 4, 5)
+    expect(await zxidAfterWiping()).toBe('0x100000000')
+    expect(await zxidAfterWiping(6)).toBe('0x100000002')
     expect(await zxidAfterWiping(1)).toBe('0x100000003')
+    await zab.stop(2)
+    expect(await zxidAfterWiping(1)).toBe('0x100000004')
     expect(await zab.read(1, 3, 4, 5, 6)).toEqual({})
   }))
 

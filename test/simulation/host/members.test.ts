@@ -5,13 +5,14 @@
  */
 import { describe, expect, it } from 'vitest'
 import { convertToApache } from '../../../simulation/host/directories.js'
-import { ADMIN, PORTS, ZOO_CFG } from '../../../simulation/host/installation.js'
+import { ADMIN, PORTS, serverLinesOf, ZOO_CFG } from '../../../simulation/host/installation.js'
 import { dynamicFileIn } from '../../../src/configuration/dynamic-file.js'
 import { UNTRUSTED } from '../../../src/core/zxid.js'
 import { errorCode } from '../../../src/service/error.js'
 import { CONFIGURATION_PATH } from '../../../src/service/path.js'
-import { nodesOf, type Scenario, simulate } from './scenario.js'
+import { namesOf, nodesOf, RESTORED_ID, type Scenario, type Script, simulate } from './scenario.js'
 
+const ALL = [1, 2, 3]
 const KEPT = nodesOf(['kept'])
 
 /** Starts an ensemble of these voters, and writes one node. */
@@ -137,14 +138,13 @@ it('publishes corrected addresses without reconfiguration', () =>
   }))
 
 describe.each(['zoo.cfg', 'a dynamic file'])('with reconfiguration and the server lines in %s (RECFG-9)', (file) => {
-  const all = [1, 2, 3]
   const enable = async (zab: Scenario): Promise<void> => {
-    await begin(zab, all)
-    for (const id of all) {
-      zab.configure(id, all, 'reconfigEnabled=true')
+    await begin(zab, ALL)
+    for (const id of ALL) {
+      zab.configure(id, ALL, 'reconfigEnabled=true')
       if (file !== 'zoo.cfg') useDynamicFile(zab, id)
       await restart(zab, [id])
-      await zab.serve(...all)
+      await zab.serve(...ALL)
     }
   }
 
@@ -153,15 +153,15 @@ describe.each(['zoo.cfg', 'a dynamic file'])('with reconfiguration and the serve
       await enable(zab)
       const moved = [2, 3].map(movedLine)
       expect(await reconfig(zab, moved.join())).toBe(errorCode.BADARGUMENTS)
-      for (const id of all) editLines(zab, id, moveTwo)
+      for (const id of ALL) editLines(zab, id, moveTwo)
       // This request rewrites the dynamic files between the edit and the restart.
       expect(await reconfig(zab, null, '9')).toBe(0)
-      await zab.stop(...all)
-      expect(await zab.read(...all)).toEqual(KEPT)
+      await zab.stop(...ALL)
+      expect(await zab.read(...ALL)).toEqual(KEPT)
       await zab.logs(1, 'configuration.address', 'server.3')
       expect(await reconfig(zab, moved.join())).toBe(0)
-      await zab.stop(...all)
-      await zab.serve(...all)
+      await zab.stop(...ALL)
+      await zab.serve(...ALL)
       expect(await publishedLines(zab)).toContain(moved.join('\n'))
       expect(zab.find(1, 'configuration.address')).toEqual([])
     }))
@@ -176,10 +176,122 @@ describe.each(['zoo.cfg', 'a dynamic file'])('with reconfiguration and the serve
       if (file === 'zoo.cfg') for (const id of [1, 2]) zab.configure(id, [1, 2], 'reconfigEnabled=true')
       await zab.wipe(3)
       editLines(zab, 3, (text) => text.replace(/^server\.3=.*/m, movedLine(3)))
-      await restart(zab, all)
-      await zab.serve(...all)
+      await restart(zab, ALL)
+      await zab.serve(...ALL)
       expect(await reconfig(zab, movedLine(3))).toBe(0)
-      await zab.stop(...all)
+      await zab.stop(...ALL)
       expect(await zab.read(1, 3)).toEqual(KEPT)
     }))
+})
+
+/** Returns the server lines that a server uses. */
+const linesInUse = async (zab: Scenario, id: number) => (await zab.send(id, 'conf')).match(/^server\..*/gm)
+
+const linesOf = (voters: readonly number[], observers: readonly number[] = []) =>
+  serverLinesOf({ voters, observers }, 'example')
+
+describe('the first configuration (RECFG-9)', () => {
+  const settings = 'reconfigEnabled=true'
+
+  it('names the founders, although more joiners start with them', () =>
+    simulate({ voters: 5, settings }, async (zab) => {
+      zab.initialize(3, 4, 5)
+      await restart(zab, [3, 4, 5])
+      await begin(zab, [1, 2])
+      expect(await zab.read(1, 2, 3, 4, 5)).toEqual(KEPT)
+      expect(await linesInUse(zab, 5)).toEqual(linesOf([1, 2]))
+    }))
+
+  it('has real addresses, although each server lists itself with a wildcard', () =>
+    simulate({ settings }, async (zab) => {
+      for (const id of ALL) editLines(zab, id, (text) => text.replace(`zab${id}.example`, '0.0.0.0'))
+      await zab.serve(...ALL)
+      expect(await publishedLines(zab)).toContain(linesOf(ALL).join('\n'))
+    }))
+
+  it('has the voters of a restore, whatever zoo.cfg lists at the first start', () =>
+    simulate({ voters: 5, settings }, async (zab) => {
+      await begin(zab, [1, 2])
+      await zab.restore(ALL, [1, 2])
+      for (const id of [1, 2]) zab.configure(id, [1, 2, 3, 4, 5], `ensembleId=${RESTORED_ID}`)
+      expect(await zab.read(1, 2)).toEqual(KEPT)
+      expect(await linesInUse(zab, 1)).toEqual(linesOf(ALL))
+    }))
+
+  it.each([{ order: ALL }, { order: ALL.toReversed() }])(
+    'survives snapshots while servers $order toggle reconfiguration',
+    ({ order }) =>
+      simulate({ settings: 'snapCount=2' }, async (zab) => {
+        await begin(zab, ALL)
+        for (const [round, isEnabled] of [true, false, true].entries())
+          for (const id of order) {
+            zab.configure(id, ALL, `reconfigEnabled=${isEnabled}`)
+            await zab.stop(id)
+            await zab.serve(...ALL)
+            await zab.write(id, namesOf(`filler${round}${id}`, 3))
+          }
+        await zab.stop(...ALL)
+        for (const id of ALL) zab.configure(id, [...ALL, 4], settings)
+        expect(await zab.read(...ALL)).toMatchObject(KEPT)
+        for (const id of ALL) expect(await linesInUse(zab, id)).toEqual(linesOf(ALL))
+      }),
+  )
+})
+
+it('refuses a change while a member has reconfiguration off (RECFG-1)', () =>
+  simulate({ voters: 3, settings: 'reconfigEnabled=true' }, async (zab) => {
+    await begin(zab, ALL)
+    for (const [isEnabled, error] of [
+      [false, errorCode.RECONFIGDISABLED],
+      [true, 0],
+    ] as const) {
+      await zab.stop(2)
+      zab.configure(2, ALL, `reconfigEnabled=${isEnabled}`)
+      await zab.serve(...ALL)
+      expect(await reconfig(zab, linesOf([], [4]).join())).toBe(error)
+    }
+  }))
+
+describe('a volume of an earlier installation with the same id (RECFG-2, RECFG-7)', () => {
+  const four = [...ALL, 4]
+  const leaveVolume = async (zab: Scenario, epochs = 8): Promise<void> => {
+    for (const name of namesOf('old', epochs)) {
+      await zab.serve(...four)
+      await zab.write(4, [name])
+      zab.kill(...four)
+    }
+    await zab.wipe(...ALL)
+  }
+
+  it('with the same epoch never replaces the data, even as a voter', () =>
+    simulate({ voters: 4, settings: 'reconfigEnabled=true ensembleId=same' }, async (zab) => {
+      await leaveVolume(zab, 1)
+      await begin(zab, ALL)
+      await zab.serve(4)
+      expect([0, errorCode.NEWCONFIGNOQUORUM]).toContain(await reconfig(zab, linesOf([4]).join()))
+      zab.kill(...four)
+      expect(await zab.read(...four)).toEqual(KEPT)
+    }))
+
+  it.each<[string, Script]>([
+    ['is unknown', async () => {}],
+    ['is in every zoo.cfg', async (zab) => ALL.forEach((id) => zab.configure(id, four))],
+    ['is an observer', async (zab) => expect(await reconfig(zab, linesOf([], [4]).join())).toBe(0)],
+  ])('with a higher epoch never replaces the data if its server %s, and joins once it is empty', (_, introduce) =>
+    simulate({ voters: 4, settings: 'reconfigEnabled=true ensembleId=same' }, async (zab) => {
+      await leaveVolume(zab)
+      await begin(zab, ALL)
+      await introduce(zab)
+      await zab.stop(...ALL)
+      await restart(zab, [4, 1, 2, 3])
+      expect(await zab.read(...ALL)).toEqual(KEPT)
+      await zab.logs(4, 'leader.refused', '#a-server-without-a-vote-is-ahead')
+      expect(await reconfig(zab, linesOf([4]).join())).toBe(errorCode.NEWCONFIGNOQUORUM)
+      await zab.stop(4)
+      await zab.wipe(4)
+      await zab.serve(4)
+      expect(await reconfig(zab, linesOf([4]).join())).toBe(0)
+      expect(await zab.read(...four)).toEqual(KEPT)
+    }),
+  )
 })

@@ -128,6 +128,25 @@ const INCIDENTS: Readonly<Record<Reason, readonly [Incident, ...Incident[]]>> = 
       },
     },
     {
+      cause: 'shrinking while disabling reconfiguration',
+      voters: 5,
+      settings: 'reconfigEnabled=true',
+      script: async (zab) => {
+        configure(zab, ALL, 'reconfigEnabled=false')
+        await expectRefusal(zab, ALL, 'membership.refused', 'changed-voters')
+        configure(zab, FIVE)
+      },
+    },
+    {
+      cause: 'shrinking while enabling reconfiguration',
+      voters: 5,
+      script: async (zab) => {
+        configure(zab, ALL, 'reconfigEnabled=true')
+        await expectRefusal(zab, ALL, 'membership.refused', 'changed-voters')
+        configure(zab, FIVE, 'reconfigEnabled=true')
+      },
+    },
+    {
       cause: 'a member that must run alone',
       remaining: [1],
       endsSessions: true,
@@ -213,6 +232,22 @@ const INCIDENTS: Readonly<Record<Reason, readonly [Incident, ...Incident[]]>> = 
       },
     },
   ],
+  OtherVoters: [
+    {
+      cause: 'two unmounted volumes and a missing line',
+      settings: 'reconfigEnabled=true',
+      script: async (zab) => {
+        const mount = remember(zab, [2, 3])
+        await zab.wipe(2, 3)
+        zab.configure(2, [2, 3])
+        await expectWait(zab, [2, 3], '#if-the-founders-list-different-voters')
+        zab.kill(2, 3)
+        configure(zab, ALL)
+        await expectWait(zab, [2, 3], 'dataDir')
+        await mount()
+      },
+    },
+  ],
   BlankMinority: [{ cause: 'a wiped server', script: (zab) => zab.wipe(1).then(() => expectWait(zab, [1], 2, 3)) }],
 }
 
@@ -265,3 +300,14 @@ it.each([
     await expectOneLeader(zab, zab.ensemble.membership.voters)
   }),
 )
+
+it('declared founders wait until they list the same voters (RECFG-9)', () =>
+  simulate({ settings: 'reconfigEnabled=true' }, async (zab) => {
+    zab.initialize(...ALL)
+    zab.configure(1, [1, 2])
+    await expectWait(zab, ALL, '#if-the-founders-list-different-voters')
+    await zab.stop(1)
+    zab.configure(1, ALL)
+    await zab.serve(...ALL)
+    await expectOneLeader(zab, ALL)
+  }))

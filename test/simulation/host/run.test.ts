@@ -136,13 +136,13 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
     [
       'ALARM',
       'storage stops a server without a fault',
-      scheduleOf([stop(1), start(1)]),
+      scheduleOf([wait(OPENED_MS), stop(1), start(1)]),
       withFiles(({ list }) => ({ list: (path) => list(performance.now() < OPENED_MS ? path : '/missing') })),
     ],
     [
       'ALARM',
       'a server cannot listen although DNS works',
-      scheduleOf([stop(1), start(1)]),
+      scheduleOf([wait(OPENED_MS), stop(1), start(1)]),
       (host) => ({
         ...host,
         listen: (...request) =>
@@ -152,7 +152,7 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
     [
       'ALARM',
       'a restart empties a log',
-      scheduleOf([stop(1), start(1)]),
+      scheduleOf([wait(OPENED_MS), stop(1), start(1)]),
       withFiles(({ open }) => ({
         open: (path, mode) => open(path, /log\./.test(path) && performance.now() > OPENED_MS ? 'replace' : mode),
       })),

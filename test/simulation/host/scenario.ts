@@ -6,7 +6,7 @@ import { basename, dirname } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { expect } from 'vitest'
 import { Client, create } from '../../../simulation/host/clients.js'
-import { bestBackupOf, directoryOf } from '../../../simulation/host/directories.js'
+import { bestBackupOf, restoreBackup } from '../../../simulation/host/directories.js'
 import { makeDisk } from '../../../simulation/host/disk.js'
 import { Ensemble } from '../../../simulation/host/ensemble.js'
 import { EventLoop } from '../../../simulation/host/event-loop.js'
@@ -27,7 +27,6 @@ import { LOG_EVENTS, type LogEvent } from '../../../src/server/log-event.js'
 import { renderProperties } from '../../../src/service/configuration/properties.js'
 import type { WatchNotification } from '../../../src/service/response.js'
 import type { Network } from '../../../src/shell/host.js'
-import { restoreDirectory } from '../../../src/shell/storage/restore.js'
 import { eventLine, integersIn, tagged, type Value } from '../../support/messages.js'
 
 export const DATA = `${HOME}/version-2`
@@ -204,9 +203,8 @@ export class Scenario {
     const backup = await bestBackupOf(machines, this.loop)
     for (const id of voters) {
       await this.wipe(id)
-      const directory = await directoryOf(this.server(id).machine, this.loop)
-      await restoreDirectory(directory, backup, zxid(1000, 1), { ensemble: RESTORED_ID, server: id })
       this.configure(id, voters, `ensembleId=${RESTORED_ID}`)
+      await restoreBackup(this.server(id).machine, this.loop, backup, zxid(1000, 1), RESTORED_ID)
     }
   }
 

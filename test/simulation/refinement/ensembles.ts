@@ -1,5 +1,4 @@
 /** Core-only ensembles for reconfiguration tests, with the refinement checker attached. */
-import type { CoreChecker } from '../../../simulation/refinement/core-hooks.js'
 import { coreRefinement } from '../../../simulation/refinement/refinement.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Rules } from '../../../src/core/rules.js'
@@ -17,14 +16,13 @@ export interface CheckedEnsemble {
 const JOINERS: readonly ServerId[] = [4, 5]
 
 /** Creates an ensemble of stopped servers. Joining servers use the initial configuration, which does not list them. */
-const makeCheckedEnsemble = (rules: Rules, observe: CoreChecker<unknown>): CheckedEnsemble => {
+const makeCheckedEnsemble = (rules: Rules): CheckedEnsemble => {
   const ensemble = ensembleOf(INITIAL_VOTERS)
   const network = new Network(ensemble, { rules, committedWindow: 100, reconfiguration: 'Enabled', joiners: JOINERS })
   let violation: string | undefined
-  network.hooks = observe({
+  network.hooks = coreRefinement({ fullCheckInterval: 10 })({
     voters: INITIAL_VOTERS,
     observers: JOINERS,
-    configuration: ensemble,
     report: (id, what) => {
       violation ??= `${id}: ${what}`
     },
@@ -32,27 +30,11 @@ const makeCheckedEnsemble = (rules: Rules, observe: CoreChecker<unknown>): Check
   return { network, violation: () => violation }
 }
 
-/** Submits a reconfiguration to `leader`, which proposes it if RECFG-1 allows. */
-export const reconfigure = (
-  network: Network,
-  leader: ServerId,
-  voters: readonly ServerId[],
-  name: string,
-  observers: readonly ServerId[] = [],
-): void => {
-  const configuration = ensembleOf(voters, observers)
-  network.dispatch(leader, { kind: 'Submitted', transaction: name, configuration })
-}
-
 export const LEADER = 3
-export const NEW_VOTERS: readonly ServerId[] = [3, 4, 5]
 
-/** Returns an ensemble with five running servers and one committed transaction. */
-export const runningEnsemble = (
-  using: Rules = rulesOfZab,
-  observe: CoreChecker<unknown> = coreRefinement({ fullCheckInterval: 10 }),
-): CheckedEnsemble => {
-  const ensemble = makeCheckedEnsemble(using, observe)
+/** Returns an ensemble with five running servers that have committed the first entry and the transaction `a`. */
+export const runningEnsemble = (using: Rules = rulesOfZab): CheckedEnsemble => {
+  const ensemble = makeCheckedEnsemble(using)
   const { network } = ensemble
   network.start(...INITIAL_VOTERS).elect()
   network.submit(LEADER, 'a').settle()
@@ -71,20 +53,13 @@ export const settleWith = (network: Network, ...working: readonly ServerId[]): v
   network.autoSync = true
 }
 
-/** Proposes 1:2 to 1:6 without syncing any disk. Transaction 1:4 is a reconfiguration. */
-export const proposeAroundReconfiguration = (network: Network): void => {
-  network.autoSync = false
-  for (const name of ['b', 'c']) network.submit(LEADER, name)
-  reconfigure(network, LEADER, NEW_VOTERS, 'r')
-  for (const name of ['d', 'e']) network.submit(LEADER, name)
-  network.settle()
-}
-
-/** Starts an ensemble and proposes `NEW_VOTERS`. Disk writes complete only on the servers listed in `working`. */
-export const withProposedReconfiguration = (using: Rules, ...working: readonly ServerId[]): CheckedEnsemble => {
+/** Starts an ensemble and proposes the voters as 1:3. Disk writes complete only on the servers listed in `working`. */
+export const withProposedVoters = (
+  using: Rules,
+  voters: readonly ServerId[],
+  working: readonly ServerId[],
+): CheckedEnsemble => {
   const ensemble = runningEnsemble(using)
-  ensemble.network.autoSync = false
-  reconfigure(ensemble.network, LEADER, NEW_VOTERS, 'r')
-  settleWith(ensemble.network, ...working)
+  settleWith(ensemble.network.reconfigure(LEADER, ensembleOf(voters), 'r'), ...working)
   return ensemble
 }

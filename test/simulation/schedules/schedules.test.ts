@@ -116,7 +116,7 @@ describe('faults', () => {
   })
 
   it('include every kind of reconfiguration', () => {
-    const requests = commandsOf('reconfigure', 200).filter((command) => command.kind === 'reconfigure')
+    const requests = commandsOf('reconfigure', 1000).filter((command) => command.kind === 'reconfigure')
     expect(requests.filter(({ leaving }) => leaving === undefined).length).toBeGreaterThan(5)
     for (const version of ['last', 'unknown', undefined])
       expect(requests.filter((request) => request.version === version).length).toBeGreaterThan(10)

@@ -67,9 +67,3 @@ export const reconfiguration = (epoch: number, counter: number, voters: readonly
   } as const
   return { ...plain, transaction: { ...plain.transaction, record }, configuration: proposed }
 }
-
-/** Removes the decoded configuration, as if the server had not recognized the reconfiguration. */
-export const withoutConfiguration = ({ zxid: at, transaction }: Entry<Transaction>): Entry<Transaction> => ({
-  zxid: at,
-  transaction,
-})

@@ -54,8 +54,8 @@ describe('weighted quorums', () => {
   })
 
   it('expose a server that uses a simple majority', { tags: 'gate' }, () => {
-    const hasMajority = (systems: readonly QuorumSystem[], isIn: (server: number) => boolean): boolean =>
-      systems.every((system) => 2 * votersOf(system).filter(isIn).length > votersOf(system).length)
+    const hasMajority = (quorums: QuorumSystem, isIn: (server: number) => boolean): boolean =>
+      2 * votersOf(quorums).filter(isIn).length > votersOf(quorums).length
     const counting = withPremises({
       'ELEC-5.quorum': hasMajority,
       'DISC-2.quorum': hasMajority,

@@ -72,13 +72,18 @@ describe.each([false, true])('a reconfiguration (codecs: %s)', (codecs) => {
     ])
   })
 
-  it('replaces the whole membership and can be reversed', () => {
-    const world = after(own, wait(2000), setMembers([1, 2, JOINER], [3]), wait(4000))
-    expect([votersIn(world), roleOf(world, 3), roleOf(world, 4)]).toEqual([[[1, 2, JOINER]], 'Observer', 'Follower'])
+  it('changes one voter and several observers, and can be reversed', () => {
+    const world = after(own, wait(2000), setMembers([1, 2], [3, JOINER]), wait(4000))
+    expect([votersIn(world), roleOf(world, 3), roleOf(world, 4)]).toEqual([[[1, 2]], 'Observer', 'Follower'])
     world.run(setMembers([1, 2, 3], [4]))
     world.run(wait(4000))
     expect([votersIn(world), roleOf(world, 4), roleOf(world, JOINER)]).toEqual([[[1, 2, 3]], 'Observer', 'Follower'])
     expect(world.violation()).toBeUndefined()
+  })
+
+  it('fails with BADARGUMENTS if it swaps a voter', () => {
+    const world = after(own, wait(2000), change({ voters: [JOINER], leaving: [2] }), wait(500))
+    expect([votersIn(world), resultCodesIn(world)]).toEqual([[[1, 2, 3]], ['BADARGUMENTS']])
   })
 
   it('removes the leader, which then follows its successor', () => {
@@ -154,7 +159,7 @@ describe('the disk loss policy', () => {
     }
     expect([1, 2, 3, 4, JOINER].map(isOlder)).toEqual([false, false, false, true, true])
     world.run(wait(4000))
-    world.run(change({ voters: [JOINER], leaving: [2] }))
+    for (const command of [change({ voters: [JOINER] }), wait(500), change({ leaving: [2] })]) world.run(command)
     world.run(wait(3000))
     expect([1, 2, 3, 4, JOINER].map(isOlder)).toEqual([false, false, false, true, false])
     world.run(down)

@@ -1,7 +1,7 @@
 /** Compares the compiled evaluator with the naive reference evaluator. */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { invariant } from '../../../proofs/induction/configurations.js'
+import { abstractInvariant } from '../../../proofs/induction/invariant.js'
 import type { Branch, Plan } from '../../../spec/logic/plan.js'
 import { planSearch } from '../../../spec/logic/plan.js'
 import { waysToFail } from '../../../spec/logic/cases.js'
@@ -63,7 +63,7 @@ test('agrees with the naive evaluator on the ZAB axioms, invariant and propertie
   const verdicts = [1, 2, 3, 8].flatMap((sparsity) => {
     const structure = makeUniverse(small)
     fillAtRandom(structure, random, sparsity)
-    return [...zab.axioms, ...invariant, ...properties].map(({ name, formula }) => {
+    return [...zab.axioms, ...abstractInvariant, ...properties].map(({ name, formula }) => {
       const verdict = evaluate(structure, formula)
       expect(verdict, name).toBe(holdsNaively(structure, formula, new Map()))
       return verdict

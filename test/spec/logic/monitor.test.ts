@@ -1,7 +1,7 @@
 /** Checks that the incremental monitor finds a violation exactly when a full evaluation does. */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { invariant } from '../../../proofs/induction/configurations.js'
+import { abstractInvariant } from '../../../proofs/induction/invariant.js'
 import type { Formula, SymbolOf } from '../../../spec/logic/formula.js'
 import { all, not, or, some, when } from '../../../spec/logic/formula.js'
 import { makeMonitor } from '../../../spec/logic/monitor.js'
@@ -75,14 +75,14 @@ test('agrees with the naive evaluator on random statements after random changes'
         return
       }
     }),
-    { seed: 1, numRuns: 800 },
+    { seed: 1, numRuns: 1000 },
   )
   expect(broken).toBeGreaterThan(40)
 })
 
 test('agrees with a full check on slightly corrupted reachable states of ZAB', () => {
   const system = compileSystem(zab)
-  const statements = [...invariant, ...properties]
+  const statements = [...abstractInvariant, ...properties]
   const together = makeMonitor(zab, statements)
   const monitors = statements.map((statement) => makeMonitor(zab, [statement]))
   const [seen, broken] = [new Set<string>(), new Set<string>()]

@@ -3,7 +3,7 @@ import type { Formula, FunctionSymbol, RelationSymbol, Term, Variable } from '..
 import { and, choose, equal, falsehood, iff, not, or, truth, variable, when } from '../../../spec/logic/formula.js'
 import type { Structure } from '../../../spec/logic/structure.js'
 import { holds, sizeOf, valueOf } from '../../../spec/logic/structure.js'
-import { common } from '../../../spec/zab.js'
+import { zab } from '../../../spec/zab.js'
 import type { Random } from './universe.js'
 
 export type Bindings = ReadonlyMap<string, number>
@@ -92,8 +92,7 @@ const pool: readonly Variable[] = [
   variable('u', 'transaction'),
 ]
 
-// No term has the sort `configuration` unless a variable has it, so random formulas omit that sort.
-const symbols = [...common.rigid, ...common.state]
+const symbols = [...zab.rigid, ...zab.state]
 const relations = symbols.filter((symbol): symbol is RelationSymbol => symbol.kind === 'Relation')
 const functions = symbols.filter((symbol): symbol is FunctionSymbol => symbol.kind === 'Function')
 
@@ -139,7 +138,7 @@ export const randomFormula = (random: Random, scope: readonly Variable[], depth:
       }
     }
     case 3: {
-      const sort = pick(random, common.sorts)
+      const sort = pick(random, zab.sorts)
       return equal(
         randomTerm(random, sort, scope, Math.min(depth, 1)),
         randomTerm(random, sort, scope, Math.min(depth, 1)),

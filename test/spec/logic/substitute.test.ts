@@ -2,7 +2,7 @@
 import fc from 'fast-check'
 import { isRight } from 'fp-ts/lib/Either.js'
 import { expect, test } from 'vitest'
-import { invariant } from '../../../proofs/induction/configurations.js'
+import { abstractInvariant } from '../../../proofs/induction/invariant.js'
 import { evaluate } from '../../../spec/logic/evaluate.js'
 import type { Term } from '../../../spec/logic/formula.js'
 import { all, and, equal, some } from '../../../spec/logic/formula.js'
@@ -20,7 +20,7 @@ const small = { nodes: 2, epochs: 2, transactionsOfEpoch: 1 }
 /** The system without guards, so that every action is enabled in every state. */
 const unguarded = compileSystem({ ...zab, actions: zab.actions.map((action) => ({ ...action, guards: [] })) })
 
-const statements = [...invariant, ...properties]
+const statements = [...abstractInvariant, ...properties]
 
 test.each(zab.actions.map((action) => [action.name, action] as const))(
   'computes the weakest precondition of %s',

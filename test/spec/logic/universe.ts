@@ -1,5 +1,4 @@
 /** Small structures for spec/zab.ts that satisfy the axioms, with random or reachable states. */
-import { quorumOf, reconfigures, version } from '../../../spec/configurations.js'
 import type { SymbolOf } from '../../../spec/logic/formula.js'
 import type { CompiledSystem } from '../../../spec/logic/perform.js'
 import type { Change, Structure } from '../../../spec/logic/structure.js'
@@ -48,16 +47,11 @@ export const makeUniverse = ({ nodes, epochs, transactionsOfEpoch }: Sizes): Str
     quorum: names('q', quorums.length),
     epoch: names('e', epochs),
     transaction: transactions,
-    configuration: names('c', 2),
   })
   quorums.forEach((set, quorum) => {
     for (let node = 0; node < nodes; node++)
       setRelation(structure, member.symbol, [node, quorum], ((set >> node) & 1) === 1)
-    for (const configuration of [0, 1]) setRelation(structure, quorumOf.symbol, [quorum, configuration], true)
   })
-  // The last transaction proposes a second configuration with the same quorums.
-  assign(structure, version.symbol, [1], transactions.length - 1)
-  for (const zxid of [0, transactions.length - 1]) setRelation(structure, reconfigures.symbol, [zxid], true)
   for (let low = 0; low < epochs; low++)
     for (let high = low; high < epochs; high++) setRelation(structure, epochAtMost.symbol, [low, high], true)
   for (let low = 0; low < transactions.length; low++) {

@@ -52,12 +52,13 @@ const UNAUTHENTICATED_HINT =
   'the auth scheme requires an authenticated session. Use --auth digest:user:password or addauth'
 
 /**
- * Servers do not explain why a reconfig is invalid. One likely cause is an unquoted semicolon, which a Unix shell
+ * A response does not say why a reconfig is invalid. One likely cause is an unquoted semicolon, which a Unix shell
  * treats as the end of the command.
  */
 const RECONFIG_HINT =
-  "; write each server in quotes and with its client port, as in 'server.4=host:2888:3888;2181'. " +
-  'A member cannot change its host, quorum port or election port. At least one voter must remain'
+  '; add or remove at most one voter per request, and keep at least one. ' +
+  "Write each server in quotes and with its client port, as in 'server.4=host:2888:3888;2181'. A member's address " +
+  "must change in zoo.cfg first. For other causes, search the leader's log for reconfig.refused"
 
 /** Returns the zkCli.sh text and a suggested fix for an error code, or undefined if the code has no such text. */
 const messageFor = (code: string, { command, path, words = [] }: FailedCommand): string | undefined => {
@@ -85,7 +86,9 @@ const messageFor = (code: string, { command, path, words = [] }: FailedCommand):
     case 'UNIMPLEMENTED':
       return `KeeperErrorCode = Unimplemented for ${path}; the operation is unsupported or disabled on this server (-t requires extendedTypesEnabled)`
     case 'RECONFIGDISABLED':
-      return 'KeeperErrorCode = Reconfig is disabled; set reconfigEnabled=true in zoo.cfg'
+      return 'KeeperErrorCode = Reconfig is disabled; set reconfigEnabled=true in zoo.cfg on all servers'
+    case 'NEWCONFIGNOQUORUM':
+      return 'No quorum of new config is connected and up-to-date with the leader of last committed config; check with zab status that the new voters are ready, and see docs/reconfiguration.md#if-a-request-fails'
     case 'NOWATCHER':
       return `KeeperErrorCode = No such watcher for ${path}`
     case 'SESSIONEXPIRED':

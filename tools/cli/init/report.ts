@@ -105,8 +105,12 @@ export const reportAdded = (
   const promotion = promoted && promote(promoted, existing)
   const text = [
     `Created ${pluralize(servers.length, 'server')} in ${existing.out}, and updated zoo.cfg in the other folders.`,
-    'Check that the ensemble already serves clients, because the new servers could otherwise form a second one.',
-    'Then copy each new folder to its host and start the server:',
+    ...(existing.shared.reconfigEnabled
+      ? []
+      : [
+          'First check that the ensemble already serves clients, because the new servers could otherwise form a second one.',
+        ]),
+    'Copy each new folder to its host and start the server:',
     ...startInstructions(servers, existing),
     '',
     rest.text,
@@ -120,7 +124,7 @@ type JoinSteps = (lines: readonly string[], specs: readonly ServerSpec[], existi
 
 const joinByReconfig: JoinSteps = (lines, specs, { out, specs: members, unadvertised }) => {
   const cli = [...withTls(out), ...asAdmin(out), clientAddressesOf(votersIn(members))]
-  // One request adds all servers, because it ends their invitations.
+  // One request adds the voter and all observers, because it ends their invitations.
   const join = zabCommand('cli', cli, 'reconfig', '-add', linesOf([...unadvertised, ...specs]).join())
   const text = [
     'Wait until zab status shows each new server as ready at its own address. Then change the membership:',
@@ -131,7 +135,7 @@ const joinByReconfig: JoinSteps = (lines, specs, { out, specs: members, unadvert
     'If another reconfig request comes first, the ensemble refuses the new servers.',
     'In that case, follow docs/reconfiguration.md#if-the-invitation-has-ended',
     '',
-    'Replace the server lines in zoo.cfg on the other hosts with these, for their next start:',
+    'Then replace the server lines in zoo.cfg on the other hosts with these, for their next start:',
     ...lines.map(indent),
   ].join('\n')
   return { text, facts: { joins: [join] } }

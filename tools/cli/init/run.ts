@@ -96,7 +96,7 @@ const addServers = async (options: InitOptions): Promise<Either<string, InitRepo
   const specs = parseServerSpecs(servers, observers, TLS_CLIENT_PORT, existing.right.specs, readLastId(out))
   if (specs._tag === 'Left') return specs
   if (specs.right.length === 0) return left('no servers to add. List their hosts with --hosts or --observer-hosts')
-  if (!existing.right.shared.reconfigEnabled && votersIn(specs.right).length > 1)
+  if (votersIn(specs.right).length > 1)
     return left(
       'adding several voters at once could lose acknowledged writes. Give --hosts one host, and finish the printed ' +
         'steps before you add the next. See docs/reconfiguration.md',

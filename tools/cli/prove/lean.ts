@@ -82,6 +82,6 @@ const render = ({ proved, lean, seconds, theorems, problems }: Result): string =
     ...theorems.map(
       ({ name, statement, axioms }) => `${statement}\n'${name}' depends on axioms: [${axioms.join(', ')}]`,
     ),
-    `proved: ${theorems.length} theorems about src/core in ${seconds} s, with Lean ${lean}`,
+    `proved: ${theorems.length} theorems in ${seconds} s, with Lean ${lean}`,
   ].join('\n\n')
 }

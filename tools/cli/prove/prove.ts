@@ -29,7 +29,7 @@ import {
 } from '../../../proofs/induction/report.js'
 import { smtFile, smtFileName } from '../../../proofs/induction/smt.js'
 import { EXIT } from '../exit-code.js'
-import type { Flags, SystemName } from './flags.js'
+import type { Flags } from './flags.js'
 import type { Engine } from '../../../proofs/solvers/engine.js'
 import { select } from '../../../proofs/solvers/select.js'
 import { startZ3Pool } from '../../../proofs/solvers/z3-pool.js'
@@ -38,20 +38,17 @@ import { printReport, printResult, printText, reportUsageError } from '../output
 import type { SetStatus } from '../task.js'
 import { reportInterruption, runTask } from '../task.js'
 import { findCore, updateCore } from '../../../proofs/solvers/record.js'
-import type { Subject } from './subjects.js'
-import { subjectsOf } from './subjects.js'
+import type { Subject } from './subject.js'
+import { protocolSubject } from './subject.js'
 
 /** The number of seeds tried per obligation. A stability run (`--seeds`) tries only one seed per round. */
 const ATTEMPTS = 2
 
 /** Runs `zab prove` and returns the exit code. */
-export const prove = async (flags: Flags, subjects = subjectsOf(flags)): Promise<number> => {
-  for (const { name, audit, obligations } of subjects) {
-    // The audit checks that the obligations together form a complete proof.
-    const gaps = audit(obligations)
-    if (gaps.length > 0) return reportGaps(name, gaps, flags)
-  }
-  const [subject, ...others] = subjects
+export const prove = async (flags: Flags, subject = protocolSubject): Promise<number> => {
+  // The audit checks that the obligations together form a complete proof.
+  const gaps = subject.audit(subject.obligations)
+  if (gaps.length > 0) return reportGaps(gaps, flags)
   const selected = select(subject.obligations, flags.only, flags.conjunct)
   if (isLeft(selected)) {
     process.stderr.write(`error: ${selected.left}\n`)
@@ -65,7 +62,7 @@ export const prove = async (flags: Flags, subjects = subjectsOf(flags)): Promise
   try {
     return flags.record === true
       ? await record(engine, subject, obligations.filter(isInductive), flags)
-      : await proveWithEachSeed(engine, [{ ...subject, obligations }, ...others], flags)
+      : await proveWithEachSeed(engine, { ...subject, obligations }, flags)
   } finally {
     engine.close()
   }
@@ -74,35 +71,30 @@ export const prove = async (flags: Flags, subjects = subjectsOf(flags)): Promise
 /**
  * Prints the missing or unsound obligations that the audit found, and returns the exit code for an inconclusive proof.
  */
-const reportGaps = async (system: SystemName, gaps: readonly Gap[], flags: Flags): Promise<number> => {
+const reportGaps = async (gaps: readonly Gap[], flags: Flags): Promise<number> => {
   const conclusion = `NOT proved: the audit found ${gaps.length} gaps in the proof obligations. Check proofs/induction/obligations.ts, proofs/protocol/locality.ts and spec/properties.ts.`
-  await printResult(flags, { proved: false, system, gaps }, [...gaps.map(showGap), conclusion].join('\n'))
+  await printResult(flags, { proved: false, gaps }, [...gaps.map(showGap), conclusion].join('\n'))
   return EXIT.unknown
 }
 
-/** Runs each proof once per seed and prints the reports. Returns the exit code. */
-const proveWithEachSeed = async (engine: Engine, subjects: readonly Subject[], flags: Flags): Promise<number> => {
+/** Runs the proof once per seed and prints the reports. Returns the exit code. */
+const proveWithEachSeed = async (engine: Engine, subject: Subject, flags: Flags): Promise<number> => {
   const reports: Report[] = []
   const render = flags.seeds > 1 ? renderRun : renderText
-  for (const subject of subjects) {
-    if (flags.json !== true && subjects.length > 1)
-      await printText(`${reports.length > 0 ? '\n' : ''}${subject.title}\n\n`)
-    for (let seed = flags.seed; seed < flags.seed + flags.seeds; seed += 1) {
-      const task = await runTask(`seed ${seed}: no obligation discharged`, (setStatus) =>
-        proveOnce(engine, subject, flags, seed, setStatus),
-      )
-      if (isLeft(task)) return reportInterruption(flags, task.left)
-      reports.push(task.right)
-      if (flags.json !== true) await printReport(`${render(task.right)}\n`)
-    }
+  for (let seed = flags.seed; seed < flags.seed + flags.seeds; seed += 1) {
+    const task = await runTask(`seed ${seed}: no obligation discharged`, (setStatus) =>
+      proveOnce(engine, subject, flags, seed, setStatus),
+    )
+    if (isLeft(task)) return reportInterruption(flags, task.left)
+    reports.push(task.right)
+    if (flags.json !== true) await printReport(`${render(task.right)}\n`)
   }
   const coversAllObligations = flags.only === undefined && flags.conjunct === undefined
   if (flags.json === true) {
     const objects = reports.map(renderJson).join(',\n')
     await printText(reports.length > 1 ? `[${objects}]\n` : `${objects}\n`)
   } else if (coversAllObligations && reports.every(isProved)) {
-    const theorems = subjects.map(({ system, conclusion }) => renderTheorem(system, conclusion))
-    await printText(`\n${[...theorems, renderGuarantees(properties)].join('\n\n')}\n`)
+    await printText(`\n${renderTheorem(subject.system, subject.conclusion)}\n\n${renderGuarantees(properties)}\n`)
   }
   return exitCodeOf(reports)
 }
@@ -118,7 +110,7 @@ export const exitCodeOf = (reports: readonly Report[]): number => {
 /** Sends every obligation to the solver, starting from the given seed, and returns the timed results. */
 const proveOnce = async (
   engine: Engine,
-  { name, system, cores, obligations }: Subject,
+  { system, cores, obligations }: Subject,
   flags: Flags,
   seed: number,
   setStatus: SetStatus,
@@ -141,7 +133,7 @@ const proveOnce = async (
     },
   )
   const seconds = (performance.now() - startMs) / 1000
-  return { system: name, engine: engine.name, seed, results, seconds, asked: obligations.length }
+  return { engine: engine.name, seed, results, seconds, asked: obligations.length }
 }
 
 /** Updates the unsat cores of the given obligations. Keeps the cores of all other obligations that still exist. */
@@ -163,11 +155,7 @@ const record = async (
   const unproved = [...found.keys()].filter((name) => found.get(name) === undefined)
   const lines = unproved.map((name) => `not proved, so its hypotheses were not recorded: ${name}\n`)
   const recorded = found.size - unproved.length
-  await printResult(
-    flags,
-    { system: subject.name, recorded, unproved },
-    `${lines.join('')}${recorded} unsat cores recorded`,
-  )
+  await printResult(flags, { recorded, unproved }, `${lines.join('')}${recorded} unsat cores recorded`)
   return unproved.length === 0 ? EXIT.held : EXIT.unknown
 }
 
@@ -215,6 +203,6 @@ const exportSmtLib = async (
     writeFileSync(path.join(directory, smtFileName(obligation)), smtFile(proof.system, obligation, hypotheses))
   }
   const files = obligations.length
-  await printResult(flags, { system: proof.name, directory, files }, `wrote ${files} files to ${directory}`)
+  await printResult(flags, { directory, files }, `wrote ${files} files to ${directory}`)
   return EXIT.held
 }

@@ -46,7 +46,7 @@ interface Ensemble {
   readonly servers: readonly Identified[]
   readonly rows: readonly Row[]
   readonly leader: Identified
-  /** The committed and pending quorum systems of all ready servers. A decision needs a quorum in each. */
+  /** The committed and pending quorum systems of all ready servers. The next leader may use any of them. */
   readonly systems: readonly QuorumSystem[]
 }
 

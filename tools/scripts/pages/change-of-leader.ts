@@ -275,8 +275,6 @@ const showDurable = (durable: Durable<Transaction>): string => {
       return `log truncated after ${Zxids.show(durable.zxid)}`
     case 'Snapshot':
       return `snapshot up to ${Zxids.show(durable.zxid)}`
-    case 'Configuration':
-      return `configuration ${Zxids.show(durable.configuration.version)}`
   }
 }
 

@@ -78,8 +78,8 @@ const leaderMessages: RowsByType<LeaderMessage<unknown>['type']> = {
   COMMIT: [{ position: 12, purpose: 'Commits a proposal', clause: 'BCAST-6' }],
   INFORM: [{ position: 13, purpose: 'Sends a committed transaction to an observer', clause: 'OBS-2' }],
   PING: [{ position: 14, purpose: 'Checks that the learner is alive', clause: 'BCAST-8' }],
-  COMMITANDACTIVATE: [{ position: 16, purpose: 'Commits and activates a new configuration', clause: 'RECFG-5' }],
-  INFORMANDACTIVATE: [{ position: 17, purpose: 'Activates a new configuration on an observer', clause: 'RECFG-5' }],
+  COMMITANDACTIVATE: [{ position: 16, purpose: 'Commits a new configuration', clause: 'RECFG-5' }],
+  INFORMANDACTIVATE: [{ position: 17, purpose: 'Carries a committed configuration to an observer', clause: 'RECFG-5' }],
 }
 
 /** Returns the Markdown table. `withReferences` fills in its empty clause links. */

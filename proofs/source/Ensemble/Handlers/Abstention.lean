@@ -2,9 +2,8 @@ import Ensemble.Handlers.Storage
 /-!
 # The votes of a server with a lost disk
 
-Such a server never detects a first start, because it has found damage or lacks a blank vote from its survivor. A voter
-therefore keeps abstaining, and an observer never votes for itself. Election.lean concludes that neither becomes a
-leader.
+Such a server never detects a first start, because it has found damage or lacks a blank vote from its survivor. It
+therefore keeps abstaining. Election.lean concludes that it does not become a leader.
 
 `p` is a state of the core. `votes` is a Map from the id of a server to its recorded vote.
 -/
@@ -14,7 +13,7 @@ open Source Core Unfolding
 variable {env : Env} {p vote : V} {E : Expect} {disk : Disk} {unsynced : List (Int × Disk)} {state : Log} {loss : Loss}
   {votes : List V}
 
-/-! ## Maps and Sets -/
+/-! ## Maps -/
 
 theorem mem_newMap {l : List V} {pair} (member : pair ∈ Js.newMap l) : pair ∈ l :=
   List.foldlRecOn (motive := fun map : List V => ∀ pair ∈ map, pair ∈ l) _ _ (by simp)
@@ -25,13 +24,6 @@ theorem same_number {id : Int} {v : V} : Js.same (.number id) v ↔ v = .number 
 
 theorem includes_number {id : Int} {l : List V} : Js.includes l (.number id) ↔ .number id ∈ l := by
   simp [Js.includes, same_number]
-
-theorem mem_newSet {id : Int} {l : List V} (member : .number id ∈ l) : .number id ∈ Js.newSet l := by
-  induction l using log_induction with
-  | nil => exact member
-  | concat l v ih =>
-    rw [Js.newSet, List.foldl_append, ← Js.newSet]
-    grind [includes_number]
 
 /-! ## The recorded votes -/
 
@@ -60,14 +52,10 @@ theorem Loss.AdmitsAll.get (all : loss.AdmitsAll votes) (id) : loss.Admits id (J
 
 attribute [folded] Vote.isAbstention ElectionIncomplete.isDeclared ElectionIncomplete.shouldWithdraw
 
-/-- The vote cannot make this server a leader. A voter abstains, and an observer names another server. -/
-def IsModest (env : Env) (vote : V) : Prop :=
-  Vote.isAbstention vote = Quorum.isVoter env.quorums env.n ∧ (Vote.isAbstention vote ∨ vote.leader ≠ env.n)
-
 /-- What a LOOKING server with a lost disk keeps in its role. -/
-def Abstains (env : Env) (loss : Loss) (role : V) : Prop :=
-  loss.AdmitsAll (role.get "received").list ∧ IsModest env (role.get "proposal") ∧
-    ((role.get "finalizing").bool → ¬Vote.isAbstention (role.get "proposal"))
+def Abstains (loss : Loss) (role : V) : Prop :=
+  loss.AdmitsAll (role.get "received").list ∧ Vote.isAbstention (role.get "proposal") ∧
+    (role.get "finalizing").bool = false
 
 namespace Base
 variable (base : Base env E (fields p) disk unsynced state) (lost : disk.loss = some loss)
@@ -78,13 +66,13 @@ theorem undeclared : ElectionIncomplete.isDeclared p = false := by
   path [ElectionIncomplete.isDeclared, knows.undeclared]
 
 /-- The server does not take the ensemble for a new one. -/
-theorem detectFirstStart (all : loss.AdmitsAll votes) (rules) :
-    Base env E (fields (ElectionIncomplete.detectFirstStart rules p votes)) disk unsynced state := by
+theorem detectFirstStart (all : loss.AdmitsAll votes) (config) :
+    Base env E (fields (ElectionIncomplete.detectFirstStart config p votes)) disk unsynced state := by
   have incomplete : p.get "incomplete" ≠ .undefined := (base.aware.lost (by simp [lost])).1
   have knows : KnowsOfLoss _ _ ((p.get "incomplete").get "loss") _ := base.aware.knows loss lost
   have self : (p.get "self").int = env.n := base.static.self
   have undeclared := base.undeclared lost
-  generalize result : ElectionIncomplete.detectFirstStart rules p votes = q
+  generalize result : ElectionIncomplete.detectFirstStart config p votes = q
   rw [show fields q = { fields p with incomplete := q.get "incomplete" } by simp [← result, incomplete, fields]]
   subst result
   refine { base with
@@ -94,32 +82,22 @@ theorem detectFirstStart (all : loss.AdmitsAll votes) (rules) :
   | damaged => rcases knows.damaged rfl with reported | reported <;> simp [incomplete, undeclared, reported]
   | wiped survivor =>
     have ⟨other, voter⟩ := knows.wiped survivor rfl
-    have member := base.static.allVoters (includes_number.1 voter)
     have notBlank := all.get survivor rfl
-    simp [incomplete, undeclared, self, Zxid.zero] at member notBlank ⊢
+    simp [incomplete, undeclared, self, Zxid.zero, base.static.quorums.2] at notBlank ⊢
     intros
-    exact ⟨_, mem_newSet (id := survivor) (by simpa using member),
-      by simpa [other, Zxid.zero] using fun _ => notBlank⟩
+    exact ⟨_, includes_number.1 voter, by simp [other, Zxid.zero]; grind⟩
 
-theorem ownVote : IsModest env (ElectionElection.ownVote env.config p) := by
+theorem ownVote : Vote.isAbstention ((ElectionElection.ownVote env.config p).get "vote") := by
   have incomplete : p.get "incomplete" ≠ .undefined := (base.aware.lost (by simp [lost])).1
-  have self : (p.get "self").int = env.n := base.static.self
-  path [IsModest, Vote.isAbstention, base.static.isVotingMember, base.abstains (by simp [lost]), incomplete, self,
-    (base.aware.knows loss lost).validId, apply_ite V.int, Core.Zxid.zxid]
+  path [Vote.isAbstention, base.abstains (by simp [lost]), incomplete, apply_ite V.int]
 
-/-- Only an observer adopts a vote, and never an abstention. -/
-theorem shouldAdopt {current} (adopts : ElectionElection.shouldAdopt env.config p vote current) :
-    Vote.isAbstention vote = false ∧ Quorum.isVoter env.quorums env.n = false := by
-  have self : (p.get "self").int = env.n := base.static.self
-  path [adopts, base.static.isVotingMember, base.abstains (by simp [lost]), self]
+theorem shouldAdopt {current} : ElectionElection.shouldAdopt env.config p vote current = false := by
+  simp [base.abstains (by simp [lost])]
 
 /-- A server is not its own survivor. -/
-theorem recordOwnVote (all : loss.AdmitsAll votes) {round} :
-    loss.AdmitsAll (ElectionElection.recordOwnVote p votes vote round) := by
-  unfold ElectionElection.recordOwnVote
-  split
-  · exact all.add fun wiped => absurd base.static.self ((base.aware.knows loss lost).wiped _ wiped).1
-  · exact all
+theorem admitsOwn (all : loss.AdmitsAll votes) : loss.AdmitsAll (votes ++ [.array [p.get "self", vote]]) :=
+  List.forall_mem_append.2 ⟨all, List.forall_mem_singleton.2 fun wiped =>
+    absurd base.static.self ((base.aware.knows loss lost).wiped _ wiped).1⟩
 
 end Base
 

@@ -61,6 +61,22 @@ theorem flatMap_ite {test} [Decidable test] {l m : List V} :
 
 attribute [scoped simp] flatMap_ite List.flatMap_map
 
+attribute [folded] ElectionNotify.notifyOne ElectionNotify.notifyVoters ElectionHints.knownVoters
+  ElectionHints.electorateOf ElectionHints.withHint
+
+@[local simp] theorem notifyOne_silent {config id} :
+    (ElectionNotify.notifyOne config p id).flatMap Effect.of = [] := by
+  simp [ElectionNotify.notifyOne, Effect.of]
+
+@[local simp] theorem notifyVoters_silent {config} :
+    (ElectionNotify.notifyVoters config p).flatMap Effect.of = [] := by
+  simp [ElectionNotify.notifyVoters, List.flatMap_assoc]
+
+@[local simp] theorem withHint_get {role id hint key} (other : key ≠ "hints") :
+    (ElectionHints.withHint role id hint).get key = role.get key := by simp [ElectionHints.withHint, other]
+
+attribute [local simp] List.flatMap_assoc
+
 /-- The effect closes a connection. -/
 @[path_simp] def IsClose : Effect → Prop
   | .closeLeader _ | .closeLearner _ => True
@@ -111,13 +127,13 @@ theorem base_after (base : Base env E (fields p) h.disk h.unsynced h.state) (rep
 /-- The host does not report `Started` to a running core, and it reports `Persisted` only for durable writes. -/
 theorem reported_kind (reports : h.MayReport env.n event h') :
     (event.get "kind").str ∈ ["Notified", "TimerFired", "Submitted", "Progressed", "Persisted", "LogSought",
-      "Connected", "Disconnected", "Received"] ∧
+      "Connected", "Disconnected", "Received", "Polled", "Resigned"] ∧
     ((event.get "kind").str = "Persisted" → ∀ old ∈ h'.unsynced, (event.get "token").int < old.1) := by
   cases reports <;> simp_all [Concerns] <;> grind
 
 /-- A stopped server only refuses connections and transactions. -/
 theorem Stopped.handle (stopped : Stopped env p h c) (reports : h.MayReport env.n event h')
-    (other : (event.get "kind").str ≠ "Notified") : Good env 5 (Stopped env) h' c (Peer.handle env.config p event) := by
+    (other : IsForRole event) : Good env 5 (Stopped env) h' c (Peer.handle env.config p event) := by
   obtain ⟨role, E, base⟩ := stopped
   have base := base_after base reports
   have ⟨kind, durable⟩ := reported_kind reports
@@ -157,7 +173,7 @@ structure Looking (env : Env) (p : V) (h : Host) (c : Memory) : Prop where
   base : Base env .idle (fields p) h.disk h.unsynced h.state
   closed : h.uplink = none
   blank : Waiting ((p.get "role").get "waiting").list (lines% h)
-  abstains : ∀ loss ∈ h.disk.loss, Abstains env loss (p.get "role")
+  abstains : ∀ loss ∈ h.disk.loss, Abstains loss (p.get "role")
 
 theorem Looking.leaving (looking : Looking env p h c) : Leaving env (fields p) (p.get "role") h :=
   ⟨⟨_, looking.base⟩, by simp [looking.closed], fun _ => looking.blank⟩
@@ -196,53 +212,48 @@ include lost
 /-- The coupling survives any change of the role that keeps `Abstains`. -/
 theorem Looking.abstain (looking : Looking env p h c)
     (same : fields q = fields p ∧ q.role.kind = p.role.kind ∧ q.role.get "waiting" = p.role.get "waiting")
-    (abstains : Abstains env loss (q.get "role")) : Looking env q h c :=
+    (abstains : Abstains loss (q.get "role")) : Looking env q h c :=
   ⟨same.2.1.trans looking.role, same.1 ▸ looking.base, looking.closed, same.2.2 ▸ looking.blank, by simpa [lost]⟩
 
-attribute [local path_simp] Abstains IsModest
+attribute [local path_simp] Abstains
 
-/-- An abstention ends no election, and an observer's vote names another server. -/
+/-- An abstention ends no election. -/
 theorem tryFinalize_lost {role l clauses} (looking : Looking env p h c) (same : p.get "role" = role)
-    (low : 4 ≤ r ∨ 2 ≤ r ∧ (role.get "waiting").list = []) (none : l.flatMap Effect.of = []) :
+    (none : l.flatMap Effect.of = []) :
     Good env r (Looking env) h c (ElectionElection.tryFinalize env.config (Step.outcome p l clauses) role) := by
   subst same
-  have self : (p.get "self").int = env.n := looking.base.static.self
-  walk [looking.abstain lost, Looking.leaving (c := c)] given [looking.abstains loss lost, self, low, none]
+  walk given [looking.abstains loss lost, none]
 
-/-- The server records a vote that does not name it. -/
+/-- The server records a vote, and does not adopt it. -/
 theorem countVote_lost {role sender notification} (looking : Looking env p h c) (same : role = p.get "role")
-    (admits : loss.Admits sender notification) (other : (notification.get "vote").leader ≠ env.n) :
+    (admits : loss.Admits sender notification) :
     Good env 5 (Looking env) h c (ElectionElection.countVote env.config p role sender notification) := by
   subst same
   have base := looking.base
-  have ⟨old, modest, waits⟩ := looking.abstains loss lost
+  have ⟨old, abstains, waits⟩ := looking.abstains loss lost
   unfold ElectionElection.countVote
-  extract_lets _ _ vote round isLater kept sent votes informed inRound current offered proposal received
+  extract_lets _ _ vote round isLater kept sent votes informed inRound before current offered best proposal _ received
   have add {votes} (all : loss.AdmitsAll votes) : loss.AdmitsAll (Js.newMap (votes ++ [.array sent])) :=
-    all.add (by simpa [Loss.Admits] using admits)
+    all.add admits
   have keeps : loss.AdmitsAll kept := by unfold kept; split; nofun; exact old
   have base : Base env .idle (fields inRound) h.disk h.unsynced h.state := by
     simp only [inRound, fields_round, informed]
     split
     · exact base.detectFirstStart lost (add keeps) _
     · exact base
-  have new : IsModest env proposal := by
-    refine List.foldlRecOn (motive := IsModest env) _ _ (by have := base.ownVote lost; grind)
-      fun old best each member => ?_
-    split
-    · have ⟨real, observes⟩ := base.shouldAdopt (vote := each) (current := old) lost ‹_›
-      obtain rfl : each = vote := by simpa [offered, modest.1, observes] using member
-      exact ⟨real.trans observes.symm, .inr other⟩
-    · exact best
-  have all : loss.AdmitsAll received := add (base.recordOwnVote lost keeps)
-  clear_value received proposal inRound
+  have new : Vote.isAbstention proposal := by
+    refine List.foldlRecOn (motive := fun best : V => Vote.isAbstention (best.get "vote")) _ _ ?_ fun _ old _ _ => ?_
+    · simpa only [current, abstains, Bool.or_true, if_true] using base.ownVote lost
+    · simpa only [base.shouldAdopt lost, Bool.false_eq_true, if_false] using old
+  have all : loss.AdmitsAll received := add (looking.base.admitsOwn lost keeps)
+  clear_value received proposal best inRound
   exact tryFinalize_lost lost ⟨by path [looking.role], by rwa [fields_role], looking.closed,
-    by simpa +zetaDelta using looking.blank, by path [lost, all, new, modest, waits]⟩ (by simp) (by simp)
-    (by open Blind in path)
+    by simpa +zetaDelta using looking.blank, by path [lost, all, new, waits]⟩
+    (get_set.trans (if_pos rfl)) (by open Blind in path)
 
 /-- A vote makes the server at most a learner. -/
 theorem onVote_lost {sender notification} (looking : Looking env p h c) (admits : loss.Admits sender notification) :
-    Good env 5 (Looking env) h c (ElectionElection.onVote env.config p sender notification) := by
+    Good env 5 (Looking env) h c (ElectionElection.onVote env.config p p.role sender notification) := by
   have abstains := looking.abstains loss lost
   have self : (p.get "self").int = env.n := looking.base.static.self
   have leaving {q} (same : fields q = fields p ∧ q.role.get "waiting" = p.role.get "waiting") :
@@ -275,50 +286,58 @@ theorem startElection_good (base : Base env .idle (fields p) h.disk h.unsynced h
     open Blind in walk [either, looking_like (c := c) base closed blank lost, Looking.leaving (c := c)]
       given [low, lost]
   | some loss =>
-    have informed := base.detectFirstStart (votes := []) lost nofun (env.config.get "rules")
+    have informed := base.detectFirstStart (votes := []) lost nofun env.config
     refine tryFinalize_lost lost ⟨by simp, by rwa [fields_role, fields_round], closed, by simpa using blank, ?_⟩
-      (get_set.trans (if_pos rfl)) (by simpa using low) (by path)
+      (get_set.trans (if_pos rfl)) (by path)
     simp only [lost, Option.mem_some, forall_eq', Abstains, get_set, String.reduceEq, if_true, if_false]
-    exact ⟨base.recordOwnVote (votes := []) lost nofun, informed.ownVote lost, by simp⟩
+    exact ⟨fun pair member => base.admitsOwn (votes := []) lost nofun pair (mem_newMap member),
+      Base.ownVote (by rwa [fields_round]) lost, by simp⟩
 
 /-- A declared server has lost nothing, so it may withdraw in any role that it can leave. -/
-theorem withdraw_good {clauses}
-    (leaving : ((p.get "role").get "kind").str ≠ "Stopped" → Leaving env (fields p) (p.get "role") h)
-    (withdraws : ElectionIncomplete.shouldWithdraw (env.config.get "rules") p (event.get "from").int
-      (event.get "notification")) :
+theorem withdraw_good {clauses sender notification} (leaving : Leaving env (fields p) (p.get "role") h)
+    (withdraws : ElectionIncomplete.shouldWithdraw (env.config.get "rules") p sender notification) :
     Good env 5 K h c (Step.become (p.set "incomplete" ElectionElection.WITHDRAWN)
       (V.empty.set "role" (.string "Looking")) clauses .undefined) := by
   unfold ElectionIncomplete.shouldWithdraw at withdraws
   simp only [Bool.and_eq_true] at withdraws
-  have ⟨declared, running⟩ := withdraws.1.1
-  have ⟨⟨E, base⟩, uplink, waiting⟩ := leaving (by simpa using running)
-  exact .become ⟨⟨E, base.withdraw declared⟩, by simpa using uplink, by simpa using waiting⟩
+  have ⟨⟨E, base⟩, uplink, waiting⟩ := leaving
+  exact .become ⟨⟨E, base.withdraw withdraws.1.1⟩, by simpa using uplink, by simpa using waiting⟩
 
-/-- A server that is not LOOKING only answers a notification, unless it withdraws. -/
-theorem notified_elsewhere (kind : (event.get "kind").str = "Notified")
-    (role : ((p.get "role").get "kind").str ≠ "Looking")
-    (leaving : ((p.get "role").get "kind").str ≠ "Stopped" → Leaving env (fields p) (p.get "role") h)
-    (keeps : ∀ q, q.get "role" = p.get "role" → fields q = fields p → K q h c) :
-    Good env 5 K h c (Peer.handle env.config p event) := by
-  walk [keeps] given [kind, role] with
-  | Step.become (V.set _ "incomplete" _) _ _ _ =>
-    exact withdraw_good (event := event) leaving (by path)
+/-- A stopped server only collects votes, and sends its final one. -/
+theorem Stopped.notified {sender notification} (stopped : Stopped env p h c) :
+    Good env 5 (Stopped env) h c (ElectionElection.onNotification env.config p sender notification) := by
+  open Blind in walk given [stopped.role] with
+  | Step.stay _ _ => exact .stay ⟨by path, by simpa using stopped.base⟩
+
+/-- A leader or a learner only answers a notification, unless it withdraws. -/
+theorem notified_elsewhere {sender notification} (role : p.role.kind ≠ "Looking" ∧ p.role.kind ≠ "Stopped")
+    (leaving : Leaving env (fields p) (p.get "role") h) (unchanged : K p h c) :
+    Good env 5 K h c (ElectionElection.onNotification env.config p sender notification) := by
+  walk [withdraw_good (sender := sender) (notification := notification) leaving] given [role]
 
 /-- A LOOKING server handles the vote in a notification. -/
-theorem Looking.onVote {sender notification} (looking : Looking env p h c)
+theorem Looking.onVote {role sender notification} (looking : Looking env p h c) (same : role = p.role)
     (admits : ∀ loss ∈ h.disk.loss, loss.Admits sender notification) :
-    Good env 5 (Looking env) h c (ElectionElection.onVote env.config p sender notification) := by
+    Good env 5 (Looking env) h c (ElectionElection.onVote env.config p role sender notification) := by
+  subst same
   cases lost : h.disk.loss with
   | some loss => exact onVote_lost lost looking (admits loss lost)
   | none =>
     have like := looking_like (c := c) looking.base looking.closed looking.blank lost
     open Blind in walk [either, like, Looking.leaving (c := c)] given [looking.role, lost]
 
-/-- Notifications, timers, and the other events that do not change the host. -/
-theorem Looking.vote (looking : Looking env p h c)
-    (kind : (event.get "kind").str ∈ ["Notified", "TimerFired", "Submitted", "Progressed", "LogSought"])
-    (fixed : env.IsFixed event)
-    (survives : ∀ survivor, h.disk.loss = some (.wiped survivor) → ¬IsBlankVote event survivor) :
+/-- The hint in a notification changes nothing that matters. -/
+theorem Looking.notified {sender notification} (looking : Looking env p h c)
+    (admits : ∀ loss ∈ h.disk.loss, loss.Admits sender notification) :
+    Good env 5 (Looking env) h c (ElectionElection.onNotification env.config p sender notification) := by
+  walk [withdraw_good (sender := sender) (notification := notification) looking.leaving] given [looking.role] with
+  | ElectionElection.onVote _ _ _ _ _ =>
+    exact Looking.onVote ⟨by path, by simpa using looking.base, looking.closed, by simpa using looking.blank,
+      by simpa [Abstains] using looking.abstains⟩ (by simp) (by simpa [Loss.Admits] using admits)
+
+/-- Timers, and the other events that do not change the host. -/
+theorem Looking.onOther (looking : Looking env p h c)
+    (kind : (event.get "kind").str ∈ ["TimerFired", "Submitted", "Progressed", "LogSought"]) :
     Good env 5 (Looking env) h c (Peer.handle env.config p event) := by
   by_cases timer : (event.get "kind").str = "TimerFired"
   · cases lost : h.disk.loss with
@@ -326,20 +345,7 @@ theorem Looking.vote (looking : Looking env p h c)
     | none =>
       have like := looking_like (c := c) looking.base looking.closed looking.blank lost
       walk [like, Looking.leaving (c := c)] given [timer, looking.role, lost]
-  by_cases notified : (event.get "kind").str = "Notified"
-  case neg => walk given [kind, timer, notified, looking.role]
-  have votes {q} (looking : Looking env q h c) :=
-    looking.onVote (sender := (event.get "from").int) (notification := event.get "notification")
-      fun _ lost wiped state zero => Decidable.by_contra fun blank =>
-        survives _ (wiped ▸ lost) ⟨notified, rfl, state, zero, blank⟩
-  walk [votes] given [notified] with
-  | Step.become (V.set _ "incomplete" _) _ _ _ =>
-    exact withdraw_good (event := event) (fun _ => looking.leaving) (by path)
-  | KnownConfigurations.activate _ _ =>
-    refine activate_good looking.base nofun ((fixed.whenEnabled (by path)).notified notified) fun q role base => ?_
-    have looking : Looking env q h c :=
-      ⟨role ▸ looking.role, base, looking.closed, role ▸ looking.blank, role ▸ looking.abstains⟩
-    walk [either, votes, looking.leaving]
+  walk given [kind, timer, looking.role]
 
 /-- An event on a learner's connection may change the waiting learners. Only a new connection adds a learner. -/
 theorem Looking.wait {kind id} (looking : Looking env p h c) (concerns : Concerns event kind "learner" id)
@@ -360,11 +366,10 @@ theorem Looking.wait {kind id} (looking : Looking env p h c) (concerns : Concern
 
 /-- A LOOKING server obeys the contract at each event. -/
 theorem Looking.handle (looking : Looking env p h c) (reports : h.MayReport env.n event h')
-    (fixed : env.IsFixed event) : Good env 5 (Looking env) h' c (Peer.handle env.config p event) := by
+    (other : IsForRole event) : Good env 5 (Looking env) h' c (Peer.handle env.config p event) := by
   have ⟨role, base, closed, blank, abstains⟩ := looking
   cases reports with
-  | other kind survives => exact looking.vote (by path [kind]) fixed survives
-  | sought kind => exact looking.vote (by path [kind]) fixed (by simp [IsBlankVote, kind])
+  | other kind | sought kind => exact looking.onOther (by path [kind, other])
   | persisted kind =>
     walk given [kind] with
     | Peer.onPersisted _ _ _ =>
@@ -381,7 +386,7 @@ theorem Looking.handle (looking : Looking env p h c) (reports : h.MayReport env.
   | lostLeader id concerns =>
     have looking : Looking env p (h.run (.closeLeader id)) c := { looking with closed := by simp [Host.run, closed] }
     walk given [role, concerns.1, concerns.2.1]
-  | fromLeader k _ _ uplink => simp [closed] at uplink
+  | fromLeader k _ _ _ uplink => simp [closed] at uplink
   | accepted k concerns _ sent =>
     exact Looking.wait (by exact { looking with blank := blank.move (by path [sent]) }) concerns (by simp)
       (by simp [lines, Transcripts.on, sent])

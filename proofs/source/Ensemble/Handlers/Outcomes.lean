@@ -14,9 +14,9 @@ and `z` is a zxid.
 namespace Ensemble
 open Source Core Unfolding
 
-attribute [folded] KnownConfigurations.isEnabled FastCopy.withRole FastCopy.withHistory FastCopy.withWrites
+attribute [folded] Membership.isEnabled FastCopy.withRole FastCopy.withHistory FastCopy.withWrites
   Step.outcome Step.stay Step.become Step.persist Step.andThen Step.forEach
-attribute [path_simp] Effect.of Write.of Message.of KeepsVoters IsPlain
+attribute [path_simp] Effect.of Write.of Message.of KeepsVoters
 
 /-- The fixed settings of server `n`. -/
 structure Env where
@@ -33,11 +33,17 @@ def Quorums (system : V) : QuorumSystem where
 /-- The contract of this server. -/
 abbrev Env.Accepts (env : Env) := Ensemble.Accepts (Quorums env.quorums) env.n
 
+/-- What this server may rely on. -/
+abbrev Env.Sane (env : Env) := Ensemble.Sane (Quorums env.quorums)
+
+/-- Each role has its own theorem for this event. Step.lean treats the other events for all roles together. -/
+@[path_simp] def IsForRole (event : V) : Prop := (event.get "kind").str ∉ ["Notified", "Polled", "Resigned"]
+
 /-- The event does not change the voters of this server. -/
 def Env.IsFixed (env : Env) (event : V) : Prop := AllowsReconfiguration env.config → AsksForNoChange env.quorums event
 
 theorem Env.IsFixed.whenEnabled {env : Env} {event} (fixed : env.IsFixed event)
-    (enabled : KnownConfigurations.isEnabled env.config) : AsksForNoChange env.quorums event :=
+    (enabled : Membership.isEnabled env.config) : AsksForNoChange env.quorums event :=
       fixed (eq_of_beq enabled)
 
 /-! ## Lists of effects -/
@@ -176,6 +182,8 @@ structure Static (env : Env) (f : Fields) : Prop where
   committed : f.committed = env.quorums
   lastSeen : f.lastSeen = env.quorums
 
+theorem Static.same (static : Static env f) : f.committed = f.lastSeen := static.committed.trans static.lastSeen.symm
+
 /-- The field `incomplete` fits the disk. -/
 structure IsAware (env : Env) (incomplete : V) (current : Int) (loss : Option Loss) : Prop where
   /-- Without a loss, only a server that has never adopted an epoch is incomplete. -/
@@ -281,7 +289,7 @@ theorem ite {test : Prop} [Decidable test] {a b} (yes : test → Good env r K h 
     Good env r K h c (if test then a else b) := by split <;> simp [*]
 
 /-- A proof may assume `Sane`, because the proof about the ensemble supplies it. -/
-theorem rely (good : Sane h c → Good env r K h c o) : Good env r K h c o := Accepts.rely good
+theorem rely (good : env.Sane h c → Good env r K h c o) : Good env r K h c o := Accepts.rely good
 
 theorem mono (good : Good env r J h c o) (weaker : ∀ p h c, J p h c → K p h c) : Good env r K h c o :=
   Accepts.mono good fun h c => by unfold Ends; split; exact weaker _ _ _; exact id

@@ -1,6 +1,7 @@
 import Ensemble.Handlers.Election
 import Ensemble.Handlers.Leader.Events
 import Ensemble.Handlers.Learner.Events
+import Ensemble.Protocol.Implements
 /-!
 # `step` obeys the contract
 
@@ -49,27 +50,48 @@ theorem Coupled.leaving (coupled : Coupled env p h c) (running : ((p.get "role")
 
 /-! ## Events -/
 
+theorem Coupled.same (coupled : Coupled env p h c) (same : q.get "role" = p.get "role" ∧ fields q = fields p) :
+    Coupled env q h c := coupled.move same.1 fun _ base => same.2 ▸ base
+
+theorem Coupled.notified {sender notification} (coupled : Coupled env p h c)
+    (admits : ∀ loss ∈ h.disk.loss, loss.Admits sender notification) :
+    Good env 5 (Coupled env) h c (ElectionElection.onNotification env.config p sender notification) := by
+  cases id coupled with
+  | stopped old => exact old.notified.mono fun _ _ _ => .stopped
+  | looking old => exact (old.notified admits).mono fun _ _ _ => .looking
+  | leading old | learning old =>
+    exact notified_elsewhere (by path [old.role]) (coupled.leaving (by path [old.role])) coupled
+
+attribute [local folded] Stall.limitMs Stall.attemptOf in
+/-- A poll may end the role, like a timer. -/
+theorem Coupled.polled {hasProgressed others} (coupled : Coupled env p h c) :
+    Good env 5 (Coupled env) h c (Stall.onPolled env.config p hasProgressed others) := by
+  by_cases stopped : p.role.kind = "Stopped"
+  · walk given [stopped]
+  · have leaving := coupled.leaving stopped
+    walk [either, coupled.same]
+
+theorem Coupled.resigned (coupled : Coupled env p h c) :
+    Good env 5 (Coupled env) h c (ElectionShutdownVote.onResigned p) := by
+  walk with
+  | Step.stay (V.set _ _ _) _ => exact .stay (.stopped ⟨by path, by simpa using coupled.base⟩)
+
 /-- The outcome of each event is good, in each role. -/
-theorem handle_good (coupled : Coupled env p h c) (reports : h.MayReport env.n event h')
-    (fixed : env.IsFixed event) (voters : h'.HasReceivedNoChange (Quorums env.quorums)) :
+theorem handle_good (coupled : Coupled env p h c) (reports : h.MayReport env.n event h') (fixed : env.IsFixed event) :
     Good env 5 (Coupled env) h' c (Peer.handle env.config p event) := by
-  have anyEvent (role : ((p.get "role").get "kind").str ≠ "Looking")
-      (others : (event.get "kind").str ≠ "Notified" → Good env 5 (Coupled env) h' c (Peer.handle env.config p event)) :
-      Good env 5 (Coupled env) h' c (Peer.handle env.config p event) := by
-    refine Classical.byCases (fun notified => ?_) others
-    obtain rfl : h' = h := by
-      clear others voters fixed
-      cases reports <;> simp_all [Concerns]
-    exact notified_elsewhere notified role coupled.leaving
-      fun q role same => coupled.move role fun _ base => same ▸ base
-  cases coupled with
-  | looking old => exact (old.handle reports fixed).mono fun _ _ _ => .looking
-  | stopped old =>
-    exact anyEvent (by path [old.role]) fun other => (old.handle reports other).mono fun _ _ _ => .stopped
-  | leading old =>
-    exact anyEvent (by path [old.role]) fun other => (old.handle reports other fixed).mono fun _ _ _ => .leading
-  | learning old =>
-    exact anyEvent (by path [old.role]) fun other => (old.handle reports other voters).mono fun _ _ _ => .learning
+  by_cases kind : IsForRole event
+  · cases coupled with
+    | looking old => exact (old.handle reports kind).mono fun _ _ _ => .looking
+    | stopped old => exact (old.handle reports kind).mono fun _ _ _ => .stopped
+    | leading old => exact (old.handle reports kind fixed).mono fun _ _ _ => .leading
+    | learning old => exact (old.handle reports kind fixed).mono fun _ _ _ => .learning
+  cases reports with
+  | other _ survives =>
+    walk [coupled.polled, coupled.resigned] given [kind] with
+    | ElectionElection.onNotification _ _ _ _ =>
+      exact (coupled.same (by simp [apply_ite fields])).notified fun _ lost wiped state zero =>
+        Decidable.by_contra fun blank => survives _ (wiped ▸ lost) ⟨by path, rfl, state, zero, blank⟩
+  | _ => exfalso; simp_all [Concerns, IsForRole]
 
 /-! ## The start of a server -/
 
@@ -104,20 +126,19 @@ theorem started_good {disk snapshot applied rest}
   refine .rely fun sane => ?_
   have epochs : _ ∧ 0 ≤ disk.currentEpoch ∧ disk.currentEpoch ≤ disk.acceptedEpoch := sane.epochs
   walk given [recovers.kind, recovers.accepted, recovers.current, epochs.2] with
-  | Step.become ?next _ _ _ =>
-    have mem : Mem (fields next).history disk.log (snapshot ++ applied) :=
+  | Step.become (Membership.withReplacedHistory _ ?next ?history _) _ _ _ =>
+    have mem : Mem history disk.log (snapshot ++ applied) :=
       ⟨snapshot, applied, rest, recovers.log, rfl, by
-        path [fields, recovers.entries, holds_fromArray (applied ++ rest), recovers.base, recovers.delivered]⟩
-    have voters (enabled) := (fixed.whenEnabled enabled).started recovers.kind
-    have fromLog := mem.fromLog sane.plain
-    simp [fields, next] at fromLog
+        path [recovers.entries, holds_fromArray (applied ++ rest), recovers.base, recovers.delivered]⟩
     have aware : IsAware env (next.get "incomplete") disk.currentEpoch disk.loss := by
       cases lost : disk.loss with
       | none => constructor <;> path [recovers.intact lost]
       | some loss => have knows := recovers.lost loss lost; constructor <;> simp [next, knows, knows.present]
-    have base : Base env .idle (fields next) disk [] (snapshot ++ applied) :=
-      .start mem (by path [fields, env.settings.self, env.settings.sameVoters, voters, fromLog])
+    have base : Base env .idle { fields next with history } disk [] (snapshot ++ applied) :=
+      .start mem (by path [fields, env.settings.self, env.settings.sameVoters])
         (by path [fields]) aware (by path [fields, holds_empty])
+    rw [← Static.replaced (p := next) { base.static with } mem sane.voters
+      fun enabled => (fixed.whenEnabled enabled).started recovers.kind] at base
     exact .become ⟨⟨_, base⟩, nofun, by path⟩
 
 /-! ## Changes of role -/
@@ -211,10 +232,10 @@ theorem step_obeys (good : Good env 5 (Coupled env) h c (Peer.handle env.config 
 theorem step_implements (env : Env) : Implements (Quorums env.quorums) env.n env.quorums env.config (Coupled env) where
   initially := .stopped initial_stopped
   restart _ _ _ _ _ _ recovers fixed := step_obeys (started_good recovers fixed)
-  event _ _ _ _ _ coupled reports fixed voters := step_obeys (handle_good coupled reports fixed voters)
+  event _ _ _ _ _ coupled reports fixed := step_obeys (handle_good coupled reports fixed)
   trim p _ _ weigh maxWeight coupled := .rely fun sane => .done <| coupled.move (by simp) fun _ base => by
     simpa using base.withHistory (Mem.trim (history := p.get "history") base.mem sane.sorted weigh maxWeight)
   applied _ _ _ coupled := coupled.base.elim fun _ base => base.mem.state_prefix
-  voters _ _ _ coupled := coupled.base.elim fun _ base => base.static.committed
+  voters _ _ _ coupled := coupled.base.elim fun _ base => by simpa using base.static.quorums
 
 end Ensemble

@@ -3,8 +3,7 @@ import Ensemble.Tactics.Walk
 # Writes and their completion
 
 Each write of an epoch or an entry keeps `Base`, and so does the event that reports writes as durable. Both roles use
-these rules. The last section shows that the hooks of reconfiguration change only the version of a configuration
-while the voters are fixed.
+these rules. The last section shows that membership.ts keeps the quorums while the voters are fixed.
 
 `p` and `q` are states of the core, and `f` holds their fields. `h` is the host, and `c` is the contract's memory. `E`
 says which completions may be pending, `K` is a postcondition, and `r` bounds the rank of a change of role. `x` is an
@@ -139,11 +138,11 @@ theorem log_good {q} (base : Base env .entries (fields p) h.disk h.unsynced h.st
 /-- A server delivers the entries `es`. `q` is `p` with those entries marked as delivered. -/
 theorem Base.deliver {es : Log} {q} (base : Base env E (fields p) disk unsynced state) (sorted : Sorted disk.log)
     (part : state ++ es <+: disk.log)
-    (delivered : fields q = { fields p with
+    (delivered : (fields p).committed = (fields p).lastSeen → fields q = { fields p with
       history := History.deliver (p.get "history") es.length ((env.config.get "limits").get "committedWindow").int
-    } := by path) :
+    } := by intro same; simp +zetaDelta [same]) :
     Base env E (fields q) disk unsynced (state ++ es) :=
-  delivered ▸ base.withHistory (base.mem.deliver sorted part env.settings.window)
+  delivered base.static.same ▸ base.withHistory (base.mem.deliver sorted part env.settings.window)
 
 @[simp] theorem of_untrusted : Zxid.of Core.Zxid.UNTRUSTED = .untrusted := of_zxid
 attribute [folded] Core.Zxid.UNTRUSTED
@@ -293,87 +292,58 @@ theorem persisted_good {token} (base : Base env E (fields p) h.disk h.unsynced h
 
 /-! ## Fixed voters -/
 
-attribute [folded] KnownConfigurations.proposedConfigurationOf KnownConfigurations.lastProposedConfiguration
-  KnownConfigurations.fromLog KnownConfigurations.newer KnownConfigurations.activate KnownConfigurations.canLead
-  ReconfigurationHooks.onLogged Membership.isVotingMember
-
-theorem no_configuration (plain : IsPlain x) {config} :
-    KnownConfigurations.proposedConfigurationOf config x = .undefined := by
-  simp [KnownConfigurations.proposedConfigurationOf, show x.get _ = _ from plain]
-
-theorem no_last_configuration {l : Log} (plain : ∀ x ∈ l, IsPlain x) (config) :
-    KnownConfigurations.lastProposedConfiguration config l = .undefined :=
-  List.foldlRecOn (motive := (· = V.undefined)) l _ rfl fun _ none x member =>
-    by simpa [no_configuration (plain x member)]
-
-/-- A log without reconfigurations leaves the committed configuration as the last one. -/
-theorem Mem.fromLog {history log} (mem : Mem history log state) (plain : ∀ x ∈ log, IsPlain x) (config committed) :
-    KnownConfigurations.fromLog config committed history =
-      (V.empty.set "committed" committed).set "lastSeen" committed := by
-  obtain ⟨old, done, todo, rfl, _, holds, _⟩ := mem
-  refine ite_eq_right_iff.2 fun _ => List.foldlRecOn (motive := (· = _)) _ _ rfl fun _ same x member => ?_
-  have member : x ∈ Sequence.slice (history.get "entries") (.number _) (.number _) := member
-  rw [holds.slice] at member
-  simpa [no_configuration (plain x (List.mem_append_right _ (List.mem_of_mem_take (List.mem_of_mem_drop member))))]
-
-/-- Whichever configuration is newer, the result has the quorums of one of them. -/
-theorem newer_cases (a b : V) : KnownConfigurations.newer a b = a ∨ KnownConfigurations.newer a b = b := by
-  simp only [KnownConfigurations.newer, Js.maxBy]
-  split <;> simp
-
-grind_pattern newer_cases => KnownConfigurations.newer a b
-
-@[simp] theorem onLogged_same : (ReconfigurationHooks.onLogged env.config p x).get "role" = p.get "role" ∧
-    (ReconfigurationHooks.onLogged env.config p x).get "history" = p.get "history" := by
-  simp [ReconfigurationHooks.onLogged]
-
-theorem onLogged_fields (plain : IsPlain x) (config p) :
-    fields (ReconfigurationHooks.onLogged config p x) = fields p := by
-  simp [ReconfigurationHooks.onLogged, fields, no_configuration plain]
+attribute [folded] Membership.onLogged Membership.onDelivered Membership.withReplacedHistory Membership.isVotingMember
 
 theorem Static.quorums (static : Static env (fields p)) : p.configuration.committed.get "quorums" = env.quorums ∧
     p.configuration.lastSeen.get "quorums" = env.quorums := ⟨static.committed, static.lastSeen⟩
 
-/-- A server may store a newer version of its configuration, unless it waits for its last write. -/
-theorem activate_good (base : Base env E (fields p) h.disk h.unsynced h.state) (free : E ≠ .last)
-    (same : v = .undefined ∨ v.get "quorums" = env.quorums)
-    (next : ∀ q, q.get "role" = p.get "role" → Base env E (fields q) h.disk h.unsynced h.state → K q h c) :
-    Good env r K h c (KnownConfigurations.activate p v) := by
-  have unchanged := next p rfl base
-  walk given [same, base.static.quorums] with
-  | Step.persist ?newer ?write _ =>
-    refine .persist fun q role pushed => ?_
-    rw [show Write.of write = [] by path]
-    refine .done (next q (by path [role]) ?_)
-    rw [pushed, show fields newer = fields p by path [fields]]
-    exact { base with
-      static := { base.static with }
-      tokens := fun old member => Int.lt_trans (base.tokens old member) (Int.lt_succ _)
-      queue := base.queue.push _ (fun _ _ _ allows => by cases E <;> trivial) (by simp) }
+@[simp] theorem onLogged_same : (Membership.onLogged env.config p x).get "role" = p.get "role" ∧
+    (Membership.onLogged env.config p x).get "history" = p.get "history" := by
+  simp [Membership.onLogged]
 
-/-- The server has the quorum system of the settings, twice if a new version is pending. -/
-theorem Static.systems (static : Static env (fields p)) :
-    Membership.quorumSystems p = [env.quorums] ∨ Membership.quorumSystems p = [env.quorums, env.quorums] := by
-  path [static.quorums]
+theorem Static.onLogged (static : Static env (fields p)) (voters : KeepsVoters env.quorums x) :
+    fields (Membership.onLogged env.config p x) = fields p := by
+  path [Membership.onLogged, fields, static.quorums, voters]
 
-theorem Static.isVotingMember (static : Static env (fields p)) (id) :
-    Membership.isVotingMember p id = Quorum.isVoter env.quorums id := by
-  rcases static.systems with same | same <;> simp [Membership.isVotingMember, ↓same]
+@[simp] theorem onDelivered_role : (Membership.onDelivered p).get "role" = p.get "role" := by
+  simp [Membership.onDelivered]
 
-theorem Static.allVoters (static : Static env (fields p)) (voter : v ∈ Quorum.votersOf env.quorums) :
-    v ∈ (Membership.quorumSystems p).flatMap Quorum.votersOf := by
-  rcases static.systems with same | same <;> simpa [↓same]
+@[simp] theorem onDelivered_fields (same : (fields p).committed = (fields p).lastSeen) :
+    fields (Membership.onDelivered p) = fields p := by
+  simp only [fields] at same
+  simp [Membership.onDelivered, fields, same]
 
-theorem Static.systemsFor (static : Static env (fields p)) (z servers) :
-    Rules.isQuorumOfEach (Membership.quorumSystemsFor p z) servers =
-      Rules.isQuorumOfEach (Membership.quorumSystems p) servers := by
-  rw [Membership.quorumSystemsFor]
-  rcases static.systems with same | same <;> split <;> simp [↓same, static.quorums]
+@[simp] theorem withReplacedHistory_role {history} :
+    (Membership.withReplacedHistory env.config p history v).get "role" = p.get "role" := by
+  simp [Membership.withReplacedHistory]
+
+/-- The server ignores the configuration of this snapshot, or it has the fixed voters. -/
+@[path_simp] def Env.MayStartWith (env : Env) (configuration : V) : Prop :=
+  Membership.isEnabled env.config → configuration = .undefined ∨ configuration.get "quorums" = env.quorums
+
+/-- The log, the snapshot and the settings all yield the fixed voters. -/
+theorem Static.replaced {history log} (static : Static env (fields p)) (mem : Mem history log state)
+    (voters : ∀ x ∈ log, KeepsVoters env.quorums x) (start : env.MayStartWith v) :
+    fields (Membership.withReplacedHistory env.config p history v) = { fields p with history } := by
+  obtain ⟨old, done, todo, rfl, _, holds, _⟩ := mem
+  unfold Membership.withReplacedHistory
+  extract_lets first later known
+  cases enabled : Membership.isEnabled env.config
+  · exact fields_history
+  have same : (known.get "committed").get "quorums" = env.quorums ∧
+      (known.get "lastSeen").get "quorums" = env.quorums := by
+    refine List.foldlRecOn later _ (by path [start enabled, env.settings.sameVoters]) (fun _ same x member => ?_)
+      (motive := fun known : V => known.committed.get "quorums" = _ ∧ known.lastSeen.get "quorums" = _)
+    have member : x ∈ Sequence.slice (history.get "entries") (.number _) (.number _) := member
+    rw [holds.slice] at member
+    have keeps := voters x (List.mem_append_right _ (List.mem_of_mem_take (List.mem_of_mem_drop member)))
+    path [same, keeps]
+  clear_value known
+  rw [if_neg (by simp), onDelivered_fields] <;> path [fields, same, static.quorums]
 
 /-- A quorum that the core has counted is a quorum of the contract. -/
 theorem Static.quorum {servers} {post : Int → Prop} (static : Static env (fields p))
-    (quorum : Rules.isQuorumOfEach (Membership.quorumSystems p) servers) (each : ∀ m, servers m → post m) :
-    Quorums env.quorums post :=
-      ⟨servers, by rcases static.systems with same | same <;> simpa [↓same] using quorum, each⟩
+    (quorum : Quorum.isQuorum (Membership.quorumsOf p) servers) (each : ∀ m, servers m → post m) :
+    Quorums env.quorums post := ⟨servers, static.lastSeen ▸ quorum, each⟩
 
 end Ensemble

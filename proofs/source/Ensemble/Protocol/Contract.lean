@@ -112,13 +112,10 @@ def isMarked (up down : List Message) : Bool := ((stream up down).bind (·.mark)
 structure QuorumSystem where
   IsVoter : Int → Prop
   HasQuorum : (Int → Prop) → Prop
-  /-- The message carries no other quorums. -/
+  /-- The entry has no other quorums. -/
   IsKeptBy : V → Prop
 
 instance : CoeFun QuorumSystem fun _ => (Int → Prop) → Prop := ⟨QuorumSystem.HasQuorum⟩
-
-/-- The entry is not a reconfiguration. -/
-abbrev IsPlain (entry : V) : Prop := entry.get "configuration" = .undefined
 
 /-- The zxid in the ACKEPOCH of a server that does not trust its disk. -/
 def Zxid.untrusted : Zxid := ⟨-1, 4294967295⟩
@@ -246,7 +243,7 @@ def Allows : Effect → Prop
   | .write _ (.snapshot zxid entries) => zxid = last h.snapshot ∧ MayLog h c (h.snapshot ++ entries)
   | .write _ write => MayLog h c (h.written write).log
   | .toLeader _ message => ∀ k ∈ h.uplink, MaySendUp h c k (.of ⟨message, h.state⟩)
-  | .toLearner id message => Quorum.IsKeptBy message ∧ ∀ k ∈ h.downlink id, MaySendDown h c k (.of ⟨message, h.state⟩) ∧
+  | .toLearner id message => ∀ k ∈ h.downlink id, MaySendDown h c k (.of ⟨message, h.state⟩) ∧
     MayOpen Quorum c h.disk.acceptedEpoch k (h.receivedUp.on k) (h.sentDown.on k) (.of ⟨message, h.state⟩)
   | .deliver entry =>
     (∃ lead ∈ c.lead, lead.isEstablished ∧ h.state ++ [entry] <+: lead.floor) ∨
@@ -255,7 +252,7 @@ def Allows : Effect → Prop
   | .proposed entry =>
     ∃ lead ∈ c.lead, lead.isEstablished ∧ lead.history = h.disk.log ∧ lead.floor = h.state ∧
       last h.disk.log < zxidOf entry ∧ (zxidOf entry).epoch = h.disk.acceptedEpoch ∧
-      0 < (zxidOf entry).counter ∧ IsPlain entry
+      0 < (zxidOf entry).counter ∧ Quorum.IsKeptBy entry
   | .closeLeader _ | .closeLearner _ => True
   | .sendLog .. => False
 
@@ -283,7 +280,7 @@ def Zxid.IsLast (zxid : Zxid) : Prop := zxid.counter = 0 → zxid.epoch ≤ 0
 /-- What a server may rely on at any time, because all servers obey the contract. `At.sane` proves it. -/
 structure Sane : Prop where
   sorted : Sorted h.disk.log
-  plain : ∀ entry ∈ h.disk.log, IsPlain entry
+  voters : ∀ entry ∈ h.disk.log, Quorum.IsKeptBy entry
   small : h.disk.log.length < 2 ^ 30
   epochs : (last h.disk.log).epoch ≤ h.disk.acceptedEpoch ∧ 0 ≤ h.disk.currentEpoch ∧
     h.disk.currentEpoch ≤ h.disk.acceptedEpoch
@@ -291,8 +288,8 @@ structure Sane : Prop where
   /-- The leader's stream describes a sorted log. -/
   stream : ∀ k ∈ h.uplink, ∀ s ∈ stream (h.sentUp.on k) (h.receivedDown.on k),
     ∃ start, last start = s.base ∧ Sorted (start ++ s.entries) ∧ ∀ snapshot ∈ s.snapshot, snapshot = start
-  plainStream : ∀ k ∈ h.uplink, ∀ s ∈ Ensemble.stream (h.sentUp.on k) (h.receivedDown.on k),
-    ∀ entry ∈ s.snapshot.getD [] ++ s.entries, IsPlain entry
+  streamVoters : ∀ k ∈ h.uplink, ∀ s ∈ Ensemble.stream (h.sentUp.on k) (h.receivedDown.on k),
+    ∀ entry ∈ s.snapshot.getD [] ++ s.entries, Quorum.IsKeptBy entry
   /-- A learner's report never changes on one connection. -/
   downlink : ∀ id, ∀ k ∈ h.downlink id, k.learner = id ∧
     ∀ current zxid, .ackEpoch current zxid ∈ h.receivedUp.on k →
@@ -312,6 +309,6 @@ inductive Accepts (post : Host → Memory → Prop) : Host → Memory → List E
     Accepts post h { c with lead := some { lead with floor := log, isEstablished := true } } todo →
     Accepts post h c todo
   /-- The proof for one server may assume `Sane` at any point. -/
-  | rely {h c todo} : (Sane h c → Accepts post h c todo) → Accepts post h c todo
+  | rely {h c todo} : (Sane Quorum h c → Accepts post h c todo) → Accepts post h c todo
 
 end Ensemble

@@ -118,7 +118,7 @@ structure Ghost.Ok (Q : QuorumSystem) (g : Ghost) : Prop where
   bounded : ∀ e, 0 ≤ e → (last (g.history e)).epoch ≤ e
   /-- In every history, an entry follows the same entries as in the epoch that created it. -/
   origin : ∀ e P x, P ++ [x] <+: g.history e → P ++ [x] <+: g.history (epochOf x)
-  entries : ∀ e, ∀ x ∈ g.history e, 0 < (zxidOf x).counter ∧ IsPlain x
+  entries : ∀ e, ∀ x ∈ g.history e, 0 < (zxidOf x).counter ∧ Q.IsKeptBy x
   candidates : ∀ {l d}, g.candidate l = some d ∨ (∃ n, g.vote n l d) → d.loss = none ∧ g.Fits Q d
   /-- A server votes once per epoch, apart from votes that can no longer count. -/
   once : ∀ {n l d l' d'}, g.vote n l d → g.IsViable d → g.vote n l' d' → g.IsViable d' →
@@ -433,7 +433,7 @@ include q
 
 /-- A leader may propose an entry of its own epoch that comes after its whole history. -/
 theorem propose (reported) (leads : g.Leads n e) (later : last (g.history e) < zxidOf x) (epoch : epochOf x = e)
-    (valid : 0 < (zxidOf x).counter ∧ IsPlain x) : Ghost.Step Q n g (g.withProposal e x reported) := by
+    (valid : 0 < (zxidOf x).counter ∧ Q.IsKeptBy x) : Ghost.Step Q n g (g.withProposal e x reported) := by
   have le : Ghost.Le n g (g.withProposal e x reported) := by constructor <;> simp <;> grind [List.prefix_append]
   refine ⟨le, { ok with
     blank := by have := ok.blank; simp; grind

@@ -14,10 +14,6 @@ abbrev Obeys (Q : QuorumSystem) (n : Int) (Coupled : V → Host → Memory → P
     (step : V) :=
   Accepts Q n (Coupled (step.get "state")) h c ((step.get "effects").list.flatMap Effect.of)
 
-/-- No message on the open connection to a leader carries other quorums. -/
-def Host.HasReceivedNoChange (h : Host) (Q : QuorumSystem) : Prop :=
-  ∀ k ∈ h.uplink, ∀ packet ∈ essential (h.receivedDown k), Q.IsKeptBy packet.message
-
 /-- The core of server `n` obeys the contract. `Coupled` may be any relation between the state of the core, the host and
 the memory. It holds whenever the host has executed all effects. -/
 structure Implements (Q : QuorumSystem) (n : Int) (quorums config : V) (Coupled : V → Host → Memory → Prop) : Prop where
@@ -27,11 +23,12 @@ structure Implements (Q : QuorumSystem) (n : Int) (quorums config : V) (Coupled 
     Obeys Q n Coupled (h.restart disk (snapshot ++ applied)) {}
       (Core.Peer.step config (Core.Peer.initial config) event)
   event : ∀ peer h c event h', Coupled peer h c → h.MayReport n event h' →
-    (AllowsReconfiguration config → AsksForNoChange quorums event) → h'.HasReceivedNoChange Q →
+    (AllowsReconfiguration config → AsksForNoChange quorums event) →
     Obeys Q n Coupled h' c (Core.Peer.step config peer event)
   trim : ∀ peer h c weigh maxWeight, Coupled peer h c →
     Accepts Q n (Coupled (Core.Peer.trimWindow peer weigh maxWeight)) h c []
   applied : ∀ peer h c, Coupled peer h c → h.state <+: h.disk.log
-  voters : ∀ peer h c, Coupled peer h c → ((peer.get "configuration").get "committed").get "quorums" = quorums
+  voters : ∀ peer h c, Coupled peer h c → ∀ which ∈ ["committed", "lastSeen"],
+    ((peer.get "configuration").get which).get "quorums" = quorums
 
 end Ensemble

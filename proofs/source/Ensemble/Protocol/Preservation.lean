@@ -89,12 +89,12 @@ theorem keeps {s described log e L} (ok : FollowerOk Q g h k s described) (part 
   exact inv.ghost.prefix_of_le (inv.ghost.holds_history holds) (part.trans ok.within) (Zxid.le_trans below reaches)
 
 /-- The invariant supplies all that the proof for one server may assume. -/
-theorem sane (small : h.disk.log.length < 2 ^ 30) : Sane h c :=
+theorem sane (small : h.disk.log.length < 2 ^ 30) : Sane Q h c :=
   have ⟨e, source⟩ := inv.own.disk.source
   { sorted := (inv.ghost.sorted e).prefix source.log
     small
-    plain := fun entry member => (inv.ghost.entries e entry (source.log.subset member)).right
-    plainStream := fun k isOpen s known entry member =>
+    voters := fun entry member => (inv.ghost.entries e entry (source.log.subset member)).right
+    streamVoters := fun k isOpen s known entry member =>
       have ⟨f, _, valid, _⟩ := inv.receivedStream isOpen known
       have ⟨start, _, part, snapshot⟩ := valid.log
       have known : entry ∈ start ++ s.entries := by
@@ -668,7 +668,7 @@ theorem effect {effect} (may : Allows Q n h c effect) : ∃ g', At Q w cs n g' (
     simp only [Host.run]
     cases isOpen : h.downlink id with
     | none => exact ⟨g, inv⟩
-    | some k => exact inv.toLearner q isOpen (may.right k isOpen).left (may.right k isOpen).right
+    | some k => exact inv.toLearner q isOpen (may k isOpen).left (may k isOpen).right
   | .closeLeader id => exact ⟨g, inv.closeLeader q id⟩
   | .closeLearner id => exact ⟨g, inv.closeLearner q id⟩
   | .deliver _ => exact ⟨g, inv.deliver q may⟩

@@ -135,7 +135,6 @@ def Server.IsObeying (server : Server) (Q : QuorumSystem) (quorums : V) (n : Int
 structure WorldOk (Q : QuorumSystem) (quorums : V) (g : Ghost) (w : World) (cs : Int → Memory) : Prop where
   inv : Inv Q g (fun n => (w n).host) cs
   small : ∀ n, (w n).host.disk.log.length < 2 ^ 30
-  sent : ∀ n k, ∀ packet ∈ (w n).host.sentDown k, Q.IsKeptBy packet.message
   obeys : ∀ n, (w n).IsObeying Q quorums n (cs n)
 
 namespace WorldOk
@@ -152,8 +151,7 @@ theorem move {n next} (ok : WorldOk Q quorums g w cs) (q : IsQuorumSystem Q) (im
     have hosts : put (fun m => (w m).host) n (w n).host = fun m => (w m).host := put_old (all := fun m => (w m).host)
     have ⟨g, c, inv, coupled⟩ := advance idle
     have inv := inv.event q reports (hosts.symm ▸ received.fromLeaders) (hosts.symm ▸ received.fromLearners)
-    exact ⟨g, c, inv, Coupled, code, code.event _ _ _ _ _ coupled reports fixed fun k isOpen packet member =>
-      ok.sent _ k packet (List.mem_filter.1 ((received.fromLeaders k (inv.own.uplink k isOpen)).subset member)).left⟩
+    exact ⟨g, c, inv, Coupled, code, code.event _ _ _ _ _ coupled reports fixed⟩
   | effect effect later first =>
     have ⟨g, c, _, inv, accepts⟩ := advance first
     exact ⟨g, c, inv, Coupled, code, accepts⟩
@@ -166,48 +164,26 @@ theorem move {n next} (ok : WorldOk Q quorums g w cs) (q : IsQuorumSystem Q) (im
     exact ⟨g, _, (ok.inv.at n).restart q valid (earlier.elim fun _ => ok.inv.applied),
       Coupled, code, code.restart _ _ _ _ _ _ recovers fixed⟩
 
-/-- The contract allows no message with other quorums. -/
-theorem move_sent {n next} (ok : WorldOk Q quorums g w cs) (q : IsQuorumSystem Q)
-    (moves : Moves quorums w n (w n) next) :
-    ∀ k, ∀ packet ∈ next.host.sentDown k, Q.IsKeptBy packet.message := by
-  have old := ok.sent n
-  cases moves with
-  | event _ _ _ reports => cases reports <;> exact old
-  | effect effect later first =>
-    have ⟨_, _, pending⟩ := ok.obeys n
-    have ⟨_, _, next, _⟩ := (ok.inv.at n).advance q (first ▸ pending) (ok.small n) (todo := effect :: later)
-    cases effect with
-    | toLearner =>
-      have ⟨_, keeps, _⟩ := next.resolve_left nofun
-      simp only [Host.run]
-      split
-      · simp only [Transcripts.push]
-        grind
-      · exact old
-    | toLeader => simp only [Host.run]; split <;> exact old
-    | _ => exact old
-  | _ => exact old
-
 /-- If every server obeys the contract, every reachable world satisfies the invariant. -/
 theorem of_reachable (q : IsQuorumSystem Q) (implemented : IsImplemented Q quorums) (reachable : Reachable quorums w) :
     ∃ g cs, WorldOk Q quorums g w cs := by
   induction reachable with
   | initially config settings =>
-    exact ⟨_, _, .initially, by simp, by simp,
+    exact ⟨_, _, .initially, by simp,
       fun n => (implemented n _ (settings n)).imp fun _ code => ⟨code, .done code.initially⟩⟩
   | @step w n next _ moves staysSmall ih =>
     have ⟨g, cs, ok⟩ := ih
     have ⟨g', c, inv, obeys⟩ := ok.move q implemented moves
     refine ⟨g', put cs n c, by simp only [apply_ite Server.host]; exact inv, by have := ok.small; grind,
-      by have := ok.sent; have := ok.move_sent q moves; grind, fun m => ?_⟩
+      fun m => ?_⟩
     by_cases same : m = n
     · simpa [same] using obeys
     · simpa [put, same] using ok.obeys m
 
 /-- A world that satisfies the invariant is safe, if the core's `isQuorum` accepts the quorums of `Q`. -/
 theorem safe (ok : WorldOk Q quorums g w cs) (q : IsQuorumSystem Q) (reachable : Reachable quorums w)
-    (members : ∀ {p}, Q p → ∃ isMember, Core.Quorum.isQuorum quorums isMember ∧ ∀ n, isMember n → p n) :
-    Safe quorums w where
+    (members : ∀ {p}, Q p → ∃ isMember, Core.Quorum.isQuorum quorums isMember ∧ ∀ n, isMember n → p n)
+    (keeps : Q.IsKeptBy = KeepsVoters quorums) : Safe quorums w where
   agreement _ _ _ _ first second := ok.inv.ghost.agreement q (ok.inv.applied first) (ok.inv.applied second)
   order _ _ member :=
     have ⟨e, part⟩ := ok.inv.ghost.committed_history q (ok.inv.applied member)
@@ -229,6 +205,9 @@ theorem safe (ok : WorldOk Q quorums g w cs) (q : IsQuorumSystem Q) (reachable :
     have ⟨_, code, pending⟩ := ok.obeys n
     have ⟨_, _, _, coupled⟩ := (ok.inv.at n).advance q (idle ▸ pending) (ok.small n) (todo := [])
     exact code.voters _ _ _ coupled
+  sameVotersApplied _ _ recorded entry member :=
+    have ⟨e, part⟩ := ok.inv.ghost.committed_history q (ok.inv.applied recorded)
+    keeps ▸ (ok.inv.ghost.entries e entry (part.subset member)).right
   olderEpochsAreDelivered n disk older possible part entry member earlier :=
     have ⟨_, source⟩ := ((ok.inv.hosts n).afterCrash possible).source
     have ⟨m, _, proposed, within⟩ := ok.inv.delivered_before (part.trans source.log) (source.log.subset member) earlier

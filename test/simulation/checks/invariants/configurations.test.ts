@@ -1,75 +1,146 @@
-// The checker derives the required quorums from the last committed configuration and any pending one.
+// The checkers derive each server's voters from the transactions in its history.
 import { describe, expect, it } from 'vitest'
-import type { ConfigurationsCheck } from '../../../../simulation/checks/invariants/configurations.js'
-import { makeConfigurations } from '../../../../simulation/checks/invariants/configurations.js'
+import type { Checks } from '../../../../simulation/checks/invariants/checks.js'
+import { makeChecks } from '../../../../simulation/checks/invariants/checks.js'
+import type { Disk } from '../../../../simulation/world/disks/disk.js'
+import { makeDisk } from '../../../../simulation/world/disks/disk.js'
+import type { Durable } from '../../../../src/core/effect.js'
+import type { Entry } from '../../../../src/core/message.js'
 import { ZERO, zxid } from '../../../../src/core/zxid.js'
-import { withoutConfiguration, entry, reconfiguration } from '../../world/fixtures.js'
+import type { Transaction } from '../../../../src/service/transaction.js'
+import { configuration, database, entry, reconfiguration } from '../../world/fixtures.js'
+
+type Write = Durable<Transaction>
 
 interface Bench {
-  readonly configurations: ConfigurationsCheck
+  readonly checks: Checks
   readonly found: readonly string[]
+  readonly store: (write: Write, ...servers: readonly number[]) => void
 }
 
-const bench = (isReconfigurable = true): Bench => {
+const VOTERS = [1, 2, 3] as const
+
+const bench = (): Bench => {
+  const disks = new Map([1, 2, 3, 4, 5].map((id) => [id, makeDisk(database(0, 0))]))
   const found: string[] = []
-  const configurations = makeConfigurations([1, 2, 3], isReconfigurable, (clause) => found.push(clause))
-  return { configurations, found }
+  const report = (clause: string): void => {
+    found.push(clause)
+  }
+  const disk = (server: number): Disk => disks.get(server) ?? makeDisk(database(0, 0))
+  const checks = makeChecks({ voters: VOTERS, disk, report, isReconfigurable: true, digestOf: () => 0n })
+  const store = (write: Write, ...servers: readonly number[]): void => {
+    for (const server of servers) {
+      checks.persisting(server, write)
+      disk(server).write({ kind: 'persist', token: 1, durable: write, snapshot: undefined })
+      disk(server).sync(1)
+      checks.synced(server)
+    }
+  }
+  return { checks, found, store }
 }
 
-describe('the configuration checker', () => {
-  it('requires a quorum of the current voters for every entry, plus a quorum of the new voters for a reconfiguration', () => {
-    const { configurations, found } = bench()
-    const change = reconfiguration(1, 2, [1, 2, 4])
-    for (const each of [entry(1, 1), change, entry(1, 3)]) configurations.logged(1, each)
-    expect(configurations.requiredVoters(entry(1, 1))).toEqual([[1, 2, 3]])
-    configurations.committed(entry(1, 1))
-    expect(configurations.requiredVoters(change)).toEqual([
-      [1, 2, 3],
-      [1, 2, 4],
-    ])
-    configurations.committed(change)
-    expect(configurations.requiredVoters(entry(1, 3))).toEqual([[1, 2, 4]])
-    expect([configurations.version(), configurations.votersBefore(zxid(1, 2))]).toEqual([zxid(1, 2), [1, 2, 3]])
-    expect(found).toEqual([])
+const append = (...entries: readonly Entry<Transaction>[]): Write => ({ kind: 'Append', entries })
+const first = configuration(zxid(1, 1), VOTERS)
+const grown = configuration(zxid(1, 2), [...VOTERS, 4])
+const growth = append(reconfiguration(1, 2, [...VOTERS, 4]))
+
+/** Establishes server 1 as the leader of an epoch that the given servers have adopted. */
+const establish = ({ store, checks }: Bench, epoch: number, ...servers: readonly number[]): void => {
+  store({ kind: 'AcceptedEpoch', epoch }, ...servers)
+  store({ kind: 'CurrentEpoch', epoch }, ...servers)
+  checks.serving(1, { kind: 'Leader', epoch })
+}
+
+/** Returns an ensemble whose first entry is committed. Joiner 4 is synchronized, and joiner 5 is not. */
+const founded = (): Bench => {
+  const made = bench()
+  establish(made, 1, ...VOTERS, 4)
+  made.store(append(reconfiguration(1, 1, VOTERS)), ...VOTERS, 4)
+  made.checks.sending(1, { type: 'COMMIT', zxid: first.version })
+  return made
+}
+
+describe('a proposal', () => {
+  it.each([
+    ['an ordinary transaction', entry(1, 1)],
+    ['the voters of a joiner', reconfiguration(1, 1, [...VOTERS, 4])],
+  ])('violates RECFG-9 if it begins the history with %s', (_, proposed) => {
+    const { store, found } = bench()
+    store(append(proposed), 1)
+    expect(found).toEqual(['RECFG-9'])
   })
 
-  it('requires quorums of the old and new voters for a leader with a pending reconfiguration', () => {
-    const { configurations } = bench()
-    const change = reconfiguration(1, 1, [4])
-    configurations.logged(1, change)
-    expect(configurations.requiredVotersForLeader([ZERO])).toEqual([[1, 2, 3]])
-    expect(configurations.requiredVotersForLeader([ZERO, zxid(1, 1), zxid(1, 2)])).toEqual([[1, 2, 3], [4]])
-    configurations.committed(change)
-    expect(configurations.requiredVotersForLeader([ZERO, zxid(1, 1)])).toEqual([[4]])
-  })
-
-  it('remembers proposed voters even if the proposal never commits', () => {
-    const { configurations } = bench()
-    configurations.logged(1, reconfiguration(1, 1, [3, 5]))
-    expect(configurations.everVoters()).toEqual([1, 2, 3, 5])
-    expect(configurations.version()).toEqual(ZERO)
+  it.each([
+    [[1, 2], []],
+    [[1, 2, 3, 4], []],
+    [[1, 2, 4], ['RECFG-1']],
+    [[1, 2, 3, 5], ['RECFG-2']],
+  ])('of the voters %j violates %j', (voters, clauses) => {
+    const { store, found } = founded()
+    store(append(reconfiguration(1, 2, voters)), 1)
+    expect(found).toEqual(clauses)
   })
 })
 
-describe('the check of logged entries', () => {
-  it('reports a server that confuses a reconfiguration with an ordinary transaction', () => {
-    const { configurations, found } = bench()
-    configurations.logged(1, withoutConfiguration(reconfiguration(1, 1, [1])))
-    configurations.logged(1, { ...reconfiguration(1, 2, [1]), transaction: entry(1, 2).transaction })
-    expect(found).toEqual(['RECFG-1', 'RECFG-1'])
+describe('a server that has logged a pending change', () => {
+  it.each([
+    ['uses it', [], first, grown],
+    ['ignores it', ['RECFG-3'], first, first],
+    ['uses its zoo.cfg', ['RECFG-3'], first, { ...grown, version: ZERO }],
+    ['reads other voters from it', ['RECFG-3'], first, configuration(grown.version, [1, 2])],
+    ['treats it as committed', ['RECFG-5'], grown, grown],
+  ])('and %s violates %j', (_, clauses, committed, lastSeen) => {
+    const { store, checks, found } = founded()
+    store(growth, 2)
+    checks.configured(2, { committed, lastSeen })
+    expect(found).toEqual(clauses)
   })
 
-  it('reports a server that decodes the wrong members', () => {
-    const { configurations, found } = bench()
-    const { configuration } = reconfiguration(1, 1, [1, 2])
-    const entryOfOthers = reconfiguration(1, 1, [1, 3])
-    configurations.logged(1, configuration === undefined ? entryOfOthers : { ...entryOfOthers, configuration })
-    expect(found).toEqual(['RECFG-1'])
+  it('must drop it when it truncates the entry', () => {
+    const { store, checks, found } = founded()
+    store(growth, 2)
+    checks.configured(2, { committed: first, lastSeen: grown })
+    store({ kind: 'Truncate', zxid: first.version }, 2)
+    checks.configured(2, { committed: first, lastSeen: grown })
+    expect(found).toEqual(['RECFG-3'])
+  })
+})
+
+describe('a quorum of the new voters', () => {
+  it.each([
+    [[1, 2], ['Q2']],
+    [[1, 2, 4], []],
+  ])('must commit a change, so %j violates %j', (holders, clauses) => {
+    const { store, checks, found } = founded()
+    store(growth, ...holders)
+    checks.sending(1, { type: 'COMMIT', zxid: grown.version })
+    expect(found).toEqual(clauses)
   })
 
-  it('is skipped if reconfiguration is disabled', () => {
-    const { configurations, found } = bench(false)
-    configurations.logged(1, withoutConfiguration(reconfiguration(1, 1, [1])))
-    expect([found, configurations.everVoters()]).toEqual([[], [1, 2, 3]])
+  it.each([
+    [[1, 2], ['Q1']],
+    [[1, 2, 4], []],
+  ])('must establish a leader that has logged a change, so %j violates %j', (adopters, clauses) => {
+    const made = founded()
+    made.store(growth, ...adopters)
+    establish(made, 2, ...adopters)
+    expect(made.found).toEqual(clauses)
   })
+
+  it('must keep a committed change', () => {
+    const { store, checks, found } = founded()
+    store(growth, 1, 2, 4)
+    checks.sending(1, { type: 'COMMIT', zxid: grown.version })
+    store({ kind: 'Truncate', zxid: first.version }, 4)
+    expect(found).toEqual(['COMMITTED-DURABLE'])
+  })
+})
+
+it('lets a leader commit its own removal, but nothing after it (RECFG-5)', () => {
+  const { store, checks, found } = founded()
+  store(append(reconfiguration(1, 2, [2, 3]), entry(1, 3)), ...VOTERS)
+  checks.sending(1, { type: 'COMMIT', zxid: zxid(1, 2) })
+  expect(found).toEqual([])
+  checks.sending(1, { type: 'COMMIT', zxid: zxid(1, 3) })
+  expect(found).toEqual(['RECFG-5'])
 })

@@ -340,3 +340,12 @@ it('accepts that a stopping leader ignores a request, but revalidates its sessio
   const commands = [check, { ...write, isBackground: true }, { kind: 'advance', ms: 5 }, stop(3)] as const
   expect(await verdictOf(patch, { commands, syncMicros: 10_000 })).toBe('held')
 })
+
+it('reports RECFG-3 only if a restart loses the configuration in the snapshot', { tags: 'gate' }, async () => {
+  const changes = { settings: ['snapCount=5'], commands: [write, write, stop(1), start(1)] }
+  const losesVoters = onRestart((event) => ({
+    ...event,
+    database: Databases.withConfigurationText(event.database, '', Zxids.ZERO),
+  }))
+  expect([await verdictOf(losesVoters, changes), await verdictOf(undefined, changes)]).toEqual(['RECFG-3', 'held'])
+})

@@ -13,6 +13,10 @@ const refusalOf = (
   ...words: readonly string[]
 ): string => failureOf(new ZooKeeperError(code, 'refused'), { command, path: '/m', words }).text
 
+it('points to zab status when a new voter is not synchronized', () => {
+  expect(refusalOf('NEWCONFIGNOQUORUM', 'reconfig')).toContain('zab status')
+})
+
 it('shows the server syntax when reconfig has invalid arguments', () => {
   expect(refusalOf('BADARGUMENTS', 'reconfig')).toContain("'server.4=host:2888:3888;2181'")
   expect(refusalOf('BADARGUMENTS', 'set')).toBe(`${ZKCLI_BAD_ARGUMENTS} : /m`)

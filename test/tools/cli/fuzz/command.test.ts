@@ -70,7 +70,8 @@ describe('zab fuzz', () => {
       JSON.parse((await run([...WORLD, '--cases', '3', '--seed', '1', '--faults', faults, '--json'])).stdout)
         .checkedRuns
     expect(await checkedRuns('crash')).toEqual({ protocol: 3, partlyAbstract: 0, unexplained: 0 })
-    expect(await checkedRuns('reconfigure')).toEqual({ protocol: 0, partlyAbstract: 3, unexplained: 0 })
+    // A run leaves the protocol only if it changes the voters.
+    expect(await checkedRuns('reconfigure')).toEqual({ protocol: 1, partlyAbstract: 2, unexplained: 0 })
   })
 
   it('injects only the selected faults, and counts the actions of the protocol', async () => {

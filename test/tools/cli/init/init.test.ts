@@ -168,12 +168,17 @@ describe('zab init', () => {
     )
   })
 
-  it('prints reconfig commands if the ensemble allows them, and enables them on the added servers', async () => {
+  it('prints a reconfig request for one voter, and enables reconfiguration on the added servers', async () => {
     const dynamic = join(directory, 'dynamic')
     await run({ out: dynamic, servers: 'a' })
     writeFileSync(join(dynamic, 'server.1/zoo.cfg'), 'reconfigEnabled=true\n', { flag: 'a' })
-    const joins = [expect.stringMatching(/-add 'server\.2=.*:participant;b:2281,server\.3=.*:participant;c:2281'/)]
-    expect(await run({ out: dynamic, servers: 'b,c', isAddition: true })).toMatchObject({ right: { facts: { joins } } })
+    const joins = [expect.stringMatching(/-add 'server\.2=.*:participant;b:2281,server\.3=.*:observer;c:2281'/)]
+    expect(await run({ out: dynamic, servers: 'b,c', isAddition: true })).toEqual(
+      left(expect.stringContaining('--hosts')),
+    )
+    expect(await run({ out: dynamic, servers: 'b', observers: 'c', isAddition: true })).toMatchObject({
+      right: { facts: { joins } },
+    })
     expect(readFileSync(join(dynamic, 'server.3/zoo.cfg'), 'utf8')).toContain('reconfigEnabled=true')
   })
 

@@ -2,8 +2,8 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { subjects } from '../../../../tools/cli/prove/subjects.js'
-import { inFullRun, sampled } from '../../../support/campaign.js'
+import { protocolSubject } from '../../../../tools/cli/prove/subject.js'
+import { inFullRun } from '../../../support/campaign.js'
 import { runZab } from '../../../support/zab-process.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
 import { lastLine, numbersIn } from '../../../support/messages.js'
@@ -14,13 +14,7 @@ const prove = (...args: readonly string[]) => runZab('prove', ...args)
 describe('zab prove', () => {
   it.each([
     [['--only', 'nonsense'], /nonsense.*initially, promise, .*sendDiff/],
-    ...inFullRun([
-      ['--system', 'abstract', '--only', 'sendDiff'],
-      /sendDiff.*initially, promise, startEpoch, synchronize/,
-    ]),
-    [['--system', 'nonsense'], /--system.*protocol, abstract/],
     ...inFullRun([['--only', 'flush', '--conjunct', 'nonsense'], /nonsense/]),
-    [['--lean', '--system', 'protocol'], /--lean.*--system/],
     [['--lean', '--only', 'flush'], /--lean.*--only/],
     [['--smtlib', 'out', '--record'], /--smtlib.*--record/],
     [['--seeds', '0'], /--seeds.*\b1\b/],
@@ -38,26 +32,24 @@ describe('zab prove', () => {
     const { status, stdout } = prove('--only', 'flush', '--jobs', '1', '--seed', '1')
     expect(lastLine(stdout)).toMatch(/Z3.*z3-solver/)
     const [discharged, asked, ...rest] = numbersIn(lastLine(stdout))
-    const { length } = subjects.protocol.obligations.filter(({ step }) => step === 'flush')
+    const { length } = protocolSubject.obligations.filter(({ step }) => step === 'flush')
     expect({ discharged, asked, seed: rest.at(-1) }).toEqual({ discharged: length, asked: length, seed: 1 })
     expect(status).toBe(0)
   })
 
   it('prints one JSON document for several seeds', { tags: 'full' }, () => {
     const { stdout } = prove('--only', 'properties', '--conjunct', 'integrity', '--jobs', '1', '--seeds', '2', '--json')
-    expect(JSON.parse(stdout)).toMatchObject([0, 1].map((seed) => ({ proved: true, system: 'protocol', seed })))
+    expect(JSON.parse(stdout)).toMatchObject([0, 1].map((seed) => ({ proved: true, seed })))
   })
 
-  it.each(sampled(2, Object.entries(subjects)))(
-    'records the valid unsat cores of the system %s unchanged',
-    (system, { coresFile }) => {
-      const root = temporaryDirectory()
-      mkdirSync(dirname(join(root, coresFile)), { recursive: true })
-      writeFileSync(join(root, coresFile), '')
-      expect(prove('--system', system, '--only', 'flush', '--record', '--root', root, '--jobs', '1').status).toBe(0)
-      expect(readFileSync(join(root, coresFile), 'utf8')).toBe(readFileSync(join(ROOT, coresFile), 'utf8'))
-    },
-  )
+  it('records the valid unsat cores unchanged', () => {
+    const { coresFile } = protocolSubject
+    const root = temporaryDirectory()
+    mkdirSync(dirname(join(root, coresFile)), { recursive: true })
+    writeFileSync(join(root, coresFile), '')
+    expect(prove('--only', 'flush', '--record', '--root', root, '--jobs', '1').status).toBe(0)
+    expect(readFileSync(join(root, coresFile), 'utf8')).toBe(readFileSync(join(ROOT, coresFile), 'utf8'))
+  })
 
   it('writes a file for each obligation', () => {
     const directory = temporaryDirectory()

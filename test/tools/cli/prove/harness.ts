@@ -1,10 +1,10 @@
-/** Runs `zab prove` in the test process, on the real systems or on variants with other guards. */
+/** Runs `zab prove` in the test process, on the real protocol or on variants with other guards. */
 import type { Guard } from '../../../../spec/logic/system.js'
 import type { Protocol } from '../../../../spec/protocol/system.js'
 import { protocol } from '../../../../spec/protocol/system.js'
 import type { Flags } from '../../../../tools/cli/prove/flags.js'
 import { prove } from '../../../../tools/cli/prove/prove.js'
-import type { Subject } from '../../../../tools/cli/prove/subjects.js'
+import type { Subject } from '../../../../tools/cli/prove/subject.js'
 import { captureOutput } from '../../../support/run-command.js'
 
 /** The time limit only detects hangs. */
@@ -25,10 +25,10 @@ const captureJson = async (run: () => Promise<number>) => {
 
 /** Returns the exit code and the report. */
 export const proveAsJson = (subject: Subject, flags: Partial<Flags> = {}) =>
-  captureJson(() => prove({ ...FLAGS, ...flags }, [subject]))
+  captureJson(() => prove({ ...FLAGS, ...flags }, subject))
 
-/** Runs the whole proof, which is the command's default. Returns the exit code and one report per system. */
-export const proveBothAsJson = () => captureJson(() => prove({ ...FLAGS, jobs: 2 }))
+/** Runs the whole proof, which is the command's default. Returns the exit code and the report. */
+export const proveAllAsJson = () => captureJson(() => prove({ ...FLAGS, jobs: 2 }))
 
 type Change = (guards: readonly Guard[]) => readonly Guard[]
 

@@ -2,17 +2,17 @@
 import { expect, it } from 'vitest'
 import type { Result } from '../../../../proofs/induction/report.js'
 import { exitCodeOf } from '../../../../tools/cli/prove/prove.js'
-import { subjectOf, subjects } from '../../../../tools/cli/prove/subjects.js'
+import { subjectOf, protocolSubject } from '../../../../tools/cli/prove/subject.js'
 import { changeGuards, proveAsJson, without } from './harness.js'
 
-const { obligations } = subjects.protocol
+const { obligations } = protocolSubject
 
 it.each(['initiation', 'locality'])('exits with 4 and names a missing %s obligation', async (kind) => {
   const missing = obligations.find((each) => each.kind === kind)
-  const subject = { ...subjects.protocol, obligations: obligations.filter((each) => each !== missing) }
+  const subject = { ...protocolSubject, obligations: obligations.filter((each) => each !== missing) }
   expect(await proveAsJson(subject)).toEqual({
     status: 4,
-    json: { proved: false, system: 'protocol', gaps: [{ kind: 'MissingObligation', obligation: missing?.name }] },
+    json: { proved: false, gaps: [{ kind: 'MissingObligation', obligation: missing?.name }] },
   })
 })
 
@@ -30,13 +30,13 @@ it('exits with 3 only if timeouts are the only reason for an incomplete proof', 
   })
   const timedOut = result('unknown', 'timeout')
   const exitCodes = [result('discharged'), timedOut, result('unknown', 'SIGSEGV'), result('refuted')].map((other) =>
-    exitCodeOf([{ system: 'protocol', engine: 'fake', seed: 0, seconds: 1, asked: 2, results: [timedOut, other] }]),
+    exitCodeOf([{ engine: 'fake', seed: 0, seconds: 1, asked: 2, results: [timedOut, other] }]),
   )
   expect(exitCodes).toEqual([3, 3, 4, 1])
 })
 
 it('proves that receiveAck is safe and local', async () => {
-  const { status, json } = await proveAsJson(subjects.protocol, { only: 'receiveAck' })
+  const { status, json } = await proveAsJson(protocolSubject, { only: 'receiveAck' })
   expect({ status, json }).toMatchObject({ status: 0, json: { proved: true } })
   for (const kind of ['consecution', 'locality'])
     expect(json).toHaveProperty('obligations', expect.arrayContaining([expect.objectContaining({ kind })]))

@@ -83,8 +83,8 @@ it('the explainer keeps showing the violated invariants in all frames that follo
   const broken = playCounterexample('ZK-335').frames.map((frame) => [...frame.broken.keys()])
   expect([...new Set(broken.map((names) => names.join(', ')))]).toEqual([
     '',
-    'established epochs are not skipped, no quorum can adopt a skipped epoch',
-    'established epochs are not skipped, initial histories contain earlier commits, no quorum can adopt a skipped epoch',
+    'established epochs are not skipped',
+    'established epochs are not skipped, initial histories contain earlier commits',
   ])
 })
 

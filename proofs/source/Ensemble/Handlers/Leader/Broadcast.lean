@@ -24,7 +24,7 @@ attribute [folded] FastCopy.concatMap
 /-- The leader adds the entry to its history, sends it to its followers, and logs it. -/
 theorem propose_good (leader : Leader env E x p h c) (kind : (top p).kind = "Broadcasting")
     (next : Zxid.of (entry.get "zxid") = ⟨(top p).lastProposed.epoch, (top p).lastProposed.counter + 1⟩)
-    (plain : IsPlain entry) : Good env 5 (Leading env) h c (Broadcast.propose p entry) := by
+    (voters : KeepsVoters env.quorums entry) : Good env 5 (Leading env) h c (Broadcast.propose p entry) := by
   obtain ⟨initial, fresh, rfl, rfl, serving⟩ := leader.whenServing kind
   have ⟨epoch, positive⟩ := serving.proposed
   have latest := serving.latest
@@ -36,7 +36,7 @@ theorem propose_good (leader : Leader env E x p h c) (kind : (top p).kind = "Bro
   | Step.outcome (V.get _ "state") _ _ =>
     refine .prepend persist_become ?_
     conv => arg -1; simp [Effect.of]
-    refine .effect ⟨_, serving.leads, rfl, rfl, rfl, later, by simp [next], by simp [next]; omega, plain⟩ ?_
+    refine .effect ⟨_, serving.leads, rfl, rfl, rfl, later, by simp [next], by simp [next]; omega, voters⟩ ?_
     simp only [Memory.next, serving.leads, Option.map_some, Host.run]
     refine Links.broadcast (p := p) (lead := .propose ⟨h.disk.log, initial, h.state, true, fresh⟩ h.receivedUp entry)
       (proposed' := h.disk.log ++ [entry]) (informed' := h.state)
@@ -61,7 +61,7 @@ private theorem announce_all {announce : V → List Effect} (entries : Log)
     (links : Links env (.sent h.disk.acceptedEpoch lead h.state lead.history h.state) (records p) (lines% h))
     (leads : c.lead = some lead) (established : lead.isEstablished) (whole : h.state ++ entries = lead.floor)
     (announces : ∀ entry ∈ entries, ∃ send, announce entry = (learners p).flatMap send ++ [.deliver entry] ∧
-      ∀ v log state, Sends env log state (idOf v) (send v) (if (record v).IsForwarded then
+      ∀ v log state, Sends log state (idOf v) (send v) (if (record v).IsForwarded then
         [if (record v).isObserver then .inform entry else .commit (zxidOf entry)] else []))
     (next : ∀ sentDown states, Links env (.leading h.disk.acceptedEpoch lead lead.floor) (records p)
       (lines h.downlink h.receivedUp sentDown) → post { h with sentDown, state := lead.floor, states } c) :
@@ -96,8 +96,8 @@ def IsCommittable (env : Env) (h : Host) (initial : Log) (z : V) : Prop :=
 theorem Leader.committable {servers}
     (leader : Leader env .entries
       (.leading h.disk.acceptedEpoch ⟨h.disk.log, initial, h.state, true, fresh⟩ h.state) p h c)
-    (serving : Serving (top p) h.disk h.unsynced h.state initial fresh c) (sane : Sane h c)
-    (quorum : Rules.isQuorumOfEach (Membership.quorumSystems p) servers = true)
+    (serving : Serving (top p) h.disk h.unsynced h.state initial fresh c) (sane : env.Sane h c)
+    (quorum : Quorum.isQuorum (Membership.quorumsOf p) servers = true)
     (members : ∀ id, servers id → id = (p.get "self").int ∧ .of z ≤ (top p).ownAck ∨
       ∃ v ∈ learners p, idOf v = id ∧ (record v).stage = "Synced" ∧ .of z ≤ (record v).acked) :
     IsCommittable env h initial z := by
@@ -134,15 +134,14 @@ theorem commitUpTo_good
   have old : last initial ≤ last h.state :=
     (sorted.prefix (List.prefix_append ..)).last_le (sane.lead _ serving.leads).2.1
   have kind := leader.hasEntries.1 rfl
-  have plain := (List.forall_mem_append.1 (sane.plain · <| part.subset ·)).2
   have unchanged : ∃ x, Leader env .entries x p h c := ⟨_, leader⟩
-  walk given [no_last_configuration plain env.config] with
+  walk with
   | Step.outcome p _ _ => walk
   | Step.outcome ?next _ _ =>
     have some : History.undeliveredUpTo (p.get "history") z ≠ [] := by path
     have base := leader.base.deliver (q := next) sane.sorted part
     read_loops
-    generalize History.undeliveredUpTo (p.get "history") z = entries at some base part early sorted plain
+    generalize History.undeliveredUpTo (p.get "history") z = entries at some base part early sorted
     have ⟨final, member, ends⟩ : ∃ final ∈ entries, last (h.state ++ entries) = zxidOf final := by
       obtain ⟨entries, final, rfl⟩ := (log_cases entries).resolve_left some
       exact ⟨final, by simp, by simp [← List.append_assoc]⟩
@@ -153,36 +152,22 @@ theorem commitUpTo_good
       (fun entry member => ?_) fun sentDown states links => ?_
     · have new : Zxid.of ((p.get "role").get "committedFloor") < zxidOf entry := by
         path [serving.floor, old, sorted.after member]
-      simp only [new, Std.not_le.2 new, no_configuration (plain entry member), if_true, if_false]
-      exact ⟨_, rfl, fun v _ _ => by cases observer : (v.get "isObserver").bool <;> path [observer]⟩
+      simp only [new, Std.not_le.2 new, if_true, if_false]
+      exact ⟨_, rfl, fun v _ _ => by
+        by_cases plain : entry.get "configuration" = .undefined <;> cases observer : (v.get "isObserver").bool <;>
+          path [observer, plain]⟩
     · exact Exists.intro _ (leader.advance (by exact base) (top p)
         (.serving (by path [kind, leader.epoch]) (by exact { serving with leads := rfl })) (by exact links) (by path))
 
-/-- The leader may commit less than a quorum has stored. -/
-theorem IsCommittable.limit (committable : IsCommittable env h initial z) :
-    IsCommittable env h initial (ReconfigurationHooks.limitCommit p v z) :=
-  have less : Zxid.of (ReconfigurationHooks.limitCommit p v z) ≤ .of z := by path
-  committable.imp fun _ => And.imp_right fun all id voter log part early =>
-    all id voter log part (Zxid.le_trans early less)
-
 theorem tryCommit_good (leader : Leader env E x p h c) (kind : (top p).kind = "Broadcasting") :
     Good env 5 (Leading env) h c (Broadcast.tryCommit env.config p) := by
-  rw [Broadcast.tryCommit]
-  induction Js.depth generalizing E x p h c with
-  | zero => simpa [Js.fix, Good, effects, Js.idle] using .done (by simpa [Ends] using leader.leading)
-  | succ depth ih =>
   refine .rely fun sane => ?_
   obtain ⟨initial, fresh, rfl, rfl, serving⟩ := leader.whenServing kind
-  rw [Js.fix]
-  generalize Js.fix _ _ depth = again at ih
   walk [leader.leading] with
   | Broadcast.commitUpTo _ _ _ =>
-    refine (commitUpTo_good leader serving ?_).mono fun _ _ _ ⟨_, next⟩ => by
-      first | exact next.leading | exact ih next (next.hasEntries.1 rfl)
-    try with_reducible refine .limit ?_
+    refine (commitUpTo_good leader serving ?_).mono fun _ _ _ ⟨_, next⟩ => next.leading
     -- Every zxid that the search for the commit point selects has passed the test for a quorum.
-    clear ih
-    simp [OnPath, leader.base.static.systemsFor] at *
+    simp [OnPath] at *
     repeat' first
       | with_reducible assumption
       | with_reducible refine List.foldlRecOn (motive := IsCommittable env h initial) _ _ ?_ fun _ _ _ _ => ?_
@@ -219,8 +204,7 @@ theorem commitUpTo_initial {K} (base : Base env E (fields p) h.disk h.unsynced h
     rw [List.eq_nil_of_length_eq_zero (l := History.undeliveredUpTo (p.get "history") z) (by omega),
       List.append_nil] at all
     simpa only [← all] using next p h.states rfl (all ▸ base)
-  have plain := (List.forall_mem_append.1 (sane.plain · <| part.subset ·)).2
-  walk [nothing] given [no_last_configuration plain env.config] with
+  walk [nothing] with
   | Step.outcome p _ _ => walk [nothing]
   | Step.outcome ?delivered _ _ =>
     have base := base.deliver (q := delivered) sane.sorted part
@@ -236,7 +220,7 @@ theorem commitUpTo_initial {K} (base : Base env E (fields p) h.disk h.unsynced h
 theorem Leader.notify {send : V → List Effect} {list} (leader : Leader env E x p h c) (message : Message)
     (chosen : Record → Bool) (harmless : message = .upToDate ∨ message = .other := by simp)
     (kind : (top p).kind = "Broadcasting" ∧ list = learners p := by path)
-    (sends : ∀ v, Sends env h.disk.log h.state (idOf v) (send v)
+    (sends : ∀ v, Sends h.disk.log h.state (idOf v) (send v)
       (if (record v).IsForwarded ∧ chosen (record v) then [message] else []) := by intro; path) :
     env.Accepts (Leader env E x p) h c (list.flatMap send) := by
   obtain ⟨initial, fresh, rfl, rfl, serving⟩ := leader.whenServing kind.1
@@ -249,24 +233,47 @@ theorem Leader.notify {send : V → List Effect} {list} (leader : Leader env E x
   · exact flow
 
 /-- After discovery, it does not matter which learners the core counts, because `isQuorum` asks only about voters. -/
-theorem Leader.recount (leader : Leader env E x p h c) (late : x.lead ≠ none) :
-    Leader env E x (ReconfigurationHooks.updateCountedLearners env.config p) h c := by
-  refine leader.relink (by path)
-    ⟨by simpa [records, learners, List.pairwise_map, record, idOf] using leader.links.unique, ?_⟩
-  simp only [records, List.forall_mem_map]
-  intro new member
-  have ⟨old, listed, same⟩ :
-      ∃ old ∈ learners p, record new = { record old with isCounted := (record new).isCounted } := by
-    simp [learners] at member
-    obtain ⟨old, listed, rfl⟩ := member
-    exact ⟨old, listed, by path⟩
-  rw [same]
+theorem Leader.recount {counts : V → V} (leader : Leader env E x p h c) (late : x.lead ≠ none)
+    (recounted : learners q = (learners p).map fun v => v.set "isCounted" (counts v))
+    (same : fields q = fields p ∧ top q = top p) : Leader env E x q h c := by
+  refine leader.relink same
+    ⟨by simpa [records, recounted, List.pairwise_map, record, idOf] using leader.links.unique, ?_⟩
+  simp only [records, recounted, List.forall_mem_map]
+  intro old listed
+  rw [show record (old.set "isCounted" (counts old)) = { record old with isCounted := (counts old).bool } by path]
   cases leader.links.each _ (List.mem_map_of_mem listed) with
   | new stage blank => exact .new stage blank
   | offered stage offered => exact .offered stage offered
   | promised stage isOpen promised _ searching => exact .promised stage isOpen promised (absurd · late) searching
   | fenced stage isOpen promised serving placed => exact .fenced stage isOpen promised serving placed
   | forwarding stage isOpen forwarding => exact .forwarding stage isOpen { forwarding with }
+
+theorem canReconfigure_right {config} : Js.isRight (Reconfiguration.canReconfigure config p v) →
+    Membership.isEnabled config ∧ (Reconfiguration.canReconfigure config p v).get "right" = p := by
+  cases enabled : Membership.isEnabled config
+  · simp [enabled, Js.isRight, Js.left]
+  let holds (result : V) := Js.isRight result → true = true ∧ result.get "right" = p
+  repeat' refine of_branches (holds := holds) (fun _ => ?_) fun _ => ?_
+  all_goals simp [holds, Js.isRight, Js.left, Js.right]
+
+attribute [local folded] Reconfiguration.canReconfigure in
+/-- A reconfiguration that keeps the voters is an ordinary proposal. -/
+theorem onReconfiguration_good {proposed : V} (leader : Leader env E x p h c)
+    (voters : Membership.isEnabled env.config = true → proposed.get "quorums" = env.quorums) :
+    Good env 5 (Leading env) h c (Reconfiguration.onReconfiguration env.config p v proposed) := by
+  by_cases accepted : Js.isRight (Reconfiguration.canReconfigure env.config p proposed)
+  case neg => walk [leader.leading] given [accepted]
+  have ⟨enabled, right⟩ := canReconfigure_right accepted
+  walk [leader.leading] given [accepted] with
+  | Broadcast.propose ?next ?entry =>
+    have kind : (top p).kind = "Broadcasting" := by path
+    have keeps : KeepsVoters env.quorums entry := by path [voters enabled]
+    have logged : fields next = fields (Membership.onLogged env.config p entry) := by simp [next, entry, right]
+    have same : top next = top p := by path [right, leader.role]
+    have leader : Leader env E x next h c := leader.recount (Option.isSome_iff_ne_none.1 (leader.hasLead.2 (.inr kind)))
+      (by simp [next, learners, right, -List.map_inj_left]; rfl)
+      ⟨logged.trans (leader.base.static.onLogged keeps), same⟩
+    exact propose_good leader (same ▸ kind) (by rw [same]; path) keeps
 
 /-- The leader commits its initial history once a quorum has acknowledged NEWLEADER. -/
 theorem tryEstablish_good (leader : Leader env E x p h c) (kind : (top p).kind = "CollectingAcks")
@@ -297,13 +304,6 @@ theorem tryEstablish_good (leader : Leader env E x p h c) (kind : (top p).kind =
           show _ ≤ (top q).lastProposed from proposed ▸ .inl prospective.unused,
           fun _ member => .inl (sane.sorted.le_last member)⟩)
     walk with
-    | KnownConfigurations.activate _ _ =>
-      refine activate_good next.base nofun (.inr base.static.lastSeen) fun activated same base => ?_
-      walk with
-      | Step.outcome _ _ _ =>
-        read_loops
-        exact ((next.move same base).notify .upToDate (·.stage = "Synced") (kind := by path [same, role])).mono
-          fun _ _ leader => (leader.recount nofun).leading
     | Step.outcome _ _ _ =>
       read_loops
       exact (next.notify .upToDate (·.stage = "Synced") (kind := by path [role])).mono fun _ _ => Leader.leading

@@ -18,7 +18,7 @@ variable {env : Env} {p q v message : V} {E : Expect} {h : Host} {c : Memory} {x
 
 /-- The leader sends LEADERINFO as the first message of a connection. -/
 theorem Leader.offer {effects clauses} (leader : Leader env E x p h c) (blank : IsBlank ((lines% h) id))
-    (sends : Sends env h.disk.log h.state id (List.flatMap Effect.of effects) [.leaderInfo h.disk.acceptedEpoch])
+    (sends : Sends h.disk.log h.state id (List.flatMap Effect.of effects) [.leaderInfo h.disk.acceptedEpoch])
     (epoch : x.epoch = some h.disk.acceptedEpoch) (new : (recordOf q id).stage = "Offered") (puts : Puts p id q) :
     Good env r (Replaces env E x p h id) h c (Step.outcome q effects clauses) := by
   refine .outcome (leader.send puts sends (fun t isOpen => by simp [MaySend, MayOpen, blank t isOpen, Message.isMode])
@@ -84,7 +84,7 @@ theorem onFollowerInfo_good (receives : Receives env p v message h c) :
 
 /-- The leader adopts its epoch once a quorum has made promises that count. `q` is `p` in the next phase. -/
 theorem Leader.adopt {servers durable then'}
-    (quorum : Rules.isQuorumOfEach (Membership.quorumSystems p) servers = true) (leading : Leading env p h c)
+    (quorum : Quorum.isQuorum (Membership.quorumsOf p) servers = true) (leading : Leading env p h c)
     (members : ∀ id, servers id = true → id = (p.get "self").int ∨ ∃ v ∈ learners p, idOf v = id ∧
       (record v).stage = "AcknowledgedEpoch" ∧ (record v).counts ∧ (record v).isCounted)
     (write : Write.of durable = [.current h.disk.acceptedEpoch] ∧ then' = .string "EpochStored")
@@ -117,7 +117,7 @@ attribute [folded] Summary.Ord
   grind
 
 /-- The leader records a promise. The promise counts only if it is new and trusted, and the learner is not ahead. -/
-theorem Receives.promise (receives : Receives env p v message h c) (leader : Leader env E x p h c) (sane : Sane h c)
+theorem Receives.promise (receives : Receives env p v message h c) (leader : Leader env E x p h c) (sane : env.Sane h c)
     (type : (message.get "type").str = "ACKEPOCH") (stage : (record v).stage = "Offered")
     (new : let l := recordOf q (idOf v); let current := (message.get "currentEpoch").int; let own := (top p).summary
       l.stage = "AcknowledgedEpoch" ∧ l.lastZxid = .of (message.get "lastZxid") ∧ l.isSearching = false ∧

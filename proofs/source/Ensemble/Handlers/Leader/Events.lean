@@ -60,7 +60,7 @@ theorem Receives.update (receives : Receives env p v message h c) (leader : Lead
 /-- An established leader replies to the ACK of NEWLEADER with UPTODATE. -/
 theorem Receives.admit {effects clauses} (receives : Receives env p v message h c) (leader : Leader env E x p h c)
     (type : (message.get "type").str = "ACK")
-    (sends : Sends env h.disk.log h.state (idOf v) (List.flatMap Effect.of effects) [.upToDate])
+    (sends : Sends h.disk.log h.state (idOf v) (List.flatMap Effect.of effects) [.upToDate])
     (kind : (top p).kind = "Broadcasting")
     (acknowledges : (recordOf q (idOf v)).Acknowledges (record v) h.disk.acceptedEpoch (message.get "zxid"))
     (puts : Puts p (idOf v) q) :
@@ -233,17 +233,17 @@ theorem Leader.onLogSought (leader : Leader env E x p h c) (kind : (event.get "k
 
 /-! ## All events -/
 
-/-- A leader obeys the contract for every event but a notification, which all roles handle alike. -/
+/-- A leader obeys the contract for every event of its role. -/
 theorem Leading.handle (leading : Leading env p h c) (reports : h.MayReport env.n event h')
-    (other : (event.get "kind").str ≠ "Notified") (fixed : env.IsFixed event) :
+    (other : IsForRole event) (fixed : env.IsFixed event) :
     Good env 5 (Leading env) h' c (Peer.handle env.config p event) := by
   have ⟨E, x, leader⟩ := leading
   cases reports with
   | other kind =>
     obtain kind | kind | kind : (event.get "kind").str = "TimerFired" ∨ (event.get "kind").str = "Submitted" ∨
-      (event.get "kind").str = "Progressed" := by grind
+      (event.get "kind").str = "Progressed" := by path [kind, other]
     · exact leader.onTimer kind
-    · walk [propose_good leader, leader.leaving]
+    · walk [propose_good leader, onReconfiguration_good leader, leader.leaving]
         given [leader.role, kind, fun enabled => (fixed.whenEnabled enabled).submitted]
     · exact leader.onProgress kind
   | persisted kind => exact (leader.filter _).onPersisted kind (by simp)
@@ -268,7 +268,7 @@ theorem Leading.handle (leading : Leading env p h c) (reports : h.MayReport env.
   | lostLearner id is =>
     obtain ⟨kind, side, rfl⟩ := is
     walk [Leader.leading (E := E) (x := x), leader.disconnect] given [leader.role, kind, side]
-  | fromLeader k _ _ uplink => cases leader.uplink.symm.trans uplink
+  | fromLeader k _ _ _ uplink => cases leader.uplink.symm.trans uplink
   | fromLearner k state is link => exact (leader.receive k _).onReceived (state := state) is link (by simp)
 
 /-! ## The start of the role -/

@@ -44,8 +44,7 @@ attribute [scoped simp] List.flatMap_map List.flatMap_assoc List.map_flatMap
 @[scoped simp] theorem fields_set : fields (p.set "acceptedEpoch" v) = { fields p with accepted := v.int } ∧
     fields (p.set "currentEpoch" v) = { fields p with current := v.int } ∧
     fields (p.set "incomplete" v) = { fields p with incomplete := v } := by simp [fields]
-attribute [scoped folded] Membership.quorumSystems Membership.quorumSystemsFor Membership.isReconfiguring
-  Rules.isQuorumOfEach
+attribute [scoped folded] Membership.quorumsOf
 
 end LeaderSimp
 open LeaderSimp
@@ -272,7 +271,7 @@ theorem Links.grow {lead' state'} (links : Links env (.sent e lead state propose
 
 /-- A quorum of the core consists of the leader and of learners that pass a test. -/
 theorem Leader.quorum {servers} {holds : Int → Prop} (leader : Leader env E x p h c)
-    (quorum : Rules.isQuorumOfEach (Membership.quorumSystems p) servers = true) (own : Prop) (test : Record → Prop)
+    (quorum : Quorum.isQuorum (Membership.quorumsOf p) servers = true) (own : Prop) (test : Record → Prop)
     (self : own → holds env.n) (others : ∀ l, LinkOk env x l ((lines% h) l.id) → test l → holds l.id)
     (members : ∀ id, servers id → id = (p.get "self").int ∧ own ∨ ∃ v ∈ learners p, idOf v = id ∧ test (record v) := by
       intro; intro_path; path) : Quorums env.quorums holds := by
@@ -299,9 +298,8 @@ def MaySend (env : Env) (c : Memory) (e : Int) (state : Log) (t : Line) : List M
     MayOpen (Quorums env.quorums) c e t.link t.up t.down message ∧ MaySend env c e state (t.add [message]) rest
 
 /-- The messages that an effect sends to the learner `id`. Anything else that the effect does appears as `none`. -/
-@[path_simp] noncomputable def Effect.sent (env : Env) (log state : Log) (id : Int) : Effect → List (Option Message)
-  | .toLearner receiver message =>
-    [if receiver = id ∧ KeepsVoters env.quorums message then some (.of ⟨message, state⟩) else none]
+@[path_simp] def Effect.sent (log state : Log) (id : Int) : Effect → List (Option Message)
+  | .toLearner receiver message => [if receiver = id then some (.of ⟨message, state⟩) else none]
   | .sendLog receiver after until' =>
     if receiver = id then
       (withCommits ((upTo until' log).drop (upTo after log).length)).map fun message => some (.of ⟨message, state⟩)
@@ -309,21 +307,20 @@ def MaySend (env : Env) (c : Memory) (e : Int) (state : Log) (t : Line) : List M
   | _ => [none]
 
 /-- The effects send these messages to the learner `id`, and do nothing else. -/
-@[path_simp] def Sends (env : Env) (log state : Log) (id : Int) (effects : List Effect)
-    (messages : List Message) : Prop :=
-  effects.flatMap (Effect.sent env log state id) = messages.map some
+@[path_simp] def Sends (log state : Log) (id : Int) (effects : List Effect) (messages : List Message) : Prop :=
+  effects.flatMap (Effect.sent log state id) = messages.map some
 
 /-- `sentDown` results from sending the messages to the learner `id`. -/
 structure Sent (h : Host) (id : Int) (messages : List Message) (sentDown : Transcripts) : Prop where
   own : lines h.downlink h.receivedUp sentDown id = ((lines% h) id).map (·.add messages)
   others : ∀ j, j ≠ id → lines h.downlink h.receivedUp sentDown j = (lines% h) j
 
-private theorem send_one (voters : KeepsVoters env.quorums v)
+private theorem send_one
     (may : ∀ t ∈ (lines% h) id, MaySend env c h.disk.acceptedEpoch h.state t [.of ⟨v, h.state⟩])
     (next : ∀ sentDown, Sent h id [.of ⟨v, h.state⟩] sentDown → env.Accepts post { h with sentDown } c effects) :
     env.Accepts post h c (.toLearner id v :: effects) := by
-  refine .rely fun sane => 
-    .effect ⟨voters, fun k link => (may ⟨k, _, _⟩ (congrArg (Option.map _) link)).imp_right And.left⟩ ?_
+  refine .rely fun sane =>
+    .effect (fun k link => (may ⟨k, _, _⟩ (congrArg (Option.map _) link)).imp_right And.left) ?_
   cases found : h.downlink id <;> simp only [Host.run, found, Memory.next]
   case none => exact next h.sentDown ⟨by simp [lines, found], fun _ _ => rfl⟩
   case some k =>
@@ -335,20 +332,19 @@ private theorem send_one (voters : KeepsVoters env.quorums v)
     cases link : h.downlink j <;> simp_all [lines]
 
 /-- Once the host has expanded any `SendLog`, no effect remains, or the next effect sends the next message. -/
-private theorem Sends.head (sends : Sends env h.disk.log h.state id effects messages)
+private theorem Sends.head (sends : Sends h.disk.log h.state id effects messages)
     (done : messages = [] → env.Accepts post h c [])
-    (more : ∀ v effects rest, messages = .of ⟨v, h.state⟩ :: rest → Sends env h.disk.log h.state id effects rest →
-      KeepsVoters env.quorums v → env.Accepts post h c (.toLearner id v :: effects)) :
-        env.Accepts post h c effects := by
+    (more : ∀ v effects rest, messages = .of ⟨v, h.state⟩ :: rest → Sends h.disk.log h.state id effects rest →
+      env.Accepts post h c (.toLearner id v :: effects)) : env.Accepts post h c effects := by
   have first {receiver v effects}
-    (sends : Sends env h.disk.log h.state id (.toLearner receiver v :: effects) messages) :
+    (sends : Sends h.disk.log h.state id (.toLearner receiver v :: effects) messages) :
       env.Accepts post h c (.toLearner receiver v :: effects) := by
     cases messages <;> simp [Sends, Effect.sent] at sends
-    exact sends.1.1.1 ▸ more v effects _ (by rw [sends.1.2]) sends.2 sends.1.1.2
+    exact sends.1.1 ▸ more v effects _ (by rw [sends.1.2]) sends.2
   induction effects with
   | nil => exact done (by simpa [Sends] using sends)
   | cons effect effects ih =>
-    have real : none ∉ Effect.sent env h.disk.log h.state id effect := fun member => by
+    have real : none ∉ Effect.sent h.disk.log h.state id effect := fun member => by
       simpa using show none ∈ messages.map some from sends ▸ List.mem_append_left _ member
     cases effect with
     | toLearner => exact first sends
@@ -359,20 +355,20 @@ private theorem Sends.head (sends : Sends env h.disk.log h.state id effects mess
       generalize List.drop _ _ = entries at sends
       cases entries
       · exact ih sends
-      · exact first (by simpa [Sends, Effect.sent, KeepsVoters, withCommits, ← List.flatMap_def] using sends)
+      · exact first (by simpa [Sends, Effect.sent, withCommits, ← List.flatMap_def] using sends)
     | _ => exact absurd (.head _) real
 
 /-- The contract accepts effects that only send allowed messages. -/
-theorem Sends.accepts (sends : Sends env h.disk.log h.state id effects messages)
+theorem Sends.accepts (sends : Sends h.disk.log h.state id effects messages)
     (may : ∀ t ∈ (lines% h) id, MaySend env c h.disk.acceptedEpoch h.state t messages)
     (next : ∀ sentDown, Sent h id messages sentDown → post { h with sentDown } c) : env.Accepts post h c effects := by
   induction messages generalizing h effects with
   | nil =>
     exact sends.head (fun _ => .done (next h.sentDown ⟨by simp [Line.add], fun _ _ => rfl⟩)) nofun
   | cons message messages ih =>
-    refine sends.head nofun fun v effects rest same sends voters => ?_
+    refine sends.head nofun fun v effects rest same sends => ?_
     cases same
-    refine send_one voters (fun t isOpen => ⟨(may t isOpen).1, (may t isOpen).2.1, trivial⟩) fun middle first =>
+    refine send_one (fun t isOpen => ⟨(may t isOpen).1, (may t isOpen).2.1, trivial⟩) fun middle first =>
       ih sends (fun _ added => ?_) fun sentDown later => next sentDown ⟨?_, fun j other => ?_⟩
     · obtain ⟨t, isOpen, rfl⟩ := Option.map_eq_some_iff.1 (first.own.symm.trans added)
       exact (may t isOpen).2.2
@@ -381,7 +377,7 @@ theorem Sends.accepts (sends : Sends env h.disk.log h.state id effects messages)
 
 /-- The leader replaces the record of a learner, and sends it messages. -/
 theorem Leader.send (leader : Leader env E x p h c) (puts : Puts p id q)
-    (sends : Sends env h.disk.log h.state id effects messages)
+    (sends : Sends h.disk.log h.state id effects messages)
     (may : ∀ t ∈ (lines% h) id, MaySend env c h.disk.acceptedEpoch h.state t messages)
     (ok : LinkOk env x (recordOf q id) (((lines% h) id).map (·.add messages))) :
     env.Accepts (Replaces env E x p h id q) h c effects :=
@@ -426,7 +422,7 @@ theorem Forwarding.send {proposed' informed'} (old : Forwarding (.sent e lead st
 /-! ## Messages to all learners -/
 
 private theorem send_each {list : List V} {send : V → List Effect} (unique : list.Pairwise (idOf · ≠ idOf ·))
-    (messages : V → List Message) (sends : ∀ v, Sends env h.disk.log h.state (idOf v) (send v) (messages v))
+    (messages : V → List Message) (sends : ∀ v, Sends h.disk.log h.state (idOf v) (send v) (messages v))
     (may : ∀ v ∈ list, ∀ t ∈ (lines% h) (idOf v), MaySend env c h.disk.acceptedEpoch h.state t (messages v))
     (next : ∀ sentDown,
       (∀ v ∈ list, lines h.downlink h.receivedUp sentDown (idOf v) = ((lines% h) (idOf v)).map (·.add (messages v))) →
@@ -446,7 +442,7 @@ private theorem send_each {list : List V} {send : V → List Effect} (unique : l
 theorem Links.broadcast {send : V → List Effect} {proposed' informed'}
     (links : Links env (.sent h.disk.acceptedEpoch lead h.state proposed informed) (records p) (lines% h))
     (leads : c.lead = some lead) (message : Record → Option Message)
-    (sends : ∀ v, Sends env h.disk.log h.state (idOf v) (send v)
+    (sends : ∀ v, Sends h.disk.log h.state (idOf v) (send v)
       (if (record v).IsForwarded then (message (record v)).toList else []))
     (step : ∀ l s, Flow lead h.state (if l.isObserver then informed else proposed) s →
       Flow lead h.state (if l.isObserver then informed' else proposed') ((message l).elim s s.next))

@@ -17,20 +17,6 @@ variable {env : Env} {p q v z : V} {E : Expect} {h : Host} {c : Memory} {x : Con
 
 attribute [folded] LeaderSyncMode.chooseSync
 
-attribute [folded] ReconfigurationHooks.annotate
-
-/-- The configuration that the leader adds does not change the meaning of a message. -/
-@[simp] theorem annotate_get {key} (other : key ≠ "configuration") :
-    (ReconfigurationHooks.annotate env.config p v).get key = v.get key := by simp [ReconfigurationHooks.annotate, other]
-
-theorem Static.annotate (static : Static env (fields p)) (v : V) (plain : v.get "configuration" = .undefined) :
-    KeepsVoters env.quorums (ReconfigurationHooks.annotate env.config p v) := by
-  path [ReconfigurationHooks.annotate, static.quorums, plain]
-
-@[simp] theorem chooseSync_plain {source} :
-    ((LeaderSyncMode.chooseSync v source z).get "mode").get "configuration" = .undefined := by
-  simp [LeaderSyncMode.chooseSync]
-
 /-- After the message `mode`, a learner whose last zxid was `z` has the log `start`, and its stream is `s`. -/
 structure Opens (z : Zxid) (mode : Message) (state floor start : Log) (s : Stream) : Prop where
   read : Stream.read z none mode = some s
@@ -181,7 +167,7 @@ end
 /-! ## The handlers -/
 
 /-- In both phases with a forwarding set, the leader has started its epoch, and its log is the epoch history. -/
-theorem Leader.whenForwarding (leader : Leader env E x p h c) (sane : Sane h c) (late : x.lead.isSome) :
+theorem Leader.whenForwarding (leader : Leader env E x p h c) (sane : env.Sane h c) (late : x.lead.isSome) :
     ∃ lead, x = .leading h.disk.acceptedEpoch lead h.state ∧ c.lead = some lead ∧ lead.history = h.disk.log ∧
       h.state <+: lead.floor ∧ (top p).floor ≤ last lead.floor ∧
       ((top p).floor = last lead.floor ∨ last h.state = last lead.floor) := by
@@ -236,12 +222,9 @@ theorem sendSyncBatch_good {request : V} {z} (leader : Leader env E x p h c) (is
       batchMessages (batchEntries h.disk.log choice) (if (record v).isObserver then [] else outstanding))
       (by path) ?sends (by rw [isOpen]; rintro _ ⟨⟩; exact may) ?ok
     case sends =>
-      have plain : (choice.get "mode").get "configuration" = .undefined := chosen ▸ chooseSync_plain
-      have voters := leader.base.static.annotate
-      simp only [KeepsVoters] at voters
       by_cases absent : choice.get "fromDisk" = .undefined <;> cases observer : (v.get "isObserver").bool <;>
         simp [path_simp, batchEntries, withCommits, absent, observer, between, committed, ends,
-          mem.lastZxid sane.sorted, voters, plain]
+          mem.lastZxid sane.sorted]
     case ok =>
       refine .forwarding (.inl new.1) (congrArg _ isOpen) ⟨rfl, rfl,
         offered_mono (List.prefix_append ..) promised.offer, known, marked, ?_, by grind [Acked], by simp [new.1]⟩
@@ -278,7 +261,6 @@ theorem synchronize_good (leader : Leader env E x p h c) (member : record v ∈ 
   by_cases stage : (record v).stage = "AcknowledgedEpoch"
   case neg => walk [leader.unchanged] given [stage]
   have ⟨t, current, isOpen, promised, counted, _⟩ := (leader.links.each _ member).whenPromised stage
-  have voters := leader.base.static.isVotingMember (idOf v)
   have search {q} (new : { recordOf q (idOf v) with isSearching := true } = { record v with isSearching := true })
       (exempt : IsExempt env (idOf v) (record v).lastZxid) (puts : Puts p (idOf v) q) :
         Replaces env E x p h (idOf v) q h c := by
@@ -287,7 +269,7 @@ theorem synchronize_good (leader : Leader env E x p h c) (member : record v ∈ 
     exact leader.put puts (by rw [show recordOf q (idOf v) = _ from
       congrArg ({ · with isSearching := (recordOf q (idOf v)).isSearching }) new]; exact ok)
   walk [leader.unchanged, sendSyncBatch_good leader isOpen promised serving,
-    tryPassFence_good leader isOpen promised serving, search] given [leader.role, stage, epoch, voters]
+    tryPassFence_good leader isOpen promised serving, search] given [leader.role, stage, epoch]
 
 /-- After any outcome, the leader may send a snapshot to the voters at the fence. -/
 theorem afterAck_good {acked} (good : Good env 5 (Leading env) h c acked) :

@@ -59,34 +59,24 @@ theorem Linked.write {durable then' writes history state states} (linked : Linke
   rcases write.2 with ⟨rfl, rfl⟩ | ⟨rfl, rfl⟩ <;>
     exact base.write ⟨base.accepted, base.current⟩ mem tokens nofun (by simp [Expect.Allows, incarnation]) base.aware
 
-attribute [folded] ReconfigurationHooks.onHistoryReplaced
-
-@[simp] theorem onHistoryReplaced_role :
-    (ReconfigurationHooks.onHistoryReplaced env.config q).get "role" = q.get "role" := by
-  simp [ReconfigurationHooks.onHistoryReplaced]
-
-/-- The log, the snapshot and NEWLEADER all yield the fixed voters. `q` is `p` with the new history. -/
-theorem Linked.replaced {history state} (linked : Linked env k E p h) (mem : Mem history log state)
-    (plain : ∀ x ∈ log, IsPlain x) (same : fields q = { fields p with history })
-    (voters : q.role.phase.kind = "Acknowledging" → KeepsVoters env.quorums q.role.phase ∧
-      HasOwnSnapshot env q.role.phase) :
-    fields (ReconfigurationHooks.onHistoryReplaced env.config q) = { fields p with history } := by
-  obtain rfl : q.get "history" = history := congrArg Fields.history same
-  have static : Static env (fields q) := same ▸ { linked.base.static with }
-  rw [← same]
-  by_cases kind : (((q.get "role").get "phase").get "kind").str = "Acknowledging" <;>
-    path [ReconfigurationHooks.onHistoryReplaced, fields, mem.fromLog plain, static.quorums, voters, kind]
+/-- The learner reads the fixed voters from its new history. `q` is `p` in any phase. -/
+theorem Linked.replaced {history given state start} (linked : Linked env k E p h) (mem : Mem history log state)
+    (voters : ∀ x ∈ log, KeepsVoters env.quorums x) (same : fields q = fields p ∧ given = history)
+    (starts : env.MayStartWith start) :
+    fields (Membership.withReplacedHistory env.config q given start) = { fields p with history } := by
+  rw [same.2, ← same.1]
+  exact Static.replaced (same.1 ▸ linked.base.static) mem voters starts
 
 /-! ## DIFF, TRUNC and SNAP -/
 
 /-- A stream starts at the end of some log, so its base is not negative. -/
-theorem Sane.zero_le_base (sane : Sane h c) (uplink : h.uplink = some k)
+theorem Sane.zero_le_base (sane : env.Sane h c) (uplink : h.uplink = some k)
     (known : Ensemble.stream (h.sentUp.on k) (h.receivedDown.on k) = some s) : Zxid.zero ≤ s.base :=
   have ⟨_, base, sorted, _⟩ := sane.stream k uplink s known
   base ▸ (sorted.prefix (List.prefix_append ..)).last_le List.nil_prefix
 
 /-- DIFF, TRUNC or SNAP starts the stream `s`. A leader never sends DIFF to a learner that does not trust its disk. -/
-theorem Discovers.join (discovers : Discovers env k E down p h c) (sane : Sane h c)
+theorem Discovers.join (discovers : Discovers env k E down p h c) (sane : env.Sane h c)
     (received : h.receivedDown.on k = down ++ [message]) (read : Stream.read (last h.disk.log) none message = some s)
     (awaiting : p.role.phase.kind = "AwaitingSync" := by path) :
     Linked env k .idle p h ∧ Streams k s h.disk.acceptedEpoch h.sentUp h.receivedDown c ∧
@@ -126,7 +116,7 @@ theorem onDiff_good (discovers : Discovers env k E down p h c) (received : h.rec
 /-- SNAP starts a stream that continues the snapshot. -/
 theorem onSnap_good {snap : V} {state} (discovers : Discovers env k E down p h c)
     (received : h.receivedDown.on k = down ++ [.snap (if snap.zxid = .undefined then ⟨-1, 0⟩ else zxidOf snap) state])
-    (kept : h.snapshot = state) (voters : KeepsVoters env.quorums snap) :
+    (kept : h.snapshot = state) (voters : env.MayStartWith snap.configuration) :
     Good env 5 (Learning env) h c (Synchronization.onSnap p snap) := by
   subst kept
   refine .rely fun sane => ?_
@@ -159,7 +149,8 @@ theorem onTrunc_good (discovers : Discovers env k E down p h c)
     exact (linked.write streams (.truncate may) truncated
       (fun _ => .receiving (.afterLog discovers.quiet ends (by simp))
         (by path [truncated.lastZxid (sane.sorted.prefix short), ends]))
-      (by path) (fields_role.trans (linked.replaced truncated (sane.plain · <| short.subset ·) (by path) (by path)))
+      (by path) (fields_role.trans (linked.replaced truncated (sane.voters · <| short.subset ·) (by path)
+        fun _ => .inr linked.base.static.committed))
       (by path [epoch])).mono fun _ _ _ => .follows
 
 /-! ## Proposals and commits -/

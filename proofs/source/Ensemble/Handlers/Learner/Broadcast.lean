@@ -33,7 +33,7 @@ theorem Tracks.append {more} (tracks : Tracks s log (more ++ buffer)) : Tracks s
   ⟨start, part.trans (List.prefix_append ..), base, snapshot, by simpa using same⟩
 
 /-- The leader's stream is sorted, so a learner never sees a duplicate. -/
-theorem Tracks.sorted (tracks : Tracks s h.disk.log buffer) (sane : Sane h c) (uplink : h.uplink = some k)
+theorem Tracks.sorted (tracks : Tracks s h.disk.log buffer) (sane : env.Sane h c) (uplink : h.uplink = some k)
     (streams : Streams k s h.disk.acceptedEpoch h.sentUp h.receivedDown c) : Sorted (h.disk.log ++ buffer) := by
   have ⟨start, part, base, _, same⟩ := tracks
   have ⟨other, ends, sorted, _⟩ := sane.stream k uplink s streams.stream
@@ -49,24 +49,23 @@ theorem Tracks.sorted (tracks : Tracks s h.disk.log buffer) (sane : Sane h c) (u
 /-! ## A learner that has acknowledged NEWLEADER -/
 
 theorem Adopted.following {rule : Connection → Stream → Log → Prop} (adopted : Adopted env k s todo p h c)
-    (sane : Sane h c) (holds : rule k s (h.disk.log ++ todo)) : Following h c rule :=
+    (sane : env.Sane h c) (holds : rule k s (h.disk.log ++ todo)) : Following h c rule :=
   adopted.tracks.following sane.sorted adopted.linked.uplink adopted.streams holds
 
 /-- The next entry of the stream comes after the learner's history. -/
-theorem Adopted.isNew (adopted : Adopted env k s (x :: todo) p h c) (sane : Sane h c) :
+theorem Adopted.isNew (adopted : Adopted env k s (x :: todo) p h c) (sane : env.Sane h c) :
     Zxid.of (History.lastZxid p.history) = last h.disk.log ∧ last h.disk.log < zxidOf x :=
   ⟨adopted.linked.base.mem.lastZxid sane.sorted,
     (adopted.tracks.sorted sane adopted.linked.uplink adopted.streams).after (by simp)⟩
 
-/-- Logging the next entry of the stream changes no configuration. -/
-theorem Adopted.onLogged (adopted : Adopted env k s (x :: todo) p h c) (sane : Sane h c) :
-    fields (ReconfigurationHooks.onLogged env.config p x) = fields p ∧
-      KnownConfigurations.proposedConfigurationOf env.config x = .undefined := by
+/-- Logging the next entry of the stream keeps the quorums. -/
+theorem Adopted.onLogged (adopted : Adopted env k s (x :: todo) p h c) (sane : env.Sane h c) :
+    fields (Membership.onLogged env.config p x) = fields p := by
   have ⟨start, part, _, _, same⟩ := adopted.tracks
-  suffices plain : IsPlain x from ⟨onLogged_fields plain _ _, no_configuration plain⟩
+  refine adopted.linked.base.static.onLogged ?_
   obtain old | new := List.mem_append.1 (show x ∈ start ++ s.entries by simp [same])
-  · exact sane.plain x (part.subset old)
-  · exact sane.plainStream k adopted.linked.uplink s adopted.streams.stream x (by simp [new])
+  · exact sane.voters x (part.subset old)
+  · exact sane.streamVoters k adopted.linked.uplink s adopted.streams.stream x (by simp [new])
 
 /-- The learner logs the next entry of the stream. `q` is `p` with that entry in its history. -/
 theorem Adopted.append {durable then'} (adopted : Adopted env k s (x :: todo) p h c) (role : q.role = p.role)
@@ -111,20 +110,23 @@ theorem deliverUpTo_good (adopted : Adopted env k s [] p h c)
       ⟨by path [adopted.kind, serving], ?_, Zxid.le_trans (early x (short.subset (by simp))) sent⟩
     simpa using ((List.prefix_append_right_inj h.state).2 short).trans part
 
+/-- After a reconfiguration, the learner keeps its leader or starts an election. -/
+theorem checkMembership_good (adopted : Adopted env k s [] p h c) :
+    Good env 5 (Adopted env k s []) h c (Broadcast.checkMembership env.config p) := by
+  have leaving := adopted.linked.leaving
+  walk
+
 /-- COMMIT delivers at most the entry that it names. -/
 theorem onCommit_good (adopted : Adopted env k s [] p h c)
     (serving : p.role.phase.kind = "Broadcasting") (sent : .of z ≤ s.commit) :
-    Good env 5 (Adopted env k s []) h c (Broadcast.onCommit env.config p z v) := by
+    Good env 5 (Adopted env k s []) h c (Broadcast.onCommit env.config p z) := by
   have leaving := adopted.linked.leaving
-  refine .rely fun sane => ?_
-  have plain := (Mem.next (history := p.history) adopted.linked.base.mem).imp_right fun part =>
-    no_configuration (config := env.config) (sane.plain (History.nextUndelivered p.history) (part.subset (by simp)))
-  walk [deliverUpTo_good] given [serving, sent, plain]
+  walk [deliverUpTo_good, checkMembership_good] given [serving, sent]
 
 /-- INFORM is a proposal and its commit in one message. -/
 theorem onInform_good (adopted : Adopted env k s [x] p h c)
     (serving : p.role.phase.kind = "Broadcasting") (sent : zxidOf x ≤ s.commit) :
-    Good env 5 (Adopted env k s []) h c (Broadcast.onInform env.config p x v) := by
+    Good env 5 (Adopted env k s []) h c (Broadcast.onInform env.config p x) := by
   refine .rely fun sane => ?_
   have leaving := adopted.linked.leaving
   walk [adopted.append, onCommit_good] given [adopted.isNew sane, adopted.onLogged sane, serving, sent]
@@ -143,7 +145,7 @@ private theorem shortest_disk (disks : List Disk) (first : Disk) (parts : ∀ di
     · exact ⟨first, .head _, List.forall_mem_cons.2 ⟨by simp, fun other member => long.trans (all other member)⟩⟩
 
 /-- The learner may acknowledge NEWLEADER, and any entry that every possible disk has. -/
-theorem Adopted.mayAck {zxid : Zxid} (adopted : Adopted env k s todo p h c) (sane : Sane h c)
+theorem Adopted.mayAck {zxid : Zxid} (adopted : Adopted env k s todo p h c) (sane : env.Sane h c)
     (durable : zxid.counter = 0 ∨ Reaches h.disk h.unsynced zxid) : MaySendUp h c k (.ack zxid) := by
   have ⟨⟨current, intact⟩, chain⟩ := adopted.linked.base.chain rfl
   have ⟨mark, marked, reaches⟩ := adopted.marked

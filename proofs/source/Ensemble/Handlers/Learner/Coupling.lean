@@ -166,14 +166,9 @@ structure Streams (k : Connection) (s : Stream) (accepted : Int) (sentUp receive
   offered : offered (receivedDown.on k) = some accepted
   stream : stream (sentUp.on k) (receivedDown.on k) = some s
 
-/-- If the batch has the configuration of a snapshot, that configuration has the fixed voters. -/
-@[path_simp] def HasOwnSnapshot (env : Env) (phase : V) : Prop :=
-  let configuration := phase.batch.get "snapshotConfiguration"
-  configuration = .undefined ∨ configuration.get "quorums" = env.quorums
-
-/-- The phase is in the promised epoch, and its configurations have the fixed voters. -/
+/-- The phase is in the promised epoch, and the snapshot in its batch has the fixed voters. -/
 @[path_simp] def IsInEpoch (env : Env) (phase : V) (accepted : Int) : Prop :=
-  phase.epoch = accepted ∧ KeepsVoters env.quorums phase ∧ (phase.kind = "Receiving" → HasOwnSnapshot env phase)
+  phase.epoch = accepted ∧ (phase.kind = "Receiving" → env.MayStartWith (phase.batch.get "snapshotConfiguration"))
 
 /-- The facts that hold in all phases of `Syncing`. -/
 structure Joined (env : Env) (k : Connection) (s : Stream) (E : Expect) (p : V) (h : Host) (c : Memory) : Prop where

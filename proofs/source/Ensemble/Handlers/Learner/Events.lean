@@ -1,11 +1,10 @@
 import Ensemble.Handlers.Learner.Discovery
 import Ensemble.Handlers.Learner.Synchronization
-import Ensemble.Protocol.Implements
 /-!
 # Every event at a learner
 
 `Learning.handle` shows that a follower or an observer obeys the contract, and keeps its coupling, on every event
-except a notification.
+of its role.
 
 `p` and `q` are states of the core, `h` and `h'` are the host before and after the event, `c` is the contract's memory,
 `k` is the connection to the leader, and `s` is its stream. `E` says what a completed write may cause.
@@ -126,11 +125,12 @@ theorem Follows.receive (follows : Follows env k s [] [] p h c) (packet) :
       marked := logging.marked.imp fun _ => And.imp_left Stream.next_mark }
 
 /-- Every message from the leader. The learner first records that its leader is active, and then reads the message. -/
-theorem Learning.received {state} (learning : Learning env p h c)
+theorem Learning.received {message state} (learning : Learning env p h c)
     (concerns : Concerns event "Received" "leader" k.leader) (uplink : h.uplink = some k)
-    (voters : (event.get "message").type ∉ ["PING", "FOLLOWERINFO"] → KeepsVoters env.quorums (event.get "message")) :
+    (same : Message.of ⟨message, state⟩ = .of ⟨event.get "message", state⟩)
+    (voters : (event.get "message").type = "SNAP" → env.MayStartWith (event.get "message").configuration) :
     Good env 5 (Learning env) { h with
-      receivedDown := h.receivedDown.push k ⟨event.get "message", state⟩
+      receivedDown := h.receivedDown.push k ⟨message, state⟩
       snapshot := if (event.get "message").type = "SNAP" then state else h.snapshot } c
       (Peer.handle env.config p event) := by
   generalize after : { h with receivedDown := _, snapshot := _ : Host } = h'
@@ -147,7 +147,7 @@ theorem Learning.received {state} (learning : Learning env p h c)
       have discovers : Discovers env k E (h.receivedDown.on k) q h' c :=
         after ▸ { old with linked := { old.linked with } }
       have received : h'.receivedDown.on k = h.receivedDown.on k ++ [.of ⟨event.get "message", state⟩] := by
-        simp [← after]
+        simp [← after, same]
       have snapshot : (event.get "message").type = "SNAP" → h'.snapshot = state := by simp +contextual [← after]
       by_cases accepted : (event.get "message").type ∈ ["LEADERINFO", "DIFF", "TRUNC", "SNAP", "PING"]
       case neg => walk given [discovers.kind, accepted]
@@ -162,16 +162,16 @@ theorem Learning.received {state} (learning : Learning env p h c)
       by_cases accepted : (event.get "message").type ∈ ["NEWLEADER", "UPTODATE", "PROPOSAL", "COMMIT",
         "COMMITANDACTIVATE", "INFORM", "INFORMANDACTIVATE", "PING"]
       case neg => walk given [old.kind, accepted]
-      have follows := old.receive ⟨event.get "message", state⟩
+      have follows := old.receive ⟨message, state⟩
       rw [if_neg (by path [accepted])] at after
-      rw [after] at follows
+      rw [after, same] at follows
       simp only [List.mem_cons, List.not_mem_nil, or_false] at accepted
       rcases accepted with type | type | type | type | type | type | type | type
       all_goals
         simp [Message.of, type, Message.entries, Message.commits, Stream.next] at follows
         walk [onNewLeader_good, onUptodate_good, onProposal_good (todo := []), onEarlyProposal_good, onCommit_good,
           onEarlyCommit_good, onInform_good, Adopted.reply (todo := []), Follows.adopted, Adopted.follows,
-          Learning.follows] given [old.kind, type, voters]
+          Learning.follows] given [old.kind, type]
 
 /-! ## The other events -/
 
@@ -206,9 +206,9 @@ theorem Learning.isConnecting (learning : Learning env p h c) (closed : h.uplink
   | discovers discovers => simp [discovers.linked.uplink] at closed
   | follows follows => exact follows.linked.elim fun _ linked => by simp [linked.uplink] at closed
 
-/-- A learner obeys the contract on every event except a notification. -/
+/-- A learner obeys the contract on every event of its role. -/
 theorem Learning.handle (learning : Learning env p h c) (reports : h.MayReport env.n event h')
-    (other : (event.get "kind").str ≠ "Notified") (voters : h'.HasReceivedNoChange (Quorums env.quorums)) :
+    (other : IsForRole event) (fixed : env.IsFixed event) :
     Good env 5 (Learning env) h' c (Peer.handle env.config p event) := by
   have role := learning.role
   have leaving := learning.leaving
@@ -219,10 +219,9 @@ theorem Learning.handle (learning : Learning env p h c) (reports : h.MayReport e
     have filtered : Learning env p { h with unsynced := h.unsynced.filter ((event.get "token").int < ·.1) } c :=
       learning.change (by path) List.filter_sublist.subset fun _ => Base.filter
     walk [filtered.persisted (token := (event.get "token").int) (by simp)] given [kind]
-  | fromLeader k state concerns uplink =>
-    exact learning.received concerns uplink fun matters =>
-      voters k uplink ⟨event.get "message", state⟩
-        (List.mem_filter.2 ⟨by simp [Transcripts.push], decide_eq_true matters⟩)
+  | fromLeader k message state concerns uplink same =>
+    exact learning.received concerns uplink (by simp [Message.of, same, -of_entry]) fun snap enabled =>
+      (fixed.whenEnabled enabled).received snap
   | dialed k concerns _ sent received closed =>
     have ⟨kind, side, source⟩ := concerns
     by_cases expected : k.leader = p.role.leader

@@ -48,8 +48,7 @@ theorem Receiving.divide {log snapshot up start} (receiving : Receiving batch bu
   · exact same ▸ sorted.le_last (by grind)
 
 /-- NEWLEADER makes the learner write the snapshot, if there is one, and the committed part of its batch. -/
-theorem onNewLeader_good {message} (follows : Follows env k s [] [] p h c) (marked : s.mark.isSome)
-    (voters : KeepsVoters env.quorums message) :
+theorem onNewLeader_good {message} (follows : Follows env k s [] [] p h c) (marked : s.mark.isSome) :
     Good env 5 (Follows env k s [] []) h c (Synchronization.onNewLeader env.config p message) := by
   refine .rely fun sane => ?_
   have leaving := follows.leaving
@@ -60,8 +59,8 @@ theorem onNewLeader_good {message} (follows : Follows env k s [] [] p h c) (mark
   | @receiving batch buffer receiving shape =>
   obtain ⟨kind, rfl⟩ := shape
   have ⟨linked, streams, epoch⟩ := joined
-  have plainStream := sane.plainStream k linked.uplink s streams.stream
-  have fixed := And.intro linked.base.static.quorums (And.intro voters (epoch.2.2 kind))
+  have streamVoters := sane.streamVoters k linked.uplink s streams.stream
+  have fixed := And.intro linked.base.static.quorums (epoch.2 kind)
   have accepted : (p.get "acceptedEpoch").int = h.disk.acceptedEpoch := linked.base.accepted
   have ⟨start, base, sorted, snapshot⟩ := sane.stream k linked.uplink s streams.stream
   obtain ⟨early, rest, rfl, reaches, index⟩ := receiving.divide base sorted marked
@@ -77,8 +76,8 @@ theorem onNewLeader_good {message} (follows : Follows env k s [] [] p h c) (mark
   · have tracks : Tracks s h.disk.log (early ++ rest) := ⟨_, List.prefix_refl _, ends, by simp [plain], by rw [entries]⟩
     have ends := last_append (l := early) (ends.trans base.symm)
     have mem := Mem.appendAll (history := p.history) linked.base.mem early
-    have unchanged : ∀ x ∈ h.disk.log ++ early, IsPlain x :=
-      List.forall_mem_append.2 ⟨sane.plain, fun x member => plainStream x (by simp [entries, member])⟩
+    have unchanged : ∀ x ∈ h.disk.log ++ early, KeepsVoters env.quorums x :=
+      List.forall_mem_append.2 ⟨sane.voters, fun x member => streamVoters x (by simp [entries, member])⟩
     walk given [accepted, absent, fixed] with
     | Step.persist _ _ (.string "EpochStored") =>
       obtain rfl : early = [] := by path [index, holds.slice]
@@ -87,7 +86,7 @@ theorem onNewLeader_good {message} (follows : Follows env k s [] [] p h c) (mark
       exact linked.write (E := .last) streams (.append tracks linked.uplink streams) mem
         (fun _ => .acknowledging (acknowledging tracks.append ends) (by path [index]))
         (by path [index, holds.slice])
-        (linked.replaced mem unchanged (by path [fields, index, holds.slice]) (by path))
+        (linked.replaced mem unchanged (by path [index, holds.slice]) (by path))
   · obtain rfl := snapshot _ installs
     have following {rule : Connection → Stream → Log → Prop} {state states}
         (holds : rule k s (h.snapshot ++ (early ++ rest))) : Following { h with state, states } c rule :=
@@ -97,7 +96,7 @@ theorem onNewLeader_good {message} (follows : Follows env k s [] [] p h c) (mark
     have label : Zxid.of (p.role.phase.batch.get "snapshot") = last h.snapshot := ends.trans base.symm
     have mem := (Mem.fromBase label present).appendAll early
     have unchanged (x) (member : x ∈ h.snapshot ++ early) :=
-      plainStream x (by simp [entries, installs] at member ⊢; grind)
+      streamVoters x (by simp [entries, installs] at member ⊢; grind)
     walk given [accepted, present, label, fixed] with
     | Step.outcome _ _ _ =>
       refine .prepend persist_become ?_
@@ -107,7 +106,7 @@ theorem onNewLeader_good {message} (follows : Follows env k s [] [] p h c) (mark
           ⟨by simp, .inr ⟨receiving.quiet, reaches⟩⟩))) mem
         (fun _ => .acknowledging (acknowledging tracks rfl) (by path [index]))
         (by path [index, holds.slice])
-        (linked.replaced mem unchanged (by path [fields, index, holds.slice]) (by path))
+        (linked.replaced mem unchanged (by path [index, holds.slice]) (by path))
 
 /-- After the epoch is durable, the learner logs the batch like proposals that have just arrived. -/
 theorem Joined.startLogging (joined : Joined env k s .idle p h c)
@@ -148,19 +147,6 @@ theorem Follows.persisted {token} (follows : Follows env k s [] [] p h c) (done 
     have adopted : Adopted env k s [] q h c := ⟨moved role base, role ▸ logging⟩
     walk [adopted.reply, Adopted.follows] given [adopted.linked.role, durable]
 
-/-- The learner stores the version of the configuration from NEWLEADER. It keeps its leader, or starts an election. -/
-theorem Adopted.activate {configuration} (adopted : Adopted env k s [] p h c)
-    (same : configuration = .undefined ∨ configuration.get "quorums" = env.quorums) :
-    Good env 5 (Follows env k s [] []) h c
-      (ReconfigurationHooks.activateAtLearner env.config p configuration .undefined) := by
-  walk with
-  | KnownConfigurations.activate _ _ =>
-    refine activate_good adopted.linked.base nofun same fun q (role : q.role = p.role) base => ?_
-    have follows : Follows env k s [] [] q h c := Adopted.follows
-      ⟨⟨adopted.linked.move base (by path [role]), adopted.streams, role ▸ adopted.epoch⟩, role ▸ adopted.toLogging⟩
-    have leaving := follows.leaving
-    walk given [role]
-
 attribute [local grind =] get_set in
 /-- UPTODATE makes the learner deliver up to the commit point of its phase. -/
 theorem onUptodate_good (follows : Follows env k s [] [] p h c) (sent : s.isUpToDate) :
@@ -172,11 +158,7 @@ theorem onUptodate_good (follows : Follows env k s [] [] p h c) (sent : s.isUpTo
   | logging logging =>
     have serves {q} (same : IsRephased env q p h.disk.acceptedEpoch) (kind : q.role.phase.kind = "Broadcasting") :
       Adopted env k s [] q h c := ⟨joined.move same, { logging with kind := .inr ⟨kind, sent⟩ }⟩
-    refine .rely fun sane => ?_
-    have ⟨part, _⟩ :=
-      Mem.undelivered (history := p.history) joined.linked.base.mem sane.sorted sane.small p.role.phase.committedZxid
-    have plain := no_last_configuration (List.forall_mem_append.1 (sane.plain · <| part.subset ·)).2 env.config
-    walk [deliverUpTo_good, Adopted.reply (todo := []), Adopted.follows, serves, Adopted.activate]
-      given [logging.kind, joined.epoch, plain]
+    walk [deliverUpTo_good, Adopted.reply (todo := []), Adopted.follows, serves, checkMembership_good]
+      given [logging.kind, joined.epoch]
 
 end Ensemble
