@@ -21,7 +21,7 @@ def report (proofs : Environment) (statement : Name) : CoreM Unit := do
   if axioms.isEmpty then logInfo s!"'{name}' does not depend on any axioms"
   else logInfo s!"'{name}' depends on axioms: {axioms.toList}"
 
-/-- Reports on every statement of one library. Each library is loaded alone, because two may declare the same name. -/
+/-- Reports on every statement in the modules `statements`. -/
 def audit (statements proofs : Array Name) : CoreM Unit := do
   let library ← importModules (proofs.map ({ module := · })) {} (loadExts := false)
   for module in statements do
@@ -30,4 +30,3 @@ def audit (statements proofs : Array Name) : CoreM Unit := do
 
 #eval audit #[`Ensemble.Statement, `Ensemble.Properties, `Ensemble.Witness]
   #[`Ensemble.Theorem, `Ensemble.Tokens, `Ensemble.Witness]
-#eval audit #[`Reconfiguration.Statement, `Reconfiguration.Witness] #[`Reconfiguration.Witness]

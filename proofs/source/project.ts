@@ -17,9 +17,6 @@ export const THEOREMS: ReadonlyMap<string, string> = new Map([
   ['Ensemble.hasDeliveryProperties', 'Ensemble.Theorem'],
   ['Ensemble.Witness.isReachable', 'Ensemble.Witness'],
   ['Ensemble.consecutiveTokens', 'Ensemble.Tokens'],
-  ['Reconfiguration.isSafe', 'Reconfiguration.Proof'],
-  ['Reconfiguration.oneVoterOverlaps', 'Reconfiguration.Proof'],
-  ['Reconfiguration.Witness.isReachable', 'Reconfiguration.Witness'],
 ])
 
 /** Each library is a folder of proofs/source. `Source` has the translation. */

@@ -144,7 +144,7 @@ export const toArray = <A>(sequence: Sequence<A>): readonly A[] => slice(sequenc
 export const lowerBound = <A>(sequence: Sequence<A>, predicate: (element: A) => boolean): number => {
   const search = (low: number, high: number): number => {
     if (low >= high) return low
-    const middle = (low + high) >>> 1
+    const middle = low + Math.floor((high - low) / 2)
     const element = at(sequence, middle)
     return element !== undefined && predicate(element) ? search(low, middle) : search(middle + 1, high)
   }

@@ -1,5 +1,5 @@
 /**
- * Four runs in which joiners could form a second quorum. The elections are real, and no message is forged. Each run is
+ * Five runs in which joiners could form a second quorum. The elections are real, and no message is forged. Each run is
  * safe with all guards, and commits two conflicting writes without the guard that it names.
  */
 import { expect, it } from 'vitest'
@@ -75,6 +75,13 @@ const initialHistory = (rules: Rules): readonly string[] => {
   return writeApart(restart(network.crash(9), all.slice(0, -1)), [6, 7, 8], [1, 2, 3, 4, 5])
 }
 
+/** The leader is asked to add two voters, one after the other. Its proposals reach only the joiners. */
+const twoChanges = (rules: Rules): readonly string[] => {
+  const network = networkOf([1, 2, 3], [4, 5], rules).start(1, 2, 3).elect().start(4, 5).elect()
+  network.reconfigure(3, ensembleOf([1, 2, 3, 4])).reconfigure(3, ensembleOf([1, 2, 3, 4, 5]))
+  return writeApart(network, [1, 2], [3, 4, 5])
+}
+
 /** An Apache ZooKeeper leader proposes to replace two voters. A joiner reconnects while the change is pending. */
 const apacheLeader = (rules: Rules): readonly string[] => {
   const network = networkOf([1, 2, 3], [4, 5], rules)
@@ -96,6 +103,7 @@ it.each([
   ['a crash of synchronized joiners', 'RECFG-9.logged', true, synchronizedJoiners],
   ['a crash of synchronized joiners', 'ELEC-10.fenced', false, synchronizedJoiners],
   ['a change in the initial history', 'RECFG-1.overlap', true, initialHistory],
+  ['a second change', 'RECFG-1.single', true, twoChanges],
   ['a change by an Apache ZooKeeper leader', 'RECFG-1.overlap', true, apacheLeader],
 ] as const)('%s is safe, but not if %s is always %s', (_, guard, verdict, run) => {
   expect(run(rulesWith({}))).toEqual(['a'])

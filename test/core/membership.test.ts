@@ -1,6 +1,7 @@
 /** The voters are the last configuration in the server's own history (RECFG-3, RECV-9). */
 import { describe, expect, it } from 'vitest'
 import { candidatesOf, learnerRoleOf } from '../../src/core/membership.js'
+import { step } from '../../src/core/peer.js'
 import { change, diskWith, FIRST, foundingFollower, proposed } from './support/reconfiguration.js'
 import { commit, configuration, enabled, entry, newLeader, promised, proposal, Server, sync } from './support/server.js'
 
@@ -49,6 +50,34 @@ describe('a learner', () => {
     ['1:2', 'C 1:1 S 1:1'],
   ])('after TRUNC to %s, has the versions %s', (zxid, versions) => {
     expect(returning().receives(3, 'leader', sync('TRUNC', zxid)).configurations()).toBe(versions)
+  })
+
+  describe('with two changes that it has not delivered (SYNC-9)', () => {
+    const disk = diskWith(FIRST, entry('1:2'), change('1:3', [1, 2, 3, 4]), change('1:4', [1, 2, 3]))
+    const afterTrunc = (zxid: string): Server =>
+      promised({ ...enabled, disk }, 3).receives(3, 'leader', sync('TRUNC', zxid))
+
+    it('truncates the second, which is pending', () => {
+      const server = afterTrunc('1:3')
+      expect([server.written(), server.configurations()]).toEqual([['Truncate'], 'C 1:3 S 1:3'])
+    })
+
+    it('abandons the leader instead of truncating the first, which is committed', () => {
+      const server = afterTrunc('1:2')
+      expect([server.role, server.did('HistoriesDiffer'), server.written()]).toEqual(['Looking', true, []])
+      expect(server.configurations()).toBe('C 1:3 S 1:4')
+    })
+
+    it('truncates both without reconfiguration, whatever the version of its dynamic file', () => {
+      const { config, peer } = promised({ disk }, 3)
+      const listed = configuration([1, 2, 3], '1:3')
+      const { effects } = step(
+        { ...config, ensemble: listed },
+        { ...peer, configuration: { committed: listed, lastSeen: listed } },
+        { kind: 'Received', from: 3, side: 'leader', message: sync('TRUNC', '1:2') },
+      )
+      expect(effects).toMatchObject([{ durable: { kind: 'Truncate' } }])
+    })
   })
 
   it('takes the voters from a snapshot and its entries only when it replaces its history', () => {

@@ -155,12 +155,15 @@ describe('areSame', () => {
 
   it.each([
     ['different voters', majority(1, 2), majority(1, 3)],
+    ['an additional voter', majority(1, 2), majority(1, 2, 3)],
+    ['an additional group', hierarchical(first), hierarchical(first, second)],
+    ['an additional group member', hierarchical(group(1, [1, 1])), hierarchical(first)],
     ['a different kind of system', majority(1, 2), hierarchical(group(1, [1, 1], [2, 1]))],
     ['a different weight', hierarchical(first, second), hierarchical(group(1, [1, 1], [2, 1]), second)],
     ['a different group member', hierarchical(first), hierarchical(group(1, [1, 1], [3, 2]))],
     ['different groups', hierarchical(first, second), hierarchical(group(1, [1, 1], [2, 2], [3, 1]))],
   ] as const)('detects %s', (_, one, other) => {
-    expect(areSame(one, other)).toBe(false)
+    expect([areSame(one, other), areSame(other, one)]).toEqual([false, false])
   })
 })
 

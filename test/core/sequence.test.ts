@@ -112,4 +112,15 @@ describe('sequence', () => {
       }),
     )
   })
+
+  it('searches more than 2³² elements', () => {
+    // Each element is its own index. The chunks exist only on demand, because they would not fit in memory.
+    const length = 2 ** 35
+    const chunkAt = (index: number): number[] => Array.from({ length: 32 }, (_, offset) => 32 * index + offset)
+    const chunks = new Proxy<number[][]>([], {
+      get: (_, key) => (key === 'length' ? length / 32 : chunkAt(Number(key))),
+    })
+    const bound = length - 5
+    expect(Sequences.lowerBound({ head: [], chunks, tail: [], length }, (element) => element >= bound)).toBe(bound)
+  })
 })

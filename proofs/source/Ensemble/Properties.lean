@@ -35,16 +35,13 @@ def Host.OnceDeliversBefore (host : Host) (t u : V) : Prop := ∃ state ∈ host
 def Host.AlwaysDeliversBefore (host : Host) (t u : V) : Prop :=
   ∀ state ∈ host.states, u ∈ state → Precedes t u state
 
-/-- The entries that the server has broadcast as a primary, oldest first. -/
-def Host.broadcasts (host : Host) : List V := host.proposals.map (·.entry)
-
 /--
 The six properties, and then two facts that the paper assumes. `m` and `n` are any two servers, or the same one. `t` and
 `u` are any entries.
 -/
-structure DeliveryProperties (world : World) : Prop where
-  /-- "If some process delivers t, then some process has broadcast t." -/
-  integrity : ∀ m t, (world m).host.Delivers t → ∃ n, t ∈ (world n).host.broadcasts
+structure DeliveryProperties (origin : Origin) (world : World) : Prop where
+  /-- "If some process delivers t, then some process has broadcast t." A restored ensemble also delivers its backup. -/
+  integrity : ∀ m t, (world m).host.Delivers t → t ∈ origin.history ∨ ∃ n, t ∈ (world n).host.broadcasts
   /-- "If some process delivers t before u, then any process that delivers u must also deliver t, and before u." -/
   totalOrder : ∀ m n t u, (world m).host.OnceDeliversBefore t u → (world n).host.AlwaysDeliversBefore t u
   /-- "If process m delivers t and process n delivers u, then m delivers u or n delivers t." This is weaker than
@@ -69,6 +66,6 @@ structure DeliveryProperties (world : World) : Prop where
   zxidsIncrease : ∀ n t u, epochOf t = epochOf u → Precedes t u (world n).host.broadcasts → zxidOf t < zxidOf u
 
 /-- The corollary. It has the same assumptions as the theorem. -/
-def HasDeliveryProperties : Prop := Always fun _ world => DeliveryProperties world
+def HasDeliveryProperties : Prop := Always DeliveryProperties
 
 end Ensemble

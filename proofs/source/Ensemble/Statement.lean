@@ -2,9 +2,10 @@ import Source.Core
 /-!
 # The theorem: servers that run `step` never apply conflicting histories
 
-Take any number of servers that run the function `step` of src/core. Let them crash, restart, and lose connections and
-disks. Look at any two servers at any two moments, and list the transactions that each has applied. **Then one list is a
-prefix of the other.** For example, if one server has ever applied [a, b], no server ever applies [a, c] or [b].
+Take any number of servers that run the function `step` of src/core. Let them crash, restart, lose connections and
+disks, and change their voters by reconfiguration. Look at any two servers at any two moments, and list the transactions
+that each has applied. **Then one list is a prefix of the other.** For example, if one server has ever applied [a, b],
+no server ever applies [a, c] or [b].
 
 Lean checks the proof, so you need not read it. You must read this file instead, because the theorem means only what is
 written here. You also trust the translation from TypeScript, whose assumptions are in Source/Js.lean.
@@ -12,23 +13,24 @@ written here. You also trust the translation from TypeScript, whose assumptions 
 `step` only computes. Its caller, the *host*, owns the disk, the connections and the application's state machine. Most
 of this file describes what a host may do. For the claim alone, read `Safe` at the end.
 
-**The theorem assumes** that the voters are fixed, that every server runs this core, that all disks start empty, and
-that no log reaches 2³⁰ entries. A server that loses synced data must know it, and a wiped one needs a surviving voter
-(rule 8). The theorem does not say that the ensemble makes progress, or that the code in src/server and src/shell is
-such a host.
+**The theorem assumes** that every server runs this core, that the ensemble starts empty or from one common history, and
+that only reconfiguration changes the voters (`MayList`, `MayDisable`). A server that loses synced data must know it.
+Neither the votes that it receives nor its operator may tell a wiped or joining server that the ensemble is new
+(rule 8). The theorem does not say that the ensemble makes progress, or that src/server and src/shell are such a host.
 
 Comments marked **Rule 1** to **Rule 8** match the caller's contract in src/core/README.md. The file has six sections:
 
-1. Logs and zxids
+1. Logs, zxids and voters
 2. What a host stores
 3. How a host executes effects (rules 3, 4, 6 and 7)
-4. Which events a host may report (rules 1, 3, 4, 7 and 8)
+4. Which events a host may report (rules 1, 3, 4, 5, 7 and 8)
 5. How an ensemble runs (rules 1, 2, 5 and 8)
 6. The theorem
 
 If you know Raft: an *epoch* is a term, to *deliver* an entry is to apply it, and the message SNAP is InstallSnapshot.
 The word *state* always means that of the state machine. The state of the core is called `peer`. A real application may
 apply an entry some time after its delivery, and the claims cover that too (`Host.MayApply`).
+The names that begin with `Core` are translated from src/core.
 
 ## How to read Lean
 
@@ -45,6 +47,7 @@ apply an entry some time after its delivery, and the claims cover that too (`Hos
 | `a <+: b` | the list `a` is a prefix of the list `b`, or equal to it |
 | `a.Sublist b` | `a` is `b` with any of its elements left out |
 | `some x`, and `none` | an optional value that is present, and one that is absent. `filter` can make it absent. |
+| `∀ x ∈ optional` | for the value `x`, if it is present |
 | `.of value` | `Zxid.of value`, if a `Zxid` is expected there. Lean fills in the type before a leading dot. |
 | `def`, `abbrev` | a definition. `(a b : Int)` declares two integers, and `match` is a `switch`. |
 | `∀`, `∃`, `∈`, `∉`, `∧`, `∨`, `¬` | for all, there is, is in, is not in, and, or, not |
@@ -56,7 +59,7 @@ apply an entry some time after its delivery, and the claims cover that too (`Hos
 
 namespace Ensemble
 
-/-! ## 1. Logs and zxids -/
+/-! ## 1. Logs, zxids and voters -/
 
 /-- The id of a transaction: the epoch of the leader that proposed it, and a counter within that epoch. -/
 structure Zxid where
@@ -95,16 +98,41 @@ def upTo (zxid : Zxid) (log : Log) : Log := log.takeWhile (zxidOf · ≤ zxid)
 /-- Each zxid in the log is greater than zero, and greater than the one before it. -/
 def Sorted (log : Log) : Prop := (Zxid.zero :: log.map zxidOf).Pairwise (· < ·)
 
+/-- The entry is a reconfiguration, so it also has the field `configuration`. As in Raft, a server takes its voters
+from the last such entry in its log, committed or not. Without one, it takes them from zoo.cfg, its settings. -/
+def isReconfiguration (entry : V) : Bool := !(entry.get "configuration").isUndefined
+
+/-- The voters that a reconfiguration names, as a `QuorumSystem` of quorum.ts: majorities, or weighted groups. -/
+def quorumsOf (entry : V) : V := (entry.get "configuration").get "quorums"
+
+def lastReconfiguration (log : Log) : Option V := (log.filter isReconfiguration).getLast?
+
+/-- The quorums of the last reconfiguration in the log, or `first` if it has none. -/
+def quorumsAfter (first : V) (log : Log) : V := ((lastReconfiguration log).map quorumsOf).getD first
+
+/-- The quorums are well formed, as their type in TypeScript demands. -/
+structure AreValid (quorums : V) : Prop where
+  ids : ∀ voter ∈ Core.Quorum.votersOf quorums, voter = .number voter.int
+  /-- No voter is listed twice. -/
+  distinct : (Core.Quorum.votersOf quorums).Nodup
+  /-- If the quorums are weighted groups, no weight is negative. -/
+  weights : ∀ group ∈ (quorums.get "groups").list, ∀ member ∈ (group.get "members").list, 0 ≤ (member.get "weight").int
+
+/-- The quorums in a server's zoo.cfg. `config` is its `CoreConfig`. -/
+def listedIn (config : V) : V := (config.get "ensemble").get "quorums"
+
+abbrev AllowsReconfiguration (config : V) : Prop := (config.get "reconfiguration").str = "Enabled"
+
 /-! ## 2. What a host stores -/
 
-/-- How a server has lost its disk. -/
+/-- Why a server must not trust its disk. -/
 inductive Loss
   /-- The server has found damage, so it knows that it is not new. This case also covers an empty disk under
   `db.autocreate=false`, with which the server never takes the ensemble for a new one. -/
   | damaged
-  /-- The disk is empty, so the server looks like a new one. `survivor` is the id of another voter, whose votes show
-  that the ensemble is not new. The server does not know which voter that is. -/
-  | wiped (survivor : Int)
+  /-- The disk is empty, because it was wiped, or because the server joins an existing ensemble. `survivor` is another
+  voter in its zoo.cfg, whose votes show that it must not start an ensemble. The server does not know which one. -/
+  | empty (survivor : Int)
 
 /-- The content of a disk. A real host replaces an applied prefix of `log` with a snapshot. Here, `log` keeps it. -/
 structure Disk where
@@ -144,10 +172,12 @@ structure Proposal where
   entry : V
   state : Log
 
-/-- Everything around the core of one server. The values after `:=` describe a new server. -/
+/-- Everything around the core of one server. The values after `:=` describe it before its first start. -/
 structure Host where
+  /-- The `CoreConfig` of the running process. -/
+  config : V := .undefined
   /-- The disk as it will be once all writes are durable. -/
-  disk : Disk := ⟨0, 0, [], none⟩
+  disk : Disk
   /-- The writes that the host has not yet reported as durable, newest first. Each has its token, and the disk as it
   was before that write. -/
   unsynced : List (Int × Disk) := []
@@ -166,8 +196,11 @@ structure Host where
   (sentDown receivedUp : Transcripts := fun _ => [])
   /-- Every state that the state machine has had since the first start. The theorem is about this list. -/
   states : List Log := []
-  /-- Every proposal that the server has ever made, oldest first. Only Properties.lean uses this list. -/
+  /-- Every proposal that the server has ever made, oldest first. -/
   proposals : List Proposal := []
+
+/-- The entries that the server has proposed as a leader, oldest first. -/
+def Host.broadcasts (host : Host) : List V := host.proposals.map (·.entry)
 
 /-! ## 3. How a host executes effects -/
 
@@ -276,13 +309,26 @@ def Host.expand (host : Host) : Effect → List Effect
 def Concerns (event : V) (kind side : String) (id : Int) : Prop :=
   (event.get "kind").str = kind ∧ (event.get "side").str = side ∧ (event.get "from").int = id
 
-/-- The event is a vote of the server `id`, which is still electing a leader, and reports neither a transaction nor
-damage. Every server of a new ensemble sends such votes. The epoch -2 stands for damage. -/
-def IsBlankVote (event : V) (id : Int) : Prop :=
+/--
+The event is a *blank* vote of the server `id`, such as the voters of a new ensemble send to each other. The sender is
+still electing a leader, and reports neither a transaction nor damage, for which the epoch -2 stands. With
+reconfiguration, the vote also lists the same voters as the receiver's zoo.cfg. That list is the `hint`, which the core
+ignores if it is absent or has a negative version.
+-/
+def IsBlankVote (config event : V) (id : Int) : Prop :=
   let vote := (event.get "notification").get "vote"
+  let hint := (event.get "notification").get "configuration"
   (event.get "kind").str = "Notified" ∧ (event.get "from").int = id ∧
     ((event.get "notification").get "state").str = "LOOKING" ∧
-    Zxid.of (vote.get "zxid") = .zero ∧ (vote.get "peerEpoch").int ≠ -2
+    Zxid.of (vote.get "zxid") = .zero ∧ (vote.get "peerEpoch").int ≠ -2 ∧
+    (AllowsReconfiguration config → hint ≠ .undefined → .zero ≤ Zxid.of (hint.get "version") →
+      Core.Quorum.areSame (hint.get "quorums") (listedIn config))
+
+/-- The host has read this configuration from a state. It is the last one there, and its version is its entry's zxid. -/
+def IsReadFrom (state : Log) (configuration : V) : Prop :=
+  match lastReconfiguration state with
+  | some entry => configuration.get "quorums" = quorumsOf entry ∧ Zxid.of (configuration.get "version") = zxidOf entry
+  | none => configuration = .undefined
 
 /--
 `host.MayReport self event next`: the host of the server `self` may pass the event of src/core/event.ts to `step`, and
@@ -290,16 +336,17 @@ it then becomes `next`. Read a case `| name x : A → B → C` as: for any `x`, 
 of the event that a case does not mention can have any value.
 -/
 inductive Host.MayReport (host : Host) (self : Int) (event : V) : Host → Prop
-  /-- Clocks may be wrong, clients may submit any transaction, and votes may be lost, duplicated or even forged. The
-  election can therefore choose any leader, or several at once.
+  /-- Clocks may be wrong, clients may submit any transaction or any well-formed configuration, and votes may be lost,
+  duplicated or even forged. The election can therefore choose any leader, or several at once.
 
   **Rule 8: lost disks.** There is one condition. An empty server that gets blank votes from all other voters concludes
-  that the ensemble is new. So until its repair, a wiped server must get no blank vote from its survivor, not even an
-  old one. This excludes wiping all voters, and wiping a server before the first transaction. proofs/README.md says
-  which voters can be survivors. -/
+  that the ensemble is new. So until its repair, it must get no blank vote from its survivor, not even an old one. This
+  excludes wiping all voters, wiping a server before the first transaction, and joiners that list only each other.
+  docs/data-directory.md says which voters can be survivors. -/
   | other :
     (event.get "kind").str ∈ ["Notified", "TimerFired", "Submitted", "Progressed", "Polled", "Resigned"] →
-    (∀ survivor, host.disk.loss = some (.wiped survivor) → ¬IsBlankVote event survivor) →
+    (∀ survivor, host.disk.loss = some (.empty survivor) → ¬IsBlankVote host.config event survivor) →
+    (isReconfiguration event → AreValid (quorumsOf event)) →
     host.MayReport self event host
   /-- **Rule 3: writes.** `Persisted` promises that the writes up to its token are durable. Only those with a greater
   token stay in `unsynced`. Tokens increase, as `ConsecutiveTokens` in section 6 says. -/
@@ -336,11 +383,14 @@ inductive Host.MayReport (host : Host) (self : Int) (event : V) : Host → Prop
     Concerns event "Disconnected" "learner" id →
     host.MayReport self event (host.run (.closeLearner id))
   /-- The host reports a message from a leader only on the open connection. If it is SNAP, the host keeps the attached
-  state. `Moves.event` in section 5 adds that the leader must have sent this message and this state. The host may add
-  one field to the message: the `configuration` that it has read from the snapshot. -/
+  state. `Moves.event` in section 5 adds that the leader must have sent this message and this state.
+
+  **Rule 5: messages.** With reconfiguration, the host adds one field to SNAP: the `configuration` in the snapshot. -/
   | fromLeader connection message state :
     Concerns event "Received" "leader" connection.leader → host.uplink = some connection →
     (∀ field, field ≠ "configuration" → message.get field = (event.get "message").get field) →
+    (AllowsReconfiguration host.config → ((event.get "message").get "type").str = "SNAP" →
+      IsReadFrom state ((event.get "message").get "configuration")) →
     host.MayReport self event { host with
       receivedDown := host.receivedDown.push connection ⟨message, state⟩
       snapshot := if ((event.get "message").get "type").str = "SNAP" then state else host.snapshot }
@@ -348,23 +398,6 @@ inductive Host.MayReport (host : Host) (self : Int) (event : V) : Host → Prop
   | fromLearner connection state :
     Concerns event "Received" "learner" connection.learner → host.downlink connection.learner = some connection →
     host.MayReport self event { host with receivedUp := host.receivedUp.push connection ⟨event.get "message", state⟩ }
-
-/-- If the object has a `configuration`, it has these quorums. It may have any version. -/
-abbrev KeepsVoters (quorums object : V) : Prop :=
-  object.get "configuration" = .undefined ∨ (object.get "configuration").get "quorums" = quorums
-
-/-- The voters are fixed, so the event does not ask to change them. Only a server that has enabled reconfiguration needs
-this assumption. -/
-structure AsksForNoChange (quorums event : V) : Prop where
-  /-- A reconfiguration keeps the quorums, written in the same order. The leader's first entry is such a one. -/
-  submitted : (event.get "kind").str = "Submitted" → KeepsVoters quorums event
-  /-- The configuration that the host reads from its own snapshot has these quorums. `Safe.sameVotersApplied` shows that
-  no entry in a snapshot has others. -/
-  started : (event.get "kind").str = "Started" → KeepsVoters quorums (event.get "durable")
-  /-- The same holds for the snapshot of a leader. -/
-  received : ((event.get "message").get "type").str = "SNAP" → KeepsVoters quorums (event.get "message")
-
-def AllowsReconfiguration (config : V) : Prop := (config.get "reconfiguration").str = "Enabled"
 
 /-- The disk after all writes, and the disk before each unsynced write. -/
 def Host.disks (host : Host) : List Disk := host.disk :: host.unsynced.map (·.2)
@@ -389,24 +422,26 @@ structure Host.MayLose (host : Host) (disk : Disk) : Prop where
   log : ∃ old ∈ host.disks, disk.log <+: old.log
   epochs : 0 ≤ disk.currentEpoch ∧ disk.currentEpoch ≤ disk.acceptedEpoch ∧ (last disk.log).epoch ≤ disk.acceptedEpoch
 
-/-- The host after a crash and a restart, with this disk and this state machine. All its connections are closed. -/
-def Host.restart (host : Host) (disk : Disk) (state : Log) : Host := { host with
-  disk, unsynced := [], state, states := state :: host.states, snapshot := []
+/-- The host after a crash and a restart, with these settings, disk and state. All its connections are closed. -/
+def Host.restart (host : Host) (config : V) (disk : Disk) (state : Log) : Host := { host with
+  config, disk, unsynced := [], state, states := state :: host.states, snapshot := []
   uplink := none, downlink := fun _ => none }
 
 /-- **Rule 8: lost disks.** The server `id` knows of its loss. `reported` is the field `loss` in `Started`. -/
-structure KnowsOfLoss (quorums : V) (id : Int) (reported : V) (loss : Loss) : Prop where
+structure KnowsOfLoss (config : V) (id : Int) (reported : V) (loss : Loss) : Prop where
   present : reported ≠ .undefined
   damaged : loss = .damaged → (reported.get "kind").str = "Unknown" ∨ (reported.get "firstStart").str = "Never"
-  wiped : ∀ survivor, loss = .wiped survivor → survivor ≠ id ∧ Core.Quorum.isVoter quorums survivor
-  /-- The operator has not told this server that the ensemble is new. A server that has lost nothing may be declared. -/
-  undeclared : (reported.get "kind").str = "Empty" → (reported.get "firstStart").str ≠ "Quorum"
+  empty : ∀ survivor, loss = .empty survivor → survivor ≠ id ∧ Core.Quorum.isVoter (listedIn config) survivor
+  /-- The operator has not told this server that the ensemble is new. With reconfiguration, that does no harm,
+  because the core then waits for all voters anyway. -/
+  undeclared : ¬AllowsReconfiguration config → (reported.get "kind").str = "Empty" →
+    (reported.get "firstStart").str ≠ "Quorum"
 
 /--
 **Rule 1: the start.** The event is `Started`, and it describes the disk truthfully. The log has three parts, any of
 which may be empty. The host has loaded a `snapshot`, has then `applied` some entries, and has not applied the `rest`.
 -/
-structure Recovers (quorums : V) (id : Int) (event : V) (disk : Disk) (snapshot applied rest : Log) : Prop where
+structure Recovers (config : V) (id : Int) (event : V) (disk : Disk) (snapshot applied rest : Log) : Prop where
   kind : (event.get "kind").str = "Started"
   log : disk.log = snapshot ++ (applied ++ rest)
   accepted : ((event.get "durable").get "acceptedEpoch").int = disk.acceptedEpoch
@@ -417,42 +452,62 @@ structure Recovers (quorums : V) (id : Int) (event : V) (disk : Disk) (snapshot 
   entries : (event.get "durable").get "entries" = Core.Sequence.fromArray (applied ++ rest)
   /-- `delivered ?? 0` counts the applied entries. -/
   delivered : Js.orElse ((event.get "durable").get "delivered") (.number 0) = .number applied.length
+  /-- The host reads `configuration` from its state machine, before or after it has applied those entries. -/
+  configuration : AllowsReconfiguration config →
+    ∃ part, part <+: applied ∧ IsReadFrom (snapshot ++ part) ((event.get "durable").get "configuration")
   /-- The host reports a loss at every start until the repair. -/
-  lost : ∀ loss ∈ disk.loss, KnowsOfLoss quorums id ((event.get "durable").get "loss") loss
+  lost : ∀ loss ∈ disk.loss, KnowsOfLoss config id ((event.get "durable").get "loss") loss
   /-- A new server cannot know that it has lost nothing. So it may report `loss` too, until it first adopts an epoch. -/
   intact : disk.loss = none → (event.get "durable").get "loss" ≠ .undefined → disk.currentEpoch = 0
 
 /-! ## 5. How an ensemble runs -/
 
+/-- How an ensemble begins. A new one has the default values, and a restored one has the history of a backup. -/
+structure Origin where
+  /-- The voters in the first zoo.cfg, whom we call the *founders*. -/
+  quorums : V
+  /-- The entries that the snapshot of `zab restore` stands for. -/
+  history : Log := []
+  /-- The acceptedEpoch and currentEpoch of each server that has this history. -/
+  epoch : Int := 0
+
+structure Origin.IsValid (origin : Origin) : Prop where
+  quorums : AreValid origin.quorums
+  entries : ∀ entry ∈ origin.history, isReconfiguration entry → AreValid (quorumsOf entry)
+  sorted : Sorted origin.history
+  epoch : (last origin.history).epoch ≤ origin.epoch
+
+/-- The zoo.cfg has the founders as its voters, in any order. It may have any observers. -/
+def Origin.IsListedIn (origin : Origin) (config : V) : Prop := Core.Quorum.areSame (listedIn config) origin.quorums
+
 /--
 What the theorem assumes of the `CoreConfig` of the server `id`. `config.rules` must have its default value, because the
 translation builds it in. The timeouts and `snapshotSizeFactor` are arbitrary, and reconfiguration may be enabled.
 -/
-structure Settings (quorums : V) (id : Int) (config : V) : Prop where
+structure Settings (id : Int) (config : V) : Prop where
   /-- Each server knows its own id. -/
   self : (config.get "self").int = id
-  /-- All servers have the same quorums, written in the same order: majorities, or weighted groups. A server that is
-  not a voter observes. -/
-  sameVoters : (config.get "ensemble").get "quorums" = quorums
+  quorums : AreValid (listedIn config)
+  /-- The version zero marks a configuration that comes from zoo.cfg. -/
+  version : AllowsReconfiguration config → Zxid.of ((config.get "ensemble").get "version") = .zero
   /-- The core keeps any number of committed entries in memory, even none. -/
   window : 0 ≤ ((config.get "limits").get "committedWindow").int
-  /-- A learner buffers fewer than 2³⁰ proposals while it synchronizes. -/
-  inbox : ((config.get "limits").get "learnerInbox").int < 2 ^ 30
+  /-- The size of a learner's buffer is a number that JavaScript can represent. -/
+  inbox : ((config.get "limits").get "learnerInbox").int < 2 ^ 53
 
 /-- One server: the core inside its host. -/
 structure Server where
-  /-- The settings of the running process. -/
-  config : V
+  hasStarted : Bool := false
   /-- The state of the core. -/
-  peer : V
+  peer : V := .undefined
   /-- The effects of the last step that the host has not yet executed. -/
   todo : List Effect := []
-  host : Host := {}
+  host : Host
 
-/-- The server after its host has called `step`. The names that begin with `Core` are translated from src/core. -/
-def Server.afterStep (config peer event : V) (host : Host) : Server :=
-  let result := Core.Peer.step config peer event
-  { config, host, peer := result.get "state", todo := (result.get "effects").list.flatMap Effect.of }
+/-- The server after its host has called `step`. -/
+def Server.afterStep (peer event : V) (host : Host) : Server :=
+  let result := Core.Peer.step host.config peer event
+  { hasStarted := true, host, peer := result.get "state", todo := (result.get "effects").list.flatMap Effect.of }
 
 /-- The server with each id. A server that never starts does nothing, so this covers ensembles of every size. -/
 abbrev World := Int → Server
@@ -473,74 +528,106 @@ structure Host.HasReceivedInOrder (host : Host) (id : Int) (world : World) : Pro
   fromLearners : ∀ connection, connection.leader = id →
     (essential (host.receivedUp connection)).Sublist (essential ((world connection.learner).host.sentUp connection))
 
-/-- `Moves quorums world id server next`: the server `id`, which is now `server`, can become `next` in one move. -/
-inductive Moves (quorums : V) (world : World) (id : Int) (server : Server) : Server → Prop
+/--
+**Rule 1: the start.** The server may start with the voters that `config` lists. Each server has its own zoo.cfg, which
+may differ at each start. But the operator must not edit the voters while the server may still decide by them.
+-/
+inductive MayList (origin : Origin) (world : World) (server : Server) (disk : Disk) (config : V) : Prop
+  | founders : origin.IsListedIn config → MayList origin world server disk config
+  /-- A server that joins, or has lost its disk, may list any voters. -/
+  | lost : disk.loss ≠ none → MayList origin world server disk config
+  | unchanged : server.hasStarted → listedIn config = listedIn server.host.config →
+    MayList origin world server disk config
+  /-- Any edit is allowed once the log has an entry that a leader proposed after it had delivered a configuration.
+  No leader can then truncate that configuration, so the server never returns to its zoo.cfg. -/
+  | superseded leader proposal :
+    proposal ∈ (world leader).host.proposals → proposal.state.any isReconfiguration → proposal.entry ∈ disk.log →
+    MayList origin world server disk config
+
+/--
+A server without reconfiguration decides by its zoo.cfg. So while there is such a server, the voters must be fixed:
+every zoo.cfg and every reconfiguration so far names the founders. A stopped server counts with its last settings.
+
+This allows an ensemble that enables reconfiguration in a rolling restart, before its first change. It also allows one
+that never enables it, because `Safe.disabled` shows that its leaders propose no reconfiguration.
+-/
+def MayDisable (origin : Origin) (world : World) : Prop :=
+  ∀ m, (world m).hasStarted → ¬AllowsReconfiguration (world m).host.config →
+  ∀ n, (world n).hasStarted → origin.IsListedIn (world n).host.config ∧
+    ∀ entry ∈ origin.history ++ (world n).host.broadcasts,
+      isReconfiguration entry → Core.Quorum.areSame (quorumsOf entry) origin.quorums
+
+/-- `Moves origin world id server next`: the server `id`, which is now `server`, can become `next` in one move. -/
+inductive Moves (origin : Origin) (world : World) (id : Int) (server : Server) : Server → Prop
   /-- **Rule 2: one step at a time.** The host has executed all earlier effects, and now passes an event to `step`. -/
   | event reported host :
-    server.todo = [] → server.host.MayReport id reported host → host.HasReceivedInOrder id world →
-    (AllowsReconfiguration server.config → AsksForNoChange quorums reported) →
-    Moves quorums world id server (.afterStep server.config server.peer reported host)
+    server.hasStarted → server.todo = [] → server.host.MayReport id reported host → host.HasReceivedInOrder id world →
+    Moves origin world id server (.afterStep server.peer reported host)
   /-- The host executes the next effect. Other servers can move between any two effects. -/
   | effect first later :
     server.todo = first :: later →
-    Moves quorums world id server
+    Moves origin world id server
       { server with todo := server.host.expand first ++ later, host := server.host.run first }
   /-- Between two steps, the host may call `trimWindow` with any arguments, to evict entries from the core's memory. -/
   | trim weigh maxWeight :
-    server.todo = [] →
-    Moves quorums world id server { server with peer := Core.Peer.trimWindow server.peer weigh maxWeight }
+    server.hasStarted → server.todo = [] →
+    Moves origin world id server { server with peer := Core.Peer.trimWindow server.peer weigh maxWeight }
   /-- **Rule 1: the start.** The server starts, or it crashes between any two effects and restarts, perhaps with other
   settings. It loses the remaining effects and the state of the core. The restored state machine must be empty, or hold
   a prefix of a state that some server had before this restart. The host ensures this, usually by loading its own
   snapshot. It may also rely on `Safe.olderEpochsAreDelivered`. With `MayLose`, this move is the loss of a disk. -/
   | restart config event disk snapshot applied rest :
-    Settings quorums id config → (server.host.MayLeave disk ∨ server.host.MayLose disk) →
-    Recovers quorums id event disk snapshot applied rest →
-    (AllowsReconfiguration config → AsksForNoChange quorums event) →
+    Settings id config → MayList origin world server disk config →
+    (server.host.MayLeave disk ∨ server.host.MayLose disk) → Recovers config id event disk snapshot applied rest →
     (∃ other, (world other).host.MayApply (snapshot ++ applied)) →
-    Moves quorums world id server
-      (.afterStep config (Core.Peer.initial config) event (server.host.restart disk (snapshot ++ applied)))
+    Moves origin world id server
+      (.afterStep (Core.Peer.initial config) event (server.host.restart config disk (snapshot ++ applied)))
 
-/-- The worlds that can occur in an ensemble with these quorums. -/
-inductive Reachable (quorums : V) : World → Prop
-  /-- At first, all disks are empty, and no server has started. -/
-  | initially (config : Int → V) :
-    (∀ id, Settings quorums id (config id)) →
-    Reachable quorums fun id => { config := config id, peer := Core.Peer.initial (config id) }
-  /-- Then any server makes any move. The theorem ends when a log reaches 2³⁰ entries, including those in its snapshot,
-  because the core's binary search computes with 32 bits. -/
+/-- The world in which the server `id` has become `next`. -/
+def World.set (world : World) (id : Int) (next : Server) : World := fun each => if each = id then next else world each
+
+/-- A host that has the origin's history on its disk. That history counts as applied, so the claims protect it. -/
+def Origin.host (origin : Origin) : Host :=
+  { disk := ⟨origin.epoch, origin.epoch, origin.history, none⟩, states := [origin.history] }
+
+/-- The worlds that can occur in an ensemble with this origin. -/
+inductive Reachable (origin : Origin) : World → Prop
+  /-- At first, no server has started, and all have the same disk. Any of them may lose it at its first start. That is
+  how a joiner begins, and a server that has not got the backup: empty, and subject to rule 8. -/
+  | initially : Reachable origin fun _ => { host := origin.host }
+  /-- Then any server makes any move, as long as JavaScript can represent the length of its log. -/
   | step {world id next} :
-    Reachable quorums world → Moves quorums world id (world id) next → next.host.disk.log.length < 2 ^ 30 →
-    Reachable quorums fun each => if each = id then next else world each
+    Reachable origin world → Moves origin world id (world id) next → MayDisable origin (world.set id next) →
+    next.host.disk.log.length < 2 ^ 53 → Reachable origin (world.set id next)
 
 /-! ## 6. The theorem -/
 
-/-- What the theorem assumes of the quorums. -/
-structure AreValid (quorums : V) : Prop where
-  /-- The ids of the voters are numbers, as their type in TypeScript says. -/
-  ids : ∀ voter ∈ Core.Quorum.votersOf quorums, voter = .number voter.int
-  /-- If the quorums are weighted groups, no weight is negative. -/
-  weights : ∀ group ∈ (quorums.get "groups").list, ∀ member ∈ (group.get "members").list, 0 ≤ (member.get "weight").int
-
 /-- The property holds in every world that any ensemble can reach. -/
-def Always (property : V → World → Prop) : Prop :=
-  ∀ quorums world, AreValid quorums → Reachable quorums world → property quorums world
+def Always (property : Origin → World → Prop) : Prop :=
+  ∀ origin world, origin.IsValid → Reachable origin world → property origin world
+
+/-- The server keeps this state through any crash, unless it awaits its repair. -/
+def Host.Keeps (host : Host) (state : Log) : Prop := ∀ disk, host.MayLeave disk → disk.loss = none → state <+: disk.log
 
 /--
 The claims. `m` and `n` are any two servers, or the same one. A state machine may return to an earlier state, after a
 restart or a SNAP. Nothing is claimed about the states from which an application serves reads.
 -/
-structure Safe (quorums : V) (world : World) : Prop where
+structure Safe (origin : Origin) (world : World) : Prop where
   /-- Of a state that `m` has ever had and a state that `n` has ever had, one is a prefix of the other. So once any
   server has applied an entry, that entry keeps its position forever, also across crashes and changes of leader. -/
   agreement : ∀ m n a b, (world m).host.MayApply a → (world n).host.MayApply b → a <+: b ∨ b <+: a
   /-- The zxids in each state increase, so no state contains an entry twice. -/
   order : ∀ m state, (world m).host.MayApply state → Sorted state
-  /-- Once any server has applied an entry, there is always a quorum in which each member either keeps it through any
-  crash, or awaits its repair. While a whole quorum awaits repair, this claims nothing. -/
-  durability : ∀ m state, (world m).host.MayApply state → ∀ entry ∈ state,
-    ∃ isMember, Core.Quorum.isQuorum quorums isMember ∧
-      ∀ n disk, isMember n → (world n).host.MayLeave disk → disk.loss = none → entry ∈ disk.log
+  /-- Once any server has applied a state beyond the origin's, there is always a quorum that keeps it. Its voters are
+  those of that state, or of a later reconfiguration, which need not have committed. For the present voters, take the
+  longest applied state, which contains all others. While a whole quorum awaits repair, this claims nothing. -/
+  durability : ∀ m state, (world m).host.MayApply state → ¬state <+: origin.history →
+    ∃ later isMember, Sorted (state ++ later) ∧ (∀ entry ∈ later, ∃ n, entry ∈ (world n).host.broadcasts) ∧
+      Core.Quorum.isQuorum (quorumsAfter origin.quorums (state ++ later)) isMember ∧
+      ∀ n, isMember n → (world n).host.Keeps state
+  /-- Every server keeps the history with which the ensemble began. -/
+  original : ∀ n, (world n).host.Keeps origin.history
   /-- Between two steps, the application holds a prefix of its own server's log, including the unsynced writes. So a
   real host may store a snapshot in place of that prefix, if the snapshot becomes durable only after those writes. -/
   appliedIsLogged : ∀ n applied, (world n).todo = [] → applied <+: (world n).host.state →
@@ -554,16 +641,14 @@ structure Safe (quorums : V) (world : World) : Prop where
   snapshotZxid : ∀ n effect later zxid, (world n).todo = effect :: later →
     (effect = .install zxid ∨ ∃ token entries, effect = .write token (.snapshot zxid entries)) →
     zxid = last (world n).host.snapshot
-  /-- If reconfiguration is enabled, a server takes its configurations from its log, but their quorums never change. -/
-  sameVoters : ∀ n, (world n).todo = [] → ∀ which ∈ ["committed", "lastSeen"],
-    (((world n).peer.get "configuration").get which).get "quorums" = quorums
-  /-- No applied entry has other quorums. -/
-  sameVotersApplied : ∀ m state, (world m).host.MayApply state → ∀ entry ∈ state, KeepsVoters quorums entry
+  /-- A leader without reconfiguration proposes none, whatever its clients submit. -/
+  disabled : ∀ n entry later, (world n).todo = .proposed entry :: later → isReconfiguration entry →
+    AllowsReconfiguration (world n).host.config
 
 /--
 **The theorem.** Theorem.lean proves it. Properties.lean states the six delivery properties of the Zab paper under the
-same assumptions, among them that a leader has proposed every applied entry. Witness.lean shows a run that meets
-the assumptions and delivers entries.
+same assumptions, among them that a leader has proposed every new entry. Witness.lean shows runs that meet the
+assumptions, deliver entries and change the voters.
 -/
 def IsSafe : Prop := Always Safe
 

@@ -11,7 +11,7 @@ This file is trusted, together with proofs/source/translator. The translation as
    inputs, `share` and `snapshotSizeFactor`, are only compared with each other and with 0, so they can be scaled.
 4. The caller passes `rules` of src/core/rules.ts as `config.rules`. The core itself cannot build other rules.
 5. Calls return, at a depth below 2^64. Exceptions, stack overflows and termination are not modelled.
-6. Comparators are consistent orders, and sorted strings are ASCII.
+6. Comparators are consistent orders.
 7. The places in translator/reviewed.ts are harmless. The translator refuses these constructs elsewhere:
    * A few fractions are unknown integers. They affect only when a server times out.
    * `Infinity` is an unknown integer. It is only compared with a finite duration.
@@ -60,8 +60,6 @@ def same : V → V → Bool
 def orElse (a b : V) : V := if a.isUndefined then b else a
 /-- A number or string in a template -/
 def text : V → String | .number n => toString n | v => v.str
-/-- `a >>> b` -/
-def shiftRight (a b : Int) : Int := a % 2 ^ 32 / 2 ^ (b % 32).toNat
 def asIntN (bits n : Int) : Int := n.bmod (2 ^ bits.toNat)
 
 /-! ## Recursion -/
@@ -98,11 +96,6 @@ def findIndex (l : List V) (f : V → Bool) : Int := ((l.findIdx? f).map Int.ofN
 def includes (l : List V) (v : V) := l.any (same v)
 /-- `Array.from({ length: n }, f)` -/
 def tabulate (n : Int) (f : V → Int → V) := (List.range n.toNat).map fun (i : Nat) => f .undefined i
-def join (l : List V) (separator : V) := (orElse separator (.string ",")).str.intercalate (l.map text)
-/-- `l.toSorted(f)`. Both sorts are stable. -/
-def sortBy (l : List V) (f : V → V → Int) := l.mergeSort (f · · ≤ 0)
-/-- `l.toSorted()` -/
-def sortAsText (l : List V) := l.mergeSort (text · ≤ text ·)
 
 /-! ## Maps and Sets, as lists in insertion order -/
 
@@ -126,8 +119,6 @@ def contramap (f : V → V) (o : Ord) := fromCompare fun a b => o.compare (f a) 
 /-- `getSemigroup().concat(o, p)` -/
 def thenBy (o p : Ord) := fromCompare fun a b => if o.compare a b = 0 then p.compare a b else o.compare a b
 def gt (o : Ord) (a b : V) := o.compare a b == 1
-def geq (o : Ord) (a b : V) := o.compare a b != -1
-def maxBy (o : Ord) (a b : V) := if o.compare a b > -1 then a else b
 def left (v : V) := (V.empty.set "_tag" (.string "Left")).set "left" v
 def right (v : V) := (V.empty.set "_tag" (.string "Right")).set "right" v
 def isRight (v : V) := (v.get "_tag").str == "Right"

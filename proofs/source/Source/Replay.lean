@@ -27,6 +27,7 @@ def call : List V → Except String V
   | [.string "trimWindow", peer, .number maxWeight] => .ok (Core.Peer.trimWindow peer (fun _ => 1) maxWeight)
   | [.string "halt", peer, .string reason, .array clauses] => .ok (Core.Step.halt peer reason clauses)
   | [.string "show", zxid] => .ok (.string (Core.Zxid.show' zxid))
+  | [.string "areSame", first, second] => .ok (.boolean (Core.Quorum.areSame first second))
   | [.string "SYNC-6.lineage", history, .array adopted, .number epoch] =>
     .ok (.boolean (Core.Rules.«SYNC-6.lineage» history adopted epoch))
   | _ => .error "unknown call"

@@ -263,8 +263,8 @@ theorem Holds.toArray (holds : Holds s l) : Sequence.toArray s = l := by
   rw [show Sequence.toArray s = Sequence.slice s (.number 0) (.number (s.get "length").int) from rfl]
   simp [holds.slice, holds.length]
 
-/-- The binary search finds the index `k` from which the predicate holds. `>>> 1` limits the length. -/
-theorem Holds.lowerBound (holds : Holds s l) (small : l.length < 2 ^ 31) {p : V → Bool} {k : Nat}
+/-- The binary search finds the index `k` from which the predicate holds. -/
+theorem Holds.lowerBound (holds : Holds s l) (small : l.length < 2 ^ 53) {p : V → Bool} {k : Nat}
     (within : k ≤ l.length) (split : ∀ i (_ : i < l.length), l[i] ≠ .undefined ∧ (p l[i] ↔ k ≤ i)) :
     Sequence.lowerBound s p = k := by
   have deep : l.length < Js.depth := by
@@ -278,9 +278,7 @@ theorem Holds.lowerBound (holds : Holds s l) (small : l.length < 2 ^ 31) {p : V 
   | zero => omega
   | succ n ih =>
     intro low high bounds
-    have halved : Js.shiftRight (low + high) 1 = (low + high) / 2 := by
-      simp [Js.shiftRight]
-      omega
+    have halved : (high - low).fdiv 2 = (high - low) / 2 := Int.fdiv_eq_ediv_of_nonneg _ (by omega)
     rw [Js.fix]
     by_cases done : low ≥ high
     · rw [if_pos (by simpa)]
@@ -290,13 +288,13 @@ theorem Holds.lowerBound (holds : Holds s l) (small : l.length < 2 ^ 31) {p : V 
     have test : (!element.isUndefined && p element) = true ↔ k ≤ middle.toNat := by
       simp only [element, middle, holds.at]
       rw [index_eq (by omega), List.getElem?_eq_getElem (by omega)]
-      simp [split ((low + high) / 2).toNat (by omega)]
+      simp [split (low + (high - low) / 2).toNat (by omega)]
     simp only [test]
     split <;> exact ih _ _ (by omega)
 
 /-- The binary search counts the elements before the first match. -/
 theorem Holds.lowerBound_append {misses hits : List V} {p : V → Bool} (holds : Holds s (misses ++ hits))
-    (small : (misses ++ hits).length < 2 ^ 31) (defined : V.undefined ∉ misses ++ hits)
+    (small : (misses ++ hits).length < 2 ^ 53) (defined : V.undefined ∉ misses ++ hits)
     (miss : ∀ x ∈ misses, ¬p x) (hit : ∀ x ∈ hits, p x) : Sequence.lowerBound s p = misses.length := by
   refine holds.lowerBound small (by simp) fun i _ => ⟨fun missing => defined (missing ▸ List.getElem_mem _), ?_⟩
   rw [List.getElem_append]

@@ -4,7 +4,7 @@ import { refuse } from './refusal.js'
 import type { Scope, Value } from './scope.js'
 import { apply, at, list } from './scope.js'
 import type { Sort, Term } from './terms.js'
-import { arrow, BOOL, field, INT, isFunction, js, LIST, ORD, STRING, term, UNDEFINED, V } from './terms.js'
+import { arrow, BOOL, field, INT, isFunction, js, LIST, ORD, term, UNDEFINED, V } from './terms.js'
 import { collectionOf, isPrimitive, keyTypeOf, libraryNameAt, partsOf, sortAt, typeAt } from './types.js'
 
 const MAPPER = arrow([V], V)
@@ -22,9 +22,7 @@ export const LIBRARY: ReadonlyMap<string, Term> = new Map([
   ['BigIntConstructor.asIntN', js('asIntN', [INT, INT], INT)],
   ['fp-ts/number.Ord', term('Js.numbers', ORD)],
   ['fp-ts/Ord.contramap', js('contramap', [MAPPER], arrow([ORD], ORD))],
-  ['fp-ts/Ord.max', js('maxBy', [ORD], arrow([V, V], V))],
   ['fp-ts/Ord.gt', js('gt', [ORD], RELATION)],
-  ['fp-ts/Ord.geq', js('geq', [ORD], RELATION)],
   ['fp-ts/Either.left', js('left', [V], V)],
   ['fp-ts/Either.right', js('right', [V], V)],
   ['fp-ts/Either.isRight', js('isRight', [V], BOOL)],
@@ -48,8 +46,6 @@ const METHODS: ReadonlyMap<string, Term> = new Map([
   ['Array.slice', js('slice', [LIST, INT, V], LIST)],
   ['Array.with', js('with', [LIST, INT, V], LIST)],
   ['Array.toSpliced', js('toSpliced', [LIST, INT, INT, V], LIST)],
-  ['Array.toSorted', js('sortBy', [LIST, COMPARATOR], LIST)],
-  ['Array.join', js('join', [LIST, V], STRING)],
   ['Map.get', js('get', [LIST, V], V)],
   ['Map.has', js('has', [LIST, V], BOOL)],
   ['Map.keys', js('keys', [LIST], LIST)],
@@ -98,8 +94,6 @@ const method = (scope: Scope, node: ts.CallExpression, callee: ts.PropertyAccess
   const remedy = restrictionOf(scope.program, name, node, receiver)
   if (remedy !== undefined) return refuse(`this use of ${name}`, remedy)
   const values = [receiver, ...node.arguments]
-  if (name === 'Array.toSorted' && node.arguments.length === 0)
-    return apply(scope, js('sortAsText', [LIST], LIST), values)
   if (name === 'Array.reduce' || name === 'Array.reduceRight') {
     const result = sortAt(scope.program, node)
     return apply(scope, js(key.text, [LIST, arrow([result, V], result), result], result), values)
@@ -134,12 +128,9 @@ const restrictionOf = (
       return unless(values.length === 2, 'Pass an initial value.')
     case 'Array.toSpliced':
       return unless(values.length === 3, 'Insert exactly one element.')
-    // These compare or print the elements.
+    // These compare the elements.
     case 'Array.includes':
-    case 'Array.join':
       return unless(isPrimitive(elementOf(receiver)), 'Use it only on numbers or strings.')
-    case 'Array.toSorted':
-      return unless(values.length === 1 || isPrimitive(elementOf(receiver)), 'Pass a comparator.')
     case 'Map.get':
     case 'Map.has':
       return unless(isPrimitive(keyTypeOf(program, receiver)), 'Use an id as the key.')

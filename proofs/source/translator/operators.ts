@@ -50,8 +50,6 @@ export const binary = (scope: Scope, node: ts.BinaryExpression): Term => {
     case '/':
       requireReviewed(node, 'a division with a fractional result', 'Write `Math.floor(a / b)`.')
       return prefix('Js.fraction')
-    case '>>>':
-      return prefix('Js.shiftRight')
     default:
       return refuse(`the operator ${operator}`)
   }

@@ -10,6 +10,8 @@ import type { Event } from '../../../src/core/event.js'
 import { lastZxid } from '../../../src/core/history.js'
 import type { Peer, Step } from '../../../src/core/peer.js'
 import { initial, step, trimWindow } from '../../../src/core/peer.js'
+import type { QuorumSystem } from '../../../src/core/quorum.js'
+import { areSame } from '../../../src/core/quorum.js'
 import { premises, rules } from '../../../src/core/rules.js'
 import { halt } from '../../../src/core/step.js'
 import { show } from '../../../src/core/zxid.js'
@@ -70,9 +72,15 @@ const directCalls = <T>(config: CoreConfig, peer: Peer<T>): readonly Call[] => {
     call('trimWindow', (state: Peer<T>, maxWeight: number) => trimWindow(state, () => 1, maxWeight), peer, 1),
     call('halt', halt, peer, 'reason', ['DISC-2']),
     call('show', show, lastZxid(history)),
+    ...[1, 2].map((weight) => call('areSame', areSame, weighted(1), weighted(weight))),
     call('SYNC-6.lineage', premises['SYNC-6.lineage'], history, [acceptedEpoch], currentEpoch),
   ]
 }
+
+const weighted = (weight: number): QuorumSystem => ({
+  kind: 'Hierarchical',
+  groups: [{ id: 1, members: [{ id: 1, weight }] }],
+})
 
 /** Steps of one kind take roughly the same path through the core. */
 const kindOf = <T>(peer: Peer<T>, event: Event<T>, { effects, clauses }: Step<T>): string =>

@@ -1,5 +1,5 @@
 /**
- * Tests that Lean rejects a core that breaks the rules for lost disks or for tokens, or that does nothing.
+ * Tests that Lean rejects a core that breaks the rules for lost disks, reconfiguration or tokens, or that does nothing.
  * museum.test.ts has more bugs, and repair.test.ts has the harmless changes.
  */
 import { beforeAll, expect, it } from 'vitest'
@@ -9,7 +9,7 @@ import { showProblem } from '../../../proofs/source/verdict.js'
 import { addLeanToPath } from '../../groups/lean.js'
 import { ROOT } from '../../support/server-process.js'
 import type { Bug } from './edits.js'
-import { applied, LOST_DISK_BUGS } from './edits.js'
+import { applied, LOST_DISK_BUGS, RECONFIGURATION_BUGS } from './edits.js'
 
 beforeAll(addLeanToPath)
 
@@ -17,19 +17,23 @@ const SKIPS_A_TOKEN = { file: 'step.ts', from: 'token: nextToken, durable', to: 
 const PROPOSES_NOTHING = { file: 'rules.ts', from: 'last.counter < Zxids.MAX_COUNTER - 1', to: 'last.counter < 0' }
 
 it('has only edits that apply to the current source', () => {
-  applied([...LOST_DISK_BUGS, SKIPS_A_TOKEN, PROPOSES_NOTHING])
+  applied([...LOST_DISK_BUGS, ...RECONFIGURATION_BUGS, SKIPS_A_TOKEN, PROPOSES_NOTHING])
 })
 
-/** Returns whether one problem names the main theorem and the bug's function. */
-const isReportOf = ({ culprit }: Bug, problem: Problem): boolean =>
+/** Returns whether one problem names the main theorem and the bug's lemma and function. */
+const isReportOf = ({ culprit, lemma }: Bug, problem: Problem): boolean =>
   problem.kind === 'Rejected' &&
   problem.theorems.includes('Ensemble.isSafe') &&
+  (lemma === undefined || problem.declaration === lemma) &&
   problem.functions.some((origin) => origin.replace(/:\d+/, '') === `src/core/${culprit}`)
 
-it('reports bugs in the rules for lost disks', { tags: 'full' }, async () => {
-  const targets = [...new Set(LOST_DISK_BUGS.map(({ module }) => module))]
-  const { problems } = await checkSource(ROOT, { jobs: 2, targets }, applied(LOST_DISK_BUGS))
-  const missed = LOST_DISK_BUGS.filter((bug) => !problems.some((problem) => isReportOf(bug, problem)))
+it.each([
+  ['lost disks', LOST_DISK_BUGS],
+  ['reconfiguration', RECONFIGURATION_BUGS],
+])('reports bugs in the rules for %s', { tags: 'full' }, async (_, bugs) => {
+  const targets = [...new Set(bugs.map(({ module }) => module))]
+  const { problems } = await checkSource(ROOT, { jobs: 2, targets }, applied(bugs))
+  const missed = bugs.filter((bug) => !problems.some((problem) => isReportOf(bug, problem)))
   expect(missed, problems.map(showProblem).join('\n')).toEqual([])
 })
 

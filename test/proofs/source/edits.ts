@@ -37,6 +37,8 @@ export interface Bug extends Edit {
   readonly module: string
   /** The TypeScript function that the failure must name, in the form `file name`. */
   readonly culprit: string
+  /** The lemma that must fail. It distinguishes bugs that have the same culprit. */
+  readonly lemma?: string
 }
 
 /** These bugs matter only after a lost disk. Each breaks a different lemma, so one build shows them all. */
@@ -72,6 +74,47 @@ export const LOST_DISK_BUGS: readonly Bug[] = [
     to: 'round !== peer.round && vote.leader === peer.self && !canSupport',
     module: 'Ensemble.Handlers.Election',
     culprit: 'election/join.ts onDecidedPeer',
+  },
+]
+
+/**
+ * Each bug makes one guard always true, and breaks a different lemma. test/core/joiners.test.ts shows that each of them
+ * lets servers commit conflicting writes.
+ */
+export const RECONFIGURATION_BUGS: readonly Bug[] = [
+  {
+    title: 'changes several voters at once',
+    file: 'rules.ts',
+    from: "'RECFG-1.overlap': overlap",
+    to: "'RECFG-1.overlap': (old: QuorumSystem, next: QuorumSystem): boolean => overlap(old, next) || true",
+    module: 'Ensemble.Handlers.Leader.Proposals',
+    culprit: 'reconfiguration.ts canReconfigure',
+    lemma: 'canReconfigure_overlap',
+  },
+  {
+    title: 'starts a change while another is pending',
+    file: 'rules.ts',
+    from: 'Zxids.equals(committed, lastSeen)',
+    to: 'Zxids.equals(committed, lastSeen) || true',
+    module: 'Ensemble.Handlers.Leader.Proposals',
+    culprit: 'reconfiguration.ts canReconfigure',
+    lemma: 'canReconfigure_single',
+  },
+  {
+    title: 'founds an ensemble with servers that list other voters',
+    file: 'rules.ts',
+    from: "'RECFG-9.sameVoters': areSame",
+    to: "'RECFG-9.sameVoters': (other: QuorumSystem, own: QuorumSystem): boolean => areSame(other, own) || true",
+    module: 'Ensemble.Handlers.Abstention',
+    culprit: 'election/incomplete.ts detectFirstStart',
+  },
+  {
+    title: 'proposes a transaction before it has logged the voters',
+    file: 'rules.ts',
+    from: 'version.counter > 0',
+    to: 'version.counter > 0 || true',
+    module: 'Ensemble.Handlers.Leader.Proposals',
+    culprit: 'broadcast.ts onSubmitted',
   },
 ]
 

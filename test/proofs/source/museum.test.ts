@@ -97,7 +97,7 @@ const BUGS: readonly MuseumEdit[] = [
       },
     ],
     variation: { options: { observers: 2 }, schedule: 'cornerCases' },
-    module: 'Source.Quorums',
+    module: 'Ensemble.Quorums',
     culprit: 'quorum.ts isQuorum',
   },
 ]

@@ -1,9 +1,10 @@
 import Ensemble.Handlers.Storage
+import Ensemble.Quorums
 /-!
 # The votes of a server with a lost disk
 
-Such a server never detects a first start, because it has found damage or lacks a blank vote from its survivor. It
-therefore keeps abstaining. Election.lean concludes that it does not become a leader.
+Such a server never detects a first start, because it has found damage, has a transaction in its log, or lacks a blank
+vote from its survivor. It therefore keeps abstaining. Election.lean concludes that it does not become a leader.
 
 `p` is a state of the core. `votes` is a Map from the id of a server to its recorded vote.
 -/
@@ -19,73 +20,89 @@ theorem mem_newMap {l : List V} {pair} (member : pair ∈ Js.newMap l) : pair �
   List.foldlRecOn (motive := fun map : List V => ∀ pair ∈ map, pair ∈ l) _ _ (by simp)
     (fun _ _ _ _ => by split <;> grind) pair member
 
-theorem same_number {id : Int} {v : V} : Js.same (.number id) v ↔ v = .number id := by
-  cases v <;> simp [Js.same, eq_comm (a := id)]
-
-theorem includes_number {id : Int} {l : List V} : Js.includes l (.number id) ↔ .number id ∈ l := by
-  simp [Js.includes, same_number]
-
 /-! ## The recorded votes -/
 
-/-- The notification, or its record, does not show a first start if it comes from the survivor. -/
-def Loss.Admits (loss : Loss) (sender : Int) (notification : V) : Prop :=
-  loss = .wiped sender → (notification.get "state").str = "LOOKING" → zxidOf (notification.get "vote") = .zero →
-    ((notification.get "vote").get "peerEpoch").int = -2
+/-- The recorded vote does not show a first start, if it comes from the survivor of a server with an empty log. -/
+def Env.Admits (env : Env) (disk : Disk) (sender : Int) (recorded : V) : Prop :=
+  disk.loss = some (.empty sender) → disk.log = [] →
+    Quorum.areSame ((recorded.get "configuration").get "quorums") (listedIn env.config) →
+    (recorded.get "state").str = "LOOKING" → zxidOf (recorded.get "vote") = .zero →
+    ((recorded.get "vote").get "peerEpoch").int = -2
 
 /-- The Map has no blank vote of the survivor. -/
-def Loss.AdmitsAll (loss : Loss) (votes : List V) : Prop :=
-  ∀ pair ∈ votes, loss.Admits (Js.key pair).int (Js.index pair.list 1)
+def Env.AdmitsAll (env : Env) (disk : Disk) (votes : List V) : Prop :=
+  ∀ pair ∈ votes, env.Admits disk (Js.key pair).int (Js.index pair.list 1)
 
-theorem Loss.AdmitsAll.add {sender : V} (old : loss.AdmitsAll votes) (new : loss.Admits sender.int vote) :
-    loss.AdmitsAll (Js.newMap (votes ++ [.array [sender, vote]])) := fun pair member =>
+theorem Env.AdmitsAll.add {sender : V} (old : env.AdmitsAll disk votes) (new : env.Admits disk sender.int vote) :
+    env.AdmitsAll disk (Js.newMap (votes ++ [.array [sender, vote]])) := fun pair member =>
   (List.mem_append.1 (mem_newMap member)).elim (old pair) fun added => List.mem_singleton.1 added ▸ new
 
-theorem Loss.AdmitsAll.get (all : loss.AdmitsAll votes) (id) : loss.Admits id (Js.get votes (.number id)) := by
+theorem Env.AdmitsAll.get (all : env.AdmitsAll disk votes) (id) :
+    env.Admits disk id (Js.get votes (.number id)) := by
   rw [Js.get, Js.find]
   cases found : votes.find? _ with
-  | none => simp [Loss.Admits, Js.index]
+  | none => simp [Env.Admits, Js.index]
   | some pair =>
     have key := List.find?_some found
     simpa [same_number.1 key] using all pair (List.mem_of_find?_eq_some found)
+
+/-- RECFG-9: a server with an empty log records the hint of a vote, if that hint lists other voters. -/
+theorem Base.admits {event sender} (base : Base env E (fields p) disk unsynced state)
+    (notified : (event.get "kind").str = "Notified" ∧ (event.get "from").int = sender)
+    (survives : disk.loss = some (.empty sender) → ¬IsBlankVote env.config event sender) :
+    env.Admits disk sender ((event.get "notification").set "configuration"
+      (ElectionHints.electorateOf env.config p (event.get "notification"))) := by
+  simp only [Env.Admits, get_set, String.reduceEq, if_true, if_false]
+  refine fun lost empty same looking zero => Decidable.by_contra fun blank =>
+    survives lost ⟨notified.1, notified.2, looking, zero, blank, fun enabled present version => ?_⟩
+  have incomplete : p.get "incomplete" ≠ .undefined := (base.aware.lost (by simp [lost])).1
+  have known := base.configured.empty enabled empty
+  simp [fields, Known.of, Voters.of] at known
+  simp [known, incomplete, present, isEnabled_iff.2 enabled] at same
+  grind [Zxid.zero]
 
 /-! ## The server's own vote -/
 
 attribute [folded] Vote.isAbstention ElectionIncomplete.isDeclared ElectionIncomplete.shouldWithdraw
 
 /-- What a LOOKING server with a lost disk keeps in its role. -/
-def Abstains (loss : Loss) (role : V) : Prop :=
-  loss.AdmitsAll (role.get "received").list ∧ Vote.isAbstention (role.get "proposal") ∧
+def Abstains (env : Env) (disk : Disk) (role : V) : Prop :=
+  env.AdmitsAll disk (role.get "received").list ∧ Vote.isAbstention (role.get "proposal") ∧
     (role.get "finalizing").bool = false
 
 namespace Base
 variable (base : Base env E (fields p) disk unsynced state) (lost : disk.loss = some loss)
 include base lost
 
-theorem undeclared : ElectionIncomplete.isDeclared p = false := by
+/-- No declaration lets a quorum of blank votes suffice. -/
+theorem undeclared : ¬(ElectionIncomplete.isDeclared p ∧ Membership.isEnabled env.config = false) := by
   have knows : KnowsOfLoss _ _ ((p.get "incomplete").get "loss") _ := base.aware.knows loss lost
-  path [ElectionIncomplete.isDeclared, knows.undeclared]
+  path [ElectionIncomplete.isDeclared, Membership.isEnabled, knows.undeclared]
 
 /-- The server does not take the ensemble for a new one. -/
-theorem detectFirstStart (all : loss.AdmitsAll votes) (config) :
-    Base env E (fields (ElectionIncomplete.detectFirstStart config p votes)) disk unsynced state := by
+theorem detectFirstStart (sorted : Sorted disk.log) (all : env.AdmitsAll disk votes) :
+    Base env E (fields (ElectionIncomplete.detectFirstStart env.config p votes)) disk unsynced state := by
   have incomplete : p.get "incomplete" ≠ .undefined := (base.aware.lost (by simp [lost])).1
   have knows : KnowsOfLoss _ _ ((p.get "incomplete").get "loss") _ := base.aware.knows loss lost
-  have self : (p.get "self").int = env.n := base.static.self
+  have self : (p.get "self").int = env.n := base.self
   have undeclared := base.undeclared lost
-  generalize result : ElectionIncomplete.detectFirstStart config p votes = q
+  generalize result : ElectionIncomplete.detectFirstStart env.config p votes = q
   rw [show fields q = { fields p with incomplete := q.get "incomplete" } by simp [← result, incomplete, fields]]
   subst result
   refine { base with
-    static := { base.static with }
     aware := ⟨by simp [lost], fun _ => ⟨by simp [incomplete], ?_⟩, by simpa [lost, incomplete] using knows⟩ }
   cases loss with
   | damaged => rcases knows.damaged rfl with reported | reported <;> simp [incomplete, undeclared, reported]
-  | wiped survivor =>
-    have ⟨other, voter⟩ := knows.wiped survivor rfl
-    have notBlank := all.get survivor rfl
-    simp [incomplete, undeclared, self, Zxid.zero, base.static.quorums.2] at notBlank ⊢
-    intros
-    exact ⟨_, includes_number.1 voter, by simp [other, Zxid.zero]; grind⟩
+  | empty survivor =>
+    have ⟨other, voter⟩ := knows.empty survivor rfl
+    simp [incomplete, undeclared, self, base.quorums]
+    intro _ _ zero _
+    have ends : last disk.log = .zero :=
+      (base.mem.lastZxid sorted).symm.trans (by simpa [fields, zxidOf, Zxid.zero, -of_entry] using zero)
+    have empty := List.prefix_nil.1 (sorted.prefix_of_le List.prefix_rfl List.nil_prefix (by simp [ends]))
+    have notBlank := all.get survivor lost empty
+    rw [show ownQuorums env.config disk.log = listedIn env.config by simp [empty, ownQuorums, quorumsAfter]]
+    exact ⟨_, includes_number.1 voter, by simp [other]; grind [Zxid.zero]⟩
 
 theorem ownVote : Vote.isAbstention ((ElectionElection.ownVote env.config p).get "vote") := by
   have incomplete : p.get "incomplete" ≠ .undefined := (base.aware.lost (by simp [lost])).1
@@ -95,23 +112,21 @@ theorem shouldAdopt {current} : ElectionElection.shouldAdopt env.config p vote c
   simp [base.abstains (by simp [lost])]
 
 /-- A server is not its own survivor. -/
-theorem admitsOwn (all : loss.AdmitsAll votes) : loss.AdmitsAll (votes ++ [.array [p.get "self", vote]]) :=
+theorem admitsOwn (all : env.AdmitsAll disk votes) :
+    env.AdmitsAll disk (votes ++ [.array [p.get "self", vote]]) :=
   List.forall_mem_append.2 ⟨all, List.forall_mem_singleton.2 fun wiped =>
-    absurd base.static.self ((base.aware.knows loss lost).wiped _ wiped).1⟩
+    absurd base.self ((base.aware.knows loss lost).empty _ (Option.some.inj (lost.symm.trans wiped))).1⟩
 
 end Base
 
-/-- A declared server has an intact disk, so it may change what it records about its loss. -/
-theorem Base.withdraw {incomplete} (base : Base env E (fields p) disk unsynced state)
-    (declared : ElectionIncomplete.isDeclared p) :
-    Base env E (fields (p.set "incomplete" incomplete)) disk unsynced state := by
-  have intact : disk.loss = none :=
-    Option.eq_none_iff_forall_ne_some.2 fun _ lost => by simp [base.undeclared lost] at declared
+/-- A server that withdraws its declaration never detects a first start, which is right after any loss. -/
+theorem Base.withdraw (base : Base env E (fields p) disk unsynced state) (declared : ElectionIncomplete.isDeclared p) :
+    Base env E (fields (p.set "incomplete" ElectionElection.WITHDRAWN)) disk unsynced state := by
   have defined : p.get "incomplete" ≠ .undefined := fun none => by
     simp [ElectionIncomplete.isDeclared, none] at declared
-  rw [show fields (p.set "incomplete" incomplete) = { fields p with incomplete } by simp [fields]]
+  rw [show ∀ incomplete, fields (p.set "incomplete" incomplete) = { fields p with incomplete } by simp [fields]]
   exact { base with
-    static := { base.static with }
-    aware := ⟨fun _ _ => base.aware.intact intact defined, absurd intact, by simp [intact]⟩ }
+    aware := ⟨fun intact _ => base.aware.intact intact defined, by simp,
+      fun loss lost => ⟨by simp, by simp, (base.aware.knows loss lost).empty, by simp⟩⟩ }
 
 end Ensemble

@@ -104,7 +104,8 @@ theorem persisted_inactive {token} (base : Base env E (fields p) h.disk h.unsync
     (role : ((p.get "role").get "kind").str = "Stopped" ∨ ((p.get "role").get "kind").str = "Looking")
     (keeps : ∀ q, q.get "role" = p.get "role" → Base env E (fields q) h.disk h.unsynced h.state → K q h c)
     (real : ∀ h c, ¬K .undefined h c) : Good env 5 K h c (Peer.onPersisted env.config p token) := by
-  refine persisted_good base done keeps (fun last q _ same base _ _ => ?_) fun _ q _ same base _ => ?_
+  refine persisted_good base done (fun q same _ => keeps q same) (fun last q _ same _ base _ _ => ?_)
+    fun _ q _ same _ base _ => ?_
   · have unchanged := keeps q same { base with queue := base.queue.mono nofun, chain := by simp [last] }
     walk given [same, role]
   · have unchanged := keeps q same base
@@ -112,7 +113,7 @@ theorem persisted_inactive {token} (base : Base env E (fields p) h.disk h.unsync
 
 /-! ## A stopped server -/
 
-/-- The coupling of a server that has not started, or has halted. -/
+/-- The coupling of a server that has halted or resigned. -/
 structure Stopped (env : Env) (p : V) (h : Host) (c : Memory) : Prop where
   role : ((p.get "role").get "kind").str = "Stopped"
   base : ∃ E, Base env E (fields p) h.disk h.unsynced h.state
@@ -173,7 +174,7 @@ structure Looking (env : Env) (p : V) (h : Host) (c : Memory) : Prop where
   base : Base env .idle (fields p) h.disk h.unsynced h.state
   closed : h.uplink = none
   blank : Waiting ((p.get "role").get "waiting").list (lines% h)
-  abstains : ∀ loss ∈ h.disk.loss, Abstains loss (p.get "role")
+  abstains : ∀ loss ∈ h.disk.loss, Abstains env h.disk (p.get "role")
 
 theorem Looking.leaving (looking : Looking env p h c) : Leaving env (fields p) (p.get "role") h :=
   ⟨⟨_, looking.base⟩, by simp [looking.closed], fun _ => looking.blank⟩
@@ -197,8 +198,7 @@ theorem looking_like (base : Base env .idle (fields p) h.disk h.unsynced h.state
     (blank : Waiting waiting (lines% h)) (intact : h.disk.loss = none) (q) (like : IsLookingLike p waiting q) :
     Looking env q h c := by
   have ⟨role, learners, same, incomplete⟩ := like
-  refine ⟨role, same ▸ { base with static := { base.static with }, aware := ?_ }, closed,
-    learners ▸ blank, by simp [intact]⟩
+  refine ⟨role, same ▸ { base with aware := ?_ }, closed, learners ▸ blank, by simp [intact]⟩
   exact ⟨fun _ defined =>
     base.aware.intact intact (isUndefined_not.1 (incomplete.symm.trans (isUndefined_not.2 defined))),
     absurd intact, by simp [intact]⟩
@@ -212,7 +212,7 @@ include lost
 /-- The coupling survives any change of the role that keeps `Abstains`. -/
 theorem Looking.abstain (looking : Looking env p h c)
     (same : fields q = fields p ∧ q.role.kind = p.role.kind ∧ q.role.get "waiting" = p.role.get "waiting")
-    (abstains : Abstains loss (q.get "role")) : Looking env q h c :=
+    (abstains : Abstains env h.disk (q.get "role")) : Looking env q h c :=
   ⟨same.2.1.trans looking.role, same.1 ▸ looking.base, looking.closed, same.2.2 ▸ looking.blank, by simpa [lost]⟩
 
 attribute [local path_simp] Abstains
@@ -226,36 +226,38 @@ theorem tryFinalize_lost {role l clauses} (looking : Looking env p h c) (same : 
 
 /-- The server records a vote, and does not adopt it. -/
 theorem countVote_lost {role sender notification} (looking : Looking env p h c) (same : role = p.get "role")
-    (admits : loss.Admits sender notification) :
+    (admits : env.Admits h.disk sender notification) :
     Good env 5 (Looking env) h c (ElectionElection.countVote env.config p role sender notification) := by
   subst same
+  refine .rely fun sane => ?_
   have base := looking.base
   have ⟨old, abstains, waits⟩ := looking.abstains loss lost
   unfold ElectionElection.countVote
   extract_lets _ _ vote round isLater kept sent votes informed inRound before current offered best proposal _ received
-  have add {votes} (all : loss.AdmitsAll votes) : loss.AdmitsAll (Js.newMap (votes ++ [.array sent])) :=
+  have add {votes} (all : env.AdmitsAll h.disk votes) : env.AdmitsAll h.disk (Js.newMap (votes ++ [.array sent])) :=
     all.add admits
-  have keeps : loss.AdmitsAll kept := by unfold kept; split; nofun; exact old
+  have keeps : env.AdmitsAll h.disk kept := by unfold kept; split; nofun; exact old
   have base : Base env .idle (fields inRound) h.disk h.unsynced h.state := by
     simp only [inRound, fields_round, informed]
     split
-    · exact base.detectFirstStart lost (add keeps) _
+    · exact base.detectFirstStart lost sane.sorted (add keeps)
     · exact base
   have new : Vote.isAbstention proposal := by
     refine List.foldlRecOn (motive := fun best : V => Vote.isAbstention (best.get "vote")) _ _ ?_ fun _ old _ _ => ?_
     · simpa only [current, abstains, Bool.or_true, if_true] using base.ownVote lost
     · simpa only [base.shouldAdopt lost, Bool.false_eq_true, if_false] using old
-  have all : loss.AdmitsAll received := add (looking.base.admitsOwn lost keeps)
+  have all : env.AdmitsAll h.disk received := add (looking.base.admitsOwn lost keeps)
   clear_value received proposal best inRound
   exact tryFinalize_lost lost ⟨by path [looking.role], by rwa [fields_role], looking.closed,
     by simpa +zetaDelta using looking.blank, by path [lost, all, new, waits]⟩
     (get_set.trans (if_pos rfl)) (by open Blind in path)
 
 /-- A vote makes the server at most a learner. -/
-theorem onVote_lost {sender notification} (looking : Looking env p h c) (admits : loss.Admits sender notification) :
+theorem onVote_lost {sender notification} (looking : Looking env p h c)
+    (admits : env.Admits h.disk sender notification) :
     Good env 5 (Looking env) h c (ElectionElection.onVote env.config p p.role sender notification) := by
   have abstains := looking.abstains loss lost
-  have self : (p.get "self").int = env.n := looking.base.static.self
+  have self : (p.get "self").int = env.n := looking.base.self
   have leaving {q} (same : fields q = fields p ∧ q.role.get "waiting" = p.role.get "waiting") :
       Leaving env (fields q) (q.get "role") h :=
     ⟨same.1 ▸ ⟨_, looking.base⟩, by simp [looking.closed], fun _ => same.2 ▸ looking.blank⟩
@@ -265,12 +267,12 @@ theorem onVote_lost {sender notification} (looking : Looking env p h c) (admits 
     refine .stay (looking.abstain lost (by path) ⟨?_, by path [abstains]⟩)
     simp
     split
-    · exact abstains.1.add (by simpa [Loss.Admits] using admits)
+    · exact abstains.1.add (by simpa [Env.Admits] using admits)
     · exact abstains.1
 
 theorem onTimer_lost (looking : Looking env p h c) (kind : (event.get "kind").str = "TimerFired") :
     Good env 5 (Looking env) h c (Peer.handle env.config p event) := by
-  have self : (p.get "self").int = env.n := looking.base.static.self
+  have self : (p.get "self").int = env.n := looking.base.self
   walk [looking.abstain lost, Looking.leaving (c := c)] given [kind, looking.role, looking.abstains loss lost, self]
 
 end
@@ -286,14 +288,15 @@ theorem startElection_good (base : Base env .idle (fields p) h.disk h.unsynced h
     open Blind in walk [either, looking_like (c := c) base closed blank lost, Looking.leaving (c := c)]
       given [low, lost]
   | some loss =>
-    have informed := base.detectFirstStart (votes := []) lost nofun env.config
+    refine .rely fun sane => ?_
+    have informed := base.detectFirstStart (votes := []) lost sane.sorted nofun
     refine tryFinalize_lost lost ⟨by simp, by rwa [fields_role, fields_round], closed, by simpa using blank, ?_⟩
       (get_set.trans (if_pos rfl)) (by path)
     simp only [lost, Option.mem_some, forall_eq', Abstains, get_set, String.reduceEq, if_true, if_false]
     exact ⟨fun pair member => base.admitsOwn (votes := []) lost nofun pair (mem_newMap member),
       Base.ownVote (by rwa [fields_round]) lost, by simp⟩
 
-/-- A declared server has lost nothing, so it may withdraw in any role that it can leave. -/
+/-- A declared server may withdraw in any role that it can leave. -/
 theorem withdraw_good {clauses sender notification} (leaving : Leaving env (fields p) (p.get "role") h)
     (withdraws : ElectionIncomplete.shouldWithdraw (env.config.get "rules") p sender notification) :
     Good env 5 K h c (Step.become (p.set "incomplete" ElectionElection.WITHDRAWN)
@@ -317,23 +320,24 @@ theorem notified_elsewhere {sender notification} (role : p.role.kind ≠ "Lookin
 
 /-- A LOOKING server handles the vote in a notification. -/
 theorem Looking.onVote {role sender notification} (looking : Looking env p h c) (same : role = p.role)
-    (admits : ∀ loss ∈ h.disk.loss, loss.Admits sender notification) :
+    (admits : env.Admits h.disk sender notification) :
     Good env 5 (Looking env) h c (ElectionElection.onVote env.config p role sender notification) := by
   subst same
   cases lost : h.disk.loss with
-  | some loss => exact onVote_lost lost looking (admits loss lost)
+  | some loss => exact onVote_lost lost looking admits
   | none =>
     have like := looking_like (c := c) looking.base looking.closed looking.blank lost
     open Blind in walk [either, like, Looking.leaving (c := c)] given [looking.role, lost]
 
-/-- The hint in a notification changes nothing that matters. -/
+/-- The server records the vote with its electorate. Apart from that, the hint changes nothing that matters. -/
 theorem Looking.notified {sender notification} (looking : Looking env p h c)
-    (admits : ∀ loss ∈ h.disk.loss, loss.Admits sender notification) :
+    (admits : env.Admits h.disk sender
+      (notification.set "configuration" (ElectionHints.electorateOf env.config p notification))) :
     Good env 5 (Looking env) h c (ElectionElection.onNotification env.config p sender notification) := by
   walk [withdraw_good (sender := sender) (notification := notification) looking.leaving] given [looking.role] with
   | ElectionElection.onVote _ _ _ _ _ =>
     exact Looking.onVote ⟨by path, by simpa using looking.base, looking.closed, by simpa using looking.blank,
-      by simpa [Abstains] using looking.abstains⟩ (by simp) (by simpa [Loss.Admits] using admits)
+      by simpa [Abstains] using looking.abstains⟩ (by simp) (by simpa [Env.Admits] using admits)
 
 /-- Timers, and the other events that do not change the host. -/
 theorem Looking.onOther (looking : Looking env p h c)

@@ -79,14 +79,14 @@ theorem zxidBefore_eq (holds : Holds (history.get "entries") (A ++ B)) (sorted :
   path [History.zxidBefore, holds.at, index, ends]
 
 theorem indexAfter_eq (holds : Holds (history.get "entries") (A ++ B)) (sorted : Sorted (old ++ (A ++ B)))
-    (small : (A ++ B).length < 2 ^ 31) (miss : ∀ x ∈ A, zxidOf x ≤ .of z) (hit : ∀ x ∈ B, .of z < zxidOf x) :
+    (small : (A ++ B).length < 2 ^ 53) (miss : ∀ x ∈ A, zxidOf x ≤ .of z) (hit : ∀ x ∈ B, .of z < zxidOf x) :
     History.indexAfter history z = A.length := by
   simp [History.indexAfter]
   exact holds.lowerBound_append small (fun member => (sorted.defined (List.mem_append_right _ member)).2 rfl)
     (by path [miss]) (by path [hit])
 
 theorem indexAfter_last (holds : Holds (history.get "entries") (A ++ B)) (sorted : Sorted (old ++ (A ++ B)))
-    (small : (A ++ B).length < 2 ^ 31) (ends : Zxid.of z = last (old ++ A)) : History.indexAfter history z = A.length :=
+    (small : (A ++ B).length < 2 ^ 53) (ends : Zxid.of z = last (old ++ A)) : History.indexAfter history z = A.length :=
   indexAfter_eq holds sorted small (fun _ member => ends ▸ (sorted.prefix (by simp)).le_last (by simp [member]))
     fun _ member => ends ▸ Sorted.after (by simpa using sorted) member
 
@@ -159,7 +159,7 @@ theorem trim (weigh maxWeight) : Mem (History.trimWindow history weigh maxWeight
   exact List.foldlRecOn (motive := fun total : V => 0 ≤ (total.get "kept").int) _ _ (by simp)
     fun total positive _ _ => by path [positive, apply_ite V.int]
 
-variable (small : log.length < 2 ^ 30)
+variable (small : log.length < 2 ^ 53)
 include small
 
 theorem contains (found : History.contains history z) :
@@ -179,7 +179,7 @@ theorem between (first : A <+: B) (second : B <+: log) (after : Zxid.of a = last
   obtain ⟨B, rfl⟩ := first
   obtain ⟨C, same⟩ : A ++ B <+: done ++ todo := by simpa using second
   rw [← same] at holds sorted small
-  have small : (A ++ B ++ C).length < 2 ^ 31 := by simp at small ⊢; omega
+  have small : (A ++ B ++ C).length < 2 ^ 53 := by simp at small ⊢; omega
   have upper := indexAfter_last (z := b) holds sorted small (by simpa using until')
   have slice := holds.slice A.length (A ++ B).length
   rw [Int.toNat_natCast, Int.toNat_natCast, List.take_left, List.drop_left] at slice

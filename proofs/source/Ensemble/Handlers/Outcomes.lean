@@ -1,4 +1,4 @@
-import Ensemble.Handlers.History
+import Ensemble.Handlers.Membership
 /-!
 # Outcomes that obey the contract
 
@@ -7,8 +7,8 @@ statement that every handler satisfies. It proves a rule about `Good` for each c
 
 `p` is a state of the core, `f` holds its fields, and `o` is an outcome. `h` is the host, and `c` is the contract's
 memory. `E` says which completions of writes may be pending. `K`, `J` and `I` are postconditions, and `r` bounds the
-rank of a change of role. `Q` is a quorum system, `n` is the server's id, `l` and `m` are lists, `x` and `v` are values,
-and `z` is a zxid.
+rank of a change of role. `n` is the server's id, `l` and `m` are lists, `x` and `v` are values, and
+`z` is a zxid.
 -/
 
 namespace Ensemble
@@ -16,44 +16,31 @@ open Source Core Unfolding
 
 attribute [folded] Membership.isEnabled FastCopy.withRole FastCopy.withHistory FastCopy.withWrites
   Step.outcome Step.stay Step.become Step.persist Step.andThen Step.forEach
-attribute [path_simp] Effect.of Write.of Message.of KeepsVoters
+attribute [path_simp] Effect.of Write.of Message.of
 
-/-- The fixed settings of server `n`. -/
+/-- The settings of server `n`, from one start to the next. -/
 structure Env where
-  (quorums config : V)
+  config : V
   n : Int
-  settings : Settings quorums n config
-
-/-- The voters and the quorums, as the core defines them. -/
-def Quorums (system : V) : QuorumSystem where
-  IsKeptBy := KeepsVoters system
-  IsVoter m := Quorum.isVoter system m
-  HasQuorum property := ∃ servers, Quorum.isQuorum system servers ∧ ∀ m, servers m → property m
+  settings : Settings n config
 
 /-- The contract of this server. -/
-abbrev Env.Accepts (env : Env) := Ensemble.Accepts (Quorums env.quorums) env.n
-
-/-- What this server may rely on. -/
-abbrev Env.Sane (env : Env) := Ensemble.Sane (Quorums env.quorums)
+abbrev Env.Accepts (env : Env) := Ensemble.Accepts env.config env.n
 
 /-- Each role has its own theorem for this event. Step.lean treats the other events for all roles together. -/
 @[path_simp] def IsForRole (event : V) : Prop := (event.get "kind").str ∉ ["Notified", "Polled", "Resigned"]
 
-/-- The event does not change the voters of this server. -/
-def Env.IsFixed (env : Env) (event : V) : Prop := AllowsReconfiguration env.config → AsksForNoChange env.quorums event
-
-theorem Env.IsFixed.whenEnabled {env : Env} {event} (fixed : env.IsFixed event)
-    (enabled : Membership.isEnabled env.config) : AsksForNoChange env.quorums event :=
-      fixed (eq_of_beq enabled)
+theorem isEnabled_iff {config} : Membership.isEnabled config ↔ AllowsReconfiguration config := by
+  simp [Membership.isEnabled]
 
 /-! ## Lists of effects -/
 
 section
-variable {Q : QuorumSystem} {n : Int} {post post' : Host → Memory → Prop} {h : Host} {c : Memory}
+variable {config : V} {n : Int} {post post' : Host → Memory → Prop} {h : Host} {c : Memory}
   {l m : List Effect}
 
-theorem Accepts.append (first : Accepts Q n (fun h c => Accepts Q n post h c m) h c l) :
-    Accepts Q n post h c (l ++ m) := by
+theorem Accepts.append (first : Accepts config n (fun h c => Accepts config n post h c m) h c l) :
+    Accepts config n post h c (l ++ m) := by
   induction first with
   | done rest => exact rest
   | effect allowed _ ih => exact .effect allowed ih
@@ -61,8 +48,8 @@ theorem Accepts.append (first : Accepts Q n (fun h c => Accepts Q n post h c m) 
   | commit lead log leads may _ ih => exact .commit lead log leads may ih
   | rely _ ih => exact .rely ih
 
-theorem Accepts.bind (first : Accepts Q n post h c l) (next : ∀ h c, post h c → Accepts Q n post' h c []) :
-    Accepts Q n post' h c l := by
+theorem Accepts.bind (first : Accepts config n post h c l)
+    (next : ∀ h c, post h c → Accepts config n post' h c []) : Accepts config n post' h c l := by
   induction first with
   | done rest => exact next _ _ rest
   | effect allowed _ ih => exact .effect allowed ih
@@ -70,15 +57,16 @@ theorem Accepts.bind (first : Accepts Q n post h c l) (next : ∀ h c, post h c 
   | commit lead log leads may _ ih => exact .commit lead log leads may ih
   | rely _ ih => exact .rely ih
 
-theorem Accepts.mono (first : Accepts Q n post h c l) (weaker : ∀ h c, post h c → post' h c) :
-    Accepts Q n post' h c l :=
+theorem Accepts.mono (first : Accepts config n post h c l) (weaker : ∀ h c, post h c → post' h c) :
+    Accepts config n post' h c l :=
   first.bind fun h c holds => .done (weaker h c holds)
 
 /-- The contract accepts a list of deliveries if it allows each of them after the earlier ones. -/
 theorem Accepts.deliverAll (es : Log)
-    (may : ∀ done x states, done ++ [x] <+: es → Allows Q n { h with state := h.state ++ done, states } c (.deliver x))
+    (may : ∀ done x states, done ++ [x] <+: es →
+      Allows config n { h with state := h.state ++ done, states } c (.deliver x))
     (next : ∀ states, post { h with state := h.state ++ es, states } c) :
-    Accepts Q n post h c (es.map .deliver) := by
+    Accepts config n post h c (es.map .deliver) := by
   induction es generalizing h with
   | nil => exact .done (by simpa using next h.states)
   | cons x es ih =>
@@ -101,14 +89,12 @@ theorem closeAll {env : Env} {post : Host → Memory → Prop} {h : Host} {c : M
 /-- The fields of a `Peer` that safety depends on, apart from its role. -/
 structure Fields where
   (self accepted current incarnation nextToken : Int)
-  /-- The quorums of the two configurations. Their versions do not matter. -/
-  (committed lastSeen : V)
+  known : Known
   (history pending incomplete : V)
 
 def fields (p : V) : Fields :=
   ⟨(p.get "self").int, (p.get "acceptedEpoch").int, (p.get "currentEpoch").int, (p.get "incarnation").int,
-    (p.get "nextToken").int, ((p.get "configuration").get "committed").get "quorums",
-    ((p.get "configuration").get "lastSeen").get "quorums", p.get "history", p.get "pending", p.get "incomplete"⟩
+    (p.get "nextToken").int, .of (p.get "configuration"), p.get "history", p.get "pending", p.get "incomplete"⟩
 
 /-- What the core may do when a pending write completes: nothing, continue after its last write, or acknowledge. -/
 inductive Expect | idle | last | entries
@@ -176,38 +162,31 @@ theorem Queue.push {pending nextToken incarnation before after} (queue : Queue p
   · obtain ⟨rfl, rfl⟩ : i = l.length ∧ x = y := by grind
     simp [new live]
 
-/-- The facts about the fields that do not depend on the host. -/
-structure Static (env : Env) (f : Fields) : Prop where
-  self : f.self = env.n
-  committed : f.committed = env.quorums
-  lastSeen : f.lastSeen = env.quorums
-
-theorem Static.same (static : Static env f) : f.committed = f.lastSeen := static.committed.trans static.lastSeen.symm
-
 /-- The field `incomplete` fits the disk. -/
 structure IsAware (env : Env) (incomplete : V) (current : Int) (loss : Option Loss) : Prop where
   /-- Without a loss, only a server that has never adopted an epoch is incomplete. -/
   intact : loss = none → incomplete ≠ .undefined → current = 0
   /-- After a loss, the server is incomplete, and has not taken the ensemble for a new one. -/
   lost : loss ≠ none → incomplete ≠ .undefined ∧ incomplete.get "firstStartEpoch" = .undefined
-  knows : ∀ kind ∈ loss, KnowsOfLoss env.quorums env.n (incomplete.get "loss") kind
+  knows : ∀ kind ∈ loss, KnowsOfLoss env.config env.n (incomplete.get "loss") kind
 
 /-- The fields describe the disk after all writes, the state machine, and the writes that are not yet durable. -/
 structure Base (env : Env) (E : Expect) (f : Fields) (disk : Disk) (unsynced : List (Int × Disk)) (state : Log) :
     Prop where
-  static : Static env f
+  self : f.self = env.n
   accepted : f.accepted = disk.acceptedEpoch
   current : f.current = disk.currentEpoch
   aware : IsAware env f.incomplete disk.currentEpoch disk.loss
   mem : Mem f.history disk.log state
+  configured : Configured env.config f.known disk.log state
   tokens : ∀ old ∈ unsynced, old.1 < f.nextToken
   queue : Queue f.pending f.nextToken f.incarnation (E.Allows disk unsynced f.nextToken)
   /-- While the server acknowledges entries, its pending writes only append to the log. -/
   chain : E = .entries → disk.HasAdopted ∧
     ∀ old ∈ unsynced, old.2.currentEpoch = disk.acceptedEpoch ∧ old.2.log <+: disk.log
 
-theorem Base.withHistory {history later} (base : Base env E f disk unsynced state) (mem : Mem history disk.log later) :
-    Base env E { f with history } disk unsynced later := { base with mem, static := { base.static with } }
+theorem Base.withHistory {history} (base : Base env E f disk unsynced state) (mem : Mem history disk.log state) :
+    Base env E { f with history } disk unsynced state := { base with mem }
 
 /-- A server may start to acknowledge entries once its adoption of the epoch is durable. -/
 theorem Base.adopted (base : Base env .idle f disk [] state) (adopted : disk.HasAdopted) :
@@ -289,7 +268,7 @@ theorem ite {test : Prop} [Decidable test] {a b} (yes : test → Good env r K h 
     Good env r K h c (if test then a else b) := by split <;> simp [*]
 
 /-- A proof may assume `Sane`, because the proof about the ensemble supplies it. -/
-theorem rely (good : env.Sane h c → Good env r K h c o) : Good env r K h c o := Accepts.rely good
+theorem rely (good : Sane h c → Good env r K h c o) : Good env r K h c o := Accepts.rely good
 
 theorem mono (good : Good env r J h c o) (weaker : ∀ p h c, J p h c → K p h c) : Good env r K h c o :=
   Accepts.mono good fun h c => by unfold Ends; split; exact weaker _ _ _; exact id

@@ -24,15 +24,16 @@ inductive Coupled (env : Env) (p : V) (h : Host) (c : Memory) : Prop
   | learning : Learning env p h c → Coupled env p h c
   | leading : Leading env p h c → Coupled env p h c
 
-/-- The coupling reads only the role, and depends on the other fields only through `Base`. -/
+/-- The coupling reads only the role and the configurations, and depends on the other fields through `Base`. -/
 theorem Coupled.move (coupled : Coupled env p h c) (role : q.get "role" = p.get "role")
+    (known : (fields q).known = (fields p).known)
     (keeps : ∀ E, Base env E (fields p) h.disk h.unsynced h.state → Base env E (fields q) h.disk h.unsynced h.state) :
     Coupled env q h c :=
   match coupled with
   | .stopped old => .stopped ⟨role ▸ old.role, old.base.imp keeps⟩
   | .looking old => .looking ⟨role ▸ old.role, keeps _ old.base, old.closed, role ▸ old.blank, role ▸ old.abstains⟩
   | .learning old => .learning (old.move role keeps)
-  | .leading old => .leading (old.move role keeps)
+  | .leading old => .leading (old.move role keeps known)
 
 /-- In every role, the common fields describe the disk and the state machine. -/
 theorem Coupled.base : Coupled env p h c → ∃ E, Base env E (fields p) h.disk h.unsynced h.state
@@ -51,10 +52,11 @@ theorem Coupled.leaving (coupled : Coupled env p h c) (running : ((p.get "role")
 /-! ## Events -/
 
 theorem Coupled.same (coupled : Coupled env p h c) (same : q.get "role" = p.get "role" ∧ fields q = fields p) :
-    Coupled env q h c := coupled.move same.1 fun _ base => same.2 ▸ base
+    Coupled env q h c := coupled.move same.1 (by rw [same.2]) fun _ base => same.2 ▸ base
 
 theorem Coupled.notified {sender notification} (coupled : Coupled env p h c)
-    (admits : ∀ loss ∈ h.disk.loss, loss.Admits sender notification) :
+    (admits : env.Admits h.disk sender
+      (notification.set "configuration" (ElectionHints.electorateOf env.config p notification))) :
     Good env 5 (Coupled env) h c (ElectionElection.onNotification env.config p sender notification) := by
   cases id coupled with
   | stopped old => exact old.notified.mono fun _ _ _ => .stopped
@@ -77,56 +79,50 @@ theorem Coupled.resigned (coupled : Coupled env p h c) :
   | Step.stay (V.set _ _ _) _ => exact .stay (.stopped ⟨by path, by simpa using coupled.base⟩)
 
 /-- The outcome of each event is good, in each role. -/
-theorem handle_good (coupled : Coupled env p h c) (reports : h.MayReport env.n event h') (fixed : env.IsFixed event) :
-    Good env 5 (Coupled env) h' c (Peer.handle env.config p event) := by
+theorem handle_good (coupled : Coupled env p h c) (reports : h.MayReport env.n event h')
+    (config : h.config = env.config) : Good env 5 (Coupled env) h' c (Peer.handle env.config p event) := by
   by_cases kind : IsForRole event
   · cases coupled with
     | looking old => exact (old.handle reports kind).mono fun _ _ _ => .looking
     | stopped old => exact (old.handle reports kind).mono fun _ _ _ => .stopped
-    | leading old => exact (old.handle reports kind fixed).mono fun _ _ _ => .leading
-    | learning old => exact (old.handle reports kind fixed).mono fun _ _ _ => .learning
+    | leading old => exact (old.handle reports kind).mono fun _ _ _ => .leading
+    | learning old => exact (old.handle reports kind config).mono fun _ _ _ => .learning
   cases reports with
   | other _ survives =>
     walk [coupled.polled, coupled.resigned] given [kind] with
-    | ElectionElection.onNotification _ _ _ _ =>
-      exact (coupled.same (by simp [apply_ite fields])).notified fun _ lost wiped state zero =>
-        Decidable.by_contra fun blank => survives _ (wiped ▸ lost) ⟨by path, rfl, state, zero, blank⟩
+    | ElectionElection.onNotification _ ?next _ _ =>
+      have coupled : Coupled env next h c := coupled.same (by simp [next, apply_ite fields])
+      have ⟨_, base⟩ := coupled.base
+      exact coupled.notified (base.admits ⟨by path, rfl⟩ (config ▸ survives _))
   | _ => exfalso; simp_all [Concerns, IsForRole]
 
 /-! ## The start of a server -/
 
 /-- `Base` holds if the fields describe the disk, and no write is pending. -/
 theorem Base.start {f : Fields} {disk state} (mem : Mem f.history disk.log state)
-    (static : f.self = env.n ∧ f.committed = env.quorums ∧ f.lastSeen = env.quorums)
+    (configured : Configured env.config f.known disk.log state) (self : f.self = env.n)
     (epochs : f.accepted = disk.acceptedEpoch ∧ f.current = disk.currentEpoch)
     (aware : IsAware env f.incomplete disk.currentEpoch disk.loss)
     (empty : Holds f.pending []) : Base env .idle f disk [] state where
-  static := ⟨static.1, static.2.1, static.2.2⟩
+  self
   accepted := epochs.1
   current := epochs.2
   aware
   mem
+  configured
   tokens := nofun
   queue := ⟨[], empty, by simp⟩
   chain := nofun
 
-theorem initial_stopped : Stopped env (Peer.initial env.config) {} c := by
-  refine ⟨by path, .idle,
-    .start ?_ (by path [fields, env.settings.self, env.settings.sameVoters]) (by path [fields])
-      (by constructor <;> simp)
-      (by path [fields, holds_empty])⟩
-  simp [fields]
-  exact Mem.fromBase of_zxid (by simp [Core.Zxid.zxid])
-
 /-- A server that starts from its disk can begin an election. -/
 theorem started_good {disk snapshot applied rest}
-    (recovers : Recovers env.quorums env.n event disk snapshot applied rest) (fixed : env.IsFixed event) :
-    Good env 5 (Coupled env) (h.restart disk (snapshot ++ applied)) c
+    (recovers : Recovers env.config env.n event disk snapshot applied rest) :
+    Good env 5 (Coupled env) (h.restart env.config disk (snapshot ++ applied)) c
       (Peer.handle env.config (Peer.initial env.config) event) := by
   refine .rely fun sane => ?_
   have epochs : _ ∧ 0 ≤ disk.currentEpoch ∧ disk.currentEpoch ≤ disk.acceptedEpoch := sane.epochs
   walk given [recovers.kind, recovers.accepted, recovers.current, epochs.2] with
-  | Step.become (Membership.withReplacedHistory _ ?next ?history _) _ _ _ =>
+  | Step.become (Membership.withReplacedHistory _ ?next ?history ?start) _ _ _ =>
     have mem : Mem history disk.log (snapshot ++ applied) :=
       ⟨snapshot, applied, rest, recovers.log, rfl, by
         path [recovers.entries, holds_fromArray (applied ++ rest), recovers.base, recovers.delivered]⟩
@@ -134,12 +130,17 @@ theorem started_good {disk snapshot applied rest}
       cases lost : disk.loss with
       | none => constructor <;> path [recovers.intact lost]
       | some loss => have knows := recovers.lost loss lost; constructor <;> simp [next, knows, knows.present]
-    have base : Base env .idle { fields next with history } disk [] (snapshot ++ applied) :=
-      .start mem (by path [fields, env.settings.self, env.settings.sameVoters])
-        (by path [fields]) aware (by path [fields, holds_empty])
-    rw [← Static.replaced (p := next) { base.static with } mem sane.voters
-      fun enabled => (fixed.whenEnabled enabled).started recovers.kind] at base
-    exact .become ⟨⟨_, base⟩, nofun, by path⟩
+    have ⟨known, same, configured⟩ := mem.replaced (env := env) (p := next) (v := start) sane.sorted sane.small
+      (by path [fields, Known.of, Voters.of, listedIn]) fun enabled => by
+        have ⟨part, early, read⟩ := recovers.configuration enabled
+        have logged := ((List.prefix_append_right_inj snapshot).2 early).trans mem.state_prefix
+        have sorted := Sorted.prefix sane.sorted logged
+        exact ⟨_, logged, by simpa [history, recovers.base] using sorted.last_le (List.prefix_append ..),
+          read.starts sorted enabled⟩
+    have base : Base env .idle { fields next with history, known } disk [] (snapshot ++ applied) :=
+      .start mem configured (by path [fields, env.settings.self]) (by path [fields]) aware
+        (by path [fields, holds_empty])
+    exact .become ⟨⟨_, same ▸ base⟩, nofun, by path⟩
 
 /-! ## Changes of role -/
 
@@ -147,7 +148,6 @@ theorem started_good {disk snapshot applied rest}
 theorem Base.nextIncarnation {f next : Fields} {disk unsynced state} (base : Base env E f disk unsynced state)
     (same : next = { f with incarnation := f.incarnation + 1 }) : Base env .idle next disk unsynced state :=
   same ▸ { base with
-    static := { base.static with }
     chain := nofun
     queue := base.queue.imp fun _ => And.imp_right fun all i x found live => by
       have := (all i x found live).1
@@ -218,7 +218,7 @@ theorem enter_good (good : Good env 5 (Coupled env) h c o) :
 
 /-- The effects of a step obey the contract if the outcome of its event is good. -/
 theorem step_obeys (good : Good env 5 (Coupled env) h c (Peer.handle env.config p event)) :
-    Obeys (Quorums env.quorums) env.n (Coupled env) h c (Peer.step env.config p event) := by
+    Obeys env.config env.n (Coupled env) h c (Peer.step env.config p event) := by
   have final : Good env 0 (Coupled env) h c (Peer.step env.config p event) := by
     delta Peer.step
     generalize Peer.handle env.config p event = o at good
@@ -229,13 +229,11 @@ theorem step_obeys (good : Good env 5 (Coupled env) h c (Peer.handle env.config 
   exact Accepts.mono final (by path [Ends])
 
 /-- The translated `step` obeys the contract. -/
-theorem step_implements (env : Env) : Implements (Quorums env.quorums) env.n env.quorums env.config (Coupled env) where
-  initially := .stopped initial_stopped
-  restart _ _ _ _ _ _ recovers fixed := step_obeys (started_good recovers fixed)
-  event _ _ _ _ _ coupled reports fixed := step_obeys (handle_good coupled reports fixed)
-  trim p _ _ weigh maxWeight coupled := .rely fun sane => .done <| coupled.move (by simp) fun _ base => by
+theorem step_implements (env : Env) : Implements env.config env.n (Coupled env) where
+  restart _ _ _ _ _ _ recovers := step_obeys (started_good recovers)
+  event _ _ _ _ _ coupled reports config := step_obeys (handle_good coupled reports config)
+  trim p _ _ weigh maxWeight coupled := .rely fun sane => .done <| coupled.move (by simp) (by simp) fun _ base => by
     simpa using base.withHistory (Mem.trim (history := p.get "history") base.mem sane.sorted weigh maxWeight)
   applied _ _ _ coupled := coupled.base.elim fun _ base => base.mem.state_prefix
-  voters _ _ _ coupled := coupled.base.elim fun _ base => by simpa using base.static.quorums
 
 end Ensemble

@@ -3,7 +3,7 @@ import Ensemble.Tactics.Walk
 # Writes and their completion
 
 Each write of an epoch or an entry keeps `Base`, and so does the event that reports writes as durable. Both roles use
-these rules. The last section shows that membership.ts keeps the quorums while the voters are fixed.
+these rules. One section says what the functions of membership.ts do to the fields.
 
 `p` and `q` are states of the core, and `f` holds their fields. `h` is the host, and `c` is the contract's memory. `E`
 says which completions may be pending, `K` is a postcondition, and `r` bounds the rank of a change of role. `x` is an
@@ -23,6 +23,108 @@ theorem ite_defined {test} [Decidable test] {a b : V} (yes : a ≠ .undefined) (
 /-- Proves that an outcome is not `undefined`. -/
 macro "defined" : tactic => `(tactic| (intros; repeat' first | apply ite_defined | exact set_defined))
 
+/-! ## The voters -/
+
+attribute [folded] Membership.onLogged Membership.onDelivered Membership.withReplacedHistory Membership.isVotingMember
+
+theorem Base.quorums (base : Base env E (fields p) disk unsynced state) :
+    ((p.get "configuration").get "lastSeen").get "quorums" = ownQuorums env.config disk.log := base.configured.quorums
+
+/-- A quorum that the core has counted is a quorum of the contract. -/
+theorem Base.quorum {servers} {post : Int → Prop} (base : Base env E (fields p) disk unsynced state)
+    (quorum : Quorum.isQuorum (Membership.quorumsOf p) servers) (each : ∀ m, servers m → post m) :
+    HasQuorum (ownQuorums env.config disk.log) post := ⟨servers, base.quorums ▸ quorum, each⟩
+
+theorem Env.valid (env : Env) (sane : Sane h c) : AreValid (ownQuorums env.config h.disk.log) := by
+  unfold ownQuorums
+  split
+  · exact env.settings.quorums.after sane.voters
+  · exact env.settings.quorums
+
+@[simp] theorem onLogged_same : (Membership.onLogged env.config p x).get "role" = p.get "role" ∧
+    (Membership.onLogged env.config p x).get "history" = p.get "history" := by
+  simp [Membership.onLogged]
+
+@[simp] theorem onLogged_fields :
+    fields (Membership.onLogged env.config p x) = { fields p with known := (fields p).known.log env.config x } := by
+  by_cases plain : x.get "configuration" = .undefined <;> by_cases enabled : AllowsReconfiguration env.config <;>
+    simp [Membership.onLogged, Membership.isEnabled, Known.log, isReconfiguration, plain, enabled, fields, Known.of,
+      Voters.of, quorumsOf]
+
+@[simp] theorem onDelivered_role : (Membership.onDelivered p).get "role" = p.get "role" := by
+  simp [Membership.onDelivered]
+
+/-- The fields after `onDelivered`. -/
+def Fields.onDelivered (f : Fields) : Fields :=
+  { f with known := f.known.deliver (.of (History.committedZxid f.history)) }
+
+@[simp] theorem onDelivered_fields : fields (Membership.onDelivered p) = (fields p).onDelivered := by
+  path [Membership.onDelivered, Fields.onDelivered, Known.deliver, fields, Known.of, Voters.of]
+
+@[simp] theorem withReplacedHistory_role {history} :
+    (Membership.withReplacedHistory env.config p history v).get "role" = p.get "role" := by
+  simp [Membership.withReplacedHistory]
+
+/-- `v` is the configuration after this log. If it is undefined, it stands for that of zoo.cfg. -/
+def Env.StartsWith (env : Env) (log : Log) (v : V) : Prop :=
+  Voters.of (Js.orElse v (env.config.get "ensemble")) = .after env.config log
+
+theorem IsReadFrom.starts {log} (read : IsReadFrom log v) (sorted : Sorted log)
+    (enabled : AllowsReconfiguration env.config) : env.StartsWith log v := by
+  cases found : lastReconfiguration log <;> simp only [IsReadFrom, found] at read <;>
+    simp only [Env.StartsWith, Voters.after, quorumsAfter, versionOf, found]
+  · simp [read, Voters.of, listedIn, env.settings.version enabled]
+  have positive := Sorted.after (A := []) sorted (lastReconfiguration_mem found).1
+  have defined : v ≠ .undefined := by
+    rintro rfl
+    exact Std.lt_irrefl (a := Zxid.zero) (read.2 ▸ positive :)
+  simp [defined, Voters.of, read]
+
+/-- The entries in memory after the version of `A` continue a log that has the configuration of `A`. -/
+private theorem Mem.afterVersion {history log A z} (mem : Mem history log state) (sorted : Sorted log)
+    (small : log.length < 2 ^ 53) (part : A <+: log) (inMemory : Zxid.of (history.get "base") ≤ last A)
+    (version : Zxid.of z = versionOf A) : ∃ B, Voters.after env.config A = .after env.config B ∧
+      B ++ Sequence.slice (history.get "entries") (.number (History.indexAfter history z)) .undefined = log := by
+  obtain ⟨old, done, todo, rfl, -, holds, base, _⟩ := mem
+  have ⟨early, late, same, before, after⟩ := sorted.split (.of z)
+  rw [same] at holds sorted small part ⊢
+  refine ⟨old ++ early, ?_, ?_⟩
+  · obtain ⟨rest, rfl⟩ : old ++ early <+: A := sorted.prefix_of_le (by simp) part (by
+      rcases log_cases early with rfl | ⟨_, x, rfl⟩
+      · simpa [base] using inMemory
+      · rw [← List.append_assoc, last_concat]
+        exact Zxid.le_trans (version ▸ before x (by simp)) (sorted.prefix part).version_le)
+    have within : rest <+: late := by simpa using part
+    exact (sorted.prefix part).voters_eq fun x member => version ▸ after x (within.subset member)
+  · change _ ++ Sequence.slice _ _ (.number ((history.get "entries").get "length").int) = _
+    rw [indexAfter_eq holds sorted (by simp at small ⊢; omega) before after, holds.slice, holds.length]
+    simp [-List.length_append]
+
+/-- The core finds the right configurations if it starts from a prefix of the log that has all evicted entries. -/
+theorem Mem.replaced {history log} (mem : Mem history log state) (sorted : Sorted log) (small : log.length < 2 ^ 53)
+    (listed : ¬AllowsReconfiguration env.config → (fields p).known.lastSeen.quorums = listedIn env.config)
+    (start : AllowsReconfiguration env.config →
+      ∃ A, A <+: log ∧ Zxid.of (history.get "base") ≤ last A ∧ env.StartsWith A v) :
+    ∃ known, fields (Membership.withReplacedHistory env.config p history v) = { fields p with history, known } ∧
+      Configured env.config known log state := by
+  unfold Membership.withReplacedHistory
+  extract_lets +onlyGivenNames first later read
+  by_cases enabled : AllowsReconfiguration env.config
+  case neg =>
+    exact ⟨_, by simp [Membership.isEnabled, enabled], listed, (absurd · enabled), (absurd · enabled)⟩
+  have ⟨A, part, inMemory, (starts : Voters.of first = _)⟩ := start enabled
+  have ⟨B, same, (whole : B ++ later = log)⟩ :=
+    mem.afterVersion (env := env) sorted small part inMemory (congrArg Voters.version starts)
+  have fits : Configured env.config ⟨.of first, .of first⟩ B [] := ⟨(absurd enabled ·), fun _ => starts.trans same,
+    fun _ => ⟨B, List.nil_prefix, List.prefix_rfl, starts.trans same, .inl rfl⟩⟩
+  have reads : Known.of read = later.foldl (Known.log env.config) ⟨.of first, .of first⟩ := by
+    refine (List.foldl_hom Known.of fun known x => ?_).symm.trans (congrArg (later.foldl _) (by simp [Known.of]))
+    by_cases plain : x.get "configuration" = .undefined <;>
+      simp [Known.log, isReconfiguration, plain, enabled, Known.of, Voters.of, quorumsOf]
+  refine ⟨_, ?_, (whole ▸ reads ▸ fits.appendAll later).deliver sorted mem.state_prefix⟩
+  rw [if_neg (by simp [isEnabled_iff.2 enabled]), onDelivered_fields]
+  simp [Fields.onDelivered, fields, (mem.committed sorted).1]
+
 /-! ## Writes -/
 
 /-- The fields after a write whose completion is `x`. -/
@@ -41,15 +143,17 @@ theorem Good.persist (accepts : ∀ q, q.get "role" = p.get "role" →
   exact this.mono fun _ _ => by simp [Ends]
 
 /-- A write keeps `Base` if no other completion is live. -/
-theorem Base.write {accepted current history incomplete later disk' unsynced'}
+theorem Base.write {accepted current known history incomplete later disk' unsynced'}
     (base : Base env .idle f disk unsynced state)
     (epochs : accepted = disk'.acceptedEpoch ∧ current = disk'.currentEpoch) (mem : Mem history disk'.log later)
+    (configured : Configured env.config known disk'.log later)
     (tokens : ∀ old ∈ unsynced', old ∈ unsynced ∨ old.1 = f.nextToken) (notEntries : E ≠ .entries)
     (new : (x.get "kind").str ≠ "Nothing" →
       (x.get "incarnation").int = f.incarnation ∧ E.Allows disk' unsynced' (f.nextToken + 1) f.nextToken x)
     (aware : IsAware env incomplete disk'.currentEpoch disk'.loss) :
-    Base env E (Fields.push { f with accepted, current, history, incomplete } x) disk' unsynced' later :=
-  { static := { base.static with }
+    Base env E (Fields.push { f with accepted, current, known, history, incomplete } x) disk' unsynced' later :=
+  { self := base.self
+    configured
     aware
     accepted := epochs.1
     current := epochs.2
@@ -73,12 +177,12 @@ theorem promise_good {q epoch} (base : Base env .idle (fields p) h.disk h.unsync
   refine .effect later (.done (next stored _ role ?_))
   have incarnation : (q.get "incarnation").int = _ := congrArg Fields.incarnation changed
   rw [same, changed]
-  exact base.write ⟨rfl, base.current⟩ base.mem (by simp +contextual) nofun
+  exact base.write ⟨rfl, base.current⟩ base.mem base.configured (by simp +contextual) nofun
     (by simp [Expect.Allows, write.2, incarnation]) base.aware
 
 /-- A server adopts the promised epoch. `q` is `p` with that currentEpoch. -/
 theorem adopt_good {q epoch} (base : Base env .idle (fields p) h.disk h.unsynced h.state)
-    (promised : epoch = h.disk.acceptedEpoch) (may : Allows (Quorums env.quorums) env.n h c (.write 0 (.current epoch)))
+    (promised : epoch = h.disk.acceptedEpoch) (may : Allows env.config env.n h c (.write 0 (.current epoch)))
     (next : ∀ stored unsynced, stored.get "role" = q.get "role" →
       Base env .last (fields stored) { h.disk with currentEpoch := epoch, loss := none } unsynced h.state →
       K stored { h with disk := { h.disk with currentEpoch := epoch, loss := none }, unsynced }
@@ -91,33 +195,35 @@ theorem adopt_good {q epoch} (base : Base env .idle (fields p) h.disk h.unsynced
   refine .effect may (.done (next stored _ role ?_))
   have incarnation : (q.get "incarnation").int = _ := congrArg Fields.incarnation changed
   rw [same, changed]
-  exact base.write ⟨base.accepted, rfl⟩ base.mem (by simp +contextual) nofun
+  exact base.write ⟨base.accepted, rfl⟩ base.mem base.configured (by simp +contextual) nofun
     (by simp [Expect.Allows, write.2, Disk.HasAdopted, incarnation, promised]) (by constructor <;> simp)
 
 theorem Reaches.append {z token} (reaches : Reaches disk unsynced z) (later : last disk.log < zxidOf x) :
     Reaches { disk with log := disk.log ++ [x] } ((token, disk) :: unsynced) z :=
   ⟨by have := reaches.1; simp; grind, List.forall_mem_cons.2 reaches⟩
 
-/-- A server appends the entry `x` to its log. `q` is `p` with that entry in its history. -/
+/-- A server appends the entry `x` to its log. `q` is `p` with that entry in its history and configurations. -/
 theorem log_good {q} (base : Base env .entries (fields p) h.disk h.unsynced h.state)
     (may : MayLog h c (h.disk.log ++ [x])) (later : last h.disk.log < zxidOf x)
     (next : ∀ stored token, stored.get "role" = q.get "role" →
+      (fields stored).known = (fields p).known.log env.config x →
       Base env .entries (fields stored) { h.disk with log := h.disk.log ++ [x] }
         ((token, h.disk) :: h.unsynced) h.state →
       K stored (h.run (.write token (.append x))) c)
     (write : Write.of durable = [.append x] ∧ (then' = .undefined ∨ then' = .string "ProposalStored") := by path)
-    (appended : fields q = { fields p with history := History.append (p.get "history") x } := by path) :
+    (appended : fields q = { fields p with
+      history := History.append (p.get "history") x, known := (fields p).known.log env.config x } := by path) :
     Good env r K h c (Step.persist q durable then') := by
   refine .rely fun sane => .persist fun stored role same => ?_
   rw [write.1]
-  refine .effect may (.done (next stored _ role ?_))
+  refine .effect may (.done (next stored _ role (by rw [same, appended]; rfl) ?_))
   have mem : Mem (History.append (p.get "history") x) _ _ := base.mem.append x
   have tokens := base.tokens
   have ⟨adopted, chain⟩ := base.chain rfl
   rw [same, appended]
   refine { base with
-    static := { base.static with }
     mem
+    configured := base.configured.append x
     tokens := by simp only [Fields.push]; grind
     queue := base.queue.push _ (fun token y early ⟨entry, reaches⟩ => ⟨entry, ?_⟩) ?_
     chain := fun _ => ⟨adopted, List.forall_mem_cons.2
@@ -138,11 +244,14 @@ theorem log_good {q} (base : Base env .entries (fields p) h.disk h.unsynced h.st
 /-- A server delivers the entries `es`. `q` is `p` with those entries marked as delivered. -/
 theorem Base.deliver {es : Log} {q} (base : Base env E (fields p) disk unsynced state) (sorted : Sorted disk.log)
     (part : state ++ es <+: disk.log)
-    (delivered : (fields p).committed = (fields p).lastSeen → fields q = { fields p with
+    (delivered : fields q = Fields.onDelivered { fields p with
       history := History.deliver (p.get "history") es.length ((env.config.get "limits").get "committedWindow").int
-    } := by intro same; simp +zetaDelta [same]) :
-    Base env E (fields q) disk unsynced (state ++ es) :=
-  delivered base.static.same ▸ base.withHistory (base.mem.deliver sorted part env.settings.window)
+    } := by simp +zetaDelta) :
+    Base env E (fields q) disk unsynced (state ++ es) ∧
+      (fields q).known = (fields p).known.deliver (last (state ++ es)) := by
+  have mem : Mem (History.deliver (p.get "history") _ _) _ _ := base.mem.deliver sorted part env.settings.window
+  rw [delivered, Fields.onDelivered, (mem.committed sorted).1]
+  exact ⟨{ base with mem, configured := base.configured.deliver sorted part }, rfl⟩
 
 @[simp] theorem of_untrusted : Zxid.of Core.Zxid.UNTRUSTED = .untrusted := of_zxid
 attribute [folded] Core.Zxid.UNTRUSTED
@@ -212,7 +321,6 @@ private theorem Base.complete {count : Int} (base : Base env E f h.disk h.unsync
   have rest (E') (weaker : E' = E ∨ E' = .idle ∧ count = l.length) :
       Base env E' { f with pending := Sequence.drop count f.pending } h.disk h.unsynced h.state := by
     refine { base with
-      static := { base.static with }
       chain := fun same => base.chain (by grind)
       queue := ⟨_, holds.drop count, fun i x found live => ?_⟩ }
     have := all (count + i) x (by simpa using found) live
@@ -249,12 +357,13 @@ write, or acknowledges durable entries. Each role proves these three cases.
 -/
 theorem persisted_good {token} (base : Base env E (fields p) h.disk h.unsynced h.state)
     (done : ∀ old ∈ h.unsynced, token < old.1)
-    (nothing : ∀ q, q.get "role" = p.get "role" → Base env E (fields q) h.disk h.unsynced h.state → K q h c)
-    (stored : E = .last → ∀ q kind, q.get "role" = p.get "role" →
+    (nothing : ∀ q, q.get "role" = p.get "role" → (fields q).known = (fields p).known →
+      Base env E (fields q) h.disk h.unsynced h.state → K q h c)
+    (stored : E = .last → ∀ q kind, q.get "role" = p.get "role" → (fields q).known = (fields p).known →
       Base env .idle (fields q) h.disk h.unsynced h.state → h.unsynced = [] →
       (kind = "EpochStored" → h.disk.HasAdopted) →
       Good env r K h c (Peer.onStored env.config q kind))
-    (entries : E = .entries → ∀ q zxids, q.get "role" = p.get "role" →
+    (entries : E = .entries → ∀ q zxids, q.get "role" = p.get "role" → (fields q).known = (fields p).known →
       Base env E (fields q) h.disk h.unsynced h.state → (∀ z ∈ zxids, Reaches h.disk h.unsynced (.of z)) →
       Good env r K h c (Peer.onProposalsStored env.config q zxids))
     (real : ∀ h c, ¬K .undefined h c := by assumption) :
@@ -265,6 +374,7 @@ theorem persisted_good {token} (base : Base env E (fields p) h.disk h.unsynced h
     let count := min (token - ((p.get "nextToken").int - length) + 1) length
     let completed := Sequence.slice (p.get "pending") (.number 0) (.number count)
     have role : next.get "role" = p.get "role" := by path
+    have known : (fields next).known = (fields p).known := by path
     have completes : Completes env E (fields p) (fields next) h completed := by
       rw [show fields next = { fields p with pending := Sequence.drop count (p.get "pending") } by
         simp +zetaDelta <;> path [fields]]
@@ -279,7 +389,7 @@ theorem persisted_good {token} (base : Base env E (fields p) h.disk h.unsynced h
       rw [forEach_nil]
       walk [nothing, completes.base] with
       | Peer.onProposalsStored _ _ _ =>
-        refine entries (by path [entry]) _ _ role completes.base fun z member => ?_
+        refine entries (by path [entry]) _ _ role known completes.base fun z member => ?_
         have ⟨x, member, live, kind, same⟩ :
             ∃ x ∈ completed, IsLive (fields p) x ∧ (x.get "kind").str = "Entry" ∧ x.get "zxid" = z := by
           path [member, fields]
@@ -287,63 +397,7 @@ theorem persisted_good {token} (base : Base env E (fields p) h.disk h.unsynced h
     | cons x others =>
       obtain ⟨last, rfl, idle, durable, adopted⟩ :=
         completes.continuation x others part (fun y member => (live y member).1) (live x (by simp)).2
-      refine .mono (.forEach_one (stored last _ _ role idle durable adopted) real) fun _ _ _ _ => ?_
+      refine .mono (.forEach_one (stored last _ _ role known idle durable adopted) real) fun _ _ _ _ => ?_
       walk given [entry, last]
-
-/-! ## Fixed voters -/
-
-attribute [folded] Membership.onLogged Membership.onDelivered Membership.withReplacedHistory Membership.isVotingMember
-
-theorem Static.quorums (static : Static env (fields p)) : p.configuration.committed.get "quorums" = env.quorums ∧
-    p.configuration.lastSeen.get "quorums" = env.quorums := ⟨static.committed, static.lastSeen⟩
-
-@[simp] theorem onLogged_same : (Membership.onLogged env.config p x).get "role" = p.get "role" ∧
-    (Membership.onLogged env.config p x).get "history" = p.get "history" := by
-  simp [Membership.onLogged]
-
-theorem Static.onLogged (static : Static env (fields p)) (voters : KeepsVoters env.quorums x) :
-    fields (Membership.onLogged env.config p x) = fields p := by
-  path [Membership.onLogged, fields, static.quorums, voters]
-
-@[simp] theorem onDelivered_role : (Membership.onDelivered p).get "role" = p.get "role" := by
-  simp [Membership.onDelivered]
-
-@[simp] theorem onDelivered_fields (same : (fields p).committed = (fields p).lastSeen) :
-    fields (Membership.onDelivered p) = fields p := by
-  simp only [fields] at same
-  simp [Membership.onDelivered, fields, same]
-
-@[simp] theorem withReplacedHistory_role {history} :
-    (Membership.withReplacedHistory env.config p history v).get "role" = p.get "role" := by
-  simp [Membership.withReplacedHistory]
-
-/-- The server ignores the configuration of this snapshot, or it has the fixed voters. -/
-@[path_simp] def Env.MayStartWith (env : Env) (configuration : V) : Prop :=
-  Membership.isEnabled env.config → configuration = .undefined ∨ configuration.get "quorums" = env.quorums
-
-/-- The log, the snapshot and the settings all yield the fixed voters. -/
-theorem Static.replaced {history log} (static : Static env (fields p)) (mem : Mem history log state)
-    (voters : ∀ x ∈ log, KeepsVoters env.quorums x) (start : env.MayStartWith v) :
-    fields (Membership.withReplacedHistory env.config p history v) = { fields p with history } := by
-  obtain ⟨old, done, todo, rfl, _, holds, _⟩ := mem
-  unfold Membership.withReplacedHistory
-  extract_lets first later known
-  cases enabled : Membership.isEnabled env.config
-  · exact fields_history
-  have same : (known.get "committed").get "quorums" = env.quorums ∧
-      (known.get "lastSeen").get "quorums" = env.quorums := by
-    refine List.foldlRecOn later _ (by path [start enabled, env.settings.sameVoters]) (fun _ same x member => ?_)
-      (motive := fun known : V => known.committed.get "quorums" = _ ∧ known.lastSeen.get "quorums" = _)
-    have member : x ∈ Sequence.slice (history.get "entries") (.number _) (.number _) := member
-    rw [holds.slice] at member
-    have keeps := voters x (List.mem_append_right _ (List.mem_of_mem_take (List.mem_of_mem_drop member)))
-    path [same, keeps]
-  clear_value known
-  rw [if_neg (by simp), onDelivered_fields] <;> path [fields, same, static.quorums]
-
-/-- A quorum that the core has counted is a quorum of the contract. -/
-theorem Static.quorum {servers} {post : Int → Prop} (static : Static env (fields p))
-    (quorum : Quorum.isQuorum (Membership.quorumsOf p) servers) (each : ∀ m, servers m → post m) :
-    Quorums env.quorums post := ⟨servers, static.lastSeen ▸ quorum, each⟩
 
 end Ensemble

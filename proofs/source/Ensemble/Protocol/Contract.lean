@@ -12,8 +12,9 @@ effect, and `Accepts` applies these rules to the effects of one step.
 Both ends of a connection read it with the same function, `stream`, which turns the messages into the log that they
 describe. A leader must describe a prefix of its history, and a learner may log only what the leader has described.
 
-`n` is the id of the server, `h` its host, `c` its memory, `k` a connection and `s` a stream. `up` is a list of
-messages from the learner, and `down` is one from the leader. The *promised epoch* is the server's acceptedEpoch.
+`n` is the id of the server, `config` its settings, `h` its host, `c` its memory, `k` a connection and `s` a stream.
+`up` is a list of messages from the learner, and `down` is one from the leader. The *promised epoch*
+is the server's acceptedEpoch.
 -/
 
 namespace Ensemble
@@ -108,14 +109,17 @@ def isMarked (up down : List Message) : Bool := ((stream up down).bind (·.mark)
 
 /-! ## The rules -/
 
-/-- The voters and their quorums. `Q p` means that all members of some quorum satisfy `p`. -/
-structure QuorumSystem where
-  IsVoter : Int → Prop
-  HasQuorum : (Int → Prop) → Prop
-  /-- The entry has no other quorums. -/
-  IsKeptBy : V → Prop
+/-- All members of some quorum have the property. -/
+def HasQuorum (quorums : V) (property : Int → Prop) : Prop :=
+  ∃ servers, Core.Quorum.isQuorum quorums servers ∧ ∀ m, servers m → property m
 
-instance : CoeFun QuorumSystem fun _ => (Int → Prop) → Prop := ⟨QuorumSystem.HasQuorum⟩
+/-- Each quorum of one system has a server in common with each quorum of the other. -/
+def Overlap (first second : V) : Prop :=
+  ∀ p q, Core.Quorum.isQuorum first p → Core.Quorum.isQuorum second q → ∃ m, p m ∧ q m
+
+/-- The quorums by which a server with these settings and this log decides. -/
+def ownQuorums (config : V) (log : Log) : V :=
+  if AllowsReconfiguration config then quorumsAfter (listedIn config) log else listedIn config
 
 /-- The zxid in the ACKEPOCH of a server that does not trust its disk. -/
 def Zxid.untrusted : Zxid := ⟨-1, 4294967295⟩
@@ -159,7 +163,7 @@ structure Memory where
   /-- Present if the server has started the promised epoch as its leader. -/
   lead : Option Lead := none
 
-variable (Quorum : QuorumSystem) (n : Int)
+variable (config : V) (n : Int)
 section
 variable (h : Host) (c : Memory)
 
@@ -193,8 +197,8 @@ abbrev MayLog (log : Log) : Prop :=
 /-- The server may start the promised epoch as its leader: a quorum has newly promised the epoch, and no member of that
 quorum is ahead. A learner reports the currentEpoch -1 if its promise is not new. -/
 abbrev MayStart : Prop :=
-  c.promise = some h.disk ∧ h.HasPromised ∧ Quorum fun id => id = n ∨ HasReceived h id fun up =>
-    ∃ r ∈ reported up, r.1 ≠ -1 ∧ r.2 ≠ .untrusted ∧ IsNotAhead h.disk r.1 r.2
+  c.promise = some h.disk ∧ h.HasPromised ∧ HasQuorum (ownQuorums config h.disk.log) fun id =>
+    id = n ∨ HasReceived h id fun up => ∃ r ∈ reported up, r.1 ≠ -1 ∧ r.2 ≠ .untrusted ∧ IsNotAhead h.disk r.1 r.2
 
 /-- The learner may send the message to its leader.
 
@@ -205,9 +209,9 @@ It sends an ACK only when its durable log reaches the mark and the acknowledged 
 An ACK with the counter 0 acknowledges NEWLEADER, not an entry. -/
 abbrev MaySendUp (k : Connection) : Message → Prop
   | .ackEpoch current zxid =>
-    reported (h.sentUp.on k) = none ∧ (zxid = .untrusted ∨ h.disk.loss = none ∧ zxid = last h.disk.log ∧ (current = -1 ∨
-      c.promise = some h.disk ∧ h.HasPromised ∧ offered (h.receivedDown.on k) = some h.disk.acceptedEpoch ∧
-        current = h.disk.currentEpoch))
+    reported (h.sentUp.on k) = none ∧ offered (h.receivedDown.on k) = some h.disk.acceptedEpoch ∧
+      (zxid = .untrusted ∨ h.disk.loss = none ∧ zxid = last h.disk.log ∧
+        (current = -1 ∨ c.promise = some h.disk ∧ h.HasPromised ∧ current = h.disk.currentEpoch))
   | .ack zxid => Following h c fun _ s described =>
     ∃ disk ∈ h.disks, h.HasStored disk.log ∧ disk.log <+: described ∧
       (∃ mark ∈ s.mark, mark ≤ last disk.log) ∧ (zxid.counter = 0 ∨ zxid ≤ last disk.log)
@@ -222,10 +226,10 @@ abbrev Describes (lead : Lead) (state : Log) (wasMarked : Bool) (s : Stream) : P
   (wasMarked = false → ∀ mark ∈ s.mark, last lead.floor ≤ mark)
 
 /-- The rule for a leader's messages up to the one that selects a mode. It offers only its promised epoch, and holds an
-untrusted voter at the fence. -/
+untrusted learner at the fence. -/
 abbrev MayOpen (promised : Int) (k : Connection) (up down : List Message) (message : Message) : Prop :=
   down.any (·.isMode) = false → (∀ epoch, message = .leaderInfo epoch → epoch = promised) ∧
-    (message.isMode → IsUntrusted up → Quorum.IsVoter k.learner → ∃ lead ∈ c.lead, lead.Admits k)
+    (message.isMode → IsUntrusted up → ∃ lead ∈ c.lead, lead.Admits k)
 
 /-- Once the leader selects a mode, the stream must satisfy `Describes` after each message. -/
 abbrev MaySendDown (k : Connection) (message : Message) : Prop :=
@@ -234,17 +238,26 @@ abbrev MaySendDown (k : Connection) (message : Message) : Prop :=
     ∃ s ∈ stream (h.receivedUp.on k) (h.sentDown.on k ++ [message]),
       Describes lead h.state (isMarked (h.receivedUp.on k) (h.sentDown.on k)) s
 
+/-- The rules of reconfiguration. The first entry names the voters. A later change needs all earlier ones to be
+committed, and quorums that overlap the present ones. -/
+structure MayPropose (lead : Lead) (entry : V) : Prop where
+  first : AllowsReconfiguration config → (lead.history ++ [entry]).any isReconfiguration
+  enabled : isReconfiguration entry → AllowsReconfiguration config
+  single : isReconfiguration entry → ∀ each ∈ lead.history, isReconfiguration each → zxidOf each ≤ last lead.floor
+  overlap : isReconfiguration entry →
+    AreValid (quorumsOf entry) ∧ Overlap (ownQuorums config lead.history) (quorumsOf entry)
+
 /-- The contract allows the effect now. `SendLog` has no rule, because `Accepts` replaces it with its messages. -/
 def Allows : Effect → Prop
   | .write _ (.accepted epoch) => h.disk.acceptedEpoch ≤ epoch
   | .write _ (.current epoch) =>
-    epoch = h.disk.acceptedEpoch ∧ (h.uplink = none ∧ MayStart Quorum n h c ∨
+    epoch = h.disk.acceptedEpoch ∧ (h.uplink = none ∧ MayStart config n h c ∨
       Following h c fun _ s described => h.disk.log <+: described ∧ ∃ mark ∈ s.mark, mark ≤ last h.disk.log)
   | .write _ (.snapshot zxid entries) => zxid = last h.snapshot ∧ MayLog h c (h.snapshot ++ entries)
   | .write _ write => MayLog h c (h.written write).log
   | .toLeader _ message => ∀ k ∈ h.uplink, MaySendUp h c k (.of ⟨message, h.state⟩)
   | .toLearner id message => ∀ k ∈ h.downlink id, MaySendDown h c k (.of ⟨message, h.state⟩) ∧
-    MayOpen Quorum c h.disk.acceptedEpoch k (h.receivedUp.on k) (h.sentDown.on k) (.of ⟨message, h.state⟩)
+    MayOpen c h.disk.acceptedEpoch k (h.receivedUp.on k) (h.sentDown.on k) (.of ⟨message, h.state⟩)
   | .deliver entry =>
     (∃ lead ∈ c.lead, lead.isEstablished ∧ h.state ++ [entry] <+: lead.floor) ∨
     Following h c fun _ s described => s.isUpToDate ∧ h.state ++ [entry] <+: described ∧ zxidOf entry ≤ s.commit
@@ -252,7 +265,7 @@ def Allows : Effect → Prop
   | .proposed entry =>
     ∃ lead ∈ c.lead, lead.isEstablished ∧ lead.history = h.disk.log ∧ lead.floor = h.state ∧
       last h.disk.log < zxidOf entry ∧ (zxidOf entry).epoch = h.disk.acceptedEpoch ∧
-      0 < (zxidOf entry).counter ∧ Quorum.IsKeptBy entry
+      0 < (zxidOf entry).counter ∧ MayPropose config lead entry
   | .closeLeader _ | .closeLearner _ => True
   | .sendLog .. => False
 
@@ -270,45 +283,43 @@ def Memory.next : Effect → Memory
 
 /-- The leader may raise its floor to `log` once a quorum has stored `log`. Any ACK covers the initial history. -/
 abbrev MayCommit (lead : Lead) (log : Log) : Prop :=
-  h.uplink = none ∧ lead.floor <+: log ∧ log <+: lead.history ∧ Quorum fun id =>
-    id = n ∧ h.HasStored log ∨
+  h.uplink = none ∧ lead.floor <+: log ∧ log <+: lead.history ∧ lead.history = h.disk.log ∧
+  HasQuorum (ownQuorums config h.disk.log) fun id => id = n ∧ h.HasStored log ∨
     HasReceived h id fun up => ∃ zxid ∈ acks up, log <+: lead.initial ∨ zxid.counter ≠ 0 ∧ last log ≤ zxid
-
-/-- The zxid is not ⟨e, 0⟩ with e > 0. Only Apache ZooKeeper reports such a last zxid. -/
-def Zxid.IsLast (zxid : Zxid) : Prop := zxid.counter = 0 → zxid.epoch ≤ 0
 
 /-- What a server may rely on at any time, because all servers obey the contract. `At.sane` proves it. -/
 structure Sane : Prop where
   sorted : Sorted h.disk.log
-  voters : ∀ entry ∈ h.disk.log, Quorum.IsKeptBy entry
-  small : h.disk.log.length < 2 ^ 30
+  voters : ∀ entry ∈ h.disk.log, isReconfiguration entry → AreValid (quorumsOf entry)
+  small : h.disk.log.length < 2 ^ 53
   epochs : (last h.disk.log).epoch ≤ h.disk.acceptedEpoch ∧ 0 ≤ h.disk.currentEpoch ∧
     h.disk.currentEpoch ≤ h.disk.acceptedEpoch
   lead : ∀ lead ∈ c.lead, Sorted lead.history ∧ lead.initial <+: lead.floor ∧ lead.floor <+: lead.history
   /-- The leader's stream describes a sorted log. -/
   stream : ∀ k ∈ h.uplink, ∀ s ∈ stream (h.sentUp.on k) (h.receivedDown.on k),
     ∃ start, last start = s.base ∧ Sorted (start ++ s.entries) ∧ ∀ snapshot ∈ s.snapshot, snapshot = start
-  streamVoters : ∀ k ∈ h.uplink, ∀ s ∈ Ensemble.stream (h.sentUp.on k) (h.receivedDown.on k),
-    ∀ entry ∈ s.snapshot.getD [] ++ s.entries, Quorum.IsKeptBy entry
   /-- A learner's report never changes on one connection. -/
   downlink : ∀ id, ∀ k ∈ h.downlink id, k.learner = id ∧
     ∀ current zxid, .ackEpoch current zxid ∈ h.receivedUp.on k →
-      reported (h.receivedUp.on k) = some (current, zxid) ∧ zxid.IsLast
+      reported (h.receivedUp.on k) = some (current, zxid)
+  /-- A reported zxid ⟨e, 0⟩ is zero, or belongs to the history with which the ensemble began. -/
+  original : h.disk.loss = none → ∀ id, ∀ k ∈ h.downlink id, ∀ r ∈ reported (h.receivedUp.on k), r.2.counter = 0 →
+    ∃ part, part <+: h.disk.log ∧ last part = r.2
 
 end
 
 /-- The contract allows these effects in this order, and `post` holds after them. -/
 inductive Accepts (post : Host → Memory → Prop) : Host → Memory → List Effect → Prop
   | done {h c} : post h c → Accepts post h c []
-  | effect {h c effect todo} : Allows Quorum n h c effect → Accepts post (h.run effect) (c.next h effect) todo →
+  | effect {h c effect todo} : Allows config n h c effect → Accepts post (h.run effect) (c.next h effect) todo →
     Accepts post h c (effect :: todo)
   | sendLog {h c id a b todo} : Accepts post h c (h.expand (.sendLog id a b) ++ todo) →
     Accepts post h c (.sendLog id a b :: todo)
   /-- A leader may commit between any two effects. This changes only the memory. -/
-  | commit {h c todo} lead log : c.lead = some lead → MayCommit Quorum n h lead log →
+  | commit {h c todo} lead log : c.lead = some lead → MayCommit config n h lead log →
     Accepts post h { c with lead := some { lead with floor := log, isEstablished := true } } todo →
     Accepts post h c todo
   /-- The proof for one server may assume `Sane` at any point. -/
-  | rely {h c todo} : (Sane Quorum h c → Accepts post h c todo) → Accepts post h c todo
+  | rely {h c todo} : (Sane h c → Accepts post h c todo) → Accepts post h c todo
 
 end Ensemble

@@ -8,11 +8,11 @@ broadcasts. They follow from `HostOk`, which says that each epoch history consis
 broadcasts of that epoch's leader.
 
 `w` is a world or its hosts, `g` is the ghost state, and `cs` gives the memories. `m` and `n` are servers, `t` and `u`
-are entries, and `e` is an epoch. `Q` is the quorum system, and the other capital letters are logs.
+are entries, and `e` is an epoch. `o` is the origin, and capital letters are logs.
 -/
 
 namespace Ensemble
-variable {m n : Int} {quorums t u : V} {A H : Log}
+variable {m n : Int} {o : Origin} {t u : V} {A H : Log}
 
 /-! ## Order in a sorted log -/
 
@@ -35,7 +35,7 @@ theorem Sorted.precedes_of_lt (sorted : Sorted H) (part : A <+: H) (known : t �
 theorem Host.MayApply.of {h : Host} (state : A ∈ h.states) : h.MayApply A := ⟨A, .tail _ state, List.prefix_rfl⟩
 
 namespace Safe
-variable {w : World} (safe : Safe quorums w)
+variable {w : World} (safe : Safe o w)
 include safe
 
 /-- If any server delivers `t`, then every server delivers `t` before each entry with a greater zxid. -/
@@ -66,10 +66,10 @@ end Safe
 /-! ## The properties that concern broadcasts -/
 
 namespace Inv
-variable {Q : QuorumSystem} {g : Ghost} {cs : Int → Memory}
+variable {g : Ghost} {cs : Int → Memory}
 
 section
-variable {w : Int → Host} (inv : Inv Q g w cs) (q : IsQuorumSystem Q)
+variable {w : Int → Host} (inv : Inv o g w cs)
 include inv
 
 theorem onePrimaryPerEpoch (first : t ∈ (w m).broadcasts) (second : u ∈ (w n).broadcasts)
@@ -85,32 +85,19 @@ theorem precedes_in_history (same : epochOf t = epochOf u) (before : Precedes t 
 theorem zxidsIncrease (same : epochOf t = epochOf u) (before : Precedes t u (w m).broadcasts) : zxidOf t < zxidOf u :=
   (inv.ghost.sorted _).lt_of_precedes (inv.precedes_in_history same before)
 
-include q
-
-/-- Up to any of its entries, a state agrees with the history of the epoch that created that entry. -/
-theorem origin (state : A ∈ (w n).states) (member : u ∈ A) : ∃ P, P <+: A ∧ u ∈ P ∧ P <+: g.history (epochOf u) := by
-  have ⟨e, part⟩ := inv.ghost.committed_history q (inv.committed state)
-  obtain ⟨B, C, rfl⟩ := List.append_of_mem member
-  have upToEntry : B ++ [u] <+: B ++ u :: C := ⟨C, by simp⟩
-  exact ⟨_, upToEntry, by simp, inv.ghost.origin e B u (upToEntry.trans part)⟩
-
-/-- A delivered entry is in the history of its own epoch, but not in the initial history. So the leader of that epoch
-has broadcast it. -/
-theorem integrity : (w m).Delivers t → ∃ n, t ∈ (w n).broadcasts := by
-  intro ⟨A, state, member⟩
-  have ⟨P, _, hasT, part⟩ := inv.origin q state member
-  have known := part.subset hasT
-  have notInherited : t ∉ g.initial (epochOf t) := by simp [inv.ghost.inherited]
-  rw [(inv.hosts _).broadcasts _ ⟨inv.ghost.started_of_mem known, rfl⟩] at known
-  exact ⟨g.leader (epochOf t), by simpa [notInherited] using known⟩
+theorem integrity : (w m).Delivers t → t ∈ o.history ∨ ∃ n, t ∈ (w n).broadcasts
+  | ⟨_, state, member⟩ =>
+    have ⟨_, part⟩ := inv.ghost.committed_history (inv.committed state)
+    inv.broadcast (part.subset member)
 
 /-- `t` precedes `u` in the epoch history, and a state that contains `u` agrees with that history up to `u`. -/
 theorem localPrimaryOrder (same : epochOf t = epochOf u) (before : Precedes t u (w m).broadcasts) :
     (w n).AlwaysDeliversBefore t u := by
   intro A state member
-  have ⟨P, upToEntry, hasU, part⟩ := inv.origin q state member
+  have ⟨_, within⟩ := inv.ghost.committed_history (inv.committed state)
+  have ⟨P, upToEntry, part⟩ := inv.ghost.upTo_entry within member
   have known := (inv.precedes_in_history same before).subset (.head _)
-  have inPrefix := (inv.ghost.sorted _).precedes_of_lt part known hasU (inv.zxidsIncrease same before)
+  have inPrefix := (inv.ghost.sorted _).precedes_of_lt part known (by simp) (inv.zxidsIncrease same before)
   exact List.Sublist.trans inPrefix upToEntry.sublist
 
 /-- A primary proposes only while its state is chosen in its own epoch. Such a state lacks no committed entry of an
@@ -118,20 +105,20 @@ earlier epoch. -/
 theorem primaryIntegrity {proposal} (recorded : proposal ∈ (w m).proposals)
     (earlier : epochOf t < epochOf proposal.entry) : (w n).Delivers t → t ∈ proposal.state := by
   intro ⟨A, state, member⟩
-  have ⟨_, chosen⟩ := (inv.hosts m).proposals proposal recorded
-  exact inv.ghost.chosen_complete q chosen (inv.committed state) member earlier
+  have ⟨leads, chosen, _⟩ := (inv.hosts m).proposals proposal recorded
+  exact inv.ghost.chosen_complete leads.started chosen (inv.committed state) member earlier
 
 end
 
 /-- A safe world that satisfies the invariant has all the delivery properties. -/
-theorem deliveryProperties {w : World} (inv : Inv Q g (fun n => (w n).host) cs) (q : IsQuorumSystem Q)
-    (safe : Safe quorums w) : DeliveryProperties w where
-  integrity _ _ := inv.integrity q
+theorem deliveryProperties {w : World} (inv : Inv o g (fun n => (w n).host) cs)
+    (safe : Safe o w) : DeliveryProperties o w where
+  integrity _ _ := inv.integrity
   totalOrder _ _ _ _ := safe.totalOrder
   agreement _ _ _ _ := safe.deliveryAgreement
-  localPrimaryOrder _ _ _ _ := inv.localPrimaryOrder q
+  localPrimaryOrder _ _ _ _ := inv.localPrimaryOrder
   globalPrimaryOrder _ _ _ := safe.globalPrimaryOrder
-  primaryIntegrity _ _ _ _ := inv.primaryIntegrity q
+  primaryIntegrity _ _ _ _ := inv.primaryIntegrity
   onePrimaryPerEpoch _ _ _ first _ := inv.onePrimaryPerEpoch first
   zxidsIncrease _ _ _ := inv.zxidsIncrease
 

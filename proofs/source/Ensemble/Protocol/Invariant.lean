@@ -11,11 +11,11 @@ facts and the storage. `At.asLearner` and `At.asLeader` cover a change of one en
 
 `g` is the ghost state, `n` and `m` are servers, `e` and `f` are epochs, and `k` is a connection. `h` is a host and `c`
 its memory, while `w` and `cs` give the hosts and the memories of all servers. `x` and `y` are wires, `s` is a stream
-and `z` a zxid. `Q` is the quorum system, the other capital letters are logs, and a prime marks a later value.
+and `z` a zxid. `o` is the origin, capital letters are logs, and a prime marks a later value.
 -/
 
 namespace Ensemble
-variable {Q : QuorumSystem} {g g' : Ghost} {n m e : Int} {k : Connection} {h h' : Host} {c c' : Memory}
+variable {o : Origin} {g g' : Ghost} {n m e : Int} {k : Connection} {h h' : Host} {c c' : Memory}
 
 /-! ## What an end of a connection has received -/
 
@@ -104,6 +104,8 @@ structure Wire where
   isOpen : Prop
   /-- The leader's end is open. -/
   isServed : Prop
+  /-- The learner's settings. -/
+  config : V
 
 /-- The connection `k` between these two hosts. -/
 def wire (learner leader : Host) (k : Connection) : Wire where
@@ -113,62 +115,69 @@ def wire (learner leader : Host) (k : Connection) : Wire where
   receivedDown := learner.receivedDown.on k
   isOpen := learner.uplink = some k
   isServed := leader.downlink k.learner = some k
+  config := learner.config
 
-/-- The meaning of a stream in epoch `e`. `isQuiet` says that the learner's end is open and has sent no ACK. -/
-structure StreamOk (g : Ghost) (k : Connection) (e : Int) (isQuiet : Prop) (s : Stream) : Prop where
+/-- The learner's end is open, and has sent no ACK. -/
+abbrev Wire.IsQuiet (x : Wire) : Prop := x.isOpen ∧ acks x.up = []
+
+/-- The meaning of a mark in epoch `e`. `isQuiet` and `isJoiner` describe the learner. -/
+structure MarkOk (g : Ghost) (k : Connection) (e : Int) (isQuiet isJoiner : Prop) (z : Zxid) : Prop where
+  /-- A log that reaches the mark has the whole initial history. -/
+  initial : last (g.initial e) ≤ z
+  /-- A quiet learner may drop entries after the mark, because none of its ACKs for them counts. -/
+  holds : isQuiet → ∀ L, g.holds k.learner e L → last L ≤ z
+  /-- A joiner's log names the voters if it reaches the mark. -/
+  named : isQuiet → isJoiner → g.HasNamedVoters e ∧ ∃ F, F <+: g.history e ∧ F.any isReconfiguration ∧ last F ≤ z
+
+/-- The meaning of a stream in epoch `e`. -/
+structure StreamOk (g : Ghost) (k : Connection) (e : Int) (isQuiet isJoiner : Prop) (s : Stream) : Prop where
   leads : g.Leads k.leader e
   /-- The stream describes a prefix of the epoch history, and its snapshot is committed. -/
   log : ∃ start, last start = s.base ∧ start ++ s.entries <+: g.history e ∧
     ∀ snapshot ∈ s.snapshot, snapshot = start ∧ g.Committed start
   /-- After UPTODATE, the commit point lies within a chosen log. -/
   commit : s.isUpToDate → ∃ F, g.chosen e F ∧ s.commit ≤ last F
-  /-- A log that reaches the mark has the whole initial history. -/
-  mark_initial : ∀ z ∈ s.mark, last (g.initial e) ≤ z
-  /-- A quiet learner may drop entries after the mark, because none of its ACKs for them counts. -/
-  mark_holds : isQuiet → ∀ z ∈ s.mark, ∀ L, g.holds k.learner e L → last L ≤ z
+  mark : ∀ z ∈ s.mark, MarkOk g k e isQuiet isJoiner z
 
 /-- The meaning of an ACKEPOCH. -/
-structure AckEpochOk (Q : QuorumSystem) (g : Ghost) (k : Connection) (x : Wire) (current : Int) (z : Zxid) :
-    Prop where
+structure AckEpochOk (o : Origin) (g : Ghost) (k : Connection) (x : Wire) (current : Int) (z : Zxid) : Prop where
   first : reported x.up = some (current, z)
-  isLast : z.IsLast
+  original : z.counter = 0 → ∃ part, part <+: o.history ∧ last part = z
+  /-- A joiner that trusts its disk follows only a leader whose history names the voters. -/
+  named : z ≠ .untrusted → x.IsQuiet → o.IsJoiner x.config → ∃ f, offered x.down = some f ∧ g.HasNamedVoters f
   /-- If the message counts toward a quorum, it is a vote in the epoch that the leader has offered. -/
-  vote : current ≠ -1 → z ≠ .untrusted → ∃ f, offered x.down = some f ∧ (Q.IsVoter k.learner → x.isServed →
+  vote : current ≠ -1 → z ≠ .untrusted → ∃ f, offered x.down = some f ∧ (x.isServed →
     ∀ d, g.candidate k.leader = some d → d.acceptedEpoch = f → IsNotAhead d current z → g.vote k.learner k.leader d)
 
 /-- The meaning of an ACK in epoch `e`. -/
-structure AckOk (Q : QuorumSystem) (g : Ghost) (k : Connection) (x : Wire) (z : Zxid) (e : Int) : Prop where
+structure AckOk (g : Ghost) (k : Connection) (x : Wire) (z : Zxid) (e : Int) : Prop where
   marked : isMarked x.up x.down
   epoch : offered x.down = some e
   leads : g.Leads k.leader e
-  /-- While the leader's end is open, a voter holds the initial history and the acknowledged entry. -/
-  holds : Q.IsVoter k.learner → x.isServed →
-    ∃ P, g.holds k.learner e P ∧ g.initial e <+: P ∧ (z.counter = 0 ∨ z ≤ last P)
+  /-- While the leader's end is open, the learner holds the initial history and the acknowledged entry. -/
+  holds : x.isServed → ∃ P, g.holds k.learner e P ∧ g.initial e <+: P ∧ (z.counter = 0 ∨ z ≤ last P)
 
 /-- The meaning of a message from the learner. -/
-def UpOk (Q : QuorumSystem) (g : Ghost) (k : Connection) (x : Wire) : Message → Prop
-  | .ackEpoch current z => AckEpochOk Q g k x current z
-  | .ack z => ∃ e, AckOk Q g k x z e
+def UpOk (o : Origin) (g : Ghost) (k : Connection) (x : Wire) : Message → Prop
+  | .ackEpoch current z => AckEpochOk o g k x current z
+  | .ack z => ∃ e, AckOk g k x z e
   | _ => True
 
-/-- The learner's end is open, and has sent no ACK. -/
-abbrev Wire.IsQuiet (x : Wire) : Prop := x.isOpen ∧ acks x.up = []
-
-/-- If the learner is an untrusted voter, then epoch `e` has committed an entry that is fresh on its connection. -/
-def HasPassedFence (Q : QuorumSystem) (g : Ghost) (k : Connection) (up : List Message) (e : Int) : Prop :=
-  IsUntrusted up → Q.IsVoter k.learner → ∃ F, g.chosen e F ∧ ∃ entry ∈ F, g.fresh k entry
+/-- If the learner is untrusted, then epoch `e` has committed an entry of its own that is fresh on its connection. -/
+def HasPassedFence (g : Ghost) (k : Connection) (up : List Message) (e : Int) : Prop :=
+  IsUntrusted up → ∃ F, g.chosen e F ∧ ∃ entry ∈ F, epochOf entry = e ∧ g.fresh k entry
 
 /-- The meaning of `part`, a prefix of the leader's messages. If it selects a mode, it forms a valid stream. -/
-def DownOk (Q : QuorumSystem) (g : Ghost) (k : Connection) (x : Wire) (part : List Message) : Prop :=
+def DownOk (o : Origin) (g : Ghost) (k : Connection) (x : Wire) (part : List Message) : Prop :=
   part.any (·.isMode) → ∃ e s, offered part = some e ∧ stream x.up part = some s ∧
-    StreamOk g k e x.IsQuiet s ∧ HasPassedFence Q g k x.up e
+    StreamOk g k e x.IsQuiet (o.IsJoiner x.config) s ∧ HasPassedFence g k x.up e
 
 /-- The invariant of one connection. `down` covers every prefix, because the learner may have received any of them. -/
-structure WireOk (Q : QuorumSystem) (g : Ghost) (k : Connection) (x : Wire) : Prop where
+structure WireOk (o : Origin) (g : Ghost) (k : Connection) (x : Wire) : Prop where
   receivedUp : IsAmongSent x.receivedUp x.up
   receivedDown : IsPrefixOfSent x.receivedDown x.down
-  up : ∀ message ∈ x.up, UpOk Q g k x message
-  down : ∀ part, part <+: x.down → DownOk Q g k x part
+  up : ∀ message ∈ x.up, UpOk o g k x message
+  down : ∀ part, part <+: x.down → DownOk o g k x part
   /-- After its ACKEPOCH, a quiet learner has neither voted nor acknowledged. -/
   fresh : ∀ entry, g.fresh k entry → reported x.up ≠ none ∧ (x.IsQuiet → ¬g.predates entry k.learner)
 
@@ -186,6 +195,7 @@ structure Wire.Le (k : Connection) (g g' : Ghost) (x y : Wire) : Prop where
   /-- Neither end reopens a connection that it has used. -/
   isOpen : x.up ≠ [] → y.IsQuiet → x.isOpen := by exact fun _ => And.left
   isServed : x.down ≠ [] → y.isServed → x.isServed := by exact fun _ => id
+  config : y.isOpen → y.config = x.config := by exact fun _ => rfl
   /-- After its ACKEPOCH, the learner supports no other leader while it is quiet here. -/
   quiet : reported x.up ≠ none → y.IsQuiet → g.IsSilent g' k.learner := by exact fun _ _ => .refl
   /-- After the mark, the leader discards no ACK while its end is open. -/
@@ -211,29 +221,31 @@ theorem Wire.Le.wasServed (grows : Wire.Le k g g' x y) (sent : offered x.down = 
   grows.isServed fun empty => by simp [empty, offered] at sent
 
 /-- The leader reads the learner's own report, even if it skips messages, because all ACKEPOCH messages agree. -/
-theorem WireOk.reported {report} (ok : WireOk Q g k x) (known : reported x.receivedUp = some report) :
+theorem WireOk.reported {report} (ok : WireOk o g k x) (known : reported x.receivedUp = some report) :
     reported x.up = some report :=
   AckEpochOk.first (ok.up _ (ok.receivedUp _ (reported_mem known) nofun))
 
 theorem UpOk.mono {message} (le : Ghost.Le n g g') (grows : Wire.Le k g g' x y)
-    (ok : UpOk Q g k x message) : UpOk Q g' k y message := by
+    (ok : UpOk o g k x message) : UpOk o g' k y message := by
   cases message with
   | ackEpoch current z =>
-    refine ⟨reported_mono grows.up ok.first, ok.isLast, fun counts trusted => ?_⟩
+    refine ⟨reported_mono grows.up ok.first, ok.original, fun trusted quiet joiner => ?_, fun counts trusted => ?_⟩
+    · exact (ok.named trusted (grows.wasQuiet (by simp [ok.first]) quiet) (grows.config quiet.left ▸ joiner)).imp
+        fun _ => .imp (offered_mono grows.down) le.named
     have ⟨f, epoch, vote⟩ := ok.vote counts trusted
-    refine ⟨f, offered_mono grows.down epoch, fun voter served d candidate same behind => ?_⟩
+    refine ⟨f, offered_mono grows.down epoch, fun served d candidate same behind => ?_⟩
     have old := grows.candidate served d (same ▸ epoch) candidate
-    exact le.vote _ _ _ (vote voter (grows.wasServed epoch served) d old same behind) candidate
+    exact le.vote _ _ _ (vote (grows.wasServed epoch served) d old same behind)
   | ack z =>
     have ⟨e, ack⟩ := ok
     refine ⟨e, isMarked_mono grows.up grows.down ack.marked, offered_mono grows.down ack.epoch, le.leads ack.leads,
-      fun voter served => ?_⟩
-    have ⟨P, holds, covers⟩ := ack.holds voter (grows.wasServed ack.epoch served)
+      fun served => ?_⟩
+    have ⟨P, holds, covers⟩ := ack.holds (grows.wasServed ack.epoch served)
     exact ⟨P, grows.kept ack.marked served _ _ ack.leads.leader holds, le.initial e ack.leads.started ▸ covers⟩
   | _ => trivial
 
-theorem DownOk.mono {part} (le : Ghost.Le n g g') (grows : Wire.Le k g g' x y) (ok : DownOk Q g k x part) :
-    DownOk Q g' k y part := fun mode => by
+theorem DownOk.mono {part} (le : Ghost.Le n g g') (grows : Wire.Le k g g' x y) (ok : DownOk o g k x part) :
+    DownOk o g' k y part := fun mode => by
   have ⟨e, s, epoch, known, valid, passed⟩ := ok mode
   have sent : reported x.up ≠ none := fun none => by simp [stream, none] at known
   have ⟨start, base, log, snapshot⟩ := valid.log
@@ -241,19 +253,22 @@ theorem DownOk.mono {part} (le : Ghost.Le n g g') (grows : Wire.Le k g g' x y) (
     leads := le.leads valid.leads
     log := ⟨start, base, log.trans (le.history e), fun S sent => (snapshot S sent).imp_right le.committed⟩
     commit := fun done => (valid.commit done).imp fun _ => And.imp_left (le.chosen _ _)
-    mark_initial := le.initial e valid.leads.started ▸ valid.mark_initial
-    mark_holds := fun quiet z marked L holds =>
-      valid.mark_holds (grows.wasQuiet sent quiet) z marked L ((grows.quiet sent quiet).holds _ _ holds) },
-    fun untrusted voter => ?_⟩
-  have ⟨F, chosen, entry, member, fresh⟩ := passed (by rwa [IsUntrusted, ← grows.report sent]) voter
-  exact ⟨F, le.chosen _ _ chosen, entry, member, le.fresh _ _ fresh⟩
+    mark := fun z marked =>
+      have old := valid.mark z marked
+      { initial := le.initial e valid.leads.started ▸ old.initial
+        holds := fun quiet L => old.holds (grows.wasQuiet sent quiet) L ∘ (grows.quiet sent quiet).holds _ _
+        named := fun quiet joiner => (old.named (grows.wasQuiet sent quiet) (grows.config quiet.left ▸ joiner)).imp
+          le.named (.imp fun _ => .imp_left (·.trans (le.history e))) } },
+    fun untrusted => ?_⟩
+  have ⟨F, chosen, entry, member, fresh⟩ := passed (by rwa [IsUntrusted, ← grows.report sent])
+  exact ⟨F, le.chosen _ _ chosen, entry, member, fresh.imp_right (le.fresh _ _)⟩
 
 /-- Earlier messages keep their meaning, so a move must justify only the messages that it sends. -/
-theorem WireOk.mono (ok : WireOk Q g k x) (le : Ghost.Le n g g') (grows : Wire.Le k g g' x y)
+theorem WireOk.mono (ok : WireOk o g k x) (le : Ghost.Le n g g') (grows : Wire.Le k g g' x y)
     (receivedUp : IsAmongSent y.receivedUp y.up) (receivedDown : IsPrefixOfSent y.receivedDown y.down)
-    (newUp : ∀ message ∈ y.up, message ∈ x.up ∨ UpOk Q g' k y message := by exact fun _ => .inl)
-    (newDown : ∀ part, part <+: y.down → part <+: x.down ∨ DownOk Q g' k y part := by exact fun _ => .inl) :
-    WireOk Q g' k y where
+    (newUp : ∀ message ∈ y.up, message ∈ x.up ∨ UpOk o g' k y message := by exact fun _ => .inl)
+    (newDown : ∀ part, part <+: y.down → part <+: x.down ∨ DownOk o g' k y part := by exact fun _ => .inl) :
+    WireOk o g' k y where
   receivedUp
   receivedDown
   up message member := (newUp message member).elim (fun old => (ok.up message old).mono le grows) id
@@ -266,13 +281,15 @@ theorem WireOk.mono (ok : WireOk Q g k x) (le : Ghost.Le n g g') (grows : Wire.L
     · exact ⟨sent, fun _ => new⟩
 
 /-- Either end may receive messages or close at any time. An end may open only if it has sent nothing. -/
-theorem WireOk.sameTraffic {receivedUp receivedDown} {isOpen isServed : Prop}
-    (ok : WireOk Q g k x) (up : IsAmongSent receivedUp x.up) (down : IsPrefixOfSent receivedDown x.down)
-    (opens : isOpen → x.isOpen ∨ x.up = []) (serves : isServed → x.isServed ∨ x.down = []) :
-    WireOk Q g k { x with receivedUp, receivedDown, isOpen, isServed } :=
+theorem WireOk.sameTraffic {receivedUp receivedDown config} {isOpen isServed : Prop}
+    (ok : WireOk o g k x) (up : IsAmongSent receivedUp x.up) (down : IsPrefixOfSent receivedDown x.down)
+    (opens : isOpen → x.isOpen ∨ x.up = []) (serves : isServed → x.isServed ∨ x.down = [])
+    (restarts : isOpen → config = x.config := by exact fun _ => rfl) :
+    WireOk o g k { x with receivedUp, receivedDown, isOpen, isServed, config } :=
   ok.mono (n := k.leader) .refl (receivedUp := up) (receivedDown := down) {
     up := List.prefix_rfl
     down := List.prefix_rfl
+    config := restarts
     isOpen := fun used quiet => (opens quiet.left).resolve_right used
     isServed := fun used served => (serves served).resolve_right used }
 
@@ -281,15 +298,30 @@ end
 /-! ## One server -/
 
 /-- The memory of server `n`, the leader of epoch `e`, agrees with the ghost facts. -/
-structure LeadOk (g : Ghost) (n e : Int) (lead : Lead) : Prop where
+structure LeadOk (g : Ghost) (n : Int) (config : V) (e : Int) (lead : Lead) : Prop where
   leads : g.Leads n e
   history : g.history e = lead.history
   initial : g.initial e = lead.initial
   initial_floor : lead.initial <+: lead.floor
   floor_history : lead.floor <+: lead.history
-  chosen : ∀ L, g.chosen e L → L <+: lead.floor
+  chosen : ∀ L, g.chosen e L → L <+: lead.floor ∧ g.chosen e lead.floor
   established : lead.isEstablished → g.chosen e lead.floor
-  fresh : ∀ k entry, lead.IsFresh k entry → k.leader = n → lead.isEstablished ∧ g.fresh k entry
+  fresh : ∀ k entry, lead.IsFresh k entry → k.leader = n → lead.isEstablished ∧ epochOf entry = e ∧ g.fresh k entry
+  /-- RECFG-9: with reconfiguration, the history names the voters from the leader's first proposal on. -/
+  first : AllowsReconfiguration config → ∀ P, P <+: lead.history → P <+: lead.initial ∨ P.any isReconfiguration
+
+/-- Server `n` has made a new promise with the disk `d`, and may still give it to a candidate that is not behind `d`. -/
+def Ghost.MayVote (o : Origin) (g : Ghost) (n : Int) (d : Disk) : Prop :=
+  g.candidate n = some d ∧ ¬g.IsBound n d.acceptedEpoch ∧ ∀ e L, g.holds n e L → g.Covers o d e L
+
+/-- A promise stays available while its server does not vote, and acknowledges only in the promised epoch. -/
+theorem Ghost.MayVote.mono {d} (may : g.MayVote o m d) (le : Ghost.Le n g g')
+    (holds : ∀ e L, g'.holds m e L → g.holds m e L ∨ e = d.acceptedEpoch := by exact fun _ _ => .inl)
+    (votes : ∀ l other, g'.vote m l other → g.vote m l other := by exact fun _ _ => id)
+    (same : g'.candidate m = g.candidate m := by rfl) : g'.MayVote o m d :=
+  have ⟨candidate, free, covers⟩ := may
+  ⟨same.trans candidate, fun ⟨l, other, vote, rest⟩ => free ⟨l, other, votes _ _ vote, rest.imp_left le.complete⟩,
+    fun e L new earlier => le.covers (covers e L ((holds e L new).resolve_right (by omega))) earlier⟩
 
 /-- The message is neither an ACK nor a trusted report. -/
 def Message.ClaimsNothing : Message → Prop
@@ -298,15 +330,16 @@ def Message.ClaimsNothing : Message → Prop
   | _ => True
 
 /-- The invariant of server `n`. -/
-structure HostOk (Q : QuorumSystem) (g : Ghost) (n : Int) (h : Host) (c : Memory) : Prop where
-  disks : ∀ d ∈ h.disks, DiskOk Q g n d
+structure HostOk (o : Origin) (g : Ghost) (n : Int) (h : Host) (c : Memory) : Prop where
+  disks : ∀ d ∈ h.disks, DiskOk o g n h.config d
   /-- The promise in the memory is still available as a vote. -/
-  promise : ∀ d ∈ c.promise, 0 < d.acceptedEpoch ∧ g.candidate n = some d ∧ (Q.IsVoter n → ¬g.IsBound n d.acceptedEpoch)
-  lead : ∀ lead ∈ c.lead, LeadOk g n h.disk.acceptedEpoch lead
+  promise : ∀ d ∈ c.promise, d.acceptedEpoch = h.disk.acceptedEpoch ∧ g.MayVote o n d
+  lead : ∀ lead ∈ c.lead, LeadOk g n h.config h.disk.acceptedEpoch lead
+  intact : c.lead ≠ none → h.disk.loss = none
   states : ∀ state ∈ h.state :: h.states, g.Committed state
   /-- The server has proposed only in epochs that it leads, and only while its state was chosen in that epoch. -/
-  proposals : ∀ proposal ∈ h.proposals,
-    g.Leads n (epochOf proposal.entry) ∧ g.chosen (epochOf proposal.entry) proposal.state
+  proposals : ∀ proposal ∈ h.proposals, g.Leads n (epochOf proposal.entry) ∧
+    g.chosen (epochOf proposal.entry) proposal.state ∧ last proposal.state < zxidOf proposal.entry
   /-- In each epoch that the server leads, the history grows by exactly the server's broadcasts of that epoch. -/
   broadcasts : ∀ e, g.Leads n e → g.history e = g.initial e ++ h.broadcasts.filter (epochOf · = e)
   uplink : ∀ k ∈ h.uplink, k.learner = n
@@ -314,51 +347,48 @@ structure HostOk (Q : QuorumSystem) (g : Ghost) (n : Int) (h : Host) (c : Memory
   offers : ∀ id, ∀ k ∈ h.downlink id, ∀ e ∈ offered (h.sentDown.on k), e ≤ h.disk.acceptedEpoch
   lost : h.disk.loss ≠ none → ∀ k ∈ h.uplink, ∀ message ∈ h.sentUp.on k, message.ClaimsNothing
 
-theorem HostOk.disk (ok : HostOk Q g n h c) : DiskOk Q g n h.disk := ok.disks _ (.head _)
+theorem HostOk.disk (ok : HostOk o g n h c) : DiskOk o g n h.config h.disk := ok.disks _ (.head _)
 
 /-- Every disk that a crash can leave is valid. -/
-theorem HostOk.afterCrash {disk} (ok : HostOk Q g n h c) : h.MayLeave disk → DiskOk Q g n disk
+theorem HostOk.afterCrash {disk} (ok : HostOk o g n h c) : h.MayLeave disk → DiskOk o g n h.config disk
   | ⟨_, _, shorter, longer, lower, upper⟩ => .between (ok.disks _ shorter) (ok.disks _ longer) lower upper
 
-/-- A lost disk is valid, because it backs nothing. Its log comes from the epoch of its last entry. -/
-theorem HostOk.afterLoss {disk} (ok : HostOk Q g n h c) (ghost : g.Ok Q) : h.MayLose disk → DiskOk Q g n disk := by
+/-- A lost disk is valid, because it backs nothing. -/
+theorem HostOk.afterLoss {disk} (ok : HostOk o g n h c) (ghost : g.Ok o) :
+    h.MayLose disk → DiskOk o g n h.config disk := by
   intro ⟨lost, ⟨old, possible, part⟩, nonneg, consistent, promised⟩
-  suffices g.started (last disk.log).epoch ∧ disk.log <+: g.history (last disk.log).epoch from
-    ⟨⟨nonneg, consistent, ⟨_, this.1, (absurd · lost), promised, this.2⟩, (absurd · lost)⟩, fun _ => (absurd · lost)⟩
-  have ⟨_, source⟩ := (ok.disks old possible).source
-  obtain same | ⟨P, entry, same⟩ := log_cases disk.log <;> rw [same] at part ⊢
-  · exact ⟨ghost.genesis, List.nil_prefix⟩
-  have origin := ghost.origin _ P entry (part.trans source.log)
-  rw [last_concat]
-  exact ⟨ghost.started_of_mem (x := entry) (origin.subset (by simp)), origin⟩
+  have ⟨e, _, source⟩ := (ok.disks old possible).source
+  have intact {p : Prop} : disk.loss = none → p := (absurd · lost)
+  have logged (x member) :=
+    Int.le_trans (((ghost.sorted e).prefix (part.trans source)).epoch_le (x := x) member) promised
+  exact ⟨⟨nonneg, consistent, logged, ⟨e, intact, part.trans source⟩, intact, intact⟩, intact, fun _ => intact⟩
 
 /-- A server has broadcast only in epochs that it leads. -/
-theorem HostOk.leads {entry} (ok : HostOk Q g n h c) (member : entry ∈ h.broadcasts) : g.Leads n (epochOf entry) := by
+theorem HostOk.leads {entry} (ok : HostOk o g n h c) (member : entry ∈ h.broadcasts) : g.Leads n (epochOf entry) := by
   obtain ⟨proposal, recorded, rfl⟩ := List.mem_map.1 member
   exact (ok.proposals proposal recorded).left
 
 /-- A move of server `n` preserves the invariant of every other server. -/
-theorem HostOk.other (q : IsQuorumSystem Q) (ok : HostOk Q g m h c) (le : Ghost.Le n g g') (other : m ≠ n) :
-    HostOk Q g' m h c :=
+theorem HostOk.other (ok : HostOk o g m h c) (le : Ghost.Le n g g') (other : m ≠ n) :
+    HostOk o g' m h c :=
   have history {e} (leads : g.Leads m e) := le.newHistory e leads.started (leads.leader ▸ other)
   { ok with
-    disks := fun d member => (ok.disks d member).mono q le (by have := le.newVote m; grind)
+    disks := fun d member => (ok.disks d member).mono le (by have := le.newVote m; grind)
       (by have := le.newHolds m; grind)
-    promise := fun d unused =>
-      have ⟨positive, candidate, free⟩ := ok.promise d unused
-      ⟨positive, (le.candidate m other).trans candidate, fun voter bound =>
-        (le.bound bound).elim (free voter) (by have := le.newVote m; grind)⟩
+    promise := fun d unused => (ok.promise d unused).imp_right fun may =>
+      may.mono le (by have := le.newHolds m; grind) (by have := le.newVote m; grind) (le.candidate m other)
     lead := fun lead leading =>
       have old := ok.lead lead leading
       { old with
         leads := le.leads old.leads
         history := (history old.leads).trans old.history
         initial := (le.initial _ old.leads.started).trans old.initial
-        chosen := fun L chosen => old.chosen L ((le.newChosen _ L chosen).resolve_right (old.leads.leader ▸ other))
+        chosen := fun L chosen =>
+          (old.chosen L ((le.newChosen _ L chosen).resolve_right (old.leads.leader ▸ other))).imp_right (le.chosen _ _)
         established := fun established => le.chosen _ _ (old.established established)
-        fresh := fun k entry fresh mine => (old.fresh k entry fresh mine).imp_right (le.fresh k entry) }
+        fresh := fun k entry fresh mine => (old.fresh k entry fresh mine).imp_right (.imp_right (le.fresh k entry)) }
     states := fun state member => le.committed (ok.states state member)
-    proposals := fun proposal member => (ok.proposals proposal member).imp le.leads (le.chosen _ _)
+    proposals := fun proposal member => (ok.proposals proposal member).imp le.leads (.imp_left (le.chosen _ _))
     broadcasts := fun e leads => by
       have started := (le.newStarted e leads.started).resolve_right (leads.leader ▸ other)
       have old : g.Leads m e := ⟨started, le.leader e started ▸ leads.leader⟩
@@ -367,10 +397,10 @@ theorem HostOk.other (q : IsQuorumSystem Q) (ok : HostOk Q g m h c) (le : Ghost.
 /-! ## The ensemble -/
 
 /-- The invariant of the ensemble. -/
-structure Inv (Q : QuorumSystem) (g : Ghost) (w : Int → Host) (cs : Int → Memory) : Prop where
-  ghost : g.Ok Q
-  hosts : ∀ n, HostOk Q g n (w n) (cs n)
-  wires : ∀ k, WireOk Q g k (wire (w k.learner) (w k.leader) k)
+structure Inv (o : Origin) (g : Ghost) (w : Int → Host) (cs : Int → Memory) : Prop where
+  ghost : g.Ok o
+  hosts : ∀ n, HostOk o g n (w n) (cs n)
+  wires : ∀ k, WireOk o g k (wire (w k.learner) (w k.leader) k)
 
 /-- Replaces the value for server `n`. -/
 def put {α} (all : Int → α) (n : Int) (new : α) : Int → α := fun m => if m = n then new else all m
@@ -380,30 +410,28 @@ def put {α} (all : Int → α) (n : Int) (new : α) : Int → α := fun m => if
 
 /-- The invariant holds if server `n` has the host `h` and the memory `c`. The other servers are those of `w` and `cs`,
 which stay fixed while `n` moves. -/
-def At (Q : QuorumSystem) (w : Int → Host) (cs : Int → Memory) (n : Int) (g : Ghost) (h : Host) (c : Memory) :=
-  Inv Q g (put w n h) (put cs n c)
+def At (o : Origin) (w : Int → Host) (cs : Int → Memory) (n : Int) (g : Ghost) (h : Host) (c : Memory) :=
+  Inv o g (put w n h) (put cs n c)
 
 namespace At
-variable {w : Int → Host} {cs : Int → Memory} (inv : At Q w cs n g h c) (q : IsQuorumSystem Q)
+variable {w : Int → Host} {cs : Int → Memory} (inv : At o w cs n g h c)
 include inv
 
-theorem own : HostOk Q g n h c := by simpa using inv.hosts n
+theorem own : HostOk o g n h c := by simpa using inv.hosts n
 
-theorem uplink (isOpen : h.uplink = some k) : WireOk Q g k (wire h (put w n h k.leader) k) := by
+theorem uplink (isOpen : h.uplink = some k) : WireOk o g k (wire h (put w n h k.leader) k) := by
   simpa [inv.own.uplink k isOpen] using inv.wires k
 
-theorem downlink {id} (isOpen : h.downlink id = some k) : WireOk Q g k (wire (put w n h k.learner) h k) := by
+theorem downlink {id} (isOpen : h.downlink id = some k) : WireOk o g k (wire (put w n h k.learner) h k) := by
   simpa [(inv.own.downlink id k isOpen).right] using inv.wires k
 
-include q
-
 /-- A move must restore the invariant of the moving server and of the connections. -/
-theorem move (step : Ghost.Step Q n g g') (own : HostOk Q g' n h' c')
-    (wires : ∀ k, WireOk Q g' k (wire (put w n h' k.learner) (put w n h' k.leader) k)) : At Q w cs n g' h' c' := by
+theorem move (step : Ghost.Step o n g g') (own : HostOk o g' n h' c')
+    (wires : ∀ k, WireOk o g' k (wire (put w n h' k.learner) (put w n h' k.leader) k)) : At o w cs n g' h' c' := by
   refine ⟨step.ok, fun m => ?_, wires⟩
   by_cases same : m = n
   · simpa [same] using own
-  · simpa [put, same] using (inv.hosts m).other q step.le same
+  · simpa [put, same] using (inv.hosts m).other step.le same
 
 /-- The server changes the ghost facts and its storage, but not its connections. Four side conditions protect the
 messages in flight:
@@ -412,8 +440,8 @@ messages in flight:
 * It discards the ACKs of a learner only in an epoch that it leads, and only before the mark on their open connection.
 * It becomes a candidate only for a new epoch.
 * A fresh entry is new, and follows the ACKEPOCH on its connection. -/
-theorem change {disk unsynced state states proposals} (step : Ghost.Step Q n g g')
-    (own : HostOk Q g' n { h with disk, unsynced, state, states, proposals } c')
+theorem change {disk unsynced state states proposals} (step : Ghost.Step o n g g')
+    (own : HostOk o g' n { h with disk, unsynced, state, states, proposals } c')
     (adds : (∀ k ∈ h.uplink, reported (h.sentUp.on k) = none) ∨ g.IsSilent g' n := by exact .inr {})
     (discards : ∀ m e L, g.holds m e L → g'.holds m e L ∨ g.leader e = n ∧ ∃ k ∈ h.downlink m,
       ¬isMarked ((put w n h k.learner).sentUp.on k) (h.sentDown.on k) := by exact fun _ _ _ => .inl)
@@ -421,9 +449,9 @@ theorem change {disk unsynced state states proposals} (step : Ghost.Step Q n g g
       exact fun _ => .inl)
     (proposes : ∀ k entry, g'.fresh k entry → g.fresh k entry ∨
       k.leader = n ∧ reported (h.receivedUp.on k) ≠ none ∧ ¬g'.predates entry k.learner := by exact fun _ _ => .inl) :
-    At Q w cs n g' { h with disk, unsynced, state, states, proposals } c' := by
-  refine inv.move q step own fun k => ?_
-  suffices kept : WireOk Q g' k (wire (put w n h k.learner) (put w n h k.leader) k) by
+    At o w cs n g' { h with disk, unsynced, state, states, proposals } c' := by
+  refine inv.move step own fun k => ?_
+  suffices kept : WireOk o g' k (wire (put w n h k.learner) (put w n h k.leader) k) by
     simp only [put] at kept ⊢
     split <;> split <;> simp_all only [wire, if_true, if_false]
   have old := inv.wires k
@@ -435,7 +463,7 @@ theorem change {disk unsynced state states proposals} (step : Ghost.Step Q n g g
     by_cases same : k.learner = n
     · simp only [wire, same, put_same] at sent isOpen
       exact same ▸ adds.resolve_left fun unsent => sent (unsent k isOpen)
-    · exact ⟨fun _ _ new => (step.le.newHolds _ _ _ new).resolve_right (same ·.left),
+    · exact ⟨fun _ _ new => (step.le.newHolds _ _ _ new).resolve_right same,
         fun _ new => (step.le.newPredates _ _ new).resolve_right same⟩
   case stands =>
     intro served d offer candidate
@@ -456,10 +484,10 @@ theorem change {disk unsynced state states proposals} (step : Ghost.Step Q n g g
 /-- The server changes its end of its connections to leaders. -/
 theorem asLearner {uplink : Option Connection} {sentUp receivedDown snapshot} (mine : ∀ k ∈ uplink, k.learner = n)
     (lost : h.disk.loss ≠ none → ∀ k ∈ uplink, ∀ message ∈ Transcripts.on sentUp k, message.ClaimsNothing)
-    (wires : ∀ k, k.learner = n → WireOk Q g k (wire h (put w n h k.leader) k) →
-      WireOk Q g k (wire { h with uplink, sentUp, receivedDown, snapshot } (put w n h k.leader) k)) :
-    At Q w cs n g { h with uplink, sentUp, receivedDown, snapshot } c := by
-  refine inv.move q inv.ghost.stay { inv.own with uplink := mine, lost } fun k => ?_
+    (wires : ∀ k, k.learner = n → WireOk o g k (wire h (put w n h k.leader) k) →
+      WireOk o g k (wire { h with uplink, sentUp, receivedDown, snapshot } (put w n h k.leader) k)) :
+    At o w cs n g { h with uplink, sentUp, receivedDown, snapshot } c := by
+  refine inv.move inv.ghost.stay { inv.own with uplink := mine, lost } fun k => ?_
   have old := inv.wires k
   have new := wires k
   clear mine wires
@@ -470,10 +498,10 @@ theorem asLearner {uplink : Option Connection} {sentUp receivedDown snapshot} (m
 theorem asLeader {downlink : Int → Option Connection} {sentDown receivedUp}
     (mine : ∀ id, ∀ k ∈ downlink id, k.learner = id ∧ k.leader = n)
     (offers : ∀ id, ∀ k ∈ downlink id, ∀ e ∈ offered (Transcripts.on sentDown k), e ≤ h.disk.acceptedEpoch)
-    (wires : ∀ k, k.leader = n → WireOk Q g k (wire (put w n h k.learner) h k) →
-      WireOk Q g k (wire (put w n h k.learner) { h with downlink, sentDown, receivedUp } k)) :
-    At Q w cs n g { h with downlink, sentDown, receivedUp } c := by
-  refine inv.move q inv.ghost.stay { inv.own with downlink := mine, offers } fun k => ?_
+    (wires : ∀ k, k.leader = n → WireOk o g k (wire (put w n h k.learner) h k) →
+      WireOk o g k (wire (put w n h k.learner) { h with downlink, sentDown, receivedUp } k)) :
+    At o w cs n g { h with downlink, sentDown, receivedUp } c := by
+  refine inv.move inv.ghost.stay { inv.own with downlink := mine, offers } fun k => ?_
   have old := inv.wires k
   have new := wires k
   clear mine wires

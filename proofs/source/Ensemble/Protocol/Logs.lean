@@ -69,6 +69,10 @@ theorem Sorted.le_last (sorted : Sorted A) (member : x ∈ A) : zxidOf x ≤ las
   obtain ⟨B, C, rfl⟩ := List.append_of_mem member
   simpa using sorted.last_le (A := B ++ [x]) ⟨C, by simp⟩
 
+theorem Sorted.epoch_le (sorted : Sorted A) (member : x ∈ A) : (zxidOf x).epoch ≤ (last A).epoch := by
+  have := Zxid.le_iff.1 (sorted.le_last member)
+  omega
+
 theorem Sorted.concat (sorted : Sorted A) (later : last A < zxidOf x) : Sorted (A ++ [x]) := by
   rw [Sorted, List.map_append, ← List.cons_append, List.pairwise_append]
   refine ⟨sorted, by simp, ?_⟩
@@ -100,6 +104,30 @@ theorem Sorted.upTo_last (sorted : Sorted H) (part : A <+: H) : upTo (last A) H 
   | cons x C =>
     have later := sorted.after (x := x) (by simp)
     simp [show ¬zxidOf x ≤ last A by grind]
+
+/-! ## The voters of a log -/
+
+@[simp] theorem lastReconfiguration_nil : lastReconfiguration [] = none := rfl
+
+theorem lastReconfiguration_concat :
+    lastReconfiguration (A ++ [x]) = if isReconfiguration x then some x else lastReconfiguration A := by
+  split <;> simp [lastReconfiguration, *]
+
+theorem lastReconfiguration_plain (plain : ∀ x ∈ B, ¬isReconfiguration x) :
+    lastReconfiguration (A ++ B) = lastReconfiguration A := by
+  rw [lastReconfiguration, List.filter_append, List.filter_eq_nil_iff.2 plain, List.append_nil, lastReconfiguration]
+
+theorem lastReconfiguration_mem (found : lastReconfiguration A = some x) : x ∈ A ∧ isReconfiguration x :=
+  List.mem_filter.1 (List.mem_of_getLast? found)
+
+theorem lastReconfiguration_none : lastReconfiguration A = none ↔ ¬A.any isReconfiguration := by
+  simp [lastReconfiguration]
+
+theorem AreValid.after {first} (valid : AreValid first) (all : ∀ x ∈ A, isReconfiguration x → AreValid (quorumsOf x)) :
+    AreValid (quorumsAfter first A) := by
+  cases found : lastReconfiguration A <;> rw [quorumsAfter, found]
+  · exact valid
+  · exact (lastReconfiguration_mem found).elim (all _)
 
 /-! ## Transcripts -/
 

@@ -8,215 +8,282 @@ shows that every reachable world satisfies `WorldOk`. That is `Inv` and, for eac
 accepts the effects that its host has yet to execute. `Safe` follows, mainly because every state is committed.
 
 `w` is a world or its hosts, and `g` is the ghost state. `n` and `m` are servers, `h` is a host, `c` its memory, and
-`cs` gives the memories of all servers. `Q` is the quorum system.
+`cs` gives the memories of all servers. `o` is the origin.
 -/
 
 namespace Ensemble
-variable {Q : QuorumSystem} {g : Ghost} {cs : Int → Memory}
+variable {o : Origin} {g : Ghost} {cs : Int → Memory}
 
 /-- Follows a proof of `Accepts` through its `commit` and `rely` steps, which the host does not see. If no effect
 remains, `post` holds. Otherwise the next effect is `SendLog` or is allowed, the invariant holds after it, and the
 contract accepts the later effects. -/
-theorem At.advance {w n h c post todo} (q : IsQuorumSystem Q) (accepts : Accepts Q n post h c todo)
-    (small : h.disk.log.length < 2 ^ 30) (inv : At Q w cs n g h c) :
+theorem At.advance {w config n h c post todo} (accepts : Accepts config n post h c todo)
+    (same : h.config = config) (assumed : At.Assumed o w n h) (inv : At o w cs n g h c) :
     ∃ g c, match todo with
-      | [] => At Q w cs n g h c ∧ post h c
-      | effect :: later => (effect matches .sendLog .. ∨ ∃ before, Allows Q n h before effect) ∧
-        At Q w cs n g (h.run effect) c ∧ Accepts Q n post (h.run effect) c (h.expand effect ++ later) := by
+      | [] => At o w cs n g h c ∧ post h c
+      | effect :: later => (effect matches .sendLog .. ∨ ∃ before, Allows config n h before effect) ∧
+        At o w cs n g (h.run effect) c ∧ Accepts config n post (h.run effect) c (h.expand effect ++ later) := by
   induction accepts generalizing g with
   | done holds => exact ⟨g, _, inv, holds⟩
   | @effect _ _ effect _ allowed later =>
-    have ⟨g', next⟩ := inv.effect q allowed
+    have ⟨g', next⟩ := inv.effect assumed (same ▸ allowed)
     refine ⟨g', _, .inr ⟨_, allowed⟩, next, ?_⟩
     cases effect with
     | sendLog => exact allowed.elim
     | _ => exact later
   | sendLog later => exact ⟨g, _, .inl rfl, inv, later⟩
-  | commit _ _ leading may _ ih => exact (inv.commit q leading may).elim fun _ => ih small
-  | rely _ ih => exact ih (inv.sane small) small inv
+  | commit _ _ leading may _ ih => exact (inv.commit assumed leading (same ▸ may)).elim fun _ => ih same assumed
+  | rely _ ih => exact ih (inv.sane assumed.small) same assumed inv
 
-/-- At first only epoch 0 is started, and no server has voted or acknowledged. -/
-def Ghost.empty : Ghost where
-  started e := e = 0
+/-- At first only the origin's history is committed, and no server has voted or acknowledged. -/
+def Ghost.first (o : Origin) : Ghost where
+  started _ := False
   leader _ := 0
-  history _ := []
-  initial _ := []
+  history _ := o.history
+  initial _ := o.history
   candidate _ := none
   vote _ _ _ := False
-  counted _ _ := False
   holds _ _ _ := False
-  chosen _ _ := False
+  chosen e L := e = o.epoch ∧ L = o.history
   predates _ _ := False
   fresh _ _ := False
 
-theorem Inv.initially : Inv Q .empty (fun _ => {}) (fun _ => {}) where
-  ghost := by constructor <;> simp [Ghost.empty, Sorted, Ghost.Alive, Ghost.IsViable, Ghost.Misses, Zxid.zero] <;> omega
+theorem Ghost.Ok.initially (valid : o.IsValid) : (Ghost.first o).Ok o := by
+  constructor
+  case bounded => exact fun _ _ le member => Int.le_trans (valid.sorted.epoch_le member) (Int.le_trans valid.epoch le)
+  case window =>
+    intro _ _ _ first second
+    rw [prefix_antisymm first.2.1 first.1, prefix_antisymm second.2.1 second.1]
+    exact (valid.quorums.after valid.entries).intersect
+  all_goals simp +contextual [Ghost.first, Ghost.Exists, valid, valid.sorted, valid.entries]
+
+theorem Inv.initially (valid : o.IsValid) : Inv o (.first o) (fun _ => o.host) (fun _ => {}) where
+  ghost := .initially valid
   hosts n := {
     disks := List.forall_mem_singleton.2 {
-      nonneg := Int.le_refl 0
-      current_le_accepted := Int.le_refl 0
-      source := ⟨0, rfl, fun _ => Int.le_refl 0, Int.le_refl 0, List.prefix_rfl⟩
-      older := fun _ e L ⟨nonneg, _⟩ earlier => absurd earlier (Int.not_lt.2 nonneg)
-      backs := fun _ _ => by constructor <;> simp [Ghost.empty, Ghost.IsBound] }
+      nonneg := Int.le_trans ((valid.sorted.last_le List.nil_prefix).elim Int.le_of_lt (Int.le_of_eq ·.1)) valid.epoch
+      current_le_accepted := Int.le_refl _
+      logged := fun _ member => Int.le_trans (valid.sorted.epoch_le member) valid.epoch
+      source := ⟨_, fun _ => ⟨.inr rfl, Int.le_refl _, Int.le_refl _⟩, List.prefix_rfl⟩
+      original := fun _ => List.prefix_rfl
+      older := fun _ _ _ alive earlier => absurd earlier (Int.not_lt.2 alive.left)
+      named := by simp [Origin.IsJoiner, AllowsReconfiguration, Origin.host]
+      backs := fun _ => by constructor <;> simp [Ghost.first] }
+    intact := fun _ => rfl
     promise := nofun
     lead := nofun
-    states := List.forall_mem_singleton.2 (.inl rfl)
+    states := fun _ member => ⟨_, _, ⟨rfl, rfl⟩, by grind [Origin.host]⟩
     proposals := nofun
-    broadcasts := fun _ _ => rfl
+    broadcasts := nofun
     uplink := nofun
     downlink := nofun
     offers := nofun
     lost := absurd rfl }
-  wires k := by constructor <;> simp [wire, Ghost.empty, Transcripts.on, DownOk, IsAmongSent, IsPrefixOfSent]
+  wires k := by
+    constructor <;> simp [wire, Origin.host, Ghost.first, Transcripts.on, DownOk, IsAmongSent, IsPrefixOfSent]
 
 /-- Every state that a state machine has ever had is committed. -/
-theorem Inv.committed {w n state} (inv : Inv Q g w cs) (member : state ∈ (w n).states) : g.Committed state :=
+theorem Inv.committed {w n state} (inv : Inv o g w cs) (member : state ∈ (w n).states) : g.Committed state :=
   (inv.hosts n).states state (.tail _ member)
 
-theorem Inv.applied {w n state} (inv : Inv Q g w cs) : (w n).MayApply state → g.Committed state
-  | ⟨_, member, part⟩ => .prefix part ((List.mem_cons.1 member).elim .inl inv.committed)
+theorem Inv.applied {w n state} (inv : Inv o g w cs) : (w n).MayApply state → g.Committed state
+  | ⟨_, member, part⟩ => .prefix part <|
+    (List.mem_cons.1 member).elim (fun empty => ⟨_, _, inv.ghost.genesis, empty ▸ List.nil_prefix⟩) inv.committed
 
-/-- If an entry follows a log of earlier epochs, then the leader that proposed it had delivered that log. -/
-theorem Inv.delivered_before {w e older entry} (inv : Inv Q g w cs) (part : older <+: g.history e)
-    (member : entry ∈ g.history e) (earlier : (last older).epoch < epochOf entry) :
-    ∃ m, ∃ proposal ∈ (w m).proposals, older <+: proposal.state := by
-  have ⟨B, C, split⟩ := List.append_of_mem member
-  have upToEntry : B ++ [entry] <+: g.history e := ⟨C, by simp [split]⟩
-  have origin := inv.ghost.origin e B entry upToEntry
+/-- Each entry comes from the origin, or the leader of its epoch has broadcast it. -/
+theorem Inv.broadcast {w e entry} (inv : Inv o g w cs) (member : entry ∈ g.history e) :
+    entry ∈ o.history ∨ ∃ n, entry ∈ (w n).broadcasts := by
+  have ⟨_, _, origin⟩ := inv.ghost.upTo_entry List.prefix_rfl member
   have known : entry ∈ g.history (epochOf entry) := origin.subset (by simp)
-  have shorter : last older ≤ last (B ++ [entry]) := Zxid.le_iff.2 (.inl (by simpa [epochOf] using earlier))
-  have within := (inv.ghost.prefix_of_le part upToEntry shorter).trans origin
-  have inherited : older <+: g.initial (epochOf entry) := by
-    rcases log_cases older with rfl | ⟨A, x, rfl⟩
-    · exact List.nil_prefix
-    have old := (inv.ghost.inherited _ x).2 ⟨within.subset (by simp), by simpa [epochOf] using earlier⟩
-    have initial := inv.ghost.initial (epochOf entry)
-    exact inv.ghost.prefix_of_le within initial (by simpa using ((inv.ghost.sorted _).prefix initial).le_last old)
-  have own := inv.hosts (g.leader (epochOf entry))
-  have notInherited : entry ∉ g.initial (epochOf entry) := by simp [inv.ghost.inherited]
-  rw [own.broadcasts _ ⟨inv.ghost.started_of_mem known, rfl⟩] at known
-  have broadcast : entry ∈ (w (g.leader (epochOf entry))).broadcasts := by simpa [notInherited] using known
-  have ⟨proposal, recorded, same⟩ := List.mem_map.1 broadcast
-  exact ⟨_, proposal, recorded, inherited.trans (inv.ghost.chosen_initial (same ▸ (own.proposals _ recorded).right))⟩
+  by_cases started : g.started (epochOf entry)
+  · have notInherited : entry ∉ g.initial (epochOf entry) := by simp [inv.ghost.inherited _ _ started]
+    rw [(inv.hosts _).broadcasts _ ⟨started, rfl⟩] at known
+    exact .inr ⟨g.leader (epochOf entry), by simpa [notInherited] using known⟩
+  · exact .inl (inv.ghost.blank _ started ▸ known)
 
-/-- The host has recorded its state, and the state at each of its proposals. -/
-def Host.IsRecorded (h : Host) : Prop := h.state ∈ [] :: h.states ∧ ∀ each ∈ h.proposals, each.state ∈ [] :: h.states
+/-- If a new entry follows a log of earlier epochs, then the leader that proposed it had delivered that log. -/
+theorem Inv.delivered_before {w e older entry} (inv : Inv o g w cs) (part : older <+: g.history e)
+    (member : entry ∈ g.history e) (earlier : (last older).epoch < epochOf entry) :
+    older <+: o.history ∨ ∃ m, ∃ proposal ∈ (w m).proposals, older <+: proposal.state := by
+  have shorter : last older ≤ zxidOf entry := .inl earlier
+  refine (inv.broadcast member).imp (fun old => ?_) (.imp fun m broadcast => ?_)
+  · exact inv.ghost.prefix_of_le part ((inv.ghost.original e).trans (inv.ghost.initial e))
+      (Zxid.le_trans shorter (inv.ghost.valid.sorted.le_last old))
+  obtain ⟨proposal, recorded, rfl⟩ := List.mem_map.1 broadcast
+  have ⟨leads, chosen, _⟩ := (inv.hosts m).proposals _ recorded
+  refine ⟨proposal, recorded, .trans ?_ (inv.ghost.chosen_initial chosen)⟩
+  have ⟨_, upToEntry, origin⟩ := inv.ghost.upTo_entry List.prefix_rfl member
+  have within := (inv.ghost.prefix_of_le part upToEntry (by simpa)).trans origin
+  rcases log_cases older with rfl | ⟨A, x, rfl⟩
+  · exact List.nil_prefix
+  have old := (inv.ghost.inherited _ x leads.started).2 ⟨within.subset (by simp), by simpa [epochOf] using earlier⟩
+  have initial := inv.ghost.initial (epochOf proposal.entry)
+  exact inv.ghost.prefix_of_le within initial (by simpa using ((inv.ghost.sorted _).prefix initial).le_last old)
 
-theorem Moves.isRecorded {quorums w n server next} (moves : Moves quorums w n server next)
-    (recorded : server.host.IsRecorded) : next.host.IsRecorded := by
+/-- A log that has a proposal also has all that its leader had delivered by then. -/
+theorem Inv.named {w m proposal disk} (inv : Inv o g w cs) (fits : g.Fits o disk)
+    (recorded : proposal ∈ (w m).proposals) (names : proposal.state.any isReconfiguration)
+    (member : proposal.entry ∈ disk.log) : disk.log.any isReconfiguration ∧ g.HasNamedVoters disk.acceptedEpoch :=
+  have ⟨_, chosen, earlier⟩ := (inv.hosts m).proposals _ recorded
+  have ⟨_, upToEntry, origin⟩ := fits.source.elim fun _ source => inv.ghost.upTo_entry source.log member
+  have part := inv.ghost.prefix_of_le (inv.ghost.chosen_history chosen) origin (by simpa using Std.le_of_lt earlier)
+  ⟨names_mono (part.trans upToEntry) names, _, _, chosen, names, fits.logged _ member⟩
+
+/-- The host has recorded the origin's history, its own state, and the state at each of its proposals. -/
+def Host.IsRecorded (o : Origin) (h : Host) : Prop :=
+  o.history ∈ h.states ∧ h.state ∈ [] :: h.states ∧ ∀ each ∈ h.proposals, each.state ∈ [] :: h.states
+
+theorem Moves.isRecorded {w n server next} (moves : Moves o w n server next) (recorded : server.host.IsRecorded o) :
+    next.host.IsRecorded o := by
   cases moves with
-  | event _ _ _ reports => cases reports <;> exact recorded
+  | event _ _ _ _ reports => cases reports <;> exact recorded
   | effect effect => cases effect <;> grind [Host.run, Host.IsRecorded]
   | trim => exact recorded
   | restart => grind [Server.afterStep, Host.restart, Host.IsRecorded]
 
-theorem Reachable.isRecorded {quorums w} (reachable : Reachable quorums w) (n) : (w n).host.IsRecorded := by
-  induction reachable generalizing n with
-  | initially => exact ⟨.head _, nofun⟩
-  | step _ moves _ ih =>
-    dsimp only
-    split
-    · exact moves.isRecorded (ih _)
-    · exact ih n
-
-theorem Inv.at {w} (inv : Inv Q g w cs) (n) : At Q w cs n g (w n) (cs n) := by rwa [At, put_old, put_old]
+theorem Inv.at {w} (inv : Inv o g w cs) (n) : At o w cs n g (w n) (cs n) := by rwa [At, put_old, put_old]
 
 /-- The core obeys the contract under all settings that the theorem allows. -/
-def IsImplemented (Q : QuorumSystem) (quorums : V) : Prop :=
-  ∀ n config, Settings quorums n config → ∃ Coupled, Implements Q n quorums config Coupled
+def IsImplemented : Prop := ∀ n config, Settings n config → ∃ Coupled, Implements config n Coupled
 
 /-- The running core of server `n` obeys the contract, and the contract accepts its pending effects. A restart may
 change the settings, and with them the relation `Coupled`. -/
-def Server.IsObeying (server : Server) (Q : QuorumSystem) (quorums : V) (n : Int) (c : Memory) : Prop :=
-  ∃ Coupled, Implements Q n quorums server.config Coupled ∧
-    Accepts Q n (Coupled server.peer) server.host c server.todo
+def Server.IsObeying (server : Server) (n : Int) (c : Memory) : Prop :=
+  Settings n server.host.config ∧ ∃ Coupled, Implements server.host.config n Coupled ∧
+    Accepts server.host.config n (Coupled server.peer) server.host c server.todo
 
 /-- The invariant of a world: `Inv` for its hosts, and the contract for its cores. -/
-structure WorldOk (Q : QuorumSystem) (quorums : V) (g : Ghost) (w : World) (cs : Int → Memory) : Prop where
-  inv : Inv Q g (fun n => (w n).host) cs
-  small : ∀ n, (w n).host.disk.log.length < 2 ^ 30
-  obeys : ∀ n, (w n).IsObeying Q quorums n (cs n)
+structure WorldOk (o : Origin) (g : Ghost) (w : World) (cs : Int → Memory) : Prop where
+  inv : Inv o g (fun n => (w n).host) cs
+  disabled : MayDisable o w
+  recorded : ∀ n, (w n).host.IsRecorded o
+  waits : ∀ n, ¬(w n).hasStarted → w n = { host := o.host }
+  runs : ∀ n, (w n).hasStarted → (w n).host.disk.log.length < 2 ^ 53 ∧ (w n).IsObeying n (cs n)
 
 namespace WorldOk
-variable {quorums : V} {w : World}
+variable {w : World} {n : Int}
+
+theorem hasStarted {effect later} (ok : WorldOk o g w cs) (busy : (w n).todo = effect :: later) : (w n).hasStarted :=
+  Classical.byContradiction fun waits => by simp [ok.waits n waits] at busy
+
+theorem assumed (ok : WorldOk o g w cs) (runs : (w n).hasStarted) :
+    At.Assumed o (fun m => (w m).host) n (w n).host := by
+  have ⟨small, settings, _⟩ := ok.runs n runs
+  refine ⟨small, settings.quorums, fun disabled => ?_⟩
+  have fixed := ok.disabled n runs disabled
+  refine ⟨(fixed n runs).left, fun m => ?_, fun entry found => ?_⟩
+  · rw [put_old (all := fun m => (w m).host)]
+    by_cases started : (w m).hasStarted
+    · exact (·.right (fixed m started).left)
+    · simp [ok.waits m started, Origin.IsJoiner, AllowsReconfiguration, Origin.host]
+  have ⟨member, reconfigures⟩ := lastReconfiguration_mem found
+  have ⟨_, source⟩ := (ok.inv.hosts n).disk.source
+  obtain old | ⟨m, new⟩ := ok.inv.broadcast (source.log.subset member)
+  · exact (fixed n runs).right entry (List.mem_append_left _ old) reconfigures
+  · have started : (w m).hasStarted := Classical.byContradiction fun waits => by
+      simp [ok.waits m waits, Origin.host, Host.broadcasts] at new
+    exact (fixed m started).right entry (List.mem_append_right _ new) reconfigures
+
+/-- A disk stays valid under the edits of zoo.cfg that `MayList` allows. -/
+theorem relist {disk config} (ok : WorldOk o g w cs) (valid : DiskOk o g n (w n).host.config disk)
+    (may : MayList o w (w n) disk config) : DiskOk o g n config disk := by
+  refine { valid with named := fun ⟨_, other⟩ intact => ?_ }
+  cases may with
+  | founders listed => exact absurd listed other
+  | lost lost => exact absurd intact lost
+  | superseded _ _ recorded names member => exact ok.inv.named valid.toFits recorded names member
+  | unchanged runs same =>
+    rw [Origin.IsListedIn, same] at other
+    exact valid.named ⟨Classical.byContradiction (other <| (ok.assumed runs).disabled · |>.left), other⟩ intact
 
 /-- One move of server `n` preserves the invariant, and the contract accepts the effects that are then pending. -/
-theorem move {n next} (ok : WorldOk Q quorums g w cs) (q : IsQuorumSystem Q) (implemented : IsImplemented Q quorums)
-    (moves : Moves quorums w n (w n) next) :
-    ∃ g' c, At Q (fun m => (w m).host) cs n g' next.host c ∧ next.IsObeying Q quorums n c := by
-  have ⟨Coupled, code, pending⟩ := ok.obeys n
-  have advance {todo} (same : (w n).todo = todo) := (ok.inv.at n).advance q (same ▸ pending) (ok.small n) (todo := todo)
+theorem move {next} (ok : WorldOk o g w cs) (implemented : IsImplemented) (moves : Moves o w n (w n) next) :
+    ∃ g' c, At o (fun m => (w m).host) cs n g' next.host c ∧ next.hasStarted ∧ next.IsObeying n c := by
+  have advance {post todo} (runs) (pending) :=
+    (ok.inv.at n).advance (post := post) (todo := todo) pending rfl (ok.assumed runs)
   cases moves with
-  | event event host idle reports received fixed =>
+  | event event host runs idle reports received =>
+    have ⟨_, settings, Coupled, code, pending⟩ := ok.runs n runs
     have hosts : put (fun m => (w m).host) n (w n).host = fun m => (w m).host := put_old (all := fun m => (w m).host)
-    have ⟨g, c, inv, coupled⟩ := advance idle
-    have inv := inv.event q reports (hosts.symm ▸ received.fromLeaders) (hosts.symm ▸ received.fromLearners)
-    exact ⟨g, c, inv, Coupled, code, code.event _ _ _ _ _ coupled reports fixed⟩
+    have ⟨g, c, inv, coupled⟩ := advance (todo := []) runs (idle ▸ pending)
+    refine ⟨g, c, inv.event reports (hosts.symm ▸ received.fromLeaders) (hosts.symm ▸ received.fromLearners), rfl, ?_⟩
+    simp only [Server.IsObeying, Server.afterStep, show host.config = (w n).host.config by cases reports <;> rfl]
+    exact ⟨settings, Coupled, code, code.event _ _ _ _ _ coupled reports rfl⟩
   | effect effect later first =>
-    have ⟨g, c, _, inv, accepts⟩ := advance first
-    exact ⟨g, c, inv, Coupled, code, accepts⟩
-  | trim weigh maxWeight idle =>
-    have ⟨g, c, inv, coupled⟩ := advance idle
-    exact ⟨g, c, inv, Coupled, code, idle ▸ code.trim _ _ _ _ _ coupled⟩
-  | restart config event disk snapshot applied rest settings possible recovers fixed earlier =>
+    have runs := ok.hasStarted first
+    have ⟨_, settings, Coupled, code, pending⟩ := ok.runs n runs
+    have ⟨g, c, _, inv, accepts⟩ := advance (todo := effect :: later) runs (first ▸ pending)
+    have same (h : Host) : (h.run effect).config = h.config := by cases effect <;> grind [Host.run]
+    simp only [Server.IsObeying, same]
+    exact ⟨g, c, inv, runs, settings, Coupled, code, accepts⟩
+  | trim weigh maxWeight runs idle =>
+    have ⟨_, settings, Coupled, code, pending⟩ := ok.runs n runs
+    have ⟨g, c, inv, coupled⟩ := advance (todo := []) runs (idle ▸ pending)
+    exact ⟨g, c, inv, runs, settings, Coupled, code, idle ▸ code.trim _ _ _ _ _ coupled⟩
+  | restart config event disk snapshot applied rest settings lists possible recovers earlier =>
     have ⟨Coupled, code⟩ := implemented n config settings
     have valid := possible.elim (ok.inv.hosts n).afterCrash ((ok.inv.hosts n).afterLoss ok.inv.ghost)
-    exact ⟨g, _, (ok.inv.at n).restart q valid (earlier.elim fun _ => ok.inv.applied),
-      Coupled, code, code.restart _ _ _ _ _ _ recovers fixed⟩
+    exact ⟨g, _, (ok.inv.at n).restart (ok.relist valid lists) (earlier.elim fun _ => ok.inv.applied),
+      rfl, settings, Coupled, code, code.restart _ _ _ _ _ _ recovers⟩
 
 /-- If every server obeys the contract, every reachable world satisfies the invariant. -/
-theorem of_reachable (q : IsQuorumSystem Q) (implemented : IsImplemented Q quorums) (reachable : Reachable quorums w) :
-    ∃ g cs, WorldOk Q quorums g w cs := by
+theorem of_reachable (implemented : IsImplemented) (valid : o.IsValid) (reachable : Reachable o w) :
+    ∃ g cs, WorldOk o g w cs := by
   induction reachable with
-  | initially config settings =>
-    exact ⟨_, _, .initially, by simp,
-      fun n => (implemented n _ (settings n)).imp fun _ code => ⟨code, .done code.initially⟩⟩
-  | @step w n next _ moves staysSmall ih =>
+  | initially => exact ⟨_, _, .initially valid, nofun, fun _ => ⟨.head _, .head _, nofun⟩, fun _ _ => rfl, nofun⟩
+  | @step w n next _ moves disabled small ih =>
     have ⟨g, cs, ok⟩ := ih
-    have ⟨g', c, inv, obeys⟩ := ok.move q implemented moves
-    refine ⟨g', put cs n c, by simp only [apply_ite Server.host]; exact inv, by have := ok.small; grind,
-      fun m => ?_⟩
-    by_cases same : m = n
-    · simpa [same] using obeys
-    · simpa [put, same] using ok.obeys m
+    have ⟨g', c, inv, runs, obeys⟩ := ok.move implemented moves
+    exact ⟨g', put cs n c, by simp only [World.set, apply_ite Server.host]; exact inv, disabled,
+      by have := ok.recorded; have := moves.isRecorded (ok.recorded n); grind [World.set],
+      by have := ok.waits; grind [World.set], by have := ok.runs; grind [World.set, put]⟩
 
-/-- A world that satisfies the invariant is safe, if the core's `isQuorum` accepts the quorums of `Q`. -/
-theorem safe (ok : WorldOk Q quorums g w cs) (q : IsQuorumSystem Q) (reachable : Reachable quorums w)
-    (members : ∀ {p}, Q p → ∃ isMember, Core.Quorum.isQuorum quorums isMember ∧ ∀ n, isMember n → p n)
-    (keeps : Q.IsKeptBy = KeepsVoters quorums) : Safe quorums w where
-  agreement _ _ _ _ first second := ok.inv.ghost.agreement q (ok.inv.applied first) (ok.inv.applied second)
+/-- The contract allows the next effect of each server. -/
+theorem allows {effect later} (ok : WorldOk o g w cs) (first : (w n).todo = effect :: later) :
+    effect matches .sendLog .. ∨ ∃ c, Allows (w n).host.config n (w n).host c effect :=
+  have runs := ok.hasStarted first
+  have ⟨_, _, _, _, pending⟩ := ok.runs n runs
+  have ⟨_, _, next, _⟩ := (ok.inv.at n).advance (first ▸ pending) rfl (ok.assumed runs) (todo := effect :: later)
+  by cases effect <;> exact next
+
+/-- A world that satisfies the invariant is safe. -/
+theorem safe (ok : WorldOk o g w cs) : Safe o w where
+  agreement _ _ _ _ first second := ok.inv.ghost.agreement (ok.inv.applied first) (ok.inv.applied second)
   order _ _ member :=
-    have ⟨e, part⟩ := ok.inv.ghost.committed_history q (ok.inv.applied member)
+    have ⟨e, part⟩ := ok.inv.ghost.committed_history (ok.inv.applied member)
     (ok.inv.ghost.sorted e).prefix part
-  -- A quorum has acknowledged a chosen log that contains the entry, and each disk keeps what its server acknowledged.
-  durability _ state recorded entry member := by
-    obtain rfl | ⟨e, log, chosen, part⟩ := ok.inv.applied recorded
-    · cases member
-    have ⟨isMember, quorum, holds⟩ := members (q.voters (ok.inv.ghost.chosen_quorum chosen))
-    refine ⟨isMember, quorum, fun n disk inQuorum possible intact => ?_⟩
-    have ⟨voter, holds⟩ := holds n inQuorum
-    have valid := ((ok.inv.hosts n).afterCrash possible).backs voter intact
-    exact (part.trans (valid.keeps e log (ok.inv.ghost.chosen_alive q chosen) holds)).subset member
+  -- A quorum has acknowledged a chosen log that contains the state, and each disk keeps what its server acknowledged.
+  durability _ state recorded new := by
+    have ghost := ok.inv.ghost
+    have ⟨e, log, chosen, part⟩ := ok.inv.applied recorded
+    have within := part.trans (ghost.chosen_history chosen)
+    have started : g.started e := Classical.byContradiction fun blank => new (ghost.blank e blank ▸ within)
+    have ⟨_, H, lower, upper, ⟨isMember, quorum, supports⟩, _⟩ := ghost.certified chosen started
+    obtain ⟨later, rfl⟩ := part.trans lower
+    have sorted := (ghost.sorted e).prefix upper
+    refine ⟨later, isMember, sorted, fun entry member => ?_, quorum, fun n inQuorum disk possible intact => ?_⟩
+    · refine (ok.inv.broadcast (upper.subset (List.mem_append_right _ member))).resolve_left fun old => new ?_
+      exact ghost.prefix_of_le within ((ghost.original e).trans (ghost.initial e))
+        (Zxid.le_trans (Std.le_of_lt (sorted.after member)) (ghost.valid.sorted.le_last old))
+    · have backs := ((ok.inv.hosts n).afterCrash possible).backs intact
+      exact part.trans (backs.keeps e log (ghost.chosen_alive chosen) (supports n inQuorum).left)
+  original n _ possible := ((ok.inv.hosts n).afterCrash possible).original
   appliedIsLogged n _ idle part := by
-    have ⟨_, code, pending⟩ := ok.obeys n
-    have ⟨_, _, _, coupled⟩ := (ok.inv.at n).advance q (idle ▸ pending) (ok.small n) (todo := [])
-    exact part.trans (code.applied _ _ _ coupled)
-  sameVoters n idle := by
-    have ⟨_, code, pending⟩ := ok.obeys n
-    have ⟨_, _, _, coupled⟩ := (ok.inv.at n).advance q (idle ▸ pending) (ok.small n) (todo := [])
-    exact code.voters _ _ _ coupled
-  sameVotersApplied _ _ recorded entry member :=
-    have ⟨e, part⟩ := ok.inv.ghost.committed_history q (ok.inv.applied recorded)
-    keeps ▸ (ok.inv.ghost.entries e entry (part.subset member)).right
+    by_cases runs : (w n).hasStarted
+    · have ⟨_, _, _, code, pending⟩ := ok.runs n runs
+      have ⟨_, _, _, coupled⟩ := (ok.inv.at n).advance (idle ▸ pending) rfl (ok.assumed runs) (todo := [])
+      exact part.trans (code.applied _ _ _ coupled)
+    · exact part.trans (ok.waits n runs ▸ List.nil_prefix)
   olderEpochsAreDelivered n disk older possible part entry member earlier :=
     have ⟨_, source⟩ := ((ok.inv.hosts n).afterCrash possible).source
-    have ⟨m, _, proposed, within⟩ := ok.inv.delivered_before (part.trans source.log) (source.log.subset member) earlier
-    ⟨m, _, (reachable.isRecorded m).right _ proposed, within⟩
-  -- The contract allows the next effect, and its rules for both effects demand this zxid.
+    match ok.inv.delivered_before (part.trans source.log) (source.log.subset member) earlier with
+    | .inl original => ⟨n, _, .tail _ (ok.recorded n).left, original⟩
+    | .inr ⟨m, _, proposed, within⟩ => ⟨m, _, (ok.recorded m).right.right _ proposed, within⟩
   snapshotZxid n effect later zxid first isSnapshot := by
-    have ⟨_, _, pending⟩ := ok.obeys n
-    have ⟨_, _, next, _⟩ := (ok.inv.at n).advance q (first ▸ pending) (ok.small n) (todo := effect :: later)
-    obtain rfl | ⟨_, _, rfl⟩ := isSnapshot <;> exact (next.resolve_left nofun).elim fun _ => And.left
+    obtain rfl | ⟨_, _, rfl⟩ := isSnapshot <;> exact ((ok.allows first).resolve_left nofun).elim fun _ => And.left
+  disabled _ _ _ first :=
+    have ⟨_, _, _, _, _, _, _, _, _, rules⟩ := (ok.allows first).resolve_left nofun
+    rules.enabled
 
 end WorldOk
 end Ensemble

@@ -1,9 +1,9 @@
 import Ensemble.Handlers.Leader.Links
 /-!
-# The leader's proposals and commits
+# The leader's commits
 
-The leader's handlers in broadcast.ts obey the contract, and so does the commit of the initial history. The leader
-commits only entries that a quorum has stored, and announces each commit before the next one.
+The leader commits only entries that a quorum has stored, and announces each commit before the next one. The quorums are
+those of its whole log, also when it commits the initial history.
 
 The variables are those of Coupling.lean. In addition, `v` is a learner as the core stores it.
 -/
@@ -19,51 +19,16 @@ attribute [folded] FastCopy.concatMap
   match list with
   | [] | [_] | _ :: _ :: _ => simp [FastCopy.concatMap, Js.index] <;> grind
 
-/-! ## Proposals -/
-
-/-- The leader adds the entry to its history, sends it to its followers, and logs it. -/
-theorem propose_good (leader : Leader env E x p h c) (kind : (top p).kind = "Broadcasting")
-    (next : Zxid.of (entry.get "zxid") = ⟨(top p).lastProposed.epoch, (top p).lastProposed.counter + 1⟩)
-    (voters : KeepsVoters env.quorums entry) : Good env 5 (Leading env) h c (Broadcast.propose p entry) := by
-  obtain ⟨initial, fresh, rfl, rfl, serving⟩ := leader.whenServing kind
-  have ⟨epoch, positive⟩ := serving.proposed
-  have latest := serving.latest
-  rw [of_entry, epoch] at next
-  generalize (top p).lastProposed = old at next epoch positive latest
-  have later : last h.disk.log < zxidOf entry := by simp only [next, Zxid.le_iff, Zxid.lt_iff] at latest ⊢; omega
-  have newEpoch : ((entry.get "zxid").get "epoch").int = h.disk.acceptedEpoch := congrArg Zxid.epoch next
-  walk [leader.leading] given [leader.role] with
-  | Step.outcome (V.get _ "state") _ _ =>
-    refine .prepend persist_become ?_
-    conv => arg -1; simp [Effect.of]
-    refine .effect ⟨_, serving.leads, rfl, rfl, rfl, later, by simp [next], by simp [next]; omega, voters⟩ ?_
-    simp only [Memory.next, serving.leads, Option.map_some, Host.run]
-    refine Links.broadcast (p := p) (lead := .propose ⟨h.disk.log, initial, h.state, true, fresh⟩ h.receivedUp entry)
-      (proposed' := h.disk.log ++ [entry]) (informed' := h.state)
-      (by exact leader.links.grow (List.prefix_append ..) (by simp) rfl (List.prefix_refl _) Lead.propose_keepsFences)
-      rfl (fun l => if l.isObserver then none else some (.proposal entry)) (fun _ => by path) (fun l s flow => ?_)
-      fun sentDown links => ?_
-    · cases observer : l.isObserver <;> rw [observer] at flow
-      · exact flow.proposal (List.prefix_refl _)
-      · exact flow
-    refine log_good (p := p) (x := entry) leader.base (.inl ⟨_, rfl, by simp, by simp⟩) later
-      fun q token role base => ?_
-    have proposed : (top q).lastProposed = zxidOf entry := by path [role]
-    refine (leader.advance base (phase := .serving (by path [role, newEpoch, Host.run, Host.written]) ?_)
-      (links := by exact links) (same := by path [role])).leading
-    refine ⟨rfl, serving.floor, serving.ownAck.append later, ?_, ?_, List.forall_mem_append.2 ⟨serving.entries, ?_⟩⟩
-    all_goals rw [Top.lastProposed] at *; simp [proposed, next, Host.run, Host.written, Zxid.lt_iff] <;> omega
-
 /-! ## Commits -/
 
 /-- The leader announces and delivers committed entries, one after the other. -/
 private theorem announce_all {announce : V → List Effect} (entries : Log)
-    (links : Links env (.sent h.disk.acceptedEpoch lead h.state lead.history h.state) (records p) (lines% h))
+    (links : Links (.sent h.disk.acceptedEpoch lead h.state lead.history h.state) (records p) (lines% h))
     (leads : c.lead = some lead) (established : lead.isEstablished) (whole : h.state ++ entries = lead.floor)
     (announces : ∀ entry ∈ entries, ∃ send, announce entry = (learners p).flatMap send ++ [.deliver entry] ∧
       ∀ v log state, Sends log state (idOf v) (send v) (if (record v).IsForwarded then
         [if (record v).isObserver then .inform entry else .commit (zxidOf entry)] else []))
-    (next : ∀ sentDown states, Links env (.leading h.disk.acceptedEpoch lead lead.floor) (records p)
+    (next : ∀ sentDown states, Links (.leading h.disk.acceptedEpoch lead lead.floor) (records p)
       (lines h.downlink h.receivedUp sentDown) → post { h with sentDown, state := lead.floor, states } c) :
     env.Accepts post h c (entries.flatMap announce) := by
   induction entries generalizing h with
@@ -88,15 +53,15 @@ private theorem announce_all {announce : V → List Effect} (entries : Log)
 
 /-- The leader may commit any part of its log that consists of new entries up to the zxid. -/
 def IsCommittable (env : Env) (h : Host) (initial : Log) (z : V) : Prop :=
-  Quorums env.quorums fun id => ∀ log, log <+: h.disk.log → last log ≤ .of z → last h.state < last log →
-    id = env.n ∧ h.HasStored log ∨
+  HasQuorum (ownQuorums env.config h.disk.log) fun id =>
+    ∀ log, log <+: h.disk.log → last log ≤ .of z → last h.state < last log → id = env.n ∧ h.HasStored log ∨
       HasReceived h id fun up => ∃ zxid ∈ acks up, log <+: initial ∨ zxid.counter ≠ 0 ∧ last log ≤ zxid
 
 /-- A zxid is committable if the leader's own ACK and the ACKs in its records reach it in a quorum. -/
 theorem Leader.committable {servers}
     (leader : Leader env .entries
       (.leading h.disk.acceptedEpoch ⟨h.disk.log, initial, h.state, true, fresh⟩ h.state) p h c)
-    (serving : Serving (top p) h.disk h.unsynced h.state initial fresh c) (sane : env.Sane h c)
+    (serving : Serving (top p) h.disk h.unsynced h.state initial fresh c) (sane : Sane h c)
     (quorum : Quorum.isQuorum (Membership.quorumsOf p) servers = true)
     (members : ∀ id, servers id → id = (p.get "self").int ∧ .of z ≤ (top p).ownAck ∨
       ∃ v ∈ learners p, idOf v = id ∧ (record v).stage = "Synced" ∧ .of z ≤ (record v).acked) :
@@ -121,6 +86,9 @@ theorem Leader.committable {servers}
   exact .inr (Line.received isOpen forwarding.offer
     ⟨_, received, .inr ⟨by simp only [Zxid.lt_iff] at positive; omega, Zxid.le_trans early reaches⟩⟩)
 
+theorem Known.deliver_le {known : Known} {z} (early : known.committed.version ≤ z) :
+    (known.deliver z).committed.version ≤ z := by grind [Known.deliver]
+
 /-- An established leader commits the entries that a quorum has stored. -/
 theorem commitUpTo_good
     (leader : Leader env .entries
@@ -139,16 +107,17 @@ theorem commitUpTo_good
   | Step.outcome p _ _ => walk
   | Step.outcome ?next _ _ =>
     have some : History.undeliveredUpTo (p.get "history") z ≠ [] := by path
-    have base := leader.base.deliver (q := next) sane.sorted part
+    have ⟨base, known⟩ := leader.base.deliver (q := next) sane.sorted part
     read_loops
-    generalize History.undeliveredUpTo (p.get "history") z = entries at some base part early sorted
+    generalize History.undeliveredUpTo (p.get "history") z = entries at some base known part early sorted
     have ⟨final, member, ends⟩ : ∃ final ∈ entries, last (h.state ++ entries) = zxidOf final := by
       obtain ⟨entries, final, rfl⟩ := (log_cases entries).resolve_left some
       exact ⟨final, by simp, by simp [← List.append_assoc]⟩
-    refine .commit _ (h.state ++ entries) serving.leads ⟨leader.uplink, by simp, part, committable.imp fun _ =>
+    have grows := sorted.last_le (List.prefix_append ..)
+    refine .commit _ (h.state ++ entries) serving.leads ⟨leader.uplink, by simp, part, rfl, committable.imp fun _ =>
       And.imp_right fun all id voter => all id voter _ part (ends ▸ early _ member) (ends ▸ sorted.after member)⟩ ?_
     refine announce_all (p := p) (lead := ⟨h.disk.log, initial, h.state ++ entries, true, fresh⟩) entries
-      (leader.links.grow (List.prefix_refl _) (sorted.last_le (by simp)) rfl (List.prefix_refl _)) rfl rfl rfl
+      (leader.links.grow (List.prefix_refl _) grows rfl (List.prefix_refl _)) rfl rfl rfl
       (fun entry member => ?_) fun sentDown states links => ?_
     · have new : Zxid.of ((p.get "role").get "committedFloor") < zxidOf entry := by
         path [serving.floor, old, sorted.after member]
@@ -157,7 +126,8 @@ theorem commitUpTo_good
         by_cases plain : entry.get "configuration" = .undefined <;> cases observer : (v.get "isObserver").bool <;>
           path [observer, plain]⟩
     · exact Exists.intro _ (leader.advance (by exact base) (top p)
-        (.serving (by path [kind, leader.epoch]) (by exact { serving with leads := rfl })) (by exact links) (by path))
+        (.serving (by path [kind, leader.epoch]) (by exact { serving with leads := rfl })) (by exact links) (by path)
+        fun _ enabled => known ▸ Known.deliver_le (Zxid.le_trans (leader.delivered rfl enabled) grows))
 
 theorem tryCommit_good (leader : Leader env E x p h c) (kind : (top p).kind = "Broadcasting") :
     Good env 5 (Leading env) h c (Broadcast.tryCommit env.config p) := by
@@ -187,7 +157,7 @@ theorem onLeaderProposalsStored_good {zxids : List V} (leader : Leader env .entr
         fun best reaches z member => by path [Zxid.max, reaches, durable z member]
     have same : fields next = fields p := by path
     exact tryCommit_good (leader.advance (same ▸ leader.base) { top p with ownAck := (top next).ownAck }
-      (.serving (by path) { serving with ownAck }) leader.links (by path)) (by path)
+      (.serving (by path) { serving with ownAck }) leader.links (by path) (same ▸ leader.delivered)) (by path)
 
 /-! ## The initial history -/
 
@@ -207,7 +177,7 @@ theorem commitUpTo_initial {K} (base : Base env E (fields p) h.disk h.unsynced h
   walk [nothing] with
   | Step.outcome p _ _ => walk [nothing]
   | Step.outcome ?delivered _ _ =>
-    have base := base.deliver (q := delivered) sane.sorted part
+    have base := (base.deliver (q := delivered) sane.sorted part).1
     read_loops
     generalize History.undeliveredUpTo (p.get "history") z = entries at base early all
     rw [show entries.flatMap _ = entries.map Effect.deliver by
@@ -232,49 +202,6 @@ theorem Leader.notify {send : V → List Effect} {list} (leader : Leader env E x
   · exact { flow with upToDate := fun _ => rfl }
   · exact flow
 
-/-- After discovery, it does not matter which learners the core counts, because `isQuorum` asks only about voters. -/
-theorem Leader.recount {counts : V → V} (leader : Leader env E x p h c) (late : x.lead ≠ none)
-    (recounted : learners q = (learners p).map fun v => v.set "isCounted" (counts v))
-    (same : fields q = fields p ∧ top q = top p) : Leader env E x q h c := by
-  refine leader.relink same
-    ⟨by simpa [records, recounted, List.pairwise_map, record, idOf] using leader.links.unique, ?_⟩
-  simp only [records, recounted, List.forall_mem_map]
-  intro old listed
-  rw [show record (old.set "isCounted" (counts old)) = { record old with isCounted := (counts old).bool } by path]
-  cases leader.links.each _ (List.mem_map_of_mem listed) with
-  | new stage blank => exact .new stage blank
-  | offered stage offered => exact .offered stage offered
-  | promised stage isOpen promised _ searching => exact .promised stage isOpen promised (absurd · late) searching
-  | fenced stage isOpen promised serving placed => exact .fenced stage isOpen promised serving placed
-  | forwarding stage isOpen forwarding => exact .forwarding stage isOpen { forwarding with }
-
-theorem canReconfigure_right {config} : Js.isRight (Reconfiguration.canReconfigure config p v) →
-    Membership.isEnabled config ∧ (Reconfiguration.canReconfigure config p v).get "right" = p := by
-  cases enabled : Membership.isEnabled config
-  · simp [enabled, Js.isRight, Js.left]
-  let holds (result : V) := Js.isRight result → true = true ∧ result.get "right" = p
-  repeat' refine of_branches (holds := holds) (fun _ => ?_) fun _ => ?_
-  all_goals simp [holds, Js.isRight, Js.left, Js.right]
-
-attribute [local folded] Reconfiguration.canReconfigure in
-/-- A reconfiguration that keeps the voters is an ordinary proposal. -/
-theorem onReconfiguration_good {proposed : V} (leader : Leader env E x p h c)
-    (voters : Membership.isEnabled env.config = true → proposed.get "quorums" = env.quorums) :
-    Good env 5 (Leading env) h c (Reconfiguration.onReconfiguration env.config p v proposed) := by
-  by_cases accepted : Js.isRight (Reconfiguration.canReconfigure env.config p proposed)
-  case neg => walk [leader.leading] given [accepted]
-  have ⟨enabled, right⟩ := canReconfigure_right accepted
-  walk [leader.leading] given [accepted] with
-  | Broadcast.propose ?next ?entry =>
-    have kind : (top p).kind = "Broadcasting" := by path
-    have keeps : KeepsVoters env.quorums entry := by path [voters enabled]
-    have logged : fields next = fields (Membership.onLogged env.config p entry) := by simp [next, entry, right]
-    have same : top next = top p := by path [right, leader.role]
-    have leader : Leader env E x next h c := leader.recount (Option.isSome_iff_ne_none.1 (leader.hasLead.2 (.inr kind)))
-      (by simp [next, learners, right, -List.map_inj_left]; rfl)
-      ⟨logged.trans (leader.base.static.onLogged keeps), same⟩
-    exact propose_good leader (same ▸ kind) (by rw [same]; path) keeps
-
 /-- The leader commits its initial history once a quorum has acknowledged NEWLEADER. -/
 theorem tryEstablish_good (leader : Leader env E x p h c) (kind : (top p).kind = "CollectingAcks")
     (epoch : e = h.disk.acceptedEpoch) :
@@ -285,7 +212,7 @@ theorem tryEstablish_good (leader : Leader env E x p h c) (kind : (top p).kind =
     durable ▸ (durable ▸ leader.base).adopted prospective.adopted
   walk [leader.leading] given [leader.role, epoch, floor] with
   | Broadcast.commitUpTo _ ?established _ =>
-    refine .commit _ h.disk.log prospective.leads ⟨leader.uplink, by simp, by simp, ?quorum⟩ ?_
+    refine .commit _ h.disk.log prospective.leads ⟨leader.uplink, by simp, by simp, rfl, ?quorum⟩ ?_
     case quorum =>
       refine leader.quorum ‹_› True (·.stage = "Synced")
         (fun _ => .inl ⟨rfl, by simp [Host.HasStored, Host.disks, durable, prospective.adopted]⟩) fun l ok synced => ?_
@@ -298,6 +225,7 @@ theorem tryEstablish_good (leader : Leader env E x p h c) (kind : (top p).kind =
     have next : Leader env _ _ q { h with state := h.disk.log, states }
         { c with lead := some { Lead.start h.disk.log with isEstablished := true } } :=
       leader.advance base (same := by path [role])
+        (delivered := fun _ enabled => base.configured.committed_le enabled sane.sorted)
         (links := leader.links.grow (List.prefix_refl _) (by simp) rfl leader.base.mem.state_prefix)
         (phase := .serving (by path [role]) ⟨rfl, floor, by simp [Reaches, durable, ownAck],
           show (top q).lastProposed.epoch = _ ∧ 0 ≤ (top q).lastProposed.counter by simp [proposed],

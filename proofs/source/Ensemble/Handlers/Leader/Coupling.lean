@@ -83,7 +83,6 @@ structure Offered (x : Context) (t : Line) : Prop where
 /-- The learner has also replied with ACKEPOCH, which reports `z` as its last zxid. -/
 structure Promised (x : Context) (t : Line) (current : Int) (z : Zxid) : Prop extends Offered x t where
   report : reported t.up = some (current, z)
-  isLast : z.IsLast
 
 /-- The learner has acknowledged `z` in epoch `e`, or `z` is too old to commit anything. -/
 def Acked (e : Int) (floor : Log) (up : List Message) (z : Zxid) : Prop :=
@@ -110,25 +109,22 @@ def IsBlank (line : Option Line) : Prop := ∀ t ∈ line, t.down = []
 def Lead.IsFence (lead : Lead) (k : Connection) (z : Zxid) : Prop :=
   ∀ part, part <+: lead.history → z < last part → ∃ entry ∈ part, lead.IsFresh k entry
 
-/-- The learner `id`, which has reported `z`, need not wait at the fence. -/
-@[path_simp] def IsExempt (env : Env) (id : Int) (z : Zxid) : Prop := z = .untrusted → ¬Quorum.isVoter env.quorums id
-
 /-- The record of a learner agrees with the traffic on its connection. -/
-inductive LinkOk (env : Env) (x : Context) (l : Record) (line : Option Line) : Prop
+inductive LinkOk (x : Context) (l : Record) (line : Option Line) : Prop
   | new (stage : l.IsNew) (blank : IsBlank line)
   | offered (stage : l.stage = "Offered") (offered : ∀ t ∈ line, Offered x t)
   | promised {t current} (stage : l.stage = "AcknowledgedEpoch") (isOpen : line = some t)
     (promised : Promised x t current l.lastZxid)
     (counted : x.lead = none → l.counts → l.isCounted → current ≠ -1 ∧ l.lastZxid ≠ .untrusted ∧
       x.isNotAhead current l.lastZxid)
-    (searching : l.isSearching → x.lead.isSome ∧ IsExempt env l.id l.lastZxid)
+    (searching : l.isSearching → x.lead.isSome ∧ l.lastZxid ≠ .untrusted)
   | fenced {t current} (stage : l.stage = "Fenced") (isOpen : line = some t)
     (promised : Promised x t current .untrusted) (serving : x.lead.isSome)
     (placed : l.fence ≠ .undefined → ∀ lead ∈ x.lead, lead.IsFence t.link (.of l.fence))
   | forwarding {t e lead s} (stage : l.IsForwarded) (isOpen : line = some t) (forwarding : Forwarding x l t e lead s)
 
 namespace LinkOk
-variable {env : Env} {x : Context} {l : Record} {line : Option Line} (ok : LinkOk env x l line)
+variable {x : Context} {l : Record} {line : Option Line} (ok : LinkOk x l line)
 include ok
 
 theorem whenNew (stage : l.IsNew := by path) : IsBlank line := by
@@ -145,7 +141,7 @@ theorem whenPromised (stage : l.stage = "AcknowledgedEpoch" := by path) :
     ∃ t current, line = some t ∧ Promised x t current l.lastZxid ∧
       (x.lead = none → l.counts → l.isCounted → current ≠ -1 ∧ l.lastZxid ≠ .untrusted ∧
         x.isNotAhead current l.lastZxid) ∧
-      (l.isSearching → x.lead.isSome ∧ IsExempt env l.id l.lastZxid) := by
+      (l.isSearching → x.lead.isSome ∧ l.lastZxid ≠ .untrusted) := by
   cases ok with
   | promised _ isOpen promised counted searching => exact ⟨_, _, isOpen, promised, counted, searching⟩
   | _ => grind
@@ -165,9 +161,9 @@ theorem whenForwarded (stage : l.IsForwarded := by path) : ∃ t e lead s, line 
 end LinkOk
 
 /-- Each learner has one record, which agrees with its connection. -/
-structure Links (env : Env) (x : Context) (records : List Record) (all : Int → Option Line) : Prop where
+structure Links (x : Context) (records : List Record) (all : Int → Option Line) : Prop where
   unique : records.Pairwise (·.id ≠ ·.id)
-  each : ∀ l ∈ records, LinkOk env x l (all l.id)
+  each : ∀ l ∈ records, LinkOk x l (all l.id)
 
 /-! ## The phases -/
 
@@ -229,7 +225,9 @@ structure Leader (env : Env) (E : Expect) (x : Context) (p : V) (h : Host) (c : 
   role : (top p).role = "Leading"
   uplink : h.uplink = none
   phase : Phase (top p) h.disk h.unsynced h.state c E x
-  links : Links env x (records p) (lines% h)
+  links : Links x (records p) (lines% h)
+  /-- An established leader has delivered the configuration that it calls `committed`. A learner need not have. -/
+  delivered : E = .entries → AllowsReconfiguration env.config → (fields p).known.committed.version ≤ last h.state
 
 /-- The server leads, in any phase. -/
 def Leading (env : Env) (p : V) (h : Host) (c : Memory) : Prop := ∃ E x, Leader env E x p h c
@@ -290,6 +288,14 @@ theorem epoch : (top p).kind = "CollectingEpochs" ∨ (top p).kind = "StoringAcc
 theorem hasLead : x.lead.isSome ↔ (top p).kind = "CollectingAcks" ∨ (top p).kind = "Broadcasting" := by
   cases leader.phase <;> simp [*]
 
+/-- A leader's disk is never lost. -/
+theorem intact : h.disk.loss = none := by
+  cases leader.phase with
+  | collecting _ summary => exact summary.1
+  | storing _ chosen | offering _ chosen => exact chosen.summary.1
+  | adopting _ prospective | syncing _ prospective => exact prospective.adopted.2
+  | serving => exact (leader.base.chain rfl).1.2
+
 theorem hasEntries : E = .entries ↔ (top p).kind = "Broadcasting" := by cases leader.phase <;> simp [*]
 
 theorem leaving (same : fields q = fields p ∧ (top q).role = (top p).role) : Leaving env (fields q) (q.get "role") h :=
@@ -298,22 +304,25 @@ theorem leaving (same : fields q = fields p ∧ (top q).role = (top p).role) : L
 /-- The leader enters another phase. By default, the rest of its role is unchanged. -/
 theorem advance (base : Base env E' (fields q) h'.disk h'.unsynced h'.state)
     (next : Top := { top p with phase := (top q).phase }) (phase : Phase next h'.disk h'.unsynced h'.state c' E' x')
-    (links : Links env x' (records p) (lines% h')) (same : top q = next ∧ records q = records p)
+    (links : Links x' (records p) (lines% h')) (same : top q = next ∧ records q = records p)
+    (delivered : E' = .entries → AllowsReconfiguration env.config →
+      (fields q).known.committed.version ≤ last h'.state := by nofun)
     (host : next.role = (top p).role ∧ h'.uplink = h.uplink := by exact ⟨rfl, rfl⟩) : Leader env E' x' q h' c' :=
-  ⟨base, same.1 ▸ host.1.trans leader.role, host.2.trans leader.uplink, same.1 ▸ phase, same.2 ▸ links⟩
+  ⟨base, same.1 ▸ host.1.trans leader.role, host.2.trans leader.uplink, same.1 ▸ phase, same.2 ▸ links, delivered⟩
 
 /-- Only the records of the learners and their connections have changed. -/
 theorem relink {downlink sentDown receivedUp} (same : fields q = fields p ∧ top q = top p)
-    (links : Links env x (records q) (lines downlink receivedUp sentDown)) :
+    (links : Links x (records q) (lines downlink receivedUp sentDown)) :
     Leader env E x q { h with downlink, sentDown, receivedUp } c :=
-  ⟨same.1 ▸ leader.base, same.2 ▸ leader.role, leader.uplink, same.2 ▸ leader.phase, links⟩
+  ⟨same.1 ▸ leader.base, same.2 ▸ leader.role, leader.uplink, same.2 ▸ leader.phase, links, same.1 ▸ leader.delivered⟩
 
 /-- The coupling reads only the common fields, the leader's own fields and the records of its learners. -/
 theorem same (same : fields q = fields p ∧ top q = top p ∧ records q = records p) : Leader env E x q h c :=
   leader.relink ⟨same.1, same.2.1⟩ (same.2.2 ▸ leader.links)
 
-theorem move (role : q.get "role" = p.get "role") (base : Base env E (fields q) h.disk h.unsynced h.state) :
-    Leader env E x q h c := leader.advance base (top p) leader.phase leader.links (by path [role])
+theorem move (role : q.get "role" = p.get "role") (known : (fields q).known = (fields p).known)
+    (base : Base env E (fields q) h.disk h.unsynced h.state) : Leader env E x q h c :=
+  leader.advance base (top p) leader.phase leader.links (by path [role]) (known ▸ leader.delivered)
 
 end Leader
 end Ensemble

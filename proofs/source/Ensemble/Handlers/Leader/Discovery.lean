@@ -117,7 +117,7 @@ attribute [folded] Summary.Ord
   grind
 
 /-- The leader records a promise. The promise counts only if it is new and trusted, and the learner is not ahead. -/
-theorem Receives.promise (receives : Receives env p v message h c) (leader : Leader env E x p h c) (sane : env.Sane h c)
+theorem Receives.promise (receives : Receives env p v message h c) (leader : Leader env E x p h c) (sane : Sane h c)
     (type : (message.get "type").str = "ACKEPOCH") (stage : (record v).stage = "Offered")
     (new : let l := recordOf q (idOf v); let current := (message.get "currentEpoch").int; let own := (top p).summary
       l.stage = "AcknowledgedEpoch" ∧ l.lastZxid = .of (message.get "lastZxid") ∧ l.isSearching = false ∧
@@ -129,9 +129,9 @@ theorem Receives.promise (receives : Receives env p v message h c) (leader : Lea
   obtain ⟨acknowledged, same, idle, counted⟩ := new
   have offered := (leader.links.each _ member).whenOffered stage t isOpen
   obtain ⟨k, link, rfl⟩ := Option.map_eq_some_iff.1 isOpen
-  have ⟨report, isLast⟩ := (sane.downlink _ k link).2 (message.get "currentEpoch").int (.of (message.get "lastZxid"))
+  have report := (sane.downlink _ k link).2 (message.get "currentEpoch").int (.of (message.get "lastZxid"))
     (by simpa [Message.of, type] using received)
-  refine (leader.put puts (.promised acknowledged isOpen ⟨offered, by rwa [same], by rwa [same]⟩
+  refine (leader.put puts (.promised acknowledged isOpen ⟨offered, by rwa [same]⟩
     (current := (message.get "currentEpoch").int) (fun _ counts isCounted => ?_) (by simp [idle]))).leader
   have ⟨isNew, trusted, behind⟩ := counted counts isCounted
   refine ⟨isNew, trusted, ?_⟩

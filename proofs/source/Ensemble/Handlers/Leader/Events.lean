@@ -1,4 +1,5 @@
 import Ensemble.Handlers.Leader.Discovery
+import Ensemble.Handlers.Leader.Proposals
 /-!
 # Every event at a leader
 
@@ -14,17 +15,17 @@ open Source Core Unfolding LeaderSimp
 variable {env : Env} {p q v z message event : V} {E : Expect} {h h' : Host} {c : Memory} {x : Context} {k : Connection}
   {id : Int} {r : Nat}
 
-attribute [local path_simp] Zxid.max Js.isRight Js.left Js.right
+attribute [local path_simp] Zxid.max Js.isRight Js.left Js.right isReconfiguration quorumsOf
 
 theorem Leading.role (leading : Leading env p h c) : ((p.get "role").get "kind").str = "Leading" :=
   have ⟨_, _, leader⟩ := leading
   leader.role
 
 theorem Leading.move (leading : Leading env p h c) (role : q.get "role" = p.get "role")
-    (keeps : ∀ E, Base env E (fields p) h.disk h.unsynced h.state → Base env E (fields q) h.disk h.unsynced h.state) :
-    Leading env q h c :=
+    (keeps : ∀ E, Base env E (fields p) h.disk h.unsynced h.state → Base env E (fields q) h.disk h.unsynced h.state)
+    (known : (fields q).known = (fields p).known := by simp) : Leading env q h c :=
   have ⟨_, _, leader⟩ := leading
-  (leader.move role (keeps _ leader.base)).leading
+  (leader.move role known (keeps _ leader.base)).leading
 
 /-! ## ACK -/
 
@@ -69,7 +70,7 @@ theorem Receives.admit {effects clauses} (receives : Receives env p v message h 
   obtain ⟨t, lead, s, isOpen, old⟩ := receives.acknowledged leader type acknowledges
   obtain ⟨_, _, rfl, rfl, serving⟩ := leader.whenServing kind
   cases old.leads
-  have ⟨may, new⟩ := old.send (env := env) (message := .upToDate) serving.leads sane.sorted
+  have ⟨may, new⟩ := old.send (message := .upToDate) serving.leads sane.sorted
     { old.flow with upToDate := fun _ => rfl }
   exact (leader.send puts sends (by rw [isOpen]; rintro _ ⟨⟩; exact may)
     (.forwarding acknowledges.2.1 (congrArg _ isOpen) new)).mono fun _ _ new => ⟨new.leader, new.top⟩
@@ -108,10 +109,10 @@ theorem Leader.receive (leader : Leader env E x p h c) (k packet) :
   | offered stage old => exact .offered stage (by rintro _ ⟨⟩; exact { old _ rfl with })
   | promised stage isOpen old counted searching =>
     cases isOpen
-    exact .promised stage rfl ⟨{ old.toOffered with }, reported_mono more old.report, old.isLast⟩ counted searching
+    exact .promised stage rfl ⟨{ old.toOffered with }, reported_mono more old.report⟩ counted searching
   | fenced stage isOpen old serving placed =>
     cases isOpen
-    exact .fenced stage rfl ⟨{ old.toOffered with }, reported_mono more old.report, old.isLast⟩ serving placed
+    exact .fenced stage rfl ⟨{ old.toOffered with }, reported_mono more old.report⟩ serving placed
   | forwarding stage isOpen old =>
     cases isOpen
     exact .forwarding stage rfl { old with
@@ -206,16 +207,16 @@ theorem Leader.onPersisted (leader : Leader env E x p h c) (kind : (event.get "k
     (done : ∀ old ∈ h.unsynced, (event.get "token").int < old.1) :
     Good env 5 (Leading env) h c (Peer.handle env.config p event) := by
   have persisted := persisted_good (r := 5) (K := Leading env) (c := c) leader.base done
-    (fun q role base => (leader.move role base).leading) ?stored ?entries
+    (fun q role known base => (leader.move role known base).leading) ?stored ?entries
     (fun _ _ leading => by simpa using leading.role)
   · walk [persisted] given [kind]
   case stored =>
-    rintro rfl q _ role base durable _
-    have leader := leader.move role { base with queue := base.queue.mono nofun, chain := nofun }
+    rintro rfl q _ role known base durable _
+    have leader := leader.move role known { base with queue := base.queue.mono nofun, chain := nofun }
     walk [onLeaderPromiseStored_good leader, onLeaderEpochStored_good leader, leader.leading] given [leader.role]
   case entries =>
-    rintro rfl q zxids role base durable
-    have leader := leader.move role base
+    rintro rfl q zxids role known base durable
+    have leader := leader.move role known base
     walk [afterAck_good, onLeaderProposalsStored_good leader durable, leader.leading] given [leader.role]
 
 theorem Leader.onLogSought (leader : Leader env E x p h c) (kind : (event.get "kind").str = "LogSought")
@@ -226,25 +227,23 @@ theorem Leader.onLogSought (leader : Leader env E x p h c) (kind : (event.get "k
   | Synchronization.sendSyncBatch _ _ ?learner _ =>
     have member : record learner ∈ records p := (learnerOf_mem (p := p) (by path)).1
     have ⟨t, current, isOpen, promised, _, searching⟩ := (leader.links.each _ member).whenPromised
-    have ⟨serving, exempt⟩ := searching (by path)
+    have ⟨serving, trusted⟩ := searching (by path)
     exact (sendSyncBatch_good leader isOpen promised serving
-      (by path [show (p.get "acceptedEpoch").int = _ from leader.base.accepted]) (by path [whole]) (.inl exempt)).mono
+      (by path [show (p.get "acceptedEpoch").int = _ from leader.base.accepted]) (by path [whole]) (.inl trusted)).mono
       fun _ _ _ new => new.leading
 
 /-! ## All events -/
 
 /-- A leader obeys the contract for every event of its role. -/
 theorem Leading.handle (leading : Leading env p h c) (reports : h.MayReport env.n event h')
-    (other : IsForRole event) (fixed : env.IsFixed event) :
-    Good env 5 (Leading env) h' c (Peer.handle env.config p event) := by
+    (other : IsForRole event) : Good env 5 (Leading env) h' c (Peer.handle env.config p event) := by
   have ⟨E, x, leader⟩ := leading
   cases reports with
-  | other kind =>
+  | other kind _ valid =>
     obtain kind | kind | kind : (event.get "kind").str = "TimerFired" ∨ (event.get "kind").str = "Submitted" ∨
       (event.get "kind").str = "Progressed" := by path [kind, other]
     · exact leader.onTimer kind
-    · walk [propose_good leader, onReconfiguration_good leader, leader.leaving]
-        given [leader.role, kind, fun enabled => (fixed.whenEnabled enabled).submitted]
+    · walk [onSubmitted_good leader, onReconfiguration_good leader] given [kind, valid]
     · exact leader.onProgress kind
   | persisted kind => exact (leader.filter _).onPersisted kind (by simp)
   | sought kind whole => exact leader.onLogSought kind whole
@@ -286,7 +285,7 @@ theorem startLeading_good {waiting} (base : Base env .idle (fields p) h.disk h.u
     have summary : Summarizes (top first).summary h.disk := by
       path [Summarizes, intact, ends, show (p.get "currentEpoch").int = _ from base.current]
     have leader : Leader env .idle {} first h c := ⟨(show fields first = fields p by path) ▸ base, by path, closed,
-      .collecting collecting summary, (show records first = [] by path) ▸ ⟨.nil, nofun⟩⟩
+      .collecting collecting summary, (show records first = [] by path) ▸ ⟨.nil, nofun⟩, nofun⟩
     refine (Good.forEach (fun rest q h c => Leader env .idle {} q h c ∧ (top q).kind = "CollectingEpochs" ∧
       Waiting rest (lines% h) ∧ (3 ≤ r ∨ rest = [])) ⟨leader, collecting, blank, by grind⟩ (by defined) ?step
       (.inr fun _ _ _ _ _ => .imp_right (.imp_right (.imp (List.forall_mem_append.1 · |>.2) (by simp; grind))))).mono

@@ -144,7 +144,7 @@ theorem Leader.unchanged (leader : Leader env E x p h c) : Replaces env E x p h 
 
 /-- The record and the connection of one learner change together. -/
 theorem Leader.replace {downlink sentDown} (leader : Leader env E x p h c) (puts : Puts p id q)
-    (ok : LinkOk env x (recordOf q id) (lines downlink h.receivedUp sentDown id))
+    (ok : LinkOk x (recordOf q id) (lines downlink h.receivedUp sentDown id))
     (others : ∀ j, j ≠ id → lines downlink h.receivedUp sentDown j = (lines% h) j) :
     Replaces env E x p h id q { h with downlink, sentDown } c := by
   obtain ⟨same, sameId, put⟩ := puts
@@ -157,7 +157,7 @@ theorem Leader.replace {downlink sentDown} (leader : Leader env E x p h c) (puts
   · exact others _ other ▸ leader.links.each l old
 
 theorem Leader.put (leader : Leader env E x p h c) (puts : Puts p id q)
-    (ok : LinkOk env x (recordOf q id) ((lines% h) id)) : Replaces env E x p h id q h c :=
+    (ok : LinkOk x (recordOf q id) ((lines% h) id)) : Replaces env E x p h id q h c :=
   leader.replace puts ok fun _ _ => rfl
 
 /-- The leader may forget learners, and their connections may then change. -/
@@ -222,11 +222,11 @@ theorem Lead.propose_keepsFences (id) : lead.KeepsFences (lead.propose h.receive
   · exact (fence part old beyond).imp fun _ => And.imp_right .inl
 
 /-- A change of context keeps a record valid, if it keeps the epoch, the fences and the streams. -/
-theorem LinkOk.change (ok : LinkOk env x l line)
+theorem LinkOk.change (ok : LinkOk x l line)
     (early : x.epoch.isSome → x'.epoch = x.epoch ∧ ∀ current z, x'.isNotAhead current z)
     (serving : ∀ lead ∈ x.lead, ∃ lead' ∈ x'.lead, lead.KeepsFences lead' line)
     (late : l.IsForwarded → ∀ t e lead s, Forwarding x l t e lead s → ∃ lead', Forwarding x' l t e lead' s) :
-    LinkOk env x' l line := by
+    LinkOk x' l line := by
   have offer {t} (old : Offered x t) : Offered x' t :=
     have same := (early old.chosen).1
     ⟨same ▸ old.chosen, same ▸ old.offer, old.quiet⟩
@@ -245,18 +245,18 @@ theorem LinkOk.change (ok : LinkOk env x l line)
   | forwarding stage isOpen old => exact (late stage _ _ _ _ old).elim fun _ => .forwarding stage isOpen
 
 /-- A change of phase before any learner is in the forwarding set. -/
-theorem Links.advance (links : Links env x ls all) (none : x.lead = none := by rfl)
+theorem Links.advance (links : Links x ls all) (none : x.lead = none := by rfl)
     (early : x.epoch.isSome → x'.epoch = x.epoch ∧ ∀ current z, x'.isNotAhead current z := by simp) :
-    Links env x' ls all :=
+    Links x' ls all :=
   ⟨links.unique, fun l member => (links.each l member).change early (by simp [none]) fun _ _ _ _ _ old =>
     nomatch none.symm.trans old.leads⟩
 
 /-- The history, its committed part and the state machine may grow. -/
-theorem Links.grow {lead' state'} (links : Links env (.sent e lead state proposed informed) ls all)
+theorem Links.grow {lead' state'} (links : Links (.sent e lead state proposed informed) ls all)
     (history : lead.history <+: lead'.history) (floor : last lead.floor ≤ last lead'.floor)
     (established : lead'.isEstablished) (more : state <+: state')
     (fences : ∀ id, lead.KeepsFences lead' (all id) := by exact fun _ _ _ _ _ fence => fence) :
-    Links env (.sent e lead' state' proposed informed) ls all := by
+    Links (.sent e lead' state' proposed informed) ls all := by
   refine ⟨links.unique, fun l member => (links.each l member).change (by simp) (by simpa using fences _)
     fun _ _ _ _ _ old => ?_⟩
   cases old.leads
@@ -272,12 +272,12 @@ theorem Links.grow {lead' state'} (links : Links env (.sent e lead state propose
 /-- A quorum of the core consists of the leader and of learners that pass a test. -/
 theorem Leader.quorum {servers} {holds : Int → Prop} (leader : Leader env E x p h c)
     (quorum : Quorum.isQuorum (Membership.quorumsOf p) servers = true) (own : Prop) (test : Record → Prop)
-    (self : own → holds env.n) (others : ∀ l, LinkOk env x l ((lines% h) l.id) → test l → holds l.id)
+    (self : own → holds env.n) (others : ∀ l, LinkOk x l ((lines% h) l.id) → test l → holds l.id)
     (members : ∀ id, servers id → id = (p.get "self").int ∧ own ∨ ∃ v ∈ learners p, idOf v = id ∧ test (record v) := by
-      intro; intro_path; path) : Quorums env.quorums holds := by
-  refine leader.base.static.quorum quorum fun id member => ?_
+      intro; intro_path; path) : HasQuorum (ownQuorums env.config h.disk.log) holds := by
+  refine leader.base.quorum quorum fun id member => ?_
   obtain ⟨same, counted⟩ | ⟨v, listed, rfl, passes⟩ := members id member
-  · exact same.trans leader.base.static.self ▸ self counted
+  · exact same.trans leader.base.self ▸ self counted
   · exact others _ (leader.links.each _ (List.mem_map_of_mem listed)) passes
 
 /-- The contract's view of an open connection in the leader's epoch. -/
@@ -291,11 +291,11 @@ theorem Line.received {rule : List Message → Prop} (isOpen : (lines% h) id = s
 def Line.add (t : Line) (messages : List Message) : Line := { t with down := t.down ++ messages }
 
 /-- The contract allows the leader of epoch `e` to send these messages on the connection. -/
-def MaySend (env : Env) (c : Memory) (e : Int) (state : Log) (t : Line) : List Message → Prop
+def MaySend (c : Memory) (e : Int) (state : Log) (t : Line) : List Message → Prop
   | [] => True
   | message :: rest => ((t.down ++ [message]).any (·.isMode) → ∃ lead ∈ c.lead, offered t.down = some e ∧
       ∃ s ∈ stream t.up (t.down ++ [message]), Describes lead state (isMarked t.up t.down) s) ∧
-    MayOpen (Quorums env.quorums) c e t.link t.up t.down message ∧ MaySend env c e state (t.add [message]) rest
+    MayOpen c e t.link t.up t.down message ∧ MaySend c e state (t.add [message]) rest
 
 /-- The messages that an effect sends to the learner `id`. Anything else that the effect does appears as `none`. -/
 @[path_simp] def Effect.sent (log state : Log) (id : Int) : Effect → List (Option Message)
@@ -316,7 +316,7 @@ structure Sent (h : Host) (id : Int) (messages : List Message) (sentDown : Trans
   others : ∀ j, j ≠ id → lines h.downlink h.receivedUp sentDown j = (lines% h) j
 
 private theorem send_one
-    (may : ∀ t ∈ (lines% h) id, MaySend env c h.disk.acceptedEpoch h.state t [.of ⟨v, h.state⟩])
+    (may : ∀ t ∈ (lines% h) id, MaySend c h.disk.acceptedEpoch h.state t [.of ⟨v, h.state⟩])
     (next : ∀ sentDown, Sent h id [.of ⟨v, h.state⟩] sentDown → env.Accepts post { h with sentDown } c effects) :
     env.Accepts post h c (.toLearner id v :: effects) := by
   refine .rely fun sane =>
@@ -360,7 +360,7 @@ private theorem Sends.head (sends : Sends h.disk.log h.state id effects messages
 
 /-- The contract accepts effects that only send allowed messages. -/
 theorem Sends.accepts (sends : Sends h.disk.log h.state id effects messages)
-    (may : ∀ t ∈ (lines% h) id, MaySend env c h.disk.acceptedEpoch h.state t messages)
+    (may : ∀ t ∈ (lines% h) id, MaySend c h.disk.acceptedEpoch h.state t messages)
     (next : ∀ sentDown, Sent h id messages sentDown → post { h with sentDown } c) : env.Accepts post h c effects := by
   induction messages generalizing h effects with
   | nil =>
@@ -378,8 +378,8 @@ theorem Sends.accepts (sends : Sends h.disk.log h.state id effects messages)
 /-- The leader replaces the record of a learner, and sends it messages. -/
 theorem Leader.send (leader : Leader env E x p h c) (puts : Puts p id q)
     (sends : Sends h.disk.log h.state id effects messages)
-    (may : ∀ t ∈ (lines% h) id, MaySend env c h.disk.acceptedEpoch h.state t messages)
-    (ok : LinkOk env x (recordOf q id) (((lines% h) id).map (·.add messages))) :
+    (may : ∀ t ∈ (lines% h) id, MaySend c h.disk.acceptedEpoch h.state t messages)
+    (ok : LinkOk x (recordOf q id) (((lines% h) id).map (·.add messages))) :
     env.Accepts (Replaces env E x p h id q) h c effects :=
   sends.accepts may fun _ sent => leader.replace puts (sent.own ▸ ok) sent.others
 
@@ -395,7 +395,7 @@ theorem Flow.describes {marked} (flow : Flow lead state whole s) (sorted : Sorte
 theorem Flow.maySend (flow : Flow lead state whole (s.next message)) (leads : c.lead = some lead)
     (sorted : Sorted lead.history) (offer : offered t.down = some e) (known : stream t.up t.down = some s)
     (mark : s.mark = none → ∀ z ∈ (s.next message).mark, last lead.floor ≤ z)
-    (later : MaySend env c e state (t.add [message]) rest) : MaySend env c e state t (message :: rest) :=
+    (later : MaySend c e state (t.add [message]) rest) : MaySend c e state t (message :: rest) :=
   ⟨fun _ => ⟨lead, leads, offer, _, stream_push known, flow.describes sorted fun unmarked =>
     mark (by simpa [isMarked, known] using unmarked)⟩, by simp only [MayOpen, stream_mode known]; nofun, later⟩
 
@@ -412,7 +412,7 @@ theorem Flow.committed {z} (flow : Flow lead state whole s) (early : z ≤ last 
 theorem Forwarding.send {proposed' informed'} (old : Forwarding (.sent e lead state proposed informed) l t e lead s)
     (leads : c.lead = some lead) (sorted : Sorted lead.history)
     (flow : Flow lead state (if l.isObserver then informed' else proposed') (s.next message)) :
-    MaySend env c e state t [message] ∧
+    MaySend c e state t [message] ∧
       Forwarding (.sent e lead state proposed' informed') l (t.add [message]) e lead (s.next message) :=
   have ⟨_, marked⟩ := Option.isSome_iff_exists.1 old.marked
   ⟨flow.maySend leads sorted old.offer old.stream (by simp [marked]) trivial, rfl, rfl,
@@ -423,7 +423,7 @@ theorem Forwarding.send {proposed' informed'} (old : Forwarding (.sent e lead st
 
 private theorem send_each {list : List V} {send : V → List Effect} (unique : list.Pairwise (idOf · ≠ idOf ·))
     (messages : V → List Message) (sends : ∀ v, Sends h.disk.log h.state (idOf v) (send v) (messages v))
-    (may : ∀ v ∈ list, ∀ t ∈ (lines% h) (idOf v), MaySend env c h.disk.acceptedEpoch h.state t (messages v))
+    (may : ∀ v ∈ list, ∀ t ∈ (lines% h) (idOf v), MaySend c h.disk.acceptedEpoch h.state t (messages v))
     (next : ∀ sentDown,
       (∀ v ∈ list, lines h.downlink h.receivedUp sentDown (idOf v) = ((lines% h) (idOf v)).map (·.add (messages v))) →
       (∀ j, (∀ v ∈ list, j ≠ idOf v) → lines h.downlink h.receivedUp sentDown j = (lines% h) j) →
@@ -440,19 +440,19 @@ private theorem send_each {list : List V} {send : V → List Effect} (unique : l
 
 /-- The leader sends at most one message to each learner in the forwarding set, and none to the others. -/
 theorem Links.broadcast {send : V → List Effect} {proposed' informed'}
-    (links : Links env (.sent h.disk.acceptedEpoch lead h.state proposed informed) (records p) (lines% h))
+    (links : Links (.sent h.disk.acceptedEpoch lead h.state proposed informed) (records p) (lines% h))
     (leads : c.lead = some lead) (message : Record → Option Message)
     (sends : ∀ v, Sends h.disk.log h.state (idOf v) (send v)
       (if (record v).IsForwarded then (message (record v)).toList else []))
     (step : ∀ l s, Flow lead h.state (if l.isObserver then informed else proposed) s →
       Flow lead h.state (if l.isObserver then informed' else proposed') ((message l).elim s s.next))
-    (next : ∀ sentDown, Links env (.sent h.disk.acceptedEpoch lead h.state proposed' informed') (records p)
+    (next : ∀ sentDown, Links (.sent h.disk.acceptedEpoch lead h.state proposed' informed') (records p)
       (lines h.downlink h.receivedUp sentDown) → post { h with sentDown } c) :
     env.Accepts post h c ((learners p).flatMap send) := by
   refine .rely fun sane => ?_
   have each (l) (member : l ∈ records p) : let messages := if l.IsForwarded then (message l).toList else []
-      (∀ t ∈ (lines% h) l.id, MaySend env c h.disk.acceptedEpoch h.state t messages) ∧
-      LinkOk env (.sent h.disk.acceptedEpoch lead h.state proposed' informed') l
+      (∀ t ∈ (lines% h) l.id, MaySend c h.disk.acceptedEpoch h.state t messages) ∧
+      LinkOk (.sent h.disk.acceptedEpoch lead h.state proposed' informed') l
         (((lines% h) l.id).map (·.add messages)) := by
     have ok := links.each l member
     by_cases stage : l.IsForwarded
@@ -462,9 +462,9 @@ theorem Links.broadcast {send : V → List Effect} {proposed' informed'}
       rw [if_pos stage, isOpen]
       cases found : message l <;> rw [found] at flow
       · exact ⟨fun _ _ => trivial, .forwarding (t := t) stage (by simp [Line.add]) { old with flow }⟩
-      · have ⟨may, new⟩ := old.send (env := env) leads (sane.lead _ leads).1 flow
+      · have ⟨may, new⟩ := old.send leads (sane.lead _ leads).1 flow
         exact ⟨by rintro _ ⟨⟩; exact may, .forwarding stage rfl new⟩
-    · simpa [if_neg stage, MaySend, Line.add] using 
+    · simpa [if_neg stage, MaySend, Line.add] using
         ok.change (by simp) (by simp +contextual [Lead.KeepsFences]) (absurd · stage)
   exact send_each ((List.pairwise_map (f := record)).1 links.unique) _ sends
     (fun v member => (each _ (List.mem_map_of_mem member)).1)

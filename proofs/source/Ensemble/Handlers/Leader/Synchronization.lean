@@ -34,11 +34,11 @@ noncomputable def batchEntries (log : Log) (choice : V) : Log :=
 
 /-- The first message and the committed entries bring the learner to `floor`, the committed part of the log. -/
 theorem chooseSync_spec {source choice} (chosen : LeaderSyncMode.chooseSync v source z = choice)
-    (mem : Mem (source.get "history") log state) (sorted : Sorted log) (small : log.length < 2 ^ 30)
-    (low : state <+: floor) (high : floor <+: log) (isLast : (Zxid.of z).IsLast)
-    (ends : Zxid.of (source.get "end") = last floor)
+    (mem : Mem (source.get "history") log state) (sorted : Sorted log) (small : log.length < 2 ^ 53)
+    (low : state <+: floor) (high : floor <+: log) (ends : Zxid.of (source.get "end") = last floor)
     (applied : source.get "applied" = History.committedZxid (source.get "history"))
-    (found : ((source.get "log").get "isWhole").bool → ∃ part, part <+: log ∧ last part = .of z) :
+    (found : ((source.get "log").get "isWhole").bool → ∃ part, part <+: log ∧ last part = .of z)
+    (original : (Zxid.of z).counter = 0 → ∃ part, part <+: log ∧ last part = .of z) :
     ∃ start s, Opens (.of z) (.of ⟨choice.get "mode", state⟩) state floor start s ∧
       start ++ batchEntries log choice = floor := by
   have ⟨committed, defined, inMemory⟩ := mem.committed sorted
@@ -51,28 +51,28 @@ theorem chooseSync_spec {source choice} (chosen : LeaderSyncMode.chooseSync v so
       mode = .trunc (last floor) ∧ entries = [] ∨
       mode = .snap (last state) state ∧
         entries = History.between history (History.committedZxid history) (source.get "end") ∨
-      mode = .diff ∧ entries = History.between history z (source.get "end") ∧ History.contains history z ∧
-        .of z ≤ last floor) ∨
+      mode = .diff ∧ entries = History.between history z (source.get "end") ∧ .of z ≤ last floor ∧
+        (History.contains history z ∨ (Zxid.of z).counter = 0 ∧ Zxid.of (history.get "base") ≤ .of z)) ∨
       range ≠ .undefined ∧ range.get "after" = z ∧ range.get "upTo" = history.get "base" ∧ mode = .diff ∧
         entries = History.between history z (source.get "end") ∧ ((source.get "log").get "isWhole").bool ∧
         Zxid.of z < .of (history.get "base") := by
-    have plain : ¬((z.get "counter").int = 0 ∧ 0 < (z.get "epoch").int) := by path [show _ → _ from isLast]
     simp only [range, mode, entries, history]
     clear mode entries range
     revert chosen
     simp [LeaderSyncMode.chooseSync]
     repeat' with_reducible refine of_branches (holds := fun result => result = choice → _) ?_ ?_ <;> intro_path
-    all_goals rintro rfl; path [applied, committed, defined, ends, plain]
+    all_goals rintro rfl; path [applied, committed, defined, ends]
   simp only [range, mode, entries, history] at cases
   have diff {start} (ends : last start = .of z) : ∃ s, Opens (.of z) .diff state floor start s :=
     ⟨_, rfl, by simp [ends], by simp, by simp, by simp⟩
-  obtain ⟨absent, ⟨mode, entries, equal⟩ | ⟨mode, entries⟩ | ⟨mode, entries⟩ | ⟨mode, entries, member, behind⟩⟩ |
+  obtain ⟨absent, ⟨mode, entries, equal⟩ | ⟨mode, entries⟩ | ⟨mode, entries⟩ | ⟨mode, entries, behind, member⟩⟩ |
     ⟨present, after, until', mode, entries, whole, evicted⟩ := cases <;> rw [batchEntries, mode, entries]
   · exact ⟨floor, (diff equal.symm).imp fun _ opens => ⟨opens, by simp [absent]⟩⟩
   · exact ⟨floor, _, ⟨rfl, by simp, by simp, by simp, by simp⟩, by simp [absent]⟩
   · exact ⟨state, _, ⟨rfl, by simp, by simp, by simp, by simp⟩,
       by simpa [absent] using mem.between sorted small low high committed ends inMemory⟩
-  · have ⟨part, short, same, inMemory⟩ := mem.contains sorted small member
+  · have ⟨part, short, same, inMemory⟩ := member.elim (mem.contains sorted small)
+      fun ⟨zero, inMemory⟩ => (original zero).imp fun _ ⟨short, same⟩ => ⟨short, same, inMemory⟩
     have := mem.between sorted small (sorted.prefix_of_le short high (same ▸ behind)) high same.symm ends
       (same ▸ inMemory)
     exact ⟨part, (diff same).imp fun _ opens => ⟨opens, by simpa [absent]⟩⟩
@@ -88,9 +88,9 @@ theorem chooseSync_spec {source choice} (chosen : LeaderSyncMode.chooseSync v so
 /-! ## The rest of the batch -/
 
 /-- The leader may send these messages. The stream then has its mark, and describes the log `whole`. -/
-def Completes (env : Env) (c : Memory) (e : Int) (lead : Lead) (state whole : Log) (t : Line)
+def Completes (c : Memory) (e : Int) (lead : Lead) (state whole : Log) (t : Line)
     (messages : List Message) : Prop :=
-  MaySend env c e state t messages ∧
+  MaySend c e state t messages ∧
     ∃ s, stream t.up (t.down ++ messages) = some s ∧ s.mark.isSome ∧ Flow lead state whole s
 
 /-- The messages of a sync batch after the first one. -/
@@ -106,15 +106,15 @@ theorem Completes.cons {message rest now} (flow : Flow lead state now (s.next me
     (offer : offered t.down = some e) (known : stream t.up t.down = some s)
     (mark : ∀ z ∈ (s.next message).mark, last lead.floor ≤ z)
     (later : offered (t.add [message]).down = some e → stream t.up (t.add [message]).down = some (s.next message) →
-      Completes env c e lead state whole (t.add [message]) rest) :
-        Completes env c e lead state whole t (message :: rest) :=
+      Completes c e lead state whole (t.add [message]) rest) :
+        Completes c e lead state whole t (message :: rest) :=
   have later := later (offered_mono (List.prefix_append ..) offer) (stream_push known)
   ⟨flow.maySend leads sorted offer known (fun _ => mark) later.1, by simpa [Line.add] using later.2⟩
 
 theorem Completes.outstanding (entries : Log) (flow : Flow lead state whole s) (offer : offered t.down = some e)
     (known : stream t.up t.down = some s) (mark : ∀ z ∈ s.mark, last lead.floor ≤ z)
     (commit : last lead.floor ≤ s.commit) (part : whole ++ entries <+: lead.history) :
-    Completes env c e lead state (whole ++ entries) t (batchMessages [] entries) := by
+    Completes c e lead state (whole ++ entries) t (batchMessages [] entries) := by
   induction entries generalizing whole s t with
   | nil =>
     have flow : Flow lead state whole (s.next .newLeader) := { flow with }
@@ -129,7 +129,7 @@ theorem Completes.committed (entries outstanding : Log) (flow : Flow lead state 
     (offer : offered t.down = some e) (known : stream t.up t.down = some s) (mark : ∀ z ∈ s.mark, last lead.floor ≤ z)
     (commit : last whole ≤ s.commit) (floor : whole ++ entries = lead.floor)
     (part : lead.floor ++ outstanding <+: lead.history) :
-    Completes env c e lead state (lead.floor ++ outstanding) t (batchMessages entries outstanding) := by
+    Completes c e lead state (lead.floor ++ outstanding) t (batchMessages entries outstanding) := by
   induction entries generalizing whole s t with
   | nil =>
     obtain rfl : whole = lead.floor := by simpa using floor
@@ -146,8 +146,8 @@ theorem Completes.committed (entries outstanding : Log) (flow : Flow lead state 
 /-- The contract allows the whole sync batch. -/
 theorem Completes.batch {z mode start entries outstanding} (opens : Opens z mode state lead.floor start s)
     (promised : Promised x t current z) (epoch : x.epoch = some e) (floor : start ++ entries = lead.floor)
-    (part : lead.floor ++ outstanding <+: lead.history) (passed : IsExempt env t.link.learner z ∨ lead.Admits t.link) :
-    Completes env c e lead state (lead.floor ++ outstanding) t (mode :: batchMessages entries outstanding) := by
+    (part : lead.floor ++ outstanding <+: lead.history) (passed : z ≠ .untrusted ∨ lead.Admits t.link) :
+    Completes c e lead state (lead.floor ++ outstanding) t (mode :: batchMessages entries outstanding) := by
   have offer := promised.offer.trans epoch
   have high := (List.prefix_append ..).trans part
   have first : stream t.up (t.down ++ [mode]) = some s := by
@@ -155,11 +155,11 @@ theorem Completes.batch {z mode start entries outstanding} (opens : Opens z mode
   have short : start <+: lead.floor := floor ▸ List.prefix_append ..
   have flow : Flow lead state start s := ⟨short.trans high, opens.base.2 ▸ (sorted.prefix high).last_le short,
     by simp [opens.empty], start, opens.base.1.symm, by simp [opens.empty], opens.snapshot⟩
-  have ⟨may, final⟩ := Completes.committed (env := env) (t := t.add [mode]) leads sorted entries outstanding flow
+  have ⟨may, final⟩ := Completes.committed (t := t.add [mode]) leads sorted entries outstanding flow
     (offered_mono (List.prefix_append ..) offer) first opens.mark (by simp [opens.base]) floor part
-  have mayOpen : MayOpen (Quorums env.quorums) c e t.link t.up t.down mode := fun _ =>
-    ⟨(by rintro _ rfl; cases opens.read), fun _ ⟨_, untrusted⟩ voter =>
-      ⟨lead, leads, passed.resolve_left fun exempt => exempt (by have := promised.report; grind) voter⟩⟩
+  have mayOpen : MayOpen c e t.link t.up t.down mode := fun _ =>
+    ⟨(by rintro _ rfl; cases opens.read), fun _ ⟨_, untrusted⟩ =>
+      ⟨lead, leads, passed.resolve_left (by have := promised.report; grind)⟩⟩
   exact ⟨⟨fun _ => ⟨lead, leads, offer, s, first, flow.describes sorted fun _ => opens.mark⟩, mayOpen, may⟩,
     by simpa [Line.add] using final⟩
 end
@@ -167,7 +167,7 @@ end
 /-! ## The handlers -/
 
 /-- In both phases with a forwarding set, the leader has started its epoch, and its log is the epoch history. -/
-theorem Leader.whenForwarding (leader : Leader env E x p h c) (sane : env.Sane h c) (late : x.lead.isSome) :
+theorem Leader.whenForwarding (leader : Leader env E x p h c) (sane : Sane h c) (late : x.lead.isSome) :
     ∃ lead, x = .leading h.disk.acceptedEpoch lead h.state ∧ c.lead = some lead ∧ lead.history = h.disk.log ∧
       h.state <+: lead.floor ∧ (top p).floor ≤ last lead.floor ∧
       ((top p).floor = last lead.floor ∨ last h.state = last lead.floor) := by
@@ -184,7 +184,7 @@ theorem sendSyncBatch_good {request : V} {z} (leader : Leader env E x p h c) (is
     (promised : Promised x t current z) (serving : x.lead.isSome)
     (asks : Zxid.of (request.get "learnerZxid") = z ∧ (request.get "epoch").int = h.disk.acceptedEpoch)
     (found : ((request.get "log").get "isWhole").bool = true → ∃ part, part <+: h.disk.log ∧ last part = z)
-    (passed : IsExempt env (idOf v) z ∨ ∀ lead ∈ x.lead, lead.Admits t.link) :
+    (passed : z ≠ .untrusted ∨ ∀ lead ∈ x.lead, lead.Admits t.link) :
     Good env 5 (Replaces env E x p h (idOf v)) h c (Synchronization.sendSyncBatch env.config p v request) := by
   refine .rely fun sane => ?_
   obtain ⟨rfl, epoch⟩ := asks
@@ -196,9 +196,10 @@ theorem sendSyncBatch_good {request : V} {z} (leader : Leader env E x p h c) (is
   have ends : (Zxid.of ((p.get "role").get "committedFloor")).max (last h.state) = last lead.floor ∧
     (last h.state).max (.of ((p.get "role").get "committedFloor")) = last lead.floor := by
     path [Zxid.max, floor, applied]
-  have learner : t.link.learner = idOf v := by
+  have original : (Zxid.of (request.get "learnerZxid")).counter = 0 →
+      ∃ part, part <+: h.disk.log ∧ last part = .of (request.get "learnerZxid") := by
     obtain ⟨k, link, rfl⟩ := Option.map_eq_some_iff.1 isOpen
-    exact (sane.downlink _ k link).1
+    exact sane.original leader.intact _ k link _ promised.report
   have ⟨outstanding, all⟩ := high
   have between (a b) (first : Zxid.of a = last lead.floor) (second : Zxid.of b = last h.disk.log) :
       History.between (p.get "history") a b = outstanding :=
@@ -214,10 +215,10 @@ theorem sendSyncBatch_good {request : V} {z} (leader : Leader env E x p h c) (is
     read_loops
     generalize chosen : LeaderSyncMode.chooseSync _ _ _ = choice
     have ⟨start, s, opens, whole⟩ := chooseSync_spec chosen (by simpa using mem) sane.sorted sane.small low
-      (history ▸ high) promised.isLast (by simp [committed, ends]) (by simp) (by simpa using found)
-    have ⟨may, final, known, marked, flow⟩ := Completes.batch (env := env)
+      (history ▸ high) (by simp [committed, ends]) (by simp) (by simpa using found) original
+    have ⟨may, final, known, marked, flow⟩ := Completes.batch
       (outstanding := if (record v).isObserver then [] else outstanding)
-      leads sorted opens promised rfl whole (by split <;> simp [high, all]) (by simpa [learner] using passed)
+      leads sorted opens promised rfl whole (by split <;> simp [high, all]) (by simpa using passed)
     refine leader.send (messages := .of ⟨choice.get "mode", h.state⟩ ::
       batchMessages (batchEntries h.disk.log choice) (if (record v).isObserver then [] else outstanding))
       (by path) ?sends (by rw [isOpen]; rintro _ ⟨⟩; exact may) ?ok
@@ -231,7 +232,7 @@ theorem sendSyncBatch_good {request : V} {z} (leader : Leader env E x p h c) (is
       rw [new.2.1]
       cases observer : (record v).isObserver <;> simpa [observer, all] using flow
 
-/-- A voter that has lost data waits until the leader has committed an entry after the fence. That entry is fresh,
+/-- A learner that has lost data waits until the leader has committed an entry after the fence. That entry is fresh,
 because the leader places the fence at the end of its history. -/
 theorem tryPassFence_good {z} (leader : Leader env E x p h c) (isOpen : (lines% h) (idOf v) = some t)
     (promised : Promised x t current z) (serving : x.lead.isSome) (untrusted : z = .untrusted)
@@ -262,16 +263,16 @@ theorem synchronize_good (leader : Leader env E x p h c) (member : record v ∈ 
   case neg => walk [leader.unchanged] given [stage]
   have ⟨t, current, isOpen, promised, counted, _⟩ := (leader.links.each _ member).whenPromised stage
   have search {q} (new : { recordOf q (idOf v) with isSearching := true } = { record v with isSearching := true })
-      (exempt : IsExempt env (idOf v) (record v).lastZxid) (puts : Puts p (idOf v) q) :
+      (trusted : (record v).lastZxid ≠ .untrusted) (puts : Puts p (idOf v) q) :
         Replaces env E x p h (idOf v) q h c := by
-    have ok : LinkOk env x { record v with isSearching := (recordOf q (idOf v)).isSearching } _ :=
-      .promised stage isOpen promised counted fun _ => ⟨serving, exempt⟩
+    have ok : LinkOk x { record v with isSearching := (recordOf q (idOf v)).isSearching } _ :=
+      .promised stage isOpen promised counted fun _ => ⟨serving, trusted⟩
     exact leader.put puts (by rw [show recordOf q (idOf v) = _ from
       congrArg ({ · with isSearching := (recordOf q (idOf v)).isSearching }) new]; exact ok)
   walk [leader.unchanged, sendSyncBatch_good leader isOpen promised serving,
     tryPassFence_good leader isOpen promised serving, search] given [leader.role, stage, epoch]
 
-/-- After any outcome, the leader may send a snapshot to the voters at the fence. -/
+/-- After any outcome, the leader may send a snapshot to the learners at the fence. -/
 theorem afterAck_good {acked} (good : Good env 5 (Leading env) h c acked) :
     Good env 5 (Leading env) h c (Synchronization.afterAck env.config acked) := by
   have withState : Good env 5 (fun q h c => acked.get "state" = q ∧ Leading env q h c) h c acked :=

@@ -33,7 +33,7 @@ theorem Tracks.append {more} (tracks : Tracks s log (more ++ buffer)) : Tracks s
   ⟨start, part.trans (List.prefix_append ..), base, snapshot, by simpa using same⟩
 
 /-- The leader's stream is sorted, so a learner never sees a duplicate. -/
-theorem Tracks.sorted (tracks : Tracks s h.disk.log buffer) (sane : env.Sane h c) (uplink : h.uplink = some k)
+theorem Tracks.sorted (tracks : Tracks s h.disk.log buffer) (sane : Sane h c) (uplink : h.uplink = some k)
     (streams : Streams k s h.disk.acceptedEpoch h.sentUp h.receivedDown c) : Sorted (h.disk.log ++ buffer) := by
   have ⟨start, part, base, _, same⟩ := tracks
   have ⟨other, ends, sorted, _⟩ := sane.stream k uplink s streams.stream
@@ -49,27 +49,19 @@ theorem Tracks.sorted (tracks : Tracks s h.disk.log buffer) (sane : env.Sane h c
 /-! ## A learner that has acknowledged NEWLEADER -/
 
 theorem Adopted.following {rule : Connection → Stream → Log → Prop} (adopted : Adopted env k s todo p h c)
-    (sane : env.Sane h c) (holds : rule k s (h.disk.log ++ todo)) : Following h c rule :=
+    (sane : Sane h c) (holds : rule k s (h.disk.log ++ todo)) : Following h c rule :=
   adopted.tracks.following sane.sorted adopted.linked.uplink adopted.streams holds
 
 /-- The next entry of the stream comes after the learner's history. -/
-theorem Adopted.isNew (adopted : Adopted env k s (x :: todo) p h c) (sane : env.Sane h c) :
+theorem Adopted.isNew (adopted : Adopted env k s (x :: todo) p h c) (sane : Sane h c) :
     Zxid.of (History.lastZxid p.history) = last h.disk.log ∧ last h.disk.log < zxidOf x :=
   ⟨adopted.linked.base.mem.lastZxid sane.sorted,
     (adopted.tracks.sorted sane adopted.linked.uplink adopted.streams).after (by simp)⟩
 
-/-- Logging the next entry of the stream keeps the quorums. -/
-theorem Adopted.onLogged (adopted : Adopted env k s (x :: todo) p h c) (sane : env.Sane h c) :
-    fields (Membership.onLogged env.config p x) = fields p := by
-  have ⟨start, part, _, _, same⟩ := adopted.tracks
-  refine adopted.linked.base.static.onLogged ?_
-  obtain old | new := List.mem_append.1 (show x ∈ start ++ s.entries by simp [same])
-  · exact sane.voters x (part.subset old)
-  · exact sane.streamVoters k adopted.linked.uplink s adopted.streams.stream x (by simp [new])
-
-/-- The learner logs the next entry of the stream. `q` is `p` with that entry in its history. -/
+/-- The learner logs the next entry of the stream. `q` is `p` with that entry in its history and configurations. -/
 theorem Adopted.append {durable then'} (adopted : Adopted env k s (x :: todo) p h c) (role : q.role = p.role)
-    (appended : fields q = { fields p with history := History.append p.history x })
+    (appended : fields q = { fields p with
+      history := History.append p.history x, known := (fields p).known.log env.config x })
     (write : Write.of durable = [.append x] ∧ (then' = .undefined ∨ then' = .string "ProposalStored")) :
     Good env 5 (fun next h c => next.role = p.role ∧ Adopted env k s todo next h c) h c
       (Step.persist q durable then') := by
@@ -77,7 +69,7 @@ theorem Adopted.append {durable then'} (adopted : Adopted env k s (x :: todo) p 
   have later := (adopted.isNew sane).2
   have ⟨mark, marked, reaches⟩ := adopted.marked
   refine log_good adopted.linked.base (.inr (adopted.following sane (by simp))) later
-    (fun next token same base => ?_) write appended
+    (fun next token same _ base => ?_) write appended
   have same : next.role = p.role := same.trans role
   exact ⟨same, ⟨adopted.linked.move base (by path [same]), adopted.streams, same ▸ adopted.epoch⟩, same ▸ adopted.kind,
     adopted.tracks.append (more := [x]), mark, marked, reaches.append later⟩
@@ -88,7 +80,7 @@ theorem onProposal_good (adopted : Adopted env k s (x :: todo) p h c) :
       (Broadcast.onProposal env.config p x) := by
   refine .rely fun sane => ?_
   have leaving := adopted.linked.leaving
-  walk [adopted.append] given [adopted.isNew sane, adopted.onLogged sane, adopted.kind]
+  walk [adopted.append] given [adopted.isNew sane, adopted.kind]
 
 /-- A learner that has received UPTODATE may deliver the entries that the stream has committed. -/
 theorem deliverUpTo_good (adopted : Adopted env k s [] p h c)
@@ -104,7 +96,7 @@ theorem deliverUpTo_good (adopted : Adopted env k s [] p h c)
     have role : next.role = p.role := by path
     read_effects
     refine .deliverAll _ (fun done x states short => .inr ?_) fun states => ⟨role,
-      ⟨adopted.linked.move (base.deliver sane.sorted part), adopted.streams, role ▸ adopted.epoch⟩,
+      ⟨adopted.linked.move (base.deliver sane.sorted part).1, adopted.streams, role ▸ adopted.epoch⟩,
       role ▸ adopted.toLogging⟩
     refine Tracks.following (buffer := []) adopted.tracks sane.sorted adopted.linked.uplink adopted.streams
       ⟨by path [adopted.kind, serving], ?_, Zxid.le_trans (early x (short.subset (by simp))) sent⟩
@@ -129,7 +121,7 @@ theorem onInform_good (adopted : Adopted env k s [x] p h c)
     Good env 5 (Adopted env k s []) h c (Broadcast.onInform env.config p x) := by
   refine .rely fun sane => ?_
   have leaving := adopted.linked.leaving
-  walk [adopted.append, onCommit_good] given [adopted.isNew sane, adopted.onLogged sane, serving, sent]
+  walk [adopted.append, onCommit_good] given [adopted.isNew sane, serving, sent]
 
 /-! ## Acknowledgements -/
 
@@ -145,7 +137,7 @@ private theorem shortest_disk (disks : List Disk) (first : Disk) (parts : ∀ di
     · exact ⟨first, .head _, List.forall_mem_cons.2 ⟨by simp, fun other member => long.trans (all other member)⟩⟩
 
 /-- The learner may acknowledge NEWLEADER, and any entry that every possible disk has. -/
-theorem Adopted.mayAck {zxid : Zxid} (adopted : Adopted env k s todo p h c) (sane : env.Sane h c)
+theorem Adopted.mayAck {zxid : Zxid} (adopted : Adopted env k s todo p h c) (sane : Sane h c)
     (durable : zxid.counter = 0 ∨ Reaches h.disk h.unsynced zxid) : MaySendUp h c k (.ack zxid) := by
   have ⟨⟨current, intact⟩, chain⟩ := adopted.linked.base.chain rfl
   have ⟨mark, marked, reaches⟩ := adopted.marked

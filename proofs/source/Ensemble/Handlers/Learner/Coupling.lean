@@ -107,18 +107,19 @@ def Tracks (s : Stream) (log buffer : Log) : Prop := ∃ start, start <+: log �
 
 /-- The part of the stream that the core keeps in memory until it has adopted the epoch. -/
 structure Batch where
-  (entries snapshot : V)
+  (entries snapshot configuration : V)
   committed : Zxid
 
 @[path_simp] def Batch.of (phase : V) : Batch :=
-  ⟨phase.batch.entries, phase.batch.get "snapshot", .of phase.batch.committedZxid⟩
+  ⟨phase.batch.entries, phase.batch.get "snapshot", phase.batch.get "snapshotConfiguration",
+    .of phase.batch.committedZxid⟩
 
 /-- Before NEWLEADER, the batch holds `buffer`, which is all of the stream that the core has handled. -/
-structure Receiving (batch : Batch) (buffer log snapshot : Log) (up : List Message) (s : Stream) (todo : Log)
-    (late : List Zxid) : Prop where
+structure Receiving (env : Env) (batch : Batch) (buffer log snapshot : Log) (up : List Message) (s : Stream)
+    (todo : Log) (late : List Zxid) : Prop where
   quiet : acks up = []
   holds : Holds batch.entries buffer
-  small : buffer.length ≤ 2 ^ 30
+  small : buffer.length < 2 ^ 53
   entries : s.entries = buffer ++ todo
   committed : batch.committed ≤ s.commit
   /-- The batch has missed no commit. -/
@@ -128,11 +129,13 @@ structure Receiving (batch : Batch) (buffer log snapshot : Log) (up : List Messa
   /-- The stream continues the log or the snapshot. -/
   start : batch.snapshot = .undefined ∧ s.snapshot = none ∧ last log = s.base ∨
     batch.snapshot ≠ .undefined ∧ s.snapshot = some snapshot ∧ Zxid.of batch.snapshot = s.base
+  configuration : batch.snapshot ≠ .undefined → AllowsReconfiguration env.config →
+    IsReadFrom snapshot batch.configuration
 
 /-- After NEWLEADER, the log has reached the stream's mark, and the batch holds the later entries `buffer`. -/
 structure Acknowledging (batch : Batch) (buffer log : Log) (s : Stream) (todo : Log) : Prop where
   holds : Holds batch.entries buffer
-  small : buffer.length ≤ 2 ^ 30
+  small : buffer.length < 2 ^ 53
   tracks : Tracks s log (buffer ++ todo)
   noSnapshot : batch.snapshot = .undefined
   committed : batch.committed ≤ s.commit
@@ -146,18 +149,18 @@ structure Logging (phase : V) (disk : Disk) (unsynced : List (Int × Disk)) (s :
   marked : ∃ mark ∈ s.mark, Reaches disk unsynced mark
 
 /-- The phases of synchronization and broadcast. -/
-inductive Syncing (phase : V) (disk : Disk) (unsynced : List (Int × Disk)) (snapshot : Log) (up : List Message)
-    (s : Stream) (todo : Log) (late : List Zxid) : Expect → Prop
+inductive Syncing (env : Env) (phase : V) (disk : Disk) (unsynced : List (Int × Disk)) (snapshot : Log)
+    (up : List Message) (s : Stream) (todo : Log) (late : List Zxid) : Expect → Prop
   | receiving {batch : Batch} {buffer : Log}
-    (receiving : Receiving batch buffer disk.log snapshot up s todo late)
+    (receiving : Receiving env batch buffer disk.log snapshot up s todo late)
     (shape : phase.kind = "Receiving" ∧ Batch.of phase = batch) :
-    Syncing phase disk unsynced snapshot up s todo late .idle
+    Syncing env phase disk unsynced snapshot up s todo late .idle
   | acknowledging {batch : Batch} {buffer : Log}
     (acknowledging : Acknowledging batch buffer disk.log s todo)
     (shape : phase.kind = "Acknowledging" ∧ Batch.of phase = batch) :
-    Syncing phase disk unsynced snapshot up s todo late .last
+    Syncing env phase disk unsynced snapshot up s todo late .last
   | logging (logging : Logging phase disk unsynced s todo) :
-    Syncing phase disk unsynced snapshot up s todo late .entries
+    Syncing env phase disk unsynced snapshot up s todo late .entries
 
 /-- The connection is in the promised epoch, and carries the stream `s`. -/
 structure Streams (k : Connection) (s : Stream) (accepted : Int) (sentUp receivedDown : Transcripts) (c : Memory) :
@@ -166,31 +169,27 @@ structure Streams (k : Connection) (s : Stream) (accepted : Int) (sentUp receive
   offered : offered (receivedDown.on k) = some accepted
   stream : stream (sentUp.on k) (receivedDown.on k) = some s
 
-/-- The phase is in the promised epoch, and the snapshot in its batch has the fixed voters. -/
-@[path_simp] def IsInEpoch (env : Env) (phase : V) (accepted : Int) : Prop :=
-  phase.epoch = accepted ∧ (phase.kind = "Receiving" → env.MayStartWith (phase.batch.get "snapshotConfiguration"))
-
 /-- The facts that hold in all phases of `Syncing`. -/
 structure Joined (env : Env) (k : Connection) (s : Stream) (E : Expect) (p : V) (h : Host) (c : Memory) : Prop where
   linked : Linked env k E p h
   streams : Streams k s h.disk.acceptedEpoch h.sentUp h.receivedDown c
-  epoch : IsInEpoch env p.role.phase h.disk.acceptedEpoch
+  epoch : p.role.phase.epoch = h.disk.acceptedEpoch
 
 /-- The learner reads the stream `s`. -/
 inductive Follows (env : Env) (k : Connection) (s : Stream) (todo : Log) (late : List Zxid) (p : V) (h : Host)
     (c : Memory) : Prop
   | intro {E : Expect} (joined : Joined env k s E p h c)
-    (phase : Syncing p.role.phase h.disk h.unsynced h.snapshot (h.sentUp.on k) s todo late E)
+    (phase : Syncing env p.role.phase h.disk h.unsynced h.snapshot (h.sentUp.on k) s todo late E)
 
 /-- `Follows` in the last two phases. -/
 structure Adopted (env : Env) (k : Connection) (s : Stream) (todo : Log) (p : V) (h : Host) (c : Memory) : Prop
   extends Joined env k s .entries p h c, Logging p.role.phase h.disk h.unsynced s todo
 
 /-- `q` is `p` in another phase of the same epoch. -/
-@[path_simp] def IsRephased (env : Env) (q p : V) (accepted : Int) : Prop :=
-  fields q = fields p ∧ HasSameLeader q p ∧ IsInEpoch env q.role.phase accepted
+@[path_simp] def IsRephased (q p : V) (accepted : Int) : Prop :=
+  fields q = fields p ∧ HasSameLeader q p ∧ q.role.phase.epoch = accepted
 
-theorem Joined.move (joined : Joined env k s E p h c) (same : IsRephased env q p h.disk.acceptedEpoch := by path) :
+theorem Joined.move (joined : Joined env k s E p h c) (same : IsRephased q p h.disk.acceptedEpoch := by path) :
     Joined env k s E q h c :=
   ⟨joined.linked.move (same.1 ▸ joined.linked.base) same.2.1, joined.streams, same.2.2⟩
 

@@ -76,9 +76,9 @@ theorem Discovers.report {id message} (discovers : Discovers env k .last (h.rece
   refine linked.send ?_ (.done (.discovers (k := k) ⟨{ linked with }, ?_, early,
     .promised kind ⟨promise.offered, epoch.trans promise.epoch, promise.lead⟩ ?_⟩)) leader
   · rw [meaning]
-    exact ⟨unreported, ends.imp_right fun ⟨intact, same⟩ =>
+    exact ⟨unreported, promise.offered, ends.imp_right fun ⟨intact, same⟩ =>
       ⟨intact, same, (truthful intact).imp_right fun ⟨fresh, current⟩ =>
-      ⟨fresh, by simp [Host.HasPromised, Host.disks, durable], promise.offered, current⟩⟩⟩
+      ⟨fresh, by simp [Host.HasPromised, Host.disks, durable], current⟩⟩⟩
   · simp only [acks] at quiet
     simp [acks, meaning, quiet, -List.filterMap_eq_nil_iff]
   · simp only [reported] at unreported
@@ -90,9 +90,9 @@ theorem Discovers.persisted {token} (discovers : Discovers env k E (h.receivedDo
     Good env 5 (Learning env) h c (Peer.onPersisted env.config p token) := by
   have ⟨linked, quiet, early, phase⟩ := discovers
   refine .rely fun sane => persisted_good linked.base done ?_ ?_ (by rintro rfl; cases phase) Learning.defined
-  · exact fun q (role : q.role = p.role) base =>
+  · exact fun q (role : q.role = p.role) _ base =>
       .discovers ⟨linked.move base (by path [role]), quiet, early, role ▸ phase⟩
-  rintro rfl q _ role base durable -
+  rintro rfl q _ role _ base durable -
   have kind : p.role.phase.kind = "StoringAcceptedEpoch" := by cases phase with | storing kind => exact kind
   have ends : Zxid.of (History.lastZxid q.history) = last h.disk.log := base.mem.lastZxid sane.sorted
   have abstains := base.abstains

@@ -128,7 +128,8 @@ theorem Follows.receive (follows : Follows env k s [] [] p h c) (packet) :
 theorem Learning.received {message state} (learning : Learning env p h c)
     (concerns : Concerns event "Received" "leader" k.leader) (uplink : h.uplink = some k)
     (same : Message.of ⟨message, state⟩ = .of ⟨event.get "message", state⟩)
-    (voters : (event.get "message").type = "SNAP" → env.MayStartWith (event.get "message").configuration) :
+    (voters : AllowsReconfiguration env.config → (event.get "message").type = "SNAP" →
+      IsReadFrom state (event.get "message").configuration) :
     Good env 5 (Learning env) { h with
       receivedDown := h.receivedDown.push k ⟨message, state⟩
       snapshot := if (event.get "message").type = "SNAP" then state else h.snapshot } c
@@ -180,7 +181,7 @@ theorem Learning.persisted {token} (learning : Learning env p h c) (done : ∀ o
     Good env 5 (Learning env) h c (Peer.onPersisted env.config p token) := by
   cases learning with
   | connecting role kind base closed =>
-    exact persisted_good base done (fun _ same base => .start (same ▸ role) (same ▸ kind) base closed) nofun nofun
+    exact persisted_good base done (fun _ same _ base => .start (same ▸ role) (same ▸ kind) base closed) nofun nofun
       Learning.defined
   | discovers discovers => exact discovers.persisted done
   | follows follows => exact (follows.persisted done).mono fun _ _ _ => .follows
@@ -208,7 +209,7 @@ theorem Learning.isConnecting (learning : Learning env p h c) (closed : h.uplink
 
 /-- A learner obeys the contract on every event of its role. -/
 theorem Learning.handle (learning : Learning env p h c) (reports : h.MayReport env.n event h')
-    (other : IsForRole event) (fixed : env.IsFixed event) :
+    (other : IsForRole event) (settings : h.config = env.config) :
     Good env 5 (Learning env) h' c (Peer.handle env.config p event) := by
   have role := learning.role
   have leaving := learning.leaving
@@ -219,9 +220,8 @@ theorem Learning.handle (learning : Learning env p h c) (reports : h.MayReport e
     have filtered : Learning env p { h with unsynced := h.unsynced.filter ((event.get "token").int < ·.1) } c :=
       learning.change (by path) List.filter_sublist.subset fun _ => Base.filter
     walk [filtered.persisted (token := (event.get "token").int) (by simp)] given [kind]
-  | fromLeader k message state concerns uplink same =>
-    exact learning.received concerns uplink (by simp [Message.of, same, -of_entry]) fun snap enabled =>
-      (fixed.whenEnabled enabled).received snap
+  | fromLeader k message state concerns uplink same voters =>
+    exact learning.received concerns uplink (by simp [Message.of, same, -of_entry]) (settings ▸ voters)
   | dialed k concerns _ sent received closed =>
     have ⟨kind, side, source⟩ := concerns
     by_cases expected : k.leader = p.role.leader

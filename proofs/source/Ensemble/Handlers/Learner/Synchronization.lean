@@ -20,7 +20,7 @@ theorem Joined.adopt {durable then'} (joined : Joined env k s .idle p h c)
     (write : Write.of durable = [.current h.disk.acceptedEpoch] ∧ then' = .string "EpochStored" := by path)
     (changed : fields q = { fields p with current := h.disk.acceptedEpoch, incomplete := .undefined } :=
       by path [fields])
-    (same : HasSameLeader q p ∧ IsInEpoch env q.role.phase h.disk.acceptedEpoch := by path) :
+    (same : HasSameLeader q p ∧ q.role.phase.epoch = h.disk.acceptedEpoch := by path) :
     Good env 5 (Follows env k s [] []) h c (Step.persist q durable then') := by
   have ⟨linked, streams, _⟩ := joined
   refine .rely fun sane => adopt_good linked.base rfl
@@ -31,7 +31,7 @@ theorem Joined.adopt {durable then'} (joined : Joined env k s .idle p h c)
     .acknowledging acknowledging (role ▸ shape)⟩
 
 /-- The commit point divides the batch into `early` and `rest`, and the first part reaches the stream's mark. -/
-theorem Receiving.divide {log snapshot up start} (receiving : Receiving batch buffer log snapshot up s [] [])
+theorem Receiving.divide {log snapshot up start} (receiving : Receiving env batch buffer log snapshot up s [] [])
     (base : last start = s.base) (sorted : Sorted (start ++ s.entries)) (marked : s.mark.isSome) :
     ∃ early rest, buffer = early ++ rest ∧ (∃ mark ∈ s.mark, mark ≤ last (start ++ early)) ∧
       ∀ history zxid, history.get "entries" = batch.entries → Zxid.of zxid = batch.committed →
@@ -40,7 +40,7 @@ theorem Receiving.divide {log snapshot up start} (receiving : Receiving batch bu
   obtain ⟨early, rest, rfl, before, after⟩ := sorted.split batch.committed
   have ⟨mark, marked⟩ := Option.isSome_iff_exists.1 marked
   refine ⟨early, rest, rfl, ⟨mark, marked, ?_⟩, fun history zxid entries point => indexAfter_eq
-    (entries ▸ receiving.holds) sorted (by have := receiving.small; omega) (point ▸ before) (point ▸ after)⟩
+    (entries ▸ receiving.holds) sorted receiving.small (point ▸ before) (point ▸ after)⟩
   have sorted := sorted.prefix (A := start ++ early) (by simp)
   refine Zxid.le_trans (receiving.marks mark marked) (Zxid.le_trans (receiving.complete.resolve_right nofun) ?_)
   rcases receiving.member with same | ⟨entry, member, same⟩
@@ -58,9 +58,7 @@ theorem onNewLeader_good {message} (follows : Follows env k s [] [] p h c) (mark
   | logging logging => walk given [logging.kind]
   | @receiving batch buffer receiving shape =>
   obtain ⟨kind, rfl⟩ := shape
-  have ⟨linked, streams, epoch⟩ := joined
-  have streamVoters := sane.streamVoters k linked.uplink s streams.stream
-  have fixed := And.intro linked.base.static.quorums (epoch.2 kind)
+  have ⟨linked, streams, _⟩ := joined
   have accepted : (p.get "acceptedEpoch").int = h.disk.acceptedEpoch := linked.base.accepted
   have ⟨start, base, sorted, snapshot⟩ := sane.stream k linked.uplink s streams.stream
   obtain ⟨early, rest, rfl, reaches, index⟩ := receiving.divide base sorted marked
@@ -68,17 +66,17 @@ theorem onNewLeader_good {message} (follows : Follows env k s [] [] p h c) (mark
   have holds : Holds p.role.phase.batch.entries (early ++ rest) := receiving.holds
   simp only [Batch.of] at index
   have acknowledging {log} (tracks : Tracks s log rest) (ends : last log = last (start ++ early)) : Acknowledging
-      ⟨Sequence.drop early.length p.role.phase.batch.entries, .undefined, .of p.role.phase.batch.committedZxid⟩
-      rest log s [] :=
+      ⟨Sequence.drop early.length p.role.phase.batch.entries, .undefined,
+        p.role.phase.batch.get "snapshotConfiguration", .of p.role.phase.batch.committedZxid⟩ rest log s [] :=
     ⟨by simpa using holds.drop early.length, by path [receiving.small], by simpa, rfl, receiving.committed,
       ends ▸ reaches⟩
   rcases receiving.start with ⟨absent, plain, ends⟩ | ⟨present, installs, ends⟩
   · have tracks : Tracks s h.disk.log (early ++ rest) := ⟨_, List.prefix_refl _, ends, by simp [plain], by rw [entries]⟩
     have ends := last_append (l := early) (ends.trans base.symm)
     have mem := Mem.appendAll (history := p.history) linked.base.mem early
-    have unchanged : ∀ x ∈ h.disk.log ++ early, KeepsVoters env.quorums x :=
-      List.forall_mem_append.2 ⟨sane.voters, fun x member => streamVoters x (by simp [entries, member])⟩
-    walk given [accepted, absent, fixed] with
+    have starts (enabled) := linked.starts sane.sorted enabled linked.base.mem.state_prefix List.prefix_rfl
+      (linked.base.configured.committed_le enabled sane.sorted)
+    walk given [accepted, absent] with
     | Step.persist _ _ (.string "EpochStored") =>
       obtain rfl : early = [] := by path [index, holds.slice]
       exact joined.adopt (acknowledging tracks (by simpa using ends)) (by path [index])
@@ -86,7 +84,7 @@ theorem onNewLeader_good {message} (follows : Follows env k s [] [] p h c) (mark
       exact linked.write (E := .last) streams (.append tracks linked.uplink streams) mem
         (fun _ => .acknowledging (acknowledging tracks.append ends) (by path [index]))
         (by path [index, holds.slice])
-        (linked.replaced mem unchanged (by path [index, holds.slice]) (by path))
+        (linked.replaced mem starts (by simp) (by path [index, holds.slice]))
   · obtain rfl := snapshot _ installs
     have following {rule : Connection → Stream → Log → Prop} {state states}
         (holds : rule k s (h.snapshot ++ (early ++ rest))) : Following { h with state, states } c rule :=
@@ -95,9 +93,8 @@ theorem onNewLeader_good {message} (follows : Follows env k s [] [] p h c) (mark
     have tracks : Tracks s (h.snapshot ++ early) rest := ⟨_, by simp, base, by simp [installs], by simp [entries]⟩
     have label : Zxid.of (p.role.phase.batch.get "snapshot") = last h.snapshot := ends.trans base.symm
     have mem := (Mem.fromBase label present).appendAll early
-    have unchanged (x) (member : x ∈ h.snapshot ++ early) :=
-      streamVoters x (by simp [entries, installs] at member ⊢; grind)
-    walk given [accepted, present, label, fixed] with
+    have starts (enabled) := (receiving.configuration present enabled).starts (sorted.prefix (by simp)) enabled
+    walk given [accepted, present, label] with
     | Step.outcome _ _ _ =>
       refine .prepend persist_become ?_
       conv => arg -1; simp [Effect.of]
@@ -106,12 +103,12 @@ theorem onNewLeader_good {message} (follows : Follows env k s [] [] p h c) (mark
           ⟨by simp, .inr ⟨receiving.quiet, reaches⟩⟩))) mem
         (fun _ => .acknowledging (acknowledging tracks rfl) (by path [index]))
         (by path [index, holds.slice])
-        (linked.replaced mem unchanged (by path [index, holds.slice]) (by path))
+        (linked.replaced mem (⟨_, List.prefix_rfl, List.prefix_rfl, starts ·⟩) (by simp) (by path [index, holds.slice]))
 
 /-- After the epoch is durable, the learner logs the batch like proposals that have just arrived. -/
 theorem Joined.startLogging (joined : Joined env k s .idle p h c)
     (acknowledging : Acknowledging batch buffer h.disk.log s []) (durable : h.unsynced = [])
-    (current : h.disk.HasAdopted) (same : IsRephased env q p h.disk.acceptedEpoch)
+    (current : h.disk.HasAdopted) (same : IsRephased q p h.disk.acceptedEpoch)
     (kind : q.role.phase.kind = "AwaitingUptodate" ∧ Zxid.of q.role.phase.committedZxid = batch.committed) :
     Adopted env k s buffer q h c :=
   have ⟨linked, streams, epoch⟩ := joined.move same
@@ -128,9 +125,10 @@ theorem Follows.persisted {token} (follows : Follows env k s [] [] p h c) (done 
   have ⟨joined, phase⟩ := follows
   have moved {E q} (role : V.role q = p.role) (base) : Joined env k s E q h c :=
     ⟨joined.linked.move base (by path [role]), joined.streams, role ▸ joined.epoch⟩
-  refine persisted_good joined.linked.base done (fun q (role : q.role = p.role) base => ⟨moved role base, role ▸ phase⟩)
+  refine persisted_good joined.linked.base done
+    (fun q (role : q.role = p.role) _ base => ⟨moved role base, role ▸ phase⟩)
     ?_ ?_ fun h c follows => Learning.defined h c (.follows follows)
-  · rintro rfl q _ role base durable current
+  · rintro rfl q _ role _ base durable current
     obtain _ | @⟨batch, buffer, acknowledging, kind, rfl⟩ := phase
     have joined := moved role base
     have holds : Holds p.role.phase.batch.entries buffer := acknowledging.holds
@@ -142,7 +140,7 @@ theorem Follows.persisted {token} (follows : Follows env k s [] [] p h c) (done 
       refine (Good.forEach (Adopted env k s) ‹_› (by defined) (fun _ _ _ _ _ _ => ?_)
         (.inl (by path [acknowledging.small]))).mono fun _ _ _ => Adopted.follows
       walk [onProposal_good]
-  · rintro rfl q zxids (role : q.role = p.role) base durable
+  · rintro rfl q zxids (role : q.role = p.role) _ base durable
     obtain _ | _ | logging := phase
     have adopted : Adopted env k s [] q h c := ⟨moved role base, role ▸ logging⟩
     walk [adopted.reply, Adopted.follows] given [adopted.linked.role, durable]
@@ -156,7 +154,7 @@ theorem onUptodate_good (follows : Follows env k s [] [] p h c) (sent : s.isUpTo
   cases phase with
   | receiving _ shape | acknowledging _ shape => walk given [shape.1]
   | logging logging =>
-    have serves {q} (same : IsRephased env q p h.disk.acceptedEpoch) (kind : q.role.phase.kind = "Broadcasting") :
+    have serves {q} (same : IsRephased q p h.disk.acceptedEpoch) (kind : q.role.phase.kind = "Broadcasting") :
       Adopted env k s [] q h c := ⟨joined.move same, { logging with kind := .inr ⟨kind, sent⟩ }⟩
     walk [deliverUpTo_good, Adopted.reply (todo := []), Adopted.follows, serves, checkMembership_good]
       given [logging.kind, joined.epoch]
