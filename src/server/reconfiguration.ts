@@ -29,9 +29,12 @@ import type { Server, Turn } from './state.js'
 
 const isEnabled = ({ core }: ServerConfig): boolean => core.reconfiguration === 'Enabled'
 
-/** Returns the entry, annotated with the configuration that its transaction proposes, if any. */
-export const withConfiguration = (config: ServerConfig, entry: Entry<Transaction>): Entry<Transaction> => {
-  if (entry.configuration !== undefined || !isEnabled(config)) return entry
+/**
+ * Returns the entry, annotated with the configuration that its transaction proposes, if any. A core without
+ * reconfiguration ignores the annotation, but the theorem needs the same entries on all servers.
+ */
+export const withConfiguration = (entry: Entry<Transaction>): Entry<Transaction> => {
+  if (entry.configuration !== undefined) return entry
   const configuration = configurationOf(entry.transaction)
   return configuration === undefined ? entry : { ...entry, configuration }
 }
@@ -70,14 +73,10 @@ export const newLeaderPacket = ({ config, server: { peer } }: Turn, message: Mes
 
 /** Adds the configurations of the snapshot and of the log entries to the state recovered from disk. RECFG-3. */
 export const withRecoveredConfigurations = (
-  config: ServerConfig,
   durable: DurableState<Transaction>,
   snapshot: Database,
 ): DurableState<Transaction> => {
-  if (!isEnabled(config)) return durable
-  const entries = Sequences.fromArray(
-    Sequences.toArray(durable.entries).map((entry) => withConfiguration(config, entry)),
-  )
+  const entries = Sequences.fromArray(Sequences.toArray(durable.entries).map(withConfiguration))
   const configuration = replicatedIn(snapshot)
   return configuration === undefined ? { ...durable, entries } : { ...durable, entries, configuration }
 }

@@ -203,7 +203,7 @@ const handle = (turn: Turn, event: ServerEvent): void => {
 /** Loads the state recovered from disk and starts the core, unless the log holds an unparsable configuration. */
 const onStarted = (turn: Turn, event: Extract<ServerEvent, { readonly kind: 'Started' }>): void => {
   const { server, config } = turn
-  const durable = withRecoveredConfigurations(config, event.durable, event.database)
+  const durable = withRecoveredConfigurations(event.durable, event.database)
   server.database = withConfigurationNode(config, event.database)
   server.lastProcessed = Sequences.at(durable.entries, (durable.delivered ?? 0) - 1)?.zxid ?? durable.base
   server.deliveredSinceSnapshot = countTowardSnapshot(config, event.applied, event.appliedBytes ?? 0)
@@ -270,7 +270,7 @@ const onPacket = (turn: Turn, from: ServerId, side: ConnectionSide, packet: Pack
           kind: 'Received',
           from,
           side,
-          message: { ...packet, entry: withConfiguration(turn.config, packet.entry) },
+          message: { ...packet, entry: withConfiguration(packet.entry) },
         })
   }
 }
