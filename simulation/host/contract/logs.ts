@@ -78,6 +78,9 @@ export const entriesAfter = (log: Log, zxid: Zxid): readonly Entry<Transaction>[
   return entries.reverse()
 }
 
+export const lastReconfiguration = (log: Log): Entry<Transaction> | undefined =>
+  entriesAfter(log, Zxids.ZERO).findLast(({ transaction }) => transaction.record.type === 'reconfig')
+
 /** Returns whether the database is the result of applying the log. The digest covers the tree, but no sessions. */
 export const isStateOf = (database: Database, { state }: Log): boolean =>
   Zxids.equals(database.lastProcessed, state.lastProcessed) &&

@@ -1,14 +1,21 @@
-/** Checks that one process executes all effects in order (rule 2), and applies exactly what is delivered (rule 6). */
-import type { Effect } from '../../../src/core/effect.js'
+/**
+ * Checks that one process executes all effects in order (rule 2), and applies exactly what is delivered (rule 6).
+ * It must also give its core the configuration of each state that it loads (rules 1 and 5).
+ */
+import type { Configuration } from '../../../src/core/configuration.js'
+import type { DurableState, Effect } from '../../../src/core/effect.js'
+import { isEnabled } from '../../../src/core/membership.js'
 import * as Sequences from '../../../src/core/sequence.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
+import { configurationOf } from '../../../src/service/configuration/data.js'
 import type { Transaction } from '../../../src/service/transaction.js'
+import { isSameValue } from '../../world/equality.js'
 import { isCorePacket } from '../../world/machines/node.js'
 import type { CoreStep, HostHooks, HostStep } from '../observe.js'
 import type { Context } from './context.js'
 import type { Log } from './logs.js'
-import { isStateOf, upTo } from './logs.js'
+import { isStateOf, lastReconfiguration, upTo } from './logs.js'
 
 type AnyEffect = Effect<Transaction> | ServerEffect
 
@@ -45,6 +52,7 @@ export class StepCheck implements HostHooks {
     this.last = step
     this.executed = 0
     for (const each of step.core) this.follow(each)
+    if (isEnabled(step.config.core)) for (const each of step.core) this.checkConfiguration(each)
     for (const effect of step.effects) this.match(effect)
     this.checkStateMachine(step)
   }
@@ -59,10 +67,7 @@ export class StepCheck implements HostHooks {
     const { logs } = this.context
     if (event.kind === 'Connected' || event.kind === 'Disconnected')
       this.postponed.delete(`${event.side} ${event.from}`)
-    if (event.kind === 'Started') {
-      const { base, delivered = 0, entries } = event.durable
-      this.deliver(logs.endingAt(Sequences.at(entries, delivered - 1)?.zxid ?? base))
-    }
+    if (event.kind === 'Started') this.deliver(logs.endingAt(lastApplied(event.durable)))
     for (const effect of effects) {
       if (effect.kind === 'Deliver') this.deliver(logs.extend(this.delivered, effect.entry))
       if (effect.kind === 'InstallSnapshot') this.deliver(logs.endingAt(effect.zxid))
@@ -72,6 +77,15 @@ export class StepCheck implements HostHooks {
       queue.push({ effect, delivered: this.delivered })
       this.postponed.set(channel, queue)
     }
+  }
+
+  private checkConfiguration({ event }: CoreStep): void {
+    const { logs, report } = this.context
+    if (event.kind === 'Started' && !isReadFrom(logs.endingAt(lastApplied(event.durable)), event.durable.configuration))
+      report('HOST-1', 'starts with a configuration that is not the last one that it has applied')
+    if (event.kind !== 'Received' || event.message.type !== 'SNAP') return
+    if (!isReadFrom(logs.endingAt(event.message.zxid), event.message.configuration))
+      report('HOST-5', 'reports a SNAP with a configuration that is not the last one in its history')
   }
 
   /** Checks the conclusion of the theorem: of any two delivered logs, one is a prefix of the other. */
@@ -108,6 +122,16 @@ export class StepCheck implements HostHooks {
     if (!isUnchanged && !isStateOf(database, applied))
       report('HOST-6', `has a state machine that is not the result of its deliveries up to ${Zxids.show(applied.zxid)}`)
   }
+}
+
+const lastApplied = ({ base, delivered = 0, entries }: DurableState<Transaction>): Zxids.Zxid =>
+  Sequences.at(entries, delivered - 1)?.zxid ?? base
+
+/** Returns whether the configuration has the zxid and quorums of the log's last reconfiguration, or both are absent. */
+const isReadFrom = (log: Log | undefined, configuration: Configuration | undefined): boolean => {
+  const entry = log && lastReconfiguration(log)
+  const quorums = entry && configurationOf(entry.transaction)?.quorums
+  return isSameValue(configuration?.version, entry?.zxid) && isSameValue(configuration?.quorums, quorums)
 }
 
 /** A SNAP must carry the state of the entries that the core had delivered when it sent the message. */

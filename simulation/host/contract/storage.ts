@@ -11,7 +11,7 @@ import type { HostHooks, HostStep } from '../observe.js'
 import type { Server } from '../server.js'
 import { type Context, harmOf, isTampered } from './context.js'
 import type { Copies } from './copies.js'
-import { entriesAfter, upTo } from './logs.js'
+import { entriesAfter, lastReconfiguration, upTo } from './logs.js'
 import type { Recovered } from './promised-disk.js'
 import { afterWrite, diskOf, findBrokenPromise, findMisreportedLoss, latest } from './promised-disk.js'
 
@@ -72,8 +72,7 @@ export class StorageCheck implements HostHooks {
   private checkConfiguration(version: Zxid): void {
     const { ensemble, promised, report } = this.context
     if (ensemble.isStatic) return
-    const entries = entriesAfter(promised.durable.log, Zxids.ZERO)
-    const logged = entries.findLast(({ transaction }) => transaction.record.type === 'reconfig')?.zxid ?? Zxids.ZERO
+    const logged = lastReconfiguration(promised.durable.log)?.zxid ?? Zxids.ZERO
     if (!Zxids.equals(version, logged))
       report('RECFG-3', `starts with the configuration ${Zxids.show(version)} instead of ${Zxids.show(logged)}`)
   }

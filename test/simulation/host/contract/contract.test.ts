@@ -11,6 +11,8 @@ import * as Zxids from '../../../../src/core/zxid.js'
 import type { ServerConfig } from '../../../../src/server/config.js'
 import type { ServerEffect } from '../../../../src/server/effect.js'
 import type { ServerEvent } from '../../../../src/server/event.js'
+import { configurationIn } from '../../../../src/service/configuration/data.js'
+import { renderConfigurationText } from '../../../../src/service/configuration/text.js'
 import * as Databases from '../../../../src/service/database.js'
 import { above, below, onEvents, withFiles, withSockets } from '../tampering.js'
 
@@ -305,6 +307,26 @@ describe('the rule for lost disks', { tags: 'gate' }, () => {
     expect(violation).toMatchObject({ clause: 'HOST-8', what: expect.stringContaining(text) })
   })
 
+  it('reports HOST-8 only for a blank vote after a reconfiguration', async () => {
+    const grow: HostCommand = { kind: 'setMembers', voters: [1, 2, 3, 4], observers: [] }
+    const commands = [start(4), grow, { ...wait, ms: 5000 }, wipe, stop(3), start(1), wait]
+    const changes = { settings: [], joiners: 1, commands }
+    expect([await verdictOf(blanksVotes, changes), await verdictOf(undefined, changes)]).toEqual(['HOST-8', 'held'])
+  })
+
+  it('reports HOST-8 if an early joiner receives votes without the voters of the founders', async () => {
+    const changes = { settings: [], joiners: 1, hasEarlyJoiners: true, commands: [] } as const
+    const dropsHints = above(({ step }) => ({
+      step: (config, server, event, now) => {
+        if (event.kind !== 'Notified' || server.peer.self !== 4) return step(config, server, event, now)
+        const { configuration: _, ...notification } = event.notification
+        return step(config, server, { ...event, notification }, now)
+      },
+    }))
+    // With some seeds, the election ends before the joiner connects.
+    expect(await findingOf(dropsHints, changes)).toBe('HOST-8')
+  })
+
   it('holds if a damaged server does not report how much of its history is readable', async () => {
     expect((await runAfter(damage, onStart(2, { loss: { kind: 'Unknown' } }))).violation).toBeUndefined()
   })
@@ -348,4 +370,35 @@ it('reports RECFG-3 only if a restart loses the configuration in the snapshot', 
     database: Databases.withConfigurationText(event.database, '', Zxids.ZERO),
   }))
   expect([await verdictOf(losesVoters, changes), await verdictOf(undefined, changes)]).toEqual(['RECFG-3', 'held'])
+})
+
+describe('the configuration of a loaded state', { tags: 'gate' }, () => {
+  const commands = [write, write, stop(1), start(1), check, { kind: 'replaceData', server: 1 } as const, check]
+  const changes = { settings: ['snapCount=5'], commands }
+
+  /** Drops a voter, but keeps the version. */
+  const misread = (database: Databases.Database): Databases.Database => {
+    const stored = configurationIn(database)
+    if (stored === undefined) return database
+    const text = renderConfigurationText({ ...stored, members: stored.members.slice(0, -1) })
+    return Databases.withConfigurationText(database, text, stored.version)
+  }
+  const misreadsOwn = onRestart((event) => ({ ...event, database: misread(event.database) }))
+  const misreadsSnap = onEvents((event) =>
+    event.kind === 'Received' && event.packet.type === 'SNAP'
+      ? { ...event, packet: { ...event.packet, snapshot: misread(event.packet.snapshot) } }
+      : event,
+  )
+
+  it.each([
+    ['HOST-1', 'Started', misreadsOwn],
+    ['HOST-5', 'SNAP', misreadsSnap],
+  ])('reports %s if %s has the wrong voters', async (clause, _, patch) => {
+    const { violation } = await runHostSchedule({ ...schedule, ...changes }, patch)
+    expect(violation).toMatchObject({ clause, what: expect.stringContaining('with a configuration') })
+  })
+
+  it('holds if both have the stored voters', async () => {
+    expect(await verdictOf(undefined, changes)).toBe('held')
+  })
 })
