@@ -43,7 +43,7 @@ export const verdictOf = (member: ServerId, port: string, outcome: Outcome, expe
   const { admission, id } = outcome.response
   if (id !== member) return broken('Unreachable', `server ${id} responds at this address`)
   if (admission === 'NotMember') return broken('NotMember', "the peer's configuration does not list this server")
-  return admission === 'Refused' ? broken('Refused', "the peer rejects this server's address or certificate") : WORKS
+  return admission === 'Refused' ? broken('Refused', "the peer rejects this server's certificate") : WORKS
 }
 
 const STATES = {

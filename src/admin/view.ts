@@ -116,7 +116,7 @@ export interface FailoverPath {
    * - `Untested`: no test has ended yet. A server tests its paths only while it serves.
    * - `Unresolved`: the member's name does not resolve.
    * - `Unreachable`: a port accepts no connection, the member does not respond, or another server has its address.
-   * - `Refused`: the TLS handshake fails, or the member rejects this server's certificate or source address.
+   * - `Refused`: the TLS handshake fails, or the member rejects this server's certificate.
    * - `NotMember`: the member's configuration does not list this server.
    */
   readonly state: 'Works' | 'Untested' | 'Unresolved' | 'Unreachable' | 'Refused' | 'NotMember'

@@ -170,7 +170,6 @@ export const choice = <const A>(
 })
 
 export const trueOrFalse = choice<boolean>({ true: true, false: false })
-export const yesOrNo = choice<boolean>({ yes: true, no: false })
 
 /** A boolean system property. A value other than `true` or `false` is treated as false, with a warning. */
 export const booleanProperty: Syntax<boolean> = {

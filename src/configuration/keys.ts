@@ -35,7 +35,6 @@ import {
   subsetOf,
   trueOrFalse,
   urlPath,
-  yesOrNo,
 } from './codecs.js'
 
 interface Details {
@@ -314,9 +313,6 @@ const ensembleKeys = (key: Key) => ({
   quorumListenOnAllIPs: key('quorumListenOnAllIPs', trueOrFalse, false, {
     description: 'Bind the quorum and election ports to all addresses.',
   }),
-  membersFromAnywhere: key('membersMayComeFromAnyAddress', yesOrNo, false, {
-    description: 'Accept peers without checking their source address. Not in Apache ZooKeeper.',
-  }),
   leaderServes: key('leaderServes', changedOnlyBy('no'), true, {
     description: 'Accept clients while this server is the leader.',
   }),
@@ -396,11 +392,6 @@ const transportKeys = (key: Key) => ({
   serversMaySpeakEither: key('portUnification', trueOrFalse, false, {
     description: 'Accept both plaintext and TLS from other servers.',
   }),
-  membersProveTheirHost: key('memberCertificatesMustNameTheirHost', yesOrNo, false, {
-    description:
-      'Require the certificate of server N to match the host in `server.N`. Needs `sslQuorum`. Not in Apache ' +
-      'ZooKeeper.',
-  }),
   clientTls: {
     isReloaded: key('client.certReload', booleanProperty, false, {
       description: 'Reload the `ssl.*` files when they change.',
@@ -433,10 +424,11 @@ const tlsKeys = (key: Key, prefix: TlsSettings['prefix']) => ({
     description: 'Whether a client certificate is required (`need`), optional (`want`) or not requested (`none`).',
   }),
   verifiesHost: key(`${prefix}hostnameVerification`, booleanProperty, true, {
-    description: 'On outgoing connections, verify the host name against the subjectAltName of the peer’s certificate.',
+    description: 'Require the certificate of a server to have its host in subjectAltName.',
   }),
-  verifiesClientHost: key(`${prefix}clientHostnameVerification`, booleanProperty, false, {
-    description: 'On incoming connections, verify the source IP address against the certificate, without a DNS lookup.',
+  verifiesClientHost: key(`${prefix}clientHostnameVerification`, booleanProperty, prefix === 'ssl.quorum.', {
+    description:
+      'Require the certificate of a client to have its source IP address. For `ssl.quorum.*`, see [TLS details](#tls-details).',
   }),
   usesRevocationLists: key(`${prefix}crl`, booleanProperty, false, {
     description: 'Reject revoked certificates. The trust store must be a PEM file with a revocation list for each CA.',

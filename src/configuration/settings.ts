@@ -28,7 +28,9 @@ export const settingsOf = (
   const { adminServer, dataDir, tickTimeMs } = values
   const voters = ensemble.members.filter(({ role }) => role === 'participant').length
   const standalone = ensemble.members.length === 0 || (voters === 1 && membership.standaloneEnabled)
-  const quorumTls = tlsOf(values.quorumTls)
+  const { verifiesClientHost, verifiesHost } = values.quorumTls
+  // A peer's certificate is compared with its server line instead of its source address.
+  const quorumTls: TlsSettings = { ...tlsOf(values.quorumTls), verifiesClientHost: false }
   const maxTicks = Math.floor(MAX_INT / tickTimeMs)
   return {
     ...values,
@@ -43,6 +45,8 @@ export const settingsOf = (
     secureClientAddress: listenAddressOf(values.secureClientAddress),
     clientTls: values.secureClientAddress.port !== 0 || values.clientsMaySpeakTls ? tlsOf(values.clientTls) : undefined,
     quorumTls: !standalone && (values.serversSpeakTls || values.serversMaySpeakEither) ? quorumTls : undefined,
+    /** Whether the certificate of an incoming peer must name the host of the member that it claims to be (EDGE-1). */
+    membersProveTheirHost: values.serversSpeakTls && verifiesHost && verifiesClientHost,
     initLimit: Math.min(values.initLimit, maxTicks),
     syncLimit: Math.min(values.syncLimit, maxTicks),
     leaderSyncLimit: Math.min(values.leaderSyncLimit, maxTicks),
@@ -98,7 +102,7 @@ const storeOf = ({ path, ...passwords }: Values['clientTls']['keyStore']): Store
  */
 const adminServerOf = ({ https, isEnabled: _, ...admin }: Values['adminServer'], quorumTls: TlsSettings) => {
   const clientAuth = https.needsClientAuth ? 'need' : 'none'
-  const tls: TlsSettings = { ...quorumTls, clientAuth, verifiesClientHost: false }
+  const tls: TlsSettings = { ...quorumTls, clientAuth }
   return { ...admin, maySpeakPlaintext: !https.isRequired, tls: https.isRequired || https.isAllowed ? tls : undefined }
 }
 
@@ -195,7 +199,7 @@ const checkObservers = ({ ensemble: { members }, standalone }: Settings, { error
 
 /** Reports incomplete TLS settings. */
 const checkStores = (settings: Settings, { error, warn }: Report): void => {
-  const { adminServer, clientTls, membersProveTheirHost, quorumTls, serversSpeakTls } = settings
+  const { adminServer, clientTls, quorumTls } = settings
   // Quorum TLS needs every file that the admin server needs, so the quorum check also covers the admin server.
   for (const tls of [clientTls, quorumTls ?? adminServer?.tls]) {
     if (tls === undefined) continue
@@ -207,13 +211,6 @@ const checkStores = (settings: Settings, { error, warn }: Report): void => {
       error('Missing', key, REQUIRED, 'specify a file with the trusted CA certificates')
     else if (tls.clientAuth === 'want') warn(key, 'no trust store is set, so no client certificate is trusted')
   }
-  if (membersProveTheirHost && !(serversSpeakTls && quorumTls?.verifiesHost !== false))
-    error(
-      'Conflict',
-      'memberCertificatesMustNameTheirHost',
-      'this key requires TLS between servers with host name verification',
-      'add sslQuorum=true, and remove ssl.quorum.hostnameVerification',
-    )
 }
 
 /** Warns about settings that can lose data or that disable access control. */

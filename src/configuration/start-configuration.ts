@@ -120,7 +120,7 @@ export const warningsOf = (
     warn(
       weakKey,
       'a host that reaches the quorum and election ports can impersonate a member and destroy acknowledged writes; ' +
-        'require mutual TLS (sslQuorum=true, portUnification=false, ssl.quorum.clientAuth=need), see SECURITY.md',
+        'use a firewall, or require mutual TLS (sslQuorum=true, portUnification=false, ssl.quorum.clientAuth=need), see SECURITY.md',
     )
   return warnings
 }

@@ -2,7 +2,7 @@
  * Admits peers to the quorum and election ports based on membership. EDGE-1, RECFG-10.
  *
  * Peer ids are not authenticated. A server is a non-member if it is not listed in any configuration. A non-member is
- * admitted only if reconfiguration is enabled, and never replaces a member. The network layer checks source addresses.
+ * admitted only if reconfiguration is enabled. The network layer checks the host in a certificate.
  */
 import type { Configuration, ServerId } from '../core/configuration.js'
 import * as Zxids from '../core/zxid.js'

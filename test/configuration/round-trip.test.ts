@@ -41,7 +41,6 @@ const lines = fc.record<Record<string, Entry[1]>>({
   'snapshot.compression.method': fc.constantFrom('', 'gz', 'snappy'),
   forceSync: fc.constantFrom('yes', 'no'),
   skipACL: fc.constantFrom('yes', 'no'),
-  membersMayComeFromAnyAddress: fc.constantFrom('yes', 'no'),
   secureClientPort: fc.constant(2281),
   secureClientPortAddress: fc.constantFrom(undefined, '::1', '[::]', 'example.org'),
   sslQuorum: fc.boolean(),

@@ -61,14 +61,17 @@ describe('TLS between servers', () => {
     ])
   })
 
-  it('must be on, with host name verification, to use memberCertificatesMustNameTheirHost', () => {
-    const bound = 'memberCertificatesMustNameTheirHost=yes\n'
-    const conflict = 'Conflict zoo.cfg:7 memberCertificatesMustNameTheirHost'
-    expect(errorsOf(bound)).toEqual([problem(conflict, 'sslQuorum=true')])
-    expect(errorsOf(`${bound}sslQuorum=true\n${STORES}ssl.quorum.hostnameVerification=false`)).toEqual([
-      problem(conflict, 'ssl.quorum.hostnameVerification'),
-    ])
-    expect(settingsOf(`${bound}sslQuorum=true\n${STORES}`).settings.membersProveTheirHost).toBe(true)
+  it.each([
+    ['', true],
+    ['portUnification=true', true],
+    ['ssl.quorum.clientHostnameVerification=true', true],
+    ['ssl.quorum.clientHostnameVerification=false', false],
+    ['ssl.quorum.hostnameVerification=false', false],
+  ])('with the line "%s", verifies the host of a member (%s), and never its source address', (line, isVerified) => {
+    expect(settingsOf(`sslQuorum=true\n${STORES}${line}`).settings).toMatchObject({
+      membersProveTheirHost: isVerified,
+      quorumTls: { verifiesClientHost: false },
+    })
   })
 })
 

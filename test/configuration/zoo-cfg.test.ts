@@ -53,7 +53,6 @@ const DEFAULTS: Settings = {
   trustsEmptySnapshot: false,
   snapshotCompression: 'none',
   leaderServes: true,
-  membersFromAnywhere: false,
   skipAcl: false,
   localSessions: 'Disabled',
   readOnlyMode: false,
@@ -244,10 +243,6 @@ describe('zoo.cfg', () => {
     [
       ['dataDir=/d', 'standaloneEnabled=maybe'],
       problem('Invalid zoo.cfg:2 standaloneEnabled', 'maybe', 'true', 'false'),
-    ],
-    [
-      ['dataDir=/d', 'membersMayComeFromAnyAddress=true'],
-      problem('Invalid zoo.cfg:2 membersMayComeFromAnyAddress', 'true', 'yes', 'no'),
     ],
     [['dataDir=/d', 'reconfigEnabled=yes'], problem('Invalid zoo.cfg:2 reconfigEnabled', 'yes', 'true', 'false')],
     [['dataDir=/d', 'dynamicConfigFile=/z.dynamic.1'], problem('Invalid zoo.cfg:2 dynamicConfigFile')],

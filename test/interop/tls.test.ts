@@ -53,7 +53,7 @@ describe('an ensemble with quorum TLS', () => {
 
   it('rejects a server with another host’s certificate until it reloads a matching one', async () => {
     const authority = new Authority(temporaryDirectory())
-    const lines = { memberCertificatesMustNameTheirHost: 'yes', sslQuorumReloadCertFiles: true }
+    const lines = { sslQuorumReloadCertFiles: true }
     const ensemble = await makeSecureEnsemble(authority, { hasDistinctAddresses: true }, lines)
     const third = ensemble.server(3)
     const store = authority.issue({ names: 'IP:127.0.0.2' })

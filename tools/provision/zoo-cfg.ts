@@ -37,7 +37,6 @@ export const secureZooCfg = (
     'ssl.quorum.keyStore.location': join(SERVER_FILES.own),
     'ssl.quorum.trustStore.location': join(SERVER_FILES.authority),
     sslQuorumReloadCertFiles: true,
-    memberCertificatesMustNameTheirHost: 'yes',
     'X509AuthenticationProvider.superUser': ADMIN,
     'admin.serverPort': admin ?? 0,
     // Like the admin server, the metrics endpoint accepts only local connections.

@@ -17,6 +17,8 @@ export interface Transport {
 
 /** The remote end of a TLS connection. It may have no verified certificate. */
 export interface TlsPeer {
+  /** Returns whether the peer has presented a trusted certificate. */
+  readonly hasCertificate: () => boolean
   /** Returns the subject of the verified certificate in the format that ACLs use, or undefined if there is none. */
   readonly subject: () => string | undefined
   /** Returns a verified server certificate from `zab init`, or undefined for any other certificate. */

@@ -20,7 +20,7 @@ import { FrameSplitter } from '../../wire/frame.js'
 import { assert } from '../runtime/assert.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
 import { type Address, isWildcard, parseAddress, roundRobin, showAddress } from './address.js'
-import { type AdmissionControl, PeerAdmission, type PeerAdmissionOptions, type Readmission } from './admission.js'
+import { PeerAdmission, type PeerAdmissionOptions, type Readmission } from './admission.js'
 import { Connection, type ConnectionOptions, isLoss, malformed } from './connection.js'
 import type { Socket } from '../host/socket.js'
 import { type Reason, showReason } from '../../server/reason.js'
@@ -31,7 +31,6 @@ export interface ElectionPortOptions extends PeerAdmissionOptions {
   readonly address: Address
   /** Called for each received frame. The payload buffer may be reused after the call. */
   readonly received: (from: ServerId, payload: Uint8Array) => void
-  readonly admissionControl: Pick<AdmissionControl, 'check' | 'prefetch'>
   readonly turn: LoopTurn
   readonly log: EndingLog
 }
@@ -65,9 +64,6 @@ class Peer {
   isUnreachable = false
   /** True if the peer closed its last link without sending a message. */
   wasSilent = false
-  /** The timer and the number of attempts of `scheduleRedial` since the last link. */
-  redialTimer: NodeJS.Timeout | undefined
-  redials = 0
 
   constructor(readonly id: ServerId) {}
 
@@ -90,7 +86,6 @@ class Peer {
     const { dialling } = this
     this.dialling = undefined
     dialling?.close(reason)
-    clearTimeout(this.redialTimer)
     for (const link of this.links) this.drop(link, reason)
   }
 }
@@ -161,7 +156,7 @@ export class ElectionPort {
       const { handshake, length } = decoded.right
       const tester = testerOf(handshake.id)
       if (tester !== undefined) return this.admission.respondToTest(connection, tester)
-      if (this.admission.admit(connection, handshake.id) === 'Refused') return this.scheduleRedial(handshake.id)
+      if (this.admission.admit(connection, handshake.id) === 'Refused') return
       if (!this.isMember(handshake.id)) this.addNonMember(handshake.id, handshake.addresses)
       const peer = this.peerOf(handshake.id)
       const readmit = this.admission.readmission(peer.id)
@@ -247,7 +242,6 @@ export class ElectionPort {
     peer.links.add(link)
     peer.isUnreachable = false
     peer.hasRequestedLink = false
-    peer.redials = 0
     peer.markAlive()
     // Apache ZooKeeper never replaces a silent link, so this end must keep it alive and notice its loss.
     connection.socket.setKeepAlive?.(true, this.options.limits.intervalMs)
@@ -319,28 +313,6 @@ export class ElectionPort {
       if (!peer.isUnreachable) log.info(text, 'election-link.unreachable')
       peer.isUnreachable = true
     }
-  }
-
-  /**
-   * Repeatedly dials a member whose incoming connection was refused, until a link exists.
-   *
-   * A member that restarts at a new address is refused until DNS is updated. By then the member retries only once per
-   * minute (ELEC-11), so this server initiates the connection instead. The number of attempts is limited, because each
-   * attempt can trigger another refused connection.
-   */
-  private scheduleRedial(server: ServerId): void {
-    if (this.isStopped || server === this.options.self || !this.isMember(server)) return
-    const peer = this.peerOf(server)
-    if (peer.redialTimer !== undefined || peer.links.size > 0) return
-    const { limits } = this.options
-    if (peer.redials * limits.intervalMs >= limits.addressWaitMs) return
-    peer.redialTimer = setTimeout(() => {
-      peer.redialTimer = undefined
-      peer.redials += 1
-      this.options.admissionControl.prefetch([server])
-      if (peer.isIdle) this.dial(peer)
-      this.scheduleRedial(server)
-    }, limits.intervalMs)
   }
 }
 

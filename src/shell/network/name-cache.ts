@@ -11,11 +11,8 @@ import ipaddr from 'ipaddr.js'
 import type { Limits } from '../../configuration/limits.js'
 import type { Log } from '../runtime/log.js'
 import { waitAtMost } from '../runtime/wait.js'
-import { codeOf } from '../runtime/problem.js'
+import { codeOf, problemOf } from '../runtime/problem.js'
 import type { Lookup } from '../host/socket.js'
-
-/** A name is `Resolving` until its first lookup ends, and then `Unresolvable` until a lookup succeeds. */
-export type Ips = readonly string[] | 'Resolving' | 'Unresolvable'
 
 export interface NameCacheOptions {
   /** Returns the hosts of all members. Other names are not cached, because any peer can advertise them. */
@@ -36,7 +33,8 @@ interface Refresh {
 }
 
 class Entry {
-  ips: Ips = 'Resolving'
+  /** Empty until a lookup succeeds. */
+  ips: readonly string[] = []
   refreshedAtMs = -Infinity
   wasSlow = false
   /** The outcome of the last lookup. `NotFound` means that the resolver has denied the name. */
@@ -71,7 +69,7 @@ export class NameCache {
   }
 
   /** Returns the known addresses of a member's host without waiting. Refreshes them at most once per second. */
-  readonly ipsOf = (host: string): Ips => {
+  readonly ipsOf = (host: string): readonly string[] => {
     if (isIpAddress(host)) return [host]
     const entry = this.entryOf(host)
     if (this.options.nowMs() - entry.refreshedAtMs >= this.options.limits.intervalMs) this.refresh(host, entry)
@@ -86,7 +84,7 @@ export class NameCache {
     const { endedOrSlow, result } = this.refresh(host, entry)
     await endedOrSlow
     const isRemoved = entry.outcome === 'NotFound' && (await this.canResolvePeer())
-    return typeof entry.ips === 'string' || isRemoved ? result : entry.ips
+    return entry.ips.length === 0 || isRemoved ? result : entry.ips
   }
 
   /** Returns whether some peer's name resolves. A broken name server may deny all names. */
@@ -125,9 +123,8 @@ export class NameCache {
       return entry.ips
     } catch (error) {
       entry.outcome = codeOf(error) === 'ENOTFOUND' ? 'NotFound' : 'Failed'
-      if (entry.ips !== 'Resolving') throw error
-      entry.ips = 'Unresolvable'
-      log.warn(`cannot resolve ${host}; accepting this member from any address`, 'host.unresolved')
+      const isFirstLookup = entry.refreshedAtMs === -Infinity
+      if (isFirstLookup) log.warn(`cannot resolve ${host}: ${problemOf(error)}`, 'host.unresolved')
       throw error
     } finally {
       entry.refreshedAtMs = nowMs()

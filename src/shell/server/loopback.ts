@@ -6,18 +6,15 @@ import type { NameCache } from '../network/name-cache.js'
 
 /** Returns the cause and the remedy if the election port is bound only to loopback, and a member is known to be remote. */
 export const describeLoopback = (
-  { ensemble, membersFromAnywhere, self }: StartConfiguration,
+  { ensemble, self }: StartConfiguration,
   election: Listener | undefined,
   names: Pick<NameCache, 'ipsOf'>,
 ): string | undefined => {
   const own = ensemble.members.find(({ id }) => id === self)
   if (own === undefined || election?.hosts.every(isLoopbackHost) !== true) return undefined
-  // A sidecar proxy may forward to an explicit loopback address.
-  if (membersFromAnywhere && isLoopbackHost(own.host)) return undefined
-  const remote = ensemble.members.find(({ host, id }) => {
-    const ips = id === self ? [] : names.ipsOf(host)
-    return typeof ips !== 'string' && ips.some((ip) => !isLoopbackHost(ip) && !isWildcardHost(ip))
-  })
+  const remote = ensemble.members.find(
+    ({ host, id }) => id !== self && names.ipsOf(host).some((ip) => !isLoopbackHost(ip) && !isWildcardHost(ip)),
+  )
   return remote === undefined
     ? undefined
     : `server ${remote.id} cannot connect to this server, because ${own.host} resolves to the loopback address ` +

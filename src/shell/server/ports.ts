@@ -7,7 +7,7 @@ import { hasJustLostLease } from '../../server/sessions.js'
 import { peerListenAddresses, type StartConfiguration } from '../../configuration/start-configuration.js'
 import type { Host } from '../host.js'
 import { type Address, type AddressesOf, memberAddresses } from '../network/address.js'
-import { makeAdmissionControl } from '../network/admission.js'
+import { makeAdmissionCheck } from '../network/admission.js'
 import { ClientPort, type ClientPortOptions } from '../network/client-port.js'
 import { ElectionPort } from '../network/election-port.js'
 import { listen, type Listener, listenWithRetry } from '../network/listener.js'
@@ -65,16 +65,14 @@ export const makePorts = (context: PortsContext): ServerPorts => {
   const member = ensemble.members.find(({ id }) => id === self)
   const addresses = memberAddresses(() => knownConfigurations(context))
   const names = startNameCache(context, addresses('quorumPort'))
-  const admissionControl = makeAdmissionControl({
+  const checkAdmission = makeAdmissionCheck({
     addressesOf: addresses('quorumPort'),
     allowsNonMembers: config.core.reconfiguration === 'Enabled',
-    fromAnywhere: configuration.membersFromAnywhere,
-    requiresHostCertificate: configuration.membersProveTheirHost,
-    ipsOf: names.ipsOf,
+    verifiesHost: configuration.membersProveTheirHost,
   })
   // An incoming peer must identify itself within three ticks. A short tick must not exclude a busy or distant peer.
   const handshakeTimeoutMs = Math.max(3 * configuration.tickTimeMs, MIN_HANDSHAKE_TIMEOUT_MS)
-  const peers = { ...shared, transport: transports.servers, lookup: names.lookup, admissionControl, handshakeTimeoutMs }
+  const peers = { ...shared, transport: transports.servers, lookup: names.lookup, checkAdmission, handshakeTimeoutMs }
   const election = new ElectionPort({
     ...peers,
     address: { host: member?.host ?? LOOPBACK, port: member?.electionPort ?? 0 },

@@ -1,7 +1,7 @@
 // Tests election links over loopback, with both correct and misbehaving peers.
-import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { afterEach, describe, expect, it } from 'vitest'
 import type { ServerId } from '../../../src/core/configuration.js'
-import type { AdmissionControl } from '../../../src/shell/network/admission.js'
+import type { AdmissionCheck } from '../../../src/shell/network/admission.js'
 import { ElectionPort } from '../../../src/shell/network/election-port.js'
 import type { Socket } from '../../../src/shell/host/socket.js'
 import type { Transport } from '../../../src/shell/host/transport.js'
@@ -34,7 +34,7 @@ interface Node {
   readonly log: RecordingLog
 }
 
-const REFUSAL = 'wrong source address'
+const REFUSAL = 'wrong certificate'
 
 const nodes: Node[] = []
 const ports = new Map<ServerId, number>()
@@ -44,8 +44,7 @@ interface Choices {
   readonly hosts?: readonly string[]
   readonly handshakeTimeoutMs?: number
   readonly transport?: Transport
-  readonly check?: AdmissionControl['check']
-  readonly expect?: AdmissionControl['prefetch']
+  readonly check?: AdmissionCheck
 }
 
 const start = async (id: ServerId, choices: Choices = {}): Promise<Node> => {
@@ -66,10 +65,7 @@ const start = async (id: ServerId, choices: Choices = {}): Promise<Node> => {
     turn: makeLoopTurn(hostLimits),
     transport: choices.transport ?? plaintext,
     lookup: nodeNetwork.lookup,
-    admissionControl: {
-      check: choices.check ?? (() => ({ kind: 'Member' })),
-      prefetch: choices.expect ?? (() => undefined),
-    },
+    checkAdmission: choices.check ?? (() => ({ kind: 'Member' })),
     handshakeTimeoutMs: choices.handshakeTimeoutMs ?? NEVER_MS,
     received: (from, payload) => received.put(`${from}: ${Buffer.from(payload).toString()}`),
     log,
@@ -170,33 +166,6 @@ describe('election links', () => {
     again.links.send(2, frame('restarted'))
     expect(await two.received.next()).toBe('1: restarted')
     expect(await again.received.next()).toBe('2: vote of 2')
-  })
-
-  it.each([
-    [1, 2],
-    [2, 1],
-  ])('are retried after server %d refuses server %d because of stale DNS', { tags: 'gate' }, async (id, other) => {
-    let checks = 0
-    const check: AdmissionControl['check'] = () =>
-      checks++ === 0 ? { kind: 'Refused', reason: REFUSAL } : { kind: 'Member' }
-    const [refuser, peer] = [await start(id, { check }), await start(other)]
-    peer.links.send(id, frame('from elsewhere'))
-    expect(await refuser.log.lines.next()).toContain(REFUSAL)
-    expect(await refuser.received.next()).toBe(`${other}: from elsewhere`)
-  })
-
-  it('are not retried forever if a member is always refused', async () => {
-    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
-    onTestFinished(() => void vi.useRealTimers())
-    const refuser = await start(1, { check: () => ({ kind: 'Refused', reason: REFUSAL }) })
-    const peer = await start(2)
-    peer.links.send(1, frame('from elsewhere'))
-    for (let calls = 0; calls < limits.addressWaitMs / limits.intervalMs; calls++) {
-      expect(await refuser.log.lines.next()).toContain(REFUSAL)
-      vi.advanceTimersByTime(limits.intervalMs)
-    }
-    expect(await refuser.log.lines.next()).toContain(REFUSAL)
-    expect(vi.getTimerCount()).toBe(0)
   })
 
   it('send and receive on every incoming connection that claims the same member id', async () => {

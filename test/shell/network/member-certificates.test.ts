@@ -36,6 +36,7 @@ const start = (state: State, id?: number, host = `host${id}`, issuedAtMs?: numbe
   const peer = {
     serverCertificate: () => (id === undefined ? undefined : { id, invitation, isValidForHost }),
     subject: () => '',
+    hasCertificate: () => true,
     hasHost: () => true,
     isValidForHost,
   }

@@ -134,13 +134,12 @@ describe('the tests of failover paths', () => {
       await zab.logs(1, 'failover-path.broken', 2, 'Unresolved')
     }))
 
-  it('report a name that now leads to another member, and the refusal of its former owner', () =>
+  it('report a name that now leads to another member', () =>
     simulate({}, async (zab) => {
       await zab.serve(1, 2, 3)
       const [two, three] = [nodeOf(zab, 2), nodeOf(zab, 3)]
       ;[two.name, three.name] = [three.name, two.name]
       await zab.logs(1, 'failover-path.broken', 2, 'Unreachable', 3)
-      await zab.logs(2, 'failover-path.broken', 1, 'Refused')
     }))
 
   it('report a member that does not list this server', () =>

@@ -31,6 +31,45 @@ describe.each([1, 5000, 10_000])('with lookups of %i ms', (delayMs) => {
   )
 })
 
+it('forms an ensemble although no peer connects from the address of its name (EDGE-1)', () => {
+  const behindProxy: HostPatch = (host) => ({
+    ...host,
+    listen: (address, accepted, failed) =>
+      host.listen(
+        address,
+        (socket) => accepted(Object.defineProperty(socket, 'remoteAddress', { value: '10.9.9.9' })),
+        failed,
+      ),
+  })
+  return simulate({ patch: behindProxy }, async (zab) => {
+    await zab.serve(1, 2, 3)
+    await zab.write(1, ['proxied'])
+    expect(await zab.read(2, 3)).toEqual(nodesOf(['proxied']))
+  })
+})
+
+it.each([1, 3])('server %i rejoins from a new address soon after its peers can resolve it', (moved) => {
+  const stale = new Map<string, string>()
+  const withStaleDns: HostPatch = (host) => ({
+    ...host,
+    lookup: async (name) => (await host.lookup(name)).map((ip) => stale.get(ip) ?? ip),
+  })
+  return simulate({ patch: withStaleDns, settings: 'quorumListenOnAllIPs=true' }, async (zab) => {
+    await zab.serve(1, 2, 3)
+    zab.kill(moved)
+    const { node } = zab.server(moved).machine
+    stale.set('10.0.1.1', node.ip)
+    node.ip = '10.0.1.1'
+    zab.start(moved)
+    // The server's next vote is then about 20 s away (ELEC-11).
+    await zab.loop.sleep(30_000)
+    stale.clear()
+    const resolvedAtMs = zab.loop.nowMs
+    await zab.serve(1, 2, 3)
+    expect(zab.loop.nowMs - resolvedAtMs).toBeLessThan(10_000)
+  })
+})
+
 describe('a server whose own name resolves to 127.0.1.1', () => {
   /** Maps the names that match to 127.0.1.1, which no other machine can reach. */
   const mapToLoopback =

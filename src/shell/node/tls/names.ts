@@ -41,6 +41,7 @@ export const tlsPeerOf = (socket: Socket): TlsPeer | undefined => {
   return {
     subject: () => provenSubject(socket),
     serverCertificate: () => serverCertificateOf(provenCertificate(socket)),
+    hasCertificate: () => provenCertificate(socket) !== undefined,
     hasHost: () => hasHost(provenCertificate(socket)),
     isValidForHost: (host) => {
       const certificate = provenCertificate(socket)

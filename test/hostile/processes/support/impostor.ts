@@ -82,7 +82,7 @@ export const impersonate = async (
       sendVote(from, notification.right.round, notification.right.vote.leader === id ? 'LEADING' : 'LOOKING')
     },
     transport: plaintext,
-    admissionControl: { check: () => ({ kind: 'Member' }), prefetch: () => undefined },
+    checkAdmission: () => ({ kind: 'Member' }),
     log: { ...silentLog, ended: () => undefined },
   })
   const listening = await listen(nodeHost, own.election, (socket) => links.accept(socket), silentLog)
