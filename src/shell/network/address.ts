@@ -20,16 +20,26 @@ export type AddressesOf = (server: ServerId) => readonly Address[]
 
 /**
  * Returns a function that looks up a server's addresses. If several configurations list the server, the first takes
- * precedence.
+ * precedence. The result is the same array until a configuration changes.
  * @param configurations returns the current configurations, highest priority first
  */
 export const memberAddresses =
   (configurations: () => readonly Configuration[]) =>
-  (port: 'quorumPort' | 'electionPort'): AddressesOf =>
-  (server) => {
-    const [member] = configurations().flatMap(({ members }) => members.find(({ id }) => id === server) ?? [])
-    return member === undefined ? [] : addressesOf(member, port)
+  (port: 'quorumPort' | 'electionPort'): AddressesOf => {
+    let indexed: readonly Configuration[] = []
+    let index = new Map<ServerId, readonly Address[]>()
+    return (server) => {
+      const current = configurations()
+      if (current.length !== indexed.length || current.some((each, at) => each !== indexed[at])) {
+        const lowestFirst = current.toReversed().flatMap(({ members }) => members)
+        index = new Map(lowestFirst.map((member) => [member.id, addressesOf(member, port)]))
+        indexed = current
+      }
+      return index.get(server) ?? NO_ADDRESSES
+    }
   }
+
+const NO_ADDRESSES: readonly Address[] = []
 
 /** Returns a lookup that cycles through a server's addresses, so that each retry uses the next address. */
 export const roundRobin = (addressesOfServer: AddressesOf): ((server: ServerId) => Address | undefined) => {

@@ -104,9 +104,13 @@ export class PeerAdmission {
 
   /** Checks the id that a connection claims. Closes the connection if it is refused. */
   admit(connection: Connection, server: ServerId | undefined): Admission['kind'] {
-    const { checkAdmission, self, transport } = this.options
     this.pending.delete(connection)
     connection.clearDeadline()
+    return this.check(connection, server)
+  }
+
+  private check(connection: Connection, server: ServerId | undefined): Admission['kind'] {
+    const { checkAdmission, self, transport } = this.options
     const admission: Admission =
       server === self
         ? { kind: 'Refused', reason: `the peer claims this server's id, ${self}` }
@@ -129,20 +133,16 @@ export class PeerAdmission {
 
   /**
    * Returns a function to call before each delivery from one connection. A reconfiguration can give the peer's id to
-   * another host, for which its certificate is not valid. So the check is repeated whenever that id's hosts change.
+   * another host, for which its certificate is not valid. So the check is repeated whenever the members change.
    */
   readmission(server: ServerId): Readmission {
-    const currentHosts = (): string =>
-      this.options
-        .addressesOf(server)
-        .map(({ host }) => host)
-        .join()
-    let checkedHosts = currentHosts()
+    const { addressesOf } = this.options
+    let checked = addressesOf(server)
     return (connection) => {
-      const hosts = currentHosts()
-      if (hosts === checkedHosts) return
-      checkedHosts = hosts
-      this.admit(connection, server)
+      const current = addressesOf(server)
+      if (current === checked) return
+      checked = current
+      this.check(connection, server)
     }
   }
 

@@ -48,6 +48,12 @@ describe('member address lookup', () => {
     expect(hosts()).toEqual([undefined, 'committed', undefined, undefined, 'committed'])
   })
 
+  it.each([1, 9])('returns the same array for server %i while the configurations are the same', (id) => {
+    const listed = listing('h', 1)
+    const addressesOf = memberAddresses(() => [listed])('quorumPort')
+    expect(addressesOf(id)).toBe(addressesOf(id))
+  })
+
   it('returns the quorum port or the election port, as requested', () => {
     const addressOf = memberAddresses(() => [listing('h', 1)])
     expect([addressOf('quorumPort')(1)[0]?.port, addressOf('electionPort')(1)[0]?.port]).toEqual([21, 31])
