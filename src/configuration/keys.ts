@@ -69,8 +69,6 @@ const FRAME_SIZES = {
   why: 'the value is outside the supported range of frame sizes',
 }
 const LOG_INCREMENTS = { min: 0, max: 1 << 20, why: 'the increment must be between zero and 1 GiB' }
-/** The admin and metrics ports are unauthenticated, so they listen on loopback by default. */
-const LOOPBACK = '127.0.0.1'
 
 /** Maps Java's names of hash algorithms to one name per algorithm. */
 const DIGEST_ALGORITHMS = {
@@ -457,8 +455,8 @@ const adminServerKeys = (key: Key) => ({
     port: key('admin.serverPort', integerProperty({ ...PORTS, why: 'the port is out of range' }), 8080, {
       description: 'Port of the admin server. 0 selects a free port.',
     }),
-    host: key('admin.serverAddress', host('0.0.0.0'), LOOPBACK, {
-      description: 'Listen address of the admin server.',
+    host: key('admin.serverAddress', host('0.0.0.0'), undefined, {
+      description: 'Listen address of the admin server. Defaults to 127.0.0.1, unlike in Apache ZooKeeper.',
     }),
   },
   commandUrl: key('admin.commandURL', urlPath, '/commands', {
@@ -512,7 +510,7 @@ const monitoringKeys = (key: Key) => ({
       description:
         'Set to `org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider` to serve metrics at `/metrics`.',
     }),
-    host: key('metricsProvider.httpHost', host('0.0.0.0'), LOOPBACK, {
+    host: key('metricsProvider.httpHost', host('127.0.0.1'), '0.0.0.0', {
       description: 'Listen address for metrics.',
     }),
     port: key('metricsProvider.httpPort', decimal(PORTS), 7000, {

@@ -103,7 +103,14 @@ const storeOf = ({ path, ...passwords }: Values['clientTls']['keyStore']): Store
 const adminServerOf = ({ https, isEnabled: _, ...admin }: Values['adminServer'], quorumTls: TlsSettings) => {
   const clientAuth = https.needsClientAuth ? 'need' : 'none'
   const tls: TlsSettings = { ...quorumTls, clientAuth }
-  return { ...admin, maySpeakPlaintext: !https.isRequired, tls: https.isRequired || https.isAllowed ? tls : undefined }
+  return {
+    ...admin,
+    /** Most commands are unauthenticated and reveal paths, so the default is a loopback address. */
+    address: { host: admin.address.host ?? '127.0.0.1', port: admin.address.port },
+    hasDefaultHost: admin.address.host === undefined,
+    maySpeakPlaintext: !https.isRequired,
+    tls: https.isRequired || https.isAllowed ? tls : undefined,
+  }
 }
 
 /** Collects problems. Each problem is reported at the line that sets its key. */

@@ -337,6 +337,11 @@ export const LOG_EVENTS = {
     means: 'The admin server or the metrics endpoint could not start.',
     remedy: 'Configure another port.',
   },
+  'http.loopback': {
+    level: 'warn',
+    means: 'Other hosts cannot reach the admin server, because it listens on a loopback address by default.',
+    remedy: 'Set admin.serverAddress to 0.0.0.0, or to 127.0.0.1 if local access is enough.',
+  },
   'http.failed': {
     level: 'warn',
     means: 'An HTTP request failed.',

@@ -28,6 +28,7 @@ describe('the plaintext check', () => {
     [['clientPort=2181', 'clientPortAddress=127.example.org'], ['127.example.org:2181']],
     [['admin.serverAddress=0.0.0.0'], ['0.0.0.0:8080']],
     [['admin.serverAddress=0.0.0.0', 'admin.forceHttps=true', 'ssl.quorum.keyStore.location=k'], []],
+    [[`metricsProvider.className=${PROMETHEUS}`], ['0.0.0.0:7000']],
     [ENSEMBLE, ['a:1', 'a:2']],
     [[...ENSEMBLE, ...TLS], []],
     [

@@ -69,6 +69,7 @@ const DEFAULTS: Settings = {
   fourLetterWords: ['srvr'],
   adminServer: {
     address: { host: '127.0.0.1', port: 8080 },
+    hasDefaultHost: true,
     commandUrl: '/commands',
     idleTimeoutMs: 30_000,
     tls: undefined,

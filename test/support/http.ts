@@ -22,7 +22,11 @@ export const withHttp = async (
         ...['admin.enableServer=true', `admin.serverPort=${admin}`, 'admin.serverAddress=127.0.0.1'],
         // Debian's Apache ZooKeeper package does not include this class.
         ...(server.kind === 'zab'
-          ? [`metricsProvider.className=${PROVIDER}`, `metricsProvider.httpPort=${metrics}`]
+          ? [
+              `metricsProvider.className=${PROVIDER}`,
+              'metricsProvider.httpHost=127.0.0.1',
+              `metricsProvider.httpPort=${metrics}`,
+            ]
           : []),
       ]
       const file = join(server.directory, 'zoo.cfg')

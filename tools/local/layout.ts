@@ -31,8 +31,10 @@ export const planLocalServer = (
 ): ServerPlan =>
   planServer(location, advertisedEnsembleOf(specs), {
     'admin.enableServer': admin !== undefined,
+    'admin.serverAddress': '127.0.0.1',
     'admin.serverPort': admin,
     'metricsProvider.className': metrics === undefined ? undefined : PROMETHEUS,
+    'metricsProvider.httpHost': '127.0.0.1',
     'metricsProvider.httpPort': metrics,
     ...GENERATED_TIMING,
     standaloneEnabled: specs.length === 1,

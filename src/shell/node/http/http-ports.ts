@@ -27,6 +27,12 @@ import { measurePauses } from '../pauses.js'
 export const openHttpPorts = async (context: HttpPortsContext): Promise<HttpPorts> => {
   const { adminServer, metricsAddress } = context.configuration
   const admin = adminServer === undefined ? undefined : await openAdmin(context, adminServer)
+  if (admin !== undefined && adminServer?.hasDefaultHost === true)
+    context.log.warn(
+      `the admin server listens only on ${adminServer.address.host}:${admin.port}, because most of its commands need no ` +
+        'login. Set admin.serverAddress to 0.0.0.0 to admit other hosts, or to 127.0.0.1 to omit this warning',
+      'http.loopback',
+    )
   const metrics = metricsAddress === undefined ? undefined : await openMetrics(context, metricsAddress)
   return {
     ports: {

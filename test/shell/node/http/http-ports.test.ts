@@ -34,6 +34,7 @@ const start = async (
   const settings: Partial<StartConfiguration> = {
     adminServer: {
       address: { host: '127.0.0.1', port: admin },
+      hasDefaultHost: true,
       commandUrl: '/zk',
       idleTimeoutMs: 10_000,
       maySpeakPlaintext,
@@ -138,6 +139,12 @@ describe('the admin server over TLS', () => {
     expect((await ask('/CN=admin')).body).toMatch(/^ZKSN/)
     await expect(getSecurely(admin, '/livez')).rejects.toThrow()
   })
+})
+
+it('logs the address and the key if the admin server is on loopback by default', async () => {
+  const { ports, warnings } = await start(0, 0)
+  const warning = eventLine('http.loopback', `127.0.0.1:${ports.admin}`, 'admin.serverAddress')
+  expect(warnings.waiting).toContainEqual(expect.stringMatching(warning))
 })
 
 it('logs a warning and keeps serving if an HTTP port is in use', async () => {

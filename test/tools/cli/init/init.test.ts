@@ -50,6 +50,7 @@ describe('zab init', () => {
             membersProveTheirHost: true,
             plaintextBeyondLoopback: 'metrics',
             clientTls: { clientAuth: 'need' },
+            adminServer: { address: { host: '127.0.0.1' }, hasDefaultHost: false },
             metricsAddress: { host: '127.0.0.1', port: 7000 },
             autopurge: { purgeIntervalMs: 3_600_000 },
           },
