@@ -14,6 +14,7 @@ metadata:
   labels:
     app.kubernetes.io/name: zab
     app.kubernetes.io/instance: zab
+    app.kubernetes.io/version: "0.1.0"
 spec:
   podSelector:
     matchLabels:
@@ -60,12 +61,25 @@ metadata:
   labels:
     app.kubernetes.io/name: zab
     app.kubernetes.io/instance: zab
+    app.kubernetes.io/version: "0.1.0"
 spec:
   maxUnavailable: 1
   selector:
     matchLabels:
       app.kubernetes.io/name: zab
       app.kubernetes.io/instance: zab
+
+---
+# Source: zab/templates/service-account.yaml
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: zab
+  labels:
+    app.kubernetes.io/name: zab
+    app.kubernetes.io/instance: zab
+    app.kubernetes.io/version: "0.1.0"
+automountServiceAccountToken: false
 
 ---
 # Source: zab/templates/services.yaml
@@ -77,7 +91,9 @@ metadata:
   labels:
     app.kubernetes.io/name: zab
     app.kubernetes.io/instance: zab
+    app.kubernetes.io/version: "0.1.0"
 spec:
+  type: ClusterIP
   selector:
     app.kubernetes.io/name: zab
     app.kubernetes.io/instance: zab
@@ -95,6 +111,7 @@ metadata:
   labels:
     app.kubernetes.io/name: zab
     app.kubernetes.io/instance: zab
+    app.kubernetes.io/version: "0.1.0"
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -118,6 +135,7 @@ metadata:
   labels:
     app.kubernetes.io/name: zab
     app.kubernetes.io/instance: zab
+    app.kubernetes.io/version: "0.1.0"
 spec:
   serviceName: zab-servers
   replicas: 3
@@ -134,14 +152,17 @@ spec:
       labels:
         app.kubernetes.io/instance: zab
         app.kubernetes.io/name: zab
+        app.kubernetes.io/version: 0.1.0
     spec:
       # On SIGTERM, a leader finishes its writes and steps down within one second. It then closes its files.
       terminationGracePeriodSeconds: 30
+      serviceAccountName: zab
       automountServiceAccountToken: false
       securityContext:
         fsGroup: 1000
         fsGroupChangePolicy: OnRootMismatch
         runAsNonRoot: true
+        runAsUser: 1000
         seccompProfile:
           type: RuntimeDefault
       topologySpreadConstraints:
@@ -155,6 +176,7 @@ spec:
       containers:
         - name: zab
           image: "zab:0.1.0"
+          imagePullPolicy: IfNotPresent
           env:
             # The server id is derived from the pod name.
             - name: ZOO_SERVERS
@@ -189,18 +211,23 @@ spec:
               containerPort: 3888
             - name: admin
               containerPort: 8080
-          # Replaying a long transaction log can take minutes.
           startupProbe:
-            httpGet: { path: /livez, port: admin }
-            periodSeconds: 2
             failureThreshold: 450
+            httpGet:
+              path: /livez
+              port: admin
+            periodSeconds: 2
           livenessProbe:
-            httpGet: { path: /livez, port: admin }
+            failureThreshold: 6
+            httpGet:
+              path: /livez
+              port: admin
             periodSeconds: 10
             timeoutSeconds: 5
-            failureThreshold: 6
           readinessProbe:
-            httpGet: { path: /readyz, port: admin }
+            httpGet:
+              path: /readyz
+              port: admin
             periodSeconds: 2
             timeoutSeconds: 2
           resources:

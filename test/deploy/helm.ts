@@ -17,6 +17,7 @@ export const helm = (...args: readonly string[]) => {
 const TYPES: Readonly<Record<string, string>> = {
   'v1 Secret': 'core/v1',
   'v1 Service': 'core/v1',
+  'v1 ServiceAccount': 'core/v1',
   'apps/v1 StatefulSet': 'apps/v1',
   'policy/v1 PodDisruptionBudget': 'policy/v1',
   'networking.k8s.io/v1 NetworkPolicy': 'networking/v1',

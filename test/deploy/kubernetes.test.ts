@@ -2,7 +2,7 @@
  * Validates the Helm chart and the plain manifests that are generated from it. Run this test with `ZAB_GOLDEN=write` to
  * regenerate the manifests.
  */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { appendFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as t from 'io-ts'
 import { describe, expect, it } from 'vitest'
@@ -69,7 +69,8 @@ describe('the Helm chart', () => {
 
   it('renders the checked-in manifests', () => {
     // A published file must not contain a secret.
-    const rendered = `${HEAD}${render('--set', 'existingSessionSecret=zab-sessions')}`
+    const lines = render('--set', 'existingSessionSecret=zab-sessions').split('\n')
+    const rendered = HEAD + lines.filter((line) => !/managed-by: Helm|helm\.sh\/chart/.test(line)).join('\n')
     if (process.env['ZAB_GOLDEN'] === 'write') writeFileSync(MANIFESTS, rendered)
     expect(readFileSync(MANIFESTS, 'utf8')).toBe(rendered)
   })
@@ -99,7 +100,7 @@ describe('the Helm chart', () => {
   })
 
   it('runs one replica as an ensemble that new pods can join', () => {
-    expect(render('--set', 'replicas=1')).toMatch(/ZOO_STANDALONE_ENABLED\s+value: "false"/)
+    expect(render('--set', 'replicaCount=1')).toMatch(/ZOO_STANDALONE_ENABLED\s+value: "false"/)
   })
 
   it('runs pods in maintenance without a server, and without a probe that would restart them', () => {
@@ -108,22 +109,30 @@ describe('the Helm chart', () => {
     expect(typeErrors(objectsIn(text))).toBe('')
   })
 
-  it('fixes no user, and leaves the group to OpenShift', () => {
+  it('sets a user and a group, except on OpenShift', () => {
     const idsOf = (...args: readonly string[]) => render(...args).match(/(?:runAsUser|runAsGroup|fsGroup): .*/g) ?? []
-    expect(idsOf()).toEqual(['fsGroup: 1000'])
+    expect(idsOf()).toEqual(['fsGroup: 1000', 'runAsUser: 1000'])
     expect(idsOf('--api-versions', 'security.openshift.io/v1')).toEqual([])
     expect(idsOf('--set', 'podSecurityContext.fsGroup=null,podSecurityContext.runAsUser=7')).toEqual(['runAsUser: 7'])
   })
 
   it('renders valid objects with custom values', () => {
-    const values = ['replicas=5', 'storage.className=fast', 'configuration.snapCount=5000']
+    const values = ['replicaCount=5', 'storage.className=fast', 'configuration.snapCount=5000']
     const peers = ['clients', 'monitoring'].map(
       (group) => `networkPolicy.${group}[0].namespaceSelector.matchLabels.team=a-${group}`,
     )
     const pod = [
       ...['imagePullSecrets', 'extraEnv', 'volumes', 'volumeMounts'].map((list) => `${list}[0].name`),
       ...['nodeSelector.a', 'podAnnotations.a', 'podLabels.a', 'tolerations[0].key', 'volumeMounts[0].mountPath'],
-      ...['imagePullPolicy', 'serviceAccountName', 'priorityClassName', 'securityContext.procMount'],
+      ...[
+        'image.repository',
+        'image.tag',
+        'image.pullPolicy',
+        'livenessProbe.httpGet.path',
+        'readinessProbe.httpGet.path',
+      ],
+      ...['service.type', 'service.annotations.a', 'serviceAccount.annotations.a', 'resources.limits.cpu'],
+      ...['priorityClassName', 'securityContext.procMount'],
       ...['topologyKey', 'whenUnsatisfiable'].map((key) => `topologySpreadConstraints[0].${key}`),
       'affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[0].topologyKey',
     ].map((key) => `${key}=wanted`)
@@ -137,6 +146,57 @@ describe('the Helm chart', () => {
   })
 })
 
+describe('the conventions of helm create', () => {
+  const createChart = (): string => {
+    const chart = join(temporaryDirectory(), 'shop')
+    expect(helm('create', chart)).toMatchObject({ status: 0 })
+    return chart
+  }
+
+  it('accepts all values of a new chart', () => {
+    const text = render('--values', join(createChart(), 'values.yaml'))
+    for (const line of ['replicas: 1', 'image: "nginx:', 'port: 80\n', 'automountServiceAccountToken: true'])
+      expect(text).toContain(line)
+  })
+
+  it.each(['autoscaling', 'ingress', 'httpRoute'])('refuses to enable %s', (key) => {
+    const { status, stderr } = helm('template', 'zab', CHART, '--set', `${key}.enabled=true`)
+    expect([status, stderr]).toEqual([1, expect.stringContaining(key)])
+  })
+
+  it.each([
+    ['serviceAccount.name=own', 'own', ['own']],
+    ['serviceAccount.create=false,serviceAccount.name=own', 'own', []],
+    ['serviceAccount.create=false', 'default', []],
+  ])('with %s, uses the account %s and creates %j', (values, used, created) => {
+    const text = render('--set', values)
+    const accounts = objectsIn(text).filter(({ kind }) => kind === 'ServiceAccount')
+    expect(accounts.map(({ metadata }) => metadata.name)).toEqual(created)
+    expect(text).toContain(`serviceAccountName: ${used}\n`)
+  })
+
+  it('replaces or removes a probe', () => {
+    const text = render('--set', 'startupProbe=null,livenessProbe=null,readinessProbe.tcpSocket.port=client')
+    expect(text.match(/\w+Probe|httpGet|tcpSocket/g)).toEqual(['readinessProbe', 'tcpSocket'])
+  })
+
+  it.each([
+    ['zab.enabled=true', 'shop-zab'],
+    ['zab.nameOverride=locks', 'shop-locks'],
+    ['zab.fullnameOverride=locks', 'locks'],
+    [`zab.fullnameOverride=${'x'.repeat(63)}`, 'x'.repeat(52)],
+  ])('is a dependency with %s and the name %s', (values, name) => {
+    const parent = createChart()
+    cpSync(join(ROOT, CHART), join(parent, 'charts/zab'), { recursive: true })
+    appendFileSync(join(parent, 'Chart.yaml'), "dependencies: [{ name: zab, version: '*', condition: zab.enabled }]")
+    const { stdout } = helm('template', 'shop', parent, '--set', values, '--show-only', 'charts/zab/templates/*')
+    const names = new Set(objectsIn(stdout).map(({ metadata }) => metadata.name))
+    expect(names).toEqual(new Set([name, `${name}-servers`, `${name}-sessions`]))
+    for (const part of [`server.1=${name}-0.${name}-servers:`, `serviceName: ${name}-servers`, `$(NAMESPACE).${name}"`])
+      expect(stdout).toContain(part)
+  })
+})
+
 describe('the manifests', () => {
   it('match the Kubernetes API types', () => {
     expect(objects.map(({ kind }) => kind).toSorted()).toEqual([
@@ -144,6 +204,7 @@ describe('the manifests', () => {
       'PodDisruptionBudget',
       'Service',
       'Service',
+      'ServiceAccount',
       'StatefulSet',
     ])
     expect(typeErrors(objects)).toBe('')

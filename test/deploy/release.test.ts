@@ -32,7 +32,6 @@ it.each([
   ['tools/cli/main.ts', `.version('${version}')`],
   ['src/admin/view.ts', `-zab${version},`],
   ['deploy/helm/zab/Chart.yaml', `appVersion: ${version}\n`],
-  ['deploy/helm/zab/values.yaml', `image: zab:${version}\n`],
   ['docs/install.md', `zab-${version}.tgz`],
   ['docs/testing.md', `zab-${version}.tgz`],
 ])('%s has the version of the package', (file, text) => {

@@ -1,8 +1,31 @@
 # The number of voters, which should be odd. To change it after installation, see docs/install.md.
-replicas: 3
+replicaCount: 3
 
 # Build the image with deploy/Dockerfile. ZooKeeper's official image lacks the /livez and /readyz probes.
-image: zab:0.1.0
+image:
+  repository: zab
+  # If the tag is empty, it is the chart's appVersion.
+  tag: ''
+  pullPolicy: IfNotPresent
+
+# These replace the chart's name in <release>-zab, or the whole name. Do not change them after the installation,
+# because a renamed ensemble gets new, empty volumes.
+nameOverride: ''
+fullnameOverride: ''
+
+# The Service for clients. They connect in plaintext, so set networkPolicy.clients before you choose another type.
+service:
+  type: ClusterIP
+  port: 2181
+  annotations: {}
+
+serviceAccount:
+  create: true
+  # The server does not use the Kubernetes API, so it needs no token.
+  automount: false
+  annotations: {}
+  # If the name is empty, the pods use the full name, or `default` if the chart creates no account.
+  name: ''
 
 # The pause between two servers during a rolling update. It must not be shorter than the cluster's DNS cache time.
 minReadySeconds: 30
@@ -27,14 +50,14 @@ configuration:
   minSessionTimeout: 18000
   maxSessionTimeout: 40000
 
-# The servers refuse volumes with another id. If it is empty, the id is <namespace>.<release>.
+# The servers refuse volumes with another id. If it is empty, the id is <namespace>.<full name>.
 # After a restore, set it to the id that `zab restore` printed.
 ensembleId: ''
 
 # If true, the pods mount their volumes but run no server. See docs/install.md#restore-in-kubernetes.
 maintenance: false
 
-# The name of a Secret with the key `sessionSecrets`. If the name is empty, the chart generates <release>-sessions.
+# The name of a Secret with the key `sessionSecrets`. If the name is empty, the chart generates <full name>-sessions.
 # Set it if you render the chart without a cluster, as Argo CD does. Otherwise, each rendering has a new secret.
 existingSessionSecret: ''
 
@@ -44,10 +67,12 @@ networkPolicy:
   clients: []
   monitoring: []
 
-# The image or the cluster chooses the user.
+# On OpenShift, the chart omits the default user and group.
 podSecurityContext:
   runAsNonRoot: true
-  # This group makes the volume writable. On OpenShift, the chart omits this default.
+  # The image would otherwise start as root.
+  runAsUser: 1000
+  # This group makes the volume writable.
   fsGroup: 1000
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: { type: RuntimeDefault }
@@ -58,10 +83,23 @@ securityContext:
   readOnlyRootFilesystem: true
   capabilities: { drop: [ALL] }
 
+# Replaying a long transaction log can take minutes.
+startupProbe:
+  httpGet: { path: /livez, port: admin }
+  periodSeconds: 2
+  failureThreshold: 450
+livenessProbe:
+  httpGet: { path: /livez, port: admin }
+  periodSeconds: 10
+  timeoutSeconds: 5
+  failureThreshold: 6
+readinessProbe:
+  httpGet: { path: /readyz, port: admin }
+  periodSeconds: 2
+  timeoutSeconds: 2
+
 # The chart passes these values to the pod unchanged.
-imagePullPolicy: ''
 imagePullSecrets: []
-serviceAccountName: ''
 priorityClassName: ''
 nodeSelector: {}
 tolerations: []

@@ -2,11 +2,11 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "zab.fullname" . }}
   labels:
     {{- include "zab.labels" . | nindent 4 }}
 spec:
   maxUnavailable: 1
   selector:
     matchLabels:
-      {{- include "zab.labels" . | nindent 6 }}
+      {{- include "zab.selectorLabels" . | nindent 6 }}

@@ -2,13 +2,13 @@
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "zab.fullname" . }}
   labels:
     {{- include "zab.labels" . | nindent 4 }}
 spec:
   podSelector:
     matchLabels:
-      {{- include "zab.labels" . | nindent 6 }}
+      {{- include "zab.selectorLabels" . | nindent 6 }}
   policyTypes: [Ingress, Egress]
   ingress:
     - ports:
@@ -24,7 +24,7 @@ spec:
       from:
         - podSelector:
             matchLabels:
-              {{- include "zab.labels" . | nindent 14 }}
+              {{- include "zab.selectorLabels" . | nindent 14 }}
     {{- with .Values.networkPolicy.monitoring }}
     - ports:
         - port: admin
@@ -42,7 +42,7 @@ spec:
       to:
         - podSelector:
             matchLabels:
-              {{- include "zab.labels" . | nindent 14 }}
+              {{- include "zab.selectorLabels" . | nindent 14 }}
     # DNS.
     - ports:
         - port: 53

@@ -2,29 +2,34 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "zab.fullname" . }}
   labels:
     {{- include "zab.labels" . | nindent 4 }}
+  {{- with .Values.service.annotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
+  type: {{ .Values.service.type }}
   selector:
-    {{- include "zab.labels" . | nindent 4 }}
+    {{- include "zab.selectorLabels" . | nindent 4 }}
   ports:
     - name: client
-      port: 2181
+      port: {{ .Values.service.port }}
       targetPort: client
 ---
 # Gives each server a DNS name. The name must resolve before the pod is ready, because the election needs it.
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}-servers
+  name: {{ include "zab.fullname" . }}-servers
   labels:
     {{- include "zab.labels" . | nindent 4 }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
   selector:
-    {{- include "zab.labels" . | nindent 4 }}
+    {{- include "zab.selectorLabels" . | nindent 4 }}
   ports:
     - name: client
       port: 2181

@@ -1,11 +1,11 @@
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "zab.fullname" . }}
   labels:
     {{- include "zab.labels" . | nindent 4 }}
 spec:
-  serviceName: {{ .Release.Name }}-servers
+  serviceName: {{ include "zab.fullname" . }}-servers
   replicas: {{ include "zab.replicas" . }}
   # Pods start in parallel because no pod is ready without a quorum. Updates still replace one pod at a time.
   podManagementPolicy: Parallel
@@ -13,7 +13,7 @@ spec:
   minReadySeconds: {{ .Values.minReadySeconds | int }}
   selector:
     matchLabels:
-      {{- include "zab.labels" . | nindent 6 }}
+      {{- include "zab.selectorLabels" . | nindent 6 }}
   template:
     metadata:
       labels:
@@ -25,10 +25,11 @@ spec:
     spec:
       # On SIGTERM, a leader finishes its writes and steps down within one second. It then closes its files.
       terminationGracePeriodSeconds: 30
-      automountServiceAccountToken: false
+      serviceAccountName: {{ include "zab.serviceAccountName" . }}
+      automountServiceAccountToken: {{ .Values.serviceAccount.automount }}
       securityContext:
         {{- include "zab.podSecurityContext" . | nindent 8 }}
-      {{- range $key := list "imagePullSecrets" "serviceAccountName" "priorityClassName" "nodeSelector" "tolerations" "affinity" "topologySpreadConstraints" }}
+      {{- range $key := list "imagePullSecrets" "priorityClassName" "nodeSelector" "tolerations" "affinity" "topologySpreadConstraints" }}
       {{- with get $.Values $key }}
       {{- dict $key . | toYaml | nindent 6 }}
       {{- end }}
@@ -40,12 +41,12 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels:
-              {{- include "zab.labels" . | nindent 14 }}
+              {{- include "zab.selectorLabels" . | nindent 14 }}
       {{- end }}
       containers:
         - name: zab
-          image: {{ .Values.image | quote }}
-          {{- with .Values.imagePullPolicy }}
+          image: "{{ .Values.image.repository }}:{{ include "zab.text" (.Values.image.tag | default .Chart.AppVersion) }}"
+          {{- with .Values.image.pullPolicy }}
           imagePullPolicy: {{ . }}
           {{- end }}
           env:
@@ -58,7 +59,7 @@ spec:
                   fieldPath: metadata.namespace
             # A reinstallation has the same id, so it accepts the retained volumes.
             - name: ZOO_ENSEMBLE_ID
-              value: {{ .Values.ensembleId | default (print "$(NAMESPACE)." .Release.Name) | quote }}
+              value: {{ .Values.ensembleId | default (print "$(NAMESPACE)." (include "zab.fullname" .)) | quote }}
             - name: ZOO_DATA_LOG_DIR
               value: /data
             # The purge interval in hours. Without purging, old snapshots and logs fill the disk.
@@ -87,22 +88,13 @@ spec:
               containerPort: 8080
           {{- if .Values.maintenance }}
           command: [node, --eval, "process.on('SIGTERM', () => process.exit()); setInterval(() => {}, 60000)"]
-          {{- else }}
-          # Replaying a long transaction log can take minutes.
-          startupProbe:
-            httpGet: { path: /livez, port: admin }
-            periodSeconds: 2
-            failureThreshold: 450
-          livenessProbe:
-            httpGet: { path: /livez, port: admin }
-            periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 6
           {{- end }}
-          readinessProbe:
-            httpGet: { path: /readyz, port: admin }
-            periodSeconds: 2
-            timeoutSeconds: 2
+          {{- range $key := .Values.maintenance | ternary (list "readinessProbe") (list "startupProbe" "livenessProbe" "readinessProbe") }}
+          {{- with get $.Values $key }}
+          {{- /* Helm merges the default httpGet into a probe of another kind, but Kubernetes allows only one kind. */}}
+          {{- dict $key (or .exec .tcpSocket .grpc | empty | ternary . (omit . "httpGet")) | toYaml | nindent 10 }}
+          {{- end }}
+          {{- end }}
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           securityContext:
