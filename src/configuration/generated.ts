@@ -4,7 +4,7 @@ import type { Invitation } from '../server/admission.js'
 import type { Secret } from '../service/secret.js'
 
 /**
- * The timeouts that `zab start`, `zab init` and the container image write to zoo.cfg. A follower abandons a silent
+ * The timeouts that `zab start` and `zab init` write to zoo.cfg. A follower abandons a silent
  * leader after 1.5 s, and a leader waits 5 s for a follower. The shortest session is the shortest safe one (SESS-7).
  */
 export const GENERATED_TIMING = {

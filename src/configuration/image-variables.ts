@@ -5,10 +5,12 @@
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { getOrElseW, left, right } from 'fp-ts/lib/Either.js'
+import { safeSessionTimeoutMs } from '../server/lease.js'
 import type { ConfigurationError } from '../service/configuration/error.js'
-import { parseProperties, renderProperties } from '../service/configuration/properties.js'
-import { GENERATED_TIMING } from './generated.js'
+import { type Entry, parseProperties, renderProperties } from '../service/configuration/properties.js'
+import { MAX_INT } from './codecs.js'
 import { isSecretKey, plainKey, ROWS } from './keys.js'
+import type { Settings } from './settings.js'
 import { resolveSettings } from './start-configuration.js'
 import { isUnknownKey } from './unsupported-keys.js'
 import { parse } from './zoo-cfg.js'
@@ -64,12 +66,10 @@ export const zooCfgOf = (environment: Variables): Either<readonly ConfigurationE
   if (splitErrors.length > 0) return left(splitErrors)
   // The zoo.cfg lines, each with the name of its variable. An error's line number then identifies the variable.
   const listed = LISTS.flatMap((name) => entriesOf(name, valueOf(variables, name)))
-  const timing = defaultTimingOf(variables, listed)
   const lines = [
     ...KEY_VARIABLES.map(({ key, image: [name] }) => ({ name, key, value: valueOf(variables, name) })).filter(
-      ({ key, value }) => value !== '' && !timing.some((line) => line.key === key),
+      ({ value }) => value !== '',
     ),
-    ...timing,
     ...listed,
   ]
   const text = renderProperties(lines.map(({ key, value }) => [key, value]))
@@ -87,7 +87,8 @@ export const zooCfgOf = (environment: Variables): Either<readonly ConfigurationE
     path: 'ZOO_MY_ID',
     text: myIdOf(variables, text),
   })
-  return completed._tag === 'Left' ? left(completed.left.map((error) => ({ ...error, line: 0 }))) : right(text)
+  if (completed._tag === 'Left') return left(completed.left.map((error) => ({ ...error, line: 0 })))
+  return right(renderProperties(safeSessionLimitsOf(settings, listed)) + text)
 }
 
 /** A zoo.cfg line, and the name of the variable that sets it. */
@@ -97,18 +98,14 @@ interface Line {
   readonly value: string
 }
 
-/**
- * Returns the lines of `GENERATED_TIMING` that `listed` lacks. Returns none if the user sets the tick or a limit in
- * ticks, because such a value assumes the defaults of the official image.
- */
-const defaultTimingOf = (variables: Variables, listed: readonly Line[]): readonly Line[] => {
-  const isListed = (key: string): boolean => listed.some((line) => line.key === key)
-  const setsTicks = KEY_VARIABLES.some(
-    ({ key, image: [name] }) => key in GENERATED_TIMING && (isListed(key) || (variables[name] ?? '').trim() !== ''),
-  )
-  return Object.entries(GENERATED_TIMING).flatMap(([key, value]) =>
-    setsTicks || isListed(key) ? [] : [{ name: 'ZOO_CFG_EXTRA', key, value: String(value) }],
-  )
+/** Returns the session limits that keep locks safe (SESS-7). Returns none if they would contradict a line of the user. */
+const safeSessionLimitsOf = (settings: Settings, listed: readonly Line[]): readonly Entry[] => {
+  const isListed = (key: string): boolean => listed.some((line) => plainKey(line.key) === key)
+  if (isListed('minSessionTimeout')) return []
+  const safeMs = Math.min(safeSessionTimeoutMs(settings), MAX_INT)
+  const minimum: Entry = ['minSessionTimeout', safeMs]
+  if (safeMs <= settings.maxSessionTimeoutMs) return [minimum]
+  return isListed('maxSessionTimeout') ? [] : [minimum, ['maxSessionTimeout', safeMs]]
 }
 
 /** Splits a variable into whitespace-separated `key=value` entries. */

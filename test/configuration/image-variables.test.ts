@@ -17,21 +17,19 @@ const linesOf = (variables: Variables): readonly string[] => {
 }
 
 describe('zoo.cfg', () => {
-  it('defaults to one server with the settings of the official image, but a shorter failover', () => {
+  it('defaults to one server with the settings of the official image, but safe sessions', () => {
     expect(linesOf({})).toEqual([
+      'minSessionTimeout=18000',
       'dataDir=/data',
       'dataLogDir=/datalog',
+      'tickTime=2000',
+      'initLimit=5',
+      'syncLimit=2',
       'autopurge.snapRetainCount=3',
       'autopurge.purgeInterval=0',
       'maxClientCnxns=60',
       'standaloneEnabled=true',
       'admin.enableServer=true',
-      'tickTime=500',
-      'initLimit=40',
-      'syncLimit=3',
-      'leaderSyncLimit=10',
-      'minSessionTimeout=6000',
-      'maxSessionTimeout=40000',
       'server.1=localhost:2888:3888;2181',
     ])
   })
@@ -57,11 +55,13 @@ describe('zoo.cfg', () => {
   })
 
   it.each<[Variables, object]>([
-    [{ ZOO_TICK_TIME: '3000' }, { tickTimeMs: 3000, initLimit: 5, syncLimit: 2, maxSessionTimeoutMs: 60_000 }],
-    [{ ZOO_INIT_LIMIT: '10' }, { tickTimeMs: 2000, initLimit: 10, syncLimit: 2 }],
-    [{ ZOO_CFG_EXTRA: 'syncLimit=5' }, { tickTimeMs: 2000, initLimit: 5, syncLimit: 5 }],
-    [{ ZOO_CFG_EXTRA: 'maxSessionTimeout=90000' }, { tickTimeMs: 500, syncLimit: 3, maxSessionTimeoutMs: 90_000 }],
-  ])('uses the ticks of the official image only if a variable sets ticks: %j', (variables, settings) => {
+    [{ ZOO_TICK_TIME: '3000' }, { minSessionTimeoutMs: 27_000, maxSessionTimeoutMs: 60_000 }],
+    [{ ZOO_INIT_LIMIT: '10' }, { minSessionTimeoutMs: 18_000, maxSessionTimeoutMs: 40_000 }],
+    [{ ZOO_CFG_EXTRA: 'syncLimit=10' }, { minSessionTimeoutMs: 66_000, maxSessionTimeoutMs: 66_000 }],
+    [{ ZOO_CFG_EXTRA: 'minSessionTimeout=1000' }, { minSessionTimeoutMs: 1000, maxSessionTimeoutMs: 40_000 }],
+    [{ ZOO_CFG_EXTRA: 'maxSessionTimeout=90000' }, { minSessionTimeoutMs: 18_000, maxSessionTimeoutMs: 90_000 }],
+    [{ ZOO_CFG_EXTRA: 'maxSessionTimeout=9000' }, { minSessionTimeoutMs: 4000, maxSessionTimeoutMs: 9000 }],
+  ])('keeps sessions safe unless the user asks for shorter ones: %j', (variables, settings) => {
     expect(parse(linesOf(variables).join('\n'), 'zoo.cfg')).toMatchObject({ right: { settings } })
   })
 
