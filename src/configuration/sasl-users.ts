@@ -39,12 +39,17 @@ export const usersOfJaas = (text: string, file: string, section: string): Either
       const users = [...options]
         .filter(([name]) => name.startsWith(USER))
         .map(([name, password]) => [name.slice(USER.length), password] as const)
+      if (users.some(([, password]) => password.includes('${'))) return left(placeholderError(file, line))
       // An unsupported login module is an error, because ignoring it would lock out users that Apache ZooKeeper admits.
       return users.length === 0 && hasOtherModule
         ? left(noUsersError(file, line, section))
         : right(new Map(users.map(([user, password]) => [user, secretOf(user, password)])))
     }),
   )
+
+/** Java replaces a placeholder with a system property. Taken literally, it would be a password that is no secret. */
+const placeholderError = (file: string, line: number): ConfigurationError =>
+  usersError(file, line, 'a password refers to a system property, which is not supported', 'write the password itself')
 
 const noUsersError = (file: string, line: number, section: string): ConfigurationError =>
   usersError(

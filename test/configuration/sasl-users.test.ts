@@ -36,6 +36,7 @@ describe('the JAAS parser', () => {
     ['Server { x required\nuser_a="hidden; };', problem('Invalid jaas.conf:2 users')],
     ['Server { x required\nuser_a="hidden\\', problem('Invalid jaas.conf:2 users')],
     ['Server { x required user_a="hidden"; }; /*', problem('Invalid jaas.conf:1 users')],
+    ['Server { x required user_a="${hidden}"; };', problem('Invalid jaas.conf:1 users')],
     ['Server { x required\n\nuser_a=; };', problem('Invalid jaas.conf:3 users')],
     [
       'Server { Krb5LoginModule required useKeyTab=true; };',
