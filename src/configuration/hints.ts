@@ -4,6 +4,7 @@ import type { ConfigurationWarning } from '../service/configuration/error.js'
 import { canonicalHost, isWildcardHost, showAddress } from '../service/configuration/host.js'
 import type { Property } from '../service/configuration/properties.js'
 import { addressesOf, parseId } from '../service/configuration/server-line.js'
+import type { Setting } from './java-options.js'
 import { plainKey } from './keys.js'
 import { isSupportedKey, isUnknownKey, nearestKey } from './unsupported-keys.js'
 
@@ -11,13 +12,13 @@ import { isSupportedKey, isUnknownKey, nearestKey } from './unsupported-keys.js'
 const MAX_SUGGESTIONS = 20
 
 /** Returns one warning per unknown key, with a spelling suggestion if there is one. */
-export const unknownKeys = (properties: readonly Property[], file: string): readonly ConfigurationWarning[] =>
+export const unknownKeys = (properties: readonly Setting[], file: string): readonly ConfigurationWarning[] =>
   properties
     .filter(({ key }) => isUnknownKey(key))
-    .map(({ key, line }, index) => {
+    .map(({ key, line, variable }, index) => {
       const nearest = index < MAX_SUGGESTIONS ? nearestKey(key) : undefined
       const suggestion = nearest === undefined ? '' : ` (did you mean ${nearest}?)`
-      return { file, line, key, reason: `unknown key, ignored${suggestion}` }
+      return { file: variable ?? file, line, key, reason: `unknown key, ignored${suggestion}` }
     })
 
 /** Returns one warning per line whose key is set again later. */
@@ -38,10 +39,10 @@ const SUSPICIOUS_PATTERNS: readonly (readonly [sign: RegExp, reason: string])[] 
 ]
 
 /** Returns one warning per suspicious value, for the first pattern that matches. */
-export const suspiciousValues = (properties: readonly Property[], file: string): readonly ConfigurationWarning[] =>
-  properties.flatMap(({ key, value, line }) => {
+export const suspiciousValues = (properties: readonly Setting[], file: string): readonly ConfigurationWarning[] =>
+  properties.flatMap(({ key, value, line, variable }) => {
     const reason = SUSPICIOUS_PATTERNS.find(([pattern]) => pattern.test(value))?.[1]
-    return reason === undefined ? [] : [{ file, line, key, reason }]
+    return reason === undefined ? [] : [{ file: variable ?? file, line, key, reason }]
   })
 
 const SERVER = 'server.'

@@ -9,13 +9,12 @@ import { safeSessionTimeoutMs } from '../server/lease.js'
 import type { ConfigurationError } from '../service/configuration/error.js'
 import { type Entry, parseProperties, renderProperties } from '../service/configuration/properties.js'
 import { MAX_INT } from './codecs.js'
+import { javaOptionsOf, type Variables } from './java-options.js'
 import { isSecretKey, plainKey, ROWS } from './keys.js'
 import type { Settings } from './settings.js'
 import { resolveSettings } from './start-configuration.js'
-import { isUnknownKey } from './unsupported-keys.js'
+import { isProtection, isUnknownKey } from './unsupported-keys.js'
 import { parse } from './zoo-cfg.js'
-
-export type Variables = Readonly<Record<string, string | undefined>>
 
 /** The variables that each set one zoo.cfg key. */
 const KEY_VARIABLES = ROWS.flatMap(({ name: key, image }) => (image === undefined ? [] : [{ key, image }]))
@@ -73,10 +72,14 @@ export const zooCfgOf = (environment: Variables): Either<readonly ConfigurationE
     ...listed,
   ]
   const text = renderProperties(lines.map(({ key, value }) => [key, value]))
-  const parsed = parse(text, '')
+  const parsed = parse(text, '', undefined, variables)
   if (parsed._tag === 'Left')
     return left(
-      parsed.left.map((error) => ({ ...error, file: lines[error.line - 1]?.name ?? 'ZOO_CFG_EXTRA', line: 0 })),
+      parsed.left.map((error) => ({
+        ...error,
+        file: error.file || (lines[error.line - 1]?.name ?? 'ZOO_CFG_EXTRA'),
+        line: 0,
+      })),
     )
   const { settings } = parsed.right
   const hasServers = (variables['ZOO_SERVERS'] ?? '').trim() !== ''
@@ -90,6 +93,32 @@ export const zooCfgOf = (environment: Variables): Either<readonly ConfigurationE
   if (completed._tag === 'Left') return left(completed.left.map((error) => ({ ...error, line: 0 })))
   return right(renderProperties(safeSessionLimitsOf(settings, listed)) + text)
 }
+
+/** The variables never change an existing zoo.cfg. Returns an error for each protection that the server would thus lack. */
+export const lostProtectionsOf = (variables: Variables, zooCfg: string): readonly ConfigurationError[] => {
+  const lines = getOrElseW(() => [])(parseProperties(zooCfg, ''))
+  const applied = protectionsIn([...javaOptionsOf(variables, lines).settings, ...lines])
+  const secrets = {
+    name: 'ZOO_SESSION_SECRETS',
+    key: 'sessionSecrets',
+    value: valueOf(variables, 'ZOO_SESSION_SECRETS'),
+  }
+  const wanted = protectionsIn([secrets, ...LISTS.flatMap((name) => entriesOf(name, valueOf(variables, name)))])
+  return [...wanted].flatMap(([key, { name }]) => (applied.has(key) ? [] : { ...LOST_PROTECTION, file: name, key }))
+}
+
+/** Returns the last line of each key, if that line enables a protection. */
+const protectionsIn = <A extends Omit<Line, 'name'>>(lines: readonly A[]): ReadonlyMap<string, A> => {
+  const latest = new Map(lines.map((line) => [plainKey(line.key), line]))
+  return new Map([...latest].filter(([key, { value }]) => isProtection(key, value)))
+}
+
+const LOST_PROTECTION = {
+  kind: 'Conflict',
+  line: 0,
+  reason: 'this security setting would have no effect, because zoo.cfg already exists and lacks it',
+  remedy: 'add it to zoo.cfg, or remove it from the variable',
+} as const
 
 /** A zoo.cfg line, and the name of the variable that sets it. */
 interface Line {

@@ -256,9 +256,12 @@ const warnAboutUnusedTls = (values: Values, settings: Settings, { warn }: Report
 /** Returns why the server does not use the feature that a key configures, or undefined if it may use the feature. */
 export const whyUnused = (key: string, settings: Settings): string | undefined => {
   const { adminServer, clientTls, ensemble, localSessions, metricsAddress, quorumTls, standalone } = settings
+  const hasNoTls = (clientTls ?? quorumTls ?? adminServer?.tls) === undefined
   const features: readonly (readonly [prefix: string, isUnused: boolean, why: string])[] = [
     ['ssl.quorum.', quorumTls === undefined && adminServer?.tls === undefined, 'TLS between servers is off'],
     ['ssl.', clientTls === undefined, 'TLS for clients is off'],
+    ['jdk.tls.', hasNoTls, 'TLS is off'],
+    ['com.sun.net.ssl.', hasNoTls, 'TLS is off'],
     ['admin.', adminServer === undefined, 'the admin server is off'],
     ['metricsProvider.', metricsAddress === undefined, 'metrics are off'],
     ['quorum.auth.', standalone, 'this server is standalone'],

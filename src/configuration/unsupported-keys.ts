@@ -205,11 +205,20 @@ const MAX_KEY_SEGMENTS = 8
 
 /** Returns the first row of `SECURITY_KEYS` that matches the key. Supported and harmless keys match no row. */
 const securityRowOf = (key: string): Objection | undefined => {
-  const name = plainKey(key).toLowerCase()
-  if (SUPPORTED.has(plainKey(key)) || HARMLESS.has(name)) return undefined
+  const name = plainKey(key)
+  return SUPPORTED.has(name) ? undefined : matchingRowOf(name)
+}
+
+const matchingRowOf = (key: string): Objection | undefined => {
+  const name = key.toLowerCase()
+  if (HARMLESS.has(name)) return undefined
   const dotted = `.${name.split('.', MAX_KEY_SEGMENTS).join('.')}`
   return SECURITY_KEYS.find(({ prefixes }) => prefixes.some((prefix) => dotted.includes(`.${prefix.toLowerCase()}`)))
 }
+
+/** Returns whether a key without the `zookeeper.` prefix asks for encryption or authentication, supported or not. */
+export const isProtection = (key: string, value: string): boolean =>
+  !OFF.includes(value.toLowerCase()) && (key === 'sessionSecrets' || matchingRowOf(key)?.result === 'refused')
 
 /** Returns whether the key is in keys.ts or describes the ensemble. */
 export const isSupportedKey = (key: string): boolean => SUPPORTED.has(plainKey(key)) || isEnsembleKey(key)

@@ -17,6 +17,7 @@ import type { Syntax } from './codecs.js'
 import type { DynamicFile } from './dynamic-file.js'
 import { misplacedKeyErrors, noServersError, versionOfName } from './dynamic-file.js'
 import { duplicateKeys, sharedAddresses, suspiciousValues, unknownKeys } from './hints.js'
+import { javaOptionsOf, type Setting, type Variables } from './java-options.js'
 import type { Values } from './keys.js'
 import { DYNAMIC_FILE_KEY, isSecretKey, plainKey, readKeys } from './keys.js'
 import type { Report, Settings } from './settings.js'
@@ -41,13 +42,18 @@ type Result<A> = Either<readonly ConfigurationError[], A>
  * Parses a zoo.cfg. Returns the settings with any warnings, or all errors. `file` is used only in messages.
  *
  * @param dynamic the file that `dynamicConfigFile` refers to, which provides the server lines
+ * @param variables the environment, whose Java options provide further settings
  */
-export const parse = (text: string, file: string, dynamic?: DynamicFile): Result<Parsed> =>
-  parseFiles({ path: file, text }, dynamic, objectionTo)
+export const parse = (text: string, file: string, dynamic?: DynamicFile, variables: Variables = {}): Result<Parsed> =>
+  parseFiles({ path: file, text }, dynamic, variables, objectionTo)
 
 /** Like {@link parse}, but ignores unsupported features. Use it to inspect a configuration, never to start a server. */
-export const parseForInspection = (text: string, file: string, dynamic?: DynamicFile): Result<Parsed> =>
-  parseFiles({ path: file, text }, dynamic, () => undefined)
+export const parseForInspection = (
+  text: string,
+  file: string,
+  dynamic?: DynamicFile,
+  variables: Variables = {},
+): Result<Parsed> => parseFiles({ path: file, text }, dynamic, variables, () => undefined)
 
 /**
  * Parses zoo.cfg and the dynamic file, if there is one. Returns the settings with their warnings, or all errors.
@@ -56,6 +62,7 @@ export const parseForInspection = (text: string, file: string, dynamic?: Dynamic
 const parseFiles = (
   { path: file, text }: DynamicFile,
   dynamic: DynamicFile | undefined,
+  variables: Variables,
   check: typeof objectionTo,
 ): Result<Parsed> => {
   const lines = parseProperties(text, file)
@@ -63,11 +70,15 @@ const parseFiles = (
   const servers = dynamic === undefined ? lines : parseProperties(dynamic.text, dynamic.path)
   if (isLeft(servers)) return servers
   const { ensemble, errors: ensembleErrors } = readEnsemble(lines.right, servers.right, file, dynamic)
-  const properties = latestOf(lines.right)
+  const java = javaOptionsOf(variables, lines.right)
+  if (java.errors.length > 0) return left(java.errors)
+  const written = [...java.settings, ...lines.right]
+  const properties = latestOf(written)
   const { settings, ...found } = readSettings(properties, file, ensemble, ensembleErrors, check)
-  const hints = likelyMistakes(lines.right, file, servers.right, dynamic)
+  const hints = likelyMistakes(written, file, servers.right, dynamic)
   if (found.errors.length > 0) return left(withCauses(found.errors, hints))
   const warnings = [
+    ...java.warnings,
     ...hints,
     ...duplicateKeys(lines.right, file),
     ...sharedAddresses(ensemble, servers.right, dynamic?.path ?? file),
@@ -76,7 +87,7 @@ const parseFiles = (
   return right({
     settings,
     warnings: warnings.toSorted(byLine),
-    notes: notesOf(lines.right, file),
+    notes: notesOf(written, file),
     lineNumbers: new Map(properties.map(({ key, line }) => [key, line])),
     saslProvider: properties.find(({ value }) => value === SASL_PROVIDER),
   })
@@ -84,7 +95,7 @@ const parseFiles = (
 
 /** Returns warnings about unknown keys and suspicious values. They are also shown with errors, as possible causes. */
 const likelyMistakes = (
-  lines: readonly Property[],
+  lines: readonly Setting[],
   file: string,
   servers: readonly Property[],
   dynamic: DynamicFile | undefined,
@@ -95,7 +106,7 @@ const likelyMistakes = (
 }
 
 /** Keeps the last occurrence of each key, as Java does. Some startup scripts append the same lines on every start. */
-const latestOf = (properties: readonly Property[]): readonly Property[] => {
+const latestOf = (properties: readonly Setting[]): readonly Setting[] => {
   const latest = new Map(properties.map((property) => [property.key, property]))
   return properties.filter((property) => latest.get(property.key) === property)
 }
@@ -136,7 +147,7 @@ const NOT_LOADED = {
 
 /** Returns the settings and their problems. An error about a feature that the server does not use becomes a warning. */
 const readSettings = (
-  properties: readonly Property[],
+  properties: readonly Setting[],
   file: string,
   ensemble: Configuration,
   ensembleErrors: readonly ConfigurationError[],
@@ -160,10 +171,10 @@ const readSettings = (
 /** Collects the errors and warnings of one file, and locates each at the line that sets its key. */
 class Problems implements Report {
   private readonly warnings: ConfigurationWarning[] = []
-  private readonly byKey: ReadonlyMap<string, Property>
+  private readonly byKey: ReadonlyMap<string, Setting>
 
   constructor(
-    properties: readonly Property[],
+    properties: readonly Setting[],
     private readonly file: string,
     readonly errors: ConfigurationError[],
   ) {
@@ -179,10 +190,10 @@ class Problems implements Report {
   readonly warn: Report['warn'] = (key, reason) => void this.warnings.push({ ...this.locate(key), reason })
 
   /** Reports a line that requests an unsupported feature, as an error or as a warning. */
-  addObjection({ key, line }: Property, objection: Objection | undefined): void {
+  addObjection({ key, line, variable }: Setting, objection: Objection | undefined): void {
     if (objection === undefined) return
     const { result, reason, remedy } = objection
-    const location = { file: this.file, line, key }
+    const location = { file: variable ?? this.file, line, key }
     if (result === 'refused') this.errors.push({ kind: 'Unsupported', ...location, reason, remedy })
     else this.warnings.push({ ...location, reason: `ignored: ${reason}; ${remedy}` })
   }
@@ -202,7 +213,7 @@ class Problems implements Report {
 
   private locate(key: string) {
     const property = this.byKey.get(key)
-    return { file: this.file, line: property?.line ?? 0, key: property?.key ?? key }
+    return { file: property?.variable ?? this.file, line: property?.line ?? 0, key: property?.key ?? key }
   }
 }
 
@@ -256,10 +267,10 @@ export const readValue = <A>(
 }
 
 /** Returns one note per ZooKeeper key that has no effect in this implementation. */
-const notesOf = (properties: readonly Property[], file: string): readonly ConfigurationWarning[] =>
-  properties.flatMap(({ key, line }) => {
+const notesOf = (properties: readonly Setting[], file: string): readonly ConfigurationWarning[] =>
+  properties.flatMap(({ key, line, variable }) => {
     const why = whyWithoutEffect(key)
-    return why === undefined ? [] : [{ file, line, key, reason: `no effect: ${why}` }]
+    return why === undefined ? [] : [{ file: variable ?? file, line, key, reason: `no effect: ${why}` }]
   })
 
 const byLine = (one: FileLocation, other: FileLocation): number => one.line - other.line

@@ -4,9 +4,9 @@
  */
 import { describe, expect, it } from 'vitest'
 import { showError } from '../../src/service/configuration/error.js'
-import type { Variables } from '../../src/configuration/image-variables.js'
+import type { Variables } from '../../src/configuration/java-options.js'
 import { parse } from '../../src/configuration/zoo-cfg.js'
-import { myIdOf, imageDirectoriesOf, zooCfgOf } from '../../src/configuration/image-variables.js'
+import { myIdOf, imageDirectoriesOf, lostProtectionsOf, zooCfgOf } from '../../src/configuration/image-variables.js'
 import { errorsIn, problem } from './problems.js'
 
 const THREE = 'server.1=a:2888:3888;2181 server.2=b:2888:3888;2181\n server.3=c:2888:3888;2181'
@@ -74,6 +74,7 @@ describe('zoo.cfg', () => {
     [{ ZOO_TICK_TIME: 'fast' }, problem('Invalid ZOO_TICK_TIME:0 tickTime', 'fast')],
     [{ ZOO_SERVERS: 'server.1=a:1:2 server.2=b' }, problem('Invalid ZOO_SERVERS:0 server.2', 'b')],
     [{ ZOO_CFG_EXTRA: 'syncLimit=many' }, problem('Invalid ZOO_CFG_EXTRA:0 syncLimit', 'many')],
+    [{ JVMFLAGS: '-Dzookeeper.authProvider.1=x' }, problem('Unsupported JVMFLAGS:0 zookeeper.authProvider.1')],
     [{ ZOO_CFG_EXTRA: 'snapCount' }, problem('Malformed ZOO_CFG_EXTRA:0 ZOO_CFG_EXTRA')],
     [{ ZOO_SERVERS: THREE, ZOO_MY_ID: '4' }, problem('Conflict ZOO_MY_ID:0 myid', 'ZOO_SERVERS', 'server.4', 1, 2, 3)],
     [{ ZOO_SERVERS: 'server.1=a:1:2', ZOO_MY_ID: '2' }, problem('Conflict ZOO_MY_ID:0 myid', 'server.2')],
@@ -89,6 +90,16 @@ it('does not leak any part of a password that contains a space', () => {
     expect(errorsIn(result)).toEqual([problem('Malformed ZOO_CFG_EXTRA:0 ssl.keyStore.password')])
     expect(JSON.stringify(result)).not.toContain('sesame')
   }
+})
+
+it.each<[Variables, string, string[]]>([
+  [{ ZOO_CFG_EXTRA: 'snapCount=5 sslQuorum=false' }, '', []],
+  [{ ZOO_CFG_EXTRA: 'sslQuorum=true' }, 'sslQuorum=true', []],
+  [{ ZOO_CFG_EXTRA: 'sslQuorum=true' }, 'sslQuorum=false', ['sslQuorum']],
+  [{ ZOO_CFG_EXTRA: 'sessionRequireClientSASLAuth=true' }, '', ['sessionRequireClientSASLAuth']],
+  [{ ZOO_SESSION_SECRETS: 'a' }, '', ['sessionSecrets']],
+])('finds the protections of %j that the existing zoo.cfg %j lacks', (variables, zooCfg, keys) => {
+  expect(lostProtectionsOf(variables, zooCfg).map(({ key }) => key)).toEqual(keys)
 })
 
 describe('myid', () => {

@@ -143,6 +143,7 @@ const others: readonly (readonly [string, (text: string) => unknown])[] = [
   ['parseDecimal', decimal],
   ['parse', (text) => parse(text, 'zoo.cfg')],
   ['parse, a dynamic file', (text) => parse('dynamicConfigFile=a', 'zoo.cfg', { path: 'a', text })],
+  ['parse, Java options', (text) => parse('', 'zoo.cfg', undefined, { JVMFLAGS: text, JAVA_TOOL_OPTIONS: text })],
   ['parseForInspection', (text) => parseForInspection(text, 'zoo.cfg')],
   ['decodeEpoch', (text) => decodeEpoch(bytesOf(text))],
   ['isValidForHost', (text) => isValidForHost(new X509Certificate(rootCertificates[0] ?? ''), text)],

@@ -42,7 +42,7 @@ export const writeId = async (zooCfg: string, id: string): Promise<void> => {
   const bytes = Buffer.from(withIdLine(await fs.readFile(file, 'latin1'), id), 'latin1')
   const edited = `${file}.${id}`
   const beforeRename = async (): Promise<void> => {
-    const read = await readStartConfiguration(nodeHost, edited)
+    const read = await readStartConfiguration(nodeHost, edited, process.env)
     if (isLeft(read) || read.right.configuration.ensembleId !== id) throw new Error('unsupported encoding or syntax')
     await fs.chown(edited, uid, gid)
     await fs.chmod(edited, mode)

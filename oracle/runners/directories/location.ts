@@ -67,7 +67,7 @@ const fromZooCfg = (file: string): Either<string, Location> => {
   const text = fs.readFileSync(file, 'utf8')
   const named = dynamicFileIn(text) ?? ''
   const dynamic = isFile(named) ? { path: named, text: fs.readFileSync(named, 'utf8') } : undefined
-  const parsed = parseForInspection(text, file, dynamic)
+  const parsed = parseForInspection(text, file, dynamic, process.env)
   if (isLeft(parsed)) {
     const reason = parsed.left.map(showError).join('; ')
     return left(`${file}: neither a data directory nor a valid zoo.cfg: ${reason}`)

@@ -9,6 +9,7 @@ import type { KeyFiles, TlsSettings } from '../../configuration/tls-settings.js'
 import type { Host } from '../host.js'
 import { codeOf } from '../runtime/problem.js'
 import { dynamicFileIn } from '../../configuration/dynamic-file.js'
+import type { Variables } from '../../configuration/java-options.js'
 import { usersOfJaas, usersOfLines } from '../../configuration/sasl-users.js'
 import type { Settings } from '../../configuration/settings.js'
 import type { MyId, StartConfiguration, TlsWithKeys } from '../../configuration/start-configuration.js'
@@ -23,10 +24,11 @@ export interface LoadedConfiguration {
   readonly notes: readonly ConfigurationWarning[]
 }
 
-/** Reads a server's configuration from `file` and from `myid` in its dataDir. Returns errors instead of rejecting. */
+/** Reads a server's configuration from `file`, `myid` and the Java options in `variables`. Never rejects. */
 export const readStartConfiguration = async (
   host: Host,
   file: string,
+  variables: Variables = {},
 ): Promise<Either<readonly ConfigurationError[], LoadedConfiguration>> => {
   const text = await readText(host, file)
   if (isLeft(text)) return left([unreadable(file, text.left)])
@@ -35,7 +37,7 @@ export const readStartConfiguration = async (
     right({ path, text }),
   )
   if (isLeft(dynamic)) return left([dynamic.left])
-  const parsed = parse(text.right, file, dynamic.right)
+  const parsed = parse(text.right, file, dynamic.right, variables)
   if (isLeft(parsed)) return parsed
   const loaded = await loadReferencedFiles(host, parsed.right, file)
   if (isLeft(loaded) || dynamic.right === undefined) return loaded

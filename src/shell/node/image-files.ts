@@ -5,8 +5,8 @@ import path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import type { ConfigurationError } from '../../service/configuration/error.js'
-import type { Variables } from '../../configuration/image-variables.js'
-import { myIdOf, imageDirectoriesOf, zooCfgOf } from '../../configuration/image-variables.js'
+import type { Variables } from '../../configuration/java-options.js'
+import { myIdOf, imageDirectoriesOf, lostProtectionsOf, zooCfgOf } from '../../configuration/image-variables.js'
 import { showStorageError, toStorageError } from '../storage/error.js'
 import { replaceFile } from '../storage/file-operations.js'
 import { nodeFileSystem } from './storage/file-system.js'
@@ -21,6 +21,8 @@ export const writeImageFiles = async (variables: Variables): Promise<Either<read
   const text = await readFile(zooCfg, 'utf8').catch(() => undefined)
   // The server reports an unreadable zoo.cfg.
   if (text === undefined) return right(zooCfg)
+  const lost = lostProtectionsOf(variables, text)
+  if (lost.length > 0) return left(lost)
   const errors = await writeIfMissing('ZOO_DATA_DIR', path.join(data, 'myid'), () =>
     right(`${myIdOf(variables, text)}\n`),
   )

@@ -59,7 +59,7 @@ const restoreBackup = async (file: string, flags: Flags): Promise<number> => {
   if (problem !== undefined) return reportUsageError(problem)
   const configurations: StartConfiguration[] = []
   for (const zooCfg of zooCfgs) {
-    const read = await readStartConfiguration(nodeHost, zooCfg)
+    const read = await readStartConfiguration(nodeHost, zooCfg, process.env)
     if (isLeft(read)) return reportUsageError(read.left.map(showError).join('\n'))
     configurations.push(read.right.configuration)
   }

@@ -1,0 +1,105 @@
+/** Reads settings from the environment variables that pass options to Apache ZooKeeper's JVM. Performs no I/O. */
+import type { ConfigurationError, ConfigurationWarning } from '../service/configuration/error.js'
+import type { Property } from '../service/configuration/properties.js'
+import { DYNAMIC_FILE_KEY, plainKey } from './keys.js'
+import { isUnknownKey } from './unsupported-keys.js'
+
+export type Variables = Readonly<Record<string, string | undefined>>
+
+/** The variables in the order of Java's command line, where the last value of a property wins. */
+export const JAVA_VARIABLES: readonly string[] = [
+  'JAVA_TOOL_OPTIONS',
+  'JDK_JAVA_OPTIONS',
+  'SERVER_JVMFLAGS',
+  'JVMFLAGS',
+  '_JAVA_OPTIONS',
+]
+
+/** A line of zoo.cfg, or a system property from `variable`. */
+export interface Setting extends Property {
+  readonly variable?: string
+}
+
+interface JavaOptions {
+  readonly settings: Setting[]
+  readonly errors: ConfigurationError[]
+  readonly warnings: ConfigurationWarning[]
+}
+
+const JAAS_KEY = 'java.security.auth.login.config'
+
+/** The prefixes of the system properties that Apache ZooKeeper reads. */
+const SERVER_PROPERTIES = ['zookeeper.', 'jute.maxbuffer', 'readonlymode.enabled', JAAS_KEY]
+
+/** The prefixes of Java's own properties that restrict access. They count as settings, so that the parser refuses them. */
+const JAVA_RESTRICTIONS = [
+  'java.security.properties',
+  'java.security.policy',
+  'jdk.tls.server.protocols',
+  'jdk.tls.server.cipherSuites',
+  'jdk.tls.server.SignatureSchemes',
+  'jdk.tls.namedGroups',
+  'jdk.tls.disabledAlgorithms',
+  'com.sun.net.ssl.checkRevocation',
+]
+
+/** Apache ZooKeeper ignores these keys as system properties. Using them would move the data or the clients' port. */
+const ONLY_IN_ZOO_CFG = ['dataDir', 'dataLogDir', DYNAMIC_FILE_KEY, 'clientPort', 'clientPortAddress']
+
+/**
+ * Returns the `-D` words that configure the server. As in Apache ZooKeeper, `lines` of zoo.cfg override them. Options
+ * that only concern the JVM are skipped. No message contains a value, because it may be a password.
+ */
+export const javaOptionsOf = (variables: Variables, lines: readonly Property[]): JavaOptions => {
+  const options: JavaOptions = { settings: [], errors: [], warnings: [] }
+  const inZooCfg = new Map(lines.map(({ key, value }) => [plainKey(key), value]))
+  for (const variable of JAVA_VARIABLES) {
+    const words = wordsOf(variable, variables[variable] ?? '')
+    const unclear = words.findIndex((word, index) => canHideSetting(word, words[index - 1] ?? ''))
+    if (unclear >= 0) options.errors.push({ ...UNCLEAR_WORD, file: variable, key: `word ${unclear + 1}` })
+    for (const property of words.flatMap((word) => propertyOf(word) ?? [])) {
+      const { key } = property
+      const why = whyIgnored(property, inZooCfg.get(plainKey(key)))
+      if (why === undefined) options.settings.push({ ...property, variable })
+      else if (!isUnknownKey(key)) options.warnings.push({ file: variable, line: 0, key, reason: `ignored: ${why}` })
+    }
+  }
+  return options
+}
+
+const whyIgnored = ({ key, value }: Property, inZooCfg: string | undefined): string | undefined => {
+  if (!isSetting(key)) return 'it configures Java, or lacks the prefix "zookeeper."'
+  if (ONLY_IN_ZOO_CFG.includes(plainKey(key))) return 'only zoo.cfg can set this key'
+  return inZooCfg === undefined || inZooCfg === value ? undefined : 'zoo.cfg has another value, which takes precedence'
+}
+
+const isSetting = (key: string): boolean =>
+  [...SERVER_PROPERTIES, ...JAVA_RESTRICTIONS].some((prefix) => key.startsWith(prefix))
+
+/** zkServer.sh splits its variables at all whitespace. In Java's own variables, quotation marks group a value. */
+const wordsOf = (variable: string, text: string): readonly string[] =>
+  variable.endsWith('JVMFLAGS')
+    ? (text.match(/\S+/g) ?? [])
+    : (text.match(/(?:"[^"]*"|'[^']*'|[^\s"'])+/g) ?? []).map((word) => word.replaceAll(/"([^"]*)"|'([^']*)'/g, '$1$2'))
+
+/** Parses a word of the form `-Dkey=value`. */
+const propertyOf = (word: string): Property | undefined => {
+  if (!word.startsWith('-D')) return undefined
+  const [key = '', ...rest] = word.slice(2).split('=')
+  const value = rest.join('=')
+  // Java also accepts the JAAS file as a URL, and after a second equals sign.
+  return { key, value: key === JAAS_KEY ? value.replace(/^=?(?:file:)?/, '') : value, line: 0 }
+}
+
+/** True for a file of further options, for options within quotation marks, and for the rest of a value with a space. */
+const canHideSetting = (word: string, previous: string): boolean => {
+  if (/^(?:@|-XX:VMOptionsFile=|["']-)|\s-D/.test(word)) return true
+  return !word.startsWith('-') && (isSetting(word) || isSetting(propertyOf(previous)?.key ?? ''))
+}
+
+const UNCLEAR_WORD = {
+  kind: 'Malformed',
+  line: 0,
+  reason: 'this word may contain settings that the server cannot read',
+  remedy: 'write each setting as -Dkey=value, without spaces or quotation marks, or move it to zoo.cfg',
+} as const
