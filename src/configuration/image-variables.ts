@@ -33,12 +33,13 @@ const LISTS = ['ZOO_SERVERS', 'ZOO_CFG_EXTRA']
 const valueOf = (variables: Variables, name: string): string =>
   (variables[name] ?? '').trim() || (DEFAULTS.get(name) ?? '')
 
-/** Returns the directories for zoo.cfg and myid. */
+/** Returns the directories for zoo.cfg, for myid and the snapshots, and for the transaction logs. */
 export const imageDirectoriesOf = (
   variables: Variables,
-): { readonly configuration: string; readonly data: string } => ({
+): { readonly configuration: string; readonly data: string; readonly logs: string } => ({
   configuration: valueOf(variables, 'ZOO_CONF_DIR'),
   data: valueOf(variables, 'ZOO_DATA_DIR'),
+  logs: valueOf(variables, 'ZOO_DATA_LOG_DIR'),
 })
 
 /** Returns the id for `myid`: `serverId` in the text of zoo.cfg, or else the id that the variables imply, or else 1. */

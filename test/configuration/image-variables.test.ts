@@ -125,6 +125,9 @@ describe('myid', () => {
 })
 
 it('uses the directories of the official image unless they are overridden', () => {
-  expect(imageDirectoriesOf({})).toEqual({ configuration: '/conf', data: '/data' })
-  expect(imageDirectoriesOf({ ZOO_CONF_DIR: '/c', ZOO_DATA_DIR: '/d' })).toEqual({ configuration: '/c', data: '/d' })
+  expect(imageDirectoriesOf({})).toEqual({ configuration: '/conf', data: '/data', logs: '/datalog' })
+  expect(imageDirectoriesOf({ ZOO_CONF_DIR: '/c', ZOO_DATA_DIR: '/d' })).toMatchObject({
+    configuration: '/c',
+    data: '/d',
+  })
 })

@@ -25,7 +25,7 @@ import { nodeFileSystem } from '../../src/shell/node/storage/file-system.js'
 import { showDamage, StorageFailure } from '../../src/shell/storage/error.js'
 import { acquireLocks } from '../../src/shell/node/storage/lock.js'
 import { restoredDatabase, restoreDirectory } from '../../src/shell/storage/restore.js'
-import { type Backup, readBackup } from './backup-file.js'
+import type { Backup } from './backup-file.js'
 import { drawId, isIdOf } from './ensemble-id.js'
 import { keepAside, type OldData, readOldData, versionIn } from './old-data.js'
 import { findRunning, isLeftOut, newMembersOf, oldVotersOf } from './old-servers.js'
@@ -59,11 +59,11 @@ const RUNBOOK = 'docs/operate.md#restore-a-backup'
 const TO_REJOIN = 'To bring one server back into an ensemble that serves, see docs/troubleshooting.md#lost-disk'
 
 /**
- * Replaces the data of the given servers with the backup in `file`. They refuse to start until zoo.cfg has the new id.
+ * Replaces the data of the given servers with the backup. They refuse to start until zoo.cfg has the new id.
  * Returns Left if the backup or the id is invalid, a server is running, or storage fails.
  */
 export const restore = async (
-  file: string,
+  readBackup: () => Promise<Either<string, Backup>>,
   servers: readonly StartConfiguration[],
   options: RestoreOptions,
 ): Promise<Either<string, Restored>> => {
@@ -71,7 +71,7 @@ export const restore = async (
     const directories = servers.flatMap(({ dataDir, dataLogDir }) => [dataDir, dataLogDir])
     for (const directory of directories) await nodeFileSystem.makeDirectory(directory)
     const lock = await acquireLocks(directories)
-    return await restoreLocked(file, servers, options).finally(lock.release)
+    return await restoreLocked(readBackup, servers, options).finally(lock.release)
   } catch (thrown) {
     if (!(thrown instanceof StorageFailure)) throw thrown
     const { error, message } = thrown
@@ -82,14 +82,14 @@ export const restore = async (
 
 /** All checks precede the first write, so a refusal changes no data. */
 const restoreLocked = async (
-  file: string,
+  readBackup: () => Promise<Either<string, Backup>>,
   servers: readonly StartConfiguration[],
   options: RestoreOptions,
 ): Promise<Either<string, Restored>> => {
   // The old data comes first, so that only one tree is in memory at a time.
   const local: OldData[] = []
   for (const server of servers) local.push(await readOldData(server))
-  const read = await readBackup(file)
+  const read = await readBackup()
   if (isLeft(read)) return read
   const backup = read.right
   const oldVoters = oldVotersOf(local, configurationIn(backup.database), options.clone === true)

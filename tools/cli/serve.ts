@@ -1,16 +1,35 @@
 /** Implements `zab server`. */
 import { stat } from 'node:fs/promises'
+import { dirname } from 'node:path'
 import { showError, showWarning } from '../../src/service/configuration/error.js'
 import { readStartConfiguration } from '../../src/shell/configuration/read.js'
 import { JAVA_VARIABLES } from '../../src/configuration/java-options.js'
 import { exitCode } from '../../src/configuration/limits.js'
+import { environmentScriptsIn } from '../../src/shell/node/environment-scripts.js'
 import { nodeHost } from '../../src/shell/node/host.js'
 import { codeOf } from '../../src/shell/runtime/problem.js'
 import { runServer } from '../../src/shell/node/run.js'
 import { plainLines } from '../../src/wire/plain-text.js'
+import { enterImage } from './enter-image.js'
+
+/** Prepares the container, and then runs the server. Resolves to the exit code. */
+export const serveInImage = async (file: string | undefined): Promise<number> => {
+  const zooCfg = await enterImage(file)
+  if (zooCfg._tag === 'Right') return serve(zooCfg.right)
+  for (const error of zooCfg.left) report('error', showError(error))
+  // An inaccessible file may be a temporary problem, but an invalid setting is permanent.
+  return zooCfg.left.every(({ kind }) => kind === 'Unreadable') ? exitCode.unavailable : exitCode.misconfigured
+}
+
+/** Runs the server, but no script beside zoo.cfg, because another user may have put it there. Resolves to the exit code. */
+export const serveOnHost = (file: string): Promise<number> => {
+  for (const script of environmentScriptsIn(dirname(file)))
+    report('warning', `${script}: ignored, including any security settings; copy its system properties to ${file}`)
+  return serve(file)
+}
 
 /** Runs a server from a zoo.cfg until SIGINT, SIGTERM or a fatal error. Resolves to the exit code. */
-export const serve = async (file: string): Promise<number> => {
+const serve = async (file: string): Promise<number> => {
   const read = await readStartConfiguration(nodeHost, file, process.env)
   if (read._tag === 'Left') {
     for (const error of read.left) report('error', showError(error))

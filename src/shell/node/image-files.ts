@@ -11,11 +11,15 @@ import { showStorageError, toStorageError } from '../storage/error.js'
 import { replaceFile } from '../storage/file-operations.js'
 import { nodeFileSystem } from './storage/file-system.js'
 
-/** Creates the files that do not exist yet. Returns the path of zoo.cfg, or the errors. */
-export const writeImageFiles = async (variables: Variables): Promise<Either<readonly ConfigurationError[], string>> => {
+/** Creates the files that do not exist yet, but never a `named` zoo.cfg. Returns the path of zoo.cfg, or the errors. */
+export const writeImageFiles = async (
+  variables: Variables,
+  named: string | undefined,
+): Promise<Either<readonly ConfigurationError[], string>> => {
   const { configuration, data } = imageDirectoriesOf(variables)
-  const zooCfg = path.join(configuration, 'zoo.cfg')
-  const zooCfgErrors = await writeIfMissing('ZOO_CONF_DIR', zooCfg, () => zooCfgOf(variables))
+  const zooCfg = named ?? path.join(configuration, 'zoo.cfg')
+  const zooCfgErrors =
+    named === undefined ? await writeIfMissing('ZOO_CONF_DIR', zooCfg, () => zooCfgOf(variables)) : []
   // Without its zoo.cfg, the server's id is unknown, and a wrong myid would be kept on every later start.
   if (zooCfgErrors.length > 0) return left(zooCfgErrors)
   const text = await readFile(zooCfg, 'utf8').catch(() => undefined)

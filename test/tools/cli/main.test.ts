@@ -31,7 +31,6 @@ describe('zab', () => {
     [['check', 'data', '--explain', '--running', '/data'], /--explain.*--running/],
     [['--nonsense'], /--nonsense/],
     [['server'], /zoo\.cfg.*--from-env/],
-    [['server', '--from-env', 'my.cfg'], /--from-env.*my\.cfg/],
     [['server', '/dev/null'], /\/dev\/null.*dataDir/],
     [['start', '--servers', '0'], /--servers.*\b1\b.*\b31\b/],
     [['start', '--port', 'x'], /--port.*\b1\b.*\b65535\b/],

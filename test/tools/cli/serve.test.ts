@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { serve } from '../../../tools/cli/serve.js'
+import { serveOnHost } from '../../../tools/cli/serve.js'
 import { exitCode } from '../../../src/configuration/limits.js'
 import { Authority } from '../../support/certificates.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
@@ -27,12 +27,12 @@ const exitCodeWith = (lines: string): Promise<number> => {
   const directory = temporaryDirectory()
   const file = join(directory, 'zoo.cfg')
   writeFileSync(file, `dataDir=${directory}\n${lines}`)
-  return serve(file)
+  return serveOnHost(file)
 }
 
 it.each(['/nowhere/zoo.cfg', '/dev/null/zoo.cfg', '/'])('treats the path %s as a usage error', async (file) => {
   vi.spyOn(process.stderr, 'write').mockReturnValue(true)
-  expect(await serve(file)).toBe(exitCode.misconfigured)
+  expect(await serveOnHost(file)).toBe(exitCode.misconfigured)
 })
 
 it.each([

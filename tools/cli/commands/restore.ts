@@ -10,10 +10,14 @@ import { showError } from '../../../src/service/configuration/error.js'
 import { readStartConfiguration } from '../../../src/shell/configuration/read.js'
 import type { StartConfiguration } from '../../../src/configuration/start-configuration.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
+import { dataOwnerOf, isRoot } from '../../../src/shell/node/image-user.js'
 import { problemOf } from '../../../src/shell/runtime/problem.js'
-import type { Restored, RestoreOptions } from '../../backup/restore.js'
+import { readBackup } from '../../backup/backup-file.js'
+import { writeId } from '../../backup/ensemble-id.js'
+import { ownedByRoot, restore, type Restored, type RestoreOptions } from '../../backup/restore.js'
 import type { AddCommand } from '../command.js'
 import { integerBetween, withExample } from '../command.js'
+import { enterImage } from '../enter-image.js'
 import { EXIT } from '../exit-code.js'
 import { zabCommand } from '../invocation.js'
 import { shellQuote } from '../../../src/configuration/shell-quote.js'
@@ -34,7 +38,7 @@ export const addRestore: AddCommand = (program, finish) => {
     .description('Create a new ensemble from a backup. Stop all servers first.')
     .argument('<file>', 'file written by zab backup')
     .option('--config <zoo.cfg...>', 'zoo.cfg of each local server')
-    .option('--from-env', 'create missing zoo.cfg and myid from ZOO_* environment variables')
+    .option('--from-env', 'drop root, and create missing files from ZOO_* variables')
     .option('--ensemble-id <id>', 'id that the first restore printed, or "new"')
     .option(
       '--reached <epoch>',
@@ -52,10 +56,14 @@ export const addRestore: AddCommand = (program, finish) => {
  * Restores the backup into the data directory of each given zoo.cfg, and prints the next steps. Returns the exit code.
  */
 const restoreBackup = async (file: string, flags: Flags): Promise<number> => {
+  const unreadable = checkReadable([file])
+  // A backup is private to the user that has taken it, so read it before `--from-env` drops root.
+  const early = flags.fromEnv && isRoot() && unreadable === undefined ? await readBackup(file) : undefined
+  const backup = async () => early ?? readBackup(file)
   const found = await findZooCfgs(flags)
   if (isLeft(found)) return reportUsageError(found.left)
   const zooCfgs = found.right
-  const problem = checkReadable([file, ...zooCfgs])
+  const problem = unreadable ?? checkReadable(zooCfgs)
   if (problem !== undefined) return reportUsageError(problem)
   const configurations: StartConfiguration[] = []
   for (const zooCfg of zooCfgs) {
@@ -63,9 +71,8 @@ const restoreBackup = async (file: string, flags: Flags): Promise<number> => {
     if (isLeft(read)) return reportUsageError(read.left.map(showError).join('\n'))
     configurations.push(read.right.configuration)
   }
-  const { ownedByRoot, restore } = await import('../../backup/restore.js')
   const directories = configurations.map(({ dataDir }) => dataDir).join(', ')
-  const task = await runTask(`${directories}: not yet fully restored`, () => restore(file, configurations, flags))
+  const task = await runTask(`${directories}: not yet fully restored`, () => restore(backup, configurations, flags))
   if (isLeft(task)) return reportInterruption(flags, `${task.left}. Repeat this command`)
   const restored = task.right
   if (isLeft(restored)) return reportError(`restore failed: ${restored.left}`, EXIT.violated)
@@ -85,14 +92,12 @@ const restoreBackup = async (file: string, flags: Flags): Promise<number> => {
 const findZooCfgs = async ({ config, fromEnv }: Flags): Promise<Either<string, readonly string[]>> => {
   if ((config === undefined) === (fromEnv === undefined)) return left('pass either --config <zoo.cfg> or --from-env')
   if (config !== undefined) return right(config.flatMap((name) => (existsSync(name) ? [name] : name.split(','))))
-  const { writeImageFiles } = await import('../../../src/shell/node/image-files.js')
-  const written = await writeImageFiles(process.env)
+  const written = await enterImage(undefined, dataOwnerOf(process.env))
   return isLeft(written) ? left(written.left.map(showError).join('\n')) : right([written.right])
 }
 
 /** Sets the id in each zoo.cfg. Warns about the files that it cannot edit, and returns them. */
 const writeIds = async (zooCfgs: readonly string[], id: string): Promise<readonly string[]> => {
-  const { writeId } = await import('../../backup/ensemble-id.js')
   const unedited: string[] = []
   for (const zooCfg of zooCfgs)
     await writeId(zooCfg, id).catch((thrown: unknown) => {

@@ -4,9 +4,7 @@
  */
 import { setFlagsFromString } from 'node:v8'
 import type { Command } from 'commander'
-import { showError } from '../../../src/service/configuration/error.js'
 import { exitCode } from '../../../src/configuration/limits.js'
-import { plainLines } from '../../../src/wire/plain-text.js'
 import type { AddCommand } from '../command.js'
 import { withExample } from '../command.js'
 import { reportUsageError } from '../output.js'
@@ -30,46 +28,28 @@ const withExitCodes = (command: Command): Command => {
   return command.addHelpText('after', `\nExit codes:\n${lines.join('\n')}`)
 }
 
-/**
- * Loads and runs a server, and resolves to its exit code.
- *
- * Node 20 optimizes the write path only after about ten thousand sequential writes, so this lowers V8's threshold.
- * Later versions lack the flag. It is set after loading, so that the startup code is not optimized.
- */
-const loadAndServe = async (file: string): Promise<number> => {
-  const { serve } = await import('../serve.js')
-  if (process.version.startsWith('v20.')) setFlagsFromString('--interrupt-budget=8192')
-  return serve(file)
-}
-
 /** Registers `zab server`. */
 export const addServer: AddCommand = (program, finish) => {
   const command = program
     .command('server')
     .description('Run one server from a zoo.cfg file')
     .argument('[zoo.cfg]', 'ZooKeeper configuration file')
-    .option('--from-env', 'create missing zoo.cfg and myid from ZOO_* environment variables')
+    .option('--from-env', 'drop root, and create missing files from ZOO_* variables')
     .action(async (file: string | undefined, flags: Flags) => finish(await runServer(file, flags)))
   withExample(withExitCodes(command), 'zab server data/server.1/zoo.cfg')
 }
 
-/** Runs the server with the configuration that the arguments select. Returns the exit code. */
+/**
+ * Runs the server with the configuration that the arguments select. Returns the exit code.
+ *
+ * Node 20 optimizes the write path only after about ten thousand sequential writes, so this lowers V8's threshold.
+ * Later versions lack the flag. It is set after loading, so that the startup code is not optimized.
+ */
 const runServer = async (file: string | undefined, { fromEnv }: Flags): Promise<number> => {
-  if (fromEnv === undefined)
-    return file === undefined
-      ? reportUsageError('no configuration given. Pass a zoo.cfg, or --from-env')
-      : loadAndServe(file)
+  const { serveInImage, serveOnHost } = await import('../serve.js')
+  if (process.version.startsWith('v20.')) setFlagsFromString('--interrupt-budget=8192')
+  if (fromEnv) return serveInImage(file)
   return file === undefined
-    ? serveFromEnvironment()
-    : reportUsageError(`--from-env cannot be combined with ${file}. Pass only one of them`)
-}
-
-/** Writes the configuration files from the environment, then runs the server. Returns the exit code. */
-const serveFromEnvironment = async (): Promise<number> => {
-  const { writeImageFiles } = await import('../../../src/shell/node/image-files.js')
-  const zooCfg = await writeImageFiles(process.env)
-  if (zooCfg._tag === 'Right') return loadAndServe(zooCfg.right)
-  for (const error of zooCfg.left) process.stderr.write(plainLines(`error: ${showError(error)}\n`))
-  // An inaccessible file may be a temporary problem, but an invalid setting is permanent.
-  return zooCfg.left.every(({ kind }) => kind === 'Unreadable') ? exitCode.unavailable : exitCode.misconfigured
+    ? reportUsageError('no configuration given. Pass a zoo.cfg, or --from-env')
+    : serveOnHost(file)
 }

@@ -193,6 +193,9 @@ it.each(['remove', 'rename'] as const)('completes a restore that was interrupted
 })
 
 it('restores containers from their variables, and prints a command for the next one', async () => {
+  // As root, the command would change the user of this process.
+  const getuid = vi.spyOn(process, 'getuid').mockReturnValue(1000)
+  onTestFinished(() => getuid.mockRestore())
   onTestFinished(() => void vi.unstubAllEnvs())
   vi.stubEnv(
     'ZOO_SERVERS',

@@ -1,0 +1,9 @@
+#!/bin/sh
+# Runs a command of zab. As in ZooKeeper's official image, it also runs any other program, such as bash.
+case $1 in
+  # The option makes every server drop root, even with a zoo.cfg as its argument.
+  server) exec zab "$@" --from-env ;;
+  -* | init | prove) exec zab "$@" ;;
+esac
+if command -v "$1" >/dev/null; then exec "$@"; fi
+exec zab "$@"

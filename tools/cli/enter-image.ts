@@ -1,0 +1,23 @@
+/** Implements `--from-env`, which does the work of the entry point of ZooKeeper's official image. */
+import { type Either, isLeft } from 'fp-ts/lib/Either.js'
+import { imageDirectoriesOf } from '../../src/configuration/image-variables.js'
+import type { ConfigurationError } from '../../src/service/configuration/error.js'
+import { runEnvironmentScripts } from '../../src/shell/node/environment-scripts.js'
+import { writeImageFiles } from '../../src/shell/node/image-files.js'
+import { dropRoot, IMAGE_USER, isRoot, type User } from '../../src/shell/node/image-user.js'
+import { plainLines } from '../../src/wire/plain-text.js'
+
+/**
+ * Changes from root to `user`, and adds the Java options of the configuration's scripts to `process.env`. Returns the
+ * path of zoo.cfg. Unless the caller names one, the variables provide a missing zoo.cfg.
+ */
+export const enterImage = async (
+  zooCfg: string | undefined,
+  user: User = IMAGE_USER,
+): Promise<Either<readonly ConfigurationError[], string>> => {
+  if (isRoot()) dropRoot(process.env, user, (text) => process.stderr.write(plainLines(`warning: ${text}\n`)))
+  const options = runEnvironmentScripts(imageDirectoriesOf(process.env).configuration, process.env)
+  if (isLeft(options)) return options
+  Object.assign(process.env, options.right)
+  return writeImageFiles(process.env, zooCfg)
+}
