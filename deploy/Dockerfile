@@ -6,8 +6,10 @@ ARG BASE=node:26-slim
 FROM ${BASE}
 
 ADD zab-*.tgz /opt/
-RUN chmod +x /opt/package/dist/bundle/main.js \
+RUN chmod +x /opt/package/dist/bundle/main.js /opt/package/deploy/image/nc.mjs \
   && ln -s /opt/package/dist/bundle/main.js /usr/local/bin/zab \
+  && ln -s /opt/package/deploy/image/nc.mjs /usr/local/bin/nc \
+  && install /opt/package/deploy/image/zkServer.sh /bin \
   && install /opt/package/deploy/image/docker-entrypoint.sh / \
   && install -d -o 1000 -g 1000 -m 0700 /data /datalog \
   # /conf is world-writable because a tmpfs mounted there inherits the mode but is owned by root.
@@ -16,6 +18,7 @@ RUN chmod +x /opt/package/dist/bundle/main.js \
 # As in the official image, the server starts as root, takes these volumes over and continues as user 1000.
 VOLUME ["/data", "/datalog"]
 EXPOSE 2181 2888 3888 8080
+# There is no HEALTHCHECK, because Swarm resolves only healthy tasks, and the servers need each other to become ready.
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["/docker-entrypoint.sh"]
 CMD ["server", "--from-env"]

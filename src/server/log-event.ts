@@ -373,6 +373,11 @@ export const LOG_EVENTS = {
     means: 'The server could not notify systemd of a state change.',
     remedy: 'Check that systemd-notify is installed.',
   },
+  'health.unavailable': {
+    level: 'warn',
+    means: 'The server could not open the socket for `zab status --from-env`.',
+    remedy: 'Check it with `zab status --alone HOST:PORT` instead.',
+  },
   'log.limited-info': { level: 'info', means: 'The rate limit dropped some log lines at level info.' },
   'log.limited': { level: 'warn', means: 'The rate limit dropped some log lines, including warnings.' },
   'log.limited-errors': {

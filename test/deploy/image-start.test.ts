@@ -63,6 +63,17 @@ it.each(['data/link', 'data/link/logs'])('does not follow the link in ZOO_DATA_L
   expect([ownerOf('outside'), fs.readdirSync(at('outside'))]).toEqual([0, []])
 })
 
+it('checks the health of its own server, even without a client port or an admin port', async () => {
+  const [own, other] = [await makeContainer(), await makeContainer()]
+  const server = await start({ ...own.variables, ZOO_SERVERS: 'server.1=127.0.0.1:1:2' })
+  const check = ({ variables }: typeof own) => runZabWithEnv(variables, 'status', '--from-env')
+  await untilTrue('the check passes', () => check(own).status === 0)
+  expect(check(own).stdout).toBe('Mode: standalone\n')
+  expect(check(other).status).toBe(1)
+  await server.kill()
+  expect(check(own).status).toBe(1)
+})
+
 it('stops if it cannot drop root', async () => {
   const { variables } = await makeContainer()
   const command = [

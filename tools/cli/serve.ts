@@ -6,6 +6,7 @@ import { readStartConfiguration } from '../../src/shell/configuration/read.js'
 import { JAVA_VARIABLES } from '../../src/configuration/java-options.js'
 import { exitCode } from '../../src/configuration/limits.js'
 import { environmentScriptsIn } from '../../src/shell/node/environment-scripts.js'
+import { healthSocketOf } from '../../src/shell/node/health-socket.js'
 import { nodeHost } from '../../src/shell/node/host.js'
 import { codeOf } from '../../src/shell/runtime/problem.js'
 import { runServer } from '../../src/shell/node/run.js'
@@ -15,7 +16,7 @@ import { enterImage } from './enter-image.js'
 /** Prepares the container, and then runs the server. Resolves to the exit code. */
 export const serveInImage = async (file: string | undefined): Promise<number> => {
   const zooCfg = await enterImage(file)
-  if (zooCfg._tag === 'Right') return serve(zooCfg.right)
+  if (zooCfg._tag === 'Right') return serve(zooCfg.right, healthSocketOf(process.env))
   for (const error of zooCfg.left) report('error', showError(error))
   // An inaccessible file may be a temporary problem, but an invalid setting is permanent.
   return zooCfg.left.every(({ kind }) => kind === 'Unreadable') ? exitCode.unavailable : exitCode.misconfigured
@@ -29,7 +30,7 @@ export const serveOnHost = (file: string): Promise<number> => {
 }
 
 /** Runs a server from a zoo.cfg until SIGINT, SIGTERM or a fatal error. Resolves to the exit code. */
-const serve = async (file: string): Promise<number> => {
+const serve = async (file: string, healthSocket?: string): Promise<number> => {
   const read = await readStartConfiguration(nodeHost, file, process.env)
   if (read._tag === 'Left') {
     for (const error of read.left) report('error', showError(error))
@@ -43,7 +44,7 @@ const serve = async (file: string): Promise<number> => {
   }
   for (const warning of read.right.warnings) report('warning', showWarning(warning))
   for (const note of read.right.notes) report('note', showWarning(note))
-  return runServer(read.right.configuration)
+  return runServer(read.right.configuration, healthSocket)
 }
 
 const report = (kind: string, text: string): void => {

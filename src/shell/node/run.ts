@@ -4,6 +4,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
 import { exitCode, limits } from '../../configuration/limits.js'
 import type { Log } from '../runtime/log.js'
+import { serveHealth } from './health-socket.js'
 import { nodeHost } from './host.js'
 import { makeLog } from './process-log.js'
 import { makeServiceManager } from './service-manager.js'
@@ -15,7 +16,7 @@ import { surviveBrokenStreams } from './standard-streams.js'
  * Runs one server until SIGINT, SIGTERM or a fatal error, and returns the exit code.
  * With ZAB_EXIT_ON_STDIN_END=1, the server also stops when stdin closes, so that it never outlives a test.
  */
-export const runServer = async (configuration: StartConfiguration): Promise<number> => {
+export const runServer = async (configuration: StartConfiguration, healthSocket?: string): Promise<number> => {
   surviveBrokenStreams()
   const log = makeLog()
   exitOnUncaughtError(log)
@@ -28,6 +29,7 @@ export const runServer = async (configuration: StartConfiguration): Promise<numb
   const started = await startServer(nodeHost, configuration, log, stopping, manager.status)
   if (E.isLeft(started)) return started.left
   const server = started.right
+  if (healthSocket !== undefined) serveHealth(healthSocket, server.view, log)
   manager.ready()
   if (stopping.aborted) void server.stop()
   else stopping.addEventListener('abort', () => void server.stop(), { once: true })

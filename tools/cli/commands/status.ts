@@ -20,7 +20,7 @@ import type { AddCommand } from '../command.js'
 import { addressIn, LOCAL_SERVER, withExample } from '../command.js'
 import { EXIT } from '../exit-code.js'
 import type { JsonFlag } from '../output.js'
-import { printResult, printText, reportError } from '../output.js'
+import { printResult, printText, reportError, reportUsageError } from '../output.js'
 import { showLines, showVerdict } from '../status/show.js'
 import { type Access, type Membership, readSummary, survey } from '../status/survey.js'
 import { type Verdict, verdictOf } from '../status/verdict.js'
@@ -28,6 +28,7 @@ import { fourLetter, isNotOnWhitelist, CLOSED_WITHOUT_RESPONSE } from '../../../
 
 interface Flags extends TlsFlags, JsonFlag {
   readonly alone?: true
+  readonly fromEnv?: true
   readonly send?: string
 }
 
@@ -49,9 +50,13 @@ export const addStatus: AddCommand = (program, finish) => {
     )
     .argument('[hosts]', 'one or more comma-separated client addresses (default: 127.0.0.1:2181)', readServers)
     .option('--alone', 'check only whether the given servers are serving')
+    .option('--from-env', 'check only the server in this container')
     .option('--send <word>', 'print the response to this four-letter word, such as mntr', readWord)
     .option('--json', 'print the results as JSON')
     .action(async (servers: readonly Address[] = [LOCAL_SERVER], flags: Flags) => {
+      if (flags.fromEnv && (command.args.length > 0 || flags.send !== undefined))
+        return finish(reportUsageError('--from-env cannot be combined with hosts or --send. Pass only one of them'))
+      if (flags.fromEnv) return finish(await printHealth(flags))
       if (flags.send !== undefined) return finish(highest(await printResponses(flags.send, servers, flags)))
       if (flags.alone === true) return finish(highest(await printStatus(servers, flags)))
       const verdict = await checkEnsemble(servers, accessFor(flags), RETRIES)
@@ -59,6 +64,18 @@ export const addStatus: AddCommand = (program, finish) => {
       finish(verdict.exitCode)
     })
   withExample(withTls(command), 'zab status 127.0.0.1:2181')
+}
+
+/** Prints the readiness of this container's server. Docker allows only the exit codes 0 and 1. */
+const printHealth = async (flags: Flags): Promise<number> => {
+  const { checkHealth, healthSocketOf } = await import('../../../src/shell/node/health-socket.js')
+  const health = await checkHealth(healthSocketOf(process.env), TIMEOUT_MS)
+  const result: ServerResult =
+    health._tag === 'Right'
+      ? { exitCode: EXIT.held, text: health.right }
+      : { exitCode: EXIT.violated, text: health.left }
+  await printResult(flags, result, result.text)
+  return result.exitCode
 }
 
 /** Asks again if only paths are in doubt, because the servers need a moment to test them after a start. */
