@@ -63,8 +63,13 @@ describe('the Helm chart', () => {
     expect(helm('lint', '--strict', CHART)).toMatchObject({ status: 0 })
   })
 
-  it('rejects an unknown key in its values', () => {
-    expect(helm('template', 'zab', CHART, '--set', 'replica=5').stderr).toContain('replica')
+  it.each([
+    ['replicas=5', 'replicaCount'],
+    ['networkPolicy.client=a', 'client'],
+    ['auth.client.enabled=true', 'auth'],
+  ])('rejects %s instead of ignoring it', (value, key) => {
+    const { status, stderr } = helm('template', 'zab', CHART, '--set', value)
+    expect([status, stderr]).toEqual([1, expect.stringContaining(key)])
   })
 
   it('renders the checked-in manifests', () => {
@@ -181,7 +186,7 @@ describe('the conventions of helm create', () => {
   })
 
   it.each([
-    ['zab.enabled=true', 'shop-zab'],
+    ['zab.enabled=true,zab.install=true,zab.tags.a=true,global.a=b', 'shop-zab'],
     ['zab.nameOverride=locks', 'shop-locks'],
     ['zab.fullnameOverride=locks', 'locks'],
     [`zab.fullnameOverride=${'x'.repeat(63)}`, 'x'.repeat(52)],

@@ -7,3 +7,14 @@
 {{- fail (printf "cannot enable %s: ZooKeeper clients do not use HTTP. Set service.type instead" $key) }}
 {{- end }}
 {{- end }}
+{{- /* The schema allows unknown keys. Other charts have the following ones, and ignoring them would do harm. */}}
+{{- range $key := list "auth" "tls" }}
+{{- if get $.Values $key | toJson | contains `"enabled":true` }}
+{{- fail (printf "cannot enable %s: this chart has no such value. Restrict access with networkPolicy.clients, or set keys of zoo.cfg under configuration" $key) }}
+{{- end }}
+{{- end }}
+{{- range $key, $usual := dict "replicas" "replicaCount" "imagePullPolicy" "image.pullPolicy" "serviceAccountName" "serviceAccount.name" }}
+{{- if get $.Values $key }}
+{{- fail (printf "cannot set %s: this chart has no such value. Set %s instead" $key $usual) }}
+{{- end }}
+{{- end }}
