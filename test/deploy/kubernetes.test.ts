@@ -55,6 +55,20 @@ const render = (...args: readonly string[]): string => {
   return stdout
 }
 
+/** Renders an upgrade of the release `shop`. Values replace `lookup`, and describe a cluster with one StatefulSet. */
+const upgrade = (name: string, labels: Readonly<Record<string, string>> = {}) => {
+  const chart = temporaryDirectory()
+  cpSync(join(ROOT, CHART), chart, { recursive: true })
+  for (const file of ['renamed.yaml', 'secret.yaml']) {
+    const path = join(chart, 'templates', file)
+    const text = readFileSync(path, 'utf8')
+    writeFileSync(path, text.replaceAll('lookup "apps/v1" "StatefulSet" .Release.Namespace', 'get .Values.cluster'))
+  }
+  const present = { metadata: { name, labels: { 'app.kubernetes.io/instance': 'shop', ...labels } } }
+  const cluster = JSON.stringify({ [name]: present, '': { items: [present] } })
+  return helm('template', 'shop', chart, '--is-upgrade', '--set-json', `cluster=${cluster}`)
+}
+
 const manifests = readFileSync(MANIFESTS, 'utf8')
 const objects = objectsIn(manifests)
 
@@ -86,6 +100,17 @@ describe('the Helm chart', () => {
     expect(secretOf()).toMatch(/^\w{43}$/)
     expect(secretOf()).not.toBe(secretOf())
     expect(secretOf('--is-upgrade')).toMatch(/^public,\w{43}$/)
+  })
+
+  it.each([
+    ['locks', { 'helm.sh/chart': 'zab-0.0.1' }, true],
+    ['shop', { 'app.kubernetes.io/name': 'zab' }, true],
+    ['shop-zab', { 'helm.sh/chart': 'zab-0.0.1' }, false],
+    ['shop-zab-2', { 'helm.sh/chart': 'zab-2-0.0.1' }, false],
+    ['other-zab', { 'helm.sh/chart': 'zab-0.0.1', 'app.kubernetes.io/instance': 'other' }, false],
+  ])('with the StatefulSet %s and its labels %j, refuses an upgrade as a renaming: %s', (name, labels, isRefused) => {
+    const { status, stderr } = upgrade(name, labels)
+    expect([status, /fullnameOverride=(\S+)/.exec(stderr)?.[1]]).toEqual(isRefused ? [1, name] : [0, undefined])
   })
 
   it('writes numbers to zoo.cfg in plain decimal notation', () => {
