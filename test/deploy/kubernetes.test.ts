@@ -94,12 +94,12 @@ describe('the Helm chart', () => {
     expect(readFileSync(MANIFESTS, 'utf8')).toBe(rendered)
   })
 
-  it('generates a random session secret, and keeps public passwords valid when an upgrade adds it', () => {
-    const secretOf = (...args: readonly string[]) =>
-      atob(/^ {2}sessionSecrets: "(.*)"/m.exec(render(...args))?.[1] ?? '')
+  it('generates a random session secret, and keeps public passwords valid only for existing servers', () => {
+    const secretOf = (text = render()) => atob(/^ {2}sessionSecrets: "(.*)"/m.exec(text)?.[1] ?? '')
     expect(secretOf()).toMatch(/^\w{43}$/)
     expect(secretOf()).not.toBe(secretOf())
-    expect(secretOf('--is-upgrade')).toMatch(/^public,\w{43}$/)
+    expect(secretOf(upgrade('database').stdout)).toMatch(/^\w{43}$/)
+    expect(secretOf(upgrade('shop-zab').stdout)).toMatch(/^public,\w{43}$/)
   })
 
   it.each([

@@ -2,7 +2,8 @@
 {{- $name := include "zab.sessionSecret" . }}
 {{- $present := lookup "v1" "Secret" .Release.Namespace $name | dig "data" "sessionSecrets" "" }}
 {{- /* Servers that ran without a secret have issued public passwords, which must stay valid during the rollout. */}}
-{{- $generated := print (ternary "public," "" .Release.IsUpgrade) (randAlphaNum 43) }}
+{{- $isNew := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "zab.fullname" .) | empty }}
+{{- $generated := print (ternary "" "public," $isNew) (randAlphaNum 43) }}
 # The secret for session passwords. An upgrade keeps the value that is in the cluster.
 apiVersion: v1
 kind: Secret
