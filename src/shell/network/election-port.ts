@@ -52,8 +52,9 @@ class Peer {
   advertised: Address | undefined
   /** The times at which the peer recently had its link replaced. */
   replacedAtMs: readonly number[] = []
-  /** True from the peer's request for a link until that link exists. Repeated requests count as one replacement. */
-  hasRequestedLink = false
+  /** The time of the peer's last request for a link, until that link exists. Repeated requests are one replacement. */
+  requestedAtMs: number | undefined
+  redialTimer: NodeJS.Timeout | undefined
   /** The time of the last message from the peer, or of the last new link. */
   aliveAtMs = -Infinity
   /** The time of this server's first vote since then, within the current election. */
@@ -86,6 +87,7 @@ class Peer {
     const { dialling } = this
     this.dialling = undefined
     dialling?.close(reason)
+    clearTimeout(this.redialTimer)
     for (const link of this.links) this.drop(link, reason)
   }
 }
@@ -213,7 +215,7 @@ export class ElectionPort {
    */
   private handleLinkRequest(peer: Peer, request: Connection): void {
     const nowMs = performance.now()
-    if (peer.links.size > 0 && !peer.hasRequestedLink) {
+    if (peer.links.size > 0 && peer.requestedAtMs === undefined) {
       const periodMs = 2 * this.options.limits.timeoutMs
       const recent = peer.replacedAtMs.filter((atMs) => nowMs - atMs < periodMs)
       if (recent.length >= MAX_REPLACEMENTS)
@@ -224,7 +226,7 @@ export class ElectionPort {
       peer.replacedAtMs = [...recent, nowMs]
     }
     request.close({ code: 'completed' })
-    peer.hasRequestedLink = true
+    peer.requestedAtMs = nowMs
     this.dial(peer)
   }
 
@@ -241,7 +243,7 @@ export class ElectionPort {
     const link: Link = { connection, sent: undefined, hasReceived: false }
     peer.links.add(link)
     peer.isUnreachable = false
-    peer.hasRequestedLink = false
+    peer.requestedAtMs = undefined
     peer.markAlive()
     // Apache ZooKeeper never replaces a silent link, so this end must keep it alive and notice its loss.
     connection.socket.setKeepAlive?.(true, this.options.limits.intervalMs)
@@ -303,6 +305,7 @@ export class ElectionPort {
       else this.addLink(peer, connection, readmit)
     })
     peer.dialling = connection
+    clearTimeout(peer.redialTimer)
     writeNow(connection, encodeHandshake({ id: self, addresses: [showAddress(this.options.address)] }))
     connection.isQuiet = true
     connection.onClose = (reason) => {
@@ -312,7 +315,18 @@ export class ElectionPort {
       const text = `cannot reach the election port of server ${peer.id} at ${connection.remote}: ${reason.detail ?? showReason(reason)}`
       if (!peer.isUnreachable) log.info(text, 'election-link.unreachable')
       peer.isUnreachable = true
+      this.redialIfRequested(peer)
     }
+  }
+
+  /**
+   * A member that has moved can request a link before DNS has its new address. The next vote may be a minute away
+   * (ELEC-11), so this server keeps dialling for a limited time.
+   */
+  private redialIfRequested(peer: Peer): void {
+    const { addressWaitMs, intervalMs } = this.options.limits
+    if (peer.requestedAtMs !== undefined && performance.now() - peer.requestedAtMs < addressWaitMs)
+      peer.redialTimer = setTimeout(() => this.dial(peer), intervalMs)
   }
 }
 

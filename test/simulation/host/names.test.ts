@@ -48,7 +48,12 @@ it('forms an ensemble although no peer connects from the address of its name (ED
   })
 })
 
-it.each([1, 3])('server %i rejoins from a new address soon after its peers can resolve it', (moved) => {
+it.each([
+  [1, [2, 3]],
+  [3, [1, 2]],
+  [1, [3]],
+  [3, [1]],
+])('server %i rejoins the servers %j from a new address soon after they can resolve it', (moved, peers) => {
   const stale = new Map<string, string>()
   const withStaleDns: HostPatch = (host) => ({
     ...host,
@@ -56,7 +61,7 @@ it.each([1, 3])('server %i rejoins from a new address soon after its peers can r
   })
   return simulate({ patch: withStaleDns, settings: 'quorumListenOnAllIPs=true' }, async (zab) => {
     await zab.serve(1, 2, 3)
-    zab.kill(moved)
+    for (const id of [1, 2, 3]) if (!peers.includes(id)) zab.kill(id)
     const { node } = zab.server(moved).machine
     stale.set('10.0.1.1', node.ip)
     node.ip = '10.0.1.1'
@@ -65,7 +70,7 @@ it.each([1, 3])('server %i rejoins from a new address soon after its peers can r
     await zab.loop.sleep(30_000)
     stale.clear()
     const resolvedAtMs = zab.loop.nowMs
-    await zab.serve(1, 2, 3)
+    await zab.serve(moved, ...peers)
     expect(zab.loop.nowMs - resolvedAtMs).toBeLessThan(10_000)
   })
 })
