@@ -8,6 +8,7 @@ import * as Zxids from '../../../src/core/zxid.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
 import { recoverSuperblock } from '../../../src/shell/storage/superblock.js'
+import type { Epochs } from '../../../src/shell/storage/epoch-files.js'
 import { showStorageError, StorageFailure } from '../../../src/shell/storage/error.js'
 import { discardUnfinished, finishInstall } from '../../../src/shell/storage/cleaning.js'
 import type { FileSystem } from '../../../src/shell/host/file-system.js'
@@ -75,8 +76,12 @@ export const scanDirectory = async (
   const metadata = await readMetadata(directories, location.configuration, problems)
   const missingFiles = findMissingFiles(location, names, logs, metadata)
   problems.push(...missingFiles, ...findMisnamed(dataDirectory, names, 'snapshot', snapshots))
-  const readEpoch = async (file: string): Promise<EpochFile | undefined> =>
-    names.includes(file) ? epochIn(fileSystem, path.join(dataDirectory, file), problems) : undefined
+  /** An epoch file may lag behind the superblock (RECV-10). */
+  const readEpoch = async (file: keyof Epochs): Promise<EpochFile | undefined> => {
+    const found = names.includes(file) ? await epochIn(fileSystem, path.join(dataDirectory, file), problems) : undefined
+    const epoch = metadata.epochs[file]
+    return found !== undefined && found.epoch < epoch ? { epoch, file: path.join(dataDirectory, SUPERBLOCK) } : found
+  }
   const files: ServerFiles = {
     name,
     server,
@@ -94,6 +99,7 @@ export const scanDirectory = async (
 
 /** The contents of the superblock, which Apache ZooKeeper does not write. */
 interface Metadata extends Pick<ServerFiles, 'configuration' | 'committed'> {
+  readonly epochs: Epochs
   readonly hasSuperblock: boolean
 }
 
@@ -112,6 +118,7 @@ const readMetadata = async (
   return {
     committed: Zxids.equals(content.committed, Zxids.ZERO) ? undefined : { zxid: content.committed, file },
     configuration: newer(configured, content.configuration),
+    epochs: content,
     hasSuperblock: state === 'valid',
   }
 }

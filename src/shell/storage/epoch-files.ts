@@ -2,16 +2,17 @@
  * The two epochs on disk (RECV-1…5).
  *
  * ZooKeeper's files hold one decimal number each, so a flipped bit can leave another valid epoch. This implementation
- * therefore writes both numbers to the superblock first.
+ * therefore writes both numbers to the superblock first. A running server updates the files in the background, so a
+ * crash can leave them behind the superblock, but never ahead of it.
  */
 import { isRight } from 'fp-ts/lib/Either.js'
-import type { Epoch } from '../../core/zxid.js'
+import { type Epoch, isAfter, type Zxid } from '../../core/zxid.js'
 import { epochLimits } from '../../server/claims.js'
 import { decodeEpoch, encodeEpoch } from '../../wire/number-file.js'
 import type { Directories } from './cleaning.js'
 import { type DataDirectory, replaceFile } from './file-operations.js'
 import { ACCEPTED_EPOCH, CURRENT_EPOCH, SUPERBLOCK } from './names.js'
-import { type FoundSuperblock, recoverFile } from './superblock.js'
+import { type FoundSuperblock, recoverFile, type Superblock } from './superblock.js'
 
 /** Each key is also the name of ZooKeeper's file. */
 export interface Epochs {
@@ -21,13 +22,12 @@ export interface Epochs {
 
 export const EPOCH_FILES = [ACCEPTED_EPOCH, CURRENT_EPOCH] as const
 
-/** Durably replaces one of ZooKeeper's files. Calls `beforeRename` once nothing but a rename is left to do. */
+/** Durably replaces one of ZooKeeper's files. */
 export const writeEpoch = (
   { fileSystem, dataDirectory }: DataDirectory,
   name: keyof Epochs,
   epoch: Epoch,
-  beforeRename = (): Promise<void> => Promise.resolve(),
-): Promise<void> => replaceFile(fileSystem, dataDirectory, name, encodeEpoch(epoch), { beforeRename })
+): Promise<void> => replaceFile(fileSystem, dataDirectory, name, encodeEpoch(epoch))
 
 export interface FoundEpochs extends Epochs {
   readonly files: Files
@@ -41,24 +41,24 @@ type Files = Readonly<Record<keyof Epochs, Stored>>
 
 /**
  * Reads the epochs, and checks them against each other, the superblock and the log (RECV-15). Changes no file.
- * @param logged the epoch of the last zxid
+ * @param last the end of the history
  * @param isContinued true if Apache ZooKeeper has continued the history, so that the files may outrank the superblock
  */
 export const readEpochs = async (
   directory: Directories,
   superblock: FoundSuperblock,
-  logged: Epoch,
+  last: Zxid,
   isContinued: boolean,
 ): Promise<FoundEpochs> => {
   const files = {
     acceptedEpoch: await readEpoch(directory, ACCEPTED_EPOCH),
     currentEpoch: await readEpoch(directory, CURRENT_EPOCH),
   }
-  const { acceptedEpoch, currentEpoch } = superblock.content
-  const alone = withoutCopy(files, logged)
+  const { acceptedEpoch } = superblock.content
+  const alone = withoutCopy(files, last.epoch)
   const isAhead = isContinued && alone.problem === undefined && numberOr(files.currentEpoch, 0) > acceptedEpoch
   const hasCopy = superblock.state === 'valid' && !isAhead
-  const { epochs, problem } = hasCopy ? withCopy(files, { acceptedEpoch, currentEpoch }, logged) : alone
+  const { epochs, problem } = hasCopy ? withCopy(files, superblock.content, last) : alone
   const found = EPOCH_FILES.map((name) => `${name} is ${files[name]}`).join(' and ')
   const outdated = EPOCH_FILES.filter((name) => files[name] !== epochs[name]).join(' and ')
   // The first start creates the files after the superblock.
@@ -77,14 +77,25 @@ interface Checked {
 }
 
 /** The superblock replaces a file that is lower or unreadable. A higher file is damage. */
-const withCopy = (files: Files, copy: Epochs, logged: Epoch): Checked => {
+const withCopy = (files: Files, superblock: Superblock, last: Zxid): Checked => {
+  const copy = { acceptedEpoch: superblock.acceptedEpoch, currentEpoch: superblock.currentEpoch }
+  const logged = last.epoch
   const problem = `but the ${SUPERBLOCK} has ${copy.acceptedEpoch} and ${copy.currentEpoch}, and the history ends in epoch ${logged}`
-  // A crash leaves at most one file behind the copy. A server promises an epoch before it logs in it (DISC-4).
-  if (copy.acceptedEpoch < logged || EPOCH_FILES.every((name) => numberOr(files[name], Infinity) < copy[name]))
+  // A server promises an epoch before it logs in it (DISC-4).
+  if (copy.acceptedEpoch < logged || hasRunInEarlierEpoch(files, superblock, last))
     return { epochs: withPromise(withoutCopy(files, logged).epochs, copy.acceptedEpoch, epochLimits.catchUp), problem }
   if (EPOCH_FILES.every((name) => numberOr(files[name], 0) <= copy[name])) return { epochs: copy, problem: undefined }
   return { epochs: withPromise(copy, numberOr(files.acceptedEpoch, 0), epochLimits.step), problem }
 }
+
+/**
+ * True if the history has grown in an epoch before the adopted one, which it then must not claim. Apache ZooKeeper can
+ * cause that if it starts from lagging files. A later leader's DIFF can too, but the files catch up before it arrives.
+ */
+const hasRunInEarlierEpoch = (files: Files, superblock: Superblock, last: Zxid): boolean =>
+  EPOCH_FILES.every((name) => numberOr(files[name], Infinity) < superblock[name]) &&
+  last.epoch < superblock.currentEpoch &&
+  isAfter(last, superblock.adopted ?? last)
 
 /** A higher promise is safe to keep, unless it is so high that every leader would refuse this server (EDGE-2). */
 export const withPromise = ({ acceptedEpoch, currentEpoch }: Epochs, promised: Epoch, maxRise: number): Epochs => ({

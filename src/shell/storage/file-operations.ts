@@ -42,14 +42,13 @@ export const replaceFile = async (
   directory: string,
   name: string,
   bytes: Uint8Array,
-  { temporary = temporaryOf(name), beforeRename = (): Promise<void> => Promise.resolve() } = {},
+  { temporary = temporaryOf(name) } = {},
 ): Promise<void> => {
   const write = async (file: File): Promise<void> => {
     await file.write(bytes, bytes.length, 0)
     await file.sync()
   }
   await withFile(fileSystem, path.join(directory, temporary), write, 'replace')
-  await beforeRename()
   await fileSystem.rename(path.join(directory, temporary), path.join(directory, name))
   await fileSystem.syncDirectory(directory)
 }

@@ -29,6 +29,8 @@ const isStale = (thrown: unknown): boolean => {
 
 export class Inventory {
   readonly fileSystem: FileSystem
+  /** True once storage has added a snapshot to those that recovery has left. */
+  hasNewSnapshot = false
   /** The last known status of the superblock, the logs and the snapshots, by path. */
   private readonly files = new Map<string, FileStatus>()
   private readonly inner: FileSystem
@@ -41,6 +43,7 @@ export class Inventory {
       rename: async (from, to) => {
         for (const location of [from, to]) this.files.delete(location)
         await inner.rename(from, to)
+        this.hasNewSnapshot ||= isSnapshotName(path.basename(to))
         await this.add(to)
       },
       remove: (location) => {

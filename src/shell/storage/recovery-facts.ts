@@ -78,7 +78,7 @@ export const readFacts = async (
   const readable = isEmpty ? historyAt(NO_SNAPSHOT) : await readHistory(directories, found, superblock, options)
   const isContinued = showsContinuation(content, found, readable)
   // RECV-10.4
-  const epochs = await readEpochs(directories, superblock, readable.last.epoch, isContinued)
+  const epochs = await readEpochs(directories, superblock, readable.last, isContinued)
   const mismatch = findDigestMismatch(readable)
   const wrong =
     findWrongTree(content, mismatch) ??
