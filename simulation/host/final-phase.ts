@@ -28,8 +28,8 @@ export const FIREWALL_IDLE_MS = 10_000
 /** An idle period outlasts a firewall's memory, the longest generated lease, and the rate limits of the election port. */
 const IDLE_MS = FIREWALL_IDLE_MS + 3000
 
-/** A slow fsync takes this share of syncLimit. With much slower disks, every attempt to start an epoch times out. */
-const SLOW_SYNC_SHARE = 1 / 20
+/** A slow fsync takes this share of syncLimit. That is 3 s with the timeouts of ZooKeeper's sample zoo.cfg. */
+const SLOW_SYNC_SHARE = 0.3
 /** With this delay, a round trip takes less than a quarter of the shortest generated syncLimit. */
 const SLOW_LINK_MS = 30
 /** The turns of the event loop and the disk operations other than fsync that accompany a round trip. */
@@ -37,7 +37,7 @@ const OVERHEAD_MS = 2
 
 /**
  * The deadlines, in *rounds*. A round is one round trip on the slowest link, and one fsync. A write
- * may wait for a new log and for the superblock, and a new epoch needs eight fsyncs per server.
+ * may wait for a new log and for the superblock, and a new epoch needs four fsyncs per server.
  */
 const ROUNDS = { firstBatch: 12, nextBatch: 4, failover: 30 }
 /** The waits of a failover: two repeated votes (ELEC-11), finalizeWait, and the reconnects of a follower and a client. */

@@ -15,6 +15,7 @@ import { initialSessionId } from '../service/session.js'
 import * as SortedMaps from '../service/sorted-map.js'
 import type { Transaction } from '../service/transaction.js'
 import * as Watches from '../service/watch.js'
+import { countTimeout, extendAttempt } from './attempt-limit.js'
 import type { ServerConfig } from './config.js'
 import { continueLater, findConnection, forget, sweepWatches, touch } from './connections.js'
 import { checkSuspicion } from './divergence.js'
@@ -112,6 +113,7 @@ export const initial = (config: ServerConfig): Server => {
     foreignReportedAtMs: -Infinity,
     dialledAs: undefined,
     handOver: undefined,
+    attemptLimit: { timeouts: 0, steps: 0 },
   }
 }
 
@@ -164,8 +166,10 @@ const handle = (turn: Turn, event: ServerEvent): void => {
       renewLease(turn, event.from, event.side, event.packet)
       return onPacket(turn, event.from, event.side, event.packet)
     case 'TimerFired':
+      if (event.timer === 'phase.limit') countTimeout(turn)
       return onTimerFired(turn, event.timer)
     case 'Polled':
+      extendAttempt(turn)
       return runCore(turn, { ...event, otherImplementations: turn.server.otherImplementations })
     case 'Stopping':
       turn.server.handOver = event.stage
@@ -343,4 +347,5 @@ const draftOf = (server: Server): Turn['server'] => ({
   foreignReportedAtMs: server.foreignReportedAtMs,
   dialledAs: server.dialledAs,
   handOver: server.handOver,
+  attemptLimit: server.attemptLimit,
 })

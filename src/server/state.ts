@@ -290,6 +290,8 @@ export interface Server {
   readonly dialledAs: Member | undefined
   /** Defined once a leader has begun to shut down. ELEC-14. */
   readonly handOver: 'Draining' | 'Voting' | undefined
+  /** The timeouts since the server last served, and its number of roles and durable writes at the last poll (LIVE-2). */
+  readonly attemptLimit: { readonly timeouts: number; readonly steps: number }
 }
 
 /** A shallow copy that one step may modify. */

@@ -1,0 +1,41 @@
+/** Checks that whole servers elect a leader although every fsync is slow (LIVE-2). */
+import { expect, test } from 'vitest'
+import { superblockOf } from '../../../simulation/host/damage.js'
+import { type Scenario, simulate } from './scenario.js'
+
+/** Kills the leader, and waits for the others to serve. Their fsyncs take these times. Returns the epochs that it took. */
+const failOver = async (scenario: Scenario, syncMs: readonly number[]): Promise<number> => {
+  await scenario.serve(1, 2, 3)
+  await scenario.write(1, ['a'])
+  const leader = 1 + (await scenario.modesOf(1, 2, 3)).indexOf('leader')
+  const others = scenario.ensemble.servers.filter(({ id }) => id !== leader)
+  const epoch = (): number => Math.min(...others.map(({ machine }) => superblockOf(machine.disk)?.currentEpoch ?? 0))
+  const before = epoch()
+  for (const [index, { machine }] of others.entries()) machine.syncMs = syncMs[index] ?? 0
+  // A random stall of such a disk would count as a failure.
+  scenario.loop.hasStalls = false
+  scenario.kill(leader)
+  expect(
+    await scenario.loop.waitFor(() => others.every(({ isServing }) => isServing) && epoch() > before, 300_000),
+  ).toBe(true)
+  return epoch() - before
+}
+
+test('elects a leader in the first attempt, although that takes longer than initLimit', { tags: 'gate' }, () =>
+  simulate({ settings: 'tickTime=2000 initLimit=10 syncLimit=5 leaderSyncLimit=5' }, async (scenario) => {
+    expect(await failOver(scenario, [3000, 3000])).toBe(1)
+  }),
+)
+
+test.each([
+  [3000, 3000],
+  [1, 3000],
+  [3000, 1],
+])(
+  'elects a leader with fsyncs of %i ms and %i ms, although one write exceeds initLimit',
+  { tags: 'gate' },
+  (...syncMs) =>
+    simulate({ settings: 'tickTime=200 initLimit=10 syncLimit=5 leaderSyncLimit=5' }, async (scenario) => {
+      expect(await failOver(scenario, syncMs)).toBeGreaterThan(0)
+    }),
+)
