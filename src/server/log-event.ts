@@ -188,6 +188,11 @@ export const LOG_EVENTS = {
     means: 'Another program removed or replaced a file that recovery needs. The server saves its history again.',
     remedy: 'Stop that program, for example a cleanup job. Use `autopurge.purgeInterval` instead.',
   },
+  'storage.unlocked': {
+    level: 'warn',
+    means: 'The file system cannot hold a lock, so the server runs without one.',
+    remedy: 'Never start a second server on this directory. See docs/data-directory.md.',
+  },
   'storage.set-aside': {
     level: 'warn',
     means: 'The server kept damaged files, or a replaced history that may be the last copy, under new names.',

@@ -47,9 +47,11 @@ export type StorageError =
   | { readonly kind: 'MisplacedFile'; readonly path: string }
   | { readonly kind: 'Locked'; readonly path: string }
   /** The file system lacks the UNIX sockets or hard links that the directory lock needs. */
-  | { readonly kind: 'LockUnsupported'; readonly path: string; readonly code: string; readonly operation: string }
+  | { readonly kind: 'LockUnsupported'; readonly path: string; readonly reason: string }
   /** Another process took the lock, or the directory was replaced. */
   | { readonly kind: 'LockLost'; readonly path: string; readonly reason: string }
+  /** Files have disappeared, and no lock shows that the directory is still this server's. */
+  | { readonly kind: 'FilesLost'; readonly reason: string }
   /** The history cannot be truncated at this zxid (SYNC-9). */
   | { readonly kind: 'CannotTruncate'; readonly zxid: Zxid; readonly reason: string }
   /** The caller violated the storage contract. Continuing could lose acknowledged writes. */
@@ -118,14 +120,18 @@ export const showStorageError = (error: StorageError): string => {
       return `${error.path}: another process is using this data directory. Remedy: stop that process. Each server needs a directory of its own`
     case 'LockUnsupported':
       return (
-        `${error.path}: ${error.operation} failed: ${error.code}: cannot lock the directory on this file system. ` +
-        'Remedy: put dataDir and dataLogDir on a local file system with UNIX sockets and hard ' +
-        "links, such as ext4 or xfs. The server's user must own both directories"
+        `${error.path}: ${error.reason}: this file system cannot hold a lock, so nothing keeps a second server out. ` +
+        'Remedy: start only one server on this directory, or move it to a local file system, such as ext4 or xfs'
       )
     case 'LockLost':
       return (
         `${error.path}: lost the lock on the data directory: ${error.reason}. Remedy: make sure that no other process ` +
         'uses the directory, then restart the server'
+      )
+    case 'FilesLost':
+      return (
+        `${error.reason}, and the directory has no lock. Remedy: make sure that it is mounted and that no other process ` +
+        'uses it. See docs/data-directory.md#files-that-disappear-while-the-server-runs'
       )
     case 'CannotTruncate':
       return `cannot truncate the history after ${Zxids.show(error.zxid)}: ${error.reason}. Remedy: ${RESTART}`

@@ -1,6 +1,7 @@
 /** Takes files away from running servers, and checks that they lose no acknowledged write (RECV-14). */
 import { describe, expect, it, vi } from 'vitest'
 import type { SimulatedDisk } from '../../../simulation/host/disk.js'
+import type { HostPatch } from '../../../simulation/host/server.js'
 import { ioFailure, withFile } from '../../../src/shell/storage/file-operations.js'
 import { filesOf } from '../../../src/shell/storage/names.js'
 import { alarmsIn, DATA, namesOf, nodesOf, simulate } from './scenario.js'
@@ -30,6 +31,20 @@ describe.each(Object.entries(LOSSES))('a standalone server with a file that is %
       expect(await zab.read(1)).toEqual(nodesOf(['a', 'b', 'c']))
     }),
   )
+})
+
+it('exits without saving its files again if its directory has no lock', () => {
+  const patch: HostPatch = (host) => ({
+    ...host,
+    lock: async (directories) => ({ ...(await host.lock(directories)), unsupported: directories }),
+  })
+  return simulate({ voters: 1, patch }, async (zab) => {
+    await zab.serve(1)
+    await zab.logs(1, 'storage.unlocked')
+    await zab.server(1).machine.disk.remove(`${DATA}/snapshot.0`)
+    expect(await zab.exitCodeOf(1)).toBe(14)
+    expect(filesOf('snapshot', [...zab.dataOf(1).keys()])).toEqual([])
+  })
 })
 
 it('keeps every write if all servers lose all files under load, and later lose power', () =>

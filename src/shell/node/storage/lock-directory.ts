@@ -70,9 +70,29 @@ export const openSocketDirectory = async (directory: string, base: string): Prom
 
 const uniqueName = (base: string): string => `${announcedPrefix(base)}${randomBytes(UNIQUE_BYTES).toString('hex')}`
 
+/** True if a new file in one directory appears in the other. Two mounts of a shared folder may differ in their inodes. */
+export const isSameDirectory = async (one: string, other: string, base: string): Promise<boolean> => {
+  if (one === other) return true
+  const name = uniqueName(base)
+  const isVisible = await fs
+    .writeFile(path.join(one, name), '', { mode: FILE_MODE, flag: 'wx' })
+    .then(() => fs.access(path.join(other, name)))
+    .then(
+      () => true,
+      () => false,
+    )
+  // The lock reports a directory that is not writable, and its owner deletes a file that remains.
+  await fs.rm(path.join(one, name)).catch(() => undefined)
+  return isVisible
+}
+
 /** Probes the lock file at `location` through its short path. Rejects if it is a broken symbolic link. */
 const probeLockFile = async (socketPath: string, location: string): Promise<Presence> => {
-  const presence = await probe(socketPath)
+  const presence = await probe(socketPath).catch(async (error: unknown): Promise<Presence> => {
+    // A released lock is a regular file, which may have been copied to a file system without sockets.
+    if (UNSUPPORTED.has(codeOf(error)) && (await fs.lstat(location)).isFile()) return 'dead'
+    throw error
+  })
   // A dangling symbolic link looks absent to connect(), but still occupies the name.
   if (presence === 'absent' && (await isLink(location))) throw ioFailure('connect', location, BROKEN_LINK)
   return presence
@@ -199,14 +219,24 @@ const ignoreMissing = (error: unknown): undefined => {
   if (codeOf(error) !== 'ENOENT') throw error
 }
 
-/** Error codes from file systems that do not support sockets or hard links. */
-const UNSUPPORTED: ReadonlySet<string> = new Set(['ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EPERM', 'EMLINK'])
+/** Error codes from file systems that do not support sockets or hard links. Docker Desktop reports EIO. */
+const UNSUPPORTED: ReadonlySet<string> = new Set([
+  'ENOTSUP',
+  'EOPNOTSUPP',
+  'ENOSYS',
+  'EPERM',
+  'EMLINK',
+  'EIO',
+  'EINVAL',
+  'EXDEV',
+  'EADDRNOTAVAIL',
+])
 
 /** Converts an error to a StorageFailure. Missing support for sockets or hard links gets its own kind. */
 const failureOf = (operation: string, location: string, error: unknown): StorageFailure => {
   if (error instanceof StorageFailure) return error
   const code = codeOf(error)
-  return (operation === 'bind a socket' || operation === 'link') && UNSUPPORTED.has(code)
-    ? new StorageFailure({ kind: 'LockUnsupported', path: location, code, operation })
+  return ['bind a socket', 'change the mode', 'link'].includes(operation) && UNSUPPORTED.has(code)
+    ? new StorageFailure({ kind: 'LockUnsupported', path: location, reason: `${operation} failed: ${code}` })
     : ioFailure(operation, location, { code, message: problemOf(error) })
 }

@@ -40,6 +40,8 @@ export type Ownership =
   | { readonly kind: 'Owner'; readonly generation: number }
   /** Another process owns the directory. `name` is its lock file. */
   | { readonly kind: 'Held'; readonly name: string }
+  /** The file system reports success, but does not show the new socket or link. */
+  | { readonly kind: 'Unsupported' }
 
 /** An attempt fails only if another contender made progress. That contender eventually wins or crashes. */
 const MAX_ATTEMPTS = 100
@@ -63,13 +65,14 @@ const generationsOf = (base: string, names: readonly string[]): readonly number[
 /** Returns the prefix for contenders' temporary socket names. It cannot match a generation name. */
 export const announcedPrefix = (base: string): string => `${base}-`
 
-/** Tries to lock the directory. Returns `Held` if another process owns it or if all attempts fail. */
+/** Tries to lock the directory. Returns `Held` if another process owns it. */
 export const takeOwnership = async (directory: LockDirectory, base: string): Promise<Ownership> => {
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
     const taken = await tryOnce(directory, base)
     if (taken !== undefined) return taken
   }
-  return { kind: 'Held', name: generationName(base, highestGeneration(base, await directory.list())) }
+  const name = generationName(base, highestGeneration(base, await directory.list()))
+  return (await directory.probe(name)) === 'live' ? { kind: 'Held', name } : { kind: 'Unsupported' }
 }
 
 /** Makes one attempt to take the lock. Returns undefined if the directory changed concurrently. */
@@ -97,7 +100,7 @@ const tryOnce = async (directory: LockDirectory, base: string): Promise<Ownershi
   if (later !== generation) {
     // The first listing was stale. The owner of a higher generation will delete this lock file.
     await directory.withdraw()
-    return { kind: 'Held', name: generationName(base, later) }
+    return later > generation ? { kind: 'Held', name: generationName(base, later) } : { kind: 'Unsupported' }
   }
   await removeOld(directory, base, generation, names)
   return { kind: 'Owner', generation }

@@ -11,7 +11,7 @@ import * as path from 'node:path'
 import { StorageFailure } from '../../storage/error.js'
 import type { Lock } from '../../host/lock.js'
 import { attempt } from './file-system.js'
-import { openSocketDirectory, type SocketDirectory } from './lock-directory.js'
+import { isSameDirectory, openSocketDirectory, type SocketDirectory } from './lock-directory.js'
 import {
   generationName,
   highestGeneration,
@@ -23,6 +23,7 @@ import { LOCK } from '../../storage/names.js'
 
 /**
  * Locks an existing directory. Rejects with a StorageFailure of kind Locked if another live process holds the lock.
+ * Where the file system cannot hold a lock, the result protects nothing, and says so in `unsupported`.
  *
  * @param between wraps the directory operations, so that tests can count them and inject pauses or crashes
  */
@@ -36,6 +37,8 @@ export const acquireLock = async (
   try {
     const taken = await takeOwnership(between(sockets), base)
     if (taken.kind === 'Held') throw new StorageFailure({ kind: 'Locked', path: path.join(location, taken.name) })
+    if (taken.kind === 'Unsupported')
+      throw new StorageFailure({ kind: 'LockUnsupported', path: location, reason: 'a new lock file does not appear' })
     const name = generationName(base, taken.generation)
     const identity = await sockets.identity(name)
     return {
@@ -45,16 +48,16 @@ export const acquireLock = async (
     }
   } catch (error) {
     await sockets.withdraw()
-    throw error
+    if (!(error instanceof StorageFailure) || error.error.kind !== 'LockUnsupported') throw error
+    return { unsupported: [error.message], check: () => Promise.resolve(), release: () => Promise.resolve() }
   } finally {
     await sockets.close()
   }
 }
 
-/** Locks all the directories or none. Paths that resolve to the same directory share one lock. */
+/** Locks all the directories or none. Paths that lead to the same directory share one lock. */
 export const acquireLocks = async (directories: readonly string[]): Promise<Lock> => {
-  const locations = new Set<string>()
-  for (const directory of directories) locations.add(await realPath(directory))
+  const locations = await withoutAliases(directories)
   const locks: Lock[] = []
   const release = async (): Promise<void> => {
     for (const lock of locks) await lock.release()
@@ -66,11 +69,24 @@ export const acquireLocks = async (directories: readonly string[]): Promise<Lock
     throw error
   }
   return {
+    unsupported: locks.flatMap(({ unsupported = [] }) => unsupported),
+    isOneDirectory: locations.length === 1,
     check: async () => {
       for (const lock of locks) await lock.check()
     },
     release,
   }
+}
+
+/** Returns one path per directory. A volume that is mounted twice would otherwise seem locked by another process. */
+const withoutAliases = async (directories: readonly string[]): Promise<readonly string[]> => {
+  const locations: string[] = []
+  for (const directory of directories) {
+    const location = await realPath(directory)
+    const matches = await Promise.all(locations.map((known) => isSameDirectory(known, location, LOCK)))
+    if (!matches.includes(true)) locations.push(location)
+  }
+  return locations
 }
 
 /**

@@ -38,7 +38,7 @@ describe('the directory lock under every interleaving', () => {
 test('never has two owners while it is released and reacquired', async () => {
   const brief: Contend = async (directory, owns) => {
     const taken = await takeOwnership(directory, 'lock')
-    if (taken.kind === 'Held') return false
+    if (taken.kind !== 'Owner') return false
     owns(true)
     // The owner finishes its work before it releases the lock.
     await directory.list()
