@@ -19,7 +19,7 @@ import { IncomingSnapshot } from './incoming-snapshot.js'
 import { makeRecordBatch } from './log-writer.js'
 import { showStorageError, StorageFailure, toStorageError } from './error.js'
 import { type LogDirectory, planTruncation, truncateLogs } from './logs.js'
-import { ACCEPTED_EPOCH, CURRENT_EPOCH, fileName, filesOf, type NamedFile, SUPERBLOCK } from './names.js'
+import { ACCEPTED_EPOCH, CURRENT_EPOCH, DRAFT, fileName, filesOf, type NamedFile, SUPERBLOCK } from './names.js'
 import {
   contentEnd,
   isSnapshotName,
@@ -219,6 +219,7 @@ export const discardUnfinished = async (directories: Directories): Promise<void>
     ...filesOf('receiving-snapshot', names),
     ...installing,
     ...[SUPERBLOCK, ACCEPTED_EPOCH, CURRENT_EPOCH].map((each) => ({ name: temporaryOf(each) })),
+    { name: DRAFT },
   ]) {
     await fileSystem.remove(path.join(dataDirectory, name))
   }

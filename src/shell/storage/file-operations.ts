@@ -30,12 +30,20 @@ export const withFile = async <A>(
   }
 }
 
+/** Creates or overwrites a file. Its content is then durable, but its name may not be. */
+export const writeSynced = (fileSystem: FileSystem, location: string, bytes: Uint8Array): Promise<void> => {
+  const write = async (file: File): Promise<void> => {
+    await file.write(bytes, bytes.length, 0)
+    await file.sync()
+  }
+  return withFile(fileSystem, location, write, 'replace')
+}
+
 /** Returns the default temporary file of `replaceFile`, which a crash may leave behind. */
 export const temporaryOf = (location: string): string => `${location}.tmp`
 
 /**
  * Replaces a file atomically and durably. A crash then leaves either the old content or the new content.
- * Every file that is written in one piece is written here.
  */
 export const replaceFile = async (
   fileSystem: FileSystem,
@@ -44,11 +52,7 @@ export const replaceFile = async (
   bytes: Uint8Array,
   { temporary = temporaryOf(name) } = {},
 ): Promise<void> => {
-  const write = async (file: File): Promise<void> => {
-    await file.write(bytes, bytes.length, 0)
-    await file.sync()
-  }
-  await withFile(fileSystem, path.join(directory, temporary), write, 'replace')
+  await writeSynced(fileSystem, path.join(directory, temporary), bytes)
   await fileSystem.rename(path.join(directory, temporary), path.join(directory, name))
   await fileSystem.syncDirectory(directory)
 }

@@ -15,6 +15,8 @@ export const CURRENT_EPOCH = 'currentEpoch'
 
 /** The authoritative record of this server's state (superblock.ts). ZooKeeper ignores this file. */
 export const SUPERBLOCK = 'superblock'
+/** The expected next content of the superblock (draft.ts). */
+export const DRAFT = 'draft.tmp'
 
 /** The operator's declaration that the ensemble is new (ELEC-10.3). */
 export const INITIALIZE = 'initialize'

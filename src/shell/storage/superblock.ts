@@ -13,9 +13,10 @@ import { configurationFrom, MAX_TEXT_LENGTH, renderConfigurationText } from '../
 import { crc32OfText } from '../../service/digest.js'
 import type { Host } from '../host.js'
 import { assert } from '../runtime/assert.js'
+import { Draft } from './draft.js'
 import { isDamage } from './error.js'
 import { type DataDirectory, replaceFile, withFile } from './file-operations.js'
-import { SUPERBLOCK } from './names.js'
+import { DRAFT, SUPERBLOCK } from './names.js'
 
 /** What the server knows about its history. Adopting an epoch makes it `Complete`, and so does an import. */
 export type Standing =
@@ -168,6 +169,7 @@ export class SuperblockWriter {
   /** The content of the file, if it is known. */
   private written: Buffer | undefined
   private isWriting = false
+  private readonly draft: Draft
 
   /** @param content includes every requested change. `isStored` is true if the file already has it. */
   constructor(
@@ -176,6 +178,7 @@ export class SuperblockWriter {
     isStored: boolean,
   ) {
     this.durable = content
+    this.draft = new Draft(directory.fileSystem, path.join(directory.dataDirectory, DRAFT))
     if (isStored) this.written = encodeSuperblock(content)
   }
 
@@ -194,6 +197,16 @@ export class SuperblockWriter {
     return done
   }
 
+  /** Does half the work of a likely next `update` in the background. It changes nothing that recovery reads. */
+  prepare(change: Partial<Superblock>): void {
+    this.draft.write(encodeSuperblock({ ...this.content, ...change }))
+  }
+
+  /** Deletes the file that `prepare` has left. Never rejects. */
+  discardDraft(): Promise<void> {
+    return this.draft.discard()
+  }
+
   /** Writes the content again, because the file may be lost. */
   async rewrite(): Promise<void> {
     await this.idle
@@ -208,7 +221,7 @@ export class SuperblockWriter {
 
   private async write(): Promise<void> {
     const { content } = this
-    const { dataDirectory, fileSystem, host } = this.directory
+    const { host } = this.directory
     const bytes = encodeSuperblock(content)
     assert(!this.isWriting, 'one write of the superblock runs at a time')
     if (this.written?.equals(bytes) === true) return
@@ -216,8 +229,15 @@ export class SuperblockWriter {
       assert(decodeSuperblock(bytes) !== undefined, 'recovery can read the superblock')
     this.written = undefined
     this.isWriting = true
-    await replaceFile(fileSystem, dataDirectory, SUPERBLOCK, bytes).finally(() => (this.isWriting = false))
+    await this.store(bytes).finally(() => (this.isWriting = false))
     this.written = bytes
     this.durable = content
+  }
+
+  private async store(bytes: Buffer): Promise<void> {
+    const { dataDirectory, fileSystem } = this.directory
+    if (await this.draft.moveTo(path.join(dataDirectory, SUPERBLOCK), bytes))
+      await fileSystem.syncDirectory(dataDirectory)
+    else await replaceFile(fileSystem, dataDirectory, SUPERBLOCK, bytes)
   }
 }
