@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { once } from 'node:events'
 import { setTimeout as pause } from 'node:timers/promises'
 import { makeDirectorySync } from '../../../../src/shell/node/storage/make-directory.js'
-import { CURRENT_EPOCH, VERSION_DIRECTORY } from '../../../../src/shell/storage/names.js'
+import { CURRENT_EPOCH, DRAFT, SUPERBLOCK, VERSION_DIRECTORY } from '../../../../src/shell/storage/names.js'
 import type { Configuration, ServerId } from '../../../../src/core/configuration.js'
 import { renderConfigurationText } from '../../../../src/service/configuration/text.js'
 import { encodeHandshake, encodeNotification } from '../../../../src/wire/election.js'
@@ -174,12 +174,14 @@ export class ScenarioHarness {
    * then as a crash just before that write would leave it, regardless of timing. A directory blocks the temporary file,
    * so a server that uses another name for that file is killed after the write instead.
    */
-  async restartBeforeEpoch(synchronize: () => Promise<void>): Promise<void> {
-    const blockingDirectory = join(this.subject.location.dataDirectory, VERSION_DIRECTORY, `${CURRENT_EPOCH}.tmp`)
-    makeDirectorySync(blockingDirectory)
+  async restartBeforeEpoch(isSnapshot: boolean, synchronize: () => Promise<void>): Promise<void> {
+    // This implementation stores the epoch in its superblock first, but also needs that file to install a snapshot.
+    const names = isSnapshot ? [CURRENT_EPOCH] : [CURRENT_EPOCH, SUPERBLOCK]
+    const blocking = names.map((name) => join(this.subject.location.dataDirectory, VERSION_DIRECTORY, `${name}.tmp`))
+    for (const directory of blocking) makeDirectorySync(directory)
     await synchronize()
     await this.subject.kill()
-    rmSync(blockingDirectory, { recursive: true, force: true })
+    for (const directory of blocking) rmSync(directory, { recursive: true, force: true })
     // The server is already down, so `crash` only checks its disk.
     await this.crash()
     await this.restart()
@@ -194,6 +196,8 @@ export class ScenarioHarness {
   fillDisk(bytes: number): void {
     if (!this.subject.isRunning() || !fillDisk(this.subject.pid, bytes))
       throw new ScenarioAborted('cannot simulate a full disk (requires prlimit and a running server)')
+    // With its draft, this implementation could store an epoch without writing a byte.
+    rmSync(join(this.subject.location.dataDirectory, VERSION_DIRECTORY, DRAFT), { force: true })
     this.isDiskFull = true
   }
 

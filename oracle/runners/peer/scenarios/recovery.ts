@@ -162,7 +162,7 @@ export class Recovery {
       return
     }
     if (action.end === 'Killed')
-      return harness.restartBeforeEpoch(async () => {
+      return harness.restartBeforeEpoch(isSnapshot, async () => {
         AsLeader.synchronize(connection, leader, end, isSnapshot)
         // The subject cannot persist the epoch, so it may disconnect instead of acknowledging.
         await connection.waitFor('ACK').catch(ignoreAbort)

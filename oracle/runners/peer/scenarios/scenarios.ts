@@ -139,6 +139,8 @@ export const SCENARIOS = {
       const former = await runFirstEpoch(harness, first, 1)
       former.close()
       const [connection, end] = await AsLeader.discover(harness, first, 2)
+      // The server may still be copying its promise to another file, and would exit before NEWLEADER.
+      await harness.settle()
       harness.fillDisk(NO_SPACE)
       AsLeader.synchronize(connection, first, end)
       await connection.waitFor('ACK')
