@@ -62,7 +62,7 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
     [
       'LOST-WRITE',
       'recovery overlooks the logs',
-      scheduleOf([write, { kind: 'stop', how: 'kill', group: [1, 2, 3] }]),
+      scheduleOf([write, wait(OPENED_MS), { kind: 'stop', how: 'kill', group: [1, 2, 3] }]),
       withFiles(({ list }) => ({
         list: async (path) =>
           (await list(path)).filter((name) => performance.now() < OPENED_MS || !name.startsWith('log')),
