@@ -30,6 +30,8 @@ const IDLE_MS = FIREWALL_IDLE_MS + 3000
 
 /** A slow fsync takes this share of syncLimit. That is 3 s with the timeouts of ZooKeeper's sample zoo.cfg. */
 const SLOW_SYNC_SHARE = 0.3
+/** The share until the failover, if tiny limits apply. Their back-pressure makes heartbeats wait for several fsyncs. */
+const THROTTLED_SYNC_SHARE = 1 / 20
 /** With this delay, a round trip takes less than a quarter of the shortest generated syncLimit. */
 const SLOW_LINK_MS = 30
 /** The turns of the event loop and the disk operations other than fsync that accompany a round trip. */
@@ -85,8 +87,9 @@ export class FinalPhase {
     restoreNetwork(ensemble)
     // All disks get the same speed, because a leader may drop a follower that lags behind the others (BCAST-8).
     const usualMs = Math.min(...ensemble.servers.map(({ machine }) => machine.syncMs))
+    const share = isThrottled(ensemble) ? THROTTLED_SYNC_SHARE : SLOW_SYNC_SHARE
     for (const { machine } of ensemble.servers)
-      machine.syncMs = conditions.hasSlowDisks ? SLOW_SYNC_SHARE * ensemble.syncLimitMs : usualMs
+      machine.syncMs = conditions.hasSlowDisks ? share * ensemble.syncLimitMs : usualMs
     if (conditions.hasSlowLinks) for (const link of ensemble.linksOf()) link.distanceMs = SLOW_LINK_MS
   }
 
@@ -265,6 +268,8 @@ export class FinalPhase {
     const { stop: how = 'kill' } = conditions
     const ids = showServers(survivors.map(({ id }) => id))
     ensemble.log.note('essential', `${STOPS[how]} leader ${leader.id}, and leave only ${ids} to vote`)
+    if (conditions.hasSlowDisks)
+      for (const { machine } of survivors) machine.syncMs = SLOW_SYNC_SHARE * ensemble.syncLimitMs
     if (conditions.lacksDns) inject(ensemble, { kind: 'failDns' })
     for (const each of voters) if (each !== leader && !survivors.includes(each)) each.stop('kill')
     leader.stop(how === 'signal' ? undefined : how)
@@ -284,9 +289,11 @@ interface Session {
   readonly path: string
 }
 
+const isThrottled = ({ schedule }: Ensemble): boolean =>
+  zooCfgOf(schedule)['globalOutstandingLimit'] !== undefined || schedule.limits !== undefined
+
 /** Returns the number of batches into which the settings may split a burst. Each snapshot starts a new log. */
-const batchesOf = ({ schedule }: Ensemble, count: number): number => {
-  const { globalOutstandingLimit, snapCount = Infinity } = zooCfgOf(schedule)
-  const isThrottled = globalOutstandingLimit !== undefined || schedule.limits !== undefined
-  return isThrottled ? count : 1 + Math.ceil((2 * count) / Number(snapCount))
+const batchesOf = (ensemble: Ensemble, count: number): number => {
+  const { snapCount = Infinity } = zooCfgOf(ensemble.schedule)
+  return isThrottled(ensemble) ? count : 1 + Math.ceil((2 * count) / Number(snapCount))
 }

@@ -217,18 +217,8 @@ const setups = (voters: number | undefined, observers: number, enabled: Enabled)
   )
   return options.reduce<fc.Arbitrary<Setup>>(
     (setup, each) => merged(setup, fc.constantFrom(...each)),
-    merged(limited, firstCut).map(fitLargeWrites).map(fitSlowDisks),
+    merged(limited, firstCut).map(fitLargeWrites),
   )
-}
-
-/**
- * A leader with a full backlog stops reading from a learner after `queueItems` requests. With a tiny limit, heartbeats
- * would wait for a slow disk, so a final phase with slow disks keeps the default.
- */
-const fitSlowDisks = (setup: Setup): Setup => {
-  if (setup.final?.hasSlowDisks !== true || setup.limits === undefined) return setup
-  const { queueItems: _, ...limits } = setup.limits
-  return { ...setup, limits }
 }
 
 /**
