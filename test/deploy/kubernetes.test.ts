@@ -79,6 +79,9 @@ describe('the Helm chart', () => {
 
   it.each([
     ['replicas=5', 'replicaCount'],
+    ['persistence.size=100Gi', 'storage'],
+    ['jvmFlags=-Dzookeeper.sessionRequireClientSASLAuth=true', 'configuration'],
+    ['extraEnvVars[0].name=JVMFLAGS', 'extraEnv'],
     ['networkPolicy.client=a', 'client'],
     ['auth.client.enabled=true', 'auth'],
   ])('rejects %s instead of ignoring it', (value, key) => {

@@ -13,7 +13,7 @@
 {{- fail (printf "cannot enable %s: this chart has no such value. Restrict access with networkPolicy.clients, or set keys of zoo.cfg under configuration" $key) }}
 {{- end }}
 {{- end }}
-{{- range $key, $usual := dict "replicas" "replicaCount" "imagePullPolicy" "image.pullPolicy" "serviceAccountName" "serviceAccount.name" }}
+{{- range $key, $usual := dict "replicas" "replicaCount" "imagePullPolicy" "image.pullPolicy" "serviceAccountName" "serviceAccount.name" "persistence" "storage" "jvmFlags" "configuration" "extraEnvVars" "extraEnv" }}
 {{- if get $.Values $key }}
 {{- fail (printf "cannot set %s: this chart has no such value. Set %s instead" $key $usual) }}
 {{- end }}
