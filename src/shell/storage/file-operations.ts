@@ -50,9 +50,10 @@ export const replaceFile = async (
   directory: string,
   name: string,
   bytes: Uint8Array,
-  { temporary = temporaryOf(name) } = {},
+  { temporary = temporaryOf(name), beforeRename = (): Promise<void> => Promise.resolve() } = {},
 ): Promise<void> => {
   await writeSynced(fileSystem, path.join(directory, temporary), bytes)
+  await beforeRename()
   await fileSystem.rename(path.join(directory, temporary), path.join(directory, name))
   await fileSystem.syncDirectory(directory)
 }
