@@ -41,6 +41,11 @@ const TABLE: Readonly<Record<string, Entry>> = {
   'src/shell/network/connection.ts': { makers: 2, listens: [/socket\.on\('error'/, /= new Connection\(socket/] },
   // `execFile` adds its own listener and passes the error to its callback.
   'src/shell/node/service-manager.ts': { makers: 1, listens: [/execFile\([^)]*\}, \(error\) =>/] },
+  // `text` rejects on an error of its stream.
+  'src/shell/node/health-socket.ts': {
+    makers: 2,
+    listens: [/socket\.on\('error'/, /\)\s+\.on\('error'/, /await text\(connect\(/],
+  },
   // The callers of `listen` and `dial` add the listeners of the sockets.
   'src/shell/host.ts': { makers: 1, listens: [/readonly dial: Dial/] },
   'src/shell/node/network.ts': { makers: 2, listens: [/await once\(server\.listen/, /server\.on\('error'/] },
