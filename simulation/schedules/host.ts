@@ -146,7 +146,7 @@ const SETTINGS: readonly (readonly string[])[] = [
   ['', '', '', 'preAllocSize=0'],
   ['', '', '', 'snapshot.compression.method=gz'],
   ['', 'dataLogDir=/log'],
-  ['', 'maxCnxns=50'],
+  ['', 'maxCnxns=50 quorumListenOnAllIPs=false'],
   ['', '', '', 'globalOutstandingLimit=2'],
 ]
 

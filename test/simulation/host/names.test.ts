@@ -7,16 +7,19 @@ import { describe, expect, it } from 'vitest'
 import type { HostPatch } from '../../../simulation/host/server.js'
 import { nodesOf, simulate } from './scenario.js'
 
+/** Without `zab init`, a server listens only on the address of its own name. */
+const BY_NAME = 'quorumListenOnAllIPs=false'
+
 describe.each([1, 5000, 10_000])('with lookups of %i ms', (delayMs) => {
   it('a new ensemble starts without a timeout of a connection', () =>
-    simulate({}, async (zab) => {
+    simulate({ settings: BY_NAME }, async (zab) => {
       zab.ensemble.network.dns.delayMs = delayMs
       await zab.serve(1, 2, 3)
       for (const id of [1, 2, 3]) expect(zab.find(id, 'election-link.unreachable', 'timeout')).toEqual([])
     }))
 
   it.each([1, 3])('server %i is reachable at a new address', (moved) =>
-    simulate({}, async (zab) => {
+    simulate({ settings: BY_NAME }, async (zab) => {
       await zab.serve(1, 2, 3)
       zab.ensemble.network.dns.delayMs = delayMs
       zab.kill(moved)
@@ -87,7 +90,7 @@ describe('a server whose own name resolves to 127.0.1.1', () => {
     })
 
   it('names that address in its log and in its status', () =>
-    simulate({ patch: mapToLoopback(/^zab1/) }, async (zab) => {
+    simulate({ patch: mapToLoopback(/^zab1/), settings: BY_NAME }, async (zab) => {
       zab.start(1)
       await zab.logs(1, 'port.loopback', '127.0.1.1', 'quorumListenOnAllIPs')
       await zab.logs(1, 'quorum.awaited', '127.0.1.1')
@@ -96,7 +99,7 @@ describe('a server whose own name resolves to 127.0.1.1', () => {
 
   it.each([
     ['it listens on all addresses', /^zab1/, 'quorumListenOnAllIPs=true'],
-    ['all members are on its machine', /^zab/, ''],
+    ['all members are on its machine', /^zab/, BY_NAME],
   ])('does not warn if %s', (_, names, settings) =>
     simulate({ patch: mapToLoopback(names), settings }, async (zab) => {
       zab.start(1)
