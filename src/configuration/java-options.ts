@@ -29,7 +29,7 @@ interface JavaOptions {
 const JAAS_KEY = 'java.security.auth.login.config'
 
 /** The prefixes of the system properties that Apache ZooKeeper reads. */
-const SERVER_PROPERTIES = ['zookeeper.', 'jute.maxbuffer', 'readonlymode.enabled', JAAS_KEY]
+const SERVER_PROPERTIES = ['zookeeper.', 'jute.maxbuffer', 'readonlymode.enabled', 'znode.container.', JAAS_KEY]
 
 /** The prefixes of Java's own properties that restrict access. They count as settings, so that the parser refuses them. */
 const JAVA_RESTRICTIONS = [

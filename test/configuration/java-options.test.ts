@@ -20,6 +20,15 @@ it.each(JAVA_VARIABLES)('reads the settings in %s', (variable) => {
   expect(read({ [variable]: words })).toMatchObject({ right: { settings, warnings: [] } })
 })
 
+it.each(['checkIntervalMs', 'maxPerMinute', 'maxNeverUsedIntervalMs'])('reads -Dznode.container.%s', (name) => {
+  const line = `znode.container.${name}=1234`
+  const inZooCfg = read({}, line)
+  expect(read({ JVMFLAGS: `-D${line}` })).toHaveProperty(
+    'right.settings',
+    inZooCfg._tag === 'Right' && inZooCfg.right.settings,
+  )
+})
+
 it('prefers zoo.cfg to JVMFLAGS, and that to SERVER_JVMFLAGS', () => {
   const variables = { SERVER_JVMFLAGS: '-Dzookeeper.snapCount=10', JVMFLAGS: '-Dzookeeper.snapCount=20' }
   expect(read(variables)).toHaveProperty('right.settings.snapCount', 20)
