@@ -92,7 +92,8 @@ export const zooCfgOf = (environment: Variables): Either<readonly ConfigurationE
     text: myIdOf(variables, text),
   })
   if (completed._tag === 'Left') return left(completed.left.map((error) => ({ ...error, line: 0 })))
-  return right(renderProperties(safeSessionLimitsOf(settings, listed)) + text)
+  const userKeys = [...listed, ...javaOptionsOf(variables, []).settings].map(({ key }) => plainKey(key))
+  return right(renderProperties(safeSessionLimitsOf(settings, userKeys)) + text)
 }
 
 /** The variables never change an existing zoo.cfg. Returns an error for each protection that the server would thus lack. */
@@ -129,13 +130,12 @@ interface Line {
 }
 
 /** Returns the session limits that keep locks safe (SESS-7). Returns none if they would contradict a line of the user. */
-const safeSessionLimitsOf = (settings: Settings, listed: readonly Line[]): readonly Entry[] => {
-  const isListed = (key: string): boolean => listed.some((line) => plainKey(line.key) === key)
-  if (isListed('minSessionTimeout')) return []
+const safeSessionLimitsOf = (settings: Settings, userKeys: readonly string[]): readonly Entry[] => {
+  if (userKeys.includes('minSessionTimeout')) return []
   const safeMs = Math.min(safeSessionTimeoutMs(settings), MAX_INT)
   const minimum: Entry = ['minSessionTimeout', safeMs]
   if (safeMs <= settings.maxSessionTimeoutMs) return [minimum]
-  return isListed('maxSessionTimeout') ? [] : [minimum, ['maxSessionTimeout', safeMs]]
+  return userKeys.includes('maxSessionTimeout') ? [] : [minimum, ['maxSessionTimeout', safeMs]]
 }
 
 /** Splits a variable into whitespace-separated `key=value` entries. */

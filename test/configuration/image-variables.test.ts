@@ -61,8 +61,10 @@ describe('zoo.cfg', () => {
     [{ ZOO_CFG_EXTRA: 'minSessionTimeout=1000' }, { minSessionTimeoutMs: 1000, maxSessionTimeoutMs: 40_000 }],
     [{ ZOO_CFG_EXTRA: 'maxSessionTimeout=90000' }, { minSessionTimeoutMs: 18_000, maxSessionTimeoutMs: 90_000 }],
     [{ ZOO_CFG_EXTRA: 'maxSessionTimeout=9000' }, { minSessionTimeoutMs: 4000, maxSessionTimeoutMs: 9000 }],
+    [{ JVMFLAGS: '-Dzookeeper.minSessionTimeout=1000' }, { minSessionTimeoutMs: 1000, maxSessionTimeoutMs: 40_000 }],
+    [{ JVMFLAGS: '-Dzookeeper.maxSessionTimeout=9000' }, { minSessionTimeoutMs: 4000, maxSessionTimeoutMs: 9000 }],
   ])('keeps sessions safe unless the user asks for shorter ones: %j', (variables, settings) => {
-    expect(parse(linesOf(variables).join('\n'), 'zoo.cfg')).toMatchObject({ right: { settings } })
+    expect(parse(linesOf(variables).join('\n'), 'zoo.cfg', undefined, variables)).toMatchObject({ right: { settings } })
   })
 
   it('does not let a value inject another line', () => {
