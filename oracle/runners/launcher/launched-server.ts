@@ -26,12 +26,16 @@ export interface LaunchOptions {
   readonly logWriter?: 'Server' | 'Parent'
 }
 
+/** A developer's shell sets these variables for Java applications, but a server would read them as its settings. */
+const WITHOUT_JAVA_OPTIONS = { JAVA_TOOL_OPTIONS: undefined, JDK_JAVA_OPTIONS: undefined, _JAVA_OPTIONS: undefined }
+
 const environmentFor = (program: string): NodeJS.ProcessEnv => ({
   ...process.env,
   // The stdin pipe closes when this process dies, so a server of this implementation does not outlive it.
   ZAB_EXIT_ON_STDIN_END: '1',
   // Node would otherwise spend 50 ms loading root certificates. Servers trust only the CAs in zoo.cfg.
   ...(program === process.execPath && { NODE_EXTRA_CA_CERTS: undefined }),
+  ...(program === process.execPath && WITHOUT_JAVA_OPTIONS),
 })
 
 const SHOWN_LINES = 5

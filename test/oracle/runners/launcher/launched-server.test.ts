@@ -1,5 +1,5 @@
 /** Tests how a launched server starts, logs and exits. Shell scripts stand in for the server. */
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import type { LaunchOptions } from '../../../../oracle/runners/launcher/launched-server.js'
 import { LaunchedServer } from '../../../../oracle/runners/launcher/launched-server.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
@@ -24,6 +24,16 @@ it('reports the exit code, and appends to the log after a restart', async () => 
   expect(await server.ended).toBe(3)
   expect(server.lastLogLines(3)).toEqual(['error', 'out', 'error'])
 })
+
+it.each(['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS', '_JAVA_OPTIONS'])(
+  'passes %s only to other programs',
+  async (name) => {
+    vi.stubEnv(name, '7')
+    onTestFinished(() => void vi.unstubAllEnvs())
+    expect(await start([process.execPath, '-e', `process.exit(process.env.${name})`]).ended).toBe(0)
+    expect(await start(['sh', '-c', `exit $${name}`]).ended).toBe(7)
+  },
+)
 
 it('reports a program that does not exist', async () => {
   const server = start(['/nowhere/server'])
