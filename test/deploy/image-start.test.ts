@@ -111,6 +111,7 @@ it.each([
   ['java.env', 'SERVER_JVMFLAGS="-Dzookeeper.authProvider.$UID=custom"', 'authProvider.1000'],
   ['zookeeper-env.sh', 'export JVMFLAGS="$JVMFLAGS -Dzookeeper.authProvider.1=custom"', 'authProvider.1'],
   ['java.env', 'JVMFLAGS="', 'java.env'],
+  ['java.env', 'JVMFLAGS=-Dzookeeper.ssl.keyStore.password=sesame(', 'java.env'],
   ['java.env', 'exit 0', 'java.env'],
 ])('refuses a mounted configuration whose %s has %s', async (name, script, cause) => {
   const { at, variables } = await makeContainer()
@@ -118,4 +119,5 @@ it.each([
   fs.writeFileSync(at(`conf/${name}`), script)
   const { status, stderr } = runZabWithEnv(variables, 'server', '--from-env')
   expect([status, stderr]).toEqual([2, expect.stringContaining(cause)])
+  expect(stderr).not.toContain('sesame')
 })

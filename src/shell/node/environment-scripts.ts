@@ -11,9 +11,12 @@ import type { ConfigurationError } from '../../service/configuration/error.js'
 export const environmentScriptsIn = (directory: string): readonly string[] =>
   ['zookeeper-env.sh', 'java.env'].map((name) => path.resolve(directory, name)).filter(existsSync)
 
-/** Bash would continue after a script that is unreadable or malformed, so `bash -n` checks it first. */
+/**
+ * Bash would continue after a script that is unreadable or malformed, so `bash -n` checks it first. Its message quotes
+ * the line, which may contain a password.
+ */
 const PRINT_VARIABLES = `
-for script; do bash -n "$script" || exit; . "$script" >&2; done
+for script; do bash -n "$script" 2>/dev/null || exit; . "$script" >&2; done
 printf '%s\\0' ${JAVA_VARIABLES.map((name) => `"\${${name}-}"`).join(' ')}`
 
 /** Returns the Java variables as the scripts leave them. The caller must not be root. */
@@ -33,6 +36,6 @@ export const runEnvironmentScripts = (
   if (values.length > JAVA_VARIABLES.length)
     return right(Object.fromEntries(JAVA_VARIABLES.map((name, index) => [name, values[index]])))
   const reason = `${error?.message ?? 'the script did not run to its end'}, so its settings are unknown`
-  const remedy = 'correct the script and its permissions, or move its settings to zoo.cfg and remove it'
+  const remedy = 'check its permissions and its syntax (bash -n), or move its settings to zoo.cfg and remove it'
   return left([{ kind: 'Malformed', file: scripts.join(', '), line: 0, key: 'script', reason, remedy }])
 }
