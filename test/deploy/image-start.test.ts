@@ -108,6 +108,19 @@ it("restores root's backup for the user of the server", async () => {
 })
 
 it.each([
+  ['outside', 'zoo.cfg'],
+  ['conf', 'other.cfg'],
+])('reads the configuration that ZOOCFGDIR=%s and ZOOCFG=%s select', async (directory, ZOOCFG) => {
+  const { at, variables } = await makeContainer()
+  fs.writeFileSync(
+    at(`${directory}/${ZOOCFG}`),
+    `dataDir=${at('data/selected')}\nadmin.enableServer=false\n${variables.ZOO_SERVERS}`,
+  )
+  await start({ ...variables, ZOOCFGDIR: at(directory), ZOOCFG })
+  expect(fs.existsSync(at('data/selected'))).toBe(true)
+})
+
+it.each([
   ['java.env', 'SERVER_JVMFLAGS="-Dzookeeper.authProvider.$UID=custom"', 'authProvider.1000'],
   ['zookeeper-env.sh', 'export JVMFLAGS="$JVMFLAGS -Dzookeeper.authProvider.1=custom"', 'authProvider.1'],
   ['java.env', 'JVMFLAGS="', 'java.env'],

@@ -1,4 +1,5 @@
 /** Implements `--from-env`, which does the work of the entry point of ZooKeeper's official image. */
+import path from 'node:path'
 import { type Either, isLeft } from 'fp-ts/lib/Either.js'
 import { imageDirectoriesOf } from '../../src/configuration/image-variables.js'
 import type { ConfigurationError } from '../../src/service/configuration/error.js'
@@ -16,8 +17,13 @@ export const enterImage = async (
   user: User = IMAGE_USER,
 ): Promise<Either<readonly ConfigurationError[], string>> => {
   if (isRoot()) dropRoot(process.env, user, (text) => process.stderr.write(plainLines(`warning: ${text}\n`)))
-  const options = runEnvironmentScripts(imageDirectoriesOf(process.env).configuration, process.env)
+  const { configuration } = imageDirectoriesOf(process.env)
+  // ZOOCFGDIR and ZOOCFG select another file in Apache ZooKeeper's zkServer.sh.
+  const directory = process.env['ZOOCFGDIR'] || configuration
+  const selected = path.resolve(directory, process.env['ZOOCFG'] || 'zoo.cfg')
+  const isDefault = selected === path.resolve(configuration, 'zoo.cfg')
+  const options = runEnvironmentScripts(directory, { ...process.env, ZOO_CONF_DIR: configuration })
   if (isLeft(options)) return options
   Object.assign(process.env, options.right)
-  return writeImageFiles(process.env, zooCfg)
+  return writeImageFiles(process.env, zooCfg ?? (isDefault ? undefined : selected))
 }
