@@ -47,9 +47,9 @@ export const writeId = async (zooCfg: string, id: string): Promise<void> => {
     await fs.chown(edited, uid, gid)
     await fs.chmod(edited, mode)
   }
-  const options = { temporary: path.basename(edited), beforeRename }
+  const temporary = path.basename(edited)
   try {
-    await replaceFile(privateFileSystem, path.dirname(file), path.basename(file), bytes, options)
+    await replaceFile(privateFileSystem, path.dirname(file), path.basename(file), bytes, { temporary, beforeRename })
   } finally {
     await privateFileSystem.remove(edited)
   }
