@@ -33,6 +33,34 @@ describe.each(Object.entries(LOSSES))('a standalone server with a file that is %
   )
 })
 
+it.each(['', 'currentEpoch.tmp'])('keeps every write if %s* is deleted during the copy of an epoch', (prefix) => {
+  let isHeld = false
+  let resume = (): void => undefined
+  const patch: HostPatch = (host) => {
+    const rename = async (from: string, to: string): Promise<void> => {
+      if (isHeld && to.endsWith('currentEpoch')) await new Promise<void>((resolve) => (resume = resolve))
+      await host.files.rename(from, to)
+    }
+    return { ...host, files: { ...host.files, rename } }
+  }
+  return simulate({ voters: 1, patch }, async (zab) => {
+    await zab.serve(1)
+    await zab.stop(1)
+    isHeld = true
+    await zab.serve(1)
+    await zab.write(1, ['a'])
+    await zab.until('the copy has begun', () => zab.dataOf(1).has('currentEpoch.tmp'))
+    const { disk } = zab.server(1).machine
+    for (const path of disk.paths()) if (path.startsWith(`${DATA}/${prefix}`)) await disk.remove(path)
+    isHeld = false
+    resume()
+    await zab.logs(1, 'storage.lost')
+    await zab.stop(1)
+    expect(Number(Buffer.from(disk.read(`${DATA}/currentEpoch`)))).toBe(2)
+    expect(await zab.read(1)).toEqual(nodesOf(['a']))
+  })
+})
+
 it('exits without saving its files again if its directory has no lock', () => {
   const patch: HostPatch = (host) => ({
     ...host,
