@@ -50,8 +50,7 @@ export const openSocketDirectory = async (directory: string, base: string): Prom
     announce: async () => {
       const name = uniqueName(base)
       server = await attempt('bind a socket', name, () => listen(shortPath.socketPath(name)))
-      // The owner may have deleted the new socket as stale. In that case, `link` reports the missing socket.
-      await attempt('change the mode', name, () => fs.chmod(locate(name), FILE_MODE).catch(ignoreMissing))
+      await attempt('change the mode', name, () => restrictMode(locate(name)))
       await inheritOwner(locate(name))
       return name
     },
@@ -69,6 +68,13 @@ export const openSocketDirectory = async (directory: string, base: string): Prom
 }
 
 const uniqueName = (base: string): string => `${announcedPrefix(base)}${randomBytes(UNIQUE_BYTES).toString('hex')}`
+
+/**
+ * Some volumes forbid chmod, for example because they use ACLs, but can still hold a lock. If the owner has deleted the
+ * new socket as stale, `link` reports that.
+ */
+const restrictMode = (socket: string): Promise<void> =>
+  fs.chmod(socket, FILE_MODE).catch((error: unknown) => (codeOf(error) === 'EPERM' ? undefined : ignoreMissing(error)))
 
 /** True if a new file in one directory appears in the other. Two mounts of a shared folder may differ in their inodes. */
 export const isSameDirectory = async (one: string, other: string, base: string): Promise<boolean> => {

@@ -7,6 +7,7 @@ import { acquireLock, acquireLocks } from '../../../../src/shell/node/storage/lo
 import { isSameDirectory } from '../../../../src/shell/node/storage/lock-directory.js'
 import type { LockDirectory } from '../../../../src/shell/node/storage/lock-generations.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
+import { failFileCall } from '../../../support/fail-file-call.js'
 
 afterEach(() => void vi.restoreAllMocks())
 
@@ -36,6 +37,13 @@ it.each<[string, Partial<LockDirectory>]>([
 ])('reports no other process if its own %s does not appear', async (_, fault) => {
   const lock = await acquireLock(temporaryDirectory(), 'lock', (steps) => ({ ...steps, ...fault }))
   expect(lock.unsupported).toHaveLength(1)
+})
+
+it('locks a directory that forbids chmod', async () => {
+  const directory = temporaryDirectory()
+  failFileCall('chmod', 'EPERM')
+  onTestFinished((await acquireLock(directory)).release)
+  await expect(acquireLock(directory)).rejects.toMatchObject({ error: { kind: 'Locked' } })
 })
 
 it('recognizes a directory under another path, and leaves no file in it', async () => {
