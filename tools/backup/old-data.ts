@@ -8,7 +8,7 @@ import { epochLimits, RESERVED_EPOCH } from '../../src/server/claims.js'
 import { nodeHost } from '../../src/shell/node/host.js'
 import { attempt, nodeFileSystem } from '../../src/shell/node/storage/file-system.js'
 import { readOnlyFiles } from '../../src/shell/node/storage/read-only.js'
-import { removeDurably, replaceFile } from '../../src/shell/storage/file-operations.js'
+import { removeDurably, replaceFile, withFile } from '../../src/shell/storage/file-operations.js'
 import { INITIALIZE, SUPERBLOCK, VERSION_DIRECTORY } from '../../src/shell/storage/names.js'
 import { BLANK, encodeSuperblock, recoverSuperblock, type Superblock } from '../../src/shell/storage/superblock.js'
 import { membersIn, salvageFacts, UNFINISHED_RESTORE } from './read-directory.js'
@@ -83,9 +83,16 @@ const linkFiles = async (from: string, to: string): Promise<void> => {
   const names = await filesIn(from)
   if (names.length === 0) return
   await nodeFileSystem.makeDirectory(to)
-  for (const name of names) await attempt('link', to, () => fs.link(path.join(from, name), path.join(to, name)))
+  for (const name of names) await linkOrCopy(path.join(from, name), path.join(to, name))
   await nodeFileSystem.syncDirectory(to)
 }
+
+/** A shared folder may lack hard links. */
+const linkOrCopy = (from: string, to: string): Promise<void> =>
+  fs.link(from, to).catch(async () => {
+    await attempt('copy', to, () => fs.copyFile(from, to, fs.constants.COPYFILE_EXCL))
+    await withFile(nodeFileSystem, to, (file) => file.sync())
+  })
 
 const filesIn = async (directory: string): Promise<readonly string[]> => {
   const entries = await attempt('list', directory, () => fs.readdir(directory, { withFileTypes: true }))

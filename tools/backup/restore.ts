@@ -66,11 +66,13 @@ export const restore = async (
   readBackup: () => Promise<Either<string, Backup>>,
   servers: readonly StartConfiguration[],
   options: RestoreOptions,
+  warn: (text: string) => Promise<void>,
 ): Promise<Either<string, Restored>> => {
   try {
     const directories = servers.flatMap(({ dataDir, dataLogDir }) => [dataDir, dataLogDir])
     for (const directory of directories) await nodeFileSystem.makeDirectory(directory)
     const lock = await acquireLocks(directories)
+    for (const text of lock.unsupported ?? []) await warn(text)
     return await restoreLocked(readBackup, servers, options).finally(lock.release)
   } catch (thrown) {
     if (!(thrown instanceof StorageFailure)) throw thrown

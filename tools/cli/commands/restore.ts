@@ -72,7 +72,10 @@ const restoreBackup = async (file: string, flags: Flags): Promise<number> => {
     configurations.push(read.right.configuration)
   }
   const directories = configurations.map(({ dataDir }) => dataDir).join(', ')
-  const task = await runTask(`${directories}: not yet fully restored`, () => restore(backup, configurations, flags))
+  const warn = (text: string) => printText(`warning: ${text}\n`, process.stderr)
+  const task = await runTask(`${directories}: not yet fully restored`, () =>
+    restore(backup, configurations, flags, warn),
+  )
   if (isLeft(task)) return reportInterruption(flags, `${task.left}. Repeat this command`)
   const restored = task.right
   if (isLeft(restored)) return reportError(`restore failed: ${restored.left}`, EXIT.violated)

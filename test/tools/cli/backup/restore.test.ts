@@ -16,6 +16,7 @@ import { UNFINISHED_RESTORE } from '../../../../tools/backup/read-directory.js'
 import { addBackup } from '../../../../tools/cli/commands/backup.js'
 import { addRestore } from '../../../../tools/cli/commands/restore.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
+import { failFileCall } from '../../../support/fail-file-call.js'
 import { lastLine } from '../../../support/messages.js'
 import { freePorts } from '../../../support/ports.js'
 import { runCommand } from '../../../support/run-command.js'
@@ -121,6 +122,16 @@ const makeUsedHost = async (self: number): Promise<string> => {
   fs.writeFileSync(host, text)
   return host
 }
+
+it('keeps the old files without hard links, and warns that it has no lock', async () => {
+  const host = await makeUsedHost(1)
+  const before = filesIn(dataOf(host))
+  failFileCall('link', 'ENOTSUP')
+  const { status, stdout, stderr } = await run(await makeBackup(), host, '--json')
+  expect([status, stderr]).toEqual([0, expect.stringContaining('ENOTSUP')])
+  const { kept }: Summary = JSON.parse(stdout)
+  expect(kept.map((folder) => filesIn(join(folder, 'version-2')))).toEqual([before])
+})
 
 it('accepts the printed command again, until the server has promised an epoch', async () => {
   const [backup, host] = [await makeBackup(), await makeUsedHost(2)]
