@@ -464,7 +464,7 @@ structure Recovers (config : V) (id : Int) (event : V) (disk : Disk) (snapshot a
 
 /-- How an ensemble begins. A new one has the default values, and a restored one has the history of a backup. -/
 structure Origin where
-  /-- The voters in the first zoo.cfg, whom we call the *founders*. -/
+  /-- The *founders*: the voters in the first zoo.cfg. -/
   quorums : V
   /-- The entries that the snapshot of `zab restore` stands for. -/
   history : Log := []
