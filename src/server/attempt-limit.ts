@@ -1,9 +1,10 @@
 /**
- * Gives slow disks the time to start an epoch (LIVE-2). Until the server serves, each durable write restarts the
- * initLimit timer, and each timeout doubles it. Safety does not depend on when a timer fires.
+ * Gives slow disks the time to start or join an epoch (LIVE-2). Until the server serves, each durable write restarts
+ * the initLimit timer. Each timeout doubles the limit. Safety does not depend on when a timer fires.
  */
+import type { Learner } from '../core/state.js'
 import { initLimitTimer } from '../core/timer.js'
-import type { Turn } from './state.js'
+import type { Server, Turn } from './state.js'
 
 /** Bounds the doubling, so that the server still detects a frozen peer soon after a long outage. */
 const MAX_DOUBLED_MS = 60_000
@@ -26,10 +27,32 @@ export const extendAttempt = (turn: Turn): void => {
   restartTimer(turn)
 }
 
-/** Doubles the limit of the next attempt. A host that does not poll keeps the fixed limit. */
+/**
+ * Restarts the timer and returns true, if a serving leader gives a learner more time because earlier ones have timed
+ * out. A voter that has only registered may be waiting for this timer to end the epoch (DISC-2), so it takes precedence.
+ */
+export const postponeTimeout = (turn: Turn): boolean => {
+  const { attemptLimit, peer } = turn.server
+  const timer = initLimitTimer(turn.config.core.timing)
+  const postponedMs = attemptLimit.postponedMs + timer.afterMs
+  const isWaiting = joiningLearnersOf(peer).some(({ stage }) => stage.kind === 'Registered')
+  const postpones = hasOverdueLearner(peer) && !isWaiting && postponedMs < limitMs(turn)
+  turn.server.attemptLimit = { ...attemptLimit, postponedMs: postpones ? postponedMs : 0 }
+  if (postpones) turn.effects.push(timer)
+  return postpones
+}
+
+const joiningLearnersOf = ({ role, service }: Server['peer']): readonly Learner[] =>
+  role.kind === 'Leading' && service.kind === 'Leader'
+    ? role.learners.filter(({ stage }) => stage.kind !== 'Synced')
+    : []
+
+const hasOverdueLearner = (peer: Server['peer']): boolean => joiningLearnersOf(peer).some(({ isOverdue }) => isOverdue)
+
+/** Doubles the limit of the next attempt. If the host does not poll, the server's own attempts keep the fixed limit. */
 export const countTimeout = ({ server }: Turn): void => {
   const { attemptLimit, peer } = server
-  if (peer.service.kind === 'NotServing' && peer.attempt !== undefined)
+  if ((peer.service.kind === 'NotServing' && peer.attempt !== undefined) || hasOverdueLearner(peer))
     server.attemptLimit = { ...attemptLimit, timeouts: attemptLimit.timeouts + 1 }
 }
 

@@ -15,7 +15,7 @@ import { initialSessionId } from '../service/session.js'
 import * as SortedMaps from '../service/sorted-map.js'
 import type { Transaction } from '../service/transaction.js'
 import * as Watches from '../service/watch.js'
-import { countTimeout, extendAttempt } from './attempt-limit.js'
+import { countTimeout, extendAttempt, postponeTimeout } from './attempt-limit.js'
 import type { ServerConfig } from './config.js'
 import { continueLater, findConnection, forget, sweepWatches, touch } from './connections.js'
 import { checkSuspicion } from './divergence.js'
@@ -113,7 +113,7 @@ export const initial = (config: ServerConfig): Server => {
     foreignReportedAtMs: -Infinity,
     dialledAs: undefined,
     handOver: undefined,
-    attemptLimit: { timeouts: 0, steps: 0 },
+    attemptLimit: { timeouts: 0, steps: 0, postponedMs: 0 },
   }
 }
 
@@ -166,7 +166,6 @@ const handle = (turn: Turn, event: ServerEvent): void => {
       renewLease(turn, event.from, event.side, event.packet)
       return onPacket(turn, event.from, event.side, event.packet)
     case 'TimerFired':
-      if (event.timer === 'phase.limit') countTimeout(turn)
       return onTimerFired(turn, event.timer)
     case 'Polled':
       extendAttempt(turn)
@@ -221,6 +220,10 @@ const onStarted = (turn: Turn, event: Extract<ServerEvent, { readonly kind: 'Sta
 const onTimerFired = (turn: Turn, timer: ServerTimer): void => {
   detectPause(turn)
   switch (timer) {
+    case 'phase.limit':
+      if (postponeTimeout(turn)) return
+      countTimeout(turn)
+      return runCore(turn, { kind: 'TimerFired', timer })
     case 'session.expiry':
       return expireSessions(turn)
     case 'session.local':

@@ -290,8 +290,15 @@ export interface Server {
   readonly dialledAs: Member | undefined
   /** Defined once a leader has begun to shut down. ELEC-14. */
   readonly handOver: 'Draining' | 'Voting' | undefined
-  /** The timeouts since the server last served, and its number of roles and durable writes at the last poll (LIVE-2). */
-  readonly attemptLimit: { readonly timeouts: number; readonly steps: number }
+  /** The extensions of initLimit for slow disks (LIVE-2). */
+  readonly attemptLimit: {
+    /** The timeouts since the server last began or ceased to serve. */
+    readonly timeouts: number
+    /** The number of roles and durable writes at the last poll. */
+    readonly steps: number
+    /** The time by which a leader has postponed its next check of the joining learners. */
+    readonly postponedMs: number
+  }
 }
 
 /** A shallow copy that one step may modify. */

@@ -39,3 +39,16 @@ test.each([
       expect(await failOver(scenario, syncMs)).toBeGreaterThan(0)
     }),
 )
+
+test('repairs a wiped server, although storing the snapshot takes many times initLimit', { tags: 'gate' }, () =>
+  simulate({ settings: 'tickTime=200 initLimit=10 syncLimit=5 leaderSyncLimit=5' }, async (scenario) => {
+    await scenario.serve(1, 2, 3)
+    await scenario.write(1, ['a'])
+    await scenario.wipe(1)
+    await scenario.serve(2, 3)
+    scenario.loop.hasStalls = false
+    scenario.server(1).machine.syncMs = 3000
+    scenario.start(1)
+    expect(await scenario.loop.waitFor(() => scenario.server(1).isServing, 300_000)).toBe(true)
+  }),
+)
