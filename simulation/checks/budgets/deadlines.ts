@@ -67,8 +67,10 @@ const checkConnection = (
 ): void => {
   const { syncedAtMs, receivedAtMs, pingedAtMs } = learner
   if (syncedAtMs === Infinity) {
-    // The learner has not acknowledged NEWLEADER. Allow two initLimit periods and the handshake's round trips.
-    const handshakeMs = 2 * budgets.initMs + budgets.joinMs
+    // The learner has not acknowledged NEWLEADER. Allow two periods and the handshake's round trips. A period is
+    // initLimit, which doubles with each timeout of an earlier learner, up to one minute.
+    const periodMs = Math.min(budgets.initMs * 2 ** own.server.attemptLimit.timeouts, 60_000)
+    const handshakeMs = 2 * periodMs + budgets.joinMs
     return deadline('LIVE-2', handshakeMs, receivedAtMs, 'has failed to disconnect the unsynchronized learner', id)
   }
   deadline('LIVE-3', budgets.heartbeatMs, Math.max(syncedAtMs, pingedAtMs), 'has sent no PING to server', id)
