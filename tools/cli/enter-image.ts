@@ -16,14 +16,15 @@ export const enterImage = async (
   zooCfg: string | undefined,
   user: User = IMAGE_USER,
 ): Promise<Either<readonly ConfigurationError[], string>> => {
-  if (isRoot()) dropRoot(process.env, user, (text) => process.stderr.write(plainLines(`warning: ${text}\n`)))
   const { configuration } = imageDirectoriesOf(process.env)
   // ZOOCFGDIR and ZOOCFG select another file in Apache ZooKeeper's zkServer.sh.
   const directory = process.env['ZOOCFGDIR'] || configuration
   const selected = path.resolve(directory, process.env['ZOOCFG'] || 'zoo.cfg')
   const isDefault = selected === path.resolve(configuration, 'zoo.cfg')
+  const named = zooCfg ?? (isDefault ? undefined : selected)
+  if (isRoot()) dropRoot(process.env, named, user, (text) => process.stderr.write(plainLines(`warning: ${text}\n`)))
   const options = runEnvironmentScripts(directory, { ...process.env, ZOO_CONF_DIR: configuration })
   if (isLeft(options)) return options
   Object.assign(process.env, options.right)
-  return writeImageFiles(process.env, zooCfg ?? (isDefault ? undefined : selected))
+  return writeImageFiles(process.env, named)
 }

@@ -34,13 +34,19 @@ export const dataOwnerOf = (variables: Variables): User => {
 /**
  * Gives the volumes to `user`, and permanently becomes that user, or throws. A file that keeps its owner only causes a
  * warning, because a shared folder may be usable anyway.
+ * @param named the configuration file, if the operator has selected one
  */
-export const dropRoot = (variables: Variables, user: User, warn: (text: string) => void): void => {
+export const dropRoot = (
+  variables: Variables,
+  named: string | undefined,
+  user: User,
+  warn: (text: string) => void,
+): void => {
   const { configuration, data, logs } = imageDirectoriesOf(variables)
   const takeover = new Takeover(user, warn)
   for (const directory of new Set([data, logs])) takeover.takeTree(directory)
   // A mounted configuration keeps its owner, who edits it on the host.
-  if (!fs.existsSync(path.join(configuration, 'zoo.cfg'))) takeover.takeDirectory(configuration)
+  if (named === undefined && !fs.existsSync(path.join(configuration, 'zoo.cfg'))) takeover.takeDirectory(configuration)
   takeover.takeLogPipe()
   try {
     process.setgroups?.([])
