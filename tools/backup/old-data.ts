@@ -6,7 +6,7 @@ import type { Configuration } from '../../src/core/configuration.js'
 import { type Epoch, max, type Zxid } from '../../src/core/zxid.js'
 import { epochLimits, RESERVED_EPOCH } from '../../src/server/claims.js'
 import { nodeHost } from '../../src/shell/node/host.js'
-import { attempt, nodeFileSystem } from '../../src/shell/node/storage/file-system.js'
+import { attempt, inheritOwner, nodeFileSystem } from '../../src/shell/node/storage/file-system.js'
 import { readOnlyFiles } from '../../src/shell/node/storage/read-only.js'
 import { removeDurably, replaceFile, withFile } from '../../src/shell/storage/file-operations.js'
 import { INITIALIZE, SUPERBLOCK, VERSION_DIRECTORY } from '../../src/shell/storage/names.js'
@@ -91,6 +91,7 @@ const linkFiles = async (from: string, to: string): Promise<void> => {
 const linkOrCopy = (from: string, to: string): Promise<void> =>
   fs.link(from, to).catch(async () => {
     await attempt('copy', to, () => fs.copyFile(from, to, fs.constants.COPYFILE_EXCL))
+    await inheritOwner(to)
     await withFile(nodeFileSystem, to, (file) => file.sync())
   })
 
