@@ -74,10 +74,12 @@ const uniqueName = (base: string): string => `${announcedPrefix(base)}${randomBy
  * new socket as stale, `link` reports that.
  */
 const restrictMode = (socket: string): Promise<void> =>
-  fs.chmod(socket, FILE_MODE).catch((error: unknown) => (codeOf(error) === 'EPERM' ? undefined : ignoreMissing(error)))
+  fs
+    .chmod(socket, FILE_MODE)
+    .catch((error: unknown) => (UNSUPPORTED.has(codeOf(error)) ? undefined : ignoreMissing(error)))
 
 /** True if a new file in one directory appears in the other. Two mounts of a shared folder may differ in their inodes. */
-export const isSameDirectory = async (one: string, other: string, base: string): Promise<boolean> => {
+export const probeSameDirectory = async (one: string, other: string, base: string): Promise<boolean> => {
   if (one === other) return true
   const name = uniqueName(base)
   const isVisible = await fs
@@ -242,7 +244,7 @@ const UNSUPPORTED: ReadonlySet<string> = new Set([
 const failureOf = (operation: string, location: string, error: unknown): StorageFailure => {
   if (error instanceof StorageFailure) return error
   const code = codeOf(error)
-  return ['bind a socket', 'change the mode', 'link'].includes(operation) && UNSUPPORTED.has(code)
+  return ['bind a socket', 'link'].includes(operation) && UNSUPPORTED.has(code)
     ? new StorageFailure({ kind: 'LockUnsupported', path: location, reason: `${operation} failed: ${code}` })
     : ioFailure(operation, location, { code, message: problemOf(error) })
 }

@@ -11,7 +11,7 @@ import * as path from 'node:path'
 import { StorageFailure } from '../../storage/error.js'
 import type { Lock } from '../../host/lock.js'
 import { attempt } from './file-system.js'
-import { isSameDirectory, openSocketDirectory, type SocketDirectory } from './lock-directory.js'
+import { probeSameDirectory, openSocketDirectory, type SocketDirectory } from './lock-directory.js'
 import {
   generationName,
   highestGeneration,
@@ -83,7 +83,7 @@ const withoutAliases = async (directories: readonly string[]): Promise<readonly 
   const locations: string[] = []
   for (const directory of directories) {
     const location = await realPath(directory)
-    const matches = await Promise.all(locations.map((known) => isSameDirectory(known, location, LOCK)))
+    const matches = await Promise.all(locations.map((known) => probeSameDirectory(known, location, LOCK)))
     if (!matches.includes(true)) locations.push(location)
   }
   return locations

@@ -4,7 +4,7 @@ import { Server } from 'node:net'
 import { join } from 'node:path'
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
 import { acquireLock, acquireLocks } from '../../../../src/shell/node/storage/lock.js'
-import { isSameDirectory } from '../../../../src/shell/node/storage/lock-directory.js'
+import { probeSameDirectory } from '../../../../src/shell/node/storage/lock-directory.js'
 import type { LockDirectory } from '../../../../src/shell/node/storage/lock-generations.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
 import { failFileCall } from '../../../support/fail-file-call.js'
@@ -51,6 +51,9 @@ it('recognizes a directory under another path, and leaves no file in it', async 
   const [data, alias] = [join(root, 'data'), join(root, 'alias')]
   mkdirSync(data)
   symlinkSync(data, alias)
-  expect([await isSameDirectory(data, alias, 'lock'), await isSameDirectory(data, root, 'lock')]).toEqual([true, false])
+  expect([await probeSameDirectory(data, alias, 'lock'), await probeSameDirectory(data, root, 'lock')]).toEqual([
+    true,
+    false,
+  ])
   expect(readdirSync(data)).toEqual([])
 })
