@@ -39,7 +39,9 @@ const untilPasses = (service: Service, command: string) =>
 /** Creates a private network, and returns the first three numbers of its addresses. */
 const createNetwork = async (): Promise<string> => {
   await podman('network', 'create', '--internal', PROJECT)
-  onTestFinished(async () => void (await podman('network', 'rm', '--force', '--time=0', PROJECT)))
+  onTestFinished(async () => {
+    await podman('network', 'rm', '--force', '--time=0', PROJECT)
+  })
   const subnet = await podman('network', 'inspect', '--format={{range .Subnets}}{{.Subnet}}{{end}}', PROJECT)
   return subnet.slice(0, subnet.lastIndexOf('.'))
 }

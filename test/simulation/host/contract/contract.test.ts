@@ -394,8 +394,7 @@ describe('the configuration of a loaded state', { tags: 'gate' }, () => {
     ['HOST-1', 'Started', misreadsOwn],
     ['HOST-5', 'SNAP', misreadsSnap],
   ])('reports %s if %s has the wrong voters', async (clause, _, patch) => {
-    const { violation } = await runHostSchedule({ ...schedule, ...changes }, patch)
-    expect(violation).toMatchObject({ clause, what: expect.stringContaining('with a configuration') })
+    expect(await verdictOf(patch, changes)).toBe(clause)
   })
 
   it('holds if both have the stored voters', async () => {
