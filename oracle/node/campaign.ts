@@ -10,6 +10,7 @@ import { runNodes } from './run.js'
 import type { Nodes } from './protocol.js'
 import { deliveredBy, quote } from './protocol.js'
 import { nodeSchedules } from '../../simulation/schedules/nodes.js'
+import type { Stage } from '../../simulation/schedules/stages.js'
 
 /** One schedule in this many runs twice, starting with the first. */
 const REPEAT_INTERVAL = 32
@@ -18,7 +19,7 @@ interface NodeCampaignOptions {
   readonly seed: number
   readonly shard: Shard
   readonly servers: number
-  readonly stage: number
+  readonly stage: Stage
   readonly faults: readonly FaultName[]
 }
 
@@ -72,7 +73,7 @@ const measure = ({ entries }: NodeRun) => {
  * Runs the schedule again. If a response differs, the verdict is unknown: a node that remembers its state across a
  * `start` event never really crashes.
  */
-const checkDeterminism = async (nodes: Nodes, stage: number, run: NodeRun, isOver: () => boolean): Promise<NodeRun> => {
+const checkDeterminism = async (nodes: Nodes, stage: Stage, run: NodeRun, isOver: () => boolean): Promise<NodeRun> => {
   const again = await runNodes(nodes, stage, run, isOver)
   if (again === undefined) return run
   const index = again.entries.findIndex((entry, nth) => JSON.stringify(entry) !== JSON.stringify(run.entries[nth]))

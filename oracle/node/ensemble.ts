@@ -6,7 +6,9 @@ import { showCommand } from '../../simulation/world/command.js'
 import type { Random } from '../../simulation/world/random.js'
 import { makeRandom } from '../../simulation/world/random.js'
 import type { Schedule } from '../../simulation/checks/schedule.js'
-import { FIXED_LEADER, STAGE } from '../../simulation/schedules/nodes.js'
+import { FIXED_LEADER } from '../../simulation/schedules/nodes.js'
+import type { Stage } from '../../simulation/schedules/stages.js'
+import { STAGE } from '../../simulation/schedules/stages.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import { Network } from './network.js'
 import type { Finding, NodeViolation } from './properties.js'
@@ -69,7 +71,7 @@ export class Ensemble {
 
   constructor(
     private readonly nodes: Nodes,
-    private readonly stage: number,
+    private readonly stage: Stage,
     { seed, voters }: Pick<Schedule['options'], 'seed' | 'voters'>,
     private readonly isOver: () => boolean,
   ) {
@@ -136,7 +138,7 @@ export class Ensemble {
         ),
       )
     const canLead = (group: readonly ServerId[]): boolean =>
-      this.stage >= STAGE.newLeader || group.includes(FIXED_LEADER)
+      this.stage >= STAGE.election || group.includes(FIXED_LEADER)
     return groups.find((group) => 2 * group.length > this.servers.length && canLead(group) && isClosed(group)) ?? []
   }
 

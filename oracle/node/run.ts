@@ -1,6 +1,7 @@
 /** Runs a schedule on an ensemble of nodes. */
 import type { Schedule } from '../../simulation/checks/schedule.js'
-import { STAGE } from '../../simulation/schedules/nodes.js'
+import type { Stage } from '../../simulation/schedules/stages.js'
+import { STAGE } from '../../simulation/schedules/stages.js'
 import type { Command } from '../../simulation/world/command.js'
 import type { Entry } from './ensemble.js'
 import { Ensemble } from './ensemble.js'
@@ -22,7 +23,7 @@ export interface NodeRun extends Schedule {
  */
 export const runNodes = async (
   nodes: Nodes,
-  stage: number,
+  stage: Stage,
   schedule: Schedule,
   isOver: () => boolean = () => false,
 ): Promise<NodeRun | undefined> => {

@@ -8,6 +8,8 @@ import { fault } from './commands.js'
 import type { Steps } from './episodes.js'
 import { crash, either, heal, isolate, maybe, repeat, request, reset, restart } from './episodes.js'
 import { sequence, slowDisk, using, wait, waitOneOf } from './episodes.js'
+import type { Stage } from './stages.js'
+import { STAGE } from './stages.js'
 import type { Command, Milestone } from '../world/command.js'
 import type { FaultName } from '../world/faults.js'
 import { faultOf, isAllowed } from '../world/faults.js'
@@ -20,10 +22,7 @@ export const nodeFaults: readonly FaultName[] = [
   ...(['crash', 'crashAtEffect', 'crashAtSync', 'slowDisk'] as const),
 ]
 
-/** The stages of docs/build-your-own-zab.md. The last one is the whole test. */
-export const STAGE = { oneServer: 1, broadcast: 2, catchUp: 3, newLeader: 4, everything: 5 } as const
-
-/** The server that leads in the stages before `newLeader`. */
+/** The server that leads in the stages before `election`. */
 export const FIXED_LEADER: ServerId = 1
 
 /** Returns whether an ensemble of nodes can execute the command. */
@@ -33,10 +32,10 @@ export const isNodeCommand = (command: Command): boolean =>
     : isAllowed(nodeFaults)(command)
 
 /** Generates the schedules of a stage, with the enabled faults. */
-export const nodeSchedules = (voters: number, faults: readonly FaultName[], stage: number): fc.Arbitrary<Schedule> => {
+export const nodeSchedules = (voters: number, faults: readonly FaultName[], stage: Stage): fc.Arbitrary<Schedule> => {
   const servers = Array.from({ length: voters }, (_, index) => index + 1)
   const commands = using(groupsOf(servers, stage), (groups) => {
-    if (stage === STAGE.newLeader) return repeat(between(1, 4), calmChange(groups))
+    if (stage.startsWith('4')) return repeat(between(1, 4), calmChange(groups))
     if (stage === STAGE.broadcast || stage === STAGE.catchUp) return fixedLeader(groups)
     if (!faults.includes('crash') && !faults.includes('isolation')) return randomFaults(groups, faults)
     return oneOf([14, rivalry(groups)], [5, randomFaults(groups, faults)], [1, repeat(3, calmChange(groups))])
@@ -55,10 +54,10 @@ interface Groups {
 }
 
 /** The pivot is often the first or the last server, which loses the ties of many elections. */
-const groupsOf = (servers: readonly ServerId[], stage: number): fc.Arbitrary<Groups> => {
+const groupsOf = (servers: readonly ServerId[], stage: Stage): fc.Arbitrary<Groups> => {
   const size = (servers.length - 1) >> 1
   const shuffled = fc.shuffledSubarray([...servers], { minLength: servers.length })
-  const pivot = stage < STAGE.newLeader ? fc.constant(FIXED_LEADER) : fc.constantFrom(1, 1, servers.length, ...servers)
+  const pivot = stage < STAGE.election ? fc.constant(FIXED_LEADER) : fc.constantFrom(1, 1, servers.length, ...servers)
   return fc.tuple(shuffled, pivot).map(([order, first]) => {
     const others = order.filter((each) => each !== first)
     const [left, right] = [others.slice(0, size), others.slice(size, 2 * size)]

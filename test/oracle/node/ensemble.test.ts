@@ -8,7 +8,9 @@ import type { Command } from '../../../simulation/world/command.js'
 import { makeNodeCampaign } from '../../../oracle/node/campaign.js'
 import { runNodes } from '../../../oracle/node/run.js'
 import type { NodeAction, NodeEvent, Nodes } from '../../../oracle/node/protocol.js'
-import { isNodeCommand, nodeFaults, nodeSchedules, STAGE } from '../../../simulation/schedules/nodes.js'
+import { isNodeCommand, nodeFaults, nodeSchedules } from '../../../simulation/schedules/nodes.js'
+import type { Stage } from '../../../simulation/schedules/stages.js'
+import { STAGE } from '../../../simulation/schedules/stages.js'
 
 type TimedEvent = NodeEvent & { readonly now: number }
 type Handler = (event: TimedEvent, server: number) => readonly NodeAction[]
@@ -31,7 +33,7 @@ const fixedPrimary = (): Handler => {
   }
 }
 
-const run = (handle: Handler, commands: readonly Command[] = [], stage: number = STAGE.everything) =>
+const run = (handle: Handler, commands: readonly Command[] = [], stage: Stage = STAGE.everything) =>
   runNodes(nodesOf(handle), stage, { options: { seed: 1, voters: 3, observers: 0, clients: 1 }, commands })
 
 const schedules = Array.from({ length: 8 }, (_, seed) => sample(nodeSchedules(3, nodeFaults, STAGE.everything), seed))

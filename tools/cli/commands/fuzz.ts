@@ -15,7 +15,7 @@ import type { AddCommand } from '../command.js'
 import { integerBetween, withExample } from '../command.js'
 import { budgetOption, durationOption } from '../duration.js'
 import type { FuzzFlags } from '../fuzz/flags.js'
-import { faultsOption, shardOf } from '../fuzz/flags.js'
+import { faultsOption, shardOf, stageOf } from '../fuzz/flags.js'
 import type { ReplayFlags } from '../fuzz/replay.js'
 import { reportUsageError } from '../output.js'
 
@@ -66,8 +66,8 @@ export const addFuzz: AddCommand = (program, finish) => {
       new Option('--node <command>', 'test any implementation of ZAB (see docs/node.md)').conflicts(SERVER_OPTIONS),
     )
     .addOption(
-      new Option('--stage <number>', 'with --node, test one stage of docs/build-your-own-zab.md')
-        .argParser(integerBetween(1, 5))
+      new Option('--stage <name>', 'with --node, test one stage of docs/build-your-own-zab.md')
+        .argParser(stageOf)
         .conflicts('faults'),
     )
     .addOption(

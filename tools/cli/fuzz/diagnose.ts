@@ -4,6 +4,7 @@
  * A *scenario* is a simulator configuration with a schedule of commands. A *clause* is a numbered rule of the
  * specification. The *fingerprint* identifies a run, so that a replay can detect divergence.
  */
+import type { Stage } from '../../../simulation/schedules/stages.js'
 import type { FuzzTarget } from '../../../simulation/fuzzing/execute.js'
 import type { Scenario } from '../../../simulation/world/scenario/scenario.js'
 import { makeExecutor } from '../../../simulation/fuzzing/execute.js'
@@ -64,7 +65,7 @@ export const failureOf = (
  * @param fingerprint the fingerprint of another run of the same schedule
  */
 export const nodeFailureOf = (
-  { node, stage }: { readonly node: string; readonly stage?: number },
+  { node, stage }: { readonly node: string; readonly stage?: Stage },
   run: NodeRun,
   fingerprint?: number,
   shrinking?: Shrinking,

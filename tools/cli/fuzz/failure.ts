@@ -3,6 +3,7 @@
  *
  * A *clause* is a numbered rule of the specification. The `account` of a failure is the simulator's report of the run.
  */
+import type { Stage } from '../../../simulation/schedules/stages.js'
 import type { HostSchedule } from '../../../simulation/host/schedule.js'
 import { describeHostSettings, faultsIn } from '../../../simulation/host/schedule.js'
 import type { Remark } from '../../../simulation/reports/columns.js'
@@ -32,7 +33,7 @@ export interface Failure extends Shrinking {
   readonly token: string
   /** The values of `--node` and `--stage`, if any. The replay token does not include them. */
   readonly node?: string
-  readonly stage?: number | undefined
+  readonly stage?: Stage | undefined
   /** The settings of the run. For whole servers, they are part of the schedule. */
   readonly options: PlainOptions | HostSchedule
   /** True if this run's fingerprint differs from the one in the replay token. */
@@ -63,7 +64,7 @@ export const replayCommandOf = ({ token, node, stage }: Pick<Failure, 'token' | 
     '--replay',
     token,
     node === undefined ? [] : ['--node', node],
-    stage === undefined ? [] : ['--stage', String(stage)],
+    stage === undefined ? [] : ['--stage', stage],
   )
 
 /** Returns the header lines of a report: the verdict and its details. */

@@ -3,6 +3,8 @@ import { InvalidArgumentError, Option } from 'commander'
 import type { Shard } from '../../../simulation/fuzzing/campaign.js'
 import type { FuzzOptions } from '../../../simulation/fuzzing/fuzz.js'
 import type { Level } from '../../../simulation/fuzzing/levels.js'
+import type { Stage } from '../../../simulation/schedules/stages.js'
+import { STAGE, stageNames } from '../../../simulation/schedules/stages.js'
 import type { AnyFault } from '../../../simulation/world/faults.js'
 import { faultGroups, hostFaultGroups } from '../../../simulation/world/faults.js'
 
@@ -20,7 +22,7 @@ export interface FuzzFlags extends FuzzOptions {
   /** The shell command that starts an external implementation. */
   readonly node?: string
   /** The stage of the course. By default, a node gets the whole test. */
-  readonly stage?: number
+  readonly stage?: Stage
 }
 
 /** Parses a shard such as `2/4`, the second of four. Throws an InvalidArgumentError for other text. */
@@ -31,6 +33,13 @@ export const shardOf = (text: string): Shard => {
   if (first === undefined || second === undefined || index < 1 || index > count)
     throw new InvalidArgumentError('Expected i/n with 1 ≤ i ≤ n, such as 2/4.')
   return { index, count }
+}
+
+/** Parses the name of a stage. `4` means its last checkpoint. Throws an InvalidArgumentError for other text. */
+export const stageOf = (text: string): Stage => {
+  const stage = text === '4' ? STAGE.isolatedLeader : stageNames.find((name) => name === text)
+  if (stage === undefined) throw new InvalidArgumentError(`Choose from ${stageNames.join(', ')}.`)
+  return stage
 }
 
 const groupsOfBothLevels = [faultGroups, hostFaultGroups].flatMap((each) => Object.entries<readonly AnyFault[]>(each))

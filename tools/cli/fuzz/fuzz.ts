@@ -17,7 +17,7 @@ import {
   shrinkHostFailure,
 } from '../../../simulation/fuzzing/fuzz.js'
 import { levelsOf } from '../../../simulation/fuzzing/levels.js'
-import { STAGE } from '../../../simulation/schedules/nodes.js'
+import { STAGE } from '../../../simulation/schedules/stages.js'
 import { makeNodeCampaign } from '../../../oracle/node/campaign.js'
 import { runNodes } from '../../../oracle/node/run.js'
 import { nodeReportOf } from '../../../oracle/node/report.js'

@@ -12,7 +12,7 @@ import { STANDARD_OUTPUT, reportUsageError, printReport, printText, checkWritabl
 import { failureOf, hostFailureOf, nodeFailureOf } from './diagnose.js'
 import { isNodeScenario, withNodes } from './nodes.js'
 import { runPage } from './report.js'
-import { STAGE } from '../../../simulation/schedules/nodes.js'
+import { STAGE } from '../../../simulation/schedules/stages.js'
 import { numberItems } from '../../../oracle/node/report.js'
 import { runNodes } from '../../../oracle/node/run.js'
 import { stopOnSignal } from '../command.js'
