@@ -37,7 +37,7 @@ const spellings = entries.flatMap(({ text }) => [`(?<![a-z])${text}`, capitalize
 export default {
   globRoot: '..',
   files: [
-    '**/*.{md,ts,tsx,mts,js,mjs,cjs,py,lean,java,c,css,html,svg,txt,yaml,yml}',
+    '**/*.{md,ts,tsx,mts,js,mjs,cjs,py,go,lean,java,c,css,html,svg,txt,yaml,yml}',
     '.ci/*',
     'deploy/**',
     'tools/scripts/*',

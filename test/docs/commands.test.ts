@@ -69,6 +69,7 @@ const TLS_CLIENTS: Check = { kind: 'elsewhere', by: 'test/interop/init.test.ts',
 const BACKUPS: Check = { kind: 'elsewhere', by: 'test/faults/backup-procedures.test.ts', evidence: 'docs/operate.md' }
 const COURSE: Check = { kind: 'elsewhere', by: 'test/interop/node/command.test.ts', evidence: "'--stage'" }
 const COPIES: Check = { kind: 'elsewhere', by: 'test/tools/cli/backup/incomplete.test.ts', evidence: 'Copy the files' }
+const ETCD: Check = { kind: 'elsewhere', by: 'test/interop/node/etcd-raft.test.ts', evidence: 'docs/node.md' }
 const finding = (evidence: string): Check => ({
   kind: 'elsewhere',
   by: 'test/interop/findings/commands.test.ts',
@@ -169,6 +170,8 @@ const checks: Readonly<Record<string, Check>> = {
     by: 'test/faults/lifecycle.test.ts',
     evidence: "'--send', 'srvr'",
   },
+  'GO111MODULE=off GOPATH=/usr/share/gocode go build ./docs/examples/etcd-raft': ETCD,
+  'zab fuzz --node ./etcd-raft': ETCD,
   'zab status --alone 127.0.0.1:2181': {
     kind: 'elsewhere',
     by: 'test/faults/lifecycle.test.ts',
