@@ -5,13 +5,14 @@ import type { Command } from '../../simulation/world/command.js'
 import { showCommand } from '../../simulation/world/command.js'
 import type { Random } from '../../simulation/world/random.js'
 import { makeRandom } from '../../simulation/world/random.js'
+import type { Violation } from '../../simulation/world/state.js'
 import type { Schedule } from '../../simulation/checks/schedule.js'
 import { FIXED_LEADER } from '../../simulation/schedules/nodes.js'
 import type { Stage } from '../../simulation/schedules/stages.js'
 import { STAGE } from '../../simulation/schedules/stages.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import { Network } from './network.js'
-import type { Finding, NodeViolation } from './properties.js'
+import type { Finding } from './properties.js'
 import { isEarlySign, showList } from './properties.js'
 import type { NodeAction, NodeEvent, Nodes } from './protocol.js'
 import { deliveredBy, makeResponseReader, NODE_FAILED, quote, STOPPED } from './protocol.js'
@@ -50,9 +51,9 @@ export class Ensemble {
   readonly servers: readonly ServerId[]
   readonly entries: Entry[] = []
   readonly values = new Values()
-  violation: NodeViolation | undefined
+  violation: Violation | undefined
   /** A violation that did not end the run, with the entries up to it. */
-  earlySign: { readonly violation: NodeViolation; readonly entries: readonly Entry[] } | undefined
+  earlySign: { readonly violation: Violation; readonly entries: readonly Entry[] } | undefined
   isAbandoned = false
   /** The number of steps that have reached each of these milestones. */
   readonly counts = { diskStep: 0, writes: 0 }
@@ -330,7 +331,6 @@ export class Ensemble {
     const others = lacking(value).map(({ id }) => id)
     return {
       clause: 'DURABILITY',
-      value,
       what: `Server ${server} delivers ${value}, but servers ${showList(others)} do not have it on disk.`,
     }
   }

@@ -1,12 +1,7 @@
 /** What `zab fuzz --node` checks, in plain words. */
 import type { Violation } from '../../simulation/world/state.js'
 
-export interface NodeViolation extends Violation {
-  /** The value whose trace explains the violation. */
-  readonly value?: string | undefined
-}
-
-export type Finding = Omit<NodeViolation, 'atMs'>
+export type Finding = Omit<Violation, 'atMs'>
 
 /** The definition of each id that a report can have. */
 export const DEFINITIONS: Readonly<Record<string, string>> = {

@@ -5,23 +5,28 @@ import type { RunReport } from '../../simulation/checks/report.js'
 import { diagram } from '../../simulation/world/reports/diagram.js'
 import { hashOf } from '../../simulation/world/reports/fingerprint.js'
 import type { JournalItem } from '../../simulation/world/reports/journal.js'
-import { showItem } from '../../simulation/world/reports/narrative.js'
+import { firstLine, showItem } from '../../simulation/world/reports/narrative.js'
+import type { Entry } from './ensemble.js'
+import { Narrator, showJson } from './narrator.js'
+import { valuesIn } from './properties.js'
+import { quote } from './protocol.js'
 import type { NodeRun } from './run.js'
-import { passagesOf, traceOf } from './trace.js'
-
-/** The trace shortens long lines. A replay prints them whole. */
-const LONG_LINE = /^(.{400}).+$/gm
-const MAX_FACTS = 30
+import { traceOf } from './trace.js'
 
 export const nodeReportOf = ({ options, commands, violation, entries, durationMs }: NodeRun): RunReport => {
   const servers = Array.from({ length: options.voters }, (_, index) => index + 1)
-  const passages = passagesOf(entries, violation?.value)
+  const values = [...new Set(valuesIn(firstLine(violation?.what ?? '')))]
+  const narrator = new Narrator(values)
+  const selected = traceOf(entries, values)
+  const steps = entries.map((entry) => ({ entry, item: itemOf(entry, narrator.tell(entry)) }))
+  const shown = steps.filter(({ entry }) => selected.has(entry))
   const ending: readonly JournalItem[] =
     violation === undefined
       ? []
       : [{ kind: 'note', atMs: violation.atMs, weight: 'essential', isViolation: true, text: violation.what }]
-  const items = [...passages.flatMap((passage) => passage.items), ...ending]
-  const trace = [...traceOf(passages).flatMap((passage) => passage.items), ...ending]
+  const items = [...steps.map(({ item }) => item), ...ending]
+  const trace = [...shown.flatMap(({ entry, item }) => [...arrowOf(entry), item]), ...ending]
+  const summary = numberItems(items, new Set(trace))
   return {
     violation,
     durationMs,
@@ -29,15 +34,25 @@ export const nodeReportOf = ({ options, commands, violation, entries, durationMs
     fingerprint: hashOf(JSON.stringify(entries)) >>> 0,
     servers,
     commands: commands.map(showNodeCommand),
-    summary: numberItems(items, new Set(trace)).replace(LONG_LINE, '$1…'),
+    // A run that has exceeded its limits can have lines of megabytes.
+    summary: violation?.clause === 'UNKNOWN' ? summary.replace(/.+/g, quote) : summary,
     diagram: diagram(servers, trace),
     items,
-    trace: {
-      title: violation?.value === undefined ? 'faults and last steps' : `trace of ${violation.value}`,
-      facts: passages.flatMap(({ facts = [] }) => facts).slice(-MAX_FACTS),
-      items: trace,
-    },
+    trace: { facts: narrator.facts, items: trace },
   }
+}
+
+const itemOf = (entry: Entry, text: string): JournalItem =>
+  entry.kind === 'step'
+    ? { kind: 'note', atMs: entry.atMs, server: entry.server, weight: 'helpful', text }
+    : { kind: 'note', atMs: entry.atMs, weight: 'essential', text }
+
+/** A diagram draws a message from another server as an arrow. */
+const arrowOf = (entry: Entry): readonly JournalItem[] => {
+  if (entry.kind !== 'step') return []
+  const { atMs, server, event } = entry
+  if (event.type !== 'receive' || event.from === server) return []
+  return [{ kind: 'message', atMs, from: event.from, to: server, text: showJson(event.message) }]
 }
 
 const showNodeCommand = (command: Command): string => {

@@ -3,16 +3,16 @@ import type { Schedule } from '../../simulation/checks/schedule.js'
 import type { Stage } from '../../simulation/schedules/stages.js'
 import { STAGE } from '../../simulation/schedules/stages.js'
 import type { Command } from '../../simulation/world/command.js'
+import type { Violation } from '../../simulation/world/state.js'
 import type { Entry } from './ensemble.js'
 import { Ensemble } from './ensemble.js'
 import { awaitMilestone } from './progress.js'
-import type { NodeViolation } from './properties.js'
 import type { Nodes } from './protocol.js'
 import { NODE_FAILED } from './protocol.js'
 
 /** `commands` has only those commands that ran. */
 export interface NodeRun extends Schedule {
-  readonly violation: NodeViolation | undefined
+  readonly violation: Violation | undefined
   readonly entries: readonly Entry[]
   readonly durationMs: number
 }

@@ -7,7 +7,6 @@ import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { createDeliveryChecker } from '../delivery/checker.js'
 import type { Finding } from './properties.js'
-import { valuesIn } from './properties.js'
 import type { NodeAction } from './protocol.js'
 import { deliveredBy, MAX_EPOCH, NODE_FAILED, quote } from './protocol.js'
 
@@ -71,15 +70,13 @@ export class Values {
     if (findings.length > 0 || this.events === eventsBefore) return findings[0]
     const verdict = this.checker.end(Zxids.ZERO)
     if (verdict.kind !== 'Violation') return undefined
-    const what = verdict.what.replaceAll('applies', 'delivers')
-    return { clause: verdict.property, what, value: this.oldestOf(valuesIn(what)) }
+    return { clause: verdict.property, what: verdict.what.replaceAll('applies', 'delivers') }
   }
 
   private broadcast(server: ServerId, value: string, epoch: number): Finding | undefined {
     const what = `Server ${server} broadcasts ${quote(value)}`
     if (!this.submitted.has(value)) return { clause: NODE_FAILED, what: `${what}. Report only submitted values` }
-    if (this.zxids.has(value))
-      return { clause: NODE_FAILED, what: `${what} again. Broadcast a value at most once`, value }
+    if (this.zxids.has(value)) return { clause: NODE_FAILED, what: `${what} again. Broadcast a value at most once` }
     const zxid = Zxids.zxid(epoch, this.zxids.size + 1)
     this.zxids.set(value, zxid)
     this.names.set(Zxids.show(zxid), `${value} (epoch ${epoch})`)
@@ -88,7 +85,7 @@ export class Values {
     this.primaries.set(epoch, first)
     if (first.server === server) return undefined
     const rival = `in which server ${first.server} has broadcast ${first.value}`
-    return { clause: 'UNIQUE-PRIMARY', what: `${what} in epoch ${epoch}, ${rival}.`, value: first.value }
+    return { clause: 'UNIQUE-PRIMARY', what: `${what} in epoch ${epoch}, ${rival}.` }
   }
 
   private deliver(server: ServerId, value: string): Finding | undefined {
@@ -103,12 +100,7 @@ export class Values {
     if (first.value === value || zxid === UNKNOWN_ZXID || state.indexOf(value) < position - 1) return undefined
     const other = first.server === server ? 'it has earlier' : `server ${first.server} has`
     const what = `Server ${server} delivers ${value} at position ${position}, where ${other} delivered ${first.value}.`
-    return { clause: 'AGREEMENT', what, value: this.oldestOf([value, first.value]) }
-  }
-
-  /** Of two conflicting values, the older one was either lost or wrongly kept. */
-  private oldestOf(values: readonly string[]): string | undefined {
-    return [...this.zxids.keys()].find((value) => values.includes(value)) ?? values[0]
+    return { clause: 'AGREEMENT', what }
   }
 
   private add(kind: 'Broadcast' | 'Applied' | 'Installed', server: ServerId, zxid: Zxid): void {

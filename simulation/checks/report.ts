@@ -1,5 +1,6 @@
 /** Builds the report of a run: verdict, replay token, commands, narrative and sequence diagram. */
 import type { ServerId } from '../../src/core/configuration.js'
+import type { Remark } from '../reports/columns.js'
 import type { Command } from '../world/command.js'
 import { showCommand } from '../world/command.js'
 import { diagram } from '../world/reports/diagram.js'
@@ -32,7 +33,7 @@ export interface RunReport {
   readonly diagram: string
   readonly items: readonly JournalItem[]
   /** The items that explain the verdict on a program of `zab fuzz --node`. `facts` summarize them. */
-  readonly trace?: { readonly title: string; readonly facts: readonly string[]; readonly items: readonly JournalItem[] }
+  readonly trace?: { readonly facts: readonly Remark[]; readonly items: readonly JournalItem[] }
 }
 
 /** Returns the report data of a run. The run must have `isRecorded` set. */

@@ -22,7 +22,7 @@ export const renderPage = (
     body: [
       `<h1 class="${violation === undefined ? 'held' : 'violated'}">${escapeText(title)}</h1>`,
       `<pre>${escapeText([showVerdict(report), ...notes].join('\n'))}</pre>`,
-      ...(trace === undefined ? [] : [section(`The ${trace.title}`, diagram({ ...report, items: trace.items }))]),
+      ...(trace === undefined ? [] : [section('Trace', diagram({ ...report, items: trace.items }))]),
       section('Schedule', commands(report.commands)),
       section('Summary', `<pre>${escapeText(report.summary)}</pre>`),
       ...(settings.length === 0 ? [] : [section('Settings', `<pre>${escapeText(settings.join('\n'))}</pre>`)]),

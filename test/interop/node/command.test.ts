@@ -64,11 +64,11 @@ describe.each(Object.entries(MISTAKES))('%s', (file, mistakes) => {
   })
 })
 
-it('traces the lost value, draws it first, and replays every step', { tags: 'full' }, async () => {
+it('traces both deliveries, draws them first, and replays every step', { tags: 'full' }, async () => {
   const html = join(temporaryDirectory(), 'trace.html')
   const { output } = await fuzz(solution(2), '--stage', '3', '--html', html).waitForExit()
-  const [, value = ''] = /^trace of (v\d+):$/m.exec(output) ?? []
-  expect(output).toContain(`"value":"${value}"`)
+  const [, rival = '', value = ''] = /delivers (v\d+) .* delivered (v\d+)/.exec(output) ?? []
+  for (const each of [rival, value]) expect(output.split('trace:')[1]).toMatch(new RegExp(`DELIVERS\\s+${each}\\b`))
   expect(readFileSync(html, 'utf8').split('<h2')[1]).toMatch(new RegExp(`${value}[^]*<svg`))
   const [, replayCommand = '', token = ''] = /^[^:\n]*: (.* --replay (zab\d\S+).*--stage 3)$/m.exec(output) ?? []
   const replay = spawnSync('sh', ['-c', replayCommand], { cwd: ROOT, encoding: 'utf8' })

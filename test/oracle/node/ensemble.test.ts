@@ -121,7 +121,7 @@ describe('an ensemble of nodes', () => {
 
   it('reports a delivery that no majority has stored, in a stage whose leader cannot fail', async () => {
     const result = await run(fixedPrimary(), [], STAGE.broadcast)
-    expect(result?.violation).toMatchObject({ clause: 'DURABILITY', value: 'v1' })
+    expect(result?.violation).toMatchObject({ clause: 'DURABILITY', what: expect.stringContaining('v1') })
   })
 
   it('waits longer for a node with long timers', async () => {

@@ -47,7 +47,8 @@ export const renderFailure = (failure: Failure): string => {
     ...verdictOf(failure),
     ...(account.violation === undefined ? [] : ['', ...scheduleOf(failure)]),
     '',
-    `${account.trace?.title ?? 'trace'}:`,
+    'trace:',
+    ...(account.trace === undefined ? [] : wrapIndented(NODE_TRACE_LEGEND, '  ')),
     ...account.summary.split('\n').flatMap(wrapNumbered),
     ...optionalSection('evidence', evidenceOf(failure)),
     ...optionalSection('settings', settingsOf(failure)),
@@ -119,7 +120,7 @@ const remarksOn = (failure: Failure): readonly Remark[] => {
     ...(planted === undefined ? [] : [['injected bug', `${planted.id}: ${planted.title}`] as const]),
     ...broken.filter((clause) => clause !== check).map((clause) => ['clause', clause] as const),
     ...(definition === undefined ? [] : [['property', definition] as const]),
-    ...(trace?.facts ?? []).map((fact, index): Remark => [index === 0 ? (trace?.title ?? '') : '', fact]),
+    ...(trace?.facts ?? []),
     ...(violation === undefined || definition !== undefined
       ? []
       : [['found by', `the check ${check ?? violation.clause}, at ${violation.atMs} ms`] as const]),
@@ -144,7 +145,7 @@ export const settingsOf = ({ node, options }: Failure): readonly string[] => {
 
 /** Returns the details of a verdict as `label: text` lines. */
 export const notesOf = (failure: Failure): readonly string[] =>
-  remarksOn(failure).map(([label, text]) => (label === '' ? `  ${text}` : `${label}: ${text}`))
+  remarksOn(failure).map(([label, text]) => `${label}: ${text}`)
 
 /**
  * Returns the remaining lines of the checker's message. Omits the clauses cited by the last step, because they are
@@ -152,6 +153,10 @@ export const notesOf = (failure: Failure): readonly string[] =>
  */
 const evidenceOf = ({ account: { violation } }: Failure): readonly string[] =>
   linesWithoutClauses(violation?.what ?? '').slice(1)
+
+const NODE_TRACE_LEGEND =
+  'Each step is "event → actions", and #3 is the third record on a disk. Repeated steps are omitted. ' +
+  'A message to the sender itself arrives at once, and has a step only if it causes an action.'
 
 const SHRINKING_NOTE =
   'shrinking did not finish, so the failure may not need all the commands and settings below. Raise --shrink'

@@ -1,0 +1,140 @@
+/** Describes the entries of a run in order, and notes what happens to the values that its violation names. */
+import type { Remark } from '../../simulation/reports/columns.js'
+import type { ServerId } from '../../src/core/configuration.js'
+import type { Entry } from './ensemble.js'
+import { showList, valuesIn } from './properties.js'
+import type { NodeAction } from './protocol.js'
+import { deliveredBy } from './protocol.js'
+
+type Step = Extract<Entry, { readonly kind: 'step' }>
+
+/** A message that takes longer than this was held up by a fault. */
+const LATE_MS = 20
+
+/** Returns JSON without the key `type` and the quotes around words, and with spaces at which a line can wrap. */
+export const showJson = (json: unknown): string => {
+  if (Array.isArray(json)) return `[${json.map(showJson).join(' ')}]`
+  if (typeof json === 'string' && /^[a-z][\w-]*$/i.test(json)) return json
+  if (typeof json !== 'object' || json === null) return JSON.stringify(json)
+  const fields = Object.entries(json).map(
+    ([key, field]) => (key === 'type' ? '' : `${showJson(key)}:`) + showJson(field),
+  )
+  return `{${fields.join(' ')}}`
+}
+
+/** Names the records that follow the first `after`, up to number `last`. */
+const showRecords = (after: number, last: number): string => (last > after + 1 ? `#${after + 1}-${last}` : `#${last}`)
+
+export class Narrator {
+  /** An outline of the run: the fate of the values, the primaries and the crashes. */
+  readonly facts: Remark[] = []
+  private readonly disks = new Map<ServerId, { readonly records: unknown[]; durable: number }>()
+  /** The network passes on the same object, so a message identifies its step unless it is a primitive. */
+  private readonly sentAtMs = new Map<unknown, number>()
+  private readonly primaries = new Set<string>()
+  private step = 0
+
+  constructor(private readonly values: readonly string[]) {}
+
+  tell(entry: Entry): string {
+    this.step += 1
+    switch (entry.kind) {
+      case 'note':
+        return entry.text
+      case 'drop':
+        return `a broken connection drops ${showJson(entry.message)} from ${entry.from} to ${entry.to}`
+      case 'crash': {
+        const { server, kept, lost } = entry
+        const loss = `LOSES the unsynced ${showRecords(kept, kept + lost.length)} ${lost.map(showJson).join(' ')}`
+        const text = `crashes, and ${lost.length === 0 ? 'keeps all its records' : loss}`
+        this.note(server, text)
+        return `server ${server} ${text}`
+      }
+      case 'step': {
+        const cause = this.tellEvent(entry)
+        const effects = entry.actions.flatMap((action) => this.tellAction(entry, action))
+        return effects.length === 0 ? cause : `${cause} → ${effects.join(', ')}`
+      }
+    }
+  }
+
+  private tellEvent({ server, event, atMs }: Step): string {
+    switch (event.type) {
+      case 'start':
+        this.disks.set(server, { records: [...event.records], durable: event.records.length })
+        return `starts with the records ${showJson(event.records)}`
+      case 'submit':
+        return `gets ${event.value} from a client`
+      case 'reset':
+        return `gets a reset of its connection to ${event.peer}`
+      case 'timer':
+        return `timer ${showJson(event.timer)}`
+      case 'durable': {
+        const disk = this.diskOf(server)
+        const { records, durable } = disk
+        disk.durable = event.count
+        const pending = records.length > event.count ? `, but not yet ${showRecords(event.count, records.length)}` : ''
+        return `has synced ${showRecords(durable, event.count)}${pending}`
+      }
+      case 'receive': {
+        const sentAtMs = this.sentAtMs.get(event.message) ?? atMs
+        const delay = atMs - sentAtMs > LATE_MS ? ` (sent at ${sentAtMs} ms)` : ''
+        return `gets ${showJson(event.message)} from ${event.from}${delay}`
+      }
+    }
+  }
+
+  private tellAction({ server, actions, atMs }: Step, action: NodeAction): readonly string[] {
+    for (const value of this.namedIn(deliveredBy(action)))
+      this.note(server, `DELIVERS ${value}${this.showCopies(value)}`)
+    switch (action.type) {
+      case 'write': {
+        const { records } = this.diskOf(server)
+        const added = this.namedIn(action.record).filter((value) => !this.namedIn(records).includes(value))
+        if (added.length > 0) this.note(server, `writes ${added.join(' and ')}`)
+        records.push(action.record)
+        return [`writes #${records.length} ${showJson(action.record)}`]
+      }
+      case 'send': {
+        this.sentAtMs.set(action.message, atMs)
+        const text = showJson(action.message)
+        const copies = actions.filter((each) => each.type === 'send').filter((each) => showJson(each.message) === text)
+        return copies[0] === action ? [`sends ${text} to ${showList(copies.map(({ to }) => to))}`] : []
+      }
+      case 'broadcast': {
+        const text = `broadcasts ${action.value} in epoch ${action.epoch}`
+        const primary = `${server} ${action.epoch}`
+        if (this.values.includes(action.value) || !this.primaries.has(primary)) this.note(server, text)
+        this.primaries.add(primary)
+        return [text]
+      }
+      case 'deliver':
+        return [`${this.values.includes(action.value) ? 'DELIVERS' : 'delivers'} ${action.value}`]
+      case 'restore':
+        return [`restores ${showJson(action.values)}`]
+      case 'close':
+        return [`closes its connection to ${action.peer}`]
+      case 'timer':
+        return []
+    }
+  }
+
+  /** Says nothing if no record shows the value, because the program may encode it. */
+  private showCopies(value: string): string {
+    const holders = [...this.disks].filter(([, { records }]) => this.namedIn(records).includes(value))
+    const synced = holders.filter(([, { records, durable }]) => this.namedIn(records.slice(0, durable)).includes(value))
+    return holders.length === 0 ? '' : ` (synced by ${synced.map(([id]) => `server ${id}`).join(', ') || 'no server'})`
+  }
+
+  private note(server: ServerId, text: string): void {
+    if (this.values.length > 0) this.facts.push([`step ${this.step}`, `Server ${server} ${text}.`])
+  }
+
+  private namedIn(json: unknown): readonly string[] {
+    return this.values.filter((value) => valuesIn(JSON.stringify(json)).includes(value))
+  }
+
+  private diskOf(server: ServerId) {
+    return this.disks.get(server) ?? { records: [], durable: 0 }
+  }
+}

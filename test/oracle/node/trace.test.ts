@@ -1,0 +1,30 @@
+/** A trace omits repetitions, whatever the messages are called, and keeps every other step whole. */
+import { expect, it } from 'vitest'
+import type { Entry } from '../../../oracle/node/ensemble.js'
+import type { NodeAction } from '../../../oracle/node/protocol.js'
+import { nodeReportOf } from '../../../oracle/node/report.js'
+
+const gets = (message: unknown, ...actions: readonly NodeAction[]): Entry => {
+  return { kind: 'step', atMs: 0, server: 1, event: { type: 'receive', from: 2, message }, actions }
+}
+const writes = (record: unknown): Entry => gets(record, { type: 'write', record })
+const fault: Entry = { kind: 'note', atMs: 0, text: 'heal' }
+const options = { seed: 1, voters: 3, observers: 0, clients: 1 }
+
+const summaryOf = (what: string, entries: readonly Entry[]): string =>
+  nodeReportOf({ options, commands: [], durationMs: 0, entries, violation: { clause: 'X', atMs: 0, what } }).summary
+
+it.each<readonly [string, string, readonly Entry[], readonly number[]]>([
+  ['a heartbeat once per fault', 'v1', [gets('a'), gets('a'), fault, gets('a')], [1, 3, 4]],
+  ['the first and last numbered heartbeat', 'v1', [1, 2, 3, 4].map((nth) => gets(['a', nth])), [1, 4]],
+  ['every promise', 'v1', [1, 2, 2, 3].map(writes), [1, 2, 3, 4]],
+  ['both named values among others', 'v4 v5', ['v1', 'v2', 'v3', 'v4', 'v5', 'v6'].map(writes), [1, 3, 4, 5, 6]],
+  ['the first and last election of a stalled run', 'stalled', [1, 2, 3, 4].map(writes), [1, 4]],
+])('shows %s', (_, what, entries, shown) => {
+  const lines = summaryOf(what, [...entries, fault]).split('\n')
+  expect(lines.slice(0, -2).map((line) => parseInt(line, 10))).toEqual(shown)
+})
+
+it('shows the end of a long step', () => {
+  expect(summaryOf('v1', [writes(['x'.repeat(1000), 'v2'])])).toContain('v2')
+})
