@@ -95,11 +95,14 @@ it.each([
   expect(await fuzz(node).waitForExit()).toMatchObject({ code, output: expect.stringMatching(why) })
 })
 
-it('does not pass if the budget ends before the first schedule', async () => {
-  const run = startZab(['fuzz', '--budget', '1ms', '--node', EXAMPLE])
-  expect(await run.waitForExit()).toMatchObject({ code: 3 })
+it.each([
+  [['--stage', '1'], 0, true],
+  [['--stage', '1', '--budget', '1ms'], 3, false],
+])('with %j, exits with %i, and passes the stage: %s', async (options, code, isPassed) => {
+  const run = startZab(['fuzz', '--json', '--node', python('docs/course/stage1.py'), ...options])
+  expect(await run.waitForExit()).toMatchObject({ code, output: expect.stringContaining(`"isPassed": ${isPassed}`) })
 })
 
-it('exits with 4 on Ctrl-C while a program hangs', async () => {
-  expect(await fuzz('exec 2>&-; kill -INT $PPID; sleep 600').waitForExit()).toMatchObject({ code: 4 })
+it('exits with 3 on Ctrl-C while a program hangs', async () => {
+  expect(await fuzz('exec 2>&-; kill -INT $PPID; sleep 600').waitForExit()).toMatchObject({ code: 3 })
 })

@@ -3,10 +3,10 @@
  * `--replay`, it reruns one schedule and prints its events.
  *
  * Exit codes:
- * - 0: no violation was found. Without `--cases`, using up the budget is a success.
+ * - 0: no violation was found. Without `--cases` or `--node`, using up the budget is a success.
  * - 1: a violation was found.
  * - 2: usage error or unwritable report.
- * - 3: the budget ended before `--cases` schedules, or the first one, had run.
+ * - 3: the budget ended before `--cases` schedules, or the first one, had run. With `--node`, a signal counts too.
  * - 4: the search was interrupted, or a check was inconclusive.
  */
 import { Option } from 'commander'
@@ -61,9 +61,16 @@ export const addFuzz: AddCommand = (program, finish) => {
     .option('--html <file>', 'save a failure or a replay as a self-contained HTML page')
     .option('--bug <bug>', 'inject this bug from zab museum')
     .option('--coverage', 'print the situations, clauses and guards reached')
-    .addOption(durationOption('--shrink', 'time limit for shrinking a failure (default: 20s, or 2m for whole servers)'))
     .addOption(
-      new Option('--node <command>', 'test any implementation of ZAB (see docs/node.md)').conflicts(SERVER_OPTIONS),
+      durationOption(
+        '--shrink',
+        'time limit for shrinking a failure (default: 20s; whole servers: 2m; --node: by steps)',
+      ),
+    )
+    .addOption(
+      new Option('--node <command>', 'test any implementation of ZAB (see docs/node.md)')
+        .conflicts(SERVER_OPTIONS)
+        .implies({ budget: Infinity }),
     )
     .addOption(
       new Option('--stage <name>', 'with --node, test one stage of docs/build-your-own-zab.md')

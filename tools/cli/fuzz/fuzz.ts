@@ -17,8 +17,10 @@ import {
   shrinkHostFailure,
 } from '../../../simulation/fuzzing/fuzz.js'
 import { levelsOf } from '../../../simulation/fuzzing/levels.js'
-import { STAGE } from '../../../simulation/schedules/stages.js'
+import { STAGE, STAGES } from '../../../simulation/schedules/stages.js'
 import { makeNodeCampaign } from '../../../oracle/node/campaign.js'
+import { NODE_FAILED } from '../../../oracle/node/protocol.js'
+import type { NodeRun } from '../../../oracle/node/run.js'
 import { runNodes } from '../../../oracle/node/run.js'
 import { nodeReportOf } from '../../../oracle/node/report.js'
 import { stopOnSignal } from '../command.js'
@@ -31,6 +33,7 @@ import { publish, checkReportPaths } from './report.js'
 import { failureOf, hostFailureOf, nodeFailureOf } from './diagnose.js'
 import { nodeFaultsOf, withNodes } from './nodes.js'
 import { subjectOf } from '../../../simulation/fuzzing/subject.js'
+import { withStage } from './stage.js'
 import { showProgress } from './summary.js'
 
 /** Runs a fuzzing campaign, writes its reports and returns the exit code. */
@@ -48,6 +51,7 @@ export const fuzz = async (flags: FuzzFlags): Promise<number> => {
 /** The default limits for shrinking. A run of whole servers takes much longer than one in the world. */
 const SHRINK_MS = 20_000
 const HOST_SHRINK_MS = 120_000
+const NODE_SHRINK_STEPS = 150_000
 
 const fuzzServers = async (flags: FuzzFlags, signal: AbortSignal): Promise<number> => {
   const target = subjectOf(flags.bug)
@@ -68,7 +72,7 @@ const fuzzServers = async (flags: FuzzFlags, signal: AbortSignal): Promise<numbe
 }
 
 const fuzzNodes = async (node: string, flags: FuzzFlags, signal: AbortSignal): Promise<number> => {
-  const { stage = STAGE.everything, shrink = SHRINK_MS } = flags
+  const { stage = STAGE.everything, cases = STAGES[stage].schedules } = flags
   const servers = stage === STAGE.oneServer ? 1 : (flags.servers ?? DEFAULT_SERVERS)
   if (stage < STAGE.everything && flags.servers !== undefined && servers < DEFAULT_SERVERS)
     return reportUsageError(`--servers ${flags.servers} does not suit --stage ${stage}. Omit --servers`)
@@ -77,11 +81,9 @@ const fuzzNodes = async (node: string, flags: FuzzFlags, signal: AbortSignal): P
   return withNodes({ node, servers }, signal, (nodes) => {
     const campaign = makeNodeCampaign(nodes, { ...flags, servers, stage, faults: faults.right })
     const execute = (schedule: Schedule, isOver: () => boolean) => runNodes(nodes, stage, schedule, isOver)
-    // In a smaller ensemble, the program could fail for another reason.
-    const limits = { limitMs: shrink, fixed: { voters: servers } }
-    return searchAndReport(flags, signal, campaign, async (failed, host) => {
+    return searchAndReport({ ...flags, cases }, signal, campaign, async (failed, host) => {
       if (failed.violation?.clause === 'UNKNOWN') return nodeFailureOf({ ...flags, node }, failed)
-      const { simplest, shrinking } = await shrinkFailure(execute, failed, limits, host)
+      const { simplest, shrinking } = await shrinkNodeFailure(execute, failed, flags.shrink, host)
       // Report the observed run in any case. A second run only shows whether a replay can reproduce it.
       const again = await execute(simplest, host.isStopped)
       return nodeFailureOf({ ...flags, node }, simplest, again && nodeReportOf(again).fingerprint, shrinking)
@@ -89,8 +91,32 @@ const fuzzNodes = async (node: string, flags: FuzzFlags, signal: AbortSignal): P
   })
 }
 
+/** Shrinks for `limitMs`, or by default for a fixed number of steps, so that every machine prints the same report. */
+const shrinkNodeFailure = (
+  execute: (schedule: Schedule, isOver: () => boolean) => Promise<NodeRun | undefined>,
+  failed: NodeRun,
+  limitMs: number | undefined,
+  host: FuzzHost,
+) => {
+  let stepsLeft = limitMs === undefined ? NODE_SHRINK_STEPS : Infinity
+  const executeAndCount: typeof execute = async (schedule, isOver) => {
+    const run = await execute(schedule, isOver)
+    stepsLeft -= run?.entries.length ?? 0
+    return run
+  }
+  // A program that hangs takes much time for few steps.
+  const defaultMs = failed.violation?.clause === NODE_FAILED ? SHRINK_MS : Infinity
+  // In a smaller ensemble, the program could fail for another reason.
+  const limits = { limitMs: limitMs ?? defaultMs, fixed: { voters: failed.options.voters } }
+  return shrinkFailure(executeAndCount, failed, limits, {
+    ...host,
+    isStopped: () => stepsLeft <= 0 || host.isStopped(),
+  })
+}
+
 /** A long interval between progress lines keeps the log of an overnight run short. */
 const LOG_MS = 30_000
+const STAGE_LOG_MS = 5000
 
 /**
  * Fuzzes until a failure, a signal or the end of the budget. Shrinks any failure, writes the reports and returns the
@@ -102,19 +128,20 @@ const searchAndReport = async <R extends Checked>(
   campaign: Search<R>,
   shrinkAndDiagnose: (failed: R, host: FuzzHost) => Promise<Failure>,
 ): Promise<number> => {
-  const line = makeProgressLine(process.stderr, undefined, LOG_MS)
+  const line = makeProgressLine(process.stderr, undefined, flags.node === undefined ? LOG_MS : STAGE_LOG_MS)
   const host: FuzzHost = {
     nowMs: () => performance.now(),
     pause: (progress) => {
       line.tick((elapsedMs) =>
-        progress === undefined ? 'shrinking the failing schedule' : showProgress(progress, elapsedMs, flags.budget),
+        progress === undefined ? 'shrinking the failing schedule' : showProgress(progress, elapsedMs, flags),
       )
       // Yield to the event loop, so that signal handlers can run.
       return setImmediate()
     },
     isStopped: () => signal.aborted,
   }
-  const { summary, failed } = await search(campaign, flags, host)
+  const { summary: searched, failed } = await search(campaign, flags, host)
+  const summary = flags.node === undefined ? searched : withStage(searched, flags)
   const failure = failed && (await shrinkAndDiagnose(failed, host))
   line.end()
   const writeErrors = await publish(flags, summary, failure)

@@ -29,7 +29,7 @@ export const withNodes = async (
   signal.addEventListener('abort', nodes.close)
   try {
     const problem = await checkStart(nodes, servers)
-    if (signal.aborted) return EXIT.unknown
+    if (signal.aborted) return EXIT.budget
     return problem === undefined ? await use(nodes) : reportUsageError(`--node: ${problem}\nSee docs/node.md`)
   } finally {
     nodes.close()

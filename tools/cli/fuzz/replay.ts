@@ -55,9 +55,7 @@ const replayOnNodes = async (node: string, scenario: Replayable, flags: ReplayFl
   const onStderr = (text: string): void => void process.stderr.write(text)
   return withNodes({ node, servers: scenario.options.voters, onStderr }, signal, async (nodes) => {
     const run = await runNodes(nodes, flags.stage ?? STAGE.everything, scenario, () => signal.aborted)
-    return run === undefined
-      ? EXIT.unknown
-      : report(nodeFailureOf({ ...flags, node }, run, scenario.fingerprint), flags)
+    return run === undefined ? EXIT.budget : report(nodeFailureOf({ ...flags, node }, run, scenario.fingerprint), flags)
   }).finally(release)
 }
 
