@@ -123,7 +123,9 @@ export class Narrator {
   private showCopies(value: string): string {
     const holders = [...this.disks].filter(([, { records }]) => this.namedIn(records).includes(value))
     const synced = holders.filter(([, { records, durable }]) => this.namedIn(records.slice(0, durable)).includes(value))
-    return holders.length === 0 ? '' : ` (synced by ${synced.map(([id]) => `server ${id}`).join(', ') || 'no server'})`
+    const servers = synced.map(([id]) => `server ${id}`).join(', ') || 'no server'
+    const warning = 2 * synced.length > this.disks.size ? '' : ': NO MAJORITY'
+    return holders.length === 0 ? '' : ` (synced by ${servers}${warning})`
   }
 
   private note(server: ServerId, text: string): void {

@@ -70,7 +70,11 @@ export class Values {
     if (findings.length > 0 || this.events === eventsBefore) return findings[0]
     const verdict = this.checker.end(Zxids.ZERO)
     if (verdict.kind !== 'Violation') return undefined
-    return { clause: verdict.property, what: verdict.what.replaceAll('applies', 'delivers') }
+    const what = verdict.what.replaceAll('applies', 'delivers')
+    // The checker begins with the primary, which may be correct if another server revives an abandoned value.
+    const isLate = verdict.property === 'PRIMARY-INTEGRITY' && actions.every(({ type }) => type !== 'broadcast')
+    const preface = isLate ? 'A value is delivered after a later epoch has begun without it. ' : ''
+    return { clause: verdict.property, what: preface + what }
   }
 
   private broadcast(server: ServerId, value: string, epoch: number): Finding | undefined {
