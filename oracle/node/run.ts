@@ -41,7 +41,8 @@ export const runNodes = async (
   ensemble.endSlowness()
   const { length } = ensemble.connectedMajority()
   if (length > 0 && length < options.voters) await awaitMilestone(ensemble, 'commit')
-  await ensemble.repair()
+  // In these stages, the course has no rule yet for a leader that returns.
+  if (stage !== STAGE.election && stage !== STAGE.newEpoch) await ensemble.repair()
   await awaitMilestone(ensemble, 'commit')
   const { violation, entries, earlySign, isAbandoned, clock } = ensemble
   const run = { options, commands, violation, entries, durationMs: clock.nowMs() }

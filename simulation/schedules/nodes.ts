@@ -9,7 +9,7 @@ import type { Steps } from './episodes.js'
 import { crash, either, heal, isolate, maybe, repeat, request, reset, restart } from './episodes.js'
 import { sequence, slowDisk, using, wait, waitOneOf } from './episodes.js'
 import type { Stage } from './stages.js'
-import { STAGE } from './stages.js'
+import { isCheckpoint, STAGE } from './stages.js'
 import type { Command, Milestone } from '../world/command.js'
 import type { FaultName } from '../world/faults.js'
 import { faultOf, isAllowed } from '../world/faults.js'
@@ -35,7 +35,7 @@ export const isNodeCommand = (command: Command): boolean =>
 export const nodeSchedules = (voters: number, faults: readonly FaultName[], stage: Stage): fc.Arbitrary<Schedule> => {
   const servers = Array.from({ length: voters }, (_, index) => index + 1)
   const commands = using(groupsOf(servers, stage), (groups) => {
-    if (stage.startsWith('4')) return repeat(between(1, 4), calmChange(groups))
+    if (isCheckpoint(stage)) return checkpoint(groups, stage)
     if (stage === STAGE.broadcast || stage === STAGE.catchUp) return fixedLeader(groups)
     if (!faults.includes('crash') && !faults.includes('isolation')) return randomFaults(groups, faults)
     return oneOf([14, rivalry(groups)], [5, randomFaults(groups, faults)], [1, repeat(3, calmChange(groups))])
@@ -219,16 +219,31 @@ const randomFaults = (groups: Groups, faults: readonly FaultName[]): Steps => {
   return repeat(between(1, 4), episode, oneOf([3, repair(groups)], [1, []]))
 }
 
+const anyMinority = ({ servers, left }: Groups): fc.Arbitrary<ServerId[]> =>
+  fc.subarray([...servers], { minLength: left.length, maxLength: left.length })
+
+/** Each checkpoint of stage 4 adds one situation. It avoids those that need the rules of a later checkpoint. */
+const checkpoint = (groups: Groups, stage: Stage): Steps =>
+  using(anyMinority(groups), (minority) => {
+    const [crashes, restarts] = [minority.map(anyCrash), minority.map(restart)]
+    // After this pause, all running servers have the same leader and the same history.
+    const settle = wait(1000)
+    // If the minority includes the leader, its history becomes longer than that of the next leader.
+    const tail = [minority.map(isolate), repeat(8, submit), wait(20)]
+    if (stage === STAGE.election) return [crashes, maybe(settle), commit, load]
+    if (stage === STAGE.newEpoch) return [commit, settle, crashes, commit, load]
+    if (stage === STAGE.longestHistory) return [commit, settle, crashes, commit, restarts, maybe(settle)]
+    if (stage === STAGE.latestHistory) return [commit, settle, tail, crashes, commit, heal, restarts, settle]
+    return repeat(between(1, 4), calmChange(groups))
+  })
+
 /** A minority fails while all servers work. It may include the leader, and the others have time to replace it. */
 const calmChange = (groups: Groups): Steps =>
-  using(
-    fc.subarray([...groups.servers], { minLength: groups.left.length, maxLength: groups.left.length }),
-    (minority) => [
-      [repair(groups), commit, maybe(load)],
-      minority.map((each) => either(anyCrash(each), isolate(each))),
-      [maybe(load), commit],
-    ],
-  )
+  using(anyMinority(groups), (minority) => [
+    [repair(groups), commit, maybe(load)],
+    minority.map((each) => either(anyCrash(each), isolate(each))),
+    [maybe(load), commit],
+  ])
 
 /** Followers fail and return, while the first server keeps running. */
 const fixedLeader = (groups: Groups): Steps => {

@@ -24,8 +24,11 @@ export const STAGES: Readonly<Record<Stage, { readonly title: string; readonly s
   '3': { title: 'Followers that restart and catch up', schedules: 100 },
   '4a': { title: 'An election', schedules: 30 },
   '4b': { title: 'A new epoch', schedules: 30 },
-  '4c': { title: 'A leader that is behind', schedules: 50 },
-  '4d': { title: 'Histories that conflict', schedules: 50 },
+  '4c': { title: 'A leader that is behind', schedules: 30 },
+  '4d': { title: 'Histories that conflict', schedules: 30 },
   '4e': { title: 'An isolated leader', schedules: 100 },
   '5': { title: 'Everything at once', schedules: 400 },
 }
+
+/** Returns whether the stage is a part of stage 4. */
+export const isCheckpoint = (stage: Stage): boolean => stage.startsWith('4')

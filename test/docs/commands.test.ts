@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
+import { stageNames } from '../../simulation/schedules/stages.js'
 import { sized } from '../support/campaign.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
@@ -163,7 +164,7 @@ const checks: Readonly<Record<string, Check>> = {
   },
   'zab fuzz --replay docs/examples/change-of-leader.json': { kind: 'run' },
   'zab fuzz --replay docs/examples/stale-read.json': { kind: 'run' },
-  ...Object.fromEntries([1, 2, 3, 4, 5].map((stage) => [`zab fuzz --node 'python3 node.py' --stage ${stage}`, COURSE])),
+  ...Object.fromEntries(stageNames.map((stage) => [`zab fuzz --node 'python3 node.py' --stage ${stage}`, COURSE])),
   "zab fuzz --node 'python3 node.py'": COURSE,
   'zab status 127.0.0.1:2181 --send srvr': {
     kind: 'elsewhere',

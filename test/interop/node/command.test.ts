@@ -3,6 +3,8 @@ import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import type { Stage } from '../../../simulation/schedules/stages.js'
+import { stageNames, STAGES } from '../../../simulation/schedules/stages.js'
 import { inFullRun, sampled, sized } from '../../support/campaign.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 import { ROOT } from '../../support/server-process.js'
@@ -10,8 +12,8 @@ import { startZab } from '../../support/zab-process.js'
 import { MISTAKES } from './mistakes.js'
 
 const python = (file: string): string => `PYTHONPATH=docs/course python3 -B ${file}`
-const solution = (stage: number): string => python(`docs/course/stage${stage}.py`)
-const EXAMPLE = solution(5)
+const solution = (stage: Stage): string => python(`docs/course/stage${stage}.py`)
+const EXAMPLE = solution('5')
 /** A search ends at its first failure, so this limit rarely costs time. */
 const SEARCH = ['--cases', '300', '--shrink', '1ms']
 const SAMPLE = ['--cases', String(sized(3, 200))]
@@ -36,16 +38,25 @@ describe('docs/build-your-own-zab.md', () => {
   const page = readFileSync(join(ROOT, 'docs/build-your-own-zab.md'), 'utf8')
   const shown = Array.from(page.matchAll(/^violated: (\S+)$/gm), ([, property]) => `1 ${property}`)
 
-  it.each([1, ...inFullRun(2, 3, 4), 5])(
-    'has a solution for stage %i, which the one before fails as shown',
+  it('has a heading for each stage, and no table that is too wide for a phone', () => {
+    expect(page.match(/^## Stage .*/gm)).toEqual(stageNames.map((name) => `## Stage ${name}: ${STAGES[name].title}`))
+    expect(page).not.toMatch(/^(?:\|.*){4}/m)
+  })
+
+  it.each<Stage>(['1', ...inFullRun(...stageNames.slice(1, -1)), '5'])(
+    'has a solution for stage %s, which the one before fails as shown',
     async (stage) => {
-      const before = stage === 1 ? python('docs/course/skeleton.py') : solution(stage - 1)
-      const option = ['--stage', String(stage)]
+      const index = stageNames.indexOf(stage)
+      const previous = stageNames[index - 1]
+      const before = previous === undefined ? python('docs/course/skeleton.py') : solution(previous)
+      const { schedules } = STAGES[stage]
       const verdicts = await Promise.all([
-        verdictOn(before, ...option),
-        verdictOn(solution(stage), ...option, ...SAMPLE),
+        verdictOn(before, '--stage', stage, '--cases', String(schedules)),
+        verdictOn(solution(stage), '--stage', stage, '--cases', String(sized(3, schedules))),
       ])
-      expect(verdicts).toEqual([shown[stage - 1], '0'])
+      // A forgotten promise has several consequences.
+      const failure: unknown = stage === '5' ? expect.stringMatching(/^1 .*(?:AGREEMENT|PRIMARY)/) : shown[index]
+      expect(verdicts).toEqual([failure, '0'])
     },
   )
 
@@ -66,7 +77,7 @@ describe.each(Object.entries(MISTAKES))('%s', (file, mistakes) => {
 
 it('traces both deliveries, draws them first, and replays every step', { tags: 'full' }, async () => {
   const html = join(temporaryDirectory(), 'trace.html')
-  const { output } = await fuzz(solution(2), '--stage', '3', '--html', html).waitForExit()
+  const { output } = await fuzz(solution('2'), '--stage', '3', '--html', html).waitForExit()
   const [, rival = '', value = ''] = /delivers (v\d+) .* delivered (v\d+)/.exec(output) ?? []
   for (const each of [rival, value]) expect(output.split('trace:')[1]).toMatch(new RegExp(`DELIVERS\\s+${each}\\b`))
   expect(readFileSync(html, 'utf8').split('<h2')[1]).toMatch(new RegExp(`${value}[^]*<svg`))

@@ -17,7 +17,7 @@ import {
   shrinkHostFailure,
 } from '../../../simulation/fuzzing/fuzz.js'
 import { levelsOf } from '../../../simulation/fuzzing/levels.js'
-import { STAGE, STAGES } from '../../../simulation/schedules/stages.js'
+import { isCheckpoint, STAGE, STAGES } from '../../../simulation/schedules/stages.js'
 import { makeNodeCampaign } from '../../../oracle/node/campaign.js'
 import { NODE_FAILED } from '../../../oracle/node/protocol.js'
 import type { NodeRun } from '../../../oracle/node/run.js'
@@ -83,7 +83,10 @@ const fuzzNodes = async (node: string, flags: FuzzFlags, signal: AbortSignal): P
     const execute = (schedule: Schedule, isOver: () => boolean) => runNodes(nodes, stage, schedule, isOver)
     return searchAndReport({ ...flags, cases }, signal, campaign, async (failed, host) => {
       if (failed.violation?.clause === 'UNKNOWN') return nodeFailureOf({ ...flags, node }, failed)
-      const { simplest, shrinking } = await shrinkNodeFailure(execute, failed, flags.shrink, host)
+      // Without its pauses, a checkpoint's schedule could need a rule that the course has not taught yet.
+      const { simplest, shrinking } = isCheckpoint(stage)
+        ? { simplest: failed, shrinking: undefined }
+        : await shrinkNodeFailure(execute, failed, flags.shrink, host)
       // Report the observed run in any case. A second run only shows whether a replay can reproduce it.
       const again = await execute(simplest, host.isStopped)
       return nodeFailureOf({ ...flags, node }, simplest, again && nodeReportOf(again).fingerprint, shrinking)
