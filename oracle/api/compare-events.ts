@@ -34,15 +34,13 @@ interface ExpectedEvent extends Event {
 
 export const compareEvents = (transcript: Transcript): Findings => {
   const { steps } = transcript.scenario
-  const [expected, received] = [expectedEvents(steps), receivedEvents(transcript)]
-  const partners = match(expected, received)
-  // A closing session may or may not get the events for its own ephemeral nodes.
-  const isClosing = ({ on, step, type }: Event): boolean =>
-    /Deleted|Children/.test(type) &&
-    steps
-      .slice(0, step + 1)
-      .some((each) => each.on === on && each.kind === 'send' && each.request.op === 'closeSession')
-  const extra = received.filter((event) => ![...partners.values()].includes(event) && !isClosing(event))
+  const [possible, received] = [expectedEvents(steps), receivedEvents(transcript)]
+  // The deletion of a session's ephemeral nodes may or may not fire the watches of that session.
+  const optional = possible.filter(({ on, cause }) => steps[cause]?.on === on && opAt(steps, cause) === 'closeSession')
+  const expected = possible.filter((event) => !optional.includes(event))
+  const partners = match(expected, received, LIKENESSES)
+  const unexpected = withoutPartners(received, partners)
+  const extra = withoutPartners(unexpected, match(optional, unexpected, [followsCause]))
   const isRedundant = (event: ExpectedEvent): boolean =>
     event.type === 'NodeDeleted' &&
     opAt(steps, event.cause).startsWith('setWatches') &&
@@ -107,7 +105,8 @@ const isSame = (a: Event, b: Event): boolean => a.on === b.on && a.type === b.ty
 
 type Likeness = (expected: ExpectedEvent, received: Event) => boolean
 
-const isAhead: Likeness = (a, b) => isSame(a, b) && b.interval < a.interval && b.step >= a.cause
+const followsCause: Likeness = (a, b) => isSame(a, b) && b.step >= a.cause
+const isAhead: Likeness = (a, b) => followsCause(a, b) && b.interval < a.interval
 const isOnTime: Likeness = (a, b) =>
   (isSame(a, b) && a.interval <= b.interval && b.interval <= a.lastInterval) ||
   (isAhead(a, b) && b.interval >= a.firstInterval)
@@ -122,11 +121,16 @@ const LIKENESSES: readonly Likeness[] = [
   (a, b) => isSimilar(a, b) && a.interval + 1 === b.interval,
 ]
 
-/** Returns the received event that stands for each expected one. */
-const match = (expected: readonly ExpectedEvent[], received: readonly Event[]): ReadonlyMap<ExpectedEvent, Event> => {
+/** The received event that stands for each expected one. */
+type Partners = ReadonlyMap<ExpectedEvent, Event>
+
+const withoutPartners = (received: readonly Event[], partners: Partners): readonly Event[] =>
+  received.filter((event) => ![...partners.values()].includes(event))
+
+const match = (expected: readonly ExpectedEvent[], received: readonly Event[], ways: readonly Likeness[]): Partners => {
   const partners = new Map<ExpectedEvent, Event>()
   const unmatched = new Set(received)
-  for (const isAlike of LIKENESSES) {
+  for (const isAlike of ways) {
     for (const event of expected.filter((each) => !partners.has(each))) {
       const partner = [...unmatched].find((each) => isAlike(event, each))
       if (partner === undefined) continue

@@ -105,7 +105,7 @@ const write = ({ database, watches, ids }: Reference, { on, sessionId }: Caller,
     { ...header, ids: ids[on] ?? [], session: 'valid', settings },
     request,
   )
-  let table = request.op === 'closeSession' ? Watches.removeConnection(watches, on) : watches
+  let table = watches
   const notifications = applied.changes.flatMap((change) => {
     const fired = Watches.fire(table, change)
     table = fired.table
@@ -114,6 +114,7 @@ const write = ({ database, watches, ids }: Reference, { on, sessionId }: Caller,
       return isAllowed(acl, permission.READ, ids[connection] ?? [])
     })
   })
+  if (request.op === 'closeSession') table = Watches.removeConnection(table, on)
   const transaction = { ...header, record, digest, bytes: new Uint8Array() }
   const result = withRequestedStats(request, { zxid: header.zxid, transaction }, applied.result)
   return { ...result, reference: { database: applied.database, watches: table, ids }, notifications }

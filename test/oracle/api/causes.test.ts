@@ -232,12 +232,20 @@ describe('the comparison of a pipeline', () => {
   const write = (version: number): Request => ({ op: 'setData', path, data: null, version })
   const failing = (err: string): Fault => inReplies((fields) => (fields['err'] === 'OK' ? fields : { err }))
   const moveEvent: Fault = (entries) => entries.toSpliced(-3, 2, ...entries.slice(-3, -1).toReversed())
+  const ephemeral = { ...create, flags: 1 }
+  const close: Request = { op: 'closeSession' }
+  const addDeletion: Fault = (entries) => entries.toSpliced(-1, 0, { on: 1, kind: 'Event', type: 'NodeDeleted', path })
 
   // biome-ignore format: one row per line
   it.each<[string, readonly Request[], Fault, readonly string[]]>([
     ['an event before an unrelated reply', [watch, write(7), create], moveEvent, []],
     ['an event before the reply that sets its watch', [watch, create], moveEvent, ['watches.early Violation']],
     ['swapped events of one path in a multi', [watch, { op: 'multi', operations: [create, remove] }], moveEvent, ['watches.order Violation']],
+    ['the event of a closing session for its ephemeral node', [ephemeral, watch, close], inEvents((event) => [event]), []],
+    ['the absence of that event', [ephemeral, watch, close], inEvents(() => []), []],
+    ['a duplicate of that event', [ephemeral, watch, close], addDeletion, ['event.fires-twice/addWatch Violation']],
+    ['that event without a watch', [ephemeral, close], addDeletion, ['event.extra/watches Violation']],
+    ['that event for a persistent node', [create, watch, close], addDeletion, ['event.extra/addWatch Violation']],
     ['another error that applies', [create, lock, write(7)], failing('BADVERSION'), ['err.precedence/BADVERSION Dialect']],
     ['an error that does not apply', [create, write(7)], failing('NONODE'), ['err.BADVERSION/NONODE Violation']],
     ['a write that the old ACL allows', [create, lock, write(-1)], failing('OK'), ['write-after-setACL/pipelined Violation']],
