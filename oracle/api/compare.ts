@@ -1,5 +1,4 @@
 /** Compares what a server did in one scenario with what the scenario expects. */
-import { watchedParentOf } from '../../src/service/path.js'
 import type { Request } from '../../src/service/request.js'
 import { showWireError } from '../../src/wire/error.js'
 import { compareEvents } from './compare-events.js'
@@ -10,7 +9,17 @@ import { showRequest } from './evidence.js'
 import type { Finding, Findings } from './finding.js'
 import { showField, showMismatch } from './finding.js'
 import type { Fields, Operation, Step } from './scenario.js'
-import { fieldsIn, isResumption, isSequential, isWrite, operationsOf, pairsOf, resultsIn, textIn } from './scenario.js'
+import {
+  accessOf,
+  fieldsIn,
+  isResumption,
+  isSequential,
+  isWrite,
+  operationsOf,
+  pairsOf,
+  resultsIn,
+  textIn,
+} from './scenario.js'
 import type { DecodedReply, Entry, Transcript } from './transcript.js'
 import { statsIn } from './transcript.js'
 
@@ -32,12 +41,11 @@ export const compare = (observed: Transcript): Findings => {
     if (entry.kind === 'NoResponse') return transcript.outage ? [] : [describeNoResponse(sent, step, entry)]
     if (entry.kind === 'Session') return compareSession(step, expected, entry)
     if (sent?.kind !== 'send' || expected?.kind !== 'reply') return []
-    const { otherErrors = [] } = expected
-    const earlier = steps.slice(0, entry.step)
+    const context = { ...expected, step, request: sent.request, stats, earlier: steps.slice(0, entry.step) }
     return [
       ...compareOrder(steps, step, entry, entries.slice(0, index)),
       ...compareHeader(step, sent.request, entry),
-      ...compareReply({ step, request: sent.request, stats, otherErrors, earlier }, expected.reply, entry),
+      ...compareReply(context, expected.reply, entry),
     ]
   })
   const all = [...findings, ...sequences, ...compareStats(steps, stats), ...compareEvents(transcript)]
@@ -200,10 +208,9 @@ const compareOrder = (
 
 // --- replies
 
-interface Context {
+interface Context extends Extract<Step, { readonly kind: 'reply' }> {
   readonly step: number
   readonly request: Request
-  readonly otherErrors: readonly string[]
   /** The steps before the request. */
   readonly earlier: readonly Step[]
   /** Collects the stats, which are compared together. */
@@ -298,7 +305,7 @@ const BASE_OPERATIONS: Readonly<Record<string, string>> = {
 const baseOf = ({ op }: Request | Operation): string => BASE_OPERATIONS[op] ?? op
 
 const compareError = (
-  { step, request, otherErrors, earlier }: Context,
+  { step, request, otherErrors = [], hasAccessChanged = [], earlier }: Context,
   operation: Request | Operation,
   expected: Fields,
   actual: Fields,
@@ -310,13 +317,16 @@ const compareError = (
   const naming =
     wanted === 'OK' ? { topic: `${name}.fails`, tags: place } : { topic: `err.${wanted}`, tags: [name, ...place] }
   const what = showMismatch(`${operation.op}${operation === request ? '' : ` in ${request.op}`}: err`, wanted, found)
-  const timing = [wanted, found].includes('NOAUTH') ? aclChangeBefore(earlier, operation) : undefined
+  const isAboutAccess = found === 'NOAUTH' || (wanted === 'NOAUTH' && found === 'OK')
+  const timing = isAboutAccess ? aclChangeBefore(earlier, operation) : undefined
+  const fitsOldAcl = hasAccessChanged[operationsOf(request).indexOf(operation)] === true
   const isFailed = wanted !== 'OK' && wanted !== 'RUNTIMEINCONSISTENCY'
   if (isFailed && otherErrors.includes(found)) {
     const rule = 'If several errors apply, ZooKeeper reports the one that it checks first.'
     return { topic: 'err.precedence', symptom: found, step, what: `${what}, which also applies`, rule }
   }
-  if (timing !== undefined) {
+  // Users accept the pipelined race in all scenarios, so its id must cover nothing else.
+  if (timing === 'acknowledged' || (timing === 'pipelined' && fitsOldAcl)) {
     const rule = 'A write is checked against the ACL of the last setACL before it.'
     return {
       topic: 'write-after-setACL',
@@ -340,8 +350,7 @@ const aclChangeBefore = (
   earlier: readonly Step[],
   operation: Request | Operation,
 ): 'pipelined' | 'acknowledged' | undefined => {
-  if (!('flags' in operation || 'version' in operation)) return undefined
-  const path = 'flags' in operation || operation.op === 'delete' ? watchedParentOf(operation.path) : operation.path
+  const path = accessOf(operation)?.path
   const index = earlier.findLastIndex(
     (each) => each.kind === 'send' && each.request.op === 'setACL' && each.request.path === path,
   )

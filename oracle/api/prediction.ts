@@ -11,8 +11,9 @@ import * as Watches from '../../src/service/watch.js'
 import type { Caller, Reference } from './reference.js'
 import { deservedErrors, errorsIn, execute, identitiesOf, withIdentities } from './reference.js'
 import { GENERATED } from './result.js'
-import type { Fields, Scenario, Step } from './scenario.js'
+import type { Fields, Operation, Scenario, Step } from './scenario.js'
 import {
+  accessOf,
   isSequential,
   LOGINS,
   mapPaths,
@@ -53,6 +54,8 @@ interface State {
   readonly steps: readonly Step[]
   /** The responses and events of the requests in flight. They follow the last request of the pipeline. */
   readonly due: readonly Step[]
+  /** The state before each setACL. */
+  readonly former: readonly Reference[]
   /** All nodes that were created, with the step that did so. */
   readonly created: readonly { readonly path: string; readonly step: number; readonly flags: number }[]
 }
@@ -105,7 +108,7 @@ const withoutFailures = (state: State, client: number, request: Action['request'
 /** Connection 1 is open before the first step of a scenario, and ROOT exists. */
 const start = (): State => {
   const reference = { database: Databases.empty, watches: Watches.empty, ids: {} }
-  const state = connect({ reference, clients: {}, connections: 0, steps: [], due: [], created: [] }, 1)
+  const state = connect({ reference, clients: {}, connections: 0, steps: [], due: [], former: [], created: [] }, 1)
   const root: Request = { op: 'create', path: ROOT, data: null, acl: OPEN, flags: 0 }
   return { ...state, steps: [], reference: execute(state.reference, { on: 1, sessionId: 1n }, root).reference }
 }
@@ -160,6 +163,7 @@ const send = (state: State, caller: Caller, request: Request): State => {
   const reply = mapStats({ err: errorNameOf(result.error), ...(result.body && bodyFields(result.body)) }, symbolic)
   const failed = errorsIn(result).findIndex((error) => error !== errorCode.OK)
   const otherErrors = failed < 0 ? [] : deservedErrors(state.reference, caller, request, failed).map(errorNameOf)
+  const hasAccessChanged = operationsOf(request).map((each) => dependsOnSetAcl(state, caller, each))
   const events = notifications.map(
     ({ connection, ...event }): Step => ({ ...event, on: connection, kind: 'event', cause: step }),
   )
@@ -174,9 +178,18 @@ const send = (state: State, caller: Caller, request: Request): State => {
     ...state,
     reference,
     steps: [...state.steps, { on, kind: 'send', ...sent }],
-    due: [...state.due, ...events, { on, kind: 'reply', reply, otherErrors }],
+    due: [...state.due, ...events, { on, kind: 'reply', reply, otherErrors, hasAccessChanged }],
+    former: request.op === 'setACL' ? [...state.former, state.reference] : state.former,
     created: [...state.created, ...created],
   }
+}
+
+/** True if the present and former ACLs of a node disagree on whether the caller may perform a write. */
+const dependsOnSetAcl = ({ reference, former }: State, { on }: Caller, operation: Request | Operation): boolean => {
+  const access = accessOf(operation)
+  if (access === undefined) return false
+  const nodes = [...former, reference].flatMap(({ database }) => Trees.find(database.tree, access.path) ?? [])
+  return new Set(nodes.map(({ acl }) => isAllowed(acl, access.needed, reference.ids[on] ?? []))).size > 1
 }
 
 /** A zxid of the reference is its own number, and a session's id is the number of its first connection. */

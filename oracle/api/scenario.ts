@@ -5,6 +5,7 @@ import { parseAcl, showAcl } from '../../src/client/acl-text.js'
 import { toBigInt, ZERO } from '../../src/core/zxid.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import type { Acl } from '../../src/service/acl.js'
+import { watchedParentOf } from '../../src/service/path.js'
 import { isAnyone, permission } from '../../src/service/acl.js'
 import type { Request } from '../../src/service/request.js'
 import { oneOf, showErrors } from '../../src/wire/json.js'
@@ -46,9 +47,14 @@ type StepKind =
   | { readonly kind: 'session'; readonly session: 'new' | 'resumed' | 'refused' }
   /**
    * The reply to the oldest request that has no reply step yet. Absent fields are not compared. `otherErrors` also apply
-   * to the failed operation.
+   * to the failed operation. `hasAccessChanged` says for each operation whether a replaced ACL would decide differently.
    */
-  | { readonly kind: 'reply'; readonly reply: Fields; readonly otherErrors?: readonly string[] }
+  | {
+      readonly kind: 'reply'
+      readonly reply: Fields
+      readonly otherErrors?: readonly string[]
+      readonly hasAccessChanged?: readonly boolean[]
+    }
   /** `cause` is the index of the step that triggers the event. By default, it is the last write to its node. */
   | { readonly kind: 'event'; readonly type: string; readonly path: string; readonly cause?: number }
   /** The server closes the connection. */
@@ -110,6 +116,15 @@ export const operationsOf = (request: Request): readonly (Request | Operation)[]
 export type Operation = Extract<Request, { readonly operations: unknown }>['operations'][number]
 
 export const isWrite = (operation: Request | Operation): boolean => 'flags' in operation || 'version' in operation
+
+/** Returns the node whose ACL governs a write, and the permission that the write needs there. */
+export const accessOf = (operation: Request | Operation): { path: string; needed: number } | undefined => {
+  if ('flags' in operation) return { path: watchedParentOf(operation.path), needed: permission.CREATE }
+  if (!('version' in operation)) return undefined
+  const { op, path } = operation
+  if (op === 'delete') return { path: watchedParentOf(path), needed: permission.DELETE }
+  return { path, needed: { setData: permission.WRITE, setACL: permission.ADMIN, check: permission.READ }[op] }
+}
 
 /** True for a create whose mode appends a counter to the name. */
 export const isSequential = (operation: object): boolean =>

@@ -249,6 +249,8 @@ describe('the comparison of a pipeline', () => {
     ['another error that applies', [create, lock, write(7)], failing('BADVERSION'), ['err.precedence/BADVERSION Dialect']],
     ['an error that does not apply', [create, write(7)], failing('NONODE'), ['err.BADVERSION/NONODE Violation']],
     ['a write that the old ACL allows', [create, lock, write(-1)], failing('OK'), ['write-after-setACL/pipelined Violation']],
+    ['a write that neither ACL allows', [{ ...create, acl: lock.acl }, lock, write(-1)], inReplies((fields, op) => (op === 'setData' ? { err: 'OK' } : fields)), ['err.NOAUTH/OK Violation']],
+    ['an error that neither ACL explains', [create, lock, write(-1)], failing('NONODE'), ['err.NOAUTH/NONODE Violation']],
   ])('classifies %s', (_, requests, fault, ids) => {
     const transcript = correctTranscript(predict(requests.map((request) => ({ client: 1, request, isPipelined: true }))))
     expect(differencesWith(fault, [transcript]).map(({ id, kind }) => `${id} ${kind}`)).toEqual(ids)
