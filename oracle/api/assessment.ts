@@ -1,7 +1,7 @@
 /** The outcome of an API test, and its comparison with the known differences. */
 import type { Coverage } from '../verdict.js'
 import type { KnownDifferences } from './known-differences.js'
-import { isKnown, scenarioOf, unlistedIn } from './known-differences.js'
+import { isKnown, isKnownOnlyById, scenarioOf, unlistedIn } from './known-differences.js'
 import { byRank } from './ranks.js'
 import type { Difference, Feature, NotChecked, ScenarioResult } from './result.js'
 import { outcomeWith } from './result.js'
@@ -57,12 +57,13 @@ export const assess = (run: ApiRun, known: KnownDifferences): Assessment => {
   )
   const wasSought = (scenarios: readonly string[]): boolean =>
     scenarios.length === 0 ? run.clients !== undefined : scenarios.some((each) => compared.includes(scenarioOf(each)))
-  const reasons = [...reasonsNotRun(run.scenarios), ...run.reasons]
+  const reasons = [...reasonsNotRun(run.scenarios), ...run.reasons, ...expected.flatMap(blockedBy)]
+  const hidden = expected.filter((difference) => isKnownOnlyById(known, difference)).map(hiddenBy)
   const isEmpty = compared.length === 0 && run.clients === undefined
   return {
     ...run,
     differences,
-    notChecked: [...unsupportedIn(run), ...expected.flatMap(hiddenBy), ...run.notChecked],
+    notChecked: [...unsupportedIn(run), ...hidden, ...run.notChecked],
     unexpected: violations.filter((difference) => !isKnown(known, difference)).map((each) => withSpread(known, each)),
     expected,
     absent: [...known].flatMap(([id, scenarios]) =>
@@ -75,9 +76,11 @@ export const assess = (run: ApiRun, known: KnownDifferences): Assessment => {
 const unsupportedIn = ({ unsupported }: ApiRun): readonly NotChecked[] =>
   unsupported.length === 0 ? [] : [{ what: unsupported.join(', '), why: 'the probe found no support' }]
 
-/** The ids of the concurrent clients are coarse, and the check of a history stops at its first violation. */
-const hiddenBy = ({ id }: Difference): readonly NotChecked[] =>
-  id.startsWith(`${CLIENTS}/`) ? [{ what: `other causes of ${id}`, why: '--expect lists this id' }] : []
+const hiddenBy = ({ id }: Difference): NotChecked => ({ what: `other causes of ${id}`, why: '--expect lists this id' })
+
+/** Wrong results have any number of causes, and leave the stats, watches and syncs of the clients without a check. */
+const blockedBy = ({ id }: Difference): readonly string[] =>
+  id === `${CLIENTS}/results` ? [`the known ${id} can hide any other bug. Fix it, or pass --skip ${CLIENTS}`] : []
 
 /** Returns what no run with this number of addresses can check. */
 export const beyondReach = (addresses: number): readonly NotChecked[] => [

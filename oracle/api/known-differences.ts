@@ -5,12 +5,11 @@
  *     id-of-a-difference
  *       the name of a scenario that shows it [its+circumstances]
  *
- * An id without scenarios covers every scenario, and a scenario without circumstances covers all of them.
+ * An id without scenarios covers every scenario.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { plainLine } from '../../src/wire/plain-text.js'
-import { canCover } from './ranks.js'
 import type { Difference } from './result.js'
 import { GENERATED } from './result.js'
 
@@ -38,25 +37,11 @@ export const scenarioOf = (occurrence: string): string => occurrence.replace(/ \
 const traitsIn = (occurrence: string): readonly string[] =>
   occurrence.startsWith(`${GENERATED} [`) ? occurrence.slice(GENERATED.length + 2, -1).split('+') : []
 
-const isSubset = (some: readonly string[], all: readonly string[]): boolean =>
-  some.every((trait) => all.includes(trait))
-
-/**
- * The seed decides which symptom of a cause a program shows first, and how far it shrinks. Listed traits therefore cover
- * any symptom that is no worse, and the same symptom with fewer traits.
- */
-const hasKnownTraits = (known: KnownDifferences, id: string, occurrence: string): boolean =>
-  scenarioOf(occurrence) === GENERATED &&
-  [...known].some(([other, occurrences]) =>
-    occurrences
-      .map(traitsIn)
-      .filter((listed) => listed.length > 0)
-      .some(
-        (listed) =>
-          (canCover(other, id) && isSubset(listed, traitsIn(occurrence))) ||
-          (other === id && isSubset(traitsIn(occurrence), listed)),
-      ),
-  )
+/** A generated program may keep traits that it does not need. It lists none if the time for shrinking has ended. */
+const covers = (listed: string, observed: string): boolean => {
+  if (scenarioOf(listed) !== GENERATED || scenarioOf(observed) !== GENERATED) return listed === observed
+  return observed === GENERATED || traitsIn(listed).every((trait) => traitsIn(observed).includes(trait))
+}
 
 /** Returns the occurrences of a known difference that its entry does not list. */
 export const unlistedIn = (
@@ -64,16 +49,17 @@ export const unlistedIn = (
   { id, scenarios, occurrences = scenarios }: Difference,
 ): readonly string[] => {
   const listed = known.get(id) ?? []
-  const isListed = (occurrence: string): boolean =>
-    listed.includes(occurrence) || listed.includes(scenarioOf(occurrence)) || hasKnownTraits(known, id, occurrence)
-  return listed.length === 0 ? [] : occurrences.filter((occurrence) => !isListed(occurrence))
+  return listed.length === 0 ? [] : occurrences.filter((each) => !listed.some((line) => covers(line, each)))
 }
 
 /** A difference that spreads to another scenario or operation is not known, because it may have a new cause. */
-export const isKnown = (known: KnownDifferences, difference: Difference): boolean => {
-  const { id, occurrences = [] } = difference
-  if (known.has(id)) return unlistedIn(known, difference).length === 0
-  return occurrences.length > 0 && occurrences.every((occurrence) => hasKnownTraits(known, id, occurrence))
+export const isKnown = (known: KnownDifferences, difference: Difference): boolean =>
+  known.has(difference.id) && unlistedIn(known, difference).length === 0
+
+/** True if the entry or the observation lacks the circumstances that could tell two causes of one symptom apart. */
+export const isKnownOnlyById = (known: KnownDifferences, { id, occurrences = [] }: Difference): boolean => {
+  const listed = known.get(id) ?? []
+  return listed.length === 0 || [...listed, ...occurrences].includes(GENERATED)
 }
 
 /**

@@ -22,9 +22,5 @@ const rankOf = (id: string): number => {
   return COSMETIC.test(id) ? 4 : 3
 }
 
-/** Returns whether a difference is no more serious than a known one. A crash or hang has no other symptoms. */
-export const canCover = (known: string, id: string): boolean =>
-  UNAVAILABLE.test(known) ? known === id : rankOf(known) <= rankOf(id)
-
 /** Sorts the most serious difference first. */
 export const byRank = (one: Difference, other: Difference): number => rankOf(one.id) - rankOf(other.id)

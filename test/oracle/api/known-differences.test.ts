@@ -74,12 +74,21 @@ describe('the assessment of a run', () => {
     [violation('anywhere', ['x', 'y']), 0],
     [violation('listed', ['x', 'y']), 1],
     [violation('other', ['x']), 1],
-    [{ ...violation('crash.multi'), occurrences: ['generated [multi+watch]'] }, 1],
-    [{ ...violation('other'), occurrences: ['generated [delete+multi+watch]'] }, 0],
-    [{ ...violation('listed'), occurrences: ['generated [multi+version]'] }, 1],
+    [{ ...violation('listed'), occurrences: ['x [in-multi]'] }, 1],
+    [{ ...violation('other'), occurrences: ['generated [multi+watch]'] }, 1],
+    [{ ...violation('listed'), occurrences: ['generated [delete+multi+watch]'] }, 0],
+    [{ ...violation('listed'), occurrences: ['generated [multi]'] }, 1],
     [{ ...violation('listed'), occurrences: ['generated'] }, 0],
   ])('counts %j as %i new differences', (difference, count) => {
     expect(assess(runOf({ x: passed }, difference), known).unexpected).toHaveLength(count)
+  })
+
+  it.each([
+    ['clients/results', 1],
+    ['clients/watches', 0],
+  ])('lists other causes of the known %s as not checked, and is incomplete for %i reasons', (id, count) => {
+    const { notChecked, reasons } = assess(runOf({ x: passed }, violation(id)), new Map([[id, []]]))
+    expect([notChecked.length, reasons.length]).toEqual([1, count])
   })
 
   it('fails on a habit only if it is strict', () => {
