@@ -1,5 +1,6 @@
 /** Summarizes an API test, and converts it to the results that the other renderers take. */
 import type { Remark } from '../../simulation/reports/columns.js'
+import { pluralize } from '../../src/service/format.js'
 import { plainLine } from '../../src/wire/plain-text.js'
 import type { Assessment } from '../api/assessment.js'
 import type { Difference, NotChecked, Outcome, ScenarioResult } from '../api/result.js'
@@ -51,7 +52,8 @@ const violationsOf = ({ unexpected, rerun }: ApiReport): readonly CheckResult[] 
 
 /** Returns the counts, one line per cause, and then the details of each new violation. Untrusted text is sanitized. */
 export const renderApiReport = (report: ApiReport, descriptions: ClauseDescriptions): string => {
-  const headline = `${report.subject}: ${verdictOf(report)}: ${countOutcomes(report.scenarios)}`
+  const gaps = pluralize(report.notChecked.length, 'item')
+  const headline = `${report.subject}: ${verdictOf(report)}: ${countOutcomes(report.scenarios)}; ${gaps} not checked`
   const remarks: readonly Remark[] = [
     ...report.unexpected.map((difference): Remark => ['failed', describe(difference)]),
     ...report.reasons.map((reason): Remark => ['incomplete', reason]),
@@ -81,9 +83,9 @@ const verdictOf = ({ unexpected, reasons }: Assessment): string => {
 /** Returns a text such as `107 scenarios passed, 3 failed, 0 not supported`. */
 const countOutcomes = (scenarios: readonly ScenarioResult[]): string => {
   const count = (kind: Outcome['kind']): number => scenarios.filter(({ outcome }) => outcome.kind === kind).length
-  const notChecked = count('NotChecked') === 0 ? '' : `, ${count('NotChecked')} not checked`
+  const skipped = count('NotChecked') === 0 ? '' : `, ${count('NotChecked')} left out`
   const notRun = count('NotRun') === 0 ? '' : `, ${count('NotRun')} without a verdict`
-  return `${inScenarios(count('Passed'))} passed, ${count('Failed')} failed, ${count('NotSupported')} not supported${notChecked}${notRun}`
+  return `${pluralize(count('Passed'), 'scenario')} passed, ${count('Failed')} failed, ${count('NotSupported')} not supported${skipped}${notRun}`
 }
 
 /** Returns one remark for each observation that does not fail the run. */
@@ -98,8 +100,6 @@ const showGap = ({ what, why }: NotChecked): string => `${what}, because ${why}`
 /** Adds the scenario of the example, because a text such as `err: expected NOAUTH, got OK` needs its context. */
 const describe = ({ what, scenarios }: Difference): string =>
   scenarios.length === 0 ? what : `${what} (in ${showScenarios(scenarios)})`
-
-const inScenarios = (count: number): string => `${count} scenario${count === 1 ? '' : 's'}`
 
 const showCounts = (counts: Coverage['counts']): string =>
   [...counts].map(([what, count]) => `${count} ${what}`).join(', ')

@@ -33,7 +33,7 @@ const assessment = assess(
     notes: [],
     reasons: [],
   },
-  new Map(Object.entries({ old: [], fixed: ['a'] })),
+  new Map(Object.entries({ old: ['b', 'c'], fixed: ['a'] })),
 )
 const report = { ...assessment, subject: 'host', rerun: ({ id }: Difference) => `rerun-${id}` }
 
@@ -42,7 +42,7 @@ describe('the report of an API test', () => {
   const [summary = '', ...details] = text.split('\n\n')
 
   it('starts with the counts and one line per cause', () => {
-    expect(numbersIn(summary.split('\n')[0])).toEqual([1, 2, 0])
+    expect(numbersIn(summary.split('\n')[0])).toEqual([1, 2, 0, summary.match(/^ +not checked/gm)?.length])
     for (const cause of ['what-new', 'what-old', 'what-short', 'multi', 'why-ttl', 'fixed'])
       expect(matchingLines(summary, lineWith(cause))).toHaveLength(1)
     expect(summary.split('\n')).toHaveLength(7)
