@@ -25,6 +25,8 @@ export interface Violation {
   readonly evidence: readonly Evidence[]
   /** A shell command that repeats the check. */
   readonly rerun?: string
+  /** The URL of a documented bug of Apache ZooKeeper that the evidence matches. */
+  readonly apacheBug?: string
 }
 
 /** No violation was found in this run. That does not prove the implementation correct. */

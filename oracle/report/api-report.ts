@@ -5,7 +5,7 @@ import { plainLine } from '../../src/wire/plain-text.js'
 import type { Assessment } from '../api/assessment.js'
 import type { Difference, NotChecked, Outcome, ScenarioResult } from '../api/result.js'
 import { showScenarios } from '../api/result.js'
-import type { Coverage, Verdict } from '../verdict.js'
+import type { Coverage, Verdict, Violation } from '../verdict.js'
 import type { ClauseDescriptions } from './descriptions.js'
 import type { CheckResult } from './results.js'
 import { sanitizeResult } from './sanitize.js'
@@ -14,8 +14,8 @@ import { renderFinding } from './text.js'
 export interface ApiReport extends Assessment {
   /** The addresses of the servers. */
   readonly subject: string
-  /** Returns the command that shows a difference again. */
-  readonly rerun: (difference: Difference) => string
+  /** Returns the command that shows a difference again, and the link to a matching bug. */
+  readonly adviceOn: (difference: Difference) => Pick<Violation, 'rerun' | 'apacheBug'>
 }
 
 const NO_COVERAGE: Coverage = { grain: [], counts: new Map() }
@@ -37,7 +37,7 @@ export const resultsOf = (report: ApiReport): readonly CheckResult[] => {
   ]
 }
 
-const violationsOf = ({ unexpected, rerun }: ApiReport): readonly CheckResult[] =>
+const violationsOf = ({ unexpected, adviceOn }: ApiReport): readonly CheckResult[] =>
   unexpected.map((difference) => {
     const { id, what, rule, clauses, scenarios } = difference
     // The name of the scenario is too long to repeat on every line, and the command has it.
@@ -46,7 +46,7 @@ const violationsOf = ({ unexpected, rerun }: ApiReport): readonly CheckResult[] 
     )
     return {
       subject: id,
-      verdict: { kind: 'Violation', property: rule, clauses, what, instead: [], evidence, rerun: rerun(difference) },
+      verdict: { kind: 'Violation', property: rule, clauses, what, instead: [], evidence, ...adviceOn(difference) },
     }
   })
 

@@ -105,6 +105,7 @@ const verdict = taggedUnion<VerdictInJson, 'kind'>('a verdict', 'kind', {
     premise: optional(t.string),
     evidence,
     rerun: optional(t.string),
+    apacheBug: optional(t.string),
   },
   Consistent: { coverage },
   Inconclusive: { reasons: texts, coverage },

@@ -10,7 +10,7 @@ import { diagramOf } from './diagram.js'
 import type { Finding, CheckResult } from './results.js'
 import { findingsOf, headline, outcomeOf } from './results.js'
 import { sanitizeResult } from './sanitize.js'
-import { remarksOn, splitCounts } from './text.js'
+import { APACHE_BUG, remarksOn, splitCounts } from './text.js'
 import type { ClauseDescriptions } from './descriptions.js'
 import { NO_DESCRIPTIONS } from './descriptions.js'
 
@@ -73,6 +73,7 @@ const violationParts = (violation: Violation, index: number, descriptions: Claus
       ),
     ),
     ...(violation.rerun === undefined ? [] : [section('Rerun', paragraph(violation.rerun))]),
+    ...(violation.apacheBug === undefined ? [] : [section(APACHE_BUG, paragraph(violation.apacheBug))]),
   ]
 }
 

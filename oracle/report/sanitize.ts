@@ -41,7 +41,7 @@ const plainVerdict = (verdict: Verdict): Verdict => {
   }
 }
 
-const plainViolation = ({ property, clauses, what, instead, premise, evidence, rerun }: Violation): Violation => ({
+const plainViolation = ({ property, clauses, what, instead, premise, evidence, ...advice }: Violation): Violation => ({
   kind: 'Violation',
   property: sentence(property),
   clauses: clauses.map(name),
@@ -49,7 +49,8 @@ const plainViolation = ({ property, clauses, what, instead, premise, evidence, r
   instead: sentences(instead),
   ...(premise === undefined ? {} : { premise: name(premise) }),
   evidence: evidence.map(plainEvidence),
-  ...(rerun === undefined ? {} : { rerun: sentence(rerun) }),
+  ...(advice.rerun === undefined ? {} : { rerun: sentence(advice.rerun) }),
+  ...(advice.apacheBug === undefined ? {} : { apacheBug: sentence(advice.apacheBug) }),
 })
 
 const plainEvidence = ({ place, text, ...servers }: Evidence): Evidence => ({

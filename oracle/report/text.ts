@@ -61,9 +61,12 @@ const renderViolation = (violation: Violation, descriptions: ClauseDescriptions)
     : ['', '  evidence (the last event is the violation)', ...renderEvidence(violation.evidence)]),
   '',
   ...inColumns(remarksOn(violation, descriptions)),
-  // A wrapped command could not be copied.
+  // A wrapped command or link could not be copied.
   ...(violation.rerun === undefined ? [] : [`  rerun     ${violation.rerun}`]),
+  ...(violation.apacheBug === undefined ? [] : ['', `  ${APACHE_BUG}:`, `  ${violation.apacheBug}`]),
 ]
+
+export const APACHE_BUG = 'This matches a known bug of Apache ZooKeeper'
 
 /** Returns the labelled details of a violation in display order. */
 export const remarksOn = (

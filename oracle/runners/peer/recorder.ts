@@ -11,6 +11,7 @@ import { TrafficChecker } from '../../traffic/checker.js'
 import type { Destination, Feed } from '../../traffic/connection.js'
 import type { Verdict } from '../../verdict.js'
 import { all, inconclusive } from '../../verdict.js'
+import { LogGaps } from '../apache-bugs.js'
 
 /** The file with one line per event. */
 export const TRAFFIC_FILE = 'traffic.log'
@@ -30,6 +31,7 @@ export class Recorder {
   private readonly checker: TrafficChecker
   /** The open file. Undefined after a violation, a failure of the checker, or `end`. Later traffic is discarded. */
   private descriptor: number | undefined
+  private readonly logGaps = new LogGaps()
   private stepCount = 0
   private readonly problems = new Set<string>()
 
@@ -44,6 +46,7 @@ export class Recorder {
       source: file,
       onEvent: (event) => {
         if (this.descriptor !== undefined) writeSync(this.descriptor, `${evidenceOf(event).text}\n`)
+        if (!this.checker.hasViolation) this.logGaps.add(event.detail)
         onEvent?.(event.detail)
       },
     })
@@ -73,7 +76,9 @@ export class Recorder {
   /** Closes the file and returns the verdict. */
   end(): Verdict {
     this.stop()
-    return all([this.checker.verdict(), ...[...this.problems].map(inconclusive)])
+    const verdict = this.checker.verdict()
+    if (verdict.kind === 'Violation') return { ...verdict, ...this.logGaps.match(verdict) }
+    return all([verdict, ...[...this.problems].map(inconclusive)])
   }
 
   private stop(): void {

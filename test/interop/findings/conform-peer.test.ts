@@ -34,7 +34,12 @@ const runPeerTest = async (
 }
 
 const violation = (clause: string, property: string) => ({
-  verdict: { kind: 'Violation', property, clauses: expect.toSatisfy((ids: readonly string[]) => ids[0] === clause) },
+  verdict: {
+    kind: 'Violation',
+    property,
+    clauses: expect.toSatisfy((ids: readonly string[]) => ids[0] === clause),
+    apacheBug: expect.stringContaining('findings/README.md#'),
+  },
 })
 
 const REFUTED: Readonly<Record<Release, readonly (readonly [ScenarioName, clause: string, property: string])[]>> = {

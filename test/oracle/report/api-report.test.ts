@@ -35,7 +35,8 @@ const assessment = assess(
   },
   new Map(Object.entries({ old: ['b', 'c'], fixed: ['a'] })),
 )
-const report = { ...assessment, subject: 'host', rerun: ({ id }: Difference) => `rerun-${id}` }
+const adviceOn = ({ id }: Difference) => ({ rerun: `rerun-${id}`, apacheBug: `link-${id}` })
+const report = { ...assessment, subject: 'host', adviceOn }
 
 describe('the report of an API test', () => {
   const text = renderApiReport(report, NO_DESCRIPTIONS)
@@ -60,8 +61,8 @@ describe('the report of an API test', () => {
     ['JSON', renderJson(resultsOf(report))],
     ['JUnit', renderJunit(resultsOf(report))],
     ['HTML', renderPage(resultsOf(report))],
-  ])('lists in %s what was not checked, and why', (_, rendered) => {
-    expect(rendered).toMatch(mentioning('what-ttl', 'why-ttl', 'multi'))
+  ])('lists in %s what was not checked, why, and the matching bug', (_, rendered) => {
+    expect(rendered).toMatch(mentioning('what-ttl', 'why-ttl', 'multi', 'link-new'))
   })
 
   it('has a skipped JUnit test case for the unsupported operation and for the other gap', () => {

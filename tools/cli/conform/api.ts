@@ -11,6 +11,7 @@ import { parseKnownDifferences, renderKnownDifferences } from '../../../oracle/a
 import type { Difference } from '../../../oracle/api/result.js'
 import { GENERATED } from '../../../oracle/api/result.js'
 import { renderApiReport, resultsOf } from '../../../oracle/report/api-report.js'
+import { matchDifference } from '../../../oracle/runners/apache-bugs.js'
 import type { ApiTestOutcome } from '../../../oracle/runners/api/run.js'
 import { testApi } from '../../../oracle/runners/api/run.js'
 import { inconclusive } from '../../../oracle/verdict.js'
@@ -69,7 +70,10 @@ export const runApiTest = async (hosts: string, flags: ApiTestFlags): Promise<nu
   const report = {
     ...assess({ ...run, notChecked: leftOut }, known),
     subject,
-    rerun: (found: Difference) => rerunOf(found, run, subject, flags),
+    adviceOn: (found: Difference) => ({
+      rerun: rerunOf(found, run, subject, flags),
+      ...matchDifference(found, run.differences),
+    }),
   }
   const { scenarios, unsupported, notChecked, differences, absent } = report
   const exitCode = await publish(resultsOf(report), flags, {

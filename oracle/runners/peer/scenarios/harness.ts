@@ -17,6 +17,7 @@ import type { Address } from '../../../../src/shell/network/address.js'
 import type { Destination, Side } from '../../../traffic/connection.js'
 import type { Verdict, Violation } from '../../../verdict.js'
 import { all, inconclusive } from '../../../verdict.js'
+import { matchFailedRestart } from '../../apache-bugs.js'
 import { Recorder } from '../recorder.js'
 import { checkDisks, inShell, Member } from '../member.js'
 import { ScriptedPeer } from './scripted-peer.js'
@@ -164,7 +165,7 @@ export class ScenarioHarness {
     }
     if (this.exitReason !== undefined) {
       const violation = failedRestart(this.exitReason, logFile(this.subject.location))
-      if (!this.isExcepted(violation)) this.violation ??= violation
+      if (!this.isExcepted(violation)) this.violation ??= { ...violation, ...matchFailedRestart(this.subject.log()) }
     }
     throw new ScenarioAborted('the server did not restart')
   }
