@@ -1,7 +1,7 @@
 /** An ensemble of nodes with its simulated machines. It executes commands, and checks what the nodes deliver. */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { makeClock } from '../../simulation/world/clock.js'
-import type { Command } from '../../simulation/world/command.js'
+import type { Command, Milestone } from '../../simulation/world/command.js'
 import { showCommand } from '../../simulation/world/command.js'
 import type { Random } from '../../simulation/world/random.js'
 import { makeRandom } from '../../simulation/world/random.js'
@@ -32,7 +32,7 @@ type Crash = Extract<Command, { readonly kind: 'crash' }>
 interface Machine {
   readonly id: ServerId
   /** The running process, or undefined after a crash. Its timers and fsyncs end with it. */
-  process: { isSyncing: boolean } | undefined
+  process: { finishSync?: (() => void) | undefined } | undefined
   /** A record can only contain the values that were `submitted` before it. */
   records: { readonly record: unknown; readonly submitted: number }[]
   /** The number of records that survive every crash. */
@@ -45,6 +45,7 @@ interface Machine {
 const MAX_STEPS = 200_000
 const MAX_CHARACTERS = 50_000_000
 const MAX_SYNC_MS = 5
+const DURABILITY_STAGES: readonly Stage[] = [STAGE.broadcast, STAGE.catchUp, STAGE.everything]
 
 export class Ensemble {
   readonly clock = makeClock()
@@ -55,8 +56,6 @@ export class Ensemble {
   /** A violation that did not end the run, with the entries up to it. */
   earlySign: { readonly violation: Violation; readonly entries: readonly Entry[] } | undefined
   isAbandoned = false
-  /** The number of steps that have reached each of these milestones. */
-  readonly counts = { diskStep: 0, writes: 0 }
   lastDiskStepMs = 0
   longestTimerMs = 0
   longestRecoveryMs = 0
@@ -67,6 +66,15 @@ export class Ensemble {
   private readonly readResponse: ReturnType<typeof makeResponseReader>
   /** The event that the clock has just produced. Handling it is asynchronous, so the clock cannot do that. */
   private readonly due: (readonly [ServerId, NodeEvent])[] = []
+  /** The server of each step that has reached a milestone. */
+  private readonly reached: Record<Milestone, ServerId[]> = {
+    diskStep: [],
+    writes: [],
+    broadcast: [],
+    epoch: [],
+    delivery: [],
+    commit: [],
+  }
   private steps = 0
   private characters = 0
 
@@ -101,11 +109,12 @@ export class Ensemble {
     if (command.kind === 'next') return this.next(command.count)
     if (command.kind === 'request') return this.submit()
     if (command.kind === 'restart') return this.restart(command.server)
+    const machine = 'server' in command ? this.machines.get(command.server) : undefined
+    if (command.kind === 'slowDisk' && command.factor === machine?.diskFactor) return
     if (command.kind === 'slowDisk' && command.factor === 1)
       this.note(`the disk of server ${command.server} has its normal speed again`)
     else if (command.kind !== 'crash') this.note(showCommand(command))
-    const machine = 'server' in command ? this.machines.get(command.server) : undefined
-    if (machine !== undefined && command.kind === 'slowDisk') machine.diskFactor = command.factor
+    if (machine !== undefined && command.kind === 'slowDisk') this.setDiskSpeed(machine, command.factor)
     else if (machine !== undefined && command.kind === 'crash') this.scheduleCrash(machine, command)
     else this.network.inject(command, this.servers)
   }
@@ -115,7 +124,10 @@ export class Ensemble {
     if (this.hasEnded() || this.isHealthy(this.servers)) return
     this.note('all disks and links have their normal speed again')
     this.network.endSlowness()
-    for (const machine of this.machines.values()) [machine.diskFactor, machine.pendingCrash] = [1, undefined]
+    for (const machine of this.machines.values()) {
+      machine.pendingCrash = undefined
+      this.setDiskSpeed(machine, 1)
+    }
   }
 
   /** Connects and starts all servers. */
@@ -152,6 +164,11 @@ export class Ensemble {
     )
   }
 
+  countOf(milestone: Milestone, server?: ServerId): number {
+    const servers = this.reached[milestone]
+    return (server === undefined ? servers : servers.filter((each) => each === server)).length
+  }
+
   /** Lets time pass, but stops after the step that makes `isDone` true. */
   async advance(ms: number, isDone = (): boolean => false): Promise<void> {
     const untilMs = this.clock.nowMs() + ms
@@ -181,7 +198,7 @@ export class Ensemble {
   async start(id: ServerId): Promise<void> {
     const machine = this.machines.get(id)
     if (machine === undefined) return
-    machine.process = { isSyncing: false }
+    machine.process = {}
     this.values.clear(id)
     const seed = this.random.below(2 ** 31)
     await this.step(id, {
@@ -232,16 +249,24 @@ export class Ensemble {
   private sync(machine: Machine): void {
     const { process } = machine
     const count = machine.records.length
-    if (process === undefined || process.isSyncing || count === machine.durable) return
-    process.isSyncing = true
-    this.clock.schedule(this.random.between(1, MAX_SYNC_MS) * machine.diskFactor, () => {
-      if (machine.process !== process) return
+    if (process === undefined || process.finishSync !== undefined || count === machine.durable) return
+    const finish = (): void => {
+      if (machine.process?.finishSync !== finish) return
       const crash = machine.pendingCrash
-      process.isSyncing = false
+      process.finishSync = undefined
       if (crash?.at !== 'unsynced') machine.durable = count
       if (crash?.at === undefined) this.due.push([machine.id, { type: 'durable', count }])
       else this.crash(machine, crash)
-    })
+    }
+    process.finishSync = finish
+    this.setDiskSpeed(machine, machine.diskFactor)
+  }
+
+  /** The fsync in progress ends at the latest when a new one would, so that a stall can end at a chosen moment. */
+  private setDiskSpeed(machine: Machine, factor: number): void {
+    machine.diskFactor = factor
+    const finish = machine.process?.finishSync
+    if (finish !== undefined) this.clock.schedule(this.random.between(1, MAX_SYNC_MS) * factor, finish)
   }
 
   // --- steps
@@ -259,12 +284,16 @@ export class Ensemble {
     const actions = all.filter(({ type }, index) => index < crashIndex || (type !== 'send' && type !== 'write'))
     this.entries.push({ kind: 'step', atMs: this.clock.nowMs(), server, event, actions })
     const writes = actions.filter(({ type }) => type === 'write').length
-    if (writes > 1) this.counts.writes += 1
+    if (writes > 1) this.reached.writes.push(server)
     if (writes > 0 || event.type === 'durable') {
-      this.counts.diskStep += 1
+      this.reached.diskStep.push(server)
       this.lastDiskStepMs = this.clock.nowMs()
     }
+    const before = this.values.counts()
     const finding = this.values.check(server, actions) ?? this.checkDurability(server, actions)
+    const after = this.values.counts()
+    for (const name of ['broadcast', 'epoch', 'delivery'] as const)
+      if (after[name] > before[name]) this.reached[name].push(server)
     if (finding !== undefined) this.report(finding)
     if (this.hasEnded()) return
     for (const action of actions) this.perform(machine, action)
@@ -319,9 +348,9 @@ export class Ensemble {
     this.entries.push({ kind: 'note', atMs: this.clock.nowMs(), text })
   }
 
-  /** With a fixed leader, no schedule can lose a value that only the leader has. This check takes its place. */
+  /** Reports a value that a power cut could lose, so that no schedule has to cut the power at that moment. */
   private checkDurability(server: ServerId, actions: Actions): Finding | undefined {
-    if (this.stage !== STAGE.broadcast && this.stage !== STAGE.catchUp) return undefined
+    if (!DURABILITY_STAGES.includes(this.stage)) return undefined
     const lacking = (value: string) =>
       [...this.machines.values()].filter(
         ({ records, durable }) => (records[durable - 1]?.submitted ?? 0) < this.values.numberOf(value),

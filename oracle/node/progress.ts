@@ -20,22 +20,27 @@ const SLOWNESS_MS = 1000
  * Submits values until the milestone has occurred `count` times, or else until a majority has delivered one of them. If
  * no majority is healthy, the wait ends without a verdict, after the time that a recovery usually takes.
  */
-export const awaitMilestone = async (ensemble: Ensemble, milestone: Milestone, count = 1): Promise<void> => {
+export const awaitMilestone = async (
+  ensemble: Ensemble,
+  milestone: Milestone,
+  count = 1,
+  server?: number,
+): Promise<void> => {
   const { clock, values } = ensemble
   const startMs = clock.nowMs()
   const majority = ensemble.connectedMajority()
   const isRequired = majority.length > 0 && ensemble.isHealthy(majority)
   const hasProgressed = values.watchProgress()
   const stalled = () => (majority.length > 0 ? majority : ensemble.servers).filter((id) => !hasProgressed(id))
-  const counts = () => ({ ...ensemble.counts, ...values.counts(), commit: 0 })
-  const before = counts()
-  const isReached = (): boolean => counts()[milestone] >= before[milestone] + count || stalled().length === 0
+  const target = ensemble.countOf(milestone, server) + count
+  const [broadcasts, diskSteps] = [ensemble.countOf('broadcast'), ensemble.countOf('diskStep')]
+  const isReached = (): boolean => ensemble.countOf(milestone, server) >= target || stalled().length === 0
   // A leader is established shortly after a write or an fsync, so the submissions are dense again after each.
   let denseSinceMs = startMs
   const hasNewDiskStep = (): boolean =>
     ensemble.lastDiskStepMs > denseSinceMs &&
-    values.counts().broadcast === before.broadcast &&
-    ensemble.counts.diskStep < before.diskStep + MAX_DENSE_STEPS
+    ensemble.countOf('broadcast') === broadcasts &&
+    ensemble.countOf('diskStep') < diskSteps + MAX_DENSE_STEPS
   while (!ensemble.hasEnded() && !isReached()) {
     const timerMs = Math.min(ensemble.longestTimerMs, MAX_TIMER_MS)
     const limitMs = isRequired

@@ -58,13 +58,16 @@ const arrowOf = (entry: Entry): readonly JournalItem[] => {
 const showNodeCommand = (command: Command): string => {
   if (command.kind === 'request') return 'submit a value to each server'
   if (command.kind !== 'next' || command.of === undefined) return showCommand(command)
-  return `submit values ${command.of === 'commit' ? '' : 'at most '}until ${MILESTONES[command.of]}${command.count === 1 ? '' : `, ${command.count} times`}`
+  const actor = command.server === undefined ? 'a server' : `server ${command.server}`
+  const milestone = MILESTONES[command.of].replace('a server', actor)
+  return `submit values ${command.of === 'commit' ? '' : 'at most '}until ${milestone}${command.count === 1 ? '' : `, ${command.count} times`}`
 }
 
 const MILESTONES: Readonly<Record<Milestone, string>> = {
   diskStep: 'a server writes or syncs',
   writes: 'a server writes several records at once',
   broadcast: 'a server broadcasts',
+  epoch: 'a server broadcasts in a new epoch',
   delivery: 'a value is delivered for the first time',
   commit: 'the connected servers deliver one',
 }

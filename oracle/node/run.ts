@@ -35,7 +35,7 @@ export const runNodes = async (
     if (ensemble.hasEnded() || ensemble.earlySign !== undefined) break
     commands.push(command)
     await (command.kind === 'next' && command.of
-      ? awaitMilestone(ensemble, command.of, command.count)
+      ? awaitMilestone(ensemble, command.of, command.count, command.server)
       : ensemble.run(command))
   }
   ensemble.endSlowness()

@@ -42,9 +42,14 @@ export class Values {
     return this.submitted.get(value) ?? 0
   }
 
-  /** Counts the values that have been submitted, broadcast, and delivered by some server. */
-  counts(): Readonly<Record<'submission' | 'broadcast' | 'delivery', number>> {
-    return { submission: this.submitted.size, broadcast: this.zxids.size, delivery: this.agreed.length }
+  /** Counts the values that have been submitted, broadcast, and delivered by some server, and their epochs. */
+  counts(): Readonly<Record<'submission' | 'broadcast' | 'epoch' | 'delivery', number>> {
+    return {
+      submission: this.submitted.size,
+      broadcast: this.zxids.size,
+      epoch: this.primaries.size,
+      delivery: this.agreed.length,
+    }
   }
 
   /** Returns a predicate: does the server's state have a value that is submitted after this call? */

@@ -38,7 +38,15 @@ export const nodeSchedules = (voters: number, faults: readonly FaultName[], stag
     if (isCheckpoint(stage)) return checkpoint(groups, stage)
     if (stage === STAGE.broadcast || stage === STAGE.catchUp) return fixedLeader(groups)
     if (!faults.includes('crash') && !faults.includes('isolation')) return randomFaults(groups, faults)
-    return oneOf([14, rivalry(groups)], [5, randomFaults(groups, faults)], [1, repeat(3, calmChange(groups))])
+    const crashes = oneOf([4, rivalry(groups)], [1, randomFaults(groups, faults)])
+    if (groups.left.length === 0) return crashes
+    return oneOf(
+      [10, crashes],
+      [4, livingRivalry(groups)],
+      [6, comeback(groups)],
+      [3, staleAcknowledgement(groups)],
+      [2, randomStalls(groups)],
+    )
   })
   const enabled = stage === STAGE.broadcast ? faults.filter((name) => /^(?:slow|isolation)/.test(name)) : faults
   const options = objects({ voters, observers: 0, clients: 1 }, { seed: fc.nat(0xffff_ffff) })
@@ -57,7 +65,8 @@ interface Groups {
 const groupsOf = (servers: readonly ServerId[], stage: Stage): fc.Arbitrary<Groups> => {
   const size = (servers.length - 1) >> 1
   const shuffled = fc.shuffledSubarray([...servers], { minLength: servers.length })
-  const pivot = stage < STAGE.election ? fc.constant(FIXED_LEADER) : fc.constantFrom(1, 1, servers.length, ...servers)
+  const pivot =
+    stage < STAGE.election ? fc.constant(FIXED_LEADER) : fc.constantFrom(1, 1, 1, 1, servers.length, ...servers)
   return fc.tuple(shuffled, pivot).map(([order, first]) => {
     const others = order.filter((each) => each !== first)
     const [left, right] = [others.slice(0, size), others.slice(size, 2 * size)]
@@ -73,12 +82,23 @@ const oneOf = (...choices: readonly (readonly [weight: number, steps: Steps])[])
 /** Nodes ignore the content of a request. This one is the simplest, so shrinking leaves it alone. */
 const submit = request(0, { op: 'create', path: '/a', value: 0 })
 const briefly = wait(1, 15)
+/** The time for a request, an fsync and the response. */
+const roundTrip = wait(20)
 const load = repeat(between(1, 3), submit, maybe(briefly))
 
 /** Counting events instead of time stops in each phase of a protocol, however short the phase is. */
 const events = (max: number): Steps => objects({ kind: 'next' }, { count: between(1, max) })
 const until = (of: Milestone, max = 1, min = 1): Steps => objects({ kind: 'next', of }, { count: between(min, max) })
 const commit = until('commit')
+const diskStepsOf = ([server = 1]: readonly ServerId[], min: number, max = min): Steps =>
+  objects({ kind: 'next', of: 'diskStep', server }, { count: between(min, max) })
+
+const stallDisk = (server: ServerId): Steps => slowDisk(server, 1000)
+const resumeDisk = (server: ServerId): Steps => slowDisk(server, 1)
+/** Completes only the fsync in progress, so that its callbacks see later state that is not durable. */
+const syncOnce = (server: ServerId): Steps => [resumeDisk(server), stallDisk(server)]
+const hold = (senders: readonly ServerId[], receivers: readonly ServerId[]): Steps =>
+  senders.flatMap((from) => receivers.map((to): Command => ({ kind: 'cut', from, to })))
 
 const anyCrash = (server: ServerId): Steps => either(crash(server), crash(server, 'all'), crash(server, 'none'))
 const crashWithinStep = (server: ServerId): Steps => objects({ kind: 'crash', server }, { effect: between(0, 2) })
@@ -124,7 +144,7 @@ const endingsFor = (groups: Groups) => {
       [2, [until('diskStep', diskSteps), maybe(events(2)), maybe(dropMessages(groups))]],
     ),
     /** A power cut separates the writes of one step. */
-    tornStep: [until('writes', 2), servers.map((each) => crash(each))],
+    tornStep: [either(until('writes'), until('writes', 2)), servers.map((each) => crash(each))],
     /** Only the leader has its last values. */
     tail: [until('broadcast'), repeat(fc.constantFrom(0, 4, 4, 4, 10), submit), dropMessages(groups)],
     /** Only one server knows of the last commit. */
@@ -154,14 +174,10 @@ const rivalry = (groups: Groups): Steps => {
   const [first, second] = [turnOf([...left, ...pivots]), turnOf([...right, ...pivots])]
   const third = turnOf(left.length === 0 ? pivots : [...left, ...right, ...pivots.slice(1)])
   const [stopLeft, stopRight] = [left.map(anyCrash), right.map(anyCrash)]
-  const hold = (senders: readonly ServerId[], receivers: readonly ServerId[]): Steps => [
-    senders.flatMap((from) => receivers.map((to): Command => ({ kind: 'cut', from, to }))),
-    wait(25),
-  ]
   const whileLeftWaits = [heal, left.map(isolate), right.map(restart), commit]
   // A request must arrive before its sender gives up, and a response after that.
-  const lateRequest = [first([until('diskStep'), hold(left, pivots)]), whileLeftWaits]
-  const lateResponse = [first([until('diskStep', 4), hold(pivots, left)]), whileLeftWaits, events(80)]
+  const lateRequest = [first([until('diskStep'), hold(left, pivots), wait(25)]), whileLeftWaits]
+  const lateResponse = [first([until('diskStep', 4), hold(pivots, left), wait(25)]), whileLeftWaits, events(80)]
   const earlyTail = [stopRight, first(tail), stopLeft]
   // All servers have the same history before this tail, so the other minority can still win an election.
   const lateTail = [stopRight, first(commit), repair(groups), commit, wait(20), tail, stopRight, stopLeft]
@@ -174,14 +190,147 @@ const rivalry = (groups: Groups): Steps => {
     [either(earlyTail, lateTail), first(interruption), stopLeft, second(oneOf([3, tail], [1, delivery])), first([])],
     // A value of an old epoch reaches a majority, although a rival has a later epoch.
     [lateTail, second(interruption), first(delivery), second([])],
+    // A leader copies a part of its old tail to the pivots. A rival overwrites it, and the same process leads again.
+    [
+      [
+        stopRight,
+        first(commit),
+        repair(groups),
+        commit,
+        roundTrip,
+        repeat(16, submit),
+        dropMessages(groups),
+        servers.map(anyCrash),
+      ],
+      [second([diskStepsOf(pivots, 2), hold(right, pivots), roundTrip]), stopRight],
+      [first(diskStepsOf(pivots, 8, 14)), dropMessages(groups), second(until('epoch')), heal, wait(150), first([])],
+    ],
     // A server fails while it catches up, and then takes part in the next election.
     [
       stopRight,
       first(either(delivery, commit)),
       second(either(tornStep, tornStep, interruption)),
-      either(second([]), third([])),
+      oneOf([1, second([])], [3, third([])]),
     ],
     repeat(between(3, 7), either(first(anyEnding), second(anyEnding), third(anyEnding))),
+  )
+}
+
+/**
+ * The minorities take turns as in `rivalry`, but stay alive. Each therefore returns with the state of its last attempt,
+ * its pending callbacks and its messages in flight.
+ */
+const livingRivalry = (groups: Groups): Steps => {
+  const { servers, left, right, pivots } = groups
+  const turn = (rivals: readonly ServerId[], absent: readonly ServerId[]): Steps => {
+    const connect = [heal, absent.map(isolate)]
+    const [outbound, inbound] = [hold(rivals, pivots), hold(pivots, rivals)]
+    const opening = oneOf(
+      [2, []],
+      [2, [pivots.map((each) => crash(each, 'all')), wait(200), pivots.map(restart)]],
+      [1, [inbound, wait(150), connect]],
+    )
+    // The fsyncs of the last turn end before or during this one.
+    const fsyncs = [
+      maybe(either(diskStepsOf(pivots, 1), diskStepsOf(rivals, 1)), servers.map(syncOnce), roundTrip),
+      servers.map(resumeDisk),
+    ]
+    const stall = either(outbound, inbound, pivots.map(stallDisk), rivals.map(stallDisk))
+    const ending = oneOf(
+      [4, [either(diskStepsOf(pivots, 1, 2), diskStepsOf(pivots, 1, 4)), stall, roundTrip, load, roundTrip]],
+      [2, [until('epoch'), either(outbound, stall), load, roundTrip]],
+      [2, until('delivery')],
+    )
+    return [
+      connect,
+      opening,
+      fsyncs,
+      oneOf([3, ending], [1, unevenly([...rivals, ...pivots], ending)]),
+      oneOf([3, []], [1, dropMessages(groups)]),
+    ]
+  }
+  return [maybe(commit), repeat(3, turn(left, right), turn(right, left))]
+}
+
+/** A link stalls in some phase of a leader. Its messages arrive after another server has led. */
+const comeback = ({ left, right, pivots }: Groups): Steps => {
+  const [outbound, inbound] = [hold(left, pivots), hold(pivots, left)]
+  const connect = [heal, right.map(isolate)]
+  const phase = oneOf([1, diskStepsOf(left, 1)], [3, diskStepsOf(pivots, 1, 2)], [2, diskStepsOf(pivots, 3, 6)])
+  const interruption = [connect, phase, either(outbound, inbound), waitOneOf(20, 120), load]
+  const tail = [until('epoch'), left.map(isolate), load]
+  const absence = [heal, left.map(isolate), either(until('delivery'), commit)]
+  // A server may ignore stale messages until it has elected their sender again, so they must not all arrive at once.
+  const gradually = either([inbound, wait(150), connect], repeat(4, events(6), outbound, inbound, wait(110), connect))
+  // All servers take part in the next recovery, but one has a stalled disk, and another joins late.
+  const lateJoin = [oneOf([3, inbound], [1, right.map(isolate)]), waitOneOf(10, 350, 350, 350), heal]
+  const together = [heal, either(left.map(stallDisk), right.map(stallDisk)), lateJoin, until('epoch'), load, roundTrip]
+  return either([interruption, absence, connect, gradually], [either(interruption, tail), absence, together])
+}
+
+/** A minority acknowledges values. That is no longer true, or concerns other values, when the leader counts it. */
+const staleAcknowledgement = ({ servers, left, right, pivots }: Groups): Steps => {
+  const others = [...right, ...pivots]
+  const powerCut = (ids: readonly ServerId[]): Steps => ids.map((each) => [crash(each, 'all'), resumeDisk(each)])
+  // The minority reconnects, and crashes while it catches up.
+  const revoked = [
+    [
+      load,
+      roundTrip,
+      either(
+        left.map(reboot),
+        left.map((one) => others.map((other) => reset(one, other))),
+      ),
+    ],
+    [
+      oneOf([2, until('writes')], [1, diskStepsOf(left, 1, 4)]),
+      left.map((each) => crash(each)),
+      right.map(resumeDisk),
+      roundTrip,
+    ],
+    [powerCut(servers), [...left, ...pivots].map(restart)],
+  ]
+  // The acknowledgement waits for a disk or a link, while the others lose the values and begin an epoch.
+  const late = [
+    [either(left.map(stallDisk), hold(left, others)), load, load, roundTrip],
+    [
+      powerCut(others),
+      others.map(restart),
+      until('epoch'),
+      either(right.map(stallDisk), pivots.map(stallDisk)),
+      maybe(wait(150)),
+    ],
+    [heal, left.map(syncOnce), roundTrip, load, roundTrip],
+  ]
+  return [commit, roundTrip, others.map(stallDisk), either(revoked, late)]
+}
+
+/** One link, server or disk stalls in each round, for up to three rounds. */
+const randomStalls = ({ servers }: Groups): Steps => {
+  const pair = fc.shuffledSubarray([...servers], { minLength: 2, maxLength: 2 })
+  const stall = using(pair, ([from = 1, to = 1]) =>
+    oneOf(
+      [4, [hold([from], [to]), maybe(hold([to], [from]))]],
+      [4, isolate(from)],
+      [2, objects({ kind: 'isolate', server: from }, { direction: fc.constantFrom('in', 'out') })],
+      [4, either(stallDisk(from), slowDisk(from, 30))],
+      [2, { kind: 'slowLink', from, to, factor: 60 }],
+    ),
+  )
+  const incident = using(pair, ([one = 1, other = 1]) =>
+    oneOf([1, breakConnection(one, other)], [1, reboot(one)], [3, []]),
+  )
+  const pause = oneOf(
+    [1, until('diskStep', 8)],
+    [1, until('delivery')],
+    [3, [maybe(load), waitOneOf(10, 120, 250, 500)]],
+  )
+  return using(fc.array(fc.tuple(stall, between(1, 3)), { minLength: 12, maxLength: 12 }), (stalls) =>
+    stalls.map((_, round) => {
+      const active = stalls.flatMap(([each, rounds], start) => (start <= round && round < start + rounds ? each : []))
+      const isSlow = (id: ServerId): boolean => active.some((each) => each.kind === 'slowDisk' && each.server === id)
+      return [heal, servers.filter((id) => !isSlow(id)).map(resumeDisk), active, incident, pause]
+    }),
   )
 }
 

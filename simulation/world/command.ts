@@ -63,10 +63,10 @@ export const rawConnectModes = ['new', 'resume', 'duplicate', 'readWrite', 'wron
 
 /**
  * What a schedule of `zab fuzz --node` can wait for. A `diskStep` writes a record or completes an fsync, and `writes` is
- * a step with several records. A `delivery` is the first one of its value. A `commit` is the delivery of a new value by
- * all servers of a connected majority.
+ * a step with several records. An `epoch` begins with its first broadcast. A `delivery` is the first one of its value. A
+ * `commit` is the delivery of a new value by all servers of a connected majority. With `server`, only its steps count.
  */
-export const milestones = ['diskStep', 'writes', 'broadcast', 'delivery', 'commit'] as const
+export const milestones = ['diskStep', 'writes', 'broadcast', 'epoch', 'delivery', 'commit'] as const
 export type Milestone = (typeof milestones)[number]
 
 export type Command =
@@ -74,7 +74,7 @@ export type Command =
   | { readonly kind: 'advance'; readonly ms: number }
   // --- manual scheduling
   /** Runs the given number of scheduled events, advancing time as needed. Only nodes can count milestones instead. */
-  | { readonly kind: 'next'; readonly count: number; readonly of?: Milestone }
+  | { readonly kind: 'next'; readonly count: number; readonly of?: Milestone; readonly server?: ServerId }
   /** Delivers the oldest message on the link now. Messages on one link are never reordered. */
   | { readonly kind: 'arrive'; readonly from: ServerId; readonly to: ServerId; readonly port: Port }
   /** Delays all in-flight messages on the link by the given time. */

@@ -143,7 +143,7 @@ export const serverFaultFields = {
 
 export const command = taggedUnion<Command, 'kind'>('a command', 'kind', {
   advance: { ms: number },
-  next: { count: number, of: optional(oneOf(...milestones)) },
+  next: { count: number, of: optional(oneOf(...milestones)), server: optional(server) },
   arrive: { from: server, to: server, port: oneOf('election', 'quorum') },
   delay: { from: server, to: server, port: oneOf('election', 'quorum'), ms: number },
   lose: { from: server, to: server },

@@ -14,8 +14,7 @@ import { MISTAKES } from './mistakes.js'
 const python = (file: string): string => `PYTHONPATH=docs/course python3 -B ${file}`
 const solution = (stage: Stage): string => python(`docs/course/stage${stage}.py`)
 const EXAMPLE = solution('5')
-/** A search ends at its first failure, so this limit rarely costs time. */
-const SEARCH = ['--cases', '300', '--shrink', '1ms']
+const SEARCH = ['--shrink', '1ms']
 const SAMPLE = ['--cases', String(sized(3, 200))]
 
 const fuzz = (node: string, ...more: readonly string[]) => startZab(['fuzz', ...SEARCH, '--node', node, ...more])

@@ -12,6 +12,10 @@ export const MISTAKES: Readonly<Record<string, readonly Mistake[]>> = {
     ['stores the epoch before the history', 'persist(current=epoch, ', 'persist(current=epoch); self.persist('],
     ['chooses the longest history', 'offer["current"], ', ''],
     ['does not truncate', 'history=message["history"]', 'append=message["history"][len(self.history):]'],
+    ['keeps the ACKs of its last attempt', 'self.leader = Leader(len(self.servers) // 2 + 1, now)', 'self.leader = Leader(2, now); self.leader.acknowledged = vars(self).setdefault("kept", {})'],
+    ['counts an ACK from an earlier epoch', 'elif epoch != self.epoch', 'elif epoch != self.epoch and kind != "ACK"'],
+    ['reads its epoch in a late callback', 'send(leader, kind, epoch,', 'send(leader, kind, self.promised,'],
+    ['accepts a stale NEWLEADER', 'elif epoch != self.promised', 'elif epoch != self.promised and kind != "NEWLEADER"'],
     ['commits without a quorum', 'lengths = sorted(self.acknowledged.values(), reverse=True)', 'lengths = [length] * self.quorum'],
     ['broadcasts before it has delivered its history', 'self.committed is not None and delivered >= self.initial_length', 'self.history is not None'],
     ['ignores a reset', 'kind == "reset"', 'False'],
@@ -26,5 +30,7 @@ export const MISTAKES: Readonly<Record<string, readonly Mistake[]>> = {
     ['acknowledges before its fsync', 'self.send(sender, "match", end - 1)', 'act("send", to=sender, message=["match", self.term, end - 1])'],
     ['counts a vote from an earlier term', 'if term == self.term:', 'if term == self.term or kind == "vote":'],
     ['accepts entries from an earlier term', 'if term == self.term:', 'if term == self.term or kind == "append":'],
+    ['keeps the votes of its last election', '"candidate", set()', '"candidate", getattr(self, "votes", set())'],
+    ['keeps the match indexes of its last term', '{server: 0 for server in self.servers}', 'getattr(self, "matched", dict.fromkeys(self.servers, 0)) | {self.id: 0}'],
   ],
 }

@@ -33,7 +33,7 @@ const fixedPrimary = (): Handler => {
   }
 }
 
-const run = (handle: Handler, commands: readonly Command[] = [], stage: Stage = STAGE.everything) =>
+const run = (handle: Handler, commands: readonly Command[] = [], stage: Stage = STAGE.isolatedLeader) =>
   runNodes(nodesOf(handle), stage, { options: { seed: 1, voters: 3, observers: 0, clients: 1 }, commands })
 
 const schedules = Array.from({ length: 8 }, (_, seed) => sample(nodeSchedules(3, nodeFaults, STAGE.everything), seed))
@@ -119,8 +119,8 @@ describe('an ensemble of nodes', () => {
     expect((await run(fixedPrimary(), commands))?.violation?.clause).toBe(clause)
   })
 
-  it('reports a delivery that no majority has stored, in a stage whose leader cannot fail', async () => {
-    const result = await run(fixedPrimary(), [], STAGE.broadcast)
+  it.each([STAGE.broadcast, STAGE.everything])('reports a delivery that is not durable in stage %s', async (stage) => {
+    const result = await run(fixedPrimary(), [], stage)
     expect(result?.violation).toMatchObject({ clause: 'DURABILITY', what: expect.stringContaining('v1') })
   })
 
@@ -147,7 +147,7 @@ describe('an ensemble of nodes', () => {
 })
 
 describe('a campaign of nodes', () => {
-  const options = { seed: 1, shard: { index: 1, count: 1 }, servers: 3, stage: STAGE.everything, faults: [] }
+  const options = { seed: 1, shard: { index: 1, count: 1 }, servers: 3, stage: STAGE.isolatedLeader, faults: [] }
   const firstRun = (handle: Handler) => makeNodeCampaign(nodesOf(handle), options).next(() => false)
 
   it('accepts a deterministic node', async () => {
