@@ -79,7 +79,7 @@ it('traces both deliveries, draws them first, and replays every step', { tags: '
   const { output } = await fuzz(solution('2'), '--stage', '3', '--html', html).waitForExit()
   const [, rival = '', value = ''] = /delivers (v\d+) .* delivered (v\d+)/.exec(output) ?? []
   for (const each of [rival, value]) expect(output.split('trace:')[1]).toMatch(new RegExp(`DELIVERS\\s+${each}\\b`))
-  expect(readFileSync(html, 'utf8').split('<h2')[1]).toMatch(new RegExp(`${value}[^]*<svg`))
+  expect(readFileSync(html, 'utf8').split('<h2')[1]).toMatch(new RegExp(`<svg[^]*DELIVERS ${value}`))
   const [, replayCommand = '', token = ''] = /^[^:\n]*: (.* --replay (zab\d\S+).*--stage 3)$/m.exec(output) ?? []
   const replay = spawnSync('sh', ['-c', replayCommand], { cwd: ROOT, encoding: 'utf8' })
   const numbers = (replay.stdout.split('\n\n')[0] ?? '')
