@@ -68,9 +68,7 @@ export const addFuzz: AddCommand = (program, finish) => {
       ),
     )
     .addOption(
-      new Option('--node <command>', 'test any implementation of ZAB (see docs/node.md)')
-        .conflicts(SERVER_OPTIONS)
-        .implies({ budget: Infinity }),
+      new Option('--node <command>', 'test any implementation of ZAB (see docs/node.md)').conflicts(SERVER_OPTIONS),
     )
     .addOption(
       new Option('--stage <name>', 'with --node, test one stage of docs/build-your-own-zab.md')
@@ -84,7 +82,9 @@ export const addFuzz: AddCommand = (program, finish) => {
     .option('--mermaid', 'with --replay, print only the sequence diagram as Mermaid source')
     .action(async (flags: Flags) => {
       const worldOption = WORLD_OPTIONS.find((name) => command.getOptionValueSource(name) === 'cli')
-      finish(await fuzzOrReplay(flags, worldOption))
+      // A stage has no default time limit. An implied option would conflict with --replay.
+      const isUnlimited = flags.node !== undefined && command.getOptionValueSource('budget') === 'default'
+      finish(await fuzzOrReplay(isUnlimited ? { ...flags, budget: Infinity } : flags, worldOption))
     })
   withExample(command, 'zab fuzz --budget 10m --shard 2/4 --junit fuzz.xml')
 }
