@@ -42,8 +42,8 @@ export const nodeSchedules = (voters: number, faults: readonly FaultName[], stag
     if (groups.left.length === 0) return crashes
     return oneOf(
       [10, crashes],
-      [4, livingRivalry(groups)],
-      [6, comeback(groups)],
+      [5, livingRivalry(groups)],
+      [7, comeback(groups)],
       [3, staleAcknowledgement(groups)],
       [2, randomStalls(groups)],
     )
@@ -253,7 +253,7 @@ const livingRivalry = (groups: Groups): Steps => {
 }
 
 /** A link stalls in some phase of a leader. Its messages arrive after another server has led. */
-const comeback = ({ left, right, pivots }: Groups): Steps => {
+const comeback = ({ servers, left, right, pivots }: Groups): Steps => {
   const [outbound, inbound] = [hold(left, pivots), hold(pivots, left)]
   const connect = [heal, right.map(isolate)]
   const phase = oneOf([1, diskStepsOf(left, 1)], [3, diskStepsOf(pivots, 1, 2)], [2, diskStepsOf(pivots, 3, 6)])
@@ -265,7 +265,25 @@ const comeback = ({ left, right, pivots }: Groups): Steps => {
   // All servers take part in the next recovery, but one has a stalled disk, and another joins late.
   const lateJoin = [oneOf([3, inbound], [1, right.map(isolate)]), waitOneOf(10, 350, 350, 350), heal]
   const together = [heal, either(left.map(stallDisk), right.map(stallDisk)), lateJoin, until('epoch'), load, roundTrip]
-  return either([interruption, absence, connect, gradually], [either(interruption, tail), absence, together])
+  // The leader's own disk stalls between two phases of its next recovery.
+  const midway = [
+    diskStepsOf(pivots, 1, 2),
+    inbound,
+    roundTrip,
+    left.map(stallDisk),
+    connect,
+    roundTrip,
+    load,
+    roundTrip,
+  ]
+  // Only a restart shows whether the records describe the replaced histories correctly.
+  const reread = [servers.map(resumeDisk), commit, servers.map(reboot)]
+  const episode = oneOf(
+    [3, [interruption, absence, connect, gradually]],
+    [4, [either(interruption, tail), absence, together]],
+    [1, [tail, absence, connect, midway]],
+  )
+  return [episode, oneOf([3, []], [1, reread])]
 }
 
 /** A minority acknowledges values. That is no longer true, or concerns other values, when the leader counts it. */
