@@ -64,14 +64,14 @@ export const excuses = {
     sentence: 'A server that has kept such a write may then refuse a leader that has lost it',
   },
   foreignData: {
-    page: 'docs/monitoring.md',
+    page: 'docs/log-events.md',
     sentence: 'This server and a peer have different ensemble ids, so they ignore each other.',
   },
   loneVoter: {
     page: 'spec/clauses/invariants.md',
     sentence: 'A lone voter has no peer to repair it, so it refuses to start after a loss.',
   },
-  failedDisk: { page: 'docs/monitoring.md', sentence: 'A disk operation failed or timed out, so the server exits.' },
+  failedDisk: { page: 'docs/log-events.md', sentence: 'A disk operation failed or timed out, so the server exits.' },
   unreadableData: {
     page: 'docs/data-directory.md',
     sentence:

@@ -1,5 +1,5 @@
 /**
- * The table of metrics. It feeds `mntr`, the admin server's `monitor` command, Prometheus and docs/monitoring.md.
+ * The table of metrics. It feeds `mntr`, the admin server's `monitor` command, Prometheus and docs/metrics.md.
  *
  * The names are ZooKeeper's, without the `zk_` prefix. Values that are numeric in ZooKeeper must be numeric here too,
  * because exporters forward them unchanged.

@@ -46,6 +46,7 @@ const pages = [
   'docs/check.md',
   'docs/checkers.md',
   'docs/build-your-own-zab.md',
+  'docs/metrics.md',
   'docs/migrate.md',
   'docs/monitoring.md',
   'docs/node.md',
@@ -211,7 +212,6 @@ const checks: Readonly<Record<string, Check>> = {
   'zab backup 127.0.0.1:8080 --auth digest:admin --password-file admin.password --out monday.snapshot': BACKUPS,
   'zab backup /etc/zab/zoo.cfg --out monday.snapshot': BACKUPS,
   "tar --create --file copy-1.tar --exclude 'zab.lock*' --directory /var/lib/zab .": COPIES,
-  'mkdir copy-1 && cp -R /var/lib/zab/version-2 copy-1': COPIES,
   'zab restore last.snapshot --config /etc/zab/zoo.cfg': BACKUPS,
   'zab server /etc/zookeeper/zoo.cfg': {
     kind: 'elsewhere',

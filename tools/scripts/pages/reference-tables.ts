@@ -55,8 +55,8 @@ export const recoveryTables = (): Tables => ({
   ),
 })
 
-/** Returns the tables of docs/monitoring.md. */
-export const monitoringTables = (): Tables => ({
+/** Returns the tables of docs/metrics.md. */
+export const metricTables = (): Tables => ({
   words: showNames(ALL_COMMANDS.flatMap(({ word }) => (word === undefined ? [] : [word[0]]))),
   commands: markdownTable(
     ['Command and aliases', 'Description'],
@@ -71,6 +71,10 @@ export const monitoringTables = (): Tables => ({
     ['Metric', 'Description'],
     ADDITIONAL_METRICS.map(({ help, name }) => [`\`${name}\``, help]),
   ),
+})
+
+/** Returns the tables of docs/log-events.md. */
+export const logEventTables = (): Tables => ({
   reasons: markdownTable(
     ['Reason', 'Kind', 'Meaning'],
     Object.entries(REASONS).map(([code, { kind, means }]) => [`\`${code}\``, kind, means]),
@@ -160,7 +164,7 @@ const renderFixedLimits = (): string =>
       ['Connections per HTTP port', showCount(limits.httpConnections), 'closes the longest idle connection'],
       ['Log lines per severity level', `${limits.logLines} per second`, 'drops lines and logs their count'],
       [
-        'Log lines per [reason](monitoring.md#reasons)',
+        'Log lines per [reason](log-events.md#reasons)',
         `${limits.linesPerReason} in ${limits.timeoutMs / 1000} s, or ${showCount(limits.expiryLines)} for expired sessions`,
         'drops lines and logs their count',
       ],

@@ -223,7 +223,7 @@ it('never overwrites a device, an unfinished backup, or a file created during th
 })
 
 // This needs tar, which a machine with only Node lacks.
-it('accepts the documented copies of a locked directory, which skip the lock', { tags: 'gate' }, async () => {
+it('accepts the documented copy of a locked directory, which skips the lock', { tags: 'gate' }, async () => {
   const { data, logs } = makeFiles()
   fs.cpSync(logs, data, { recursive: true })
   onTestFinished((await acquireLock(data)).release)
@@ -233,5 +233,5 @@ it('accepts the documented copies of a locked directory, which skip the lock', {
   const cwd = temporaryDirectory()
   const result = spawnSync('sh', ['-ec', script.replaceAll('/var/lib/zab', data)], { cwd, encoding: 'utf8' })
   expect(result).toMatchObject({ status: 0, stderr: '' })
-  for (const copy of ['copy-1', 'unpacked']) expect((await backUp(join(cwd, copy))).status).toBe(0)
+  expect((await backUp(join(cwd, 'unpacked'))).status).toBe(0)
 })
