@@ -21,7 +21,7 @@ concurrency:
 jobs:
   checks:
     runs-on: ubuntu-latest
-    timeout-minutes: 240
+    timeout-minutes: 360
     container:
       image: node:20-bookworm
       # The checks create namespaces and run containers, whose storage cannot be on an overlay file system.
@@ -39,7 +39,7 @@ jobs:
         run: .ci/run
         timeout-minutes: 40
       - if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-        run: .ci/run --full
+        run: .ci/run --nightly
 
   macos:
     runs-on: macos-latest
