@@ -1,4 +1,7 @@
-/** Entry points of the consistency checker for client histories. */
+/**
+ * The fast equivalent of ../definition.ts, which you should read first. Instead of trying every order, it replays the
+ * commit log if the history has one, and otherwise lets the zxids guide a search. It also checks syncs and watches.
+ */
 import { equals, ZERO } from '../../src/core/zxid.js'
 import { checkCommits } from './checkers/commits.js'
 import { checkEvidence } from './checkers/evidence.js'

@@ -1,13 +1,13 @@
-// Compares the checkers with a brute-force checker on thousands of small histories, both valid and mutated.
+// Compares the checkers with the definition on small histories, both valid and mutated.
 import { describe, expect, it } from 'vitest'
 import { checkWithZxids } from '../../../model/consistency/check.js'
 import { checkEvidence } from '../../../model/consistency/checkers/evidence.js'
 import type { History } from '../../../model/consistency/history/history.js'
 import { isCompleted, isWrite, showCall } from '../../../model/consistency/history/history.js'
+import { isConsistent } from '../../../model/definition.js'
+import { canRevealExpiry, type Knowledge } from '../../../model/executions.js'
 import { makeRandom } from '../../../simulation/world/random.js'
 import { damage } from './damage.js'
-import type { Knowledge } from './definition.js'
-import { countIndeterminate, hasOrder } from './definition.js'
 import { simulate } from './simulation.js'
 import { checkWithoutZxids } from './without-zxids.js'
 
@@ -32,6 +32,11 @@ const draw = (seed: number): History => {
   return Array.from({ length: seed % 4 }).reduce<History>((current) => damage(random, current), history)
 }
 
+/** Counts the operations with an uncertain outcome. The definition's time is superexponential in this count. */
+const countIndeterminate = ({ calls, ends = [] }: History): number =>
+  calls.filter((call) => call.outcome.kind === 'unknown' && isWrite(call)).length +
+  new Set([...calls.filter(canRevealExpiry), ...ends].map(({ session }) => session)).size
+
 const isSmall = (history: History): boolean =>
   history.calls.filter((call) => isCompleted(call) || isWrite(call)).length <= MAX_CALLS &&
   countIndeterminate(history) <= 3
@@ -48,10 +53,10 @@ const known: Readonly<Record<Knowledge, (history: History) => readonly History[]
 describe.each(['commits', 'zxids', 'nothing'] as const)(
   'consistency checker, given %s besides the calls',
   (knowledge) => {
-    it('the consistency checker agrees with the brute-force checker', () => {
+    it('agrees with the definition', () => {
       const counts = { Consistent: 0, Violation: 0, Inconclusive: 0 }
       for (const history of histories.flatMap(known[knowledge])) {
-        const expected = hasOrder(history, knowledge) ? checkEvidence(history).kind : 'Violation'
+        const expected = isConsistent(history, knowledge) ? checkEvidence(history).kind : 'Violation'
         const verdict = knowledge === 'nothing' ? checkWithoutZxids(history) : checkWithZxids(history)
         const listing = history.calls.map(showCall).join('\n')
         expect(

@@ -1,5 +1,5 @@
 // The check for overwritten states must never reject a valid history. Most histories here are nearly valid, and have no
-// stats, so that the brute-force checker has no other reason to reject them.
+// stats, so that the definition has no other reason to reject them.
 import { expect, it } from 'vitest'
 import { checkNotOverwritten } from '../../../model/consistency/checkers/overwritten.js'
 import type { Call } from '../../../model/consistency/history/history.js'
@@ -12,7 +12,7 @@ import { makeRandom } from '../../../simulation/world/random.js'
 import { ZERO } from '../../../src/core/zxid.js'
 import type { MultiOperation } from '../../../src/service/request.js'
 import { create, exists, get, NONODE, ok, set } from './calls.js'
-import { hasOrder } from './definition.js'
+import { isConsistent } from '../../../model/definition.js'
 
 const SEEDS = 5000
 const SESSIONS = 3
@@ -73,10 +73,10 @@ const draw = (seed: number, lossOdds: number): readonly Call[] => {
   })
 }
 
-it('finds an overwritten state only in histories that the brute-force checker rejects', () => {
+it('finds an overwritten state only in histories that the definition rejects', () => {
   const histories = Array.from({ length: SEEDS }, (_, seed) => ({ calls: draw(seed, seed % 5 === 0 ? 3 : 8) }))
   const rejected = histories.filter((history) => checkNotOverwritten(history).kind === 'Violation')
-  const valid = rejected.filter((history) => hasOrder(history, 'nothing'))
+  const valid = rejected.filter((history) => isConsistent(history, 'nothing'))
   expect(valid.map(({ calls }) => calls.map(showCall))).toEqual([])
   expect(rejected.length).toBeGreaterThan(250)
 })
@@ -142,6 +142,6 @@ it.each<readonly [name: string, steps: readonly Step[]]>([
   ],
 ])('accepts %s', (_, steps) => {
   const calls = steps.map(([session, operation, result], xid) => ok(session, xid, operation, [xid, xid], 0, result))
-  expect(hasOrder({ calls }, 'nothing')).toBe(true)
+  expect(isConsistent({ calls }, 'nothing')).toBe(true)
   expect(checkNotOverwritten({ calls }).kind).toBe('Consistent')
 })

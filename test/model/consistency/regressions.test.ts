@@ -18,7 +18,7 @@ import {
   stat,
   clauseOrKind,
 } from './calls.js'
-import { hasOrder } from './definition.js'
+import { isConsistent } from '../../../model/definition.js'
 import { checkWithoutZxids } from './without-zxids.js'
 
 const check = (history: History): string => clauseOrKind(checkWithZxids(history))
@@ -79,12 +79,12 @@ describe('checkWithZxids without a commit log', () => {
     const children = (counter: number, names: readonly string[]): Call =>
       ok(3, 1, { op: 'getChildren', path: '/a', watch: false }, [9, 10], counter, { error: 'OK', children: names })
     const history = { calls: [...calls, children(6, ['e'])], ends }
-    expect(hasOrder(history, 'zxids')).toBe(false)
+    expect(isConsistent(history, 'zxids')).toBe(false)
     expect(check(history)).toBe('SESS-1')
     // The two writes have consecutive zxids, so the session cannot have expired between them.
     expect(check({ calls: [...calls, children(7, [])], ends })).toBe('SESS-1')
     const stale = { calls: [...calls, children(5, ['e'])], ends }
-    expect([hasOrder(stale, 'zxids'), check(stale)]).toEqual([false, 'SESS-1'])
+    expect([isConsistent(stale, 'zxids'), check(stale)]).toEqual([false, 'SESS-1'])
     const afterGap = ok(2, 1, create('/b'), [7, 8], 7, createResult('/b'))
     expect(check({ calls: stale.calls.with(2, afterGap), ends })).toBe('Consistent')
   })

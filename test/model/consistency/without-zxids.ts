@@ -3,18 +3,7 @@ import { checkWithSomeZxids, withoutHeaderZxids } from '../../../model/consisten
 import type { Call, History } from '../../../model/consistency/history/history.js'
 import { isCompleted } from '../../../model/consistency/history/history.js'
 import type { Verdict } from '../../../model/consistency/verdict.js'
-import type { PartialResult } from '../../../model/sequential/result.js'
-
-const ZXIDS: readonly string[] = ['czxid', 'mzxid', 'pzxid']
-
-/** Removes all zxids from the stats of a result. */
-export const withoutZxids = (recorded: PartialResult): PartialResult => ({
-  ...recorded,
-  ...(recorded.stat === undefined
-    ? {}
-    : { stat: Object.fromEntries(Object.entries(recorded.stat).filter(([name]) => !ZXIDS.includes(name))) }),
-  ...(recorded.results === undefined ? {} : { results: recorded.results.map(withoutZxids) }),
-})
+import { withoutZxids } from '../../../model/executions.js'
 
 const strip = (call: Call): Call =>
   isCompleted(call) ? { ...call, outcome: { ...call.outcome, result: withoutZxids(call.outcome.result) } } : call
