@@ -1,11 +1,10 @@
 /**
- * The method of this project, in one test.
+ * The concurrent form of classic.test.ts.
  *
  * 1. fast-check generates commands: requests of concurrent clients, crashes, restarts and partitions.
  * 2. The real servers execute them in a simulated world, whose network, disks and clocks depend only on a seed.
- * 3. The responses must be linearizable. The sequential model (model/sequential/operations.ts) is one tree that
- *    executes one operation at a time. It must give the same responses, in an order that respects real time. As in
- *    ZooKeeper, a read may miss recent writes of other clients, unless it follows a `sync`.
+ * 3. The sequential model must give the same responses in some legal order (model/definition.ts). As in ZooKeeper, a
+ *    read may miss recent writes of other clients, unless it follows a `sync`.
  *
  * After a failure, fast-check removes commands while the test still fails, and prints the rest with its seed. To replay
  * seed 7, run `ZAB_SEED=7 npx vitest run model-based.test`. `zab fuzz` is the long-running form of these commands.
@@ -38,10 +37,7 @@ const episodes = (
   ['bursts', 'uncommittedTails', 'frequentElections', 'crashesDuringSync', 'crashesInNewEpoch', 'cornerCases'] as const
 ).map((name) => new Shrinkable(workloads[name](ENSEMBLE, 1), { simpler: withoutChunks, keyOf: JSON.stringify }))
 
-/**
- * With a single client, `run` could compare each response with the model at once. Concurrent requests have no known
- * order yet, so `run` only drives the world, which records every request and response for step 3.
- */
+/** Concurrent requests have no known order yet, so `run` needs no model. The world records them for step 3. */
 const toStep = (commands: readonly Command[]): fc.Command<object, CheckedWorld> => ({
   check: () => true,
   run: (_model, world) => commands.forEach(world.run),
