@@ -32,6 +32,7 @@ it.each([
   ['tools/cli/main.ts', `.version('${version}')`],
   ['src/admin/view.ts', `-zab${version},`],
   ['deploy/helm/zab/Chart.yaml', `appVersion: ${version}\n`],
+  ['README.md', `Version ${version} `],
   ['docs/install.md', `zab-${version}.tgz`],
   ['docs/testing.md', `zab-${version}.tgz`],
 ])('%s has the version of the package', (file, text) => {

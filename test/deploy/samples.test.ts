@@ -74,6 +74,15 @@ describe('the TypeScript samples', () => {
   })
 })
 
+it('the test in the README fails with the report that the README shows', () => {
+  save('readme.js', samplesIn('README.md', 'ts')[0]?.code ?? expect.unreachable())
+  const report = samplesIn('README.md', 'text').find(({ code }) => code.includes('FAULT'))?.code ?? expect.unreachable()
+  const linesOf = (text: string): readonly string[] => text.match(/\S.*/g) ?? []
+  const { stderr } = runNode('readme.js')
+  const shown = linesOf(stderr).filter((line) => linesOf(report).includes(line))
+  expect(shown, stderr).toEqual(linesOf(report))
+})
+
 describe('the tutorial of docs/testing.md', () => {
   const samples = samplesIn('docs/testing.md', 'ts')
   const versionsOf = (name: string) => samples.filter(({ file }) => file === name).map(({ code }) => code)
