@@ -45,8 +45,8 @@ export class Narrator {
         return `a broken connection drops ${showJson(entry.message)} from ${entry.from} to ${entry.to}`
       case 'crash': {
         const { server, kept, lost } = entry
-        const loss = `LOSES the unsynced ${showRecords(kept, kept + lost.length)} ${lost.map(showJson).join(' ')}`
-        const text = `crashes, and ${lost.length === 0 ? 'keeps all its records' : loss}`
+        const loss = `LOSES the pending ${showRecords(kept, kept + lost.length)} ${lost.map(showJson).join(' ')}`
+        const text = `crashes, and ${lost.length === 0 ? 'loses no record' : loss}`
         this.note(server, text)
         return `server ${server} ${text}`
       }
@@ -74,7 +74,7 @@ export class Narrator {
         const { records, durable } = disk
         disk.durable = event.count
         const pending = records.length > event.count ? `, but not yet ${showRecords(event.count, records.length)}` : ''
-        return `has synced ${showRecords(durable, event.count)}${pending}`
+        return `has made ${showRecords(durable, event.count)} durable${pending}`
       }
       case 'receive': {
         const sentAtMs = this.sentAtMs.get(event.message) ?? atMs
@@ -122,10 +122,10 @@ export class Narrator {
   /** Says nothing if no record shows the value, because the program may encode it. */
   private showCopies(value: string): string {
     const holders = [...this.disks].filter(([, { records }]) => this.namedIn(records).includes(value))
-    const synced = holders.filter(([, { records, durable }]) => this.namedIn(records.slice(0, durable)).includes(value))
-    const servers = synced.map(([id]) => `server ${id}`).join(', ') || 'no server'
-    const warning = 2 * synced.length > this.disks.size ? '' : ': NO MAJORITY'
-    return holders.length === 0 ? '' : ` (synced by ${servers}${warning})`
+    const stored = holders.filter(([, { records, durable }]) => this.namedIn(records.slice(0, durable)).includes(value))
+    const servers = stored.map(([id]) => `server ${id}`).join(', ') || 'no server'
+    const warning = 2 * stored.length > this.disks.size ? '' : ': NO MAJORITY'
+    return holders.length === 0 ? '' : ` (durable on ${servers}${warning})`
   }
 
   private note(server: ServerId, text: string): void {

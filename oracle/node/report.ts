@@ -57,14 +57,22 @@ const arrowOf = (entry: Entry): readonly JournalItem[] => {
 
 const showNodeCommand = (command: Command): string => {
   if (command.kind === 'request') return 'submit a value to each server'
+  if (command.kind === 'crash') return showCrash(command)
   if (command.kind !== 'next' || command.of === undefined) return showCommand(command)
   const actor = command.server === undefined ? 'a server' : `server ${command.server}`
   const milestone = MILESTONES[command.of].replace('a server', actor)
   return `submit values ${command.of === 'commit' ? '' : 'at most '}until ${milestone}${command.count === 1 ? '' : `, ${command.count} times`}`
 }
 
+/** Avoids the word "synced", which a learner confuses with "synchronized". */
+const showCrash = ({ loss, at, ...crash }: Extract<Command, { readonly kind: 'crash' }>): string => {
+  const moment = at === undefined ? '' : ` just ${at === 'unsynced' ? 'before' : 'after'} its next write is durable`
+  const fate = `, ${loss === 'all' ? 'losing' : 'keeping'} its pending writes, if any`
+  return showCommand(crash) + moment + (loss === 'all' || loss === 'none' ? fate : '')
+}
+
 const MILESTONES: Readonly<Record<Milestone, string>> = {
-  diskStep: 'a server writes or syncs',
+  diskStep: 'a server writes or makes a record durable',
   writes: 'a server writes several records at once',
   broadcast: 'a server broadcasts',
   epoch: 'a server broadcasts in a new epoch',
