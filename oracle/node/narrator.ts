@@ -1,6 +1,7 @@
 /** Describes the entries of a run in order, and notes what happens to the values that its violation names. */
 import type { Remark } from '../../simulation/reports/columns.js'
 import type { ServerId } from '../../src/core/configuration.js'
+import { plainLines } from '../../src/wire/plain-text.js'
 import type { Entry } from './ensemble.js'
 import { showList, valuesIn } from './properties.js'
 import type { NodeAction } from './protocol.js'
@@ -11,14 +12,21 @@ type Step = Extract<Entry, { readonly kind: 'step' }>
 /** A message that takes longer than this was held up by a fault. */
 const LATE_MS = 20
 
-/** Returns JSON without the key `type` and the quotes around words, and with spaces at which a line can wrap. */
+/** A report shows this many characters from each end of a long message or record. */
+const END_LENGTH = 2000
+
+/** Returns a node's JSON as printable text of bounded length. */
 export const showJson = (json: unknown): string => {
-  if (Array.isArray(json)) return `[${json.map(showJson).join(' ')}]`
+  const text = compact(json)
+  return plainLines(text.length > 2 * END_LENGTH ? `${text.slice(0, END_LENGTH)} … ${text.slice(-END_LENGTH)}` : text)
+}
+
+/** Returns JSON without the key `type` and the quotes around words, and with spaces at which a line can wrap. */
+const compact = (json: unknown): string => {
+  if (Array.isArray(json)) return `[${json.map(compact).join(' ')}]`
   if (typeof json === 'string' && /^[a-z][\w-]*$/i.test(json)) return json
   if (typeof json !== 'object' || json === null) return JSON.stringify(json)
-  const fields = Object.entries(json).map(
-    ([key, field]) => (key === 'type' ? '' : `${showJson(key)}:`) + showJson(field),
-  )
+  const fields = Object.entries(json).map(([key, field]) => (key === 'type' ? '' : `${compact(key)}:`) + compact(field))
   return `{${fields.join(' ')}}`
 }
 
@@ -62,7 +70,7 @@ export class Narrator {
     switch (event.type) {
       case 'start':
         this.disks.set(server, { records: [...event.records], durable: event.records.length })
-        return `starts with the records ${showJson(event.records)}`
+        return `starts with the records [${event.records.map(showJson).join(' ')}]`
       case 'submit':
         return `gets ${event.value} from a client`
       case 'reset':
@@ -97,9 +105,10 @@ export class Narrator {
       }
       case 'send': {
         this.sentAtMs.set(action.message, atMs)
-        const text = showJson(action.message)
-        const copies = actions.filter((each) => each.type === 'send').filter((each) => showJson(each.message) === text)
-        return copies[0] === action ? [`sends ${text} to ${showList(copies.map(({ to }) => to))}`] : []
+        const text = compact(action.message)
+        const copies = actions.filter((each) => each.type === 'send').filter((each) => compact(each.message) === text)
+        if (copies[0] !== action) return []
+        return [`sends ${showJson(action.message)} to ${showList(copies.map(({ to }) => to))}`]
       }
       case 'broadcast': {
         const text = `broadcasts ${action.value} in epoch ${action.epoch}`

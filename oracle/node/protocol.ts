@@ -5,6 +5,7 @@ import { pipe } from 'fp-ts/lib/function.js'
 import * as t from 'io-ts'
 import type { ServerId } from '../../src/core/configuration.js'
 import { readJson, taggedUnion, wholeNumber } from '../../src/wire/json.js'
+import { plainLines } from '../../src/wire/plain-text.js'
 
 /** The input of a node. Its line also has the simulated time in `now`. */
 export type NodeEvent =
@@ -54,9 +55,12 @@ export const MAX_EPOCH = 2 ** 52
 const MAX_TIMER_MS = 86_400_000
 /** The maximum number of characters that a report quotes from a line. */
 const MAX_QUOTED = 200
+/** Printing JSON with more levels than this could overflow the stack. */
+const MAX_DEPTH = 1000
 
-/** Shortens a node's text for a report. */
-export const quote = (text: string): string => (text.length > MAX_QUOTED ? `${text.slice(0, MAX_QUOTED)}…` : text)
+/** Shortens and sanitizes a node's text for a report. */
+export const quote = (text: string): string =>
+  plainLines(text.length > MAX_QUOTED ? `${text.slice(0, MAX_QUOTED)}…` : text)
 
 /** Returns a function that parses a response in an ensemble of `size` servers. */
 export const makeResponseReader = (size: number): ((line: string) => Either<string, readonly NodeAction[]>) => {
@@ -79,12 +83,21 @@ export const makeResponseReader = (size: number): ((line: string) => Either<stri
         (why) => `wrote an invalid response (${why}). Print only actions to standard output, and log to standard error`,
       ),
       filterOrElse(
+        (response) => line.length < MAX_DEPTH || !isDeeperThan(MAX_DEPTH, response),
+        () => `wrote JSON with more than ${MAX_DEPTH} levels. Use flat lists`,
+      ),
+      filterOrElse(
         () => !hasUnsafeInteger(line),
         () => 'wrote an integer of more than 53 bits. Send it as a string',
       ),
       mapLeft((why) => `${why}\nresponse: ${quote(line)}`),
     )
 }
+
+const isDeeperThan = (levels: number, json: unknown): boolean =>
+  typeof json === 'object' &&
+  json !== null &&
+  (levels === 0 || Object.values(json).some((each) => isDeeperThan(levels - 1, each)))
 
 /** Parsing rounds such an integer, which would silently change a message or a record. */
 const hasUnsafeInteger = (json: string): boolean => {

@@ -1,7 +1,8 @@
-/** A trace omits repetitions, whatever the messages are called, and keeps every other step whole. */
+/** A trace omits repetitions, whatever the messages are called, and keeps every other step. */
 import { expect, it } from 'vitest'
 import type { Entry } from '../../../oracle/node/ensemble.js'
 import type { NodeAction } from '../../../oracle/node/protocol.js'
+import { makeResponseReader } from '../../../oracle/node/protocol.js'
 import { nodeReportOf } from '../../../oracle/node/report.js'
 
 const gets = (message: unknown, ...actions: readonly NodeAction[]): Entry => {
@@ -25,6 +26,15 @@ it.each<readonly [string, string, readonly Entry[], readonly number[]]>([
   expect(lines.slice(0, -2).map((line) => parseInt(line, 10))).toEqual(shown)
 })
 
-it('shows the end of a long step', () => {
-  expect(summaryOf('v1', [writes(['x'.repeat(1000), 'v2'])])).toContain('v2')
+it('shows the end of a huge record, without control characters', () => {
+  const summary = summaryOf('v1', [writes(['x'.repeat(100_000), '\u009b v2'])])
+  expect(summary).toContain(String.raw`\u009b v2`)
+  expect(summary.length).toBeLessThan(10_000)
+})
+
+it('accepts only the nesting that a report can show', () => {
+  const nested = (levels: number): string => '['.repeat(levels) + ']'.repeat(levels)
+  const read = (levels: number) => makeResponseReader(3)(`[{"type":"write","record":${nested(levels)}}]`)
+  expect([998, 999, 50_000].map((levels) => read(levels)._tag)).toEqual(['Right', 'Left', 'Left'])
+  expect(summaryOf('v1', [writes(JSON.parse(nested(998)))])).toContain(nested(998))
 })
