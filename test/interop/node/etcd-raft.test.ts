@@ -40,7 +40,6 @@ describe("the adapter for etcd's Raft", { tags: 'full' }, () => {
     expect(source.split(correct)).toHaveLength(2)
     const { code, output } = await fuzz(source.replace(correct, wrong), '--shrink', '1ms')
     expect(code, output).toBe(1)
-    // An assertion of the library can detect the damage first. Any other crash would be a fault of this test.
-    expect(output).toMatch(/^violated: (?!NODE-FAILED)[A-Z]|Panicf/m)
+    expect(output).toMatch(/^violated: (?:AGREEMENT|DURABILITY|UNIQUE-PRIMARY|PRIMARY-INTEGRITY)$/m)
   })
 })
