@@ -79,17 +79,22 @@ const groupsOf = (servers: readonly ServerId[], stage: Stage): fc.Arbitrary<Grou
 const oneOf = (...choices: readonly (readonly [weight: number, steps: Steps])[]): Steps =>
   weighted(...choices.map(([weight, steps]) => [weight, sequence(steps)] as const))
 
+/** Includes the steps a quarter of the time. */
+const rarely = (...steps: readonly Steps[]): Steps => oneOf([3, []], [1, steps])
+
 /** Nodes ignore the content of a request. This one is the simplest, so shrinking leaves it alone. */
 const submit = request(0, { op: 'create', path: '/a', value: 0 })
 const briefly = wait(1, 15)
 /** The time for a request, an fsync and the response. */
 const roundTrip = wait(20)
 const load = repeat(between(1, 3), submit, maybe(briefly))
+const propose = [load, roundTrip]
 
 /** Counting events instead of time stops in each phase of a protocol, however short the phase is. */
 const events = (max: number): Steps => objects({ kind: 'next' }, { count: between(1, max) })
 const until = (of: Milestone, max = 1, min = 1): Steps => objects({ kind: 'next', of }, { count: between(min, max) })
 const commit = until('commit')
+/** Counts only the disk steps of the group's first server. */
 const diskStepsOf = ([server = 1]: readonly ServerId[], min: number, max = min): Steps =>
   objects({ kind: 'next', of: 'diskStep', server }, { count: between(min, max) })
 
@@ -97,10 +102,14 @@ const stallDisk = (server: ServerId): Steps => slowDisk(server, 1000)
 const resumeDisk = (server: ServerId): Steps => slowDisk(server, 1)
 /** Completes only the fsync in progress, so that its callbacks see later state that is not durable. */
 const syncOnce = (server: ServerId): Steps => [resumeDisk(server), stallDisk(server)]
+/** Delays the messages until `heal`. */
 const hold = (senders: readonly ServerId[], receivers: readonly ServerId[]): Steps =>
   senders.flatMap((from) => receivers.map((to): Command => ({ kind: 'cut', from, to })))
+const connectAllBut = (absent: readonly ServerId[]): Steps => [heal, absent.map(isolate)]
 
 const anyCrash = (server: ServerId): Steps => either(crash(server), crash(server, 'all'), crash(server, 'none'))
+/** Loses all unsynced writes, and ends any slowness of the disk. */
+const powerCut = (server: ServerId): Steps => [crash(server, 'all'), resumeDisk(server)]
 const crashWithinStep = (server: ServerId): Steps => objects({ kind: 'crash', server }, { effect: between(0, 2) })
 const breakConnection = (first: ServerId, second: ServerId): Steps =>
   either(reset(first, second), { kind: 'reset', first, second, partial: true }, { kind: 'halfOpen', first, second })
@@ -119,9 +128,7 @@ const unevenly = (servers: readonly ServerId[], steps: Steps): Steps =>
   using(
     fc.tuple(fc.constantFrom(...servers), fc.constantFrom(...servers), fc.constantFrom(10, 30, 100, 1000)),
     ([from, to, factor]) =>
-      from === to
-        ? [slowDisk(from, factor), steps, slowDisk(from, 1)]
-        : [{ kind: 'slowLink', from, to, factor }, steps],
+      from === to ? [slowDisk(from, factor), steps, resumeDisk(from)] : [{ kind: 'slowLink', from, to, factor }, steps],
   )
 
 // --- schedules
@@ -134,7 +141,7 @@ const endingsFor = (groups: Groups) => {
   const withLaggingPivots = (steps: Steps): Steps => [
     pivots.map((each) => slowDisk(each, 30)),
     steps,
-    pivots.map((each) => [crash(each, 'all'), slowDisk(each, 1)]),
+    pivots.map(powerCut),
   ]
   return {
     /** The new leader's recovery stops just after a write, an fsync or a message that follows them. */
@@ -153,34 +160,41 @@ const endingsFor = (groups: Groups) => {
   }
 }
 
+/** Gives a majority its turn. The other servers crash or are isolated, and the pivots usually restart. */
+const turnOf =
+  ({ servers, pivots }: Groups, majority: readonly ServerId[]) =>
+  (ending: Steps): Steps => [
+    heal,
+    servers.filter((each) => !majority.includes(each)).map((each) => oneOf([1, anyCrash(each)], [2, isolate(each)])),
+    pivots.map((each) => oneOf([6, anyCrash(each)], [1, []])),
+    // A head start lets the other servers win most elections that depend on timeouts.
+    majority.filter((each) => !pivots.includes(each)).map(restart),
+    waitOneOf(1, 100, 200, 200, 200),
+    majority.map(restart),
+    oneOf([5, ending], [1, unevenly(majority, ending)]),
+  ]
+
 /** The two minorities take turns in forming a majority with the pivots. Each turn ends at a critical moment. */
 const rivalry = (groups: Groups): Steps => {
   const { servers, left, right, pivots } = groups
   const endings = endingsFor(groups)
   const { interruption, tornStep, tail, delivery } = endings
   const anyEnding = either(...Object.values(endings))
-  const turnOf =
-    (majority: readonly ServerId[]) =>
-    (ending: Steps): Steps => [
-      heal,
-      servers.filter((each) => !majority.includes(each)).map((each) => oneOf([1, anyCrash(each)], [2, isolate(each)])),
-      pivots.map((each) => oneOf([6, anyCrash(each)], [1, []])),
-      // A head start lets the other servers win most elections that depend on timeouts.
-      majority.filter((each) => !pivots.includes(each)).map(restart),
-      waitOneOf(1, 100, 200, 200, 200),
-      majority.map(restart),
-      oneOf([5, ending], [1, unevenly(majority, ending)]),
-    ]
-  const [first, second] = [turnOf([...left, ...pivots]), turnOf([...right, ...pivots])]
-  const third = turnOf(left.length === 0 ? pivots : [...left, ...right, ...pivots.slice(1)])
+  const [first, second] = [turnOf(groups, [...left, ...pivots]), turnOf(groups, [...right, ...pivots])]
+  const third = turnOf(groups, left.length === 0 ? pivots : [...left, ...right, ...pivots.slice(1)])
   const [stopLeft, stopRight] = [left.map(anyCrash), right.map(anyCrash)]
-  const whileLeftWaits = [heal, left.map(isolate), right.map(restart), commit]
+  const whileLeftWaits = [connectAllBut(left), right.map(restart), commit]
   // A request must arrive before its sender gives up, and a response after that.
   const lateRequest = [first([until('diskStep'), hold(left, pivots), wait(25)]), whileLeftWaits]
   const lateResponse = [first([until('diskStep', 4), hold(pivots, left), wait(25)]), whileLeftWaits, events(80)]
   const earlyTail = [stopRight, first(tail), stopLeft]
-  // All servers have the same history before this tail, so the other minority can still win an election.
-  const lateTail = [stopRight, first(commit), repair(groups), commit, wait(20), tail, stopRight, stopLeft]
+  // If all servers have the same history before a tail, the other minority can still win an election.
+  const sameHistory = [stopRight, first(commit), repair(groups), commit, roundTrip]
+  const lateTail = [sameHistory, tail, stopRight, stopLeft]
+  const longTail = [sameHistory, repeat(16, submit), dropMessages(groups), servers.map(anyCrash)]
+  const rivalEpoch = [second([diskStepsOf(pivots, 2), hold(right, pivots), roundTrip]), stopRight]
+  const partialCopy = [first(diskStepsOf(pivots, 8, 14)), dropMessages(groups)]
+  const failedCatchUp = second(either(tornStep, tornStep, interruption))
   return either(
     // Two leaders compete for one epoch.
     [stopRight, first(interruption), second(either(tail, delivery)), first([])],
@@ -191,27 +205,9 @@ const rivalry = (groups: Groups): Steps => {
     // A value of an old epoch reaches a majority, although a rival has a later epoch.
     [lateTail, second(interruption), first(delivery), second([])],
     // A leader copies a part of its old tail to the pivots. A rival overwrites it, and the same process leads again.
-    [
-      [
-        stopRight,
-        first(commit),
-        repair(groups),
-        commit,
-        roundTrip,
-        repeat(16, submit),
-        dropMessages(groups),
-        servers.map(anyCrash),
-      ],
-      [second([diskStepsOf(pivots, 2), hold(right, pivots), roundTrip]), stopRight],
-      [first(diskStepsOf(pivots, 8, 14)), dropMessages(groups), second(until('epoch')), heal, wait(150), first([])],
-    ],
+    [longTail, rivalEpoch, partialCopy, second(until('epoch')), heal, wait(150), first([])],
     // A server fails while it catches up, and then takes part in the next election.
-    [
-      stopRight,
-      first(either(delivery, commit)),
-      second(either(tornStep, tornStep, interruption)),
-      oneOf([1, second([])], [3, third([])]),
-    ],
+    [stopRight, first(either(delivery, commit)), failedCatchUp, oneOf([1, second([])], [3, third([])])],
     repeat(between(3, 7), either(first(anyEnding), second(anyEnding), third(anyEnding))),
   )
 }
@@ -221,128 +217,93 @@ const rivalry = (groups: Groups): Steps => {
  * its pending callbacks and its messages in flight.
  */
 const livingRivalry = (groups: Groups): Steps => {
-  const { servers, left, right, pivots } = groups
-  const turn = (rivals: readonly ServerId[], absent: readonly ServerId[]): Steps => {
-    const connect = [heal, absent.map(isolate)]
-    const [outbound, inbound] = [hold(rivals, pivots), hold(pivots, rivals)]
-    const opening = oneOf(
-      [2, []],
-      [2, [pivots.map((each) => crash(each, 'all')), wait(200), pivots.map(restart)]],
-      [1, [inbound, wait(150), connect]],
-    )
-    // The fsyncs of the last turn end before or during this one.
-    const fsyncs = [
-      maybe(either(diskStepsOf(pivots, 1), diskStepsOf(rivals, 1)), servers.map(syncOnce), roundTrip),
-      servers.map(resumeDisk),
-    ]
-    const stall = either(outbound, inbound, pivots.map(stallDisk), rivals.map(stallDisk))
-    const ending = oneOf(
-      [4, [either(diskStepsOf(pivots, 1, 2), diskStepsOf(pivots, 1, 4)), stall, roundTrip, load, roundTrip]],
-      [2, [until('epoch'), either(outbound, stall), load, roundTrip]],
-      [2, until('delivery')],
-    )
-    return [
-      connect,
-      opening,
-      fsyncs,
-      oneOf([3, ending], [1, unevenly([...rivals, ...pivots], ending)]),
-      oneOf([3, []], [1, dropMessages(groups)]),
-    ]
-  }
-  return [maybe(commit), repeat(3, turn(left, right), turn(right, left))]
+  const { left, right } = groups
+  return [maybe(commit), repeat(3, livingTurn(groups, left, right), livingTurn(groups, right, left))]
+}
+
+const livingTurn = (groups: Groups, rivals: readonly ServerId[], absent: readonly ServerId[]): Steps => {
+  const { servers, pivots } = groups
+  const [outbound, inbound] = [hold(rivals, pivots), hold(pivots, rivals)]
+  const restartPivots = [pivots.map((each) => crash(each, 'all')), wait(200), pivots.map(restart)]
+  const delayPivots = [inbound, wait(150), connectAllBut(absent)]
+  const opening = [connectAllBut(absent), oneOf([2, []], [2, restartPivots], [1, delayPivots])]
+  // The fsyncs of the last turn end after this one has begun.
+  const lateFsyncs = [either(diskStepsOf(pivots, 1), diskStepsOf(rivals, 1)), servers.map(syncOnce), roundTrip]
+  const stall = either(outbound, inbound, pivots.map(stallDisk), rivals.map(stallDisk))
+  const stalledRecovery = [either(diskStepsOf(pivots, 1, 2), diskStepsOf(pivots, 1, 4)), stall, roundTrip, propose]
+  const stalledBroadcast = [until('epoch'), either(outbound, stall), propose]
+  const ending = oneOf([4, stalledRecovery], [2, stalledBroadcast], [2, until('delivery')])
+  const endingAtAnySpeed = oneOf([3, ending], [1, unevenly([...rivals, ...pivots], ending)])
+  return [opening, maybe(lateFsyncs), servers.map(resumeDisk), endingAtAnySpeed, rarely(dropMessages(groups))]
 }
 
 /** A link stalls in some phase of a leader. Its messages arrive after another server has led. */
 const comeback = ({ servers, left, right, pivots }: Groups): Steps => {
   const [outbound, inbound] = [hold(left, pivots), hold(pivots, left)]
-  const connect = [heal, right.map(isolate)]
+  const connect = connectAllBut(right)
   const phase = oneOf([1, diskStepsOf(left, 1)], [3, diskStepsOf(pivots, 1, 2)], [2, diskStepsOf(pivots, 3, 6)])
   const interruption = [connect, phase, either(outbound, inbound), waitOneOf(20, 120), load]
   const tail = [until('epoch'), left.map(isolate), load]
-  const absence = [heal, left.map(isolate), either(until('delivery'), commit)]
+  const absence = [connectAllBut(left), either(until('delivery'), commit)]
   // A server may ignore stale messages until it has elected their sender again, so they must not all arrive at once.
   const gradually = either([inbound, wait(150), connect], repeat(4, events(6), outbound, inbound, wait(110), connect))
   // All servers take part in the next recovery, but one has a stalled disk, and another joins late.
   const lateJoin = [oneOf([3, inbound], [1, right.map(isolate)]), waitOneOf(10, 350, 350, 350), heal]
-  const together = [heal, either(left.map(stallDisk), right.map(stallDisk)), lateJoin, until('epoch'), load, roundTrip]
+  const together = [heal, either(left.map(stallDisk), right.map(stallDisk)), lateJoin, until('epoch'), propose]
   // The leader's own disk stalls between two phases of its next recovery.
-  const midway = [
-    diskStepsOf(pivots, 1, 2),
-    inbound,
-    roundTrip,
-    left.map(stallDisk),
-    connect,
-    roundTrip,
-    load,
-    roundTrip,
-  ]
-  // Only a restart shows whether the records describe the replaced histories correctly.
-  const reread = [servers.map(resumeDisk), commit, servers.map(reboot)]
+  const stallBetweenPhases = [diskStepsOf(pivots, 1, 2), inbound, roundTrip, left.map(stallDisk), connect, roundTrip]
   const episode = oneOf(
     [3, [interruption, absence, connect, gradually]],
     [4, [either(interruption, tail), absence, together]],
-    [1, [tail, absence, connect, midway]],
+    [1, [tail, absence, connect, stallBetweenPhases, propose]],
   )
-  return [episode, oneOf([3, []], [1, reread])]
+  // Only a restart shows whether the records describe the replaced histories correctly.
+  return [episode, rarely(servers.map(resumeDisk), commit, servers.map(reboot))]
 }
 
 /** A minority acknowledges values. That is no longer true, or concerns other values, when the leader counts it. */
-const staleAcknowledgement = ({ servers, left, right, pivots }: Groups): Steps => {
-  const others = [...right, ...pivots]
-  const powerCut = (ids: readonly ServerId[]): Steps => ids.map((each) => [crash(each, 'all'), resumeDisk(each)])
-  // The minority reconnects, and crashes while it catches up.
-  const revoked = [
-    [
-      load,
-      roundTrip,
-      either(
-        left.map(reboot),
-        left.map((one) => others.map((other) => reset(one, other))),
-      ),
-    ],
-    [
-      oneOf([2, until('writes')], [1, diskStepsOf(left, 1, 4)]),
-      left.map((each) => crash(each)),
-      right.map(resumeDisk),
-      roundTrip,
-    ],
-    [powerCut(servers), [...left, ...pivots].map(restart)],
-  ]
-  // The acknowledgement waits for a disk or a link, while the others lose the values and begin an epoch.
-  const late = [
-    [either(left.map(stallDisk), hold(left, others)), load, load, roundTrip],
-    [
-      powerCut(others),
-      others.map(restart),
-      until('epoch'),
-      either(right.map(stallDisk), pivots.map(stallDisk)),
-      maybe(wait(150)),
-    ],
-    [heal, left.map(syncOnce), roundTrip, load, roundTrip],
-  ]
-  return [commit, roundTrip, others.map(stallDisk), either(revoked, late)]
+const staleAcknowledgement = (groups: Groups): Steps => {
+  const stallMajority = [...groups.right, ...groups.pivots].map(stallDisk)
+  return [commit, roundTrip, stallMajority, either(revokedAcknowledgement(groups), lateAcknowledgement(groups))]
 }
+
+/** The minority reconnects after its acknowledgement, and crashes while it catches up. */
+const revokedAcknowledgement = ({ servers, left, right, pivots }: Groups): Steps => {
+  const resets = left.map((one) => [...right, ...pivots].map((other) => reset(one, other)))
+  const failedCatchUp = [oneOf([2, until('writes')], [1, diskStepsOf(left, 1, 4)]), left.map((each) => crash(each))]
+  const rightAcknowledges = [right.map(resumeDisk), roundTrip]
+  const restartWithoutRight = [servers.map(powerCut), [...left, ...pivots].map(restart)]
+  return [propose, either(left.map(reboot), resets), failedCatchUp, rightAcknowledges, restartWithoutRight]
+}
+
+/** The acknowledgement waits for a disk or a link, while the others lose the values and begin an epoch. */
+const lateAcknowledgement = ({ left, right, pivots }: Groups): Steps => {
+  const others = [...right, ...pivots]
+  const delay = either(left.map(stallDisk), hold(left, others))
+  const nextEpoch = [others.map(powerCut), others.map(restart), until('epoch')]
+  const preventCommits = either(right.map(stallDisk), pivots.map(stallDisk))
+  const arrival = [maybe(wait(150)), heal, left.map(syncOnce), roundTrip]
+  return [delay, load, propose, nextEpoch, preventCommits, arrival, propose]
+}
+
+const anyStall = (from: ServerId, to: ServerId): Steps =>
+  oneOf(
+    [4, [hold([from], [to]), maybe(hold([to], [from]))]],
+    [4, isolate(from)],
+    [2, objects({ kind: 'isolate', server: from }, { direction: fc.constantFrom('in', 'out') })],
+    [4, either(stallDisk(from), slowDisk(from, 30))],
+    [2, { kind: 'slowLink', from, to, factor: 60 }],
+  )
 
 /** One link, server or disk stalls in each round, for up to three rounds. */
 const randomStalls = ({ servers }: Groups): Steps => {
   const pair = fc.shuffledSubarray([...servers], { minLength: 2, maxLength: 2 })
-  const stall = using(pair, ([from = 1, to = 1]) =>
-    oneOf(
-      [4, [hold([from], [to]), maybe(hold([to], [from]))]],
-      [4, isolate(from)],
-      [2, objects({ kind: 'isolate', server: from }, { direction: fc.constantFrom('in', 'out') })],
-      [4, either(stallDisk(from), slowDisk(from, 30))],
-      [2, { kind: 'slowLink', from, to, factor: 60 }],
-    ),
+  const stall = using(pair, ([from = 1, to = 1]) => anyStall(from, to))
+  const incident = using(pair, ([from = 1, to = 1]) =>
+    oneOf([1, breakConnection(from, to)], [1, reboot(from)], [3, []]),
   )
-  const incident = using(pair, ([one = 1, other = 1]) =>
-    oneOf([1, breakConnection(one, other)], [1, reboot(one)], [3, []]),
-  )
-  const pause = oneOf(
-    [1, until('diskStep', 8)],
-    [1, until('delivery')],
-    [3, [maybe(load), waitOneOf(10, 120, 250, 500)]],
-  )
+  const timedPause = [maybe(load), waitOneOf(10, 120, 250, 500)]
+  const pause = oneOf([1, until('diskStep', 8)], [1, until('delivery')], [3, timedPause])
   return using(fc.array(fc.tuple(stall, between(1, 3)), { minLength: 12, maxLength: 12 }), (stalls) =>
     stalls.map((_, round) => {
       const active = stalls.flatMap(([each, rounds], start) => (start <= round && round < start + rounds ? each : []))
@@ -359,29 +320,20 @@ const randomFaults = (groups: Groups, faults: readonly FaultName[]): Steps => {
   const anyFault = faults.length === 0 ? [] : fault({ servers: servers.length, clients: 1 }, mix)
   const anyServer = fc.constantFrom(...servers)
   const partOfRecovery = either(events(15 * servers.length), until('diskStep', 5 * servers.length))
+  const loadAndDisconnect = using(fc.tuple(anyServer, anyServer), ([one, other]) => [
+    load,
+    one === other ? reboot(one) : breakConnection(one, other),
+  ])
+  const steadyLoad = repeat(8, either(until('diskStep'), events(4)), submit)
+  const interruptions = repeat(between(1, 3), partOfRecovery, either(anyFault, using(anyServer, reboot)))
   const episode = either(
     [load, anyFault, maybe(load), either(briefly, partOfRecovery, commit)],
     // A connection breaks between two broadcasts.
-    [
-      commit,
-      using(fc.tuple(anyServer, anyServer), ([one, other]) => [
-        load,
-        one === other ? reboot(one) : breakConnection(one, other),
-      ]),
-      briefly,
-      load,
-    ],
+    [commit, loadAndDisconnect, briefly, load],
     // Values arrive throughout a recovery.
-    [
-      load,
-      servers.map((each) => maybe(reboot(each))),
-      unevenly(servers, repeat(8, either(until('diskStep'), events(4)), submit)),
-    ],
+    [load, servers.map((each) => maybe(reboot(each))), unevenly(servers, steadyLoad)],
     // Faults interrupt a recovery that some servers survive.
-    [
-      servers.map(reboot),
-      unevenly(servers, repeat(between(1, 3), partOfRecovery, either(anyFault, using(anyServer, reboot)))),
-    ],
+    [servers.map(reboot), unevenly(servers, interruptions)],
   )
   return repeat(between(1, 4), episode, oneOf([3, repair(groups)], [1, []]))
 }
@@ -396,7 +348,7 @@ const checkpoint = (groups: Groups, stage: Stage): Steps =>
     // After this pause, all running servers have the same leader and the same history.
     const settle = wait(1000)
     // If the minority includes the leader, its history becomes longer than that of the next leader.
-    const tail = [minority.map(isolate), repeat(8, submit), wait(20)]
+    const tail = [minority.map(isolate), repeat(8, submit), roundTrip]
     if (stage === STAGE.election) return [crashes, maybe(settle), commit, load]
     if (stage === STAGE.newEpoch) return [commit, settle, crashes, commit, load]
     if (stage === STAGE.longestHistory) return [commit, settle, crashes, commit, restarts, maybe(settle)]
