@@ -4,14 +4,14 @@
  * A *probe* is a named situation that the fuzzer should reach.
  */
 import { codeBlock } from '../../../simulation/reports/github.js'
-import type { CampaignSummary } from '../../../simulation/fuzzing/fuzz.js'
 import type { Failure } from './failure.js'
 import { violatedIdOf, renderFailure, replayCommandOf } from './failure.js'
+import type { FuzzSummary } from './stage.js'
 import { headline } from './summary.js'
 import { unreachedProbes } from '../../../simulation/fuzzing/coverage-gaps.js'
 
 /** Returns the job summary as Markdown. GitHub renders its Mermaid diagram. */
-export const stepSummary = (summary: CampaignSummary, failure: Failure | undefined): string => {
+export const stepSummary = (summary: FuzzSummary, failure: Failure | undefined): string => {
   const missed = unreachedProbes(summary.reached)
   const { probes } = summary.reached
   return [

@@ -1,13 +1,13 @@
 /** Writes fuzzing results to the terminal, to report files and to GitHub Actions. */
 import { explainerPage } from '../../explainer/load-page.js'
 import { renderPage, titleOf } from '../../../simulation/fuzzing/page.js'
-import type { CampaignSummary } from '../../../simulation/fuzzing/fuzz.js'
 import type { Failure } from './failure.js'
 import { notesOf, renderFailure, replayCommandOf, settingsOf } from './failure.js'
 import type { FuzzFlags } from './flags.js'
 import { stepSummary } from './github.js'
 import { renderJunit } from './junit.js'
 import { STANDARD_OUTPUT, appendOutput, printReport, printText, checkWritable, writeOut } from '../output.js'
+import type { FuzzSummary } from './stage.js'
 import { renderSummary, summaryToJson } from './summary.js'
 
 type Files = Pick<FuzzFlags, 'junit' | 'json' | 'html'>
@@ -23,7 +23,7 @@ export const checkReportPaths = ({ junit, json, html }: Files): string | undefin
 /** Prints the results and writes all requested reports. Returns one error message per failed write. */
 export const publish = async (
   flags: Files & Pick<FuzzFlags, 'coverage'>,
-  summary: CampaignSummary,
+  summary: FuzzSummary,
   failure: Failure | undefined,
 ): Promise<readonly string[]> => {
   const { junit, json, html, coverage } = flags
