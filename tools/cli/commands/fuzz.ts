@@ -13,7 +13,7 @@ import { Option } from 'commander'
 import { LEVELS } from '../../../simulation/fuzzing/levels.js'
 import type { AddCommand } from '../command.js'
 import { integerBetween, withExample } from '../command.js'
-import { budgetOption, durationOption } from '../duration.js'
+import { durationOption } from '../duration.js'
 import type { FuzzFlags } from '../fuzz/flags.js'
 import { faultsOption, shardOf, stageOf } from '../fuzz/flags.js'
 import type { ReplayFlags } from '../fuzz/replay.js'
@@ -39,7 +39,7 @@ export const addFuzz: AddCommand = (program, finish) => {
   const command = program
     .command('fuzz')
     .description('Search for violations in simulations with random faults')
-    .addOption(budgetOption('60s'))
+    .addOption(durationOption('--budget', 'time limit, such as 90s, 10m or 2h; --node removes the default', '60s'))
     .addOption(
       new Option('--cases <number>', 'run this many schedules (removes the default time limit)')
         .argParser(integerBetween(1, 1_000_000_000))
@@ -64,7 +64,7 @@ export const addFuzz: AddCommand = (program, finish) => {
     .addOption(
       durationOption(
         '--shrink',
-        'time limit for shrinking a failure (default: 20s; whole servers: 2m; --node: by steps)',
+        'time limit for shrinking a failure (default: 20s; whole servers: 2m; --node: a step limit)',
       ),
     )
     .addOption(
