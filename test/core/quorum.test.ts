@@ -86,6 +86,12 @@ describe('QUO-2: hierarchical', () => {
     expect(weightOf(heavy, 1)).toBe(3)
   })
 
+  it('finds voters and their weights in every group, and none outside the groups', () => {
+    const system = hierarchical([[1, 2]], [[3, 1]])
+    expect([1, 3, 4].filter((id) => isVoter(system, id))).toEqual([1, 3])
+    expect([1, 3, 4].map((id) => weightOf(system, id))).toEqual([2, 1, 0])
+  })
+
   it('ignores groups of weight 0', () => {
     const withIdle = hierarchical(
       [[1, 1]],

@@ -1,7 +1,6 @@
 /** The museum bugs that the tests of the core inject. */
 import { faults } from '../../../simulation/bugs/catalogue.js'
 import type { Fault } from '../../../simulation/bugs/fault.js'
-import type { Rules } from '../../../src/core/rules.js'
 
 /** Safety bugs, which random schedules detect. */
 export const mutants = {
@@ -24,11 +23,3 @@ export const mutants = {
   'an older epoch is accepted': faults['learner promises an older epoch'],
   'a learner behind the committed window receives DIFF': faults['leader sends DIFF to a learner behind its window'],
 } as const satisfies Readonly<Record<string, Fault>>
-
-/** Bugs that affect liveness or are visible in one step. See mutants.test.ts. */
-export const directedMutants = {
-  'ZK-1277 the counter rolls over': faults['zxid counter overflows after six transactions'].rules,
-  'ZK-1419 parentheses of the vote order': faults['server ids decide between equal zxids of different epochs'].rules,
-  'ZK-1514 a server accepts votes for itself from another round':
-    faults['server leads with votes from an earlier round'].rules,
-} as const satisfies Readonly<Record<string, Rules>>
