@@ -11,7 +11,6 @@
 import type { Durable, Effect } from '../../../src/core/effect.js'
 import type { LogRange } from '../../../src/core/log-range.js'
 import type { ServerId } from '../../../src/core/configuration.js'
-import { timerNames } from '../../../src/core/timer.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { ensembleOf, Network } from './network.js'
 import { showMessage } from './server.js'
@@ -41,22 +40,11 @@ class Script {
 }
 
 const commands: Readonly<Record<string, Command>> = {
-  /** `ensemble 1 2 3 [observers 4] [window n]` creates an ensemble without starting it. */
+  /** `ensemble 1 2 3 [window n]` creates an ensemble without starting it. */
   ensemble: (script, args) => {
-    const after = (arg: string): readonly string[] => {
-      const start = args.indexOf(arg)
-      const end = args.findIndex((other, index) => index > start && !/^\d+$/.test(other))
-      return start < 0 ? [] : args.slice(start + 1, end < 0 ? undefined : end)
-    }
-    const first = args.findIndex((arg) => !/^\d+$/.test(arg))
-    const voters = args.slice(0, first < 0 ? undefined : first).map(Number)
-    const window = after('window').map(Number)[0]
-    script.use(
-      new Network(
-        ensembleOf(voters, after('observers').map(Number)),
-        window === undefined ? {} : { committedWindow: window },
-      ),
-    )
+    const [voters = '', window] = args.join(' ').split(' window ')
+    const options = window === undefined ? {} : { committedWindow: Number(window) }
+    script.use(new Network(ensembleOf(voters.split(' ').map(Number)), options))
   },
   /** `disks slow` makes writes wait for a `sync` command. `disks fast` syncs them automatically. */
   disks: ({ network }, [speed]) => {
@@ -77,18 +65,13 @@ const commands: Readonly<Record<string, Command>> = {
   submit: ({ network }, [id, ...transactions]) => {
     for (const transaction of transactions) network.submit(Number(id), transaction)
   },
-  /** `sync 2 [n]` makes all of server 2's pending writes durable, or only the oldest n. */
-  sync: ({ network }, [id, count]) => {
-    network.sync(Number(id), count === undefined ? undefined : Number(count))
+  /** `sync 2` makes all of server 2's pending writes durable. */
+  sync: ({ network }, [id]) => {
+    network.sync(Number(id))
   },
   /** Delivers packets until the network is idle. */
   deliver: ({ network }) => {
     network.settle()
-  },
-  fire: ({ network }, [id, name]) => {
-    const timer = timerNames.find((known) => known === name)
-    if (timer === undefined) throw new Error(`unknown timer ${name}`)
-    network.fire(Number(id), timer)
   },
   /** Delivers packets and fires election timers until every running server is serving. */
   elect: ({ network }) => {
