@@ -1,8 +1,8 @@
 /** Tests the warnings about stray quotes, comments, placeholders, misspelled keys and shared addresses. */
 import { describe, expect, it } from 'vitest'
-import { showError } from '../../src/service/configuration/error.js'
 import { parse } from '../../src/configuration/zoo-cfg.js'
 import { errorsIn, problem, summarize } from './problems.js'
+import { value } from '../support/decoded.js'
 
 const problemsOf = (...lines: readonly string[]) => {
   const parsed = parse(lines.join('\n'), 'zoo.cfg')
@@ -53,9 +53,7 @@ describe('unknown keys', () => {
 
 const warnings = (...servers: readonly string[]) => {
   const lines = ['dataDir=/d', 'initLimit=1', 'syncLimit=1', 'multiAddress.enabled=true', ...servers]
-  const result = parse(lines.join('\n'), 'zoo.cfg')
-  if (result._tag === 'Left') throw new Error(result.left.map(showError).join('\n'))
-  return result.right.warnings.map(summarize)
+  return value(parse(lines.join('\n'), 'zoo.cfg')).warnings.map(summarize)
 }
 
 describe('server lines', () => {

@@ -2,7 +2,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ensembleProperties } from '../../src/service/configuration/ensemble.js'
-import { showError } from '../../src/service/configuration/error.js'
 import type { Entry } from '../../src/service/configuration/properties.js'
 import { renderProperties } from '../../src/service/configuration/properties.js'
 import { PROMETHEUS } from '../../src/configuration/keys.js'
@@ -11,12 +10,9 @@ import { parse } from '../../src/configuration/zoo-cfg.js'
 import { cipherSuites } from '../../src/configuration/cipher-suites.js'
 import { nodeHost } from '../../src/shell/node/host.js'
 import { ensemble } from '../service/configuration/arbitraries.js'
+import { value } from '../support/decoded.js'
 
-const settingsOf = (text: string) => {
-  const parsed = parse(text, 'zoo.cfg')
-  if (parsed._tag === 'Left') throw new Error(parsed.left.map(showError).join('\n'))
-  return parsed.right.settings
-}
+const settingsOf = (text: string) => value(parse(text, 'zoo.cfg')).settings
 
 const BASE = { initLimit: 7, syncLimit: 3, standaloneEnabled: false, 'multiAddress.enabled': true }
 

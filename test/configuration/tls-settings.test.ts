@@ -1,20 +1,16 @@
 /** Tests that the TLS keys of zoo.cfg produce complete settings, or an error that names the missing key. */
 import { describe, expect, it } from 'vitest'
-import { showError } from '../../src/service/configuration/error.js'
 import { cipherSuites } from '../../src/configuration/cipher-suites.js'
 import { parse } from '../../src/configuration/zoo-cfg.js'
 import { errorsIn, problem, summarize } from './problems.js'
+import { value } from '../support/decoded.js'
 
 const ENSEMBLE = 'dataDir=/d\ninitLimit=5\nsyncLimit=2\nserver.1=a:1:2\nserver.2=b:1:2\nserver.3=c:1:2\n'
 const STORES = 'ssl.quorum.keyStore.location=/own.pem\nssl.quorum.trustStore.location=/trust.pem\n'
 
 const read = (lines: string) => parse(`${ENSEMBLE}${lines}`, 'zoo.cfg')
 
-const settingsOf = (lines: string) => {
-  const result = read(lines)
-  if (result._tag === 'Left') throw new Error(result.left.map(showError).join('\n'))
-  return result.right
-}
+const settingsOf = (lines: string) => value(read(lines))
 
 const warningsOf = (lines: string) => settingsOf(lines).warnings.map(summarize)
 

@@ -7,6 +7,7 @@ import type { Settings } from '../../src/configuration/settings.js'
 import { parse } from '../../src/configuration/zoo-cfg.js'
 import { messageWith } from '../support/messages.js'
 import { errorsIn, problem, summarize } from './problems.js'
+import { value } from '../support/decoded.js'
 
 const THREE = ['server.1=a:2888:3888', 'server.2=b:2888:3888', 'server.3=c:2888:3888:observer;2181']
 
@@ -80,11 +81,7 @@ const DEFAULTS: Settings = {
   metricsAddress: undefined,
 }
 
-const parsed = (...lines: readonly string[]) => {
-  const result = parse(lines.join('\n'), 'zoo.cfg')
-  if (result._tag === 'Left') throw new Error(result.left.map(showError).join('\n'))
-  return result.right
-}
+const parsed = (...lines: readonly string[]) => value(parse(lines.join('\n'), 'zoo.cfg'))
 
 const errors = (...lines: readonly string[]) => errorsIn(parse(lines.join('\n'), 'zoo.cfg'))
 

@@ -16,6 +16,7 @@ import { Authority, storeAt } from '../support/certificates.js'
 import { sharedDirectory } from '../support/ensemble.js'
 import { messageWith } from '../support/messages.js'
 import { freePort } from '../support/ports.js'
+import { value } from '../support/decoded.js'
 
 const directory = sharedDirectory()
 const at = (name: string): string => join(directory, name)
@@ -31,11 +32,7 @@ const read = (choices: Partial<TlsSettings>) =>
     settingsFor({ prefix: 'ssl.', keyStore: storeAt(own), trustStore: storeAt(authority.file), ...choices }),
   )
 
-const credentialsOf = async (choices: Partial<TlsSettings>) => {
-  const result = await read(choices)
-  if (isLeft(result)) throw new Error(JSON.stringify(result.left))
-  return result.right
-}
+const credentialsOf = async (choices: Partial<TlsSettings>) => value(await read(choices))
 
 const errorOf = async (choices: Partial<TlsSettings>) => {
   const result = await read(choices)

@@ -1,12 +1,11 @@
 /** Tests mutual authentication with pure-sasl, the SASL library of the Python clients. */
 import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import { getOrElseW } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { secretOf } from '../../src/service/sasl/digest-md5.js'
-import type { SaslError } from '../../src/service/sasl/directives.js'
 import { begin, respond } from '../../src/service/sasl/server.js'
 import { PYTHON } from '../support/kazoo.js'
+import { value } from '../support/decoded.js'
 
 const SCRIPT = fileURLToPath(new URL('../support/pure_sasl.py', import.meta.url))
 
@@ -16,9 +15,6 @@ const clientStep = (...args: readonly string[]): string => {
   return status === 0 ? stdout.trim() : stderr
 }
 
-const orThrow = getOrElseW((error: SaslError): never => {
-  throw new Error(JSON.stringify(error))
-})
 const text = (token: Uint8Array): string => new TextDecoder().decode(token)
 const bytes = (token: string): Uint8Array => new TextEncoder().encode(token)
 
@@ -26,9 +22,9 @@ const users = new Map([['bob', secretOf('bob', 'secret')]])
 
 describe('pure-sasl', () => {
   it('completes mutual authentication only with the correct password', () => {
-    const opened = orThrow(respond(users, begin('a nonce'), bytes('')))
+    const opened = value(respond(users, begin('a nonce'), bytes('')))
     const challenge = text(opened.token)
-    const closed = orThrow(respond(users, opened.state, bytes(clientStep('bob', 'secret', challenge))))
+    const closed = value(respond(users, opened.state, bytes(clientStep('bob', 'secret', challenge))))
     expect(closed.user).toBe('bob')
     expect(clientStep('bob', 'secret', challenge, text(closed.token))).toBe('True')
     const PURE_SASL_REJECTION = 'Invalid server auth response'

@@ -2,7 +2,6 @@
  * Tests that a leader, a follower and a restarted server reach the same state. Some of the leader's proposals are
  * truncated, and restarts use both exact and fuzzy snapshots. One parent has enough children for in-place updates.
  */
-import { isLeft } from 'fp-ts/lib/Either.js'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { MAX_COUNTER, MAX_EPOCH, zxid } from '../../src/core/zxid.js'
@@ -20,6 +19,7 @@ import type { Entry } from '../../src/core/message.js'
 import type { Database } from '../../src/service/database.js'
 import type { MultiOperation, WriteRequest } from '../../src/service/request.js'
 import type { Transaction } from '../../src/service/transaction.js'
+import { value } from '../support/decoded.js'
 
 /** Uses zxids whose epoch and counter reach or exceed the signed 32-bit limit. */
 const FIRST_COUNTER = MAX_COUNTER - 1000
@@ -97,11 +97,7 @@ interface Step {
   readonly after: Database
 }
 
-const decode = (bytes: Uint8Array): Entry<Transaction> => {
-  const entry = decodeTransaction(bytes)
-  if (isLeft(entry)) throw new Error(entry.left.what)
-  return entry.right
-}
+const decode = (bytes: Uint8Array): Entry<Transaction> => value(decodeTransaction(bytes))
 
 /**
  * Returns the leader's committed transactions and states. A lost proposal sees the effects of the lost proposals just
@@ -137,9 +133,7 @@ const runFollower = (from: Database, steps: readonly Step[]): Database =>
 const reloadSnapshot = (database: Database, label = database.lastProcessed): Database => {
   const decoder = new SnapshotFileDecoder(databaseFold, 1 << 20)
   for (const chunk of snapshotChunks(label, database)) decoder.feed(chunk.slice())
-  const file = decoder.finish(label)
-  if (isLeft(file)) throw new Error(file.left.what)
-  return file.right.database
+  return value(decoder.finish(label)).database
 }
 
 const restart = (snapshot: Database, steps: readonly Step[], kept: number): Database => {

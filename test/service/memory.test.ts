@@ -2,7 +2,6 @@
  * Tests that the data tree does not retain transaction buffers or full paths. Otherwise a client could exhaust the
  * memory of all servers while storing little data.
  */
-import { isLeft } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
 import { makeRandom } from '../../simulation/world/random.js'
 import { zxid } from '../../src/core/zxid.js'
@@ -19,13 +18,12 @@ import * as Watches from '../../src/service/watch.js'
 import { decodeTransaction, encodeTransaction } from '../../src/wire/transaction.js'
 import { usedBytes } from '../support/used-bytes.js'
 import { sampled } from '../support/campaign.js'
+import { value } from '../support/decoded.js'
 
 /** Applies a record after encoding and decoding it, as a learner would receive it. */
 const applyEncoded = (database: Database, counter: number, record: TransactionRecord): Database => {
   const bytes = encodeTransaction(zxid(1, counter), { sessionId: 1n, cxid: 0, timeMs: 0, record, digest: undefined })
-  const decoded = decodeTransaction(bytes)
-  if (isLeft(decoded)) throw new Error(decoded.left.what)
-  return apply(database, decoded.right).database
+  return apply(database, value(decodeTransaction(bytes))).database
 }
 
 const create = (path: string, data = new Uint8Array(0), acl = OPEN): SimpleRecord => ({

@@ -20,12 +20,9 @@ import type { ReconfigRequest, WriteRequest } from '../../src/service/request.js
 import { draftOf, find, finish, remove, statOf } from '../../src/service/tree.js'
 import { ensemble } from './configuration/arbitraries.js'
 import { contextAt, entryOf } from './histories.js'
+import { value } from '../support/decoded.js'
 
-const of = (...lines: readonly string[]): Configuration => {
-  const parsed = parseConfigurationText(lines.join('\n'))
-  if (parsed._tag === 'Left') throw new Error(parsed.left)
-  return parsed.right
-}
+const of = (...lines: readonly string[]): Configuration => value(parseConfigurationText(lines.join('\n')))
 
 const line = (id: number, role = 'participant', client = ';2181'): string =>
   `server.${id}=h${id}:2888:3888:${role}${client}`

@@ -2,7 +2,6 @@
  * Tests that `prepare` and `apply` agree, and that replay over a fuzzy snapshot reaches the same state (SM-1 … SM-4).
  * As in Apache ZooKeeper, the snapshot reads znodes in pre-order while transactions are being applied.
  */
-import * as E from 'fp-ts/lib/Either.js'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { takeFuzzySnapshot } from '../../simulation/checks/fuzzy-replay.js'
@@ -15,6 +14,7 @@ import type { Entry } from '../../src/core/message.js'
 import type { Database } from '../../src/service/database.js'
 import type { Transaction } from '../../src/service/transaction.js'
 import type { HistoryStep } from './histories.js'
+import { value } from '../support/decoded.js'
 
 type Apply = (database: Database, entry: Entry<Transaction>) => Database
 
@@ -38,9 +38,7 @@ const fuzzySnapshot = (steps: readonly HistoryStep[], label: number, pace: reado
     done = Math.min(steps.length, done + more)
     return stateAfter(steps, done)
   }
-  const built = takeFuzzySnapshot(stateAfter(steps, label).lastProcessed, now)
-  if (E.isLeft(built)) throw new Error(built.left)
-  return built.right
+  return value(takeFuzzySnapshot(stateAfter(steps, label).lastProcessed, now))
 }
 
 const scenario = fc.record({

@@ -1,5 +1,4 @@
 /** Tests that a draft gives the same result as individual updates and never mutates earlier versions of the tree. */
-import * as E from 'fp-ts/lib/Either.js'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { OPEN } from '../../src/service/acl.js'
@@ -12,13 +11,12 @@ import { commands, rebuildDatabase, run, view } from './histories.js'
 import type { Database, Draft } from '../../src/service/database.js'
 import type { TransactionRecord } from '../../src/service/transaction.js'
 import type { Command } from './histories.js'
+import { value } from '../support/decoded.js'
 
 /** Builds a database that shares no znode objects, so that an injected bug cannot corrupt other tests. */
 const databaseOf = (history: readonly Command[]): Database => {
   const database = run(history).at(-1)?.after ?? empty
-  const copy = rebuildDatabase(itemsOf(database), database.lastProcessed)
-  if (E.isLeft(copy)) throw new Error(copy.left)
-  return copy.right
+  return value(rebuildDatabase(itemsOf(database), database.lastProcessed))
 }
 
 const recordsOf = (history: readonly Command[]): readonly TransactionRecord[] =>

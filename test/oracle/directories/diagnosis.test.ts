@@ -2,7 +2,6 @@
 import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import * as E from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
 import { nodeFileSystem } from '../../../src/shell/node/storage/file-system.js'
 import { renderDiagnosis } from '../../../tools/cli/check/render-diagnosis.js'
@@ -15,6 +14,7 @@ import { runCommand } from '../../support/run-command.js'
 import { entries, open } from '../../shell/storage/support/harness.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 import { mentioning } from '../../support/messages.js'
+import { value } from '../../support/decoded.js'
 
 /** Creates a directory with ten transactions, of which seven are known to be committed. */
 const directory = async (): Promise<string> => {
@@ -28,11 +28,7 @@ const directory = async (): Promise<string> => {
   return dataDir
 }
 
-const diagnosisOf = async (dataDir: string): Promise<Diagnosis> => {
-  const located = locate(dataDir)
-  if (E.isLeft(located)) throw new Error(located.left)
-  return diagnose(located.right, () => undefined)
-}
+const diagnosisOf = async (dataDir: string): Promise<Diagnosis> => diagnose(value(locate(dataDir)), () => undefined)
 
 const digest = (dataDir: string): string => {
   const hash = createHash('sha256')

@@ -4,13 +4,9 @@ import { describe, expect, it } from 'vitest'
 import { respondToChallenge, INITIAL_TOKEN, verify } from '../../../src/service/sasl/client.js'
 import { secretOf } from '../../../src/service/sasl/digest-md5.js'
 import { begin, respond } from '../../../src/service/sasl/server.js'
+import { value } from '../../support/decoded.js'
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
-
-const valueOf = <A>(either: { readonly _tag: 'Left' } | { readonly _tag: 'Right'; readonly right: A }): A => {
-  if (either._tag === 'Left') throw new Error(`unexpected error: ${JSON.stringify(either)}`)
-  return either.right
-}
 
 describe('the DIGEST-MD5 client', () => {
   it.each([
@@ -20,9 +16,9 @@ describe('the DIGEST-MD5 client', () => {
     ['πάπια', 'ü'],
   ])("authenticates as %s and verifies the server's proof", (user, password) => {
     const users = new Map([[user, secretOf(user, password)]])
-    const opened = valueOf(respond(users, begin('nonce'), INITIAL_TOKEN))
-    const response = valueOf(respondToChallenge({ user, password }, 'client', opened.token))
-    const closed = valueOf(respond(users, opened.state, response.token))
+    const opened = value(respond(users, begin('nonce'), INITIAL_TOKEN))
+    const response = value(respondToChallenge({ user, password }, 'client', opened.token))
+    const closed = value(respond(users, opened.state, response.token))
     expect(closed.user).toBe(user)
     expect(verify(response, closed.token)).toEqual(right(undefined))
     expect(verify(response, bytes('rspauth=00000000000000000000000000000000'))).toEqual(left({ kind: 'Denied' }))

@@ -8,6 +8,7 @@ import { listen, type Listener, type ListenProblem, plainIp } from '../../../src
 import type { Socket } from '../../../src/shell/host/socket.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
 import { eventLine, tagged, lineWith } from '../../support/messages.js'
+import { value } from '../../support/decoded.js'
 
 const ends: (() => void)[] = []
 afterEach(() => {
@@ -41,11 +42,6 @@ const open = async (
   return opened
 }
 
-const opened = (result: E.Either<ListenProblem, Listener>): Listener => {
-  if (E.isLeft(result)) throw new Error(result.left.reason)
-  return result.right
-}
-
 const isReachable = async (host: string, port: number): Promise<boolean> => {
   const socket = connect({ host, port })
   try {
@@ -67,14 +63,14 @@ const listening = async (host: string): Promise<{ readonly server: Server; reado
 }
 
 it('listens on the same port on all addresses of a name', async () => {
-  const { port, hosts } = opened(await open(['127.0.0.1', '127.0.0.2', '127.0.0.3']))
+  const { port, hosts } = value(await open(['127.0.0.1', '127.0.0.2', '127.0.0.3']))
   expect(hosts).toEqual(['127.0.0.1', '127.0.0.2', '127.0.0.3'])
   for (const host of hosts) expect(await isReachable(host, port)).toBe(true)
   expect(await isReachable('127.0.0.4', port)).toBe(false)
 })
 
 it('warns if one address is unavailable, and returns NotYet if no address is available', async () => {
-  opened(await open([ELSEWHERE, '127.0.0.1']))
+  value(await open([ELSEWHERE, '127.0.0.1']))
   expect(warnings).toEqual([expect.stringMatching(eventLine('port.partial', 'zoo.example:0', ELSEWHERE))])
 
   const none = await open([ELSEWHERE])
@@ -102,7 +98,7 @@ it('fails and closes all listeners if the port is in use on one address', async 
 it.each(['0.0.0.0', '::', '0:0:0:0:0:0:0:0'])(
   'listens on all addresses for %s, including IPv6 if available',
   async (host) => {
-    const { port } = opened(await open([], 0, host))
+    const { port } = value(await open([], 0, host))
     expect(await isReachable('127.0.0.1', port)).toBe(true)
     expect(await isReachable('127.0.0.2', port)).toBe(true)
     // The addresses appear as IPv4, although the socket is dual-stack.

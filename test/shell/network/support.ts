@@ -1,7 +1,6 @@
 // Network test utilities: an asynchronous queue and raw TCP peers.
 import { connect, type Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { isLeft } from 'fp-ts/lib/Either.js'
 import { zxid } from '../../../src/core/zxid.js'
 import type { Reply } from '../../../src/service/response.js'
 import { listen, type Listener } from '../../../src/shell/network/listener.js'
@@ -11,6 +10,7 @@ import type { LogEvent } from '../../../src/server/log-event.js'
 import { tagged } from '../../support/messages.js'
 import type { EndingLog } from '../../../src/shell/runtime/endings.js'
 import { type Ending, lineOf } from '../../../src/server/reason.js'
+import { value } from '../../support/decoded.js'
 
 /** An asynchronous FIFO queue. */
 export class Mailbox<A> {
@@ -54,11 +54,8 @@ export const recordingLog = (info: EndingLog['info'] = () => undefined): Recordi
 export const NEVER_MS = 3_600_000
 
 /** Listens on a free loopback port. */
-export const listenOnLoopback = async (accept: Parameters<typeof listen>[2]): Promise<Listener> => {
-  const listener = await listen(nodeHost, { host: '127.0.0.1', port: 0 }, accept, { warn: () => undefined })
-  if (isLeft(listener)) throw new Error(listener.left.reason)
-  return listener.right
-}
+export const listenOnLoopback = async (accept: Parameters<typeof listen>[2]): Promise<Listener> =>
+  value(await listen(nodeHost, { host: '127.0.0.1', port: 0 }, accept, { warn: () => undefined }))
 
 /** Opens a raw TCP connection on loopback. */
 export const open = (port: number): Promise<Socket> =>

@@ -1,5 +1,4 @@
 /** Recovery must replay a log of any length without a stack overflow, and must release committed records. */
-import { isLeft } from 'fp-ts/lib/Either.js'
 import { describe, expect, test } from 'vitest'
 import type { Entry } from '../../../src/core/message.js'
 import * as Sequences from '../../../src/core/sequence.js'
@@ -9,10 +8,10 @@ import type { Transaction } from '../../../src/service/transaction.js'
 import type { ScannedRecord } from '../../../src/shell/storage/log-reader.js'
 import { makeReplayWindow } from '../../../src/shell/storage/replay-window.js'
 import { snapshotChunks } from '../../../src/shell/storage/snapshots.js'
-import { showWireError } from '../../../src/wire/error.js'
 import { decodeTransaction } from '../../../src/wire/transaction.js'
 import { entries, entry, open } from './support/harness.js'
 import { makeDisk } from '../../../simulation/host/disk.js'
+import { value } from '../../support/decoded.js'
 
 /** Converts an entry to the form that the log reader returns. */
 const scanned = ({ transaction, zxid }: Entry<Transaction>): ScannedRecord => ({
@@ -23,11 +22,7 @@ const scanned = ({ transaction, zxid }: Entry<Transaction>): ScannedRecord => ({
   path: 'log',
 })
 
-const decode = ({ payload }: ScannedRecord): Entry<Transaction> => {
-  const decoded = decodeTransaction(payload)
-  if (isLeft(decoded)) throw new Error(showWireError(decoded.left))
-  return decoded.right
-}
+const decode = ({ payload }: ScannedRecord): Entry<Transaction> => value(decodeTransaction(payload))
 
 describe('the replay window', () => {
   test('keeps at most the configured number of committed records', () => {

@@ -3,7 +3,6 @@ import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { readCredentials } from '../../../../src/shell/node/tls/credentials.js'
@@ -11,6 +10,7 @@ import type { TlsSettings } from '../../../../src/configuration/tls-settings.js'
 import { Authority, storeAt } from '../../../support/certificates.js'
 import { settingsFor } from './support.js'
 import { lineWith } from '../../../support/messages.js'
+import { value } from '../../../support/decoded.js'
 
 const directory = mkdtempSync(join(tmpdir(), 'zab-stores-'))
 const at = (name: string): string => join(directory, name)
@@ -26,11 +26,6 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }))
 const settingsWith = (choices: Partial<TlsSettings>): TlsSettings =>
   settingsFor({ prefix: 'ssl.', keyStore: storeAt(own), trustStore: storeAt(authority.file), ...choices })
 
-const right = <A>(either: Either<unknown, A>): A => {
-  if (isLeft(either)) throw new Error(JSON.stringify(either.left))
-  return either.right
-}
-
 const problemWith = async (stores: Partial<TlsSettings>) => {
   const read = await readCredentials(settingsWith(stores))
   return isLeft(read) ? read.left : undefined
@@ -43,7 +38,7 @@ describe('readCredentials', () => {
     writeFileSync(at('trust-and-list.pem'), readFileSync(authority.file))
     appendFileSync(at('trust-and-list.pem'), list)
     const trustStore = storeAt(at('trust-and-list.pem'))
-    const read = right(await readCredentials(settingsWith({ trustStore, usesRevocationLists: true })))
+    const read = value(await readCredentials(settingsWith({ trustStore, usesRevocationLists: true })))
     expect(read.crl).toHaveLength(1)
     const damaged = at('trust-and-damaged-list.pem')
     writeFileSync(damaged, readFileSync(authority.file))

@@ -18,6 +18,7 @@ import { Authority, storeAt } from '../../../support/certificates.js'
 import { closed, Mailbox, NEVER_MS, open, recordingLog, type RecordingLog } from '../../network/support.js'
 import { settingsFor } from './support.js'
 import { eventLine, lineWith } from '../../../support/messages.js'
+import { value } from '../../../support/decoded.js'
 
 const directory = mkdtempSync(join(tmpdir(), 'zab-tls-'))
 let authority: Authority
@@ -44,11 +45,7 @@ interface End {
 const settingsWith = (choices: Partial<TlsSettings>): TlsSettings =>
   settingsFor({ keyStore: storeAt(own), trustStore: storeAt(authority.file), handshakeTimeoutMs: NEVER_MS, ...choices })
 
-const credentialsOf = async (settings: TlsSettings) => {
-  const credentials = await readCredentials(settings)
-  if (isLeft(credentials)) throw new Error(credentials.left.reason)
-  return credentials.right
-}
+const credentialsOf = async (settings: TlsSettings) => value(await readCredentials(settings))
 
 const endWith = async (choices: Partial<TlsSettings> = {}): Promise<End> => {
   const settings = settingsWith(choices)

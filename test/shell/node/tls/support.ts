@@ -1,10 +1,9 @@
 // Default TLS settings that tests can override.
-import { isLeft } from 'fp-ts/lib/Either.js'
-import { showError } from '../../../../src/service/configuration/error.js'
 import type { TlsWithKeys } from '../../../../src/configuration/start-configuration.js'
 import { cipherSuites } from '../../../../src/configuration/cipher-suites.js'
 import { readKeyFiles } from '../../../../src/shell/node/tls/key-files.js'
 import type { TlsSettings } from '../../../../src/configuration/tls-settings.js'
+import { value } from '../../../support/decoded.js'
 
 export const settingsFor = (choices: Partial<TlsSettings>): TlsSettings => ({
   prefix: 'ssl.quorum.',
@@ -22,8 +21,7 @@ export const settingsFor = (choices: Partial<TlsSettings>): TlsSettings => ({
 })
 
 /** Loads the key files, as the configuration loader does. */
-export const withKeys = async (tls: TlsSettings): Promise<TlsWithKeys> => {
-  const keys = await readKeyFiles(tls)
-  if (isLeft(keys)) throw new Error(showError(keys.left))
-  return { ...tls, keys: keys.right }
-}
+export const withKeys = async (tls: TlsSettings): Promise<TlsWithKeys> => ({
+  ...tls,
+  keys: value(await readKeyFiles(tls)),
+})
