@@ -1,11 +1,11 @@
 /** Checks that each import rule detects an injected violation, and that an empty source tree fails the check. */
 import { spawnSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it } from 'vitest'
 import { lastLine, numbersIn } from '../support/messages.js'
+import { temporaryDirectory } from '../support/ensemble.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -49,12 +49,10 @@ const check = (directory: string) => {
 }
 
 beforeEach(() => {
-  tree = mkdtempSync(path.join(tmpdir(), 'zab-imports-'))
+  tree = temporaryDirectory()
   for (const file of ['package.json', 'tsconfig.json']) cpSync(path.join(root, file), path.join(tree, file))
   symlinkSync(path.join(root, 'node_modules'), path.join(tree, 'node_modules'))
 })
-
-afterEach(() => rmSync(tree, { recursive: true, force: true }))
 
 describe('import rules', () => {
   it('accept a clean source tree and scan all of its modules', () => {

@@ -1,21 +1,19 @@
 /** Tests that certificate subjects are formatted exactly as in Java 17, and that malformed input yields an error. */
 import { X509Certificate } from 'node:crypto'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { readFileSync } from 'node:fs'
 import * as asn1 from 'asn1js'
 import fc from 'fast-check'
 import { isLeft, right } from 'fp-ts/lib/Either.js'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { beforeAll, describe, expect, it } from 'vitest'
 import { subjectOf } from '../../src/wire/certificate.js'
 import { Authority } from '../support/certificates.js'
+import { sharedDirectory } from '../support/ensemble.js'
 
-const directory = mkdtempSync(join(tmpdir(), 'zab-names-'))
+const directory = sharedDirectory()
 let authority: Authority
 beforeAll(() => {
   authority = new Authority(directory)
 })
-afterAll(() => rmSync(directory, { recursive: true, force: true }))
 
 const derOf = (subject: string): Uint8Array => new X509Certificate(readFileSync(authority.issue({ subject }))).raw
 

@@ -1,26 +1,25 @@
 /** Tests the directory lock with real processes, covering races, crashes, zombies, namespaces and connection floods. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readdirSync, readFileSync, rmSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import * as net from 'node:net'
-import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { createInterface } from 'node:readline'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { acquireLock } from '../../../src/shell/node/storage/lock.js'
 import type { Contender } from './support/lock-contender.js'
 import { race, startContenders } from './support/lock-contender.js'
+import { temporaryDirectory } from '../../support/ensemble.js'
 
 let directory: string
 const started: Contender[] = []
 
 beforeEach(() => {
-  directory = mkdtempSync(path.join(tmpdir(), 'zab-lock-'))
+  directory = temporaryDirectory()
 })
 
 afterEach(async () => {
   await Promise.all(started.splice(0).map((each) => each.kill()))
-  rmSync(directory, { recursive: true, force: true })
 })
 
 const contenders = async (count: number, wrapper: readonly string[] = []): Promise<readonly Contender[]> => {

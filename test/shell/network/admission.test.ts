@@ -1,15 +1,13 @@
 // Tests peer admission by membership and certificate.
 import { X509Certificate } from 'node:crypto'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { afterAll, expect, it } from 'vitest'
+import { readFileSync } from 'node:fs'
+import { expect, it } from 'vitest'
 import { makeAdmissionCheck } from '../../../src/shell/network/admission.js'
 import { hasHost, isValidForHost } from '../../../src/shell/node/tls/names.js'
 import { Authority } from '../../support/certificates.js'
+import { sharedDirectory } from '../../support/ensemble.js'
 
-const directory = mkdtempSync(join(tmpdir(), 'zab-admission-'))
-afterAll(() => rmSync(directory, { recursive: true, force: true }))
+const directory = sharedDirectory()
 
 const authority = new Authority(directory)
 const certificateFor = (names: string) => {

@@ -1,21 +1,20 @@
 /** Tests systemd notifications with a fake `systemd-notify`. */
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { chmodSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { beforeEach, expect, it } from 'vitest'
 import { makeServiceManager } from '../../../src/shell/node/service-manager.js'
 import { untilTrue } from '../../support/wait.js'
 import type { LogEvent } from '../../../src/server/log-event.js'
 import { eventLine, tagged } from '../../support/messages.js'
+import { temporaryDirectory } from '../../support/ensemble.js'
 
 let folder = ''
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'zab-notify-'))
+  folder = temporaryDirectory()
   writeFileSync(join(folder, 'said'), '')
   writeFileSync(join(folder, 'notify'), `#!/bin/sh\necho "$*" >> ${folder}/said\n`)
   chmodSync(join(folder, 'notify'), 0o755)
 })
-afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
 const notifications = (): string => readFileSync(join(folder, 'said'), 'utf8')
 

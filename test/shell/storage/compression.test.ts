@@ -1,11 +1,10 @@
 // Tests writing and reading compressed snapshots, including corrupt files.
 import * as fs from 'node:fs'
-import { tmpdir } from 'node:os'
 import * as path from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import fc from 'fast-check'
 import { isLeft, isRight } from 'fp-ts/lib/Either.js'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it } from 'vitest'
 import { zxid } from '../../../src/core/zxid.js'
 import { digestOf, empty } from '../../../src/service/database.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
@@ -14,6 +13,7 @@ import type { Compression } from '../../../src/shell/storage/compression.js'
 import { compressedStream, SnappyError, uncompressedStream } from '../../../src/shell/node/storage/snappy.js'
 import { renameToSnapshot, looksComplete, readSnapshot, writeSnapshot } from '../../../src/shell/storage/snapshots.js'
 import { messageWith } from '../../support/messages.js'
+import { temporaryDirectory } from '../../support/ensemble.js'
 
 async function* chunks(...all: readonly Uint8Array[]): AsyncGenerator<Uint8Array, void> {
   for (const chunk of all) yield Promise.resolve(chunk)
@@ -75,9 +75,8 @@ describe('snappy', () => {
 describe('a snapshot', () => {
   let dataDirectory = ''
   beforeEach(() => {
-    dataDirectory = fs.mkdtempSync(path.join(tmpdir(), 'zab-compression-'))
+    dataDirectory = temporaryDirectory()
   })
-  afterEach(() => fs.rmSync(dataDirectory, { recursive: true }))
 
   const write = async (compression: Compression): Promise<string> => {
     const directory = { host: nodeHost, fileSystem: nodeFileSystem, dataDirectory, compression }

@@ -1,9 +1,8 @@
 /** Tests how recovery handles empty directories and the `initialize` file. */
 import * as fs from 'node:fs'
-import * as os from 'node:os'
 import * as path from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import { afterEach, beforeEach, describe, expect, test } from 'vitest'
+import { beforeEach, describe, expect, test } from 'vitest'
 import * as Zxids from '../../../src/core/zxid.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
 import { showStorageError } from '../../../src/shell/storage/error.js'
@@ -12,16 +11,15 @@ import { openStorage } from '../../../src/shell/storage/storage.js'
 import { messageWith } from '../../support/messages.js'
 import type { LoggedLine } from './support/harness.js'
 import { databaseAt, defaultOptions, entries, watch } from './support/harness.js'
+import { temporaryDirectory } from '../../support/ensemble.js'
 
 let root: string
 let lines: LoggedLine[]
 
 beforeEach(() => {
-  root = fs.mkdtempSync(path.join(os.tmpdir(), 'zab-lost-'))
+  root = temporaryDirectory()
   lines = []
 })
-
-afterEach(() => fs.rmSync(root, { recursive: true, force: true }))
 
 const dataDir = (): string => path.join(root, 'data')
 const logDir = (): string => path.join(root, 'log')

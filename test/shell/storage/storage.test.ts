@@ -1,6 +1,5 @@
 /** Tests storage on the real file system: recovery, ZooKeeper's file layout and errors for invalid directories. */
 import * as fs from 'node:fs'
-import * as os from 'node:os'
 import * as path from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { isLeft } from 'fp-ts/lib/Either.js'
@@ -20,19 +19,19 @@ import { messageWith } from '../../support/messages.js'
 import type { LoggedLine, Opened } from './support/harness.js'
 import { untilTrue } from '../../support/wait.js'
 import { configurationOf, databaseAt, defaultOptions, entries, errorOf, watch, withDigest } from './support/harness.js'
+import { temporaryDirectory } from '../../support/ensemble.js'
 
 let root = ''
 const opened: Opened[] = []
 const lines: LoggedLine[] = []
 
 beforeEach(() => {
-  root = fs.mkdtempSync(path.join(os.tmpdir(), 'zab-storage-'))
+  root = temporaryDirectory()
 })
 
 afterEach(async () => {
   for (const each of opened.splice(0)) await each.storage.close()
   lines.length = 0
-  fs.rmSync(root, { recursive: true, force: true })
 })
 
 const version2 = (): string => path.join(root, 'version-2')

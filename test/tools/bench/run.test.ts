@@ -3,7 +3,8 @@ import { appendFileSync, existsSync, readdirSync, readFileSync } from 'node:fs'
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { BenchOptions, Contender } from '../../../tools/bench/options.js'
 import { runBench } from '../../../tools/bench/run.js'
-import { zabContender, shortBench, temporaryData } from './support.js'
+import { zabContender, shortBench } from './support.js'
+import { temporaryDirectory } from '../../support/ensemble.js'
 
 const started: string[] = []
 
@@ -12,7 +13,7 @@ const contender = (name: string): Contender => zabContender(name, (zooCfg) => st
 let dataDir: string
 
 beforeEach(() => {
-  dataDir = temporaryData()
+  dataDir = temporaryDirectory()
   started.length = 0
 })
 

@@ -1,8 +1,5 @@
 // Fixtures for a minimal benchmark of the built server.
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import path from 'node:path'
-import { onTestFinished } from 'vitest'
 import type { BenchOptions, Contender } from '../../../tools/bench/options.js'
 import { PHASES } from '../../../tools/bench/options.js'
 import { freeRange } from '../../support/ports.js'
@@ -10,12 +7,6 @@ import { ROOT } from '../../support/server-process.js'
 import { zabProgram } from '../../support/zab-process.js'
 
 export const firstPort = await freeRange()
-
-export const temporaryData = (): string => {
-  const dataDir = mkdtempSync(path.join(tmpdir(), 'zab-bench-test-'))
-  onTestFinished(() => rmSync(dataDir, { recursive: true, force: true }))
-  return dataDir
-}
 
 /** Returns this implementation as a benchmark target. It calls `onStart` with the zoo.cfg path of each server. */
 export const zabContender = (name: string, onStart: (zooCfg: string) => void): Contender => ({

@@ -1,20 +1,16 @@
 /** Directory creation must handle unusual paths and always terminate. */
-import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { stat, writeFile } from 'node:fs/promises'
 import * as path from 'node:path'
-import { afterEach, beforeEach, describe, expect, test } from 'vitest'
+import { beforeEach, describe, expect, test } from 'vitest'
 import { nodeFileSystem } from '../../../../src/shell/node/storage/file-system.js'
 import { makeDirectorySync } from '../../../../src/shell/node/storage/make-directory.js'
 import { errorOf } from '../../storage/support/harness.js'
+import { temporaryDirectory } from '../../../support/ensemble.js'
 
 let root: string
 
-beforeEach(async () => {
-  root = await mkdtemp(path.join(tmpdir(), 'zab-directories-'))
-})
-
-afterEach(async () => {
-  await rm(root, { recursive: true, force: true })
+beforeEach(() => {
+  root = temporaryDirectory()
 })
 
 describe('makeDirectory', () => {

@@ -1,18 +1,17 @@
 // PEM key stores, and errors for unusable ones. test/interop/key-stores.test.ts covers PKCS#12 and JKS.
-import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { mkdtempSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { beforeAll, describe, expect, it } from 'vitest'
 import { readCredentials } from '../../../../src/shell/node/tls/credentials.js'
 import type { TlsSettings } from '../../../../src/configuration/tls-settings.js'
 import { Authority, storeAt } from '../../../support/certificates.js'
 import { settingsFor } from './support.js'
 import { lineWith } from '../../../support/messages.js'
 import { value } from '../../../support/decoded.js'
+import { sharedDirectory } from '../../../support/ensemble.js'
 
-const directory = mkdtempSync(join(tmpdir(), 'zab-stores-'))
+const directory = sharedDirectory()
 const at = (name: string): string => join(directory, name)
 let authority: Authority
 let own: string
@@ -21,7 +20,6 @@ beforeAll(() => {
   authority = new Authority(directory)
   own = authority.issue({ subject: '/CN=own' })
 })
-afterAll(() => rmSync(directory, { recursive: true, force: true }))
 
 const settingsWith = (choices: Partial<TlsSettings>): TlsSettings =>
   settingsFor({ prefix: 'ssl.', keyStore: storeAt(own), trustStore: storeAt(authority.file), ...choices })

@@ -1,22 +1,21 @@
 // Tests reloading certificates while a server runs.
-import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { copyFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
+import { beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { watchKeyFiles, readKeyFiles } from '../../../../src/shell/node/tls/key-files.js'
 import { Authority, storeAt } from '../../../support/certificates.js'
 import { Mailbox } from '../../network/support.js'
 import { settingsFor } from './support.js'
 import type { LogEvent } from '../../../../src/server/log-event.js'
 import { eventLine, tagged } from '../../../support/messages.js'
+import { sharedDirectory } from '../../../support/ensemble.js'
 
-const directory = mkdtempSync(join(tmpdir(), 'zab-files-'))
+const directory = sharedDirectory()
 let authority: Authority
 beforeAll(() => {
   authority = new Authority(directory)
 })
-afterAll(() => rmSync(directory, { recursive: true, force: true }))
 
 it('reloads a changed key store and rejects an invalid one', async () => {
   const store = join(directory, 'store.pem')

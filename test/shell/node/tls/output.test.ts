@@ -1,10 +1,7 @@
 // Tests that buffer reuse does not corrupt TLS output at any reading speed.
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { connect, createServer, type TLSSocket } from 'node:tls'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import { afterAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { Connection } from '../../../../src/shell/network/connection.js'
 import { readCredentials } from '../../../../src/shell/node/tls/credentials.js'
 import { limits } from '../../../../src/configuration/limits.js'
@@ -12,9 +9,9 @@ import { makeLoopTurn } from '../../../../src/shell/runtime/loop-turn.js'
 import { Authority, storeAt } from '../../../support/certificates.js'
 import { settingsFor } from './support.js'
 import { hostLimits } from '../../../support/limits.js'
+import { sharedDirectory } from '../../../support/ensemble.js'
 
-const directory = mkdtempSync(join(tmpdir(), 'zab-tls-output-'))
-afterAll(() => rmSync(directory, { recursive: true, force: true }))
+const directory = sharedDirectory()
 
 /** Message sizes below, at and above the batch buffer limits. */
 const SIZES = [9, 70, limits.smallBytes - 1, 300, 200_000, 5, limits.smallBytes, 40, limits.transitBytes + 1, 1]

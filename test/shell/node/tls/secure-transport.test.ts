@@ -1,10 +1,9 @@
 // Tests TLS handshakes, certificate checks and plaintext detection over loopback.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect, TLSSocket } from 'node:tls'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { listen } from '../../../../src/shell/network/listener.js'
 import type { Socket } from '../../../../src/shell/host/socket.js'
 import type { Transport } from '../../../../src/shell/host/transport.js'
@@ -19,8 +18,9 @@ import { closed, Mailbox, NEVER_MS, open, recordingLog, type RecordingLog } from
 import { settingsFor } from './support.js'
 import { eventLine, lineWith } from '../../../support/messages.js'
 import { value } from '../../../support/decoded.js'
+import { sharedDirectory } from '../../../support/ensemble.js'
 
-const directory = mkdtempSync(join(tmpdir(), 'zab-tls-'))
+const directory = sharedDirectory()
 let authority: Authority
 let untrusted: Authority
 let own: string
@@ -30,7 +30,6 @@ beforeAll(() => {
   untrusted = new Authority(directory, 'untrusted')
   own = authority.issue({ subject: '/O=example/CN=own' })
 })
-afterAll(() => rmSync(directory, { recursive: true, force: true }))
 
 const ends: (() => void)[] = []
 afterEach(() => {

@@ -1,6 +1,5 @@
 /** Tests the parts of `zab start` that spawn no process: configuration and status display. */
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
@@ -11,6 +10,7 @@ import { firstSample, nextSample } from '../../../../tools/local/status.js'
 import { parse } from '../../../../src/configuration/zoo-cfg.js'
 import { replaceFile } from '../../../../oracle/runners/launcher/directory.js'
 import { connectString, loopbackSpecs } from '../../../../oracle/runners/launcher/plan.js'
+import { temporaryDirectory } from '../../../support/ensemble.js'
 
 describe('planEnsemble', () => {
   const ports = [11, 12, 13, 21, 22, 23, 31, 32, 33]
@@ -167,10 +167,9 @@ describe('the status display', () => {
 })
 
 it('replaces a world-readable file with one that only its owner can read', () => {
-  const directory = mkdtempSync(path.join(tmpdir(), 'zab-replace-'))
+  const directory = temporaryDirectory()
   const file = path.join(directory, 'secret')
   for (const name of [file, `${file}.new`]) writeFileSync(name, 'before', { mode: 0o644 })
   replaceFile(file, 'secret')
   expect([readFileSync(file, 'utf8'), statSync(file).mode & 0o777]).toEqual(['secret', 0o600])
-  rmSync(directory, { recursive: true })
 })
