@@ -6,7 +6,7 @@ import { encodeLogRecord } from '../../../src/wire/log.js'
 import { Writer } from '../../../src/wire/jute.js'
 import { messageWith } from '../../support/messages.js'
 import type { LoggedLine } from './support/harness.js'
-import { entries, entry, nameOf, open } from './support/harness.js'
+import { entries, entry, flipped, nameOf, open } from './support/harness.js'
 import type { SimulatedDisk } from '../../../simulation/host/disk.js'
 import { keepAll, makeDisk } from '../../../simulation/host/disk.js'
 
@@ -32,12 +32,6 @@ const withLog = (disk: SimulatedDisk, content: Uint8Array): SimulatedDisk => {
   const copy = disk.restart(keepAll)
   copy.put(LOG, content)
   return copy
-}
-
-const flipped = (bytes: Uint8Array, bit: number): Uint8Array => {
-  const result = Uint8Array.from(bytes)
-  result[bit >> 3] = (result[bit >> 3] ?? 0) ^ (1 << (bit & 7))
-  return result
 }
 
 /** Returns the recovered record names, or the damage that recovery has found. */

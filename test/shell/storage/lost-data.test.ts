@@ -1,16 +1,13 @@
 /** Tests how recovery handles empty directories and the `initialize` file. */
 import * as fs from 'node:fs'
 import * as path from 'node:path'
-import { isLeft } from 'fp-ts/lib/Either.js'
 import { beforeEach, describe, expect, test } from 'vitest'
 import * as Zxids from '../../../src/core/zxid.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
-import { showStorageError } from '../../../src/shell/storage/error.js'
 import type { Storage, StorageOptions } from '../../../src/shell/storage/storage.js'
-import { openStorage } from '../../../src/shell/storage/storage.js'
 import { messageWith } from '../../support/messages.js'
-import type { LoggedLine } from './support/harness.js'
-import { databaseAt, defaultOptions, entries, watch } from './support/harness.js'
+import type { LoggedLine, Opened } from './support/harness.js'
+import { databaseAt, entries, errorOf, openOn } from './support/harness.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 
 let root: string
@@ -25,28 +22,21 @@ const dataDir = (): string => path.join(root, 'data')
 const logDir = (): string => path.join(root, 'log')
 
 /** Opens the directory, uses it, and closes it. */
-const run = async <A>(options: Partial<StorageOptions>, use: (storage: Storage) => A | Promise<A>): Promise<A> => {
-  const { on, bind } = watch()
+const run = async <A>(options: Partial<StorageOptions>, use: (opened: Opened) => A | Promise<A>): Promise<A> => {
   const log = (...line: LoggedLine): void => void lines.push(line)
-  const opened = await openStorage(
-    nodeHost,
-    { ...defaultOptions, dataDir: dataDir(), dataLogDir: logDir(), log, ...options },
-    on,
-  )
-  if (isLeft(opened)) throw new Error(showStorageError(opened.left))
-  bind(opened.right)
+  const opened = await openOn(nodeHost, { dataDir: dataDir(), dataLogDir: logDir(), log, ...options })
   try {
-    return await use(opened.right)
+    return await use(opened)
   } finally {
-    await opened.right.close()
+    await opened.storage.close()
   }
 }
 
 const stateOf = (options: Partial<StorageOptions> = {}): Promise<readonly [string, string | undefined]> =>
-  run(options, ({ recovered }) => [recovered.label, recovered.durable.loss?.kind] as const)
+  run(options, ({ storage }) => [storage.recovered.label, storage.recovered.durable.loss?.kind] as const)
 
 describe('an empty directory', () => {
-  const lossOf = (autocreate: boolean) => run({ autocreate }, ({ recovered }) => recovered.durable.loss)
+  const lossOf = (autocreate: boolean) => run({ autocreate }, ({ storage }) => storage.recovered.durable.loss)
 
   test('takes part in a first start, except with db.autocreate=false', async () => {
     expect(await lossOf(true)).toEqual({ kind: 'Empty' })
@@ -62,7 +52,7 @@ describe('an empty directory', () => {
     fs.writeFileSync(file, '')
     for (const autocreate of [true, false])
       expect(await lossOf(autocreate)).toEqual({ kind: 'Empty', firstStart: 'Quorum' })
-    await run({}, (storage) => {
+    await run({}, ({ storage }) => {
       storage.persist(0, { kind: 'AcceptedEpoch', epoch: 1 }, undefined)
       storage.persist(1, { kind: 'CurrentEpoch', epoch: 1 }, undefined)
     })
@@ -76,14 +66,10 @@ describe('logging of discarded history', () => {
   const historyLines = (): readonly LoggedLine[] => lines.filter(([, , event]) => event.startsWith('history.'))
 
   const linesAfter = async (change: Parameters<Storage['persist']>[1]): Promise<readonly LoggedLine[]> => {
-    const { on, bind } = watch()
-    const log = (...line: LoggedLine): void => void lines.push(line)
-    const opened = await openStorage(nodeHost, { ...defaultOptions, dataDir: dataDir(), dataLogDir: logDir(), log }, on)
-    if (isLeft(opened)) throw new Error(showStorageError(opened.left))
-    const bound = bind(opened.right)
-    await bound.append(entries(1, 1, 5))
-    await bound.persist(change, change.kind === 'Snapshot' ? databaseAt(change.zxid) : undefined)
-    await opened.right.close()
+    await run({}, async ({ append, persist }) => {
+      await append(entries(1, 1, 5))
+      await persist(change, change.kind === 'Snapshot' ? databaseAt(change.zxid) : undefined)
+    })
     return historyLines()
   }
 
@@ -108,14 +94,8 @@ describe('logging of discarded history', () => {
   })
 
   test('logs nothing when an empty server installs its first snapshot', async () => {
-    const { on, bind } = watch()
-    const opened = await openStorage(nodeHost, { ...defaultOptions, dataDir: dataDir(), dataLogDir: logDir() }, on)
-    if (isLeft(opened)) throw new Error(showStorageError(opened.left))
-    await bind(opened.right).persist(
-      { kind: 'Snapshot', zxid: Zxids.zxid(3, 1), entries: [] },
-      databaseAt(Zxids.zxid(3, 1)),
-    )
-    await opened.right.close()
+    const zxid = Zxids.zxid(3, 1)
+    await run({}, ({ persist }) => persist({ kind: 'Snapshot', zxid, entries: [] }, databaseAt(zxid)))
     expect(historyLines()).toEqual([])
   })
 })
@@ -127,8 +107,7 @@ describe('dataDir and dataLogDir', () => {
         { dataDir: path.join(root, 'other'), dataLogDir: logDir() },
         { dataDir: dataDir(), dataLogDir: path.join(root, 'another') },
       ]) {
-        const opened = await openStorage(nodeHost, { ...defaultOptions, ...options }, watch().on)
-        expect(isLeft(opened) && opened.left.kind).toBe('Locked')
+        expect(await errorOf(openOn(nodeHost, options))).toMatchObject({ kind: 'Locked' })
       }
     })
   })

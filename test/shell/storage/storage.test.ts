@@ -2,15 +2,11 @@
 import * as fs from 'node:fs'
 import * as path from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import { isLeft } from 'fp-ts/lib/Either.js'
 import { toArray } from '../../../src/core/sequence.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import * as Databases from '../../../src/service/database.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
 import { filesOf } from '../../../src/shell/storage/names.js'
-import type { StorageError } from '../../../src/shell/storage/error.js'
-import { showStorageError } from '../../../src/shell/storage/error.js'
-import { openStorage } from '../../../src/shell/storage/storage.js'
 import type { StorageOptions } from '../../../src/shell/storage/storage.js'
 import { itemsOf } from '../../../src/service/snapshot.js'
 import { encodeSnapshotFile } from '../../../src/wire/snapshot-file.js'
@@ -18,7 +14,7 @@ import { recordsOf, writeLog } from '../../support/log-files.js'
 import { messageWith } from '../../support/messages.js'
 import type { LoggedLine, Opened } from './support/harness.js'
 import { untilTrue } from '../../support/wait.js'
-import { configurationOf, databaseAt, defaultOptions, entries, errorOf, watch, withDigest } from './support/harness.js'
+import { configurationOf, databaseAt, entries, errorOf, flipped, openOn, withDigest } from './support/harness.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 
 let root = ''
@@ -38,31 +34,13 @@ const version2 = (): string => path.join(root, 'version-2')
 const listing = (): readonly string[] => fs.readdirSync(version2()).sort()
 
 const open = async (options: Partial<StorageOptions> = {}): Promise<Opened> => {
-  const { on, bind } = watch()
   const log = (...line: LoggedLine): void => void lines.push(line)
-  const result = await openStorage(
-    nodeHost,
-    { ...defaultOptions, dataDir: root, dataLogDir: root, log, ...options },
-    on,
-  )
-  if (isLeft(result)) throw new Error(showStorageError(result.left))
-  const bound = bind(result.right)
+  const bound = await openOn(nodeHost, { dataDir: root, dataLogDir: root, log, ...options })
   opened.push(bound)
   return bound
 }
 
-const refusal = async (options: Partial<StorageOptions> = {}): Promise<StorageError> => {
-  const result = await openStorage(
-    nodeHost,
-    { ...defaultOptions, dataDir: root, dataLogDir: root, ...options },
-    watch().on,
-  )
-  if (!isLeft(result)) {
-    await result.right.close()
-    throw new Error('opened')
-  }
-  return result.left
-}
+const refusal = (options: Partial<StorageOptions> = {}) => errorOf(open(options))
 
 /** Opens and closes storage, and returns the damage that recovery has found. */
 const damageFound = async (options: Partial<StorageOptions> = {}): Promise<readonly string[]> => {
@@ -386,13 +364,13 @@ describe('openStorage', () => {
     const logs = path.join(root, 'logs')
     await close(await open({ dataLogDir: logs }))
     fs.writeFileSync(path.join(logs, 'version-2', 'snapshot.7'), '')
-    expect((await refusal({ dataLogDir: logs })).kind).toBe('MisplacedFile')
+    expect((await refusal({ dataLogDir: logs }))?.kind).toBe('MisplacedFile')
   })
 
   test('rejects a directory that cannot be created', async () => {
     fs.writeFileSync(path.join(root, 'file'), '')
     const error = await refusal({ dataDir: path.join(root, 'file'), dataLogDir: path.join(root, 'file') })
-    expect(error.kind).toBe('Io')
+    expect(error?.kind).toBe('Io')
   })
 })
 
@@ -495,9 +473,3 @@ describe.each(['3.9.6', '3.8.0'])('directories written by Apache ZooKeeper %s', 
     expect((await open()).names()).toHaveLength(durable.entries.length + 1)
   })
 })
-
-const flipped = (bytes: Uint8Array, bit: number): Uint8Array => {
-  const result = Uint8Array.from(bytes)
-  result[bit >> 3] = (result[bit >> 3] ?? 0) ^ (1 << (bit & 7))
-  return result
-}

@@ -18,7 +18,7 @@ import { StorageFailure, toStorageError } from '../../../../src/shell/storage/er
 import type { FileSystem } from '../../../../src/shell/host/file-system.js'
 import type { SnapshotSource } from '../../../../src/shell/storage/incoming-snapshot.js'
 import type { Lock } from '../../../../src/shell/host/lock.js'
-import type { Storage, StorageOptions } from '../../../../src/shell/storage/storage.js'
+import type { Storage, StorageHost, StorageOptions } from '../../../../src/shell/storage/storage.js'
 import { openStorage } from '../../../../src/shell/storage/storage.js'
 import { BLANK, decodeSuperblock, encodeSuperblock, type Superblock } from '../../../../src/shell/storage/superblock.js'
 import type { SnapshotCopy } from '../../../../src/wire/quorum.js'
@@ -151,14 +151,18 @@ export const watch = (): {
 const NO_LOCK: Lock = { check: () => Promise.resolve(), release: () => Promise.resolve() }
 
 /** Opens storage without a lock. Rejects with a StorageFailure. */
-export const open = async (
+export const open = (
   fileSystem: FileSystem,
   options: Partial<StorageOptions> = {},
   overrides: Partial<Limits> = {},
 ): Promise<Opened> => {
-  const { on, bind } = watch()
   const limits = { ...nodeHost.limits, ...overrides }
-  const host = { ...nodeHost, limits, files: fileSystem, lock: () => Promise.resolve(NO_LOCK) }
+  return openOn({ ...nodeHost, limits, files: fileSystem, lock: () => Promise.resolve(NO_LOCK) }, options)
+}
+
+/** Opens storage with the files and the lock of a host. Rejects with a StorageFailure. */
+export const openOn = async (host: StorageHost, options: Partial<StorageOptions>): Promise<Opened> => {
+  const { on, bind } = watch()
   const opened = await openStorage(host, { ...defaultOptions, ...options }, on)
   if (isLeft(opened)) throw new StorageFailure(opened.left)
   return bind(opened.right)
@@ -181,3 +185,10 @@ export const errorOf = (promise: Promise<unknown>): Promise<StorageError | undef
     () => undefined,
     (thrown: unknown) => toStorageError(thrown),
   )
+
+/** Returns a copy in which one bit is inverted. */
+export const flipped = (bytes: Uint8Array, bit: number): Uint8Array => {
+  const result = Uint8Array.from(bytes)
+  result[bit >> 3] = (result[bit >> 3] ?? 0) ^ (1 << (bit & 7))
+  return result
+}
