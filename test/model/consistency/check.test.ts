@@ -12,132 +12,104 @@ import type { Result } from '../../../model/sequential/result.js'
 import type { Operation } from '../../../model/sequential/service.js'
 import { createService } from '../../../model/sequential/service.js'
 import { zxid } from '../../../src/core/zxid.js'
-
-const ok = (
-  session: bigint,
-  xid: number,
-  operation: Operation,
-  times: readonly [number, number],
-  counter: number,
-  result: Result,
-): Call => ({
-  session,
-  xid,
-  operation,
-  invoked: times[0],
-  outcome: { kind: 'ok', returned: times[1], zxid: zxid(1, counter), result },
-})
+import { clauseOrKind, commit, create, createResult, exists, ok, pending, sessionCommit, stat } from './calls.js'
 
 const session = (id: bigint, counter: number): Call =>
-  ok(id, 0, { op: 'createSession', timeoutMs: 1 }, [0, 0.5], counter, { error: 'OK' })
-const create = (path: string, flags = 0): Operation => ({ op: 'create', path, data: null, acl: null, flags })
-const exists = (path: string): Operation => ({ op: 'exists', path, watch: false })
-const created = (path: string): Result => ({ error: 'OK', path })
-const commit = (counter: number, xid: number, id = 1n): Commit => ({ zxid: zxid(1, counter), session: id, xid })
-const opening: Commit = { ...commit(1, 0), internal: { op: 'createSession', timeoutMs: 1 } }
-const clauseOf = (verdict: ReturnType<typeof checkWithZxids>): string =>
-  verdict.kind === 'Violation' ? verdict.clause : verdict.kind
+  ok(Number(id), 0, { op: 'createSession', timeoutMs: 1 }, [0, 0.5], counter, { error: 'OK' })
 
-const stat = (path: string, counter: number, owner = 0n): Result => ({
+/** Builds the result for a node that has not changed since its creation at 1:`counter`. */
+const unchanged = (counter: number, owner = 0n): Result => ({
   error: 'OK',
-  stat: {
-    version: 0,
-    cversion: 0,
-    aversion: 0,
-    czxid: zxid(1, counter),
-    mzxid: zxid(1, counter),
-    pzxid: zxid(1, counter),
-    ephemeralOwner: owner,
-    dataLength: 0,
-    childCount: path.length * 0,
-  },
+  stat: { ...stat(counter, 0, owner), czxid: zxid(1, counter), pzxid: zxid(1, counter) },
 })
 
 describe('write checkers', () => {
-  const a = ok(1n, 1, create('/a'), [1, 2], 3, created('/a'))
+  const a = ok(1, 1, create('/a'), [1, 2], 3, createResult('/a'))
 
   it('accept sequential writes', () => {
-    const b = ok(2n, 1, create('/b'), [3, 4], 4, created('/b'))
+    const b = ok(2, 1, create('/b'), [3, 4], 4, createResult('/b'))
     expect(checkWithZxids({ calls: [session(1n, 1), session(2n, 2), a, b] })).toEqual({ kind: 'Consistent' })
   })
 
   it('reject two writes with the same zxid', () => {
-    expect(clauseOf(checkWriteOrder({ calls: [a, ok(2n, 1, create('/b'), [1, 2], 3, created('/b'))] }))).toBe('H2')
+    expect(clauseOrKind(checkWriteOrder({ calls: [a, ok(2, 1, create('/b'), [1, 2], 3, createResult('/b'))] }))).toBe(
+      'H2',
+    )
   })
 
   it('reject a zxid order that contradicts real time', () => {
-    const late = ok(2n, 1, create('/b'), [3, 4], 2, created('/b'))
-    expect(clauseOf(checkWriteOrder({ calls: [a, late] }))).toBe('WRITE-LINEARIZABLE')
+    const late = ok(2, 1, create('/b'), [3, 4], 2, createResult('/b'))
+    expect(clauseOrKind(checkWriteOrder({ calls: [a, late] }))).toBe('WRITE-LINEARIZABLE')
   })
 
   it('reject reordered writes within a session', () => {
-    const first = ok(1n, 1, create('/a'), [1, 9], 4, created('/a'))
-    const second = ok(1n, 2, create('/b'), [2, 9], 3, created('/b'))
-    expect(clauseOf(checkWriteOrder({ calls: [first, second] }))).toBe('SESS-5')
+    const first = ok(1, 1, create('/a'), [1, 9], 4, createResult('/a'))
+    const second = ok(1, 2, create('/b'), [2, 9], 3, createResult('/b'))
+    expect(clauseOrKind(checkWriteOrder({ calls: [first, second] }))).toBe('SESS-5')
   })
 
   it('reject a result that contradicts the write order', () => {
-    const again = ok(2n, 1, create('/a'), [3, 4], 4, created('/a'))
+    const again = ok(2, 1, create('/a'), [3, 4], 4, createResult('/a'))
     const calls = [session(1n, 1), session(2n, 2), a, again]
-    expect(clauseOf(checkWithZxids({ calls }))).toBe('WRITE-LINEARIZABLE')
+    expect(clauseOrKind(checkWithZxids({ calls }))).toBe('WRITE-LINEARIZABLE')
   })
 
   it('reject a commit log with a duplicate, unrequested, failed or missing write', () => {
-    const open: Call = { session: 1n, xid: 1, operation: create('/a'), invoked: 1, outcome: { kind: 'unknown' } }
+    const open = pending(1, 1, create('/a'), 1)
     const failed: Call = { ...open, outcome: { kind: 'fail', returned: 2 } }
-    const verdict = (history: History): string => clauseOf(checkCommits(history))
-    expect(verdict({ calls: [open], commits: [opening, commit(2, 1), commit(3, 1)] })).toBe('FWD-4')
-    expect(verdict({ calls: [open], commits: [opening, commit(2, 5)] })).toBe('INTEGRITY')
-    expect(verdict({ calls: [failed], commits: [opening, commit(2, 1)] })).toBe('FWD-4')
-    expect(verdict({ calls: [a], commits: [opening] })).toBe('COMMITTED-DURABLE')
-    expect(verdict({ calls: [a], commits: [opening, commit(4, 1)] })).toBe('FWD-3')
-    expect(verdict({ calls: [open], commits: [opening, commit(2, 1)] })).toBe('Consistent')
-    expect(verdict({ calls: [open], commits: [opening] })).toBe('Consistent')
+    const verdict = (history: History): string => clauseOrKind(checkCommits(history))
+    expect(verdict({ calls: [open], commits: [sessionCommit(1), commit(1, 1, 2), commit(1, 1, 3)] })).toBe('FWD-4')
+    expect(verdict({ calls: [open], commits: [sessionCommit(1), commit(1, 5, 2)] })).toBe('INTEGRITY')
+    expect(verdict({ calls: [failed], commits: [sessionCommit(1), commit(1, 1, 2)] })).toBe('FWD-4')
+    expect(verdict({ calls: [a], commits: [sessionCommit(1)] })).toBe('COMMITTED-DURABLE')
+    expect(verdict({ calls: [a], commits: [sessionCommit(1), commit(1, 1, 4)] })).toBe('FWD-3')
+    expect(verdict({ calls: [open], commits: [sessionCommit(1), commit(1, 1, 2)] })).toBe('Consistent')
+    expect(verdict({ calls: [open], commits: [sessionCommit(1)] })).toBe('Consistent')
   })
 })
 
 describe('read checkers', () => {
   it('reject decreasing zxids within a session', () => {
-    const first = ok(1n, 1, exists('/a'), [1, 2], 5, { error: 'NONODE' })
-    const second = ok(1n, 2, exists('/a'), [3, 4], 4, { error: 'NONODE' })
-    expect(clauseOf(checkPositions({ calls: [first, second] }))).toBe('SESS-3')
+    const first = ok(1, 1, exists('/a'), [1, 2], 5, { error: 'NONODE' })
+    const second = ok(1, 2, exists('/a'), [3, 4], 4, { error: 'NONODE' })
+    expect(clauseOrKind(checkPositions({ calls: [first, second] }))).toBe('SESS-3')
   })
 
   it('reject a read that observes a future write', () => {
-    const read = ok(1n, 1, exists('/a'), [1, 2], 5, { error: 'NONODE' })
-    const write = ok(2n, 1, create('/a'), [3, 4], 5, created('/a'))
-    expect(clauseOf(checkPositions({ calls: [read, write] }))).toBe('OSC')
+    const read = ok(1, 1, exists('/a'), [1, 2], 5, { error: 'NONODE' })
+    const write = ok(2, 1, create('/a'), [3, 4], 5, createResult('/a'))
+    expect(clauseOrKind(checkPositions({ calls: [read, write] }))).toBe('OSC')
   })
 
   it('accept a stale read but reject a read that does not match the state at its zxid', () => {
-    const write = ok(1n, 1, create('/a'), [1, 2], 3, created('/a'))
+    const write = ok(1, 1, create('/a'), [1, 2], 3, createResult('/a'))
     const calls = [session(1n, 1), session(2n, 2), write]
-    const stale = ok(2n, 1, exists('/a'), [3, 4], 2, { error: 'NONODE' })
-    const wrong = ok(2n, 1, exists('/a'), [3, 4], 3, { error: 'NONODE' })
-    const right = ok(2n, 2, exists('/a'), [5, 6], 3, stat('/a', 3))
+    const stale = ok(2, 1, exists('/a'), [3, 4], 2, { error: 'NONODE' })
+    const wrong = ok(2, 1, exists('/a'), [3, 4], 3, { error: 'NONODE' })
+    const right = ok(2, 2, exists('/a'), [5, 6], 3, unchanged(3))
     expect(checkWithZxids({ calls: [...calls, stale, right] })).toEqual({ kind: 'Consistent' })
-    expect(clauseOf(checkWithZxids({ calls: [...calls, wrong] }))).toBe('READ-1')
+    expect(clauseOrKind(checkWithZxids({ calls: [...calls, wrong] }))).toBe('READ-1')
   })
 
   it('let a read observe a write of unknown outcome, but not one that is missing from the commit log', () => {
-    const open: Call = { session: 1n, xid: 1, operation: create('/a'), invoked: 1, outcome: { kind: 'unknown' } }
-    const read = ok(1n, 2, exists('/a'), [3, 4], 2, stat('/a', 2))
+    const open = pending(1, 1, create('/a'), 1)
+    const read = ok(1, 2, exists('/a'), [3, 4], 2, unchanged(2))
     const calls = [open, read]
     expect(checkWithZxids({ calls: [session(1n, 1), ...calls] }).kind).toBe('Consistent')
-    expect(checkReplay({ calls, commits: [opening, commit(2, 1)] }).kind).toBe('Consistent')
-    expect(clauseOf(checkReplay({ calls, commits: [opening] }))).toBe('READ-1')
+    expect(checkReplay({ calls, commits: [sessionCommit(1), commit(1, 1, 2)] }).kind).toBe('Consistent')
+    expect(clauseOrKind(checkReplay({ calls, commits: [sessionCommit(1)] }))).toBe('READ-1')
   })
 })
 
 describe('session checkers', () => {
   it('reject an ephemeral node that outlives its session', () => {
-    const close = ok(1n, 2, { op: 'closeSession' }, [1, 2], 4, { error: 'OK' })
-    const before = ok(2n, 1, exists('/e'), [1, 2], 3, stat('/e', 3, 1n))
-    const after = ok(2n, 2, exists('/e'), [3, 4], 4, stat('/e', 3, 1n))
+    const close = ok(1, 2, { op: 'closeSession' }, [1, 2], 4, { error: 'OK' })
+    const before = ok(2, 1, exists('/e'), [1, 2], 3, unchanged(3, 1n))
+    const after = ok(2, 2, exists('/e'), [3, 4], 4, unchanged(3, 1n))
     expect(checkEphemerals({ calls: [close, before] }).kind).toBe('Consistent')
-    expect(clauseOf(checkEphemerals({ calls: [close, after] }))).toBe('SESS-1')
-    const expiry: Commit = { ...commit(4, 0), internal: { op: 'closeSession' } }
-    expect(clauseOf(checkEphemerals({ calls: [after], commits: [expiry] }))).toBe('SESS-1')
+    expect(clauseOrKind(checkEphemerals({ calls: [close, after] }))).toBe('SESS-1')
+    const expiry: Commit = { ...commit(1, 0, 4), internal: { op: 'closeSession' } }
+    expect(clauseOrKind(checkEphemerals({ calls: [after], commits: [expiry] }))).toBe('SESS-1')
   })
 })
 
@@ -171,7 +143,7 @@ describe('all checkers', () => {
         const isRead = operation.op === 'exists'
         if (!isRead) counter += 1
         const result = service.execute(BigInt(step.session), operation, zxid(1, counter))
-        calls.push(ok(BigInt(step.session), index + 1, operation, [2 * index + 1, 2 * index + 2], counter, result))
+        calls.push(ok(step.session, index + 1, operation, [2 * index + 1, 2 * index + 2], counter, result))
       }
       return { calls }
     })
