@@ -1,14 +1,13 @@
-// Unit tests for the simulator's random number generator, clock, disk and network.
+// Unit tests for the simulator's random number generator, clock and disk.
 import { describe, expect, it } from 'vitest'
 import { makeClock } from '../../../simulation/world/clock.js'
 import type { Damage } from '../../../simulation/world/disks/disk.js'
 import { makeDisk } from '../../../simulation/world/disks/disk.js'
-import * as Networks from '../../../simulation/world/network/network.js'
 import { makeRandom } from '../../../simulation/world/random.js'
 import type { Loss } from '../../../src/core/effect.js'
 import * as Sequences from '../../../src/core/sequence.js'
 import { show, zxid } from '../../../src/core/zxid.js'
-import { append, database, showEvent } from './fixtures.js'
+import { append, database } from './fixtures.js'
 
 describe('random', () => {
   it('produces a sequence that depends only on the seed', () => {
@@ -45,14 +44,14 @@ describe('clock', () => {
     expect(clock.nowMs()).toBe(6)
   })
 
-  it('runs 1,000 randomly scheduled events in time order', () => {
+  it('runs 1,000 randomly scheduled events in time order, and simultaneous ones as scheduled', () => {
     const clock = makeClock()
     const random = makeRandom(5)
-    const times: number[] = []
-    for (let count = 0; count < 1000; count += 1) clock.schedule(random.below(100), () => times.push(clock.nowMs()))
-    while (clock.runNext(100)) continue
-    expect(times).toEqual([...times].sort((first, second) => first - second))
-    expect(times).toHaveLength(1000)
+    const scheduled = Array.from({ length: 1000 }, (_, id) => ({ id, atMs: random.below(100) }))
+    const done: typeof scheduled = []
+    for (const { id, atMs } of scheduled) clock.schedule(atMs, () => done.push({ id, atMs: clock.nowMs() }))
+    while (clock.nextEventMs() !== undefined) clock.runNext(100)
+    expect(done).toEqual(scheduled.toSorted((first, second) => first.atMs - second.atMs))
   })
 })
 
@@ -142,94 +141,5 @@ describe('disk', () => {
     if (isRewritten) disk.rewriteTail()
     disk.losePower()
     expect(zxids(disk)).toEqual(kept)
-  })
-})
-
-describe('network', () => {
-  const open = () => {
-    const clock = makeClock()
-    const got: string[] = []
-    const down = new Set<number>()
-    const network = Networks.makeNetwork({
-      nowMs: clock.nowMs,
-      schedule: clock.schedule,
-      random: makeRandom(1),
-      isUp: (server) => !down.has(server),
-      receive: (server, event) => got.push(`${server} ${showEvent(event)}`),
-    })
-    const pass = (ms: number): void => {
-      const untilMs = clock.nowMs() + ms
-      while (clock.runNext(untilMs)) continue
-    }
-    return { network, got, down, pass }
-  }
-  const numbered = (epoch: number) => ({ type: 'NEWLEADER', epoch }) as const
-
-  it('reports an incoming connection on its first packet and preserves packet order', () => {
-    const { network, got, pass } = open()
-    Networks.dial(network, 1, 2)
-    pass(20)
-    expect(got).toEqual(['1 Connected'])
-    for (let count = 1; count <= 9; count += 1) Networks.send(network, 1, 2, 'leader', numbered(count))
-    pass(50)
-    expect(got.slice(1)).toEqual(['2 Connected', ...[1, 2, 3, 4, 5, 6, 7, 8, 9].map((count) => `2 ${count}`)])
-    Networks.send(network, 2, 1, 'learner', numbered(10))
-    pass(20)
-    expect(got[got.length - 1]).toBe('1 10')
-  })
-
-  it('buffers packets while a link is blocked', () => {
-    const { network, got, pass } = open()
-    Networks.dial(network, 1, 2)
-    pass(20)
-    Networks.send(network, 1, 2, 'leader', numbered(1))
-    pass(20)
-    network.links.cut(1, 2)
-    Networks.send(network, 1, 2, 'leader', numbered(2))
-    Networks.send(network, 1, 2, 'leader', numbered(3))
-    Networks.send(network, 2, 1, 'learner', numbered(4))
-    pass(50)
-    expect(got.slice(3)).toEqual(['1 4'])
-    Networks.healAll(network)
-    Networks.send(network, 1, 2, 'leader', numbered(5))
-    pass(50)
-    expect(got.slice(4)).toEqual(['2 2', '2 3', '2 5'])
-  })
-
-  it('delivers packets sent before a close, then notifies only the remote end', () => {
-    const { network, got, pass } = open()
-    Networks.dial(network, 1, 2)
-    pass(20)
-    Networks.send(network, 1, 2, 'leader', numbered(1))
-    Networks.close(network, 1, 2, 'leader')
-    Networks.send(network, 1, 2, 'leader', numbered(2))
-    pass(50)
-    expect(got).toEqual(['1 Connected', '2 Connected', '2 1', '2 Disconnected'])
-  })
-
-  it('drops in-flight packets on reset and fails to connect to a stopped server', () => {
-    const { network, got, down, pass } = open()
-    Networks.dial(network, 1, 2)
-    pass(20)
-    Networks.send(network, 1, 2, 'leader', numbered(1))
-    Networks.reset(network, 1, 2)
-    pass(50)
-    expect(got).toEqual(['1 Connected', '1 Disconnected'])
-    down.add(2)
-    Networks.dial(network, 1, 2)
-    pass(50)
-    expect(got.slice(2)).toEqual(['1 Disconnected'])
-  })
-
-  it('closes the connections of a crashed process', () => {
-    const { network, got, pass } = open()
-    Networks.dial(network, 1, 2)
-    Networks.dial(network, 2, 3)
-    pass(20)
-    Networks.send(network, 1, 2, 'leader', numbered(1))
-    pass(20)
-    Networks.disconnectAll(network, 2)
-    pass(20)
-    expect(got.slice(4)).toEqual(['1 Disconnected'])
   })
 })

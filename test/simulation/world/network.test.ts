@@ -1,4 +1,4 @@
-// Tests faults of the simulated network: blocked ports, slow links, half-open connections and partial delivery.
+// Tests the simulated network and its faults: blocked ports, slow links, half-open connections and partial delivery.
 import { describe, expect, it } from 'vitest'
 import { makeClock } from '../../../simulation/world/clock.js'
 import { makeCodec } from '../../../simulation/world/network/codec.js'
@@ -11,14 +11,15 @@ import { showEvent } from './fixtures.js'
 
 interface Bench {
   readonly network: Network
-  readonly got: readonly string[]
+  readonly down: Set<number>
+  readonly got: string[]
   readonly found: readonly string[]
   readonly nowMs: () => number
   readonly pass: (ms: number) => void
 }
 
-/** Creates a network in which server 1 has connected to server 2 and sent FOLLOWERINFO. */
-const open = (seed = 1, hasCodec = false): Bench => {
+const unconnected = (seed = 1, hasCodec = false): Bench => {
+  const down = new Set<number>()
   const clock = makeClock()
   const got: string[] = []
   const found: string[] = []
@@ -26,7 +27,7 @@ const open = (seed = 1, hasCodec = false): Bench => {
     nowMs: clock.nowMs,
     schedule: clock.schedule,
     random: makeRandom(seed),
-    isUp: () => true,
+    isUp: (server) => !down.has(server),
     receive: (server, event) => got.push(`${server} ${showEvent(event)}`),
     codec: hasCodec ? makeCodec((clause) => found.push(clause)) : undefined,
   })
@@ -34,12 +35,19 @@ const open = (seed = 1, hasCodec = false): Bench => {
     const untilMs = clock.nowMs() + ms
     while (clock.runNext(untilMs)) continue
   }
+  return { network, down, got, found, nowMs: clock.nowMs, pass }
+}
+
+/** Creates a network in which server 1 has connected to server 2 and sent FOLLOWERINFO. */
+const open = (seed = 1, hasCodec = false): Bench => {
+  const bench = unconnected(seed, hasCodec)
+  const { network, got, pass } = bench
   Networks.dial(network, 1, 2)
   pass(50)
   Networks.send(network, 1, 2, 'leader', hello)
   pass(50)
   got.length = 0
-  return { network, got, found, nowMs: clock.nowMs, pass }
+  return bench
 }
 
 const hello: Packet = { type: 'FOLLOWERINFO', role: 'participant', acceptedEpoch: 0, configurationVersion: ZERO }
@@ -126,5 +134,75 @@ describe('the simulated network', () => {
       lengths.add(arrived.length)
     }
     expect(lengths.size).toBeGreaterThan(3)
+  })
+})
+
+describe('a connection', () => {
+  it('reports an incoming connection on its first packet and preserves packet order', () => {
+    const { network, got, pass } = unconnected()
+    Networks.dial(network, 1, 2)
+    pass(20)
+    expect(got).toEqual(['1 Connected'])
+    for (let count = 1; count <= 9; count += 1) Networks.send(network, 1, 2, 'leader', numbered(count))
+    pass(50)
+    expect(got.slice(1)).toEqual(['2 Connected', ...[1, 2, 3, 4, 5, 6, 7, 8, 9].map((count) => `2 ${count}`)])
+    Networks.send(network, 2, 1, 'learner', numbered(10))
+    pass(20)
+    expect(got[got.length - 1]).toBe('1 10')
+  })
+
+  it('buffers packets while a link is blocked', () => {
+    const { network, got, pass } = unconnected()
+    Networks.dial(network, 1, 2)
+    pass(20)
+    Networks.send(network, 1, 2, 'leader', numbered(1))
+    pass(20)
+    network.links.cut(1, 2)
+    Networks.send(network, 1, 2, 'leader', numbered(2))
+    Networks.send(network, 1, 2, 'leader', numbered(3))
+    Networks.send(network, 2, 1, 'learner', numbered(4))
+    pass(50)
+    expect(got.slice(3)).toEqual(['1 4'])
+    Networks.healAll(network)
+    Networks.send(network, 1, 2, 'leader', numbered(5))
+    pass(50)
+    expect(got.slice(4)).toEqual(['2 2', '2 3', '2 5'])
+  })
+
+  it('delivers packets sent before a close, then notifies only the remote end', () => {
+    const { network, got, pass } = unconnected()
+    Networks.dial(network, 1, 2)
+    pass(20)
+    Networks.send(network, 1, 2, 'leader', numbered(1))
+    Networks.close(network, 1, 2, 'leader')
+    Networks.send(network, 1, 2, 'leader', numbered(2))
+    pass(50)
+    expect(got).toEqual(['1 Connected', '2 Connected', '2 1', '2 Disconnected'])
+  })
+
+  it('drops in-flight packets on reset and fails to connect to a stopped server', () => {
+    const { network, got, down, pass } = unconnected()
+    Networks.dial(network, 1, 2)
+    pass(20)
+    Networks.send(network, 1, 2, 'leader', numbered(1))
+    Networks.reset(network, 1, 2)
+    pass(50)
+    expect(got).toEqual(['1 Connected', '1 Disconnected'])
+    down.add(2)
+    Networks.dial(network, 1, 2)
+    pass(50)
+    expect(got.slice(2)).toEqual(['1 Disconnected'])
+  })
+
+  it('closes the connections of a crashed process', () => {
+    const { network, got, pass } = unconnected()
+    Networks.dial(network, 1, 2)
+    Networks.dial(network, 2, 3)
+    pass(20)
+    Networks.send(network, 1, 2, 'leader', numbered(1))
+    pass(20)
+    Networks.disconnectAll(network, 2)
+    pass(20)
+    expect(got.slice(4)).toEqual(['1 Disconnected'])
   })
 })
