@@ -9,7 +9,7 @@ import { describe, expect, it } from 'vitest'
 import { connect } from '../support/client.js'
 import type { Ensemble } from '../support/ensemble.js'
 import { makeEnsemble } from '../support/ensemble.js'
-import { sendRaw } from '../support/raw.js'
+import { bytesOf, connectRequest, sendRaw } from '../support/raw.js'
 import type { ServerProcess } from '../support/server-process.js'
 import { expectEqualTrees } from '../support/trees.js'
 import { untilTrue, within } from '../support/wait.js'
@@ -108,15 +108,7 @@ const int = (value: number): Buffer => {
 const lengthPrefix = (length: number): Buffer => int(length)
 
 /** A connect request with protocol version 0, zxid 0, a 10 s timeout, session 0 and a password of 16 zero bytes. */
-const CONNECT_REQUEST = Buffer.concat([
-  int(44),
-  int(0),
-  Buffer.alloc(8),
-  int(10_000),
-  Buffer.alloc(8),
-  int(16),
-  Buffer.alloc(16),
-])
+const CONNECT_REQUEST = Buffer.from(bytesOf([connectRequest({ readOnly: undefined })]))
 
 const CONNECT_RESPONSE_BYTES = 40
 const ERROR_REPLY_BYTES = 20

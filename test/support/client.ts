@@ -117,13 +117,12 @@ export class Client {
     await promise<unknown>((done) => this.client.remove(path, version, (error) => done(error, undefined)))
   }
 
-  get(path: string, watcher?: Watcher): Promise<Node> {
-    return promise((done) =>
-      this.client.getData(path, watcher, (error, data, stat) =>
-        // The library returns undefined for null data.
-        error ? done(error, EMPTY_NODE) : done(error, { data, stat: statOf(stat) }),
-      ),
+  async get(path: string, watcher?: Watcher): Promise<Node> {
+    // The library returns undefined for null data.
+    const [data, raw] = await promise<readonly [Buffer | undefined, Raw]>((done) =>
+      this.client.getData(path, watcher, (error, ...result) => done(error, result)),
     )
+    return { data, stat: statOf(raw) }
   }
 
   async text(path: string): Promise<string> {
@@ -179,23 +178,6 @@ export class Client {
 
 /** Returns the library's name for an error, such as NO_NODE. */
 export const nameOf = (error: unknown): string => (error instanceof Error ? error.name : String(error))
-
-const EMPTY_NODE: Node = {
-  data: undefined,
-  stat: {
-    czxid: '',
-    mzxid: '',
-    pzxid: '',
-    ctime: '',
-    mtime: '',
-    version: 0,
-    cversion: 0,
-    aversion: 0,
-    ephemeralOwner: '',
-    dataLength: 0,
-    numChildren: 0,
-  },
-}
 
 const promise = <A>(run: (done: (error: Failure, value: A) => void) => void): Promise<A> =>
   new Promise((resolve, reject) =>

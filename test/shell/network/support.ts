@@ -11,6 +11,7 @@ import { tagged } from '../../support/messages.js'
 import type { EndingLog } from '../../../src/shell/runtime/endings.js'
 import { type Ending, lineOf } from '../../../src/server/reason.js'
 import { value } from '../../support/decoded.js'
+import { ZERO_STAT } from '../../../src/service/stat.js'
 
 /** An asynchronous FIFO queue. */
 export class Mailbox<A> {
@@ -74,6 +75,14 @@ export const closed = (socket: Duplex): Promise<string> =>
     if (socket.destroyed) resolve('')
   })
 
+/** Sends the bytes on a new connection, and returns the response once the server has closed it. */
+export const exchange = async (port: number, bytes: string | Uint8Array): Promise<string> => {
+  const socket = await open(port)
+  const response = closed(socket)
+  socket.write(bytes)
+  return response
+}
+
 export const hex = (text: string): Uint8Array => Buffer.from(text.replaceAll(' ', ''), 'hex')
 
 /** Prefixes the payload with its length. */
@@ -93,15 +102,10 @@ export const replyOf = (data: Uint8Array): Reply => ({
     op: 'getData',
     data,
     stat: {
+      ...ZERO_STAT,
       czxid: zxid(1, 1),
       mzxid: zxid(1, 1),
       pzxid: zxid(1, 1),
-      ctimeMs: 0,
-      mtimeMs: 0,
-      version: 0,
-      cversion: 0,
-      aversion: 0,
-      ephemeralOwner: 0n,
       dataLength: data.length,
       childCount: 0,
     },

@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { exitCode } from '../../../src/configuration/limits.js'
 import { encodeHandshake } from '../../../src/wire/election.js'
-import { closed, frame, hex, open } from '../network/support.js'
+import { closed, exchange, frame, hex, open } from '../network/support.js'
 import { OPEN } from '../../../src/service/acl.js'
 import { RawConnection } from '../../support/raw.js'
 import { startTestServer, type TestServer, withObserver } from './support.js'
@@ -29,12 +29,7 @@ afterEach(() => server.dispose())
 
 const portOf = (name: keyof TestServer['ports']): number => server.ports[name] ?? 0
 
-const sendCommand = async (word: string): Promise<string> => {
-  const socket = await open(portOf('client'))
-  const response = closed(socket)
-  socket.write(word)
-  return response
-}
+const sendCommand = (word: string): Promise<string> => exchange(portOf('client'), word)
 
 const expectServing = async (): Promise<void> => {
   const client = await connectClient(portOf('client'))
@@ -229,17 +224,11 @@ describe('leaderServes=no', () => {
     const leader = await startTestServer({ leaderServes: false })
     try {
       const { client = 0 } = leader.ports
-      const exchange = async (bytes: string | Uint8Array): Promise<string> => {
-        const socket = await open(client)
-        const response = closed(socket)
-        socket.write(bytes)
-        return response
-      }
-      expect(await exchange('srvr')).toBe(ZOOKEEPER_NOT_SERVING)
-      expect(await exchange('isro')).toBe('null')
-      expect(await exchange('ruok')).toBe('imok')
+      expect(await exchange(client, 'srvr')).toBe(ZOOKEEPER_NOT_SERVING)
+      expect(await exchange(client, 'isro')).toBe('null')
+      expect(await exchange(client, 'ruok')).toBe('imok')
       const hello = '00000000 0000000000000000 00001388 0000000000000000 00000010 00000000000000000000000000000000 00'
-      expect(await exchange(frame(hex(hello)))).toBe('')
+      expect(await exchange(client, frame(hex(hello)))).toBe('')
       expect(leader.warnings.waiting.filter((line) => eventLine('client.closed').test(line))).toEqual([])
     } finally {
       await leader.dispose()

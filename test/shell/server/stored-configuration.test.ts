@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
 import { ZERO, zxid } from '../../../src/core/zxid.js'
 import { warnAboutAddresses, warnAboutClientAddresses, warnIfOutdated } from '../../../src/shell/server/membership.js'
-import { closed, open } from '../network/support.js'
+import { exchange } from '../network/support.js'
 import { configurationIn, startTestServer, type TestServer } from './support.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 import { eventLine } from '../../support/messages.js'
@@ -45,12 +45,7 @@ afterEach(async () => {
   server = undefined
 })
 
-const sendCommand = async (word: string): Promise<string> => {
-  const socket = await open(server?.ports.client ?? 0)
-  const response = closed(socket)
-  socket.write(word)
-  return response
-}
+const sendCommand = (word: string): Promise<string> => exchange(server?.ports.client ?? 0, word)
 
 describe('a server with a committed configuration', () => {
   it('uses and reports that configuration instead of zoo.cfg', async () => {
