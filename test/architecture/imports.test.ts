@@ -27,6 +27,10 @@ const CLEAN: Readonly<Record<string, string>> = {
   'model/service.ts': "import { b } from '../src/service/tree.js'\nexport const i = b\n",
   'model/consistency/order.ts': 'export const j = 1\n',
   'simulation/world/net.ts': "import { d } from '../../src/wire/jute.js'\nexport const k = d\n",
+  // A folder and its subfolders may import each other.
+  'simulation/world/world.ts': "import './net/a.js'\nexport {}\n",
+  'simulation/world/net/a.ts': "import '../clock.js'\nexport {}\n",
+  'simulation/world/clock.ts': 'export {}\n',
   'proofs/proof.ts': "import '../spec/zab.js'\nexport {}\n",
   'simulation/museum.ts': "import '../proofs/proof.js'\nimport { k } from './world/net.js'\nexport const l = k\n",
   'simulation/host/simulated-time.ts': "import 'node:timers'\nexport {}\n",
@@ -151,12 +155,5 @@ describe('import rules', () => {
     expect(text).toContain(`no-folder-cycles: ${clocks} → ${net} → ${disks} → ${clocks}`)
     expect(text).toContain('simulation/world/net/a.ts → simulation/world/disks/b.ts')
     expect(status).toBe(1)
-  })
-
-  it('allow imports in both directions between a folder and its subfolders', () => {
-    write('simulation/world/world.ts', "import './net/a.js'\nexport {}\n")
-    write('simulation/world/net/a.ts', "import '../clock.js'\nexport {}\n")
-    write('simulation/world/clock.ts', 'export {}\n')
-    expect(check(tree)).toMatchObject({ status: 0 })
   })
 })
