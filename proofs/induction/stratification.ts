@@ -11,6 +11,7 @@ import { freeVariables } from '../../spec/logic/substitute.js'
 import type { System } from '../../spec/logic/system.js'
 import type { Obligation } from './obligations.js'
 import { negatedGoal } from './obligations.js'
+import { childrenOf } from '../../spec/logic/occurrences.js'
 
 /** An edge between two sorts. `because` names the function or the existential variable that adds it. */
 export interface Edge {
@@ -47,37 +48,17 @@ const edgesOfSymbol = (symbol: SymbolOf): readonly Edge[] =>
  * Returns an edge A → B for each "there is a b in B" that mentions the variable of an enclosing "for all a in A".
  * `isAsserted` is false under an odd number of negations, where the two quantifiers swap meanings.
  */
-const edgesIn = (formula: Formula, isAsserted: boolean, universal: readonly Variable[]): readonly Edge[] => {
-  switch (formula.kind) {
-    case 'True':
-    case 'False':
-      return []
-    case 'Holds':
-      return formula.arguments.flatMap((term) => edgesInTerm(term, universal))
-    case 'Equal':
-      return [...edgesInTerm(formula.left, universal), ...edgesInTerm(formula.right, universal)]
-    case 'Not':
-      return edgesIn(formula.body, !isAsserted, universal)
-    case 'And':
-    case 'Or':
-      return formula.parts.flatMap((part) => edgesIn(part, isAsserted, universal))
-    case 'Implies':
-      return [
-        ...edgesIn(formula.premise, !isAsserted, universal),
-        ...edgesIn(formula.conclusion, isAsserted, universal),
-      ]
-    case 'Iff':
-      return [formula.left, formula.right].flatMap((side) => [
-        ...edgesIn(side, true, universal),
-        ...edgesIn(side, false, universal),
-      ])
-    case 'ForAll':
-    case 'Exists':
-      // An asserted "for all" and a negated "there is" are universal. The other two cases are existential.
-      return (formula.kind === 'ForAll') === isAsserted
-        ? edgesIn(formula.body, isAsserted, [...universal, ...formula.variables])
-        : [...skolemEdges(formula, universal), ...edgesIn(formula.body, isAsserted, universal)]
-  }
+const edgesIn = (whole: Formula | Term, isAsserted: boolean, universal: readonly Variable[]): readonly Edge[] => {
+  if (whole.kind === 'ForAll' || whole.kind === 'Exists')
+    // An asserted "for all" and a negated "there is" are universal. The other two cases are existential.
+    return (whole.kind === 'ForAll') === isAsserted
+      ? edgesIn(whole.body, isAsserted, [...universal, ...whole.variables])
+      : [...skolemEdges(whole, universal), ...edgesIn(whole.body, isAsserted, universal)]
+  return childrenOf(whole).flatMap(([part, polarity]) => {
+    // A side of ↔ and the condition of an if-then-else count both as asserted and as negated.
+    if (polarity === 'Either') return [...edgesIn(part, true, universal), ...edgesIn(part, false, universal)]
+    return edgesIn(part, polarity === 'True' ? isAsserted : !isAsserted, universal)
+  })
 }
 
 /**
@@ -94,21 +75,4 @@ const skolemEdges = (
       .filter((variable) => free.has(variable.name))
       .map((variable) => ({ from: variable.sort, to: sort, because: name })),
   )
-}
-
-/** Returns the edges from if-then-else conditions. A condition counts both as asserted and as negated. */
-const edgesInTerm = (term: Term, universal: readonly Variable[]): readonly Edge[] => {
-  switch (term.kind) {
-    case 'Variable':
-      return []
-    case 'Application':
-      return term.arguments.flatMap((argument) => edgesInTerm(argument, universal))
-    case 'Conditional':
-      return [
-        ...edgesIn(term.condition, true, universal),
-        ...edgesIn(term.condition, false, universal),
-        ...edgesInTerm(term.whenTrue, universal),
-        ...edgesInTerm(term.whenFalse, universal),
-      ]
-  }
 }

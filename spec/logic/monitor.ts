@@ -20,7 +20,7 @@ import { domainsIn, occurrencesIn } from './occurrences.js'
 import { showFormula } from './smt-lib.js'
 import type { Change, Structure } from './structure.js'
 import { vocabularyOf } from './structure.js'
-import { variablesOf } from './substitute.js'
+import { freeVariables } from './substitute.js'
 import type { Statement, System } from './system.js'
 
 /** A statement and an assignment that falsifies it. */
@@ -184,7 +184,7 @@ const specForTuple = (failure: Failure, { symbol, arguments: terms, inner }: Occ
     tuple,
     where: terms.flatMap((term, position) => {
       const element = tuple[position]
-      return element === undefined || [...variablesOf(term)].some((name) => inner.has(name))
+      return element === undefined || [...freeVariables(term)].some((name) => inner.has(name))
         ? []
         : [equal(term, element)]
     }),

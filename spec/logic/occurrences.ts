@@ -22,109 +22,82 @@ export interface Domain {
   readonly isExistential: boolean
 }
 
-/** Returns every occurrence of a relation or function symbol in the formula. */
-export const occurrencesIn = (formula: Formula): readonly Occurrence[] => inFormula(formula, 'True', new Set())
+/** An immediate part of a formula or term, and its polarity if the whole has the polarity `True`. */
+type Child = readonly [part: Formula | Term, polarity: Polarity]
 
-/** Returns the domain of every quantified variable in the formula. */
-export const domainsIn = (formula: Formula): readonly Domain[] => domains(formula, 'True')
-
-const opposite = (polarity: Polarity): Polarity =>
-  polarity === 'Either' ? 'Either' : polarity === 'True' ? 'False' : 'True'
-
-/**
- * Collects the occurrences in a subformula that has this polarity. Negations and premises invert the polarity. `inner`
- * holds the variables of the enclosing quantifiers.
- */
-const inFormula = (formula: Formula, polarity: Polarity, inner: ReadonlySet<string>): readonly Occurrence[] => {
-  switch (formula.kind) {
+/** Returns the immediate parts. Negations and premises invert the polarity, and ↔ and conditions need both values. */
+export const childrenOf = (whole: Formula | Term): readonly Child[] => {
+  switch (whole.kind) {
     case 'True':
     case 'False':
+    case 'Variable':
       return []
     case 'Holds':
-      return [
-        { symbol: formula.symbol, arguments: formula.arguments, polarity, inner },
-        ...formula.arguments.flatMap((term) => inTerm(term, inner)),
-      ]
+    case 'Application':
+      return whole.arguments.map((term) => [term, 'True'])
     case 'Equal':
-      return [formula.left, formula.right].flatMap((term) => inTerm(term, inner))
+      return [whole.left, whole.right].map((term) => [term, 'True'])
     case 'Not':
-      return inFormula(formula.body, opposite(polarity), inner)
+      return [[whole.body, 'False']]
     case 'And':
     case 'Or':
-      return formula.parts.flatMap((part) => inFormula(part, polarity, inner))
+      return whole.parts.map((part) => [part, 'True'])
     case 'Implies':
       return [
-        ...inFormula(formula.premise, opposite(polarity), inner),
-        ...inFormula(formula.conclusion, polarity, inner),
+        [whole.premise, 'False'],
+        [whole.conclusion, 'True'],
       ]
     case 'Iff':
-      return [formula.left, formula.right].flatMap((side) => inFormula(side, 'Either', inner))
+      return [whole.left, whole.right].map((side) => [side, 'Either'])
     case 'ForAll':
     case 'Exists':
-      return inFormula(formula.body, polarity, new Set([...inner, ...formula.variables.map(({ name }) => name)]))
-  }
-}
-
-/**
- * Collects the occurrences in a term. All have the polarity `Either`, because any change can alter the term's value.
- */
-const inTerm = (term: Term, inner: ReadonlySet<string>): readonly Occurrence[] => {
-  switch (term.kind) {
-    case 'Variable':
-      return []
-    case 'Application':
-      return [
-        { symbol: term.symbol, arguments: term.arguments, polarity: 'Either', inner },
-        ...term.arguments.flatMap((argument) => inTerm(argument, inner)),
-      ]
+      return [[whole.body, 'True']]
     case 'Conditional':
       return [
-        ...inFormula(term.condition, 'Either', inner),
-        ...[term.whenTrue, term.whenFalse].flatMap((branch) => inTerm(branch, inner)),
+        [whole.condition, 'Either'],
+        [whole.whenTrue, 'True'],
+        [whole.whenFalse, 'True'],
       ]
   }
 }
 
-/**
- * Collects the sort of each quantified variable in a subformula that has this polarity, and whether it acts as an ∃.
- */
-const domains = (formula: Formula, polarity: Polarity): readonly Domain[] => {
-  switch (formula.kind) {
-    case 'True':
-    case 'False':
-      return []
-    case 'Holds':
-      return formula.arguments.flatMap(domainsInTerm)
-    case 'Equal':
-      return [formula.left, formula.right].flatMap(domainsInTerm)
-    case 'Not':
-      return domains(formula.body, opposite(polarity))
-    case 'And':
-    case 'Or':
-      return formula.parts.flatMap((part) => domains(part, polarity))
-    case 'Implies':
-      return [...domains(formula.premise, opposite(polarity)), ...domains(formula.conclusion, polarity)]
-    case 'Iff':
-      return [formula.left, formula.right].flatMap((side) => domains(side, 'Either'))
-    case 'ForAll':
-    case 'Exists': {
-      // A negated ∀ acts as an ∃, and a negated ∃ acts as a ∀.
-      const isExistential = polarity === 'Either' || (polarity === 'True') === (formula.kind === 'Exists')
-      return [...formula.variables.map(({ sort }) => ({ sort, isExistential })), ...domains(formula.body, polarity)]
-    }
-  }
+/** Returns the names of the variables that a quantifier binds, and none for another formula or term. */
+export const boundBy = (part: Formula | Term): readonly string[] =>
+  part.kind === 'ForAll' || part.kind === 'Exists' ? part.variables.map(({ name }) => name) : []
+
+/** Returns every occurrence of a relation or function symbol in the formula. */
+export const occurrencesIn = (formula: Formula): readonly Occurrence[] =>
+  placesIn(formula, 'True', []).flatMap(({ part, polarity, bound }): readonly Occurrence[] => {
+    if (part.kind !== 'Holds' && part.kind !== 'Application') return []
+    // Any change of a function can alter the term's value.
+    const own = part.kind === 'Application' ? 'Either' : polarity
+    return [{ symbol: part.symbol, arguments: part.arguments, polarity: own, inner: new Set(bound) }]
+  })
+
+/** Returns the domain of every quantified variable in the formula. */
+export const domainsIn = (formula: Formula): readonly Domain[] =>
+  placesIn(formula, 'True', []).flatMap(({ part, polarity }) => {
+    if (part.kind !== 'ForAll' && part.kind !== 'Exists') return []
+    // A negated ∀ acts as an ∃, and a negated ∃ acts as a ∀.
+    const isExistential = polarity === 'Either' || (polarity === 'True') === (part.kind === 'Exists')
+    return part.variables.map(({ sort }) => ({ sort, isExistential }))
+  })
+
+interface Place {
+  readonly part: Formula | Term
+  readonly polarity: Polarity
+  /** The variables of the enclosing quantifiers. */
+  readonly bound: readonly string[]
 }
 
-/**
- * Collects the sorts of the quantified variables in a term. Quantifiers occur only in the condition of an if-then-else.
- */
-const domainsInTerm = (term: Term): readonly Domain[] => {
-  switch (term.kind) {
-    case 'Variable':
-      return []
-    case 'Application':
-      return term.arguments.flatMap(domainsInTerm)
-    case 'Conditional':
-      return [...domains(term.condition, 'Either'), ...[term.whenTrue, term.whenFalse].flatMap(domainsInTerm)]
-  }
+/** Lists a part that has this polarity, and then all formulas and terms within it. */
+const placesIn = (part: Formula | Term, polarity: Polarity, bound: readonly string[]): readonly Place[] => [
+  { part, polarity, bound },
+  ...childrenOf(part).flatMap(([child, own]) => placesIn(child, combine(polarity, own), [...bound, ...boundBy(part)])),
+]
+
+/** Two negations cancel each other. */
+const combine = (outer: Polarity, inner: Polarity): Polarity => {
+  if (outer === 'Either' || inner === 'Either') return 'Either'
+  return outer === inner ? 'True' : 'False'
 }

@@ -5,7 +5,7 @@
  */
 import type { Formula, Term, Variable } from './formula.js'
 import { falsehood, truth } from './formula.js'
-import { variablesOf } from './substitute.js'
+import { freeVariables } from './substitute.js'
 import type { Definition } from './system.js'
 
 export interface Pin {
@@ -18,7 +18,7 @@ export const pinsOf = ({ variables, ...definition }: Definition): readonly Pin[]
   const own = new Set(variables.map(({ name }) => name))
   const value = definition.value
   return variables.flatMap((variable): readonly Pin[] => {
-    const isIndependent = (term: Term): boolean => [...variablesOf(term)].every((name) => !own.has(name))
+    const isIndependent = (term: Term): boolean => [...freeVariables(term)].every((name) => !own.has(name))
     /** Returns whether the update keeps the old value whenever `variable` differs from `term`. */
     const changesOnlyAt = (term: Term): boolean =>
       isUnchanged(definition.symbol.name, variables, simplifyValue({ variable, term })(value))

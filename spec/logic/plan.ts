@@ -9,7 +9,7 @@
  */
 import type { Case } from './cases.js'
 import type { Formula, Term, Variable } from './formula.js'
-import { freeVariables, variablesOf } from './substitute.js'
+import { freeVariables } from './substitute.js'
 
 /**
  * One level of the search. It tries each value of `variable`, checks `tests`, and then searches the independent groups
@@ -178,9 +178,9 @@ const estimateConstraint = (
     maskOf(variables.flatMap(({ name }, index) => (names.has(name) ? [index] : [])))
   /** Returns the definition `side := term` if `side` is a search variable that does not occur in `term`. */
   const definition = (side: Term, term: Term): ConstraintEstimate['defines'] => {
-    if (side.kind !== 'Variable' || variablesOf(term).has(side.name)) return []
+    if (side.kind !== 'Variable' || freeVariables(term).has(side.name)) return []
     const variable = variables.findIndex(({ name }) => name === side.name)
-    return variable < 0 ? [] : [{ variable, term, needs: needs(variablesOf(term)) }]
+    return variable < 0 ? [] : [{ variable, term, needs: needs(freeVariables(term)) }]
   }
   return {
     constraint,

@@ -4,6 +4,7 @@
  */
 import type { Formula, Term, Variable } from './formula.js'
 import type { Definition } from './system.js'
+import { boundBy, childrenOf, occurrencesIn } from './occurrences.js'
 
 type Bindings = ReadonlyMap<string, Term>
 
@@ -28,7 +29,7 @@ export const substituteIn =
   (definition: Definition): Definition => {
     const own = new Set(definition.variables.map(({ name }) => name))
     const inner = new Map([...bindings].filter(([name]) => !own.has(name)))
-    const captured = [...union([...inner.values()].map(variablesOf))].filter((name) => own.has(name))
+    const captured = [...union([...inner.values()].map(freeVariables))].filter((name) => own.has(name))
     if (captured.length > 0)
       throw new RangeError(`substitution in ${definition.symbol.name} would capture ${captured.join(', ')}`)
     return definition.kind === 'Relation'
@@ -36,79 +37,17 @@ export const substituteIn =
       : { ...definition, value: termWith(inner, new Map())(definition.value) }
   }
 
-/** Returns the names of the free variables of a formula. */
-export const freeVariables = (formula: Formula): ReadonlySet<string> => {
-  switch (formula.kind) {
-    case 'True':
-    case 'False':
-      return new Set()
-    case 'Holds':
-      return union(formula.arguments.map(variablesOf))
-    case 'Equal':
-      return union([variablesOf(formula.left), variablesOf(formula.right)])
-    case 'Not':
-      return freeVariables(formula.body)
-    case 'And':
-    case 'Or':
-      return union(formula.parts.map(freeVariables))
-    case 'Implies':
-      return union([freeVariables(formula.premise), freeVariables(formula.conclusion)])
-    case 'Iff':
-      return union([freeVariables(formula.left), freeVariables(formula.right)])
-    case 'ForAll':
-    case 'Exists': {
-      const bound = new Set(formula.variables.map(({ name }) => name))
-      return new Set([...freeVariables(formula.body)].filter((name) => !bound.has(name)))
-    }
-  }
-}
-
-/** Returns the names of the free variables of a term. */
-export const variablesOf = (term: Term): ReadonlySet<string> => {
-  switch (term.kind) {
-    case 'Variable':
-      return new Set([term.name])
-    case 'Application':
-      return union(term.arguments.map(variablesOf))
-    case 'Conditional':
-      return union([freeVariables(term.condition), variablesOf(term.whenTrue), variablesOf(term.whenFalse)])
-  }
+/** Returns the names of the free variables of a formula or term. */
+export const freeVariables = (whole: Formula | Term): ReadonlySet<string> => {
+  if (whole.kind === 'Variable') return new Set([whole.name])
+  const bound = boundBy(whole)
+  const names = childrenOf(whole).flatMap(([part]) => [...freeVariables(part)])
+  return new Set(names.filter((name) => !bound.includes(name)))
 }
 
 /** Returns the names of the relations and functions in a formula. */
-export const symbolsOf = (formula: Formula): ReadonlySet<string> => {
-  switch (formula.kind) {
-    case 'True':
-    case 'False':
-      return new Set()
-    case 'Holds':
-      return union([new Set([formula.symbol.name]), ...formula.arguments.map(symbolsOfTerm)])
-    case 'Equal':
-      return union([symbolsOfTerm(formula.left), symbolsOfTerm(formula.right)])
-    case 'Not':
-    case 'ForAll':
-    case 'Exists':
-      return symbolsOf(formula.body)
-    case 'And':
-    case 'Or':
-      return union(formula.parts.map(symbolsOf))
-    case 'Implies':
-      return union([symbolsOf(formula.premise), symbolsOf(formula.conclusion)])
-    case 'Iff':
-      return union([symbolsOf(formula.left), symbolsOf(formula.right)])
-  }
-}
-
-const symbolsOfTerm = (term: Term): ReadonlySet<string> => {
-  switch (term.kind) {
-    case 'Variable':
-      return new Set()
-    case 'Application':
-      return union([new Set([term.symbol.name]), ...term.arguments.map(symbolsOfTerm)])
-    case 'Conditional':
-      return union([symbolsOf(term.condition), symbolsOfTerm(term.whenTrue), symbolsOfTerm(term.whenFalse)])
-  }
-}
+export const symbolsOf = (formula: Formula): ReadonlySet<string> =>
+  new Set(occurrencesIn(formula).map(({ symbol }) => symbol.name))
 
 type Definitions = ReadonlyMap<string, Definition>
 
@@ -161,7 +100,7 @@ const substituteUnderQuantifier = (formula: Quantified, bindings: Bindings, defi
   const free = freeVariables(formula)
   // The variables that the substitution brings into the body, where the quantifier could capture them.
   const incoming = union([
-    ...[...inner].filter(([name]) => free.has(name)).map(([, term]) => variablesOf(term)),
+    ...[...inner].filter(([name]) => free.has(name)).map(([, term]) => freeVariables(term)),
     ...[...definitions.values()].map(parametersOf),
   ])
   const taken = union([incoming, bound, freeVariables(formula.body)])
@@ -180,8 +119,7 @@ const substituteUnderQuantifier = (formula: Quantified, bindings: Bindings, defi
 /** Returns the free variables of a definition's value, excluding those that the definition binds. */
 const parametersOf = (definition: Definition): ReadonlySet<string> => {
   const own = new Set(definition.variables.map(({ name }) => name))
-  const all = definition.kind === 'Relation' ? freeVariables(definition.value) : variablesOf(definition.value)
-  return new Set([...all].filter((name) => !own.has(name)))
+  return new Set([...freeVariables(definition.value)].filter((name) => !own.has(name)))
 }
 
 const freshName = (name: string, taken: ReadonlySet<string>): string =>
