@@ -23,8 +23,6 @@ export interface Block {
   readonly digests: number
   /** True if every record has a digest. */
   readonly hasDigests: boolean
-  /** The file that contains the first record. */
-  readonly file: string
 }
 
 /** A range of zxid counters in one epoch for which two servers may have different transactions. */
@@ -54,7 +52,7 @@ export const contentOf = ({ bytes, digest, record }: Transaction): Uint8Array =>
 
 export interface ContentsReader {
   /** Adds a record. Records must arrive in log order, without duplicates. */
-  readonly add: (zxid: Zxid, transaction: Transaction, file: string) => void
+  readonly add: (zxid: Zxid, transaction: Transaction) => void
   readonly end: () => readonly Block[]
 }
 
@@ -65,17 +63,17 @@ export const readContents = (): ContentsReader => {
    * Returns the last block if the zxid continues it, or else a new block. Blocks start at multiples of `BLOCK_RECORDS`,
    * so that they line up between servers.
    */
-  const openBlock = ({ epoch, counter }: Zxid, file: string) => {
+  const openBlock = ({ epoch, counter }: Zxid) => {
     const block = blocks.at(-1)
     if (block?.epoch === epoch && block.last === counter - 1 && counter % BLOCK_RECORDS !== 0) return block
     // Adler-32 starts at 1, and CRC-32 at 0.
-    const fresh = { epoch, first: counter, last: counter, crc: 0, adler: 1, digests: 0, hasDigests: true, file }
+    const fresh = { epoch, first: counter, last: counter, crc: 0, adler: 1, digests: 0, hasDigests: true }
     blocks.push(fresh)
     return fresh
   }
   return {
-    add: (zxid, transaction, file) => {
-      const block = openBlock(zxid, file)
+    add: (zxid, transaction) => {
+      const block = openBlock(zxid)
       const content = contentOf(transaction)
       block.last = zxid.counter
       block.crc = crc32(content, block.crc)

@@ -68,8 +68,6 @@ export interface ReplayResult {
   readonly compared: number
   /** The number of digests that do not match, but that the charset of the leader could explain. */
   readonly undecided: number
-  /** False if the log ends while the state may still be fuzzy. */
-  readonly isExact: boolean
 }
 
 /** A loaded snapshot, which may be fuzzy. */
@@ -133,7 +131,7 @@ class LogReplay implements Replay {
     const { states, wrong, compared, undecided, isExact } = this
     const name = Zxids.show(this.last)
     if (!states.has(name) && isExact) states.set(name, stateDigestOf(this.database))
-    return { states, wrong, compared, undecided, isExact }
+    return { states, wrong, compared, undecided }
   }
 
   /** Applies a record. Once the state is exact, also compares the logged digests, up to the first mismatch. */

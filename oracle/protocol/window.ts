@@ -16,8 +16,6 @@ import type { Histories } from './histories.js'
 import { checkedSymbols } from './system.js'
 
 export interface Window extends Universe {
-  /** Returns a counter that increases whenever the element is reused for another transaction. */
-  readonly generationOf: (transaction: number) => number
   /** Starts a new event and unpins all elements. */
   readonly begin: () => void
 }
@@ -45,7 +43,6 @@ export const makeWindow = (universe: Universe, histories: Histories, origin: Zxi
     propose: (zxid) => pool.insert(zxid),
     begin: () => pool.unpinAll(),
     zxidOf: (transaction) => pool.zxidOf(transaction),
-    generationOf: (transaction) => pool.generationOf(transaction),
   }
 }
 
@@ -54,7 +51,6 @@ class ElementPool {
   /** Elements in zxid order. The first is the origin, which is never evicted. */
   private readonly order = [ORIGIN_ELEMENT]
   private readonly zxids: Zxid[] = []
-  private readonly generations: number[] = [0]
   private readonly elements = new Map<string, number>()
   private readonly pinned = new Set<number>()
   private readonly rows: TransactionRows
@@ -70,10 +66,6 @@ class ElementPool {
 
   zxidOf(id: number): Zxid {
     return this.zxids[id] ?? this.origin
-  }
-
-  generationOf(id: number): number {
-    return this.generations[id] ?? 0
   }
 
   unpinAll(): void {
@@ -109,7 +101,6 @@ class ElementPool {
   /** Makes the element stand for the zxid, and names it after the zxid. */
   private bind(id: number, zxid: Zxid): void {
     const { names, vocabulary } = this.universe.structure
-    this.generations[id] = this.generationOf(id) + 1
     this.zxids[id] = zxid
     this.elements.set(keyOf(zxid), id)
     const transactionNames = names[lookUpIndex(vocabulary.sorts, 'transaction')]

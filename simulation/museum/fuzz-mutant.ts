@@ -20,8 +20,6 @@ export interface FuzzMutantOptions {
 }
 
 export interface FailingRun {
-  /** The number of schedules run, including the failing one. */
-  readonly schedules: number
   /** The id of the violated clause or property. */
   readonly clause: string
   readonly run: Run
@@ -36,7 +34,7 @@ export const fuzzMutant = (
     const worldSeed = seedOfCase(seed, count - 1)
     const commands = drawCommands(worldOf(variation, worldSeed), variation.schedule)
     const run = runChecked(variation, worldSeed, commands, checkers)
-    if (run.violation !== undefined) return { schedules: count, clause: run.violation.clause, run }
+    if (run.violation !== undefined) return { clause: run.violation.clause, run }
   }
   return undefined
 }

@@ -38,8 +38,6 @@ export interface Reader {
   readonly isVoter: (node: number) => boolean
   /** Returns the transaction with the highest zxid, or 0 if the list is empty. */
   readonly lastOf: (transactions: readonly number[]) => number
-  /** Returns the transactions that a snapshot at `zxid` contains: the history of that zxid's epoch, up to `zxid`. */
-  readonly snapshotOf: (zxid: Zxid) => readonly number[]
   /** Returns all transactions of a log that is given as `[snapshot zxid, ...entry zxids]`. */
   readonly transactionsOf: (log: readonly Zxid[]) => readonly number[]
   /** Returns the zxid of the last transaction on a disk, which may be inside the snapshot. */
@@ -93,7 +91,6 @@ export const makeReader = (universe: Universe, violated: (violation: Violation) 
     rowOf,
     lineageOf,
     lastOf,
-    snapshotOf,
     isVoter: (node) => rowOf(Symbols.member, node).length > 0,
     holds: ({ symbol }, ...ids) => holds(structure, symbol, ids),
     lastZxidOf: (relation, first) => universe.zxidOf(lastOf(rowOf(relation, first))),

@@ -198,7 +198,7 @@ const scanLogs = async (
     const { zxid, transaction } = decoded.right
     // The lineage tracks the zxids of the history. `Known` means that the record is a duplicate.
     const status = lineage.add(zxid, file, offset)
-    if (status === 'New') contents.add(zxid, transaction, file)
+    if (status === 'New') contents.add(zxid, transaction)
     if (status === 'Known') repeated += 1
     return undefined
   }

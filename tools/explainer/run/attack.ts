@@ -64,7 +64,6 @@ export const playAttack = (attack: Attack): PlayedAttack => {
       broken: violatedStatementsIn(state),
       isAbstractChecked: true,
       findings: findings.filter((finding) => finding.atMs <= atMs),
-      isNew: (finding) => finding.atMs === atMs,
       // The system has no clients or partitions.
       ...{ abstract: [], clients: [], writes: [], cuts: [] },
     }

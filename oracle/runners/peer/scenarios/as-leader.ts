@@ -79,14 +79,9 @@ export const synchronize = (
 }
 
 /** Runs the whole leader handshake, up to UPTODATE, and returns the connection. */
-export const lead = async (
-  harness: ScenarioHarness,
-  leader: ScriptedPeer,
-  epoch: number,
-  isSnapshot = false,
-): Promise<PeerConnection> => {
+export const lead = async (harness: ScenarioHarness, leader: ScriptedPeer, epoch: number): Promise<PeerConnection> => {
   const [connection, end] = await discover(harness, leader, epoch)
-  synchronize(connection, leader, end, isSnapshot)
+  synchronize(connection, leader, end)
   await connection.waitFor('ACK')
   connection.send({ type: 'UPTODATE' })
   return connection
