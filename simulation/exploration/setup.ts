@@ -7,7 +7,8 @@
  */
 import type { CoreConfig } from '../../src/core/config.js'
 import { defaultLimits, defaultTiming } from '../../src/core/config.js'
-import type { Configuration, ServerId } from '../../src/core/configuration.js'
+import type { ServerId } from '../../src/core/configuration.js'
+import { staticConfiguration } from '../../src/core/configuration.js'
 import type { Event } from '../../src/core/event.js'
 import { step } from '../../src/core/peer.js'
 import type { Rules } from '../../src/core/rules.js'
@@ -25,8 +26,9 @@ export interface Setup {
 
 export const setupOf = (bounds: Bounds, { rules, core = step }: Fault): Setup => {
   const hasElections = bounds.elections !== undefined
+  const observers = serversOf(bounds).filter((id) => id > bounds.servers)
   const shared: Omit<CoreConfig, 'self'> = {
-    ensemble: ensembleOf(bounds),
+    ensemble: staticConfiguration(votersOf(bounds), observers),
     timing: defaultTiming,
     reconfiguration: 'Disabled',
     limits: { ...defaultLimits, committedWindow: bounds.window ?? defaultLimits.committedWindow },
@@ -34,18 +36,6 @@ export const setupOf = (bounds: Bounds, { rules, core = step }: Fault): Setup =>
   }
   return { step: core, configOf: (self) => ({ ...shared, self }), hasElections }
 }
-
-const ensembleOf = (bounds: Bounds): Configuration => ({
-  version: Zxids.ZERO,
-  members: serversOf(bounds).map((id) => ({
-    id,
-    role: id <= bounds.servers ? 'participant' : 'observer',
-    host: `server-${id}`,
-    quorumPort: 2888,
-    electionPort: 3888,
-  })),
-  quorums: { kind: 'Majority', voters: votersOf(bounds) },
-})
 
 /** Replaces the guards of the election, so that one notification from `electionOf` ends it, and nothing else does. */
 const withOracle = (rules: Rules): Rules => ({

@@ -1,6 +1,7 @@
 /** Lists the probes, clauses and premise outcomes that a fuzzing campaign did not reach. */
 import type { CampaignCoverage } from './campaign.js'
 import { clauseIds } from '../../src/core/clause.js'
+import { unseen } from '../world/recording.js'
 
 /** Returns the probes that no run reached. */
 export const unreachedProbes = ({ probes }: CampaignCoverage): readonly string[] =>
@@ -12,7 +13,4 @@ export const uncitedClauses = ({ clauses }: CampaignCoverage): readonly string[]
 
 /** Returns the premise outcomes that never occurred, such as `ELEC-3.better: true`. */
 export const unseenPremiseOutcomes = ({ premises }: CampaignCoverage): readonly string[] =>
-  [...premises].flatMap(([name, seen]) => [
-    ...(seen.true === 0 ? [`${name}: true`] : []),
-    ...(seen.false === 0 ? [`${name}: false`] : []),
-  ])
+  unseen([...premises.keys()], premises)

@@ -2,6 +2,7 @@
 import type { ServerId } from '../../src/core/configuration.js'
 import { escapeText } from './markup.js'
 import type { SequenceItem } from './sequence.js'
+import { wrap } from './columns.js'
 
 /** The CSS class of a note: a server action, an injected fault, a client action or a violation. */
 export type NoteStyle = 'server' | 'fault' | 'client' | 'wrong'
@@ -125,12 +126,8 @@ const truncate = (text: string, maxChars: number): string => {
 /** Wraps text at spaces. Truncates overlong words and any text beyond `MAX_LINES`. */
 const wrapNote = (text: string, maxChars: number): readonly string[] => {
   const max = Math.floor(maxChars)
-  const lines: string[] = ['']
-  for (const word of text.split(/\s+/).map((long) => truncate(long, max))) {
-    const line = lines.at(-1) ?? ''
-    if (line !== '' && line.length + 1 + word.length > max) lines.push(word)
-    else lines[lines.length - 1] = line === '' ? word : `${line} ${word}`
-  }
+  const words = text.split(/\s+/).map((word) => truncate(word, max))
+  const lines = wrap(words.join(' '), max)
   return lines.length <= MAX_LINES
     ? lines
     : [...lines.slice(0, MAX_LINES - 1), `${lines[MAX_LINES - 1]?.slice(0, max - 1) ?? ''}…`]

@@ -2,6 +2,7 @@
 import { plainLine } from '../../../src/wire/plain-text.js'
 import type { Finding } from './findings.js'
 import type { Row, Verdict } from './verdict.js'
+import { alignColumns } from '../../../src/service/format.js'
 
 const COLUMNS = ['id', 'address', 'role', 'ready', 'zxid', 'version'] as const
 
@@ -30,13 +31,7 @@ export const showLines = (lines: readonly string[]): string =>
 
 const tableOf = (servers: readonly Row[]): readonly string[] => {
   const rows = [[...COLUMNS], ...servers.map((server) => COLUMNS.map((column) => String(server[column] ?? '?')))]
-  const widths = COLUMNS.map((_, at) => rows.reduce((width, row) => Math.max(width, row[at]?.length ?? 0), 0))
-  return rows.map((row) =>
-    row
-      .map((cell, at) => cell.padEnd(widths[at] ?? 0))
-      .join('  ')
-      .trimEnd(),
-  )
+  return alignColumns('l'.repeat(COLUMNS.length), rows)
 }
 
 const showFinding = ({ check, result, servers, text }: Finding): string =>
