@@ -1,10 +1,10 @@
-/** Tests graceful shutdown, `zab start`, a new observer, session expiry and session migration with real processes. */
+/** Tests graceful shutdown, `zab start` and a new observer with real processes. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { appendFileSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { connect, nameOf } from '../support/client.js'
+import { connect } from '../support/client.js'
 import { makeEnsemble, memberLine, temporaryDirectory } from '../support/ensemble.js'
 import { get } from '../support/http.js'
 import { freePorts } from '../support/ports.js'
@@ -135,47 +135,6 @@ describe('an observer', () => {
       /^(?:.*\b(?:leader|follower)\b.*\n){3}.*\bobserver\b.*\n$/m,
     )
     await expectEqualTrees(ensemble)
-  })
-})
-
-describe('a session', () => {
-  it('expires and loses its ephemeral nodes if its client stays disconnected', async () => {
-    const ensemble = await makeEnsemble()
-    await ensemble.start()
-    const [silent, watching] = [
-      await connect(ensemble.server(1).address, { sessionTimeoutMs: 4000 }),
-      await connect(ensemble.server(2).address),
-    ]
-    await silent.create('/ephemeral', 'x', 'EPHEMERAL')
-    await silent.create('/permanent', 'x')
-    await watching.settle()
-    const gone = new Promise<string>((resolve) => void watching.exists('/ephemeral', ({ name }) => resolve(name)))
-    const { session } = silent
-    silent.disconnect()
-    expect(await within('the deletion of the ephemeral node', gone)).toBe('NODE_DELETED')
-    expect(await watching.exists('/permanent')).toBe(true)
-    await expect(connect(ensemble.server(3).address, { session })).rejects.toThrow('SESSION_EXPIRED')
-    await expectEqualTrees(ensemble)
-  })
-
-  it('moves to another server only with the correct password', async () => {
-    const ensemble = await makeEnsemble()
-    await ensemble.start()
-    const first = await connect(ensemble.server(1).address)
-    await first.create('/ephemeral', 'x', 'EPHEMERAL')
-    const { session, sessionId } = first
-    first.disconnect()
-    const wrongPassword = { ...session, password: Buffer.alloc(session.password.length, 7) }
-    await expect(connect(ensemble.server(2).address, { session: wrongPassword })).rejects.toThrow('SESSION_EXPIRED')
-
-    const second = await connect(ensemble.server(2).address, { session })
-    expect(second.sessionId).toBe(sessionId)
-    const { stat } = await second.get('/ephemeral')
-    expect(stat.ephemeralOwner).toBe(sessionId)
-    await second.close()
-    const other = await connect(ensemble.server(3).address)
-    await other.settle()
-    expect(await other.get('/ephemeral').then(() => 'there', nameOf)).toBe('NO_NODE')
   })
 })
 

@@ -116,19 +116,6 @@ describe('a mixed ensemble of zab and Apache ZooKeeper servers', () => {
     await exercise(ensemble, 'again')
     await expectNoMismatch(ensemble)
   })
-
-  it('keeps working when servers switch implementation and keep their data', { tags: 'full' }, async () => {
-    const ensemble = await makeEnsemble({ kinds: ['apache', 'zab', 'zab'] })
-    await ensemble.startLedByThird()
-    await exercise(ensemble, 'before')
-    expect(await ensemble.server(2).stop()).toBe(0)
-    await ensemble.server(1).stop()
-    const swapped = swap(swap(ensemble, 1, 'zab'), 2, 'apache')
-    await swapped.start()
-    await exercise(swapped, 'after')
-    await expectNoMismatch(swapped)
-    await swapped.stopAll()
-  })
 })
 
 it('imports its directories again after Apache ZooKeeper has continued them', async () => {

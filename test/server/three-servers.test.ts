@@ -19,6 +19,8 @@ describe('with three servers', () => {
     const session = old.session
     if (session === undefined) throw new Error('no session')
     old.request(createEphemeral('/e'))
+    const forged = { ...session, password: new Uint8Array(16).fill(7) }
+    expect(ensemble.connect(there, { former: forged }).transcript).toEqual(['rejected'])
     const moved = ensemble.connect(there, { former: session })
     expect(moved.session?.sessionId).toBe(session.sessionId)
     expect(old.isClosed).toBe(false)

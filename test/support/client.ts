@@ -46,8 +46,6 @@ interface LibraryClient {
   connect(): void
   close(): void
   once(event: 'connected' | 'disconnected' | 'expired', listener: () => void): void
-  getSessionId(): Buffer
-  getSessionPassword(): Buffer
   create(path: string, data: Buffer | undefined, mode: number, done: (error: Failure, path: string) => void): void
   setData(path: string, data: Buffer, version: number, done: (error: Failure, stat: Raw) => void): void
   remove(path: string, version: number, done: (error: Failure) => void): void
@@ -65,14 +63,8 @@ type Mode = 'PERSISTENT' | 'PERSISTENT_SEQUENTIAL' | 'EPHEMERAL' | 'EPHEMERAL_SE
 
 const library: Library = createRequire(import.meta.url)('node-zookeeper-client')
 
-export interface Session {
-  readonly id: Buffer
-  readonly password: Buffer
-}
-
 export interface ClientOptions {
   readonly sessionTimeoutMs?: number
-  readonly session?: Session
 }
 
 /** Connects to one of the servers. The client disconnects when the test ends. */
@@ -87,14 +79,9 @@ export const dial = async (connectString: string, options: ClientOptions = {}): 
   const client = library.createClient(connectString, {
     sessionTimeout: options.sessionTimeoutMs ?? 10_000,
     spinDelay: 100,
-    sessionId: options.session?.id,
-    sessionPassword: options.session?.password,
   })
   const result = new Client(client)
-  const connected = new Promise<void>((resolve, reject) => {
-    client.once('connected', resolve)
-    client.once('expired', () => reject(new Error('SESSION_EXPIRED')))
-  })
+  const connected = new Promise<void>((resolve) => client.once('connected', resolve))
   client.connect()
   await within(`a session at ${connectString}`, connected)
   return result
@@ -146,14 +133,6 @@ export class Client {
     await this.remove('/there-is-no-such-node').catch((error: unknown) => {
       if (nameOf(error) !== 'NO_NODE') throw error
     })
-  }
-
-  get session(): Session {
-    return { id: this.client.getSessionId(), password: this.client.getSessionPassword() }
-  }
-
-  get sessionId(): string {
-    return this.client.getSessionId().toString('hex')
   }
 
   /** Closes the session. */
