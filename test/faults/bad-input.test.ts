@@ -39,15 +39,16 @@ describe('a server that receives malformed input', () => {
     await expectHealthy(ensemble)
   })
 
-  it.each(['client', 'quorum', 'election'] as const)('survives invalid frames on the %s port', async (name) => {
+  it('survives invalid frames on each port', async () => {
     const ensemble = await makeEnsemble()
     await ensemble.start()
     const server = await ensemble.leader()
-    const port = portsOf(server)[name]
-    for (const bytes of INVALID_INPUTS) await sendRaw(port, [bytes])
-    for (const bytes of fc.sample(fc.uint8Array({ maxLength: 100 }), { numRuns: 50, seed: 2 }))
-      await sendRaw(port, [bytes])
-    await expectHealthy(ensemble)
+    for (const port of Object.values(portsOf(server))) {
+      for (const bytes of INVALID_INPUTS) await sendRaw(port, [bytes])
+      for (const bytes of fc.sample(fc.uint8Array({ maxLength: 100 }), { numRuns: 50, seed: 2 }))
+        await sendRaw(port, [bytes])
+      await expectHealthy(ensemble)
+    }
   })
 
   it('does not retain large inputs in memory', async () => {
