@@ -21,7 +21,12 @@ export const startStandalone = async (
 ): Promise<ServerProcess> => {
   const clientPort = await freePort()
   const server = new ServerProcess(1, kind, directory, clientPort, wrapper, checkout)
-  const plan = planServer(server.location, ensembleOf([]), { tickTime: TICK_TIME_MS, forceSync: 'no' })
+  return startWithLines(server, [`tickTime=${TICK_TIME_MS}`, 'forceSync=no', ...lines])
+}
+
+/** Writes a minimal zoo.cfg that ends with `lines`, starts the server and waits until it serves. */
+export const startWithLines = async (server: ServerProcess, lines: readonly string[]): Promise<ServerProcess> => {
+  const plan = planServer(server.location, ensembleOf([]), {})
   prepareDirectory({ ...plan, zooCfg: plan.zooCfg + lines.map((line) => `${line}\n`).join('') })
   server.start()
   await server.waitUntilServing()

@@ -18,9 +18,9 @@ import { toHex, value } from '../../wire/support.js'
 import { RecordingClient } from './client.js'
 import { RecordedConnection } from './connection.js'
 import { startJava } from './java.js'
-import type { JavaServer } from './java.js'
 import { startProxy } from './proxy.js'
 import { collect } from './standalone.js'
+import type { ServerProcess } from '../../support/server-process.js'
 
 /** Both directions of one quorum connection. */
 export interface RecordedStream {
@@ -51,7 +51,7 @@ export const recordEnsemble = async (directory: string): Promise<EnsembleRecordi
       (port, index) => `server.${index + 1}=127.0.0.1:${index === 1 ? leaderPort : port}:${electionPorts[index] ?? 0}`,
     ),
   ]
-  const start = async (id: number, leaderPort: number): Promise<JavaServer> =>
+  const start = async (id: number, leaderPort: number): Promise<ServerProcess> =>
     startJava(join(directory, `server-${id}`), await freePort(), lines(leaderPort), id)
   const started = await Promise.allSettled([start(1, proxy.port), start(2, quorumPorts[1] ?? 0)])
   const servers = started.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []))
