@@ -2,21 +2,16 @@
 import { describe, expect, it } from 'vitest'
 import type { ClientOperation } from '../../src/client/protocol.js'
 import type { ClientMessage } from '../../src/service/response.js'
-import { encodeClientMessage } from '../../src/wire/client.js'
-import { Writer } from '../../src/wire/jute.js'
 import { messageWith } from '../support/messages.js'
 import { at, config, connectResponse, Driver, kindsOf, replyTo, sentBy, SESSION } from './driver.js'
+import { bytesOf } from '../support/raw.js'
 
 const AUTH: ClientOperation = { op: 'auth', scheme: 'digest', auth: new Uint8Array([1]) }
 const CLOSE: ClientOperation = { op: 'closeSession' }
 const READ: ClientOperation = { op: 'exists', path: '/a', watch: false }
 const WATCHING: ClientOperation = { op: 'exists', path: '/a', watch: true }
 
-const frameOf = (message: ClientMessage): Uint8Array => {
-  const writer = new Writer()
-  encodeClientMessage(writer, message)
-  return writer.written().subarray(4)
-}
+const frameOf = (message: ClientMessage): Uint8Array => bytesOf([message]).subarray(4)
 
 const connected = (): Driver => {
   const driver = new Driver()

@@ -8,17 +8,12 @@ import { errorCode } from '../../src/service/error.js'
 import type { ClientMessage } from '../../src/service/response.js'
 import { secretOf } from '../../src/service/sasl/digest-md5.js'
 import { begin, respond } from '../../src/service/sasl/server.js'
-import { encodeClientMessage } from '../../src/wire/client.js'
-import { Writer } from '../../src/wire/jute.js'
 import { config, Driver, sentBy } from './driver.js'
+import { bytesOf } from '../support/raw.js'
 
 const users = new Map([['bob', secretOf('bob', 'secret')]])
 
-const frameOf = (message: ClientMessage): Uint8Array => {
-  const writer = new Writer()
-  encodeClientMessage(writer, message)
-  return writer.written().subarray(4)
-}
+const frameOf = (message: ClientMessage): Uint8Array => bytesOf([message]).subarray(4)
 
 const session = (timeoutMs: number): Uint8Array =>
   frameOf({ kind: 'ConnectResponse', timeoutMs, sessionId: 7n, password: new Uint8Array(16), readOnly: false })

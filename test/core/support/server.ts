@@ -21,14 +21,10 @@ import type { TimerName } from '../../../src/core/timer.js'
 import type { Vote } from '../../../src/core/vote.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
+import { emptyDisk } from '../../../simulation/refinement/disk.js'
 
 /** The disk of a new server. */
-export const emptyDisk: DurableState<never> = {
-  acceptedEpoch: 0,
-  currentEpoch: 0,
-  base: Zxids.ZERO,
-  entries: Sequences.empty(),
-}
+export { emptyDisk }
 
 export const ensembleOf = staticConfiguration
 

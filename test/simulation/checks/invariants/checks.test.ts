@@ -1,9 +1,5 @@
 // Tests the invariants that the simulator checks after every step. Each violation must name the correct clause.
 import { describe, expect, it } from 'vitest'
-import type { Checks } from '../../../../simulation/checks/invariants/checks.js'
-import { makeChecks } from '../../../../simulation/checks/invariants/checks.js'
-import type { Disk } from '../../../../simulation/world/disks/disk.js'
-import { makeDisk } from '../../../../simulation/world/disks/disk.js'
 import type { Durable } from '../../../../src/core/effect.js'
 import { ZERO, zxid } from '../../../../src/core/zxid.js'
 import type { Transaction } from '../../../../src/service/transaction.js'
@@ -11,32 +7,8 @@ import type { Database } from '../../../../src/service/database.js'
 import { withEphemeral } from '../../../../src/service/database.js'
 import * as SortedMaps from '../../../../src/service/sorted-map.js'
 import { database, entry } from '../../world/fixtures.js'
+import { append, bench } from './bench.js'
 
-interface Bench {
-  readonly checks: Checks
-  readonly found: readonly string[]
-  readonly disk: (server: number) => Disk
-  /** Writes and fsyncs the record on each of the servers. */
-  readonly store: (durable: Durable<Transaction>, ...servers: readonly number[]) => void
-}
-
-const bench = (digest = (): bigint => 0n): Bench => {
-  const disks = new Map([1, 2, 3].map((id) => [id, makeDisk(database(0, 0))]))
-  const found: string[] = []
-  const disk = (server: number): Disk => disks.get(server) ?? makeDisk(database(0, 0))
-  const checks = makeChecks({ voters: [1, 2, 3], disk, digestOf: digest, report: (clause) => found.push(clause) })
-  const store = (durable: Durable<Transaction>, ...servers: readonly number[]): void => {
-    for (const server of servers) {
-      checks.persisting(server, durable)
-      disk(server).write({ kind: 'persist', token: 1, durable, snapshot: undefined })
-      disk(server).sync(1)
-      checks.synced(server)
-    }
-  }
-  return { checks, found, disk, store }
-}
-
-const append = (...entries: readonly ReturnType<typeof entry>[]): Durable<Transaction> => ({ kind: 'Append', entries })
 const accepted = (epoch: number): Durable<Transaction> => ({ kind: 'AcceptedEpoch', epoch })
 const current = (epoch: number): Durable<Transaction> => ({ kind: 'CurrentEpoch', epoch })
 
@@ -228,7 +200,7 @@ describe('the delivery checker', () => {
 
   it('reports SM-5 if the same transactions produce different states', () => {
     let digest = 0n
-    const { store, checks, found } = bench(() => (digest += 1n))
+    const { store, checks, found } = bench({ digestOf: () => (digest += 1n) })
     store(append(entry(1, 1)), 1, 2)
     checks.applied(1, database(1, 1))
     checks.applied(2, database(1, 1))

@@ -1,45 +1,12 @@
 // The checkers derive each server's voters from the transactions in its history.
 import { describe, expect, it } from 'vitest'
-import type { Checks } from '../../../../simulation/checks/invariants/checks.js'
-import { makeChecks } from '../../../../simulation/checks/invariants/checks.js'
-import type { Disk } from '../../../../simulation/world/disks/disk.js'
-import { makeDisk } from '../../../../simulation/world/disks/disk.js'
-import type { Durable } from '../../../../src/core/effect.js'
-import type { Entry } from '../../../../src/core/message.js'
 import { ZERO, zxid } from '../../../../src/core/zxid.js'
-import type { Transaction } from '../../../../src/service/transaction.js'
-import { configuration, database, entry, reconfiguration } from '../../world/fixtures.js'
-
-type Write = Durable<Transaction>
-
-interface Bench {
-  readonly checks: Checks
-  readonly found: readonly string[]
-  readonly store: (write: Write, ...servers: readonly number[]) => void
-}
+import { configuration, entry, reconfiguration } from '../../world/fixtures.js'
+import type { Bench } from './bench.js'
+import { append, bench } from './bench.js'
 
 const VOTERS = [1, 2, 3] as const
 
-const bench = (): Bench => {
-  const disks = new Map([1, 2, 3, 4, 5].map((id) => [id, makeDisk(database(0, 0))]))
-  const found: string[] = []
-  const report = (clause: string): void => {
-    found.push(clause)
-  }
-  const disk = (server: number): Disk => disks.get(server) ?? makeDisk(database(0, 0))
-  const checks = makeChecks({ voters: VOTERS, disk, report, isReconfigurable: true, digestOf: () => 0n })
-  const store = (write: Write, ...servers: readonly number[]): void => {
-    for (const server of servers) {
-      checks.persisting(server, write)
-      disk(server).write({ kind: 'persist', token: 1, durable: write, snapshot: undefined })
-      disk(server).sync(1)
-      checks.synced(server)
-    }
-  }
-  return { checks, found, store }
-}
-
-const append = (...entries: readonly Entry<Transaction>[]): Write => ({ kind: 'Append', entries })
 const first = configuration(zxid(1, 1), VOTERS)
 const grown = configuration(zxid(1, 2), [...VOTERS, 4])
 const growth = append(reconfiguration(1, 2, [...VOTERS, 4]))
@@ -53,7 +20,7 @@ const establish = ({ store, checks }: Bench, epoch: number, ...servers: readonly
 
 /** Returns an ensemble whose first entry is committed. Joiner 4 is synchronized, and joiner 5 is not. */
 const founded = (): Bench => {
-  const made = bench()
+  const made = bench({ isReconfigurable: true })
   establish(made, 1, ...VOTERS, 4)
   made.store(append(reconfiguration(1, 1, VOTERS)), ...VOTERS, 4)
   made.checks.sending(1, { type: 'COMMIT', zxid: first.version })
@@ -65,7 +32,7 @@ describe('a proposal', () => {
     ['an ordinary transaction', entry(1, 1)],
     ['the voters of a joiner', reconfiguration(1, 1, [...VOTERS, 4])],
   ])('violates RECFG-9 if it begins the history with %s', (_, proposed) => {
-    const { store, found } = bench()
+    const { store, found } = bench({ isReconfigurable: true })
     store(append(proposed), 1)
     expect(found).toEqual(['RECFG-9'])
   })
