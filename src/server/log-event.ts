@@ -345,7 +345,8 @@ export const LOG_EVENTS = {
   'http.loopback': {
     level: 'warn',
     means: 'Other hosts cannot reach the admin server, because it listens on a loopback address by default.',
-    remedy: 'Set admin.serverAddress to 0.0.0.0, or to 127.0.0.1 if local access is enough.',
+    remedy:
+      'If local access is enough, set admin.serverAddress to 127.0.0.1. Otherwise set it to 0.0.0.0, and restrict the port with a firewall, because most commands need no login.',
   },
   'http.failed': {
     level: 'warn',

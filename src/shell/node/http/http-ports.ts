@@ -30,7 +30,8 @@ export const openHttpPorts = async (context: HttpPortsContext): Promise<HttpPort
   if (admin !== undefined && adminServer?.hasDefaultHost === true)
     context.log.warn(
       `the admin server listens only on ${adminServer.address.host}:${admin.port}, because most of its commands need no ` +
-        'login. Set admin.serverAddress to 0.0.0.0 to admit other hosts, or to 127.0.0.1 to omit this warning',
+        'login. To admit other hosts, set admin.serverAddress to 0.0.0.0, and restrict the port with a firewall. ' +
+        'To omit this warning, set it to 127.0.0.1',
       'http.loopback',
     )
   const metrics = metricsAddress === undefined ? undefined : await openMetrics(context, metricsAddress)
