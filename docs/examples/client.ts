@@ -25,7 +25,7 @@ try {
 
   // A client receives the watch event before it can read the changed data.
   const after = await client.get(path)
-  const result = { data: new TextDecoder().decode(after.data ?? undefined), version: after.stat.version, events }
+  const result = { data: after.data.toString(), version: after.stat.version, events }
   console.log(result)
   assert.deepEqual(result, { data: 'green', version: 1, events: ['NodeDataChanged'] })
 } finally {

@@ -19,7 +19,7 @@ const blocks = Array.from(page.matchAll(/^<!-- test -->\n```ts\n([^]*?)^```$/gm)
  */
 const run = async (block: string, hosts: string): Promise<void> => {
   const script = ts.transpile(`(async () => {\n${block}})()`, { target: ts.ScriptTarget.ES2022 })
-  const ended: unknown = runInNewContext(script, { expect, hosts, TextDecoder, ...library })
+  const ended: unknown = runInNewContext(script, { expect, hosts, ...library })
   await ended
 }
 

@@ -56,7 +56,7 @@ it('serves over TLS while the leader is isolated, and resynchronizes it afterwar
   leader?.plugIn()
   const back = await clientOf(addresses.slice(-1))
   await back.sync('/')
-  expect(Buffer.from((await back.get('/written')).data ?? []).toString()).toBe('without')
+  expect((await back.get('/written')).data.toString()).toBe('without')
 })
 
 it('reconnects to each server after it restarts with a new IP address', { tags: 'full' }, async () => {

@@ -279,7 +279,7 @@ it('dumps and loads a subtree, and skips or overwrites existing nodes on request
   await client.set('/app/n0001', 'other')
   await client.delete('/app/n0002')
   expect(JSON.parse(load('--skip-existing').stdout)).toEqual({ created: 1, skipped: created - 1, overwritten: 0 })
-  expect((await client.get('/app/n0001')).data).toEqual(new TextEncoder().encode('other'))
+  expect((await client.get('/app/n0001')).data.toString()).toBe('other')
   await client.close()
   expect(JSON.parse(load('--overwrite').stdout)).toEqual({ created: 0, skipped: 0, overwritten: created })
   expect(zab(['cli', server.address, 'dump']).stdout).toBe(dumped.stdout)

@@ -66,7 +66,7 @@ export async function* dump(
     counts.nodes += 1
     const begin = pending === undefined ? true : undefined
     if (pending !== undefined) yield pending()
-    pending = (count) => showNodeLine(path, node.data, acl, node.stat, { begin, count })
+    pending = (count) => showNodeLine(path, node.isNull ? null : node.data, acl, node.stat, { begin, count })
   }
   // `load` rejects empty input.
   if (pending === undefined) throw new DumpFailure(`${plainLine(root, Infinity)} is ephemeral. Dump a persistent node`)

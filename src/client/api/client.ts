@@ -22,10 +22,15 @@ export interface WriteOptions extends RequestOptions {
   readonly version?: number | undefined
 }
 
+/** Node's `Buffer`. A project without `@types/node` sees only its base class, `Uint8Array`. */
+export type NodeBuffer = typeof globalThis extends { Buffer: { alloc: (size: number) => infer B } } ? B : Uint8Array
+
 /** A node's data and metadata at one point in time. */
 export interface NodeContent {
-  /** Null if the node has no data. */
-  readonly data: Uint8Array | null
+  /** The node's bytes. `data.toString()` decodes them as UTF-8. */
+  readonly data: NodeBuffer
+  /** True if the node holds null, which ZooKeeper distinguishes from empty data. `data` is then empty. */
+  readonly isNull: boolean
   /** Pass `stat.version` to `set` or `delete` for a compare-and-set. */
   readonly stat: Stat
 }
@@ -112,7 +117,7 @@ export interface Client {
    *
    * @throws ZooKeeperError NONODE, or NOAUTH without the READ permission
    */
-  children(path: string, options?: ReadOptions | Watcher): Promise<readonly string[]>
+  children(path: string, options?: ReadOptions | Watcher): Promise<string[]>
   /**
    * Yields the node's current content, and yields again after each data change. Yields undefined for a missing node.
    * Rapid changes may be coalesced.
@@ -151,7 +156,7 @@ export interface Client {
    */
   sync(path?: string, options?: RequestOptions): Promise<void>
   /** Returns the paths of this session's ephemeral nodes that start with `prefix`. */
-  ephemerals(prefix?: string, options?: RequestOptions): Promise<readonly string[]>
+  ephemerals(prefix?: string, options?: RequestOptions): Promise<string[]>
   /**
    * Returns the number of nodes below `path`, at any depth.
    *

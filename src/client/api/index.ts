@@ -15,6 +15,7 @@ export type { Stat } from '../../service/stat.js'
 export type {
   Client,
   EnsembleConfiguration,
+  NodeBuffer,
   NodeContent,
   ReadOptions,
   Reconfiguration,

@@ -14,7 +14,7 @@ import type { ClientOperation } from '../protocol.js'
 import { createRequest, isSequential, operation } from '../requests.js'
 import type { Watcher } from '../watches.js'
 import { kindsRemovedBy } from '../watches.js'
-import type { Client, EnsembleConfiguration, NodeContent, ReadOptions } from './client.js'
+import type { Client, EnsembleConfiguration, NodeBuffer, NodeContent, ReadOptions } from './client.js'
 import { follow } from './follow.js'
 import type { ClientState, RequestOptions } from './options.js'
 import type { ApplicationSession } from './application-session.js'
@@ -45,8 +45,7 @@ export class SessionClient implements Client {
 
   async get(...values: Parameters<Client['get']>): ReturnType<Client['get']> {
     const [path, options] = validate('get', values)
-    const { data, stat } = bodyOf(await this.read('getData', this.toServer(path), options), 'getData')
-    return { data: copyData(data), stat }
+    return contentOf(bodyOf(await this.read('getData', this.toServer(path), options), 'getData'))
   }
 
   async set(...values: Parameters<Client['set']>): ReturnType<Client['set']> {
@@ -185,7 +184,7 @@ export class SessionClient implements Client {
     return {
       ...request,
       path: isPrefix ? this.session.chroot + given.path : this.toServer(given.path),
-      ...('data' in given && { data: copyData(given.data) }),
+      ...('data' in given && { data: given.data && new Uint8Array(given.data) }),
       ...('acl' in given && { acl: given.acl && copyAcl(given.acl) }),
     }
   }
@@ -213,12 +212,22 @@ export class SessionClient implements Client {
   }
 }
 
-const copyData = (data: Uint8Array | null): Uint8Array | null => data && new Uint8Array(data)
+/** Pure code otherwise avoids Node's `Buffer`. Applications expect one, and creating it has no side effect. */
+declare const Buffer: { readonly from: (memory: ArrayBuffer) => NodeBuffer }
+
+type StoredContent = Pick<Variant<ResponseBody, 'op', 'getData'>, 'data' | 'stat'>
+
+/** Copies the data, because the caller may modify it. */
+const contentOf = ({ data, stat }: StoredContent): NodeContent => ({
+  data: Buffer.from(new Uint8Array(data ?? []).buffer),
+  isNull: data === null,
+  stat,
+})
 
 const copyAcl = (acl: readonly Acl[]): readonly Acl[] =>
   acl.map(({ permissions, id: { scheme, id } }) => ({ permissions, id: { scheme, id } }))
 
-const configurationOf = ({ data, stat }: NodeContent): EnsembleConfiguration => ({
+const configurationOf = ({ data, stat }: StoredContent): EnsembleConfiguration => ({
   text: new TextDecoder().decode(data ?? undefined),
   stat,
 })

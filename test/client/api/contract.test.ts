@@ -156,6 +156,14 @@ describe.each([
       ])
     }))
 
+  it.each(['hé', '', null])('returns the data %j as a Buffer from get() and follow()', (data) =>
+    withClient(async (client) => {
+      await client.set('/', data)
+      for (const node of [await client.get('/'), (await client.follow('/').next()).value])
+        expect([node?.data.toString('utf8'), node?.isNull]).toEqual([data ?? '', data === null])
+    }),
+  )
+
   it('does not share byte arrays with the caller', () =>
     withClient(async (client) => {
       const given = Buffer.from([1])
@@ -163,8 +171,8 @@ describe.each([
       given.fill(2)
       await written
       const { data } = await client.get('/')
-      data?.fill(3)
-      expect((await client.get('/')).data).toStrictEqual(Uint8Array.of(1))
+      data.fill(3)
+      expect((await client.get('/')).data).toStrictEqual(Buffer.of(1))
     }))
 
   it('loses the connection on an oversized request', () =>

@@ -11,9 +11,6 @@ import { operation, READ_ONLY } from '../../../src/client/api/index.js'
 import { mentioning } from '../../support/messages.js'
 import { untyped } from '../../support/untyped.js'
 
-const text = (data: Uint8Array | null): string | undefined =>
-  data === null ? undefined : new TextDecoder().decode(data)
-
 /** Runs a program with one client and checks the resulting client history. */
 const withClient = async <A>(
   program: (client: Client, ensemble: Ensemble) => Promise<A>,
@@ -48,7 +45,7 @@ describe('client operations', () => {
         expect(await client.create('/a', 'one')).toBe('/a')
         expect(await client.create('/a/s-', '', { sequential: true })).toBe('/a/s-0000000000')
         const { data, stat } = await client.get('/a')
-        expect([text(data), stat.version, stat.childCount]).toEqual(['one', 0, 1])
+        expect([data.toString(), stat.version, stat.childCount]).toEqual(['one', 0, 1])
         expect((await client.set('/a', 'two', { version: 0 })).version).toBe(1)
         expect((await client.exists('/a'))?.dataLength).toBe(3)
         expect(await client.exists('/none')).toBeUndefined()
@@ -85,7 +82,7 @@ describe('client operations', () => {
       ])
       expect(results.map(({ op }) => op)).toEqual(['create', 'setData', 'check'])
       expect(await settled(client.multi([operation.delete('/a'), operation.check('/a', 0)]))).toBe('NONODE /a')
-      expect(text((await client.get('/a')).data)).toBe('y')
+      expect((await client.get('/a')).data.toString()).toBe('y')
     })
   })
 

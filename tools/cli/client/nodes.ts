@@ -73,10 +73,10 @@ const get: ShellCommand = {
   arity: [1, 1],
   run: async (context, args) => {
     const path = pathOf(args)
-    const { data, stat } = await context.client.get(path, watchOf(context, args))
+    const { data, isNull, stat } = await context.client.get(path, watchOf(context, args))
     return {
-      out: withStat(showData(data), stat, args.flags.has('s')),
-      json: { path, ...dataJson(data), stat: statJson(stat) },
+      out: withStat(showData({ data, isNull }), stat, args.flags.has('s')),
+      json: { path, ...dataJson(isNull ? null : data), stat: statJson(stat) },
     }
   },
 }

@@ -59,9 +59,8 @@ const listquota: ShellCommand = {
     const note = `absolute path is ${QUOTA_PATH}${path}/${LIMITS}`
     const limits = await limitsOf(client, path, options)
     if (limits === undefined) return { note: `${note}\nquota for ${showName(path)} does not exist.`, json: { path } }
-    const { data } = await client.get(`${QUOTA_PATH}${path}/${STATS}`, options)
-    const stats = showData(data)
-    const out = `Output quota for ${path} ${showData(limits.data)}\nOutput stat for ${path} ${stats}`
+    const stats = showData(await client.get(`${QUOTA_PATH}${path}/${STATS}`, options))
+    const out = `Output quota for ${path} ${showData(limits)}\nOutput stat for ${path} ${stats}`
     return { note, out, json: { path, quota: parseQuota(limits.data), stat: stats } }
   },
 }

@@ -1,6 +1,7 @@
 /**
  * Formats values as zkCli.sh text and as JSON. Control characters from the server are always escaped (plain-text.ts).
  */
+import type { NodeContent } from '../../../src/client/api/client.js'
 import { showAcl, showPermissions } from '../../../src/client/acl-text.js'
 import { show, toHex } from '../../../src/core/zxid.js'
 import type { Acl } from '../../../src/service/acl.js'
@@ -41,8 +42,8 @@ export const showTime = (timeMs: number): string => {
 }
 
 /** Decodes node data as UTF-8 and escapes control characters, except newlines and tabs. */
-export const showData = (data: Uint8Array | null): string =>
-  data === null ? 'null' : plainLines(new TextDecoder().decode(data))
+export const showData = ({ data, isNull }: Pick<NodeContent, 'data' | 'isNull'>): string =>
+  isNull ? 'null' : plainLines(new TextDecoder().decode(data))
 
 /** Formats a name as one escaped line, without truncating it. */
 export const showName = (name: string): string => plainLine(name, Infinity)

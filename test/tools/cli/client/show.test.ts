@@ -6,8 +6,8 @@ import { dataJson } from '../../../../tools/transfer/node-line.js'
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 
 it('escapes terminal control characters in data', () => {
-  expect(showData(bytes('a\u001b[2Jb\n\tc\r'))).toBe('a\\u001b[2Jb\n\tc\\u000d')
-  expect(showData(null)).toBe('null')
+  expect(showData({ data: Buffer.from('a\u001b[2Jb\n\tc\r'), isNull: false })).toBe('a\\u001b[2Jb\n\tc\\u000d')
+  expect(showData({ data: Buffer.of(), isNull: true })).toBe('null')
 })
 
 it('prints a name on a single line even if it contains a line break', () => {

@@ -93,7 +93,7 @@ it('rejects a dump that is truncated or has a missing line', async () => {
 
 it('keeps a byte order mark in node data, and warns when it imports a sequential node', async () => {
   const { owner, dump, load } = await setUp()
-  const data = Uint8Array.of(0xef, 0xbb, 0xbf, 0x61)
+  const data = Buffer.of(0xef, 0xbb, 0xbf, 0x61)
   await owner.create('/app/job-0000000007', data)
   expect(await load((await dump()).stdout)).toMatchObject({ status: 0, stderr: messageWith('/job-0000000007') })
   expect((await owner.get('/copy/job-0000000007')).data).toEqual(data)
