@@ -22,6 +22,12 @@ export interface WriteOptions extends RequestOptions {
   readonly version?: number | undefined
 }
 
+/** The options of {@link Client.create}. */
+export interface CreateNodeOptions extends CreateOptions, RequestOptions {
+  /** Also create the missing parents, as {@link Client.mkdirp} does. They get the node's ACL. */
+  readonly recursive?: boolean | undefined
+}
+
 /** Node's `Buffer`. A project without `@types/node` sees only its base class, `Uint8Array`. */
 export type NodeBuffer = typeof globalThis extends { Buffer: { alloc: (size: number) => infer B } } ? B : Uint8Array
 
@@ -86,7 +92,17 @@ export interface Client {
    * QUOTAEXCEEDED, NOAUTH without the CREATE permission on the parent, or UNIMPLEMENTED if the servers do not allow
    * `ttlMs`
    */
-  create(path: string, data?: Data, options?: CreateOptions & RequestOptions): Promise<string>
+  create(path: string, data?: Data, options?: CreateNodeOptions): Promise<string>
+  /**
+   * Creates each missing node of the path, including those of the chroot, as an empty persistent node. Existing nodes
+   * stay unchanged, so the call is safe to repeat, also concurrently. The ACL must grant CREATE.
+   *
+   * It may send several requests, each with its own timeout. Later calls may therefore overtake it, and a failure may
+   * leave some of the nodes behind.
+   *
+   * @throws ZooKeeperError like {@link Client.create}. NONODE means that a parent was deleted during the call.
+   */
+  mkdirp(path: string, options?: Pick<CreateOptions, 'acl'> & RequestOptions): Promise<void>
   /**
    * Returns the node's data and stat. A watch fires when the node is set or deleted. A failed read sets no watch.
    *

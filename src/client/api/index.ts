@@ -14,6 +14,7 @@ export type { SessionId } from '../../service/session.js'
 export type { Stat } from '../../service/stat.js'
 export type {
   Client,
+  CreateNodeOptions,
   EnsembleConfiguration,
   NodeBuffer,
   NodeContent,

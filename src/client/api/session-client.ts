@@ -1,15 +1,16 @@
 /** The only implementation of {@link Client}: it turns calls into requests, and replies into results. */
 import { UNTRUSTED } from '../../core/zxid.js'
 import type { Acl } from '../../service/acl.js'
+import { permission } from '../../service/acl.js'
 import { errorCode, errorNameOf } from '../../service/error.js'
-import { CONFIGURATION_PATH } from '../../service/path.js'
-import type { MultiOperation, NodeRead } from '../../service/request.js'
+import { CONFIGURATION_PATH, parentOf } from '../../service/path.js'
+import type { CreateOperation, MultiOperation, NodeRead } from '../../service/request.js'
 import type { ResponseBody } from '../../service/response.js'
 import type { SessionId } from '../../service/session.js'
 import { addWatchMode, watcherType } from '../../service/watcher-type.js'
 import type { Variant } from '../../wire/jute.js'
 import { fromServer, toServer } from '../connect-string.js'
-import { ZooKeeperError } from '../error.js'
+import { isError, ZooKeeperError } from '../error.js'
 import type { ClientOperation } from '../protocol.js'
 import { createRequest, isSequential, operation } from '../requests.js'
 import type { Watcher } from '../watches.js'
@@ -39,8 +40,14 @@ export class SessionClient implements Client {
 
   async create(...values: Parameters<Client['create']>): ReturnType<Client['create']> {
     const [path, data, options] = validate('create', values)
-    const body = await this.send(this.prepare(createRequest(path, data, options)), options)
+    const request = this.prepare(createRequest(path, data, options))
+    const body = await (options?.recursive ? this.createWithParents(request, options) : this.send(request, options))
     return this.session.clientPath(body?.op === 'create2' ? body.path : bodyOf(body, 'create').path)
+  }
+
+  async mkdirp(...values: Parameters<Client['mkdirp']>): ReturnType<Client['mkdirp']> {
+    const [path, options] = validate('mkdirp', values)
+    await this.createIfMissing(this.prepare(createRequest(path, '', options)), options)
   }
 
   async get(...values: Parameters<Client['get']>): ReturnType<Client['get']> {
@@ -170,6 +177,34 @@ export class SessionClient implements Client {
     return this.session.close()
   }
 
+  /** Starts at the node and works upward, so that one request suffices if the parent exists. */
+  private async createWithParents(
+    request: CreateOperation,
+    options?: RequestOptions,
+  ): Promise<ResponseBody | undefined> {
+    const { path, acl } = request
+    if (!acl?.some(({ permissions }) => (permissions & permission.CREATE) !== 0))
+      throw new ZooKeeperError('BADARGUMENTS', 'unsent', { path: this.session.clientPath(path), reason: UNUSABLE_ACL })
+    try {
+      return await this.send(request, options)
+    } catch (error) {
+      const parent = parentOf(path) ?? ''
+      if (!isError(error, 'NONODE') || parent === '') throw error
+      await this.createIfMissing(createRequest(parent, '', { acl }), options)
+      return this.send(request, options)
+    }
+  }
+
+  private async createIfMissing(request: CreateOperation, options?: RequestOptions): Promise<void> {
+    try {
+      await this.createWithParents(request, options)
+    } catch (error) {
+      if (isError(error, 'NODEEXISTS')) return
+      // A server checks the parent's ACL first, so it may report NOAUTH for a node that exists.
+      if (!isError(error, 'NOAUTH') || (await this.read('exists', request.path, options)) === undefined) throw error
+    }
+  }
+
   private toServer(path: string): string {
     return toServer(this.session.chroot, path)
   }
@@ -208,9 +243,14 @@ export class SessionClient implements Client {
     const { error, body } = await this.session.requests.send(request, options, complete)
     if (error === errorCode.OK || (request.op === 'exists' && error === errorCode.NONODE)) return body
     const path = 'path' in request ? this.session.clientPath(request.path ?? '') : undefined
-    throw new ZooKeeperError(errorNameOf(error), 'refused', { path })
+    const reason = error === errorCode.NONODE && request.op.startsWith('create') ? MISSING_PARENT : undefined
+    throw new ZooKeeperError(errorNameOf(error), 'refused', { path, reason })
   }
 }
+
+const MISSING_PARENT = 'the parent does not exist. Create it first, or pass { recursive: true } to client.create'
+const UNUSABLE_ACL =
+  'new parents would get this ACL, which does not grant CREATE. Call mkdirp with another ACL, and then create the node without recursive'
 
 /** Pure code otherwise avoids Node's `Buffer`. Applications expect one, and creating it has no side effect. */
 declare const Buffer: { readonly from: (memory: ArrayBuffer) => NodeBuffer }

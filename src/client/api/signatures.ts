@@ -84,7 +84,8 @@ const readOptions = optionsOf<ReadOptions>({ watch: callback, ...requestRules })
 const read: Rule = (value, name) => (typeof value === 'function' ? undefined : readOptions(value, name))
 
 const signatures: Readonly<Record<Method, Signature>> = {
-  create: { path, data: optional(data), options: optionsOf({ ...createRules, ...requestRules }) },
+  create: { path, data: optional(data), options: optionsOf({ ...createRules, recursive: flag, ...requestRules }) },
+  mkdirp: { path, options: optionsOf({ acl, ...requestRules }) },
   get: { path, options: read },
   set: { path, data, options: write },
   delete: { path, options: write },

@@ -4,7 +4,7 @@ import { createEnsemble } from '../../../simulation/testing/index.js'
 import { sessionRules } from '../../../src/client/api/options.js'
 import type { Method } from '../../../src/client/api/signatures.js'
 import type { Client, SessionOptions } from '../../../src/shell/node/client/index.js'
-import { connect, isError, OPEN, operation } from '../../../src/shell/node/client/index.js'
+import { connect, isError, OPEN, operation, permission, READ_ONLY } from '../../../src/shell/node/client/index.js'
 import { startStandalone } from '../../support/standalone.js'
 import { sharedDirectory } from '../../support/ensemble.js'
 import type { ServerProcess } from '../../support/server-process.js'
@@ -48,7 +48,8 @@ const read = { ...request, watch: undefined }
 const write = { ...request, version: undefined }
 const mode = { ephemeral: undefined, sequential: undefined, container: undefined, ttlMs: undefined, acl: undefined }
 const calls: { readonly [M in Method]: Required<Parameters<Client[M]>> } = {
-  create: ['/a', '', { ...request, ...mode }],
+  create: ['/a', '', { ...request, ...mode, recursive: undefined }],
+  mkdirp: ['/a', { ...request, acl: undefined }],
   get: ['/a', read],
   set: ['/a', '', write],
   exists: ['/a', read],
@@ -116,6 +117,7 @@ describe.each([
           expect(await invoke(client, method, invalidCall), `${method} ${JSON.stringify(invalidCall)}`).toBe(INVALID)
       const others = [
         client.create('/a/'),
+        client.create('/a/b', '', { recursive: true, acl: READ_ONLY }),
         client.create('/a', '', { ephemeral: true, container: true }),
         client.create('/a', '', { acl: untyped({ acl: OPEN }) }),
         client.set('/', untyped(undefined)),
@@ -154,6 +156,29 @@ describe.each([
       expect(await client.multi([operation.create('/', '', { sequential: true })])).toMatchObject([
         { path: '/0000000001' },
       ])
+    }))
+
+  it('creates the chroot and persistent parents for concurrent ephemeral sequential nodes', () =>
+    backend(async (open) => {
+      const clients = await Promise.all([open({}, '/new/root'), open({}, '/new/root')])
+      const options = { recursive: true, ephemeral: true, sequential: true }
+      const paths = await Promise.all(clients.map((client) => client.create('/a/b/', 'leaf', options)))
+      expect(paths.sort()).toEqual(['/a/b/0000000000', '/a/b/0000000001'])
+      await clients[0].close()
+      expect(await clients[1].exists('/a/b')).toMatchObject({ ephemeralOwner: 0n, dataLength: 0, childCount: 1 })
+      await clients[1].close()
+    }))
+
+  it('gives the ACL only to new parents, and needs no CREATE permission for a path that exists', () =>
+    withClient(async (client) => {
+      const acl = OPEN.map(({ id }) => ({ id, permissions: permission.READ | permission.CREATE }))
+      await client.mkdirp('/a/b')
+      await client.setAcl('/a', READ_ONLY)
+      const create = () => client.create('/a/b/c/d', '', { recursive: true, acl })
+      await create()
+      expect([(await client.getAcl('/a/b')).acl, (await client.getAcl('/a/b/c')).acl]).toEqual([OPEN, acl])
+      const calls = [client.mkdirp('/'), client.mkdirp('/a/b'), client.mkdirp('/a/x/y'), create()]
+      expect(await Promise.all(calls.map(outcomeOf))).toEqual(['done', 'done', 'NOAUTH refused', 'NODEEXISTS refused'])
     }))
 
   it.each(['hé', '', null])('returns the data %j as a Buffer from get() and follow()', (data) =>
