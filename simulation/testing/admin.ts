@@ -5,10 +5,11 @@
 import { ConnectionStatistics, StatisticsRecorder } from '../../src/admin/client-statistics.js'
 import type { AdminTarget } from '../../src/admin/commands.js'
 import { countMembers } from '../../src/admin/ensemble.js'
+import { testedMembers } from '../../src/admin/failover-path.js'
 import { DEFAULT_TRACE_MASK } from '../../src/admin/four-letter-words.js'
 import { Meter } from '../../src/admin/meter.js'
 import { ProtocolMeters } from '../../src/admin/protocol-meters.js'
-import type { AdminView, ConnectionView } from '../../src/admin/view.js'
+import type { AdminView, ConnectionView, FailoverPath } from '../../src/admin/view.js'
 import { version } from '../../src/admin/view.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { ServerConfig } from '../../src/server/config.js'
@@ -16,9 +17,15 @@ import type { ConnectionId, Now, ServerEvent } from '../../src/server/event.js'
 import { metricsOf } from '../../src/server/metrics.js'
 import { describeStandstill } from '../../src/server/waiting.js'
 import type { Server, ServerStep } from '../../src/server/server.js'
+import type { Address } from '../../src/service/configuration/host.js'
 import { renderConfigurationText } from '../../src/service/configuration/text.js'
 import { opcodeOf } from '../../src/wire/client.js'
 import type { Program } from '../world/machines/node.js'
+import { cutsBetween } from '../world/network/links.js'
+import type { World } from '../world/world.js'
+
+/** The real client address of each server. Empty unless the ensemble listens. */
+export type ClientAddresses = ReadonlyMap<ServerId, Address>
 
 /** Returns the program with meters. `targets` receives the admin interface of each process when that starts. */
 export const withAdmin = (program: Program, targets: Map<ServerId, MeteredServer>): Program => ({
@@ -32,8 +39,8 @@ export const withAdmin = (program: Program, targets: Map<ServerId, MeteredServer
 })
 
 /** The state and statistics of one process, as of its latest step. */
-export class MeteredServer implements AdminTarget {
-  readonly traceMask = { current: DEFAULT_TRACE_MASK }
+export class MeteredServer {
+  private readonly traceMask = { current: DEFAULT_TRACE_MASK }
   private readonly nowMs = (): number => this.now.monotonicMs
   private readonly statistics: StatisticsRecorder
   private readonly protocol: ProtocolMeters
@@ -70,16 +77,18 @@ export class MeteredServer implements AdminTarget {
     }
   }
 
-  resetStatistics(): void {
-    for (const each of [this.statistics, this.protocol]) each.reset()
+  /** Returns the admin interface of this process. */
+  targetIn(world: World, addresses: ClientAddresses): AdminTarget {
+    return {
+      traceMask: this.traceMask,
+      resetStatistics: () => [this.statistics, this.protocol].forEach((each) => each.reset()),
+      resetConnections: () => this.clients.forEach(({ meter }) => meter.reset()),
+      view: () => this.view(world, withAddresses(this.state, addresses)),
+    }
   }
 
-  resetConnections(): void {
-    for (const { meter } of this.clients.values()) meter.reset()
-  }
-
-  view(): AdminView {
-    const { config, state, now, statistics, protocol } = this
+  private view(world: World, state: Server): AdminView {
+    const { config, now, statistics, protocol } = this
     const { role, configuration } = state.peer
     const { committed } = configuration
     const standalone = committed.members.length === 1
@@ -97,6 +106,7 @@ export class MeteredServer implements AdminTarget {
       statistics,
       protocol,
       obstacle: () => describeStandstill(state.peer),
+      failoverPaths: testedMembers(state).map((member) => testPath(world, config.core.self, member)),
       metrics: metricsOf(state),
       tickTimeMs: config.tickTimeMs,
       ...countMembers(committed, learners),
@@ -116,6 +126,23 @@ export class MeteredServer implements AdminTarget {
     }
   }
 }
+
+/** Adds the client addresses to the members, so that `zab status` finds all servers from one address. */
+const withAddresses = (state: Server, addresses: ClientAddresses): Server => {
+  const { configuration } = state.peer
+  const members = configuration.committed.members.map((member) => {
+    const clientAddress = addresses.get(member.id)
+    return clientAddress === undefined ? member : { ...member, clientAddress }
+  })
+  const committed = { ...configuration.committed, members }
+  return { ...state, peer: { ...state.peer, configuration: { ...configuration, committed } } }
+}
+
+/** A real server tests a path by connecting (LIVE-1). Here, the injected faults determine the outcome. */
+const testPath = (world: World, from: ServerId, server: ServerId): FailoverPath =>
+  !world.isUp(server) || world.isPaused(server) || cutsBetween(world, from, server).includes(true)
+    ? { server, state: 'Unreachable', detail: 'an injected fault blocks this path' }
+    : { server, state: 'Works', detail: '' }
 
 /** Returns the lines of `conf` that apply to a simulated server. */
 const settingsOf = ({ core, minSessionTimeoutMs, maxSessionTimeoutMs }: ServerConfig): AdminView['configuration'] => [
@@ -151,7 +178,6 @@ const NO_MACHINE = {
   environment: () => [['zookeeper.version', version]],
   openFileDescriptors: () => -1,
   maxFileDescriptors: () => -1,
-  failoverPaths: [],
   learnerConnections: [],
   newestSnapshot: () => undefined,
   expiries: () => [],

@@ -7,6 +7,7 @@ import { isLeft } from 'fp-ts/lib/Either.js'
 import type { FourLetterWord } from '../../src/admin/four-letter-words.js'
 import { ARGUMENT_BYTES, makeFourLetterHandler, wordOf } from '../../src/admin/four-letter-words.js'
 import type { ServerId } from '../../src/core/configuration.js'
+import type { Address } from '../../src/service/configuration/host.js'
 import type { ConnectRequest } from '../../src/service/request.js'
 import { isPasswordOf } from '../../src/service/session.js'
 import { decodeClientRequest, decodeConnectRequest, encodeClientMessage } from '../../src/wire/client.js'
@@ -16,6 +17,7 @@ import { Writer } from '../../src/wire/jute.js'
 import type { ClientLink, FromServer } from '../world/clients/client-link.js'
 import * as Links from '../world/clients/client-link.js'
 import { WALL_START_MS } from '../world/options.js'
+import type { ClientAddresses } from './admin.js'
 import { ClientRecord } from './gateway.js'
 import type { Pace } from './scheduler.js'
 import { areAllServing, MAX_FRAME_BYTES } from './servers.js'
@@ -74,11 +76,15 @@ export interface Ports {
  */
 export const openPorts = async (current: () => Simulation, firstPort?: number): Promise<Ports> => {
   const sockets = new Set<Socket>()
+  const addresses = new Map<ServerId, Address>()
   const listeners = current().world.servers.map((server, index) =>
     createServer({ noDelay: true }, (socket) => {
       sockets.add(socket.once('close', () => sockets.delete(socket)))
-      serve(current(), server, socket)
-    }).listen(firstPort === undefined ? 0 : firstPort + index, '127.0.0.1'),
+      serve(current(), server, socket, addresses)
+    }).listen(firstPort === undefined ? 0 : firstPort + index, '127.0.0.1', function (this: Server) {
+      const bound = this.address()
+      if (typeof bound === 'object' && bound !== null) addresses.set(server, { host: bound.address, port: bound.port })
+    }),
   )
   const disconnect = (): void => {
     for (const socket of sockets) socket.destroy()
@@ -108,7 +114,12 @@ export const addressOf = async (
 const MAX_UNREAD_BYTES = 64 << 20
 
 /** Decodes a socket's frames. The first one opens a simulated connection, and the others are requests on it. */
-export const serve = (simulation: Simulation, server: ServerId, socket: Duplex): void => {
+export const serve = (
+  simulation: Simulation,
+  server: ServerId,
+  socket: Duplex,
+  addresses: ClientAddresses = new Map(),
+): void => {
   const splitter = new FrameSplitter(MAX_FRAME_BYTES)
   let link: ClientLink | undefined
   let client: ClientRecord | undefined
@@ -149,7 +160,7 @@ export const serve = (simulation: Simulation, server: ServerId, socket: Duplex):
       return onBytes(start)
     }
     const canAnswer = (): boolean => !simulation.world.isPaused(server)
-    simulation.injector.when(canAnswer, () => socket.end(respondToWord(simulation, server, word, start)))
+    simulation.injector.when(canAnswer, () => socket.end(respondToWord(simulation, server, addresses, word, start)))
   })
 }
 
@@ -159,10 +170,11 @@ const WORD_BYTES = 4
 const respondToWord = (
   { world, admins }: Simulation,
   server: ServerId,
+  addresses: ClientAddresses,
   word: FourLetterWord,
   bytes: Buffer,
 ): string => {
-  const target = admins.get(server)
+  const target = admins.get(server)?.targetIn(world, addresses)
   if (target === undefined || !world.isUp(server)) return ''
   const argument = word === 'stmk' ? bytes.readBigInt64BE(WORD_BYTES) : undefined
   const response = makeFourLetterHandler('all', target)(word, argument)

@@ -1,5 +1,4 @@
 /** Assembles the parts behind `createEnsemble` and `zab sandbox`. */
-import type { AdminTarget } from '../../src/admin/commands.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import * as server from '../../src/server/server.js'
 import type { EnsembleAge } from '../world/ensemble-age.js'
@@ -28,7 +27,7 @@ export interface Simulation {
   readonly injector: Injector
   readonly committed: () => Committed
   /** The admin interface of each server's latest process. */
-  readonly admins: ReadonlyMap<ServerId, AdminTarget>
+  readonly admins: ReadonlyMap<ServerId, MeteredServer>
 }
 
 /** Starts the servers at simulated time 0. `program` replaces their implementation, for example with a mutant. */

@@ -56,7 +56,7 @@ export const makeLinks = (random: Random): Links => {
 }
 
 /** Returns whether traffic between two servers is blocked, for each direction and port. */
-export const cutsBetween = (links: Links, first: ServerId, second: ServerId): readonly boolean[] => [
+export const cutsBetween = (links: Pick<Links, 'isCut'>, first: ServerId, second: ServerId): readonly boolean[] => [
   links.isCut(first, second, 'quorum'),
   links.isCut(second, first, 'quorum'),
   links.isCut(first, second, 'election'),

@@ -9,6 +9,9 @@ import { forgetsEpochs } from '../../../simulation/bugs/server-patches.js'
 import { ARGUMENT_BYTES, FOUR_LETTER_WORDS } from '../../../src/admin/four-letter-words.js'
 import { showSessionId } from '../../../src/service/session.js'
 import { connect, permission } from '../../../src/shell/node/client/index.js'
+import { fourLetter } from '../../../src/shell/node/client/four-letter.js'
+import { type Access, survey } from '../../../tools/cli/status/survey.js'
+import { verdictOf } from '../../../tools/cli/status/verdict.js'
 
 const listen = async () => {
   const ensemble = createEnsemble()
@@ -76,6 +79,16 @@ it('answers every four-letter word from the state of the server', async () => {
   await ensemble.inject([1, 2].map((server) => ({ kind: 'crash', server })))
   expect(await exchange(connectString, 'srvr')).toBe('')
   ensemble.heal()
+})
+
+it('passes zab status from one address, until a fault separates the followers', async () => {
+  const { ensemble, client } = await listen()
+  const given = [{ host: '127.0.0.1', port: Number(client.server.split(':')[1]) }]
+  const access: Access = { send: (to, word) => fourLetter(to, word, 5000), readMembership: async () => undefined }
+  expect(verdictOf(await survey(given, access))).toMatchObject({ exitCode: 0, mayStop: [1, 2, 3] })
+  const [from = 0, to = 0] = ensemble.servers.filter((id) => id !== ensemble.leader())
+  await ensemble.inject({ kind: 'cut', from, to })
+  expect(verdictOf(await survey(given, access))).toMatchObject({ exitCode: 1, survivesLeaderLoss: 'no' })
 })
 
 it('limits a run in real time', async () => {

@@ -69,7 +69,7 @@ describe('zab sandbox', () => {
 
   it('serves zab status, and refuses a --port that is in use', { tags: 'gate' }, async () => {
     const { connectString } = await start()
-    expect(runZab('status', '--alone', connectString)).toMatchObject({ status: 0 })
+    expect(runZab('status', connectString)).toMatchObject({ status: 0 })
     const port = connectString.split(':').at(-1) ?? ''
     expect(runZab('sandbox', '--port', port)).toMatchObject({ status: 2, stderr: expect.stringContaining(port) })
   })
