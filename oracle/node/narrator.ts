@@ -128,13 +128,13 @@ export class Narrator {
     }
   }
 
-  /** Says nothing if no record shows the value, because the program may encode it. */
+  /** A later record may have revoked a copy. Says nothing if no record shows the value, which may be encoded. */
   private showCopies(value: string): string {
     const holders = [...this.disks].filter(([, { records }]) => this.namedIn(records).includes(value))
     const stored = holders.filter(([, { records, durable }]) => this.namedIn(records.slice(0, durable)).includes(value))
     const servers = stored.map(([id]) => `server ${id}`).join(', ') || 'no server'
     const warning = 2 * stored.length > this.disks.size ? '' : ': NO MAJORITY'
-    return holders.length === 0 ? '' : ` (durable on ${servers}${warning})`
+    return holders.length === 0 ? '' : ` (once durable on ${servers}${warning})`
   }
 
   private note(server: ServerId, text: string): void {
