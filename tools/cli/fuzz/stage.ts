@@ -37,12 +37,11 @@ export const showStage = (
   { outcome, endedBy }: CampaignSummary,
   { name, isPassed, reducedBy }: StageResult,
 ): string => {
-  const { title, schedules } = STAGES[name]
-  const verdict = `Stage ${name} (${title}) ${isPassed ? 'has passed' : 'is not passed yet'}.`
+  const verdict = `Stage ${name} (${STAGES[name].title}) ${isPassed ? 'has passed' : 'is not passed yet'}.`
   if (outcome === 'violated' || outcome === 'unknown') return verdict
   if (isPassed) return `${verdict}\n${showNext(name)}`
   const obstacles = endedBy === undefined ? reducedBy : [...reducedBy, '--budget']
-  return `${verdict}\nLet all its ${schedules} schedules run${obstacles.map((each) => `, without ${each}`).join('')}.`
+  return `${verdict}\nLet the whole search run${obstacles.map((each) => `, without ${each}`).join('')}.`
 }
 
 const showNext = (name: Stage): string => {
