@@ -1,3 +1,5 @@
+# Check the spelling of your values, because the chart ignores most unknown top-level keys.
+
 # The number of voters, which should be odd. To change it after installation, see docs/install.md.
 replicaCount: 3
 
@@ -68,6 +70,7 @@ networkPolicy:
   monitoring: []
 
 # On OpenShift, the chart omits the default user and group.
+# To render it for OpenShift without a cluster, pass --api-versions security.openshift.io/v1.
 podSecurityContext:
   runAsNonRoot: true
   # The image would otherwise start as root.
