@@ -2,22 +2,20 @@
  * Renders the introductory pages of the documentation as HTML. The explainer is a single file that may be opened
  * anywhere, so it carries these pages unless it is part of the documentation site.
  */
-import { readFileSync } from 'node:fs'
-import path from 'node:path'
 import { escapeText } from '../../simulation/reports/markup.js'
-import { checkout } from '../../src/shell/node/project.js'
+import { readProjectFile } from '../../src/shell/node/project.js'
 
 const PAGES = ['zab-in-one-page.md', 'why-zab-is-safe.md', 'glossary.md']
 
 /** Pages link to scenarios at the address of `npm run explain`. */
 export const LOCAL_EXPLAINER = 'http://127.0.0.1:8765/'
 
-const readDocument = (file: string): Buffer => readFileSync(path.join(checkout(), 'docs', file))
+const readDocument = (file: string): string => readProjectFile(`docs/${file}`)
 
 /** Returns one collapsible section per page. */
 export const renderDocumentation = (): string =>
   PAGES.map((file) => {
-    const [heading = '', ...lines] = readDocument(file).toString().split('\n')
+    const [heading = '', ...lines] = readDocument(file).split('\n')
     const title = renderInline(heading.slice('# '.length))
     return `<details><summary>${title}</summary>${renderMarkdown(lines.join('\n'))}</details>`
   }).join('')
@@ -77,7 +75,7 @@ const renderInline = (text: string): string =>
 const renderLink = (link: string): string => {
   const [label = '', target = ''] = link.slice(link.indexOf('[') + 1, -1).split('](')
   if (link.startsWith('!'))
-    return `<img alt="${escapeText(label)}" src="data:image/svg+xml,${encodeURIComponent(readDocument(target).toString())}">`
+    return `<img alt="${escapeText(label)}" src="data:image/svg+xml,${encodeURIComponent(readDocument(target))}">`
   if (!URL.canParse(target)) return renderInline(label)
   return `<a href="${escapeText(target.replace(LOCAL_EXPLAINER, ''))}">${renderInline(label)}</a>`
 }

@@ -1,12 +1,10 @@
 /** Loads the explainer, a self-contained HTML page that can embed a simulated run. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { escapeText } from '../../simulation/reports/markup.js'
 import { makeDirectorySync } from '../../src/shell/node/storage/make-directory.js'
-import { checkout } from '../../src/shell/node/project.js'
+import { readProjectFile } from '../../src/shell/node/project.js'
 import { renderDocumentation } from './documentation.js'
-
-const BUILT = path.join('dist', 'bundle', 'explainer.html')
 
 /** The placeholder for an embedded run, which page/main.tsx reads. */
 const RUN_PLACEHOLDER = '<!-- embedded run -->'
@@ -16,13 +14,11 @@ const DOCUMENTATION_PLACEHOLDER = '<!-- documentation -->'
 
 /** Returns the page with a link to the documentation site at `home`, or else with a copy of the first pages. */
 const readExplainer = (home?: string): string => {
-  const file = path.join(checkout(), BUILT)
-  if (!existsSync(file)) throw new Error(`${file} is missing. Run: npm run build`)
   const documentation =
     home === undefined
       ? `<template id="documentation">${renderDocumentation()}</template>`
       : `<link rel="help" href="${escapeText(home)}">`
-  return readFileSync(file, 'utf8').replace(DOCUMENTATION_PLACEHOLDER, () => documentation)
+  return readProjectFile('dist/bundle/explainer.html').replace(DOCUMENTATION_PLACEHOLDER, () => documentation)
 }
 
 /**
