@@ -1,7 +1,9 @@
 /** Runs every command from the installed package, in a directory that has no checkout. */
-import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { Command } from 'commander'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { commandGroups } from '../../tools/cli/command-groups.js'
 import { sized } from '../support/campaign.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import type { Packed } from '../support/packed.js'
@@ -19,18 +21,25 @@ beforeAll(() => {
 })
 afterAll(() => rmSync(packed.folder, { recursive: true, force: true }))
 
+const installed = (name: string): string => join(packed.folder, 'installed/lib/node_modules/zab', name)
+
 /** A user with an empty working directory, and with `zab` on PATH. */
 const newUser = () => {
   const directory = temporaryDirectory()
   const onPath = ['env', `PATH=${dirname(zab)}:${process.env['PATH'] ?? ''}`]
-  const start = (...args: readonly string[]) => startInstallation([...onPath, 'zab'], args, directory)
+  const history: (readonly string[])[] = []
+  const start = (...args: readonly string[]) => {
+    history.push(args)
+    return startInstallation([...onPath, 'zab'], args, directory)
+  }
   /** Runs a command, checks its exit code and returns its output. */
   const run = async (expected: number, ...args: readonly string[]): Promise<string> => {
     const { code, output } = await start(...args).waitForExit()
     expect(code, `${args.join(' ')}\n${output}`).toBe(expected)
+    expect(output).not.toContain('ENOENT')
     return output
   }
-  return { directory, start, run }
+  return { directory, history, start, run }
 }
 
 const SERVING = /\[election\.leads\]/
@@ -48,7 +57,7 @@ const configure = async ({ directory }: User, name: string): Promise<string> => 
 
 /** One scenario per group of commands, keyed by the commands that it runs. */
 const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
-  'start status check': async ({ start, run }) => {
+  'start, status, check history, check data': async ({ start, run }) => {
     const port = await freeRange()
     const ensemble = start('start', '--port', String(port), '--json')
     await ensemble.waitForOutput(/"event":"serving"/)
@@ -60,18 +69,25 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
     await run(0, 'check', 'history', 'history-1.ndjson', '--html', 'report.html')
     await run(0, 'check', 'data', 'data/server.1', 'data/server.2', 'data/server.3')
   },
-  'server cli backup restore': async (user) => {
+  'server, cli dump, cli load, backup, restore': async (user) => {
     const { start, run } = user
     const first = await configure(user, 'first')
     const server = start('server', 'first.cfg')
     await server.waitForOutput(SERVING)
     await run(0, 'cli', first, 'create', '/kept', 'value')
+    const lines = (await run(0, 'cli', first, 'dump', '/kept')).match(/^\{.*\n/gm) ?? []
+    writeFileSync(join(user.directory, 'dump.ndjson'), lines.join(''))
+    await run(0, 'cli', first, 'load', 'dump.ndjson', '--overwrite')
     expect(await server.interrupt()).toMatchObject({ code: 0 })
     await run(0, 'backup', 'first.cfg', '--out', 'saved')
     const second = await configure(user, 'second')
     await run(0, 'restore', 'saved', '--config', 'second.cfg')
     await start('server', 'second.cfg').waitForOutput(SERVING)
     expect(await run(0, 'cli', second, 'get', '/kept')).toContain('value')
+  },
+  'check trace': async ({ directory, run }) => {
+    writeFileSync(join(directory, 'empty.ndjson'), '')
+    await run(4, 'check', 'trace', 'empty.ndjson')
   },
   init: async ({ run }) => {
     expect(await run(0, 'init', '--hosts', '127.0.0.1')).toMatch(/^ +zab server \S+\/server\.1\/zoo\.cfg$/m)
@@ -81,7 +97,7 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
     const output = await run(1, 'fuzz', '--bug', 'commit-without-quorum', '--html', 'failure.html')
     expect(existsSync(join(directory, 'failure.html'))).toBe(true)
     await run(1, 'fuzz', '--replay', /zab1\.[\w-]+/.exec(output)?.[0] ?? '')
-    await run(1, 'fuzz', '--node', "while read -r line; do echo '[]'; done")
+    await run(1, 'fuzz', '--node', `python3 ${installed('docs/course/skeleton.py')}`, '--stage', '1')
   },
   sandbox: async ({ run }) => {
     expect(
@@ -91,7 +107,7 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
   conform: async ({ run }) => {
     await run(0, 'conform', '--server', `${zab} server {cfg}`, '--scenario', '3:sync', '--out-dir', 'run')
   },
-  'explore museum': async ({ run }) => {
+  'explore, museum': async ({ run }) => {
     await run(0, 'explore', '--restarts', '0', ...sized(['--servers', '2'], []))
     await run(1, 'explore', '--bug', 'commit-without-quorum')
     expect(await run(0, 'museum')).toContain('ZK-2845')
@@ -102,7 +118,7 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
     const args = ['prove', '--only', sized('flush', 'startEpoch')]
     // Z3 is an optional peer dependency, because it is larger than the package.
     expect(await run(2, ...args)).toContain('z3-solver')
-    const peer = join(packed.folder, 'installed/lib/node_modules/z3-solver')
+    const peer = installed('../z3-solver')
     symlinkSync(join(ROOT, 'node_modules/z3-solver'), peer)
     onTestFinished(() => rmSync(peer))
     await run(0, ...args)
@@ -113,11 +129,31 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
   },
 }
 
-it.each(Object.entries(SCENARIOS))('runs the commands: %s', (_, scenario) => scenario(newUser()))
+it.each(Object.entries(SCENARIOS))('runs the commands: %s', async (names, scenario) => {
+  const user = newUser()
+  await scenario(user)
+  for (const name of names.split(', ')) expect(user.history).toContainEqual(expect.arrayContaining(name.split(' ')))
+})
 
-it('has a scenario for every command', async () => {
-  const help = await newUser().run(0, '--help')
-  const listed = Array.from(help.matchAll(/^ {2}([a-z-]+) {2,}[A-Z]/gm), ([, name]) => name)
-  const covered = Object.keys(SCENARIOS).flatMap((names) => names.split(' '))
-  expect(listed.toSorted()).toEqual(covered.toSorted())
+it('has a scenario for every command and subcommand', async () => {
+  const program = new Command()
+  for (const group of Object.values(commandGroups))
+    for (const load of Object.values(group)) (await load())(program, () => undefined)
+  const defined = program.commands.flatMap((command) =>
+    command.commands.length === 0 ? command.name() : command.commands.map((sub) => `${command.name()} ${sub.name()}`),
+  )
+  const covered = Object.keys(SCENARIOS).flatMap((names) => names.split(', '))
+  expect(covered.toSorted()).toEqual(defined.toSorted())
+})
+
+it.each([
+  ['spec/clauses/invariants.md', 0, ['check', 'history', join(ROOT, 'docs/examples/history.ndjson')]],
+  ['docs/glossary.md', 2, ['explain', '--out-dir', 'page']],
+])('reports that %s is missing, and exits with %i', async (name, expected, args) => {
+  renameSync(installed(name), installed('hidden'))
+  onTestFinished(() => renameSync(installed('hidden'), installed(name)))
+  const { start } = newUser()
+  const { code, output } = await start(...args).waitForExit()
+  for (const part of [installed(name), 'ENOENT']) expect(output).toContain(part)
+  expect(code).toBe(expected)
 })

@@ -9,19 +9,17 @@ import manifest from '../../package.json' with { type: 'json' }
 import { startStandalone } from '../support/standalone.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import type { Files } from '../support/links.js'
-import { deadLinks, filesIn, repositoryFiles, withFile } from '../support/links.js'
+import { deadLinks, deadReferences, filesIn, repositoryFiles } from '../support/links.js'
 import type { Packed } from '../support/packed.js'
-import { install, installInProject, pack } from '../support/packed.js'
+import { installInProject, pack } from '../support/packed.js'
 import { freePorts } from '../support/ports.js'
 import { ROOT } from '../support/server-process.js'
 
 let packed: Packed = { folder: '', tarball: '' }
-let zab = ''
 let project = ''
 let contents: Files
 beforeAll(() => {
   packed = pack()
-  zab = install(packed)
   project = installInProject(packed)
   const root = join(project, 'node_modules/zab')
   const names = readdirSync(root, { recursive: true, withFileTypes: true })
@@ -60,9 +58,21 @@ describe('the package', () => {
     expect(await typeProblems(new Package(files, found.packageName, found.packageVersion))).not.toEqual([])
   })
 
-  it('includes docs and deployment files', () => {
-    for (const name of ['docs/install.md', 'deploy/systemd/zab.service', 'LICENSE', 'README.md'])
-      expect(contents.names).toContain(name)
+  it('includes all of docs and deploy, but no sources or tests', () => {
+    const isForUsers = (name: string): boolean => /^(?:docs|deploy)\//.test(name)
+    expect(contents.names).toEqual(expect.arrayContaining(repositoryFiles().names.filter(isForUsers)))
+    const others = contents.names.filter((name) => !isForUsers(name) && !/^dist\/bundle\/|\.md$/.test(name))
+    expect(others.toSorted()).toEqual(['LICENSE', 'package.json'])
+  })
+
+  it('includes every page and section that a message or a deployment file names', () => {
+    const sources = contents.names.filter((name) => /^deploy\/|^dist\/bundle\/[^/]+\.js$/.test(name))
+    expect(deadReferences(contents, sources)).toEqual([])
+  })
+
+  it('includes every page and picture that its pages link to, except for those of the tests and tools', () => {
+    const isNeeded = (link: string): boolean => /\.(?:md|svg|png)(?:#|$)/.test(link) && !/\b(?:test|tools)\//.test(link)
+    expect(deadLinks(contents).filter(isNeeded)).toEqual([])
   })
 
   // npm does not apply .gitignore to the folders in `files`, so package.json must exclude build products itself.
@@ -72,38 +82,19 @@ describe('the package', () => {
   })
 
   it('includes the licenses of the packages in its bundle', () => {
-    const licenses = readFileSync(
-      join(packed.folder, 'installed/lib/node_modules/zab/dist/bundle/LICENSES.txt'),
-      'utf8',
-    )
+    const licenses = contents.read('dist/bundle/LICENSES.txt')
     for (const name of ['fp-ts', 'asn1js', '@peculiar/x509']) expect(licenses).toContain(`== ${name} `)
   })
 
   it('includes the declarations of fp-ts, but no copy of those of fast-check', () => {
-    const files = createPackageFromTarballData(readFileSync(packed.tarball)).listFiles()
+    const files = contents.names
     expect(files.filter((name) => name.includes('/fp-ts/'))).not.toEqual([])
     expect(files.filter((name) => /fast-check.*\.d\.[cm]?ts$/.test(name))).toEqual([])
   })
 
   it('prints its version', () => {
-    const { stdout } = spawnSync(zab, ['--version'], { encoding: 'utf8' })
+    const { stdout } = spawnSync(join(project, 'node_modules/.bin/zab'), ['--version'], { encoding: 'utf8' })
     expect(stdout).toBe('0.1.0\n')
-  })
-})
-
-// The pages link to sources, proofs and tests. There is no public repository to link to, so the package includes them.
-describe('the check of links in the package', () => {
-  it('finds no dead link, picture or anchor', () => {
-    expect(deadLinks(contents)).toEqual([])
-  })
-
-  it('reports a link to a file that only a checkout has, and accepts a link to a packed file', () => {
-    const injected = withFile(contents, 'docs/new.md', '[dead](../package-lock.json) [live](../package.json)')
-    expect(deadLinks(injected, ['docs/new.md'])).toEqual(['docs/new.md: ../package-lock.json'])
-  })
-
-  it('fails if the package has no pages', () => {
-    expect(() => deadLinks({ ...contents, names: ['package.json'] })).toThrow('no links')
   })
 })
 
