@@ -5,7 +5,7 @@
  * @module-tag full
  */
 import { execFile } from 'node:child_process'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
@@ -89,6 +89,14 @@ it('links to a line of a source file', async () => {
   await page.click('main a[href*="invariant.ts.html#L"]')
   await expectAll('.line:target').toHaveLength(1)
   await expectClean('source')
+})
+
+it('hosts the sources that the course links to, but only names the tests that a manual cites', async () => {
+  await visit('docs/build-your-own-zab.html')
+  await expectAll('a[data-file]').toEqual([])
+  await visit('docs/compatibility.html')
+  await expectAll('a[data-file]', 'node.dataset.file').toContain('test/apps/tooz.test.ts')
+  expect(readdirSync(join(outDir, 'source'), { recursive: true }).length).toBeLessThan(300)
 })
 
 it('links to the explainer and back', async () => {

@@ -1,5 +1,5 @@
-/** Maps repository files to URLs. There is no public repository to link to, so the site hosts linked source files. */
-import { cpSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+/** Maps repository files to URLs. There is no public repository to link to, so the site hosts some source files. */
+import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, extname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { bundledLanguages, codeToHtml } from 'shiki'
@@ -13,6 +13,32 @@ export const EXCLUDED = ['test/', 'data/', 'coverage/']
 
 /** Returns whether the site renders this repository file as a documentation page. */
 export const isPage = (file: string): boolean => file.endsWith('.md') && !EXCLUDED.some((top) => file.startsWith(top))
+
+/** The pages that teach the protocol, in reading order. */
+export const LESSONS = [
+  'docs/one-change-of-leader.md',
+  'docs/zab-in-one-page.md',
+  'docs/zab-and-raft.md',
+  'docs/build-your-own-zab.md',
+  'docs/why-zab-is-safe.md',
+  'docs/exercises.md',
+]
+
+/** Matches the front page, and the guides to the code that a learner reads. */
+const GUIDE = /^(?:(?:src\/core|spec|spec\/protocol|model|proofs)\/)?README\.md$/
+
+/**
+ * Returns whether the site keeps a link from `page` to `file`. It hosts the examples, the deployment files and the
+ * sources that a learner is sent to, but never a whole tree of folders. Throws if the file is missing.
+ */
+export const isHosted = (file: string, page: string): boolean => {
+  if (isFolder(file) && childrenOf(file).some(isFolder)) return false
+  return isPage(file) || /^(?:docs|deploy)\//.test(file) || LESSONS.includes(page) || GUIDE.test(page)
+}
+
+const isFolder = (file: string): boolean => statSync(join(ROOT, file)).isDirectory()
+
+const childrenOf = (folder: string): string[] => readdirSync(join(ROOT, folder)).map((name) => join(folder, name))
 
 const isDownload = (file: string): boolean => /\.(?:png|svg)$/.test(file)
 
@@ -36,12 +62,12 @@ const highlight = (path: string): Promise<string> =>
     transformers: [{ line: (node, line) => ({ ...node, properties: { ...node.properties, id: `L${line}` } }) }],
   })
 
-/** Publishes a file, or a folder with its contents. Skips a missing file, which the link check then reports. */
+/** Publishes a file, or a folder with its contents. */
 export const writeSource = async (file: string, outDir: string, base: string): Promise<void> => {
   const [from, to] = [join(ROOT, file), join(outDir, urlOf(file))]
-  if (isPage(file) || file.startsWith('..') || !existsSync(from)) return
+  if (isPage(file) || file.startsWith('..')) return
   if (isDownload(file)) return cpSync(from, to)
-  const children = statSync(from).isDirectory() ? readdirSync(from).map((name) => join(file, name)) : undefined
+  const children = isFolder(file) ? childrenOf(file) : undefined
   for (const child of children ?? []) await writeSource(child, outDir, base)
   const link = (child: string) => `<a href="${encodeURI(join(base, urlOf(child)))}">${escapeText(child)}</a>`
   const html = `<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">

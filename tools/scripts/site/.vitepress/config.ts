@@ -8,7 +8,7 @@ import { buildExplainer } from '../../../explainer/load-page.js'
 import manifest from '../../../../package.json'
 import { buildApi } from '../api.js'
 import { deadLinks, isListed } from '../check.js'
-import { EXCLUDED, ROOT, isPage, urlOf, writeSource } from '../files.js'
+import { EXCLUDED, ROOT, isHosted, isPage, urlOf, writeSource } from '../files.js'
 import { sidebar } from '../sidebar.js'
 
 const base = join('/', process.env['ZAB_SITE_BASE'] ?? '', '/')
@@ -26,10 +26,10 @@ const renderLikeGitHub = ({ renderer: { rules } }: MarkdownRenderer): void => {
     // Matches `path#anchor`, but neither a URL with a scheme nor a bare anchor.
     const [, path, hash = ''] = /^([^:#]+)(#.*)?$/.exec(href) ?? []
     if (token !== undefined && path !== undefined) {
-      const file = relative(
-        ROOT,
-        join(path.startsWith('/') ? ROOT : dirname(env.realPath ?? env.path), decodeURI(path)),
-      )
+      const page = env.realPath ?? env.path
+      const file = relative(ROOT, join(dirname(page), decodeURI(path)))
+      // Without an address, the label is plain text. The theme appends the path.
+      if (!isHosted(file, relative(ROOT, page))) return `<a data-file="${encodeURI(file)}">`
       // `buildEnd` publishes every linked file.
       linkedFiles.add(file)
       // A link with a target bypasses the VitePress router, and VitePress does not add the base path to it.
