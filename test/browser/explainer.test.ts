@@ -26,6 +26,7 @@ const { DESKTOP, PHONE, boxOf, expectAll, openExplainer, playUntil, positionOf, 
 const SITE = new URL('../../dist/explainer-site/', import.meta.url)
 const PAGE = new URL('index.html', SITE).href
 const MAX_COMPRESSED_BYTES = 400_000
+const MIN_LABEL_PIXELS = 9.5
 const MIN_TARGET_PIXELS = 44
 /** The width of a slider's thumb in Chromium. */
 const THUMB_PIXELS = 16
@@ -103,6 +104,14 @@ describe('the first two scenarios', () => {
     expect(await readAll(page, '.entry')).toEqual(['1:1', '1:2', '1:1', '1:2', '1:1', '1:2'])
     expect(await readAll(page, '[data-control], .timeline', BOX)).toEqual(controls)
   })
+})
+
+it('keeps the labels of five servers legible on a small phone, and the headline in view', async () => {
+  const device = { ...PHONE, viewport: { width: 360, height: 640 }, reducedMotion: 'reduce' } as const
+  const page = await openPaused('servers-5', device)
+  const pixels = 'parseFloat(getComputedStyle(node).fontSize) * node.getScreenCTM().a'
+  expect(await readAll(page, '.stage text', `${pixels} < ${MIN_LABEL_PIXELS}`)).not.toContain(true)
+  expect((await boxOf(page, '.narration h2')).bottom).toBeLessThan((await boxOf(page, '.playback')).top)
 })
 
 describe('a timeout', { tags: 'full' }, () => {

@@ -145,7 +145,7 @@ const Chapters = ({ chapters, position, go }: ChaptersProperties) => {
   const current = chapters.findLastIndex((chapter) => chapter.position !== undefined && chapter.position <= position)
   useLayoutEffect(() => {
     list.current?.children[Math.max(0, current)]?.scrollIntoView({ block: 'nearest', inline: 'nearest' })
-  }, [current])
+  }, [current, chapters[current]?.title])
   return (
     <ol class="chapters" ref={list} aria-label="Chapters">
       {chapters.map((chapter, index) => (

@@ -57,7 +57,7 @@ const drawServer = ({ serverAt, serverRadius: r }: Layout, server: ServerView, i
   ])
 
 /** Draws one line per pair of servers, and a cross on each direction that is blocked. */
-const drawLinks = ({ serverAt }: Layout, { servers, cuts }: View): readonly Shape[] => {
+const drawLinks = ({ serverAt, isCrowded }: Layout, { servers, cuts }: View): readonly Shape[] => {
   const isCut = (from: number, to: number): boolean => cuts.some((cut) => cut.from === from && cut.to === to)
   const pairs = servers.flatMap(({ id }) =>
     servers.filter((other) => other.id > id).map((other) => [id, other.id] as const),
@@ -66,7 +66,8 @@ const drawLinks = ({ serverAt }: Layout, { servers, cuts }: View): readonly Shap
     const key = `link ${one} ${other}`
     const [from, to] = [serverAt(one), serverAt(other)]
     if (!isCut(one, other) && !isCut(other, one)) return [line(key, 'link', [from, to])]
-    const oneWay = isCut(one, other) ? `${one} → ${other} blocked` : `${other} → ${one} blocked`
+    const [sender, receiver] = isCut(one, other) ? [one, other] : [other, one]
+    const oneWay = isCrowded ? `${sender}→${receiver} ✕` : `${sender} → ${receiver} blocked`
     const label = isCut(one, other) && isCut(other, one) ? '✕' : oneWay
     return [line(key, 'link cut', [from, to]), pill(`${key} cut`, 'blocked', between(from, to, 0.5), label)]
   })

@@ -12,6 +12,8 @@ const CLIENT_SPACING = 84
 
 export interface Layout {
   readonly height: number
+  /** With more than three servers, there is no room for long labels or for queues of messages. */
+  readonly isCrowded: boolean
   readonly centre: Point
   readonly serverRadius: number
   readonly serverAt: (id: ServerId) => Point
@@ -27,6 +29,7 @@ export const layoutOf = ({ servers }: View): Layout => {
   const radius = isTriangle ? { x: 138, y: 120 } : { x: 122, y: count === 5 ? 112 : 104 }
   return {
     height: NETWORK_HEIGHT + LOG_ROW_HEIGHT * count + LEGEND_HEIGHT,
+    isCrowded: !isTriangle,
     centre,
     serverRadius: isTriangle ? 36 : 31,
     serverAt: (id) => {
