@@ -200,7 +200,7 @@ export const checkTolerance = (specs: readonly ServerSpec[]): string | undefined
     .find((host) => 2 * hosts.filter((other) => isSameHost(other, host)).length >= voters)
   if (voters === 2) return '2 voters tolerate no failure, because a quorum needs both. Use 3 voters on 3 hosts'
   if (critical !== undefined)
-    return `the ensemble stops if ${critical} fails, because the other hosts have no quorum. Spread the voters over 3 or more hosts`
+    return `the ensemble stops if ${critical} fails, because every quorum needs that host. Spread the voters over 3 or more hosts`
   return voters % 2 === 0
     ? `${voters} voters tolerate no more failures than ${voters - 1}. Add a voter, or make one an observer`
     : undefined
