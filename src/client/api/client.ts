@@ -24,7 +24,7 @@ export interface WriteOptions extends RequestOptions {
 
 /** The options of {@link Client.create}. */
 export interface CreateNodeOptions extends CreateOptions, RequestOptions {
-  /** Also create the missing parents, as {@link Client.mkdirp} does. They get the node's ACL. */
+  /** Also create the missing parents with the node's ACL. As with {@link Client.mkdirp}, later calls may overtake it. */
   readonly recursive?: boolean | undefined
 }
 
@@ -98,7 +98,7 @@ export interface Client {
    * stay unchanged, so the call is safe to repeat, also concurrently. The ACL must grant CREATE.
    *
    * It may send several requests, each with its own timeout. Later calls may therefore overtake it, and a failure may
-   * leave some of the nodes behind.
+   * leave some of the nodes behind. An error's `path` may name a parent, even one above the chroot.
    *
    * @throws ZooKeeperError like {@link Client.create}. NONODE means that a parent was deleted during the call.
    */

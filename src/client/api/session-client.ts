@@ -250,7 +250,7 @@ export class SessionClient implements Client {
 
 const MISSING_PARENT = 'the parent does not exist. Create it first, or pass { recursive: true } to client.create'
 const UNUSABLE_ACL =
-  'new parents would get this ACL, which does not grant CREATE. Call mkdirp with another ACL, and then create the node without recursive'
+  'new parents would get this ACL, which does not grant CREATE. Create the parent with mkdirp and another ACL, and then call create without recursive'
 
 /** Pure code otherwise avoids Node's `Buffer`. Applications expect one, and creating it has no side effect. */
 declare const Buffer: { readonly from: (memory: ArrayBuffer) => NodeBuffer }
