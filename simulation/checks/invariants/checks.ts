@@ -3,7 +3,7 @@
  * clause or property.
  */
 import type { ServerId } from '../../../src/core/configuration.js'
-import type { ServiceState } from '../../../src/core/effect.js'
+import type { Durable, ServiceState } from '../../../src/core/effect.js'
 import type { Entry } from '../../../src/core/message.js'
 import type { Configurations } from '../../../src/core/state.js'
 import type { Zxid } from '../../../src/core/zxid.js'
@@ -12,20 +12,16 @@ import type { ServerEffect } from '../../../src/server/effect.js'
 import type { Packet } from '../../../src/server/packet.js'
 import type { Database } from '../../../src/service/database.js'
 import type { Transaction } from '../../../src/service/transaction.js'
-import type { Durability } from './durability.js'
-import { makeDurability } from './durability.js'
-import type { ChecksHost } from './host.js'
-import { makeElectorate } from './host.js'
-import { makePrimaries } from './primaries.js'
-import { makeSequence } from './sequence.js'
-import type { States } from './states.js'
-import { makeStates } from './states.js'
+import { checkLeader, checkSend, checkSynced } from './durability.js'
+import type { ChecksHost } from './context.js'
+import { makeContext } from './context.js'
+import { isCommitted } from './sequence.js'
+import { checkDatabase } from './states.js'
 import type { ServerRecord } from './server-record.js'
-import { lastWritten, makeServerRecords } from './server-record.js'
-import type { Persisting } from './writes.js'
-import { makeWrites } from './writes.js'
+import { lastWritten } from './server-record.js'
+import { checkWrite } from './writes.js'
 
-export interface Checks extends Pick<Durability, 'synced' | 'sending'>, Pick<States, 'applied'> {
+export interface Checks {
   /**
    * Called when a process starts with the given history. The recovered state may be older than the state that the
    * server served before the crash. Later leaders must still have every transaction that this server delivered
@@ -34,7 +30,12 @@ export interface Checks extends Pick<Durability, 'synced' | 'sending'>, Pick<Sta
   readonly started: (server: ServerId, history: readonly Zxid[], database: Database) => void
   /** Called with the effects of a process's first step. A server must start from any undamaged disk (RECV-10). */
   readonly recovered: (server: ServerId, effects: readonly ServerEffect[]) => void
-  readonly persisting: Persisting
+  readonly persisting: (server: ServerId, durable: Durable<Transaction>) => void
+  /** Called when writes become durable. */
+  readonly synced: (server: ServerId) => void
+  readonly sending: (server: ServerId, packet: Packet) => void
+  /** Checks the client-visible state after a step. */
+  readonly applied: (server: ServerId, database: Database) => void
   readonly received: (server: ServerId, packet: Packet) => void
   readonly serving: (server: ServerId, service: ServiceState) => void
   /** Checks a server's configurations after a step (RECFG-3, RECFG-5). */
@@ -45,38 +46,33 @@ export interface Checks extends Pick<Durability, 'synced' | 'sending'>, Pick<Sta
 
 /** Creates the invariant checkers for one run. They report violations through `host.report`. */
 export const makeChecks = (host: ChecksHost): Checks => {
-  const { report } = host
-  const recordOf = makeServerRecords()
-  const electorate = makeElectorate(host)
-  const primaries = makePrimaries(report)
-  const sequence = makeSequence(electorate, primaries, recordOf, report, host.past)
-  const durability = makeDurability(host, electorate, sequence, primaries, recordOf)
-  const states = makeStates(host, sequence, recordOf, durability.initialEnd)
+  const context = makeContext(host)
+  const { recordOf, report } = context
   return {
     started: (server, history, database) => {
       recoverEpochs(host, server, recordOf(server))
-      recoverState(recordOf(server), history, database, states.positionOf(database))
+      recoverState(recordOf(server), history, database)
     },
     recovered: (server, effects) => checkStartup(host, server, effects),
-    persisting: makeWrites(sequence, electorate, recordOf, report),
-    synced: durability.synced,
-    sending: durability.sending,
+    persisting: (server, durable) => checkWrite(context, server, durable),
+    synced: (server) => checkSynced(context, server),
+    sending: (server, packet) => checkSend(context, server, packet),
     received: (server, packet) => {
       // Remember the offered epoch, because the ACKEPOCH that accepts it does not repeat it.
       if (packet.type === 'LEADERINFO') recordOf(server).offered = packet.epoch
     },
     serving: (server, service) => {
       recordOf(server).service = service
-      if (service.kind === 'Leader') durability.leads(server, service.epoch)
+      if (service.kind === 'Leader') checkLeader(context, server, service.epoch)
     },
-    applied: states.applied,
+    applied: (server, database) => checkDatabase(context, server, database),
     configured: (server, { committed: { version }, lastSeen }) => {
       if (host.isReconfigurable !== true) return
-      electorate.configurations.uses(server, lastSeen, lastWritten(recordOf(server)))
-      if (version.counter > 0 && !sequence.isCommitted(version))
+      context.configurations.uses(server, lastSeen, lastWritten(recordOf(server)))
+      if (version.counter > 0 && !isCommitted(context, version))
         report('RECFG-5', `server ${server} treats the pending configuration ${Zxids.show(version)} as committed`)
     },
-    committed: () => sequence.committed,
+    committed: () => context.committed,
   }
 }
 
@@ -95,11 +91,10 @@ const recoverEpochs = (host: ChecksHost, server: ServerId, record: ServerRecord)
 }
 
 /** Resets the checkers' record of a restarted server to its recovered log and database. It does not serve yet. */
-const recoverState = (record: ServerRecord, history: readonly Zxid[], database: Database, position: number): void => {
+const recoverState = (record: ServerRecord, history: readonly Zxid[], database: Database): void => {
   record.written = [...history]
   record.service = { kind: 'NotServing' }
   record.database = database
-  record.position = position
   record.served = Zxids.ZERO
 }
 

@@ -1,70 +1,25 @@
 /**
  * Checks that state is durable before a server sends a message that depends on it (RECV-1…6, E1, Q1).
  *
- * `of(server)` is the checkers' record of a server. An epoch's initial history is the log with which its leader starts,
- * and `initialEnds` holds its last zxid.
+ * `recordOf(server)` is the checkers' record of a server. An epoch's initial history is the log with which its leader
+ * starts, and `initialEnds` holds its last zxid.
  */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Epoch, Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Packet } from '../../../src/server/packet.js'
-import type { ChecksHost, Electorate } from './host.js'
-import type { Primaries } from './primaries.js'
-import type { CommittedSequence } from './sequence.js'
-import type { ServerRecords } from './server-record.js'
-
-export interface Durability {
-  /** Called when writes become durable. */
-  readonly synced: (server: ServerId) => void
-  readonly sending: (server: ServerId, packet: Packet) => void
-  /** Called when the server is established as the leader of the epoch. */
-  readonly leads: (server: ServerId, epoch: Epoch) => void
-  /** The last zxid of the initial history of an epoch, once it is known. */
-  readonly initialEnd: (epoch: Epoch) => Zxid | undefined
-}
-
-interface Epochs {
-  readonly leaders: Map<Epoch, ServerId>
-  readonly initialEnds: Map<Epoch, Zxid>
-}
-
-/** The checker's dependencies and per-epoch state. */
-interface Context extends ChecksHost, Pick<CommittedSequence, 'commitUpTo' | 'isCommitted'>, Epochs {
-  readonly electorate: Electorate
-  readonly primaries: Pick<Primaries, 'leads'>
-  readonly of: ServerRecords
-}
-
-/** Creates the durability checker for one run. */
-export const makeDurability = (
-  host: ChecksHost,
-  electorate: Electorate,
-  { commitUpTo, isCommitted }: CommittedSequence,
-  primaries: Pick<Primaries, 'leads'>,
-  of: ServerRecords,
-): Durability => {
-  const epochs: Epochs = { leaders: new Map(), initialEnds: new Map() }
-  const context: Context = { ...host, electorate, primaries, commitUpTo, isCommitted, of, ...epochs }
-  return {
-    synced: (server) => {
-      checkSynced(context, server)
-    },
-    sending: (server, packet) => {
-      checkSend(context, server, packet)
-    },
-    leads: (server, epoch) => {
-      checkLeader(context, server, epoch)
-    },
-    initialEnd: (epoch) => epochs.initialEnds.get(epoch),
-  }
-}
+import type { Context } from './context.js'
+import { isQuorum, isVoter, votersWhere } from './context.js'
+import { checkPrimary } from './primaries.js'
+import { commitUpTo, isCommitted } from './sequence.js'
 
 /**
  * Checks that currentEpoch ≤ acceptedEpoch (E1), and that the initial history is durable before currentEpoch (RECV-3).
  */
-const checkSynced = ({ of, disk: diskOf, report, electorate, initialEnds }: Context, server: ServerId): void => {
-  const own = of(server)
-  const disk = diskOf(server)
+export const checkSynced = (context: Context, server: ServerId): void => {
+  const { recordOf, report, initialEnds } = context
+  const own = recordOf(server)
+  const disk = context.disk(server)
   const epoch = disk.currentEpoch()
   if (epoch > disk.acceptedEpoch())
     report('E1', `server ${server}: currentEpoch ${epoch} > acceptedEpoch ${disk.acceptedEpoch()}`)
@@ -72,7 +27,7 @@ const checkSynced = ({ of, disk: diskOf, report, electorate, initialEnds }: Cont
   if (epoch === own.durableEpoch) return
   own.durableEpoch = epoch
   const end = initialEnds.get(epoch)
-  if (end !== undefined && electorate.isVoter(server) && !disk.has(end))
+  if (end !== undefined && isVoter(context, server) && !disk.has(end))
     report(
       'RECV-3',
       `server ${server} has currentEpoch ${epoch} on disk, ` +
@@ -81,12 +36,12 @@ const checkSynced = ({ of, disk: diskOf, report, electorate, initialEnds }: Cont
 }
 
 /** Checks that the sender's disk already holds what the packet promises. */
-const checkSend = (context: Context, server: ServerId, packet: Packet): void => {
+export const checkSend = (context: Context, server: ServerId, packet: Packet): void => {
   switch (packet.type) {
     case 'LEADERINFO':
       return checkPromise(context, server, packet.epoch, 'offers')
     case 'ACKEPOCH':
-      return checkPromise(context, server, context.of(server).offered, 'accepts')
+      return checkPromise(context, server, context.recordOf(server).offered, 'accepts')
     case 'NEWLEADER':
       return recordInitialHistory(context, server, packet.epoch)
     case 'ACK':
@@ -115,16 +70,16 @@ const checkPromise = ({ disk, report }: Context, server: ServerId, epoch: Epoch,
 const checkAck = (context: Context, server: ServerId, zxid: Zxid): void => {
   if (zxid.counter === 0) {
     // Only a voter's ACK counts toward the quorum that establishes the epoch.
-    if (context.electorate.isVoter(server)) checkAdoption(context, server, zxid.epoch, 'RECV-4')
+    if (isVoter(context, server)) checkAdoption(context, server, zxid.epoch, 'RECV-4')
   } else if (!context.disk(server).has(zxid))
     context.report('RECV-6', `server ${server} acknowledges ${Zxids.show(zxid)}, which is not on its disk`)
 }
 
 /** Records the end of an epoch's initial history, which is the leader's last zxid before its first proposal. */
-const recordInitialHistory = ({ of, initialEnds }: Context, server: ServerId, epoch: Epoch): void => {
+const recordInitialHistory = ({ recordOf, initialEnds }: Context, server: ServerId, epoch: Epoch): void => {
   if (initialEnds.has(epoch)) return
   // A zxid with counter 0 labels a snapshot from the start of an epoch. It is not a proposal.
-  const initialHistory = of(server).written.filter((zxid) => zxid.epoch < epoch || zxid.counter === 0)
+  const initialHistory = recordOf(server).written.filter((zxid) => zxid.epoch < epoch || zxid.counter === 0)
   initialEnds.set(epoch, initialHistory.at(-1) ?? Zxids.ZERO)
 }
 
@@ -142,31 +97,29 @@ const checkAdoption = (context: Context, server: ServerId, epoch: Epoch, clause:
 
 /** Records a commit that a leader announces. A removed leader commits nothing after its removal (RECFG-5). */
 const checkCommit = (context: Context, server: ServerId, zxid: Zxid): void => {
-  const { of, report, electorate, isCommitted, commitUpTo } = context
+  const { recordOf, report, configurations } = context
   // Before the leader is established, its COMMITs only transfer history and take effect with NEWLEADER.
-  if (of(server).service.kind !== 'Leader') return
-  const { isChange, votersAt } = electorate.configurations
-  if (!isCommitted(zxid) && !isChange(zxid) && !votersAt(zxid).includes(server))
+  if (recordOf(server).service.kind !== 'Leader') return
+  const { isChange, votersAt } = configurations
+  if (!isCommitted(context, zxid) && !isChange(zxid) && !votersAt(zxid).includes(server))
     report('RECFG-5', `server ${server} commits ${Zxids.show(zxid)} but is not a voter`)
-  commitUpTo(server, zxid)
+  commitUpTo(context, server, zxid)
 }
 
 /**
  * Checks a newly established leader: it is the only leader of its epoch, it has every delivered transaction, and both
  * it and a quorum have persisted the epoch.
  */
-const checkLeader = (context: Context, server: ServerId, epoch: Epoch): void => {
-  const { report, leaders, initialEnds, electorate, primaries } = context
-  const { votersWhere, isQuorum, configurations } = electorate
-  const former = leaders.get(epoch)
+export const checkLeader = (context: Context, server: ServerId, epoch: Epoch): void => {
+  const { report, leaderships, initialEnds, configurations } = context
+  const former = leaderships.findLast((each) => each.epoch === epoch)?.leader
   if (former !== undefined) report('LEADERSHIP', `servers ${former} and ${server} both lead epoch ${epoch}`)
-  leaders.set(epoch, server)
   recordInitialHistory(context, server, epoch)
   checkAdoption(context, server, epoch, 'RECV-5')
   const end = initialEnds.get(epoch) ?? Zxids.ZERO
-  primaries.leads(server, epoch, end)
-  const adopters = votersWhere((disk) => disk.currentEpoch() >= epoch)
-  if (!isQuorum(adopters, configurations.votersAt(end)))
+  checkPrimary(context, server, epoch, end)
+  const adopters = votersWhere(context, (disk) => disk.currentEpoch() >= epoch)
+  if (!isQuorum(context, adopters, configurations.votersAt(end)))
     report(
       'Q1',
       `server ${server} leads epoch ${epoch}, ` +

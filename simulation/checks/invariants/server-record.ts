@@ -16,8 +16,6 @@ export interface ServerRecord {
   offered: Epoch
   service: ServiceState
   database: Database | undefined
-  /** The number of committed entries that the server has applied. */
-  position: number
   /** The zxid of the latest state that this process has served to clients. */
   served: Zxid
 }
@@ -43,8 +41,7 @@ export const makeServerRecords = (): ServerRecords => {
       offered: 0,
       service: { kind: 'NotServing' },
       database: undefined,
-      // The number of applied entries, and the zxid of the latest state that clients could see.
-      position: 0,
+      // The zxid of the latest state that clients could see.
       served: Zxids.ZERO,
     }
     records.set(server, fresh)

@@ -9,47 +9,28 @@ import type { Entry } from '../../../src/core/message.js'
 import type { Epoch, Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Transaction } from '../../../src/service/transaction.js'
-import type { Report } from '../../world/world-hooks.js'
-import type { Electorate } from './host.js'
-import type { CommittedSequence } from './sequence.js'
-import type { ServerRecords } from './server-record.js'
+import type { Context } from './context.js'
+import { isQuorum, isVoter, votersWhere } from './context.js'
+import { checkAppend, isCommitted } from './sequence.js'
 
-/** Called when a server issues a disk write. */
-export type Persisting = (server: ServerId, durable: Durable<Transaction>) => void
-
-/** The checker's dependencies. */
-interface Context {
-  readonly sequence: CommittedSequence
-  readonly electorate: Electorate
-  readonly recordOf: ServerRecords
-  readonly report: Report
-}
-
-/** Creates the write checker. */
-export const makeWrites = (
-  sequence: CommittedSequence,
-  electorate: Electorate,
-  recordOf: ServerRecords,
-  report: Report,
-): Persisting => {
-  const context: Context = { sequence, electorate, recordOf, report }
-  return (server, durable) => {
-    switch (durable.kind) {
-      case 'AcceptedEpoch':
-        return checkEpochWrite(context, server, 'acceptedEpoch', durable.epoch)
-      case 'CurrentEpoch':
-        return checkEpochWrite(context, server, 'currentEpoch', durable.epoch)
-      case 'Append':
-        return append(context, server, durable.entries)
-      case 'Truncate':
-        checkDiscard(context, server, durable.zxid)
-        recordOf(server).written = keptUpTo(recordOf(server).written, durable.zxid)
-        return
-      case 'Snapshot':
-        checkDiscard(context, server, durable.zxid, durable.entries)
-        recordOf(server).written = [durable.zxid]
-        return append(context, server, durable.entries)
-    }
+/** Checks a disk write when a server issues it. */
+export const checkWrite = (context: Context, server: ServerId, durable: Durable<Transaction>): void => {
+  const { recordOf } = context
+  switch (durable.kind) {
+    case 'AcceptedEpoch':
+      return checkEpochWrite(context, server, 'acceptedEpoch', durable.epoch)
+    case 'CurrentEpoch':
+      return checkEpochWrite(context, server, 'currentEpoch', durable.epoch)
+    case 'Append':
+      return append(context, server, durable.entries)
+    case 'Truncate':
+      checkDiscard(context, server, durable.zxid)
+      recordOf(server).written = keptUpTo(recordOf(server).written, durable.zxid)
+      return
+    case 'Snapshot':
+      checkDiscard(context, server, durable.zxid, durable.entries)
+      recordOf(server).written = [durable.zxid]
+      return append(context, server, durable.entries)
   }
 }
 
@@ -67,12 +48,13 @@ const checkDiscard = (
   const isKept = (zxid: Zxid): boolean =>
     !Zxids.isAfter(zxid, point) || rewritten.some((entry) => Zxids.equals(entry.zxid, zxid))
   // A disk that has the last lost entry also has the earlier ones, so one check covers them all.
-  const lost = context.recordOf(server).written.findLast((zxid) => context.sequence.isCommitted(zxid) && !isKept(zxid))
+  const lost = context.recordOf(server).written.findLast((zxid) => isCommitted(context, zxid) && !isKept(zxid))
   if (lost === undefined) return
-  const { votersWhere, isVoter, isQuorum } = context.electorate
   // Exclude this server's copy. If it is incomplete, its former disk counts and is unaffected.
-  const holders = votersWhere((disk) => disk.has(lost)).filter((voter) => voter !== server || !isVoter(server))
-  if (!isQuorum(holders, context.sequence.lastVoters()))
+  const holders = votersWhere(context, (disk) => disk.has(lost)).filter(
+    (voter) => voter !== server || !isVoter(context, server),
+  )
+  if (!isQuorum(context, holders, context.lastVoters))
     context.report(
       'COMMITTED-DURABLE',
       `server ${server} rolls back to ${Zxids.show(point)}, ` +
@@ -93,10 +75,10 @@ const checkEpochWrite = (
 }
 
 /** Checks each new entry against its predecessor in the server's log, and records it. */
-const append = ({ recordOf, sequence }: Context, server: ServerId, entries: readonly Entry<Transaction>[]): void => {
-  const { written } = recordOf(server)
+const append = (context: Context, server: ServerId, entries: readonly Entry<Transaction>[]): void => {
+  const { written } = context.recordOf(server)
   for (const entry of entries) {
-    sequence.appended(server, entry, written.at(-1) ?? Zxids.ZERO)
+    checkAppend(context, server, entry, written.at(-1) ?? Zxids.ZERO)
     written.push(entry.zxid)
   }
 }
