@@ -7,7 +7,7 @@ import { map } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { drawCommands } from '../../simulation/schedules/workloads/workloads.js'
 import type { CheckResult } from '../../oracle/report/results.js'
-import { parseReport, renderJson } from '../../oracle/report/json.js'
+import { renderJson } from '../../oracle/report/json.js'
 import { SequenceGenerator } from '../../oracle/runners/peer/scenarios/generator.js'
 import { parseSequence, showSequence } from '../../oracle/runners/peer/scenarios/steps.js'
 import { readScript } from '../../oracle/runners/peer/walk.js'
@@ -32,6 +32,7 @@ import { readNodeLine, showNodeLine } from '../../tools/transfer/node-line.js'
 import { drawSchedule } from '../oracle/runners/schedule.js'
 import { address, configuration } from '../service/configuration/arbitraries.js'
 import * as Wire from '../wire/arbitraries.js'
+import { parseReport } from '../support/json-report.js'
 
 const FEW = { numRuns: 20 }
 
@@ -138,7 +139,7 @@ describe('a file', () => {
     const results: fc.Arbitrary<readonly CheckResult[]> = fc.array(fc.record({ subject: anyText, verdict }), {
       maxLength: 2,
     })
-    return parsesBack(results, (value) => parseReport(renderJson(value)))
+    return roundTrips(results, (value) => parseReport(renderJson(value)).results)
   })
 
   it('replay token, between the command line and the explainer', async () => {

@@ -2,10 +2,7 @@
 import { execFile } from 'node:child_process'
 import { existsSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { isLeft } from 'fp-ts/lib/Either.js'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { reportCodec } from '../../oracle/report/json.js'
-import { readJson } from '../../src/wire/json.js'
 import { SHORT_LIVED } from '../support/campaign.js'
 import type { Behaviour } from '../support/client-dialects.js'
 import * as dialects from '../support/client-dialects.js'
@@ -17,6 +14,7 @@ import type { ServerProcess } from '../support/server-process.js'
 import { startStandalone, startWithShortTimers } from '../support/standalone.js'
 import { untilTrue } from '../support/wait.js'
 import { startZab, zabProgram } from '../support/zab-process.js'
+import { parseReport } from '../support/json-report.js'
 
 /** A hundred generated programs, and one round of each kind for the concurrent clients. */
 const ROUNDS = ['--cases', '10']
@@ -39,10 +37,10 @@ const runApiTest = async (hosts: string | number, ...options: readonly string[])
   const { code, stdout } = await new Promise<{ code: unknown; stdout: string }>((resolve) => {
     execFile(process.execPath, args, (error, text) => resolve({ code: error?.code ?? 0, stdout: text }))
   })
-  const report = readJson(reportCodec, stdout)
-  if (isLeft(report)) throw new Error(`exit code ${String(code)}: ${report.left}`)
-  const violations = report.right.results.filter(({ verdict }) => verdict.kind === 'Violation')
-  return { ...report.right, code, ids: violations.map(({ subject }) => subject) }
+  if (stdout === '') throw new Error(`exit code ${String(code)}, and no report`)
+  const report = parseReport(stdout)
+  const violations = report.results.filter(({ verdict }) => verdict.kind === 'Violation')
+  return { ...report, code, ids: violations.map(({ subject }) => subject) }
 }
 
 const startingWith = (prefix: string): unknown => expect.stringMatching(new RegExp(`^${prefix}`))

@@ -1,8 +1,6 @@
 /** Runs `zab conform --server` against Apache ZooKeeper. A test of a bug fails once a release fixes that bug. */
 import { join } from 'node:path'
-import { isLeft } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
-import { parseReport } from '../../../oracle/report/json.js'
 import type { CheckResult } from '../../../oracle/report/results.js'
 import type { ScenarioName } from '../../../oracle/runners/peer/scenarios/scenarios.js'
 import { scenarioNames } from '../../../oracle/runners/peer/scenarios/scenarios.js'
@@ -12,6 +10,7 @@ import { apacheCommand, RELEASE } from '../../support/apache.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 import { ROOT } from '../../support/server-process.js'
 import { startZab } from '../../support/zab-process.js'
+import { parseReport } from '../../support/json-report.js'
 
 /** The server of the documented commands, with options that make Java start faster. */
 const DOCUMENTED = 'dist/zookeeper/server {cfg}'
@@ -29,8 +28,8 @@ const runPeerTest = async (
 ): Promise<{ readonly code: number | string; readonly results: readonly CheckResult[] }> => {
   const common = ['--server', server, '--out-dir', temporaryDirectory(), '--budget', '10m', '--json']
   const { code, output } = await startZab(['conform', ...common, ...args]).waitForExit()
-  const report = parseReport(output.split('\n').find((line) => line.startsWith('{')) ?? '')
-  return isLeft(report) ? expect.fail(output) : { code, results: report.right }
+  const report = parseReport(output.split('\n').find((line) => line.startsWith('{')) ?? expect.fail(output))
+  return { code, results: report.results }
 }
 
 const violation = (clause: string, property: string) => ({

@@ -5,10 +5,11 @@ import type { Meaning } from '../../../oracle/history/errors.js'
 import { meaningOf } from '../../../oracle/history/errors.js'
 import type { HistoryOperation } from '../../../oracle/history/event.js'
 import { createParsedHistory, historyOf, readText } from '../../../oracle/history/reader.js'
-import { parseReport, renderJson } from '../../../oracle/report/json.js'
+import { renderJson } from '../../../oracle/report/json.js'
 import { renderText } from '../../../oracle/report/text.js'
 import { errorCode, errorNameOf } from '../../../src/service/error.js'
 import { mentioning } from '../../support/messages.js'
+import { parseReport } from '../../support/json-report.js'
 import { invokeLine, call, create, get, HEADER, checkLines, outcomeOf, set } from './lines.js'
 
 const ERRORS = Object.values(errorCode)
@@ -83,7 +84,7 @@ it.each(['NOAUTH', 'QUOTAEXCEEDED'])('reports that the cause of %s is not checke
   const place = mentioning('run.ndjson:4', error)
   expect(renderText(checked).split('\n')[1]).toMatch(place)
   expect(parseReport(renderJson(checked))).toMatchObject({
-    right: [{ verdict: { kind: 'Consistent', coverage: { notChecked: [expect.stringMatching(place)] } } }],
+    results: [{ verdict: { kind: 'Consistent', coverage: { notChecked: [expect.stringMatching(place)] } } }],
   })
 })
 

@@ -4,17 +4,17 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { withoutCommands } from '../../../simulation/reports/github.js'
 import { renderStepSummary } from '../../../oracle/report/github.js'
 import type { CheckResult } from '../../../oracle/report/results.js'
-import { parseReport, renderJson } from '../../../oracle/report/json.js'
+import { renderJson } from '../../../oracle/report/json.js'
 import { renderJunit } from '../../../oracle/report/junit.js'
 import { renderPage } from '../../../oracle/report/page.js'
 import { renderText } from '../../../oracle/report/text.js'
 import { isWellFormedHtml, isWellFormedXml } from '../../support/markup.js'
 import { mentioning } from '../../support/messages.js'
+import { parseReport } from '../../support/json-report.js'
 import { GRAIN, HOSTILE, bare, inconclusive, held, hostile, violated, descriptions } from './examples.js'
 
 const folder = fileURLToPath(new URL('./golden/', import.meta.url))
@@ -34,18 +34,8 @@ describe('a report', () => {
   })
 
   it('round-trips through JSON', () => {
-    for (const results of [several, hostile, bare, []]) expect(parseReport(renderJson(results))).toEqual(right(results))
-  })
-
-  it('fails to parse with a descriptive error if its format or verdict is unknown', () => {
-    expect(parseReport('{"format":1,"results":[]}')).toMatchObject({
-      left: expect.stringMatching(mentioning('format', 2, 1)),
-    })
-    expect(parseReport('{"format":2,"results":[{"subject":"a","verdict":{"kind":"Correct"}}]}')).toMatchObject({
-      left: expect.stringMatching(
-        mentioning('results[0].verdict.kind', 'Violation', 'Consistent', 'Inconclusive', '"Correct"'),
-      ),
-    })
+    for (const results of [several, hostile, bare, []])
+      expect(parseReport(renderJson(results)).results).toEqual(results)
   })
 
   it('shows a notice if there are no verdicts', () => {
