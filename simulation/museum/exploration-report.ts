@@ -13,10 +13,9 @@ import { claimOf, describeClaim } from '../refinement/messages.js'
 import type { Violation } from '../refinement/violation.js'
 import { wrapIndented, wrapNumbered, wrap } from '../reports/columns.js'
 import type { Bug } from './bug.js'
-import { describeCheck } from './checks.js'
 import { REFINEMENT } from './counterexample.js'
 import type { Detectable } from './exploration-targets.js'
-import { headerLines, violationLines } from './report.js'
+import { describeCheck, headerLines, violationLines } from './report.js'
 
 const MESSAGE_REQUIREMENT = 'A message may be sent only when its precondition holds (spec/messages.ts).'
 

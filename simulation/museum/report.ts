@@ -3,9 +3,8 @@ import { wrapIndented, wrapNumbered, wrap } from '../reports/columns.js'
 import { runReportOf } from '../checks/report.js'
 import { linesWithoutClauses } from '../refinement/violation.js'
 import type { Bug } from './bug.js'
-import { describeCheck } from './checks.js'
 import type { BugCounterexample } from './counterexample.js'
-import { replay } from './counterexample.js'
+import { REFINEMENT, replay } from './counterexample.js'
 
 /** Replays a counterexample and returns its report. `clauseTitle` looks up a title in spec/clauses. */
 export const renderFuzzingReport = (
@@ -42,6 +41,12 @@ export const renderFuzzingReport = (
     ...(hasDiagram ? ['```mermaid', account.diagram, '```', ''] : []),
   ].join('\n')
 }
+
+/** Returns the requirement that a check enforces. `check` names an invariant, a clause or a refinement failure. */
+export const describeCheck = (check: string, clauseTitle: (id: string) => string | undefined): string =>
+  check.startsWith(REFINEMENT)
+    ? 'Every step must be allowed by the protocol (spec/protocol).'
+    : (clauseTitle(check) ?? 'unknown check')
 
 /**
  * Indents a checker's message and omits its clause list. The listed clauses apply to the step that exposed the bug, and

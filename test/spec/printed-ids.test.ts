@@ -2,7 +2,6 @@
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { readInvariants } from '../../tools/cli/clauses/clause-files.js'
-import { describeCheck } from '../../simulation/museum/checks.js'
 import type { SourceText } from '../../spec/clauses/parse.js'
 import { readClauses, readSources } from './sources.js'
 
@@ -45,14 +44,6 @@ describe('ids that checkers print', () => {
     ].join('\n')
     expect(new Set(unknownIn([{ file: 'x.ts', text }]))).toEqual(
       new Set(['x.ts: H9', 'x.ts: DEADLOCK', 'x.ts: K8', 'x.ts: RECV-99']),
-    )
-  })
-
-  it('have the same titles in the bug museum as in invariants.md', () => {
-    const titles = invariants.map(({ id }) => [id, describeCheck(id, () => undefined)] as const)
-    // The K, C and R invariants are used only in the proof, so the museum never reports them.
-    expect(titles.filter(([id]) => !/^[KCR]\d$/.test(id))).toEqual(
-      invariants.flatMap(({ id, title }) => (/^[KCR]\d$/.test(id) ? [] : [[id, `${title}.`]])),
     )
   })
 })

@@ -1,9 +1,8 @@
 // Tests the sections of a bug report and the descriptions of checks.
 import { describe, expect, it } from 'vitest'
 import { catalogue } from '../../../simulation/museum/catalogue.js'
-import { describeCheck } from '../../../simulation/museum/checks.js'
 import { counterexamples } from '../../../simulation/museum/counterexamples.js'
-import { renderFuzzingReport } from '../../../simulation/museum/report.js'
+import { describeCheck, renderFuzzingReport } from '../../../simulation/museum/report.js'
 import { mentioning } from '../../support/messages.js'
 
 const titleOf = (id: string): string => `title of ${id}`
@@ -37,10 +36,6 @@ describe('describeCheck', () => {
 
   it('returns the title of a clause', () => {
     expect(describeCheck('RECV-3', titleOf)).toBe(titleOf('RECV-3'))
-  })
-
-  it('gives an invariant its own description', () => {
-    expect([titleOf('H4'), describeCheck('H3', titleOf), unknown]).not.toContain(describeCheck('H4', titleOf))
   })
 
   it('cites the protocol for a refinement violation', () => {

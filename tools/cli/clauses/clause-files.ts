@@ -23,6 +23,8 @@ export const readClauses = (): readonly Clause[] => {
   return clauses.right
 }
 
-/** Returns the clause titles by id. */
-export const readClauseTitles = (): ReadonlyMap<string, string> =>
-  new Map(readClauses().map(({ id, title }) => [id, title]))
+/** Returns the titles of the clauses and invariants by id. */
+export const readClauseTitles = (): ReadonlyMap<string, string> => {
+  const invariants = readInvariants(checkout()).map(({ id, title }) => ({ id, title: `${title}.` }))
+  return new Map([...readClauses(), ...invariants].map(({ id, title }) => [id, title]))
+}
