@@ -12,8 +12,7 @@ import { describeFacts, factsOf } from '../../simulation/refinement/facts.js'
 import type { Observation } from '../../simulation/refinement/mapping.js'
 import { applyObservation } from '../../simulation/refinement/mapping.js'
 import { makeUniverse } from '../../simulation/refinement/universe.js'
-import type { Histories } from './histories.js'
-import { makeHistories } from './histories.js'
+import { Histories } from './histories.js'
 import type { Journal } from './journal.js'
 import { makeJournal } from './journal.js'
 import type { Members } from './members.js'
@@ -44,7 +43,7 @@ const MAX_EPOCHS = 5000
  * @param except clauses with known violations. The checker skips a step that violates one and continues.
  */
 export const makeAbstract = (members: Members, origin: Zxid, except: readonly string[] = []): Abstract => {
-  const histories = makeHistories(origin)
+  const histories = new Histories(origin)
   const universe = makeUniverse([...members.voters, ...members.observers], quorumsOf(members), MAX_EPOCHS, origin)
   const window = makeWindow(universe, histories, origin)
   const journal = makeJournal()

@@ -6,25 +6,8 @@
  */
 import type { Epoch, Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
+import { firstIndex } from '../../model/consistency/lists.js'
 import type { Content } from './event.js'
-
-export interface Histories {
-  /** Starts an epoch whose initial history ends at `initialEnd`. */
-  readonly start: (epoch: Epoch, initialEnd: Zxid) => void
-  /** Appends a transaction to its epoch history. */
-  readonly propose: (zxid: Zxid, content: Content | undefined) => void
-  /** Sets the content of a transaction that was known only by its zxid. */
-  readonly learn: (zxid: Zxid, content: Content) => void
-  readonly has: (zxid: Zxid) => boolean
-  readonly contentOf: (zxid: Zxid) => Content | undefined
-  /** Returns the last zxid of the initial history, or the origin if the epoch has not started. */
-  readonly initialEndOf: (epoch: Epoch) => Zxid
-  readonly lastOf: (epoch: Epoch) => Zxid
-  /** Returns the zxid of the preceding transaction. */
-  readonly before: (zxid: Zxid) => Zxid
-  /** Returns the last zxid at or before `zxid` in the epoch history. ⟨e, 0⟩ maps to the end of e's initial history. */
-  readonly pointIn: (epoch: Epoch, zxid: Zxid) => Zxid
-}
 
 interface Proposals {
   initialEnd: Zxid
@@ -33,18 +16,17 @@ interface Proposals {
   readonly contents: (Content | undefined)[]
 }
 
-/** Returns an empty store of epoch histories that start at `origin`. */
-export const makeHistories = (origin: Zxid): Histories => new HistoryStore(origin)
-
-class HistoryStore implements Histories {
+export class Histories {
   private readonly epochs = new Map<Epoch, Proposals>()
 
   constructor(private readonly origin: Zxid) {}
 
+  /** Starts an epoch whose initial history ends at `initialEnd`. */
   start(epoch: Epoch, initialEnd: Zxid): void {
     this.proposalsOf(epoch).initialEnd = initialEnd
   }
 
+  /** Appends a transaction to its epoch history. */
   propose({ epoch, counter }: Zxid, content: Content | undefined): void {
     const { counters, contents } = this.proposalsOf(epoch)
     counters.push(counter)
@@ -68,6 +50,7 @@ class HistoryStore implements Histories {
     return proposals?.contents[indexOf(proposals.counters, counter)]
   }
 
+  /** Returns the last zxid of the initial history, or the origin if the epoch has not started. */
   initialEndOf(epoch: Epoch): Zxid {
     return this.epochs.get(epoch)?.initialEnd ?? this.origin
   }
@@ -77,11 +60,12 @@ class HistoryStore implements Histories {
     return counter === undefined ? this.initialEndOf(epoch) : { epoch, counter }
   }
 
+  /** Returns the zxid of the preceding transaction. */
   before({ epoch, counter }: Zxid): Zxid {
     return this.upTo(epoch, counter - 1)
   }
 
-  /** Returns the last zxid at or before `zxid` in the history of `epoch`, searching inherited epochs if necessary. */
+  /** Returns the last zxid at or before `zxid` in the epoch history. ⟨e, 0⟩ maps to the end of e's initial history. */
   pointIn(epoch: Epoch, zxid: Zxid): Zxid {
     // Transactions up to the origin are not stored individually.
     if (!Zxids.isAfter(zxid, this.origin)) return this.origin
@@ -114,12 +98,5 @@ const indexOf = (counters: readonly number[], counter: number): number => {
   // Counters normally have no gaps, so the distance from the first counter is the index.
   const guess = counter - (counters[0] ?? 0)
   if (counters[guess] === counter) return guess
-  let low = 0
-  let high = counters.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if ((counters[middle] ?? 0) <= counter) low = middle + 1
-    else high = middle
-  }
-  return low - 1
+  return firstIndex(counters, (each) => each > counter) - 1
 }

@@ -19,7 +19,7 @@ export interface ClientOptions {
   readonly sessionTimeoutMs: number
   readonly reconnectDelayMs?: number
   /** Records the client's history. */
-  readonly log?: ClientLog
+  readonly log?: Pick<ClientLog, 'sending' | 'onNotice'>
 }
 
 type Receive = (reply: Reply | undefined) => void

@@ -7,8 +7,7 @@ import { errorCode } from '../../src/service/error.js'
 import type { MultiOperation } from '../../src/service/request.js'
 import type { Network } from '../../src/shell/host.js'
 import type { Call, History } from '../../model/consistency/history/history.js'
-import type { ClientLog } from '../world/clients/client-log.js'
-import { historyOf, makeClientLog } from '../world/clients/client-log.js'
+import { historyOf, ClientLog } from '../world/clients/client-log.js'
 import { pick } from '../world/random.js'
 import { askConfiguration, Client, create } from './clients.js'
 import type { Ensemble } from './ensemble.js'
@@ -219,7 +218,7 @@ export class Workload {
   }
 
   private connect(servers: readonly Server[]): Client {
-    const log = makeClientLog(() => (this.clock += 1))
+    const log = new ClientLog(() => (this.clock += 1))
     this.logs.push({ log })
     return new Client(this.network, { servers, sessionTimeoutMs: SESSION_TIMEOUT_MS, log })
   }

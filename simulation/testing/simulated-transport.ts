@@ -6,8 +6,7 @@ import type { ServerId } from '../../src/core/configuration.js'
 import type { ClientRequest } from '../../src/service/request.js'
 import { encodeClientRequest } from '../../src/wire/client.js'
 import { Writer } from '../../src/wire/jute.js'
-import type { ClientLog } from '../world/clients/client-log.js'
-import { makeClientLog } from '../world/clients/client-log.js'
+import { ClientLog } from '../world/clients/client-log.js'
 import { SimulatedSession } from '../world/clients/session.js'
 import { ClientRecord } from './gateway.js'
 import { MAX_FRAME_BYTES } from './servers.js'
@@ -39,7 +38,7 @@ export const simulatedTransport = (simulation: Simulation, options: TransportOpt
   const { gateway } = simulation.injector
   const { codecs, timeoutMs, firstServer, stamp } = options
   const client = gateway.register(new ClientRecord())
-  const log = makeClientLog(stamp)
+  const log = new ClientLog(stamp)
   let notify: ((notice: Notice<PendingRequest>) => void) | undefined
   const session = new SimulatedSession<PendingRequest>(
     { ...gateway.hostOf(client), codecs },

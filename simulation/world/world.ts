@@ -15,8 +15,8 @@ import type { Server } from '../../src/server/state.js'
 import * as Databases from '../../src/service/database.js'
 import type { Transaction } from '../../src/service/transaction.js'
 import { showCall } from '../../model/consistency/history/history.js'
-import type { Client, ClientHost } from './clients/client.js'
-import { makeClient } from './clients/client.js'
+import type { ClientHost } from './clients/client.js'
+import { Client } from './clients/client.js'
 import type { ClientEndpoint } from './clients/client-link.js'
 import type { Clock } from './clock.js'
 import { makeClock } from './clock.js'
@@ -40,7 +40,7 @@ import type { WorldOptions } from './options.js'
 import { WALL_START_MS, configOf, joinersOf, serversOf, votersOf } from './options.js'
 import type { Random } from './random.js'
 import { makeRandom } from './random.js'
-import { makeFingerprint } from './reports/fingerprint.js'
+import { Fingerprint } from './reports/fingerprint.js'
 import type { JournalItem } from './reports/journal.js'
 import { makeJournal } from './reports/journal.js'
 import { showDurable, showRole, showService, weightOf } from './reports/show.js'
@@ -240,7 +240,7 @@ const emptyRecords = (options: WorldOptions) =>
     clientConnections: new Map(),
     connectionCount: 0,
     journal: makeJournal(options.isRecorded === true),
-    fingerprint: makeFingerprint(),
+    fingerprint: new Fingerprint(),
     clausesReached: new Set(),
     fatals: [],
     steps: 0,
@@ -292,7 +292,7 @@ const diskOf = (options: WorldOptions, id: ServerId, { attachedHooks }: NodeHost
 const makeClients = (options: WorldOptions, host: ClientHost): WorldState['clients'] =>
   Array.from({ length: options.clients }, (_, index) => {
     const firstServer = host.servers[index % host.servers.length] ?? 1
-    return makeClient(host, `client ${index}`, firstServer)
+    return new Client(host, `client ${index}`, firstServer)
   })
 
 /** Raw clients send scripted requests, and exist only with a service profile. Their addresses exercise IP ACLs. */

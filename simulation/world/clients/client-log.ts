@@ -26,23 +26,6 @@ import type {
 import { requestKey } from '../../../model/consistency/history/history.js'
 import { operationOf, resultOf } from './result.js'
 
-export interface ClientLog {
-  /** Records a request just before it is sent. */
-  readonly sending: (xid: number, request: Request) => void
-  /**
-   * Records a notification from the client. If this completes a call that belongs in the client history, returns that
-   * call.
-   */
-  readonly onNotice: (notice: Notice<unknown>) => Call | undefined
-  readonly recorded: () => Recorded
-  /** Returns the requests sent so far, oldest first, in constant time. */
-  readonly sent: () => readonly Readonly<SentRequest>[]
-  /** Returns the number of requests that can still get a response. They are the most recent ones. */
-  readonly pendingCount: () => number
-  /** Returns the keys of all reconfiguration requests, which the client history excludes. */
-  readonly reconfigurations: () => readonly string[]
-}
-
 type Recorded = Required<Omit<History, 'ends' | 'commits'>>
 
 /** A sent request. Its outcome is unknown until the response arrives. */
@@ -57,140 +40,118 @@ type Restoring = Omit<Reconnection, 'restored'> & { since: Zxid }
 /** A timestamp later than any event. */
 const NOT_YET = Number.MAX_SAFE_INTEGER
 
-interface Reconnections {
-  readonly connected: (session: SessionId, isRestoring: boolean) => void
-  /** Records the last seen zxid that the client sends in setWatches. */
-  readonly onSetWatches: (seen: Zxid) => void
-  /**
-   * Ends watch restoration. An undefined `zxid` means that restoration was interrupted and resumes on the next
-   * connection.
-   */
-  readonly restored: (zxid: Zxid | undefined) => void
-  readonly all: () => readonly Reconnection[]
-}
+/** An interrupted or unfinished restoration has no zxid, and has delivered no events beyond `since`. */
+const restoredAt = ({ session, at, since }: Restoring, endAt: number, zxid = since): Reconnection => ({
+  session,
+  at,
+  restored: { at: endAt, zxid },
+})
 
-/**
- * Records each connection of a client. If the client restores its watches, the record also says when and at which zxid
- * the restoration ended. The calls arrive in the order `connected`, `onSetWatches`, `restored`.
- */
-const makeReconnections = (stamp: () => number): Reconnections => {
-  const finished: Reconnection[] = []
-  // The restoration in progress. `since` is the last zxid that the client had seen when it sent setWatches.
-  let restoring: Restoring | undefined
-  return {
-    connected: (session, isRestoring) => {
-      if (isRestoring) restoring = { session, at: stamp(), since: Zxids.ZERO }
-      else finished.push({ session, at: stamp() })
-    },
-    onSetWatches: (seen) => {
-      if (restoring !== undefined) restoring.since = seen
-    },
-    restored: (zxid) => {
-      if (restoring === undefined) return
-      const { session, at, since } = restoring
-      // An interrupted restoration has no zxid, and has delivered no events beyond `since`.
-      finished.push({ session, at, restored: { at: stamp(), zxid: zxid ?? since } })
-      restoring = undefined
-    },
-    all: () => {
-      if (restoring === undefined) return finished
-      const { session, at, since } = restoring
-      // Include the restoration in progress, with an end time later than any event.
-      return [...finished, { session, at, restored: { at: NOT_YET, zxid: since } }]
-    },
-  }
-}
-
-/** The contents of one client's log. */
-interface LogState {
-  readonly stamp: () => number
-  readonly requests: SentRequest[]
-  readonly events: WatchEvent[]
-  readonly persistentWatches: PersistentWatch[]
-  readonly reconnections: Reconnections
+export class ClientLog {
+  private readonly requests: SentRequest[] = []
+  private readonly events: WatchEvent[] = []
+  private readonly persistentWatches: PersistentWatch[] = []
+  /** The client's connections. Each says when and at which zxid its restoration ended, if it had one. */
+  private readonly reconnections: Reconnection[] = []
+  private restoring: Restoring | undefined
   /** Pending requests, oldest first. src/client checks that responses arrive in this order. */
-  inFlight: SentRequest[]
-  session: SessionId
-}
+  private inFlight: SentRequest[] = []
+  private session: SessionId = 0n
 
-/** Creates an empty log. `stamp` is the logical clock that all clients share, and must increase on every call. */
-export const makeClientLog = (stamp: () => number): ClientLog => {
-  const reconnections = makeReconnections(stamp)
-  const log: LogState = {
-    stamp,
-    reconnections,
-    requests: [],
-    events: [],
-    persistentWatches: [],
-    inFlight: [],
-    session: 0n,
+  /** `stamp` is the logical clock that all clients share, and must increase on every call. */
+  constructor(private readonly stamp: () => number) {}
+
+  /** Returns the requests sent so far, oldest first, in constant time. */
+  sent(): readonly Readonly<SentRequest>[] {
+    return this.requests
   }
-  return {
-    sending: (xid, request) => recordRequest(log, xid, request),
-    onNotice: (notice) => recordNotice(log, notice),
-    sent: () => log.requests,
-    pendingCount: () => log.inFlight.length,
-    recorded: () => ({
-      calls: log.requests.flatMap(callsOf),
-      syncs: log.requests.flatMap(syncsOf),
-      events: log.events,
-      persistentWatches: log.persistentWatches,
-      reconnections: reconnections.all(),
-    }),
-    reconfigurations: () =>
-      log.requests
-        .filter(({ request }) => request.op === 'reconfig')
-        .map(({ session, xid }) => requestKey(session, xid)),
+
+  /** Returns the number of requests that can still get a response. They are the most recent ones. */
+  pendingCount(): number {
+    return this.inFlight.length
   }
-}
 
-/** Records a request that is about to be sent. Its outcome is unknown until the response arrives. */
-const recordRequest = (log: LogState, xid: number, request: Request): void => {
-  // Only setWatches requests have this field. It is the last zxid that the client has seen.
-  if ('relativeZxid' in request) log.reconnections.onSetWatches(request.relativeZxid)
-  if (xid <= 0) return
-  const sent: SentRequest = { session: log.session, xid, request, invoked: log.stamp(), outcome: { kind: 'unknown' } }
-  log.requests.push(sent)
-  log.inFlight.push(sent)
-}
-
-/** Records a notification from the client. Returns the call that it completes, if any. */
-const recordNotice = (log: LogState, notice: Notice<unknown>): Call | undefined => {
-  switch (notice.kind) {
-    case 'SessionConnected':
-      log.session = notice.sessionId
-      log.reconnections.connected(log.session, notice.isRestoring)
-      return undefined
-    case 'WatchesRestored':
-      log.reconnections.restored(notice.zxid)
-      return undefined
-    case 'ConnectionLost':
-    case 'SessionEnded':
-      // The pending requests get no response, so their outcomes stay unknown. Any watch restoration is interrupted.
-      log.inFlight = []
-      log.reconnections.restored(undefined)
-      return undefined
-    case 'WatchFired': {
-      const { type, path } = notice.notification
-      log.events.push({ session: log.session, type, path, receivedAt: log.stamp() })
-      return undefined
+  recorded(): Recorded {
+    const { requests, events, persistentWatches, reconnections, restoring } = this
+    return {
+      calls: requests.flatMap(callsOf),
+      syncs: requests.flatMap(syncsOf),
+      events,
+      persistentWatches,
+      // Include the restoration in progress, with an end time later than any event.
+      reconnections: restoring === undefined ? reconnections : [...reconnections, restoredAt(restoring, NOT_YET)],
     }
-    case 'Completed':
-      return notice.outcome.kind === 'Answered' ? recordResponse(log, notice.outcome.reply) : undefined
-    case 'ProtocolViolated':
-      return undefined
   }
-}
 
-/** Completes the oldest pending request and records its watch changes. Returns its call, if the model covers it. */
-const recordResponse = ({ inFlight, persistentWatches, session, stamp }: LogState, reply: Reply): Call | undefined => {
-  const sent = reply.xid > 0 ? inFlight.shift() : undefined
-  if (sent === undefined) return undefined
-  const { zxid } = reply
-  sent.outcome = { kind: 'ok', returned: stamp(), zxid, result: resultOf(reply) }
-  const watches = sent.outcome.result.error === 'OK' ? watchChangesOf(sent.request) : []
-  for (const watch of watches) persistentWatches.push({ session, at: stamp(), zxid, ...watch })
-  return callsOf(sent)[0]
+  /** Returns the keys of all reconfiguration requests, which the client history excludes. */
+  reconfigurations(): readonly string[] {
+    return this.requests
+      .filter(({ request }) => request.op === 'reconfig')
+      .map(({ session, xid }) => requestKey(session, xid))
+  }
+
+  /** Records a request that is about to be sent. Its outcome is unknown until the response arrives. */
+  sending(xid: number, request: Request): void {
+    // Only setWatches requests have this field. It is the last zxid that the client has seen.
+    if ('relativeZxid' in request && this.restoring !== undefined) this.restoring.since = request.relativeZxid
+    if (xid <= 0) return
+    const sent: SentRequest = {
+      session: this.session,
+      xid,
+      request,
+      invoked: this.stamp(),
+      outcome: { kind: 'unknown' },
+    }
+    this.requests.push(sent)
+    this.inFlight.push(sent)
+  }
+
+  /** Records a notification from the client. Returns the call that it completes, if any. */
+  onNotice(notice: Notice<unknown>): Call | undefined {
+    switch (notice.kind) {
+      case 'SessionConnected':
+        this.session = notice.sessionId
+        if (notice.isRestoring) this.restoring = { session: this.session, at: this.stamp(), since: Zxids.ZERO }
+        else this.reconnections.push({ session: this.session, at: this.stamp() })
+        return undefined
+      case 'WatchesRestored':
+        this.endRestoration(notice.zxid)
+        return undefined
+      case 'ConnectionLost':
+      case 'SessionEnded':
+        // The pending requests get no response, so their outcomes stay unknown. Any watch restoration is interrupted.
+        this.inFlight = []
+        this.endRestoration(undefined)
+        return undefined
+      case 'WatchFired': {
+        const { type, path } = notice.notification
+        this.events.push({ session: this.session, type, path, receivedAt: this.stamp() })
+        return undefined
+      }
+      case 'Completed':
+        return notice.outcome.kind === 'Answered' ? this.recordResponse(notice.outcome.reply) : undefined
+      case 'ProtocolViolated':
+        return undefined
+    }
+  }
+
+  /** Completes the oldest pending request and records its watch changes. Returns its call, if the model covers it. */
+  private recordResponse(reply: Reply): Call | undefined {
+    const { inFlight, persistentWatches, session, stamp } = this
+    const sent = reply.xid > 0 ? inFlight.shift() : undefined
+    if (sent === undefined) return undefined
+    const { zxid } = reply
+    sent.outcome = { kind: 'ok', returned: stamp(), zxid, result: resultOf(reply) }
+    const watches = sent.outcome.result.error === 'OK' ? watchChangesOf(sent.request) : []
+    for (const watch of watches) persistentWatches.push({ session, at: stamp(), zxid, ...watch })
+    return callsOf(sent)[0]
+  }
+
+  /** An undefined `zxid` means that the restoration was interrupted, and resumes on the next connection. */
+  private endRestoration(zxid: Zxid | undefined): void {
+    if (this.restoring !== undefined) this.reconnections.push(restoredAt(this.restoring, this.stamp(), zxid))
+    this.restoring = undefined
+  }
 }
 
 /** Builds the input of the history checkers: the records of all clients, concatenated, and the servers' commit log. */

@@ -6,8 +6,7 @@ import { errorNameOf } from '../../../src/service/error.js'
 import type { Request } from '../../../src/service/request.js'
 import type { Call } from '../../../model/consistency/history/history.js'
 import type { WorldHooks } from '../world-hooks.js'
-import type { ClientLog } from './client-log.js'
-import { makeClientLog } from './client-log.js'
+import { ClientLog } from './client-log.js'
 import type { SessionHost } from './session.js'
 import { SimulatedSession } from './session.js'
 
@@ -21,22 +20,10 @@ export interface ClientHost extends SessionHost {
   readonly reconfigured: (client: string, error: ErrorName) => void
 }
 
-export interface Client {
-  readonly log: ClientLog
-  /** Queues an operation. Operations are sent in order once a session exists. */
-  readonly request: (operation: ClientOperation) => void
-  readonly session: () => SimulatedSession<ClientOperation>
-  /** Returns the server that has accepted the client's session, or undefined while the client is not connected. */
-  readonly server: () => ServerId | undefined
-}
-
 const SESSION_TIMEOUT_MS = 4000
 
-/** Creates a client that immediately connects to `firstServer`. */
-export const makeClient = (host: ClientHost, name: string, firstServer: ServerId): Client =>
-  new ReconnectingClient(host, name, firstServer)
-
-class ReconnectingClient implements Client {
+/** A client immediately connects to `firstServer`. */
+export class Client {
   readonly log: ClientLog
   private current: SimulatedSession<ClientOperation>
   /** The operations that never reached a server, so that a retry cannot apply them twice. */
@@ -48,14 +35,16 @@ class ReconnectingClient implements Client {
     private readonly name: string,
     private readonly firstServer: ServerId,
   ) {
-    this.log = makeClientLog(host.stamp)
+    this.log = new ClientLog(host.stamp)
     this.current = this.openSession(firstServer, 0)
   }
 
   readonly session = (): SimulatedSession<ClientOperation> => this.current
 
+  /** Returns the server that has accepted the client's session, or undefined while the client is not connected. */
   readonly server = (): ServerId | undefined => (this.isConnected ? this.current.server() : undefined)
 
+  /** Queues an operation. Operations are sent in order once a session exists. */
   readonly request = (operation: ClientOperation): void => {
     // The second argument is the token, which the completion notice returns. Here it is the operation itself.
     this.current.submit(operation, operation)

@@ -21,7 +21,7 @@ import {
 } from '../../../simulation/host/installation.js'
 import { SimulatedNetwork } from '../../../simulation/host/network.js'
 import type { HostPatch, Server } from '../../../simulation/host/server.js'
-import { type ClientLog, makeClientLog } from '../../../simulation/world/clients/client-log.js'
+import type { ClientLog } from '../../../simulation/world/clients/client-log.js'
 import { zxid } from '../../../src/core/zxid.js'
 import { LOG_EVENTS, type LogEvent } from '../../../src/server/log-event.js'
 import { renderProperties } from '../../../src/service/configuration/properties.js'
@@ -222,8 +222,8 @@ export class Scenario {
   // --- Clients
 
   connect(...ids: readonly number[]): Client {
-    const log: ClientLog = {
-      ...makeClientLog(() => 0),
+    const log: Pick<ClientLog, 'sending' | 'onNotice'> = {
+      sending: () => undefined,
       onNotice: (notice) => {
         if (notice.kind === 'WatchFired') this.watchEvents.push(notice.notification)
         return undefined
