@@ -10,7 +10,7 @@ import * as Nodes from './machines/node.js'
 import type { Network } from './network/network.js'
 import type { Random } from './random.js'
 import type { Fingerprint } from './reports/fingerprint.js'
-import type { Journal, Weight } from './reports/journal.js'
+import type { JournalItem, Weight } from './reports/journal.js'
 import { showClientTraffic, showPacket } from './reports/show.js'
 import type { RawClient } from './clients/raw-client.js'
 import type { WorldHooks } from './world-hooks.js'
@@ -37,7 +37,8 @@ export interface WorldState {
   readonly everVoters: Set<ServerId>
   // Checkers and recorders.
   attachedHooks: readonly WorldHooks[]
-  readonly journal: Journal
+  /** Undefined unless the run is recorded. */
+  readonly journal: JournalItem[] | undefined
   readonly fingerprint: Fingerprint
   readonly clausesReached: Set<string>
   /** The fatal errors that have stopped servers. */
@@ -63,9 +64,9 @@ export const receive = (world: WorldState, server: ServerId, event: ServerEvent)
   const { journal, clock, nodes } = world
   if (world.violation !== undefined) return
   // The journal omits PINGs, which are frequent, and packets that a stopped server never receives.
-  if (journal.isEnabled && event.kind === 'Received' && event.packet.type !== 'PING' && isUp(world, server)) {
+  if (journal !== undefined && event.kind === 'Received' && event.packet.type !== 'PING' && isUp(world, server)) {
     const text = showPacket(event.packet)
-    journal.add({ kind: 'message', atMs: clock.nowMs(), from: event.from, to: server, text })
+    journal.push({ kind: 'message', atMs: clock.nowMs(), from: event.from, to: server, text })
   }
   noteTraffic(world, server, event)
   const node = nodes.get(server)
@@ -102,7 +103,8 @@ export const report = (world: WorldState, clause: string, what: string): void =>
     world.ignoredViolation ??= { clause, what, atMs }
     return
   }
-  world.journal.add({ kind: 'note', atMs, weight: 'essential', isViolation: true, text: `VIOLATED ${clause}: ${what}` })
+  const text = `VIOLATED ${clause}: ${what}`
+  world.journal?.push({ kind: 'note', atMs, weight: 'essential', isViolation: true, text })
   world.violation = { clause, what, atMs }
 }
 
@@ -111,12 +113,12 @@ export const note = (world: WorldState, weight: Weight, server: ServerId | undef
   // The journal ends at the violation, even if the step has more effects.
   if (world.violation !== undefined) return
   const atMs = world.clock.nowMs()
-  world.journal.add({ kind: 'note', atMs, weight, text, ...(server === undefined ? {} : { server }) })
+  world.journal?.push({ kind: 'note', atMs, weight, text, ...(server === undefined ? {} : { server }) })
 }
 
 /** Adds a note if the event or effect is part of a running server's exchange with a client. */
 export const noteTraffic = (world: WorldState, server: ServerId, traffic: ServerEvent | ServerEffect): void => {
-  const state = world.journal.isEnabled ? world.nodes.get(server)?.process?.server : undefined
+  const state = world.journal !== undefined ? world.nodes.get(server)?.process?.server : undefined
   if (state === undefined) return
   // Clients retry often while a server does not serve, and it closes each of their connections.
   const isRefusing = state.service.kind === 'NotServing' && !state.isReadOnly

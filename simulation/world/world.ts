@@ -42,7 +42,6 @@ import type { Random } from './random.js'
 import { makeRandom } from './random.js'
 import { Fingerprint } from './reports/fingerprint.js'
 import type { JournalItem } from './reports/journal.js'
-import { makeJournal } from './reports/journal.js'
 import { showDurable, showRole, showService, weightOf } from './reports/show.js'
 import type { Violation, WorldState } from './state.js'
 import { isUp, note, noteTraffic, open, receive, receiveAwake, report, whenAwake } from './state.js'
@@ -146,7 +145,7 @@ const interfaceOf = (world: WorldState): World => {
     steps: () => world.steps,
     fingerprint: world.fingerprint.value,
     clausesReached: () => world.clausesReached,
-    journal: world.journal.items,
+    journal: () => world.journal ?? [],
     servers: world.servers,
     clients: world.clients,
     isUp: (id) => isUp(world, id),
@@ -169,7 +168,7 @@ const isSound = ({ nodes }: WorldState, id: ServerId): boolean => {
 /** Records a command in the journal and executes it. Does nothing after a violation. */
 const runCommand = (world: WorldState, command: Command): void => {
   if (world.violation !== undefined) return
-  if (world.journal.isEnabled && isNoteworthy(world, command))
+  if (world.journal !== undefined && isNoteworthy(world, command))
     note(world, isClientCommand(command) ? 'helpful' : 'essential', undefined, showCommand(command))
   for (const hooks of world.attachedHooks) hooks.beforeCommand?.(command)
   perform(world, command)
@@ -239,7 +238,7 @@ const emptyRecords = (options: WorldOptions) =>
   ({
     clientConnections: new Map(),
     connectionCount: 0,
-    journal: makeJournal(options.isRecorded === true),
+    journal: options.isRecorded === true ? [] : undefined,
     fingerprint: new Fingerprint(),
     clausesReached: new Set(),
     fatals: [],
@@ -351,7 +350,7 @@ const clientHostOf = (options: WorldOptions, environment: Environment, world: ()
     open: (id, endpoint) => open(world(), id, endpoint),
     attachedHooks: () => world().attachedHooks,
     onResponse: (name, call) => {
-      if (world().journal.isEnabled) note(world(), 'helpful', undefined, `${name}: ${showCall(call)}`)
+      if (world().journal !== undefined) note(world(), 'helpful', undefined, `${name}: ${showCall(call)}`)
     },
     reconfigured: (name, error) => {
       note(world(), 'essential', undefined, `${name}: the reconfiguration returns ${error}`)
@@ -413,7 +412,7 @@ const act = (world: WorldState, id: ServerId, effect: ServerEffect): void => {
       // The machine has already queued the write (machines/node.ts).
       if (effect.durable.kind === 'CurrentEpoch') Networks.forgetNotifications(network, id)
       for (const voter of proposedVotersOf(effect.durable)) world.everVoters.add(voter)
-      if (journal.isEnabled) note(world, weightOf(effect.durable), id, showDurable(effect.durable))
+      if (journal !== undefined) note(world, weightOf(effect.durable), id, showDurable(effect.durable))
       return
     default:
   }
@@ -424,7 +423,7 @@ const recordStep = (world: WorldState, { id, event, before, after, effects, clau
   world.steps += 1
   for (const clause of clauses) world.clausesReached.add(clause)
   world.fingerprint.add(world.clock.nowMs(), id, event, effects)
-  if (!world.journal.isEnabled) return
+  if (world.journal === undefined) return
   const role = showRole(after)
   if (role !== showRole(before)) note(world, 'phase', id, role)
   const { lastProcessed } = after.database

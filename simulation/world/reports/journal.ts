@@ -24,21 +24,3 @@ export type JournalItem =
       readonly to: ServerId
       readonly text: string
     }
-
-export interface Journal {
-  readonly isEnabled: boolean
-  readonly add: (item: JournalItem) => void
-  readonly items: () => readonly JournalItem[]
-}
-
-/** Creates a journal. A disabled journal discards all items. */
-export const makeJournal = (isEnabled: boolean): Journal => {
-  const items: JournalItem[] = []
-  return {
-    isEnabled,
-    add: (item) => {
-      if (isEnabled) items.push(item)
-    },
-    items: () => items,
-  }
-}
