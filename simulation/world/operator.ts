@@ -93,24 +93,10 @@ const performOnClient = (world: WorldState, client: Client, command: ClientComma
   }
 }
 
-type MachineCommand = Extract<
-  Command,
-  {
-    readonly kind:
-      | 'crash'
-      | 'restart'
-      | 'replaceDisk'
-      | 'flush'
-      | 'fire'
-      | 'pause'
-      | 'slowDisk'
-      | 'failDisk'
-      | 'flip'
-      | 'drift'
-      | 'jump'
-      | 'stallTimers'
-      | 'repair'
-  }
+/** The commands that name a server, except for those that affect its links or clients. */
+type MachineCommand = Exclude<
+  Extract<Command, { readonly server: ServerId }>,
+  { readonly kind: 'isolate' | 'move' | 'rawConnect' }
 >
 
 /** Executes a command that affects the process, disk or clock of one machine. */

@@ -1,18 +1,17 @@
 /** The view of the world that all budget checks share. */
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
 import type { Server } from '../../../src/server/state.js'
+import type { WorldView } from '../../world/world.js'
 import type { Checks } from '../invariants/checks.js'
 import type { WorldOptions } from '../../world/options.js'
 import { quorumPredicateOf } from '../../world/quorums.js'
-import type { Report } from '../../world/world-hooks.js'
 import type { Activity } from './activity.js'
-import type { Health, HealthHost } from './health.js'
+import type { Health } from './health.js'
 
 /** The parts of the world that the checks read. */
-export interface BudgetHost extends HealthHost {
+export interface BudgetHost extends WorldView {
   readonly options: WorldOptions
   readonly checks: Pick<Checks, 'committed'>
-  readonly report: Report
 }
 
 /** The world, its faults, and the records of the running processes. */

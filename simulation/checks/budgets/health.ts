@@ -6,17 +6,8 @@
 import type { ServerId } from '../../../src/core/configuration.js'
 import { timerNames } from '../../../src/core/timer.js'
 import type { Command } from '../../world/command.js'
-import type { MachineNode } from '../../world/machines/node.js'
 import { cutsBetween, MAX_DELAY_MS } from '../../world/network/links.js'
-import type { Network } from '../../world/network/network.js'
-
-/** The parts of the world that faults affect. */
-export interface HealthHost {
-  readonly servers: readonly ServerId[]
-  readonly nowMs: () => number
-  readonly network: Network
-  readonly nodeOf: (server: ServerId) => MachineNode | undefined
-}
+import type { WorldView } from '../../world/world.js'
 
 /**
  * Each method returns the time from which a component is healthy. During a fault, that time is in the future or
@@ -47,7 +38,7 @@ interface Part {
   factor: number
 }
 
-interface Parts extends HealthHost {
+interface Parts extends WorldView {
   readonly process: (server: ServerId) => Part
   readonly disk: (server: ServerId) => Part
   readonly link: (first: ServerId, second: ServerId) => Part
@@ -64,7 +55,7 @@ const makeTable = (): ((key: number) => Part) => {
  * which those components are healthy, or Infinity during a fault that lasts until it is repaired. `record` takes each
  * command before it runs, and returns whether it injects or repairs a fault.
  */
-export const makeHealth = (host: HealthHost): Health => {
+export const makeHealth = (host: WorldView): Health => {
   const links = makeTable()
   const parts: Parts = {
     ...host,
