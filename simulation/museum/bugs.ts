@@ -8,7 +8,6 @@ const SHORT_WINDOW = 2
 
 export const bugs = {
   'ZK-335': {
-    id: 'ZK-335',
     title: 'Histories are compared by zxid only (also 1081, 1082)',
     background:
       'Reported in 2009, before epochs were persisted. A long history from an old epoch won against a newer epoch ' +
@@ -18,7 +17,6 @@ export const bugs = {
     variation: { ...faults['histories are compared by zxid only'], schedule: 'uncommittedTails' },
   },
   'ZK-1154': {
-    id: 'ZK-1154',
     title: 'The leader sends DIFF without checking that its log contains the last zxid of the learner',
     background:
       'Reported in 2011. The leader sent a DIFF to any learner whose last zxid was in the range of its committed ' +
@@ -31,7 +29,6 @@ export const bugs = {
     },
   },
   'ZK-1156': {
-    id: 'ZK-1156',
     title: 'Truncation removes too many records',
     background:
       'Reported in 2011. The log reader miscounted its position, so truncation also removed the last ' +
@@ -41,7 +38,6 @@ export const bugs = {
     variation: { ...faults['learner truncates one record too many'], schedule: 'uncommittedTails' },
   },
   'ZK-962': {
-    id: 'ZK-962',
     title: 'A follower misses a commit between synchronization and broadcast',
     background:
       'Reported in 2010. The leader read its committed log before it added the follower to the forwarding set. ' +
@@ -51,7 +47,6 @@ export const bugs = {
     variation: faults['sync batch omits the last committed transaction'],
   },
   'ZK-790': {
-    id: 'ZK-790',
     title: 'A prospective leader reports ⟨e, 0⟩ as its last zxid',
     background:
       'Reported in 2010. The prospective leader of epoch e set its last zxid to ⟨e, 0⟩. It kept that zxid when the ' +
@@ -64,7 +59,6 @@ export const bugs = {
     },
   },
   'ZK-1282': {
-    id: 'ZK-1282',
     title: 'currentEpoch is written after the ACK of NEWLEADER',
     background:
       'Found in 2011, soon after the epoch files were introduced. A follower wrote currentEpoch only on UPTODATE. ' +
@@ -74,7 +68,6 @@ export const bugs = {
     variation: faults['learner acknowledges NEWLEADER before currentEpoch is durable'],
   },
   'ZK-1291': {
-    id: 'ZK-1291',
     title: 'The leader offers an epoch before persisting it',
     background:
       'Found in 2011, soon after the epoch files were introduced. The leader wrote acceptedEpoch after it had offered ' +
@@ -84,7 +77,6 @@ export const bugs = {
     variation: { ...faults['leader sends LEADERINFO before acceptedEpoch is durable'], schedule: 'cornerCases' },
   },
   'ZK-1277': {
-    id: 'ZK-1277',
     title: 'The zxid counter overflows into the epoch',
     background:
       'Reported in 2011. When the counter overflowed, the leader issued zxids of the next epoch ' +
@@ -94,7 +86,6 @@ export const bugs = {
     variation: faults['zxid counter overflows after six transactions'],
   },
   'ZK-1319': {
-    id: 'ZK-1319',
     title: 'An empty server is treated as in sync',
     background:
       'Reported in 2011. Until its first proposal, a new leader compared each learner with zxid 0. An empty server ' +
@@ -104,7 +95,6 @@ export const bugs = {
     variation: faults['leader treats an empty learner as in sync'],
   },
   'ZK-1367': {
-    id: 'ZK-1367',
     title: 'Sessions are not tracked during synchronization',
     background:
       'Reported in 2012. Transactions applied during synchronization did not update the session table. If the ' +
@@ -114,7 +104,6 @@ export const bugs = {
     variation: faults['learner does not track the sessions of a sync batch'],
   },
   'ZK-1419': {
-    id: 'ZK-1419',
     title: 'The vote comparison lacks a pair of parentheses',
     background:
       'Reported in 2012. Two votes from different epochs could each beat the other, so the election never ended.',
@@ -128,7 +117,6 @@ export const bugs = {
     },
   },
   'ZK-1514': {
-    id: 'ZK-1514',
     title: 'A server becomes leader with votes from an earlier election round',
     background:
       'Reported in 2012. A restarted leader counted votes from an earlier round and resumed leading. It then ' +
@@ -138,7 +126,6 @@ export const bugs = {
     variation: { ...faults['server leads with votes from an earlier round'], schedule: 'quickRestarts' },
   },
   'ZK-2959': {
-    id: 'ZK-2959',
     title: 'Observers count toward quorums (also 764, 769)',
     background:
       'Reported in 2010, when observers were new, and again in 2017. Some quorum checks counted ' +
@@ -148,7 +135,6 @@ export const bugs = {
     variation: { ...faults['observers count toward quorums'], options: { observers: 2 } },
   },
   'ZK-1551': {
-    id: 'ZK-1551',
     title: 'An observer drops transactions received before UPTODATE',
     background:
       'Reported in 2012. Only followers applied the transactions queued during synchronization. An observer ' +
@@ -162,7 +148,6 @@ export const bugs = {
     },
   },
   'ZK-2845': {
-    id: 'ZK-2845',
     title: 'Stale in-memory state is kept across elections',
     background:
       'Reported in 2017 and caused by an optimization. A server entered an election with its last applied zxid, ' +
@@ -172,7 +157,6 @@ export const bugs = {
     variation: { ...faults['server reports its last applied zxid'], schedule: 'uncommittedTails' },
   },
   'ZK-3911': {
-    id: 'ZK-3911',
     title: 'NEWLEADER is acknowledged before the history is durable',
     background:
       'Reported in 2020. Followers logged the transactions of a DIFF only after UPTODATE. The leader served data that was durable only on its own disk.',
@@ -181,7 +165,6 @@ export const bugs = {
     variation: faults['learner acknowledges NEWLEADER before the history is durable'],
   },
   'ZK-4643': {
-    id: 'ZK-4643',
     title: 'currentEpoch is persisted before the history (also 4785)',
     background:
       'Reported in 2022. A follower wrote currentEpoch before the history. After a crash between the two writes, ' +
@@ -191,7 +174,6 @@ export const bugs = {
     variation: faults['learner persists currentEpoch before the history'],
   },
   'ZK-3104': {
-    id: 'ZK-3104',
     title: 'NEWLEADER overtakes the end of the snapshot',
     background:
       'Reported in 2018. NEWLEADER was queued while the snapshot was still being written. An interruption at that ' +
@@ -205,7 +187,6 @@ export const bugs = {
     },
   },
   'ZK-2354': {
-    id: 'ZK-2354',
     title: 'A server refuses to start with a history newer than currentEpoch',
     background:
       'Reported in 2016, and still present in 3.9.6. A follower persists the history before currentEpoch. The startup ' +
@@ -215,7 +196,6 @@ export const bugs = {
     variation: { ...faults['server refuses a history newer than currentEpoch'], schedule: 'crashesInNewEpoch' },
   },
   'ZK-2846': {
-    id: 'ZK-2846',
     title: 'The old log is kept after a snapshot and later sent as a DIFF',
     background:
       'Reported in 2017, and still present in 3.9.6. After SNAP, the log has the old entries, an uncommitted tail and ' +
@@ -229,7 +209,6 @@ export const bugs = {
     },
   },
   'ZK-4925': {
-    id: 'ZK-4925',
     title: 'Transactions from a DIFF are missing from the committed window',
     background:
       'Reported in 2025, in release 3.9.3. A follower applied the transactions of a DIFF without adding them to its ' +
@@ -242,4 +221,4 @@ export const bugs = {
       schedule: 'returningLeader',
     },
   },
-} as const satisfies Readonly<Record<string, Bug>>
+} as const satisfies Readonly<Record<string, Omit<Bug, 'id'>>>

@@ -1,13 +1,18 @@
 /** The catalogue of historical and synthetic bugs. */
+import { mapWithIndex } from 'fp-ts/lib/ReadonlyRecord.js'
 import { faults } from '../bugs/catalogue.js'
 import type { Fault } from '../bugs/fault.js'
 import { isInCore } from '../bugs/fault.js'
 import { syntheticBugs } from './synthetic-bugs.js'
 import { bugs } from './bugs.js'
 
-export const catalogue = { ...bugs, ...syntheticBugs } as const
+const entries = { ...bugs, ...syntheticBugs } as const
 
-export type CatalogueId = keyof typeof catalogue
+export type CatalogueId = keyof typeof entries
+
+export const catalogue = mapWithIndex((id: CatalogueId, bug: (typeof entries)[CatalogueId]) => ({ id, ...bug }))(
+  entries,
+)
 
 export const catalogueIds = Object.keys(catalogue) as CatalogueId[] // Object.keys loses the key type.
 

@@ -78,9 +78,3 @@ describe('the unmodified core', () => {
     expect(fuzzMutant(control, { seed: 1, schedules: CONTROL_SCHEDULES })).toBeUndefined()
   })
 })
-
-describe('the catalogue', () => {
-  it('keys each bug by its id', () => {
-    expect(ids.filter((id) => catalogue[id].id !== id)).toEqual([])
-  })
-})
