@@ -3,6 +3,8 @@
  * the servers first started, in causal order.
  */
 import type { Commit } from '../../model/consistency/history/history.js'
+import { commitOf } from '../../simulation/checks/commits.js'
+import { show } from '../../src/core/zxid.js'
 import type { ProtocolChecker, ProtocolOptions } from '../protocol/checker.js'
 import { createProtocolChecker } from '../protocol/checker.js'
 import type { EventDetail, ProtocolEvent } from '../protocol/event.js'
@@ -10,7 +12,6 @@ import type { Verdict } from '../verdict.js'
 import { all, inconclusive } from '../verdict.js'
 import type { Destination, Feed } from './connection.js'
 import { TrafficDecoder } from './decoder.js'
-import { SeenTransactions } from './seen-transactions.js'
 
 export interface TrafficOptions extends ProtocolOptions {
   /** The name of a listing with one event per line. The evidence of a violation cites its lines. */
@@ -22,7 +23,8 @@ export interface TrafficOptions extends ProtocolOptions {
 export class TrafficChecker {
   private readonly checker: ProtocolChecker
   private readonly decoder: TrafficDecoder
-  private readonly transactions = new SeenTransactions()
+  /** The transactions that leaders sent, by zxid. They determine the outcome of requests that got no response. */
+  private readonly proposals = new Map<string, readonly Commit[]>()
   /** The reasons why some traffic was not checked. */
   private readonly gaps = new Set<string>()
   private eventCount = 0
@@ -33,7 +35,10 @@ export class TrafficChecker {
     this.checker = createProtocolChecker(setting)
     this.decoder = new TrafficDecoder(setting, {
       onEvent: (detail) => this.add(detail),
-      onProposal: (entry) => this.transactions.add(entry),
+      onProposal: (entry) => {
+        const key = show(entry.zxid)
+        if (!this.proposals.has(key)) this.proposals.set(key, commitOf(entry))
+      },
       onGap: (why) => this.addGap(why),
     })
   }
@@ -66,7 +71,9 @@ export class TrafficChecker {
   /** Returns the committed transactions in order, or undefined after a gap or a violation. */
   commits(): readonly Commit[] | undefined {
     const history = this.gaps.size > 0 || this.isViolated ? undefined : this.checker.committed()
-    return history && this.transactions.inOrder(history)
+    const commits = history?.map((zxid) => this.proposals.get(show(zxid)))
+    // The content of a transaction is unknown if no leader ever sent it.
+    return commits?.every((each) => each !== undefined) === true ? commits.flat() : undefined
   }
 
   /** Returns the verdict on the traffic so far. */
