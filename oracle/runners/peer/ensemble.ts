@@ -3,10 +3,9 @@ import { join } from 'node:path'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { ServerSpec } from '../launcher/plan.js'
 import { ensembleOf, loopbackSpecs, PORTS_PER_SERVER } from '../launcher/plan.js'
-import { HOST } from '../launcher/ports.js'
 import type { EventDetail } from '../../protocol/event.js'
 import type { Verdict } from '../../verdict.js'
-import { assignRelayPorts, openRelays, relayedConfiguration } from './routing.js'
+import { openRelays, relayedConfiguration } from './routing.js'
 import { Recorder } from './recorder.js'
 import type { Relay } from './relay.js'
 import { inShell, Member } from './member.js'
@@ -46,19 +45,19 @@ export const makeRelayedEnsemble = async (options: EnsembleOptions): Promise<Rel
   const specs = loopbackSpecs(IDS.length, ports, () => true)
   const configuration = ensembleOf(specs)
   // The relays use the ports that follow those of the members.
-  const relayPorts = assignRelayPorts(configuration, ports[PORTS_PER_SERVER * IDS.length] ?? 0)
+  const firstRelayPort = ports[PORTS_PER_SERVER * IDS.length] ?? 0
   const memberOf = (spec: ServerSpec): Member =>
     new Member({
       spec,
       directory: join(directory, `server.${spec.id}`),
-      configuration: relayedConfiguration(configuration, spec.id, HOST, relayPorts),
+      configuration: relayedConfiguration(configuration, spec.id, firstRelayPort),
       settings: SETTINGS,
       command: spec.id === subject ? (zooCfg) => inShell(options.subjectCommand(zooCfg)) : options.ownCommand,
       onExit: (how) => options.onExit(spec.id, how),
     })
   const members = new Map(specs.map((spec) => [spec.id, memberOf(spec)]))
   const recorder = new Recorder({ ...options, configuration })
-  const relays = await openRelays(configuration, HOST, relayPorts, recorder.open)
+  const relays = await openRelays(configuration, firstRelayPort, recorder.open)
   return {
     members,
     relaysOf: (id) => relays.get(id) ?? [],
