@@ -52,18 +52,24 @@ import { monitorFor, violationOfStatement } from './monitors.js'
 import type { Context } from './observe.js'
 import { contextOfStep, NO_CONTEXT, observeMessage, observeStep } from './observe.js'
 import { protocolMapping } from './protocol-mapping.js'
-import { countSituations, situations } from './situations.js'
 import type { Universe } from './universe.js'
 import { makeUniverse } from './universe.js'
 import type { Violation } from './violation.js'
 import { showViolation } from './violation.js'
 
-export { situations } from './situations.js'
+/** Difficult cases that the schedules should reach, in addition to every action. */
+export const situations = {
+  withdrawn: 'an acknowledgement is withdrawn by TRUNC or SNAP',
+  suffixLost: 'a crash loses records that were not synced',
+  truncated: 'synchronization truncates log records',
+  window: 'a server starts with the history of a later epoch than its currentEpoch',
+  snapshot: 'a server starts from a snapshot',
+} as const
 
 export interface RefinementOptions {
   /** Checks the whole invariant once per this many actions. Other steps check only what they changed. */
   readonly fullCheckInterval?: number
-  /** Called with each `actionEvent`, each of the `runEvents`, and each case in situations.ts that the run reaches. */
+  /** Called with each `actionEvent`, each of the `runEvents`, and each of the `situations` that the run reaches. */
   readonly count?: (what: string) => void
   /** Called for each performed action with its name, the concrete step and the changes to the abstract state. */
   readonly performed?: (action: string, description: string, changes: readonly string[]) => void
@@ -178,7 +184,11 @@ const countAction = (
   changes: readonly Change[],
 ): void => {
   count(actionEvent(isOnProtocol(system) ? 'protocol' : 'abstract', action))
-  countSituations(count, action, changes)
+  // Only crashes, losses and synchronization remove entries.
+  const drops = (name: string): boolean =>
+    changes.some((change) => change.kind === 'Relation' && change.value === 0 && change.symbol.name === name)
+  if (drops('acknowledged')) count(situations.withdrawn)
+  if (action !== 'loseDisk' && drops('log')) count(action === 'crash' ? situations.suffixLost : situations.truncated)
 }
 
 /** Creates the model's servers and initial quorums. `origin` is the zxid of the initial snapshot. */

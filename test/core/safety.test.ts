@@ -13,7 +13,7 @@ import { SEED, sized } from '../support/campaign.js'
 const RUNS = sized(40, 200)
 /** The number of seeds per test. Running all seeds in one test takes a minute on a slow machine. */
 const BATCH = 55
-/** The size of the first batch, which must reach every action but `LOSS_ACTIONS`, and every case in situations.ts. */
+/** The size of the first batch, which must reach every action but `LOSS_ACTIONS`, and every case in `situations`. */
 const COVERING_BATCH = 90
 /** These schedules lose no disk. The campaign of test/simulation/refinement reaches these actions too. */
 const LOSS_ACTIONS = [loseDisk, rejoin, fence, recover]
