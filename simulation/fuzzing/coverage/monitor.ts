@@ -16,9 +16,10 @@ import * as Zxids from '../../../src/core/zxid.js'
 import type { Packet } from '../../../src/server/packet.js'
 import type { ServerEvent } from '../../../src/server/event.js'
 import type { Transaction } from '../../../src/service/transaction.js'
+import { isReplicated } from '../../../src/core/configuration.js'
+import { isReconfiguring } from '../../../src/core/membership.js'
 import type { Step, WorldHooks } from '../../world/world-hooks.js'
 import { monitorClients } from './client-monitor.js'
-import type { ReconfigurationMonitor } from './reconfiguration-monitor.js'
 import { monitorReconfigurations } from './reconfiguration-monitor.js'
 import type { Hit } from './probes.js'
 import { monitorRareStates } from './rare-state-monitor.js'
@@ -27,8 +28,8 @@ type State = Peer<Transaction>
 
 /** Returns hooks for one run that call `hit` for each probe hit. */
 export const makeCoverageMonitor = (hit: Hit): WorldHooks => {
-  const run = freshRun(hit)
-  const monitors = [monitorClients(hit), run.reconfigurations.watch, monitorRareStates(hit)]
+  const run = freshRun()
+  const monitors = [monitorClients(hit), monitorReconfigurations(hit), monitorRareStates(hit)]
   return {
     ...monitorDisks(hit, run),
     beforeEffects: (step) => {
@@ -42,6 +43,7 @@ export const makeCoverageMonitor = (hit: Hit): WorldHooks => {
 const onStep = (hit: Hit, run: RunState, step: Step): void => {
   const { id, event } = step
   const [before, after] = [step.before.peer, step.after.peer]
+  run.peers.set(id, after)
   if (event.kind === 'Received') onPacket(hit, before, event.packet, after)
   if (before.role !== after.role) onRole(hit, run, before, event, after)
   if (before.history !== after.history) onHistory(hit, run, before, after)
@@ -57,18 +59,17 @@ interface RunState {
   committed: Zxid
   /** Established leaders. */
   readonly leaders: Set<ServerId>
-  readonly roles: Map<ServerId, Role<Transaction>>
+  /** The state of each running server after its last step. */
+  readonly peers: Map<ServerId, State>
   /** The number of election rounds that each server has entered since it last served clients. */
   readonly rounds: Map<ServerId, number>
-  readonly reconfigurations: ReconfigurationMonitor
 }
 
-const freshRun = (hit: Hit): RunState => ({
+const freshRun = (): RunState => ({
   committed: Zxids.ZERO,
   leaders: new Set(),
-  roles: new Map(),
+  peers: new Map(),
   rounds: new Map(),
-  reconfigurations: monitorReconfigurations(hit),
 })
 
 // --- messages
@@ -129,7 +130,6 @@ const onSend = (hit: Hit, after: State, packet: Packet): void => {
 
 /** Records the probes for a change of role state: elections, new leaders, and timeouts on a leader. */
 const onRole = (hit: Hit, run: RunState, before: State, event: ServerEvent, after: State): void => {
-  run.roles.set(after.self, after.role)
   if (after.role.kind === 'Looking') {
     // `waiting` holds the learners that connected before this server finished its election.
     if (after.role.waiting.size > 0) hit('earlyLearner')
@@ -220,7 +220,6 @@ const monitorDisks = (hit: Hit, run: RunState): WorldHooks => {
   const pendingOf = (server: ServerId): readonly Durable<Transaction>[] => pending.get(server) ?? []
   return {
     started: (server, { durable: { base, loss } }) => {
-      run.roles.delete(server)
       run.rounds.delete(server)
       if (!Zxids.equals(base, Zxids.ZERO)) hit('snapshotRestart')
       if (loss !== undefined) hit(loss.kind === 'Empty' ? 'emptyDisk' : 'damagedDisk')
@@ -249,7 +248,11 @@ const isHistoryWrite = (kind: Durable<Transaction>['kind'] | undefined): boolean
   kind === 'Append' || kind === 'Truncate' || kind === 'Snapshot'
 
 const onCrash = (hit: Hit, run: RunState, server: ServerId): void => {
-  if (run.roles.get(server)?.kind === 'Leading') hit(run.leaders.has(server) ? 'leaderCrash' : 'prospectiveCrash')
+  const peer = run.peers.get(server)
+  if (peer?.role.kind === 'Leading') {
+    hit(run.leaders.has(server) ? 'leaderCrash' : 'prospectiveCrash')
+    if (isReconfiguring(peer) && isReplicated(peer.configuration.committed)) hit('reconfigurationInterrupted')
+  }
   run.leaders.delete(server)
-  run.reconfigurations.crashed(server)
+  run.peers.delete(server)
 }

@@ -8,7 +8,6 @@ import { isReplicated } from '../../../src/core/configuration.js'
 import { committedZxid } from '../../../src/core/history.js'
 import { isFenced } from '../../../src/core/leader/fence.js'
 import { isVoter } from '../../../src/core/quorum.js'
-import { isReconfiguring } from '../../../src/core/membership.js'
 import type { Peer } from '../../../src/core/peer.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Notified } from '../../../src/server/event.js'
@@ -18,38 +17,22 @@ import type { Hit } from './probes.js'
 
 type State = Peer<Transaction>
 
-export interface ReconfigurationMonitor {
-  readonly watch: (step: Step) => void
-  readonly crashed: (server: ServerId) => void
-}
-
-/** Returns a monitor that records the reconfiguration probes of one run. */
-export const monitorReconfigurations = (hit: Hit): ReconfigurationMonitor => {
-  /** The state of each server after its last step. */
-  const peers = new Map<ServerId, State>()
+/** Returns a listener that records the reconfiguration probes of one run. */
+export const monitorReconfigurations = (hit: Hit): ((step: Step) => void) => {
   /** The servers that a reconfiguration has removed, and that have not been added again. */
   const removed = new Set<ServerId>()
-  return {
-    watch: ({ event, before, after }) => {
-      const [old, next] = [before.peer, after.peer]
-      peers.set(next.self, next)
-      if (event.kind === 'Notified') onNotified(hit, event, next)
-      if (next.role.kind === 'Leading' && next.role.learners.some((each) => each.isObserver && isFenced(each)))
-        hit('observerFenced')
-      if (old.configuration === next.configuration && old.service === next.service) return
-      if (old.configuration.committed !== next.configuration.committed) onDelivery(hit, removed, old, next)
-      if (event.kind === 'Received' && event.packet.type === 'TRUNC' && hasDiscardedConfiguration(old, next))
-        hit('reconfigurationCut')
-      // A removed server starts to follow the leader as a non-voter.
-      if (next.service.kind === 'Follower' && old.service.kind !== 'Follower' && removed.has(next.self))
-        hit('removedFollows')
-    },
-    crashed: (server) => {
-      const peer = peers.get(server)
-      if (peer?.role.kind === 'Leading' && isReconfiguring(peer) && isReplicated(peer.configuration.committed))
-        hit('reconfigurationInterrupted')
-      peers.delete(server)
-    },
+  return ({ event, before, after }) => {
+    const [old, next] = [before.peer, after.peer]
+    if (event.kind === 'Notified') onNotified(hit, event, next)
+    if (next.role.kind === 'Leading' && next.role.learners.some((each) => each.isObserver && isFenced(each)))
+      hit('observerFenced')
+    if (old.configuration === next.configuration && old.service === next.service) return
+    if (old.configuration.committed !== next.configuration.committed) onDelivery(hit, removed, old, next)
+    if (event.kind === 'Received' && event.packet.type === 'TRUNC' && hasDiscardedConfiguration(old, next))
+      hit('reconfigurationCut')
+    // A removed server starts to follow the leader as a non-voter.
+    if (next.service.kind === 'Follower' && old.service.kind !== 'Follower' && removed.has(next.self))
+      hit('removedFollows')
   }
 }
 
