@@ -26,8 +26,6 @@ const CAPACITY = 40
 /** The element that represents the origin, the last zxid before the first checked event. */
 export const ORIGIN_ELEMENT = 0
 
-const keyOf = ({ epoch, counter }: Zxid): string => `${epoch}:${counter}`
-
 /**
  * Creates a window over a universe that contains only the zxid of the origin. Add each proposal to the window before
  * adding it to `histories`.
@@ -74,7 +72,7 @@ class ElementPool {
 
   /** Returns the zxid's element, or undefined if the zxid is not in the window. */
   find(zxid: Zxid): number | undefined {
-    const id = this.elements.get(keyOf(zxid))
+    const id = this.elements.get(Zxids.show(zxid))
     if (id !== undefined) this.pinned.add(id)
     return id
   }
@@ -102,7 +100,7 @@ class ElementPool {
   private bind(id: number, zxid: Zxid): void {
     const { names, vocabulary } = this.universe.structure
     this.zxids[id] = zxid
-    this.elements.set(keyOf(zxid), id)
+    this.elements.set(Zxids.show(zxid), id)
     const transactionNames = names[lookUpIndex(vocabulary.sorts, 'transaction')]
     if (transactionNames !== undefined) transactionNames[id] = Zxids.show(zxid)
   }
@@ -127,7 +125,7 @@ class ElementPool {
       const [id = 0, successor = 0] = [order[position], order[position + 1]]
       if (id === spared || this.pinned.has(id) || !this.areEquivalent(id, successor)) continue
       order.splice(position, 1)
-      this.elements.delete(keyOf(this.zxidOf(id)))
+      this.elements.delete(Zxids.show(this.zxidOf(id)))
       return id
     }
     // Increase the capacity by 50% to avoid repeating a failed search for every transaction.

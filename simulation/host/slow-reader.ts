@@ -4,10 +4,9 @@ import type { Network } from '../../src/shell/host.js'
 import type { Socket } from '../../src/shell/host/socket.js'
 import { REPLY_CHUNK_BYTES } from '../../src/wire/large-reply.js'
 import { pick } from '../world/random.js'
-import { Client, create } from './clients.js'
+import { Client, create, EPHEMERAL } from './clients.js'
 import type { Ensemble } from './ensemble.js'
 
-const EPHEMERAL = 1
 const SESSION_TIMEOUT_MS = 10_000
 const CONNECT_LIMIT_MS = 2000
 const READS = 24

@@ -60,8 +60,6 @@ export interface Universe {
 /** No correct run needs this many epochs, so a higher epoch indicates a bug. */
 const MAX_EPOCHS = 10_000
 
-const keyOf = ({ epoch, counter }: Zxid): string => `${epoch}:${counter}`
-
 /** Creates the universe for a run of `specification`. `origin` is the last zxid before the run starts. */
 export const makeUniverse = (
   servers: readonly ServerId[],
@@ -77,7 +75,7 @@ export const makeUniverse = (
     epoch: ['0'],
     transaction: [Zxids.show(origin)],
   })
-  let growth: Change[] = []
+  const growth: Change[] = []
   const onGrowth = (change: Change): void => {
     growth.push(change)
   }
@@ -99,11 +97,7 @@ export const makeUniverse = (
     propose: (zxid) => history.propose(zxid),
     zxidOf: (transaction) => history.zxidOf(transaction),
     connect: (node, epoch) => addConnection(structure, node, epoch, onGrowth),
-    takeGrowth: () => {
-      const taken = growth
-      if (taken.length > 0) growth = []
-      return taken
-    },
+    takeGrowth: () => growth.splice(0),
   }
 }
 
@@ -191,7 +185,7 @@ class HistoryTable {
   ) {
     // The order of epochs is reflexive: 0 ≤ 0.
     setRelation(structure, Symbols.epochAtMost.symbol, [0, 0], true)
-    this.transactions.set(keyOf(Zxids.ZERO), 0)
+    this.transactions.set(Zxids.show(Zxids.ZERO), 0)
     this.register(0, origin)
   }
 
@@ -208,7 +202,7 @@ class HistoryTable {
   }
 
   transactionOf(zxid: Zxid): number | undefined {
-    return this.transactions.get(keyOf(zxid))
+    return this.transactions.get(Zxids.show(zxid))
   }
 
   zxidOf(transaction: number): Zxid {
@@ -243,7 +237,7 @@ class HistoryTable {
 
   /** Records a transaction's zxid, its epoch, and its order (`atMost`) relative to every transaction and itself. */
   private register(transaction: number, zxid: Zxid): void {
-    this.transactions.set(keyOf(zxid), transaction)
+    this.transactions.set(Zxids.show(zxid), transaction)
     this.zxids.push(zxid)
     assign(this.structure, Symbols.epochOf.symbol, [transaction], this.indexOf(zxid.epoch))
     this.zxids.forEach((other, id) => {

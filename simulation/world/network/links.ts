@@ -22,7 +22,7 @@ const MIN_DELAY_MS = 1
 export const MAX_DELAY_MS = 5
 
 /** Packs a directed link into one number. Server ids are below 1024. */
-const keyOf = (from: ServerId, to: ServerId): number => from * 1024 + to
+export const linkKey = (from: ServerId, to: ServerId): number => from * 1024 + to
 
 /** Creates a fully connected set of healthy links. */
 export const makeLinks = (random: Random): Links => {
@@ -31,20 +31,20 @@ export const makeLinks = (random: Random): Links => {
   return {
     cut: (from, to, port) => {
       for (const each of port === undefined ? (['election', 'quorum'] as const) : [port])
-        cuts[each].add(keyOf(from, to))
+        cuts[each].add(linkKey(from, to))
     },
-    isCut: (from, to, port) => cuts[port].size > 0 && cuts[port].has(keyOf(from, to)),
+    isCut: (from, to, port) => cuts[port].size > 0 && cuts[port].has(linkKey(from, to)),
     slow: (from, to, factor) => {
       // Normal speed is not a fault, so `hasFaults` must not count it.
-      if (factor === 1) factors.delete(keyOf(from, to))
-      else factors.set(keyOf(from, to), factor)
+      if (factor === 1) factors.delete(linkKey(from, to))
+      else factors.set(linkKey(from, to), factor)
     },
     delayMs: (from, to) => {
       const usual = random.between(MIN_DELAY_MS, MAX_DELAY_MS)
-      return factors.size === 0 ? usual : usual * (factors.get(keyOf(from, to)) ?? 1)
+      return factors.size === 0 ? usual : usual * (factors.get(linkKey(from, to)) ?? 1)
     },
     repair: (from, to) => {
-      for (const faults of [cuts.election, cuts.quorum, factors]) faults.delete(keyOf(from, to))
+      for (const faults of [cuts.election, cuts.quorum, factors]) faults.delete(linkKey(from, to))
     },
     heal: () => {
       cuts.election.clear()

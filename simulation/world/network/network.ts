@@ -15,7 +15,7 @@ import type { Packet } from '../../../src/server/packet.js'
 import type { Random } from '../random.js'
 import type { Codec, PacketDecoder } from './codec.js'
 import type { Links } from './links.js'
-import { makeLinks } from './links.js'
+import { linkKey, makeLinks } from './links.js'
 
 export interface NetworkHost {
   readonly nowMs: () => number
@@ -117,7 +117,6 @@ const DIAL_TIMEOUT_MS = 200
 
 const endKey = (server: ServerId, peer: ServerId, side: ConnectionSide): number =>
   (server * 1024 + peer) * 2 + (side === 'leader' ? 0 : 1)
-const linkKey = (from: ServerId, to: ServerId): number => from * 1024 + to
 
 const isCut = ({ links }: Network, from: ServerId, to: ServerId): boolean => links.isCut(from, to, 'quorum')
 
