@@ -66,17 +66,6 @@ export const evaluate = (
 /** The values of the outermost quantified variables, such as `{ n: 'A', t: '1:2' }`. */
 export type Assignment = Readonly<Record<string, string>>
 
-/** Returns an assignment that falsifies the formula, or undefined if the formula holds. */
-export const counterexample = (structure: Structure, formula: Formula): Assignment | undefined => {
-  const scope = scopeOf(structure.vocabulary, [])
-  const environment = new Int32Array(MAX_SLOTS)
-  for (const case_ of waysToFail(formula)) {
-    const search = compileSearch(scope, case_)
-    if (search.run(structure, environment)) return assignmentOf(structure, case_.variables, search.slots, environment)
-  }
-  return undefined
-}
-
 /** Returns the name of the element that the environment assigns to each variable. */
 export const assignmentOf = (
   structure: Structure,

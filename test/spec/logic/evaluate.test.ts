@@ -5,15 +5,16 @@ import { abstractInvariant } from '../../../proofs/induction/invariant.js'
 import type { Branch, Plan } from '../../../spec/logic/plan.js'
 import { planSearch } from '../../../spec/logic/plan.js'
 import { waysToFail } from '../../../spec/logic/cases.js'
-import { compile, counterexample, evaluate, scopeOf } from '../../../spec/logic/evaluate.js'
+import { compile, evaluate, scopeOf } from '../../../spec/logic/evaluate.js'
 import type { Formula } from '../../../spec/logic/formula.js'
 import { all, and, different, equal, falsehood, not, or, some, variable, when } from '../../../spec/logic/formula.js'
-import { idOf, makeStructure, setRelation, vocabularyOf } from '../../../spec/logic/structure.js'
+import { idOf, makeStructure, setRelation, type Structure, vocabularyOf } from '../../../spec/logic/structure.js'
 import { properties } from '../../../spec/properties.js'
 import { committed, delivered, e, epochOf, f, genesis, log, n, promised, started, t, u } from '../../../spec/symbols.js'
 import { zab } from '../../../spec/zab.js'
 import { holdsNaively, randomFormula, randomStatement } from './naive.js'
 import { fillAtRandom, makeUniverse, randomOf } from './universe.js'
+import { makeMonitor } from '../../../spec/logic/monitor.js'
 
 const small = { nodes: 2, epochs: 2, transactionsOfEpoch: 1 }
 
@@ -37,6 +38,9 @@ test('agrees with the naive evaluator on random formulas', { tags: 'gate' }, () 
     { seed: 1, numRuns: 700 },
   )
 })
+
+const counterexample = (structure: Structure, formula: Formula) =>
+  makeMonitor(zab, [{ name: 'statement', why: 'test', formula }]).checkAll(structure)?.assignment
 
 test('returns a valid counterexample exactly when the statement is false', { tags: 'gate' }, () => {
   fc.assert(
