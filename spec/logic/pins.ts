@@ -7,6 +7,7 @@ import type { Formula, Term, Variable } from './formula.js'
 import { falsehood, truth } from './formula.js'
 import { freeVariables } from './substitute.js'
 import type { Definition } from './system.js'
+import { childrenOf } from './occurrences.js'
 
 export interface Pin {
   readonly variable: Variable
@@ -45,57 +46,20 @@ const otherSide = ({ left, right }: Equality, { name }: Variable): readonly Term
 
 /** Returns the equalities outside quantifiers. Inside a quantifier, a variable could be shadowed. */
 const equalitiesIn = (value: Formula | Term): readonly Equality[] => {
-  switch (value.kind) {
-    case 'Equal':
-      return [value]
-    case 'Not':
-      return equalitiesIn(value.body)
-    case 'And':
-    case 'Or':
-      return value.parts.flatMap(equalitiesIn)
-    case 'Implies':
-      return [...equalitiesIn(value.premise), ...equalitiesIn(value.conclusion)]
-    case 'Iff':
-      return [...equalitiesIn(value.left), ...equalitiesIn(value.right)]
-    case 'Conditional':
-      return [...equalitiesIn(value.condition), ...equalitiesIn(value.whenTrue), ...equalitiesIn(value.whenFalse)]
-    case 'True':
-    case 'False':
-    case 'Holds':
-    case 'ForAll':
-    case 'Exists':
-    case 'Variable':
-    case 'Application':
-      return []
-  }
+  if (value.kind === 'Equal') return [value]
+  if (value.kind === 'ForAll' || value.kind === 'Exists') return []
+  return childrenOf(value).flatMap(([part]) => equalitiesIn(part))
 }
 
 /** Simplifies the update's value under the assumption that `pin.variable` differs from `pin.term`. */
 const simplifyValue =
   (pin: Pin) =>
   (value: Formula | Term): Formula | Term => {
-    switch (value.kind) {
-      case 'Conditional': {
-        const condition = simplifyFormula(pin)(value.condition)
-        if (condition.kind === 'True') return simplifyValue(pin)(value.whenTrue)
-        return condition.kind === 'False' ? simplifyValue(pin)(value.whenFalse) : value
-      }
-      case 'Variable':
-      case 'Application':
-        return value
-      case 'True':
-      case 'False':
-      case 'Holds':
-      case 'Equal':
-      case 'Not':
-      case 'And':
-      case 'Or':
-      case 'Implies':
-      case 'Iff':
-      case 'ForAll':
-      case 'Exists':
-        return simplifyFormula(pin)(value)
-    }
+    if (value.kind === 'Variable' || value.kind === 'Application') return value
+    if (value.kind !== 'Conditional') return simplifyFormula(pin)(value)
+    const condition = simplifyFormula(pin)(value.condition)
+    if (condition.kind === 'True') return simplifyValue(pin)(value.whenTrue)
+    return condition.kind === 'False' ? simplifyValue(pin)(value.whenFalse) : value
   }
 
 /**
@@ -143,16 +107,5 @@ const junction = (kind: 'And' | 'Or', neutral: 'True' | 'False', parts: readonly
   return more.length === 0 ? only : { kind, parts: [only, ...more] }
 }
 
-/** Tests two terms for syntactic equality. Conditional terms always count as different. */
-const sameTerm = (one: Term, other: Term): boolean => {
-  if (one.kind === 'Variable') return other.kind === 'Variable' && one.name === other.name
-  return (
-    one.kind === 'Application' &&
-    other.kind === 'Application' &&
-    one.symbol.name === other.symbol.name &&
-    one.arguments.every((term, index) => {
-      const counterpart = other.arguments[index]
-      return counterpart !== undefined && sameTerm(term, counterpart)
-    })
-  )
-}
+/** Tests two terms for syntactic equality. Terms are plain data. */
+const sameTerm = (one: Term, other: Term): boolean => JSON.stringify(one) === JSON.stringify(other)

@@ -10,6 +10,7 @@
 import type { Case } from './cases.js'
 import type { Formula, Term, Variable } from './formula.js'
 import { freeVariables } from './substitute.js'
+import { childrenOf } from './occurrences.js'
 
 /**
  * One level of the search. It tries each value of `variable`, checks `tests`, and then searches the independent groups
@@ -221,35 +222,16 @@ const selectivity = (formula: Formula, estimates: Estimates): number => {
   }
 }
 
-/** Estimates the number of table lookups needed to evaluate the formula. */
-const cost = (formula: Formula, estimates: Estimates): number => {
-  switch (formula.kind) {
-    case 'True':
-    case 'False':
-      return 0
-    case 'Holds':
-      return 1 + sum(formula.arguments.map(costOfTerm))
-    case 'Equal':
-      // A comparison counts as half a lookup.
-      return 0.5 + costOfTerm(formula.left) + costOfTerm(formula.right)
-    case 'Not':
-      return cost(formula.body, estimates)
-    case 'And':
-    case 'Or':
-      return sum(formula.parts.map((part) => cost(part, estimates)))
-    case 'Implies':
-      return cost(formula.premise, estimates) + cost(formula.conclusion, estimates)
-    case 'Iff':
-      return cost(formula.left, estimates) + cost(formula.right, estimates)
-    case 'ForAll':
-    case 'Exists':
-      return formula.variables.reduce(
-        (product, { sort }) => product * estimates.sizeOf(sort),
-        1 + cost(formula.body, estimates),
-      )
-  }
+/** Estimates the number of table lookups needed to evaluate a formula or term. */
+const cost = (whole: Formula | Term, estimates: Estimates): number => {
+  if (whole.kind === 'Application' || whole.kind === 'Conditional') return 1
+  const ofParts = sum(childrenOf(whole).map(([part]) => cost(part, estimates)))
+  if (whole.kind === 'Holds') return 1 + ofParts
+  // A comparison counts as half a lookup.
+  if (whole.kind === 'Equal') return 0.5 + ofParts
+  if (whole.kind === 'ForAll' || whole.kind === 'Exists')
+    return whole.variables.reduce((product, { sort }) => product * estimates.sizeOf(sort), 1 + ofParts)
+  return ofParts
 }
-
-const costOfTerm = (term: Term): number => (term.kind === 'Variable' ? 0 : 1)
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0)

@@ -47,19 +47,13 @@ export const reasonsFor = (structure: Structure, formula: Formula, bindings: Bin
       const [left, right] = [formula.left, formula.right].map((term) => evaluateTerm(structure, term, bindings))
       return { holds: left?.id === right?.id, because: [...(left?.because ?? []), ...(right?.because ?? [])] }
     }
-    case 'Not': {
-      const { holds: held, because } = explain(formula.body)
-      return { holds: !held, because }
-    }
+    case 'Not':
+      return negated(explain(formula.body))
     case 'And':
-      return combine(
-        formula.parts.map((part) => explain(part)),
-        false,
-      )
     case 'Or':
       return combine(
         formula.parts.map((part) => explain(part)),
-        true,
+        formula.kind === 'Or',
       )
     case 'Implies':
       return combine([negated(explain(formula.premise)), explain(formula.conclusion)], true)
@@ -68,14 +62,10 @@ export const reasonsFor = (structure: Structure, formula: Formula, bindings: Bin
       return { holds: left.holds === right.holds, because: [...left.because, ...right.because] }
     }
     case 'ForAll':
-      return combine(
-        instances(structure, formula.variables, bindings).map((more) => explain(formula.body, more)),
-        false,
-      )
     case 'Exists':
       return combine(
         instances(structure, formula.variables, bindings).map((more) => explain(formula.body, more)),
-        true,
+        formula.kind === 'Exists',
       )
   }
 }
