@@ -54,7 +54,7 @@ export const runAttack = (attack: Attack): Counterexample => {
   const initial = copy(state)
   const lines = attack.script.map((passage, at): Line => {
     const steps: NarratedStep[] = []
-    const { refused } = play(mutant, state, passage.steps, {
+    const refused = play(mutant, state, passage.steps, {
       reference: intact,
       observe: ({ step }) =>
         steps.push({ ...step, text: describeStep(step, state), messages: messagesOf(step, state), state: copy(state) }),
@@ -76,7 +76,7 @@ export const runAttack = (attack: Attack): Counterexample => {
 const firstRefusal = (initial: Structure, lines: readonly Line[]): Counterexample['refusal'] => {
   const state = copy(initial)
   for (const [at, { steps }] of lines.entries()) {
-    const { refused } = play(intact, state, steps)
+    const refused = play(intact, state, steps)
     if (refused !== undefined) return { at, guards: failedGuards(refused) }
   }
   return undefined

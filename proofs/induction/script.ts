@@ -31,11 +31,6 @@ export interface RejectedStep {
   readonly guards: readonly Guard[]
 }
 
-export interface ScriptResult {
-  /** The step whose guards failed, if any. That step did not modify the structure. */
-  readonly refused: RejectedStep | undefined
-}
-
 export interface Options {
   readonly reference?: CompiledSystem
   readonly observe?: (taken: ExecutedStep, at: number) => void
@@ -43,7 +38,7 @@ export interface Options {
 
 /**
  * Runs the script on the structure, in place, and stops at the first step whose guards fail. Calls `observe` after each
- * step.
+ * step. Returns the step whose guards failed, if any. That step has not modified the structure.
  * For a mutant, pass the original system as `reference`. Omitted arguments are then chosen to satisfy both systems
  * where possible.
  * @throws RangeError if the script names an unknown action or element.
@@ -53,15 +48,15 @@ export const play = (
   structure: Structure,
   script: Script,
   { reference = compiled, observe = () => undefined }: Options = {},
-): ScriptResult => {
+): RejectedStep | undefined => {
   for (const [at, incomplete] of script.entries()) {
     const argumentIds = complete(compiled, reference, structure, incomplete)
     const step = { ...incomplete, of: namesOf(compiled.system, structure, incomplete, argumentIds) }
     const outcome = compiled.perform(structure, step.action, argumentIds)
-    if (isLeft(outcome)) return { refused: { at, step, guards: outcome.left.failed } }
+    if (isLeft(outcome)) return { at, step, guards: outcome.left.failed }
     observe({ step, changes: outcome.right }, at)
   }
-  return { refused: undefined }
+  return undefined
 }
 
 type Ids = Readonly<Record<string, number>>

@@ -14,15 +14,11 @@ export interface Query {
   readonly labels: ReadonlyMap<string, Statement>
 }
 
-/** Returns a query that is unsatisfiable exactly when the hypotheses entail the goal. */
-export const queryOf = (system: System, obligation: Obligation, hypotheses: readonly Statement[]): Query => ({
-  text: [
-    ...declarations(system, obligation),
-    ...hypotheses.flatMap(assertHypothesis),
-    ...assertNegatedGoal(obligation),
-  ].join('\n'),
-  labels: new Map(),
-})
+/** Returns the text of a query that is unsatisfiable exactly when the hypotheses entail the goal. */
+export const queryOf = (system: System, obligation: Obligation, hypotheses: readonly Statement[]): string => {
+  const assertions = [...hypotheses.flatMap(assertHypothesis), ...assertNegatedGoal(obligation)]
+  return [...declarations(system, obligation), ...assertions].join('\n')
+}
 
 /** Returns a query in which a Boolean constant enables each hypothesis, so the solver can report which ones it used. */
 export const labelledQueryOf = (system: System, obligation: Obligation, hypotheses: readonly Statement[]): Query => {
@@ -57,7 +53,7 @@ export const smtFile = (system: System, obligation: Obligation, hypotheses: read
     comment(`Uses ${hypotheses.length} of ${hypothesesOf(obligation).length} available hypotheses.`),
     '(set-logic UF)',
     '(set-info :status unsat)',
-    queryOf(system, obligation, hypotheses).text,
+    queryOf(system, obligation, hypotheses),
     '(check-sat)',
     '',
   ].join('\n')

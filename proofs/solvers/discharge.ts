@@ -115,7 +115,7 @@ const run = async (
   const isByRecord = attempt.kind === 'RecordedCore'
   const sizes = attempt.kind === 'SmallCounterexample' ? attempt.sizes : undefined
   const query = queryOf(system, obligation, isByRecord ? attempt.hypotheses : hypothesesOf(obligation))
-  const text = sizes === undefined ? query.text : `${query.text}\n${limitSizes(system, sizes)}`
+  const text = sizes === undefined ? query : `${query}\n${limitSizes(system, sizes)}`
   const { verdict, ms, model, reason } = await engine.check({ text, assumptions: [], seed: attempt.seed, timeoutMs })
   const result = { ...previous, ms: previous.ms + ms, attempts: previous.attempts + 1 }
   if (verdict === 'sat' && !isByRecord)

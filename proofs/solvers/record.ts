@@ -89,7 +89,7 @@ const tryProof = async (
   timeoutMs = CORE_MS,
   seeds = SEEDS,
 ): Promise<TimedCore | undefined> => {
-  const { text } = queryOf(system, obligation, hypotheses)
+  const text = queryOf(system, obligation, hypotheses)
   let slowestMs = 0
   for (const seed of seeds) {
     const { verdict, ms } = await engine.check({ text, assumptions: [], seed, timeoutMs })

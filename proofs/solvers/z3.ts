@@ -6,7 +6,6 @@ import type { SolverResponse, Check, SolverVerdict } from './engine.js'
 export interface Z3 {
   readonly version: string
   readonly check: (check: Check) => Promise<SolverResponse>
-  readonly end: () => Promise<void>
 }
 
 /** Converts a `Z3_lbool` to a verdict. */
@@ -16,9 +15,8 @@ type Api = Z3LowLevel['Z3']
 
 /** Loads Z3. Rejects if z3-solver is not installed. */
 export const loadZ3 = async (): Promise<Z3> => {
-  const { init, killThreads, Z3_error_code } = await import('z3-solver')
-  const loaded = await init()
-  const { Z3 } = loaded
+  const { init, Z3_error_code } = await import('z3-solver')
+  const { Z3 } = await init()
 
   /** Runs one satisfiability check in a fresh context. Throws if Z3 cannot parse the text. */
   const check = async ({ text, assumptions, seed, timeoutMs }: Check): Promise<SolverResponse> => {
@@ -36,7 +34,7 @@ export const loadZ3 = async (): Promise<Z3> => {
       Z3.del_context(context)
     }
   }
-  return { version: Z3.get_full_version(), check, end: () => killThreads(loaded.em).then(() => undefined) }
+  return { version: Z3.get_full_version(), check }
 }
 
 /** Creates a Z3 context with the given random seed and time limit. */

@@ -25,7 +25,7 @@ const monitor = makeMonitor(protocol, [...protocol.axioms, ...invariant, ...prop
 const run = (script: Script) => {
   const steps = script.flatMap((passage) => passage.steps)
   const state = structureOf(compiled, { ...fiveServers, connections: connectionsIn(steps) })
-  const { refused } = play(compiled, state, steps, {
+  const refused = play(compiled, state, steps, {
     observe: ({ step }) => expect(monitor.checkAll(state), step.action).toBeUndefined(),
   })
   return { state, refused }

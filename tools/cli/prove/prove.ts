@@ -50,10 +50,7 @@ export const prove = async (flags: Flags, subject = protocolSubject): Promise<nu
   const gaps = subject.audit(subject.obligations)
   if (gaps.length > 0) return reportGaps(gaps, flags)
   const selected = select(subject.obligations, flags.only, flags.conjunct)
-  if (isLeft(selected)) {
-    process.stderr.write(`error: ${selected.left}\n`)
-    return EXIT.usage
-  }
+  if (isLeft(selected)) return reportUsageError(selected.left)
   const obligations = selected.right
   if (flags.smtlib !== undefined) return exportSmtLib(flags.smtlib, subject, obligations, flags)
   const engine = await startZ3Pool(flags.jobs).catch(toError)
@@ -147,12 +144,19 @@ const record = async (
   if (!existsSync(file))
     throw new Error(`${file} was not found. Run this command in a project checkout, or pass --root.`)
   // `--full` also searches again where the recorded core is still valid.
-  const search = (obligation: Obligation) => (flags.full === true ? findCore : updateCore)(engine, subject, obligation)
-  const task = await runTask('no unsat core found', (setStatus) => findCores(obligations, search, setStatus))
+  const search = flags.full === true ? findCore : updateCore
+  const found = new Map<string, Cores[string] | undefined>()
+  const task = await runTask('no unsat core found', (setStatus) =>
+    Promise.all(
+      obligations.map(async (obligation) => {
+        found.set(obligation.name, await search(engine, subject, obligation))
+        setStatus(`${found.size} of ${obligations.length} unsat cores searched`)
+      }),
+    ),
+  )
   if (isLeft(task)) return reportInterruption(flags, `${task.left}. Nothing was recorded`)
-  const found = task.right
   writeFileSync(file, renderCores(mergeWithRecorded(subject, found)))
-  const unproved = [...found.keys()].filter((name) => found.get(name) === undefined)
+  const unproved = obligations.map(({ name }) => name).filter((name) => found.get(name) === undefined)
   const lines = unproved.map((name) => `not proved, so its hypotheses were not recorded: ${name}\n`)
   const recorded = found.size - unproved.length
   await printResult(flags, { recorded, unproved }, `${lines.join('')}${recorded} unsat cores recorded`)
@@ -161,24 +165,6 @@ const record = async (
 
 /** The unsat core of each obligation by name, or undefined for an obligation that was not proved. */
 type FoundCores = ReadonlyMap<string, Cores[string] | undefined>
-
-/** Searches for the unsat cores of all obligations concurrently, and shows the progress. */
-const findCores = async (
-  obligations: readonly Obligation[],
-  search: (obligation: Obligation) => Promise<Cores[string] | undefined>,
-  setStatus: SetStatus,
-): Promise<FoundCores> => {
-  let done = 0
-  const found = await Promise.all(
-    obligations.map(async (obligation) => {
-      const core = await search(obligation)
-      done += 1
-      setStatus(`${done} of ${obligations.length} unsat cores searched`)
-      return [obligation.name, core] as const
-    }),
-  )
-  return new Map(found)
-}
 
 /** Returns the cores of all current obligations. A search result replaces the recorded core, even if it found none. */
 const mergeWithRecorded = ({ obligations, cores }: Proof, found: FoundCores): Cores =>
