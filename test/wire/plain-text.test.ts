@@ -2,7 +2,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { makeScreen, type ScreenKind } from '../../tools/cli/start/screen.js'
-import { firstSample } from '../../tools/local/status.js'
+import { firstSample } from '../../tools/cli/start/status.js'
 import { plainLine, plainLines } from '../../src/wire/plain-text.js'
 
 /** Matches unprintable characters other than newline and tab. */

@@ -2,7 +2,7 @@
 import { alignColumns } from '../../../src/service/format.js'
 import { plainLine, plainLines } from '../../../src/wire/plain-text.js'
 import type { Output } from '../progress-line.js'
-import type { Status } from '../../local/status.js'
+import type { Status } from './status.js'
 
 export type ScreenKind = 'terminal' | 'lines' | 'json'
 

@@ -1,33 +1,20 @@
 /** Starts, monitors and stops the servers of a local ensemble. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { showAddress } from '../../src/service/configuration/host.js'
-import { fourLetter } from '../../src/shell/node/client/four-letter.js'
-import { LaunchedServer, showExit } from '../../oracle/runners/launcher/launched-server.js'
-import type { ServerPlan } from '../../oracle/runners/launcher/plan.js'
+import { showAddress } from '../../../src/service/configuration/host.js'
+import { fourLetter } from '../../../src/shell/node/client/four-letter.js'
+import { LaunchedServer, showExit } from '../../../oracle/runners/launcher/launched-server.js'
+import { connectString, type ServerPlan } from '../../../oracle/runners/launcher/plan.js'
 import type { Sample, Status } from './status.js'
 import { firstSample, nextSample } from './status.js'
+import { logFile, zooCfgFile } from '../../../oracle/runners/launcher/directory.js'
+import { EXIT } from '../exit-code.js'
+import { zabCommand } from '../invocation.js'
+import type { Screen } from './screen.js'
 
 const POLL_TIMEOUT_MS = 1000
 const STOP_LIMIT_MS = 10_000
 const RESTART_DELAY_MS = 1000
 const MAX_RESTART_DELAY_MS = 30_000
-
-export type EnsembleEvent =
-  | {
-      readonly kind: 'Starting'
-      readonly plans: readonly ServerPlan[]
-      /** The URLs of the servers' status pages. */
-      readonly statusPages: readonly string[]
-      readonly hasData: boolean
-      readonly passwordFile: string
-    }
-  | { readonly kind: 'Polled'; readonly statuses: readonly Status[] }
-  /** The ensemble serves for the first time. `first` is the leader or the standalone server. */
-  | { readonly kind: 'Serving'; readonly plans: readonly ServerPlan[]; readonly first: Status }
-  | { readonly kind: 'Exited'; readonly server: LaunchedServer; readonly how: string; readonly isRestarted: boolean }
-  /** Too few voters are running. This is fatal if none is left, or if the ensemble has never served. */
-  | { readonly kind: 'NoQuorum'; readonly running: number; readonly voters: number; readonly isFatal: boolean }
-  | { readonly kind: 'Stopping' | 'Stopped' }
 
 export interface SuperviseOptions {
   /** Whether to restart a server that exits after the ensemble has begun to serve. */
@@ -36,7 +23,7 @@ export interface SuperviseOptions {
   readonly stop: AbortSignal
   /** The Node arguments that run one server, without the path of its zoo.cfg. */
   readonly server: readonly string[]
-  readonly onEvent: (event: EnsembleEvent) => void
+  readonly screen: Screen
 }
 
 interface Server {
@@ -45,14 +32,8 @@ interface Server {
   restarts: number
 }
 
-/** Runs the servers until a stop is requested or the ensemble fails. Resolves after all of them have stopped. */
-export const supervise = async (
-  plans: readonly ServerPlan[],
-  voters: number,
-  options: SuperviseOptions,
-): Promise<'stopped' | 'failed'> => new Supervisor(plans, voters, options).run()
-
-class Supervisor {
+/** Runs the servers until a stop is requested or the ensemble fails. */
+export class Supervisor {
   private readonly failure = new AbortController()
   /** Aborted when a stop is requested or the ensemble fails. */
   private readonly shutdown: AbortSignal
@@ -73,27 +54,30 @@ class Supervisor {
     }))
   }
 
-  /** Starts the servers, monitors them until shutdown, and then stops them. */
-  async run(): Promise<'stopped' | 'failed'> {
+  /** Starts the servers, monitors them until shutdown, and then stops them. Resolves to the exit code. */
+  async run(): Promise<number> {
+    const { screen } = this.options
     for (const server of this.servers) this.start(server)
     await this.pollUntilShutdown()
-    this.options.onEvent({ kind: 'Stopping' })
+    // Clear the table, which is about to become stale.
+    screen.show([])
+    screen.report('stopping', 'stopping …')
     // The last server is usually the leader. Stop it first, so that it does not warn about lost followers.
     await Promise.all(this.servers.toReversed().map(({ child }) => child.terminate(STOP_LIMIT_MS)))
-    this.options.onEvent({ kind: 'Stopped' })
-    return this.failure.signal.aborted ? 'failed' : 'stopped'
+    screen.report('stopped', 'all servers have stopped, and their data remains on disk')
+    return this.failure.signal.aborted ? EXIT.violated : EXIT.held
   }
 
   /** Reports the status of all servers periodically. Also reports when the ensemble serves for the first time. */
   private async pollUntilShutdown(): Promise<void> {
-    const { onEvent, pollMs } = this.options
+    const { pollMs, screen } = this.options
     while (!this.shutdown.aborted) {
       const statuses = await Promise.all(this.servers.map(poll))
       if (this.shutdown.aborted) return
-      onEvent({ kind: 'Polled', statuses })
+      screen.show(statuses)
       const leader = statuses.find(({ role }) => role === 'leader' || role === 'standalone')
       if (leader !== undefined && !this.hasServed) {
-        onEvent({ kind: 'Serving', plans: this.plans, first: leader })
+        showServing(screen, this.plans, leader)
         this.hasServed = true
       }
       await pause(pollMs, this.shutdown)
@@ -110,7 +94,7 @@ class Supervisor {
     const how = showExit(await server.child.ended)
     if (this.shutdown.aborted) return
     const isRestarted = this.options.restart && this.hasServed
-    this.options.onEvent({ kind: 'Exited', server: server.child, how, isRestarted })
+    reportExit(this.options.screen, server.child, how, isRestarted)
     if (isRestarted) await this.restart(server)
     else this.checkQuorum()
   }
@@ -129,9 +113,12 @@ class Supervisor {
     const { voters } = this
     const running = this.servers.filter(({ child }) => child.location.id <= voters && child.isRunning()).length
     if (2 * running > voters) return
-    const isFatal = running === 0 || !this.hasServed
-    this.options.onEvent({ kind: 'NoQuorum', running, voters, isFatal })
-    if (isFatal) this.failure.abort()
+    const { screen } = this.options
+    const count = `${running} of ${voters} voters are running`
+    if (running > 0 && this.hasServed)
+      return screen.report('no-quorum', `no quorum: ${count}. Writes cannot commit until a majority is up`)
+    screen.report('failed', running === 0 ? 'error: all voters have exited' : `error: cannot form a quorum: ${count}`)
+    this.failure.abort()
   }
 }
 
@@ -145,3 +132,31 @@ const poll = async (server: Server): Promise<Status> => {
 /** Sleeps for the given time, or until the signal is aborted. */
 const pause = (ms: number, signal: AbortSignal): Promise<void> =>
   sleep(ms, undefined, { signal }).catch(() => undefined)
+
+/** Announces that the ensemble is ready. `first` is the status of the leader or the standalone server. */
+const showServing = (screen: Screen, plans: readonly ServerPlan[], first: Status): void => {
+  const leader = first.role === 'leader' ? first.id : undefined
+  const command = zabCommand('status', first.address, '--send', 'srvr')
+  const text =
+    `the ensemble is ready${leader === undefined ? '' : `, led by server ${leader}`}. ` +
+    `Connect any ZooKeeper client to ${connectString(plans)}\ntry: ${command}`
+  screen.report('serving', text, { leader, connectString: connectString(plans), try: command })
+}
+
+/** Reports that a server exited, with its last log lines and how to restart it. */
+const reportExit = (screen: Screen, server: LaunchedServer, how: string, isRestarted: boolean): void => {
+  const { location } = server
+  const log = server.lastLogLines()
+  const again = zabCommand('server', zooCfgFile(location))
+  screen.report(
+    'ended',
+    [
+      `server ${location.id} exited (${how}). Last lines of ${logFile(location)}:`,
+      ...log.map((line) => `  | ${line}`),
+      isRestarted
+        ? 'The server will be restarted.'
+        : `Use --restart for automatic restarts. To restart this server now, run: ${again}`,
+    ].join('\n'),
+    { server: location.id, how, log, again, isRestarted },
+  )
+}

@@ -1,8 +1,10 @@
 /** Derives the server status that `zab start` displays from `mntr` responses. */
 import type { Either } from 'fp-ts/lib/Either.js'
-import { fromBigInt, show } from '../../src/core/zxid.js'
+import { fromBigInt, show } from '../../../src/core/zxid.js'
 
-export type ShownRole = 'starting' | 'looking' | 'leader' | 'follower' | 'observer' | 'standalone' | 'down'
+const SERVING_ROLES = ['leader', 'follower', 'observer', 'standalone'] as const
+
+export type ShownRole = 'starting' | 'looking' | 'down' | (typeof SERVING_ROLES)[number]
 
 export interface Status {
   readonly id: number
@@ -98,17 +100,7 @@ const parseMonitor = (text: string): ReadonlyMap<string, string> =>
   )
 
 /** A server whose response reports no role is in the LOOKING state. */
-const roleOf = (text: string | undefined): ShownRole => {
-  switch (text) {
-    case 'leader':
-    case 'follower':
-    case 'observer':
-    case 'standalone':
-      return text
-    default:
-      return 'looking'
-  }
-}
+const roleOf = (text: string | undefined): ShownRole => SERVING_ROLES.find((role) => role === text) ?? 'looking'
 
 /** Converts a peer state such as `following - synchronization - diff` to `synchronization diff`. */
 const phaseOf = (peerState: string | undefined): string =>
