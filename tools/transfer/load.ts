@@ -97,25 +97,26 @@ export const load = async (
   tick: (node: StoredNode) => void = () => undefined,
 ): Promise<void> => {
   const failures: unknown[] = []
-  const inFlight = new InFlightLimiter(MAX_REQUESTS_IN_FLIGHT, MAX_BYTES_IN_FLIGHT)
+  /** The requests that the loop has not awaited, oldest first. Each resolves to its size. */
+  const inFlight: Promise<number>[] = []
+  let bytes = 0
   try {
-    for await (const { node, length: bytes } of nodes) {
-      await inFlight.enter(bytes)
+    for await (const { node, length } of nodes) {
+      while (inFlight.length >= MAX_REQUESTS_IN_FLIGHT || (bytes > 0 && bytes + length > MAX_BYTES_IN_FLIGHT))
+        bytes -= (await inFlight.shift()) ?? 0
       // Failures arrive in input order, so the first one is the root cause.
-      if (failures.length > 0) {
-        inFlight.leave(bytes)
-        break
-      }
-      void store(client, node, existing, counts, options)
+      if (failures.length > 0) break
+      const stored = store(client, node, existing, counts, options)
         .then(() => tick(node))
         .catch((error: unknown) => failures.push(error))
-        .finally(() => inFlight.leave(bytes))
+      inFlight.push(stored.then(() => length))
+      bytes += length
     }
   } catch (error) {
     // An interrupt ends the input early. Do not report that as a truncated dump.
     if (options.signal?.aborted !== true) failures.push(error)
   }
-  await inFlight.drain()
+  await Promise.all(inFlight)
   if (options.signal?.aborted === true) failures.push(new ZooKeeperError('ABORTED', 'unsent'))
   if (failures.length > 0) throw failures[0]
 }
@@ -149,42 +150,5 @@ const store = async (
     }
     await Promise.all([client.set(path, data, options), client.setAcl(path, acl ?? OPEN, options)])
     counts.overwritten += 1
-  }
-}
-
-/** Limits the number and total size of requests in flight. */
-class InFlightLimiter {
-  private count = 0
-  private size = 0
-  private wake: () => void = () => undefined
-
-  constructor(
-    private readonly maxCount: number,
-    private readonly maxSize: number,
-  ) {}
-
-  /** Waits until a request of this size fits within both limits, and counts it. A single request always fits. */
-  async enter(size: number): Promise<void> {
-    while (this.count >= this.maxCount || (this.count > 0 && this.size + size > this.maxSize)) await this.change()
-    this.count += 1
-    this.size += size
-  }
-
-  /** Releases a completed request, and wakes the waiting caller. */
-  leave(size: number): void {
-    this.count -= 1
-    this.size -= size
-    this.wake()
-  }
-
-  async drain(): Promise<void> {
-    while (this.count > 0) await this.change()
-  }
-
-  /** Resolves when the next request completes. Only one caller may wait at a time. */
-  private change(): Promise<void> {
-    return new Promise((resolve) => {
-      this.wake = resolve
-    })
   }
 }

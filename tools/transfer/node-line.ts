@@ -7,7 +7,7 @@
  * The first and last lines of a dump also carry {@link Markers}.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
-import { isLeft, left, right } from 'fp-ts/lib/Either.js'
+import { isLeft, left, right, traverseArray } from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { findMaskedDigest, parseAcl, showAcl } from '../../src/client/acl-text.js'
 import type { Acl } from '../../src/service/acl.js'
@@ -125,12 +125,8 @@ export const readNodeLine = (text: string): Either<string, StoredNode> => {
 
 /** Parses each ACL entry separately, because an id may contain a comma. */
 const aclsOf = (texts: readonly string[]): Either<string, readonly Acl[]> => {
-  const acls: Acl[] = []
-  for (const text of texts) {
-    const acl = parseAcl(text)
-    if (isLeft(acl)) return acl
-    acls.push(acl.right)
-  }
-  const masked = findMaskedDigest(acls)
-  return masked === undefined ? right(acls) : left(masked)
+  const acls = traverseArray(parseAcl)(texts)
+  if (isLeft(acls)) return acls
+  const masked = findMaskedDigest(acls.right)
+  return masked === undefined ? acls : left(masked)
 }
