@@ -1,17 +1,8 @@
 /** Generates src/core/clause.ts from the clauses. Usage: `npx tsx tools/scripts/generate-clauses.ts`. */
-import { readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
-import { isLeft } from 'fp-ts/lib/Either.js'
-import { parseClauses, renderModule, topics } from '../../spec/clauses/parse.js'
+import { writeFileSync } from 'node:fs'
+import { renderModule } from '../../spec/clauses/parse.js'
+import { readClauses } from '../cli/clauses/clause-files.js'
 
-const root = fileURLToPath(new URL('../..', import.meta.url))
-const files = topics.map((topic) => `spec/clauses/${topic}.md`)
-const parsed = parseClauses(files.map((file) => ({ file, text: readFileSync(join(root, file), 'utf8') })))
-if (isLeft(parsed)) {
-  console.error(parsed.left.join('\n'))
-  process.exitCode = 1
-} else {
-  writeFileSync(join(root, 'src', 'core', 'clause.ts'), renderModule(parsed.right))
-  console.log(`${parsed.right.length} clauses → src/core/clause.ts`)
-}
+const clauses = readClauses()
+writeFileSync(new URL('../../src/core/clause.ts', import.meta.url), renderModule(clauses))
+console.log(`${clauses.length} clauses → src/core/clause.ts`)
