@@ -2,20 +2,16 @@
 import type { Interface } from 'node:readline'
 import { clearLine, createInterface, cursorTo } from 'node:readline'
 import { STANDARD_INPUT } from '../../../oracle/runners/lines.js'
-import type { ConnectOptions } from '../../../src/shell/node/client/index.js'
 import { EXIT } from '../exit-code.js'
 import { printText } from '../output.js'
 import { complete } from './complete.js'
 import { historyFileName, MAX_HISTORY_LINES, openHistory } from './history-file.js'
 import { linesUntil } from './input.js'
 import { reportConnectError } from './open.js'
-import { Shell } from './shell.js'
+import { Shell, type ShellOptions } from './shell.js'
+import type { Target } from './transfer.js'
 
-export interface ShellSettings {
-  readonly hosts: string
-  readonly isJson: boolean
-  readonly connection: Pick<ConnectOptions, 'credentials' | 'sessionTimeoutMs' | 'tls'>
-}
+export type ShellSettings = Target & Pick<ShellOptions, 'isJson'>
 
 /** Runs one command and returns its exit code. */
 export const runOnce = (settings: ShellSettings, words: readonly string[], stop: AbortSignal): Promise<number> =>
@@ -62,7 +58,7 @@ const withShell = async (
  */
 export const runInteractive = async ({ hosts, isJson, connection }: ShellSettings): Promise<number> => {
   const terminal = new Terminal()
-  const print = (text: string): void => terminal.print(text)
+  const print = (text: string): void => terminal.writeAbove(`${text}\n`)
   const shell: Shell = new Shell({
     hosts,
     isJson,
@@ -102,17 +98,17 @@ const runCommands = async (
   const editor = openLineEditor(shell, history.lines)
   let running: AbortController | undefined
   editor.on('SIGINT', () => (running === undefined ? discardTypedText(editor) : running.abort()))
-  terminal.attach(editor, promptOf(shell))
+  terminal.showPrompt(editor, promptOf(shell))
   for await (const line of editor) {
     history.add(line)
     running = new AbortController()
-    terminal.isIdle = false
+    terminal.endPrompt()
     await shell.runLine(line, running.signal)
     running = undefined
     if (shell.hasQuit) break
-    terminal.showPrompt(promptOf(shell))
+    terminal.showPrompt(editor, promptOf(shell))
   }
-  terminal.detach()
+  terminal.endPrompt()
   editor.close()
 }
 
@@ -143,50 +139,33 @@ const promptOf = ({ hosts, client, count }: Shell): string =>
 
 /** Prints asynchronous output without disturbing the line that the user is typing. */
 class Terminal {
-  /** True while the prompt waits for input. */
-  isIdle = false
-  private lines: Interface | undefined
+  /** The line editor while its prompt waits for input, and undefined while a command runs. */
+  private editor: Interface | undefined
 
-  attach(lines: Interface, prompt: string): void {
-    this.lines = lines
-    this.showPrompt(prompt)
+  showPrompt(editor: Interface, prompt: string): void {
+    this.editor = editor
+    editor.setPrompt(prompt)
+    editor.prompt()
   }
 
-  showPrompt(prompt: string): void {
-    this.isIdle = true
-    this.lines?.setPrompt(prompt)
-    this.lines?.prompt()
+  endPrompt(): void {
+    this.editor = undefined
   }
 
   /** Redraws the input line with a new prompt. */
   updatePrompt(prompt: string): void {
-    this.lines?.setPrompt(prompt)
-    this.redraw()
+    this.editor?.setPrompt(prompt)
+    this.writeAbove('')
   }
 
-  /** Prints text above the input line. */
-  print(text: string): void {
-    this.clear()
-    process.stdout.write(`${text}\n`)
-    this.redraw()
-  }
-
-  detach(): void {
-    this.lines = undefined
-  }
-
-  /** Erases the input line if the prompt is showing. */
-  private clear(): void {
-    if (!this.isIdle || this.lines === undefined) return
-    cursorTo(process.stdout, 0)
-    clearLine(process.stdout, 0)
-  }
-
-  /** Draws the prompt and the typed text again, unless a command is running. */
-  private redraw(): void {
-    if (!this.isIdle || this.lines === undefined) return
-    this.clear()
+  /** Erases the input line if the prompt is showing, writes the text, and draws that line again. */
+  writeAbove(text: string): void {
+    if (this.editor !== undefined) {
+      cursorTo(process.stdout, 0)
+      clearLine(process.stdout, 0)
+    }
+    process.stdout.write(text)
     const preservesCursor = true
-    this.lines.prompt(preservesCursor)
+    this.editor?.prompt(preservesCursor)
   }
 }
