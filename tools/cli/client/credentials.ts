@@ -117,24 +117,16 @@ const contentOf = (file: string): Buffer => {
   }
 }
 
-/** Reads the file for `--tls-ca`. Creating a dial function validates the PEM data and opens no connection. */
-const readTrustStore = (file: string): Buffer => {
-  const ca = contentOf(file)
+/** Reads a PEM file. Creating a dial function validates the data and opens no connection. */
+const readStore = (file: string, flag: 'tlsCa' | 'tlsKey', expected: string): Buffer => {
+  const store = contentOf(file)
   try {
-    dialByTls({ ca })
-    return ca
+    dialOf({ [flag]: store })
+    return store
   } catch {
-    throw new InvalidArgumentError('Expected a PEM file with CA certificates.')
+    throw new InvalidArgumentError(`Expected a PEM file with ${expected}.`)
   }
 }
 
-/** Reads the file for `--tls-key`. Creating a dial function validates the PEM data and opens no connection. */
-const readKeyStore = (file: string): Buffer => {
-  const store = contentOf(file)
-  try {
-    dialByTls({ cert: store, key: store })
-    return store
-  } catch {
-    throw new InvalidArgumentError('Expected a PEM file with a certificate and its private key.')
-  }
-}
+const readTrustStore = (file: string): Buffer => readStore(file, 'tlsCa', 'CA certificates')
+const readKeyStore = (file: string): Buffer => readStore(file, 'tlsKey', 'a certificate and its private key')

@@ -37,21 +37,15 @@ export const canSave = (line: string): boolean => line.trim() !== '' && !/^\s*ad
 
 /** Returns the non-empty lines of the history file, or none if the file is disabled or unreadable. */
 const linesOf = (file: string): readonly string[] => {
-  try {
-    return file === ''
-      ? []
-      : readFileSync(file, 'utf8')
-          .split('\n')
-          .filter((line) => line !== '')
-  } catch {
-    return []
-  }
+  const text = ignoreErrors(() => readFileSync(file, 'utf8')) ?? ''
+  return text.split('\n').filter((line) => line !== '')
 }
 
-const ignoreErrors = (write: () => void): void => {
+const ignoreErrors = <A>(access: () => A): A | undefined => {
   try {
-    write()
+    return access()
   } catch {
     // The shell works without a history file.
+    return undefined
   }
 }

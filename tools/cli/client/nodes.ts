@@ -19,8 +19,6 @@ const watchOf = ({ watch, options }: CommandContext, { flags }: CommandArguments
   watch: flags.has('w') ? watch : undefined,
 })
 
-const sorted = (names: readonly string[]): readonly string[] => [...names].sort()
-
 const ls: ShellCommand = {
   usage: '[-s] [-w] [-R] path',
   flags: { s: 'boolean', w: 'boolean', R: 'boolean' },
@@ -28,7 +26,7 @@ const ls: ShellCommand = {
   run: async (context, args) => {
     const path = pathOf(args)
     if (args.flags.has('R')) return listRecursively(context, args)
-    const children = sorted(await context.client.children(path, watchOf(context, args)))
+    const children = (await context.client.children(path, watchOf(context, args))).toSorted()
     if (!args.flags.has('s')) return { out: showNames(children), json: { path, children } }
     const stat = await context.client.exists(path, context.options)
     return {
@@ -59,7 +57,7 @@ const listRecursively = async (context: CommandContext, args: CommandArguments):
       return undefined
     })
   for await (const { path, node } of walk(root, childrenIfPermitted, (names) => names))
-    for (const name of sorted(node)) paths.push(join(path, name))
+    for (const name of node.toSorted()) paths.push(join(path, name))
   return {
     out: paths.map(showName).join('\n'),
     errors: [...refused.values()],
@@ -107,7 +105,7 @@ const getEphemerals: ShellCommand = {
   usage: '[path]',
   arity: [0, 1],
   run: async ({ client, options }, args) => {
-    const paths = sorted(await client.ephemerals(args.words[0], options))
+    const paths = (await client.ephemerals(args.words[0], options)).toSorted()
     return { out: showNames(paths), json: { paths } }
   },
 }

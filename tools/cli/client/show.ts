@@ -25,20 +25,17 @@ export const showStat = (stat: Stat): string =>
     `numChildren = ${stat.childCount}`,
   ].join('\n')
 
-const DAYS = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat']
-const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec']
-
 /** Formats Unix milliseconds in the local time zone, as in `Tue Dec 22 11:22:32 UTC 2026`. */
 export const showTime = (timeMs: number): string => {
   const time = new Date(timeMs)
   // A server can send a timestamp outside the range of `Date`.
   if (Number.isNaN(time.getTime())) return `${timeMs} ms`
-  const two = (part: number): string => String(part).padStart(2, '0')
-  const clock = [time.getHours(), time.getMinutes(), time.getSeconds()].map(two).join(':')
+  const [weekday, month, day] = time.toDateString().split(' ')
+  const [clock] = time.toTimeString().split(' ')
   const zone = new Intl.DateTimeFormat('en-US', { timeZoneName: 'short' })
     .formatToParts(time)
     .find(({ type }) => type === 'timeZoneName')?.value
-  return `${DAYS[time.getDay()]} ${MONTHS[time.getMonth()]} ${two(time.getDate())} ${clock} ${zone} ${time.getFullYear()}`
+  return `${weekday} ${month} ${day} ${clock} ${zone} ${time.getFullYear()}`
 }
 
 /** Decodes node data as UTF-8 and escapes control characters, except newlines and tabs. */

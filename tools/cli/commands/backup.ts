@@ -8,7 +8,8 @@ import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { locateArgument } from '../../../oracle/runners/directories/location.js'
 import { plaintext } from '../../../src/shell/node/network.js'
 import type { DirectorySource } from '../../backup/read-directory.js'
-import type { AdminSource } from '../../backup/sources.js'
+import { isReplaceable, partOf, writeBackup } from '../../backup/backup-file.js'
+import { type AdminSource, writeSource } from '../../backup/sources.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { nodeCount } from '../../../src/service/database.js'
 import { compressionOf } from '../../../src/shell/storage/compression.js'
@@ -55,10 +56,8 @@ export const addBackup: AddCommand = (program, finish) => {
 /** Validates the arguments, writes the backup and returns the exit code. */
 const backUp = async (source: string, flags: Flags): Promise<number> => {
   const { out } = flags
-  const problem = await checkOutput(out)
+  const problem = checkOutput(out)
   if (problem !== undefined) return reportUsageError(problem)
-  const { partOf, writeBackup } = await import('../../backup/backup-file.js')
-  const { writeSource } = await import('../../backup/sources.js')
   const from = chooseSource(source, flags)
   if (isLeft(from)) return reportUsageError(from.left)
   try {
@@ -81,8 +80,7 @@ const backUp = async (source: string, flags: Flags): Promise<number> => {
 }
 
 /** Returns a usage error unless `out` names a new, uncompressed regular file. */
-const checkOutput = async (out: string): Promise<string | undefined> => {
-  const { isReplaceable, partOf } = await import('../../backup/backup-file.js')
+const checkOutput = (out: string): string | undefined => {
   // The backup is first written to the temporary file `partOf(out)`, which must not be overwritten either.
   const problem =
     checkWritable('--out', out) ?? checkNoOverwrite('--out', out) ?? checkNoOverwrite('--out', partOf(out))

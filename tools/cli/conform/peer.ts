@@ -8,7 +8,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFile
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
-import { isLeft, left, mapLeft, right, traverseArray } from 'fp-ts/lib/Either.js'
+import { flatten, isLeft, left, mapLeft, right, traverseArray, tryCatch } from 'fp-ts/lib/Either.js'
 import { makeDirectorySync } from '../../../src/shell/node/storage/make-directory.js'
 import type { PeerTestOutcome, PeerTestOptions } from '../../../oracle/runners/peer/options.js'
 import { TRAFFIC_FILE } from '../../../oracle/runners/peer/recorder.js'
@@ -51,13 +51,8 @@ export interface PeerTestFlags extends ReportFlags {
 const SHRINK_MS = 180_000
 
 /** Reads the seed and the moves that an earlier run saved. Returns Left if the file is unreadable or invalid. */
-const loadScript = (file: string): ReturnType<typeof readScript> => {
-  try {
-    return readScript(readFileSync(file, 'utf8'))
-  } catch (error) {
-    return left(problemOf(error))
-  }
-}
+const loadScript = (file: string): ReturnType<typeof readScript> =>
+  flatten(tryCatch(() => readScript(readFileSync(file, 'utf8')), problemOf))
 
 /** Returns the command line that starts a server of this implementation. */
 const ownCommand = (zooCfg: string): readonly string[] => [process.execPath, ...SERVER_ARGUMENTS, zooCfg]

@@ -15,9 +15,11 @@ import { EXIT } from '../exit-code.js'
 import { printResult, reportUsageError } from '../output.js'
 import { makeProgressLine } from '../progress-line.js'
 import { reportInterruption, runTask } from '../task.js'
-import { bugToJson, renderList } from './list.js'
 import type { SearchMethod } from './bug-report.js'
 import { bugReportOf } from './bug-report.js'
+import { wrapIndented } from '../../../simulation/reports/columns.js'
+import { explorationTargets } from '../../../simulation/museum/exploration-targets.js'
+import { zabCommand } from '../invocation.js'
 
 export interface Flags {
   readonly seed: number
@@ -31,8 +33,6 @@ export interface Flags {
 /** The time limit for one counterexample search. */
 const RECORD_TIMEOUT_MS = 60_000
 
-const clockMs = (): number => performance.now()
-
 /**
  * Runs `zab museum` and returns the exit code. Without options, it lists all bugs or reports on the given one. Rejects
  * if `--record` is used outside a checkout.
@@ -43,7 +43,7 @@ export const museum = async (id: string | undefined, flags: Flags): Promise<numb
     return reportUsageError(`unknown bug ${id}. Choose one of ${ids.join(', ')}`)
   if (flags.record === true) return record(only === undefined ? ids : [only], flags)
   if (only !== undefined) return explain(only, flags)
-  await printResult(flags, { bugs: ids.map(bugToJson) }, renderList(ids))
+  await printResult(flags, { bugs: ids.map(bugToJson) }, renderList())
   return EXIT.held
 }
 
@@ -90,6 +90,28 @@ const record = async (chosen: readonly CatalogueId[], flags: Flags): Promise<num
 
 /** Starts the clock for one search, and returns a predicate that is true once its time is up. */
 const startTimeLimit = (): (() => boolean) => {
-  const startMs = clockMs()
-  return () => clockMs() - startMs > RECORD_TIMEOUT_MS
+  const startMs = performance.now()
+  return () => performance.now() - startMs > RECORD_TIMEOUT_MS
+}
+
+/** Returns the id, kind and title of each bug. */
+const renderList = (): string =>
+  [
+    ...ids.flatMap((id) => [`${id} (${catalogue[id].kind})`, ...wrapIndented(catalogue[id].title, '  ')]),
+    '',
+    `For details of one bug, run: ${zabCommand('museum', 'ZK-4643')}`,
+    `To let the fuzzer find it, run: ${zabCommand('fuzz', '--bug', 'ZK-4643')}`,
+  ].join('\n')
+
+/** Returns the description of a bug for `--json`. */
+const bugToJson = (id: CatalogueId): object => {
+  const { title, kind, breaks } = catalogue[id]
+  const target = explorationTargets[id]
+  return {
+    id,
+    title,
+    kind,
+    breaks,
+    ...(target.kind === 'Detectable' ? { bounds: target.bounds } : { undetectable: target.reason }),
+  }
 }
