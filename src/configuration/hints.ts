@@ -71,11 +71,14 @@ export const sharedAddresses = (
   const firstUsers = new Map<string, Endpoint>()
   const warnings: ConfigurationWarning[] = []
   for (const member of members.toSorted((one, other) => lineOfServer(one.id) - lineOfServer(other.id))) {
-    const clash = claimAddresses(firstUsers, endpointsOf(member))
-    if (clash === undefined) continue
-    const { own, earlier } = clash
+    const endpoints = endpointsOf(member)
+    const own = endpoints.find(({ canonicalAddress }) => firstUsers.has(canonicalAddress))
+    const earlier = own && firstUsers.get(own.canonicalAddress)
+    for (const each of endpoints)
+      if (!firstUsers.has(each.canonicalAddress)) firstUsers.set(each.canonicalAddress, each)
+    if (own === undefined || earlier === undefined) continue
     const reason =
-      `the ${own.purpose} ${own.shown} is also the ${earlier.purpose} ` +
+      `the ${own.purpose} address ${own.shown} is also the ${earlier.purpose} address ` +
       `of server.${earlier.id} on line ${lineOfServer(earlier.id)}; ` +
       'these servers cannot run at the same time, and peers would confuse them'
     warnings.push({ file, line: lineOfServer(member.id), key: `server.${member.id}`, reason })
@@ -83,26 +86,10 @@ export const sharedAddresses = (
   return warnings
 }
 
-/** Adds one member's endpoints to `firstUsers`. Returns the first endpoint whose address an earlier member uses. */
-const claimAddresses = (
-  firstUsers: Map<string, Endpoint>,
-  endpoints: readonly Endpoint[],
-): { readonly own: Endpoint; readonly earlier: Endpoint } | undefined => {
-  const own = endpoints.find(({ canonicalAddress }) => firstUsers.has(canonicalAddress))
-  const earlier = own && firstUsers.get(own.canonicalAddress)
-  for (const each of endpoints) if (!firstUsers.has(each.canonicalAddress)) firstUsers.set(each.canonicalAddress, each)
-  return own && earlier && { own, earlier }
-}
-
 /** Returns a member's endpoints. Wildcard addresses are skipped, because they do not identify a host. */
 const endpointsOf = (member: Member): readonly Endpoint[] =>
-  (
-    [
-      ['quorum address', addressesOf(member, 'quorumPort')],
-      ['election address', addressesOf(member, 'electionPort')],
-    ] as const
-  ).flatMap(([purpose, addresses]) =>
-    addresses
+  (['quorum', 'election'] as const).flatMap((purpose) =>
+    addressesOf(member, `${purpose}Port`)
       .filter(({ host }) => !isWildcardHost(host))
       .map((address) => ({
         id: member.id,

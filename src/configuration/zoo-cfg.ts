@@ -43,27 +43,14 @@ type Result<A> = Either<readonly ConfigurationError[], A>
  *
  * @param dynamic the file that `dynamicConfigFile` refers to, which provides the server lines
  * @param variables the environment, whose Java options provide further settings
+ * @param check returns the objection to a line that requests an unsupported feature
  */
-export const parse = (text: string, file: string, dynamic?: DynamicFile, variables: Variables = {}): Result<Parsed> =>
-  parseFiles({ path: file, text }, dynamic, variables, objectionTo)
-
-/** Like {@link parse}, but ignores unsupported features. Use it to inspect a configuration, never to start a server. */
-export const parseForInspection = (
+export const parse = (
   text: string,
   file: string,
   dynamic?: DynamicFile,
   variables: Variables = {},
-): Result<Parsed> => parseFiles({ path: file, text }, dynamic, variables, () => undefined)
-
-/**
- * Parses zoo.cfg and the dynamic file, if there is one. Returns the settings with their warnings, or all errors.
- * `check` returns the objection to a line that requests an unsupported feature.
- */
-const parseFiles = (
-  { path: file, text }: DynamicFile,
-  dynamic: DynamicFile | undefined,
-  variables: Variables,
-  check: typeof objectionTo,
+  check = objectionTo,
 ): Result<Parsed> => {
   const lines = parseProperties(text, file)
   if (isLeft(lines)) return lines
@@ -92,6 +79,14 @@ const parseFiles = (
     saslProvider: properties.find(({ value }) => value === SASL_PROVIDER),
   })
 }
+
+/** Like {@link parse}, but ignores unsupported features. Use it to inspect a configuration, never to start a server. */
+export const parseForInspection = (
+  text: string,
+  file: string,
+  dynamic?: DynamicFile,
+  variables?: Variables,
+): Result<Parsed> => parse(text, file, dynamic, variables, () => undefined)
 
 /** Returns warnings about unknown keys and suspicious values. They are also shown with errors, as possible causes. */
 const likelyMistakes = (
