@@ -1,16 +1,7 @@
 /** Small finite instances of both transition systems, each with a few servers, quorums, epochs and transactions. */
 import type { RelationSymbol } from '../../spec/logic/formula.js'
 import type { Structure } from '../../spec/logic/structure.js'
-import {
-  assign,
-  forEachTuple,
-  holds,
-  idOf,
-  makeStructure,
-  nameOf,
-  setRelation,
-  sizeOf,
-} from '../../spec/logic/structure.js'
+import { assign, holds, idOf, makeStructure, nameOf, setRelation, sizeOf } from '../../spec/logic/structure.js'
 import type { CompiledSystem } from '../../spec/logic/perform.js'
 import { epochOn, learnerOf } from '../../spec/protocol/symbols.js'
 import { atMost, epochAtMost, epochOf, genesis, member, origin } from '../../spec/symbols.js'
@@ -57,22 +48,16 @@ export const structureOf = (compiled: CompiledSystem, world: FiniteInstance): St
     transaction: world.transactions,
     connection: world.connections ?? [],
   })
-  const { sorts } = structure.vocabulary
-  const sortIndices = (...names: readonly string[]): readonly number[] => names.map((name) => sorts.get(name) ?? 0)
+  /** Sets a binary relation for all pairs of elements, given by their indices. */
+  const relate = (symbol: RelationSymbol, isRelated: (a: number, b: number) => boolean): void => {
+    const [rows = 0, columns = 0] = symbol.sorts.map((sort) => sizeOf(structure, sort))
+    for (let a = 0; a < rows; a++)
+      for (let b = 0; b < columns; b++) setRelation(structure, symbol, [a, b], isRelated(a, b))
+  }
   // Epochs and zxids are ordered by their index.
-  for (const { symbol } of [epochAtMost, atMost])
-    forEachTuple(structure, sortIndices(...symbol.sorts), ([a = 0, b = 0]) =>
-      setRelation(structure, symbol, [a, b], a <= b),
-    )
+  for (const { symbol } of [epochAtMost, atMost]) relate(symbol, (a, b) => a <= b)
   // A quorum's name lists its members, as in `12`.
-  forEachTuple(structure, sortIndices('node', 'quorum'), ([node = 0, quorum = 0]) =>
-    setRelation(
-      structure,
-      member.symbol,
-      [node, quorum],
-      nameOf(structure, 'quorum', quorum).includes(nameOf(structure, 'node', node)),
-    ),
-  )
+  relate(member.symbol, (node, quorum) => nameOf(structure, 'quorum', quorum).includes(nameOf(structure, 'node', node)))
   world.transactions.forEach((zxid, id) => assign(structure, epochOf.symbol, [id], Number.parseInt(zxid)))
   world.connections?.forEach((name, id) => {
     assign(structure, learnerOf.symbol, [id], world.nodes.indexOf(name.charAt(0)))

@@ -181,19 +181,15 @@ export const holds = (structure: Structure, symbol: RelationSymbol, ids: readonl
   return table.values[offsetOf(table, ids)] === 1
 }
 
-/** Sets whether the relation holds for a tuple. Returns true if the value changed. */
+/** Sets whether the relation holds for a tuple. */
 export const setRelation = (
   structure: Structure,
   symbol: RelationSymbol,
   ids: readonly number[],
   value: boolean,
-): boolean => {
+): void => {
   const table = relationTable(structure, symbol)
-  const offset = offsetOf(table, ids)
-  const bit = value ? 1 : 0
-  if (table.values[offset] === bit) return false
-  table.values[offset] = bit
-  return true
+  table.values[offsetOf(table, ids)] = value ? 1 : 0
 }
 
 /** Returns the element id to which the function maps the tuple. */
@@ -202,18 +198,10 @@ export const valueOf = (structure: Structure, symbol: FunctionSymbol, ids: reado
   return table.values[offsetOf(table, ids)] ?? 0
 }
 
-/** Sets the value of the function at a tuple. Returns true if the value changed. */
-export const assign = (
-  structure: Structure,
-  symbol: FunctionSymbol,
-  ids: readonly number[],
-  value: number,
-): boolean => {
+/** Sets the value of the function at a tuple. */
+export const assign = (structure: Structure, symbol: FunctionSymbol, ids: readonly number[], value: number): void => {
   const table = functionTable(structure, symbol)
-  const offset = offsetOf(table, ids)
-  if (table.values[offset] === value) return false
-  table.values[offset] = value
-  return true
+  table.values[offsetOf(table, ids)] = value
 }
 
 /** Applies a relation or function change in place. Ignores `Element` changes. */

@@ -38,7 +38,7 @@ const epochOf = (id: number): number => Number(ZXIDS[id]?.[0])
 /** Evaluates the formulas on a run of applications and broadcasts. Returns the ids of the false properties. */
 const falseProperties = (run: Run): readonly string[] => {
   const structure = makeStructure(zab, { node: ['1', '2', '3', '4'], epoch: ['0', '1', '2', '3'], transaction: ZXIDS })
-  const set = ({ symbol }: { readonly symbol: RelationSymbol }, ...ids: number[]): boolean =>
+  const set = ({ symbol }: { readonly symbol: RelationSymbol }, ...ids: number[]): void =>
     setRelation(structure, symbol, ids, true)
   for (const id of ZXIDS.keys()) {
     assign(structure, Symbols.epochOf.symbol, [id], epochOf(id))

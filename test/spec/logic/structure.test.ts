@@ -34,14 +34,13 @@ test('starts with empty relations and constant functions', () => {
   expect(valueOf(structure, genesis.symbol, [])).toBe(0)
 })
 
-test('reports whether a write changed the table', () => {
+test('writes only the given tuple', () => {
   const structure = makeUniverse(small)
-  expect(setRelation(structure, log.symbol, [1, 1], true)).toBe(true)
-  expect(setRelation(structure, log.symbol, [1, 1], true)).toBe(false)
+  setRelation(structure, log.symbol, [1, 1], true)
   expect(holds(structure, log.symbol, [1, 1])).toBe(true)
   expect(holds(structure, log.symbol, [1, 0])).toBe(false)
-  expect(assign(structure, leaderOf.symbol, [1], 1)).toBe(true)
-  expect(assign(structure, leaderOf.symbol, [1], 1)).toBe(false)
+  assign(structure, leaderOf.symbol, [1], 1)
+  expect(valueOf(structure, leaderOf.symbol, [1])).toBe(1)
 })
 
 test('preserves all tuples and adds none when it grows beyond its initial capacity', () => {
