@@ -9,6 +9,7 @@
  * A *structure* is one state of the system. A *failure* is one way to falsify a statement: a set of constraints to
  * solve.
  */
+import { map } from 'fp-ts/lib/ReadonlyRecord.js'
 import type { Case } from './cases.js'
 import { waysToFail } from './cases.js'
 import type { Environment, Scope, Search, Assignment } from './evaluate.js'
@@ -159,14 +160,9 @@ const triggersOf = (scope: Scope, failures: readonly Failure[]): Table<readonly 
       for (const kind of kindsOf(occurrence)) add(kind, occurrence.symbol.name, specForTuple(failure, occurrence))
     for (const { sort, spec } of specsForElements(failure)) add('Element', sort, spec)
   }
-  const compiled = (kind: Kind): ReadonlyMap<string, readonly Trigger[]> =>
-    new Map([...specs[kind]].map(([name, list]) => [name, list.map((spec) => triggerAt(scope, spec))]))
-  return {
-    True: compiled('True'),
-    False: compiled('False'),
-    Function: compiled('Function'),
-    Element: compiled('Element'),
-  }
+  const compile = (byName: ReadonlyMap<string, readonly TriggerSpec[]>): ReadonlyMap<string, readonly Trigger[]> =>
+    new Map([...byName].map(([name, list]) => [name, list.map((spec) => triggerAt(scope, spec))]))
+  return map(compile)(specs)
 }
 
 const triggerAt = (scope: Scope, { failure, tuple, where }: TriggerSpec): Trigger =>

@@ -2,6 +2,7 @@
  * Substitutes terms for variables and definitions for symbols. Substituting an action's updates turns a formula about
  * the next state into one about the current state. Proof obligations therefore need only one copy of the state.
  */
+import { zipWith } from 'fp-ts/lib/ReadonlyArray.js'
 import type { Formula, Term, Variable } from './formula.js'
 import type { Definition } from './system.js'
 import { boundBy, childrenOf, occurrencesIn } from './occurrences.js'
@@ -153,9 +154,4 @@ const termWith =
 
 /** Maps each variable's name to the term at the same position. */
 const bind = (variables: readonly Variable[], terms: readonly Term[]): Bindings =>
-  new Map(
-    variables.flatMap(({ name }, index) => {
-      const term = terms[index]
-      return term === undefined ? [] : [[name, term] as const]
-    }),
-  )
+  new Map(zipWith(variables, terms, ({ name }, term) => [name, term] as const))
