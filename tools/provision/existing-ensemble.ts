@@ -11,8 +11,7 @@ import type { Settings } from '../../src/configuration/settings.js'
 import { parse } from '../../src/configuration/zoo-cfg.js'
 import { problemOf } from '../../src/shell/runtime/problem.js'
 import type { ServerSpec } from '../../oracle/runners/launcher/plan.js'
-import { FILES } from './files.js'
-import { type Layout, SYSTEMD_PATHS } from './layout.js'
+import { type Layout, SYSTEMD_PATHS, FILES } from './layout.js'
 
 export interface ExistingEnsemble extends Layout {
   readonly specs: readonly ServerSpec[]

@@ -11,10 +11,9 @@ import type { Invitation } from '../../src/server/admission.js'
 import { makeEnsembleId, makeSessionSecret, makeSuperuser } from '../local/superuser.js'
 import type { Identity } from './certificates.js'
 import { issue, makeAuthority, reissue } from './certificates.js'
-import { FILES, SERVER_FILES } from './files.js'
 import type { ExistingEnsemble } from './existing-ensemble.js'
 import { serverFolders } from './existing-ensemble.js'
-import { folderOf, hostPathsOf, type Layout, locationOf, writeZooCfg } from './layout.js'
+import { folderOf, hostPathsOf, type Layout, locationOf, writeZooCfg, FILES, SERVER_FILES } from './layout.js'
 import { ADMIN, secureZooCfg } from './zoo-cfg.js'
 
 /** Writes the files of a new TLS ensemble, and returns one plan per server. */

@@ -8,8 +8,7 @@ import { ensembleSettings } from '../../src/configuration/generated.js'
 import { PROMETHEUS } from '../../src/configuration/keys.js'
 import type { ServerSpec } from '../../oracle/runners/launcher/plan.js'
 import type { ExistingEnsemble } from './existing-ensemble.js'
-import { SERVER_FILES } from './files.js'
-import type { HostPaths } from './layout.js'
+import { type HostPaths, SERVER_FILES } from './layout.js'
 
 /** The subject of the admin's certificate. */
 export const ADMIN = 'CN=admin'

@@ -4,15 +4,11 @@ import type { AddCommand } from '../command.js'
 import { withExample } from '../command.js'
 import { EXIT } from '../exit-code.js'
 import { printText, reportUsageError } from '../output.js'
+import type { InitOptions } from '../init/run.js'
 
-interface Flags {
-  readonly hosts?: string
-  readonly observerHosts?: string
+interface Flags extends Omit<InitOptions, 'out' | 'isForSystemd'> {
   readonly outDir: string
   readonly systemd: boolean
-  readonly renew: boolean
-  readonly add: boolean
-  readonly insecureLoopback: boolean
   readonly json: boolean
 }
 
@@ -36,16 +32,7 @@ export const addInit: AddCommand = (program, finish) => {
 /** Converts the flags to options, generates the files and prints the result. Returns the exit code. */
 const runInit = async (flags: Flags): Promise<number> => {
   const { init } = await import('../init/run.js')
-  const out = path.resolve(flags.outDir)
-  const done = await init({
-    servers: flags.hosts,
-    observers: flags.observerHosts,
-    out,
-    isForSystemd: flags.systemd,
-    isPlaintext: flags.insecureLoopback,
-    isRenewal: flags.renew,
-    isAddition: flags.add,
-  })
+  const done = await init({ ...flags, out: path.resolve(flags.outDir), isForSystemd: flags.systemd })
   if (done._tag === 'Left') return reportUsageError(done.left)
   const { facts, text, warning } = done.right
   await printText(`${flags.json ? JSON.stringify(facts) : text}\n`)

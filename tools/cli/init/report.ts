@@ -6,9 +6,8 @@ import type { ServerPlan, ServerSpec } from '../../../oracle/runners/launcher/pl
 import { connectString, advertisedEnsembleOf } from '../../../oracle/runners/launcher/plan.js'
 import { shellQuote } from '../../../src/configuration/shell-quote.js'
 import { zabCommand } from '../invocation.js'
-import { FILES } from '../../provision/files.js'
 import type { ExistingEnsemble } from '../../provision/existing-ensemble.js'
-import { hostPathsOf, type Layout } from '../../provision/layout.js'
+import { hostPathsOf, type Layout, FILES } from '../../provision/layout.js'
 
 export interface InitReport {
   readonly text: string

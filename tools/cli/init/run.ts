@@ -7,8 +7,7 @@ import { isLoopbackHost, isSameHost } from '../../../src/service/configuration/h
 import type { ServerSpec } from '../../../oracle/runners/launcher/plan.js'
 import { planLocalServer } from '../../local/layout.js'
 import { makeEnsembleId, makeSessionSecret } from '../../local/superuser.js'
-import { FILES, SERVER_FILES } from '../../provision/files.js'
-import { type Layout, locationOf, writeZooCfg } from '../../provision/layout.js'
+import { type Layout, locationOf, writeZooCfg, FILES, SERVER_FILES } from '../../provision/layout.js'
 import { parseServerSpecs } from '../../provision/server-specs.js'
 import type { InitReport } from './report.js'
 import { checkTolerance, reportAdded, reportOf, reportRenewed, votersIn } from './report.js'
@@ -18,12 +17,12 @@ const CLIENT_PORT = 2181
 const TLS_CLIENT_PORT = 2281
 
 export interface InitOptions extends Layout {
-  readonly servers: string | undefined
-  readonly observers: string | undefined
-  readonly isPlaintext: boolean
-  readonly isRenewal: boolean
+  readonly hosts: string | undefined
+  readonly observerHosts: string | undefined
+  readonly insecureLoopback: boolean
+  readonly renew: boolean
   /** If true, adds the given servers to an existing ensemble. */
-  readonly isAddition: boolean
+  readonly add: boolean
 }
 
 /**
@@ -31,17 +30,17 @@ export interface InitOptions extends Layout {
  * files.
  */
 export const init = async (options: InitOptions): Promise<Either<string, InitReport>> => {
-  const { out, servers = '' } = options
-  if (options.isRenewal)
-    return servers === '' && options.observers === undefined && !options.isAddition
+  const { out, hosts = '' } = options
+  if (options.renew)
+    return hosts === '' && options.observerHosts === undefined && !options.add
       ? renew(out)
       : left('--renew applies to all existing servers and takes no hosts. To add servers, run --add separately')
-  if (options.isAddition)
-    return options.isPlaintext
+  if (options.add)
+    return options.insecureLoopback
       ? left('--add requires a TLS ensemble. Without TLS, follow docs/reconfiguration.md')
       : addServers(options)
-  if (servers === '') return left('no servers given. List their hosts, as in --hosts a,b,c')
-  const specs = parseServerSpecs(servers, options.observers, options.isPlaintext ? CLIENT_PORT : TLS_CLIENT_PORT)
+  if (hosts === '') return left('no servers given. List their hosts, as in --hosts a,b,c')
+  const specs = parseServerSpecs(hosts, options.observerHosts, options.insecureLoopback ? CLIENT_PORT : TLS_CLIENT_PORT)
   if (specs._tag === 'Left') return specs
   const shared = checkSharedHosts(specs.right, options)
   if (shared !== undefined) return left(shared)
@@ -49,7 +48,9 @@ export const init = async (options: InitOptions): Promise<Either<string, InitRep
     return left(
       `${out} is not empty. Use --out-dir to choose another directory, --renew to renew certificates, or --add to add servers`,
     )
-  const written = options.isPlaintext ? writePlaintext(specs.right, options) : await writeSecure(specs.right, options)
+  const written = options.insecureLoopback
+    ? writePlaintext(specs.right, options)
+    : await writeSecure(specs.right, options)
   return map((report: InitReport) => ({ ...report, warning: checkTolerance(specs.right) }))(written)
 }
 
@@ -88,12 +89,12 @@ const renew = async (out: string): Promise<Either<string, InitReport>> => {
 
 /** Writes the folders of new servers for the TLS ensemble in `out`, and returns the instructions for adding them. */
 const addServers = async (options: InitOptions): Promise<Either<string, InitReport>> => {
-  const { observers, out, servers = '' } = options
+  const { observerHosts, out, hosts = '' } = options
   const missing = checkAuthorityFiles(out)
   if (missing !== undefined) return left(missing)
   const existing = readExistingEnsemble(out)
   if (existing._tag === 'Left') return existing
-  const specs = parseServerSpecs(servers, observers, TLS_CLIENT_PORT, existing.right.specs, readLastId(out))
+  const specs = parseServerSpecs(hosts, observerHosts, TLS_CLIENT_PORT, existing.right.specs, readLastId(out))
   if (specs._tag === 'Left') return specs
   if (specs.right.length === 0) return left('no servers to add. List their hosts with --hosts or --observer-hosts')
   if (votersIn(specs.right).length > 1)

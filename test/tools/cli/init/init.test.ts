@@ -16,13 +16,13 @@ const directory = sharedDirectory()
 const out = join(directory, 'ensemble')
 const run = (options: Partial<InitOptions> = {}) =>
   init({
-    servers: 'one.example.org,[::1]',
-    observers: undefined,
+    hosts: 'one.example.org,[::1]',
+    observerHosts: undefined,
     out,
     isForSystemd: false,
-    isPlaintext: false,
-    isRenewal: false,
-    isAddition: false,
+    insecureLoopback: false,
+    renew: false,
+    add: false,
     ...options,
   })
 
@@ -82,12 +82,12 @@ describe('zab init', () => {
     const lineIn = (folder: string, id: number) =>
       line.exec(readFileSync(join(folder, `server.${id}/zoo.cfg`), 'utf8'))?.[0] ?? expect.fail()
     await run({ out: grown })
-    await run({ out: grown, servers: 'three.example.org', isAddition: true })
-    await run({ out: plain, servers: '127.0.0.1', isPlaintext: true })
+    await run({ out: grown, hosts: 'three.example.org', add: true })
+    await run({ out: plain, hosts: '127.0.0.1', insecureLoopback: true })
     expect(new Set([1, 2, 3].map((id) => lineIn(grown, id))).size).toBe(1)
     expect(new Set([out, grown, plain].map((folder) => lineIn(folder, 1))).size).toBe(3)
     writeFileSync(join(grown, 'server.2/zoo.cfg'), `${key}=public\n`, { flag: 'a' })
-    const refused = await run({ out: grown, servers: 'four.example.org', isAddition: true })
+    const refused = await run({ out: grown, hosts: 'four.example.org', add: true })
     expect(refused).toEqual(left(expect.stringContaining(key)))
   })
 
@@ -96,7 +96,7 @@ describe('zab init', () => {
     const timing =
       'tickTime=1000\ninitLimit=60\nsyncLimit=5\nleaderSyncLimit=0\nminSessionTimeout=18000\nmaxSessionTimeout=50000\n'
     const retime = (id: number) => writeFileSync(join(slow, `server.${id}/zoo.cfg`), timing, { flag: 'a' })
-    const add = () => run({ out: slow, servers: 'three.example.org', isAddition: true })
+    const add = () => run({ out: slow, hosts: 'three.example.org', add: true })
     await run({ out: slow })
     retime(1)
     expect(await add()).toEqual(left(expect.stringContaining('tickTime')))
@@ -109,7 +109,7 @@ describe('zab init', () => {
     expect(await run()).toEqual(left(expect.stringContaining(out)))
     const before = certificate('server.1/server.pem')
     const authority = readFileSync(join(out, 'authority/certificate.pem'))
-    expect(isRight(await run({ servers: undefined, isRenewal: true }))).toBe(true)
+    expect(isRight(await run({ hosts: undefined, renew: true }))).toBe(true)
     const after = certificate('server.1/server.pem')
     expect(after.serialNumber).not.toBe(before.serialNumber)
     expect(after).toMatchObject({ subject: before.subject, subjectAltName: before.subjectAltName })
@@ -119,7 +119,7 @@ describe('zab init', () => {
 
   it('gives added servers no "initialize" file, and lists all members in every zoo.cfg', async () => {
     const kept = readFileSync(join(out, 'server.1/zoo.cfg'), 'utf8')
-    const added = await run({ servers: 'four.example.org', observers: '[::1]', isAddition: true })
+    const added = await run({ hosts: 'four.example.org', observerHosts: '[::1]', add: true })
     expect(added).toMatchObject({
       right: { text: expect.stringContaining('server.3=four.example.org:') },
     })
@@ -146,8 +146,8 @@ describe('zab init', () => {
 
   it('adds one voter at a time, and lets the second voter join as an observer', async () => {
     const single = join(directory, 'single')
-    const add = (servers?: string, observers?: string) => run({ out: single, servers, observers, isAddition: true })
-    await run({ out: single, servers: 'a' })
+    const add = (hosts?: string, observerHosts?: string) => run({ out: single, hosts, observerHosts, add: true })
+    await run({ out: single, hosts: 'a' })
     expect(await add('b,c')).toEqual(left(expect.stringContaining('--hosts')))
     expect(await add(undefined, 'b')).toMatchObject({
       right: { facts: expect.not.objectContaining({ promotion: expect.anything() }) },
@@ -164,22 +164,18 @@ describe('zab init', () => {
   it('does not bring back a removed voter whose folder remains', async () => {
     const shrunk = join(directory, 'shrunk')
     const file = join(shrunk, 'server.1/zoo.cfg')
-    await run({ out: shrunk, servers: 'a,b' })
+    await run({ out: shrunk, hosts: 'a,b' })
     writeFileSync(file, readFileSync(file, 'utf8').replace(/^server\.2=.*/m, ''))
-    expect(await run({ out: shrunk, servers: 'c', isAddition: true })).toEqual(
-      left(expect.stringContaining('server.2')),
-    )
+    expect(await run({ out: shrunk, hosts: 'c', add: true })).toEqual(left(expect.stringContaining('server.2')))
   })
 
   it('prints a reconfig request for one voter, and enables reconfiguration on the added servers', async () => {
     const dynamic = join(directory, 'dynamic')
-    await run({ out: dynamic, servers: 'a' })
+    await run({ out: dynamic, hosts: 'a' })
     writeFileSync(join(dynamic, 'server.1/zoo.cfg'), 'reconfigEnabled=true\n', { flag: 'a' })
     const joins = [expect.stringMatching(/-add 'server\.2=.*:participant;b:2281,server\.3=.*:observer;c:2281'/)]
-    expect(await run({ out: dynamic, servers: 'b,c', isAddition: true })).toEqual(
-      left(expect.stringContaining('--hosts')),
-    )
-    expect(await run({ out: dynamic, servers: 'b', observers: 'c', isAddition: true })).toMatchObject({
+    expect(await run({ out: dynamic, hosts: 'b,c', add: true })).toEqual(left(expect.stringContaining('--hosts')))
+    expect(await run({ out: dynamic, hosts: 'b', observerHosts: 'c', add: true })).toMatchObject({
       right: { facts: { joins } },
     })
     expect(readFileSync(join(dynamic, 'server.3/zoo.cfg'), 'utf8')).toContain('reconfigEnabled=true')
@@ -188,12 +184,12 @@ describe('zab init', () => {
   it('invites a voter with an unused id, and completes the client addresses', async () => {
     const old = join(directory, 'old')
     const fileOf = (id: number): string => join(old, `server.${id}/zoo.cfg`)
-    await run({ out: old, servers: 'a,b,c' })
+    await run({ out: old, hosts: 'a,b,c' })
     rmSync(join(old, 'server.3'), { recursive: true })
     for (const file of [1, 2].map(fileOf))
       writeFileSync(file, `${readFileSync(file, 'utf8').replace(/;.*/g, '')}reconfigEnabled=true\n`)
     const joins = [/;a:2281,.*;b:2281,server\.4=.*:participant;c:2281'$/]
-    expect(await run({ out: old, servers: 'c', isAddition: true })).toMatchObject({
+    expect(await run({ out: old, hosts: 'c', add: true })).toMatchObject({
       right: { facts: { joins: joins.map((pattern): unknown => expect.stringMatching(pattern)) } },
     })
     expect(
@@ -204,14 +200,14 @@ describe('zab init', () => {
     const read = (id: number) => serverCertificateOf(certificate(`../old/server.${id}/server.pem`))
     expect(read(1)).toMatchObject({ id: 1, invitation: undefined })
     expect(read(4)?.invitation?.issuedAtMs).toBeLessThanOrEqual(Date.now())
-    await run({ out: old, servers: undefined, isRenewal: true })
+    await run({ out: old, hosts: undefined, renew: true })
     expect(certificate('../old/server.4/server.pem').subjectAltName).toBe('DNS:c')
   })
 
   it('allows plaintext only on loopback addresses', async () => {
-    const plain = { out: join(directory, 'plain'), isPlaintext: true }
+    const plain = { out: join(directory, 'plain'), insecureLoopback: true }
     expect(await run(plain)).toEqual(left(expect.stringMatching(/one\.example\.org.*--insecure-loopback/)))
-    expect(isRight(await run({ ...plain, servers: '127.0.0.1,127.0.0.1,127.0.0.1' }))).toBe(true)
+    expect(isRight(await run({ ...plain, hosts: '127.0.0.1,127.0.0.1,127.0.0.1' }))).toBe(true)
     expect(await readStartConfiguration(nodeHost, join(plain.out, 'server.3/zoo.cfg'))).toMatchObject({
       right: {
         warnings: [],
@@ -231,14 +227,12 @@ describe('zab init', () => {
     const [, configuration] = /^ExecStart=.* (\S+)\/zoo\.cfg$/m.exec(unit) ?? []
     const [, state] = /^StateDirectory=(.*)/m.exec(unit) ?? []
     const installed = { out: join(directory, 'installed') }
-    expect(await run({ ...installed, servers: 'a,a', isForSystemd: true })).toEqual(
+    expect(await run({ ...installed, hosts: 'a,a', isForSystemd: true })).toEqual(
       left(expect.stringContaining('--systemd')),
     )
-    await run({ ...installed, servers: 'a', isForSystemd: true })
-    expect(await run({ ...installed, servers: 'a', isAddition: true })).toEqual(
-      left(expect.stringContaining('--systemd')),
-    )
-    await run({ ...installed, servers: 'b', isAddition: true })
+    await run({ ...installed, hosts: 'a', isForSystemd: true })
+    expect(await run({ ...installed, hosts: 'a', add: true })).toEqual(left(expect.stringContaining('--systemd')))
+    await run({ ...installed, hosts: 'b', add: true })
     for (const id of [1, 2])
       expect(readFileSync(join(installed.out, `server.${id}/zoo.cfg`), 'utf8').split('\n')).toEqual(
         expect.arrayContaining([
@@ -251,13 +245,11 @@ describe('zab init', () => {
 
   it('reports missing options and a missing CA', async () => {
     const suggested = mapLeft(optionsIn)
-    expect(suggested(await run({ servers: undefined }))).toEqual(left(['--hosts']))
-    expect(suggested(await run({ isRenewal: true }))).toEqual(left(['--add', '--renew']))
-    expect(suggested(await run({ servers: undefined, isAddition: true }))).toEqual(
-      left(['--hosts', '--observer-hosts']),
-    )
+    expect(suggested(await run({ hosts: undefined }))).toEqual(left(['--hosts']))
+    expect(suggested(await run({ renew: true }))).toEqual(left(['--add', '--renew']))
+    expect(suggested(await run({ hosts: undefined, add: true }))).toEqual(left(['--hosts', '--observer-hosts']))
     const noAuthority = left(expect.stringContaining(join(directory, 'authority/certificate.pem')))
-    expect(await run({ out: directory, isAddition: true })).toEqual(noAuthority)
-    expect(await run({ out: directory, servers: undefined, isRenewal: true })).toEqual(noAuthority)
+    expect(await run({ out: directory, add: true })).toEqual(noAuthority)
+    expect(await run({ out: directory, hosts: undefined, renew: true })).toEqual(noAuthority)
   })
 })
