@@ -125,22 +125,18 @@ export const checkReadable = (files: readonly string[]): string | undefined => {
 
 /** Writes text to a file or to standard output. Returns an error message on failure. */
 export const writeOut = async (flag: string, file: string, text: string): Promise<string | undefined> => {
-  if (file === STANDARD_OUTPUT) {
-    await printText(text)
-    return undefined
-  }
-  try {
-    writeFileSync(file, text)
-    return undefined
-  } catch (error) {
-    return `${flag} ${file}: ${problemOf(error)}. Specify a writable file`
-  }
+  if (file !== STANDARD_OUTPUT) return tryWrite(flag, file, () => writeFileSync(file, text))
+  await printText(text)
+  return undefined
 }
 
 /** Appends text to a file. Returns an error message on failure. */
-export const appendOutput = (name: string, file: string, text: string): string | undefined => {
+export const appendOutput = (name: string, file: string, text: string): string | undefined =>
+  tryWrite(name, file, () => appendFileSync(file, text))
+
+const tryWrite = (name: string, file: string, write: () => void): string | undefined => {
   try {
-    appendFileSync(file, text)
+    write()
     return undefined
   } catch (error) {
     return `${name} ${file}: ${problemOf(error)}. Specify a writable file`
