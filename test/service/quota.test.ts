@@ -1,5 +1,6 @@
 /** Tests quota usage tracking and the enforcement of limits. */
 import { describe, expect, it } from 'vitest'
+import { OPEN } from '../../src/service/acl.js'
 import { digestOf, empty } from '../../src/service/database.js'
 import { errorCode } from '../../src/service/error.js'
 import { prepare } from '../../src/service/prepare.js'
@@ -9,8 +10,16 @@ import type { Database } from '../../src/service/database.js'
 import type { PreparedTransaction } from '../../src/service/prepare.js'
 import type { WriteRequest } from '../../src/service/request.js'
 import { contextAt } from './histories.js'
-import { bytes, create } from '../server/requests.js'
 
+const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
+
+const create = (path: string, text = ''): Extract<WriteRequest, { readonly op: 'create' | 'create2' }> => ({
+  op: 'create',
+  path,
+  data: bytes(text),
+  acl: OPEN,
+  flags: 0,
+})
 const set = (path: string, text: string): WriteRequest => ({ op: 'setData', path, data: bytes(text), version: -1 })
 const remove = (path: string): WriteRequest => ({ op: 'delete', path, version: -1 })
 
