@@ -178,7 +178,7 @@ const checkMyId = (serverId: ServerId, file: string, myId: MyId): Either<Configu
     line: 1,
     key: 'myid',
     reason: `this directory belongs to server ${owner}, but ${file} sets serverId=${serverId}`,
-    remedy: `check the id, and that the volume of server ${serverId} is mounted. If it is, follow docs/troubleshooting.md#lost-disk`,
+    remedy: `check the id, and that the volume with which server ${serverId} last served is mounted. If it is, follow docs/troubleshooting.md#lost-disk`,
   })
 }
 
