@@ -2,8 +2,9 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
+import { readLine } from './line.js'
 import type { Job, LoadOutcome, LoadReport, Turn } from './load/job.js'
-import { loadReport, readLine } from './load/job.js'
+import { loadReport } from './load/job.js'
 import type { BenchOptions } from './options.js'
 import { showCount } from '../../src/service/format.js'
 

@@ -9,24 +9,34 @@ import path from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { parseCommand } from './parse-command.js'
-import type { BenchSize, Contender, Phase } from './options.js'
+import type { Contender, Phase } from './options.js'
 import { PHASES } from './options.js'
 import { integerBetween, stopOnSignal } from '../cli/command.js'
 import { durationOption } from '../cli/duration.js'
 import { EXIT } from '../cli/exit-code.js'
 import { checkNpmOptions } from '../cli/npm-options.js'
 import { makeSteps } from '../cli/progress-line.js'
+import { describeMachine } from './machine.js'
 import { render } from './render.js'
 import { runBench } from './run.js'
 import { problemOf } from '../../src/shell/runtime/problem.js'
 import { checkout } from '../../src/shell/node/project.js'
 
-interface Flags extends Omit<BenchSize, 'sizeBytes' | 'seconds' | 'warmupSeconds'> {
+interface Flags {
   readonly only?: readonly Phase[]
+  readonly write: 'create' | 'set'
+  readonly servers: number
+  readonly observers: number
+  readonly sessions: number
+  readonly outstanding: number
   readonly size: number
+  readonly operations: number
   /** In milliseconds, like `warmup`. */
   readonly budget: number
   readonly warmup: number
+  readonly kills: number
+  readonly starts: number
+  readonly nodes: number
   readonly rounds?: number
   readonly against?: Contender['command']
   readonly name: string
@@ -104,14 +114,22 @@ const floor: Contender = {
 
 /** Translates the flags into the settings of the benchmark. */
 const settingsOf = (flags: Flags) => ({
-  ...flags,
   ours,
   floor,
   theirs: flags.against && { name: flags.name, command: flags.against },
   rounds: flags.rounds ?? (flags.against === undefined ? 1 : COMPARISON_ROUNDS),
+  servers: flags.servers,
+  observers: flags.observers,
+  sessions: flags.sessions,
+  outstanding: flags.outstanding,
   sizeBytes: flags.size,
+  write: flags.write,
+  operations: flags.operations,
   seconds: flags.budget / 1000,
   warmupSeconds: flags.warmup / 1000,
+  kills: flags.kills,
+  starts: flags.starts,
+  nodes: flags.nodes,
   firstPort: flags.port,
   dataDir: path.resolve(flags.data),
   load: [fileURLToPath(new URL('load/main.js', import.meta.url))],
@@ -123,9 +141,9 @@ const bench = async (flags: Flags): Promise<number> => {
   const stop = stopOnSignal()
   const progress = makeSteps(process.stderr)
   try {
-    const options = { ...settingsOf(flags), phases, progress, stop: stop.signal }
-    const tableFormat = flags.markdown ? 'markdown' : 'text'
-    process.stdout.write(render(await runBench(options), options, flags.json ? 'json' : tableFormat))
+    const report = await runBench({ ...settingsOf(flags), phases, progress, stop: stop.signal })
+    const { json, text } = render(report, describeMachine(), { ...flags, seconds: flags.budget / 1000, phases })
+    process.stdout.write(flags.json ? json : text)
     return EXIT.held
   } catch (error) {
     const isInterrupted = stop.signal.aborted

@@ -4,8 +4,9 @@
  * A *contender* is a server implementation. A *phase* is one kind of measurement, such as `writes` or `failover`.
  */
 import type { Ensemble } from './ensemble.js'
-import { awaitFirstWrite, awaitLeader, pidsOf, withEnsemble } from './ensemble.js'
+import { awaitLeader, pidsOf, withEnsemble } from './ensemble.js'
 import { measureFailover } from './failover.js'
+import { awaitFirstWrite } from './first-write.js'
 import type { MetricName, Samples } from './metric.js'
 import type { BenchOptions, Contender, Phase } from './options.js'
 import { measureRecovery, recoverySettings } from './recovery.js'

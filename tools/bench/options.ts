@@ -1,5 +1,4 @@
 /** The options of the benchmark. */
-import type { ProgressSteps } from '../cli/progress-line.js'
 
 /** All phases, in measurement order. */
 export const PHASES = [
@@ -47,6 +46,9 @@ export interface BenchSize {
   readonly nodes: number
 }
 
+/** Receives progress reports: the start of a step, an update within the step, a permanent message, and the end. */
+type Progress = Readonly<Record<'step' | 'tick' | 'note', (text: string) => void> & { end: () => void }>
+
 export interface BenchOptions extends BenchSize {
   readonly phases: ReadonlySet<Phase>
   readonly ours: Contender
@@ -59,6 +61,6 @@ export interface BenchOptions extends BenchSize {
   readonly dataDir: string
   /** The Node.js arguments that start the load client. The job is appended. */
   readonly load: readonly string[]
-  readonly progress: ProgressSteps
+  readonly progress: Progress
   readonly stop: AbortSignal
 }

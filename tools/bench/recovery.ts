@@ -1,6 +1,7 @@
 /** Measures recovery time, both for a full restart and for a follower that missed writes. */
 import type { Ensemble } from './ensemble.js'
-import { awaitFirstWrite, awaitLeader, awaitZxid, pidsOf } from './ensemble.js'
+import { awaitLeader, awaitZxid, pidsOf } from './ensemble.js'
+import { awaitFirstWrite } from './first-write.js'
 import { jobOf } from './under-load.js'
 import { startLoad } from './load-process.js'
 import type { Samples } from './metric.js'

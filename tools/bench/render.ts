@@ -1,29 +1,49 @@
 /** Formats a benchmark report. */
-import { cpus, platform, release, totalmem } from 'node:os'
+import type { Machine } from './machine.js'
+import { showMachine } from './machine.js'
 import { summarize } from './metric.js'
-import type { BenchOptions, Phase } from './options.js'
+import type { Phase } from './options.js'
 import type { BenchReport } from './run.js'
 import { renderMarkdown, renderText } from './table.js'
 import { pluralize, showCount } from '../../src/service/format.js'
 
-/** Returns the report as a table with notes, or as JSON. */
-export const render = (report: BenchReport, setting: BenchOptions, format: 'text' | 'markdown' | 'json'): string => {
-  const machine = describeMachine()
-  if (format === 'json') return `${JSON.stringify(toJson(report, machine, setting), undefined, 2)}\n`
+/** The command-line options that are printed with the results. */
+export interface BenchSetting {
+  readonly phases: ReadonlySet<Phase>
+  readonly servers: number
+  readonly observers: number
+  readonly sessions: number
+  readonly outstanding: number
+  readonly size: number
+  readonly write: 'create' | 'set'
+  readonly seconds: number
+  readonly operations: number
+  readonly nodes: number
+  readonly markdown: boolean
+}
+
+interface Rendered {
+  readonly text: string
+  readonly json: string
+}
+
+/** Returns the report both as a table with notes and as JSON. */
+export const render = (report: BenchReport, machine: Machine, setting: BenchSetting): Rendered => {
   const notes = [
     showMachine(machine),
     describe(setting),
     ...report.written.flatMap(writeCountWarnings),
     ...diskWarnings(report),
   ]
-  return format === 'markdown'
+  const text = setting.markdown
     ? renderMarkdown(report, notes)
     : `${renderText(report)}\n${notes.map((note) => `${note}\n`).join('')}`
+  return { text, json: `${JSON.stringify(toJson(report, machine, setting), undefined, 2)}\n` }
 }
 
 /** Describes only the settings that apply to the selected phases. */
-const describe = (setting: BenchOptions): string => {
-  const { nodes, observers, outstanding, phases, servers, sessions, sizeBytes: size, write } = setting
+const describe = (setting: BenchSetting): string => {
+  const { nodes, observers, outstanding, phases, servers, sessions, size, write } = setting
   const creates = `${showCount(nodes)} creates`
   const details: readonly (readonly [about: readonly Phase[], text: string])[] = [
     [['memory', 'writes', 'reads'], `${sessions} sessions with ${outstanding} outstanding requests each`],
@@ -49,8 +69,8 @@ const diskWarnings = ({ isInMemory }: BenchReport): readonly string[] =>
 /**
  * Returns the value that `--json` prints. `ours` is this implementation, and `theirs` is the one it is compared with.
  */
-const toJson = (report: BenchReport, machine: Machine, setting: BenchOptions) => {
-  const { nodes, observers, operations, outstanding, seconds, servers, sessions, sizeBytes: size, write } = setting
+const toJson = (report: BenchReport, machine: Machine, setting: BenchSetting) => {
+  const { nodes, observers, operations, outstanding, seconds, servers, sessions, size, write } = setting
   const { floor, ours, theirs } = report
   return {
     machine,
@@ -61,19 +81,3 @@ const toJson = (report: BenchReport, machine: Machine, setting: BenchOptions) =>
     floor: { medians: summarize(floor), samples: floor },
   }
 }
-
-type Machine = ReturnType<typeof describeMachine>
-
-/** Returns the current date and this machine's hardware and software versions. */
-const describeMachine = () => ({
-  date: new Date().toISOString().slice(0, 10),
-  cores: cpus().length,
-  processor: cpus()[0]?.model.trim() ?? 'unknown processor',
-  memoryGiB: Math.round(totalmem() / 1024 ** 3),
-  system: `${platform()} ${/^[\d.]*/.exec(release())?.[0] ?? ''}`,
-  node: process.version,
-})
-
-/** Formats the machine description as one line. */
-const showMachine = ({ cores, date, memoryGiB, node, processor, system }: Machine): string =>
-  `${date}; ${cores} cores (${processor}), ${memoryGiB} GiB of memory, ${system}, Node ${node}; servers and load client share the machine.`

@@ -5,30 +5,78 @@ import type { LoadOutcome, Turn } from './job.js'
 import type { Session } from './session.js'
 
 /** Keeps a fixed number of requests in flight per session and returns the totals. Rejects if a connection is lost. */
-export const drivePipeline = async (
+export const drivePipeline = (
   sessions: readonly Session[],
   outstanding: number,
   next: () => ClientOperation,
-  { operations, seconds }: Turn,
+  turn: Turn,
   onProgress: (acknowledged: number) => void,
-): Promise<LoadOutcome> => {
-  const elapsed = startClocks()
-  const counts = { acknowledged: 0, errors: 0 }
-  let remaining = operations
-  const deadline = setTimeout(() => (remaining = 0), seconds * 1000)
-  const ticker = setInterval(() => onProgress(counts.acknowledged), 500)
-  const nextWithinLimits = () => (remaining-- > 0 ? next() : undefined)
-  /** An error code of 0 means success. */
-  const countReply = (error: number): void => {
-    if (error === 0) counts.acknowledged += 1
-    else counts.errors += 1
+): Promise<LoadOutcome> =>
+  new Promise((resolve, reject) => {
+    const pipeline = new Pipeline(next, turn, onProgress)
+    for (const session of sessions) {
+      session.onReply = (error) => {
+        pipeline.countReply(error)
+        pipeline.sendNext(session)
+        // Each response triggers a new request, so nothing is in flight only after a limit has been reached.
+        if (pipeline.inFlight === 0) resolve(pipeline.finish())
+      }
+      session.onClose = (reason) => {
+        pipeline.stopTimers()
+        reject(new Error(reason))
+      }
+      for (let count = 0; count < outstanding; count += 1) pipeline.sendNext(session)
+    }
+  })
+
+/** The counters and timers of one pipelined run. */
+class Pipeline {
+  inFlight = 0
+  private remaining: number
+  private acknowledged = 0
+  private errors = 0
+  private readonly cpuBefore = process.cpuUsage()
+  private readonly startMs = performance.now()
+  private readonly deadline: NodeJS.Timeout
+  private readonly ticker: NodeJS.Timeout
+
+  /** Starts the time limit and the progress reports. `next` returns the next request to send. */
+  constructor(
+    private readonly next: () => ClientOperation,
+    { operations, seconds }: Turn,
+    onProgress: (acknowledged: number) => void,
+  ) {
+    this.remaining = operations
+    this.deadline = setTimeout(() => (this.remaining = 0), seconds * 1000)
+    this.ticker = setInterval(() => onProgress(this.acknowledged), 500)
   }
-  try {
-    await Promise.all(sessions.map((session) => session.pipeline(outstanding, nextWithinLimits, countReply)))
-    return { ...counts, ...elapsed(), latenciesMs: [] }
-  } finally {
-    clearTimeout(deadline)
-    clearInterval(ticker)
+
+  /** Sends the session's next request, unless a limit has been reached. */
+  sendNext(session: Session): void {
+    if (this.remaining <= 0) return
+    this.remaining -= 1
+    this.inFlight += 1
+    session.send(this.next())
+  }
+
+  /** Counts a response. An error code of 0 means success. */
+  countReply(error: number): void {
+    this.inFlight -= 1
+    if (error === 0) this.acknowledged += 1
+    else this.errors += 1
+  }
+
+  stopTimers(): void {
+    clearTimeout(this.deadline)
+    clearInterval(this.ticker)
+  }
+
+  /** Stops the timers and returns the totals. */
+  finish(): LoadOutcome {
+    this.stopTimers()
+    const { acknowledged, errors } = this
+    const seconds = (performance.now() - this.startMs) / 1000
+    return { acknowledged, errors, seconds, cpuUs: cpuSince(this.cpuBefore), latenciesMs: [] }
   }
 }
 
@@ -38,7 +86,7 @@ export const driveOneByOne = async (
   next: () => ClientOperation,
   { operations, seconds }: Turn,
 ): Promise<LoadOutcome> => {
-  const elapsed = startClocks()
+  const cpuBefore = process.cpuUsage()
   const start = performance.now()
   const latenciesMs: number[] = []
   let errors = 0
@@ -53,15 +101,16 @@ export const driveOneByOne = async (
       else errors += 1
     }
   }
-  return { acknowledged: latenciesMs.length, errors, ...elapsed(), latenciesMs }
+  return {
+    acknowledged: latenciesMs.length,
+    errors,
+    seconds: (performance.now() - start) / 1000,
+    cpuUs: cpuSince(cpuBefore),
+    latenciesMs,
+  }
 }
 
-/** Returns a function that reads the time, and the CPU time of this process, since this call. */
-const startClocks = (): (() => Pick<LoadOutcome, 'seconds' | 'cpuUs'>) => {
-  const cpuBefore = process.cpuUsage()
-  const startMs = performance.now()
-  return () => {
-    const { system, user } = process.cpuUsage(cpuBefore)
-    return { seconds: (performance.now() - startMs) / 1000, cpuUs: system + user }
-  }
+const cpuSince = (before: NodeJS.CpuUsage): number => {
+  const { system, user } = process.cpuUsage(before)
+  return system + user
 }

@@ -1,11 +1,7 @@
-/**
- * The messages between the benchmark and the load process, as one JSON value per line. Each line is validated, because
- * the sender may be a different build or may have been started by hand.
- */
-import { isLeft } from 'fp-ts/lib/Either.js'
+/** The JSON messages between the benchmark and the load process. */
 import * as t from 'io-ts'
 import type { Address } from '../../../src/service/configuration/host.js'
-import { oneOf, readJson, record, taggedUnion } from '../../../src/wire/json.js'
+import { oneOf, record, taggedUnion } from '../../../src/wire/json.js'
 
 export type LoadOperation = 'create' | 'set' | 'read'
 
@@ -76,10 +72,3 @@ export const loadReport = taggedUnion<LoadReport, 'event'>('a load report', 'eve
   },
   failed: { reason: t.string },
 })
-
-/** Decodes one JSON line. Throws an error with the path of the invalid field. */
-export const readLine = <A>(codec: t.Type<A>, line: string): A => {
-  const value = readJson(codec, line)
-  if (isLeft(value)) throw new Error(`expected ${codec.name}: ${value.left}`)
-  return value.right
-}

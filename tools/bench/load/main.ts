@@ -3,9 +3,10 @@
  * and exits when stdin closes.
  */
 import { createInterface } from 'node:readline'
+import { readLine } from '../line.js'
 import { driveOneByOne, drivePipeline } from './drive.js'
 import type { Job, LoadReport } from './job.js'
-import { loadJob, loadTurn, readLine } from './job.js'
+import { loadJob, loadTurn } from './job.js'
 import { makeRequests, prepareNodes } from './requests.js'
 import type { Session } from './session.js'
 import { openSession } from './session.js'

@@ -42,11 +42,14 @@ export const prepareNodes = async (sessions: readonly Session[], sizeBytes: numb
 }
 
 /** Pipelines all create requests. Existing nodes are left unchanged. */
-const createAll = async (session: Session, paths: readonly string[], data: Uint8Array): Promise<void> => {
-  const requests = paths.map((path): ClientOperation => ({ op: 'create', path, data, acl: OPEN, flags: PERSISTENT }))
-  const next = () => requests.shift()
-  const results: number[] = []
-  await session.pipeline(Infinity, next, (error) => results.push(error))
-  const failure = results.find((error) => error !== errorCode.OK && error !== errorCode.NODEEXISTS)
-  if (failure !== undefined) throw new Error(`create: error ${failure}`)
-}
+const createAll = (session: Session, paths: readonly string[], data: Uint8Array): Promise<void> =>
+  new Promise((resolve, reject) => {
+    let waiting = paths.length
+    session.onClose = (reason) => reject(new Error(reason))
+    session.onReply = (error) => {
+      waiting -= 1
+      if (error !== errorCode.OK && error !== errorCode.NODEEXISTS) reject(new Error(`create: error ${error}`))
+      if (waiting === 0) resolve()
+    }
+    for (const path of paths) session.send({ op: 'create', path, data, acl: OPEN, flags: PERSISTENT })
+  })

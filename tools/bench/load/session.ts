@@ -49,28 +49,6 @@ export class Session {
     })
   }
 
-  /** Keeps `outstanding` requests in flight until `next` has no more, and awaits them. Rejects on connection loss. */
-  pipeline(outstanding: number, next: () => ClientOperation | undefined, onReply: OnReply): Promise<void> {
-    return new Promise((resolve, reject) => {
-      let inFlight = 0
-      const refill = (): void => {
-        for (; inFlight < outstanding; inFlight += 1) {
-          const request = next()
-          if (request === undefined) break
-          this.send(request)
-        }
-        if (inFlight === 0) resolve()
-      }
-      this.onReply = (error, zxid) => {
-        inFlight -= 1
-        onReply(error, zxid)
-        refill()
-      }
-      this.onClose = (reason) => reject(new Error(reason))
-      refill()
-    })
-  }
-
   destroy(): void {
     this.session.dropConnection()
   }
