@@ -71,8 +71,9 @@ const prepareAccident = async () => {
   return { address, backUpFiles, cli, clients, hosts, servers, start }
 }
 
-it('recovers a deleted subtree with its ACLs, without losing later writes to other paths', async () => {
+it('recovers a deleted subtree with its ACLs, without losing later writes', async () => {
   const { address, cli, clients, hosts } = await prepareAccident()
+  cli('create /app new auth::cdrwa')
   const scratchPort = String(await freePort())
   const code = codeIn('docs/troubleshooting.md', 'Recover a subtree').map((text) =>
     text.replace('2191', scratchPort).replace('one.example.org:2281', address),
@@ -90,7 +91,7 @@ it('recovers a deleted subtree with its ACLs, without losing later writes to oth
   run(clients, `${dump}\n${load}`)
   expect(await scratch.interrupt()).toEqual({ code: 0, output: expect.not.stringContaining('[log.incomplete]') })
 
-  expect(cli('get /app/key', 'get /other')).toBe('old\nnew\n')
+  expect(cli('get /app/key', 'get /app', 'get /other')).toBe('old\nnew\nnew\n')
   expect(cli('getAcl /app/key')).toBe(cli('getAcl /other'))
 })
 
