@@ -5,6 +5,7 @@
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { ServerId } from '../../src/core/configuration.js'
+import { isNext } from '../../src/core/history.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { checkout } from '../../src/shell/node/project.js'
@@ -76,7 +77,7 @@ export class LogGaps {
       const { zxid } = message.entry
       // Only the violation for a transaction that was never committed cites SYNC-5.
       const isDiscarded = clauses.includes('SYNC-5')
-      return isDiscarded ? zxid.epoch === from.epoch && !Zxids.isAfter(zxid, from) : isNext(zxid, to)
+      return isDiscarded ? zxid.epoch === from.epoch && !Zxids.isAfter(zxid, from) : isNext(to, zxid)
     })
   }
 
@@ -85,7 +86,7 @@ export class LogGaps {
     const [server, reported] = reportIn(this.last)
     if (server === undefined || reported === undefined) return false
     const { truncatedTo, gaps } = this.logOf(server)
-    return truncatedTo !== undefined && gaps.some(({ to }) => Zxids.equals(to, truncatedTo) && isNext(reported, to))
+    return truncatedTo !== undefined && gaps.some(({ to }) => Zxids.equals(to, truncatedTo) && isNext(to, reported))
   }
 
   private logOf(server: ServerId): Log {
@@ -94,9 +95,6 @@ export class LogGaps {
     return log
   }
 }
-
-const isNext = (zxid: Zxid, previous: Zxid): boolean =>
-  Zxids.isAfter(zxid, previous) && zxid.counter === (zxid.epoch === previous.epoch ? previous.counter + 1 : 1)
 
 /** Returns the server that reports its last zxid in an event, and that zxid. */
 const reportIn = (event: EventDetail): readonly [ServerId, Zxid | undefined] | readonly [] => {
