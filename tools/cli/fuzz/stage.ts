@@ -37,7 +37,7 @@ export const showStage = (
   { outcome, endedBy }: CampaignSummary,
   { name, isPassed, reducedBy }: StageResult,
 ): string => {
-  const verdict = `Stage ${name} (${STAGES[name].title}) ${isPassed ? 'has passed' : 'is not passed yet'}.`
+  const verdict = `Stage ${name} (${STAGES[name].title}) ${isPassed ? 'has passed' : 'has not passed yet'}.`
   if (outcome === 'violated' || outcome === 'unknown') return verdict
   if (isPassed) return `${verdict}\n${showNext(name)}`
   const obstacles = endedBy === undefined ? reducedBy : [...reducedBy, '--budget']
