@@ -191,7 +191,8 @@ export const describeStandstill = (peer: WaitingPeer, isReconfigurable = false):
       `no quorum, because servers with missing or unverified data do not vote (${serversOf(incomplete)}). ${remedy}. ` +
       'If that does not help, follow docs/troubleshooting.md#when-the-ensemble-waits'
     )
-  const condition = absent.length === 0 ? 'they reach all voters, and db.autocreate is true' : 'they reach all voters'
+  const condition =
+    absent.length === 0 ? 'db.autocreate is true, and the ensemble was never restored' : 'they reach all voters'
   const wait = `no quorum, because empty servers (${serversOf(incomplete)}) vote only if ${condition}. ${remedy}`
   return kind === 'BlankQuorum' && !isReconfigurable ? `${wait}. ${IF_NEW}` : wait
 }

@@ -137,7 +137,7 @@ const explainNoPeer = (facts: Facts): string => {
     return `${NOT_IMPORTED} Remedy: follow docs/migrate.md#if-zoocfg-already-has-an-ensembleid`
   const remedy = 'Remedy: check that dataDir and dataLogDir are correct and mounted'
   return isBlank(facts)
-    ? `The directory is empty, and db.autocreate is false. ${remedy}. ${IF_NEW}`
+    ? `The directory is empty, and either db.autocreate is false or the ensemble was restored. ${remedy}. ${IF_NEW}`
     : `${facts.damage[0] ?? 'Its superblock records a loss, or belongs to another server'}. ${remedy}. ` +
         'If they are, follow docs/troubleshooting.md#lost-majority'
 }

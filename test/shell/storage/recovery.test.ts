@@ -163,6 +163,7 @@ describe('the table of cases', () => {
     ['unlisted-members', 'a smaller clone with a change in its log', [fiveInLog], moved(1, 2, 3)],
     ['no-peer', 'a missing log', [remove(NEWER)], standalone],
     ['no-peer', 'db.autocreate=false', [wipe], { ...standalone, autocreate: false }],
+    ['no-peer', 'a restored id', [wipe], { listed: listing([1], { ensembleId: 'restored-1002-00000000-00000000' }) }],
   ]
   const starts: readonly (readonly [...Row, last: string, next: RecoveryLabel])[] = [
     ['intact', 'a new id', [], named, '2:3', 'intact'],

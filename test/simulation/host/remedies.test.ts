@@ -222,6 +222,17 @@ const INCIDENTS: Readonly<Record<Reason, readonly [Incident, ...Incident[]]>> = 
   ],
   BlankQuorum: [
     {
+      cause: 'empty volumes that hide a restore',
+      endsSessions: true,
+      script: async (zab) => {
+        await zab.restore(ALL)
+        const unmount = remember(zab, ALL)
+        await zab.wipe(...ALL)
+        await expectWait(zab, ALL, 'dataDir')
+        await unmount()
+      },
+    },
+    {
       cause: 'two unmounted volumes',
       script: async (zab) => {
         const mount = remember(zab, [2, 3])
