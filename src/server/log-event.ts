@@ -87,7 +87,7 @@ export const LOG_EVENTS = {
   'leader.refused': {
     level: 'warn',
     means: 'The leader sent a stale or unexpected message, so this server disconnected.',
-    remedy: 'If this repeats, restart the leader.',
+    remedy: 'If this repeats, follow the remedy in the message.',
   },
   'read-only.begins': {
     level: 'warn',
