@@ -7,6 +7,7 @@ import { MAX_MEMBERS } from '../service/configuration/text.js'
 import { isKnownMember } from './admission.js'
 import type { ServerConfig } from './config.js'
 import type { Notified } from './event.js'
+import type { Reason } from './reason.js'
 import type { Turn } from './state.js'
 
 const REPORT_INTERVAL_MS = 60_000
@@ -27,17 +28,24 @@ export const isForeign = (
   return isEnabled(core) && epoch > 0 && epoch < epochInId(own)
 }
 
+/** Returns why a learner of another ensemble is refused, or undefined for any other learner. RECV-16.5. */
+export const foreignLearnerRefusal = (own: string | undefined, claimed: string | undefined): Reason | undefined =>
+  own === undefined || claimed === undefined || claimed === own
+    ? undefined
+    : { code: 'peer_refused', detail: explainIds(own, claimed) }
+
+const explainIds = (own = 'unset', other = 'unset'): string =>
+  `its ensembleId is ${other}, and this server's is ${own}. Remedy: follow docs/troubleshooting.md#data-of-another-ensemble`
+
 /** Reports a server of another ensemble. A LOOKING sender gets a response, so that it can report this server too. */
-export const refuseForeign = (turn: Turn, { ensembleId = 'unset', from, notification }: Notified): void => {
+export const refuseForeign = (turn: Turn, { ensembleId, from, notification }: Notified): void => {
   const { clauses, config, effects, now, server } = turn
   clauses.push('RECV-16')
   if (notification.state === 'LOOKING' && server.peer.role.kind !== 'Looking')
     for (const effect of notifyOne(config.core, server.peer, from)) if (effect.kind === 'Notify') effects.push(effect)
   if (now.monotonicMs - server.foreignReportedAtMs < REPORT_INTERVAL_MS) return
   server.foreignReportedAtMs = now.monotonicMs
-  const text =
-    `ignoring server ${from}: its ensembleId is ${ensembleId}, and this server's is ${config.ensembleId ?? 'unset'}. ` +
-    'Remedy: follow docs/troubleshooting.md#data-of-another-ensemble'
+  const text = `ignoring server ${from}: ${explainIds(config.ensembleId, ensembleId)}`
   effects.push({ kind: 'Log', line: ['error', text, 'ensemble.differs'] })
 }
 
