@@ -100,7 +100,8 @@ const describeRefusal = (peer: LearnerPeer<Transaction>, message: QuorumMessage<
   if ('entry' in message && last !== undefined && !isNext(last, message.entry.zxid)) {
     const detail =
       `refused the history of leader ${leader}: it has a gap between ${show(last)} and ${show(message.entry.zxid)}. ` +
-      'Other servers may have accepted the gap, so restart none. Follow docs/troubleshooting.md#gap-in-the-leaders-history'
+      'Other servers may have accepted the gap, so do not restart any server yet. ' +
+      'Follow docs/troubleshooting.md#gap-in-the-leaders-history'
     return { code: 'history_gap', detail }
   }
   const detail =
