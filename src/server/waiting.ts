@@ -192,7 +192,9 @@ export const describeStandstill = (peer: WaitingPeer, isReconfigurable = false):
       'If that does not help, follow docs/troubleshooting.md#when-the-ensemble-waits'
     )
   const condition =
-    absent.length === 0 ? 'db.autocreate is true, and the ensemble was never restored' : 'they reach all voters'
+    absent.length === 0
+      ? 'db.autocreate is true, and if their ensembleId is not from a restore'
+      : 'they reach all voters'
   const wait = `no quorum, because empty servers (${serversOf(incomplete)}) vote only if ${condition}. ${remedy}`
   return kind === 'BlankQuorum' && !isReconfigurable ? `${wait}. ${IF_NEW}` : wait
 }
