@@ -45,6 +45,18 @@ describe('a learner', () => {
     expect(server.receives(3, 'leader', commit('1:2')).configurations()).toBe('C 1:1 S 1:3')
   })
 
+  it('keeps its role until the change that demotes it is committed', () => {
+    const server = foundingFollower().receives(3, 'leader', proposal('1:2'), proposed(change('1:3', [2, 3], [1])))
+    const roleAfter = (zxid: string) => server.receives(3, 'leader', commit(zxid)).role
+    expect(['1:2', '1:3'].map(roleAfter)).toEqual(['Following', 'Looking'])
+  })
+
+  it("keeps its snapshot's voters after a DIFF", () => {
+    const server = promised({ ...enabled, disk: diskWith(FIRST) }, 3)
+    server.receives(3, 'leader', sync('DIFF', '1:2'), proposal('1:2'), commit('1:2'), newLeader(3))
+    expect([server.log(), server.configurations()]).toEqual([['1:2'], 'C 1:1 S 1:1'])
+  })
+
   it.each([
     ['1:3', 'C 1:1 S 1:3'],
     ['1:2', 'C 1:1 S 1:1'],

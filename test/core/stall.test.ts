@@ -1,5 +1,6 @@
 /** Tests when polls end a stalled discovery or synchronization (LIVE-2). A poll is half a tick, or one second. */
 import { expect, it } from 'vitest'
+import { initial } from '../../src/core/peer.js'
 import {
   broadcasting,
   diskOf,
@@ -37,6 +38,8 @@ it.each<[string, () => Server, number]>([
   ['an elected server with a connected quorum', () => synchronizing({ timing }), NEVER],
   ['a learner in discovery', () => following({ timing }), LONG],
   ['a learner whose promise may defer the epoch', () => following({ timing, disk: diskOf(10, 1) }), NEVER],
+  ["a learner that has promised its leader's last epoch", () => following({ timing, disk: diskOf(9, 1) }), LONG],
+  ['one of four voters that waits for its history', () => promised({ timing, voters: [1, 2, 3, 4] }), LONG],
   ['a learner that waits for its disk', () => following({ timing }).receives(3, 'leader', leaderInfo(1)), NEVER],
   ['a learner whose ACK completes a quorum', () => awaitingUptodate([1, 2, 3]), LONG],
   ['a learner whose leader needs more ACKs', () => awaitingUptodate([1, 2, 3, 4]), NEVER],
@@ -44,8 +47,11 @@ it.each<[string, () => Server, number]>([
   expect(pollsUntilTimeout(poll(start()))).toBe(expected)
 })
 
-it('ignores polls while the server elects a leader or serves', () => {
-  for (const server of [new Server(1), established(), broadcasting()]) expect(poll(server).peer.attempt).toBeUndefined()
+it('ignores polls while the server is stopped, elects a leader or serves', () => {
+  const stopped = new Server(1)
+  stopped.peer = initial(stopped.config)
+  for (const server of [stopped, new Server(1), established(), broadcasting()])
+    expect(poll(server).peer.attempt).toBeUndefined()
 })
 
 it('counts from the last progress', () => {
@@ -64,6 +70,11 @@ it.each([
 ] as const)('%s', (_, from, round, state, expected) => {
   const server = poll(poll(promised({ timing })).receivesVote(from, vote(2), 5))
   expect(pollsUntilTimeout(poll(server, true).receivesVote(from, vote(2), round, state))).toBe(expected)
+})
+
+it('keeps the limit while a round has lasted only twice the wait for better votes', () => {
+  const server = poll(poll(promised({ timing: { ...timing, finalizeWaitMs: 1000 } })).receivesVote(2, vote(2), 5))
+  expect(pollsUntilTimeout(poll(server, true).receivesVote(2, vote(2), 5))).toBe(LONG)
 })
 
 it('doubles the limit after each timeout', () => {

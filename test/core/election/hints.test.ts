@@ -99,6 +99,16 @@ describe('a LOOKING server', () => {
     expect(server.configurations()).toBe('C 1:2 S 1:2')
   })
 
+  it('does not notify itself when a hint makes it a voter', () => {
+    const server = looking(8).receivesVote(2, vote(2), 1, 'LOOKING', configuration([1, 2, 3, 8], '1:3'))
+    expect(recipients(server)).toEqual([1, 2, 3])
+  })
+
+  it('does not elect the placeholder, even if a quorum sends it', () => {
+    const server = looking(8).receivesVote(1, Votes.MINIMAL_VOTE).receivesVote(2, Votes.MINIMAL_VOTE)
+    expect(server.peer.role).toMatchObject({ kind: 'Looking', finalizing: false })
+  })
+
   it('decides at once if all voters agree', () => {
     expect(looking().receivesVote(2, best(3)).receivesVote(3, best(3)).role).toBe('Following')
   })

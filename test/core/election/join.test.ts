@@ -34,6 +34,11 @@ it.each<[string, () => Server, string]>([
     () => waiting(FIVE).receivesVote(2, vote(4), 1, 'FOLLOWING'),
     'Looking',
   ],
+  [
+    'joins a leader that was LOOKING before',
+    () => waiting(FIVE).receivesVote(3, WINNER).receivesVote(2, WINNER, 7, 'FOLLOWING'),
+    'Following',
+  ],
   ['does not count an abstention', () => waiting(FIVE).receivesVote(2, vote(2, '0:0', EMPTY_EPOCH)), 'Looking'],
 ])('a server %s', (_, start, role) => {
   expect(meetsLeader(start()).role).toBe(role)
