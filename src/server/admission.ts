@@ -5,6 +5,7 @@
  * admitted only if reconfiguration is enabled. The network layer checks the host in a certificate.
  */
 import type { Configuration, ServerId } from '../core/configuration.js'
+import type { Peer } from '../core/peer.js'
 import * as Zxids from '../core/zxid.js'
 import { reconfiguredAtMs } from '../service/configuration/data.js'
 import { allAddressesOf } from '../service/configuration/server-line.js'
@@ -23,7 +24,7 @@ export const configurationsOf = ({
   configuration,
   role,
   service,
-}: MembershipView['peer']): readonly Configuration[] => {
+}: Pick<Peer<unknown>, 'configuration' | 'role' | 'service'>): readonly Configuration[] => {
   const { committed, lastSeen } = configuration
   if (service.kind !== 'NotServing' || role.kind === 'Stopped') return [lastSeen, committed]
   const hints = role.kind === 'Looking' ? [...role.hints.values()] : [role.finalVote.configuration]

@@ -10,6 +10,7 @@ import type { ConnectionSide, Notification, QuorumMessage } from '../../src/core
 import type { Peer } from '../../src/core/peer.js'
 import { step as uncheckedStep } from '../../src/core/peer.js'
 import * as Zxids from '../../src/core/zxid.js'
+import { configurationsOf } from '../../src/server/admission.js'
 import { checkedStep, epochLimits } from '../../src/server/claims.js'
 import {
   ack,
@@ -171,7 +172,8 @@ const findViolation = (before: Peer<string>, after: Peer<string>): string | unde
     !(after.nextToken >= before.nextToken && after.nextToken <= before.nextToken + 9) && 'nextToken is out of range',
     after.pending.length > before.pending.length + 9 && 'too many writes are pending',
     lastZxid(after.history).epoch > after.acceptedEpoch && 'the epoch of the last zxid exceeds acceptedEpoch',
-    after.configuration.committed.version.epoch >= Zxids.MAX_EPOCH && 'the configuration version reached the maximum',
+    configurationsOf(after).some(({ version }) => version.epoch >= Zxids.MAX_EPOCH) &&
+      'the configuration version reached the maximum',
   ]
   return wrong.find((text) => text !== false)
 }
