@@ -160,7 +160,6 @@ export const faults = {
   'lease lasts one tick too long': patchServer(Server.extendsLease),
   'grant ignores the age of the quorum': patchServer(Server.grantsWithoutAge),
   'fence stands at the commit point': patchServer(Server.fencesAtCommit),
-  'server without an id joins a restored ensemble': patchServer(Server.overlooksMissingId),
 } as const satisfies Readonly<Record<string, Fault>>
 
 export type FaultName = keyof typeof faults

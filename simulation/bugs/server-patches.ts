@@ -63,11 +63,6 @@ export const fencesOnlyVoters = rewriteConfig((config, event) => {
   return { ...config, core: { ...core, rules: withPremises({ 'ELEC-10.fenced': () => false }, core.rules) } }
 })
 
-/** Violates RECV-16.3 by treating every peer like Apache ZooKeeper, which has no id, if either id is missing. */
-export const overlooksMissingId = rewriteEvents((event, { ensembleId }) =>
-  event.kind === 'Notified' && event.ensembleId !== ensembleId ? { ...event, isOtherImplementation: true } : event,
-)
-
 const isFromLeader = (event: ServerEvent, type: 'NEWLEADER' | 'UPTODATE'): boolean =>
   event.kind === 'Received' && event.side === 'leader' && event.packet.type === type
 

@@ -31,7 +31,39 @@ const leaksFiles: HostPatch = (host) => {
   return { ...host, files: { ...host.files, open } }
 }
 
+/** Keeps only the 20 bytes of data that Apache ZooKeeper sends. The length of the data follows the type and the zxid. */
+const withoutEnsembleId = (followerInfo: Uint8Array): Uint8Array => {
+  const packet = Uint8Array.from(followerInfo)
+  const view = new DataView(packet.buffer)
+  const end = 16 + view.getInt32(12)
+  view.setInt32(12, 20)
+  return Uint8Array.of(...packet.subarray(0, 16 + 20), ...packet.subarray(end))
+}
+
+/** Violates RECV-16.3 and RECV-16.5: at both ports, a server with another id, or none, passes for Apache ZooKeeper. */
+const overlooksMissingId: HostPatch = (host) => ({
+  ...host,
+  wrapDriver: (driver) => {
+    const step: typeof driver.step = (config, server, event, now) => {
+      const differs = event.kind === 'Notified' && event.ensembleId !== config.ensembleId
+      return driver.step(config, server, differs ? { ...event, isOtherImplementation: true } : event, now)
+    }
+    return host.wrapDriver?.({ ...driver, step }) ?? { ...driver, step }
+  },
+  dial: (address, ready) => {
+    const socket = host.dial(address, ready)
+    const write = socket.write.bind(socket)
+    if (address.port === PORTS.quorum)
+      socket.write = (first: Uint8Array) => {
+        socket.write = write
+        return write(withoutEnsembleId(first))
+      }
+    return socket
+  },
+})
+
 export const shellFaults = {
+  'server without an id joins a restored ensemble': overlooksMissingId,
   'heartbeats wait behind writes on a busy link': omitsPacing,
   'server never replaces a silent election link': keepsSilentLinks,
   'client port keeps counting a closed socket': miscountsSocket,

@@ -15,14 +15,22 @@ const REPORT_INTERVAL_MS = 60_000
 /** Returns the epoch in which the ensemble was restored, or 0 if no restore has drawn its id. */
 export const epochInId = (id = ''): Epoch => Number(/^restored-(\d+)-[\da-f]{8}-[\da-f]{8}$/.exec(id)?.[1] ?? 0)
 
+/** Returns whether a restore has drawn the id. */
+export const isRestored = (id: string | undefined): boolean => epochInId(id) > 0
+
+/**
+ * Compares the ids of two servers of this implementation, where '' means none. Every restored server has the id from
+ * its first start, so a server without one has missed the restore.
+ */
+const areOtherEnsembles = (own = '', other = ''): boolean =>
+  own === '' || other === '' ? isRestored(own) || isRestored(other) : own !== other
+
 /** Returns whether the sender belongs to another ensemble. RECV-16.3. */
 export const isForeign = (
   { core, ensembleId: own }: ServerConfig,
   { ensembleId, isOtherImplementation, notification }: Notified,
 ): boolean => {
-  if (own !== undefined && ensembleId !== undefined) return ensembleId !== own
-  // Every restored server has the id from its first start, so a server without one has missed the restore.
-  if (isOtherImplementation !== true) return epochInId(own ?? ensembleId) > 0
+  if (isOtherImplementation !== true) return areOtherEnsembles(own, ensembleId)
   // RECV-16.4: Apache ZooKeeper sends no id, but its configuration may be older than the restore.
   const { epoch } = notification.configurationVersion
   return isEnabled(core) && epoch > 0 && epoch < epochInId(own)
@@ -30,12 +38,12 @@ export const isForeign = (
 
 /** Returns why a learner of another ensemble is refused, or undefined for any other learner. RECV-16.5. */
 export const foreignLearnerRefusal = (own: string | undefined, claimed: string | undefined): Reason | undefined =>
-  own === undefined || claimed === undefined || claimed === own
-    ? undefined
-    : { code: 'peer_refused', detail: explainIds(own, claimed) }
+  claimed !== undefined && areOtherEnsembles(own, claimed)
+    ? { code: 'peer_refused', detail: explainIds(own, claimed) }
+    : undefined
 
-const explainIds = (own = 'unset', other = 'unset'): string =>
-  `its ensembleId is ${other}, and this server's is ${own}. Remedy: follow docs/troubleshooting.md#data-of-another-ensemble`
+const explainIds = (own = '', other = ''): string =>
+  `its ensembleId is ${other || 'unset'}, and this server's is ${own || 'unset'}. Remedy: follow docs/troubleshooting.md#data-of-another-ensemble`
 
 /** Reports a server of another ensemble. A LOOKING sender gets a response, so that it can report this server too. */
 export const refuseForeign = (turn: Turn, { ensembleId, from, notification }: Notified): void => {

@@ -163,7 +163,7 @@ const pairsAt = (maxBufferBytes: number): Readonly<Record<string, readonly [writ
     'active sessions: PING': [12 * MAX_TOUCHES_PER_PING, packet],
     'configuration: notification': [MAX_PROPOSED_TEXT_BYTES + 44, MAXIMUM_NOTIFICATION_LENGTH],
     'configuration: NEWLEADER': [MAX_PROPOSED_TEXT_BYTES, packet],
-    'FOLLOWERINFO: before synchronization': [20, limits.sliceBytes],
+    'FOLLOWERINFO: before synchronization': [24 + 128, limits.sliceBytes],
   }
 }
 

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest'
 import { ZERO } from '../../src/core/zxid.js'
 import type { Notified } from '../../src/server/event.js'
-import { isForeign } from '../../src/server/identity.js'
+import { foreignLearnerRefusal, isForeign } from '../../src/server/identity.js'
 import { step } from '../../src/server/server.js'
 import { decodeSender, encodeNotification } from '../../src/wire/election.js'
 import { MAX_MEMBERS } from '../../src/service/configuration/text.js'
@@ -35,8 +35,9 @@ it.each([
   [undefined, RESTORED, true],
   [RESTORED, undefined, false],
   ['a', 'a.b-'.repeat(32), true],
-])('with the id %s, ignores the tag %s: %s', (own, tag, isIgnored) => {
+])('with the id %s, refuses the tag %s at both ports: %s', (own, tag, isIgnored) => {
   expect(receiverWith(own)(tag).clauses.includes('RECV-16')).toBe(isIgnored)
+  expect(foreignLearnerRefusal(own, tag)?.code).toBe(isIgnored ? 'peer_refused' : undefined)
 })
 
 it.each([

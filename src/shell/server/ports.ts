@@ -90,7 +90,7 @@ export const makePorts = (context: PortsContext): ServerPorts => {
       // A grant takes two round trips, and a large packet can delay each of them further (SESS-7).
       queueMs: (configuration.syncLimit * configuration.tickTimeMs) / 4,
       configurationText: config.configurationText,
-      ensembleId: config.ensembleId,
+      ensembleId: config.ensembleId ?? '',
       snapshots: context.snapshots,
       host,
     }),

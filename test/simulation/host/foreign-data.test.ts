@@ -5,7 +5,7 @@
  */
 import { beforeAll, describe, expect, it } from 'vitest'
 import { ZOO_CFG } from '../../../simulation/host/installation.js'
-import { alarmsIn, type DataFiles, namesOf, type Scenario, simulate } from './scenario.js'
+import { alarmsIn, type DataFiles, namesOf, RESTORED_ID, type Scenario, simulate } from './scenario.js'
 import { rewriteOutput } from './tampering.js'
 
 /** A server that does not serve after this time is blocked, because an election takes far less. */
@@ -94,21 +94,26 @@ describe('the id of an ensemble (RECV-16)', () => {
     }),
   )
 
-  it("keeps a server from following another ensemble's leader at a mistyped address", () =>
-    simulate({ voters: 5 }, async (zab) => {
-      for (const id of ALL) zab.configure(id, ALL, 'ensembleId=own')
-      for (const id of [4, 5]) zab.configure(id, [1, 4, 5], 'ensembleId=foreign')
-      zab.initialize(4, 5)
-      await zab.serve(4, 5, ...ALL)
-      await zab.write(5, ['x'], 'wrong')
-      await zab.stop(1)
-      const { disk } = zab.server(1).machine
-      disk.put(ZOO_CFG, Buffer.from(String(Buffer.from(disk.read(ZOO_CFG))).replace('3.example:', '5.example:')))
-      zab.start(1)
-      await zab.logs(5, 'quorum-link.closed', 'peer_refused', 'own', 'foreign')
-      expect(await zab.modesOf(...ALL)).toEqual([undefined, 'follower', 'leader'])
-      expect([...zab.dataOf(1).values()].some((bytes) => bytes.includes('wrong'))).toBe(false)
-    }))
+  it.each([[['ensembleId=own']], [[]]])(
+    'keeps a server with %j from following a restored leader at a mistyped address',
+    (settings) =>
+      simulate({ voters: 5 }, async (zab) => {
+        for (const id of [4, 5]) zab.configure(id, [4, 5])
+        await zab.serve(4, 5)
+        await zab.write(5, ['x'], 'wrong')
+        await zab.restore([1, 4, 5], [5])
+        await zab.wipe(1)
+        for (const id of ALL) zab.configure(id, ALL, ...settings)
+        await zab.serve(4, 5, ...ALL)
+        await zab.stop(1)
+        const { disk } = zab.server(1).machine
+        disk.put(ZOO_CFG, Buffer.from(String(Buffer.from(disk.read(ZOO_CFG))).replace('3.example:', '5.example:')))
+        zab.start(1)
+        await zab.logs(5, 'quorum-link.closed', 'peer_refused', RESTORED_ID)
+        expect(await zab.modesOf(...ALL)).toEqual([undefined, 'follower', 'leader'])
+        expect([...zab.dataOf(1).values()].some((bytes) => bytes.includes('wrong'))).toBe(false)
+      }),
+  )
 
   it.each([false, true])('is not needed to keep out a clone with other hosts (reconfigEnabled=%s)', (isEnabled) =>
     simulate({ settings: `ensembleId=own reconfigEnabled=${isEnabled}` }, async (zab) => {
