@@ -187,7 +187,8 @@ const storageKeys = (key: Key) => ({
   autocreateDatabase: key('db.autocreate', booleanProperty, true, {
     description:
       'Let a server with an empty data directory vote once all voters respond. With `false`, it gets its ' +
-      'data from a leader, unless you declare the ensemble new. An `ensembleId` from a restore implies `false`.',
+      'data from a leader, unless you declare the ensemble new. ' +
+      'With an `ensembleId` from a restore, it always needs a leader.',
   }),
   trustsEmptySnapshot: key('snapshot.trust.empty', booleanProperty, false, {
     description:

@@ -5,6 +5,7 @@ import { quorumsOf } from '../core/membership.js'
 import { areSame, isQuorum, votersOf, weightOf } from '../core/quorum.js'
 import type { Leading, Learner, Learning, Looking, Peer } from '../core/state.js'
 import * as Votes from '../core/vote.js'
+import { isRestored } from './identity.js'
 
 /** The part of the core's state that `waitOf` reads. */
 export type WaitingPeer = Pick<Peer<unknown>, 'self' | 'configuration' | 'role'>
@@ -172,8 +173,16 @@ export const IF_NEW =
   'Only if this ensemble is new, and no listed server has ever had data, even standalone, create the file "initialize" ' +
   'in the dataDir of each empty server, and restart it. Otherwise that loses all data. See docs/data-directory.md#the-first-start'
 
+/** The advice for an empty server of a restored ensemble, which cannot be new. */
+export const AFTER_RESTORE =
+  'The ensembleId is from a restore, so this ensemble has data. See docs/data-directory.md#empty-after-a-restore'
+
 /** Explains a standstill and its remedy to the operator. Returns undefined if there is none. */
-export const describeStandstill = (peer: WaitingPeer, isReconfigurable = false): string | undefined => {
+export const describeStandstill = (
+  peer: WaitingPeer,
+  isReconfigurable = false,
+  ensembleId?: string,
+): string | undefined => {
   const standstill = standstillOf(peer)
   if (standstill === undefined) return undefined
   const { kind, incomplete, absent } = standstill
@@ -191,10 +200,9 @@ export const describeStandstill = (peer: WaitingPeer, isReconfigurable = false):
       `no quorum, because servers with missing or unverified data do not vote (${serversOf(incomplete)}). ${remedy}. ` +
       'If that does not help, follow docs/troubleshooting.md#when-the-ensemble-waits'
     )
-  const condition =
-    absent.length === 0
-      ? 'db.autocreate is true, and if their ensembleId is not from a restore'
-      : 'they reach all voters'
+  if (isRestored(ensembleId))
+    return `no quorum, because empty servers (${serversOf(incomplete)}) do not vote. ${remedy}. ${AFTER_RESTORE}`
+  const condition = absent.length === 0 ? 'db.autocreate is true' : 'they reach all voters'
   const wait = `no quorum, because empty servers (${serversOf(incomplete)}) vote only if ${condition}. ${remedy}`
   return kind === 'BlankQuorum' && !isReconfigurable ? `${wait}. ${IF_NEW}` : wait
 }

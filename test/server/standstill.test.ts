@@ -35,6 +35,7 @@ it.each<[string, readonly Disk[], Standstill]>([
     expect({ ...found, incomplete: found?.incomplete.toSorted() }).toEqual(expected)
     expect(describeStandstill(peer)?.includes('initialize')).toBe(expected.kind === 'BlankQuorum')
     expect(describeStandstill(peer, true)).not.toContain('initialize')
+    expect(describeStandstill(peer, false, 'restored-1002-00000000-00000000')).not.toContain('initialize')
   }
 })
 

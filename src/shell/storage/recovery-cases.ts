@@ -13,8 +13,8 @@ import {
 import { type Configuration, isReplicated } from '../../core/configuration.js'
 import { areSame, votersOf } from '../../core/quorum.js'
 import * as Zxids from '../../core/zxid.js'
-import { epochInId } from '../../server/identity.js'
-import { IF_NEW } from '../../server/waiting.js'
+import { epochInId, isRestored } from '../../server/identity.js'
+import { AFTER_RESTORE, IF_NEW } from '../../server/waiting.js'
 import { configurationIn, configurationOf } from '../../service/configuration/data.js'
 import type { Facts } from './recovery-facts.js'
 import type { Superblock } from './superblock.js'
@@ -57,6 +57,9 @@ export const isBlank = ({ damage, epochs, history, superblock }: Facts): boolean
   damage.length === 0 &&
   epochs.currentEpoch === 0 &&
   Zxids.equals(history.last, Zxids.ZERO)
+
+/** A restored ensemble has data from the beginning, so it has no first start (ELEC-10.3). */
+export const canBeNew = (facts: Facts): boolean => isBlank(facts) && !isRestored(facts.listed?.ensembleId)
 
 /** A superblock that is missing beside this implementation's snapshot counts as damage. */
 export const isFromZooKeeper = (facts: Facts): boolean =>
@@ -136,8 +139,9 @@ const explainNoPeer = (facts: Facts): string => {
   if (isFromZooKeeper(facts))
     return `${NOT_IMPORTED} Remedy: follow docs/migrate.md#if-zoocfg-already-has-an-ensembleid`
   const remedy = 'Remedy: check that dataDir and dataLogDir are correct and mounted'
+  if (canBeNew(facts)) return `The directory is empty, and db.autocreate is false. ${remedy}. ${IF_NEW}`
   return isBlank(facts)
-    ? `The directory is empty, and either db.autocreate is false or the ensemble was restored. ${remedy}. ${IF_NEW}`
+    ? `The directory is empty. ${remedy}. ${AFTER_RESTORE}`
     : `${facts.damage[0] ?? 'Its superblock records a loss, or belongs to another server'}. ${remedy}. ` +
         'If they are, follow docs/troubleshooting.md#lost-majority'
 }
@@ -232,7 +236,7 @@ export const RECOVERY_CASES = [
     label: 'no-peer',
     situation: 'The server is incomplete, and has no other voter that could repair it.',
     applies: ofMembers(
-      ({ self }, now, facts) => isAlone(self, now) && !(isBlank(facts) && (facts.autocreate || facts.isDeclared)),
+      ({ self }, now, facts) => isAlone(self, now) && !(canBeNew(facts) && (facts.autocreate || facts.isDeclared)),
     ),
     outcome: 'Refused',
     explain: explainNoPeer,

@@ -3,7 +3,6 @@ import * as path from 'node:path'
 import type { Listed } from '../../configuration/membership.js'
 import type { Epoch, Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
-import { epochInId } from '../../server/identity.js'
 import { digestOf } from '../../service/database.js'
 import { type Directories, discardUnfinished, finishInstall } from './cleaning.js'
 import { type FoundEpochs, readEpochs } from './epoch-files.js'
@@ -93,8 +92,7 @@ export const readFacts = async (
   const history = { ...readable, damage: [...readable.damage, ...located(wrong, missing)] }
   return {
     ...found,
-    // ELEC-10.3: a restored ensemble has data from the beginning, so it has no first start.
-    autocreate: options.autocreate && epochInId(options.listed?.ensembleId) === 0,
+    autocreate: options.autocreate,
     listed: options.listed,
     dataDirectory,
     superblock,

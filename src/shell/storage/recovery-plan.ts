@@ -11,6 +11,7 @@ import { EPOCH_FILES, type Epochs, withPromise } from './epoch-files.js'
 import type { Refusal } from './error.js'
 import type { NamedFile } from './names.js'
 import {
+  canBeNew,
   caseOf,
   isBlank,
   isFromZooKeeper,
@@ -96,6 +97,7 @@ const PLANS: Readonly<Record<Outcome, (facts: Facts) => Plan>> = {
 
 const lossOfEmpty = (facts: Facts): Loss => {
   if (!isBlank(facts)) return { kind: 'Unknown' }
+  if (!canBeNew(facts)) return { kind: 'Empty', firstStart: 'Never' }
   if (facts.isDeclared) return { kind: 'Empty', firstStart: 'Quorum' }
   return facts.autocreate ? { kind: 'Empty' } : { kind: 'Empty', firstStart: 'Never' }
 }

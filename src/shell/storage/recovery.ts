@@ -13,7 +13,7 @@ import { StorageFailure, toStorageError } from './error.js'
 import { removeDurably } from './file-operations.js'
 import { repairTails } from './logs.js'
 import { fileName, INITIALIZE } from './names.js'
-import { isBlank, SUPERBLOCK_CASES } from './recovery-cases.js'
+import { canBeNew, SUPERBLOCK_CASES } from './recovery-cases.js'
 import { type Facts, findAbsentLog, findDeclarations, readFacts, type RecoveryOptions } from './recovery-facts.js'
 import { planRecovery, type Recovered, type Write } from './recovery-plan.js'
 import { renameToSnapshot, writeSnapshot } from './snapshots.js'
@@ -37,7 +37,7 @@ export const recover = async (
   checkSuperblock(directories, found, options)
   if (found.state === 'missing') await syncAncestors(directories)
   const facts = await readFacts(directories, found, options)
-  if (facts.isDeclared && !isBlank(facts)) await removeDeclaration(directories)
+  if (facts.isDeclared && !canBeNew(facts)) await removeDeclaration(directories)
   for (const reason of facts.damage) directories.log('warn', reason, 'storage.damaged')
   const plan = planRecovery(facts)
   if (isLeft(plan)) throw new StorageFailure(plan.left)

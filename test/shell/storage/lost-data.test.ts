@@ -7,7 +7,7 @@ import { nodeHost } from '../../../src/shell/node/host.js'
 import type { Storage, StorageOptions } from '../../../src/shell/storage/storage.js'
 import { messageWith } from '../../support/messages.js'
 import type { LoggedLine, Opened } from './support/harness.js'
-import { databaseAt, entries, errorOf, openOn } from './support/harness.js'
+import { databaseAt, entries, errorOf, listing, openOn } from './support/harness.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 
 let root: string
@@ -41,6 +41,13 @@ describe('an empty directory', () => {
   test('takes part in a first start, except with db.autocreate=false', async () => {
     expect(await lossOf(true)).toEqual({ kind: 'Empty' })
     expect(await lossOf(false)).toEqual({ kind: 'Empty', firstStart: 'Never' })
+  })
+
+  test('does not start as the only voter of a restored ensemble, even if declared', async () => {
+    fs.mkdirSync(dataDir())
+    fs.writeFileSync(path.join(dataDir(), 'initialize'), '')
+    const listed = listing([1], { ensembleId: 'restored-1002-00000000-00000000' })
+    expect(await errorOf(stateOf({ listed }))).toMatchObject({ label: 'no-peer' })
   })
 
   test.each([

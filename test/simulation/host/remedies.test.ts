@@ -228,7 +228,9 @@ const INCIDENTS: Readonly<Record<Reason, readonly [Incident, ...Incident[]]>> = 
         await zab.restore(ALL)
         const unmount = remember(zab, ALL)
         await zab.wipe(...ALL)
-        await expectWait(zab, ALL, 'dataDir')
+        zab.initialize(...ALL)
+        await expectWait(zab, ALL, 'dataDir', '#empty-after-a-restore')
+        await zab.logs(1, 'initialize.removed')
         await unmount()
       },
     },
