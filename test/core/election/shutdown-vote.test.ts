@@ -1,5 +1,6 @@
 /** ELEC-14: a leader that shuts down only repeats a vote on which all other voters already agree. */
 import { describe, expect, it } from 'vitest'
+import { notifyOne } from '../../../src/core/election/notify.js'
 import { EMPTY_EPOCH } from '../../../src/core/vote.js'
 import { Network, ensembleOf } from '../support/network.js'
 import type { Server } from '../support/server.js'
@@ -35,6 +36,11 @@ describe('a leader that has resigned', () => {
     ['an abstention', vote(2, '0:0', EMPTY_EPOCH)],
   ])('does not repeat %s', (_, voted) => {
     expect(resigned().receivesVote(1, voted).receivesVote(2, voted).effects).toEqual([])
+  })
+
+  it('has no vote of its own with which to respond', () => {
+    const { config, peer } = resigned()
+    expect(notifyOne(config, peer, 1)).toEqual([])
   })
 
   it('does not store the vote of a non-voter', () => {
