@@ -44,6 +44,12 @@ const UNEXPLAINED = 'and no fault explains that'
 
 const isHistory = (path: string): boolean => isDataFile(path) && /^(?:log|snapshot)\./.test(basename(path))
 
+/** Returns the paths that a temporary log or snapshot can have after its last rename. */
+const finalPathsOf = (path: string): readonly string[] => {
+  const final = path.replace(/\/(?:saving|receiving|installing|installed)-/, '/')
+  return isHistory(final) ? [final, `${final}.gz`] : []
+}
+
 /** Changes the operating system of a server. Tests inject bugs with it. */
 export type HostPatch = (host: Host) => Host
 
@@ -144,7 +150,10 @@ export class Server implements HostHooks {
     this.damages.total += 1
     this.wasForeign ||= this.hasForeignData
     if (path === undefined) this.damagedHistory = []
-    else if (isHistory(path)) this.damagedHistory = this.machine.disk.paths().filter(isHistory)
+    else {
+      const affected = isHistory(path) ? this.machine.disk.paths().filter(isHistory) : finalPathsOf(path)
+      this.damagedHistory = [...this.damagedHistory, ...affected]
+    }
   }
 
   /** Records that the tree has changed in memory. The server must now restart within its process (SM-5). */

@@ -7,6 +7,7 @@ import { runHostSchedule } from '../../../simulation/host/run.js'
 import type { Damage, HostCommand, HostSchedule } from '../../../simulation/host/schedule.js'
 import type { HostPatch } from '../../../simulation/host/server.js'
 import { ioFailure } from '../../../src/shell/storage/file-operations.js'
+import { simulate } from './scenario.js'
 import { withFiles } from './tampering.js'
 
 it.each(Object.entries(excuses))('finds the sentence of the excuse %s in its page', (_, { page, sentence }) => {
@@ -58,6 +59,18 @@ describe('the excuses for damage', { tags: 'gate' }, () => {
     expect(await outcomeOf([write, wipe(1), wipe(2)])).toContain('damagedMajority')
     expect(await outcomeOf([write, wipe(1), start(1), check, wipe(2)])).toEqual(['held', 'damagedFiles'])
   })
+
+  it.each([true, false])('outlast a restart only if a damaged temporary snapshot was renamed (%s)', (isRenamed) =>
+    simulate({}, async (zab) => {
+      await zab.serve(1, 2, 3)
+      await zab.stop(1)
+      const server = zab.server(1)
+      const saved = server.machine.disk.paths().find((path) => path.includes('/snapshot.')) ?? expect.fail()
+      server.noteDamage(saved.replace('/snapshot.', isRenamed ? '/saving-snapshot.' : '/saving-snapshot.f'))
+      await zab.serve(1)
+      expect(server.isDamaged).toBe(isRenamed)
+    }),
+  )
 
   it('last while the server keeps a damaged log that its recovery does not read', async () => {
     const oldLog = damage(1, { how: 'flip', family: 'log', age: 2, permille: 500 })
