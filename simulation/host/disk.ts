@@ -23,6 +23,7 @@ interface Inode {
   /** The changes since the last fsync. */
   pending: Change[]
   isUnreadable?: true
+  isTainted?: true
 }
 
 /** An atomic change of a directory. It gives each name a file, or removes the name. */
@@ -99,6 +100,10 @@ export interface SimulatedDisk extends FileSystem {
   readonly read: (location: string) => Uint8Array
   /** Destroys the content of a file, as bad sectors do. Every later read fails with EIO, even after a rename. */
   readonly spoil: (location: string) => void
+  /** Marks a file as damaged. The mark survives a rename and a crash, and ends when the file is replaced. */
+  readonly taint: (location: string) => void
+  /** Returns the current paths of the marked files. */
+  readonly taintedPaths: () => readonly string[]
   /** Keeps the unsynced writes of a file readable, but never stores them, as Linux does after a failed fsync. */
   readonly failSync: (location: string) => void
   /** Merges the unsynced appends to a file, as the page cache does. A crash then leaves no hole within a sector. */
@@ -299,6 +304,14 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
       const content = new Uint8Array(inode.current.length)
       Object.assign(inode, { current: content, durable: content, pending: [], isUnreadable: true })
     },
+    taint: (location) => {
+      const inode = inodeAt(location)
+      if (inode !== undefined) inode.isTainted = true
+    },
+    taintedPaths: () =>
+      [...directories].flatMap(([name, { current }]) =>
+        [...current].filter(([, inode]) => inode.isTainted).map(([file]) => path.join(name, file)),
+      ),
     put: (location, content) => {
       const inode: Inode = { current: content, durable: content, pending: [] }
       const directory = directoryOf(path.dirname(location))
@@ -358,6 +371,8 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
           if (mode === 'replace') {
             existing.pending.push({ apply: () => new Uint8Array(0), isStored: false })
             existing.current = new Uint8Array(0)
+            // New content ends the damage, but does not repair bad sectors.
+            if (!existing.isUnreadable) delete existing.isTainted
           }
           return file
         }

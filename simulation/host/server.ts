@@ -44,12 +44,6 @@ const UNEXPLAINED = 'and no fault explains that'
 
 const isHistory = (path: string): boolean => isDataFile(path) && /^(?:log|snapshot)\./.test(basename(path))
 
-/** Returns the paths that a temporary log or snapshot can have after its last rename. */
-const finalPathsOf = (path: string): readonly string[] => {
-  const final = path.replace(/\/(?:saving|receiving|installing|installed)-/, '/')
-  return isHistory(final) ? [final, `${final}.gz`] : []
-}
-
 /** Changes the operating system of a server. Tests inject bugs with it. */
 export type HostPatch = (host: Host) => Host
 
@@ -92,8 +86,8 @@ export class Server implements HostHooks {
   view: RunningServer['view'] | undefined
   /** True from the arrival of foreign data until the server serves again. Until then, peers may report it. */
   private wasForeign = false
-  /** The logs and snapshots that existed when one of them was damaged. Together, they may still have a gap. */
-  private damagedHistory: readonly string[] = []
+  /** The files that damage has deleted since the latest start. The process may still try to read them. */
+  private deletedFiles: readonly string[] = []
   /** The lowest zxid at which the log has ended in the latest process: at its start, or after a truncation. */
   private keptZxid = Zxids.ZERO
   /** The token of the truncation that storage has not finished, if there is one. */
@@ -139,21 +133,23 @@ export class Server implements HostHooks {
    * its recovery may admit a loss, and it counts toward the faulty minority.
    */
   get isDamaged(): boolean {
-    if (this.damages.repaired < this.damages.total) return true
-    return (
-      this.damagedHistory.length > 0 && this.machine.disk.paths().some((each) => this.damagedHistory.includes(each))
-    )
+    return this.damages.repaired < this.damages.total || this.damagedHistory.length > 0
+  }
+
+  /** The damaged logs and snapshots, including those that were damaged under a temporary name. */
+  private get damagedHistory(): readonly string[] {
+    return this.machine.disk.taintedPaths().filter(isHistory)
   }
 
   /** Records damage to a file, or by default the replacement of all data files. */
   noteDamage(path?: string): void {
     this.damages.total += 1
     this.wasForeign ||= this.hasForeignData
-    if (path === undefined) this.damagedHistory = []
-    else {
-      const affected = isHistory(path) ? this.machine.disk.paths().filter(isHistory) : finalPathsOf(path)
-      this.damagedHistory = [...this.damagedHistory, ...affected]
-    }
+    if (path === undefined) return
+    const { disk } = this.machine
+    if (!disk.paths().includes(path)) this.deletedFiles = [...this.deletedFiles, path]
+    // Even after a damaged log or snapshot is gone, the others may still have a gap.
+    for (const each of isHistory(path) ? disk.paths().filter(isHistory) : [path]) disk.taint(each)
   }
 
   /** Records that the tree has changed in memory. The server must now restart within its process (SM-5). */
@@ -203,6 +199,7 @@ export class Server implements HostHooks {
     this.hasDiverged = false
     this.view = undefined
     this.failure = ''
+    this.deletedFiles = []
     this.startedAtMs = this.loop.nowMs
     this.damages.beforeStart = this.damages.total
     this.machine.spawn(
@@ -281,8 +278,6 @@ export class Server implements HostHooks {
     if (this.damages.beforeStart < this.damages.total || this.needsOperator) return
     this.damages.repaired = this.damages.total
     this.wasForeign = false
-    // A new file may later get the name of one that the repair has set aside.
-    if (!this.isDamaged) this.damagedHistory = []
   }
 
   private excuseForAlarm(event: LogEvent, text: string): Excuse | undefined {
@@ -341,10 +336,8 @@ export class Server implements HostHooks {
     if (failure.includes('ETIMEDOUT')) return faults.has('hang') ? 'failedDisk' : undefined
     if (failure.startsWith('cannot restart')) return faults.has('stall') ? 'slowShutdown' : undefined
     // Only a truncation reads the history in order to change it.
-    const blamesHistory =
-      failure.includes('cannot truncate') || this.damagedHistory.some((path) => failure.includes(path))
-    return this.truncation !== undefined && this.damagedHistory.length > 0 && blamesHistory
-      ? 'unreadableData'
-      : undefined
+    const damaged = [...this.damagedHistory, ...this.deletedFiles.filter(isHistory)]
+    const blamesHistory = damaged.some((path) => failure.includes(path) || failure.includes('cannot truncate'))
+    return this.truncation !== undefined && blamesHistory ? 'unreadableData' : undefined
   }
 }

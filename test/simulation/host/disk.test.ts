@@ -84,3 +84,11 @@ it('stores only the changes that precede the start of an fsync', async () => {
   expect(disk.restart(loseUnsynced).listing()).toEqual(['/data/log 6'])
   expect(disk.restart(keepAll).listing()).toEqual(['/data/renamed 7'])
 })
+
+it.each([true, false])('keeps the taint of an overwritten file only if it has bad sectors (%s)', async (isSpoiled) => {
+  const { disk, file } = await preallocated()
+  if (isSpoiled) disk.spoil(file.path)
+  disk.taint(file.path)
+  await disk.open(file.path, 'replace')
+  expect(disk.taintedPaths()).toEqual(isSpoiled ? [file.path] : [])
+})

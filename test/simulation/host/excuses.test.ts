@@ -60,13 +60,19 @@ describe('the excuses for damage', { tags: 'gate' }, () => {
     expect(await outcomeOf([write, wipe(1), start(1), check, wipe(2)])).toEqual(['held', 'damagedFiles'])
   })
 
-  it.each([true, false])('outlast a restart only if a damaged temporary snapshot was renamed (%s)', (isRenamed) =>
+  it.each([true, false])('follow a renamed temporary snapshot, and not its name (renamed: %s)', (isRenamed) =>
     simulate({}, async (zab) => {
       await zab.serve(1, 2, 3)
       await zab.stop(1)
       const server = zab.server(1)
-      const saved = server.machine.disk.paths().find((path) => path.includes('/snapshot.')) ?? expect.fail()
-      server.noteDamage(saved.replace('/snapshot.', isRenamed ? '/saving-snapshot.' : '/saving-snapshot.f'))
+      const { disk } = server.machine
+      const saved = disk.paths().find((path) => path.includes('/snapshot.')) ?? expect.fail()
+      const temporary = saved.replace('/snapshot.', '/saving-snapshot.')
+      disk.put(temporary, disk.read(saved))
+      server.noteDamage(temporary)
+      if (isRenamed) await disk.rename(temporary, saved)
+      disk.writeBack()
+      server.stop('powerCut')
       await zab.serve(1)
       expect(server.isDamaged).toBe(isRenamed)
     }),
@@ -147,6 +153,15 @@ describe('a damaged log', { tags: 'gate' }, () => {
   it('excuses the exit of a server that must truncate it', async () => {
     const deposed = [{ kind: 'isolateLeader', count: 3 }, wait(2500), { kind: 'heal' }, wait(9000)] as const
     expect(await outcomeOf([...damaged, ...deposed])).toEqual(['held', 'unreadableData', 'damagedFiles'])
+  })
+
+  it('excuses that exit even if the damage has deleted the whole history', async () => {
+    const isolated = [write, wait(1200), { kind: 'isolateLeader', count: 3 }, wait(2500)] as const
+    // The slow disk lets the deletion happen just before the truncation.
+    const rejoining = [{ kind: 'slowDisk', server: 3, factor: 100 }, { kind: 'heal' }, wait(600)] as const
+    const history = ['snapshot', 'log'].map((family): Damage => ({ how: 'delete', family }))
+    const deleted = [{ kind: 'damage', server: 3, files: history, isLive: true }, wait(9000)] as const
+    expect(await outcomeOf([...isolated, ...rejoining, ...deleted])).toEqual(['held', 'unreadableData', 'damagedFiles'])
   })
 
   it('does not excuse a failed append to it', async () => {
