@@ -1,4 +1,8 @@
 /** The injected faults of the shell, as patches of its `Host`. Unlike catalogue.ts, this file cannot run in a browser. */
+import { isLeft } from 'fp-ts/lib/Either.js'
+import { databaseFold } from '../../src/service/snapshot.js'
+import { Writer } from '../../src/wire/jute.js'
+import { encodePacket, QuorumDecoder } from '../../src/wire/quorum.js'
 import { PORTS } from '../host/installation.js'
 import type { HostPatch } from '../host/server.js'
 
@@ -31,13 +35,14 @@ const leaksFiles: HostPatch = (host) => {
   return { ...host, files: { ...host.files, open } }
 }
 
-/** Keeps only the 20 bytes of data that Apache ZooKeeper sends. The length of the data follows the type and the zxid. */
-const withoutEnsembleId = (followerInfo: Uint8Array): Uint8Array => {
-  const packet = Uint8Array.from(followerInfo)
-  const view = new DataView(packet.buffer)
-  const end = 16 + view.getInt32(12)
-  view.setInt32(12, 20)
-  return Uint8Array.of(...packet.subarray(0, 16 + 20), ...packet.subarray(end))
+/** Encodes a learner's first packet again, as Apache ZooKeeper would send it. */
+const withoutEnsembleId = (bytes: Uint8Array): Uint8Array => {
+  const decoded = new QuorumDecoder({ sender: 'learner', maximumLength: bytes.length, fold: databaseFold }).feed(bytes)
+  const first = isLeft(decoded) ? undefined : decoded.right[0]
+  if (first?.learner === undefined) return bytes
+  const writer = new Writer(bytes.length)
+  encodePacket(writer, first.packet, { self: first.learner.id, configurationText: '' })
+  return writer.written()
 }
 
 /** Violates RECV-16.3 and RECV-16.5: at both ports, a server with another id, or none, passes for Apache ZooKeeper. */
