@@ -94,25 +94,28 @@ describe('the id of an ensemble (RECV-16)', () => {
     }),
   )
 
-  it.each([[['ensembleId=own']], [[]]])(
-    'keeps a server with %j from following a restored leader at a mistyped address',
-    (settings) =>
-      simulate({ voters: 5 }, async (zab) => {
-        for (const id of [4, 5]) zab.configure(id, [4, 5])
-        await zab.serve(4, 5)
-        await zab.write(5, ['x'], 'wrong')
-        await zab.restore([1, 4, 5], [5])
-        await zab.wipe(1)
-        for (const id of ALL) zab.configure(id, ALL, ...settings)
-        await zab.serve(4, 5, ...ALL)
-        await zab.stop(1)
-        const { disk } = zab.server(1).machine
-        disk.put(ZOO_CFG, Buffer.from(String(Buffer.from(disk.read(ZOO_CFG))).replace('3.example:', '5.example:')))
-        zab.start(1)
-        await zab.logs(5, 'quorum-link.closed', 'peer_refused', RESTORED_ID)
-        expect(await zab.modesOf(...ALL)).toEqual([undefined, 'follower', 'leader'])
-        expect([...zab.dataOf(1).values()].some((bytes) => bytes.includes('wrong'))).toBe(false)
-      }),
+  it.each([
+    [['ensembleId=own'], 'foreign'],
+    [['ensembleId=own'], RESTORED_ID],
+    [[], RESTORED_ID],
+  ])('keeps a server with %j from following the ensemble %s at a mistyped address', (settings, foreignId) =>
+    simulate({ voters: 5 }, async (zab) => {
+      for (const id of [1, 4, 5]) zab.configure(id, [1, 4, 5], 'ensembleId=foreign')
+      await zab.serve(1, 4, 5)
+      await zab.write(5, ['x'], 'wrong')
+      await zab.stop(1)
+      if (foreignId === RESTORED_ID) await zab.restore([1, 4, 5], [5])
+      await zab.wipe(1)
+      for (const id of ALL) zab.configure(id, ALL, ...settings)
+      await zab.serve(4, 5, ...ALL)
+      await zab.stop(1)
+      const { disk } = zab.server(1).machine
+      disk.put(ZOO_CFG, Buffer.from(String(Buffer.from(disk.read(ZOO_CFG))).replace('3.example:', '5.example:')))
+      zab.start(1)
+      await zab.logs(5, 'quorum-link.closed', 'peer_refused', foreignId)
+      expect(await zab.modesOf(...ALL)).toEqual([undefined, 'follower', 'leader'])
+      expect([...zab.dataOf(1).values()].some((bytes) => bytes.includes('wrong'))).toBe(false)
+    }),
   )
 
   it.each([false, true])('is not needed to keep out a clone with other hosts (reconfigEnabled=%s)', (isEnabled) =>
