@@ -70,6 +70,8 @@ export const readDirectory = async (source: DirectorySource): Promise<Database> 
   ]
   const problems = evidence.filter((problem) => problem !== undefined)
   reportProblems(source, problems, database.lastProcessed)
+  if (equals(database.lastProcessed, ZERO))
+    warn(`${dataDirectory}: found no readable transaction, so this backup is empty. Do not restore it over other data`)
   const { ensemble } = superblock.content.identity
   if (history.last.epoch > 0 && history.last.epoch === epochInId(ensemble))
     warn(

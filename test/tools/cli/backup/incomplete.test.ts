@@ -128,6 +128,13 @@ it.each<[string, readonly ((files: Files) => void)[], string, number]>([
   expect(JSON.parse((await backUp(old.join(':'), '--allow-incomplete')).stdout)).toMatchObject({ zxid: backupZxid })
 })
 
+it('warns that a backup is empty', async () => {
+  const { both, data, log } = makeFiles()
+  expect(await backUp(both)).toMatchObject({ status: 0, stderr: '' })
+  for (const index of ZXIDS.keys()) fs.rmSync(log(index))
+  expect(await backUp(both, '--allow-incomplete')).toMatchObject({ status: 0, stderr: mentioning(data) })
+})
+
 it('backs up a directory that has lost its superblock only on request', async () => {
   const directory = temporaryDirectory()
   const zooCfg = join(directory, 'zoo.cfg')
