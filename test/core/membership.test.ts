@@ -1,9 +1,21 @@
 /** The voters are the last configuration in the server's own history (RECFG-3, RECV-9). */
 import { describe, expect, it } from 'vitest'
-import { candidatesOf, learnerRoleOf } from '../../src/core/membership.js'
+import { startLearning } from '../../src/core/learner/learning.js'
+import { candidatesOf } from '../../src/core/membership.js'
 import { step } from '../../src/core/peer.js'
 import { change, diskWith, FIRST, foundingFollower, proposed } from './support/reconfiguration.js'
-import { commit, configuration, enabled, entry, newLeader, promised, proposal, Server, sync } from './support/server.js'
+import {
+  commit,
+  configuration,
+  enabled,
+  entry,
+  newLeader,
+  promised,
+  proposal,
+  Server,
+  sync,
+  vote,
+} from './support/server.js'
 
 const pending = diskWith(FIRST, entry('1:2'), change('1:3', [1, 2, 3, 4]), entry('1:4'))
 
@@ -101,10 +113,14 @@ describe('a learner', () => {
 })
 
 it.each([
-  ['a voter follows', 1, enabled, 'Following'],
-  ['an observer observes', 8, enabled, 'Observing'],
-  ['a non-member follows, so that it can become a voter', 9, enabled, 'Following'],
-  ['a non-member observes without reconfiguration', 9, {}, 'Observing'],
-])('OBS-3, RECFG-10: %s', (_, id, setting, role) => {
-  expect(learnerRoleOf(new Server(id, setting).config, configuration([1, 2, 3], '1:1', [8]))).toBe(role)
+  ['a voter follows', 1, enabled, 'Following', []],
+  ['an observer observes', 8, enabled, 'Observing', []],
+  ['a non-member follows, so that it can become a voter', 9, enabled, 'Following', ['RECFG-10']],
+  ['a non-member observes without reconfiguration', 9, {}, 'Observing', []],
+])('OBS-3, RECFG-10: %s', (_, id, setting, kind, extraClauses) => {
+  const { config, peer } = new Server(id, setting)
+  const finalVote = { vote: vote(3), round: 1n, configuration: configuration([1, 2, 3], '1:1', [8]) }
+  const { clauses, state } = startLearning(config, peer, finalVote)
+  expect(state.role.kind).toBe(kind)
+  expect(clauses).toEqual(['DISC-1', 'OBS-3', ...extraClauses])
 })
