@@ -84,6 +84,7 @@ export const checkMinorityFault = (world: CheckedWorld, options: WorldOptions): 
   if (fault === undefined || faulty.length === 0) return
   const healthy = world.servers.filter((server) => !faulty.includes(server))
   // End the faults of the schedule, so that only the persistent fault remains.
+  world.driver.cancelCrashes()
   world.run({ kind: 'heal' })
   for (const server of world.servers) world.run({ kind: 'repair', server })
   for (const server of faulty) injectFault(world, server, fault)

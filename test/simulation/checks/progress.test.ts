@@ -26,6 +26,14 @@ describe('with one permanently faulty voter', () => {
     for (const seed of [1, 2, 3]) expect(runWith(rules, lasting, seed).violation).toBeUndefined()
   })
 
+  it.each([1, 2, 3])('a crash that the schedule has left pending on server %i never happens', (server) => {
+    const options = { seed: 1, voters: 3, observers: 0, clients: 1, lasting: 'inboundLoss' } as const
+    const idle = { kind: 'advance', ms: 12_816 } as const
+    const { violation, world } = runSchedule(options, [idle, { kind: 'crash', server, effect: 1 }])
+    expect(violation).toBeUndefined()
+    expect(world.commits()).toEqual(runSchedule(options, [idle]).world.commits())
+  })
+
   it.each([
     ['a leader that steps down whenever a voter is missing', withPremises({ 'BCAST-8.quorum': hasAllVoters })],
     ['an election that waits for all voters', withPremises({ 'ELEC-5.quorum': hasAllVoters })],
