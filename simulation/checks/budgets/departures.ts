@@ -4,6 +4,7 @@
  * In a step, `own` is the checker's record of the server that takes the step. A learner is a follower or an observer.
  */
 import type { ServerId } from '../../../src/core/configuration.js'
+import { isDeclared } from '../../../src/core/election/incomplete.js'
 import { lastZxid } from '../../../src/core/history.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { showEvent } from '../../world/reports/show.js'
@@ -52,6 +53,9 @@ export const checkLeftovers = ({ report }: Context, { own, before, after }: Obse
     report('ELEC-15', `server ${own.id} has served clients but has not reset its record of failed leaders`)
 }
 
+/** ELEC-10.3: a notification ends a role only if the server withdraws its declaration that the ensemble is new. */
+const hasWithdrawn = ({ before, after }: ObservedStep): boolean => isDeclared(before.peer) && !isDeclared(after.peer)
+
 /** BCAST-1: the epoch has no zxid left. */
 export const isCounterExhausted = ({ after }: ObservedStep): boolean =>
   lastZxid(after.peer.history).counter >= Zxids.MAX_COUNTER - 1
@@ -70,10 +74,11 @@ const hasTimedOut = (
 
 /**
  * Returns whether a learner has a valid reason to leave its leader: a lost connection, a stale or implausible epoch, a
- * timeout, or a reconfiguration.
+ * timeout, a withdrawal, or a reconfiguration.
  */
 const canLeave = (context: Context, step: ObservedStep): boolean => {
   const { own, before, event, effects } = step
+  if (event.kind === 'Notified') return hasWithdrawn(step)
   if (event.kind === 'Disconnected') return event.side === 'leader' && !mustRetryConnection(context, step)
   if (event.kind === 'Received' && event.packet.type === 'LEADERINFO') {
     const isStale = event.packet.epoch < before.peer.acceptedEpoch
@@ -98,9 +103,9 @@ const mustRetryConnection = ({ health }: Context, { own, before, nowMs }: Observ
 }
 
 /** Returns whether a reconfiguration has removed a learner's leader, or changed the learner's role (RECFG-5). */
-const isDisplacedByConfiguration = ({ own, before, after, event }: ObservedStep): boolean => {
+const isDisplacedByConfiguration = ({ own, before, after }: ObservedStep): boolean => {
   const { role } = before.peer
-  if (!('leader' in role) || event.kind === 'Notified') return false
+  if (!('leader' in role)) return false
   const { committed, lastSeen } = after.peer.configuration
   const isObserver = lastSeen.members.some((member) => member.id === own.id && member.role === 'observer')
   return !votersIn(committed).includes(role.leader) || isObserver !== (role.kind === 'Observing')
@@ -108,12 +113,12 @@ const isDisplacedByConfiguration = ({ own, before, after, event }: ObservedStep)
 
 /**
  * Returns whether a leader has a valid reason to step down: it learns of a later epoch or history, loses its quorum,
- * runs out of zxids, or is not established in time.
+ * runs out of zxids, withdraws its declaration, or is not established in time.
  */
 const canStepDown = (context: Context, step: ObservedStep): boolean => {
   const { own, before, event } = step
   const { acceptedEpoch } = before.peer
-  if (event.kind === 'Notified') return false
+  if (event.kind === 'Notified') return hasWithdrawn(step)
   // A voter that has promised a later epoch can never follow this leader (DISC-2).
   for (const [id, { info }] of own.learners)
     if (info?.role === 'participant' && info.acceptedEpoch > acceptedEpoch && isVoter(before, id)) return true

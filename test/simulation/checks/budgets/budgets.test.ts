@@ -127,6 +127,12 @@ describe('the limits that detect a lack of progress', () => {
     expect(makeExecutor({ hasBudgets: true })(aged, commands).violation).toBeUndefined()
   })
 
+  it('let a joiner leave its leader to withdraw its declaration (ELEC-10)', () => {
+    const joining = { seed: 1, voters: 3, observers: 0, clients: 1, reconfiguration: true, joiners: 1 }
+    const crashes = [{ kind: 'crash', server: 4, at: 'synced' }, wait(100), { kind: 'crash', server: 1 }] as const
+    expect(makeExecutor({ hasBudgets: true })(joining, [...crashes, wait(1000)]).violation).toBeUndefined()
+  })
+
   it('do not change a run, so replay tokens keep their fingerprint', () => {
     const fingerprint = (hasBudgets: boolean): number =>
       makeExecutor({ hasBudgets })({ ...options, failover: false }, missWrite).world.fingerprint()
