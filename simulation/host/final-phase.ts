@@ -203,7 +203,9 @@ export class FinalPhase {
 
   private async openSession(server: Server): Promise<Session> {
     const { ensemble, network } = this
-    const client = new Client(network, { servers: [server], sessionTimeoutMs: SESSION_TIMEOUT_MS })
+    // A new session is a write, so it gets the deadline of one.
+    const handshakeMs = ROUNDS.firstBatch * this.roundMs
+    const client = new Client(network, { servers: [server], sessionTimeoutMs: SESSION_TIMEOUT_MS, handshakeMs })
     const path = `/final${server.id}`
     client.onChange = () => {
       if (client.state !== 'connected')

@@ -45,6 +45,7 @@ const missesDrains = withSockets((socket) => queueMicrotask(() => socket.removeA
 const ignoresLosses = onEvents((event) => (event.kind === 'Disconnected' ? undefined : event))
 const forgetsAddresses: HostPatch = (host) => ({ ...host, dial: (to, ready) => host.dial(to, ready) })
 
+const TIMING = 'tickTime=2000 syncLimit=5 leaderSyncLimit=0 initLimit=40 minSessionTimeout=36000'
 const firewall: HostCommand = { kind: 'firewall', idleMs: FIREWALL_IDLE_MS }
 const outage: Setup = {
   commands: [
@@ -83,6 +84,7 @@ it.each<[string, Setup, HostPatch?]>([
     'a silent leader behind firewalls, without DNS',
     { commands: [firewall], final: { lacksDns: true, stop: 'powerCut' } },
   ],
+  ['a new session that waits for slow disks', { seed: 2495644763, settings: [TIMING], final: { hasSlowDisks: true } }],
   ['SIGTERM for the leader of five voters', { voters: 5, observers: 1, final: { stop: 'signal' } }],
   ['a leader whose disk hangs', { commands: [{ kind: 'slowDisk', server: 3, factor: 500_000 }] }],
   ['a partial partition', { commands: [{ kind: 'isolate', server: 3, direction: 'in' }] }],
