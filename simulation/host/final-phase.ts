@@ -203,7 +203,7 @@ export class FinalPhase {
 
   private async openSession(server: Server): Promise<Session> {
     const { ensemble, network } = this
-    // A new session is a write, so it gets the deadline of one.
+    // Creating a session is a write, so the client must wait as long as a write may take.
     const handshakeMs = ROUNDS.firstBatch * this.roundMs
     const client = new Client(network, { servers: [server], sessionTimeoutMs: SESSION_TIMEOUT_MS, handshakeMs })
     const path = `/final${server.id}`

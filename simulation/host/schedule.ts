@@ -54,7 +54,7 @@ export interface HostSchedule {
 
 /** The conditions of the final phase, which follows the commands. The servers must make progress under all of them. */
 export interface FinalConditions {
-  /** Sets every fsync to a twentieth of syncLimit. */
+  /** Lets every fsync take up to 30% of syncLimit. */
   readonly hasSlowDisks?: true
   /** Adds a delay to every link between servers. */
   readonly hasSlowLinks?: true
