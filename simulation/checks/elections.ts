@@ -122,7 +122,8 @@ export const checkElections = (_options: VotingOptions, report: Report): WorldHo
   }
 }
 
-const hasDataOrDamage = ({ vote }: Notification): boolean =>
+/** Returns whether a notification reports a transaction or a damaged history. */
+export const hasDataOrDamage = ({ vote }: Notification): boolean =>
   Zxids.isAfter(vote.zxid, Zxids.ZERO) || vote.peerEpoch === Votes.DAMAGED_EPOCH
 
 const isBlank = ({ state, vote }: Notification): boolean =>

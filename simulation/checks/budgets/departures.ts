@@ -8,6 +8,7 @@ import { isDeclared } from '../../../src/core/election/incomplete.js'
 import { lastZxid } from '../../../src/core/history.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { showEvent } from '../../world/reports/show.js'
+import { hasDataOrDamage } from '../elections.js'
 import type { ObservedStep } from './activity.js'
 import { hasChangedRole } from './activity.js'
 import { budgets } from './budgets.js'
@@ -53,8 +54,12 @@ export const checkLeftovers = ({ report }: Context, { own, before, after }: Obse
     report('ELEC-15', `server ${own.id} has served clients but has not reset its record of failed leaders`)
 }
 
-/** ELEC-10.3: a notification ends a role only if the server withdraws its declaration that the ensemble is new. */
-const hasWithdrawn = ({ before, after }: ObservedStep): boolean => isDeclared(before.peer) && !isDeclared(after.peer)
+/** ELEC-10: a voter shows a declared server that the ensemble is not new, so the server must start a new round. */
+const mustWithdraw = ({ before, event }: ObservedStep): boolean => {
+  if (event.kind !== 'Notified' || !isDeclared(before.peer) || !isVoter(before, event.from)) return false
+  const { state, vote } = event.notification
+  return hasDataOrDamage(event.notification) || (state !== 'LOOKING' && vote.peerEpoch > before.peer.acceptedEpoch)
+}
 
 /** BCAST-1: the epoch has no zxid left. */
 export const isCounterExhausted = ({ after }: ObservedStep): boolean =>
@@ -74,11 +79,11 @@ const hasTimedOut = (
 
 /**
  * Returns whether a learner has a valid reason to leave its leader: a lost connection, a stale or implausible epoch, a
- * timeout, a withdrawal, or a reconfiguration.
+ * timeout, a withdrawn declaration, or a reconfiguration.
  */
 const canLeave = (context: Context, step: ObservedStep): boolean => {
   const { own, before, event, effects } = step
-  if (event.kind === 'Notified') return hasWithdrawn(step)
+  if (event.kind === 'Notified') return mustWithdraw(step)
   if (event.kind === 'Disconnected') return event.side === 'leader' && !mustRetryConnection(context, step)
   if (event.kind === 'Received' && event.packet.type === 'LEADERINFO') {
     const isStale = event.packet.epoch < before.peer.acceptedEpoch
@@ -118,7 +123,7 @@ const isDisplacedByConfiguration = ({ own, before, after }: ObservedStep): boole
 const canStepDown = (context: Context, step: ObservedStep): boolean => {
   const { own, before, event } = step
   const { acceptedEpoch } = before.peer
-  if (event.kind === 'Notified') return hasWithdrawn(step)
+  if (event.kind === 'Notified') return mustWithdraw(step)
   // A voter that has promised a later epoch can never follow this leader (DISC-2).
   for (const [id, { info }] of own.learners)
     if (info?.role === 'participant' && info.acceptedEpoch > acceptedEpoch && isVoter(before, id)) return true

@@ -127,10 +127,15 @@ describe('the limits that detect a lack of progress', () => {
     expect(makeExecutor({ hasBudgets: true })(aged, commands).violation).toBeUndefined()
   })
 
-  it('let a joiner leave its leader to withdraw its declaration (ELEC-10)', () => {
+  it('let a declared joiner leave its leader for a vote with data, but not for a blank one (ELEC-10)', () => {
     const joining = { seed: 1, voters: 3, observers: 0, clients: 1, reconfiguration: true, joiners: 1 }
-    const crashes = [{ kind: 'crash', server: 4, at: 'synced' }, wait(100), { kind: 'crash', server: 1 }] as const
-    expect(makeExecutor({ hasBudgets: true })(joining, [...crashes, wait(1000)]).violation).toBeUndefined()
+    const violated = (each: FuzzTarget, ms: number): string | undefined => {
+      const crashes = [{ kind: 'crash', server: 4, at: 'synced' }, wait(ms), { kind: 'crash', server: 1 }] as const
+      return makeExecutor({ ...each, hasBudgets: true })(joining, [...crashes, wait(1000)]).violation?.clause
+    }
+    const hasty = withPremises({ 'ELEC-10.notNew': ({ state }, accepted) => state === 'LOOKING' && accepted > 0 })
+    // Server 1 is still blank after 10 ms, and has a transaction after 100 ms.
+    expect([violated({}, 100), violated({ rules: hasty }, 10)]).toEqual([undefined, 'LIVE-4'])
   })
 
   it('do not change a run, so replay tokens keep their fingerprint', () => {
