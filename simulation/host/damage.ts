@@ -7,6 +7,8 @@
  * - The loss of the end of the newest log, if neither the superblock nor a snapshot reveals it. A power cut leaves the
  *   same files, so recovery cannot know that it has lost an acknowledged write.
  * - An earlier copy of the server's own directory, because all its files are valid.
+ * - Damage to a temporary configuration file. A server reads it only under its final name, and the simulated operator
+ *   restores only the path that was damaged.
  * - Changes to the configuration that an operator could have intended, such as one missing `server.N` line without
  *   reconfiguration. It flips no bit there, because the result could be another valid address or setting.
  */
@@ -130,12 +132,15 @@ const familyOf = (path: string): string => basename(path).split('.', 1).join()
 /** Returns whether a repair has set the file aside. The server never reads such a file. */
 export const isSetAside = (path: string): boolean => /^(?:damaged|replaced)-/.test(basename(path))
 
+const isTemporaryConfiguration = (path: string): boolean => !isDataFile(path) && path.endsWith('.tmp')
+
 /** Returns the file to damage, if there is any. */
 const select = ({ disk, written }: Machine, { family, age = 0, isConfiguration }: Damage): string | undefined => {
   const recency = [...written]
   const files = disk
     .paths()
-    .filter((path) => isDataFile(path) !== (isConfiguration === true) && !isSetAside(path))
+    .filter((path) => isDataFile(path) !== (isConfiguration === true))
+    .filter((path) => !isSetAside(path) && !isTemporaryConfiguration(path))
     .toReversed()
     .toSorted((one, other) => recency.indexOf(other) - recency.indexOf(one))
   // Rendezvous hashing keeps the choice stable while a schedule shrinks and other families come and go.

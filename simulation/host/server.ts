@@ -86,7 +86,7 @@ export class Server implements HostHooks {
   view: RunningServer['view'] | undefined
   /** True from the arrival of foreign data until the server serves again. Until then, peers may report it. */
   private wasForeign = false
-  /** The files that damage has deleted since the latest start. The process may still try to read them. */
+  /** The files that the fuzzer has deleted since the latest start. The process may still try to read them. */
   private deletedFiles: readonly string[] = []
   /** The lowest zxid at which the log has ended in the latest process: at its start, or after a truncation. */
   private keptZxid = Zxids.ZERO

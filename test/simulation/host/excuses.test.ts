@@ -1,12 +1,14 @@
 /** Tests that each excuse has its sentence, and that the checks excuse no more than that sentence does. */
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
+import { damageFiles } from '../../../simulation/host/damage.js'
 import { excuses } from '../../../simulation/host/excuses.js'
 import { ZOO_CFG } from '../../../simulation/host/installation.js'
 import { runHostSchedule } from '../../../simulation/host/run.js'
 import type { Damage, HostCommand, HostSchedule } from '../../../simulation/host/schedule.js'
 import type { HostPatch } from '../../../simulation/host/server.js'
-import { ioFailure } from '../../../src/shell/storage/file-operations.js'
+import { ioFailure, temporaryOf } from '../../../src/shell/storage/file-operations.js'
+import { check, start, stop, wait, write } from './commands.js'
 import { simulate } from './scenario.js'
 import { withFiles } from './tampering.js'
 
@@ -22,16 +24,18 @@ const outcomeOf = async (commands: readonly HostCommand[], setup: Partial<HostSc
   return [violation?.clause ?? 'held', ...excused.keys()].filter((name) => name !== 'unrecordedEndOfCopy')
 }
 
-const write = { kind: 'write', count: 8, bytes: 600 } as const
-const check: HostCommand = { kind: 'check' }
-const wait = (ms: number): HostCommand => ({ kind: 'advance', ms })
-const start = (...group: readonly number[]): HostCommand => ({ kind: 'start', group })
-const stop = (...group: readonly number[]): HostCommand => ({ kind: 'stop', group })
 const damage = (server: number, file: Damage): HostCommand => ({ kind: 'damage', server, files: [file] })
 const wipe = (server: number): HostCommand => ({ kind: 'replaceData', server })
 
 /** By this simulated time, a new ensemble has served its first reads. */
 const SERVED_MS = 900
+
+it('damages a configuration file only under its final name', () =>
+  simulate({}, async (zab) => {
+    zab.server(1).machine.disk.put(temporaryOf(ZOO_CFG), new Uint8Array(1))
+    await damageFiles(zab.ensemble, zab.server(1), [{ how: 'spoil', family: 'zoo', isConfiguration: true }])
+    expect([...zab.server(1).lostConfiguration.keys()]).toEqual([ZOO_CFG])
+  }))
 
 describe('the excuses for damage', { tags: 'gate' }, () => {
   it('cover a shortened end of a log that is not recorded yet, but no flipped bit in it', async () => {

@@ -13,6 +13,7 @@ import { GENERATED_TIMING } from '../../../src/configuration/generated.js'
 import { limits } from '../../../src/configuration/limits.js'
 import { safeSessionTimeoutMs } from '../../../src/server/lease.js'
 import { inFullRun } from '../../support/campaign.js'
+import { check, start, stop, wait, write } from './commands.js'
 import { rewriteInput, rewriteOutput, withFiles } from './tampering.js'
 
 const scheduleOf = (commands: readonly HostCommand[], setup: Partial<HostSchedule> = {}): HostSchedule => ({
@@ -28,12 +29,6 @@ const scheduleOf = (commands: readonly HostCommand[], setup: Partial<HostSchedul
 /** The checks inside a server would report an injected bug first. */
 const verdictOf = async (schedule: HostSchedule, patch?: HostPatch): Promise<string> =>
   (await runHostSchedule(schedule, patch, patch ? 'outside' : 'inside')).violation?.clause ?? 'held'
-
-const write = { kind: 'write', count: 8, bytes: 600 } as const
-const check: HostCommand = { kind: 'check' }
-const wait = (ms: number): HostCommand => ({ kind: 'advance', ms })
-const start = (...group: readonly number[]): HostCommand => ({ kind: 'start', group })
-const stop = (...group: readonly number[]): HostCommand => ({ kind: 'stop', group })
 
 /** By this simulated time, the servers have read their zoo.cfg for the first start. */
 const CONFIGURED_MS = 100

@@ -14,12 +14,8 @@ import type { ServerEvent } from '../../../../src/server/event.js'
 import { configurationIn } from '../../../../src/service/configuration/data.js'
 import { renderConfigurationText } from '../../../../src/service/configuration/text.js'
 import * as Databases from '../../../../src/service/database.js'
+import { check, start, stop, write } from '../commands.js'
 import { above, below, onEvents, withFiles, withSockets } from '../tampering.js'
-
-const write = { kind: 'write', count: 8, bytes: 600 } as const
-const start = (...group: readonly number[]): HostCommand => ({ kind: 'start', group })
-const stop = (...group: readonly number[]): HostCommand => ({ kind: 'stop', group })
-const check: HostCommand = { kind: 'check' }
 
 /** Server 1 misses writes, and catches up from the log on disk. Then the leader freezes. */
 const schedule: HostSchedule = {
