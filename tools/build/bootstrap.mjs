@@ -265,7 +265,6 @@ const buildSite = (root, args) => {
 
 const MAIN = 'dist/bundle/main.js'
 const BIOME = ['@biomejs/biome/bin/biome', 'format']
-const CSPELL = ['cspell/bin.mjs', '--config', '.ci/cspell.config.mjs', '--no-progress']
 
 const TASKS = {
   start: { needsBuild: true, run: inProcess(MAIN, 'start') },
@@ -284,7 +283,7 @@ const TASKS = {
   },
   lint: {
     needsBuild: false,
-    run: inSequence(child(...BIOME), child(...CSPELL), child('../.ci/imports.mjs'), child('eslint/bin/eslint.js')),
+    run: inSequence(child(...BIOME), child('../.ci/imports.mjs'), child('eslint/bin/eslint.js')),
   },
   format: { needsBuild: false, run: child(...BIOME, '--write') },
 }

@@ -92,7 +92,7 @@ describe('the build', () => {
   it('needs no file from .ci, which only the lint task reads', () => {
     const folder = path.dirname(script)
     const texts = readdirSync(folder).map((name) => readFileSync(path.join(folder, name), 'utf8'))
-    expect(texts.join('\n').match(/\.ci\b[\w./-]*/g)).toEqual(['.ci/cspell.config.mjs', '.ci/imports.mjs'])
+    expect(texts.join('\n').match(/\.ci\b[\w./-]*/g)).toEqual(['.ci/imports.mjs'])
   })
 
   it('removes compiled files whose source was deleted', () => {

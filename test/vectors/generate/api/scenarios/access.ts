@@ -1,6 +1,4 @@
 /** ACL scenarios. The client is unauthenticated, so only world:anyone entries apply to it. */
-// The recorded vectors contain these test values.
-// cspell:ignore somebody
 import { anyone, entry } from '../acl.js'
 import {
   create,

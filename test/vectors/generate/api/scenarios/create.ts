@@ -1,6 +1,4 @@
 /** Scenarios for create and create2: paths, stats, sequential names and errors. */
-// The recorded vectors contain these test values.
-// cspell:ignore somebody nobody
 import { anyone, entry } from '../acl.js'
 import { create, create2, exists, fails, getData, mode, ok, remove, scenario, text } from '../scenario.js'
 import type { Scenario } from '../scenario.js'

@@ -1,6 +1,4 @@
 /** Scenarios for ping, sync and failed authentication. */
-// The recorded vectors contain these test values.
-// cspell:ignore nobody
 import { connects, expectClose, fails, ok, ROOT, scenario, second, text } from '../scenario.js'
 import type { Scenario } from '../scenario.js'
 
