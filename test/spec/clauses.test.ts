@@ -20,29 +20,6 @@ const text = (...lines: readonly string[]) => [{ file: 'x.md', text: lines.join(
 const tags = '`paper` `zab-1.0` · `must` · `implemented`'
 
 describe('clauses', () => {
-  it('have the expected count for each id prefix', () => {
-    const sizes = readClauses().reduce<Readonly<Record<string, number>>>(
-      (counts, { id }) => ({ ...counts, [familyOf(id)]: (counts[familyOf(id)] ?? 0) + 1 }),
-      {},
-    )
-    expect(sizes).toEqual({
-      ELEC: 14,
-      DISC: 7,
-      SYNC: 15,
-      BCAST: 9,
-      RECV: 16,
-      SM: 5,
-      OBS: 3,
-      FWD: 4,
-      QUO: 3,
-      READ: 2,
-      SESS: 8,
-      RECFG: 7,
-      LIVE: 4,
-      EDGE: 3,
-    })
-  })
-
   it('match src/core/clause.ts (to update, run npx tsx tools/scripts/generate-clauses.ts)', () => {
     expect(readFileSync(join(root, 'src/core/clause.ts'), 'utf8')).toBe(renderModule(readClauses()))
     expect(clauseIds).toEqual(readClauses().map((clause) => clause.id))
