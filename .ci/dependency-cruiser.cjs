@@ -106,11 +106,12 @@ module.exports = {
     {
       name: 'spec-stands-alone',
       severity: 'error',
-      comment: 'spec is an independent definition of ZAB, so it may share only types with src. Use `import type`.',
+      comment:
+        'spec must not share a bug with the core, so it may run only zxid.ts and sequence.ts. Use `import type`.',
       from: { path: '^spec/' },
-      to: { path: '^src/', dependencyTypesNot: ['type-only'] },
+      to: { path: '^src/', pathNot: '^src/core/(sequence|zxid)\\.ts$', dependencyTypesNot: ['type-only'] },
     },
-    only('spec-below-all', '^spec/', ['^src/'], 'spec may import only types from src.'),
+    only('spec-below-all', '^spec/', ['^src/core/'], 'spec may import src/core only.'),
     only(
       'model-on-pure-code',
       '^model/',
@@ -120,8 +121,8 @@ module.exports = {
     only(
       'proofs-on-pure-code',
       '^proofs/',
-      ['^src/(core|service)/', '^spec/'],
-      'proofs may import spec, src/core and src/service only. Code that runs servers belongs in simulation.',
+      ['^src/(core|service)/'],
+      'proofs may import src/core and src/service only. Code that runs servers belongs in simulation.',
     ),
     only(
       'simulation-below-oracle',

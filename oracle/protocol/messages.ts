@@ -2,15 +2,17 @@
  * Checks each quorum message when it is sent, and records acknowledgements when they are received.
  *
  * The checker sees no disks and no memory. It infers the steps that a sender must have taken, and applies them to the
- * abstract system (spec/zab.ts):
+ * specification (spec/zab.ts):
  * - `abstract.observe` applies a step and checks its guards. `abstract.refute` reports a violation.
  * - After a violation, `abstract.isOver()` is true, and both do nothing for the rest of the message. That includes an
  *   *ignored* violation, after which the check continues with the next message (violations.ts).
- * - `histories.pointIn(epoch, zxid)` is the last transaction at or before `zxid` in the history of `epoch`.
+ * - `abstract.pointIn(epoch, zxid)` is the last transaction at or before `zxid` in the history of `epoch`.
  */
 import type { LeaderMessage, LearnerMessage, QuorumMessage } from '../../src/core/message.js'
 import type { Epoch, Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
+import { withoutLast } from '../../spec/history.js'
+import { epochOf } from '../../spec/state.js'
 import type { SentClaim } from '../../simulation/refinement/messages.js'
 import { claimOf } from '../../simulation/refinement/messages.js'
 import type { Content, ProtocolEvent, ReportedState } from './event.js'
@@ -128,7 +130,7 @@ const checkAckEpoch = (context: CheckContext, link: Link, message: AckEpoch, eve
   if (isNewPromise(message)) checkNewPromise(context, link)
   const isReportAccepted = !abstract.isOver() && tryReport(context, learner, message)
   abstract.observe(learner, { kind: 'Promised', epoch, leader: leader.id })
-  const lastZxid = abstract.histories.pointIn(message.lastZxid.epoch, message.lastZxid)
+  const lastZxid = abstract.pointIn(message.lastZxid.epoch, message.lastZxid)
   connection.end = lastZxid
   learner.lastAck = event
   // The precondition would only repeat the violation of the report.
@@ -352,7 +354,7 @@ const trackLearnerLog = (context: CheckContext, link: Link, message: Replication
       // The check of the learner's next report needs to know how its log may have become shorter.
       learner.wasTruncated = message.type === 'TRUNC'
       learner.lastReplacement = { type: message.type, epoch }
-      return moveLogEnd(link, context.abstract.histories.pointIn(epoch, message.zxid))
+      return moveLogEnd(link, context.abstract.pointIn(epoch, message.zxid))
     case 'PROPOSAL':
     case 'INFORM':
     case 'INFORMANDACTIVATE':
@@ -382,7 +384,7 @@ const moveLogEnd = ({ learner, connection }: Link, end: Zxid): void => {
 /** DIFF only appends, so the learner's log must be a prefix of the epoch's history. */
 const checkLogIsPrefix = ({ abstract }: CheckContext, link: Link): void => {
   const end = logEndOf(link)
-  const lastShared = abstract.histories.pointIn(link.epoch, end)
+  const lastShared = abstract.pointIn(link.epoch, end)
   if (Zxids.equals(lastShared, end)) return
   abstract.refute({
     property: 'DIFF',
@@ -396,20 +398,20 @@ const checkLogIsPrefix = ({ abstract }: CheckContext, link: Link): void => {
 
 /** Extends the learner's log with a sent transaction, which must directly follow its end. `type` names the message. */
 const appendToLog = (context: CheckContext, link: Link, type: Message['type'], zxid: Zxid): void => {
-  const { histories, refute } = context.abstract
+  const { state, refute } = context.abstract
   const end = logEndOf(link)
   // A learner ignores a transaction that it already has (BCAST-2).
   if (!Zxids.isAfter(zxid, end)) return
   if (isSynchronizing(link) && isDiscardedBy(context, link.epoch, zxid)) return refute(discardedEntry(link, type, zxid))
-  const previous = histories.before(zxid)
+  const previous = withoutLast(state, zxid)
   if (!Zxids.equals(previous, end)) refute(skippedEntry(link, type, zxid, previous))
   // The end also moves after an ignored gap, so that the gap is reported only once.
   moveLogEnd(link, zxid)
 }
 
 /** Returns whether an earlier leader proposed the transaction, and `epoch` started without it. */
-const isDiscardedBy = ({ abstract: { histories } }: CheckContext, epoch: Epoch, zxid: Zxid): boolean =>
-  zxid.epoch < epoch && histories.has(zxid) && !Zxids.equals(histories.pointIn(epoch, zxid), zxid)
+const isDiscardedBy = ({ abstract }: CheckContext, epoch: Epoch, zxid: Zxid): boolean =>
+  zxid.epoch < epoch && abstract.isProposed(zxid) && !Zxids.equals(abstract.pointIn(epoch, zxid), zxid)
 
 /** Describes a synchronization that includes a transaction which the epoch did not inherit. */
 const discardedEntry = (link: Link, type: Message['type'], zxid: Zxid): ViolationReport => ({
@@ -437,7 +439,7 @@ const skippedEntry = (link: Link, type: Message['type'], zxid: Zxid, missing: Zx
 /** Checks that the leader has sent the whole initial history of its epoch before NEWLEADER. */
 const checkInitialHistoryWasSent = ({ abstract }: CheckContext, link: Link): void => {
   const end = logEndOf(link)
-  const initialEnd = abstract.histories.initialEndOf(link.epoch)
+  const initialEnd = epochOf(abstract.state, link.epoch).initial
   if (!Zxids.isBefore(end, initialEnd)) return
   abstract.refute({
     property: 'NEWLEADER',
@@ -450,7 +452,7 @@ const checkInitialHistoryWasSent = ({ abstract }: CheckContext, link: Link): voi
 }
 
 /**
- * Checks that the abstract state allows the message. spec/messages.ts has one precondition per message type. For
+ * Checks that the specification's state allows the message. spec/messages.ts has one precondition per message type. For
  * example, a COMMIT requires that its transaction is committed.
  */
 const checkPrecondition = (
@@ -465,7 +467,7 @@ const checkPrecondition = (
     ...claim,
     senderEpoch: epoch,
     // A precondition speaks of transactions, and the start of an epoch is not one.
-    ...(zxid !== undefined && { zxid: isEpochStart(zxid) ? abstract.histories.pointIn(epoch, zxid) : zxid }),
+    ...(zxid !== undefined && { zxid: isEpochStart(zxid) ? abstract.pointIn(epoch, zxid) : zxid }),
     // Messages do not show what the leader has delivered. SNAP therefore gets the weaker precondition of DIFF, which
     // allows any point in the leader's history.
     ...(claim.predicate === 'SNAP' && { weakenedTo: 'DIFF' }),

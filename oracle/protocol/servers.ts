@@ -1,4 +1,4 @@
-/** The roles and connections that the checker tracks for each server, in addition to the abstract state. */
+/** The roles and connections that the checker tracks for each server, in addition to the specification's state. */
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Epoch, Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'

@@ -1,6 +1,6 @@
 import Lean.Elab.Command
 /-!
-Prints each final theorem and the axioms that it depends on. `zab prove --lean` reads this output.
+Prints each final theorem and the axioms that it depends on. `zab prove` reads this output.
 
 This file is trusted. It loads the compiled proofs as data instead of importing them, so their notations and macros
 cannot change what it prints.

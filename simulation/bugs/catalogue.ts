@@ -89,6 +89,7 @@ export const faults = {
   'leader commits without a quorum': premises({ 'BCAST-5.quorum': () => true }),
   'leader counts a waiting learner without its ACKEPOCH': patchCore(Core.countsWaitingLearners),
   'leader counts the ACK of NEWLEADER for outstanding proposals': patchCore(Core.countsOutstandingProposals),
+  'leader counts the ACKs of a closed connection': patchCore(Core.countsStaleAcks),
   'leader ignores that a follower is ahead': premises({ 'DISC-5.followerAhead': () => false }),
   'learner promises the same epoch twice': premises({ 'DISC-4.newer': (offered, accepted) => offered >= accepted }),
   'learner promises an older epoch': premises({ 'DISC-4.newer': () => true, 'DISC-2.promisedLater': () => false }),
@@ -107,6 +108,7 @@ export const faults = {
   'sync batch omits the last committed transaction': patchCore(Core.omitsLastCommit, gapsTolerated),
   'learner truncates its log only in memory': patchCore(Core.truncatesMemoryOnly),
   'learner truncates one record too many': patchCore(Core.truncatesTooFar),
+  'learner obeys the TRUNC of a closed connection': patchCore(Core.obeysStaleTrunc),
   'learner does not install a snapshot': patchCore(Core.ignoresSnapshot),
   'learner keeps its old log after a snapshot': patchServer(Server.logKeptAfterSnapshot, gapsTolerated),
   'learner omits a DIFF from its committed window': patchServer(Server.diffOmittedFromWindow, gapsTolerated),
@@ -116,12 +118,14 @@ export const faults = {
   // --- broadcast and delivery
   'zxid counter overflows after one transaction': patchCore(Core.overflowsCounter(1), counterUnchecked),
   'zxid counter overflows after six transactions': patchCore(Core.overflowsCounter(6), counterUnchecked),
+  'leader numbers proposals from its last commit': patchCore(Core.numbersFromLastCommit),
   'leader omits the Proposed effect': patchCore(Core.omitsProposedEffect),
   'server drops all deliveries': patchCore(Core.dropsDeliveries),
   'server drops the last delivery of a step': patchCore(Core.dropsLastDelivery),
   'server skips the first of several deliveries': patchCore(Core.dropsFirstOfSeveralDeliveries),
   'server delivers each entry twice': patchCore(Core.deliversTwice),
   'server delivers entries in reverse order': patchCore(Core.deliversInReverse),
+  'learner delivers before UPTODATE': patchCore(Core.deliversBeforeUptodate),
   'learner delivers uncommitted entries on UPTODATE': patchCore(Core.deliversWholeLog),
 
   // --- recovery

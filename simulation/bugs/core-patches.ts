@@ -3,11 +3,14 @@
  *
  * A *sync batch* is the sequence of messages from DIFF, TRUNC or SNAP to NEWLEADER that synchronizes one learner.
  */
+import { deliverUpTo } from '../../src/core/broadcast.js'
+import type { CoreConfig } from '../../src/core/config.js'
+import type { ServerId } from '../../src/core/configuration.js'
 import type { Effect } from '../../src/core/effect.js'
 import type { Event } from '../../src/core/event.js'
 import * as Histories from '../../src/core/history.js'
 import { isLearning } from '../../src/core/learner/learner.js'
-import type { QuorumMessage } from '../../src/core/message.js'
+import type { MessageOf, QuorumMessage } from '../../src/core/message.js'
 import type { Peer, Step } from '../../src/core/peer.js'
 import { step } from '../../src/core/peer.js'
 import { isQuorum } from '../../src/core/quorum.js'
@@ -204,6 +207,37 @@ export const countsOutstandingProposals = rewriteState((state) =>
   ),
 )
 
+/** The leader still counts the ACKs of a follower's earlier connection, although TRUNC has removed those entries. */
+export const countsStaleAcks = rewriteState(
+  <T>(state: Peer<T>, before: Peer<T> & { readonly acks?: ReadonlyMap<ServerId, Zxid> }) => {
+    const acks = new Map(before.acks)
+    for (const { id, stage } of before.role.kind === 'Leading' ? before.role.learners : [])
+      if (stage.kind === 'Synced') acks.set(id, stage.acked)
+    const withStaleAck = (learner: Learner): Learner => {
+      const { id, stage } = learner
+      if (stage.kind !== 'Synchronizing') return learner
+      return { ...learner, stage: { ...stage, acked: Zxids.max(stage.acked, acks.get(id) ?? Zxids.ZERO) } }
+    }
+    return { ...mapLearners(state, withStaleAck), acks }
+  },
+)
+
+/** The leader numbers each proposal from its last commit, so two proposals that are in flight get the same zxid. */
+export const numbersFromLastCommit: CoreProgram = (config, before, event) => {
+  // Other events need the true value, because the leader ignores an ACK beyond its last proposal.
+  const peer = event.kind === 'Submitted' ? before : withLastProposed(before, Histories.lastZxid(before.history))
+  const after = step(config, peer, event)
+  return { ...after, state: withLastProposed(after.state, Histories.committedZxid(after.state.history)) }
+}
+
+/** Makes an established leader continue after `zxid`, or at the start of its epoch if that is later. */
+const withLastProposed = <T>(peer: Peer<T>, zxid: Zxid): Peer<T> => {
+  const { role } = peer
+  if (role.kind !== 'Leading' || role.phase.kind !== 'Broadcasting') return peer
+  const lastProposed = Zxids.max(zxid, Zxids.newLeaderZxid(role.phase.epoch))
+  return { ...peer, role: { ...role, phase: { ...role.phase, lastProposed } } }
+}
+
 /** ZOOKEEPER-1277. After the counter reaches `lastCounter`, the leader's next zxid is ⟨e + 1, 0⟩. */
 export const overflowsCounter = (lastCounter: number): CoreProgram =>
   rewriteState((state) => {
@@ -247,6 +281,23 @@ export const dropsEarlyInform: CoreProgram = (config, before, event) => {
   return isInform && isEarly ? { state: before, effects: [], clauses: [] } : step(config, before, event)
 }
 
+/**
+ * A learner keeps the TRUNC of a closed connection, and obeys it again in place of the next DIFF. It discards that TRUNC
+ * once it has delivered a later entry, because the core would refuse it.
+ */
+export const obeysStaleTrunc: CoreProgram = <T>(
+  config: CoreConfig,
+  before: Peer<T> & { readonly trunc?: MessageOf<'TRUNC'> | undefined },
+  event: Event<T>,
+) => {
+  const message = event.kind === 'Received' ? event.message : undefined
+  const trunc = message?.type === 'TRUNC' ? message : before.trunc
+  const isPossible = trunc !== undefined && config.rules.premises['SYNC-9.possible'](before.history, trunc.zxid)
+  const isReplaced = isPossible && event.kind === 'Received' && message?.type === 'DIFF'
+  const after = step(config, before, isReplaced ? { ...event, message: trunc } : event)
+  return { ...after, state: { ...after.state, trunc: isReplaced ? undefined : trunc } }
+}
+
 export const ignoresSnapshot = dropEffects(({ kind }) => kind === 'InstallSnapshot')
 
 // --- delivery
@@ -278,6 +329,15 @@ export const deliversWholeLog: CoreProgram = (config, before, event) => {
     return step(config, before, event)
   const phase = { ...before.role.phase, committedZxid: Histories.lastZxid(before.history) }
   return step(config, { ...before, role: { ...before.role, phase } }, event)
+}
+
+/** A learner acts on the COMMITs of its sync batch as soon as it has acknowledged NEWLEADER. */
+export const deliversBeforeUptodate: CoreProgram = (config, before, event) => {
+  const after = step(config, before, event)
+  const { state: learner } = after
+  if (!isLearning(learner) || learner.role.phase.kind !== 'AwaitingUptodate') return after
+  const { state, effects } = deliverUpTo(config, learner, learner.role.phase.committedZxid)
+  return { ...after, state, effects: [...after.effects, ...effects] }
 }
 
 // --- progress

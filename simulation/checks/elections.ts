@@ -1,4 +1,4 @@
-/** Checks leader election, which the abstract system omits. Only a first start needs it for safety (ELEC-12). */
+/** Checks leader election, which the specification omits. Only a first start needs it for safety (ELEC-12). */
 import { isEnabled, isVotingMember, quorumsOf } from '../../src/core/membership.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import * as Incomplete from '../../src/core/election/incomplete.js'

@@ -12,7 +12,7 @@ import * as Sequences from '../../src/core/sequence.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { checkVoteOrder, checkWinningRound } from '../checks/elections.js'
-import type { Observation } from '../refinement/mapping.js'
+import type { Observation } from '../refinement/observation.js'
 import type { Violation } from '../refinement/violation.js'
 import type { Transaction } from './network.js'
 

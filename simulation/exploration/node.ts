@@ -11,7 +11,7 @@ import { initial } from '../../src/core/peer.js'
 import * as Zxids from '../../src/core/zxid.js'
 import type { PendingWrite, Storage, StorageStep } from '../refinement/disk.js'
 import { completeWrite, emptyDisk, issueWrite, lastZxidOn, observeRecovery } from '../refinement/disk.js'
-import type { Observation } from '../refinement/mapping.js'
+import type { Observation } from '../refinement/observation.js'
 import type { Context } from '../refinement/observe.js'
 import { contextOfStep, observeMessage, observeStep } from '../refinement/observe.js'
 import type { Violation } from '../refinement/violation.js'
@@ -123,8 +123,7 @@ class Host {
     if (event.kind === 'Disconnected' && event.side === 'leader') this.isConnected = false
     const before = this.peer
     const { state, effects, clauses } = this.setup.step(this.setup.configOf(before.self), before, event)
-    const sends = effects.filter((effect) => effect.kind === 'Send')
-    const observations = observeStep(before, state, () => sends)
+    const observations = observeStep(before, state)
     this.peer = state
     this.observations.push(...observations)
     // The core cites ELEC-1 whenever it enters LOOKING.
@@ -157,7 +156,6 @@ class Host {
     this.isConnected = false
     // The state machine is lost too. Recovery reloads it from the snapshot on disk.
     this.observations.push({ kind: 'Crashed', zxid: lastZxidOn(disk), applied: Zxids.ZERO }, ...observeRecovery(disk))
-    if (this.peer.role.kind === 'Leading') this.observations.push({ kind: 'SteppedDown' })
     this.start()
   }
 

@@ -1,5 +1,4 @@
 /** Formats the shortest counterexample that exploration finds for a bug. */
-import { messagePredicates } from '../../spec/messages.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { QuorumMessage } from '../../src/core/message.js'
 import * as Zxids from '../../src/core/zxid.js'
@@ -17,9 +16,11 @@ import { REFINEMENT } from './counterexample.js'
 import type { Detectable } from './exploration-targets.js'
 import { describeCheck, headerLines, violationLines } from './report.js'
 
-const MESSAGE_REQUIREMENT = 'A message may be sent only when its precondition holds (spec/messages.ts).'
-
 const SHORTEST = 'The search is breadth first, so no shorter counterexample exists within these bounds.'
+
+/** Only the check of refinement names a guard. The explorer's own checks cite a clause. */
+const requirementOf = (violation: Violation, clauseTitle: (id: string) => string | undefined): string =>
+  describeCheck('guard' in violation ? REFINEMENT : (violation.clauses[0] ?? violation.id), clauseTitle)
 
 /** Returns the report for an exploration result. `clauseTitle` looks up a title in spec/clauses. */
 export const renderExplorationReport = (
@@ -40,10 +41,7 @@ export const renderExplorationReport = (
   return [
     ...headerLines(bug, clauseTitle),
     'Detected by',
-    ...wrapIndented(
-      `${violation.id}: ${violation.id in messagePredicates ? MESSAGE_REQUIREMENT : describeCheck(REFINEMENT, clauseTitle)}`,
-      '  ',
-    ),
+    ...wrapIndented(`${violation.id}: ${requirementOf(violation, clauseTitle)}`, '  '),
     ...violationLines(violation.what),
     '',
     ...wrap(`Trace with ${showBounds(bounds)}${showWindow(bounds)}`),

@@ -47,21 +47,21 @@ const detectable = (within: GivenBounds, check: string, steps: number, fault?: F
 const undetectable = (reason: string): Undetectable => ({ kind: 'Undetectable', reason })
 
 export const explorationTargets: Readonly<Record<CatalogueId, ExplorationTarget>> = {
-  'ZK-335': detectable({ servers: 2, timeouts: 1 }, 'receiveAckEpoch', 18),
+  'ZK-335': detectable({ servers: 2, timeouts: 1 }, 'startEpoch', 18),
   'ZK-1154': undetectable('the bug needs three servers and a change of leader, which is too large to explore'),
-  'ZK-1156': detectable({ servers: 2, transactions: 2, timeouts: 1 }, 'applyTrunc', 32),
+  'ZK-1156': detectable({ servers: 2, transactions: 2, timeouts: 1 }, 'synchronize', 32),
   'ZK-962': detectable({ servers: 3, transactions: 1 }, 'adopt', 29),
-  'ZK-790': detectable({ servers: 2, timeouts: 1 }, 'universe', 14),
+  'ZK-790': detectable({ servers: 2, timeouts: 1 }, 'zxid', 14),
   'ZK-1282': detectable({ servers: 2 }, 'ACK of NEWLEADER', 11),
   'ZK-1291': detectable({ servers: 2 }, 'LEADERINFO', 4),
-  'ZK-1277': detectable({ servers: 1, transactions: 2 }, 'universe', 5, 'zxid counter overflows after one transaction'),
+  'ZK-1277': detectable({ servers: 1, transactions: 2 }, 'propose', 5, 'zxid counter overflows after one transaction'),
   'ZK-1319': detectable({ servers: 2, transactions: 1, restarts: 1 }, 'adopt', 28),
   'ZK-1367': undetectable('only the core is explored, and sessions are handled by the service layer'),
   'ZK-1419': detectable({ servers: 2, transactions: 1, timeouts: 1, restarts: 1, elections: 6 }, 'ELEC-3', 38),
   'ZK-1514': undetectable('the bug needs two real elections among three servers, which is too large to explore'),
   'ZK-2959': detectable({ servers: 2, observers: 1 }, 'startEpoch', 8),
   'ZK-1551': detectable({ servers: 1, transactions: 2, observers: 1 }, 'log', 20),
-  'ZK-2845': detectable({ servers: 2, transactions: 1, timeouts: 1 }, 'connect', 23),
+  'ZK-2845': detectable({ servers: 2, transactions: 1, timeouts: 1 }, 'ACKEPOCH', 23),
   'ZK-3911': detectable({ servers: 2 }, 'ACK of NEWLEADER', 11),
   'ZK-4643': detectable({ servers: 2, transactions: 1, restarts: 1 }, 'adopt', 30),
   'ZK-3104': detectable(
@@ -76,12 +76,18 @@ export const explorationTargets: Readonly<Record<CatalogueId, ExplorationTarget>
   'promise-answered-early': detectable({ servers: 2 }, 'ACKEPOCH', 6),
   'entry-acknowledged-early': detectable({ servers: 1, transactions: 1 }, 'acknowledge', 4),
   'leader-epoch-not-stored': detectable({ servers: 1 }, 'establish', 2),
-  'follower-ahead-ignored': detectable({ servers: 2, timeouts: 1 }, 'receiveAckEpoch', 18),
+  'follower-ahead-ignored': detectable({ servers: 2, timeouts: 1 }, 'startEpoch', 18),
   'commit-without-quorum': detectable({ servers: 2, transactions: 1 }, 'commit', 15),
   'established-without-quorum': detectable({ servers: 2 }, 'establish', 9),
   'discovery-without-quorum': detectable({ servers: 2 }, 'startEpoch', 2),
   'older-epoch-accepted': detectable({ servers: 2, timeouts: 1 }, 'ACKEPOCH', 18),
   'window-ignored': detectable({ servers: 3, transactions: 1, window: 0 }, 'adopt', 29),
+  'epoch-promised-twice': detectable({ servers: 2, timeouts: 1 }, 'ACKEPOCH', 18),
+  'stale-trunc-obeyed': detectable({ servers: 2, transactions: 1, timeouts: 1 }, 'synchronize', 38),
+  'delivered-before-uptodate': detectable({ servers: 2, transactions: 1, timeouts: 1 }, 'deliver', 31),
+  'zxid-reused': detectable({ servers: 1, transactions: 2 }, 'proposals', 5),
+  'stale-ack-counted': detectable({ servers: 2, transactions: 1, timeouts: 1 }, 'commit', 33),
+  'delivery-skipped': detectable({ servers: 1, transactions: 2 }, 'deliveries', 6),
 }
 
 /** Explores the target's bounds with its bug. The search ends early if `shouldContinue` returns false. */

@@ -69,4 +69,48 @@ export const syntheticBugs = {
     kind: 'safety',
     variation: { ...faults['leader sends DIFF to a learner behind its window'], options: { committedWindow: 2 } },
   },
+  'epoch-promised-twice': {
+    title: 'A follower promises the same epoch to two leaders',
+    background:
+      'Synthetic bug: a follower reports a repeated promise as a new one, so two leaders can start the same epoch.',
+    breaks: ['DISC-4', 'DISC-7'],
+    kind: 'safety',
+    variation: { ...faults['learner promises the same epoch twice'], schedule: 'uncommittedTails' },
+  },
+  'stale-trunc-obeyed': {
+    title: 'A follower obeys the TRUNC of a closed connection',
+    background: 'Synthetic bug: a follower reconnects, and then obeys the TRUNC of its previous connection again.',
+    breaks: ['SYNC-4', 'SYNC-9'],
+    kind: 'safety',
+    variation: { ...faults['learner obeys the TRUNC of a closed connection'], schedule: 'cornerCases' },
+  },
+  'delivered-before-uptodate': {
+    title: 'A follower delivers before UPTODATE',
+    background: 'Synthetic bug: a follower delivers the initial history before a quorum has stored it.',
+    breaks: ['SYNC-3', 'SYNC-10'],
+    kind: 'safety',
+    variation: { ...faults['learner delivers before UPTODATE'], options: { voters: 5 } },
+  },
+  'zxid-reused': {
+    title: 'A proposal does not get a later zxid than the previous one',
+    background: 'Synthetic bug: the leader numbers each proposal from its last commit instead of its last proposal.',
+    breaks: ['BCAST-1'],
+    kind: 'safety',
+    variation: faults['leader numbers proposals from its last commit'],
+  },
+  'stale-ack-counted': {
+    title: 'The leader counts the ACKs of a closed connection',
+    background:
+      'Synthetic bug: the leader keeps the ACKs of a follower that reconnects, although TRUNC removes those proposals.',
+    breaks: ['BCAST-3', 'BCAST-5'],
+    kind: 'safety',
+    variation: { ...faults['leader counts the ACKs of a closed connection'], schedule: 'bursts' },
+  },
+  'delivery-skipped': {
+    title: 'A server skips an entry of its log',
+    background: 'Synthetic bug: a server that delivers several entries at once omits the first of them.',
+    breaks: ['BCAST-6'],
+    kind: 'safety',
+    variation: faults['server skips the first of several deliveries'],
+  },
 } as const satisfies Readonly<Record<string, Omit<Bug, 'id'>>>

@@ -16,11 +16,7 @@ import type { QuorumMessage } from '../../src/core/message.js'
 import type { Peer } from '../../src/core/peer.js'
 import type { QuorumSystem } from '../../src/core/quorum.js'
 import type { Zxid } from '../../src/core/zxid.js'
-import type { ServerEffect } from '../../src/server/effect.js'
 import type { Transaction } from '../../src/service/transaction.js'
-
-/** Returns the messages that one step sends, in order. */
-export type Sends<T> = () => readonly { readonly to: ServerId; readonly message: QuorumMessage<T> }[]
 
 export interface CoreHooks<T> {
   /** Called when a process starts from its recovered state. If the disk was damaged, `durable.loss` is set. */
@@ -29,14 +25,7 @@ export interface CoreHooks<T> {
    * Called after a server handles an event, before the effects run. The `what` callback returns a short description of
    * the event. `applied` is the last zxid that the state machine has applied, if the server has a state machine.
    */
-  readonly stepped: (
-    server: ServerId,
-    before: Peer<T>,
-    after: Peer<T>,
-    what: () => string,
-    applied?: Zxid,
-    sends?: Sends<T>,
-  ) => void
+  readonly stepped: (server: ServerId, before: Peer<T>, after: Peer<T>, what: () => string, applied?: Zxid) => void
   /** Called when a server sends a message. */
   readonly sent: (server: ServerId, to: ServerId, message: QuorumMessage<T>) => void
   /** Called when a server issues a disk write. */
@@ -67,26 +56,24 @@ export interface CoreHost {
 /** Creates the hooks of a checker for one run. */
 export type CoreChecker<T> = (host: CoreHost) => CoreHooks<T>
 
-/** Returns a checker of a world that passes the core's events to `checker`, while `isActive` returns true. */
+/** Returns a checker of a world that passes the core's events to `checker`. */
 export const onCore =
-  (checker: CoreChecker<Transaction>, isActive = (): boolean => true): Checker =>
+  (checker: CoreChecker<Transaction>): Checker =>
   (options, report) => {
     const hooks = checker(hostOf(options, report))
-    const active = (): CoreHooks<Transaction> | undefined => (isActive() ? hooks : undefined)
     return {
-      started: (id, { durable }) => active()?.started(id, durable),
-      beforeEffects: ({ id, event, before, after, effects }) => {
-        const sends = () => effects.flatMap(coreMessagesOf)
+      started: (id, { durable }) => hooks.started(id, durable),
+      beforeEffects: ({ id, event, before, after }) => {
         // The state machine lags behind the core while transactions are deferred.
         const applied = after.deferred.length === 0 ? after.database.lastProcessed : undefined
-        active()?.stepped(id, before.peer, after.peer, () => showEvent(event), applied, sends)
+        hooks.stepped(id, before.peer, after.peer, () => showEvent(event), applied)
       },
       beforeEffect: (id, effect) => {
-        if (effect.kind === 'Persist') active()?.written(id, effect.durable)
-        if (effect.kind === 'Send' && isCorePacket(effect.packet)) active()?.sent(id, effect.to, effect.packet)
+        if (effect.kind === 'Persist') hooks.written(id, effect.durable)
+        if (effect.kind === 'Send' && isCorePacket(effect.packet)) hooks.sent(id, effect.to, effect.packet)
       },
-      stored: (id, durable) => active()?.synced(id, durable),
-      stopped: (id) => active()?.crashed(id),
+      stored: (id, durable) => hooks.synced(id, durable),
+      stopped: (id) => hooks.crashed(id),
     }
   }
 
@@ -101,6 +88,3 @@ const hostOf = (options: WorldOptions, report: Report): CoreHost => {
     quorums: quorumsOf(voters, options.groups),
   }
 }
-
-const coreMessagesOf = (effect: ServerEffect) =>
-  effect.kind === 'Send' && isCorePacket(effect.packet) ? [{ to: effect.to, message: effect.packet }] : []

@@ -1,5 +1,5 @@
 /**
- * One server's disk and write queue, and the observations that its writes produce (mapping.ts).
+ * One server's disk and write queue, and the observations that its writes produce (observation.ts).
  *
  * A server's abstract log consists of the entries on its disk, plus the appends at the front of its write queue. An
  * append that is queued behind another kind of write joins the log only after that write completes.
@@ -12,7 +12,7 @@ import type { Durable, DurableState } from '../../src/core/effect.js'
 import * as Sequences from '../../src/core/sequence.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
-import type { Observation } from './mapping.js'
+import type { Observation } from './observation.js'
 import type { Context } from './observe.js'
 
 /** An unsynced write, with the epoch and the leader under which it was issued. */

@@ -11,8 +11,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 
 /** A tree in which every import is allowed. */
 const CLEAN: Readonly<Record<string, string>> = {
-  'src/core/zxid.ts':
-    "import { right } from 'fp-ts/lib/Either.js'\nexport const a = right(1)\nexport type Z = number\n",
+  'src/core/zxid.ts': "import { right } from 'fp-ts/lib/Either.js'\nexport const a = right(1)\n",
   'src/service/tree.ts': "import { a } from '../core/zxid.js'\nexport const b = a\n",
   'src/server/server.ts': "import { b } from '../service/tree.js'\nexport const c = b\n",
   'src/wire/jute.ts': "import { c } from '../server/server.js'\nexport const d = c\n",
@@ -23,7 +22,10 @@ const CLEAN: Readonly<Record<string, string>> = {
   'oracle/verdict.ts': "import { l } from '../simulation/museum.js'\nexport const n = l\n",
   'oracle/runners/probe.ts': "import { f } from '../../src/shell/run.js'\nexport const o = f\n",
   'tools/cli/main.ts': "import { f } from '../../src/shell/run.js'\nexport const g = f\n",
-  'spec/zab.ts': "import type { Z } from '../src/core/zxid.js'\nexport const h: Z = 1\n",
+  'src/core/sequence.ts': 'export {}\n',
+  'src/core/quorum.ts': 'export const q = 1\nexport type Q = number\n',
+  'spec/zab.ts': "import '../src/core/sequence.js'\nimport { a } from '../src/core/zxid.js'\nexport const h = a\n",
+  'spec/voters.ts': "import type { Q } from '../src/core/quorum.js'\nexport const v: Q = 1\n",
   'model/service.ts': "import { b } from '../src/service/tree.js'\nexport const i = b\n",
   'model/consistency/order.ts': 'export const j = 1\n',
   'simulation/world/net.ts': "import { d } from '../../src/wire/jute.js'\nexport const k = d\n",
@@ -31,7 +33,7 @@ const CLEAN: Readonly<Record<string, string>> = {
   'simulation/world/world.ts': "import './net/a.js'\nexport {}\n",
   'simulation/world/net/a.ts': "import '../clock.js'\nexport {}\n",
   'simulation/world/clock.ts': 'export {}\n',
-  'proofs/proof.ts': "import '../spec/zab.js'\nexport {}\n",
+  'proofs/proof.ts': "import '../src/core/zxid.js'\nexport {}\n",
   'simulation/museum.ts': "import '../proofs/proof.js'\nimport { k } from './world/net.js'\nexport const l = k\n",
   'simulation/host/simulated-time.ts': "import 'node:timers'\nexport {}\n",
   'simulation/testing/index.ts': "import '../host/simulated-time.js'\nexport {}\n",
@@ -90,7 +92,13 @@ describe('import rules', () => {
       ['pure-code-without-node', 'src/admin/p30.ts', "import 'node:os'"],
       ['src-imports-src', 'src/shell/p6.ts', "import '../../model/service.js'"],
       ['oracle-below-tools', 'oracle/p22.ts', "import '../tools/cli/main.js'"],
-      ['spec-stands-alone', 'spec/p7.ts', "import { a } from '../src/core/zxid.js'\nexport const x = a"],
+      ['spec-stands-alone', 'spec/p7.ts', "import { q } from '../src/core/quorum.js'\nexport const x = q"],
+      [
+        'spec-stands-alone',
+        'spec/p42.ts',
+        "import type { Q } from '../src/core/quorum.js'\nimport { q } from '../src/core/quorum.js'\nexport const x: Q = q",
+      ],
+      ['spec-below-all', 'spec/p43.ts', "import type { b } from '../src/service/tree.js'\nexport type X = typeof b"],
       ['spec-below-all', 'spec/p8.ts', "import '../model/service.js'"],
       ['model-on-pure-code', 'model/p9.ts', "import '../src/wire/jute.js'"],
       ['model-on-pure-code', 'model/p24.ts', "import '../simulation/world/net.js'"],
@@ -103,6 +111,7 @@ describe('import rules', () => {
       ['pure-code-without-node', 'simulation/exploration/p40.ts', "import 'node:os'"],
       ['world-without-checkers', 'simulation/world/disks/p27.ts', "import '../p27.js'"],
       ['proofs-on-pure-code', 'proofs/p11.ts', "import '../simulation/world/net.js'"],
+      ['proofs-on-pure-code', 'proofs/p44.ts', "import '../spec/zab.js'"],
       ['proofs-on-pure-code', 'proofs/p25.ts', "import '../model/service.js'"],
       ['shell-is-the-edge', 'src/server/p12.ts', "import '../shell/run.js'"],
       ['host-below-the-shell', 'src/shell/host.ts', "import './run.js'"],

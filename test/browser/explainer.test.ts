@@ -363,7 +363,7 @@ describe('the details', () => {
     expect(entries).toContain('2:51')
     await page.click(control('details'))
     await page.evaluate(`document.querySelectorAll('.details details').forEach((each) => { each.open = true })`)
-    await waitFor(page, '.proof h3')
+    await waitFor(page, '.details details[open] > :not(summary)')
     for (const width of [320, 390, 768, 1024, 1440]) {
       await page.show('light', width)
       expect(await readAll(page, '.entry', 'node.checkVisibility() && node.firstChild.data')).toEqual(entries)
@@ -429,7 +429,7 @@ describe.each([...inFullRun(['light', [DESKTOP, PHONE]]), ['dark', [PHONE, ...in
       await check('bug')
       await page.click(control('details'))
       await page.evaluate(`document.querySelectorAll('details').forEach((each) => { each.open = true })`)
-      await waitFor(page, '.proof h3')
+      await waitFor(page, '.details details[open] > :not(summary)')
       await check('details')
       // Confirm that the check can fail, by lowering a heading's contrast.
       await page.evaluate(`document.querySelector('.details h2').style.color = 'var(--rule)'`)

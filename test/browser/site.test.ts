@@ -86,7 +86,7 @@ it('renders diagrams in the light and the dark theme', async () => {
 
 it('links to a line of a source file', async () => {
   await visit('docs/why-zab-is-safe.html')
-  await page.click('main a[href*="invariant.ts.html#L"]')
+  await page.click('main a[href*="Ghost.lean.html#L"]')
   await expectAll('.line:target').toHaveLength(1)
   await expectClean('source')
 })
@@ -109,8 +109,8 @@ it('links to the explainer and back', async () => {
 
 it('links from the safety argument to a counterexample in the explainer', async () => {
   await visit('docs/why-zab-is-safe.html')
-  await page.click('main a[href$="/explain/#scenario=attack-promise-not-promised-before"]')
-  await expectAll('[data-control=scenarios]', 'node.dataset.preset').toContain('attack-promise-not-promised-before')
+  await page.click('main a[href$="/explain/#scenario=bug-epoch-promised-twice"]')
+  await expectAll('[data-control=scenarios]', 'node.dataset.preset').toContain('bug-epoch-promised-twice')
   await expectClean('counterexample')
 })
 

@@ -1,5 +1,5 @@
 /** Runs every command from the installed package, in a directory that has no checkout. */
-import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { Command } from 'commander'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
@@ -114,14 +114,9 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
     await run(0, 'museum', 'ZK-2845')
   },
   prove: async ({ run }) => {
-    expect(await run(2, 'prove', '--lean')).toContain('src/core')
-    const args = ['prove', '--only', sized('flush', 'startEpoch')]
-    // Z3 is an optional peer dependency, because it is larger than the package.
-    expect(await run(2, ...args)).toContain('z3-solver')
-    const peer = installed('../z3-solver')
-    symlinkSync(join(ROOT, 'node_modules/z3-solver'), peer)
-    onTestFinished(() => rmSync(peer))
-    await run(0, ...args)
+    const output = await run(2, 'prove')
+    expect(output).toContain('src/core')
+    expect(output).toContain('explore')
   },
   explain: async ({ directory, run }) => {
     await run(0, 'explain', '--out-dir', 'page')

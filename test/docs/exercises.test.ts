@@ -102,14 +102,9 @@ describe('exercises', () => {
     expect(exercise.expected.filter((word) => !output.includes(word))).toEqual([])
   })
 
-  it('the proof in the guard-removal exercise passes on the unmodified specification', { tags: 'full' }, () => {
-    const [changed] = exercises.filter(({ change }) => change?.file.startsWith('spec/'))
-    if (changed === undefined) expect.fail('no exercise changes the specification')
-    const output = run({ ...changed, change: undefined, command: [...changed.command, '--json'] })
-    expect(JSON.parse(/^\{[^]*^\}/m.exec(output)?.[0] ?? output)).toMatchObject({
-      proved: true,
-      asked: 1,
-      discharged: 1,
-    })
+  it('the exploration in exercise 3 holds on the unmodified core', { tags: 'full' }, () => {
+    const exercise = exercises[2] ?? expect.fail('exercise 3 is missing')
+    const output = run({ ...exercise, change: undefined, command: [...exercise.command, '--json'] })
+    expect(JSON.parse(/^\{.*/m.exec(output)?.[0] ?? output)).toMatchObject({ verdict: 'Held' })
   })
 })

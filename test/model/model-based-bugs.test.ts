@@ -47,6 +47,8 @@ const FOUND_WITH_CHECKERS: readonly CatalogueId[] = [
   'leader-epoch-not-stored',
   'follower-ahead-ignored',
   'established-without-quorum',
+  'zxid-reused',
+  'delivery-skipped',
 ]
 
 /** Injects only the bug. The options and the workload that the museum chooses for it are not used. */

@@ -12,18 +12,14 @@ const known = new Set([...readClauses(), ...invariants].map(({ id }) => id))
 /** Ids that denote an inconclusive check rather than a violation. */
 const VERDICTS = new Set(['UNKNOWN'])
 
-/** Matches the id argument of a report, the label of an invariant conjunct, and any string that looks like an id. */
-const PATTERNS = [
-  /\b(?:report|violated)\(\s*(?:world,\s*)?([^,`]*),/g,
-  /\bfact\([^,]*,\s*('[A-Z]\d[a-z]?):/g,
-  /('(?!ZK-)(?:[A-Z]+-\d+|[HEQK]\d)')/g,
-]
+/** Matches the id argument of a report, and any string that looks like an id. */
+const PATTERNS = [/\b(?:report|violated)\(\s*(?:world,\s*)?([^,`]*),/g, /('(?!ZK-)(?:[A-Z]+-\d+|[HEQK]\d)')/g]
 
-/** Returns the ids in a source text. A suffixed id such as `K3a` counts as `K3`. */
+/** Returns the ids in a source text. */
 const idsIn = (text: string): readonly string[] =>
-  PATTERNS.flatMap((pattern) => Array.from(text.matchAll(pattern), ([, argument = '']) => argument))
-    .flatMap((argument) => Array.from(argument.matchAll(/'([A-Z][\w-]*)/g), ([, id = '']) => id))
-    .map((id) => id.replace(/^([A-Z]\d)[a-z]$/, '$1'))
+  PATTERNS.flatMap((pattern) => Array.from(text.matchAll(pattern), ([, argument = '']) => argument)).flatMap(
+    (argument) => Array.from(argument.matchAll(/'([A-Z][\w-]*)/g), ([, id = '']) => id),
+  )
 
 const unknownIn = (sources: readonly SourceText[]): readonly string[] =>
   sources.flatMap(({ file, text }) =>
@@ -39,11 +35,10 @@ describe('ids that checkers print', () => {
     const text = [
       "report('H1', `a`)\nreport(\n  'H9',\n  `b`)",
       "report(world, isOld ? 'LIVELOCK' : 'DEADLOCK', `c`)",
-      "fact('name', 'K3a: why', formula)\nfact('name', 'K8b: why', formula)",
       "adopted(context, server, epoch, 'RECV-99')",
     ].join('\n')
     expect(new Set(unknownIn([{ file: 'x.ts', text }]))).toEqual(
-      new Set(['x.ts: H9', 'x.ts: DEADLOCK', 'x.ts: K8', 'x.ts: RECV-99']),
+      new Set(['x.ts: H9', 'x.ts: DEADLOCK', 'x.ts: RECV-99']),
     )
   })
 })

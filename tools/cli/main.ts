@@ -15,7 +15,7 @@ const FIRST_STEPS = [
   ['cli 127.0.0.1:2181 ls /', 'List znodes'],
   ['fuzz --budget 60s', 'Search for bugs'],
   ['explain', 'Learn the protocol'],
-  ['prove', 'Run the safety proof'],
+  ['prove', 'Check the proof with Lean'],
 ] as const
 
 /** The commands can be long, and wrapped lines would not run. So the descriptions are shell comments. */

@@ -53,7 +53,7 @@ const [RED, GREEN, YELLOW] = [31, 32, 33]
 /** The ANSI color of each verdict. */
 const VERDICT_COLORS: ReadonlyMap<string, number> = new Map([
   ...['held', 'proved', 'consistent', 'caught', 'serving'].map((word) => [word, GREEN] as const),
-  ...['violated', 'violation', 'NOT proved', 'refuted', 'NOT caught'].map((word) => [word, RED] as const),
+  ...['violated', 'violation', 'NOT proved', 'NOT caught'].map((word) => [word, RED] as const),
   ...['unknown', 'inconclusive', 'incomplete', 'interrupted', 'no response'].map((word) => [word, YELLOW] as const),
 ])
 

@@ -64,7 +64,7 @@ export class Network {
   autoSync = true
   /** The entries delivered by any server, in order and without duplicates. */
   private readonly ledger: Entry<Transaction>[] = []
-  /** The hooks of the refinement checker, which verifies that each step of the core is a step of the protocol. */
+  /** The hooks of the refinement checker, which verifies that each step of the core is a step of the specification. */
   hooks: CoreHooks<Transaction> | undefined
   /** The step function. Tests replace it to inject bugs. */
   step: typeof step<Transaction> = step
@@ -272,8 +272,7 @@ export class Network {
     const node = this.node(id)
     if (!node.isUp) return
     const { state, effects } = this.step(node.config, node.peer, event)
-    const sends = () => effects.filter((effect) => effect.kind === 'Send')
-    this.hooks?.stepped(id, node.peer, state, () => showEvent(event), undefined, sends)
+    this.hooks?.stepped(id, node.peer, state, () => showEvent(event))
     node.peer = state
     for (const effect of effects) this.execute(id, node, effect)
     if (state.service.kind === 'Leader' && lacksConfiguration(node.config, state))

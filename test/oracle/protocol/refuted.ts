@@ -30,6 +30,7 @@ export const refuted: readonly (readonly [CatalogueId, ...Evidence[]])[] = [
   ['discovery-without-quorum', 'live'],
   ['older-epoch-accepted', 'wire', 'live'],
   ['window-ignored', 'wire', 'disks', 'live'],
+  ['epoch-promised-twice', 'wire', 'live'],
 ]
 
 /**

@@ -10,16 +10,14 @@ import { mentioning } from '../../support/messages.js'
 
 type SentMessage = readonly [from: number, to: number, message: QuorumMessage<Content>]
 
+const eventsOf = (script: readonly (SentMessage | EventDetail)[]): readonly ProtocolEvent[] =>
+  script.map((each, position) => ({
+    place: { source: 'script', unit: 'line', position },
+    detail: 'kind' in each ? each : { kind: 'Sent', from: each[0], to: each[1], message: each[2] },
+  }))
+
 const check = (script: readonly (SentMessage | EventDetail)[], ...except: readonly string[]) =>
-  checkProtocol(
-    { voters: [1, 2, 3], observers: [], except },
-    script.map(
-      (each, position): ProtocolEvent => ({
-        place: { source: 'script', unit: 'line', position },
-        detail: 'kind' in each ? each : { kind: 'Sent', from: each[0], to: each[1], message: each[2] },
-      }),
-    ),
-  )
+  checkProtocol({ voters: [1, 2, 3], observers: [], except }, eventsOf(script))
 
 /** Returns the messages of a joining learner, from FOLLOWERINFO to DIFF. */
 const joins = (
@@ -158,6 +156,20 @@ it('rejects an epoch that starts without a quorum of new promises', () => {
   expect(check(joins(1, 2, 1).with(2, repeated))).toMatchObject({ kind: 'Violation', property: 'startEpoch' })
 })
 
+it('takes LEADERINFO as the promise of its sender, whose disk it cannot see', () => {
+  const script = [...joins(1, 2, 1).slice(0, 3), ...joins(3, 2, 1), ...joins(1, 2, 1).slice(3), ...starts(1, 2, 1)]
+  expect(check(script).kind).toBe('Consistent')
+})
+
+it('accepts a follower that catches up from before the origin', () => {
+  const origin = zxid(5, 7)
+  const missing = [zxid(5, 6), origin].map(
+    (at): SentMessage => [2, 1, { type: 'PROPOSAL', entry: { zxid: at, transaction: 'a' } }],
+  )
+  const events = eventsOf([...joins(1, 2, 6, origin, zxid(5, 5)), ...missing, ...starts(1, 2, 6)])
+  expect(checkProtocol({ voters: [1, 2, 3], observers: [], origin }, events).kind).toBe('Consistent')
+})
+
 it('rejects an ACK of the initial history after the ACK of NEWLEADER, as Apache ZooKeeper 3.8.0 sends it', () => {
   const late: readonly SentMessage[] = [
     ...synchronizing.slice(0, -1),
@@ -174,7 +186,7 @@ it('rejects an ACK of the initial history after the ACK of NEWLEADER, as Apache 
 it('rejects an ACK of a transaction that the leader never proposed', () => {
   expect(check([...acknowledged, [1, 2, { type: 'ACK', zxid: zxid(0, 8) }]])).toMatchObject({
     kind: 'Violation',
-    property: 'universe',
+    property: 'zxid',
   })
 })
 
@@ -267,7 +279,10 @@ describe('a change of the voters 1, 2 and 3, of which server 2 leads', () => {
   })
 
   it('rejects a second change while the first is pending', () => {
-    expect(check([...pending([1, 2]), ...reconfigures(zxid(1, 3), [2])])).toMatchObject({ property: 'RECFG-1' })
+    expect(check([...pending([1, 2]), ...reconfigures(zxid(1, 3), [2])])).toMatchObject({
+      property: 'propose',
+      clauses: ['RECFG-1'],
+    })
   })
 
   it('accepts a leader that Apache ZooKeeper appoints without an election', () => {

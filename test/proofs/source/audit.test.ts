@@ -12,7 +12,7 @@ import { projectAfter } from './edits.js'
 
 beforeAll(addLeanToPath)
 
-// `zab prove --lean` also replays the proofs, which is too slow for the gate.
+// `zab prove` also replays the proofs, which is too slow for the gate.
 it('proves the theorems from the standard axioms', async () => {
   const build = await buildWithLake(projectAfter([]), { jobs: 2, targets: ['Audit'] })
   const { theorems, problems } = verdictOf([...THEOREMS.keys()], build, () => expect.unreachable(build.output))

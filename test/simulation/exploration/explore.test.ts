@@ -38,26 +38,26 @@ describe('the correct core', () => {
   })
 
   it.each<readonly [GivenBounds, number]>([
-    [{ servers: 1, transactions: 2, timeouts: 1, restarts: 1 }, 734],
-    [{ servers: 2, transactions: 1, timeouts: 1 }, 10_097],
-    [{ servers: 3, transactions: 1 }, 7909],
-    [{ servers: 1, observers: 1, transactions: 1, restarts: 1, window: 0 }, 3301],
-    [{ servers: 2, transactions: 1, timeouts: 1, elections: 4 }, 2087],
-    [{ servers: 2, transactions: 1, restarts: 1, elections: 4 }, 2928],
+    [{ servers: 1, transactions: 2, timeouts: 1, restarts: 1 }, 551],
+    [{ servers: 2, transactions: 1, timeouts: 1 }, 8149],
+    [{ servers: 3, transactions: 1 }, 4477],
+    [{ servers: 1, observers: 1, transactions: 1, restarts: 1, window: 0 }, 3226],
+    [{ servers: 2, transactions: 1, timeouts: 1, elections: 4 }, 2149],
+    [{ servers: 2, transactions: 1, restarts: 1, elections: 4 }, 2710],
     ...inFullRun(
-      [{ servers: 2, transactions: 1, restarts: 1 }, 12_281],
-      [{ servers: 3, transactions: 1, window: 0 }, 7885],
-      [{ servers: 1, observers: 1, transactions: 2, restarts: 1, window: 0 }, 21_768],
-      [{ servers: 2, transactions: 2, timeouts: 1 }, 97_721],
-      [{ servers: 2, transactions: 2, restarts: 1 }, 135_461],
-      [{ servers: 2, transactions: 2, timeouts: 1, elections: 4 }, 11_137],
-      [{ servers: 2, transactions: 2, restarts: 1, elections: 4 }, 19_566],
+      [{ servers: 2, transactions: 1, restarts: 1 }, 8296],
+      [{ servers: 3, transactions: 1, window: 0 }, 4453],
+      [{ servers: 1, observers: 1, transactions: 2, restarts: 1, window: 0 }, 12_160],
+      [{ servers: 2, transactions: 2, timeouts: 1 }, 47_177],
+      [{ servers: 2, transactions: 2, restarts: 1 }, 44_598],
+      [{ servers: 2, transactions: 2, timeouts: 1, elections: 4 }, 8868],
+      [{ servers: 2, transactions: 2, restarts: 1, elections: 4 }, 12_006],
     ),
-  ])('follows the protocol within %o, in %i states', (given, states) => {
+  ])('follows the specification within %o, in %i states', (given, states) => {
     expect(explore(boundsOf(given), noFault)).toMatchObject({ verdict: 'Held', states })
   })
 
-  it('still follows the protocol if unanimous elections wait for a better vote, which is harmless', () => {
+  it('still follows the specification if unanimous elections wait for a better vote, which is harmless', () => {
     const waiting: Fault = { rules: withPremises({ 'ELEC-5.unanimous': () => false }) }
     expect(explore(boundsOf({ servers: 2, transactions: 1, elections: 2 }), waiting).verdict).toBe('Held')
   })

@@ -45,6 +45,11 @@ const foundByWorld: Readonly<Record<Exclude<CatalogueId, (typeof needsRefinement
   'commit-without-quorum': { by: ['Q2'], within: 20 },
   'established-without-quorum': { by: ['Q1'], within: 20 },
   'window-ignored': { by: ['RECV-3', 'H3', 'H4', 'LIVE-1'], within: 150 },
+  'stale-trunc-obeyed': { by: ['RECV-3', 'COMMITTED-DURABLE'], within: 60 },
+  'delivered-before-uptodate': { by: ['Q2'], within: 60 },
+  'zxid-reused': { by: ['H1'], within: 20 },
+  'stale-ack-counted': { by: ['Q2'], within: 150 },
+  'delivery-skipped': { by: ['SM-3', 'SM-5'], within: 20 },
 }
 
 /** The number of schedules that the unmodified core must pass per bug. */

@@ -40,8 +40,8 @@ describe('exploration', () => {
     else expect(report).toBe(readFileSync(file, 'utf8'))
   })
 
-  it('covers 24 of the 30 bugs and has one report for each of them', () => {
-    expect([detectable.length, ids.length]).toEqual([24, 30])
+  it('covers 30 of the 36 bugs and has one report for each of them', () => {
+    expect([detectable.length, ids.length]).toEqual([30, 36])
     expect(readdirSync(golden).sort()).toEqual(detectable.map(([id]) => `${id}.txt`).sort())
   })
 })

@@ -1,4 +1,4 @@
-// Tests the order of the observations in a step that both synchronizes a learner and establishes the leader.
+// Tests the check of a step that both synchronizes a learner and establishes the leader.
 import { describe, expect, it } from 'vitest'
 import * as Sequences from '../../../src/core/sequence.js'
 import { ensembleOf, Network } from '../../core/support/network.js'

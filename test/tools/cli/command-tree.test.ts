@@ -73,7 +73,6 @@ describe("the maintainers' options", () => {
   it('are the only hidden options', () => {
     expect(Object.fromEntries(commands.map((command) => [command.name(), hiddenIn(command)]))).toEqual({
       museum: ['--record', '--seed', '--root'],
-      prove: ['--record', '--root'],
     })
   })
 

@@ -1,12 +1,10 @@
 /** The panel that lists violations. */
 import type { Bug } from '../../../simulation/museum/bug.js'
-import { properties } from '../../../spec/properties.js'
 import type { Finding } from '../run/finding.js'
 import { ClauseText } from './step.js'
 
 const HEADINGS: Readonly<Record<Finding['kind'], string>> = {
   step: 'The specification does not allow this step',
-  axiom: 'An assumption of the proof does not hold',
   property: 'A guarantee is violated',
 }
 
@@ -29,7 +27,6 @@ export const Findings = ({ findings, bug, nextPosition, go }: Properties) => (
             <p>
               <b>{clause}</b>: {summaryOf(clause, what)}
             </p>
-            <ClientImpact property={clause} />
           </div>
         ))}
         {bug === undefined ? null : (
@@ -52,12 +49,6 @@ export const Findings = ({ findings, bug, nextPosition, go }: Properties) => (
     )}
   </>
 )
-
-/** Renders an explanation of how applications are affected when a delivery property is violated. */
-const ClientImpact = ({ property }: { readonly property: string }) => {
-  const impact = properties.find(({ name }) => name === property)?.otherwise
-  return impact === undefined ? null : <p>An application could see {impact}.</p>
-}
 
 /** Returns the first line of a violation. The other lines contain debugging details. */
 const summaryOf = (clause: string, what: string): string =>

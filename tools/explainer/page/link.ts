@@ -58,8 +58,8 @@ const openToken = async (token: string, isLive: boolean): Promise<Either<string,
       chain((scenario) => play(scenario, checkDeadline)),
       map((run) => {
         if (!isLive) run.finish()
-        const player = { ...playerOf({ kind: 'Run', run }), isLive }
-        return seek(player, nextViolation(player.timeline, 0) ?? 0)
+        const player = { ...playerOf(run), isLive }
+        return seek(player, nextViolation(run, 0) ?? 0)
       }),
     )
   } catch (error) {
@@ -71,12 +71,10 @@ const openToken = async (token: string, isLive: boolean): Promise<Either<string,
 }
 
 /** Returns the URL fragment that restores the current run and step. */
-export const linkTo = async ({ timeline, preset, position, isLive }: Player): Promise<string> => {
+export const linkTo = async ({ run, preset, position, isLive }: Player): Promise<string> => {
   const at = `&at=${position}`
-  const run = timeline.kind === 'Run' ? timeline.run : undefined
-  const last = run?.frames.at(-1)
+  const last = run.frames.at(-1)
   // An unmodified recording is linked by its id or by its original token.
-  if (run === undefined || last === undefined || (preset !== undefined && !isLive))
-    return `#scenario=${preset?.id ?? ''}${at}`
+  if (last === undefined || (preset !== undefined && !isLive)) return `#scenario=${preset?.id ?? ''}${at}`
   return `#run=${await packInBrowser(isLive ? scenarioUpTo(run, last) : run.scenario)}${at}${isLive ? '&live' : ''}`
 }

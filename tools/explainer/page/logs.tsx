@@ -14,8 +14,6 @@ interface Properties {
 /** Renders one row per server, with its role, epochs and log. */
 export const Logs = ({ moment, active }: Properties) => {
   const { servers, logs, atMs } = moment.view
-  // Attacks have no elections.
-  const hasRounds = servers.some(({ round }) => round !== '')
   const hidden = logs.hidden + logs.columns.length - shownZxids(logs).length
   return (
     <section class="logs" aria-label="Servers and their logs">
@@ -23,11 +21,9 @@ export const Logs = ({ moment, active }: Properties) => {
         <thead>
           <tr>
             <th scope="col">server</th>
-            {hasRounds ? (
-              <th scope="col" class="epoch" title="The last election round in which the server took part">
-                round
-              </th>
-            ) : null}
+            <th scope="col" class="epoch" title="The last election round in which the server took part">
+              round
+            </th>
             <th scope="col" class="epoch" title="acceptedEpoch on disk: the highest epoch that the server has promised">
               promised
             </th>
@@ -47,7 +43,7 @@ export const Logs = ({ moment, active }: Properties) => {
                   <span class="visually-hidden">, {showTimeout(server.timeout, atMs)}</span>
                 )}
               </th>
-              {hasRounds ? <td class="epoch">{server.round}</td> : null}
+              <td class="epoch">{server.round}</td>
               <td class="epoch">{server.promised}</td>
               <td class="epoch">{server.adopted}</td>
               <td>

@@ -15,8 +15,8 @@ interface Properties {
   readonly messages: readonly MessageView[]
   readonly cuts: readonly Cut[]
   readonly active: ReadonlySet<number>
-  /** The key of the selected message and the id of the selected server. A fixed run has neither. */
-  readonly chosen: { readonly message: string | undefined; readonly server: number | undefined }
+  /** The key of the selected message and the id of the selected server. */
+  readonly chosen: { readonly message: string | undefined; readonly server: number }
   readonly onMessage: (message: MessageView) => void
   readonly onServer: (server: number) => void
   readonly act: (...commands: readonly Command[]) => void
@@ -27,11 +27,7 @@ export const Network = ({ atMs, servers, messages, cuts, active, chosen, onMessa
   const points = new Map(servers.map(({ id }, index) => [id, pointOf(index, servers.length)]))
   const at = (id: number): Point => points.get(id) ?? { x: 0, y: 0 }
   return (
-    <svg
-      class={chosen.server === undefined ? 'network fixed' : 'network'}
-      viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
-      aria-hidden="true"
-    >
+    <svg class="network" viewBox={`0 0 ${WIDTH} ${HEIGHT}`} aria-hidden="true">
       {servers.flatMap(({ id }) =>
         servers
           .filter((other) => other.id > id)

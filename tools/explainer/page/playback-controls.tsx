@@ -104,7 +104,7 @@ export const Speed = ({ speed, setSpeed }: { readonly speed: number; readonly se
 const TimeLine = ({ player, update, back, forward }: Properties) => {
   const { position, start, isPlaying } = player
   // A live run is simulated one position ahead. Without that position, the slider rests at its end.
-  const last = Math.max(position, lastOf(player.timeline) - (player.isLive ? 1 : 0))
+  const last = Math.max(position, lastOf(player.run) - (player.isLive ? 1 : 0))
   const chapters = chaptersOf(player)
   const { placeOf, positionAt } = scaleOf(chapters, start, last)
   const go = (to: number): void => update((now) => seek(now, to))

@@ -21,8 +21,7 @@ interface Properties {
   /** The fraction of the way to the next moment. */
   readonly progress: number
   readonly overlap: Overlap | undefined
-  /** Undefined if the run accepts no faults. */
-  readonly act: Act | undefined
+  readonly act: Act
   readonly onMenu: (isOpen: boolean) => void
 }
 
@@ -54,7 +53,7 @@ export const Stage = ({ moment, next, progress, overlap, act, onMenu }: Properti
   )
 }
 
-/** Renders a button on top of each server, or only a description if the run accepts no faults. */
+/** Renders a button on top of each server. */
 const ServerButtons = ({ view, act, onMenu }: Pick<Properties, 'act' | 'onMenu'> & { readonly view: View }) => {
   const { height, serverAt, serverRadius } = layoutOf(view)
   const percent = (value: number, whole: number): string => `${(100 * value) / whole}%`
@@ -62,7 +61,6 @@ const ServerButtons = ({ view, act, onMenu }: Pick<Properties, 'act' | 'onMenu'>
     <>
       {view.servers.map((server) => {
         const description = describeServer(server, view)
-        if (act === undefined) return <p class="visually-hidden">{description}</p>
         const { x, y } = serverAt(server.id)
         const style = {
           left: percent(x - serverRadius, STAGE_WIDTH),

@@ -4,7 +4,7 @@ import { clauses, ruleOf, textOfPremise } from './clauses.js'
 import { Collapsible } from './collapsible.js'
 import { InlineMarkdown } from './inline-markdown.js'
 
-/** Renders the step's outcome, the clauses and premises that applied, and the matching abstract actions. */
+/** Renders the step's outcome, the clauses and premises that applied, and the actions of the specification. */
 export const Step = ({ view }: { readonly view: View }) => (
   <section class="step" aria-labelledby="step-title">
     <h2 id="step-title">{view.title}</h2>
@@ -16,16 +16,16 @@ export const Step = ({ view }: { readonly view: View }) => (
         class="abstract"
         summary={
           <>
-            Actions of the abstract system: <b>{[...new Set(view.abstract.map(({ action }) => action))].join(', ')}</b>
+            Actions of the specification: <b>{[...new Set(view.abstract.map(({ action }) => action))].join(', ')}</b>
           </>
         }
       >
         {() => (
           <ul>
-            {view.abstract.map(({ action, what, changes }, index) => (
+            {view.abstract.map(({ action, what, state }, index) => (
               <li key={index}>
                 <b>{action}</b>: {what}
-                {changes.length === 0 ? null : <code>{changes.join('\n')}</code>}
+                <code>{state}</code>
               </li>
             ))}
           </ul>

@@ -6,7 +6,6 @@ export interface Finding extends Violation {
   /**
    * - `property`: a check of disks, deliveries or client histories failed.
    * - `step`: the specification does not allow the step.
-   * - `axiom`: an assumption of the proof does not hold.
    */
-  readonly kind: 'property' | 'step' | 'axiom'
+  readonly kind: 'property' | 'step'
 }

@@ -15,7 +15,6 @@ export interface Ledger {
   readonly record: (handled: HandledEvent) => void
   /** Returns the entry that a leader proposed for the request with this `requestKey`. */
   readonly proposalOf: (request: string) => Entry<Transaction> | undefined
-  readonly proposalCount: () => number
   /** Returns a predicate for the entries that are committed now. Later commits do not change it. */
   readonly committedSoFar: () => Frame['isCommitted']
   /** Returns how often a leader has been established. */
@@ -30,14 +29,12 @@ export const makeLedger = (): Ledger => {
   /** The highest zxid of a proposal that deletes the path. */
   const deletions = new Map<string, Zxid>()
   const commits = makeCommits()
-  let proposalCount = 0
   let leader: { readonly epoch: Epoch; readonly state: Server } | undefined
   let leaderCount = 0
 
   /** Records an entry that an established leader has appended. */
   const addProposal = (entry: Entry<Transaction>): void => {
     const { sessionId, cxid, record } = entry.transaction
-    proposalCount += 1
     proposals.set(requestKey(sessionId, cxid), entry)
     for (const path of deletedPathsOf(record))
       deletions.set(path, Zxids.max(entry.zxid, deletions.get(path) ?? Zxids.ZERO))
@@ -58,7 +55,6 @@ export const makeLedger = (): Ledger => {
       leader = { epoch: service.epoch, state }
     },
     proposalOf: (request) => proposals.get(request),
-    proposalCount: () => proposalCount,
     committedSoFar: commits.soFar,
     leaderCount: () => leaderCount,
     isMissing: (entry) => leader !== undefined && !hasEntry(leader.state, entry, deletions),

@@ -17,7 +17,7 @@ import type { Frame, ServerFrame } from './frame.js'
  * - `delivered`: applied to the data tree.
  * - `snapshot`: applied and evicted from the in-memory log.
  */
-export type EntryStage = 'received' | 'written' | 'durable' | 'delivered' | 'snapshot'
+type EntryStage = 'received' | 'written' | 'durable' | 'delivered' | 'snapshot'
 
 export interface Cell {
   readonly zxid: string

@@ -25,7 +25,7 @@ export const LESSONS = [
 ]
 
 /** Matches the front page, and the guides to the code that a learner reads. */
-const GUIDE = /^(?:(?:src\/core|spec|spec\/protocol|model|proofs)\/)?README\.md$/
+const GUIDE = /^(?:(?:src\/core|spec|model|proofs)\/)?README\.md$/
 
 /**
  * Returns whether the site keeps a link from `page` to `file`. It hosts the examples, the deployment files and the

@@ -17,7 +17,7 @@ these that fits the outcome:
 4. It unfolds a function of the core.
 
 So the order of the `if`s, the names of the constants and the division into functions do not matter. An error names the
-functions on the path, innermost first. `zab prove --lean` reads that line.
+functions on the path, innermost first. `zab prove` reads that line.
 -/
 
 namespace Ensemble

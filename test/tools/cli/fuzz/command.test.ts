@@ -65,19 +65,18 @@ describe('zab fuzz', () => {
     ])
   })
 
-  it('reports how many schedules it has checked against each specification', async () => {
+  it('reports how many schedules it has checked against the specification', async () => {
     const checkedRuns = async (faults: string): Promise<unknown> =>
       JSON.parse((await run([...WORLD, '--cases', '3', '--seed', '1', '--faults', faults, '--json'])).stdout)
         .checkedRuns
-    expect(await checkedRuns('crash')).toEqual({ protocol: 3, partlyAbstract: 0, unexplained: 0 })
-    // A run leaves the protocol only if it changes the voters.
-    expect(await checkedRuns('reconfigure')).toEqual({ protocol: 1, partlyAbstract: 2, unexplained: 0 })
+    for (const faults of ['crash', 'reconfigure'])
+      expect(await checkedRuns(faults)).toEqual({ complete: 3, unexplained: 0 })
   })
 
-  it('injects only the selected faults, and counts the actions of the protocol', async () => {
+  it('injects only the selected faults, and counts the actions of the specification', async () => {
     const crashes = async (faults: string): Promise<number> => {
       const { stdout } = await run([...WORLD, '--cases', '3', '--faults', faults, '--json'])
-      return Number(JSON.parse(stdout).reached.probes['protocol action: crash'])
+      return Number(JSON.parse(stdout).reached.probes['action: crash'])
     }
     expect(await crashes('process')).toBeGreaterThan(await crashes('none'))
   })

@@ -94,7 +94,7 @@ const descriptions: Readonly<Record<CatalogueId, Description>> = {
   'ZK-2845': [
     'elections',
     'A server understates its history in an election',
-    'A server votes with its last applied write, although its log has a later one. A server without that write wins.',
+    'A server reports its last applied write, although its log has a later one. A server without that write wins.',
   ],
   'ZK-3911': [
     'disks',
@@ -174,13 +174,50 @@ const descriptions: Readonly<Record<CatalogueId, Description>> = {
   ],
   'older-epoch-accepted': [
     'elections',
-    'A follower accepts any epoch as new',
-    'A follower promises every epoch that a leader offers, even one that is not higher than its last promise.',
+    'A follower returns to an older epoch',
+    'A follower promises a new epoch, and then helps the old leader to commit a write. ' +
+      'The new epoch has started without that write.',
   ],
   'window-ignored': [
     'catchUp',
     'A leader sends too little to a lagging follower',
     'The leader keeps only its latest writes in memory. It sends just those to a follower that needs a snapshot.',
+  ],
+  'epoch-promised-twice': [
+    'elections',
+    'A follower promises one epoch to two leaders',
+    'Two candidates choose the same epoch, and both count the promise of one follower. ' +
+      'One leader commits a write, and the other has it truncated.',
+  ],
+  'stale-trunc-obeyed': [
+    'catchUp',
+    'A follower obeys a stale TRUNC',
+    'A follower reconnects, and obeys the TRUNC of its previous connection again. ' +
+      'It removes a write that it has since helped to commit.',
+  ],
+  'delivered-before-uptodate': [
+    'catchUp',
+    'A follower trusts a COMMIT before UPTODATE',
+    'A follower applies a write from a leader that is never established. ' +
+      'The next leader lacks that write. The follower cannot undo it, so it cannot rejoin.',
+  ],
+  'zxid-reused': [
+    'broadcast',
+    'A leader gives two writes the same zxid',
+    'The leader numbers each write from its last commit. ' +
+      'The followers ignore the second write as a duplicate, but their ACKs commit both.',
+  ],
+  'stale-ack-counted': [
+    'broadcast',
+    'A leader counts a stale ACK',
+    'A follower acknowledges a write, reconnects and truncates it. ' +
+      'The leader still counts the old ACK, and commits a write that only its own disk has.',
+  ],
+  'delivery-skipped': [
+    'broadcast',
+    'A follower skips a write',
+    'A follower logs two writes, but applies only the second. ' +
+      'Its log is correct, and its clients still miss a node.',
   ],
 }
 

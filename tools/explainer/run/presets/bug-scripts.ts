@@ -22,6 +22,7 @@ import {
   powerOff,
   read,
   repair,
+  reset,
   restart,
   stallDisk,
   wait,
@@ -252,13 +253,14 @@ export const bugScripts: Readonly<Record<CatalogueId, BugScript>> = {
   'established-without-quorum': establishedTooEarly(flush(1)),
   'discovery-without-quorum': epochWithoutPromises,
   'older-epoch-accepted': {
-    script: [...write('/a'), ...reboot(1), election],
-    loss: {
-      kind: 'none',
-      risk:
-        'The follower promised an epoch that was not new, so it could also help a replaced leader ' +
-        'to commit writes that are then lost.',
-    },
+    script: [
+      // Server 2 starts epoch 2 with the promise of server 1, while server 3 still leads epoch 1.
+      { kind: 'stallTimers', server: 3, ms: 2000 },
+      ...[isolate(3), ...reboot(1), ...reboot(2), stallDisk(1), election, ...flush(1), crash(2), powerOff(1)],
+      ...[repair(1), heal, restart(1), election, ...write('/a')],
+      ...[crash(3), ...reboot(1), restart(2), election],
+    ],
+    loss: ONE_WRITE,
   },
   'window-ignored': {
     options: { committedWindow: 2 },
@@ -266,6 +268,56 @@ export const bugScripts: Readonly<Record<CatalogueId, BugScript>> = {
       ...[crash(1), ...write('/a'), ...reboot(3), election, ...write('/b'), ...write('/c')],
       ...[restart(1), election, ...read(1, '/a')],
     ],
+    loss: missingOn(1),
+  },
+  'epoch-promised-twice': {
+    script: [
+      // Server 2 chooses epoch 2, and waits for its disk. Server 3 starts the same epoch with the promise of server 1.
+      ...[stallDisk(2), crash(3), election, isolate(2), ...reboot(1), stallDisk(1), restart(3), election, ...flush(1)],
+      // Server 1 promises epoch 2 to server 2 as well, and they commit /a.
+      ...[powerOff(1), repair(1), heal, isolate(3), repair(2), ...flush(2), restart(1), election],
+      ...[...connect(0, 2), ...write('/a'), crash(2), ...reboot(1), heal, election],
+    ],
+    loss: ONE_WRITE,
+  },
+  'stale-trunc-obeyed': {
+    script: [
+      // Server 2 reconnects while /a is in flight. It receives TRUNC, and logs /a again.
+      ...[stallDisk(1), stallDisk(3), ...write('/a'), reset(2, 3), wait(100)],
+      // Server 2 misses the COMMIT, and reconnects once more.
+      ...[isolate(2), repair(3), ...flush(3), reset(2, 3), heal, wait(100)],
+      ...[crash(3), powerOff(1), repair(1), restart(1), election],
+    ],
+    loss: ONE_WRITE,
+  },
+  'delivered-before-uptodate': {
+    options: { voters: 5 },
+    setup: boot(5),
+    script: [
+      // Only server 5 logs /a. It starts epoch 2, but only server 1 stores that history.
+      ...[isolate(5), ...write('/a'), ...[1, 2, 3, 4, 5].map(crash), heal, stallDisk(2)],
+      ...[...[1, 2, 5].map(restart), election, ...flush(2), crash(5), powerOff(2), repair(2), wait(20)],
+      // Servers 2, 3 and 4 establish epoch 3 without /a. After one more crash, their quorum needs server 1.
+      ...[isolate(1), ...[2, 3, 4].map(restart), election, ...connect(0, 4)],
+      ...[crash(2), heal, wait(300), create(0, '/b'), wait(2200), restart(2)],
+    ],
+    loss: { kind: 'outage', seconds: 2 },
+  },
+  'zxid-reused': {
+    script: [create(0, '/a'), ...write('/b'), ...read(1, '/b')],
+    loss: { kind: 'missing', path: '/b', server: 1 },
+  },
+  'stale-ack-counted': {
+    script: [
+      // Server 1 acknowledges /a and reconnects. It stores the truncation and the epoch, but not /a again.
+      ...[stallDisk(2), stallDisk(3), ...write('/a'), stallDisk(1), reset(1, 3), wait(100)],
+      ...[...flush(1), ...flush(1), ...flush(1), ...flush(3)],
+      ...[crash(3), ...[1, 2].flatMap((server) => [powerOff(server), repair(server), restart(server)]), election],
+    ],
+    loss: ONE_WRITE,
+  },
+  'delivery-skipped': {
+    script: [isolate(1), ...write('/a'), ...write('/b'), reset(1, 3), heal, election, ...read(1, '/a')],
     loss: missingOn(1),
   },
 }

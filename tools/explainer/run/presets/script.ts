@@ -13,6 +13,9 @@ export const restart = (server: ServerId): Command => ({ kind: 'restart', server
 export const isolate = (server: ServerId): Command => ({ kind: 'isolate', server })
 export const heal: Command = { kind: 'heal' }
 
+/** Closes the connections between two servers, and drops the messages in flight. */
+export const reset = (first: ServerId, second: ServerId): Command => ({ kind: 'reset', first, second })
+
 /** Ends a pause or a disk stall. */
 export const repair = (server: ServerId): Command => ({ kind: 'repair', server })
 
@@ -64,9 +67,7 @@ export const boot = (server: ServerId): Script => [election, ...connect(0, serve
 /** Crashes one of three servers, drops the messages that it has in flight, and heals the network. */
 export const crashUnheard = (server: ServerId): Script => [
   crash(server),
-  ...[1, 2, 3]
-    .filter((other) => other !== server)
-    .map((other): Command => ({ kind: 'reset', first: other, second: server })),
+  ...[1, 2, 3].filter((other) => other !== server).map((other) => reset(other, server)),
   heal,
   wait(20),
 ]

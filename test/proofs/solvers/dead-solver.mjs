@@ -1,2 +1,0 @@
-/** A fake solver process that exits during startup. */
-process.exit(3)
