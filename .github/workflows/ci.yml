@@ -35,6 +35,13 @@ jobs:
         with:
           init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # The gate reuses Lake's last build. The full run starts from nothing.
+      - if: github.event_name == 'push' || github.event_name == 'pull_request'
+        uses: actions/cache@v4
+        with:
+          path: ~/.cache/zab/lean
+          key: lean-${{ hashFiles('proofs/source/**', 'src/core/**') }}
+          restore-keys: lean-
       - if: github.event_name == 'push' || github.event_name == 'pull_request'
         run: .ci/run
         timeout-minutes: 40

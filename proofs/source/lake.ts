@@ -25,26 +25,31 @@ export interface BuildOptions {
   readonly onProgress?: (text: string) => void
 }
 
-/**
- * Runs `lake build` on a temporary copy of the files, so that no earlier result is reused. A module can switch off the
- * kernel with an option, so `leanchecker` then replays the whole proof in the kernel. Rejects if lake is missing.
- */
+/** Builds a temporary copy of the files, so that no earlier result is reused. Rejects if lake is missing. */
 export const buildWithLake = async (files: Files, options: BuildOptions): Promise<Build> => {
   const directory = mkdtempSync(path.join(tmpdir(), 'zab-lean-'))
   try {
-    for (const [file, text] of files) {
-      makeParents(path.join(directory, file))
-      writeFileSync(path.join(directory, file), text)
-    }
-    const onLine = reportModules(files, options)
-    const build = await runLake(directory, ['build', '--no-ansi', ...(options.targets ?? [])], options, onLine)
-    if (!build.isSuccess || options.targets !== undefined) return build
-    options.onProgress?.('replaying the proof in the kernel')
-    const replay = await runLake(directory, ['env', 'leanchecker', ...librariesOf(files)], options)
-    return { isSuccess: replay.isSuccess, output: `${build.output}\n${replay.output}` }
+    return await buildIn(directory, files, options)
   } finally {
     rmSync(directory, { recursive: true, force: true })
   }
+}
+
+/**
+ * Writes the files to the directory, and runs `lake build` there. A module can switch off the kernel with an option, so
+ * `leanchecker` then replays the whole proof in the kernel.
+ */
+export const buildIn = async (directory: string, files: Files, options: BuildOptions): Promise<Build> => {
+  for (const [file, text] of files) {
+    makeParents(path.join(directory, file))
+    writeFileSync(path.join(directory, file), text)
+  }
+  const onLine = reportModules(files, options)
+  const build = await runLake(directory, ['build', '--no-ansi', ...(options.targets ?? [])], options, onLine)
+  if (!build.isSuccess || options.targets !== undefined) return build
+  options.onProgress?.('replaying the proof in the kernel')
+  const replay = await runLake(directory, ['env', 'leanchecker', ...librariesOf(files)], options)
+  return { isSuccess: replay.isSuccess, output: `${build.output}\n${replay.output}` }
 }
 
 /** Returns the top-level folders, such as `Source`. Each holds the modules of one library. */
