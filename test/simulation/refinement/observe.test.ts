@@ -1,6 +1,9 @@
-// Tests the check of a step that both synchronizes a learner and establishes the leader.
+// Tests the check of a sole voter, which passes several phases in one step.
 import { describe, expect, it } from 'vitest'
+import { runSchedule } from '../../../simulation/checks/schedule.js'
+import { refinement } from '../../../simulation/refinement/refinement.js'
 import * as Sequences from '../../../src/core/sequence.js'
+import { MAX_COUNTER } from '../../../src/core/zxid.js'
 import { ensembleOf, Network } from '../../core/support/network.js'
 
 const [LEADER, OBSERVER] = [1, 2]
@@ -25,5 +28,24 @@ describe('a leader that is a quorum by itself', () => {
     network.settle()
     expect(leader.sent).toContainEqual(expect.objectContaining({ message: { type: 'SNAP', zxid: base } }))
     expect(network.deliveredBy(OBSERVER)).toEqual(['a', 'b'])
+  })
+
+  it('may propose its last zxid in the step that begins its next epoch', () => {
+    const nearlyExhausted = { epochsUsed: 7, countersUsed: MAX_COUNTER - 4 }
+    const options = {
+      ...nearlyExhausted,
+      voters: 1,
+      observers: 1,
+      clients: 5,
+      seed: 1257910663,
+      checkers: [refinement()],
+    }
+    const { violation } = runSchedule(options, [
+      { kind: 'advance', ms: 1000 },
+      { kind: 'crash', server: LEADER },
+      { kind: 'restart', server: LEADER },
+      { kind: 'advance', ms: 3000 },
+    ])
+    expect(violation).toBeUndefined()
   })
 })
