@@ -285,6 +285,13 @@ describe('a change of the voters 1, 2 and 3, of which server 2 leads', () => {
     })
   })
 
+  it('accepts a second change that the leader logged after a commit, although it sent neither', () => {
+    const second = zxid(1, 3)
+    const restarted: EventDetail = { kind: 'Started', server: 2, found: { lastZxid: second } }
+    const synchronizes = [...joins(1, 2, 2, second, change), ...reconfigures(second, [1, 2, 4]).slice(0, 1)]
+    expect(check([...pending([1, 2]), ...acks([1], change), restarted, ...synchronizes]).kind).toBe('Consistent')
+  })
+
   it('accepts a leader that Apache ZooKeeper appoints without an election', () => {
     const handOver = [
       ...[...pending([3, 4, 5]), ...acks([1, 3, 4], change), ...broadcast({ type: 'COMMIT', zxid: write })],
