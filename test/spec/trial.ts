@@ -18,7 +18,8 @@ const actions: { readonly [Name in ActionName]: (state: State, ...rest: Argument
 
 /**
  * - `agreement`: two commits or deliveries conflict.
- * - `lost commit`: an epoch has started without a commit of an earlier epoch, so its first proposal would conflict.
+ * - `lost commit`: an epoch has started without a commit of an earlier epoch. That is the first step toward a conflict,
+ *   and a walk reaches it much sooner.
  * - `two leaders`: a second server has a quorum for the same epoch. No real server could detect that.
  * - `cycle`: an epoch has inherited its own or a later proposal, so the proposals no longer form a tree.
  */

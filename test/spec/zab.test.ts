@@ -151,7 +151,9 @@ describe('the guards', () => {
   })
 
   it.each(Object.entries(SCRIPTED))('a script does harm without "%s"', (guard, script) => {
-    expect(script(established(guard)).harm).toBeOneOf(['lost commit', 'two leaders'])
+    expect(script(established(guard)).harm).toBe(
+      guard === 'promise: not promised before' ? 'two leaders' : 'lost commit',
+    )
     expect(script(established())).toMatchObject({ harm: undefined, refusals: expect.arrayContaining([guard]) })
   })
 
