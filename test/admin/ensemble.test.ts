@@ -28,6 +28,7 @@ const looking = as(
     received: new Map(),
     outOfElection: new Map(),
     resendAfterMs: 1,
+    lookingMs: 0,
     finalizing: false,
     waiting: new Map(),
   },

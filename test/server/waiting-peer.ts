@@ -33,6 +33,7 @@ export const looking = (received: readonly number[], outOfElection: readonly num
   received: new Map(received.map((id) => [id, recorded])),
   outOfElection: new Map(outOfElection.map((id) => [id, recorded])),
   resendAfterMs: 200,
+  lookingMs: 0,
   finalizing: false,
   waiting: new Map(),
 })

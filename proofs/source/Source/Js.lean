@@ -14,7 +14,6 @@ This file is trusted, together with proofs/source/translator. The translation as
 6. Comparators are consistent orders.
 7. The places in translator/reviewed.ts are harmless. The translator refuses these constructs elsewhere:
    * A few fractions are unknown integers. They affect only when a server times out.
-   * `Infinity` is an unknown integer. It is only compared with a finite duration.
    * Type guards are truthful. `isFromIncarnation` may reject a value of its type, so it is only passed to `filter`.
 -/
 
@@ -45,9 +44,8 @@ namespace Js
 
 /-! ## Operators -/
 
--- Proofs can assume nothing about these three. Their bodies serve only the differential test.
+-- Proofs can assume nothing about these two. Their bodies serve only the differential test.
 opaque fraction (a b : Int) : Int := a / b
-opaque infinity : Int := 2 ^ 64
 opaque sameObject (a b : V) : Bool := a == b
 
 /-- `a === b` -/

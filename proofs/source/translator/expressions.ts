@@ -5,7 +5,6 @@ import { arrowFunction } from './functions.js'
 import { call, construct, LIBRARY, sortInOrd } from './library.js'
 import { binary, unary } from './operators.js'
 import { refuse, within } from './refusal.js'
-import { requireReviewed } from './reviewed.js'
 import type { Scope, Value } from './scope.js'
 import { apply, at, condition, list, reference, requireRecord } from './scope.js'
 import type { Sort, Term } from './terms.js'
@@ -72,7 +71,7 @@ const template = (scope: Scope, { head, templateSpans }: ts.TemplateExpression):
 
 const name = (scope: Scope, node: ts.Identifier | ts.PropertyAccessExpression): Term => {
   const libraryName = libraryNameAt(scope.program, node)
-  if (libraryName === 'Infinity') requireReviewed(node, 'Infinity', 'Use undefined or an integer.')
+  if (libraryName === 'Infinity') refuse('Infinity', 'Use undefined or an integer.')
   return LIBRARY.get(libraryName) ?? reference(scope, declarationAt(scope.program, node))
 }
 

@@ -15,7 +15,6 @@ const COMPARATOR = arrow([V, V], INT)
 /** Constants and functions, keyed by `libraryNameAt`. */
 export const LIBRARY: ReadonlyMap<string, Term> = new Map([
   ['undefined', UNDEFINED],
-  ['Infinity', term('Js.infinity', INT)],
   ['Math.min', term('Min.min', arrow([INT, INT], INT))],
   ['Math.max', term('Max.max', arrow([INT, INT], INT))],
   ['NumberConstructor.MIN_SAFE_INTEGER', term(`(${Number.MIN_SAFE_INTEGER} : Int)`, INT)],

@@ -12,8 +12,6 @@ const REVIEWED: ReadonlyMap<string, string> = new Map([
   // These fractions only decide when an attempt times out.
   ['watchVoter', 'timing.tickTimeMs / 2'],
   ['onPolled', 'config.timing.tickTimeMs / 2'],
-  // This duration is only compared with finite ones, so a large integer behaves in the same way.
-  ['onResend', 'Infinity'],
   // These type guards accept only values of their type.
   ['isLeading', "peer.role.kind === 'Leading'"],
   ['isLearning', "peer.role.kind === 'Following' || peer.role.kind === 'Observing'"],

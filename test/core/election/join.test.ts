@@ -16,7 +16,7 @@ it.each<[string, () => Server, string]>([
   ['waits before its first resend', () => new Server(1), 'Looking'],
   [
     'joins if its resend interval cannot grow',
-    () => new Server(1, { timing: { maxNotificationIntervalMs: 200 } }),
+    () => new Server(1, { timing: { maxNotificationIntervalMs: 200 } }).fires('election.resend'),
     'Following',
   ],
   ['prefers an election that has a quorum', () => waiting().receivesVote(2, vote(2)), 'Looking'],

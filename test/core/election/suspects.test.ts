@@ -92,12 +92,12 @@ describe('ELEC-15: a suspect', () => {
   const reportLeader = (server: Server): Server =>
     server.receivesVote(2, BEST, 1, 'FOLLOWING').receivesVote(3, BEST, 1, 'LEADING')
 
-  it('is no longer suspected once the resend interval reaches its maximum', () => {
+  it('stays suspected for its whole time, even if the resend interval reaches its maximum earlier', () => {
     const server = new Server(1, {
       step: (config, peer, event) =>
         step({ ...config, timing: { ...config.timing, maxNotificationIntervalMs: 400 } }, peer, event),
     })
-    expect(waitForNewRound(electBest(server).fires('phase.limit'))).toBe(200)
+    expect(waitForNewRound(electBest(server).fires('phase.limit'))).toBe(600)
     expect(electBest(server).role).toBe('Following')
   })
 

@@ -170,7 +170,7 @@ describe('the translator', { tags: 'gate' }, () => {
   })
 
   it('recognizes a library name by its declaration', () => {
-    expect(resultOf('shadowed')).not.toContain('Js.infinity')
+    expect(resultOf('shadowed')).toContain('fun (Infinity : Int)')
   })
 
   it('translates a spread of undefined to an object', () => {
