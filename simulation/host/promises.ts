@@ -23,7 +23,7 @@ export const serversThatMustServe = (ensemble: Ensemble): readonly Server[] => {
   return hasQuorum ? ensemble.members().filter(({ isEnabled }) => isEnabled) : []
 }
 
-/** Returns the time that recovery may take: a pause of the election's backoff, and several attempts to synchronize. */
+/** Returns the time that recovery may take: the backoff of TCP, and several attempts to synchronize. */
 export const recoveryLimitMs = ({ schedule }: Ensemble): number => {
   const zooCfg = zooCfgOf(schedule)
   return 120_000 + 3 * Number(zooCfg['tickTime']) * Number(zooCfg['initLimit'])

@@ -38,7 +38,7 @@ export interface Timing {
   readonly finalizeWaitMs: number
   /** The initial interval for resending notifications. It doubles after each resend (ELEC-11). */
   readonly minNotificationIntervalMs: number
-  /** The upper bound of the resend interval. */
+  /** The upper bound of the resend interval, and so of the wait after a lost notification. */
   readonly maxNotificationIntervalMs: number
   /** The delay between attempts to connect to the leader's quorum port. */
   readonly reconnectDelayMs: number
@@ -65,7 +65,7 @@ export const defaultTiming: Timing = {
   minAckTimeoutMs: 5000,
   finalizeWaitMs: 200,
   minNotificationIntervalMs: 200,
-  maxNotificationIntervalMs: 60_000,
+  maxNotificationIntervalMs: 3000,
   reconnectDelayMs: 100,
 }
 

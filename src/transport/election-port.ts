@@ -317,8 +317,8 @@ export class ElectionPort {
   }
 
   /**
-   * A member that has moved can request a link before DNS has its new address. The next vote may be a minute away
-   * (ELEC-11), so this server keeps dialling for a limited time.
+   * A member that has moved can request a link before DNS has its new address. Apache ZooKeeper may not ask again for
+   * a minute (ELEC-11), so this server keeps dialling for a limited time.
    */
   private redialIfRequested(peer: Peer): void {
     const { addressWaitMs, intervalMs } = this.options.limits

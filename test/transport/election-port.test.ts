@@ -116,6 +116,17 @@ describe('election links', () => {
     expect(dialled).toEqual(['a', 'b', 'a'])
   })
 
+  it('are dialled again after a failure, although the member has requested the link only once', {
+    tags: 'gate',
+  }, async () => {
+    const dial: Transport['dial'] = ({ host, port }, ready) =>
+      plaintext.dial({ host: '127.0.0.1', port: host === 'stale' ? 0 : port }, ready)
+    const one = await start(1)
+    const two = await start(2, { hosts: ['stale', 'current'], transport: { ...plaintext, dial } })
+    one.links.send(2, frame('vote of 1'))
+    expect(await two.received.next()).toBe('1: vote of 1')
+  })
+
   it('are also opened when the server with the smaller id sends first', async () => {
     const one = await start(1)
     const two = await start(2)

@@ -25,7 +25,7 @@ export const checkVoting = (context: Context, step: ObservedStep): void => {
   checkResponse(context, step)
   checkDecision(context, step)
   if (role.kind !== 'Looking') return
-  checkBackoff(context, step, role)
+  checkBackoff(context, step)
   if (hasChangedRole(step)) checkFirstVote(context, step, role)
   else checkVoteInLaterRound(context, step, role)
   checkVoteIsSent(context, step, role)
@@ -44,12 +44,9 @@ const timeoutSet = ({ effects }: ObservedStep, name: TimerName): number | undefi
 }
 
 /** Checks that the interval for resending a vote starts at the minimum and doubles up to the maximum (ELEC-11). */
-const checkBackoff = ({ report }: Context, step: ObservedStep, { proposal }: Looking): void => {
+const checkBackoff = ({ report }: Context, step: ObservedStep): void => {
   const { own } = step
-  // A server that abstains starts again at the minimum when it receives a new vote (ELEC-10.2).
-  const asksAgain =
-    isAbstention(proposal) && step.event.kind === 'Notified' && timeoutSet(step, 'election.resend') !== undefined
-  if (hasChangedRole(step) || asksAgain) own.resendMs = worldTiming.minNotificationIntervalMs
+  if (hasChangedRole(step)) own.resendMs = worldTiming.minNotificationIntervalMs
   else if (isResend(step)) own.resendMs = Math.min(2 * own.resendMs, worldTiming.maxNotificationIntervalMs)
   else return
   const afterMs = timeoutSet(step, 'election.resend') ?? Infinity

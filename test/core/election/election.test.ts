@@ -55,22 +55,6 @@ describe('ELEC-3, ELEC-4: notifications from LOOKING servers', () => {
     expect(receivedBy(server)).toEqual([3, 2])
   })
 
-  it('does not answer a lower-ranked vote while the next resend is imminent', () => {
-    const server = new Server(3, { voters: [1, 2, 3, 4, 5] }).fires('election.resend').fires('election.resend')
-    expect(server.set()).toEqual(['election.resend 800'])
-    expect(server.receivesVote(2, vote(2)).notified()).toEqual([])
-  })
-
-  it('after resends have backed off, answers a lower-ranked vote once with its own vote', () => {
-    const server = new Server(3, { voters: [1, 2, 3, 4, 5] })
-    for (let count = 1; count <= 3; count += 1) server.fires('election.resend')
-    server.receivesVote(2, vote(2))
-    expect(server.notified().map(({ to, notification }) => [to, notification.vote.leader])).toEqual([[2, 3]])
-    expect(server.receivesVote(2, vote(2)).notified()).toEqual([])
-    // Server 2 now agrees.
-    expect(server.receivesVote(2, vote(3)).notified()).toEqual([])
-  })
-
   it('on joining a later round, a server discards old votes and compares the received vote with its own initial vote', () => {
     const server = new Server(2, { voters: [1, 2, 3, 4, 5] }).receivesVote(5, vote(5)).receivesVote(1, vote(1), 7)
     expect(server.peer.round).toBe(7n)
@@ -300,8 +284,8 @@ describe('ELEC-9: non-voters', () => {
 describe('ELEC-11: resending notifications', () => {
   it('doubles the resend interval up to the maximum', () => {
     const server = new Server(1)
-    const intervals = Array.from({ length: 11 }, () => Number(server.fires('election.resend').set()[0]?.split(' ')[1]))
-    expect(intervals).toEqual([400, 800, 1600, 3200, 6400, 12_800, 25_600, 51_200, 60_000, 60_000, 60_000])
+    const intervals = Array.from({ length: 5 }, () => Number(server.fires('election.resend').set()[0]?.split(' ')[1]))
+    expect(intervals).toEqual([400, 800, 1600, 3000, 3000])
     expect(server.notified().map(({ to }) => to)).toEqual([2, 3])
   })
 })

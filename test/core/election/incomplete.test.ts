@@ -73,18 +73,6 @@ describe('ELEC-10.1: abstentions', () => {
 })
 
 describe('ELEC-10.2: while a server abstains', () => {
-  const candidate = vote(2, '1:1', 1)
-
-  it.each<[string, Vote, number, readonly number[]]>([
-    ['a new vote restarts', vote(3, '1:2', 1), 1, [200]],
-    ['a new round restarts', candidate, 2, [200]],
-    ['a repeated vote does not restart', candidate, 1, []],
-    ['an abstention does not restart', asEmpty(2), 1, []],
-  ])('%s its backoff', (_, next, round, timeouts) => {
-    const { effects } = informed(empty, [candidate]).fires('election.resend').receivesVote(2, next, round)
-    expect(effects.flatMap((each) => (each.kind === 'SetTimer' ? each.afterMs : []))).toEqual(timeouts)
-  })
-
   it('an echo of its abstention changes nothing', () => {
     const server = new Server(1, { disk: empty }).receivesVote(2, asEmpty(1), 4)
     expect([server.effects, server.clauses]).toEqual([[], ['ELEC-10']])

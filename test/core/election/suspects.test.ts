@@ -116,7 +116,7 @@ describe('ELEC-15: a suspect', () => {
 
   it('is passed over for up to initLimit while it is LOOKING and a voter still follows it', () => {
     const server = reportLeader(afterTimeout())
-    expect(waitForNewRound(server.receivesVote(3, BEST, server.peer.round))).toBe(25_400)
+    expect(waitForNewRound(server.receivesVote(3, BEST, server.peer.round))).toBe(21_000)
   })
 
   it('is not passed over for longer because of a voter that follows another server or is LOOKING', () => {
@@ -128,7 +128,7 @@ describe('ELEC-15: a suspect', () => {
       server.receivesVote(3, BEST, round).receivesVote(4, vote(1), round)
       return waitForNewRound(server.receivesVote(2, vote(leader, '9:9'), round, state))
     }
-    expect([waitWith(3, 'FOLLOWING'), waitWith(4, 'FOLLOWING'), waitWith(3, 'LOOKING')]).toEqual([25_400, 600, 600])
+    expect([waitWith(3, 'FOLLOWING'), waitWith(4, 'FOLLOWING'), waitWith(3, 'LOOKING')]).toEqual([21_000, 600, 600])
   })
 
   it('is passed over for 3 s if it is unreachable and a voter still follows it', () => {

@@ -39,6 +39,18 @@ it('keeps an old link if the larger id cannot dial back', () =>
     expect(await zab.modesOf(1, 2)).toEqual(['follower', 'leader'])
   }))
 
+it.each([20, 80, 600])('serves within 10 s after a cut of %i s between all servers', (seconds) =>
+  simulate({}, async (zab) => {
+    const { network } = zab.ensemble
+    await zab.serve(1, 2, 3)
+    network.slowdown = () => Infinity
+    await zab.loop.sleep(1000 * seconds)
+    network.slowdown = () => 1
+    await zab.loop.sleep(10_000)
+    expect((await zab.modesOf(1, 2, 3)).toSorted()).toEqual(['follower', 'follower', 'leader'])
+  }),
+)
+
 const electionSocketsOf = (zab: Scenario, id: number) =>
   [...nodeOf(zab, id).sockets].filter(({ port }) => port === PORTS.election)
 

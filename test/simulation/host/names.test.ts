@@ -69,7 +69,6 @@ it.each([
     stale.set('10.0.1.1', node.ip)
     node.ip = '10.0.1.1'
     zab.start(moved)
-    // The server's next vote is then about 20 s away (ELEC-11).
     await zab.loop.sleep(30_000)
     stale.clear()
     const resolvedAtMs = zab.loop.nowMs

@@ -233,7 +233,7 @@ theorem countVote_lost {role sender notification} (looking : Looking env p h c) 
   have base := looking.base
   have ⟨old, abstains, waits⟩ := looking.abstains loss lost
   unfold ElectionElection.countVote
-  extract_lets _ _ vote round isLater kept sent votes informed inRound before current offered best proposal _ received
+  extract_lets _ _ round isLater kept sent votes informed inRound before current offered best proposal _ received
   have add {votes} (all : env.AdmitsAll h.disk votes) : env.AdmitsAll h.disk (Js.newMap (votes ++ [.array sent])) :=
     all.add admits
   have keeps : env.AdmitsAll h.disk kept := by unfold kept; split; nofun; exact old
