@@ -24,6 +24,7 @@ export type ReconfigurationRefusal =
   | 'InProgress'
   | 'NoOverlap'
   | 'NotSynchronized'
+  | 'VoterMissing'
   | 'NoQuorum'
 
 /** Returns the leader if it can propose the configuration now, or the reason why it cannot (RECFG-1, RECFG-2). */
@@ -44,10 +45,17 @@ export const canReconfigure = <T>(
   if (!premises['RECFG-1.overlap'](lastSeen.quorums, quorums)) return left('NoOverlap')
   // RECFG-1.3
   const added = votersOf(quorums).filter((id) => !isVotingMember(peer, id))
-  const isSynced = (id: ServerId): boolean => learnerOf(peer.role, id)?.stage.kind === 'Synced'
-  if (!premises['RECFG-2.synchronized'](added, isSynced)) return left('NotSynchronized')
+  if (!premises['RECFG-2.synchronized'](added, isSynchronized(peer))) return left('NotSynchronized')
+  if (added.length > 0 && !premises['RECFG-2.present'](votersOf(lastSeen.quorums), isSynchronized(peer)))
+    return left('VoterMissing')
   return premises['RECFG-2.quorum'](quorums, isReady(peer)) ? right(peer) : left('NoQuorum')
 }
+
+/** Returns a predicate for the leader and its synchronized learners. */
+export const isSynchronized =
+  ({ self, role }: Leader<unknown>) =>
+  (server: ServerId): boolean =>
+    server === self || learnerOf(role, server)?.stage.kind === 'Synced'
 
 /** Returns a predicate for the leader and its synchronized followers, except those that are about to observe. */
 const isReady =

@@ -6,9 +6,12 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { Configuration, Member } from '../core/configuration.js'
 import { isReplicated } from '../core/configuration.js'
 import type { DurableState } from '../core/effect.js'
+import { isLeading } from '../core/leader/learners.js'
+import { quorumsOf } from '../core/membership.js'
 import type { Entry, LeaderMessage, MessageOf } from '../core/message.js'
 import * as Core from '../core/peer.js'
 import { areSame, isVoter, votersOf } from '../core/quorum.js'
+import { isSynchronized } from '../core/reconfiguration.js'
 import * as Sequences from '../core/sequence.js'
 import * as Zxids from '../core/zxid.js'
 import type { Zxid } from '../core/zxid.js'
@@ -26,6 +29,7 @@ import type { ServerConfig } from './config.js'
 import type { Notified } from './event.js'
 import type { Packet } from './packet.js'
 import type { Server, Turn } from './state.js'
+import { serversOf } from './waiting.js'
 
 const isEnabled = ({ core }: ServerConfig): boolean => core.reconfiguration === 'Enabled'
 
@@ -169,11 +173,20 @@ const refusalOf = (
   const leader = Core.canReconfigure(config.core, peer, proposed)
   if (E.isRight(leader)) return undefined
   if (leader.left === 'NoOverlap') return { error: errorCode.BADARGUMENTS, reason: describeSteps(committed, proposed) }
+  if (leader.left === 'VoterMissing') return { error: errorCode.NEWCONFIGNOQUORUM, reason: describeMissingVoters(peer) }
   const reason =
     leader.left === 'NotSynchronized'
       ? 'the new voter is not synchronized. Remedy: start it, and wait until it serves'
       : 'too few of the new voters follow this leader, and observers do not count. Remedy: see docs/reconfiguration.md#if-a-request-fails'
   return { error: errorCode.NEWCONFIGNOQUORUM, reason }
+}
+
+const describeMissingVoters = (peer: Server['peer']): string => {
+  const missing = votersOf(quorumsOf(peer)).filter((id) => isLeading(peer) && !isSynchronized(peer)(id))
+  return (
+    `not all voters are synchronized (missing ${serversOf(missing)}), and one that misses an addition can block a later ` +
+    'election. Remedy: wait until all voters serve, or remove a dead voter first'
+  )
 }
 
 /** Lists the single changes that lead to the proposed voters. Additions come first, so that a voter always remains. */

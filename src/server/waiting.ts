@@ -126,7 +126,8 @@ const showResponses = ({ present, missing }: Responses, noun: string): string =>
   return `${present.length} of ${present.length + missing.length} ${noun} (${names.join('; ')})`
 }
 
-const serversOf = (ids: readonly ServerId[]): string =>
+/** Formats ids as `server 2` or `servers 1, 3`. */
+export const serversOf = (ids: readonly ServerId[]): string =>
   `${ids.length === 1 ? 'server' : 'servers'} ${ids.toSorted((one, other) => one - other).join(', ')}`
 
 /** An election that cannot end, because too many voters abstain (ELEC-10). */

@@ -24,8 +24,8 @@ import {
   z,
 } from './support/server.js'
 
-/** Returns leader 3 of the voters 1, 2 and 3. Follower 2 and the non-members 4 and 5 are synchronized. */
-const withJoiners = (): Server => joins(joins(foundingLeader(), 4), 5)
+/** Returns leader 3 of the voters 1, 2 and 3. Both followers and the non-members 4 and 5 are synchronized. */
+const withJoiners = (): Server => [1, 4, 5].reduce((leader, id) => joins(leader, id), foundingLeader())
 const FOUR = configuration([1, 2, 3, 4])
 const REFUSED = [{ kind: 'Refused', transaction: 'a' }]
 
@@ -36,6 +36,12 @@ const refusal = (leader: Server, wanted: Configuration): string | undefined => {
 
 const acknowledge = (leader: Server, zxid: string, ...ids: readonly number[]): Server =>
   ids.reduce((each, id) => each.receives(id, 'learner', ack(zxid)), leader.syncs())
+
+/** Returns leader 3 after it has removed both other voters. Server 2 still follows it. */
+const soleVoter = (): Server =>
+  acknowledge(foundingLeader().reconfigures(configuration([2, 3])), '1:2', 2)
+    .reconfigures(configuration([3]))
+    .syncs()
 
 describe('RECFG-9: a leader whose history has no configuration', () => {
   it.each(['0:0', '1:0'])('proposes only its own voters if their version is %s', (version) => {
@@ -55,7 +61,7 @@ describe('RECFG-9: a leader whose history has no configuration', () => {
 describe('RECFG-1, RECFG-2: a leader', () => {
   it('logs a change with its zxid as the version', () => {
     const leader = withJoiners().reconfigures(FOUR)
-    expect(leader.sent()).toEqual(['2: PROPOSAL 1:2', '4: PROPOSAL 1:2', '5: PROPOSAL 1:2'])
+    expect(leader.sent()).toEqual([2, 1, 4, 5].map((id) => `${id}: PROPOSAL 1:2`))
     expect(leader.effects[0]).toMatchObject({ entry: { zxid: z('1:2'), configuration: { version: z('1:2') } } })
     expect(leader.configurations()).toBe('C 1:1 S 1:2')
     expect(leader.clauses).toEqual(expect.arrayContaining(['RECFG-1', 'RECFG-2', 'RECFG-3']))
@@ -69,9 +75,17 @@ describe('RECFG-1, RECFG-2: a leader', () => {
     ['refuses a swap', configuration([2, 3, 4]), 'NoOverlap'],
     ['refuses new groups', weightless, 'NoOverlap'],
     ['refuses an absent voter', configuration([1, 2, 3, 6]), 'NotSynchronized'],
-    ['refuses voters of which too few follow it', configuration([1, 3]), 'NoQuorum'],
   ])('%s', (_, wanted, reason) => {
     expect(refusal(withJoiners(), wanted)).toBe(reason)
+  })
+
+  it.each([
+    ['refuses to add a voter', FOUR, 'VoterMissing'],
+    ['refuses to remove the other follower', configuration([1, 3]), 'NoQuorum'],
+    ['removes that voter', configuration([2, 3]), undefined],
+    ['adds an observer', configuration([1, 2, 3], '0:0', [4]), undefined],
+  ])('that has lost a voter %s', (_, wanted, reason) => {
+    expect(refusal(withJoiners().loses(1, 'learner'), wanted)).toBe(reason)
   })
 
   it('refuses a second change until the first is committed', () => {
@@ -90,6 +104,7 @@ describe('RECFG-1, RECFG-2: a leader', () => {
     const withSlow = (id: number): Server =>
       foundingLeader().connects(id, 'learner').receives(id, 'learner', followerInfo(0), ackEpoch(0, '0:0'))
     expect(refusal(joins(withSlow(4), 1), FOUR)).toBe('NotSynchronized')
+    expect(refusal(joins(withSlow(1), 4), FOUR)).toBe('VoterMissing')
     expect(refusal(joins(withSlow(1), 4), configuration([1, 3]))).toBe('NoQuorum')
   })
 
@@ -110,16 +125,17 @@ describe('RECFG-1, RECFG-2: a leader', () => {
   })
 
   it('promotes an observer only if the other voters are a quorum without it', () => {
-    const leader = joins(foundingLeader(), 4, 'observer')
-    expect(refusal(leader, FOUR)).toBe('NoQuorum')
-    joins(leader, 1).reconfigures(FOUR)
+    expect(refusal(joins(soleVoter(), 4, 'observer'), configuration([3, 4]))).toBe('NoQuorum')
+    const leader = joins(joins(foundingLeader(), 4, 'observer'), 1).reconfigures(FOUR)
     expect(acknowledge(leader, '1:2', 2, 4).delivered()).toEqual([])
     expect(acknowledge(leader, '1:2', 1).sent()).toContain('4: INFORMANDACTIVATE 1:2')
   })
 
   it('does not count a follower that has become an observer and is about to leave', () => {
-    const leader = acknowledge(withJoiners().reconfigures(configuration([1, 2, 3], '0:0', [4])), '1:2', 2)
-    expect([refusal(leader, FOUR), refusal(leader, configuration([1, 2, 3, 5]))]).toEqual(['NoQuorum', undefined])
+    const leader = joins(soleVoter(), 4)
+      .reconfigures(configuration([3], '0:0', [4]))
+      .syncs()
+    expect([4, 2].map((id) => refusal(leader, configuration([3, id])))).toEqual(['NoQuorum', undefined])
   })
 })
 
@@ -142,14 +158,14 @@ describe('RECFG-3: a leader that has logged a change', () => {
   })
 
   it('counts only registered voters', () => {
-    const { role } = withJoiners().connects(1, 'learner').reconfigures(FOUR).peer
-    expect(role.kind === 'Leading' && role.learners.flatMap(({ id, isCounted }) => (isCounted ? id : []))).toEqual([
-      2, 4,
-    ])
+    const { role } = withJoiners()
+      .connects(1, 'learner')
+      .reconfigures(configuration([1, 2, 3], '0:0', [6])).peer
+    expect(role.kind === 'Leading' && role.learners.flatMap(({ id, isCounted }) => (isCounted ? id : []))).toEqual([2])
   })
 
   it('steps down without a quorum of the new voters', () => {
-    const leader = withJoiners().reconfigures(FOUR)
+    const leader = withJoiners().reconfigures(FOUR).loses(1, 'learner')
     expect(leader.fires('leader.ping').role).toBe('Leading')
     expect(leader.loses(4, 'learner').fires('leader.ping').role).toBe('Looking')
   })

@@ -1,7 +1,10 @@
 /** Compares what the servers of an ensemble say about members, ids, secrets and limits. */
 import { checkFit, type Misfit } from '../../../src/admin/misfits.js'
 import type { Load } from '../../../src/admin/report.js'
-import type { Configuration, ServerId } from '../../../src/core/configuration.js'
+import { type Configuration, isReplicated, type ServerId } from '../../../src/core/configuration.js'
+import { isVoter, votersOf } from '../../../src/core/quorum.js'
+import { isAfter } from '../../../src/core/zxid.js'
+import { serversOf } from '../../../src/server/waiting.js'
 import { ensembleProperties } from '../../../src/service/configuration/ensemble.js'
 import { showAddress } from '../../../src/service/configuration/host.js'
 import { PUBLIC_KEY } from '../../../src/service/session-key.js'
@@ -43,6 +46,40 @@ export const compareIdentities = (servers: readonly Identified[]): readonly Find
     return addresses.length > 1 ? [violated('server-id', [id], `${addresses.join(' and ')} have the same id`)] : []
   }),
 ]
+
+const MISSED_ADDITION_REMEDY =
+  'Remedy: start a voter that has the change, or else restore the ensemble. ' +
+  'Follow docs/reconfiguration.md#if-a-voter-has-missed-an-addition'
+
+/**
+ * Explains an election in which a voter ignores another one, because it has missed that one's addition (RECFG-7). Such a
+ * voter does not list the added one either, so the result is unknown if it is the only source of addresses.
+ */
+export const findMissedAdditions = (servers: readonly Identified[]): readonly Finding[] => {
+  const found = servers.flatMap((server) => {
+    const ignored = idsOf(servers.filter((other) => hasMissedAddition(server, other, servers)))
+    const text = `it has missed the addition of ${serversOf(ignored)}, whose votes it ignores. ${MISSED_ADDITION_REMEDY}`
+    return ignored.length === 0 ? [] : [violated('members', [server.id], text)]
+  })
+  const isReconfigurable = servers.some(({ configurations = [] }) => configurations.some(isReplicated))
+  const isVoterDown = servers.flatMap(votersListedBy).some((id) => !idsOf(servers).includes(id))
+  if (found.length > 0 || !isReconfigurable || !isVoterDown) return found
+  const text = `if the list above lacks a voter, these servers have missed its addition. ${MISSED_ADDITION_REMEDY}`
+  return [unknown('members', [], text)]
+}
+
+const votersListedBy = ({ configurations = [] }: Identified): readonly ServerId[] =>
+  configurations.flatMap(({ quorums }) => votersOf(quorums))
+
+/** Returns whether a later configuration has both as voters, and no running voter can vouch for `added` to `server`. */
+const hasMissedAddition = (server: Identified, added: Identified, servers: readonly Identified[]): boolean => {
+  const [own, later] = [server.configurations?.at(-1), added.configurations?.at(-1)]
+  if (own === undefined || later === undefined || !isAfter(later.version, own.version)) return false
+  const trusted = [server, ...servers.filter(({ id }) => votersListedBy(server).includes(id))]
+  return (
+    [server, added].every(({ id }) => isVoter(later.quorums, id)) && !trusted.flatMap(votersListedBy).includes(added.id)
+  )
+}
 
 /** Omits the addresses, because they differ behind NAT. A wrong address shows as a broken path. */
 const showMembers = (configuration: Configuration): string => {

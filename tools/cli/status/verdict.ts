@@ -8,6 +8,7 @@ import {
   compareIdentities,
   compareLoads,
   compareSecrets,
+  findMissedAdditions,
   idsOf,
   misfitsOn,
   roleOf,
@@ -70,6 +71,7 @@ export const verdictOf = (sightings: readonly Sighting[]): Verdict => {
     ...compareLoads(servers),
     ...brokenPaths(members, rows),
     ...ofFailover,
+    ...(leaders.length === 0 ? findMissedAdditions(servers) : []),
   ]
   const worst = findings.find(({ result }) => result === 'violated') ?? findings[0]
   const overloadedByStop = idsOf(servers.filter((server) => misfitsOn(server, servers).some(isOverload)))

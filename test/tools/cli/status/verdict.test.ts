@@ -116,3 +116,21 @@ it.each([
   expect(verdict).toMatchObject({ exitCode: 0, survivesLeaderLoss })
   expect(verdict.servers.at(-1)).toMatchObject({ id: 4, role: 'non-member', ready: 'yes' })
 })
+
+const waitingWith = (version: string, ...ids: readonly number[]) => ({
+  role: 'not serving',
+  problem: 'no quorum',
+  configurations: [`${linesOf(...ids)}version=${version}`],
+})
+const [BEFORE, AFTER] = [waitingWith('100000001', 2, 3), waitingWith('100000005', 2, 3, 4)]
+
+it.each<[string, asked: number, Setup, expected: readonly object[]]>([
+  ['names the voter', 4, { 3: BEFORE, 4: AFTER, unreachable: 2 }, [{ result: 'violated', servers: [3] }]],
+  ['is unsure if it finds only that voter', 3, { 3: BEFORE, 4: AFTER, unreachable: 2 }, [{ result: 'unknown' }]],
+  ['gives no advice if a running voter vouches', 4, { 2: AFTER, 3: BEFORE, 4: AFTER }, []],
+  ['gives no advice if a leader serves', 4, { 3: BEFORE, 4: { ...AFTER, role: 'leader' }, unreachable: 2 }, []],
+  ['gives no advice without reconfiguration', 3, { 3: waitingWith('0', 2, 3), unreachable: 2 }, []],
+])('after a missed addition, %s', async (_, asked, setup, expected) => {
+  const { findings } = verdictOf(await survey([{ host: `h${asked}`, port: 2181 }], accessTo(setup)))
+  expect(findings.filter(({ text }) => text.includes('#if-a-voter-has-missed-an-addition'))).toMatchObject(expected)
+})
