@@ -124,6 +124,20 @@ describe('a LOOKING server', () => {
   })
 })
 
+describe('ELEC-11.1: at the first resend after 5 s, a server', () => {
+  const adopt = (server: Server, from = 2) => server.receivesVote(from, best(4), 1, 'LOOKING', NEWER)
+
+  it.each([
+    ['drops a candidate whose other voters do not agree', adopt, 2n, 1],
+    ['keeps that candidate if they have just agreed', (server: Server) => [2, 3, 4].reduce(adopt, server), 1n, 4],
+    ['keeps its round without a hint', (server: Server) => server, 1n, 1],
+  ])('%s', (_, inform, round, leader) => {
+    const server = inform(looking())
+    expect([1, 2, 3, 4, 5].map(() => server.fires('election.resend').peer.round)).toEqual([1n, 1n, 1n, 1n, round])
+    expect(server.peer.role).toMatchObject({ proposal: { leader } })
+  })
+})
+
 describe('replies', () => {
   it.each([
     ['gets a vote that it will count', looking, 1, 'LOOKING', [9]],
