@@ -149,6 +149,8 @@ export const faults = {
   'leader allows concurrent reconfigurations': premises({ 'RECFG-1.single': () => true }),
   'leader changes several voters at once': premises({ 'RECFG-1.overlap': () => true }),
   'leader adds a voter that is not synchronized': premises({ 'RECFG-2.synchronized': () => true }),
+  'leader adds a voter while another one is down': premises({ 'RECFG-2.present': () => true }),
+  'server keeps voting for a dead candidate': premises({ 'ELEC-11.overdue': () => false }),
   'first leader does not log the founders': premises({ 'RECFG-9.logged': () => true }),
   'joiners take part in a first start': premises({ 'RECFG-9.sameVoters': () => true }),
   'a majority of joiners is enough for a first start': premises({

@@ -1,10 +1,14 @@
 /** Checks liveness after all faults have ended, and while a minority of the voters stays faulty (LIVE-1…4). */
 import type { ServerId } from '../../src/core/configuration.js'
+import type { Peer } from '../../src/core/state.js'
 import type { Epoch } from '../../src/core/zxid.js'
+import { configurationOf } from '../../src/service/configuration/data.js'
 import type { PersistentFault, WorldOptions } from '../world/options.js'
-import { votersOf } from '../world/options.js'
+import { isReconfigurable, votersOf } from '../world/options.js'
 import { quorumPredicateOf } from '../world/quorums.js'
+import { votersIn } from './budgets/context.js'
 import type { CheckedWorld } from './checked-world.js'
+import { canElect } from './electability.js'
 
 /** The deadline for a write to commit once no new faults are injected (LIVE-1…4). */
 export const LIVENESS_MS = 60_000
@@ -76,7 +80,8 @@ const POLL_MS = 250
 
 /**
  * Checks liveness with a persistent fault on a minority of the voters and no other faults (LIVE-4). A write must commit
- * in time. The leader must not change, unless a connected voter has promised a higher epoch (DISC-2).
+ * in time, unless a reconfiguration has left the other servers unable to elect a leader. The leader must not change,
+ * unless a connected voter has promised a higher epoch (DISC-2).
  */
 export const checkMinorityFault = (world: CheckedWorld, options: WorldOptions): void => {
   const { lasting: fault } = options
@@ -90,11 +95,11 @@ export const checkMinorityFault = (world: CheckedWorld, options: WorldOptions): 
   for (const server of faulty) injectFault(world, server, fault)
   const why = `although the only fault is ${fault} on servers [${faulty.join(', ')}]`
   const keptRunning = fault === 'crash' ? healthy : world.servers
-  if (!awaitCommit(world, keptRunning))
-    return world.report('LIVE-4', `no write commits within ${LIVENESS_MS} ms ${why}`)
   // A server with a slow disk still communicates. The other faults disconnect it.
   const connected = fault === 'slowDisk' ? world.servers : healthy
-  checkLeaderIsStable(world, connected, why)
+  if (awaitCommit(world, keptRunning)) checkLeaderIsStable(world, connected, why)
+  else if (!isReconfigurable(options) || !connected.every(world.isUp) || canElect(peersOf(world, connected)))
+    world.report('LIVE-4', `no write commits within ${LIVENESS_MS} ms ${why}`)
 }
 
 /** Checks for `STABLE_MS` that the `connected` servers keep their leader. `why` ends the violation's message. */
@@ -114,9 +119,15 @@ const checkLeaderIsStable = (world: CheckedWorld, connected: readonly ServerId[]
 /**
  * Returns a maximal set of voters that can fail while a quorum remains. The set must include all voters with damaged
  * disks. Returns an empty list if that is impossible. The seed selects the other voters.
+ *
+ * The last committed configuration defines the voters. Servers that it omits fail too, for half of the seeds.
  */
 const minorityOf = (world: CheckedWorld, options: WorldOptions): readonly ServerId[] => {
-  const voters = votersOf(options)
+  const configuration = world
+    .committed()
+    .flatMap(({ transaction }) => configurationOf(transaction) ?? [])
+    .at(-1)
+  const voters = configuration === undefined ? votersOf(options) : votersIn(configuration)
   const isQuorum = quorumPredicateOf(voters, options.groups)
   const from = options.seed % voters.length
   const rotated = [...voters.slice(from), ...voters.slice(0, from)]
@@ -126,7 +137,9 @@ const minorityOf = (world: CheckedWorld, options: WorldOptions): readonly Server
     const extended = [...chosen, voter]
     return isQuorum(voters.filter((other) => !extended.includes(other))) ? extended : chosen
   }, [])
-  return unsound.every((voter) => faulty.includes(voter)) ? faulty : []
+  if (!unsound.every((voter) => faulty.includes(voter))) return []
+  if (configuration === undefined || Math.floor(options.seed / voters.length) % 2 === 1) return faulty
+  return [...faulty, ...world.servers.filter((server) => !configuration.members.some(({ id }) => id === server))]
 }
 
 /** The disk slowdown factor. It is small enough that a leader with a slow disk can still establish its epoch. */
@@ -148,6 +161,9 @@ const injectFault = (world: CheckedWorld, server: ServerId, fault: PersistentFau
   }
 }
 
+const peersOf = (world: CheckedWorld, servers: readonly ServerId[]): readonly Peer<unknown>[] =>
+  servers.flatMap((server) => world.stateOf(server)?.peer ?? [])
+
 interface EpochSample {
   /** The highest epoch that currently has an established leader, if any. */
   readonly leaderEpoch: Epoch | undefined
@@ -156,7 +172,7 @@ interface EpochSample {
 
 /** Returns the highest epoch with an established leader, and the highest acceptedEpoch, among the running servers. */
 const sampleEpochs = (world: CheckedWorld, servers: readonly ServerId[]): EpochSample => {
-  const peers = servers.flatMap((server) => world.stateOf(server)?.peer ?? [])
+  const peers = peersOf(world, servers)
   const epochs = peers.flatMap(({ service }) => (service.kind === 'Leader' ? [service.epoch] : []))
   return {
     leaderEpoch: epochs.length === 0 ? undefined : Math.max(...epochs),

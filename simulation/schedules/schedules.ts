@@ -48,6 +48,7 @@ const RECONFIGURING_MIX: readonly WorkloadName[] = [
   'reconfigurations',
   'staggeredJoiners',
   'pipelinedReconfigurations',
+  'unfinishedReconfiguration',
 ]
 
 /** Generates schedules that contain only the enabled faults. */
@@ -76,8 +77,8 @@ type Conditions = fc.Arbitrary<Partial<PlainOptions>>
 const NONE: Conditions = fc.constant({})
 
 /**
- * Generates world options. A quarter of the worlds are reconfigurable, and a third start at a high epoch. Among the
- * static worlds, a third have permanently faulty voters and a quarter have weighted quorum groups.
+ * Generates world options. A third of the worlds start at a high epoch. A quarter are reconfigurable, and half of those
+ * have permanently faulty voters. Among the static worlds, a third have such voters and a quarter have weighted groups.
  */
 const worlds = ({ voters, observers, clients, faults, fixed }: ScheduleConstraints) => {
   // `NONE` generates no extra options, and `merged` combines several sets of options.
@@ -95,7 +96,10 @@ const worlds = ({ voters, observers, clients, faults, fixed }: ScheduleConstrain
     [
       // Reconfigurable worlds, with servers outside the initial configuration.
       canReconfigure ? 1 : 0,
-      merged(objects({ reconfiguration: true }, { joiners }), fc.oneof(NONE, NONE, highEpoch)),
+      merged(
+        objects({ reconfiguration: true }, { joiners }),
+        merged(fc.oneof(NONE, NONE, highEpoch), fc.oneof(NONE, persistentFaultOf(faults))),
+      ),
     ],
   )
   const common = objects(

@@ -16,7 +16,7 @@ import type { BudgetHost, Context } from './context.js'
 import { checkDeadlines } from './deadlines.js'
 import { checkDepartures, checkLeftovers, isCounterExhausted } from './departures.js'
 import { makeHealth } from './health.js'
-import { checkRecovery, healthyGroup } from './recovery.js'
+import { checkAddition, checkRecovery, healthyGroup } from './recovery.js'
 import { checkTimeouts } from './timeouts.js'
 import { checkTransfers } from './transfers.js'
 import { checkVoting } from './voting.js'
@@ -70,11 +70,12 @@ const beforeCommand = (state: MonitorState, command: Command): void => {
 const checkStep = (state: MonitorState, step: ObservedStep, config: ServerConfig): void => {
   const { own, event, before, after, nowMs } = step
   checkDeadlines(state, own)
-  // The next four checks need a record that includes the step's event but not yet its outcome.
+  // The next five checks need a record that includes the step's event but not yet its outcome.
   recordEvent(step)
   checkDepartures(state, step)
   checkTimeouts(state, step)
   checkVoting(state, step)
+  checkAddition(state, step)
   checkTransfers(state, step, config)
   recordOutcome(step)
   checkLeftovers(state, step)

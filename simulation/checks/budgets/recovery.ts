@@ -1,8 +1,8 @@
 /** Checks that all members of a healthy quorum start serving within a bounded time and number of epochs (LIVE-1). */
-import type { Activity } from './activity.js'
+import type { Activity, ObservedStep } from './activity.js'
 import { budgets } from './budgets.js'
 import type { Context } from './context.js'
-import { isQuorum, isVoter } from './context.js'
+import { isQuorum, isVoter, votersIn } from './context.js'
 import { cutsBetween } from '../../world/network/links.js'
 
 /**
@@ -90,4 +90,17 @@ export const checkRecovery = (context: Context, disturbedAtMs: number, epochsAtM
         'LIVE-1',
         `server ${id} is still not serving, although a quorum has been healthy for ${budgets.recoveryMs} ms`,
       )
+}
+
+/**
+ * Checks that a leader adds a voter only while all present voters are synchronized (RECFG-2). `canElect` excuses a voter
+ * that has missed an addition, and this check limits that excuse to one whose failure the leader could not know.
+ */
+export const checkAddition = ({ report }: Context, { own, before, after }: ObservedStep): void => {
+  const [present, proposed] = [before.peer.configuration.lastSeen, after.peer.configuration.lastSeen]
+  if (present === proposed || before.service.kind !== 'Leader') return
+  if (votersIn(proposed).every((id) => isVoter(before, id))) return
+  for (const id of votersIn(present))
+    if (id !== own.id && isVoter(after, id) && (own.learners.get(id)?.syncedAtMs ?? Infinity) === Infinity)
+      report('RECFG-2', `leader ${own.id} adds a voter while voter ${id} is not synchronized`)
 }

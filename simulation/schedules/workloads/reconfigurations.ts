@@ -8,7 +8,7 @@ import { fault } from '../commands.js'
 import type { Episode, Steps, Workload } from '../episodes.js'
 import { append, crash, cut, either, episodes, heal, isolate, maybe, moveClient } from '../episodes.js'
 import { flush, repeat, reset, restart, sequence, slowDisk, slowLink } from '../episodes.js'
-import { using, wait, waitOneOf } from '../episodes.js'
+import { using, wait, waitOneOf, withKnownLeader } from '../episodes.js'
 
 const change = (client: number, members: Partial<Reconfiguration>): Command => ({
   ...{ kind: 'reconfigure', client, voters: [], observers: [], leaving: [] },
@@ -67,9 +67,15 @@ const prematureChange: Episode = ({ server, other, joiner, client }) => [
   [wait(300), restart(joiner), restart(other), wait(1000)],
 ]
 
+/** Stops a voter before it logs an addition. The leader refuses the addition if it has noticed that (RECFG-2). */
+const missAddition = (voter: ServerId, addition: Command): Steps => [
+  either(isolate(voter), isolate(voter), [crash(voter), wait(30)]),
+  [addition, wait(300), crash(voter), heal],
+]
+
 /** A voter misses two changes, and then takes part in an election among voters that it does not all know (RECFG-7). */
 const missedChanges: Episode = ({ server, other, third, joiner, client }) => [
-  [moveClient(client, server), crash(third), addVoter(client, joiner), wait(300)],
+  [moveClient(client, server), missAddition(third, addVoter(client, joiner))],
   [removeServer(client, other), waitOneOf(8, 300), crash(server), restart(third), wait(1000)],
   [restart(server), wait(1000), addVoter(client, other), wait(300)],
 ]
@@ -83,6 +89,28 @@ export const reconfigurations = episodes(
   removeLeader,
   swapRoles,
 )
+
+/** A voter misses an addition, and perhaps a removal, and stays down. */
+const laggingVoter: Episode = ({ server, other, third, joiner, client }) => [
+  [moveClient(client, server), missAddition(third, addVoter(client, joiner))],
+  [maybe(removeServer(client, other)), waitOneOf(8, 300)],
+]
+
+/** Only the leader logs a change. It restarts, and crashes again while its vote spreads. */
+const abandonedHint: Episode = ({ server, other, third, joiner, client }) => [
+  [moveClient(client, server), isolate(server)],
+  [either(addVoter(client, joiner), removeServer(client, third)), wait(100)],
+  [[server, other, third, joiner].map((id) => crash(id)), heal],
+  [restart(server), restart(third), wait(30), crash(server)],
+  [restart(other), wait(150, 400), crash(third)],
+]
+
+/** Ends while the servers have different configurations, so that a lasting fault meets them in that state (RECFG-7). */
+export const unfinishedReconfiguration: Workload = (options, length) =>
+  sequence([
+    maybe(reconfigurations(options, length / 3)),
+    episodes(laggingVoter, withKnownLeader(abandonedHint))(options, 1),
+  ])
 
 /**
  * Delays the founders' first election or first commit. Joiners start before that, during it, or after some

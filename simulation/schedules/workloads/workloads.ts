@@ -5,7 +5,12 @@ import { sample } from '../combinators.js'
 import type { Workload } from '../episodes.js'
 import { episodes, everyEpisode, randomCommands, withKnownLeader } from '../episodes.js'
 import * as Elections from './elections.js'
-import { pipelinedReconfigurations, reconfigurations, staggeredJoiners } from './reconfigurations.js'
+import {
+  pipelinedReconfigurations,
+  reconfigurations,
+  staggeredJoiners,
+  unfinishedReconfiguration,
+} from './reconfigurations.js'
 import * as Recovery from './recovery.js'
 import { service } from './service.js'
 import * as Sessions from './sessions.js'
@@ -26,6 +31,7 @@ export const workloads = {
   reconfigurations,
   pipelinedReconfigurations,
   staggeredJoiners,
+  unfinishedReconfiguration,
   service,
   cornerCases: episodes(
     Elections.followerAhead,

@@ -26,7 +26,7 @@ beforeAll(addLeanToPath)
 const translation = translate(loadCore(ROOT), ROOTS)
 if (isLeft(translation)) throw new Error(`${translation.left.place}: ${translation.left.reason}`)
 const definitions = translation.right
-const SEEDS = Array.from({ length: sized(20, 200) }, (_, index) => index + 1)
+const SEEDS = Array.from({ length: sized(30, 200) }, (_, index) => index + 1)
 const calls = [...recordCalls(SEEDS), ...replayCalls()]
 
 /** A wrong translation shows within this many calls. */

@@ -252,6 +252,38 @@ it('refuses a change while a member has reconfiguration off (RECFG-1)', () =>
     }
   }))
 
+describe('with reconfiguration, a dead voter', () => {
+  const options = { voters: 4, settings: 'reconfigEnabled=true' }
+
+  it('must be removed before another one is added (RECFG-2)', () =>
+    simulate(options, async (zab) => {
+      await begin(zab, ALL)
+      await zab.serve(4)
+      await zab.stop(2)
+      expect(await reconfig(zab, linesOf([4]).join())).toBe(errorCode.NEWCONFIGNOQUORUM)
+      await zab.logs(3, 'reconfig.refused', 2)
+      expect([await reconfig(zab, null, '2'), await reconfig(zab, linesOf([4]).join())]).toEqual([0, 0])
+      zab.kill(3)
+      await zab.loop.sleep(2000)
+      expect(await zab.read(1, 4)).toEqual(KEPT)
+    }))
+
+  it.each([1, 3])('that has still missed an addition waits until server %i confirms it (RECFG-7)', (voucher) =>
+    simulate(options, async (zab) => {
+      await begin(zab, ALL)
+      await zab.serve(4)
+      zab.server(2).stop('powerCut')
+      expect([await reconfig(zab, linesOf([4]).join()), await reconfig(zab, null, '1')]).toEqual([0, 0])
+      zab.kill(1, 3)
+      zab.start(2)
+      await zab.loop.sleep(30_000)
+      expect(await zab.modesOf(2, 4)).toEqual([undefined, undefined])
+      zab.start(voucher)
+      expect(await zab.read(2, 4)).toEqual(KEPT)
+    }),
+  )
+})
+
 describe('a volume of an earlier installation with the same id (RECFG-2, RECFG-7)', () => {
   const four = [...ALL, 4]
   const leaveVolume = async (zab: Scenario, epochs = 8): Promise<void> => {
