@@ -60,7 +60,6 @@ export const serverLinesOf = (
 export const zooCfgOf = ({ settings }: Pick<HostSchedule, 'settings'>): Readonly<Record<string, string>> => {
   const base = {
     ...ensembleSettings(HOME, ADMIN_DIGEST, SESSION_SECRET),
-    quorumListenOnAllIPs: true,
     // Schedules that need no reconfiguration mostly turn it off.
     reconfigEnabled: true,
     // Four-letter words replace the admin server.

@@ -146,7 +146,7 @@ const SETTINGS: readonly (readonly string[])[] = [
   ['', '', '', 'preAllocSize=0'],
   ['', '', '', 'snapshot.compression.method=gz'],
   ['', 'dataLogDir=/log'],
-  ['', 'maxCnxns=50 quorumListenOnAllIPs=false'],
+  ['', 'maxCnxns=50 quorumListenOnAllIPs=true'],
   ['', '', '', 'globalOutstandingLimit=2'],
 ]
 

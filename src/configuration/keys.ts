@@ -309,8 +309,10 @@ const ensembleKeys = (key: Key) => ({
   reconfigEnabled: key('reconfigEnabled', trueOrFalse, false, {
     description: 'Allow membership changes at run time.',
   }),
-  quorumListenOnAllIPs: key('quorumListenOnAllIPs', trueOrFalse, false, {
-    description: 'Bind the quorum and election ports to all addresses.',
+  quorumListenOnAllIPs: key('quorumListenOnAllIPs', trueOrFalse, undefined, {
+    description:
+      'Bind the quorum and election ports to all addresses, for example behind NAT. If unset, the ' +
+      '[host name decides](operate.md#listen-addresses).',
   }),
   leaderServes: key('leaderServes', changedOnlyBy('no'), true, {
     description: 'Accept clients while this server is the leader.',

@@ -5,12 +5,13 @@ import type { ServerId } from '../core/configuration.js'
 import { isQuorum } from '../core/quorum.js'
 import type { ConfigurationError, ConfigurationWarning } from '../service/configuration/error.js'
 import type { Address } from '../service/configuration/host.js'
-import { ANY_HOST, isLoopbackHost, isSameHost, isWildcardHost, showAddress } from '../service/configuration/host.js'
+import { isLoopbackHost, isSameHost, isWildcardHost, showAddress } from '../service/configuration/host.js'
 import { hasWildcardHost } from '../service/configuration/server-line.js'
 import type { Users } from '../service/sasl/server.js'
 import { decodeMyId } from '../wire/number-file.js'
 import type { KeyFiles, TlsSettings } from './tls-settings.js'
 import { quote } from './codecs.js'
+import { listenHostsOf } from './listen-hosts.js'
 import type { AdminServerSettings, Settings } from './settings.js'
 import { shellQuote } from './shell-quote.js'
 
@@ -255,18 +256,12 @@ const forbiddenPorts = (configuration: ResolvedSettings): readonly string[] => {
   return plaintextPorts(allowed === 'metrics' ? { ...configuration, metricsAddress: undefined } : configuration)
 }
 
-/** Returns the listen addresses of the quorum port and the election port. A standalone server has neither. */
-export const peerListenAddresses = ({
-  ensemble,
-  quorumListenOnAllIPs,
-  self,
-  standalone,
-}: ResolvedSettings): readonly Address[] => {
-  const own = ensemble.members.find(({ id }) => id === self)
-  if (standalone || own === undefined) return []
-  // A server with several addresses uses the same port for all of them, so it listens on every interface.
-  const host = quorumListenOnAllIPs || own.otherAddresses !== undefined ? ANY_HOST : own.host
-  return [own.quorumPort, own.electionPort].map((port) => ({ host, port }))
+/** Returns the addresses of the quorum port and the election port for each host. A standalone server has neither. */
+export const peerListenAddresses = (settings: ResolvedSettings): readonly Address[] => {
+  const own = settings.ensemble.members.find(({ id }) => id === settings.self)
+  if (settings.standalone || own === undefined) return []
+  // A server with several hosts uses the same ports for all of them.
+  return listenHostsOf(settings).flatMap((host) => [own.quorumPort, own.electionPort].map((port) => ({ host, port })))
 }
 
 /** Returns the error for ports that violate `plaintextBeyondLoopback`. */

@@ -319,13 +319,19 @@ export const LOG_EVENTS = {
   'port.busy': {
     level: 'warn',
     means: 'A listen address is not available yet. The server retries for a limited time.',
-    remedy: 'Check that the configured host is this machine.',
+    remedy:
+      'Check that the configured host is this machine. If another machine has replaced it, keep the server stopped.',
   },
   'port.opened': { level: 'info', means: 'The server opened a port after its address became available.' },
+  'port.widened': {
+    level: 'info',
+    means: 'The server listens for peers on all addresses, because its host name resolves to a loopback address.',
+  },
   'port.refused': {
     level: 'error',
     means: 'The server could not open a port and exits.',
-    remedy: 'Free the port. Configure another only if no running server uses this data directory.',
+    remedy:
+      'Follow the remedy in the message. Configure another port only if no running server uses this data directory.',
   },
   'port.loopback': {
     level: 'warn',

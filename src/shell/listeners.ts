@@ -8,9 +8,11 @@ import { exitCode } from '../configuration/limits.js'
 import { peerListenAddresses, type StartConfiguration } from '../configuration/start-configuration.js'
 import type { Host } from '../host/host.js'
 import type { Log } from '../host/runtime/log.js'
+import type { Lookup } from '../host/socket.js'
 import type { Address } from '../transport/address.js'
 import { EarlyConnections, type Treatment } from '../transport/early-connections.js'
 import { type Listener, listen, listenWithRetry } from '../transport/listener.js'
+import { lookUpListenIps } from './listen-addresses.js'
 import type { ServerPorts } from './ports.js'
 
 export type PortName = 'quorum' | 'election' | 'client' | 'secureClient'
@@ -20,6 +22,12 @@ type BoundPort = Listener & { readonly early: EarlyConnections }
 /** The ports that the server uses. */
 export type Listeners = ReadonlyMap<PortName, BoundPort>
 
+const CHECK_HOST = 'Check that the configured host is this machine'
+const PEER_REMEDY =
+  `${CHECK_HOST}. If another machine has replaced it, keep this server stopped, and do not set quorumListenOnAllIPs, ` +
+  'because two servers with one id lose acknowledged writes. Otherwise, if the host leads to this machine through NAT ' +
+  'or a virtual IP address, set quorumListenOnAllIPs=true. See docs/operate.md#listen-addresses'
+
 /** Binds all configured ports or none. On failure, logs the reason and returns the exit code as a Left. */
 export const bindPorts = async (
   host: Host,
@@ -28,10 +36,16 @@ export const bindPorts = async (
   stopping: AbortSignal,
 ): Promise<Either<number, Listeners>> => {
   const listeners = new Map<PortName, BoundPort>()
+  // The election port takes the addresses of the quorum port, because a second lookup could have another result.
+  const lookup: Lookup = async () => listeners.get('quorum')?.hosts ?? lookUpListenIps(host, configuration, log)
+  const forPeers = { network: { ...host, lookup }, remedy: PEER_REMEDY }
+  const forClients = { network: host, remedy: CHECK_HOST }
   for (const { name, address, treatmentOf } of endpointsOf(configuration)) {
     if (address === undefined) continue
     const early = new EarlyConnections(host.limits, treatmentOf)
-    const opened = await listenWithRetry(() => listen(host, address, early.accept, log), stopping, log, host.limits)
+    const { network, remedy } = name === 'quorum' || name === 'election' ? forPeers : forClients
+    const open = () => listen(network, address, early.accept, log)
+    const opened = await listenWithRetry(open, remedy, stopping, log, host.limits)
     if (opened === undefined || isLeft(opened)) {
       if (opened !== undefined) log.error(opened.left, 'port.refused')
       closePorts(listeners)

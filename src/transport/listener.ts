@@ -5,6 +5,7 @@ import type { Limits } from '../configuration/limits.js'
 import type { Bound, Network } from '../host/host.js'
 import type { Log } from '../host/runtime/log.js'
 import { codeOf, problemOf } from '../host/runtime/problem.js'
+import { isWildcardHost } from '../service/configuration/host.js'
 import { type Address, isWildcard, showAddress } from './address.js'
 import type { Socket } from '../host/socket.js'
 
@@ -48,10 +49,11 @@ export const listen = async (
   { warn }: Pick<Log, 'warn'>,
 ): Promise<Either<ListenProblem, Listener>> => {
   const describe = (reason: string): string => `cannot listen on ${showAddress(address)}: ${reason}`
+  const ips = isWildcard(address) ? [address.host] : await network.lookup(address.host).catch(problemOf)
+  if (typeof ips === 'string')
+    return left({ kind: 'NotYet', reason: describe(`${address.host} does not resolve: ${ips}`) })
   // As in Java, a wildcard means one dual-stack socket.
-  const hosts = isWildcard(address) ? [undefined] : await network.lookup(address.host).catch(problemOf)
-  if (typeof hosts === 'string')
-    return left({ kind: 'NotYet', reason: describe(`${address.host} does not resolve: ${hosts}`) })
+  const hosts = ips.some(isWildcardHost) ? [undefined] : ips
   for (let attempt = 1; ; attempt++) {
     const { listener, errors } = await bindEach(network, hosts, address.port, accepted, warn)
     const reasons = errors.map((error) => `${problemOf(error)}${REMEDIES[codeOf(error)] ?? ''}`)
@@ -97,9 +99,12 @@ const bindEach = async (
 /**
  * Calls `open` until it succeeds, fails permanently or `limits.addressWaitMs` has passed. In a container, the host name
  * and address may become available after the process starts. Returns undefined as soon as `stopping` is aborted.
+ *
+ * @param remedy the advice for a name or address that is not available
  */
 export const listenWithRetry = async (
   open: () => Promise<Either<ListenProblem, Listener>>,
+  remedy: string,
   stopping: AbortSignal,
   log: Log,
   limits: Limits,
@@ -120,9 +125,8 @@ export const listenWithRetry = async (
     }
     const { kind, reason } = opened.left
     if (kind === 'Never') return left(reason)
-    if (waitedMs >= limits.addressWaitMs)
-      return left(`${reason}; gave up after ${period}. Check that the configured host is this machine`)
-    if (waitedMs === 0) log.warn(`${reason}; retrying for up to ${period}`, 'port.busy')
+    if (waitedMs >= limits.addressWaitMs) return left(`${reason}; gave up after ${period}. ${remedy}`)
+    if (waitedMs === 0) log.warn(`${reason}; retrying for up to ${period}. ${remedy}`, 'port.busy')
     await sleep(limits.intervalMs)
   }
   return undefined

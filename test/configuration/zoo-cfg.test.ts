@@ -48,7 +48,7 @@ const DEFAULTS: Settings = {
   preAllocSizeKiB: 4096,
   forceSync: true,
   autopurge: { snapRetainCount: 3, purgeIntervalMs: 0 },
-  quorumListenOnAllIPs: false,
+  quorumListenOnAllIPs: undefined,
   reconfigEnabled: false,
   autocreateDatabase: true,
   trustsEmptySnapshot: false,

@@ -22,6 +22,7 @@ const run = async (
   let attempts = 0
   const result = await listenWithRetry(
     () => Promise.resolve(outcomeOf(++attempts)),
+    'the remedy',
     stopping.signal,
     { info: record, warn: record, error: record },
     hostLimits,
@@ -38,7 +39,7 @@ describe('listenWithRetry', () => {
     const { result, attempts, lines } = await run((attempt) => (attempt < 5 ? notYet : listening))
     expect({ result, attempts }).toEqual({ result: listening, attempts: 5 })
     expect(lines).toEqual([
-      expect.stringMatching(eventLine('port.busy', 'no address')),
+      expect.stringMatching(eventLine('port.busy', 'no address', 'the remedy')),
       expect.stringMatching(eventLine('port.opened', '127.0.0.1', 7)),
     ])
   })
@@ -47,7 +48,7 @@ describe('listenWithRetry', () => {
     const { result, attempts, lines } = await run(() => notYet)
     expect(attempts).toBe(limits.addressWaitMs / limits.intervalMs + 1)
     expect(result).toMatchObject({
-      left: expect.stringMatching(lineWith('no address', limits.addressWaitMs / 1000)),
+      left: expect.stringMatching(lineWith('no address', limits.addressWaitMs / 1000, 'the remedy')),
     })
     expect(lines).toHaveLength(1)
   })
@@ -63,7 +64,7 @@ describe('listenWithRetry', () => {
   it('stops on shutdown even if a DNS lookup hangs', async () => {
     const stopping = new AbortController()
     const silence = { info: () => undefined, warn: () => undefined, error: () => undefined }
-    const waiting = listenWithRetry(() => new Promise(() => undefined), stopping.signal, silence, hostLimits)
+    const waiting = listenWithRetry(() => new Promise(() => undefined), '', stopping.signal, silence, hostLimits)
     stopping.abort()
     expect(await waiting).toEqual(undefined)
   })

@@ -32,8 +32,6 @@ export const secureZooCfg = (
     'ssl.keyStore.location': join(SERVER_FILES.own),
     'ssl.trustStore.location': join(SERVER_FILES.authority),
     'client.certReload': true,
-    // Debian and Ubuntu resolve a machine's own name to 127.0.1.1, which its peers cannot reach.
-    quorumListenOnAllIPs: !isLoopbackHost(host),
     sslQuorum: true,
     'ssl.quorum.keyStore.location': join(SERVER_FILES.own),
     'ssl.quorum.trustStore.location': join(SERVER_FILES.authority),

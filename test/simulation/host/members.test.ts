@@ -116,6 +116,31 @@ const publishedLines = async (zab: Scenario): Promise<string> => {
   return Buffer.from((body?.op === 'getData' && body.data) || []).toString()
 }
 
+it.each([false, true])('ignores the old host after a replacement with a new id (reconfiguration: %s)', (isEnabled) =>
+  simulate({ voters: 4, settings: `reconfigEnabled=${isEnabled} quorumListenOnAllIPs=true` }, async (zab) => {
+    await begin(zab, ALL)
+    zab.kill(3)
+    await zab.loop.sleep(2000)
+    if (isEnabled) {
+      expect(await reconfig(zab, null, '3')).toBe(0)
+      zab.configure(4, [1, 2, 4])
+      await zab.serve(4)
+      expect(await reconfig(zab, linesOf([4]).join())).toBe(0)
+    } else {
+      await changeVoters(zab, [1, 2])
+      await changeVoters(zab, [1, 2, 4])
+    }
+    await zab.stop(2)
+    await zab.loop.sleep(2000)
+    await zab.write(1, ['later'])
+    zab.kill(1, 4)
+    zab.start(2, 3)
+    await zab.loop.sleep(30_000)
+    expect(await zab.modesOf(2, 3)).toEqual([undefined, undefined])
+    expect(await zab.read(1, 2, 4)).toEqual(nodesOf(['kept', 'later']))
+  }),
+)
+
 it('serves imported data if the quorum needs a voter that has missed the first reconfiguration (RECFG-9)', () =>
   simulate({ observers: 1, settings: 'reconfigEnabled=true' }, async (zab) => {
     await zab.serve(1, 2, 3)

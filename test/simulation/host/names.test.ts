@@ -5,21 +5,19 @@
  */
 import { describe, expect, it } from 'vitest'
 import type { HostPatch } from '../../../simulation/host/server.js'
+import { exitCode, limits } from '../../../src/configuration/limits.js'
 import { nodesOf, simulate } from './scenario.js'
-
-/** Without `zab init`, a server listens only on the address of its own name. */
-const BY_NAME = 'quorumListenOnAllIPs=false'
 
 describe.each([1, 5000, 10_000])('with lookups of %i ms', (delayMs) => {
   it('a new ensemble starts without a timeout of a connection', () =>
-    simulate({ settings: BY_NAME }, async (zab) => {
+    simulate({}, async (zab) => {
       zab.ensemble.network.dns.delayMs = delayMs
       await zab.serve(1, 2, 3)
       for (const id of [1, 2, 3]) expect(zab.find(id, 'election-link.unreachable', 'timeout')).toEqual([])
     }))
 
   it.each([1, 3])('server %i is reachable at a new address', (moved) =>
-    simulate({ settings: BY_NAME }, async (zab) => {
+    simulate({}, async (zab) => {
       await zab.serve(1, 2, 3)
       zab.ensemble.network.dns.delayMs = delayMs
       zab.kill(moved)
@@ -77,6 +75,22 @@ it.each([
   })
 })
 
+it('a replaced host exits without voting, and names the key for hosts behind NAT', () => {
+  const moved = new Map<string, readonly string[]>()
+  const patch: HostPatch = (host) => ({ ...host, lookup: async (name) => moved.get(name) ?? host.lookup(name) })
+  return simulate({ patch }, async (zab) => {
+    await zab.serve(1, 2, 3)
+    zab.kill(2, 3)
+    moved.set('zab3.example', ['10.0.1.1'])
+    zab.start(3)
+    await zab.logs(3, 'port.busy', 'quorumListenOnAllIPs')
+    await zab.loop.sleep(limits.addressWaitMs)
+    expect(await zab.modesOf(1)).toEqual([undefined])
+    await zab.logs(3, 'port.refused', 'quorumListenOnAllIPs')
+    expect(await zab.exitCodeOf(3)).toBe(exitCode.cannotListen)
+  })
+})
+
 describe('a server whose own name resolves to 127.0.1.1', () => {
   /** Maps the names that match to 127.0.1.1, which no other machine can reach. */
   const mapToLoopback =
@@ -88,8 +102,27 @@ describe('a server whose own name resolves to 127.0.1.1', () => {
         ip === '127.0.1.1' ? { ip, port, close: () => undefined } : host.listen({ ip, port }, ...handlers),
     })
 
-  it('names that address in its log and in its status', () =>
-    simulate({ patch: mapToLoopback(/^zab1/), settings: BY_NAME }, async (zab) => {
+  it.each([{}, { isFailing: true }, { delayMs: 10_000 }])(
+    'forms an ensemble after a start with the DNS %j',
+    (fault) => {
+      const ownNames = [/^zab1/, /^zab2/, /^zab3/]
+      const patch: HostPatch = (...args) => mapToLoopback(ownNames.shift() ?? expect.fail())(...args)
+      return simulate({ patch }, async (zab) => {
+        const { dns } = zab.ensemble.network
+        const healthy = { ...dns }
+        Object.assign(dns, fault)
+        for (const id of [1, 2, 3]) {
+          zab.start(id)
+          await zab.logs(id, 'port.widened', '127.0.1.1')
+        }
+        Object.assign(dns, healthy)
+        await zab.serve(1, 2, 3)
+      })
+    },
+  )
+
+  it('names that address in its log and in its status if it may not listen elsewhere', () =>
+    simulate({ patch: mapToLoopback(/^zab1/), settings: 'quorumListenOnAllIPs=false' }, async (zab) => {
       zab.start(1)
       await zab.logs(1, 'port.loopback', '127.0.1.1', 'quorumListenOnAllIPs')
       await zab.logs(1, 'quorum.awaited', '127.0.1.1')
@@ -98,7 +131,7 @@ describe('a server whose own name resolves to 127.0.1.1', () => {
 
   it.each([
     ['it listens on all addresses', /^zab1/, 'quorumListenOnAllIPs=true'],
-    ['all members are on its machine', /^zab/, BY_NAME],
+    ['all members are on its machine', /^zab/, ''],
   ])('does not warn if %s', (_, names, settings) =>
     simulate({ patch: mapToLoopback(names), settings }, async (zab) => {
       zab.start(1)

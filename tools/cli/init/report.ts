@@ -126,6 +126,9 @@ const joinByReconfig: JoinSteps = (lines, specs, { out, specs: members, unadvert
   // One request adds the voter and all observers, because it ends their invitations.
   const join = zabCommand('cli', cli, 'reconfig', '-add', linesOf([...unadvertised, ...specs]).join())
   const text = [
+    ...(new Set(members.map(({ host }) => host)).size > 1
+      ? []
+      : ['If the new servers cannot connect, follow docs/operate.md#if-the-name-resolves-to-loopback']),
     'Wait until zab status shows each new server as ready at its own address. Then change the membership:',
     indent(join),
     ...(unadvertised.length === 0

@@ -44,8 +44,7 @@ describe('zab init', () => {
             reconfigEnabled: false,
             clientAddress: undefined,
             ensemble: { members: ['one.example.org', '::1'].map((host) => ({ clientAddress: { host, port: 2281 } })) },
-            // Server 2 has a loopback address.
-            quorumListenOnAllIPs: id === 1,
+            quorumListenOnAllIPs: undefined,
             serversSpeakTls: true,
             membersProveTheirHost: true,
             plaintextBeyondLoopback: 'metrics',
