@@ -12,6 +12,7 @@ import type { Socket } from '../../src/host/socket.js'
 import { nodeHost } from '../../src/shell/node/host.js'
 import { startServer } from '../../src/shell/running-server.js'
 import { encodeHandshake, encodeNotification } from '../../src/wire/election.js'
+import { findRunning } from '../../tools/backup/old-servers.js'
 import { value } from '../support/decoded.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { closed, frame, listenOnLoopback, Mailbox, NEVER_MS, open } from '../transport/support.js'
@@ -119,6 +120,25 @@ describe('a server that loads', () => {
     expect(await response).toBe('')
     await server.stop()
   })
+
+  it.for(['client', 'election'] as const)(
+    'looks running to a restore on its %s port',
+    { tags: 'gate' },
+    async (name) => {
+      const server = await loading()
+      const voter = {
+        id: 1,
+        role: 'participant',
+        host: '127.0.0.1',
+        quorumPort: 0,
+        electionPort: server[name],
+      } as const
+      // These connections reach the limit.
+      await Promise.all([open(server[name]), open(server[name])])
+      expect(await findRunning([], [voter])).toContain(server[name])
+      await server.stop()
+    },
+  )
 
   it('grants a session afterwards if it is standalone', async () => {
     const { client, finishLoading, send, stop } = await loading({ standalone: true })

@@ -2,8 +2,10 @@
  * Finds the servers that must not run during a restore. A running old ensemble would keep acknowledging writes, which
  * the restored one lacks. A running new one may rely on writes that the restored server had.
  */
-import type { Configuration, Member } from '../../src/core/configuration.js'
+import type { Configuration, Member, ServerId } from '../../src/core/configuration.js'
+import { codeOf } from '../../src/host/runtime/problem.js'
 import { isWildcardHost, showAddress } from '../../src/service/configuration/host.js'
+import { addressesOf } from '../../src/service/configuration/server-line.js'
 import type { Address } from '../../src/transport/address.js'
 import { plaintext } from '../../src/transport/node/network.js'
 import type { OldData } from './old-data.js'
@@ -38,39 +40,79 @@ const isListed = (local: readonly OldData[], old: Member): boolean =>
 export const isLeftOut = (local: readonly OldData[], old: Member): boolean =>
   !isListed(local, old) && local.every(({ identity }) => identity.server !== old.id)
 
-/** Describes the first old or new server that accepts a connection, if any. A port with TLS accepts one too. */
+/**
+ * Describes the first old or new server that seems to run, if any.
+ *
+ * A server waits for the first byte of a connection, also with TLS, while it loads and while it is paused. A proxy
+ * without a server closes the connection at once. However, so does a client port at its connection limit, so a closed
+ * client connection counts as stopped only with other evidence of a proxy.
+ */
 export const findRunning = async (
   local: readonly OldData[],
   oldVoters: readonly Member[],
 ): Promise<string | undefined> => {
-  const electionPorts = [...newMembersOf(local), ...oldVoters].flatMap((member) =>
-    [member, ...(member.otherAddresses ?? [])].map(({ electionPort: port, host }) => ({ id: member.id, host, port })),
-  )
-  // A standalone Apache ZooKeeper server has neither an election port nor a lock.
-  const clientPorts = local.flatMap(({ server: { clientAddress, secureClientAddress, self } }) =>
-    [clientAddress, secureClientAddress].flatMap((address) => (address === undefined ? [] : { ...address, id: self })),
-  )
-  // An old voter may have been restored as a standalone server.
-  const oldClientPorts = oldVoters.flatMap(({ clientAddress, host, id }) =>
-    clientAddress === undefined ? [] : { id, host, port: clientAddress.port },
-  )
-  const ports = new Map([...electionPorts, ...clientPorts, ...oldClientPorts].map((each) => [showAddress(each), each]))
-  for (const [name, { host, id, port }] of ports)
-    if (port !== 0 && (await isOpen({ host, port }))) return `server ${id} responds at ${name}`
+  const outcomes = new Map<string, Outcome>()
+  const outcomeAt = async (address: Address): Promise<Outcome> => {
+    const outcome = outcomes.get(showAddress(address)) ?? (await probe(address))
+    outcomes.set(showAddress(address), outcome)
+    return outcome
+  }
+  for (const { address, election, id } of portsOf(local, oldVoters)) {
+    const outcome = await outcomeAt(address)
+    const isProxied = election !== undefined && (await outcomeAt(election)) === 'Closed'
+    if (outcome === 'Open' || (outcome === 'Closed' && !isProxied))
+      return `server ${id} responds at ${showAddress(address)}`
+  }
   return undefined
 }
 
+interface Port {
+  readonly id: ServerId
+  readonly address: Address
+  /** The election port that shows whether this host is a proxy. Absent for an address that a local server binds. */
+  readonly election?: Address
+}
+
+const portsOf = (local: readonly OldData[], oldVoters: readonly Member[]): readonly Port[] => {
+  const electionPorts = [...newMembersOf(local), ...oldVoters].flatMap((member) =>
+    addressesOf(member, 'electionPort').map((address) => ({ id: member.id, address, election: address })),
+  )
+  // A standalone Apache ZooKeeper server has neither an election port nor a lock.
+  const clientPorts = local.flatMap(({ server: { clientAddress, secureClientAddress, self } }) =>
+    [clientAddress, secureClientAddress].flatMap((address) => (address === undefined ? [] : { id: self, address })),
+  )
+  // An old voter may have been restored as a standalone server.
+  const oldClientPorts = oldVoters.flatMap(({ clientAddress, electionPort, host, id }) =>
+    clientAddress === undefined
+      ? []
+      : { id, address: { host, port: clientAddress.port }, election: { host, port: electionPort } },
+  )
+  return [...electionPorts, ...clientPorts, ...oldClientPorts]
+}
+
+/** `Closed` means that the other end accepted the connection, and ended it at once without sending anything. */
+type Outcome = 'Unreachable' | 'Closed' | 'Open'
+
 /** A server that does not accept a connection within this time counts as stopped. It allows for one lost packet. */
 const CONNECT_TIMEOUT_MS = 2500
+/** A connection that lasts this long is open. This is far below the time for which a server waits for a handshake. */
+const OPEN_AFTER_MS = 500
 
-const isOpen = (address: Address): Promise<boolean> =>
+/** Sends nothing, because a running server may close a connection after its first byte. */
+const probe = (address: Address): Promise<Outcome> =>
   new Promise((resolve) => {
+    if (address.port === 0) return resolve('Unreachable')
     const socket = plaintext.dial(address)
-    const end = (result: boolean): void => {
+    const end = (outcome: Outcome): void => {
       clearTimeout(timer)
       socket.destroy()
-      resolve(result)
+      resolve(outcome)
     }
-    const timer = setTimeout(() => end(false), CONNECT_TIMEOUT_MS)
-    socket.on('connect', () => end(true)).on('error', () => end(false))
+    let timer = setTimeout(() => end('Unreachable'), CONNECT_TIMEOUT_MS)
+    socket.on('connect', () => {
+      clearTimeout(timer)
+      timer = setTimeout(() => end('Open'), OPEN_AFTER_MS)
+    })
+    socket.on('data', () => end('Open')).on('end', () => end('Closed'))
+    socket.on('error', (error) => end(codeOf(error) === 'ECONNRESET' ? 'Closed' : 'Unreachable'))
   })

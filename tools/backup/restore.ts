@@ -56,6 +56,7 @@ export interface Restored {
 }
 
 const RUNBOOK = 'docs/operate.md#restore-a-backup'
+const STOP_PROXY = 'Stop that server first, and then any proxy that still accepts connections for it'
 const TO_REJOIN = 'To bring one server back into an ensemble that serves, see docs/troubleshooting.md#lost-disk'
 
 /**
@@ -96,7 +97,7 @@ const restoreLocked = async (
   const backup = read.right
   const oldVoters = oldVotersOf(local, configurationIn(backup.database), options.clone === true)
   const running = await findRunning(local, oldVoters)
-  if (running !== undefined) return left(explainRunning(running))
+  if (running !== undefined) return left(explainRunning(`${running}. ${STOP_PROXY}`))
   const chosen = chooseId(backup, local, options)
   if (isLeft(chosen)) return chosen
   const ensembleId = chosen.right

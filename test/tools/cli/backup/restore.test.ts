@@ -1,7 +1,7 @@
 /** Tests that `zab restore` gives all hosts one new ensemble, and refuses the likely mistakes. */
 import { once } from 'node:events'
 import * as fs from 'node:fs'
-import { createServer } from 'node:net'
+import { createServer, type Socket } from 'node:net'
 import { dirname, join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { type Zxid, zxid } from '../../../../src/core/zxid.js'
@@ -159,7 +159,7 @@ it('refuses an id whose epoch a later host has reached', async () => {
   await restore(backup, second, '--ensemble-id', (await restore(backup, first, '--reached', '1003')).ensembleId)
 })
 
-it('refuses even a clone while a voter that only the old files name responds', async () => {
+it('refuses even a clone while a voter that only the old files name responds', { tags: 'gate' }, async () => {
   const [backup, host] = [await makeBackup(), await makeUsedHost(1)]
   fs.writeFileSync(host, textOf(host).replaceAll(/^server\.[23].*/gm, 'standaloneEnabled=false'))
   const voter = createServer().listen(superblockOf(host).configuration?.members[2]?.electionPort, '127.0.0.1')
@@ -235,7 +235,7 @@ it('backs up a server with a dynamic file, and warns that only a restore has rai
   expect([status, stderr]).toEqual([0, expect.stringContaining(ensembleId)])
 })
 
-it('refuses while an old voter responds only on its client port', async () => {
+it('refuses while an old voter responds only on its client port', { tags: 'gate' }, async () => {
   const [port = 0] = await freePorts(1)
   const [backup, host] = [await makeBackup(), await makeHost(1)]
   fs.writeFileSync(host, textOf(host).replace(/^server\.2=.*/m, `$&;${port}`))
@@ -244,6 +244,40 @@ it('refuses while an old voter responds only on its client port', async () => {
   onTestFinished(() => void standalone.close())
   await once(standalone, 'listening')
   await expectRefusal(backup, host)
+})
+
+const LISTENERS = {
+  closes: (socket: Socket) => socket.destroy(),
+  resets: (socket: Socket) => socket.resetAndDestroy(),
+  responds: (socket: Socket) => socket.end('x'),
+  // Like a server that loads or expects TLS, this one closes the connection after unexpected input.
+  waits: (socket: Socket) => socket.on('data', () => socket.destroy()),
+}
+
+it.for<readonly [number, Partial<Record<'election' | 'client' | 'ownClient', keyof typeof LISTENERS>>]>([
+  [0, { election: 'closes' }],
+  [0, { election: 'resets' }],
+  [0, { election: 'closes', client: 'closes' }],
+  [1, { election: 'waits', client: 'closes' }],
+  [1, { election: 'responds' }],
+  [1, { election: 'closes', client: 'waits' }],
+  // These are standalone servers at their connection limits.
+  [1, { client: 'closes' }],
+  [1, { client: 'resets' }],
+  [1, { election: 'closes', ownClient: 'closes' }],
+])('exits with %i if the ports of a proxy or server behave as %j', { tags: 'gate' }, async ([status, behaviours]) => {
+  const [quorum, election, client, ownClient] = await freePorts(4)
+  const lines = `server.2=127.0.0.1:${quorum}:${election};${client}\nclientPort=${ownClient}\n`
+  const [backup, host] = [await makeBackup(), await makeHost(1, lines, [1, 3])]
+  await restore(backup, host)
+  for (const name of ['election', 'client', 'ownClient'] as const) {
+    const behaviour = behaviours[name]
+    if (behaviour === undefined) continue
+    const listener = createServer(LISTENERS[behaviour]).listen({ election, client, ownClient }[name], '127.0.0.1')
+    onTestFinished(() => void listener.close())
+    await once(listener, 'listening')
+  }
+  expect(await run(backup, host)).toMatchObject({ status })
 })
 
 it('refuses to restore into a reserved epoch', async () => {
