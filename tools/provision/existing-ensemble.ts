@@ -10,8 +10,9 @@ import type { GENERATED_TIMING } from '../../src/configuration/generated.js'
 import type { Settings } from '../../src/configuration/settings.js'
 import { parse } from '../../src/configuration/zoo-cfg.js'
 import { problemOf } from '../../src/host/runtime/problem.js'
+import { revocationListsIn } from '../../src/transport/node/tls/pem.js'
 import type { ServerSpec } from '../../oracle/runners/launcher/plan.js'
-import { type Layout, SYSTEMD_PATHS, FILES } from './layout.js'
+import { type Layout, SYSTEMD_PATHS, FILES, SERVER_FILES } from './layout.js'
 
 export interface ExistingEnsemble extends Layout {
   readonly specs: readonly ServerSpec[]
@@ -21,12 +22,16 @@ export interface ExistingEnsemble extends Layout {
   /** Undefined if the ensemble uses ZooKeeper's public session passwords. */
   readonly sessionSecrets: Secret | undefined
   readonly shared: SharedValues
+  /** The revocation lists in every server's trust store, in PEM format. Empty if there are none. */
+  readonly revocationLists: string
 }
 
 /** The values that must be equal on all servers, apart from secrets, by their keys in zoo.cfg. */
 type SharedValues = Readonly<Record<keyof typeof GENERATED_TIMING, number>> & {
   readonly ensembleId: string | undefined
   readonly reconfigEnabled: boolean
+  readonly 'ssl.crl'?: true | undefined
+  readonly 'ssl.quorum.crl'?: true | undefined
 }
 
 const sharedValuesOf = (settings: Settings): SharedValues => ({
@@ -38,6 +43,8 @@ const sharedValuesOf = (settings: Settings): SharedValues => ({
   leaderSyncLimit: settings.leaderSyncLimit,
   minSessionTimeout: settings.minSessionTimeoutMs,
   maxSessionTimeout: settings.maxSessionTimeoutMs,
+  'ssl.crl': settings.clientTls?.usesRevocationLists === true || undefined,
+  'ssl.quorum.crl': settings.quorumTls?.usesRevocationLists === true || undefined,
 })
 
 /** Returns the names of the server folders in `out`, such as `server.3`. */
@@ -71,6 +78,8 @@ export const readExistingEnsemble = (out: string): Either<string, ExistingEnsemb
       )
   }
   const { settings, superDigest } = first
+  const revocationLists = readRevocationLists(out, settings)
+  if (revocationLists._tag === 'Left') return revocationLists
   const { clientTls, sessionSecrets } = settings
   const isForSystemd = path.dirname(clientTls?.keyStore?.path ?? '') === SYSTEMD_PATHS.configuration
   const lines = folders.right.flatMap((folder) => folder.settings.ensemble.members)
@@ -85,7 +94,23 @@ export const readExistingEnsemble = (out: string): Either<string, ExistingEnsemb
     superDigest,
     sessionSecrets,
     shared: sharedValuesOf(settings),
+    revocationLists: revocationLists.right,
   })
+}
+
+/** Returns Left if the folders have different lists, because a new server could then accept a revoked certificate. */
+const readRevocationLists = (out: string, { clientTls, quorumTls }: Settings): Either<string, string> => {
+  const files = serverFolders(out).map((name) => path.join(out, name, SERVER_FILES.authority))
+  const read = (file: string): string => revocationListsIn(readFileSync(file, 'utf8')).toSorted().join('')
+  const lists = tryCatch(() => files.map(read), problemOf)
+  if (lists._tag === 'Left') return lists
+  const [first = ''] = lists.right
+  const remedy = 'Put the current lists in all folders, as in docs/operate.md#revoke-a-certificate'
+  const other = files.find((_, index) => lists.right[index] !== first)
+  if (other !== undefined) return left(`the revocation lists in ${other} differ from those in ${files[0]}. ${remedy}`)
+  return first === '' && [clientTls, quorumTls].some((tls) => tls?.usesRevocationLists === true)
+    ? left(`zoo.cfg enables revocation lists, but ${files[0]} has none. ${remedy}`)
+    : right(first)
 }
 
 /** Returns the highest server id for which a certificate was issued, or 0 if `out` does not record it. */

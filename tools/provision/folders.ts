@@ -70,7 +70,7 @@ export const writeAddedServers = async (
 
 /** Returns a function that plans one server: its folder in `out`, and a zoo.cfg with the paths on its future host. */
 const planIn =
-  (ensemble: Omit<ExistingEnsemble, 'unadvertised'>) =>
+  (ensemble: Omit<ExistingEnsemble, 'revocationLists' | 'unadvertised'>) =>
   (spec: ServerSpec): ServerPlan => ({
     ...locationOf(spec, ensemble),
     zooCfg: secureZooCfg(spec, advertisedEnsembleOf(ensemble.specs), ensemble, hostPathsOf(ensemble, spec.id)),
@@ -79,14 +79,14 @@ const planIn =
 /** Writes a server's folder with a new certificate. `rank` is the certificate's position in the order of expiry. */
 const writeServer = async (
   plan: ServerPlan,
-  layout: Layout,
+  layout: Layout & Partial<Pick<ExistingEnsemble, 'revocationLists'>>,
   authority: Identity,
   rank: number,
   invitation?: Invitation,
 ): Promise<void> => {
   writeZooCfg(plan, layout)
   replaceFile(path.join(layout.out, FILES.lastId), `${plan.id}\n`)
-  replaceFile(path.join(plan.directory, SERVER_FILES.authority), authority.certificate)
+  replaceFile(path.join(plan.directory, SERVER_FILES.authority), authority.certificate + (layout.revocationLists ?? ''))
   const own = await issue(authority, rank, serverSubjectOf(plan.id), plan.client.host, invitation)
   writeStore(path.join(plan.directory, SERVER_FILES.own), own)
 }

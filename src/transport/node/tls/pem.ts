@@ -11,11 +11,15 @@ export const readPem = (text: string, password: string): Either<StoreProblem, St
     blocks.flatMap((block) => (block.label.endsWith(label) ? [block.text] : []))
   try {
     const certificates = ending('CERTIFICATE').map((block) => new X509Certificate(block))
-    return readKeys(ending('PRIVATE KEY'), password, { certificates, revocationLists: ending('X509 CRL') })
+    return readKeys(ending('PRIVATE KEY'), password, { certificates, revocationLists: revocationListsIn(text) })
   } catch {
     return left({ code: 'Damaged', reason: 'the file contains a corrupt certificate', remedy: 'regenerate the file' })
   }
 }
+
+/** Returns the revocation lists of a PEM file, each in PEM format. */
+export const revocationListsIn = (text: string): readonly string[] =>
+  blocksOf(text).flatMap((block) => (block.label.endsWith('X509 CRL') ? [block.text] : []))
 
 /** Decrypts the private keys and completes the store with them. Any failure is reported as a password problem. */
 const readKeys = (

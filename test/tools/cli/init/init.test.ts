@@ -8,6 +8,7 @@ import { nodeHost } from '../../../../src/shell/node/host.js'
 import { serverCertificateOf } from '../../../../src/transport/node/tls/names.js'
 import { init, type InitOptions } from '../../../../tools/cli/init/run.js'
 import { readStartConfiguration } from '../../../../src/shell/read-configuration.js'
+import { Authority } from '../../../support/certificates.js'
 import { sharedDirectory } from '../../../support/ensemble.js'
 import { optionsIn } from '../../../support/messages.js'
 
@@ -102,6 +103,28 @@ describe('zab init', () => {
     retime(2)
     await add()
     expect(readFileSync(join(slow, 'server.3/zoo.cfg'), 'utf8')).toContain(timing)
+  })
+
+  it('gives an added server the revocation lists, and refuses --add while a folder lacks them', async () => {
+    const revoking = join(directory, 'revoking')
+    const crl = ['old', 'new'].map((name) => new Authority(directory, name).revoke()).toSorted()
+    const append = (file: string, text: string) => writeFileSync(join(revoking, file), text, { flag: 'a' })
+    const add = () => run({ out: revoking, hosts: 'three.example.org', add: true })
+    await run({ out: revoking })
+    for (const key of ['ssl.crl', 'ssl.quorum.crl']) {
+      append('server.1/zoo.cfg', `${key}=true\n`)
+      expect(await add()).toEqual(left(expect.stringContaining(key)))
+      append('server.2/zoo.cfg', `${key}=true\n`)
+    }
+    for (const file of ['server.1/authority.pem', 'server.2/authority.pem']) {
+      expect(await add()).toEqual(left(expect.stringContaining(file)))
+      append(file, crl.join(''))
+    }
+    await add()
+    const tls = { keys: { credentials: { crl } } }
+    expect(await readStartConfiguration(nodeHost, join(revoking, 'server.3/zoo.cfg'))).toMatchObject({
+      right: { configuration: { clientTls: tls, quorumTls: tls } },
+    })
   })
 
   it('refuses a non-empty directory, but replaces certificates with --renew', async () => {
