@@ -114,5 +114,9 @@ const probe = (address: Address): Promise<Outcome> =>
       timer = setTimeout(() => end('Open'), OPEN_AFTER_MS)
     })
     socket.on('data', () => end('Open')).on('end', () => end('Closed'))
-    socket.on('error', (error) => end(codeOf(error) === 'ECONNRESET' ? 'Closed' : 'Unreachable'))
+    socket.on('error', (error) => end(isReset(error) ? 'Closed' : 'Unreachable'))
   })
+
+/** An early reset fails the attempt to connect. A name with several addresses has one error for each. */
+const isReset = (error: unknown): boolean =>
+  error instanceof AggregateError ? error.errors.some(isReset) : ['ECONNRESET', 'EPIPE'].includes(codeOf(error))

@@ -1,7 +1,7 @@
 /** Tests that `zab restore` gives all hosts one new ensemble, and refuses the likely mistakes. */
 import { once } from 'node:events'
 import * as fs from 'node:fs'
-import { createServer, type Socket } from 'node:net'
+import { createServer, Socket } from 'node:net'
 import { dirname, join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { type Zxid, zxid } from '../../../../src/core/zxid.js'
@@ -12,6 +12,7 @@ import { nodeFileSystem } from '../../../../src/storage/node/file-system.js'
 import { ioFailure } from '../../../../src/storage/file-operations.js'
 import { writeSnapshot } from '../../../../src/storage/snapshots.js'
 import { decodeSuperblock, encodeSuperblock } from '../../../../src/storage/superblock.js'
+import { plaintext } from '../../../../src/transport/node/network.js'
 import { UNFINISHED_RESTORE } from '../../../../tools/backup/read-directory.js'
 import { addBackup } from '../../../../tools/cli/commands/backup.js'
 import { addRestore } from '../../../../tools/cli/commands/restore.js'
@@ -279,6 +280,17 @@ it.for<readonly [number, Partial<Record<'election' | 'client' | 'ownClient', key
   }
   expect(await run(backup, host)).toMatchObject({ status })
 })
+
+const errorOf = (code: string): Error => Object.assign(new Error(code), { code })
+
+it.each([errorOf('EPIPE'), new AggregateError(['ECONNREFUSED', 'ECONNRESET'].map(errorOf))])(
+  'refuses if its own client port resets the attempt to connect with %s',
+  async (error) => {
+    const dial = vi.spyOn(plaintext, 'dial').mockImplementation(() => new Socket().destroy(error))
+    onTestFinished(() => dial.mockRestore())
+    await expectRefusal(await makeBackup(), await makeHost(1, 'clientPort=2181', []))
+  },
+)
 
 it('refuses to restore into a reserved epoch', async () => {
   await expectRefusal(await makeBackup(zxid(RESERVED_EPOCH - 1, 1)), await makeHost(1))
