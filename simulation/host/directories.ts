@@ -6,6 +6,7 @@ import { type Database, empty } from '../../src/service/database.js'
 import { crc32OfText } from '../../src/service/digest.js'
 import { readStartConfiguration } from '../../src/shell/read-configuration.js'
 import { compressionOf } from '../../src/storage/compression.js'
+import { EPOCH_FILES } from '../../src/storage/epoch-files.js'
 import { removeDurably } from '../../src/storage/file-operations.js'
 import { SUPERBLOCK, VERSION_DIRECTORY } from '../../src/storage/names.js'
 import { readFacts } from '../../src/storage/recovery-facts.js'
@@ -14,6 +15,7 @@ import type { SnapshotDirectory } from '../../src/storage/snapshots.js'
 import { listSnapshots, readSnapshot, writeSnapshot } from '../../src/storage/snapshots.js'
 import { recoverSuperblock } from '../../src/storage/superblock.js'
 import { treeAt } from '../../src/storage/verified-history.js'
+import { encodeEpoch } from '../../src/wire/number-file.js'
 import type { SimulatedDisk } from './disk.js'
 import type { EventLoop } from './event-loop.js'
 import { HOME, ZOO_CFG } from './installation.js'
@@ -74,6 +76,12 @@ export const emptySuperblock = (disk: SimulatedDisk): void => disk.put(`${DATA}/
 export const raiseFormat = (disk: SimulatedDisk): void => {
   const text = JSON.stringify({ format: 1000 })
   disk.put(`${DATA}/${SUPERBLOCK}`, Buffer.from(`#${crc32OfText(text).toString(16)}\n${text}\n`))
+}
+
+/** Adopts the next epoch as Apache ZooKeeper does, and logs nothing in it. */
+export const idleUnderApache = async (disk: SimulatedDisk): Promise<void> => {
+  const { content } = await recoverSuperblock({ fileSystem: disk, dataDirectory: DATA })
+  for (const name of EPOCH_FILES) disk.put(`${DATA}/${name}`, encodeEpoch(content.acceptedEpoch + 1))
 }
 
 /** Removes the superblock, the marks of the snapshots, and the links between logs in bytes 8 to 15 of their headers. */

@@ -15,7 +15,15 @@ import type { Network } from '../../src/host/host.js'
 import { pick } from '../world/random.js'
 import { Client, create, EPHEMERAL } from './clients.js'
 import { evidenceOf, replaceData, snapshotKeysOf, superblockOf } from './damage.js'
-import { bestBackupOf, contentOf, convertToApache, emptySuperblock, raiseFormat, restoreBackup } from './directories.js'
+import {
+  bestBackupOf,
+  contentOf,
+  convertToApache,
+  emptySuperblock,
+  idleUnderApache,
+  raiseFormat,
+  restoreBackup,
+} from './directories.js'
 import { Ensemble } from './ensemble.js'
 import type { Membership } from './installation.js'
 import { isDataFile, membersOf, zooCfgOf } from './installation.js'
@@ -223,8 +231,9 @@ const migrate = async (task: Task): Promise<void> => {
 }
 
 /**
- * Damages the superblocks of just enough voters to leave no majority. The slip wipes them, provided that another voter
- * has the whole history. The ensemble must wait, and a restore of the longest history must bring every write back.
+ * Makes just enough voters incomplete to leave no majority. One returns from an idle Apache ZooKeeper, and the others
+ * have damaged superblocks. The slip wipes them, provided that another voter has the whole history. The ensemble must
+ * wait, and a restore of the longest history must bring every write back.
  */
 const acceptLoss = async (task: Task): Promise<void> => {
   const { ensemble, hasSlip, server } = task
@@ -236,6 +245,7 @@ const acceptLoss = async (task: Task): Promise<void> => {
   for (const victim of voters.filter((each) => !intact.includes(each))) {
     victim.noteDamage()
     if (isWiped) await replaceData(victim)
+    else if (victim === server) await idleUnderApache(victim.machine.disk)
     else emptySuperblock(victim.machine.disk)
   }
   await start(task, ensemble.members())
@@ -252,7 +262,8 @@ const restoreAll = async (task: Task, backup: Database): Promise<void> => {
   ensemble.endInsideChecks()
   for (const each of servers) if (performs(task, 'stop', each)) each.stop('kill')
   await outlastLocks(ensemble)
-  const epoch = 1 + Math.max(...servers.map(({ machine }) => superblockOf(machine.disk)?.acceptedEpoch ?? 0))
+  // The epoch files may be one ahead of the superblock.
+  const epoch = 2 + Math.max(...servers.map(({ machine }) => superblockOf(machine.disk)?.acceptedEpoch ?? 0))
   const id = (ensemble.id = `restored-${epoch}-00000000-00000000`)
   server.hasForeignData = omits === 'stop' || omits === 'moveFiles' || omits === 'setId'
   if (omits !== undefined) server.noteDamage()

@@ -28,9 +28,17 @@ import { reportUnless } from './run-log.js'
 /** As in the systemd unit. */
 const RESTART_MS = 2000
 
+const DAMAGE_ALARMS: readonly LogEvent[] = [
+  'storage.damaged',
+  'storage.lost',
+  'snapshot.unusable',
+  'snapshot.differs',
+  'epoch.unlogged',
+]
+
 /** Only a bug or a fault causes these events. */
 const ALARMS: readonly LogEvent[] = [
-  ...(['storage.damaged', 'storage.lost', 'snapshot.unusable', 'snapshot.differs'] as const),
+  ...DAMAGE_ALARMS,
   ...(['history.gap', 'history.differs', 'data.differs', 'ensemble.differs'] as const),
 ]
 
@@ -291,10 +299,7 @@ export class Server implements HostHooks {
     }
     if (event === 'ensemble.differs')
       return this.ensemble.servers.some(({ wasForeign }) => wasForeign) ? 'foreignData' : undefined
-    if (
-      !['storage.damaged', 'storage.lost', 'snapshot.unusable', 'snapshot.differs', 'storage.recovered'].includes(event)
-    )
-      return undefined
+    if (!DAMAGE_ALARMS.includes(event) && event !== 'storage.recovered') return undefined
     return this.isDamaged ? 'damagedFiles' : undefined
   }
 

@@ -183,6 +183,11 @@ export const LOG_EVENTS = {
     means: 'A file is corrupt or missing. At startup, the server is then incomplete until a leader repairs it.',
     remedy: 'Check the disk. Keep the files. See docs/troubleshooting.md.',
   },
+  'epoch.unlogged': {
+    level: 'warn',
+    means: 'Apache ZooKeeper ran without a write, or its log is lost. The server waits until a leader repairs it.',
+    remedy: 'Change no file. If the ensemble waits, restore it. See docs/migrate.md.',
+  },
   'storage.lost': {
     level: 'error',
     means: 'Another program removed or replaced a file that recovery needs. The server saves its history again.',

@@ -71,6 +71,12 @@ export const readEpochs = async (
   return { ...epochs, files, damage: problem && `${found}, ${problem}` }
 }
 
+/** True if both files show a plausible epoch that the superblock has never promised. Apache ZooKeeper leaves that. */
+export const hasAdoptedLaterEpoch = ({ acceptedEpoch, files }: FoundEpochs, superblock: Superblock): boolean => {
+  const adopted = numberOr(files.currentEpoch, 0)
+  return files.acceptedEpoch === acceptedEpoch && superblock.acceptedEpoch < adopted && adopted <= acceptedEpoch
+}
+
 interface Checked {
   readonly epochs: Epochs
   readonly problem: string | undefined

@@ -70,6 +70,10 @@ export const isFromZooKeeper = (facts: Facts): boolean =>
 const isImported = (facts: Facts): boolean =>
   isFromZooKeeper(facts) && (facts.listed?.ensembleId ?? facts.superblock.content.identity.ensemble) === undefined
 
+/** True if Apache ZooKeeper has either run without a write, or its log is lost. No file tells these apart. */
+export const mayHaveBeenIdle = (facts: Facts): boolean =>
+  isOwn(facts) && facts.hasUnloggedEpoch && facts.history.damage.length === 0
+
 const usesHistory = (facts: Facts): boolean => isIntact(facts) || isImported(facts)
 
 // --- The members
@@ -261,6 +265,12 @@ export const RECOVERY_CASES = [
     label: 'not-imported',
     situation: NOT_IMPORTED,
     applies: isFromZooKeeper,
+    outcome: 'Damaged',
+  },
+  {
+    label: 'unlogged-epoch',
+    situation: 'Apache ZooKeeper has adopted an epoch that no log shows. Either no client wrote, or that log is lost.',
+    applies: mayHaveBeenIdle,
     outcome: 'Damaged',
   },
   {

@@ -6,7 +6,7 @@ import type { Epoch, Zxid } from '../core/zxid.js'
 import * as Zxids from '../core/zxid.js'
 import { digestOf } from '../service/database.js'
 import { type Directories, discardUnfinished, finishInstall } from './cleaning.js'
-import { type FoundEpochs, readEpochs } from './epoch-files.js'
+import { type FoundEpochs, hasAdoptedLaterEpoch, readEpochs } from './epoch-files.js'
 import { StorageFailure } from './error.js'
 import { filesOf, INITIALIZE, SUPERBLOCK } from './names.js'
 import { isSnapshotName, listSnapshots } from './snapshots.js'
@@ -44,6 +44,8 @@ export interface Facts extends FoundSnapshot, Pick<RecoveryOptions, 'autocreate'
   readonly isDeclared: boolean
   /** True if Apache ZooKeeper has continued the history since the superblock was written. */
   readonly isContinued: boolean
+  /** True if Apache ZooKeeper has adopted a later epoch, but only the epoch files show that. They then count as damage. */
+  readonly hasUnloggedEpoch: boolean
   /** True if the directory has neither snapshots nor logs. */
   readonly isEmpty: boolean
   readonly hasLogs: boolean
@@ -80,14 +82,16 @@ export const readFacts = async (
   const isContinued = showsContinuation(content, found, readable)
   // RECV-10.4
   const epochs = await readEpochs(directories, superblock, readable.last, isContinued)
+  const hasUnloggedEpoch = content.standing === 'Complete' && !isContinued && hasAdoptedLaterEpoch(epochs, content)
+  const hasZooKeeperRun = isContinued || hasUnloggedEpoch
   const { limits } = directories.host
   const mismatch = await findDigestMismatch(readable, limits)
   const wrong =
     findWrongTree(content, mismatch) ??
-    (options.isBackup === true ? undefined : await findForeignFiles(content, found, readable, limits))
+    (options.isBackup === true ? undefined : await findForeignFiles(content, found, readable, hasZooKeeperRun, limits))
   const missing =
     // A later leader may have truncated the history that this server had adopted.
-    findMissingEnd(isContinued ? { ...content, adopted: undefined } : content, found, readable.last) ??
+    findMissingEnd(hasZooKeeperRun ? { ...content, adopted: undefined } : content, found, readable.last) ??
     (isEmpty && epochs.currentEpoch > 0 ? 'the server has adopted an epoch, but has no snapshot or log' : undefined)
   const located = (...reasons: readonly (string | undefined)[]): readonly string[] =>
     reasons.flatMap((reason) => (reason === undefined ? [] : `${dataDirectory}: ${reason}`))
@@ -100,6 +104,7 @@ export const readFacts = async (
     superblock,
     isDeclared: (await findDeclarations(directories)).length > 0,
     isContinued,
+    hasUnloggedEpoch,
     isEmpty,
     hasLogs: logs.length > 0,
     history,
@@ -188,13 +193,11 @@ const findForeignFiles = async (
   content: Superblock,
   found: FoundSnapshot,
   history: VerifiedHistory,
+  hasZooKeeperRun: boolean,
   limits: Limits,
 ): Promise<string | undefined> => {
   const { committed, digest } = content
-  if (
-    isBeyondLimit(content, found) &&
-    (found.snapshot?.isMarked === true || !showsContinuation(content, found, history))
-  )
+  if (isBeyondLimit(content, found) && (found.snapshot?.isMarked === true || !hasZooKeeperRun))
     return 'this server has not written the newest snapshot'
   const isComparable = !Zxids.isAfter(history.base, committed) && !Zxids.isAfter(committed, history.last)
   if (digest === undefined || !isComparable) return undefined

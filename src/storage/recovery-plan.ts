@@ -16,6 +16,7 @@ import {
   isBlank,
   isFromZooKeeper,
   isOwn,
+  mayHaveBeenIdle,
   type Outcome,
   type RecoveryLabel,
   startMembers,
@@ -90,7 +91,9 @@ const PLANS: Readonly<Record<Outcome, (facts: Facts) => Plan>> = {
     const hasHigherPromise = state === 'valid' && superblock.acceptedEpoch > content.acceptedEpoch
     // Without a record, the operator can still remove the id, and import the files.
     const canImport = isFromZooKeeper(facts) && content.identity.ensemble === undefined
-    const writes = canImport || (mayHaveHiddenFiles(facts) && !hasHigherPromise) ? [] : record(facts, superblock)
+    // Storage writes `superblock` before it changes any epoch or history, so the evidence lasts until the record exists.
+    const canDefer = canImport || mayHaveBeenIdle(facts) || (mayHaveHiddenFiles(facts) && !hasHigherPromise)
+    const writes = canDefer ? [] : record(facts, superblock)
     return { history: historyAt(NO_SNAPSHOT), loss: { kind: 'Unknown' }, superblock, writes }
   },
 }

@@ -14,7 +14,7 @@ import { StorageFailure, toStorageError } from './error.js'
 import { removeDurably } from './file-operations.js'
 import { repairTails } from './logs.js'
 import { fileName, INITIALIZE } from './names.js'
-import { canBeNew, SUPERBLOCK_CASES } from './recovery-cases.js'
+import { canBeNew, mayHaveBeenIdle, SUPERBLOCK_CASES } from './recovery-cases.js'
 import { type Facts, findAbsentLog, findDeclarations, readFacts, type RecoveryOptions } from './recovery-facts.js'
 import { planRecovery, type Recovered, type Write } from './recovery-plan.js'
 import { renameToSnapshot, writeSnapshot } from './snapshots.js'
@@ -39,7 +39,7 @@ export const recover = async (
   if (found.state === 'missing') await syncAncestors(directories)
   const facts = await readFacts(directories, found, options)
   if (facts.isDeclared && !canBeNew(facts)) await removeDeclaration(directories)
-  for (const reason of facts.damage) directories.log('warn', reason, 'storage.damaged')
+  logFindings(directories, facts)
   const plan = planRecovery(facts)
   if (isLeft(plan)) throw new StorageFailure(plan.left)
   const [recovered, writes] = plan.right
@@ -131,6 +131,17 @@ const checkSuperblock = (
   if (refusal === undefined) return facts.superblock
   const reason = `${refusal.situation} ${refusal.explain(facts)}`
   throw new StorageFailure({ kind: 'Refused', label: refusal.label, path: directories.dataDirectory, reason })
+}
+
+/** A write under Apache ZooKeeper would also end the wait, but a server that has lost its log would vote there. */
+const AFTER_UNLOGGED_EPOCH =
+  'Either Apache ZooKeeper ran without a write, or its log is lost. Remedy: change no file, and start all voters. ' +
+  'If no leader repairs this server, restore as in docs/migrate.md#if-no-client-wrote-after-a-rollback'
+
+const logFindings = ({ log }: Directories, facts: Facts): void => {
+  for (const reason of facts.damage)
+    if (mayHaveBeenIdle(facts)) log('warn', `${reason}. ${AFTER_UNLOGGED_EPOCH}`, 'epoch.unlogged')
+    else log('warn', reason, 'storage.damaged')
 }
 
 const logRecovery = (

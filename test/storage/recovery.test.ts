@@ -82,6 +82,9 @@ const damagedBy = async (...damages: readonly Damage[]): Promise<SimulatedDisk> 
   return disk
 }
 
+/** Apache ZooKeeper has adopted epoch 3, and has either logged nothing or lost that log. */
+const idleApache = [put('acceptedEpoch', '3'), put('currentEpoch', '3')]
+
 const declare: Damage = (disk) => disk.put('/data/initialize', new Uint8Array())
 const wipe: Damage = (disk) => Promise.all(disk.paths().map((path) => disk.remove(path)))
 
@@ -201,6 +204,10 @@ describe('the table of cases', () => {
     ['empty', 'no files', [wipe], named, '0:0', 'empty'],
     ['interrupted-join', 'a history', [record({ standing: 'Empty' })], {}, '2:3', 'interrupted-join'],
     ['not-imported', 'an id, even if declared', [asApache, declare], named, '2:3', 'not-imported'],
+    ['unlogged-epoch', 'an idle Apache ZooKeeper', idleApache, named, '2:3', 'unlogged-epoch'],
+    ['damaged', 'an idle Apache ZooKeeper and a missing log', [...idleApache, remove(NEWER)], {}, '1:3', 'damaged'],
+    ['damaged', 'a higher acceptedEpoch alone', [put('acceptedEpoch', '3')], {}, '2:3', 'damaged'],
+    ['damaged', 'a higher currentEpoch alone', [put('currentEpoch', '3')], {}, '2:3', 'damaged'],
     ['other-server', 'a copy with other voters', [peer, ranWith(2, 4, 5)], {}, '2:3', 'damaged'],
     ['damaged', 'no superblock', [remove('superblock')], {}, '2:3', 'damaged'],
   ]
@@ -391,6 +398,56 @@ describe('the epochs', () => {
     await open(disk)
     disk.put(at('acceptedEpoch'), new TextEncoder().encode('2'))
     expect((await open(disk)).storage.recovered.durable.acceptedEpoch).toBe(3)
+  })
+})
+
+describe('an epoch of Apache ZooKeeper that no log shows', () => {
+  test.each<[string, readonly Damage[], string]>([
+    ['DIFF', [], '2:3'],
+    ['TRUNC', [record({ adopted: Zxids.zxid(2, 4) })], '2:3'],
+    ['SNAP', [storedSnapshot(Zxids.zxid(2, 9))], '2:9'],
+  ])('changes no file after a %s', async (_, changes, last) => {
+    const disk = await damagedBy(...idleApache, ...changes)
+    const files = () => disk.paths().map((path) => [path, disk.read(path).join()])
+    const before = files()
+    expect(await start(disk)).toEqual(['unlogged-epoch', last])
+    expect(files()).toEqual(before)
+  })
+
+  test('is imported once its log appears', async () => {
+    const other = await makeDiskWithLogs()
+    const opened = await open(other)
+    await adopt(opened, 3)
+    await opened.append(entries(3, 1, 1))
+    const disk = await damagedBy(...idleApache)
+    await start(disk)
+    disk.put(at('log.300000001'), other.read(at('log.300000001')))
+    expect(await start(disk)).toEqual(['imported', '3:1'])
+  })
+
+  test.each([3, 4])('is incomplete until it adopts epoch %i, wherever it crashes', { tags: 'gate' }, async (epoch) => {
+    const waiting = await damagedBy(...idleApache)
+    const zxid = Zxids.zxid(3, 1)
+    const repair = async (disk: SimulatedDisk): Promise<void> => {
+      const { append, persist, storage } = await open(disk)
+      if (epoch > 3) await persist({ kind: 'AcceptedEpoch', epoch })
+      storage.prepareEpoch('currentEpoch')
+      await persist({ kind: 'Snapshot', zxid, entries: entries(3, 2, 2) }, databaseAt(zxid))
+      await append(entries(3, 3, 3))
+      await persist({ kind: 'CurrentEpoch', epoch })
+    }
+    const labels = new Set<RecoveryLabel>()
+    for (let operations = 0, isDone = false; !isDone; operations += 1) {
+      const disk = waiting.restart(keepAll)
+      disk.crashAfter(operations)
+      isDone = (await errorOf(repair(disk))) === undefined
+      const { names, storage } = await open(disk.restart(keepSome(operations)))
+      const { durable, label } = storage.recovered
+      labels.add(label)
+      expect(durable.acceptedEpoch).toBeGreaterThanOrEqual(3)
+      if (durable.loss === undefined) expect([durable.currentEpoch, names().at(-1)]).toEqual([epoch, '3:3'])
+    }
+    expect([...labels]).toEqual(['unlogged-epoch', 'damaged', 'intact'])
   })
 })
 

@@ -5,7 +5,7 @@
  */
 import { describe, expect, it } from 'vitest'
 import { create, EPHEMERAL } from '../../../simulation/host/clients.js'
-import { convertToApache, emptySuperblock, raiseFormat } from '../../../simulation/host/directories.js'
+import { convertToApache, emptySuperblock, idleUnderApache, raiseFormat } from '../../../simulation/host/directories.js'
 import { ZOO_CFG } from '../../../simulation/host/installation.js'
 import { isAfter } from '../../../src/core/zxid.js'
 import type { LogEvent } from '../../../src/server/log-event.js'
@@ -214,6 +214,20 @@ const INCIDENTS: Readonly<Record<Reason, readonly [Incident, ...Incident[]]>> = 
   NotNew: [
     lostMajority('two wiped servers', (zab, id) => zab.wipe(id)),
     lostMajority('two damaged servers', (zab, id) => emptySuperblock(zab.server(id).machine.disk)),
+    {
+      cause: 'an idle rollback to Apache ZooKeeper',
+      settings: 'ensembleId=own',
+      endsSessions: true,
+      script: async (zab) => {
+        for (const id of ALL) await idleUnderApache(zab.server(id).machine.disk)
+        const before = ALL.map((id) => zab.dataOf(id))
+        await expectWait(zab, ALL, '#when-the-ensemble-waits')
+        for (const id of ALL) await zab.logs(id, 'epoch.unlogged', '#if-no-client-wrote-after-a-rollback')
+        await zab.stop(...ALL)
+        expect(ALL.map((id) => zab.dataOf(id))).toEqual(before)
+        await zab.restore(ALL)
+      },
+    },
     lostMajority("Apache ZooKeeper's files", (zab, id) => convertToApache(zab.server(id).machine, zab.loop)),
     {
       cause: 'a wiped server and a stopped one',
