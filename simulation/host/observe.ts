@@ -76,7 +76,7 @@ const observedDriver = (driver: Driver, id: ServerId, hooks: () => readonly Host
       const result = driver.step(configs.recording, state, event, now)
       const { server: after, effects, clauses } = result
       const before = ignored?.after === state ? ignored.before : state
-      const isIgnored = isWithheld(state, event) || (event.kind === 'Notified' && isForeign(config, event))
+      const isIgnored = isWithheld(state, event) || (event.kind === 'Notified' && isForeign(config, state, event))
       ignored = isIgnored && core.length === 0 ? { before, after } : undefined
       if (ignored !== undefined) return result
       const step = { id, config, event, now, before, after, effects, clauses, core }

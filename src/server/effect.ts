@@ -70,6 +70,8 @@ export type RecordEffect =
     }
   /** The digest of the committed transaction `zxid` contradicts the tree, which recovery must tolerate (SM-5). */
   | { readonly kind: 'RecordDifference'; readonly zxid: Zxid }
+  /** Every later start ignores the servers without an ensemble id (RECV-16.6). */
+  | { readonly kind: 'RecordIdRequired' }
   /** The next start compares its zoo.cfg with these members. */
   | { readonly kind: 'RecordMembers'; readonly configuration: Configuration }
   /** Log the configuration, and copy it to the dynamic file if there is one. */

@@ -62,6 +62,8 @@ export type ServerEvent =
       readonly appliedBytes?: number
       /** True if the server had tolerated a digest mismatch when it stopped (SM-5). */
       readonly hasToleratedMismatch?: boolean
+      /** True if the directory has stored a RecordIdRequired effect. */
+      readonly isIdRequired?: boolean
     }
   /** The events that the core receives unchanged. */
   | Exclude<

@@ -24,7 +24,7 @@ import type { ServerEffect } from './effect.js'
 import type { Now, ServerEvent, ServerTimer } from './event.js'
 import { closeNext, detectPause, expireLocalSessions, expireSessions, reap } from './expiry.js'
 import { isWithheld } from './hand-over.js'
-import { isForeign, recordSender, refuseForeign } from './identity.js'
+import { isForeign, recordSender, refuseForeign, requireIdWhenDue } from './identity.js'
 import { checkLease, renewLease, STAND_IN } from './lease.js'
 import type { Packet } from './packet.js'
 import {
@@ -111,6 +111,9 @@ export const initial = (config: ServerConfig): Server => {
     treeTrust: 'Confirmed',
     otherImplementations: [],
     fixedPeers: [],
+    peersWithId: [],
+    peersWithoutId: [],
+    idStage: 'Added',
     foreignReportedAtMs: -Infinity,
     dialledAs: undefined,
     recordedVersion: Zxids.ZERO,
@@ -125,7 +128,7 @@ export const initial = (config: ServerConfig): Server => {
  */
 export const step = (config: ServerConfig, server: Server, event: ServerEvent, now: Now): ServerStep => {
   const turn: Turn = { config, now, server: draftOf(server), effects: [], clauses: [] }
-  if (event.kind === 'Notified' && isForeign(config, event)) refuseForeign(turn, event)
+  if (event.kind === 'Notified' && isForeign(config, server, event)) refuseForeign(turn, event)
   else if (!isWithheld(server, event)) advance(turn, event)
   else if (event.kind === 'Notified' && server.peer.role.kind === 'Stopped') runCore(turn, event)
   return { server: turn.server, effects: turn.effects, clauses: turn.clauses }
@@ -142,6 +145,7 @@ const advance = (turn: Turn, event: ServerEvent): void => {
   if (hasApplied) saveSnapshotWhenDue(turn)
   if (Core.needsFreshEntry(turn.server.peer)) continueLater(turn)
   recordChanges(turn, peer)
+  requireIdWhenDue(turn)
   checkSuspicion(turn)
 }
 
@@ -218,6 +222,8 @@ const onStarted = (turn: Turn, event: Extract<ServerEvent, { readonly kind: 'Sta
   server.lastProcessed = Sequences.at(durable.entries, (durable.delivered ?? 0) - 1)?.zxid ?? durable.base
   server.deliveredSinceSnapshot = countTowardSnapshot(config, event.applied, event.appliedBytes ?? 0)
   server.snapshotDueAfter = snapshotDueAfter(config, server.database)
+  if (event.isIdRequired === true) server.idStage = 'Required'
+  else if (durable.loss?.kind === 'Empty') server.idStage = 'Original'
   if (event.hasToleratedMismatch === true) server.treeTrust = 'Tolerated'
   else if (durable.entries.length > 0 || !Zxids.equals(durable.base, Zxids.ZERO)) server.treeTrust = 'Recovered'
   for (const entry of Sequences.toArray(durable.entries)) if (failOnUnparsableConfiguration(turn, entry)) return
@@ -354,6 +360,9 @@ const draftOf = (server: Server): Turn['server'] => ({
   treeTrust: server.treeTrust,
   otherImplementations: server.otherImplementations,
   fixedPeers: server.fixedPeers,
+  peersWithId: server.peersWithId,
+  peersWithoutId: server.peersWithoutId,
+  idStage: server.idStage,
   foreignReportedAtMs: server.foreignReportedAtMs,
   dialledAs: server.dialledAs,
   recordedVersion: server.recordedVersion,

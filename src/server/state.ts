@@ -284,6 +284,14 @@ export interface Server {
   readonly otherImplementations: readonly ServerId[]
   /** The servers whose last notification showed that they would ignore a reconfiguration. */
   readonly fixedPeers: readonly ServerId[]
+  /** The servers of this implementation whose last notification had this server's ensemble id, and those without one. */
+  readonly peersWithId: readonly ServerId[]
+  readonly peersWithoutId: readonly ServerId[]
+  /**
+   * `Required` once this server ignores peers without an ensemble id. Until then, `Original` if it has started with an
+   * empty directory, and otherwise `Added`. RECV-16.6.
+   */
+  readonly idStage: 'Original' | 'Added' | 'Required'
   /** The time of the last log line about a server of another ensemble, on the monotonic clock. RECV-16. */
   readonly foreignReportedAtMs: number
   /** This server's line in another member's zoo.cfg, for the first configuration. RECFG-9. */

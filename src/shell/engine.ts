@@ -89,7 +89,7 @@ export interface Outputs {
   readonly election: Pick<ElectionPort, 'forgetMessages'>
   readonly notify: (to: ServerId, notification: Notification) => void
   readonly disk: Pick<Storage, 'persist' | 'prepareEpoch' | 'readLog' | 'saveSnapshot' | 'seekLog'> &
-    Pick<Storage, 'noteDifference' | 'recordCommitted' | 'recordMembers' | 'withdrawDeclaration'>
+    Pick<Storage, 'noteDifference' | 'recordCommitted' | 'recordIdRequired' | 'recordMembers' | 'withdrawDeclaration'>
   readonly writeDynamicFile: (configuration: Configuration) => void
   readonly timers: Pick<Timers, 'cancel' | 'set'>
   readonly continueLater: () => void
@@ -145,6 +145,8 @@ export const perform = (outputs: Outputs, effect: ServerEffect): void => {
       return disk.recordCommitted(effect.database, effect.unapplied, effect.occasion)
     case 'RecordDifference':
       return disk.noteDifference(effect.zxid)
+    case 'RecordIdRequired':
+      return disk.recordIdRequired()
     case 'RecordMembers':
       return disk.recordMembers(effect.configuration)
     case 'ConfigurationCommitted':

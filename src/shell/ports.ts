@@ -8,6 +8,7 @@ import { decodeNotification, decodeSender, encodeNotification } from '../wire/el
 import { showWireError } from '../wire/error.js'
 import { configurationsOf } from '../server/admission.js'
 import type { ServerEvent } from '../server/event.js'
+import { foreignLearnerRefusal, idForLeader } from '../server/identity.js'
 import type { Server, ServerConfig } from '../server/server.js'
 import { hasJustLostLease } from '../server/sessions.js'
 import type { StartConfiguration } from '../configuration/start-configuration.js'
@@ -102,7 +103,8 @@ export const makePorts = (context: PortsContext): ServerPorts => {
       // A grant takes two round trips, and a large packet can delay each of them further (SESS-7).
       queueMs: (configuration.syncLimit * configuration.tickTimeMs) / 4,
       configurationText: config.configurationText,
-      ensembleId: config.ensembleId ?? '',
+      ensembleIdFor: (leader) => idForLeader(config, server(), leader),
+      checkEnsembleId: (learner, claimed) => foreignLearnerRefusal(config, server(), learner, claimed),
       snapshots: disk,
       host,
     }),

@@ -164,8 +164,9 @@ class Shell {
     const mustStop = (): boolean => stopping.aborted || this.ending !== undefined
     if (mustStop()) return left(await this.shutDown(exitCode.stopped))
     const { durable, database, applied, appliedBytes } = data
-    const hasToleratedMismatch = data.disk.recovered.superblock.differsAt !== undefined
-    const started = { kind: 'Started', durable, database, applied, appliedBytes, hasToleratedMismatch } as const
+    const { differsAt, isIdRequired = false } = data.disk.recovered.superblock
+    const recorded = { hasToleratedMismatch: differsAt !== undefined, isIdRequired }
+    const started = { kind: 'Started', durable, database, applied, appliedBytes, ...recorded } as const
     // A standalone server serves after two writes. Until then, it would refuse the clients that have waited for it.
     // The wait is short, so that the operator can still ask a server with a slow disk for its status.
     const isReady = ({ service }: Server): boolean => !configuration.standalone || service.kind !== 'NotServing'

@@ -296,6 +296,11 @@ export class Storage {
     this.enqueue(() => this.superblock.update({ standing: 'Suspect', committed: Zxids.ZERO, differsAt: undefined }))
   }
 
+  /** Records that the server ignores peers without an ensemble id (RECV-16.6). */
+  recordIdRequired(): void {
+    this.enqueue(() => this.superblock.update({ isIdRequired: true }))
+  }
+
   /** Records the members, so that the next start can compare zoo.cfg with them. They never decide a quorum. */
   recordMembers(configuration: Configuration): void {
     this.enqueue(() => this.superblock.update({ configuration }))

@@ -31,6 +31,8 @@ export type Standing =
 export interface Superblock {
   /** The ids in zoo.cfg at the last start. A standalone server records no server id. */
   readonly identity: { readonly ensemble?: string | undefined; readonly server?: ServerId | undefined }
+  /** True once the server ignores peers without an ensemble id (RECV-16.6). */
+  readonly isIdRequired?: boolean | undefined
   readonly standing: Standing
   readonly acceptedEpoch: Epoch
   readonly currentEpoch: Epoch
@@ -82,6 +84,7 @@ const fields = t.intersection([
     adopted: zxid,
     differsAt: zxid,
     digest: t.string,
+    isIdRequired: t.boolean,
     snapshotLimit: zxid,
   }),
 ])

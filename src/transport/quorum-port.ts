@@ -9,7 +9,6 @@ import type { ConnectionSide } from '../core/message.js'
 import type { Zxid } from '../core/zxid.js'
 import { isRecentlyActive } from '../server/admission.js'
 import type { ServerEvent } from '../server/event.js'
-import { foreignLearnerRefusal } from '../server/identity.js'
 import type { Packet } from '../server/packet.js'
 import { isRedundantAck, isHeldBack } from '../server/packet-order.js'
 import { databaseFold, itemsOf } from '../service/snapshot.js'
@@ -39,7 +38,11 @@ import type { Socket } from '../host/socket.js'
 import type { Reason } from '../server/reason.js'
 import type { EndingLog } from '../host/runtime/endings.js'
 
-export interface QuorumPortOptions extends PeerAdmissionOptions, PacketContext {
+export interface QuorumPortOptions extends PeerAdmissionOptions, Omit<PacketContext, 'ensembleId'> {
+  /** Returns the ensemble id to send to this leader. */
+  readonly ensembleIdFor: (leader: ServerId) => string
+  /** Returns why a learner that has sent this ensemble id is refused, if it is. */
+  readonly checkEnsembleId: (learner: ServerId, claimed: string | undefined) => Reason | undefined
   /** A learner that has been sent NEWLEADER keeps its id against new connections if it sent data within this time. */
   readonly aliveMs: number
   /** The interval of the LeaderHeld events, while a learner does not read from its leader. */
@@ -101,11 +104,10 @@ export class QuorumPort {
     const address = this.nextAddress(to)
     if (address === undefined) return dispatch({ kind: 'Disconnected', from: to, side: 'leader' })
     const connected = (): void => dispatch({ kind: 'Connected', from: to, side: 'leader' })
-    const link = new Link(
-      Connection.dial(this.options, address, this.connectionOptions, connected),
-      'leader',
-      this.options,
-    )
+    const link = new Link(Connection.dial(this.options, address, this.connectionOptions, connected), 'leader', {
+      ...this.options,
+      ensembleId: this.options.ensembleIdFor(to),
+    })
     this.register(link, to)
     this.reportWhilePaused(link.connection, to)
   }
@@ -185,7 +187,7 @@ export class QuorumPort {
       return connection.close({ code: 'protocol_error', detail: `unexpected first packet ${packet.type}` })
     const admission = this.admission.admit(connection, learner?.id)
     if (admission === 'Refused') return
-    const refusal = foreignLearnerRefusal(this.options.ensembleId, learner?.ensembleId)
+    const refusal = learner && this.options.checkEnsembleId(learner.id, learner.ensembleId)
     if (refusal !== undefined) return connection.close(refusal)
     // A legacy learner sends no id, and gets a unique negative one.
     const server = learner?.id ?? this.nextAnonymousId--
@@ -318,7 +320,7 @@ class Link {
   constructor(
     readonly connection: Connection,
     readonly side: ConnectionSide,
-    options: QuorumPortOptions,
+    options: QuorumPortOptions & PacketContext,
   ) {
     const { host, limits, snapshots } = options
     this.pacer = new Pacer(connection, options)

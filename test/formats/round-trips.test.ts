@@ -180,6 +180,7 @@ describe('a file', () => {
       ...{ acceptedEpoch: Wire.epoch, currentEpoch: Wire.epoch, committed: zxid, differsAt: zxid },
       identity: fc.tuple(fc.string(), fc.nat()).map(([ensemble, server]) => ({ ensemble, server })),
       configuration: configuration.filter((each) => each.members.length > 0),
+      isIdRequired: fc.boolean(),
       standing: fc.constantFrom('Empty', 'Complete', 'Damaged', 'Suspect'),
     })
     const superblock = fields.map((each): Superblock => ({ ...BLANK, ...each }))

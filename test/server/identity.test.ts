@@ -2,8 +2,8 @@
 import { expect, it } from 'vitest'
 import { ZERO } from '../../src/core/zxid.js'
 import type { Notified } from '../../src/server/event.js'
-import { foreignLearnerRefusal, isForeign } from '../../src/server/identity.js'
-import { step } from '../../src/server/server.js'
+import { foreignLearnerRefusal, idForLeader, isForeign } from '../../src/server/identity.js'
+import { initial, type Server, step } from '../../src/server/server.js'
 import { decodeSender, encodeNotification } from '../../src/wire/election.js'
 import { MAX_MEMBERS } from '../../src/service/configuration/text.js'
 import { configOf, Ensemble } from './ensemble.js'
@@ -16,7 +16,7 @@ const notification = { state: 'LOOKING', vote, round: 1n, configurationVersion: 
 const receiverWith = (ensembleId: string | undefined) => {
   const ensemble = Ensemble.started({ participants: 3 })
   const config = { ...ensemble.configuration(1), ensembleId }
-  let server = ensemble.server(1)
+  let server: Server = { ...ensemble.server(1), idStage: 'Added' }
   return (tag: string | undefined, changes: Partial<Notified> = {}, laterMs = 0) => {
     const sender = decodeSender(encodeNotification(notification, 'version=0', tag).subarray(4))
     const event: Notified = { kind: 'Notified', from: 2, notification, ...sender, ...changes }
@@ -35,9 +35,55 @@ it.each([
   [undefined, RESTORED, true],
   [RESTORED, undefined, false],
   ['a', 'a.b-'.repeat(32), true],
-])('with the id %s, refuses the tag %s at both ports: %s', (own, tag, isIgnored) => {
+])('with the id %s, ignores a vote with the tag %s: %s', (own, tag, isIgnored) => {
   expect(receiverWith(own)(tag).clauses.includes('RECV-16')).toBe(isIgnored)
-  expect(foreignLearnerRefusal(own, tag)?.code).toBe(isIgnored ? 'peer_refused' : undefined)
+})
+
+// Server 2 votes, server 4 observes, and server 9 is no member.
+it.each([
+  ['a', 'Added', 2, '', false],
+  ['a', 'Added', 2, 'b', true],
+  ['a', 'Required', 2, 'a', false],
+  ['a', 'Required', 2, '', true],
+  ['a', 'Required', 2, undefined, false],
+  ['a', 'Required', 4, '', false],
+  ['a', 'Required', 4, 'b', true],
+  ['a', 'Required', 9, '', true],
+  [RESTORED, 'Added', 2, '', true],
+  [RESTORED, 'Added', 4, '', true],
+  [RESTORED, 'Added', 2, undefined, false],
+  [undefined, 'Added', 2, '', false],
+  [undefined, 'Added', 2, RESTORED, true],
+] as const)(
+  'with the id %s (%s), refuses server %i with %j at both ports: %s',
+  (own, idStage, from, tag, isRefused) => {
+    const config = { ...configOf({ participants: 3, observers: 1 }, 1), ensembleId: own }
+    const server = { ...initial(config), idStage }
+    const sender = decodeSender(encodeNotification(notification, 'version=0', tag).subarray(4))
+    expect(isForeign(config, server, { kind: 'Notified', from, notification, ...sender })).toBe(isRefused)
+    expect(foreignLearnerRefusal(config, server, from, tag)?.code).toBe(isRefused ? 'peer_refused' : undefined)
+  },
+)
+
+it.each([
+  ['Added', [2], undefined],
+  ['Added', [3], 'peer_refused'],
+  ['Required', [2], 'peer_refused'],
+] as const)(
+  'a learner (%s) with votes of %j without an id gets %s from such a leader 2',
+  (idStage, peersWithoutId, code) => {
+    const leader = configOf({ participants: 3 }, 2)
+    const learner = { ...configOf({ participants: 3 }, 1), ensembleId: 'a' }
+    const claimed = idForLeader(learner, { ...initial(learner), idStage, peersWithoutId }, 2)
+    expect(foreignLearnerRefusal(leader, initial(leader), 1, claimed)?.code).toBe(code)
+  },
+)
+
+it.each(['', undefined])('RECV-16.6: requires the id once the last voter sends it instead of %j', (tag) => {
+  const receive = receiverWith('a')
+  const steps = [receive('a', { from: 3 }), receive(tag), receive('a', { from: 9 }), receive('a'), receive('a')]
+  const records = steps.map(({ effects }) => effects.filter(({ kind }) => kind === 'RecordIdRequired').length)
+  expect(records).toEqual([0, 0, 0, 1, 0])
 })
 
 it.each([
@@ -48,9 +94,9 @@ it.each([
 ])('RECV-16.4: a restored server %s from Apache ZooKeeper', (_, epoch, joiners, isIgnored) => {
   const config = { ...configOf({ participants: 3, joiners }, 1), ensembleId: RESTORED }
   const sent = { ...notification, configurationVersion: { epoch, counter: 0 } }
-  expect(isForeign(config, { kind: 'Notified', from: 2, notification: sent, isOtherImplementation: true })).toBe(
-    isIgnored,
-  )
+  expect(
+    isForeign(config, initial(config), { kind: 'Notified', from: 2, notification: sent, isOtherImplementation: true }),
+  ).toBe(isIgnored)
 })
 
 it('logs other ids once per minute, and responds only to a LOOKING sender', () => {

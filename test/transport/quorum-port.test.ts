@@ -52,6 +52,8 @@ const start = async (
     transport: plaintext,
     lookup: nodeHost.lookup,
     checkAdmission: () => ({ kind: 'Member' }),
+    ensembleIdFor: () => '',
+    checkEnsembleId: () => undefined,
     aliveMs: 0,
     heartbeatMs: 1000,
     handshakeTimeoutMs: 10_000,

@@ -136,6 +136,7 @@ const UNCOUNTED: ReadonlySet<ServerEffect['kind']> = new Set([
   'ForgetVotes',
   'RecordCommitted',
   'RecordDifference',
+  'RecordIdRequired',
   'RecordMembers',
   'ConfigurationCommitted',
   'PrepareEpoch',

@@ -4,6 +4,7 @@
  * @module-tag gate
  */
 import { beforeAll, describe, expect, it } from 'vitest'
+import { superblockOf } from '../../../simulation/host/damage.js'
 import { ZOO_CFG } from '../../../simulation/host/installation.js'
 import { alarmsIn, type DataFiles, namesOf, RESTORED_ID, type Scenario, simulate } from './scenario.js'
 import { rewriteOutput } from './tampering.js'
@@ -48,6 +49,16 @@ const installOwn = (zab: Scenario) => Promise.all(ALL.map((id) => install(zab, i
 const keepsAside = (zab: Scenario, id: number, value: string): boolean =>
   [...zab.dataOf(id)].some(([name, bytes]) => name.startsWith('damaged-') && bytes.includes(value))
 
+const edit = (zab: Scenario, id: number, change: (text: string) => string): void => {
+  const { disk } = zab.server(id).machine
+  disk.put(ZOO_CFG, Buffer.from(change(String(Buffer.from(disk.read(ZOO_CFG))))))
+}
+
+const expectIdRequired = (zab: Scenario, ids: readonly number[]) =>
+  zab.until('the servers require the id', () =>
+    ids.every((id) => superblockOf(zab.server(id).machine.disk)?.isIdRequired === true),
+  )
+
 describe('the id of an ensemble (RECV-16)', () => {
   it.each(['ensembleId=own', ''])('refuses foreign data with the settings "%s", even if it is declared', (settings) =>
     simulate({ settings }, async (zab) => {
@@ -79,6 +90,67 @@ describe('the id of an ensemble (RECV-16)', () => {
       }
     }))
 
+  // Server 3 leads at first, and server 4 observes.
+  describe.each([false, true])('with reconfigEnabled=%s', (isEnabled) => {
+    it.each([
+      [[4, 1, 2, 3], undefined],
+      [[1, 2, 3, 4], undefined],
+      [[4, 1, 2, 3], 1],
+      [[4, 1, 2, 3], 2],
+      [[4, 3, 2, 1], 2],
+      [[3, 4, 2, 1], 4],
+    ])('is required everywhere after restarts in the order %j, with a wipe of %s', (order, wiped) =>
+      simulate({ observers: 1, settings: `reconfigEnabled=${isEnabled}` }, async (zab) => {
+        await zab.serve(...order)
+        for (const id of order) {
+          await zab.stop(id)
+          await zab.loop.sleep(BLOCKED_MS)
+          await zab.write(id === 1 ? 2 : 1, [`n${id}`])
+          if (id === wiped) await zab.wipe(id)
+          edit(zab, id, (text) => `ensembleId=added\n${text}`)
+          await zab.serve(...order)
+        }
+        await expectIdRequired(zab, order)
+        expect(await zab.read(...order)).toEqual({ n1: 'x', n2: 'x', n3: 'x', n4: 'x' })
+        expect(zab.log.filter(({ event }) => event === 'ensemble.differs')).toEqual([])
+      }),
+    )
+  })
+
+  it('is required by new directories although a voter has never run, and still after a restart', () =>
+    simulate({}, async (zab) => {
+      for (const id of [1, 2]) zab.configure(id, ALL, OWN.settings)
+      zab.initialize(1, 2)
+      await zab.serve(1, 2)
+      await zab.stop(1, 2)
+      zab.start(...ALL)
+      for (const id of [1, 2]) await zab.logs(id, 'ensemble.differs', 'own')
+      await zab.loop.sleep(BLOCKED_MS)
+      expect(await zab.modesOf(...ALL)).toEqual(['follower', 'leader', undefined])
+      await zab.stop(3)
+      zab.configure(3, ALL, OWN.settings)
+      await zab.serve(3)
+      await expectIdRequired(zab, ALL)
+    }))
+
+  it.each([false, true])('keeps a server from a leader without an id at a mistyped address (wiped: %s)', (isWiped) =>
+    simulate({ voters: 5 }, async (zab) => {
+      for (const id of [1, 4, 5]) zab.configure(id, [1, 4, 5])
+      await zab.serve(1, 4, 5)
+      await zab.write(5, ['x'], 'wrong')
+      await zab.stop(1)
+      await zab.wipe(1)
+      for (const id of ALL) zab.configure(id, ALL, OWN.settings)
+      await zab.serve(...ALL)
+      await zab.stop(1)
+      if (isWiped) await zab.wipe(1)
+      edit(zab, 1, (text) => text.replace('3.example:', '5.example:'))
+      zab.start(1)
+      await zab.logs(5, 'quorum-link.closed', 'peer_refused', 'own')
+      expect([...zab.dataOf(1).values()].some((bytes) => bytes.includes('wrong'))).toBe(false)
+    }),
+  )
+
   it.each(['before', 'after'])('keeps out a peer with another id that starts %s the election', (when) =>
     simulate(OWN, async (zab) => {
       await installOwn(zab)
@@ -109,8 +181,7 @@ describe('the id of an ensemble (RECV-16)', () => {
       for (const id of ALL) zab.configure(id, ALL, ...settings)
       await zab.serve(4, 5, ...ALL)
       await zab.stop(1)
-      const { disk } = zab.server(1).machine
-      disk.put(ZOO_CFG, Buffer.from(String(Buffer.from(disk.read(ZOO_CFG))).replace('3.example:', '5.example:')))
+      edit(zab, 1, (text) => text.replace('3.example:', '5.example:'))
       zab.start(1)
       await zab.logs(5, 'quorum-link.closed', 'peer_refused', foreignId)
       expect(await zab.modesOf(...ALL)).toEqual([undefined, 'follower', 'leader'])
@@ -123,8 +194,7 @@ describe('the id of an ensemble (RECV-16)', () => {
       await zab.serve(...ALL)
       await zab.write(3, ['x'])
       await zab.stop(1)
-      const { disk } = zab.server(1).machine
-      disk.put(ZOO_CFG, Buffer.from(String(Buffer.from(disk.read(ZOO_CFG))).replaceAll(/([23])\.example/g, '$1.other')))
+      edit(zab, 1, (text) => text.replaceAll(/([23])\.example/g, '$1.other'))
       zab.start(1)
       await zab.loop.sleep(BLOCKED_MS)
       expect(await zab.modesOf(...ALL)).toEqual([undefined, 'follower', 'leader'])
