@@ -2,8 +2,7 @@
 import type { ServerId } from '../core/configuration.js'
 import { knownVoters } from '../core/election/hints.js'
 import { notifyOne } from '../core/election/notify.js'
-import { candidatesOf, isEnabled, isVotingMember, quorumsOf } from '../core/membership.js'
-import { isQuorum } from '../core/quorum.js'
+import { candidatesOf, isEnabled, isVotingMember } from '../core/membership.js'
 import type { Epoch } from '../core/zxid.js'
 import { MAX_MEMBERS } from '../service/configuration/text.js'
 import { isKnownMember } from './admission.js'
@@ -22,7 +21,7 @@ export const isRestored = (id: string | undefined): boolean => epochInId(id) > 0
 
 /** An observer passes on neither votes nor history, so it may get the id after the voters. */
 const needsId = ({ core }: ServerConfig, { idStage, peer }: Server, sender: ServerId): boolean =>
-  idStage === 'Required' && (knownVoters(peer).includes(sender) || !isKnownMember(peer, core.ensemble, sender))
+  idStage !== 'Optional' && (knownVoters(peer).includes(sender) || !isKnownMember(peer, core.ensemble, sender))
 
 /**
  * Compares the ids of two servers of this implementation, where '' means none. Every restored server has the id from
@@ -51,7 +50,7 @@ export const isForeign = (
  * comparison. The learner therefore withholds its id only if it expects a leader without one. RECV-16.5.
  */
 export const idForLeader = ({ ensembleId = '' }: ServerConfig, server: Server, leader: ServerId): string =>
-  server.idStage !== 'Required' && server.peersWithoutId.includes(leader) ? '' : ensembleId
+  server.idStage === 'Optional' && server.peersWithoutId.includes(leader) ? '' : ensembleId
 
 /** Returns why a learner of another ensemble is refused, or undefined for any other learner. RECV-16.5. */
 export const foreignLearnerRefusal = (
@@ -101,21 +100,13 @@ export const recordSender = (
   server.peersWithoutId = update(server.peersWithoutId, ensembleId === undefined && isOtherImplementation !== true)
 }
 
-/** Returns whether a serving server can do without the voters that have no id. RECV-16.6. */
-const canRequireId = ({ idStage, peer, peersWithId, service }: Server): boolean => {
-  const hasId = (id: ServerId): boolean => id === peer.self || peersWithId.includes(id)
-  if (idStage === 'Added') return candidatesOf(peer).every(hasId)
-  // A new directory may replace a disk that was lost while the operator was adding the id.
-  return isQuorum(quorumsOf(peer), hasId) && hasId('leader' in service ? service.leader : peer.self)
-}
-
-/** Begins to ignore servers without an id. Only a serving server does so, because a waiting one must change no file. */
+/** Records that the id is required. Only a serving server does so, because a waiting one must change no file. RECV-16.6. */
 export const requireIdWhenDue = (turn: Turn): void => {
   const { clauses, config, effects, server } = turn
-  const { idStage, peer, service } = server
-  if (idStage === 'Required' || config.ensembleId === undefined) return
-  if (service.kind === 'NotServing' || !canRequireId(server)) return
-  server.idStage = 'Required'
+  const { idStage, peer, peersWithId, service } = server
+  if (idStage === 'Recorded' || config.ensembleId === undefined || service.kind === 'NotServing') return
+  if (idStage === 'Optional' && !candidatesOf(peer).every((id) => id === peer.self || peersWithId.includes(id))) return
+  server.idStage = 'Recorded'
   clauses.push('RECV-16')
   effects.push({ kind: 'RecordIdRequired' })
   if (!isVotingMember(peer, peer.self)) return

@@ -113,7 +113,7 @@ export const initial = (config: ServerConfig): Server => {
     fixedPeers: [],
     peersWithId: [],
     peersWithoutId: [],
-    idStage: 'Added',
+    idStage: 'Optional',
     foreignReportedAtMs: -Infinity,
     dialledAs: undefined,
     recordedVersion: Zxids.ZERO,
@@ -222,8 +222,8 @@ const onStarted = (turn: Turn, event: Extract<ServerEvent, { readonly kind: 'Sta
   server.lastProcessed = Sequences.at(durable.entries, (durable.delivered ?? 0) - 1)?.zxid ?? durable.base
   server.deliveredSinceSnapshot = countTowardSnapshot(config, event.applied, event.appliedBytes ?? 0)
   server.snapshotDueAfter = snapshotDueAfter(config, server.database)
-  if (event.isIdRequired === true) server.idStage = 'Required'
-  else if (durable.loss?.kind === 'Empty') server.idStage = 'Original'
+  if (event.isIdRequired === true) server.idStage = 'Recorded'
+  else if (durable.loss !== undefined) server.idStage = 'Required'
   if (event.hasToleratedMismatch === true) server.treeTrust = 'Tolerated'
   else if (durable.entries.length > 0 || !Zxids.equals(durable.base, Zxids.ZERO)) server.treeTrust = 'Recovered'
   for (const entry of Sequences.toArray(durable.entries)) if (failOnUnparsableConfiguration(turn, entry)) return

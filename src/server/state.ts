@@ -288,10 +288,10 @@ export interface Server {
   readonly peersWithId: readonly ServerId[]
   readonly peersWithoutId: readonly ServerId[]
   /**
-   * `Required` once this server ignores peers without an ensemble id. Until then, `Original` if it has started with an
-   * empty directory, and otherwise `Added`. RECV-16.6.
+   * `Optional` while this server accepts peers without an ensemble id. An incomplete server may have lost the record
+   * that it requires one, so it starts at `Required`, and becomes `Recorded` when it serves. RECV-16.6.
    */
-  readonly idStage: 'Original' | 'Added' | 'Required'
+  readonly idStage: 'Optional' | 'Required' | 'Recorded'
   /** The time of the last log line about a server of another ensemble, on the monotonic clock. RECV-16. */
   readonly foreignReportedAtMs: number
   /** This server's line in another member's zoo.cfg, for the first configuration. RECFG-9. */

@@ -16,7 +16,7 @@ const notification = { state: 'LOOKING', vote, round: 1n, configurationVersion: 
 const receiverWith = (ensembleId: string | undefined) => {
   const ensemble = Ensemble.started({ participants: 3 })
   const config = { ...ensemble.configuration(1), ensembleId }
-  let server: Server = { ...ensemble.server(1), idStage: 'Added' }
+  let server: Server = { ...ensemble.server(1), idStage: 'Optional' }
   return (tag: string | undefined, changes: Partial<Notified> = {}, laterMs = 0) => {
     const sender = decodeSender(encodeNotification(notification, 'version=0', tag).subarray(4))
     const event: Notified = { kind: 'Notified', from: 2, notification, ...sender, ...changes }
@@ -41,19 +41,20 @@ it.each([
 
 // Server 2 votes, server 4 observes, and server 9 is no member.
 it.each([
-  ['a', 'Added', 2, '', false],
-  ['a', 'Added', 2, 'b', true],
+  ['a', 'Optional', 2, '', false],
+  ['a', 'Optional', 2, 'b', true],
   ['a', 'Required', 2, 'a', false],
   ['a', 'Required', 2, '', true],
+  ['a', 'Recorded', 2, '', true],
   ['a', 'Required', 2, undefined, false],
   ['a', 'Required', 4, '', false],
   ['a', 'Required', 4, 'b', true],
   ['a', 'Required', 9, '', true],
-  [RESTORED, 'Added', 2, '', true],
-  [RESTORED, 'Added', 4, '', true],
-  [RESTORED, 'Added', 2, undefined, false],
-  [undefined, 'Added', 2, '', false],
-  [undefined, 'Added', 2, RESTORED, true],
+  [RESTORED, 'Optional', 2, '', true],
+  [RESTORED, 'Optional', 4, '', true],
+  [RESTORED, 'Optional', 2, undefined, false],
+  [undefined, 'Optional', 2, '', false],
+  [undefined, 'Optional', 2, RESTORED, true],
 ] as const)(
   'with the id %s (%s), refuses server %i with %j at both ports: %s',
   (own, idStage, from, tag, isRefused) => {
@@ -66,8 +67,8 @@ it.each([
 )
 
 it.each([
-  ['Added', [2], undefined],
-  ['Added', [3], 'peer_refused'],
+  ['Optional', [2], undefined],
+  ['Optional', [3], 'peer_refused'],
   ['Required', [2], 'peer_refused'],
 ] as const)(
   'a learner (%s) with votes of %j without an id gets %s from such a leader 2',

@@ -5,6 +5,7 @@
  */
 import { beforeAll, describe, expect, it } from 'vitest'
 import { superblockOf } from '../../../simulation/host/damage.js'
+import { emptySuperblock } from '../../../simulation/host/directories.js'
 import { ZOO_CFG } from '../../../simulation/host/installation.js'
 import { alarmsIn, type DataFiles, namesOf, RESTORED_ID, type Scenario, simulate } from './scenario.js'
 import { rewriteOutput } from './tampering.js'
@@ -95,10 +96,7 @@ describe('the id of an ensemble (RECV-16)', () => {
     it.each([
       [[4, 1, 2, 3], undefined],
       [[1, 2, 3, 4], undefined],
-      [[4, 1, 2, 3], 1],
-      [[4, 1, 2, 3], 2],
-      [[4, 3, 2, 1], 2],
-      [[3, 4, 2, 1], 4],
+      [[4, 3, 2, 1], 1],
     ])('is required everywhere after restarts in the order %j, with a wipe of %s', (order, wiped) =>
       simulate({ observers: 1, settings: `reconfigEnabled=${isEnabled}` }, async (zab) => {
         await zab.serve(...order)
@@ -116,6 +114,28 @@ describe('the id of an ensemble (RECV-16)', () => {
       }),
     )
   })
+
+  it.each([
+    ['an empty', (zab: Scenario) => zab.wipe(1)],
+    ['a damaged', (zab: Scenario) => emptySuperblock(zab.server(1).machine.disk)],
+  ])('is required at once by %s server, which joins when the others have it', (_, lose) =>
+    simulate({}, async (zab) => {
+      await zab.serve(...ALL)
+      await zab.write(3, ['kept'])
+      await zab.stop(1)
+      await lose(zab)
+      for (const id of ALL) zab.configure(id, ALL, OWN.settings)
+      zab.start(1)
+      await zab.loop.sleep(BLOCKED_MS)
+      expect(await zab.modesOf(...ALL)).toEqual([undefined, 'follower', 'leader'])
+      for (const id of [2, 3]) {
+        await zab.stop(id)
+        await zab.serve(id)
+      }
+      expect(await zab.read(...ALL)).toEqual({ kept: 'x' })
+      await expectIdRequired(zab, ALL)
+    }),
+  )
 
   it('is required by new directories although a voter has never run, and still after a restart', () =>
     simulate({}, async (zab) => {

@@ -42,6 +42,8 @@ it.each([
   ['ensembleId=other', ['ensemble-id']],
 ])('compares a server that has %s with the others', (setting, checks) =>
   simulate({ settings: `sessionSecrets=${OLD} ${SUPER}:AAAA` }, async (zab) => {
+    await zab.serve(1, 2, 3)
+    await zab.stop(1)
     zab.configure(1, [1, 2, 3], setting)
     await zab.serve(1, 2, 3)
     expect(await statusFrom(zab, 2)).toMatchObject({ checks, mayStop: [1, 2, 3] })
