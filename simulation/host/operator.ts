@@ -102,9 +102,9 @@ const stepsOf = (current: Membership, wanted: Membership): readonly Membership[]
   return [next, ...stepsOf(next, wanted)]
 }
 
-/** Follows docs/reconfiguration.md: starts the new servers, repeats each request, and finally updates every zoo.cfg. */
+/** Follows docs/reconfiguration.md: starts the new servers, repeats each request, and updates the non-members. */
 export const reconfigure = async (ensemble: Ensemble, network: Network, wanted: Membership): Promise<void> => {
-  const { loop, log, schedule } = ensemble
+  const { loop, log } = ensemble
   ensemble.requested = stepsOf(ensemble.membership, wanted)
   for (const server of ensemble.select(membersOf(wanted))) if (!ensemble.members().includes(server)) server.start()
   for (const step of ensemble.requested) {
@@ -112,9 +112,8 @@ export const reconfigure = async (ensemble: Ensemble, network: Network, wanted: 
     log.note('helpful', `the voters are now ${step.voters.join(', ')}`)
   }
   ensemble.adopt(wanted)
-  // A member updates its own dynamic file.
-  for (const server of ensemble.servers)
-    if (schedule.hasDynamicFile !== true || !ensemble.members().includes(server)) await ensemble.install(server)
+  // A member updates its own server lines.
+  for (const server of ensemble.servers) if (!ensemble.members().includes(server)) await ensemble.install(server)
 }
 
 /** Returns true if the ensemble has the membership. The request is conditional, so a delayed one has no effect. */

@@ -102,6 +102,11 @@ export class ProcessFiles implements Files {
 
   readonly isDirectory: Files['isDirectory'] = (path) => this.perform(async () => (await this.stat(path)) !== 'file')
 
+  /** The simulated disk has no links, owners or modes. */
+  readonly resolveWritable: Files['resolveWritable'] = (path) => Promise.resolve(path)
+
+  readonly copyAccess: Files['copyAccess'] = () => Promise.resolve()
+
   /** The lock's own files are not simulated, but it takes time, and a missing directory fails. */
   readonly lock: Host['lock'] = async (directories) => {
     for (const directory of directories) await this.list(directory)

@@ -2,14 +2,14 @@
  * The dynamic configuration file (`dynamicConfigFile`), which holds the server lines, groups and weights. ZooKeeper
  * writes it after a reconfiguration. The file name ends with the configuration version in hexadecimal.
  *
- * These functions are pure. The I/O is in read.ts and dynamic-file-writer.ts.
+ * These functions are pure. The I/O is in read-configuration.ts and server-lines-writer.ts.
  */
 import type { Configuration } from '../core/configuration.js'
 import type { Zxid } from '../core/zxid.js'
 import { fromBigInt, toBigInt, ZERO } from '../core/zxid.js'
-import { ensembleProperties, isEnsembleKey } from '../service/configuration/ensemble.js'
+import { isEnsembleKey } from '../service/configuration/ensemble.js'
 import type { ConfigurationError } from '../service/configuration/error.js'
-import { parseProperties, renderProperties } from '../service/configuration/properties.js'
+import { parseProperties } from '../service/configuration/properties.js'
 import type { Property } from '../service/configuration/properties.js'
 import { DYNAMIC_FILE_KEY } from './keys.js'
 
@@ -70,29 +70,3 @@ export const noServersError = (file: string): ConfigurationError => ({
 /** Returns the file name that ZooKeeper uses for a configuration, such as `zoo.cfg.dynamic.100000003`. */
 export const dynamicFileName = (zooCfgName: string, { version }: Configuration): string =>
   `${zooCfgName}.dynamic.${toBigInt(version).toString(16)}`
-
-/** Returns the text of the dynamic file, with one line per server, group and weight. The version is not included. */
-export const renderDynamicFile = (configuration: Configuration): string =>
-  ensembleProperties(configuration)
-    .map(([key, value]) => `${key}=${value}\n`)
-    .join('')
-
-/** Returns the ids, roles and version of `committed`. A member that is also in `listed` keeps its addresses there. */
-export const withListedAddresses = (committed: Configuration, listed: Configuration): Configuration => ({
-  ...committed,
-  members: committed.members.map((member) => ({
-    ...(listed.members.find(({ id }) => id === member.id) ?? member),
-    role: member.role,
-  })),
-})
-
-/**
- * Rewrites the text of zoo.cfg to point to a new dynamic file. As in Apache ZooKeeper, comments are dropped, and so is
- * `peerType`, which could contradict the new role. Returns undefined if the text is malformed.
- */
-export const repoint = (zooCfg: string, path: string): string | undefined => {
-  const properties = parseProperties(zooCfg, '')
-  if (properties._tag === 'Left') return undefined
-  const kept = properties.right.filter(({ key }) => key !== DYNAMIC_FILE_KEY && key !== 'peerType')
-  return renderProperties([...kept.map(({ key, value }) => [key, value] as const), [DYNAMIC_FILE_KEY, path]])
-}

@@ -2,7 +2,7 @@
  * Decides with which members a server starts. Without reconfiguration, they come from zoo.cfg alone. With it, the
  * replicated configuration applies as soon as there is one (RECFG-3).
  */
-import { type Configuration, isReplicated, type ServerId } from '../core/configuration.js'
+import { type Configuration, isReplicated, type Member, type ServerId } from '../core/configuration.js'
 import { isQuorum, type QuorumSystem, votersOf } from '../core/quorum.js'
 import * as Zxids from '../core/zxid.js'
 import { hasWildcardHost } from '../service/configuration/server-line.js'
@@ -20,6 +20,12 @@ export const listedMembers = ({ ensemble }: Listed): Configuration => ({ ...ense
 /** Returns the members that the server starts with, given the newest configuration in its data. */
 export const membersOf = (listed: Listed, stored: Configuration | undefined): Configuration =>
   isReconfigurable(listed) && stored !== undefined && isReplicated(stored) ? stored : listedMembers(listed)
+
+/** Formats the version and members, as in `1:0 with servers 1, 2, 3 (observer)`. */
+export const showConfiguration = ({ members, version }: Configuration): string =>
+  `${Zxids.show(version)} with servers ${members.map(showMember).join(', ')}`
+
+const showMember = ({ id, role }: Member): string => (role === 'observer' ? `${id} (observer)` : String(id))
 
 /** True if the server is a quorum by itself. */
 export const isAlone = (self: ServerId, { quorums }: Configuration): boolean => isQuorum(quorums, (id) => id === self)

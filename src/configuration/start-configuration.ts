@@ -1,7 +1,7 @@
 /** Combines the zoo.cfg settings and the content of `myid` into one server's configuration. Performs no I/O. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isRight, left, right } from 'fp-ts/lib/Either.js'
-import type { ServerId } from '../core/configuration.js'
+import type { Member, ServerId } from '../core/configuration.js'
 import { isQuorum } from '../core/quorum.js'
 import type { ConfigurationError, ConfigurationWarning } from '../service/configuration/error.js'
 import type { Address } from '../service/configuration/host.js'
@@ -32,8 +32,10 @@ export interface StartConfiguration extends ResolvedSettings {
   readonly clientTls: TlsWithKeys | undefined
   readonly quorumTls: TlsWithKeys | undefined
   readonly adminServer: (AdminServerSettings & { readonly tls: TlsWithKeys | undefined }) | undefined
-  /** The path of zoo.cfg, if it sets `dynamicConfigFile`. Committed configurations are written next to it. */
+  /** The absolute path of zoo.cfg, whose server lines follow the committed members. */
   readonly zooCfgToRewrite?: string
+  /** The servers whose lines a committed configuration has deleted. */
+  readonly removedMembers?: readonly Member[]
   /** The SASL users. Absent if SASL is disabled. */
   readonly saslUsers?: Users
 }
@@ -214,7 +216,7 @@ const clientConflict = (
  * Returns an error if this server, as the first leader, would commit a wildcard host to its peers (RECFG-9). Its own
  * line may have one if it needs a vote, because that vote carries its real address.
  */
-const wildcardConflict = (settings: Settings, self: ServerId, file: string): ConfigurationError | undefined => {
+export const wildcardConflict = (settings: Settings, self: ServerId, file: string): ConfigurationError | undefined => {
   const { members, quorums } = settings.ensemble
   if (!settings.reconfigEnabled || settings.standalone || members.length === 1) return undefined
   const needsVote = !isQuorum(quorums, (id) => id === self)

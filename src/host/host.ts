@@ -40,12 +40,16 @@ export interface Driver {
   readonly perform: (effect: ServerEffect) => void
 }
 
-/** The two additional operations reject with an error that carries Node's `code`, such as ENOENT. */
+/** The additional operations reject with an error that carries Node's `code`, such as ENOENT. */
 export interface Files extends FileSystem {
   /** Returns the content of a file, which may be read-only. */
   readonly readFile: (path: string) => Promise<Uint8Array>
   /** Returns false for a file. Rejects if the path does not exist. */
   readonly isDirectory: (path: string) => Promise<boolean>
+  /** Returns the path of a file without symbolic links. Rejects if the file is read-only. */
+  readonly resolveWritable: (path: string) => Promise<string>
+  /** Durably gives the file `to` the owner and mode of the file `from`. */
+  readonly copyAccess: (from: string, to: string) => Promise<void>
 }
 
 /** Errors carry Node's `code`, such as ECONNREFUSED, EADDRINUSE or ENOTFOUND. */

@@ -7,6 +7,7 @@ import { isDeclared } from '../core/election/incomplete.js'
 import { isEnabled } from '../core/membership.js'
 import * as Sequences from '../core/sequence.js'
 import * as Zxids from '../core/zxid.js'
+import { MAX_MEMBERS } from '../service/configuration/text.js'
 import type { Occasion } from './event.js'
 import type { Server, Turn } from './state.js'
 
@@ -56,7 +57,10 @@ const recordConfiguration = ({ config, effects, server }: Turn): void => {
   if (!isEnabled(config.core) || !isReplicated(configuration)) return
   if (Zxids.equals(configuration.version, server.recordedVersion)) return
   server.recordedVersion = configuration.version
-  effects.push({ kind: 'RecordMembers', configuration }, { kind: 'ConfigurationCommitted', configuration })
+  const removed = server.knownMembers.filter(({ id }) => configuration.members.every((member) => member.id !== id))
+  server.knownMembers = [...configuration.members, ...removed.slice(0, MAX_MEMBERS)]
+  // The server lines come first, because a start rewrites them only for a configuration that it has not recorded.
+  effects.push({ kind: 'ConfigurationCommitted', configuration }, { kind: 'RecordMembers', configuration })
 }
 
 /** A server that does not serve records nothing, because its applied transactions may still be truncated. */

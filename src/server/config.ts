@@ -1,5 +1,6 @@
 /** The configuration of one server. It does not change while the process runs. */
 import type { CoreConfig } from '../core/config.js'
+import type { Member } from '../core/configuration.js'
 import type { Zxid } from '../core/zxid.js'
 import type { ServiceSettings } from '../service/settings.js'
 import type { Transaction } from '../service/transaction.js'
@@ -39,6 +40,8 @@ export interface ServerConfig {
   readonly ensembleId?: string | undefined
   /** True if zoo.cfg lists no ensemble. The only member in `core.ensemble` is then a placeholder. */
   readonly isStandalone?: boolean
+  /** The removed servers that zoo.cfg records. A request cannot give their ids to other hosts. RECFG-1. */
+  readonly removedMembers?: readonly Member[]
   /** Replaces the core and its packet check with a version that has an injected bug. */
   readonly stepCore?: StepCore
   /** The tick length. Session deadlines are rounded up to a whole tick and checked once per tick (SESS-2). */

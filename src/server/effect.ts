@@ -74,7 +74,7 @@ export type RecordEffect =
   | { readonly kind: 'RecordIdRequired' }
   /** The next start compares its zoo.cfg with these members. */
   | { readonly kind: 'RecordMembers'; readonly configuration: Configuration }
-  /** Log the configuration, and copy it to the dynamic file if there is one. */
+  /** Log the configuration, and copy it to the server lines before later writes. */
   | { readonly kind: 'ConfigurationCommitted'; readonly configuration: Configuration }
   /** A hint that the next write is probably this epoch. It changes nothing that recovery reads. */
   | { readonly kind: 'PrepareEpoch'; readonly name: 'acceptedEpoch' | 'currentEpoch' }

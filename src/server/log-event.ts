@@ -295,6 +295,7 @@ export const LOG_EVENTS = {
   },
 
   'configuration.committed': { level: 'info', means: 'The ensemble committed a new configuration.' },
+  'configuration.written': { level: 'info', means: 'The server updated its server lines to the committed members.' },
   'reconfig.refused': {
     level: 'warn',
     means: 'The leader refused a reconfig request that could lose data or stop the ensemble.',
@@ -302,8 +303,8 @@ export const LOG_EVENTS = {
   },
   'configuration.outdated': {
     level: 'warn',
-    means: 'The voters in zoo.cfg are no longer a quorum. After a disk loss, they could form a second ensemble.',
-    remedy: 'List all current members in zoo.cfg.',
+    means: 'The server lines differ from the committed members. After a disk loss, they could form a second ensemble.',
+    remedy: 'List the current members. If you meant to change them, send the request in the message.',
   },
   'configuration.address': {
     level: 'warn',
@@ -312,8 +313,8 @@ export const LOG_EVENTS = {
   },
   'configuration.unwritten': {
     level: 'warn',
-    means: 'The server could not write the dynamic configuration file.',
-    remedy: 'Give the server write access to the directory of zoo.cfg.',
+    means: 'The server could not update its server lines, for example because zoo.cfg is read-only.',
+    remedy: 'List the current members by hand.',
   },
   'membership.refused': {
     level: 'error',

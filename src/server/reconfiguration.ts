@@ -22,7 +22,7 @@ import { renderConfigurationText } from '../service/configuration/text.js'
 import type { Database } from '../service/database.js'
 import { withConfigurationText } from '../service/database.js'
 import { type ErrorCode, errorCode } from '../service/error.js'
-import type { EnsembleView } from '../service/reconfigure.js'
+import { type EnsembleView, movedMemberOf } from '../service/reconfigure.js'
 import type { Transaction } from '../service/transaction.js'
 import { isKnownMember } from './admission.js'
 import type { ServerConfig } from './config.js'
@@ -135,12 +135,23 @@ export const withConfigurationNode = (config: ServerConfig, database: Database):
   )
 }
 
+/** Refuses a new address for a known id, unless the leader has started with that address in zoo.cfg. RECFG-1. */
+const moveRefusalOf = ({ config, server }: Turn, proposed: Configuration): ReturnType<typeof refusalOf> => {
+  const { committed } = server.peer.configuration
+  const moved = movedMemberOf([...committed.members, ...server.knownMembers, ...config.core.ensemble.members], proposed)
+  if (moved === undefined) return undefined
+  const reason =
+    `it gives server ${moved.id} a new address, but its old host could vote too, even after a removal. ` +
+    'Remedy: add the new host with an id that no server has had, and with an empty data directory'
+  return { error: errorCode.BADARGUMENTS, reason }
+}
+
 /** Returns the context for validating a reconfig request. It is empty if reconfiguration is disabled. */
 export const ensembleOf = (turn: Turn): { readonly ensemble?: EnsembleView } => {
   const { config, server } = turn
   if (!isEnabled(config)) return {}
   const check = (proposed: Configuration): ErrorCode | undefined => {
-    const refusal = refusalOf(turn, proposed)
+    const refusal = moveRefusalOf(turn, proposed) ?? refusalOf(turn, proposed)
     if (refusal !== undefined)
       turn.effects.push({
         kind: 'Log',
@@ -150,7 +161,7 @@ export const ensembleOf = (turn: Turn): { readonly ensemble?: EnsembleView } => 
   }
   const { committed, lastSeen } = server.peer.configuration
   const isPending = !config.core.rules.premises['RECFG-1.single'](committed.version, lastSeen.version)
-  return { ensemble: { committed, listed: config.core.ensemble, isPending, check } }
+  return { ensemble: { committed, isPending, check } }
 }
 
 /** Returns why the leader does not propose a valid configuration, if it does not. RECFG-1, RECFG-2. */

@@ -117,6 +117,7 @@ export const initial = (config: ServerConfig): Server => {
     foreignReportedAtMs: -Infinity,
     dialledAs: undefined,
     recordedVersion: Zxids.ZERO,
+    knownMembers: config.removedMembers ?? [],
     handOver: undefined,
     attemptLimit: { timeouts: 0, steps: 0, postponedMs: 0 },
   }
@@ -366,6 +367,7 @@ const draftOf = (server: Server): Turn['server'] => ({
   foreignReportedAtMs: server.foreignReportedAtMs,
   dialledAs: server.dialledAs,
   recordedVersion: server.recordedVersion,
+  knownMembers: server.knownMembers,
   handOver: server.handOver,
   attemptLimit: server.attemptLimit,
 })

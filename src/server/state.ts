@@ -298,6 +298,8 @@ export interface Server {
   readonly dialledAs: Member | undefined
   /** The version of the committed configuration that this process has last recorded. */
   readonly recordedVersion: Zxid
+  /** The members of that configuration, and the removed servers that this process knows. RECFG-1. */
+  readonly knownMembers: readonly Member[]
   /** Defined once a leader has begun to shut down. ELEC-14. */
   readonly handOver: 'Draining' | 'Voting' | undefined
   /** The extensions of initLimit for slow disks (LIVE-2). */

@@ -40,8 +40,6 @@ import type { SimpleRecord } from './transaction.js'
 export interface EnsembleView {
   /** The committed configuration, which the request modifies. */
   readonly committed: Configuration
-  /** The members in the leader's zoo.cfg, whose addresses it dials. */
-  readonly listed: Configuration
   /** Whether an earlier reconfig is in progress (RECFG-1). */
   readonly isPending: boolean
   /** Returns the error if the change is unsafe (RECFG-1), or if its voters are not in sync (RECFG-2). */
@@ -79,7 +77,7 @@ export const reconfiguration = (
   const { fromConfig } = request
   if (!Zxids.equals(fromConfig, Zxids.UNTRUSTED) && !Zxids.equals(fromConfig, committed.version))
     return E.left(errorCode.BADVERSION)
-  const proposed = proposedConfiguration(ensemble, request, zxid)
+  const proposed = proposedConfiguration(committed, request, zxid)
   if (E.isLeft(proposed)) return proposed
   const refusal = check(proposed.right)
   if (refusal !== undefined) return E.left(refusal)
@@ -100,7 +98,7 @@ export const reconfigRecordOf = (configuration: Configuration): ReconfigRecord =
 
 /** Returns the configuration that results from the request, with version `zxid`. Fails with BADARGUMENTS. */
 export const proposedConfiguration = (
-  { committed, listed }: Pick<EnsembleView, 'committed' | 'listed'>,
+  committed: Configuration,
   { joining, leaving, newMembers }: ReconfigRequest,
   zxid: Zxid,
 ): Either<ErrorCode, Configuration> => {
@@ -109,9 +107,7 @@ export const proposedConfiguration = (
   const wanted = newMembers === null ? applyIncremental(committed, joining, leaving) : parseNewMembers(newMembers)
   if (isBoth || wanted === undefined) return E.left(errorCode.BADARGUMENTS)
   const proposed: Configuration = { ...wanted, version: zxid }
-  return isValidConfiguration(proposed) &&
-    hasKnownAddresses([...committed.members, ...listed.members], proposed) &&
-    isMultiAddressCompatible(committed, proposed)
+  return isValidConfiguration(proposed) && isMultiAddressCompatible(committed, proposed)
     ? E.right(proposed)
     : E.left(errorCode.BADARGUMENTS)
 }
@@ -196,14 +192,13 @@ const canRoundTrip = (proposed: Configuration): boolean => {
 }
 
 /**
- * Checks that each known id has one of its known quorum and election addresses, where a wildcard matches any. Unlike in
- * ZooKeeper, a request cannot move a server, because the addresses in zoo.cfg take precedence (RECFG-9). It can only
- * record a move that the leader's zoo.cfg already shows.
+ * Returns a proposed member whose id is known only at other quorum and election addresses. A wildcard matches any.
+ * Unlike in ZooKeeper, a request cannot move a server, because its old host could vote too (RECFG-1).
  */
-const hasKnownAddresses = (known: readonly Member[], proposed: Configuration): boolean =>
-  proposed.members.every((member) => {
+export const movedMemberOf = (known: readonly Member[], proposed: Configuration): Member | undefined =>
+  proposed.members.find((member) => {
     const lines = known.filter(({ id }) => id === member.id)
-    return lines.length === 0 || lines.some((line) => hasWildcardHost(line) || hasSameAddresses(line, member))
+    return lines.length > 0 && !lines.some((line) => hasWildcardHost(line) || hasSameAddresses(line, member))
   })
 
 /**

@@ -23,6 +23,7 @@ import { isReconfigurable, listedMembers } from '../configuration/membership.js'
 export const engineConfigOf = (host: Host, configuration: StartConfiguration, startedAtMs: number): ServerConfig => ({
   core: coreConfigOf(host, configuration),
   ensembleId: configuration.ensembleId,
+  removedMembers: configuration.removedMembers ?? [],
   isStandalone: configuration.standalone,
   tickTimeMs: configuration.tickTimeMs,
   minSessionTimeoutMs: configuration.minSessionTimeoutMs,

@@ -90,7 +90,7 @@ export interface Outputs {
   readonly notify: (to: ServerId, notification: Notification) => void
   readonly disk: Pick<Storage, 'persist' | 'prepareEpoch' | 'readLog' | 'saveSnapshot' | 'seekLog'> &
     Pick<Storage, 'noteDifference' | 'recordCommitted' | 'recordIdRequired' | 'recordMembers' | 'withdrawDeclaration'>
-  readonly writeDynamicFile: (configuration: Configuration) => void
+  readonly writeServerLines: (configuration: Configuration) => void
   readonly timers: Pick<Timers, 'cancel' | 'set'>
   readonly continueLater: () => void
   readonly dispatch: (event: ServerEvent) => void
@@ -151,7 +151,7 @@ export const perform = (outputs: Outputs, effect: ServerEffect): void => {
       return disk.recordMembers(effect.configuration)
     case 'ConfigurationCommitted':
       monitor.configurationCommitted(effect.configuration)
-      return outputs.writeDynamicFile(effect.configuration)
+      return outputs.writeServerLines(effect.configuration)
     case 'PrepareEpoch':
       return disk.prepareEpoch(effect.name)
     case 'WithdrawDeclaration':

@@ -7,7 +7,7 @@ import { misfitsOf } from '../admin/misfits.js'
 import { ProtocolMeters } from '../admin/protocol-meters.js'
 import type { CounterSample } from '../admin/recent-rates.js'
 import type { AdminView } from '../admin/view.js'
-import { isReconfigurable } from '../configuration/membership.js'
+import { isReconfigurable, showConfiguration } from '../configuration/membership.js'
 import type { Configuration } from '../core/configuration.js'
 import type { ServiceState } from '../core/effect.js'
 import { type EndingLog, withEndings } from '../host/runtime/endings.js'
@@ -18,7 +18,7 @@ import { adminViewOf } from './admin-view.js'
 import { DelayWatch } from './delay-watch.js'
 import type { Listeners } from './listeners.js'
 import { describeLoopback } from './listen-addresses.js'
-import { showConfiguration, warnAboutAddresses, warnAboutClientAddresses, warnIfOutdated } from './membership.js'
+import { warnAboutAddresses, warnAboutClientAddresses } from './membership.js'
 import { makeMisfitWatch, type MisfitWatch } from './misfit-watch.js'
 import { isOpenToClients, type PortsContext, type ServerPorts } from './ports.js'
 import { describeWait, makeWaitReporter, type WaitReporter } from './waiting.js'
@@ -95,7 +95,6 @@ export class Monitor implements AdminTarget {
     this.log.info(`committed configuration ${showConfiguration(committed)}`, 'configuration.committed')
     warnAboutAddresses(configuration, committed, this.log)
     warnAboutClientAddresses(committed, this.log)
-    warnIfOutdated(configuration, committed, this.log)
   }
 
   readonly view = (): AdminView => {

@@ -11,6 +11,7 @@ import { codeOf } from '../host/runtime/problem.js'
 import { dynamicFileIn } from '../configuration/dynamic-file.js'
 import type { Variables } from '../configuration/java-options.js'
 import { usersOfJaas, usersOfLines } from '../configuration/sasl-users.js'
+import { removedMembersIn } from '../configuration/server-lines.js'
 import type { Settings } from '../configuration/settings.js'
 import type { MyId, StartConfiguration, TlsWithKeys } from '../configuration/start-configuration.js'
 import { resolveSettings, warningsOf } from '../configuration/start-configuration.js'
@@ -40,8 +41,9 @@ export const readStartConfiguration = async (
   const parsed = parse(text.right, file, dynamic.right, variables)
   if (isLeft(parsed)) return parsed
   const loaded = await loadReferencedFiles(host, parsed.right, file)
-  if (isLeft(loaded) || dynamic.right === undefined) return loaded
-  const configuration = { ...loaded.right.configuration, zooCfgToRewrite: path.resolve(file) }
+  if (isLeft(loaded)) return loaded
+  const removedMembers = removedMembersIn(dynamic.right?.text ?? text.right)
+  const configuration = { ...loaded.right.configuration, removedMembers, zooCfgToRewrite: path.resolve(file) }
   return right({ ...loaded.right, configuration })
 }
 

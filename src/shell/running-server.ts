@@ -17,12 +17,11 @@ import { canHandOver, isStageComplete } from '../server/hand-over.js'
 import { COMPARE_FIRST } from '../server/log-event.js'
 import { backlogBytesOf } from '../server/replica.js'
 import { type Server, type ServerConfig, step } from '../server/server.js'
-import { type DynamicFileWriter, makeDynamicFileWriter } from '../storage/dynamic-file-writer.js'
 import { showStorageError } from '../storage/error.js'
+import { ServerLinesWriter } from '../storage/server-lines-writer.js'
 import { Engine, type Outputs, perform } from './engine.js'
 import { engineConfigOf } from './engine-config.js'
 import { bindPorts, closePorts, type Listeners, type PortName, startAccepting, stopAccepting } from './listeners.js'
-import { showConfiguration } from './membership.js'
 import { Monitor } from './monitor.js'
 import { makePorts, type ServerPorts } from './ports.js'
 import { openServerData, type ServerData } from './server-data.js'
@@ -55,6 +54,7 @@ export const startServer = async (
     log.error('refusing to start: this host lacks TLS, HTTP and the audit log; disable them in zoo.cfg', 'server.fails')
     return left(exitCode.misconfigured)
   }
+  let lines: ServerLinesWriter | undefined
   const start = async (): Promise<Either<number, RunningServer>> => {
     const listeners = await bindPorts(host, configuration, log, stopping)
     if (isLeft(listeners)) return listeners
@@ -64,7 +64,8 @@ export const startServer = async (
       closePorts(listeners.right)
       return data
     }
-    const shell = new Shell(host, configuration, log, listeners.right, data.right, showStatus, startedAtMs)
+    lines ??= new ServerLinesWriter(configuration, data.right.disk.recovered.superblock.configuration, host.files, log)
+    const shell = new Shell(host, configuration, log, listeners.right, data.right, lines, showStatus, startedAtMs)
     const started = await shell.start(stopping)
     return isLeft(started) && started.left === RESTART ? start() : started
   }
@@ -106,7 +107,6 @@ class Shell {
   private readonly polling: NodeJS.Timeout
   private readonly recording: { readonly stop: () => void }
   private readonly audit: AuditFile | undefined
-  private readonly dynamicFile: DynamicFileWriter | undefined
   /** The traffic of the quorum port at the last poll. */
   private transferredBytes = 0
   /** The share of the backlog that waits to be applied. */
@@ -125,10 +125,11 @@ class Shell {
     plainLog: Log,
     private readonly listeners: Listeners,
     private readonly data: ServerData,
+    private readonly lines: ServerLinesWriter,
     showStatus: (text: string) => void,
     startedAtMs: number,
   ) {
-    const { auditFile, self, zooCfgToRewrite } = configuration
+    const { auditFile } = configuration
     const { disk } = data
     const config = (this.config = engineConfigOf(host, configuration, Date.now()))
     const turn = (this.turn = makeLoopTurn(host.limits))
@@ -145,7 +146,6 @@ class Shell {
       dispatch({ kind: 'RecordDue', occasion: 'Periodic' }),
     )
     if (auditFile !== undefined) this.audit = host.extras?.openAuditFile(auditFile, log)
-    if (zooCfgToRewrite !== undefined) this.dynamicFile = makeDynamicFileWriter(zooCfgToRewrite, self, host.files, log)
     const outputs = this.makeOutputs()
   }
 
@@ -184,7 +184,7 @@ class Shell {
   }
 
   private makeOutputs(): Outputs {
-    const { audit, configuration, dynamicFile, engine, monitor, ports, timers, turn } = this
+    const { audit, engine, host, lines, monitor, ports, timers, turn } = this
     const { disk } = this.data
     return {
       ...ports,
@@ -195,10 +195,9 @@ class Shell {
       dispatch: engine.dispatch,
       log: monitor.log,
       meters: monitor.protocol,
-      writeDynamicFile: (committed) => {
-        const isWritten = showConfiguration(committed) === showConfiguration(configuration.ensemble)
-        if (!isWritten) void disk.inOrder(() => dynamicFile?.enqueue(committed))
-      },
+      // The wait is bounded, because zoo.cfg may be on another device, which must not stall the log.
+      writeServerLines: (committed) =>
+        void disk.inOrder(() => waitAtMost(host.limits.intervalMs, (done) => void lines.write(committed).then(done))),
       // Committed transactions must not queue behind the slices of clients, so this runs with the flushes.
       continueLater: () => turn.add({ flush: () => this.continue() }),
       restartAsSuspect: (divergedAt) => this.restartAsSuspect(divergedAt),
@@ -314,7 +313,7 @@ class Shell {
     const { limits } = this.host
     const waitMs = this.data.disk.watch.isStalled ? limits.intervalMs : limits.stopTimeoutMs
     // If the disk hangs, the last port stays bound until the process ends.
-    const saved = closed.then(() => closePorts(this.listeners)).then(() => this.dynamicFile?.flush())
+    const saved = closed.then(() => closePorts(this.listeners)).then(() => this.lines.idle)
     await Promise.race([saved, new Promise((resolve) => setTimeout(resolve, waitMs).unref())])
     this.audit?.close()
     const result = code === RESTART && !this.data.disk.canReopen ? this.refuseRestart() : code

@@ -10,7 +10,6 @@ import { showStorageError, type StorageError, toStorageError } from '../storage/
 import { deliverCommitted, type StartState } from '../storage/recovery.js'
 import { refusesMembers } from '../storage/recovery-cases.js'
 import { openStorage, type Storage, type StorageEvents, type StorageOptions } from '../storage/storage.js'
-import { warnIfOutdated } from './membership.js'
 
 /** The storage of a server, and the state that the server starts with. */
 export interface ServerData extends StartState {
@@ -37,7 +36,6 @@ export const openServerData = async (
     return left(isMembership ? exitCode.fatal : exitCode.storage)
   }
   const disk = storage.right
-  warnIfOutdated(configuration, disk.recovered.superblock.configuration, log)
   const failure = await writeMissingMyId(host.files, configuration).catch(toStorageError)
   if (failure !== undefined) {
     log.error(`storage failed: ${showStorageError(failure)}`, 'storage.failed')

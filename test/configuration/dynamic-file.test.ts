@@ -6,7 +6,8 @@ import { zxid } from '../../src/core/zxid.js'
 import type { Configuration } from '../../src/core/configuration.js'
 import { configurationFrom } from '../../src/service/configuration/text.js'
 import { versionOfName } from '../../src/configuration/dynamic-file.js'
-import { makeDynamicFileWriter } from '../../src/storage/dynamic-file-writer.js'
+import { ServerLinesWriter } from '../../src/storage/server-lines-writer.js'
+import { defaultSettings } from '../../src/configuration/settings.js'
 import { readStartConfiguration } from '../../src/shell/read-configuration.js'
 import { parse } from '../../src/configuration/zoo-cfg.js'
 import { nodeHost } from '../../src/shell/node/host.js'
@@ -73,6 +74,24 @@ describe('dynamic configuration on disk', () => {
     return configuration
   }
 
+  const writerOf = (file: string, self = 1, events?: string[]) =>
+    new ServerLinesWriter(
+      {
+        ...defaultSettings(directory),
+        adminServer: undefined,
+        clientTls: undefined,
+        quorumTls: undefined,
+        self,
+        zooCfgToRewrite: file,
+      },
+      undefined,
+      nodeHost.files,
+      {
+        info: () => undefined,
+        warn: (text, event) => void (events ?? expect.unreachable(text)).push(event),
+      },
+    )
+
   it('rejects a dynamicConfigFile that is missing or has an empty path', async () => {
     const missing = path.join(directory, 'none')
     expect(await readStartConfiguration(nodeHost, zooCfg(`dynamicConfigFile=${missing}`))).toMatchObject({
@@ -91,29 +110,30 @@ describe('dynamic configuration on disk', () => {
     expect(before).toMatchObject({ right: { configuration: { self: 1, zooCfgToRewrite: file } } })
 
     const agreed = parseConfiguration(`${SERVERS}server.4=d:1:2;2181\nversion=200000007`)
-    const writer = makeDynamicFileWriter(file, 1, nodeHost.files, { warn: (text) => expect.unreachable(text) })
-    writer.enqueue(parseConfiguration(`${SERVERS}version=200000005`))
-    writer.enqueue(agreed)
-    await writer.flush()
+    const writer = writerOf(file)
+    void writer.write(parseConfiguration(`${SERVERS}version=200000005`))
+    void writer.write(agreed)
+    await writer.idle
 
     const name = 'zoo.cfg.dynamic.200000007'
     expect(readFileSync(path.join(directory, name), 'utf8')).toBe(
       [
-        'server.1=a:1:2:participant',
+        'server.1=a:1:2',
         'server.2=b:1:2:observer',
-        'server.3=c:1:2:participant',
+        'server.3=c:1:2',
         'server.4=d:1:2:participant;0.0.0.0:2181',
         '',
       ].join('\n'),
     )
     expect(readFileSync(file, 'utf8')).toBe(
       [
+        '# a comment',
         `dataDir=${directory}`,
         'initLimit=3',
         'syncLimit=3',
         'a\\=b=c:d',
-        'clientPort=2181',
         `dynamicConfigFile=${path.join(directory, name)}`,
+        'clientPort=2181',
         '',
       ].join('\n'),
     )
@@ -129,21 +149,22 @@ describe('dynamic configuration on disk', () => {
   })
 
   it('the dynamic file is left unchanged when this server is removed from the ensemble', async () => {
-    const file = zooCfg('dynamicConfigFile=x')
-    const writer = makeDynamicFileWriter(file, 9, nodeHost.files, { warn: (text) => expect.unreachable(text) })
-    writer.enqueue(parseConfiguration(`${SERVERS}version=1`))
-    await writer.flush()
-    expect(readdirSync(directory)).toEqual(['myid', 'zoo.cfg'])
+    writeFileSync(path.join(directory, 'servers'), `${SERVERS}server.9=i:1:2`)
+    const writer = writerOf(zooCfg(`dynamicConfigFile=${directory}/servers`), 9)
+    void writer.write(parseConfiguration(`${SERVERS}version=1`))
+    await writer.idle
+    expect(readdirSync(directory)).toEqual(['myid', 'servers', 'zoo.cfg'])
   })
 
   /** Commits each text in turn on server 1, whose dynamic file has `lines`. Returns what the next start reads. */
   const rewrite = async (lines: string, ...committed: readonly string[]) => {
     const first = path.join(directory, 'servers')
     const file = zooCfg(`dynamicConfigFile=${first}`, 'reconfigEnabled=true')
-    const writer = makeDynamicFileWriter(file, 1, nodeHost.files, { warn: (text) => expect.unreachable(text) })
+    const writer = writerOf(file)
     writeFileSync(first, lines)
-    for (const [index, text] of committed.entries()) writer.enqueue(parseConfiguration(`${text}version=${index + 1}`))
-    await writer.flush()
+    for (const [index, text] of committed.entries())
+      void writer.write(parseConfiguration(`${text}version=${index + 1}`))
+    await writer.idle
     const read = await readStartConfiguration(nodeHost, file)
     return read._tag === 'Right' ? read.right.configuration.ensemble : read.left
   }
@@ -168,16 +189,14 @@ describe('dynamic configuration on disk', () => {
 
   it("never writes a peer's wildcard host", async () => {
     const committed = [SERVERS.replace('=c:', '=0.0.0.0:'), `${SERVERS}server.4=0.0.0.0:1:2:observer\n`]
-    expect(await rewrite(SERVERS, ...committed)).toEqual(parseConfiguration(`${SERVERS}version=1`))
+    expect(await rewrite(SERVERS, ...committed)).toEqual(parseConfiguration(`${SERVERS}version=2`))
   })
 
-  it('warns only once when writes to the dynamic file fail', async () => {
+  it('warns about each configuration that it cannot write', async () => {
     const events: string[] = []
-    const writer = makeDynamicFileWriter(path.join(directory, 'none', 'zoo.cfg'), 1, nodeHost.files, {
-      warn: (_, event) => void events.push(event),
-    })
-    for (const version of [1, 2]) writer.enqueue(parseConfiguration(`${SERVERS}version=${version}`))
-    await writer.flush()
-    expect(events).toEqual(['configuration.unwritten'])
+    const writer = writerOf(path.join(directory, 'none', 'zoo.cfg'), 1, events)
+    for (const version of [1, 2]) void writer.write(parseConfiguration(`${SERVERS}version=${version}`))
+    await writer.idle
+    expect(events).toEqual(['configuration.unwritten', 'configuration.unwritten'])
   })
 })

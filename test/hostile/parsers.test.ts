@@ -119,7 +119,7 @@ const EMPTY_CONFIGURATION: Configuration = { version: ZERO, members: [], quorums
 
 const proposal = (wanted: Partial<ReconfigRequest>): unknown =>
   proposedConfiguration(
-    { committed: EMPTY_CONFIGURATION, listed: EMPTY_CONFIGURATION },
+    EMPTY_CONFIGURATION,
     { op: 'reconfig', joining: null, leaving: null, newMembers: null, fromConfig: ZERO, ...wanted },
     ZERO,
   )

@@ -41,7 +41,7 @@ describe('the recorded members', () => {
     const ensemble = Ensemble.started({ participants: 3, joiners: 1 })
     ensemble.connect(1).request(reconfig({ joining: 'server.4=127.0.0.1:2892:3892;2184' }))
     expect(versionsAt(ensemble, 3)).toEqual([ZERO, zxid(1, 1), zxid(1, 3)])
-    const committed = ['RecordMembers', 'ConfigurationCommitted']
+    const committed = ['ConfigurationCommitted', 'RecordMembers']
     expectOrder(ensemble.effects(3), 'RecordMembers', ...committed, ...committed)
   })
 

@@ -14,7 +14,7 @@ import { errorCode } from '../../src/service/error.js'
 import type { ErrorName } from '../../src/service/error.js'
 import { prepare } from '../../src/service/prepare.js'
 import type { WriteContext } from '../../src/service/prepare.js'
-import { proposedConfiguration } from '../../src/service/reconfigure.js'
+import { movedMemberOf, proposedConfiguration } from '../../src/service/reconfigure.js'
 import type { EnsembleView } from '../../src/service/reconfigure.js'
 import type { ReconfigRequest, WriteRequest } from '../../src/service/request.js'
 import { draftOf, find, finish, remove, statOf } from '../../src/service/tree.js'
@@ -41,8 +41,9 @@ const request = (wanted: Partial<ReconfigRequest> = {}): ReconfigRequest => ({
 })
 
 const propose = (wanted: Partial<ReconfigRequest>, committed = THREE, listed = committed): Configuration | number => {
-  const result = proposedConfiguration({ committed, listed }, request(wanted), AT)
-  return result._tag === 'Right' ? result.right : result.left
+  const result = proposedConfiguration(committed, request(wanted), AT)
+  if (result._tag === 'Left') return result.left
+  return movedMemberOf([...committed.members, ...listed.members], result.right) ? errorCode.BADARGUMENTS : result.right
 }
 
 const versioned = (...lines: readonly string[]): Configuration => ({ ...of(...lines), version: AT })
@@ -216,7 +217,6 @@ describe('reconfig argument validation', () => {
 
 const view = (check: EnsembleView['check'] = () => undefined, committed = THREE): EnsembleView => ({
   committed,
-  listed: committed,
   isPending: false,
   check,
 })

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { Configuration, ServerId } from '../../src/core/configuration.js'
 import { ZERO, zxid } from '../../src/core/zxid.js'
-import { warnAboutAddresses, warnAboutClientAddresses, warnIfOutdated } from '../../src/shell/membership.js'
+import { warnAboutAddresses, warnAboutClientAddresses } from '../../src/shell/membership.js'
 import { exchange } from '../transport/support.js'
 import { configurationIn, startTestServer, type TestServer } from './support.js'
 import { temporaryDirectory } from '../support/ensemble.js'
@@ -60,25 +60,17 @@ describe('a server with a committed configuration', () => {
     expect(await sendCommand('mntr')).toContain('zk_quorum_size\t1\n')
     // The server warns once for each of the two versions.
     const warning = eventLine('configuration.address', 'server.2')
-    expect(server.warnings.waiting).toEqual([expect.stringMatching(warning), expect.stringMatching(warning)])
+    expect(server.warnings.waiting).toEqual([
+      expect.stringMatching(eventLine('configuration.outdated')),
+      expect.stringMatching(warning),
+      expect.stringMatching(warning),
+    ])
   })
 
   it('uses zoo.cfg if reconfiguration is disabled', async () => {
     server = await startTestServer({ dataDir: directory, dataLogDir: directory, fourLetterWords: 'all' })
     expect(await sendCommand('conf')).toContain('membership: \nserver.1=127.0.0.1:0:0:participant\nversion=0')
   })
-})
-
-it.each([
-  { inFile: [1], voters: [1, 2], warnings: 1 },
-  { inFile: [1, 2, 3], voters: [1, 4, 5], warnings: 1 },
-  { inFile: [1, 2, 3], voters: [1, 2, 3, 4], warnings: 0 },
-  { inFile: [1, 2, 3], voters: [1], warnings: 0 },
-])('logs $warnings warnings when zoo.cfg lists $inFile and the voters are $voters', ({ inFile, voters, warnings }) => {
-  const warn = vi.fn()
-  const configuration = { ...configurationIn('/d'), ensemble: listed(...inFile), reconfigEnabled: true }
-  warnIfOutdated(configuration, { ...listed(...voters), version: zxid(1, 1) }, { warn })
-  expect(warn).toHaveBeenCalledTimes(warnings)
 })
 
 it.each([

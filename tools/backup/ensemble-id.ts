@@ -12,7 +12,7 @@ import { type Epoch, show } from '../../src/core/zxid.js'
 import { digestOf } from '../../src/service/database.js'
 import { readStartConfiguration } from '../../src/shell/read-configuration.js'
 import { nodeHost } from '../../src/shell/node/host.js'
-import { privateFileSystem } from '../../src/storage/node/file-system.js'
+import { copyAccess, privateFileSystem } from '../../src/storage/node/file-system.js'
 import { replaceFile } from '../../src/storage/file-operations.js'
 import type { Backup } from './backup-file.js'
 
@@ -37,15 +37,13 @@ const withChecksum = (prefix: string, { database, zxid }: Backup, { quorums }: C
 export const writeId = async (zooCfg: string, id: string): Promise<void> => {
   const file = await fs.realpath(zooCfg)
   await fs.access(file, fs.constants.W_OK)
-  const { uid, gid, mode } = await fs.stat(file)
   // Latin-1 maps each byte to one character, so it preserves any encoding that extends ASCII.
   const bytes = Buffer.from(withIdLine(await fs.readFile(file, 'latin1'), id), 'latin1')
   const edited = `${file}.${id}`
   const beforeRename = async (): Promise<void> => {
     const read = await readStartConfiguration(nodeHost, edited, process.env)
     if (isLeft(read) || read.right.configuration.ensembleId !== id) throw new Error('unsupported encoding or syntax')
-    await fs.chown(edited, uid, gid)
-    await fs.chmod(edited, mode)
+    await copyAccess(file, edited)
   }
   const temporary = path.basename(edited)
   try {

@@ -65,7 +65,7 @@ export const readExistingEnsemble = (out: string): Either<string, ExistingEnsemb
     const omitted = specs.find(({ id }) => !settings.ensemble.members.some((member) => member.id === id))
     if (omitted !== undefined)
       return left(
-        `${file} omits server.${omitted.id}, which has a folder. If you have removed that server, finish docs/reconfiguration.md#remove-a-voter. Otherwise, add its line`,
+        `${file} omits server.${omitted.id}, which has a folder. If you have removed that server, finish ${settings.reconfigEnabled ? 'docs/reconfiguration.md#remove-a-server' : 'docs/reconfiguration.md#remove-a-voter'}. Otherwise, add its line`,
       )
     const key = differingKeyOf(first.settings, settings)
     if (key !== undefined)

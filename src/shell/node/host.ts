@@ -12,7 +12,7 @@ import { nodeNetwork } from '../../transport/node/network.js'
 import { maxFileDescriptors, openFileDescriptors } from '../../host/node/procfs.js'
 import { snapshotFold } from './snapshot-fold.js'
 import { compressors } from '../../storage/node/compressors.js'
-import { nodeFileSystem } from '../../storage/node/file-system.js'
+import { copyAccess, nodeFileSystem, resolveWritable } from '../../storage/node/file-system.js'
 import { acquireLocks } from '../../storage/node/lock.js'
 import { newestSnapshotOf } from '../../storage/node/newest-snapshot.js'
 import { readKeyFiles } from '../../transport/node/tls/key-files.js'
@@ -23,7 +23,13 @@ const NANOSECONDS_PER_MS = 1_000_000n
 /** This process and its machine. */
 export const nodeHost: Host = {
   ...nodeNetwork,
-  files: { ...nodeFileSystem, readFile, isDirectory: async (path) => (await stat(path)).isDirectory() },
+  files: {
+    ...nodeFileSystem,
+    copyAccess,
+    resolveWritable,
+    readFile,
+    isDirectory: async (path) => (await stat(path)).isDirectory(),
+  },
   lock: acquireLocks,
   randomBytes,
   compressors,

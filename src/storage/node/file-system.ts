@@ -58,6 +58,29 @@ export const nodeFileSystem: FileSystem = {
   },
 }
 
+const WRITE_BITS = 0o222
+
+/** Returns the path of a file without symbolic links. Rejects if it is read-only, although root could replace it. */
+export const resolveWritable = async (location: string): Promise<string> => {
+  await fsp.access(location, fs.constants.W_OK)
+  if (((await fsp.stat(location)).mode & WRITE_BITS) === 0)
+    throw Object.assign(new Error('the file is read-only'), { code: 'EACCES' })
+  return fsp.realpath(location)
+}
+
+/** Durably gives the file `to` the owner and mode of the file `from`. */
+export const copyAccess = async (from: string, to: string): Promise<void> => {
+  const { gid, mode, uid } = await fsp.stat(from)
+  const handle = await fsp.open(to, O_RDWR | fs.constants.O_NOFOLLOW)
+  try {
+    await handle.chown(uid, gid)
+    await handle.chmod(mode)
+    await promisify(fs.fsync)(handle.fd)
+  } finally {
+    await handle.close()
+  }
+}
+
 const statusOf = async (location: string): Promise<FileStatus | undefined> => {
   try {
     const { dev, ino, size } = await fsp.stat(location, { bigint: true })

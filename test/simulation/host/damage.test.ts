@@ -250,6 +250,7 @@ it('a server repairs a dynamic file that has lost lines', () =>
     disk.put(path, Buffer.from(lines.join('\n')))
     await zab.serve(1)
     expect(await zab.send(1, 'mntr')).toContain('zk_quorum_size\t5')
+    await zab.logs(1, 'configuration.outdated', '-remove 4')
     await zab.stop(1)
     expect(String(Buffer.from(zab.server(1).machine.disk.read(path))).match(/^server/gm)).toHaveLength(5)
   }))

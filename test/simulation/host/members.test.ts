@@ -191,14 +191,51 @@ describe.each(['zoo.cfg', 'a dynamic file'])('with reconfiguration and the serve
       expect(zab.find(1, 'configuration.address')).toEqual([])
     }))
 
-  it('a removed id returns at another address once the members have restarted without its line', () =>
+  it('an id that was added and removed since the start cannot move', () =>
+    simulate({}, async (zab) => {
+      await enable(zab)
+      const line = linesOf([], [4]).join()
+      expect([await reconfig(zab, line), await reconfig(zab, null, '4')]).toEqual([0, 0])
+      expect(await reconfig(zab, line.replace('zab4', 'other'))).toBe(errorCode.BADARGUMENTS)
+      expect(await reconfig(zab, line)).toBe(0)
+    }))
+
+  it.each(['runs', 'is down', 'loses its disk'])('requests change the lines of a member that %s', (state) =>
+    simulate({}, async (zab) => {
+      await enable(zab)
+      if (state !== 'runs') await zab.stop(2)
+      if (state === 'loses its disk') await zab.wipe(2)
+      await zab.loop.sleep(2000)
+      expect([await reconfig(zab, linesOf([], [4, 5]).join()), await reconfig(zab, null, '4')]).toEqual([0, 0])
+      await zab.serve(2)
+      await zab.stop(...ALL)
+      for (const id of ALL) expect(linesInFile(zab, id)).toEqual(linesOf(ALL, [5]))
+      expect(zab.find(2, 'configuration.outdated')).toHaveLength(Number(state === 'loses its disk'))
+    }),
+  )
+
+  it('the last voter restarts as a member, and can add a removed server again', () =>
+    simulate({}, async (zab) => {
+      await enable(zab)
+      expect([await reconfig(zab, null, '3'), await reconfig(zab, null, '2')]).toEqual([0, 0])
+      await zab.stop(...ALL)
+      expect(ALL.map((id) => linesInFile(zab, id))).toEqual([linesOf([1]), linesOf([1, 2]), linesOf(ALL)])
+      expect(await zab.read(1, 2)).toEqual(KEPT)
+      expect(await reconfig(zab, linesOf([2]).join())).toBe(0)
+    }))
+
+  it('a removed id returns at another address only once the operator has deleted its comment', () =>
     simulate({}, async (zab) => {
       await enable(zab)
       await zab.stop(3)
       await zab.loop.sleep(2000)
       expect(await reconfig(zab, null, '3')).toBe(0)
       expect(await reconfig(zab, movedLine(3))).toBe(errorCode.BADARGUMENTS)
-      if (file === 'zoo.cfg') for (const id of [1, 2]) zab.configure(id, [1, 2], 'reconfigEnabled=true')
+      await zab.stop(1, 2)
+      await zab.serve(1, 2)
+      expect(await reconfig(zab, movedLine(3))).toBe(errorCode.BADARGUMENTS)
+      expect([1, 2].flatMap((id) => zab.find(id, 'reconfig.refused', 3))).toHaveLength(1)
+      for (const id of [1, 2]) editLines(zab, id, (text) => text.replace(/^#.*/m, ''))
       await zab.wipe(3)
       editLines(zab, 3, (text) => text.replace(/^server\.3=.*/m, movedLine(3)))
       await restart(zab, ALL)
@@ -214,6 +251,44 @@ const linesInUse = async (zab: Scenario, id: number) => (await zab.send(id, 'con
 
 const linesOf = (voters: readonly number[], observers: readonly number[] = []) =>
   serverLinesOf({ voters, observers }, 'example')
+
+const linesInFile = (zab: Scenario, id: number) =>
+  textOf(zab, id, dynamicFileIn(textOf(zab, id, ZOO_CFG)) ?? ZOO_CFG).match(/^server\..*/gm)
+
+describe('zoo.cfg with reconfiguration (RECFG-9)', () => {
+  const settings = 'reconfigEnabled=true'
+
+  it('keeps edited voters, and the server names a working request even without a quorum', () =>
+    simulate({ voters: 5, settings }, async (zab) => {
+      await begin(zab, [...ALL, 4, 5])
+      await zab.stop(...ALL, 4, 5)
+      for (const id of ALL) zab.configure(id, ALL)
+      zab.start(1)
+      await zab.logs(1, 'configuration.outdated', 'reconfig -v 100000001 -remove 4')
+      await zab.serve(...ALL)
+      await zab.write(1, ['later'])
+      expect(linesInFile(zab, 1)).toEqual(linesOf(ALL))
+      expect(await reconfig(zab, null, '4')).toBe(0)
+      await zab.logs(1, 'configuration.outdated', '-remove 5')
+      expect(await reconfig(zab, null, '5')).toBe(0)
+      expect(linesInFile(zab, 1)).toEqual(linesOf(ALL))
+    }))
+
+  it.each([1, 3, 5, 7, 9, 11, 13, 15])('gets the change despite a crash %i disk operations after the commit', (count) =>
+    simulate({ settings }, async (zab) => {
+      await begin(zab, ALL)
+      let remaining = count
+      zab.server(2).machine.onOperation.add(() => {
+        if (zab.find(2, 'configuration.committed').length === 2 && (remaining -= 1) === 0) zab.kill(2)
+      })
+      await reconfig(zab, linesOf([], [4]).join())
+      await zab.exitCodeOf(2)
+      await zab.serve(2)
+      await zab.stop(2)
+      expect(linesInFile(zab, 2)).toEqual(linesOf(ALL, [4]))
+    }),
+  )
+})
 
 describe('the first configuration (RECFG-9)', () => {
   const settings = 'reconfigEnabled=true'

@@ -57,8 +57,8 @@ const UNAUTHENTICATED_HINT =
  */
 const RECONFIG_HINT =
   '; add or remove at most one voter per request, and keep at least one. ' +
-  "Write each server in quotes and with its client port, as in 'server.4=host:2888:3888;2181'. A member's address " +
-  "must change in zoo.cfg first. For other causes, search the leader's log for reconfig.refused"
+  "Write each server in quotes and with its client port, as in 'server.4=host:2888:3888;2181'. A new address " +
+  "needs a new id. For other causes, search the leader's log for reconfig.refused"
 
 /** Returns the zkCli.sh text and a suggested fix for an error code, or undefined if the code has no such text. */
 const messageFor = (code: string, { command, path, words = [] }: FailedCommand): string | undefined => {

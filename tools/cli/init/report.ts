@@ -137,7 +137,8 @@ const joinByReconfig: JoinSteps = (lines, specs, { out, specs: members, unadvert
     'If another reconfig request comes first, the ensemble refuses the new servers.',
     'In that case, follow docs/reconfiguration.md#if-the-invitation-has-ended',
     '',
-    'Then replace the server lines in zoo.cfg on the other hosts with these, for their next start:',
+    'The servers cannot update a read-only zoo.cfg, as under the systemd unit.',
+    'So replace the server lines in zoo.cfg on the other hosts with these, for their next start:',
     ...lines.map(indent),
   ].join('\n')
   return { text, facts: { joins: [join] } }

@@ -1,0 +1,150 @@
+/**
+ * Decides what a server does if its server lines differ from the committed members (RECFG-9). A configuration that is
+ * new to the server changes the lines. Any other difference may be the operator's edit, and causes a warning.
+ */
+import { type Either, isLeft, isRight, left, right } from 'fp-ts/lib/Either.js'
+import { type Configuration, isReplicated, type Member } from '../core/configuration.js'
+import { areSame, votersOf } from '../core/quorum.js'
+import * as Zxids from '../core/zxid.js'
+import { hasSameAddresses, hasWildcardHost } from '../service/configuration/server-line.js'
+import { type DynamicFile, dynamicFileName, versionOfName } from './dynamic-file.js'
+import { DYNAMIC_FILE_KEY } from './keys.js'
+import { isReconfigurable, showConfiguration } from './membership.js'
+import { lineOf, memberOf, membersIn, valueIn, withMembers, withValue } from './server-lines.js'
+import { shellQuote } from './shell-quote.js'
+import { type StartConfiguration, wildcardConflict } from './start-configuration.js'
+import { parse } from './zoo-cfg.js'
+
+/** The path and text of zoo.cfg, and the dynamic file that it names. */
+export interface ConfigurationFiles {
+  readonly path: string
+  readonly text: string
+  readonly dynamic: DynamicFile | undefined
+}
+
+export interface Rewrite {
+  /** The new content, or undefined if the files stay as they are. */
+  readonly files: ConfigurationFiles | undefined
+  /** Describes a difference that no request explains. */
+  readonly warning: string | undefined
+}
+
+/**
+ * Returns what a committed configuration means for the files, or why they cannot list it.
+ * @param previous the members that the server has last recorded, unless its disk was empty
+ */
+export const rewriteOf = (
+  settings: StartConfiguration,
+  files: ConfigurationFiles,
+  previous: Configuration | undefined,
+  committed: Configuration,
+): Either<string, Rewrite> => {
+  const { dynamic } = files
+  const isKnown = previous !== undefined && Zxids.equals(previous.version, committed.version)
+  // The start has already warned about an edit. A dynamic file belongs to the server, so the server also repairs it.
+  if (isKnown && dynamic === undefined) return right({ files: undefined, warning: undefined })
+  const listed = membersIn((dynamic ?? files).text)
+  if (listed === undefined) return left('the server lines are invalid, or the file is in UTF-16')
+  const difference = describeDifference({ ...settings, ensemble: listed }, committed)
+  const own = memberOf(committed, settings.self)
+  // A joining or removed server keeps its files, because it cannot start without its own line.
+  if (own === undefined) return right({ files: undefined, warning: difference })
+  const hasVersion = dynamic === undefined || Zxids.equals(versionOfName(dynamic.path), committed.version)
+  if (hasVersion && isCurrent(listed, committed)) return right({ files: undefined, warning: undefined })
+  const edited = edit(files, listed, committed, own)
+  if (!canStart(settings, files, edited, committed)) return left('this server could not start with the new lines')
+  return right({
+    files: edited,
+    warning: previous !== undefined && isCurrent(listed, previous) ? undefined : difference,
+  })
+}
+
+const edit = (
+  files: ConfigurationFiles,
+  listed: Configuration,
+  committed: Configuration,
+  own: Member,
+): ConfigurationFiles => {
+  const lines = withMembers((files.dynamic ?? files).text, listed, committed)
+  const dynamic = files.dynamic && { path: dynamicFileName(files.path, committed), text: lines }
+  const listing = dynamic === undefined ? lines : withValue(files.text, DYNAMIC_FILE_KEY, dynamic.path)
+  // Apache ZooKeeper reads this key after a rollback.
+  const typed = valueIn(listing, 'peerType') === undefined ? listing : withValue(listing, 'peerType', own.role)
+  // A sole voter would otherwise restart standalone, and ignore the members in its log.
+  const text = votersOf(committed.quorums).length === 1 ? withValue(typed, 'standaloneEnabled', 'false') : typed
+  return { ...files, dynamic, text }
+}
+
+/** True if the edit has the intended members, and adds no error. Files that need Java options never parse here. */
+const canStart = (
+  settings: StartConfiguration,
+  before: ConfigurationFiles,
+  after: ConfigurationFiles,
+  committed: Configuration,
+): boolean => {
+  const ensemble = membersIn((after.dynamic ?? after).text)
+  const read = ({ dynamic, path, text }: ConfigurationFiles) => parse(text, path, dynamic)
+  return (
+    ensemble !== undefined &&
+    isCurrent(ensemble, committed) &&
+    wildcardConflict({ ...settings, ensemble }, settings.self, after.path) === undefined &&
+    (isRight(read(after)) || isLeft(read(before)))
+  )
+}
+
+// --- Differences
+
+/** Returns the members that lack a line. An observer with a wildcard host cannot have one. */
+const unlisted = (listed: Configuration, { members }: Configuration): readonly Member[] =>
+  members.filter((member) => !memberOf(listed, member.id) && !(member.role === 'observer' && hasWildcardHost(member)))
+
+/** Returns the lines whose server is no member, or has another role. */
+const uncommitted = ({ members }: Configuration, committed: Configuration): readonly Member[] =>
+  members.filter(({ id, role }) => memberOf(committed, id)?.role !== role)
+
+const isCurrent = (listed: Configuration, committed: Configuration): boolean =>
+  areSame(listed.quorums, committed.quorums) &&
+  unlisted(listed, committed).length + uncommitted(listed, committed).length === 0
+
+/**
+ * Returns a warning if the listed ids, roles or quorums are not the committed ones. The server cannot tell an edit from
+ * an outdated file, and `committed` may itself be outdated at a start, so the remedy must be safe in each case.
+ */
+export const describeDifference = (
+  settings: StartConfiguration,
+  committed: Configuration | undefined,
+): string | undefined => {
+  if (committed === undefined || !isReplicated(committed) || !isReconfigurable(settings)) return undefined
+  const change = isCurrent(settings.ensemble, committed) ? undefined : describeChange(settings, committed)
+  return (
+    change &&
+    `the server lines differ from configuration ${showConfiguration(committed)}, which decides who votes. After a disk ` +
+      'loss, wrong lines could start a second ensemble. Remedy: list the members that /zookeeper/config has on the ' +
+      `leader; no restart is needed. Only if you have edited the lines to change the members, ${change}`
+  )
+}
+
+/**
+ * Returns the first step toward the listed members. Removals come first, because an unlisted voter may be dead. The
+ * request names the version, so at most one succeeds if several servers print different ones.
+ */
+const describeChange = (
+  { ensemble, removedMembers = [], self }: StartConfiguration,
+  committed: Configuration,
+): string | undefined => {
+  if ([ensemble, committed].some(({ quorums }) => quorums.kind !== 'Majority'))
+    return areSame(ensemble.quorums, committed.quorums)
+      ? 'send all server, group and weight lines with "reconfig -members"'
+      : 'follow docs/reconfiguration.md#changes-that-need-a-restore'
+  const send = (change: string): string =>
+    `send one request per server, beginning with "reconfig -v ${Zxids.toBigInt(committed.version).toString(16)} ${change}"`
+  const [leaver] = unlisted(ensemble, committed)
+  if (leaver !== undefined) return send(`-remove ${leaver.id}`)
+  // A joining or removed server must list itself.
+  const joiner = uncommitted(ensemble, committed).find(({ id }) => id !== self || memberOf(committed, id))
+  if (joiner === undefined) return undefined
+  if (removedMembers.some((old) => old.id === joiner.id && !hasSameAddresses(old, joiner)))
+    return `give server ${joiner.id} a new id, because its old host could vote`
+  const member = { ...joiner, ...memberOf(committed, joiner.id), role: joiner.role }
+  return send(`-add ${shellQuote(lineOf(member) + (member.clientAddress ? '' : ';CLIENT_PORT'))}`)
+}

@@ -1,0 +1,133 @@
+/** Tests how a server updates the server lines in zoo.cfg, and which request it names if they differ (RECFG-9). */
+import * as fs from 'node:fs'
+import path from 'node:path'
+import { right } from 'fp-ts/lib/Either.js'
+import { describe, expect, it } from 'vitest'
+import { describeDifference, rewriteOf } from '../../src/configuration/rewrite.js'
+import { membersIn, removedMembersIn } from '../../src/configuration/server-lines.js'
+import { zxid } from '../../src/core/zxid.js'
+import { nodeHost } from '../../src/shell/node/host.js'
+import { ServerLinesWriter } from '../../src/storage/server-lines-writer.js'
+import { defaultSettings } from '../../src/configuration/settings.js'
+import { temporaryDirectory } from '../support/ensemble.js'
+
+const HEAD = 'dataDir=/d\ninitLimit=3\nsyncLimit=3\n'
+const line = (id: number, role = 'participant'): string => `server.${id}=h${id}:1:2:${role};0.0.0.0:3\n`
+const lines = (...ids: readonly number[]): string => ids.map((id) => line(id)).join('')
+const committed = (text: string, counter = 2) => ({
+  ...(membersIn(text) ?? expect.fail(text)),
+  version: zxid(1, counter),
+})
+
+const settingsOf = (text: string) => ({
+  ...defaultSettings('/d'),
+  self: 1,
+  standalone: false,
+  adminServer: undefined,
+  clientTls: undefined,
+  quorumTls: undefined,
+  ensemble: committed(text),
+  reconfigEnabled: true,
+  removedMembers: removedMembersIn(text),
+})
+
+describe('a committed configuration', () => {
+  const rewrite = (text: string, members: string) =>
+    rewriteOf(
+      settingsOf(text),
+      { path: 'zoo.cfg', text: HEAD + text, dynamic: undefined },
+      committed(text, 1),
+      committed(members),
+    )
+  const alias = `${line(1)}# why\\\n\n server.2 : alias:\\\n  7:8\n`
+
+  it.each([
+    ['keeps comments and addresses', `${alias}snapCount=9`, lines(1, 2, 3), `${alias}${line(3)}snapCount=9\n`],
+    [
+      'deletes a continued line',
+      `${lines(1, 2)}server.3=h3:\\\n 1:2;3\n`,
+      lines(1, 2),
+      `${lines(1, 2)}# removed: ${line(3)}`,
+    ],
+    ['deletes a repeated line', lines(1, 2, 3, 3), lines(1, 2), lines(1, 2) + `# removed: ${line(3)}`.repeat(2)],
+    ['deletes the comment of a member', `# removed: ${lines(3, 1, 2)}`, lines(1, 2, 3), lines(1, 2, 3)],
+    [
+      'changes a role',
+      `peerType=observer\nserver.1=own:1:2:observer\n${lines(2, 3)}`,
+      lines(1, 2, 3),
+      `peerType=participant\nserver.1=own:1:2:participant\n${lines(2, 3)}`,
+    ],
+    [
+      'keeps groups',
+      `${lines(1, 2)}group.1=1:2\n`,
+      `${lines(1, 2)}${line(3, 'observer')}group.1=1:2`,
+      `${lines(1, 2)}group.1=1:2\n${line(3, 'observer')}`,
+    ],
+  ])('%s', (_, before, members, after) => {
+    expect(rewrite(before, members)).toEqual(right({ files: { path: 'zoo.cfg', text: HEAD + after } }))
+  })
+
+  it.each([
+    [`server.1=0.0.0.0:1:2\n${line(2)}`, line(1) + line(2, 'observer')],
+    [lines(1, 2), `${lines(1, 2)}server.3=0.0.0.0:1:2`],
+    [lines(1, 2), `${lines(1, 2)}server.3=a:1:2|b:1:2`],
+  ])('is not written if the server could not start with it: %j, %j', (before, members) => {
+    expect(rewrite(before, members)._tag).toBe('Left')
+  })
+})
+
+describe('the warning about other lines', () => {
+  const warningOf = (text: string, members = lines(1, 2, 3)) => describeDifference(settingsOf(text), committed(members))
+
+  it.each([
+    [lines(1), '-remove 2'],
+    [lines(1, 2, 4), '-remove 3'],
+    [lines(1, 2, 3, 4), `-add '${line(4).trim()}'`],
+    [`${lines(1, 2)}server.3=alias:1:2:observer`, `-add '${line(3, 'observer').trim()}'`],
+  ])('names one conditional request for %j', (text, change) => {
+    expect(warningOf(text)).toContain(`"reconfig -v 100000002 ${change}"`)
+  })
+
+  it.each(['group.1=1:2:3', `# removed: server.4=old:1:2\n${line(4)}`])('names no request for %j', (more) => {
+    expect(warningOf(lines(1, 2, 3) + more)).not.toMatch('"reconfig')
+  })
+
+  it("ignores addresses, and a joiner's own line", () => {
+    expect(warningOf(lines(1, 2, 3).replace('h2', 'alias'))).toBeUndefined()
+    expect(warningOf(lines(1, 2, 3), lines(2, 3))).toBeUndefined()
+  })
+})
+
+describe('the writer', () => {
+  const textOf = (...ids: readonly number[]): string => `# Zürich\n${HEAD}${lines(...ids)}`.replaceAll('\n', '\r\n')
+
+  /** Adds server 3 through a symbolic link, and expects that the link and the mode remain. */
+  const write = async (mode: number, files = nodeHost.files) => {
+    const directory = temporaryDirectory()
+    const [real, link] = [path.join(directory, 'real'), path.join(directory, 'zoo.cfg')]
+    fs.writeFileSync(real, textOf(1, 2), 'latin1')
+    fs.chmodSync(real, mode)
+    fs.symlinkSync(real, link)
+    const events: string[] = []
+    const note = (_: string, event: string): void => void events.push(event)
+    const settings = { ...settingsOf(lines(1, 2)), zooCfgToRewrite: link }
+    const writer = new ServerLinesWriter(settings, committed(lines(1, 2), 1), files, { info: note, warn: note })
+    await writer.write(committed(lines(1, 2, 3)))
+    expect([fs.readlinkSync(link), fs.statSync(real).mode & 0o777]).toEqual([real, mode])
+    expect(fs.readdirSync(directory)).toEqual(['real', 'zoo.cfg'])
+    return [fs.readFileSync(real, 'latin1'), ...events]
+  }
+
+  it('keeps the link, the mode, the encoding and the line ends', async () => {
+    expect(await write(0o640)).toEqual([textOf(1, 2, 3), 'configuration.written'])
+  })
+
+  it('warns about a read-only file', async () => {
+    expect(await write(0o444)).toEqual([textOf(1, 2), 'configuration.unwritten'])
+  })
+
+  it('keeps an edit that the operator saves during the write', async () => {
+    const files = { ...nodeHost.files, copyAccess: (from: string) => fs.promises.writeFile(from, 'edited') }
+    expect(await write(0o640, files)).toEqual(['edited', 'configuration.unwritten'])
+  })
+})
