@@ -10,7 +10,7 @@ import { hasSameAddresses, hasWildcardHost } from '../service/configuration/serv
 import { type DynamicFile, dynamicFileName, versionOfName } from './dynamic-file.js'
 import { DYNAMIC_FILE_KEY } from './keys.js'
 import { isReconfigurable, showConfiguration } from './membership.js'
-import { lineOf, memberOf, membersIn, valueIn, withMembers, withValue } from './server-lines.js'
+import { lineOf, memberOf, membersIn, removedMembersIn, valueIn, withMembers, withValue } from './server-lines.js'
 import { shellQuote } from './shell-quote.js'
 import { type StartConfiguration, wildcardConflict } from './start-configuration.js'
 import { parse } from './zoo-cfg.js'
@@ -45,33 +45,42 @@ export const rewriteOf = (
   if (isKnown && dynamic === undefined) return right({ files: undefined, warning: undefined })
   const listed = membersIn((dynamic ?? files).text)
   if (listed === undefined) return left('the server lines are invalid, or the file is in UTF-16')
-  const difference = describeDifference({ ...settings, ensemble: listed }, committed)
   const own = memberOf(committed, settings.self)
   // A joining or removed server keeps its files, because it cannot start without its own line.
-  if (own === undefined) return right({ files: undefined, warning: difference })
+  if (own === undefined) return right({ files: undefined, warning: undefined })
   const hasVersion = dynamic === undefined || Zxids.equals(versionOfName(dynamic.path), committed.version)
-  if (hasVersion && isCurrent(listed, committed)) return right({ files: undefined, warning: undefined })
-  const edited = edit(files, listed, committed, own)
+  // The operator may have deleted the line of a removed server before the request.
+  const recorded = removedMembersIn((dynamic ?? files).text).map(({ id }) => id)
+  const leavers = (previous ?? listed).members.filter(({ id }) => !memberOf(committed, id) && !recorded.includes(id))
+  if (hasVersion && leavers.length === 0 && isCurrent(listed, committed))
+    return right({ files: undefined, warning: undefined })
+  const edited = edit(files, withMembers((dynamic ?? files).text, listed, committed, leavers), listed, committed, own)
   if (!canStart(settings, files, edited, committed)) return left('this server could not start with the new lines')
   return right({
     files: edited,
-    warning: previous !== undefined && isCurrent(listed, previous) ? undefined : difference,
+    warning:
+      previous !== undefined && isCurrent(listed, previous)
+        ? undefined
+        : describeDifference({ ...settings, ensemble: listed }, committed),
   })
 }
 
 const edit = (
   files: ConfigurationFiles,
+  lines: string,
   listed: Configuration,
   committed: Configuration,
   own: Member,
 ): ConfigurationFiles => {
-  const lines = withMembers((files.dynamic ?? files).text, listed, committed)
   const dynamic = files.dynamic && { path: dynamicFileName(files.path, committed), text: lines }
   const listing = dynamic === undefined ? lines : withValue(files.text, DYNAMIC_FILE_KEY, dynamic.path)
   // Apache ZooKeeper reads this key after a rollback.
   const typed = valueIn(listing, 'peerType') === undefined ? listing : withValue(listing, 'peerType', own.role)
+  if (votersOf(committed.quorums).length > 1) return { ...files, dynamic, text: typed }
   // A sole voter would otherwise restart standalone, and ignore the members in its log.
-  const text = votersOf(committed.quorums).length === 1 ? withValue(typed, 'standaloneEnabled', 'false') : typed
+  const sole = withValue(typed, 'standaloneEnabled', 'false')
+  // The lines of the other voters have kept it from founding a new ensemble on an empty disk.
+  const text = votersOf(listed.quorums).length > 1 ? withValue(sole, 'db.autocreate', 'false') : sole
   return { ...files, dynamic, text }
 }
 
@@ -115,7 +124,9 @@ export const describeDifference = (
   committed: Configuration | undefined,
 ): string | undefined => {
   if (committed === undefined || !isReplicated(committed) || !isReconfigurable(settings)) return undefined
-  const change = isCurrent(settings.ensemble, committed) ? undefined : describeChange(settings, committed)
+  // A joining or removed server must list itself, and its lines say nothing about the operator's intention.
+  if (!memberOf(committed, settings.self) || isCurrent(settings.ensemble, committed)) return undefined
+  const change = describeChange(settings, committed)
   return (
     change &&
     `the server lines differ from configuration ${showConfiguration(committed)}, which decides who votes. After a disk ` +
@@ -129,7 +140,7 @@ export const describeDifference = (
  * request names the version, so at most one succeeds if several servers print different ones.
  */
 const describeChange = (
-  { ensemble, removedMembers = [], self }: StartConfiguration,
+  { ensemble, removedMembers = [] }: StartConfiguration,
   committed: Configuration,
 ): string | undefined => {
   if ([ensemble, committed].some(({ quorums }) => quorums.kind !== 'Majority'))
@@ -140,8 +151,7 @@ const describeChange = (
     `send one request per server, beginning with "reconfig -v ${Zxids.toBigInt(committed.version).toString(16)} ${change}"`
   const [leaver] = unlisted(ensemble, committed)
   if (leaver !== undefined) return send(`-remove ${leaver.id}`)
-  // A joining or removed server must list itself.
-  const joiner = uncommitted(ensemble, committed).find(({ id }) => id !== self || memberOf(committed, id))
+  const [joiner] = uncommitted(ensemble, committed)
   if (joiner === undefined) return undefined
   if (removedMembers.some((old) => old.id === joiner.id && !hasSameAddresses(old, joiner)))
     return `give server ${joiner.id} a new id, because its old host could vote`

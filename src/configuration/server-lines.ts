@@ -19,6 +19,9 @@ export const removedMembersIn = (text: string): readonly Member[] =>
       .flatMap((line) => (line.startsWith(REMOVED) ? parseMemberLine(line.slice(REMOVED.length)) : [])),
   )
 
+/** Formats the comment that records a removed server. */
+export const removalOf = (member: Member): string => REMOVED + lineOf(member)
+
 /** Returns the members that the text lists, or undefined if it has none or is invalid. The last of equal keys counts. */
 export const membersIn = (text: string): Configuration | undefined => {
   const latest = new Map(propertiesIn(text).map((property) => [property.key, property]))
@@ -36,8 +39,14 @@ export const lineOf = (member: Member): string => `server.${member.id}=${renderS
 /**
  * Gives a text that lists `listed` the ids, roles and quorums of `committed`. A listed member keeps its addresses
  * (RECFG-9). A member with a wildcard host gets no line, because the server would refuse to start with it.
+ * @param leavers the servers to record as removed. The line of any other non-member becomes an ordinary comment.
  */
-export const withMembers = (text: string, listed: Configuration, committed: Configuration): string => {
+export const withMembers = (
+  text: string,
+  listed: Configuration,
+  committed: Configuration,
+  leavers: readonly Member[],
+): string => {
   const keepsGroups = areSame(listed.quorums, committed.quorums)
   const added = committed.members.filter((member) => !memberOf(listed, member.id) && !hasWildcardHost(member))
   const groups = keepsGroups ? [] : ensembleProperties({ ...committed, members: [] }).map((entry) => entry.join('='))
@@ -46,7 +55,8 @@ export const withMembers = (text: string, listed: Configuration, committed: Conf
     const member = memberOf(listed, parseId(/^server\.(.*)/.exec(key)?.[1] ?? ''))
     if (member === undefined) return keepsGroups || !isEnsembleKey(key) ? [source] : []
     const role = memberOf(committed, member.id)?.role
-    if (role === undefined) return [REMOVED + lineOf(member)]
+    if (role === undefined)
+      return [leavers.some(({ id }) => id === member.id) ? removalOf(member) : `# ${lineOf(member)}`]
     return [role === member.role ? source : lineOf({ ...member, role })]
   }
   const lines = linesIn(text)
@@ -54,6 +64,7 @@ export const withMembers = (text: string, listed: Configuration, committed: Conf
   return joinLike(text, [
     ...lines.slice(0, end).flatMap(edit),
     ...added.map(lineOf),
+    ...leavers.filter(({ id }) => !memberOf(listed, id)).map(removalOf),
     ...groups,
     ...lines.slice(end).flatMap(edit),
   ])

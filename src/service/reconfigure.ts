@@ -194,10 +194,17 @@ const canRoundTrip = (proposed: Configuration): boolean => {
 /**
  * Returns a proposed member whose id is known only at other quorum and election addresses. A wildcard matches any.
  * Unlike in ZooKeeper, a request cannot move a server, because its old host could vote too (RECFG-1).
+ * @param listed the leader's zoo.cfg. A wildcard there is only a listen address, and does not count.
  */
-export const movedMemberOf = (known: readonly Member[], proposed: Configuration): Member | undefined =>
+export const movedMemberOf = (
+  known: readonly Member[],
+  listed: Configuration,
+  proposed: Configuration,
+): Member | undefined =>
   proposed.members.find((member) => {
-    const lines = known.filter(({ id }) => id === member.id)
+    const lines = [...known, ...listed.members.filter((line) => !hasWildcardHost(line))].filter(
+      ({ id }) => id === member.id,
+    )
     return lines.length > 0 && !lines.some((line) => hasWildcardHost(line) || hasSameAddresses(line, member))
   })
 

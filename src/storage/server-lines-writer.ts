@@ -44,8 +44,8 @@ export class ServerLinesWriter {
     const report = (error: unknown): void =>
       log.warn(
         `cannot update ${zooCfg} to configuration ${showConfiguration(committed)}: ${problemOf(error)}. After a disk ` +
-          'loss, outdated lines could start a second ensemble. Remedy: list the members of /zookeeper/config by hand; ' +
-          'no restart is needed',
+          'loss, outdated lines could start a second ensemble. Remedy: list the members of /zookeeper/config by hand, ' +
+          'and put "# removed: " before the line of a removed server; no restart is needed',
         'configuration.unwritten',
       )
     return (this.idle = this.idle.then(() => this.rewrite(zooCfg, previous, committed)).catch(report))

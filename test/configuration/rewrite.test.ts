@@ -32,11 +32,11 @@ const settingsOf = (text: string) => ({
 })
 
 describe('a committed configuration', () => {
-  const rewrite = (text: string, members: string) =>
+  const rewrite = (text: string, members: string, previous = text) =>
     rewriteOf(
       settingsOf(text),
       { path: 'zoo.cfg', text: HEAD + text, dynamic: undefined },
-      committed(text, 1),
+      committed(previous, 1),
       committed(members),
     )
   const alias = `${line(1)}# why\\\n\n server.2 : alias:\\\n  7:8\n`
@@ -68,6 +68,13 @@ describe('a committed configuration', () => {
   })
 
   it.each([
+    ['records a removed server whose line is gone', lines(1, 2), `${lines(1, 2)}# removed: ${line(3)}`],
+    ['records no server that has never joined', lines(1, 2, 3, 4), `${lines(1, 2)}# removed: ${line(3)}# ${line(4)}`],
+  ])('%s', (_, before, after) => {
+    expect(rewrite(before, lines(1, 2), lines(1, 2, 3))).toMatchObject(right({ files: { text: HEAD + after } }))
+  })
+
+  it.each([
     [`server.1=0.0.0.0:1:2\n${line(2)}`, line(1) + line(2, 'observer')],
     [lines(1, 2), `${lines(1, 2)}server.3=0.0.0.0:1:2`],
     [lines(1, 2), `${lines(1, 2)}server.3=a:1:2|b:1:2`],
@@ -92,9 +99,9 @@ describe('the warning about other lines', () => {
     expect(warningOf(lines(1, 2, 3) + more)).not.toMatch('"reconfig')
   })
 
-  it("ignores addresses, and a joiner's own line", () => {
+  it("ignores addresses, and a non-member's lines", () => {
     expect(warningOf(lines(1, 2, 3).replace('h2', 'alias'))).toBeUndefined()
-    expect(warningOf(lines(1, 2, 3), lines(2, 3))).toBeUndefined()
+    expect(warningOf(lines(1, 2, 3), lines(2, 4))).toBeUndefined()
   })
 })
 

@@ -43,7 +43,7 @@ const request = (wanted: Partial<ReconfigRequest> = {}): ReconfigRequest => ({
 const propose = (wanted: Partial<ReconfigRequest>, committed = THREE, listed = committed): Configuration | number => {
   const result = proposedConfiguration(committed, request(wanted), AT)
   if (result._tag === 'Left') return result.left
-  return movedMemberOf([...committed.members, ...listed.members], result.right) ? errorCode.BADARGUMENTS : result.right
+  return movedMemberOf(committed.members, listed, result.right) ? errorCode.BADARGUMENTS : result.right
 }
 
 const versioned = (...lines: readonly string[]): Configuration => ({ ...of(...lines), version: AT })
@@ -189,7 +189,7 @@ describe('reconfig argument validation', () => {
     { id: 2, inFile: 'moved', wanted: 'moved', isAccepted: true },
     { id: 2, inFile: 'moved', wanted: 'h2', isAccepted: true },
     { id: 2, inFile: 'moved', wanted: 'other', isAccepted: false },
-    { id: 2, inFile: '0.0.0.0', wanted: 'moved', isAccepted: true },
+    { id: 2, inFile: '0.0.0.0', wanted: 'moved', isAccepted: false },
     { id: 4, inFile: 'h4', wanted: 'moved', isAccepted: false },
   ])('compares the host $wanted of server $id with $inFile in zoo.cfg', ({ id, inFile, wanted, isAccepted }) => {
     const at = (host: string): string => line(id).replace(`h${id}`, host)

@@ -7,6 +7,8 @@ import { showError } from '../../src/service/configuration/error.js'
 import { parseId } from '../../src/service/configuration/server-line.js'
 import type { Secret } from '../../src/service/secret.js'
 import type { GENERATED_TIMING } from '../../src/configuration/generated.js'
+import type { Member } from '../../src/core/configuration.js'
+import { removedMembersIn } from '../../src/configuration/server-lines.js'
 import type { Settings } from '../../src/configuration/settings.js'
 import { parse } from '../../src/configuration/zoo-cfg.js'
 import { problemOf } from '../../src/host/runtime/problem.js'
@@ -22,6 +24,8 @@ export interface ExistingEnsemble extends Layout {
   /** Undefined if the ensemble uses ZooKeeper's public session passwords. */
   readonly sessionSecrets: Secret | undefined
   readonly shared: SharedValues
+  /** The servers that have no folder, but a line or a comment in another one. */
+  readonly removed: readonly Member[]
   /** The revocation lists in every server's trust store, in PEM format. Empty if there are none. */
   readonly revocationLists: string
 }
@@ -83,6 +87,9 @@ export const readExistingEnsemble = (out: string): Either<string, ExistingEnsemb
   const { clientTls, sessionSecrets } = settings
   const isForSystemd = path.dirname(clientTls?.keyStore?.path ?? '') === SYSTEMD_PATHS.configuration
   const lines = folders.right.flatMap((folder) => folder.settings.ensemble.members)
+  const mentioned = new Map(
+    [...lines, ...folders.right.flatMap(({ removed }) => removed)].map((each) => [each.id, each]),
+  )
   const unadvertised = specs.filter(({ id }) =>
     lines.some((line) => line.id === id && line.clientAddress === undefined),
   )
@@ -91,6 +98,7 @@ export const readExistingEnsemble = (out: string): Either<string, ExistingEnsemb
     isForSystemd,
     specs,
     unadvertised,
+    removed: [...mentioned.values()].filter(({ id }) => !specs.some((spec) => spec.id === id)),
     superDigest,
     sessionSecrets,
     shared: sharedValuesOf(settings),
@@ -130,6 +138,7 @@ interface Folder {
   readonly file: string
   readonly settings: Settings
   readonly spec: ServerSpec
+  readonly removed: readonly Member[]
   readonly superDigest: Secret
 }
 
@@ -149,5 +158,5 @@ const readFolder = (out: string, name: string): Either<string, Folder> => {
   const { electionPort: election, host, id, quorumPort: quorum, role } = own
   const [admin, metrics] = [adminServer?.address.port, metricsAddress?.port]
   const spec = { id, role, host, client: secureClientAddress.port, quorum, election, admin, metrics }
-  return right({ file, settings, spec, superDigest })
+  return right({ file, settings, spec, superDigest, removed: removedMembersIn(text.right) })
 }

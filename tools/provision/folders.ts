@@ -1,6 +1,7 @@
 /** Writes the output of `zab init`: one folder per server, one for clients and one for the CA. */
 import { existsSync, readFileSync } from 'node:fs'
 import path from 'node:path'
+import { removalOf, removedMembersIn } from '../../src/configuration/server-lines.js'
 import { ensembleProperties } from '../../src/service/configuration/ensemble.js'
 import { renderProperties } from '../../src/service/configuration/properties.js'
 import { replaceFile } from '../../oracle/runners/launcher/directory.js'
@@ -50,7 +51,8 @@ export const writeAddedServers = async (
 ): Promise<readonly ServerPlan[]> => {
   const { out } = existing
   const specs = [...existing.specs, ...added]
-  const plans = added.map(planIn({ ...existing, specs }))
+  const removals = existing.removed.map((member) => `${removalOf(member)}\n`).join('')
+  const plans = added.map(planIn({ ...existing, specs })).map((plan) => ({ ...plan, zooCfg: plan.zooCfg + removals }))
   const authority = readAuthority(out)
   const { ensembleId, reconfigEnabled } = existing.shared
   const invitation = reconfigEnabled ? { issuedAtMs: Date.now(), ensembleId } : undefined
@@ -62,15 +64,15 @@ export const writeAddedServers = async (
     const kept = readFileSync(file, 'utf8')
       .trimEnd()
       .split('\n')
-      .filter((line) => !line.trimStart().startsWith('server.'))
-    replaceFile(file, `${kept.join('\n')}\n${lines}`)
+      .filter((line) => !line.trimStart().startsWith('server.') && removedMembersIn(line).length === 0)
+    replaceFile(file, `${kept.join('\n')}\n${lines}${removals}`)
   }
   return plans
 }
 
 /** Returns a function that plans one server: its folder in `out`, and a zoo.cfg with the paths on its future host. */
 const planIn =
-  (ensemble: Omit<ExistingEnsemble, 'revocationLists' | 'unadvertised'>) =>
+  (ensemble: Omit<ExistingEnsemble, 'removed' | 'revocationLists' | 'unadvertised'>) =>
   (spec: ServerSpec): ServerPlan => ({
     ...locationOf(spec, ensemble),
     zooCfg: secureZooCfg(spec, advertisedEnsembleOf(ensemble.specs), ensemble, hostPathsOf(ensemble, spec.id)),

@@ -352,6 +352,26 @@ it('refuses a change while a member has reconfiguration off (RECFG-1)', () =>
     }
   }))
 
+it('does not found a second ensemble on the empty disk of the last remaining voter', () =>
+  simulate({ voters: 2, settings: 'reconfigEnabled=true' }, async (zab) => {
+    await begin(zab, [1, 2])
+    await reconfig(zab, null, '2')
+    await zab.logs(1, 'configuration.written')
+    await zab.stop(1, 2)
+    await zab.wipe(1)
+    zab.start(1)
+    expect(await zab.exitCodeOf(1)).toBeGreaterThan(0)
+    expect(zab.find(1, 'election.leads')).toEqual([])
+  }))
+
+it('refuses to move a leader that lists itself with a wildcard (RECFG-1)', () =>
+  simulate({ settings: 'reconfigEnabled=true' }, async (zab) => {
+    editLines(zab, 3, (text) => text.replace('zab3.example', '0.0.0.0'))
+    await zab.serve(...ALL)
+    expect(await zab.modesOf(3)).toEqual(['leader'])
+    expect(await reconfig(zab, movedLine(3))).toBe(errorCode.BADARGUMENTS)
+  }))
+
 describe('with reconfiguration, a dead voter', () => {
   const options = { voters: 4, settings: 'reconfigEnabled=true' }
 

@@ -4,6 +4,7 @@ import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { join } from 'node:path'
 import { isRight, left, mapLeft } from 'fp-ts/lib/Either.js'
 import { beforeAll, describe, expect, it } from 'vitest'
+import { removedMembersIn } from '../../../../src/configuration/server-lines.js'
 import { nodeHost } from '../../../../src/shell/node/host.js'
 import { serverCertificateOf } from '../../../../src/transport/node/tls/names.js'
 import { init, type InitOptions } from '../../../../tools/cli/init/run.js'
@@ -214,6 +215,7 @@ describe('zab init', () => {
     expect(await run({ out: old, hosts: 'c', add: true })).toMatchObject({
       right: { facts: { joins: joins.map((pattern): unknown => expect.stringMatching(pattern)) } },
     })
+    for (const id of [1, 4]) expect(removedMembersIn(readFileSync(fileOf(id), 'utf8'))).toMatchObject([{ id: 3 }])
     expect(
       readFileSync(fileOf(1), 'utf8')
         .match(/^server\.\d|;./gm)
