@@ -166,7 +166,7 @@ export const ensembleOf = (turn: Turn): { readonly ensemble?: EnsembleView } => 
 
 /** Returns why the leader does not propose a valid configuration, if it does not. RECFG-1, RECFG-2. */
 const refusalOf = (
-  { config, server: { fixedPeers, otherImplementations, peer } }: Turn,
+  { config, server: { fixedPeers, otherImplementations, peer, peersWithoutId } }: Turn,
   proposed: Configuration,
 ): { readonly error: ErrorCode; readonly reason: string } | undefined => {
   const { committed } = peer.configuration
@@ -179,6 +179,11 @@ const refusalOf = (
   const foreign = members.find(({ id }) => otherImplementations.includes(id))
   if (foreign !== undefined) {
     const reason = `server ${foreign.id} runs Apache ZooKeeper, which counts quorums differently. Remedy: migrate it first`
+    return { error: errorCode.BADARGUMENTS, reason }
+  }
+  const unnamed = peersWithoutId.find((id) => isVoter(proposed.quorums, id) && !isVoter(committed.quorums, id))
+  if (unnamed !== undefined) {
+    const reason = `the voters would ignore server ${unnamed}, which has no ensembleId. Remedy: restart it with that id`
     return { error: errorCode.BADARGUMENTS, reason }
   }
   const leader = Core.canReconfigure(config.core, peer, proposed)

@@ -372,6 +372,17 @@ it('refuses to move a leader that lists itself with a wildcard (RECFG-1)', () =>
     expect(await reconfig(zab, movedLine(3))).toBe(errorCode.BADARGUMENTS)
   }))
 
+it('promotes an observer only once it has the id of the ensemble (RECV-16)', () =>
+  simulate({ observers: 1, settings: 'reconfigEnabled=true' }, async (zab) => {
+    const addId = (id: number) => editLines(zab, id, (text) => `ensembleId=own\n${text}`)
+    for (const id of ALL) addId(id)
+    await zab.serve(...ALL, 4)
+    expect(await reconfig(zab, linesOf([4]).join())).toBe(errorCode.BADARGUMENTS)
+    addId(4)
+    await restart(zab, [4])
+    expect(await reconfig(zab, linesOf([4]).join())).toBe(0)
+  }))
+
 describe('with reconfiguration, a dead voter', () => {
   const options = { voters: 4, settings: 'reconfigEnabled=true' }
 
