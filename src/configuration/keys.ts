@@ -311,8 +311,8 @@ const ensembleKeys = (key: Key) => ({
   }),
   quorumListenOnAllIPs: key('quorumListenOnAllIPs', trueOrFalse, undefined, {
     description:
-      'Bind the quorum and election ports to all addresses, for example behind NAT. If unset, the ' +
-      '[host name decides](operate.md#listen-addresses).',
+      'Bind the quorum and election ports to all addresses, for example behind NAT. If unset, the server does so ' +
+      'only [if its name resolves to loopback](operate.md#if-the-name-resolves-to-loopback).',
   }),
   leaderServes: key('leaderServes', changedOnlyBy('no'), true, {
     description: 'Accept clients while this server is the leader.',

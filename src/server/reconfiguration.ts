@@ -192,7 +192,7 @@ const refusalOf = (
   if (leader.left === 'VoterMissing') return { error: errorCode.NEWCONFIGNOQUORUM, reason: describeMissingVoters(peer) }
   const reason =
     leader.left === 'NotSynchronized'
-      ? 'the new voter is not synchronized. Remedy: start it, and wait until it serves'
+      ? 'the new voter is not synchronized. Remedy: start it, and wait until it serves. If it is refused, see docs/reconfiguration.md#if-the-invitation-has-ended'
       : 'too few of the new voters follow this leader, and observers do not count. Remedy: see docs/reconfiguration.md#if-a-request-fails'
   return { error: errorCode.NEWCONFIGNOQUORUM, reason }
 }
@@ -201,7 +201,7 @@ const describeMissingVoters = (peer: Server['peer']): string => {
   const missing = votersOf(quorumsOf(peer)).filter((id) => isLeading(peer) && !isSynchronized(peer)(id))
   return (
     `not all voters are synchronized (missing ${serversOf(missing)}), and one that misses an addition can block a later ` +
-    'election. Remedy: wait until all voters serve, or remove a dead voter first'
+    'election. Remedy: wait until all voters serve, or remove a dead voter first. See docs/reconfiguration.md#if-a-request-fails'
   )
 }
 

@@ -57,7 +57,7 @@ const UNAUTHENTICATED_HINT =
  */
 const RECONFIG_HINT =
   '; add or remove at most one voter per request, and keep at least one. ' +
-  "Write each server in quotes and with its client port, as in 'server.4=host:2888:3888;2181'. A new address " +
+  "Write each server in quotes and with its client port, as in 'server.4=host:2888:3888;2181'. A replacement host " +
   "needs a new id. For other causes, search the leader's log for reconfig.refused"
 
 /** Returns the zkCli.sh text and a suggested fix for an error code, or undefined if the code has no such text. */
@@ -70,6 +70,8 @@ const messageFor = (code: string, { command, path, words = [] }: FailedCommand):
     case 'NOTEMPTY':
       return `Node not empty: ${path}; use deleteall to delete the whole subtree`
     case 'BADVERSION':
+      if (command === 'reconfig')
+        return 'version No is not valid : /zookeeper/config; the members have changed, so get that node again'
       return `version No is not valid : ${path}; use stat to see the current version`
     case 'NOAUTH':
       if (command === 'reconfig')
@@ -88,7 +90,7 @@ const messageFor = (code: string, { command, path, words = [] }: FailedCommand):
     case 'RECONFIGDISABLED':
       return 'KeeperErrorCode = Reconfig is disabled; set reconfigEnabled=true in zoo.cfg on all servers'
     case 'NEWCONFIGNOQUORUM':
-      return 'No quorum of new config is connected and up-to-date with the leader of last committed config; check with zab status that the new voters are ready, and see docs/reconfiguration.md#if-a-request-fails'
+      return 'No quorum of new config is connected and up-to-date with the leader of last committed config; check with zab status that all present and new voters are ready. Remove a dead voter before you add one. See docs/reconfiguration.md#if-a-request-fails'
     case 'NOWATCHER':
       return `KeeperErrorCode = No such watcher for ${path}`
     case 'SESSIONEXPIRED':

@@ -134,7 +134,8 @@ const joinByReconfig: JoinSteps = (lines, specs, { out, specs: members, unadvert
     ...(unadvertised.length === 0
       ? []
       : ['This also gives the existing servers a client address. First delete any removed server from the command.']),
-    'If another reconfig request comes first, the ensemble refuses the new servers.',
+    'All present voters must serve, so repair or remove a dead one first.',
+    'If a removal or another reconfig request comes first, the ensemble refuses the new servers.',
     'In that case, follow docs/reconfiguration.md#if-the-invitation-has-ended',
     '',
     'The servers cannot update a read-only zoo.cfg, as under the systemd unit.',

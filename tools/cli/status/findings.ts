@@ -48,8 +48,7 @@ export const compareIdentities = (servers: readonly Identified[]): readonly Find
 ]
 
 const MISSED_ADDITION_REMEDY =
-  'Remedy: start a voter that has the change, or else restore the ensemble. ' +
-  'Follow docs/reconfiguration.md#if-a-voter-has-missed-an-addition'
+  'start a voter that has the change, or else restore the ensemble, as in docs/reconfiguration.md#if-a-voter-has-missed-an-addition'
 
 /**
  * Explains an election in which a voter ignores another one, because it has missed that one's addition (RECFG-7). Such a
@@ -58,13 +57,15 @@ const MISSED_ADDITION_REMEDY =
 export const findMissedAdditions = (servers: readonly Identified[]): readonly Finding[] => {
   const found = servers.flatMap((server) => {
     const ignored = idsOf(servers.filter((other) => hasMissedAddition(server, other, servers)))
-    const text = `it has missed the addition of ${serversOf(ignored)}, whose votes it ignores. ${MISSED_ADDITION_REMEDY}`
+    const text = `it has missed the addition of ${serversOf(ignored)}, whose votes it ignores. Remedy: ${MISSED_ADDITION_REMEDY}`
     return ignored.length === 0 ? [] : [violated('members', [server.id], text)]
   })
   const isReconfigurable = servers.some(({ configurations = [] }) => configurations.some(isReplicated))
   const isVoterDown = servers.flatMap(votersListedBy).some((id) => !idsOf(servers).includes(id))
   if (found.length > 0 || !isReconfigurable || !isVoterDown) return found
-  const text = `if the list above lacks a voter, these servers have missed its addition. ${MISSED_ADDITION_REMEDY}`
+  const text =
+    'some voters do not respond, and may have changed the members. Remedy: start them, and pass the addresses of all ' +
+    `servers. Only if this command then reports a missed addition, ${MISSED_ADDITION_REMEDY}`
   return [unknown('members', [], text)]
 }
 
