@@ -34,7 +34,7 @@ export type Event<T> =
   | { readonly kind: 'TimerFired'; readonly timer: TimerName }
   /**
    * Optional. Half a tick has passed while the server does not serve. The core can then end a stalled discovery or
-   * synchronization before initLimit (LIVE-2).
+   * synchronization before initLimit (LIVE-2). Elections with Apache ZooKeeper need it too (ELEC-11.2).
    */
   | {
       readonly kind: 'Polled'

@@ -9,6 +9,7 @@
  */
 import type { CoreConfig } from './config.js'
 import type { ServerId } from './configuration.js'
+import { isResendOverdue } from './election/overdue.js'
 import { isCountedWith, isLeading } from './leader/learners.js'
 import type { LearnerPeer } from './learner/learner.js'
 import { isLearning } from './learner/learner.js'
@@ -35,15 +36,18 @@ export const watchVoter = <T>({ timing }: CoreConfig, peer: Peer<T>, from: Serve
   return { ...peer, attempt: { ...attempt, looking: new Map([...attempt.looking, [from, first]]), isVoterStuck } }
 }
 
-/** Records progress, or ends the attempt. Waiting for this server's own disk counts as progress. */
+/** Records progress, or ends the attempt or an overdue round. Waiting for this server's own disk counts as progress. */
 export const onPolled = <T>(
   config: CoreConfig,
   peer: Peer<T>,
   hasProgressed: boolean,
   otherImplementations: readonly ServerId[],
 ): Outcome<T> => {
-  if (peer.service.kind !== 'NotServing' || peer.role.kind === 'Looking' || peer.role.kind === 'Stopped')
-    return stay(peer)
+  if (peer.role.kind === 'Looking')
+    return isResendOverdue(config, peer, peer.role, otherImplementations)
+      ? become(peer, { role: 'Looking' }, ['ELEC-11'])
+      : stay(peer)
+  if (peer.service.kind !== 'NotServing' || peer.role.kind === 'Stopped') return stay(peer)
   const before = attemptOf(peer)
   const intervalMs = config.timing.tickTimeMs / 2
   const ageMs = before.ageMs + intervalMs

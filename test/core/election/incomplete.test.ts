@@ -73,14 +73,6 @@ describe('ELEC-10.1: abstentions', () => {
 })
 
 describe('ELEC-10.2: while a server abstains', () => {
-  it.each([
-    ['a quorum that keeps voting starts a new round', vote(3, '1:1', 1), 2n],
-    ['a minority that keeps voting changes nothing', asEmpty(3), 1n],
-  ])('%s (ELEC-11.2)', (_, third, round) => {
-    const server = informed(empty, [vote(2, '1:1', 1), third])
-    expect([1, 2, 3, 4, 5].map(() => server.fires('election.resend').peer.round)).toEqual([1n, 1n, 1n, 1n, round])
-  })
-
   it('an echo of its abstention changes nothing', () => {
     const server = new Server(1, { disk: empty }).receivesVote(2, asEmpty(1), 4)
     expect([server.effects, server.clauses]).toEqual([[], ['ELEC-10']])

@@ -47,6 +47,7 @@ export const recordCalls = (seeds: readonly number[]): readonly Call[] => {
         const polled = record(config, peer, POLLED).state
         calls.push(callOf(['step', config, polled, POLLED], step({ ...config, rules }, polled, POLLED)))
       }
+      if (peer.role.kind === 'Looking') record(config, peer, POLLED)
       // No leader in these runs resigns.
       if (event.kind === 'Notified' && peer.role.kind === 'Leading')
         record(config, record(config, peer, { kind: 'Resigned' }).state, event)

@@ -64,7 +64,7 @@ theorem Coupled.notified {sender notification} (coupled : Coupled env p h c)
   | leading old | learning old =>
     exact notified_elsewhere (by path [old.role]) (coupled.leaving (by path [old.role])) coupled
 
-attribute [local folded] Stall.limitMs Stall.attemptOf in
+attribute [local folded] Stall.limitMs Stall.attemptOf ElectionOverdue.isResendOverdue in
 /-- A poll may end the role, like a timer. -/
 theorem Coupled.polled {hasProgressed others} (coupled : Coupled env p h c) :
     Good env 5 (Coupled env) h c (Stall.onPolled env.config p hasProgressed others) := by
