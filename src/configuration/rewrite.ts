@@ -54,7 +54,13 @@ export const rewriteOf = (
   const leavers = (previous ?? listed).members.filter(({ id }) => !memberOf(committed, id) && !recorded.includes(id))
   if (hasVersion && leavers.length === 0 && isCurrent(listed, committed))
     return right({ files: undefined, warning: undefined })
-  const edited = edit(files, withMembers((dynamic ?? files).text, listed, committed, leavers), listed, committed, own)
+  const edited = edit(
+    files,
+    withMembers((dynamic ?? files).text, listed, committed, leavers),
+    previous ?? listed,
+    committed,
+    own,
+  )
   if (!canStart(settings, files, edited, committed)) return left('this server could not start with the new lines')
   return right({
     files: edited,
@@ -68,7 +74,7 @@ export const rewriteOf = (
 const edit = (
   files: ConfigurationFiles,
   lines: string,
-  listed: Configuration,
+  before: Configuration,
   committed: Configuration,
   own: Member,
 ): ConfigurationFiles => {
@@ -80,7 +86,7 @@ const edit = (
   // A sole voter would otherwise restart standalone, and ignore the members in its log.
   const sole = withValue(typed, 'standaloneEnabled', 'false')
   // The lines of the other voters have kept it from founding a new ensemble on an empty disk.
-  const text = votersOf(listed.quorums).length > 1 ? withValue(sole, 'db.autocreate', 'false') : sole
+  const text = votersOf(before.quorums).length > 1 ? withValue(sole, 'db.autocreate', 'false') : sole
   return { ...files, dynamic, text }
 }
 

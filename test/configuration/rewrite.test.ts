@@ -74,6 +74,11 @@ describe('a committed configuration', () => {
     expect(rewrite(before, lines(1, 2), lines(1, 2, 3))).toMatchObject(right({ files: { text: HEAD + after } }))
   })
 
+  it('protects the last voter from an empty disk, even if the other line is gone', () => {
+    const text = expect.stringContaining('db.autocreate=false')
+    expect(rewrite(line(1), line(1), lines(1, 2))).toMatchObject(right({ files: { text } }))
+  })
+
   it.each([
     [`server.1=0.0.0.0:1:2\n${line(2)}`, line(1) + line(2, 'observer')],
     [lines(1, 2), `${lines(1, 2)}server.3=0.0.0.0:1:2`],

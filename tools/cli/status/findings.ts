@@ -65,7 +65,8 @@ export const findMissedAdditions = (servers: readonly Identified[]): readonly Fi
   if (found.length > 0 || !isReconfigurable || !isVoterDown) return found
   const text =
     'some voters do not respond, and may have changed the members. Remedy: start them, and pass the addresses of all ' +
-    `servers. Only if this command then reports a missed addition, ${MISSED_ADDITION_REMEDY}`
+    `servers. Only if this command then reports a missed addition, ${MISSED_ADDITION_REMEDY}. ` +
+    'Otherwise, see docs/troubleshooting.md#no-leader'
   return [unknown('members', [], text)]
 }
 
