@@ -71,11 +71,12 @@ export const readEpochs = async (
   return { ...epochs, files, damage: problem && `${found}, ${problem}` }
 }
 
-/** True if both files show a plausible epoch that the superblock has never promised. Apache ZooKeeper leaves that. */
-export const hasAdoptedLaterEpoch = ({ acceptedEpoch, files }: FoundEpochs, superblock: Superblock): boolean => {
-  const adopted = numberOr(files.currentEpoch, 0)
-  return files.acceptedEpoch === acceptedEpoch && superblock.acceptedEpoch < adopted && adopted <= acceptedEpoch
-}
+/**
+ * True if both files show the same plausible epoch, which the superblock has never promised. Apache ZooKeeper leaves
+ * that. The promise then survives damage to either file, even without a record.
+ */
+export const hasAdoptedLaterEpoch = ({ acceptedEpoch, files }: FoundEpochs, superblock: Superblock): boolean =>
+  acceptedEpoch > superblock.acceptedEpoch && EPOCH_FILES.every((name) => files[name] === acceptedEpoch)
 
 interface Checked {
   readonly epochs: Epochs
@@ -91,7 +92,11 @@ const withCopy = (files: Files, superblock: Superblock, last: Zxid): Checked => 
   if (copy.acceptedEpoch < logged || hasRunInEarlierEpoch(files, superblock, last))
     return { epochs: withPromise(withoutCopy(files, logged).epochs, copy.acceptedEpoch, epochLimits.catchUp), problem }
   if (EPOCH_FILES.every((name) => numberOr(files[name], 0) <= copy[name])) return { epochs: copy, problem: undefined }
-  return { epochs: withPromise(copy, numberOr(files.acceptedEpoch, 0), epochLimits.step), problem }
+  // A server promises an epoch before it adopts it, so either file shows a promise.
+  const promises = EPOCH_FILES.map(
+    (name) => withPromise(copy, numberOr(files[name], 0), epochLimits.step).acceptedEpoch,
+  )
+  return { epochs: { ...copy, acceptedEpoch: Math.max(...promises) }, problem }
 }
 
 /**
