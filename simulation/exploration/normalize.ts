@@ -57,7 +57,7 @@ const withoutClocks = <T>(role: Role<T>): Role<T> => {
     case 'Stopped':
       return role
     case 'Looking':
-      return { ...role, resendAfterMs: 0, lookingMs: 0 }
+      return { ...role, resendAfterMs: 0, lookingMs: 0, overdueAfterMs: 1 }
     case 'Following':
     case 'Observing': {
       const { phase } = role

@@ -29,6 +29,7 @@ const looking = as(
     outOfElection: new Map(),
     resendAfterMs: 1,
     lookingMs: 0,
+    overdueAfterMs: 5000,
     finalizing: false,
     waiting: new Map(),
   },

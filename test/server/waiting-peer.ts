@@ -34,6 +34,7 @@ export const looking = (received: readonly number[], outOfElection: readonly num
   outOfElection: new Map(outOfElection.map((id) => [id, recorded])),
   resendAfterMs: 200,
   lookingMs: 0,
+  overdueAfterMs: 5000,
   finalizing: false,
   waiting: new Map(),
 })

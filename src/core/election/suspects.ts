@@ -21,6 +21,10 @@ export const NO_FAILED_LEADERS: FailedLeaders = new Map()
 export const isSuspected = ({ failedLeaders }: Peer<unknown>, candidate: ServerId): boolean =>
   (failedLeaders.get(candidate) ?? 'Failed') !== 'Failed'
 
+/** Returns whether this server excludes any candidate. */
+export const hasSuspects = (peer: Peer<unknown>): boolean =>
+  [...peer.failedLeaders.keys()].some((leader) => isSuspected(peer, leader))
+
 /** How a leader failed: it accepted no connection, it exceeded initLimit, or the synchronization broke off. */
 export type Failure = 'Unreachable' | 'TimedOut' | 'Aborted'
 
@@ -47,9 +51,7 @@ export const recordFailure = <T>(peer: Peer<T>, leader: ServerId, failure: Failu
  * ends while a quorum agrees on another candidate, because the new round would discard that agreement.
  */
 export const hasSuspicionEnded = (timing: Timing, peer: Peer<unknown>, role: Looking, lookingMs: number): boolean =>
-  [...peer.failedLeaders.keys()].some((leader) => isSuspected(peer, leader)) &&
-  !role.finalizing &&
-  lookingMs >= suspicionMs(timing, peer, role)
+  hasSuspects(peer) && !role.finalizing && lookingMs >= suspicionMs(timing, peer, role)
 
 /**
  * Returns how long this server excludes suspects, the leaders that failed to synchronize it. The time is longer while

@@ -25,6 +25,23 @@ it.each<[string, Server, apache: readonly number[], round: bigint]>([
   ])
 })
 
-it('counts an election as overdue at exactly 5 s', () => {
-  expect([4999, 5000].map(new Server(1).config.rules.premises['ELEC-11.overdue'])).toEqual([false, true])
+/** Returns the time until a server with an Apache ZooKeeper voter starts its next round. */
+const timeRound = (server: Server): number => {
+  const { round } = server.peer
+  let waitedMs = 0
+  while (server.peer.round === round && server.peer.role.kind === 'Looking' && waitedMs < 1e6) {
+    waitedMs += server.peer.role.resendAfterMs
+    server.fires('election.resend').on({ kind: 'Polled', hasProgressed: false, otherImplementations: [2] })
+  }
+  return waitedMs
+}
+
+it('doubles the limit with each round, up to a minute', () => {
+  const server = new Server(1)
+  expect(Array.from({ length: 6 }, () => timeRound(server))).toEqual([6000, 12_000, 21_000, 42_000, 60_000, 60_000])
+})
+
+it('lets a long suspicion run to its end (ELEC-15.3)', () => {
+  const server = new Server(1).receivesVote(2, vote(3)).receivesVote(3, vote(3)).fires('phase.limit')
+  expect(timeRound(server.receivesVote(2, vote(3), 1, 'FOLLOWING').receivesVote(3, vote(3), 2))).toBe(21_000)
 })
