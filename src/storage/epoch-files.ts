@@ -96,7 +96,7 @@ const withCopy = (files: Files, superblock: Superblock, last: Zxid): Checked => 
   const promises = EPOCH_FILES.map(
     (name) => withPromise(copy, numberOr(files[name], 0), epochLimits.step).acceptedEpoch,
   )
-  return { epochs: { ...copy, acceptedEpoch: Math.max(...promises) }, problem }
+  return { epochs: { ...copy, acceptedEpoch: promises.reduce((one, other) => Math.max(one, other)) }, problem }
 }
 
 /**
