@@ -135,6 +135,7 @@ describe('ELEC-11.1: at the first resend after 5 s, a server', () => {
     const server = inform(looking())
     expect([1, 2, 3, 4, 5].map(() => server.fires('election.resend').peer.round)).toEqual([1n, 1n, 1n, 1n, round])
     expect(server.peer.role).toMatchObject({ proposal: { leader } })
+    expect(server.clauses).toContain('ELEC-11')
   })
 })
 

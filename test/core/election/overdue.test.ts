@@ -39,6 +39,7 @@ const timeRound = (server: Server): number => {
 it('doubles the limit with each round, up to a minute', () => {
   const server = new Server(1)
   expect(Array.from({ length: 6 }, () => timeRound(server))).toEqual([6000, 12_000, 21_000, 42_000, 60_000, 60_000])
+  expect(server.clauses).toEqual(['ELEC-11', 'ELEC-1'])
 })
 
 it('lets a long suspicion run to its end (ELEC-15.3)', () => {
