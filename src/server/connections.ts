@@ -138,14 +138,15 @@ export const forget = (turn: Turn, connection: Connection): void => {
   // Pending requests may still be applied, so they belong in the audit log.
   if (config.isAudited)
     for (const { request, outcome } of Sequences.toArray(pending)) audit(turn, connection, request, outcome)
-  const watches = Watches.removeConnection(server.watches, id)
-  if (watches !== server.watches) sweepWatches(turn, watches)
+  // Thousands of connections may close in one turn, so none of them sweeps its own watches.
+  server.watches = Watches.removeConnection(server.watches, id)
+  if (!Watches.isSwept(server.watches)) continueLater(turn)
   resumeWhenIdle(turn)
 }
 
 /** Removes one batch of the watches of closed connections, because a connection may have a hundred thousand. */
-export const sweepWatches = (turn: Turn, watches: Watches.WatchTable): void => {
-  turn.server.watches = Watches.sweep(watches, turn.config.limits.watchesPerStep)
+export const sweepWatches = (turn: Turn): void => {
+  turn.server.watches = Watches.sweep(turn.server.watches, turn.config.limits.watchesPerStep)
   if (!Watches.isSwept(turn.server.watches)) continueLater(turn)
 }
 

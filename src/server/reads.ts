@@ -85,10 +85,7 @@ export const restoreWatches = (
   return part
 }
 
-/** Stores a watch table that has `added` new watches, and removes a few stale watches of closed connections. */
+/** Stores a watch table that has `added` new watches. It also sweeps, so that stale watches cannot accumulate. */
 const storeWatches = ({ server }: Turn, table: Watches.WatchTable, added: number): void => {
-  server.watches = Watches.isSwept(table) ? table : Watches.sweep(table, SWEPT_PER_WATCH * added)
+  server.watches = Watches.isSwept(table) ? table : Watches.sweep(table, Watches.SWEEP_COST * added)
 }
-
-/** The number of stale watches to remove per new watch. This keeps stale watches from accumulating. */
-const SWEPT_PER_WATCH = 2

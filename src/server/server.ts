@@ -209,7 +209,7 @@ const handle = (turn: Turn, event: ServerEvent): void => {
       // connections and the ephemeral nodes of closing sessions. Then supply the entry that a fence needs.
       turn.server.isContinuing = false
       resumeDeferred(turn)
-      sweepWatches(turn, turn.server.watches)
+      sweepWatches(turn)
       closeNext(turn)
       return proposeFreshEntry(turn)
   }

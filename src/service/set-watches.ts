@@ -35,16 +35,20 @@ export const restore = (
 ): RestoreResult => {
   const notifications: Watches.WatchNotice[] = []
   const next = Math.min(from + limit, watchCountOf(request))
-  let current = table
+  const unchanged: Record<Watches.WatchKind, string[]> = { data: [], child: [], persistent: [], recursive: [] }
   for (let index = from; index < next; index += 1) {
     const { kind, path, missed } = watchAt(request, index)
     const node = Trees.find(database.tree, path)
     const type = missed(node, request.relativeZxid)
-    if (type === undefined) current = Watches.register(current, kind, path, connection)
+    if (type === undefined) unchanged[kind].push(path)
     else if (node === undefined || isAllowed(node.acl, permission.READ, ids))
       notifications.push({ connection, type, path })
   }
-  return { table: current, notifications, next }
+  const restored = Watches.KINDS.reduce(
+    (all, kind) => Watches.registerAll(all, kind, unchanged[kind], connection),
+    table,
+  )
+  return { table: restored, notifications, next }
 }
 
 /** The result of restoring one batch of watches. */

@@ -2,7 +2,7 @@
 import * as SortedMaps from './sorted-map.js'
 import type { SortedMap } from './sorted-map.js'
 import type { WatcherId, WatchTable } from './watch.js'
-import { has } from './watch.js'
+import { connectionsOf } from './watch.js'
 
 const DATA_WATCH_KINDS = ['data', 'persistent', 'recursive'] as const
 type Kind = (typeof DATA_WATCH_KINDS)[number]
@@ -41,7 +41,8 @@ export function* dataWatchesByConnection(
 export function* dataWatchesByPath(
   table: WatchTable,
 ): Generator<readonly [path: string, connections: Iterable<WatcherId>], void> {
-  for (const path of pathsOf(table)) yield [path, connectionsOf(table, path)]
+  for (const path of pathsOf(table))
+    yield [path, new Set(DATA_WATCH_KINDS.flatMap((kind) => connectionsOf(table, kind, path)))]
 }
 
 type ByKind = Readonly<Record<Kind, SortedMap<string, unknown>>>
@@ -55,18 +56,4 @@ function* pathsOf(of: ByKind): Generator<string, void> {
   for (const kind of DATA_WATCH_KINDS)
     for (const [path] of SortedMaps.entries(of[kind]))
       if (!kindsBefore(kind).some((other) => SortedMaps.has(of[other], path))) yield path
-}
-
-/** Yields each open connection that watches the path, without duplicates. */
-function* connectionsOf(table: WatchTable, path: string): Generator<WatcherId, void> {
-  for (const kind of DATA_WATCH_KINDS) {
-    const watchers = SortedMaps.get(table[kind], path)
-    if (watchers === undefined) continue
-    // A single watcher is stored as its id, without a map.
-    const all = typeof watchers === 'number' ? [[watchers] as const] : SortedMaps.entries(watchers)
-    // `has` is false for a closed connection. A connection with several kinds of watch is yielded for the first only.
-    for (const [connection] of all)
-      if (has(table, kind, path, connection) && !kindsBefore(kind).some((other) => has(table, other, path, connection)))
-        yield connection
-  }
 }

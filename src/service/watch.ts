@@ -1,6 +1,9 @@
 /**
  * The watch table (SESS-6). A watch subscribes a connection to changes of a path. One-time watches are removed when
  * they fire, while persistent watches remain. Watches are local to one server and are not replicated.
+ *
+ * The table has two indexes. The index by connection is exact. The index by path finds the watches that a change may
+ * trigger, and also holds stale entries (watchers.ts).
  */
 import * as Sequences from '../core/sequence.js'
 import type { Sequence } from '../core/sequence.js'
@@ -9,12 +12,10 @@ import { detachString, watchedParentOf } from './path.js'
 import type { NodeChange } from './apply.js'
 import type { SortedMap } from './sorted-map.js'
 import type { WatchEventType } from './response.js'
+import { idsOf, lengthOf, removalsOf, watchersOf, withRemoval, withWatcher } from './watchers.js'
+import type { WatcherId, Watchers } from './watchers.js'
 
-/** Identifies a client connection on this server. */
-export type WatcherId = number
-
-/** The watchers of a path. Most paths have a single watcher, which is stored without a set to save memory. */
-export type Watchers = WatcherId | SortedMap<WatcherId, true>
+export type { WatcherId } from './watchers.js'
 
 /** The watching connections, by path. */
 type Registrations = SortedMap<string, Watchers>
@@ -46,16 +47,19 @@ interface ConnectionWatches extends Readonly<Record<WatchKind, Paths>> {
   readonly pathLength: number
 }
 
-/** The watches of a closed connection. They never fire, and `sweep` removes them incrementally. */
+/** Paths that may have stale entries, which `sweep` visits incrementally. */
 interface PendingRemoval {
   readonly kind: WatchKind
-  readonly connection: WatcherId
-  readonly paths: SortedMaps.Rest<string, true>
+  readonly paths: SortedMaps.Rest<string, unknown>
+  /** `One` for the paths of a closed connection, and `Unknown` for a pass over the whole index. */
+  readonly removals: 'One' | 'Unknown'
 }
 
 export interface WatchTable extends WatchUsage, Readonly<Record<WatchKind, Registrations>> {
   readonly byConnection: SortedMap<WatcherId, ConnectionWatches>
   readonly leaving: Sequence<PendingRemoval>
+  /** The number of watches that `leaving` has received since it was empty, or since it began a pass. */
+  readonly closedCount: number
 }
 
 /** The memory usage of a watch table or of one connection's watches. */
@@ -83,6 +87,7 @@ export const empty: WatchTable = {
   ...NO_PATHS,
   byConnection: SortedMaps.empty(),
   leaving: Sequences.empty(),
+  closedCount: 0,
   size: 0,
   pathLength: 0,
 }
@@ -90,21 +95,42 @@ export const empty: WatchTable = {
 const NOTHING_WATCHED: ConnectionWatches = { ...NO_PATHS, pathLength: 0 }
 
 /** Adds a watch. Returns the same table if the watch already exists. The root's path is `/`. */
-export const register = (table: WatchTable, kind: WatchKind, path: string, connection: WatcherId): WatchTable => {
+export const register = (table: WatchTable, kind: WatchKind, path: string, connection: WatcherId): WatchTable =>
+  registerAll(table, kind, [path], connection)
+
+/** Adds one watch per path, and copies each part of the table at most once. Returns the same table if all exist. */
+export const registerAll = (
+  table: WatchTable,
+  kind: WatchKind,
+  paths: readonly string[],
+  connection: WatcherId,
+): WatchTable => {
   const watched = SortedMaps.get(table.byConnection, connection) ?? NOTHING_WATCHED
-  const paths = SortedMaps.set(watched[kind], path, true)
-  if (paths === watched[kind]) return table
-  const more = withPaths(watched, kind, paths, watched.pathLength + path.length)
+  let own = SortedMaps.fork(watched[kind])
+  let registrations = SortedMaps.fork(table[kind])
+  let addedLength = 0
+  for (const each of paths) {
+    // All watches of a path share one string.
+    const [path, watchers] = SortedMaps.entryOf(registrations, each) ?? [each, undefined]
+    const { size } = own
+    own = SortedMaps.insertInPlace(own, path, true)
+    if (own.size === size) continue
+    registrations = SortedMaps.setInPlace(registrations, path, withWatcher(watchers, connection))
+    addedLength += path.length
+  }
+  const added = own.size - watched[kind].size
+  if (added === 0) return table
+  const more = withPaths(watched, kind, own, watched.pathLength + addedLength)
   const byConnection = SortedMaps.set(table.byConnection, connection, more)
-  return withRegistrations(table, kind, withWatcher(table[kind], path, connection), byConnection, 1, path.length)
+  return withRegistrations(table, kind, registrations, byConnection, added, addedLength)
 }
 
 /** Removes a watch. Returns the same table if the watch does not exist. */
 export const unregister = (table: WatchTable, kind: WatchKind, path: string, connection: WatcherId): WatchTable => {
   if (!has(table, kind, path, connection)) return table
-  const byConnection = withoutPath(table.byConnection, connection, kind, path)
-  const registrations = withoutWatcher(table[kind], path, connection)
-  return withRegistrations(table, kind, registrations, byConnection, -1, -path.length)
+  const byConnection = withoutPath(SortedMaps.fork(table.byConnection), connection, kind, path)
+  const rest = withRegistrations(table, kind, table[kind], byConnection, -1, -path.length)
+  return { ...rest, [kind]: release(rest, kind, SortedMaps.fork(rest[kind]), path, 'One').registrations }
 }
 
 /** Returns whether the connection has a watch of this kind on the path. */
@@ -131,43 +157,77 @@ export const fire = (table: WatchTable, { type, path }: Pick<NodeChange, 'type' 
 export const removeConnection = (table: WatchTable, connection: WatcherId): WatchTable => {
   const watched = SortedMaps.get(table.byConnection, connection)
   if (watched === undefined) return table
-  const left = KINDS.flatMap((kind): readonly PendingRemoval[] => {
-    const paths = SortedMaps.restOf(watched[kind])
-    return paths === undefined ? [] : [{ kind, connection, paths }]
-  })
+  const size = table.size - sizeOf(watched)
+  const closedCount = table.closedCount + sizeOf(watched)
+  // After a mass disconnect, one pass over the index is much cheaper than a lookup per watch.
+  const needsPass = closedCount > size + sizeOf(table)
   return {
     ...table,
     byConnection: SortedMaps.remove(table.byConnection, connection),
-    leaving: Sequences.appendAll(left)(table.leaving),
-    size: table.size - sizeOf(watched),
+    leaving: needsPass
+      ? Sequences.fromArray(pendingRemovalsOf(table, 'Unknown'))
+      : Sequences.appendAll(pendingRemovalsOf(watched, 'One'))(table.leaving),
+    closedCount: needsPass ? 0 : closedCount,
+    size,
     pathLength: table.pathLength - watched.pathLength,
   }
 }
 
+const pendingRemovalsOf = (
+  index: Readonly<Record<WatchKind, SortedMap<string, unknown>>>,
+  removals: PendingRemoval['removals'],
+): readonly PendingRemoval[] =>
+  KINDS.flatMap((kind) => {
+    const paths = SortedMaps.restOf(index[kind])
+    return paths === undefined ? [] : [{ kind, paths, removals }]
+  })
+
 /**
- * Removes up to `limit` watches of closed connections. Removing all at once could stall other clients. `leaving` is the
- * queue of those watches, with one entry per connection and kind.
+ * Removes some watches of closed connections, because removing all at once could stall other clients.
+ *
+ * @param limit the work after which to stop. A watch costs 1, and rebuilding a list costs 1 per further entry. A watch
+ * therefore costs at most `SWEEP_COST` on average.
  */
 export const sweep = (table: WatchTable, limit: number): WatchTable => {
   let current = table
   let left = limit
-  for (
-    let first = Sequences.first(table.leaving);
-    first !== undefined && left > 0;
-    first = Sequences.first(current.leaving)
-  ) {
-    const { kind, connection } = first
-    let registrations = current[kind]
-    const paths = SortedMaps.walk(first.paths, left, (path) => {
-      left -= 1
-      registrations = withoutWatcher(registrations, path, connection)
+  const hasCredit = (): boolean => left > 0
+  for (let first = Sequences.first(table.leaving); first && hasCredit(); first = Sequences.first(current.leaving)) {
+    const { kind, removals } = first
+    let registrations = SortedMaps.fork(current[kind])
+    const paths = SortedMaps.walkWhile(first.paths, hasCredit, (path) => {
+      const released = release(table, kind, registrations, path, removals)
+      registrations = released.registrations
+      left -= released.cost
     })
     const others = Sequences.drop(1)(current.leaving)
     // `paths` holds the paths that the limit left unvisited. They rejoin the queue at its end.
-    const leaving = paths === undefined ? others : Sequences.append<PendingRemoval>({ kind, connection, paths })(others)
-    current = { ...current, [kind]: registrations, leaving }
+    const leaving = paths === undefined ? others : Sequences.append<PendingRemoval>({ ...first, paths })(others)
+    current = { ...current, [kind]: registrations, leaving, closedCount: leaving.length > 0 ? table.closedCount : 0 }
   }
   return current
+}
+
+/** See `sweep`. */
+export const SWEEP_COST = 3
+
+/** Records in a fork of the index by path that watches of the path are gone. `table` must already lack them. */
+const release = (
+  table: WatchTable,
+  kind: WatchKind,
+  registrations: Registrations,
+  removed: string,
+  removals: PendingRemoval['removals'],
+): { readonly registrations: Registrations; readonly cost: number } => {
+  const [path, watchers] = SortedMaps.entryOf(registrations, removed) ?? [removed, undefined]
+  if (watchers === undefined) return { registrations, cost: 1 }
+  const counted = removals === 'One' ? withRemoval(watchers) : undefined
+  const rest = counted ?? watchersOf(idsOf(watchers, (id) => has(table, kind, path, id)))
+  return {
+    registrations:
+      rest === undefined ? SortedMaps.remove(registrations, path) : SortedMaps.setInPlace(registrations, path, rest),
+    cost: counted === undefined ? lengthOf(watchers) : 1,
+  }
 }
 
 /** Returns whether `sweep` has removed all watches of closed connections. */
@@ -199,12 +259,15 @@ export const largestConnection = (table: WatchTable): WatcherId | undefined => {
 /** Estimates the memory usage of watches in bytes. */
 export const costOf = ({ size, pathLength }: WatchUsage): number => size * BYTES_PER_WATCH + pathLength
 
-/** Returns the number of watches of one kind on a path, for metrics. */
-export const watcherCount = (table: WatchTable, kind: WatchKind, path: string): number => {
+/** Returns the connections with a watch of one kind on the path, in ascending order. */
+export const connectionsOf = (table: WatchTable, kind: WatchKind, path: string): readonly WatcherId[] => {
   const watchers = SortedMaps.get(table[kind], path)
-  return watchers === undefined ? 0 : watchersOf(watchers).length
+  if (watchers === undefined) return NO_CONNECTIONS
+  const isExact = removalsOf(watchers) === 0 && isSwept(table)
+  return idsOf(watchers, (id) => isExact || has(table, kind, path, id))
 }
 
+const NO_CONNECTIONS: readonly WatcherId[] = []
 const NO_NOTIFICATIONS: readonly WatchNotice[] = []
 
 /** The measured overhead per watch, including the path's string header. Watches that share a path use less. */
@@ -219,9 +282,8 @@ const trigger = (table: WatchTable, kinds: readonly OneShot[], path: string, typ
   let current = table
   let listeners = persistentListeners(table, path, type)
   for (const kind of kinds) {
-    const watchers = SortedMaps.get(current[kind], path)
-    if (watchers === undefined) continue
-    const connections = openConnections(table, watchers)
+    if (!SortedMaps.has(current[kind], path)) continue
+    const connections = connectionsOf(current, kind, path)
     listeners = [...listeners, connections]
     current = removeFired(current, kind, path, connections)
   }
@@ -240,17 +302,17 @@ const persistentListeners = (table: WatchTable, path: string, type: WatchEventTy
   // Fast path for the common case.
   if (persistent.size === 0 && recursive.size === 0) return NO_LISTENERS
   const listeners: (readonly WatcherId[])[] = []
-  const add = (watchers: Watchers | undefined): void => {
-    if (watchers !== undefined) listeners.push(openConnections(table, watchers))
+  const add = (kind: WatchKind, watched: string): void => {
+    const connections = connectionsOf(table, kind, watched)
+    if (connections.length > 0) listeners.push(connections)
   }
-  add(SortedMaps.get(persistent, path))
+  add('persistent', path)
   if (type === 'NodeChildrenChanged' || recursive.size === 0) return listeners
-  add(SortedMaps.get(recursive, '/'))
+  add('recursive', '/')
   // Looking up each ancestor is cheap. V8 does not copy long substrings, and the map compares lengths before
   // characters.
-  for (let end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1))
-    add(SortedMaps.get(recursive, path.slice(0, end)))
-  if (path !== '/') add(SortedMaps.get(recursive, path))
+  for (let end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) add('recursive', path.slice(0, end))
+  if (path !== '/') add('recursive', path)
   return listeners
 }
 
@@ -258,12 +320,6 @@ const persistentListeners = (table: WatchTable, path: string, type: WatchEventTy
 type Listeners = readonly (readonly WatcherId[])[]
 
 const NO_LISTENERS: Listeners = []
-
-/** Filters out closed connections whose watches have not been removed yet. */
-const openConnections = (table: WatchTable, watchers: Watchers): readonly WatcherId[] =>
-  isSwept(table)
-    ? watchersOf(watchers)
-    : watchersOf(watchers).filter((each) => SortedMaps.has(table.byConnection, each))
 
 const deduplicate = (listeners: Listeners): readonly WatcherId[] => {
   const [only = []] = listeners
@@ -273,7 +329,7 @@ const deduplicate = (listeners: Listeners): readonly WatcherId[] => {
 const removeFired = (table: WatchTable, kind: OneShot, path: string, connections: readonly WatcherId[]): WatchTable => {
   const byConnection = connections.reduce(
     (all, connection) => withoutPath(all, connection, kind, path),
-    table.byConnection,
+    SortedMaps.fork(table.byConnection),
   )
   const registrations = SortedMaps.remove(table[kind], path)
   const { length } = connections
@@ -287,7 +343,7 @@ const triggerParent = (before: FireResult, path: string): FireResult => {
   return { table: after.table, notifications: [...before.notifications, ...after.notifications] }
 }
 
-/** Removes one watch from the index by connection. A connection without any watch leaves the index. */
+/** Removes one watch from a fork of the index by connection. A connection without any watch leaves the index. */
 const withoutPath = (
   byConnection: WatchTable['byConnection'],
   connection: WatcherId,
@@ -300,7 +356,7 @@ const withoutPath = (
   const rest = withPaths(watched, kind, paths, watched.pathLength - path.length)
   return sizeOf(rest) === 0
     ? SortedMaps.remove(byConnection, connection)
-    : SortedMaps.set(byConnection, connection, rest)
+    : SortedMaps.setInPlace(byConnection, connection, rest)
 }
 
 const sizeOf = ({
@@ -337,33 +393,7 @@ const withRegistrations = (
   recursive: kind === 'recursive' ? registrations : table.recursive,
   byConnection,
   leaving: table.leaving,
+  closedCount: table.closedCount,
   size: table.size + sizeDelta,
   pathLength: table.pathLength + pathLengthDelta,
 })
-
-// --- the watchers of one path
-
-/** Returns the connection ids as an array. */
-export const watchersOf = (watchers: Watchers): readonly WatcherId[] =>
-  typeof watchers === 'number' ? [watchers] : SortedMaps.keys(watchers)
-
-/** Adds a connection to the watchers of a path. */
-const withWatcher = (registrations: Registrations, path: string, connection: WatcherId): Registrations => {
-  const watchers = SortedMaps.get(registrations, path)
-  if (watchers === undefined) return SortedMaps.set(registrations, path, connection)
-  if (watchers === connection) return registrations
-  const several =
-    typeof watchers === 'number' ? SortedMaps.set(SortedMaps.empty<WatcherId, true>(), watchers, true) : watchers
-  return SortedMaps.set(registrations, path, SortedMaps.set(several, connection, true))
-}
-
-/** Removes a connection from the watchers of a path. Removes the path if no watchers remain. */
-const withoutWatcher = (registrations: Registrations, path: string, connection: WatcherId): Registrations => {
-  const watchers = SortedMaps.get(registrations, path)
-  if (watchers === undefined) return registrations
-  if (watchers === connection) return SortedMaps.remove(registrations, path)
-  if (typeof watchers === 'number') return registrations
-  const rest = SortedMaps.remove(watchers, connection)
-  const [last] = rest.size === 1 ? SortedMaps.keys(rest) : []
-  return rest === watchers ? registrations : SortedMaps.set(registrations, path, last ?? rest)
-}

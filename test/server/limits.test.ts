@@ -308,7 +308,8 @@ describe('request queue', () => {
       ensemble.run()
       const steps = ensemble.steps(1).length
       client.disconnect()
-      expect(ensemble.steps(1).length - steps).toBe(10)
+      // The step of the disconnect removes none, because thousands of such steps may share one turn.
+      expect(ensemble.steps(1).length - steps).toBe(1 + 10)
       expect(ensemble.server(1).watches).toEqual(Watches.empty)
       other.request(create('/p3'))
       expect(other.transcript).toEqual(['connected', 'reply 1'])

@@ -188,7 +188,7 @@ describe('persistent watches', () => {
     expect(ensemble.server(1).watches.size).toBe(95)
     const steps = ensemble.steps(1).length
     client.disconnect()
-    expect(ensemble.steps(1).length - steps).toBe(10)
+    expect(ensemble.steps(1).length - steps).toBe(1 + 10)
     expect(ensemble.server(1).watches).toEqual(Watches.empty)
     expect(during(other, () => other.request(create('/p3')))).toHaveLength(1)
   })

@@ -1,11 +1,13 @@
 /** Tests which connections a change notifies, the order of notifications and the removal of one-time watches. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import * as Sequences from '../../src/core/sequence.js'
 import { OPEN } from '../../src/service/acl.js'
 import { empty as emptyDatabase } from '../../src/service/database.js'
 import { prepare } from '../../src/service/prepare.js'
 import { restore } from '../../src/service/set-watches.js'
 import * as Watches from '../../src/service/watch.js'
+import { lengthOf } from '../../src/service/watchers.js'
 import { contextAt } from './histories.js'
 import type { NodeChange } from '../../src/service/apply.js'
 import * as SortedMaps from '../../src/service/sorted-map.js'
@@ -43,7 +45,7 @@ describe('fire', () => {
     const fired = Watches.fire(table, { type: 'deleted', path: '/a/b' })
     expect(notificationsOf(fired)).toEqual(['1 NodeDeleted /a/b', '2 NodeDeleted /a/b', '1 NodeChildrenChanged /a'])
     expect(fired.table.size).toBe(1)
-    expect(Watches.watcherCount(fired.table, 'child', '/')).toBe(1)
+    expect(Watches.connectionsOf(fired.table, 'child', '/')).toEqual([1])
   })
 
   it('sends NodeDataChanged only to data watches on the znode', () => {
@@ -211,6 +213,80 @@ describe('the watch table', () => {
   })
 })
 
+describe('a large watch table', () => {
+  const paths = Array.from({ length: 40 }, (_, index) => `/${index}`)
+  const clients = Array.from({ length: 20 }, (_, index) => index)
+  const full = clients.reduce((table, id) => Watches.registerAll(table, 'data', paths, id), Watches.empty)
+  const entriesOf = ({ data }: WatchTable): number =>
+    Array.from(SortedMaps.entries(data)).reduce((sum, [, watchers]) => sum + lengthOf(watchers), 0)
+
+  const client = fc.constantFrom(...clients)
+  const step = fc.record({
+    do: fc.constantFrom('register', 'unregister', 'leave', 'leave', 'fire', 'sweep'),
+    clients: fc.uniqueArray(client, { minLength: 1, maxLength: 12 }),
+    paths: fc.subarray(paths, { minLength: 1 }),
+  })
+
+  it('leaves its earlier versions unchanged, and keeps fewer stale entries than watches', () => {
+    const classify = cover({ hasPass: 20, hasStaleEntry: 30 })
+    fc.assert(
+      fc.property(fc.array(step, { minLength: 4, maxLength: 10 }), (steps) => {
+        const ids = [...clients]
+        let [table, model] = [full, paths.map(() => clients)]
+        const versions = [{ table, model }]
+        const change = (changed: readonly string[], edit: (watchers: readonly number[]) => number[]): void => {
+          model = model.map((watchers, index) => (changed.includes(`/${index}`) ? edit(watchers) : watchers))
+        }
+        for (const each of steps) {
+          for (const client of each.clients) {
+            const id = ids[client] ?? client
+            const without = (watchers: readonly number[]): number[] => watchers.filter((other) => other !== id)
+            if (each.do === 'register') {
+              table = Watches.registerAll(table, 'data', [...each.paths, ...each.paths], id)
+              change(each.paths, (watchers) => [...without(watchers), id].sort((one, other) => one - other))
+            } else if (each.do === 'unregister') {
+              table = each.paths.reduce((all, path) => Watches.unregister(all, 'data', path, id), table)
+              change(each.paths, without)
+            } else if (each.do === 'leave') {
+              table = Watches.removeConnection(table, id)
+              change(paths, without)
+              ids[client] = id + clients.length
+            } else if (each.do === 'fire') {
+              table = Watches.fire(table, { type: 'dataChanged', path: `/${client}` }).table
+              change([`/${client}`], () => [])
+            } else table = Watches.sweep(table, each.paths.length)
+          }
+          versions.push({ table, model })
+        }
+        const swept = Watches.sweep(table, Infinity)
+        classify({
+          hasPass: versions.some((each) => Sequences.first(each.table.leaving)?.removals === 'Unknown'),
+          hasStaleEntry: entriesOf(swept) > swept.size,
+        })
+        expect(entriesOf(swept)).toBeLessThanOrEqual(2 * swept.size)
+        for (const each of [...versions, { table: swept, model }]) {
+          expect(paths.map((path) => Watches.connectionsOf(each.table, 'data', path))).toEqual(each.model)
+          expect(each.table.size).toBe(each.model.flat().length)
+        }
+      }),
+      { numRuns: 40 },
+    )
+  })
+
+  it('sweeps a mass disconnect with the work of one pass', () => {
+    const left = clients.slice(1).reduce(Watches.removeConnection, full)
+    const swept = Watches.sweep(left, entriesOf(full) + 2 * paths.length)
+    expect([Watches.isSwept(swept), entriesOf(swept)]).toEqual([true, paths.length])
+  })
+
+  it('does not grow while a client adds and removes one watch', () => {
+    let table = full
+    for (let round = 0; round < 100; round += 1)
+      table = Watches.register(Watches.unregister(table, 'data', '/0', 0), 'data', '/0', 0)
+    expect(entriesOf(table)).toBeLessThanOrEqual(entriesOf(full) + clients.length)
+  })
+})
+
 describe('restore', () => {
   const create = (database: Database, counter: number, path: string): Database =>
     prepare(database, contextAt(counter, 7n), { op: 'create', path, data: null, acl: OPEN, flags: 0 }).applied.database
@@ -244,8 +320,10 @@ describe('restore', () => {
       '4 NodeDeleted /gone',
     ])
     expect(table.size).toBe(4)
-    expect(['/old', '/gone', '/parent'].map((path) => Watches.watcherCount(table, 'data', path))).toEqual([1, 1, 1])
-    expect(Watches.watcherCount(table, 'child', '/old')).toBe(1)
+    expect(['/old', '/gone', '/parent'].flatMap((path) => Watches.connectionsOf(table, 'data', path))).toEqual([
+      4, 4, 4,
+    ])
+    expect(Watches.connectionsOf(table, 'child', '/old')).toEqual([4])
   })
 
   it('always re-registers persistent watches without reporting missed events', () => {

@@ -6,6 +6,7 @@ import type { ConnectionId } from '../../../src/server/event.js'
 import type { Connection } from '../../../src/server/state.js'
 import * as SortedMaps from '../../../src/service/sorted-map.js'
 import * as Watches from '../../../src/service/watch.js'
+import { lengthOf } from '../../../src/service/watchers.js'
 import { violatedInvariants } from './invariant.js'
 import type { ObservedStep } from './step.js'
 import { expectAtMost, expectEqual, sumOf } from './step.js'
@@ -108,7 +109,7 @@ const queueLoadOf = ({ config: { limits } }: ObservedStep, connection: Connectio
 
 /**
  * Checks that the server's watch totals equal the sums over its connections, and stay within the memory limits. The
- * index by path must agree too, once the watches of closed connections have been swept from it.
+ * index by path must agree too. Once it is swept, at most half of its entries may be stale.
  */
 const checkWatchTable = (step: ObservedStep): void => {
   const { watches, connections } = step.after
@@ -124,9 +125,11 @@ const checkWatchTable = (step: ObservedStep): void => {
   )
   expectAtMost(step, 'bytes of all watches', Watches.costOf(watches), limits.watchBytes)
   const registered = sumOf(Watches.KINDS, (kind) =>
-    sumOf(SortedMaps.entries(watches[kind]), ([, each]) => Watches.watchersOf(each).length),
+    sumOf(SortedMaps.keys(watches[kind]), (path) => Watches.connectionsOf(watches, kind, path).length),
   )
-  if (Watches.isSwept(watches)) expectEqual(step, 'ACCOUNTING', 'watches indexed by path', registered, watches.size)
+  expectEqual(step, 'ACCOUNTING', 'watches indexed by path', registered, watches.size)
+  const entries = sumOf(Watches.KINDS, (kind) => sumOf(SortedMaps.entries(watches[kind]), ([, each]) => lengthOf(each)))
+  if (Watches.isSwept(watches)) expectAtMost(step, 'entries in the index by path', entries, 2 * watches.size)
 }
 
 /** Checks one batch of responses. Only the last response may take the batch over its byte limit. */
