@@ -104,11 +104,11 @@ export const serverLimits: ServerLimits = {
   answersPerStep: sliceItems,
   answerBytesPerStep: 4 * sliceBytes,
   multiReadBytes: bufferBytes / 8,
-  watchesPerStep: 2 * sliceItems,
+  watchesPerStep: 4 * sliceItems,
   endedNodesPerStep: 2 * queueItems,
-  expiredPerStep: sliceItems,
+  expiredPerStep: sliceItems / 4,
   reapedPerStep: 2 * sliceItems,
-  applyCredit: 4 * queueItems,
+  applyCredit: 2 * queueItems,
   pendingRequests: queueItems,
   pendingBytes: bufferBytes / 4,
   outstandingBytes: bufferBytes,
@@ -130,7 +130,7 @@ export const MAX_PENDING_PER_CONNECTION = 16 * queueItems
 export const ENTRY_BYTES = 1000
 
 /** The number of uncommitted closeSession transactions at which the leader stops expiring sessions. */
-export const MAX_CLOSES_IN_FLIGHT = 2 * sliceItems
+export const MAX_CLOSES_IN_FLIGHT = sliceItems / 2
 
 /** The number of reports that a learner remembers until a grant names one. A lease outlasts far fewer. SESS-7. */
 export const MAX_PENDING_REPORTS = sliceItems
