@@ -8,7 +8,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { sizeOf } from '../server/replies.js'
 import type { ConnectionId, Now, ServerEvent } from '../server/event.js'
 import type { ClientMessage } from '../service/response.js'
-import { decodeClientRequest, decodeConnectRequest, encodeClientMessage } from '../wire/client.js'
+import { decodeClientRequest, decodeConnectRequest, encodeClientMessage, opcode } from '../wire/client.js'
 import { Writer } from '../wire/jute.js'
 import { encodeLargeReply } from '../wire/large-reply.js'
 import type { WireError } from '../wire/error.js'
@@ -46,7 +46,7 @@ export interface ClientPortOptions {
   readonly isHandshakeUseful?: () => boolean
   /** Returns the response to a four-letter word. Only `stmk` uses `argument`. */
   readonly respondToWord: (word: FourLetterWord, argument: bigint) => FourLetterResponse
-  /** While it is full, only pings are dispatched. */
+  /** While it is full, only pings and logins are dispatched. */
   readonly backlog: Backlog
   readonly buffers: BufferLimits
   readonly limits: Limits
@@ -83,7 +83,8 @@ export class ClientPort {
       const id = this.nextId++
       const { limits, log, turn } = this.options
       const connection = new Connection(ready, { limits, log, turn, budgets: this.budgets, subject: 'client' })
-      this.connections.set(id, new ClientConnection(id, connection, transport.tlsPeerOf?.(ready), this.options))
+      const shared = { input: this.budgets.input }
+      this.connections.set(id, new ClientConnection(id, connection, transport.tlsPeerOf?.(ready), shared, this.options))
       ready.once('close', () => this.connections.delete(id))
     }
     transport.accept(socket, serve, this.options.isHandshakeUseful)
@@ -151,15 +152,20 @@ class ClientConnection {
   private readonly establishedAtMs: number
   /** True from ClientOpened until the server closes the connection. */
   private isKnownToServer = false
-  /** Complete frames from at most two socket reads. Frames from index `next` on have not been dispatched. */
-  private frames: readonly Uint8Array[] = []
-  private next = 0
+  /** True once the server has responded to the session request. */
+  private hasSession = false
+  /** The complete frames that have not been dispatched, oldest first, and their total size. */
+  private frames: Uint8Array[] = []
+  private frameBytes = 0
   private isPausedByServer = false
   /** True while reading is suspended because the clients together have used up the input budget of a turn. */
   private isThrottled = false
   /** The number of requests that may still be dispatched in the event loop turn `allowanceTurn`. */
   private allowance = 0
   private allowanceTurn: Now | undefined
+  /** The bytes of large frames that may be dispatched before this client waits behind the others again. */
+  private admittedBytes = 0
+  private isAdmissionPending = false
   /** True if the last attempt to dispatch has left frames behind. */
   private hasWaitingFrames = false
   /** The event loop turn of the last ClientHeld event. */
@@ -174,6 +180,7 @@ class ClientConnection {
     private readonly id: ConnectionId,
     readonly connection: Connection,
     private readonly tlsPeer: TlsPeer | undefined,
+    private readonly shared: { readonly input: Budgets['input'] },
     private readonly options: ClientPortOptions,
   ) {
     const { dispatch, limits, maxFrameBytes, statistics, turn } = options
@@ -191,7 +198,7 @@ class ClientConnection {
     }
   }
 
-  /** True while this server does not read the socket. */
+  /** True while this server holds input back, so that a ping may be unread. */
   private get isHeld(): boolean {
     return this.isPausedByServer || this.isThrottled || this.hasWaitingFrames
   }
@@ -210,7 +217,7 @@ class ClientConnection {
     if (!connection.isOpen) return
     statistics.recordSent(message)
     if (message.kind === 'Reply' && message.error === errorCode.NOAUTH) this.reportDenial()
-    if (message.kind === 'ConnectResponse') this.nameSession(message.sessionId)
+    if (message.kind === 'ConnectResponse') this.startSession(message.sessionId)
     else this.reportIfHeld()
     try {
       // A congested client gets a medium-sized reply lazily, so that its encoding takes no memory while it waits.
@@ -255,9 +262,9 @@ class ClientConnection {
     this.options.statistics.recordSize('Reply', bytes)
   }
 
+  /** Dispatches only pings until `resume`. */
   pause(): void {
     this.isPausedByServer = true
-    this.connection.socket.pause()
   }
 
   resume(): void {
@@ -284,7 +291,7 @@ class ClientConnection {
 
   private handleDrain(): void {
     if (this.isReadyPending && !this.connection.isCongested) this.continue()
-    if (this.next < this.frames.length) this.dispatchFrames()
+    if (this.frames.length > 0) this.dispatchFrames()
   }
 
   // --- Input
@@ -330,6 +337,11 @@ class ClientConnection {
     return { code: 'request_too_large', limit, detail: `it has ${error.length} bytes` }
   }
 
+  private startSession(id: SessionId): void {
+    this.hasSession = true
+    this.nameSession(id)
+  }
+
   private nameSession(id: SessionId): void {
     if (id !== 0n) this.connection.name = `client ${this.connection.remote} of session ${showSessionId(id)}`
   }
@@ -348,9 +360,27 @@ class ClientConnection {
       this.isThrottled = true
       turn.later(() => this.endThrottling())
     }
-    this.frames = this.next < this.frames.length ? [...this.frames.slice(this.next), ...frames] : frames
-    this.next = 0
+    for (const frame of frames) {
+      this.frames.push(frame)
+      this.frameBytes += frame.length
+    }
     this.dispatchFrames()
+    this.dispatchPingAmong(frames.length)
+  }
+
+  /**
+   * Lets one ping among the newest frames overtake those that wait. Its client would otherwise time out, reconnect and
+   * repeat its requests. The ping waits behind a login, because the server may require that first.
+   */
+  private dispatchPingAmong(newest: number): void {
+    const { connection, frames } = this
+    const [first] = frames
+    if (first === undefined || isLogin(first) || !this.hasSession || !connection.isOpen) return
+    const from = Math.max(0, frames.length - newest)
+    const found = frames.slice(from).findIndex(isPing)
+    if (found < 0) return
+    for (const ping of frames.splice(from + found, 1)) this.dispatchFrame(ping)
+    this.regulateInput()
   }
 
   /** Resumes a throttled client as soon as a turn has input budget left. */
@@ -364,29 +394,44 @@ class ClientConnection {
   }
 
   /**
-   * Dispatches frames until none is left or back-pressure applies. Reading continues only in the first case. `isSlice`
-   * is true if the call runs in a time slice of its own, which a large frame requires.
+   * Dispatches frames until none is left or back-pressure applies. `isSlice` is true if the call runs in a time slice of
+   * its own, which a large frame requires.
    */
   private dispatchFrames(isSlice = false): void {
+    const { frames } = this
+    for (let frame = frames[0]; frame !== undefined; frame = frames[0]) {
+      if (this.isBlocked(frame) || !this.isAdmitted(frame) || !this.spendAllowance(frame, isSlice)) break
+      frames.shift()
+      this.dispatchFrame(frame)
+    }
+    if (frames.length === 0) this.admittedBytes = 0
+    this.regulateInput()
+  }
+
+  /** A ping or a login passes even if the disk or the client is slow. */
+  private isBlocked(frame: Uint8Array): boolean {
     const { connection } = this
     const { backlog } = this.options
-    for (let frame = this.frames[this.next]; frame !== undefined; frame = this.frames[this.next]) {
-      // A ping passes even if the disk or the client is slow, unless a blocked request precedes it.
-      const mustWait = (connection.isCongested || backlog.isFull) && !isPing(frame)
-      if (mustWait && backlog.isFull) backlog.whenFree(this.onBacklogFree)
-      const isBlocked = !connection.isOpen || this.isPausedByServer || mustWait
-      if (isBlocked || !this.spendAllowance(frame, isSlice)) break
-      this.next += 1
-      this.statistics.recordReceived(PREFIX_BYTES + frame.length)
-      if (this.isKnownToServer) this.dispatchRequest(frame)
-      else this.dispatchConnect(frame)
-    }
-    if (!connection.isOpen) return
-    const queued = this.frames.slice(this.next)
-    this.hasWaitingFrames = queued.length > 0
-    if (this.isHeld) connection.socket.pause()
-    else connection.socket.resume()
-    connection.setBufferedInput(queued.reduce((bytes, { length }) => bytes + length, this.splitter.pending))
+    const mustWait = (connection.isCongested || backlog.isFull) && !isPing(frame) && !isLogin(frame)
+    if (mustWait && backlog.isFull) backlog.whenFree(this.onBacklogFree)
+    return !connection.isOpen || this.isPausedByServer || mustWait
+  }
+
+  /**
+   * Returns false while a large frame waits behind those of other clients. After a failover, the server thus restores
+   * the watches of one client after another, and decodes each request only when its turn has come.
+   */
+  private isAdmitted(frame: Uint8Array): boolean {
+    const { limits, turn } = this.options
+    if (frame.length <= limits.smallBytes || this.admittedBytes > 0) return true
+    if (this.isAdmissionPending) return false
+    this.isAdmissionPending = true
+    turn.admit(() => {
+      this.isAdmissionPending = false
+      this.admittedBytes = limits.transitBytes / 4
+      this.runSlice()
+    })
+    return false
   }
 
   /**
@@ -406,16 +451,48 @@ class ClientConnection {
     if (this.allowance > 0 && (isSlice || !isLarge)) {
       // A large frame uses up the whole allowance.
       this.allowance = isLarge ? 0 : this.allowance - 1
+      if (isLarge) this.admittedBytes -= frame.length
       return true
     }
     if (this.isSliceScheduled) return false
     this.isSliceScheduled = true
     turn.later(() => {
       this.isSliceScheduled = false
-      this.allowance = limits.sliceItems
-      this.dispatchFrames(true)
+      this.runSlice()
     })
     return false
+  }
+
+  private runSlice(): void {
+    this.allowance = this.options.limits.sliceItems
+    this.dispatchFrames(true)
+  }
+
+  /** Charges the buffered input to the budget, and pauses or resumes the socket. */
+  private regulateInput(): void {
+    const { connection, frames } = this
+    if (!connection.isOpen) return
+    this.hasWaitingFrames = frames.length > 0
+    const bytes = this.frameBytes + this.splitter.pending
+    const mustPause = this.isThrottled || (this.isHeld && !this.canReadAhead(bytes - (frames[0]?.length ?? 0)))
+    if (mustPause) connection.socket.pause()
+    else connection.socket.resume()
+    connection.setBufferedInput(bytes)
+  }
+
+  /** Returns whether to keep looking for pings. Half of the budget stays free for the clients that are not held. */
+  private canReadAhead(aheadBytes: number): boolean {
+    const { buffers, limits } = this.options
+    const hasRoom = this.shared.input.total() < buffers.clientsInputBytes / 2
+    return aheadBytes < (hasRoom ? limits.transitBytes : limits.smallBytes) && this.frames.length <= limits.queueItems
+  }
+
+  /** Dispatches a frame that has left the queue. */
+  private dispatchFrame(frame: Uint8Array): void {
+    this.frameBytes -= frame.length
+    this.statistics.recordReceived(PREFIX_BYTES + frame.length)
+    if (this.isKnownToServer) this.dispatchRequest(frame)
+    else this.dispatchConnect(frame)
   }
 
   /** Handles the first frame, which requests a session. Only now does the server learn of the connection. */
@@ -438,7 +515,7 @@ class ClientConnection {
   private dispatchRequest(frame: Uint8Array): void {
     const request = this.decode(decodeClientRequest, frame)
     if (request === undefined) return
-    assert(this.connection.isOpen && !this.isPausedByServer, 'a closed or paused client sends no request')
+    assert(this.connection.isOpen && (!this.isPausedByServer || isPing(frame)), 'a paused client sends only pings')
     this.statistics.recordRequest(request.xid, opcodeOf(frame))
     this.options.dispatch({ kind: 'ClientRequested', connection: this.id, request, bytes: frame.length })
   }
@@ -464,7 +541,7 @@ class ClientConnection {
       remote: connection.remote,
       isSecure: this.tlsPeer !== undefined,
       paused: this.isPausedByServer || !connection.isOpen || connection.isCongested,
-      outstanding: this.frames.length - this.next,
+      outstanding: this.frames.length,
       received,
       sent,
       establishedAtMs,
@@ -485,8 +562,10 @@ function* encodeLater(message: ClientMessage): Generator<Uint8Array, void> {
 /** The header of a ping: xid −2 and opcode 11. */
 const PING = Buffer.from('fffffffe0000000b', 'hex')
 
-const isPing = (frame: Uint8Array): boolean => PING.equals(frame)
+const isPing = (frame: Uint8Array): boolean => frame.length === PING.length && PING.equals(frame)
 
-/** Returns the opcode of a frame, which must contain a complete header. */
+const isLogin = (frame: Uint8Array): boolean => opcodeOf(frame) === opcode.auth || opcodeOf(frame) === opcode.sasl
+
+/** Returns the opcode of a request's frame. */
 const opcodeOf = (frame: Uint8Array): number =>
   ((frame[4] ?? 0) << 24) | ((frame[5] ?? 0) << 16) | ((frame[6] ?? 0) << 8) | (frame[7] ?? 0)

@@ -75,6 +75,8 @@ const hello = frame(
   hex('00000000 0000000000000000 00001388 0000000000000000 00000010 00000000000000000000000000000000 00'),
 )
 
+const PING = frame(hex('fffffffe 0000000b'))
+
 const requests = (from: number, count: number, request: Request): Uint8Array => {
   const writer = new Writer()
   for (let xid = from; xid < from + count; xid++) encodeClientRequest(writer, { xid, request })
@@ -191,8 +193,7 @@ it('holds back all requests except pings while a client is slow to read', async 
       itself.connections.get(event.connection)?.send(response)
   })
   const socket = await open(number)
-  const ping = frame(hex('fffffffe 0000000b'))
-  socket.write(Buffer.concat([hello, pings(1, 1), ping, ping, pings(2, 1)]))
+  socket.write(Buffer.concat([hello, pings(1, 1), PING, PING, pings(2, 1)]))
   const seen = [1, 2, 3, 4, 5].map(() => events.next())
   const xids = (await Promise.all(seen)).map((event) => (event.kind === 'ClientRequested' ? event.request.xid : 0))
   expect(xids).toEqual([0, 0, 1, -2, -2])
@@ -264,6 +265,97 @@ it.each(['a pause', 'a full backlog'])(
   },
 )
 
+const GRANT: ClientMessage = {
+  kind: 'ConnectResponse',
+  timeoutMs: 5000,
+  sessionId: 1n,
+  password: new Uint8Array(16),
+  readOnly: false,
+}
+
+const large = (xid: number, bytes = limits.smallBytes): Uint8Array =>
+  requests(xid, 1, { op: 'setData', path: '/a', data: new Uint8Array(bytes), version: -1 })
+
+/** Opens a connection, and grants its session. */
+const openSession = async ({ events, number, port }: Setup): Promise<Awaited<ReturnType<typeof open>>> => {
+  const socket = await open(number)
+  onTestFinished(() => void socket.destroy())
+  socket.write(hello)
+  await events.next()
+  const event = await events.next()
+  if ('connection' in event) port.connections.get(event.connection)?.send(GRANT)
+  return socket
+}
+
+const until = async (isReached: () => boolean): Promise<void> => {
+  while (!isReached()) await new Promise(setImmediate)
+}
+
+it.each(['a pause', 'a full backlog', "other clients' large requests"])(
+  'lets a ping overtake the requests that wait for %s (SESS-7)',
+  async (cause) => {
+    const backlog = new Backlog(1)
+    const setup = await start(undefined, { backlog, turn: { ...makeLoopTurn(hostLimits), admit: () => undefined } })
+    const socket = await openSession(setup)
+    if (cause === 'a pause') setup.port.connections.get(1)?.pause()
+    if (cause === 'a full backlog') backlog.add(1)
+    socket.write(Buffer.concat([large(1, 2 * limits.sliceBytes), large(2, 2 * limits.sliceBytes)]))
+    for (const _ of [1, 2]) {
+      socket.write(PING)
+      expect(await setup.events.next()).toMatchObject({ request: { xid: -2 } })
+    }
+    expect([...setup.port.views()]).toMatchObject([{ outstanding: 2 }])
+  },
+)
+
+it.each(['the session', 'a login'])('keeps a ping behind %s', async (what) => {
+  const { number, events, port } = await start((event, itself) => {
+    if (event.kind === 'ClientConnect') itself.connections.get(1)?.pause()
+  })
+  const socket = await open(number)
+  socket.write(hello)
+  await Promise.all([events.next(), events.next()])
+  if (what === 'a login') port.connections.get(1)?.send(GRANT)
+  const first: Request = what === 'a login' ? { op: 'auth', scheme: 'digest', auth: null } : { op: 'whoAmI' }
+  socket.write(Buffer.concat([requests(1, 1, first), PING]))
+  await until(() => [...port.views()][0]?.outstanding === 2)
+  port.connections.get(1)?.resume()
+  expect([await events.next(), await events.next()]).toMatchObject([{ request: { xid: 1 } }, { request: { xid: -2 } }])
+  socket.destroy()
+})
+
+it.each([
+  ['large', large(1, limits.sliceBytes), 2 * limits.transitBytes],
+  ['small', pings(1, 1000), 3 * limits.sliceBytes],
+])('reads only a bounded amount of %s requests ahead', async (_, some, maxBytes) => {
+  const setup = await start()
+  const socket = await openSession(setup)
+  const client = setup.port.connections.get(1)
+  client?.pause()
+  for (let bytes = 0; bytes < 4 * limits.transitBytes; bytes += some.length) socket.write(some)
+  await until(() => client?.connection.socket.isPaused() === true)
+  for (let turn = 0; turn < 100; turn += 1) await new Promise(setImmediate)
+  expect(setup.port.buffered().inputBytes).toBeLessThan(maxBytes)
+})
+
+it('dispatches the large requests of one client after another, but not without limit', async () => {
+  const admissions: (() => void)[] = []
+  const setup = await start(undefined, { turn: { ...makeLoopTurn(hostLimits), admit: (run) => admissions.push(run) } })
+  const { events, port } = setup
+  const [first, second] = [await openSession(setup), await openSession(setup)]
+  const isWaiting = (counts: readonly number[]) => (): boolean =>
+    [...port.views()].every(({ outstanding }, index) => outstanding === counts[index])
+  first.write(Buffer.concat([1, 2, 3].map((xid) => large(xid, 2 * limits.sliceBytes))))
+  await until(isWaiting([3, 0]))
+  second.write(large(4))
+  await until(isWaiting([3, 1]))
+  for (const xids of [[1, 2], [4], [3]]) {
+    await until(() => admissions.length > 0)
+    admissions.shift()?.()
+    for (const xid of xids) expect(await events.next()).toMatchObject({ request: { xid } })
+  }
+})
+
 it('dispatches only pings in a long turn, and leaves other requests to a slice', async () => {
   const slices = new Mailbox<() => void>()
   const turn = { ...makeLoopTurn(hostLimits), isLong: () => true, later: (slice: () => void) => slices.put(slice) }
@@ -275,7 +367,7 @@ it('dispatches only pings in a long turn, and leaves other requests to a slice',
   slice()
   expect(events.waiting.map(({ kind }) => kind)).toEqual(['ClientOpened', 'ClientConnect'])
   await Promise.all([events.next(), events.next(), new Promise(setImmediate)])
-  socket.write(frame(hex('fffffffe 0000000b')))
+  socket.write(PING)
   expect(await events.next()).toMatchObject({ request: { xid: -2 } })
   socket.destroy()
 })

@@ -70,7 +70,8 @@ export class ClientCheck implements HostHooks {
     if (event.kind === 'ClientConnect') client.receivedBytes += this.sizeOf(encodeConnectRequest, event.request)
     if (event.kind === 'ClientRequested') {
       client.receivedBytes += LENGTH_BYTES + event.bytes
-      if (client.state !== 'reading') fail(`reads from the ${client.state}`)
+      const isAllowed = client.state === 'reading' || (client.state === 'paused' && event.request.request.op === 'ping')
+      if (!isAllowed) fail(`reads from the ${client.state}`)
       if (client.receivedBytes > client.socket.bytesRead) fail('invents a request on')
     }
     if (event.kind === 'ClientClosed') {

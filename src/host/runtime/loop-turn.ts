@@ -20,6 +20,11 @@ export interface LoopTurn {
   readonly add: (output: Flushable) => void
   /** Queues a slice to run after the flushes. It runs in a later turn if earlier slices exhaust the time budget. */
   readonly later: (slice: () => void) => void
+  /**
+   * Queues a slice that starts a large task. All such slices share one place in the queue of `later`. However many
+   * tasks wait, other slices therefore run soon, and the started tasks finish before many more start.
+   */
+  readonly admit: (slice: () => void) => void
   /** Counts client input. Returns false if this turn's input budget is exceeded and the client should be throttled. */
   readonly countInput: (bytes: number) => boolean
   /** Returns true if this turn is too long to delay the output for peers until its end. */
@@ -44,6 +49,10 @@ export const makeLoopTurn = (
 class Scheduler implements LoopTurn {
   private outputs: Flushable[] = []
   private slices: (() => void)[] = []
+  /** Invariant: `slices` contains `runAdmissions` once if this queue is not empty. */
+  private readonly admissions: (() => void)[] = []
+  /** The time at which the running slices have spent their budget. */
+  private slicesEndMs = 0
   private timeOfTurn: Now | undefined
   private inputBytes = 0
   private isEndScheduled = false
@@ -64,6 +73,25 @@ class Scheduler implements LoopTurn {
   readonly later = (slice: () => void): void => {
     this.slices.push(slice)
     this.scheduleTurnEnd()
+  }
+
+  readonly admit = (slice: () => void): void => {
+    if (this.admissions.push(slice) === 1) this.later(this.runAdmissions)
+  }
+
+  /** Runs at least one admission. Each stays in the queue while it runs, because it may add another. */
+  private readonly runAdmissions = (): void => {
+    const { admissions } = this
+    let left = admissions.length
+    do {
+      admissions[0]?.()
+      admissions.shift()
+    } while (--left > 0 && this.hasSliceTime())
+    if (admissions.length > 0) this.later(this.runAdmissions)
+  }
+
+  private hasSliceTime(): boolean {
+    return this.clocks().monotonicMs < this.slicesEndMs
   }
 
   /** Counts client input. Returns false if this turn's input budget is exceeded. */
@@ -117,10 +145,11 @@ class Scheduler implements LoopTurn {
   private runSlices(): void {
     const waiting = this.slices
     this.slices = []
-    const endMs = this.clocks().monotonicMs + (this.shortTurns > 0 ? this.limits.acceptingTurnMs : this.limits.sliceMs)
+    const budgetMs = this.shortTurns > 0 ? this.limits.acceptingTurnMs : this.limits.sliceMs
+    this.slicesEndMs = this.clocks().monotonicMs + budgetMs
     let done = 0
     do waiting[done++]?.()
-    while (done < waiting.length && this.clocks().monotonicMs < endMs)
+    while (done < waiting.length && this.hasSliceTime())
     if (done === waiting.length) return
     this.slices = [...waiting.slice(done), ...this.slices]
     this.scheduleTurnEnd()

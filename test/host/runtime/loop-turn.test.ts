@@ -97,3 +97,22 @@ it('keeps two turns short after an accepted connection', () => {
   const short = [false, true, 2]
   expect(turns).toEqual([short, short, [false, false, limits.sliceMs]])
 })
+
+it('finishes the admitted tasks in order, and runs other slices meanwhile', () => {
+  const { scheduled, turn } = setup()
+  const done: (number | 'other')[] = []
+  const tasks = Array.from({ length: 10 * limits.sliceMs }, (_, task) => task)
+  for (const task of tasks) turn.admit(() => turn.later(() => done.push(task)))
+  turn.later(() => done.push('other'))
+  for (const run of scheduled) run()
+  expect(done).toEqual(['other', ...tasks])
+})
+
+it('lets an admitted task admit another, behind those that wait', () => {
+  const { scheduled, turn } = setup()
+  const done: number[] = []
+  turn.admit(() => turn.admit(() => turn.admit(() => done.push(2))))
+  turn.admit(() => done.push(1))
+  for (const run of scheduled) run()
+  expect(done).toEqual([1, 2])
+})
