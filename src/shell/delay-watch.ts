@@ -17,7 +17,8 @@ export interface DelaySources {
   readonly takeRequestMs: () => number
   readonly contacts: () => Server['contacts']
   readonly peers: () => readonly Connection[]
-  readonly clients: () => readonly Connection[]
+  /** Returns the clients that have had traffic or unsent output since the previous call. */
+  readonly takeClients: () => readonly Connection[]
 }
 
 interface Sample {
@@ -64,7 +65,7 @@ export class DelayWatch {
     this.sampledAtMs += elapsedMs
     this.sampleMachine(elapsedMs)
     this.peers = sources.peers().map((each) => this.measure(each, elapsedMs))
-    const clients = sources.clients().map((each) => this.measure(each, elapsedMs))
+    const clients = sources.takeClients().map((each) => this.measure(each, elapsedMs))
     this.reportWorst('quorum-link.slow', this.peers, ({ backedUpMs }) => backedUpMs, 2 * limits.intervalMs)
     this.reportWorst('client.slow', clients, ({ backedUpMs }) => backedUpMs, 2 * limits.intervalMs)
     this.reportWorst('client.busy', clients, loadOf, limits.queueItems / 4)

@@ -142,7 +142,7 @@ export class Monitor implements AdminTarget {
       takeRequestMs: () => this.statistics.slowestRequest.take(),
       contacts: () => server().contacts,
       peers: () => ports().quorum.connections(),
-      clients: () => Array.from(ports().clients.connections.values(), ({ connection }) => connection),
+      takeClients: () => ports().clients.takeActive(),
     }
     return new DelayWatch(sources, this.log, host.limits)
   }

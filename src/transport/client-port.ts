@@ -59,6 +59,8 @@ export class ClientPort {
   /** All open connections, including those without a session. */
   readonly connections = new Map<ConnectionId, ClientConnection>()
   private readonly budgets: Budgets
+  /** The connections that `takeActive` returns next. */
+  private readonly active = new Set<Connection>()
   /** Accepted sockets per address and in total. A socket counts even before its TLS handshake. */
   private readonly socketsPerHost = new Map<string, number>()
   private sockets = 0
@@ -83,7 +85,7 @@ export class ClientPort {
       const id = this.nextId++
       const { limits, log, turn } = this.options
       const connection = new Connection(ready, { limits, log, turn, budgets: this.budgets, subject: 'client' })
-      const shared = { input: this.budgets.input }
+      const shared = { active: this.active, input: this.budgets.input }
       this.connections.set(id, new ClientConnection(id, connection, transport.tlsPeerOf?.(ready), shared, this.options))
       ready.once('close', () => this.connections.delete(id))
     }
@@ -108,6 +110,14 @@ export class ClientPort {
   /** Iterates lazily over the connections. */
   *views(): Generator<ConnectionView, void> {
     for (const client of this.connections.values()) yield client.view()
+  }
+
+  /** Returns the connections that have had traffic or unsent output since the last call. Idle ones cost nothing. */
+  takeActive(): readonly Connection[] {
+    const active = [...this.active].filter(({ socket }) => !socket.destroyed)
+    this.active.clear()
+    for (const connection of active) if (connection.isBackedUp || connection.isCongested) this.active.add(connection)
+    return active
   }
 
   /** Returns the total buffered input and unread output of all clients. */
@@ -180,7 +190,7 @@ class ClientConnection {
     private readonly id: ConnectionId,
     readonly connection: Connection,
     private readonly tlsPeer: TlsPeer | undefined,
-    private readonly shared: { readonly input: Budgets['input'] },
+    private readonly shared: { readonly active: Set<Connection>; readonly input: Budgets['input'] },
     private readonly options: ClientPortOptions,
   ) {
     const { dispatch, limits, maxFrameBytes, statistics, turn } = options
@@ -290,6 +300,7 @@ class ClientConnection {
   }
 
   private handleDrain(): void {
+    this.shared.active.add(this.connection)
     if (this.isReadyPending && !this.connection.isCongested) this.continue()
     if (this.frames.length > 0) this.dispatchFrames()
   }
@@ -355,6 +366,7 @@ class ClientConnection {
   /** Queues and dispatches the frames of one socket read. `chunkBytes` is the size of that read. */
   private readFrames(frames: readonly Uint8Array[], chunkBytes: number): void {
     const { limits, turn } = this.options
+    this.shared.active.add(this.connection)
     // Without throttling, clients that send megabytes would delay small requests.
     if (!turn.countInput(chunkBytes) && chunkBytes > limits.smallBytes && !this.isThrottled) {
       this.isThrottled = true

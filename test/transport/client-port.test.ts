@@ -356,6 +356,16 @@ it('dispatches the large requests of one client after another, but not without l
   }
 })
 
+it('reports only the connections with recent traffic as active', async () => {
+  const setup = await start()
+  const [, busy] = [await openSession(setup), await openSession(setup)]
+  await new Promise(setImmediate)
+  expect([setup.port.takeActive().length, setup.port.takeActive().length]).toEqual([2, 0])
+  busy.write(PING)
+  await setup.events.next()
+  expect(setup.port.takeActive()).toEqual([setup.port.connections.get(2)?.connection])
+})
+
 it('dispatches only pings in a long turn, and leaves other requests to a slice', async () => {
   const slices = new Mailbox<() => void>()
   const turn = { ...makeLoopTurn(hostLimits), isLong: () => true, later: (slice: () => void) => slices.put(slice) }
