@@ -51,6 +51,7 @@ class Scheduler implements LoopTurn {
   private slices: (() => void)[] = []
   /** Invariant: `slices` contains `runAdmissions` once if this queue is not empty. */
   private readonly admissions: (() => void)[] = []
+  private admittedAtMs = -Infinity
   /** The time at which the running slices have spent their budget. */
   private slicesEndMs = 0
   private timeOfTurn: Now | undefined
@@ -79,15 +80,21 @@ class Scheduler implements LoopTurn {
     if (this.admissions.push(slice) === 1) this.later(this.runAdmissions)
   }
 
-  /** Runs at least one admission. Each stays in the queue while it runs, because it may add another. */
+  /** Each admission stays in the queue while it runs, because it may add another. */
   private readonly runAdmissions = (): void => {
     const { admissions } = this
-    let left = admissions.length
-    do {
+    for (let left = admissions.length; left > 0 && this.canAdmit(); left -= 1) {
+      this.admittedAtMs = this.clocks().monotonicMs
       admissions[0]?.()
       admissions.shift()
-    } while (--left > 0 && this.hasSliceTime())
+      if (!this.hasSliceTime()) break
+    }
     if (admissions.length > 0) this.later(this.runAdmissions)
+  }
+
+  /** While clients connect, few large tasks start. The sessions of the clients that wait to be accepted could expire. */
+  private canAdmit(): boolean {
+    return this.shortTurns === 0 || this.clocks().monotonicMs >= this.admittedAtMs + this.limits.longTurnMs
   }
 
   private hasSliceTime(): boolean {

@@ -116,3 +116,16 @@ it('lets an admitted task admit another, behind those that wait', () => {
   for (const run of scheduled) run()
   expect(done).toEqual([1, 2])
 })
+
+it('admits few tasks while clients connect, but does not starve them', () => {
+  const { scheduled, turn } = setup()
+  const turns = 4 * limits.longTurnMs
+  let admitted = 0
+  for (let task = 0; task < turns; task += 1) turn.admit(() => (admitted += 1))
+  for (let index = 0; index < turns; index += 1) {
+    turn.noteAccept()
+    scheduled[index]?.()
+  }
+  expect(admitted).toBeGreaterThan(1)
+  expect(admitted).toBeLessThan(turns / 10)
+})
