@@ -89,10 +89,10 @@ const PLANS: Readonly<Record<Outcome, (facts: Facts) => Plan>> = {
     // Only an epoch file may hold the higher promise, and further damage could lower it again.
     const { content, state } = facts.superblock
     const hasHigherPromise = state === 'valid' && superblock.acceptedEpoch > content.acceptedEpoch
-    // Without a record, the operator can still remove the id, and import the files.
-    const canImport = isFromZooKeeper(facts) && content.identity.ensemble === undefined
+    // Apache ZooKeeper's files are not damaged. Without a record, it can continue them, and a later start may import them.
+    const hasZooKeeperRun = isFromZooKeeper(facts) || mayHaveBeenIdle(facts)
     // Storage writes `superblock` before it changes any epoch or history, so the evidence lasts until the record exists.
-    const canDefer = canImport || mayHaveBeenIdle(facts) || (mayHaveHiddenFiles(facts) && !hasHigherPromise)
+    const canDefer = hasZooKeeperRun || (mayHaveHiddenFiles(facts) && !hasHigherPromise)
     const writes = canDefer ? [] : record(facts, superblock)
     return { history: historyAt(NO_SNAPSHOT), loss: { kind: 'Unknown' }, superblock, writes }
   },

@@ -416,6 +416,15 @@ describe('an epoch of Apache ZooKeeper that no log shows', () => {
     expect(files()).toEqual(before)
   })
 
+  test('changes no file on its former leader either, which has written a snapshot', async () => {
+    const identity = { ensemble: 'ours', server: 1 }
+    const disk = await damagedBy(...idleApache, storedSnapshot(Zxids.zxid(2, 2)), record({ identity }))
+    const files = () => disk.paths().map((path) => [path, disk.read(path).join()])
+    const before = files()
+    expect(await start(disk, { listed: listing(undefined, { ensembleId: 'ours' }) })).toEqual(['not-imported', '2:3'])
+    expect(files()).toEqual(before)
+  })
+
   test('is imported once its log appears', async () => {
     const other = await makeDiskWithLogs()
     const opened = await open(other)
