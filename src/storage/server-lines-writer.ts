@@ -7,6 +7,7 @@ import { isLeft } from 'fp-ts/lib/Either.js'
 import { dynamicFileIn } from '../configuration/dynamic-file.js'
 import { showConfiguration } from '../configuration/membership.js'
 import { describeDifference, rewriteOf } from '../configuration/rewrite.js'
+import { memberOf } from '../configuration/server-lines.js'
 import type { StartConfiguration } from '../configuration/start-configuration.js'
 import type { Configuration } from '../core/configuration.js'
 import type { Files } from '../host/host.js'
@@ -40,7 +41,8 @@ export class ServerLinesWriter {
       settings: { zooCfgToRewrite: zooCfg },
     } = this
     if (zooCfg === undefined) return this.idle
-    this.previous = committed
+    // A joiner changes no file, so it must remember the servers that leave before it becomes a member.
+    if (previous === undefined || memberOf(committed, this.settings.self) !== undefined) this.previous = committed
     const report = (error: unknown): void =>
       log.warn(
         `cannot update ${zooCfg} to configuration ${showConfiguration(committed)}: ${problemOf(error)}. After a disk ` +

@@ -7,6 +7,7 @@ import { describe, expect, it } from 'vitest'
 import { convertToApache } from '../../../simulation/host/directories.js'
 import { ADMIN, PORTS, serverLinesOf, ZOO_CFG } from '../../../simulation/host/installation.js'
 import { dynamicFileIn } from '../../../src/configuration/dynamic-file.js'
+import { removedMembersIn } from '../../../src/configuration/server-lines.js'
 import { UNTRUSTED } from '../../../src/core/zxid.js'
 import { errorCode } from '../../../src/service/error.js'
 import { CONFIGURATION_PATH } from '../../../src/service/path.js'
@@ -397,6 +398,8 @@ describe('with reconfiguration, a dead voter', () => {
       zab.kill(3)
       await zab.loop.sleep(2000)
       expect(await zab.read(1, 4)).toEqual(KEPT)
+      // The new server was still joining during the removal.
+      expect(removedMembersIn(textOf(zab, 4, ZOO_CFG)).map(({ id }) => id)).toEqual([2])
     }))
 
   it.each([1, 3])('that has still missed an addition waits until server %i confirms it (RECFG-7)', (voucher) =>
