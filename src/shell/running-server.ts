@@ -19,6 +19,7 @@ import { backlogBytesOf } from '../server/replica.js'
 import { type Server, type ServerConfig, step } from '../server/server.js'
 import { showStorageError } from '../storage/error.js'
 import { ServerLinesWriter } from '../storage/server-lines-writer.js'
+import type { Storage } from '../storage/storage.js'
 import { Engine, type Outputs, perform } from './engine.js'
 import { engineConfigOf } from './engine-config.js'
 import { bindPorts, closePorts, type Listeners, type PortName, startAccepting, stopAccepting } from './listeners.js'
@@ -64,9 +65,10 @@ export const startServer = async (
       closePorts(listeners.right)
       return data
     }
-    lines ??= new ServerLinesWriter(configuration, data.right.disk.recovered.superblock.configuration, host.files, log)
-    const shell = new Shell(host, configuration, log, listeners.right, data.right, lines, showStatus, startedAtMs)
-    const started = await shell.start(stopping)
+    const { disk, superblock } = data.right
+    lines ??= new ServerLinesWriter(configuration, superblock.configuration, host.files, log)
+    const shell = new Shell(host, configuration, log, listeners.right, disk, lines, showStatus, startedAtMs)
+    const started = await shell.start(data.right, stopping)
     return isLeft(started) && started.left === RESTART ? start() : started
   }
   const first = await start()
@@ -124,13 +126,12 @@ class Shell {
     private readonly configuration: StartConfiguration,
     plainLog: Log,
     private readonly listeners: Listeners,
-    private readonly data: ServerData,
+    private readonly disk: Storage,
     private readonly lines: ServerLinesWriter,
     showStatus: (text: string) => void,
     startedAtMs: number,
   ) {
     const { auditFile } = configuration
-    const { disk } = data
     const config = (this.config = engineConfigOf(host, configuration, Date.now()))
     const turn = (this.turn = makeLoopTurn(host.limits))
     const driver: Driver = { step, perform: (effect) => perform(outputs, effect) }
@@ -150,8 +151,8 @@ class Shell {
   }
 
   /** Runs the first step, and then accepts connections. */
-  async start(stopping: AbortSignal): Promise<Either<number, RunningServer>> {
-    const { config, configuration, data, engine, host, listeners, monitor, turn } = this
+  async start(data: ServerData, stopping: AbortSignal): Promise<Either<number, RunningServer>> {
+    const { config, configuration, engine, host, listeners, monitor, turn } = this
     const { count, log, statistics, view } = monitor
     const ended = new Promise<number>((resolve) => (this.onEnd = resolve))
     data.listen({
@@ -164,7 +165,7 @@ class Shell {
     const mustStop = (): boolean => stopping.aborted || this.ending !== undefined
     if (mustStop()) return left(await this.shutDown(exitCode.stopped))
     const { durable, database, applied, appliedBytes } = data
-    const { differsAt, isIdRequired = false } = data.disk.recovered.superblock
+    const { differsAt, isIdRequired = false } = data.superblock
     const recorded = { hasToleratedMismatch: differsAt !== undefined, isIdRequired }
     const started = { kind: 'Started', durable, database, applied, appliedBytes, ...recorded } as const
     // A standalone server serves after two writes. Until then, it would refuse the clients that have waited for it.
@@ -184,8 +185,7 @@ class Shell {
   }
 
   private makeOutputs(): Outputs {
-    const { audit, engine, host, lines, monitor, ports, timers, turn } = this
-    const { disk } = this.data
+    const { audit, disk, engine, host, lines, monitor, ports, timers, turn } = this
     return {
       ...ports,
       audit,
@@ -223,7 +223,7 @@ class Shell {
   private onPersisted(token: Token): void {
     const { peer } = this.engine.server()
     const isLast = token === peer.nextToken - 1
-    assert(!isLast || this.data.disk.matches(peer), 'after its last write, the disk has the state of the core')
+    assert(!isLast || this.disk.matches(peer), 'after its last write, the disk has the state of the core')
     this.engine.dispatch({ kind: 'Persisted', token })
   }
 
@@ -233,7 +233,7 @@ class Shell {
     certificates.poll()
     const transferredBytes = quorum.transferredBytes()
     // Disks are often slow together, so a silent peer may be waiting for the same write as this server.
-    const isDiskSlow = this.data.disk.watch.ageMs >= this.host.limits.slowMs
+    const isDiskSlow = this.disk.watch.ageMs >= this.host.limits.slowMs
     const hasProgressed = transferredBytes !== this.transferredBytes || quorum.isInputPaused() || isDiskSlow
     this.transferredBytes = transferredBytes
     this.engine.dispatch({ kind: 'Polled', hasProgressed })
@@ -249,7 +249,7 @@ class Shell {
   private readonly observe = (event: ServerEvent, server: Server): void => {
     // A smaller backlog resumes input, which must not happen during a step. `continue` therefore lowers it.
     if (backlogBytesOf(server) > this.deferredBytes) this.chargeDeferred(server)
-    const { backlog, isIdle } = this.data.disk
+    const { backlog, isIdle } = this.disk
     assert(!isIdle || backlog.bytes === this.deferredBytes, 'only deferred transactions remain in an idle backlog')
     this.monitor.protocol.stepped(event, server)
     if (this.awaited?.isReached(server) === true) this.awaited.done()
@@ -261,8 +261,8 @@ class Shell {
     assert(server.deferred.length > 0 || server.deferredBytes === 0, 'applied transactions do not count as deferred')
     const growth = backlogBytesOf(server) - this.deferredBytes
     this.deferredBytes += growth
-    if (growth > 0) this.data.disk.backlog.add(growth)
-    else if (growth < 0) this.data.disk.backlog.remove(-growth)
+    if (growth > 0) this.disk.backlog.add(growth)
+    else if (growth < 0) this.disk.backlog.remove(-growth)
   }
 
   // --- Stopping
@@ -270,7 +270,7 @@ class Shell {
   private restartAsSuspect(divergedAt: Zxid): void {
     this.monitor.log.warn(showDivergence(divergedAt), 'data.differs')
     this.monitor.log.error('restarting without the suspect history. Its files are kept', 'data.suspect')
-    this.data.disk.markSuspect()
+    this.disk.markSuspect()
     void this.shutDown(RESTART)
   }
 
@@ -305,18 +305,18 @@ class Shell {
     // The election port stays open for the final vote.
     stopAccepting(this.listeners, ['quorum', 'client', 'secureClient'])
     for (const each of [this.monitor, this.http, this.ports.clients, this.ports.quorum, this.ports.paths]) each?.stop()
-    const closed = this.data.disk.close()
+    const closed = this.disk.close()
     if (hasLed) await voted
     this.engine.stop()
     stopAccepting(this.listeners, ['election'])
     for (const each of [this.ports.election, this.ports.names, this.ports.transports]) each.stop()
     const { limits } = this.host
-    const waitMs = this.data.disk.watch.isStalled ? limits.intervalMs : limits.stopTimeoutMs
+    const waitMs = this.disk.watch.isStalled ? limits.intervalMs : limits.stopTimeoutMs
     // If the disk hangs, the last port stays bound until the process ends.
     const saved = closed.then(() => closePorts(this.listeners)).then(() => this.lines.idle)
     await Promise.race([saved, new Promise((resolve) => setTimeout(resolve, waitMs).unref())])
     this.audit?.close()
-    const result = code === RESTART && !this.data.disk.canReopen ? this.refuseRestart() : code
+    const result = code === RESTART && !this.disk.canReopen ? this.refuseRestart() : code
     this.onEnd(result)
     return result
   }

@@ -10,10 +10,15 @@ import { showStorageError, type StorageError, toStorageError } from '../storage/
 import { deliverCommitted, type StartState } from '../storage/recovery.js'
 import { refusesMembers } from '../storage/recovery-cases.js'
 import { openStorage, type Storage, type StorageEvents, type StorageOptions } from '../storage/storage.js'
+import type { Superblock } from '../storage/superblock.js'
 
-/** The storage of a server, and the state that the server starts with. */
+/**
+ * The storage of a server, and the state that the server starts with. No object may keep this value after the start,
+ * because the memory limits leave no room for the old tree.
+ */
 export interface ServerData extends StartState {
   readonly disk: Storage
+  readonly superblock: Superblock
   /**
    * Registers the storage listener. If storage has already failed, the listener is notified. Call this once, before the
    * first write.
@@ -28,21 +33,21 @@ export const openServerData = async (
   log: Log,
 ): Promise<Either<number, ServerData>> => {
   const { events, listen } = makeLateListener()
-  const storage = await openStorage(host, storageOptionsOf(configuration, log), events)
-  if (isLeft(storage)) {
-    const error = storage.left
+  const opened = await openStorage(host, storageOptionsOf(configuration, log), events)
+  if (isLeft(opened)) {
+    const error = opened.left
     const isMembership = error.kind === 'Refused' && refusesMembers(error.label)
     log.error(showStorageError(error), isMembership ? 'membership.refused' : 'storage.refused')
     return left(isMembership ? exitCode.fatal : exitCode.storage)
   }
-  const disk = storage.right
+  const { storage: disk, recovered } = opened.right
   const failure = await writeMissingMyId(host.files, configuration).catch(toStorageError)
   if (failure !== undefined) {
     log.error(`storage failed: ${showStorageError(failure)}`, 'storage.failed')
     await disk.close()
     return left(exitCode.storage)
   }
-  return right({ disk, ...(await deliverCommitted(disk.recovered, host.limits)), listen })
+  return right({ disk, superblock: recovered.superblock, ...(await deliverCommitted(recovered, host.limits)), listen })
 }
 
 /** Buffers a storage failure or lock loss that occurs before the server registers its listener. */

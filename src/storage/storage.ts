@@ -52,7 +52,7 @@ import { ACCEPTED_EPOCH, CURRENT_EPOCH, VERSION_DIRECTORY } from './names.js'
 import { purgeWithoutRecovery, recover, removeDeclaration } from './recovery.js'
 import type { RecoveryOptions } from './recovery-facts.js'
 import type { Recovered } from './recovery-plan.js'
-import { damageOf } from './verified-history.js'
+import { damageOf, NO_SNAPSHOT } from './verified-history.js'
 import { Snapshotter } from './snapshotter.js'
 import { StorageStatistics } from './statistics.js'
 import { isDamaged, type Superblock, SuperblockWriter } from './superblock.js'
@@ -96,6 +96,8 @@ export class Storage {
   needsSnapshot: boolean
   /** True once `close` has completed every request, and has released the lock. */
   canReopen = false
+  /** What recovery found out about the files. It omits the tree and the entries, which would stay in memory for ever. */
+  private readonly recovered: Pick<Recovered, 'needsSnapshot' | 'snapshotZxid' | 'unusable'>
   private readonly directories: Directories
   private readonly lock: Lock
   private readonly writer: LogWriter
@@ -135,7 +137,7 @@ export class Storage {
   private lostCopy: string | undefined
 
   constructor(
-    readonly recovered: Recovered,
+    recovered: Recovered,
     readonly statistics: StorageStatistics,
     unwatched: Directories,
     options: StorageOptions,
@@ -155,11 +157,13 @@ export class Storage {
       release: () => watch.track('release the lock', directory, lock.release()),
     }
     const { forceSync = true, preAllocSizeKiB, purgeIntervalMs, snapRetainCount } = options
+    const { needsSnapshot, snapshotZxid, unusable } = recovered
+    this.recovered = { needsSnapshot, snapshotZxid, unusable }
     this.end = last(recovered.durable.entries)?.zxid ?? recovered.durable.base
     this.base = recovered.durable.base
     this.hasDamagedFiles = isDamaged(recovered.superblock)
     this.superblock = new SuperblockWriter(directories, recovered.superblock, !this.hasDamagedFiles)
-    this.needsSnapshot = recovered.needsSnapshot
+    this.needsSnapshot = needsSnapshot
     this.writer = makeLogWriter(fileSystem, { directory, preAllocBytes: preAllocSizeKiB * 1024, forceSync }, statistics)
     this.snapshotter = new Snapshotter(directories, statistics, this.superblock, (task) => this.enqueue(task))
     this.timers = [
@@ -639,7 +643,7 @@ export class Storage {
     if (!this.hasDamagedFiles || request === 'AcceptedEpoch') return
     this.hasDamagedFiles = false
     // A snapshot from the leader replaces the files by itself.
-    if (request !== 'Snapshot') this.enqueue(() => this.install(Zxids.ZERO, this.recovered.database, []))
+    if (request !== 'Snapshot') this.enqueue(() => this.install(Zxids.ZERO, NO_SNAPSHOT.database, []))
   }
 
   /** Closes everything that refers to the end of the history, before that end is discarded. */
@@ -697,12 +701,17 @@ export type StorageHost = Pick<Host, 'compressors' | 'extras' | 'hasExpensiveAss
   readonly files: FileSystem
 }
 
+export interface OpenedStorage {
+  readonly storage: Storage
+  readonly recovered: Recovered
+}
+
 /** Locks the directories and recovers their contents. On failure, releases the lock and returns the error as a Left. */
 export const openStorage = async (
   host: StorageHost,
   options: StorageOptions,
   on: StorageEvents,
-): Promise<Either<StorageError, Storage>> => {
+): Promise<Either<StorageError, OpenedStorage>> => {
   let lock: Lock | undefined
   try {
     const roots = [options.dataDir, options.dataLogDir]
@@ -726,7 +735,7 @@ export const openStorage = async (
     await statistics.measureDirectories(directories).catch(damageOf)
     const inventory = new Inventory(directories)
     await inventory.addRecovered(recovered.unusable)
-    return right(new Storage(recovered, statistics, directories, options, on, lock, inventory))
+    return right({ storage: new Storage(recovered, statistics, directories, options, on, lock, inventory), recovered })
   } catch (thrown) {
     await lock?.release()
     return left(toStorageError(thrown))

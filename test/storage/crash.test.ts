@@ -75,7 +75,7 @@ const between = (memory: Memory, step: Step): readonly Memory[] => {
  * Converts the recovered state to the model. `saved` maps each local snapshot's zxid to the history that it contains.
  */
 const memoryOf = (each: Opened, saved: ReadonlyMap<string, readonly string[]>): Memory => {
-  const { acceptedEpoch, currentEpoch, base, entries: recorded } = each.storage.recovered.durable
+  const { acceptedEpoch, currentEpoch, base, entries: recorded } = each.recovered.durable
   const past = Zxids.equals(base, Zxids.ZERO) ? [] : (saved.get(Zxids.show(base)) ?? [snapshotName(base)])
   return {
     acceptedEpoch,
@@ -181,7 +181,7 @@ const verdict = async (disk: SimulatedDisk, scenario: Scenario, { done, saved }:
   const error = await errorOf(open(disk, { dataLogDir: scenario.dataLogDir }).then((opened) => (each = opened)))
   if (error !== undefined || each === undefined)
     return `recovery failed: ${error === undefined ? '' : showStorageError(error)}`
-  const [damage] = each.storage.recovered.damage
+  const [damage] = each.recovered.damage
   if (damage !== undefined) return `step ${done}: a crash counts as damage: ${damage}`
   const found = JSON.stringify(memoryOf(each, saved))
   return allowed.some((memory) => JSON.stringify(memory) === found)

@@ -37,7 +37,7 @@ const withLog = (disk: SimulatedDisk, content: Uint8Array): SimulatedDisk => {
 /** Returns the recovered record names, or the damage that recovery has found. */
 const outcome = async (disk: SimulatedDisk): Promise<{ names?: readonly string[]; error?: string }> => {
   const opened = await open(disk)
-  const [error] = opened.storage.recovered.damage
+  const [error] = opened.recovered.damage
   return error === undefined ? { names: opened.names() } : { error }
 }
 
@@ -102,7 +102,7 @@ describe('RECV-11: a torn last record', () => {
       // Install a snapshot, so that the log can start at an arbitrary zxid.
       await each.persist(
         { kind: 'Snapshot', zxid: Zxids.zxid(epoch, counter - 1), entries: [] },
-        each.storage.recovered.database,
+        each.recovered.database,
       )
       await each.append(entries(epoch, counter, counter))
       const result = withLog(disk, content)

@@ -49,7 +49,7 @@ test.each([
   const after = disk.restart(keepAll)
   expect(epochsIn(after)).toEqual([1, 1])
   for (const name of lost) await after.remove(at(name))
-  expect([(await open(after)).storage.recovered.label, epochsIn(after)]).toEqual([label, [2, 2]])
+  expect([(await open(after)).recovered.label, epochsIn(after)]).toEqual([label, [2, 2]])
 })
 
 test('updates the files before a clean stop, and leaves no draft', async () => {
@@ -92,10 +92,7 @@ test.each<[string, (disk: SimulatedDisk) => unknown, string]>([
   await storage.inOrder(nextTurn)
   await change(disk)
   await persist({ kind: 'AcceptedEpoch', epoch: 2 })
-  expect([renamed[0], (await open(disk.restart(keepAll))).storage.recovered.durable.acceptedEpoch]).toEqual([
-    at(source),
-    2,
-  ])
+  expect([renamed[0], (await open(disk.restart(keepAll))).recovered.durable.acceptedEpoch]).toEqual([at(source), 2])
 })
 
 test.each([2, 3])('keeps what it has reported of epoch %i, wherever it crashes', { tags: 'gate' }, async (epoch) => {
@@ -113,7 +110,7 @@ test.each([2, 3])('keeps what it has reported of epoch %i, wherever it crashes',
     await opened.storage.close()
     isDone = opened.failure() === undefined
     const after = disk.restart(keepSome(operations))
-    const { durable, label } = (await open(after)).storage.recovered
+    const { durable, label } = (await open(after)).recovered
     expect(states.slice(opened.persisted.length).slice(0, 2)).toContainEqual(epochsIn(after))
     expect([label, durable.acceptedEpoch, durable.currentEpoch]).toEqual(['intact', ...epochsIn(after)])
     expect(after.paths()).not.toContain(at(DRAFT))

@@ -55,7 +55,7 @@ describe('RECV-14: storage after an I/O error', () => {
     const zxid = Zxids.zxid(1, 2)
     const installed = each.persist({ kind: 'Snapshot', zxid, entries: entries(1, 3, 4) }, databaseAt(zxid))
     expect(await errorOf(installed)).toMatchObject({ kind: 'Io', code: 'ENOENT' })
-    expect((await open(disk.restart(loseUnsynced))).storage.recovered.durable.loss?.kind).toBe(loss)
+    expect((await open(disk.restart(loseUnsynced))).recovered.durable.loss?.kind).toBe(loss)
   })
 
   test('keeps exactly the records that were reported as durable', async () => {
@@ -98,7 +98,7 @@ describe('RECV-14: storage after an I/O error', () => {
     const each = await open(disk)
     disk.refuse(operation, part, 'EIO')
     expect(await errorOf(each.persist({ kind: 'AcceptedEpoch', epoch: 3 }))).toMatchObject({ kind: 'Io' })
-    expect((await open(disk.restart(loseUnsynced))).storage.recovered.durable.acceptedEpoch).toBe(0)
+    expect((await open(disk.restart(loseUnsynced))).recovered.durable.acceptedEpoch).toBe(0)
   })
 
   test('logs a failed background snapshot and continues', async () => {

@@ -49,7 +49,7 @@ describe('a snapshot from the leader', () => {
     const installed = each.persist(INSTALL, DATABASE)
     each.storage.discardIncoming()
     await installed
-    expect((await open(disk)).storage.recovered).toMatchObject({ damage: [], durable: { base: AT } })
+    expect((await open(disk)).recovered).toMatchObject({ damage: [], durable: { base: AT } })
   })
 
   it('pauses the socket while the disk is behind', async () => {

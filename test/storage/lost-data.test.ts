@@ -33,10 +33,10 @@ const run = async <A>(options: Partial<StorageOptions>, use: (opened: Opened) =>
 }
 
 const stateOf = (options: Partial<StorageOptions> = {}): Promise<readonly [string, string | undefined]> =>
-  run(options, ({ storage }) => [storage.recovered.label, storage.recovered.durable.loss?.kind] as const)
+  run(options, ({ recovered }) => [recovered.label, recovered.durable.loss?.kind] as const)
 
 describe('an empty directory', () => {
-  const lossOf = (autocreate: boolean) => run({ autocreate }, ({ storage }) => storage.recovered.durable.loss)
+  const lossOf = (autocreate: boolean) => run({ autocreate }, ({ recovered }) => recovered.durable.loss)
 
   test('takes part in a first start, except with db.autocreate=false', async () => {
     expect(await lossOf(true)).toEqual({ kind: 'Empty' })

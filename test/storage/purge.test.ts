@@ -77,7 +77,7 @@ describe('RECV-8: purge', () => {
     ] as const) {
       for (const hex of damaged) disk.put(`/data/version-2/snapshot.1000000${hex}`, new Uint8Array(3))
       const each = await open(disk)
-      expect(each.storage.recovered.durable.base).toEqual(Zxids.zxid(1, base))
+      expect(each.recovered.durable.base).toEqual(Zxids.zxid(1, base))
       expect(each.names()).toHaveLength(60 - base)
     }
   })

@@ -94,9 +94,9 @@ const start = async (disk: SimulatedDisk, options: Partial<StorageOptions> = {})
   const log: StorageOptions['log'] = (_, text, event) => {
     if (event === 'storage.recovered') readable = /\d+:\d+$/.exec(text)?.[0]
   }
-  const { names, storage } = await open(disk, { listed: listing(), log, ...options })
+  const { names, recovered, storage } = await open(disk, { listed: listing(), log, ...options })
   await storage.close()
-  return [storage.recovered.label, names().at(-1) ?? readable]
+  return [recovered.label, names().at(-1) ?? readable]
 }
 
 describe('the table of cases', () => {
@@ -379,7 +379,7 @@ describe('the epochs', () => {
   ])('are recovered after %s', async (_, damages, acceptedEpoch, currentEpoch, isIncomplete) => {
     const disk = await damagedBy(...damages)
     for (let count = 0; count < 2; count += 1) {
-      const { durable } = (await open(disk)).storage.recovered
+      const { durable } = (await open(disk)).recovered
       expect(durable).toMatchObject({ acceptedEpoch, currentEpoch })
       expect(durable.loss !== undefined).toBe(isIncomplete)
     }
@@ -392,14 +392,14 @@ describe('the epochs', () => {
     await adopt(opened, 3)
     await opened.append(entries(3, 1, 1))
     disk.put(at('superblock'), copy)
-    expect((await open(disk)).storage.recovered.durable).toMatchObject({ acceptedEpoch: 3, currentEpoch: 3 })
+    expect((await open(disk)).recovered.durable).toMatchObject({ acceptedEpoch: 3, currentEpoch: 3 })
   })
 
   test('keep a higher promise although all logs are missing', async () => {
     const disk = await damagedBy(remove(OLDER, NEWER), put('acceptedEpoch', '3'))
     await open(disk)
     disk.put(at('acceptedEpoch'), new TextEncoder().encode('2'))
-    expect((await open(disk)).storage.recovered.durable.acceptedEpoch).toBe(3)
+    expect((await open(disk)).recovered.durable.acceptedEpoch).toBe(3)
   })
 })
 
@@ -452,8 +452,8 @@ describe('an epoch of Apache ZooKeeper that no log shows', () => {
       const disk = waiting.restart(keepAll)
       disk.crashAfter(operations)
       isDone = (await errorOf(repair(disk))) === undefined
-      const { names, storage } = await open(disk.restart(keepSome(operations)))
-      const { durable, label } = storage.recovered
+      const { names, recovered } = await open(disk.restart(keepSome(operations)))
+      const { durable, label } = recovered
       labels.add(label)
       expect(durable.acceptedEpoch).toBeGreaterThanOrEqual(3)
       if (durable.loss === undefined) expect([durable.currentEpoch, names().at(-1)]).toEqual([epoch, '3:3'])

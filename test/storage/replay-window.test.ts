@@ -87,7 +87,7 @@ describe('the replay window', () => {
     await each.storage.close()
     const again = await open(disk.nextProcess(), {}, { replayRecords: 5 })
     expect(again.names()).toEqual(['1:29', '1:30', '2:1', '2:2', '2:3'])
-    expect(again.storage.recovered).toMatchObject({ applied: 28, durable: { base: Zxids.zxid(1, 28) } })
+    expect(again.recovered).toMatchObject({ applied: 28, durable: { base: Zxids.zxid(1, 28) } })
     await again.append([entry(2, 4)])
   })
 
@@ -101,11 +101,11 @@ describe('the replay window', () => {
     await each.append([entry(1, 41)])
     await each.storage.close()
     const again = await open(disk.nextProcess(), {}, few)
-    expect(again.storage.recovered).toMatchObject({ applied: 30, durable: { base: Zxids.zxid(1, 30) } })
+    expect(again.recovered).toMatchObject({ applied: 30, durable: { base: Zxids.zxid(1, 30) } })
     await again.persist({ kind: 'Truncate', zxid: Zxids.zxid(1, 35) })
     await again.storage.close()
     const third = await open(disk.nextProcess(), {}, few)
-    expect(third.storage.recovered).toMatchObject({ applied: 30, durable: { base: Zxids.zxid(1, 30) } })
+    expect(third.recovered).toMatchObject({ applied: 30, durable: { base: Zxids.zxid(1, 30) } })
     expect(third.names()).toHaveLength(5)
   })
 
@@ -116,12 +116,12 @@ describe('the replay window', () => {
     await each.storage.close()
     const options = { decidesAlone: true }
     const own = await open(disk.nextProcess(), options, few)
-    expect(own.storage.recovered.applied).toBe(0)
+    expect(own.recovered.applied).toBe(0)
     await own.storage.close()
     const unmarked = Array.from(snapshotChunks(Zxids.ZERO, Databases.empty, false), (chunk) => chunk.slice())
     disk.put('/data/version-2/snapshot.0', Buffer.concat(unmarked))
     const again = await open(disk.nextProcess(), options, few)
-    expect(again.storage.recovered).toMatchObject({ applied: 35, durable: { base: Zxids.zxid(1, 35) } })
+    expect(again.recovered).toMatchObject({ applied: 35, durable: { base: Zxids.zxid(1, 35) } })
   })
 
   test('handles millions of records without a stack overflow', { tags: 'gate' }, () => {

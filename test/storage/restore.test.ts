@@ -58,9 +58,9 @@ it.each([
   const directory = { host: nodeHost, fileSystem: nodeHost.files, dataDirectory: join(dataDir, 'version-2') }
   mkdirSync(directory.dataDirectory)
   await restoreDirectory(directory, backup, RESTORED, { server: 1 }, listed)
-  const { storage } = await open(nodeHost.files, { dataDir, dataLogDir: dataDir, listed })
+  const { recovered, storage } = await open(nodeHost.files, { dataDir, dataLogDir: dataDir, listed })
   await storage.close()
-  const { database, label, superblock } = storage.recovered
+  const { database, label, superblock } = recovered
   expect([label, configurationIn(database)]).toEqual(['intact', expected])
   expect(superblock.configuration).toEqual(expected ?? listed.ensemble)
 })

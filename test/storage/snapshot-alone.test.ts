@@ -24,8 +24,8 @@ const restored = async (zxid: Zxid): Promise<SimulatedDisk> => {
   return disk
 }
 
-const epochsOf = ({ storage }: Opened): readonly number[] => {
-  const { acceptedEpoch, currentEpoch } = storage.recovered.durable
+const epochsOf = ({ recovered }: Opened): readonly number[] => {
+  const { acceptedEpoch, currentEpoch } = recovered.durable
   return [acceptedEpoch, currentEpoch]
 }
 
@@ -36,7 +36,7 @@ describe('recovery from a snapshot without a log', () => {
       const disk = await restored(zxid)
       const first = await open(disk)
       expect(epochsOf(first)).toEqual([zxid.epoch, zxid.epoch])
-      expect(first.storage.recovered.durable).toMatchObject({ base: zxid, loss: undefined })
+      expect(first.recovered.durable).toMatchObject({ base: zxid, loss: undefined })
       expect(first.names()).toEqual([])
       await first.storage.close()
       // The epochs survive a restart.

@@ -46,7 +46,7 @@ const refusal = (options: Partial<StorageOptions> = {}) => errorOf(open(options)
 const damageFound = async (options: Partial<StorageOptions> = {}): Promise<readonly string[]> => {
   const each = await open(options)
   await close(each)
-  return each.storage.recovered.damage
+  return each.recovered.damage
 }
 
 const close = async (each: Opened): Promise<void> => {
@@ -57,7 +57,7 @@ const close = async (each: Opened): Promise<void> => {
 describe('a fresh directory', () => {
   test('gets the same initial snapshot and epoch files as in ZooKeeper', async () => {
     const first = await open()
-    expect(first.storage.recovered.durable).toMatchObject({
+    expect(first.recovered.durable).toMatchObject({
       acceptedEpoch: 0,
       currentEpoch: 0,
       base: Zxids.ZERO,
@@ -83,7 +83,7 @@ describe('the transaction log', () => {
     await close(first)
     const second = await open()
     expect(second.names()).toEqual(['1:1', '1:2', '1:3', '1:4', '1:5'])
-    expect(toArray(second.storage.recovered.durable.entries)).toEqual(entries(1, 1, 5))
+    expect(toArray(second.recovered.durable.entries)).toEqual(entries(1, 1, 5))
     await second.append(entries(2, 1, 1))
     await close(second)
     const third = await open()
@@ -104,7 +104,7 @@ describe('the transaction log', () => {
       )
     write(1, 2, 3, 2, 3, 4, 2, 3, 4, 5)
     const second = await open()
-    expect(toArray(second.storage.recovered.durable.entries)).toEqual(entries(1, 1, 5))
+    expect(toArray(second.recovered.durable.entries)).toEqual(entries(1, 1, 5))
     await close(second)
     // A gap after duplicate records is still an error.
     write(1, 2, 3, 2, 5)
@@ -119,7 +119,7 @@ describe('the transaction log', () => {
     const snapshot = encodeSnapshotFile(itemsOf(Databases.empty), { zxid: Zxids.zxid(1, 4), digest: 7n }, undefined)
     fs.writeFileSync(path.join(version2(), 'snapshot.100000002'), Buffer.concat([...snapshot]))
     removeEpochs()
-    const { entries: found } = (await open()).storage.recovered.durable
+    const { entries: found } = (await open()).recovered.durable
     expect(toArray(found).map(({ zxid, transaction }) => [zxid.counter, transaction.digest])).toEqual([
       [3, undefined],
       [4, digest],
@@ -169,7 +169,7 @@ describe('the transaction log', () => {
     ])
     expect(each.persisted).toEqual([1, 2, 3, 5])
     await close(each)
-    expect((await open()).storage.recovered.durable).toMatchObject({ acceptedEpoch: 2, currentEpoch: 2 })
+    expect((await open()).recovered.durable).toMatchObject({ acceptedEpoch: 2, currentEpoch: 2 })
   })
 
   test('preallocates the open file and trims it on close', async () => {
@@ -220,7 +220,7 @@ describe('truncation', () => {
     expect(listing()).not.toContain('snapshot.100000004')
     await close(second)
     const third = await open()
-    expect(third.storage.recovered.durable.base).toEqual(Zxids.ZERO)
+    expect(third.recovered.durable.base).toEqual(Zxids.ZERO)
     expect(third.names()).toEqual(['1:1', '1:2'])
   })
 
@@ -278,8 +278,8 @@ describe('snapshots', () => {
     expect(listing().filter((name) => /^(log|snapshot)/.test(name))).toEqual(['log.300000008', 'snapshot.300000007'])
     await close(first)
     const second = await open()
-    expect(second.storage.recovered.durable.base).toEqual(Zxids.zxid(3, 7))
-    expect(second.storage.recovered.database.lastProcessed).toEqual(Zxids.zxid(3, 7))
+    expect(second.recovered.durable.base).toEqual(Zxids.zxid(3, 7))
+    expect(second.recovered.database.lastProcessed).toEqual(Zxids.zxid(3, 7))
     expect(second.names()).toEqual(['3:8', '3:9'])
   })
 
@@ -298,7 +298,7 @@ describe('snapshots', () => {
     )
     await close(each)
     const again = await open()
-    expect(again.storage.recovered.durable.base).toEqual(Zxids.zxid(1, 4))
+    expect(again.recovered.durable.base).toEqual(Zxids.zxid(1, 4))
     expect(again.names()).toEqual(['1:5'])
   })
 
@@ -313,7 +313,7 @@ describe('snapshots', () => {
     for (const damaged of [bytes.subarray(0, bytes.length - 1), flipped(bytes, 8 * 60)]) {
       fs.writeFileSync(file, damaged)
       const second = await open()
-      expect(second.storage.recovered.durable.base).toEqual(Zxids.ZERO)
+      expect(second.recovered.durable.base).toEqual(Zxids.ZERO)
       expect(second.names()).toEqual(['1:1', '1:2', '1:3', '1:4'])
       expect(lines).toContainEqual(['warn', messageWith(file), 'snapshot.unusable'])
       await close(second)
@@ -333,7 +333,7 @@ describe('snapshots', () => {
     await close(first)
     const file = path.join(version2(), 'snapshot.300000007')
     fs.writeFileSync(file, flipped(fs.readFileSync(file), 8 * 60))
-    expect((await open()).storage.recovered.durable).toMatchObject({ base: Zxids.ZERO, loss: { kind: 'Unknown' } })
+    expect((await open()).recovered.durable).toMatchObject({ base: Zxids.ZERO, loss: { kind: 'Unknown' } })
   })
 })
 
@@ -347,7 +347,7 @@ describe('openStorage', () => {
     expect(await damageFound()).toContainEqual(messageWith('snapshot.trust.empty'))
     // snapshot.trust.empty accepts a complete log, but not a log whose first records are missing.
     const whole = await open({ trustsEmpty: true })
-    expect(whole.storage.recovered.durable.entries.length).toBe(2)
+    expect(whole.recovered.durable.entries.length).toBe(2)
     await close(whole)
     const snapshot = path.join(version2(), 'snapshot.0')
     expect(fs.existsSync(snapshot)).toBe(true)
@@ -380,7 +380,7 @@ describe('epoch recovery', () => {
     await first.append(entries(4, 1, 2))
     await close(first)
     for (const name of ['acceptedEpoch', 'currentEpoch']) fs.rmSync(path.join(version2(), name))
-    expect((await open()).storage.recovered.durable).toMatchObject({ acceptedEpoch: 4, currentEpoch: 4 })
+    expect((await open()).recovered.durable).toMatchObject({ acceptedEpoch: 4, currentEpoch: 4 })
   })
 
   test('keeps a currentEpoch that is behind the log after a crash (RECV-10)', async () => {
@@ -388,7 +388,7 @@ describe('epoch recovery', () => {
     await first.persist({ kind: 'AcceptedEpoch', epoch: 4 })
     await first.append(entries(4, 1, 2))
     await close(first)
-    expect((await open()).storage.recovered.durable).toMatchObject({ acceptedEpoch: 4, currentEpoch: 0 })
+    expect((await open()).recovered.durable).toMatchObject({ acceptedEpoch: 4, currentEpoch: 0 })
   })
 
   test('deletes temporary files left by a crash', async () => {
@@ -407,7 +407,7 @@ test('recovers the last recorded members, but does not pass them to the core', a
   first.storage.recordMembers(committed)
   await first.persist({ kind: 'AcceptedEpoch', epoch: 1 })
   await close(first)
-  const { durable, superblock } = (await open()).storage.recovered
+  const { durable, superblock } = (await open()).recovered
   expect([superblock.configuration, durable.configuration]).toEqual([committed, undefined])
 })
 
@@ -444,7 +444,7 @@ describe.each(['3.9.6', '3.8.0'])('directories written by Apache ZooKeeper %s', 
     take('standalone.')
     const newest = snapshots().at(-1)
     const each = await open()
-    const { durable, database } = each.storage.recovered
+    const { durable, database } = each.recovered
     expect(durable.base).toEqual(newest)
     expect(Databases.nodeCount(database)).toBeGreaterThan(4)
     expect(lines.map(([, , event]) => event)).toEqual(['storage.recovered'])
@@ -455,8 +455,8 @@ describe.each(['3.9.6', '3.8.0'])('directories written by Apache ZooKeeper %s', 
     const newest = snapshots().at(-1) ?? Zxids.ZERO
     for (const { name } of filesOf('snapshot', listing()).slice(1)) fs.rmSync(path.join(version2(), name))
     const each = await open()
-    expect(each.storage.recovered.durable.base).toEqual(Zxids.ZERO)
-    const zxids = toArray(each.storage.recovered.durable.entries).map((entry) => Zxids.show(entry.zxid))
+    expect(each.recovered.durable.base).toEqual(Zxids.ZERO)
+    const zxids = toArray(each.recovered.durable.entries).map((entry) => Zxids.show(entry.zxid))
     expect(zxids.slice(0, 3)).toEqual(['0:1', '0:2', '0:3'])
     expect(zxids).toContain(Zxids.show(newest))
   })
@@ -464,7 +464,7 @@ describe.each(['3.9.6', '3.8.0'])('directories written by Apache ZooKeeper %s', 
   test("recovers a follower's epochs and log", async () => {
     take('follower.')
     const each = await open()
-    const { durable } = each.storage.recovered
+    const { durable } = each.recovered
     expect(durable).toMatchObject({ acceptedEpoch: 1, currentEpoch: 1, base: Zxids.ZERO })
     expect(durable.entries.length).toBeGreaterThan(0)
     const next = Zxids.next(Zxids.zxid(1, durable.entries.length))

@@ -15,7 +15,7 @@ const configuration = configurationOf(z(1, 2), [1, 2, 3])
 const filesIn = async (disk: SimulatedDisk, pattern: RegExp): Promise<readonly string[]> =>
   (await disk.list(DIRECTORY)).filter((name) => pattern.test(name)).toSorted()
 
-const restart = async (disk: SimulatedDisk) => (await open(disk.restart(loseUnsynced))).storage.recovered
+const restart = async (disk: SimulatedDisk) => (await open(disk.restart(loseUnsynced))).recovered
 
 /** Logs 1:1 to 1:5, of which 1:3 is committed. */
 const openWithHistory = async (disk: SimulatedDisk): Promise<Opened> => {
@@ -42,9 +42,9 @@ test('a superblock is invalid after any truncation or flipped bit', () => {
 
 describe('the committed zxid', () => {
   test('is delivered after a restart, and cannot be truncated', async () => {
-    const { persist, storage } = await openWithHistory(makeDisk())
+    const { persist, recovered } = await openWithHistory(makeDisk())
     const start = { applied: 3, database: { lastProcessed: z(1, 3) }, durable: { delivered: 3 } }
-    expect(await deliverCommitted(storage.recovered, hostLimits)).toMatchObject(start)
+    expect(await deliverCommitted(recovered, hostLimits)).toMatchObject(start)
     expect(await errorOf(persist({ kind: 'Truncate', zxid: z(1, 2) }))).toMatchObject({ kind: 'CannotTruncate' })
   })
 
@@ -103,7 +103,7 @@ describe('a history that a snapshot replaces', () => {
       disk.crashAfter(operations)
       isDone = (await errorOf(open(disk).then((opened) => install(opened, z(1, 2))))) === undefined
       const after = disk.restart(keepSome(operations))
-      const { superblock } = (await open(after)).storage.recovered
+      const { superblock } = (await open(after)).recovered
       const isOld = (await filesIn(after, /^log/)).length > 0
       expect(await filesIn(after, /^(?:damaged-\d+\.)?log/)).toHaveLength(1)
       expect(superblock).toMatchObject(isOld ? { committed: z(1, 3) } : { standing: 'Damaged' })

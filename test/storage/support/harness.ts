@@ -18,7 +18,7 @@ import { StorageFailure, toStorageError } from '../../../src/storage/error.js'
 import type { FileSystem } from '../../../src/host/file-system.js'
 import type { SnapshotSource } from '../../../src/storage/incoming-snapshot.js'
 import type { Lock } from '../../../src/host/lock.js'
-import type { Storage, StorageHost, StorageOptions } from '../../../src/storage/storage.js'
+import type { OpenedStorage, StorageHost, StorageOptions } from '../../../src/storage/storage.js'
 import { openStorage } from '../../../src/storage/storage.js'
 import { BLANK, decodeSuperblock, encodeSuperblock, type Superblock } from '../../../src/storage/superblock.js'
 import type { SnapshotCopy } from '../../../src/wire/quorum.js'
@@ -96,8 +96,7 @@ export const defaultOptions: StorageOptions = {
 
 export type LoggedLine = Readonly<Parameters<StorageOptions['log']>>
 
-export interface Opened {
-  readonly storage: Storage
+export interface Opened extends OpenedStorage {
   /** The tokens reported as durable, in order. */
   readonly persisted: readonly number[]
   readonly failure: () => StorageError | undefined
@@ -109,7 +108,7 @@ export interface Opened {
 
 export const watch = (): {
   readonly on: { readonly persisted: (token: number) => void; readonly failed: (error: StorageError) => void }
-  readonly bind: (storage: Storage) => Opened
+  readonly bind: (opened: OpenedStorage) => Opened
 } => {
   const persisted: number[] = []
   const waiters: { readonly token: number; readonly resolve: () => void; readonly reject: (error: Error) => void }[] =
@@ -127,7 +126,7 @@ export const watch = (): {
         for (const waiter of waiters.splice(0)) waiter.reject(new StorageFailure(error))
       },
     },
-    bind: (storage) => {
+    bind: ({ storage, recovered }) => {
       const persist = (durable: Durable<Transaction>, snapshot?: Database): Promise<void> => {
         token += 1
         const mine = token
@@ -138,11 +137,12 @@ export const watch = (): {
       }
       return {
         storage,
+        recovered,
         persisted,
         failure: () => failure,
         persist,
         append: (list) => persist({ kind: 'Append', entries: list }),
-        names: () => toArray(storage.recovered.durable.entries).map(nameOf),
+        names: () => toArray(recovered.durable.entries).map(nameOf),
       }
     },
   }
