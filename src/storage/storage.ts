@@ -205,6 +205,7 @@ export class Storage {
   receiveSnapshot(zxid: Zxid, source: SnapshotSource): SnapshotCopy {
     this.discardIncoming()
     const incoming = (this.incoming = new IncomingSnapshot(this.directories, zxid, source))
+    this.enqueue(() => this.postponeSnapshot())
     // An earlier transfer may have had the same file name. Its rename or deletion is ahead in the queue.
     this.enqueue(() => checkStillHeld(this.lock).then(() => incoming.start()))
     return incoming
@@ -562,6 +563,15 @@ export class Storage {
     assert(!Zxids.isAfter(zxid, this.end), 'a snapshot contains only logged transactions')
     this.snapshotter.start(zxid, database)
     this.isSnapshotStarting = false
+  }
+
+  /**
+   * Cancels a snapshot or its retry, because memory has no room for its old tree beside the current tree and the
+   * leader's. If the leader's snapshot is not installed, the server writes its own when it serves again.
+   */
+  private postponeSnapshot(): void {
+    this.needsSnapshot ||= this.snapshotter.isPending
+    this.snapshotter.cancel()
   }
 
   /** Truncates the history after `zxid`. Rejects if that would remove a committed transaction (SYNC-9). */

@@ -52,6 +52,23 @@ describe('a snapshot from the leader', () => {
     expect((await open(disk)).recovered).toMatchObject({ damage: [], durable: { base: AT } })
   })
 
+  it.each(['is in progress', 'has failed'])('postpones an own snapshot that %s', async (state) => {
+    const disk = makeDisk()
+    const each = await open(disk)
+    const { append, storage } = each
+    const own = zxid(1, 1)
+    await append(entries(1, 1, 1))
+    const endRefusal = disk.refuse('write', 'saving-snapshot', 'ENOSPC')
+    if (state === 'is in progress') endRefusal()
+    storage.saveSnapshot(own, databaseAt(own))
+    while (state === 'has failed' && storage.statistics.failedSnapshots === 0) await append([])
+    if (state === 'has failed') endRefusal()
+    receive(each, DATABASE)
+    await append(entries(1, 2, 2 + limits.snapshotRetryRecords))
+    for (let round = 0; round < 20; round += 1) await append([])
+    expect([storage.statistics.snapshots, storage.needsSnapshot]).toEqual([0, true])
+  })
+
   it('pauses the socket while the disk is behind', async () => {
     const source = { pause: vi.fn(), resume: vi.fn() }
     const copy = receive(await open(makeDisk()), DATABASE, source)
