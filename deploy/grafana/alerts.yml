@@ -99,7 +99,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'the data tree of {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its limit, at which writes fail'
-          remedy: Delete unneeded nodes, or enlarge the heap of every server. See "Full tree" in docs/troubleshooting.md.
+          remedy: Delete unneeded nodes, or give every server more memory. See "Full tree" in docs/troubleshooting.md.
 
       - alert: ZabHeapFull
         expr: zab_heap_used_bytes / zab_heap_limit_bytes > 0.85
@@ -107,7 +107,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its heap'
-          remedy: Raise the heap limit with NODE_OPTIONS=--max-old-space-size=MB. In a container, the heap limit is half the memory limit, so raise the memory limit.
+          remedy: Raise both the memory limit of the container or machine and the heap. See "Sizing" in docs/operate.md.
 
       - alert: ZabFewDescriptors
         expr: open_file_descriptor_count / (max_file_descriptor_count > 0) > 0.85

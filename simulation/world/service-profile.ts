@@ -7,7 +7,7 @@ import { saslSettings } from './sasl-logins.js'
 
 /** The memory limits are omitted, because the sequential model does not estimate memory. */
 export type LimitName =
-  | Exclude<keyof ServerLimits, 'treeBytes' | 'sessions'>
+  | Exclude<keyof ServerLimits, 'treeBytes' | 'treeHeapBytes' | 'sessions'>
   | keyof ReapingConfig
   | 'globalOutstandingLimit'
   | 'maximumTransactionBytes'

@@ -3,8 +3,10 @@
  * that it could not serve as the leader. Such data may come from Apache ZooKeeper, or from a server with other settings.
  */
 import type { ServerConfig } from '../server/config.js'
+import { MORE_MEMORY } from '../server/limits.js'
 import type { Acl } from '../service/acl.js'
 import type { Database } from '../service/database.js'
+import { capacityFor } from '../service/footprint.js'
 import * as SortedMaps from '../service/sorted-map.js'
 import { REAPER } from '../service/stat.js'
 
@@ -17,12 +19,11 @@ export interface Misfit {
   readonly text: string
 }
 
-const LARGER_HEAP = 'Remedy: enlarge the heap with --max-old-space-size'
-
 const RESOURCES = {
   tree: (used, limit) =>
-    `the data tree needs ${used} of ${limit} bytes. At that limit, a leader refuses every create. ${LARGER_HEAP}`,
-  sessions: (used, limit) => `${used} of ${limit} sessions are open. At that limit, no other can open. ${LARGER_HEAP}`,
+    `the data tree needs ${used} of ${limit} bytes. At that limit, a leader refuses every create. Remedy: ${MORE_MEMORY}`,
+  sessions: (used, limit) =>
+    `${used} of ${limit} sessions are open. At that limit, no other can open. Remedy: ${MORE_MEMORY}`,
   ephemerals: (used, limit) =>
     `the ephemeral paths of one session need ${used} of ${limit} bytes, so it could create no more. ` +
     'Remedy: raise jute.maxbuffer, and ephemeralNodes.total.byte.limit if it is set',
@@ -32,7 +33,7 @@ const RESOURCES = {
     `the ACLs of ${used} nodes grant a permission only through a scheme that this server lacks. ` +
     'Remedy: configure SASL or client TLS, or grant the permission through another scheme',
   watches: (used, limit) =>
-    `while another server is down, watches would need ${used} of ${limit} bytes, and clients would be disconnected. ${LARGER_HEAP}`,
+    `while another server is down, watches would need ${used} of ${limit} bytes, and clients would be disconnected. Remedy: ${MORE_MEMORY}`,
   connections: (used, limit) =>
     `while another server is down, clients would need ${used} of ${limit} connections. ` +
     'Remedy: raise maxCnxns or the limit on file descriptors',
@@ -52,7 +53,7 @@ export const checkFit = (resource: keyof typeof RESOURCES, used: number, limit: 
  * @param requestBytes the value of `jute.maxbuffer`
  */
 export const misfitsOf = (config: ServerConfig, requestBytes: number, database: Database): readonly Misfit[] => [
-  ...checkFit('tree', database.tree.footprint.bytes, config.limits.treeBytes),
+  ...checkFit('tree', database.tree.footprint.bytes, capacityFor(database.tree.footprint, config.limits)),
   ...checkFit('sessions', database.sessions.size, config.limits.sessions),
   ...checkFit('ephemerals', mostEphemeralBytes(database), config.ephemeralLimitBytes),
   ...checkFit('data', database.tree.footprint.hugeData.at(-1) ?? 0, requestBytes),

@@ -5,6 +5,7 @@
  * No client library is used, because the format is simple and a registry would duplicate the existing counters.
  */
 import { type ReasonCode, ROLE_REASONS } from '../server/reason.js'
+import { capacityFor } from '../service/footprint.js'
 import type { Distribution, Measurements, Pauses } from './meter.js'
 import { membersOf, readinessOf } from './ensemble.js'
 import type { Metric } from './metrics.js'
@@ -20,7 +21,6 @@ export interface ScrapeData {
     readonly residentBytes: number
     readonly heapUsedBytes: number
     readonly heapLimitBytes: number
-    readonly treeLimitBytes: number
     readonly cpuSeconds: number
     /** The wall-clock time at which the process started. It does not change between scrapes. */
     readonly startedAtMs: number
@@ -174,8 +174,8 @@ export const ADDITIONAL_METRICS: readonly Family[] = [
   gauge('zab_tree_bytes', 'Estimated memory of the data tree.', ({ view }) => [
     { value: view.state.database.tree.footprint.bytes },
   ]),
-  gauge('zab_tree_limit_bytes', 'Tree size beyond which this server, as leader, refuses growth.', ({ process }) => [
-    { value: process.treeLimitBytes },
+  gauge('zab_tree_limit_bytes', 'Tree size beyond which this server, as leader, refuses growth.', ({ view }) => [
+    { value: capacityFor(view.state.database.tree.footprint, view.config.limits) },
   ]),
   gauge(
     'zab_certificate_expiry_timestamp_seconds',

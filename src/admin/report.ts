@@ -7,6 +7,7 @@ import { isReconfiguring } from '../core/membership.js'
 import { toHex } from '../core/zxid.js'
 import { waitingFor } from '../server/waiting.js'
 import { renderConfigurationText } from '../service/configuration/text.js'
+import { capacityFor } from '../service/footprint.js'
 import type { ServiceSettings } from '../service/settings.js'
 import { costOf } from '../service/watch.js'
 import { optional } from '../wire/json.js'
@@ -77,7 +78,7 @@ export const reportOf = (view: AdminView): Report => {
       connections: view.metrics.connections,
     },
     capacity: {
-      treeBytes: finite(config.limits.treeBytes),
+      treeBytes: finite(capacityFor(state.database.tree.footprint, config.limits)),
       watchBytes: finite(config.limits.watchBytes),
       connections: finite(view.maxConnections()),
     },

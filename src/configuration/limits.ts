@@ -127,19 +127,31 @@ export interface Limits extends Readonly<Record<keyof typeof limits, number>>, S
 /** The heap that a server without data needs. */
 const IDLE_BYTES = 16 * 1024 * 1024
 
+/** The memory that the process of such a server needs. */
+const IDLE_PROCESS_BYTES = 4 * IDLE_BYTES
+
 /**
- * Returns the default limits, and divides the memory for long-lived objects. The tree gets a quarter, because a server
- * can hold three trees that share nothing: the one that it loaded at startup, the current one, and a snapshot that it
- * receives. It has no clients while it receives one, so the watches use that snapshot's quarter.
+ * Returns the default limits, and divides the memory.
+ *
+ * A server can hold two trees that share nothing: the current one, and a snapshot that it loads, writes, sends or
+ * receives. Each gets a third of the heap. The last third holds the watches or, while a learner synchronizes and has no
+ * clients, its inbox. Large values are outside the heap, so only the machine's memory limits them. The whole tree gets
+ * a fifth of that, because clients can replace such values so fast that a leader holds three versions: the current one,
+ * one that it writes and one that it sends. Buffers and uncollected garbage need the rest.
+ *
+ * @param usableBytes the heap for long-lived objects
+ * @param memoryBytes the memory of the container or machine. By default, Node gives half of it to the heap.
  */
-export const limitsFor = (usableBytes: number): Limits => {
+export const limitsFor = (usableBytes: number, memoryBytes = 2 * usableBytes): Limits => {
   const free = Math.max(usableBytes - IDLE_BYTES, usableBytes / 4)
+  const freeMemory = Math.max(memoryBytes - IDLE_PROCESS_BYTES, memoryBytes / 2)
   return {
     ...limits,
     ...serverLimits,
     // The messages of one step stay in memory until the turn ends.
     applyCredit: Math.min(serverLimits.applyCredit, Math.ceil(free / sliceBytes)),
-    treeBytes: Math.floor(free / 4),
+    treeBytes: Math.floor(freeMemory / 5),
+    treeHeapBytes: Math.floor(free / 3),
     watchBytes: Math.floor(free / 4),
     sessions: Math.floor(free / 16 / SESSION_BYTES),
     windowBytes: Math.min(serverLimits.windowBytes, Math.floor(free / 16)),

@@ -7,7 +7,7 @@ import * as SortedMaps from '../service/sorted-map.js'
 import * as Watches from '../service/watch.js'
 import { audit } from './audit.js'
 import type { ConnectionId } from './event.js'
-import { MAX_TOUCHES_PER_PING } from './limits.js'
+import { MAX_TOUCHES_PER_PING, MORE_MEMORY } from './limits.js'
 import type { Connection, Draft, LastTouch, Turn } from './state.js'
 import * as Trackers from './tracker.js'
 import type { Reason } from './reason.js'
@@ -183,7 +183,7 @@ export const enforceWatchLimit = (turn: Turn): void => {
   const largest = Watches.costOf(watches) > watchBytes ? Watches.largestConnection(watches) : undefined
   const connection = largest === undefined ? undefined : findConnection(turn, largest)
   if (connection === undefined) return
-  const detail = `${Watches.usageOf(watches, connection.id).size} of ${watches.size}. Remedy: raise --max-old-space-size`
+  const detail = `${Watches.usageOf(watches, connection.id).size} of ${watches.size}. Remedy: ${MORE_MEMORY}`
   close(turn, connection, { code: 'too_many_watches', limit: ['watchBytes', watchBytes], detail })
 }
 

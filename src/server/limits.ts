@@ -2,6 +2,7 @@
  * The base limits, and the limits of the server layer that derive from them. The shell derives its limits in
  * src/configuration/limits.ts. The limits from zoo.cfg are in ServerConfig.
  */
+import type { TreeLimits } from '../service/footprint.js'
 
 const KIB = 1024
 const MIB = 1024 * KIB
@@ -33,7 +34,7 @@ export const baseLimits = {
 const { bufferBytes, queueItems, sliceBytes, sliceItems } = baseLimits
 
 /** Bounds on the time and memory that one client can use. Simulations use smaller values. */
-export interface ServerLimits {
+export interface ServerLimits extends TreeLimits {
   // --- Batch sizes. Remaining work continues in a later turn.
 
   /** Responses per connection and step. Also the limit on a connection's queued local requests. */
@@ -79,10 +80,8 @@ export interface ServerLimits {
    */
   readonly windowBytes: number
 
-  // --- The replicated state. The shell derives these limits from the heap size.
+  // --- The replicated state. The shell derives this limit and `TreeLimits` from its memory.
 
-  /** The footprint of the data tree. Beyond it, the leader refuses writes that enlarge the tree. */
-  readonly treeBytes: number
   /** The number of sessions. It is a separate limit, so that an operator can connect while the tree is full. */
   readonly sessions: number
 
@@ -114,11 +113,16 @@ export const serverLimits: ServerLimits = {
   outstandingBytes: bufferBytes,
   windowBytes: bufferBytes,
   treeBytes: Infinity,
+  treeHeapBytes: Infinity,
   sessions: Infinity,
   outstandingBytesAtMost: 2 * bufferBytes,
   eventsPerTransaction: 50 * queueItems,
   watchBytes: 1.25 * bufferBytes,
 }
+
+/** The remedy at a limit that derives from the memory. In a container, a larger heap alone has no effect. */
+export const MORE_MEMORY =
+  'raise both the memory limit of the container or machine and the heap (docs/operate.md#sizing)'
 
 /**
  * The number of pending requests at which a connection is closed. This is a safeguard in case the network layer does

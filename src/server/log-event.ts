@@ -150,13 +150,13 @@ export const LOG_EVENTS = {
   },
   'data.misfit': {
     level: 'warn',
-    means: 'The data does not fit the heap or the settings of this server. Requests may fail only once it leads.',
+    means: 'The data does not fit the memory or the settings of this server. Requests may fail only once it leads.',
     remedy: 'Follow the remedy in the message before you stop the leader.',
   },
   'tree.full': {
     level: 'warn',
     means: 'The data tree is full, so the leader refuses writes that enlarge it.',
-    remedy: 'Delete nodes, or enlarge the heap of every server. See docs/troubleshooting.md.',
+    remedy: 'Delete nodes, or give every server more memory. See docs/troubleshooting.md.',
   },
 
   'requests.slow': { level: 'info', means: 'A request took long. The line shows the recent delays.' },

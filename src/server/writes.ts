@@ -14,6 +14,7 @@ import { configurationOf } from '../service/configuration/data.js'
 import { ephemeralBytesOf, ephemeralCountOf } from '../service/database.js'
 import type { Database } from '../service/database.js'
 import { errorCode } from '../service/error.js'
+import { capacityFor } from '../service/footprint.js'
 import { expansionOf, prepare, prepareConfiguration, prepareRemoval } from '../service/prepare.js'
 import type { PreparedTransaction } from '../service/prepare.js'
 import type { Request, WriteRequest } from '../service/request.js'
@@ -23,6 +24,7 @@ import type { Transaction } from '../service/transaction.js'
 import { isKnownMember } from './admission.js'
 import { CLOSING_OVERHEAD_BYTES } from './config.js'
 import { continueLater, NO_SESSION } from './connections.js'
+import { MORE_MEMORY } from './limits.js'
 import type { ForwardedRequest, Packet } from './packet.js'
 import { ensembleOf, firstConfigurationOf } from './reconfiguration.js'
 import { queueSync, runCore } from './replica.js'
@@ -174,7 +176,7 @@ export const prepareAndPropose = (turn: Turn, write: Write): void => {
     session: admit(turn, server.leadership, write),
     settings: config.service,
     ephemeralLimitBytes: config.ephemeralLimitBytes,
-    treeLimitBytes: config.limits.treeBytes,
+    treeLimits: config.limits,
     ...(request.op === 'reconfig' && ensembleOf(turn)),
   }
   const database = speculative(turn)
@@ -198,7 +200,7 @@ const reportFullTree = ({ config, effects, now }: Turn, leadership: Draft<Leader
   leadership.treeFullAtMs = now.monotonicMs
   const text =
     `refusing writes that enlarge the data tree, with SYSTEMERROR: it uses ${tree.footprint.bytes} of ` +
-    `${config.limits.treeBytes} bytes. Remedy: delete unneeded nodes, or raise --max-old-space-size on every server`
+    `${capacityFor(tree.footprint, config.limits)} bytes. Remedy: delete unneeded nodes, or on every server ${MORE_MEMORY}`
   effects.push({ kind: 'Log', line: ['warn', text, 'tree.full'] })
 }
 

@@ -10,6 +10,7 @@ import { permission } from './acl.js'
 import { applyRecord, applyToDraft } from './apply.js'
 import { digestOf, draftOf, ephemeralBytesOf, ephemeralsOf, pathBytes } from './database.js'
 import { errorCode } from './error.js'
+import { isWithinLimits, type TreeLimits } from './footprint.js'
 import { hasNul, isUndeletable, isValid, parentOf, sequenceSuffix } from './path.js'
 import { LIMITS_OF_ROOT, violationOf } from './quota.js'
 import { reconfigRecordOf, reconfiguration } from './reconfigure.js'
@@ -45,8 +46,8 @@ export interface WriteContext extends RecordContext {
   readonly ensemble?: EnsembleView
   /** Maximum size of a session's ephemeral paths in its closeSession record. Unlimited if absent. */
   readonly ephemeralLimitBytes?: number
-  /** The footprint beyond which a write may not enlarge the tree. Unlimited if absent. */
-  readonly treeLimitBytes?: number
+  /** The limits beyond which a write may not enlarge the tree. Unlimited if absent. */
+  readonly treeLimits?: TreeLimits
 }
 
 /** The record for a request. It is an error record if validation failed. */
@@ -61,7 +62,7 @@ export interface PreparedTransaction extends Validated<TransactionRecord> {
   readonly digest: bigint | undefined
   /** The result of applying the record. */
   readonly applied: ApplyResult
-  /** Set if the write was refused because of `treeLimitBytes`. */
+  /** Set if the write was refused because of `treeLimits`. */
   readonly isTreeFull?: true
 }
 
@@ -73,8 +74,9 @@ type Write = WriteRequest | { readonly op: 'malformed' }
  */
 export const prepare = (database: Database, context: WriteContext, request: Write): PreparedTransaction => {
   const prepared = withOutcome(database, context, validate(database, context, request))
-  const bytes = prepared.applied.database.tree.footprint.bytes
-  const fits = bytes <= (context.treeLimitBytes ?? Infinity) || bytes <= database.tree.footprint.bytes
+  const { footprint } = prepared.applied.database.tree
+  const fits =
+    context.treeLimits === undefined || isWithinLimits(database.tree.footprint, footprint, context.treeLimits)
   // A reconfiguration may be the way to servers with more memory.
   if (fits || request.op === 'reconfig') return prepared
   return { ...withOutcome(database, context, refuseGrowth(prepared.record)), isTreeFull: true }

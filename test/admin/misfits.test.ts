@@ -14,10 +14,22 @@ it.each([
   [[], {}, [SASL, ...OPEN]],
   [['acls'], {}, [SASL, ...READ_ONLY]],
   [['tree'], { treeBytes: empty.tree.footprint.bytes }, OPEN],
+  [['tree'], { treeHeapBytes: empty.tree.footprint.bytes }, OPEN],
   [['sessions'], { sessions: 1 }, OPEN],
 ])('reports %j', (resources, limits, acl) => {
   const draft = draftOf({ ...empty, sessions: SortedMaps.fromEntries([[1n, 4000]]) })
   insert(draft.tree, '/a', { data: null, acl, stat: ZERO_STAT })
+  const misfits = misfitsOf(configOf({ participants: 1, limits }, 1), Infinity, finish(draft))
+  expect(misfits.map(({ resource }) => resource)).toEqual(resources)
+})
+
+it.each([
+  [[], { treeHeapBytes: 10_000 }],
+  [['tree'], { treeHeapBytes: 1000 }],
+  [['tree'], { treeHeapBytes: 10_000, treeBytes: 1_000_000 }],
+])('reports %j for a value of 1 MB under the limits %j', (resources, limits) => {
+  const draft = draftOf(empty)
+  insert(draft.tree, '/a', { data: new Uint8Array(1_000_000), acl: OPEN, stat: ZERO_STAT })
   const misfits = misfitsOf(configOf({ participants: 1, limits }, 1), Infinity, finish(draft))
   expect(misfits.map(({ resource }) => resource)).toEqual(resources)
 })

@@ -9,13 +9,16 @@ const delays = new Histogram([10, 100])
 for (const ms of [1, 20, 300]) delays.add(ms)
 
 const scraped: ScrapeData = {
-  view: { ...view, statistics: { ...view.statistics, operations: new Map([['GETD', delays]]) } },
+  view: {
+    ...view,
+    config: { ...view.config, limits: { ...view.config.limits, treeHeapBytes: 1000 } },
+    statistics: { ...view.statistics, operations: new Map([['GETD', delays]]) },
+  },
   pauses: { loopDelays: delays, collections: new Histogram([10, 100]) },
   process: {
     residentBytes: 4,
     heapUsedBytes: 1,
     heapLimitBytes: 2,
-    treeLimitBytes: 1,
     cpuSeconds: 1.5,
     startedAtMs: 2500,
   },

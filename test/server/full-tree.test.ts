@@ -3,6 +3,8 @@ import { expect, it } from 'vitest'
 import { READ_ONLY } from '../../src/service/acl.js'
 import { empty } from '../../src/service/database.js'
 import { errorCode } from '../../src/service/error.js'
+import { heapBytesOf } from '../../src/service/footprint.js'
+import { MAX_PACKED_BYTES } from '../../src/service/packed.js'
 import type { Request } from '../../src/service/request.js'
 import { Ensemble } from './ensemble.js'
 import { closeSession, create, createEphemeral, exists, getData, remove, setData } from './requests.js'
@@ -37,6 +39,32 @@ it.each<[string, Request, number]>([
   ['a read', getData('/a'), OK],
 ])('responds to %s at the limit', (_, request, error) => {
   expect(startFull().client.request(request)?.error).toBe(error)
+})
+
+/** Returns a client of an ensemble whose tree, with the large value in `/a`, has exactly reached its share of the heap. */
+const startWithFullHeap = () => {
+  const start = (treeHeapBytes: number) => {
+    const ensemble = Ensemble.started({ participants: 1, limits: { treeHeapBytes } })
+    const client = ensemble.connect(1)
+    expect(client.request(create('/a', VALUE))?.error).toBe(OK)
+    return { client, heapBytes: heapBytesOf(ensemble.server(1).database.tree.footprint) }
+  }
+  return start(start(Infinity).heapBytes).client
+}
+
+it.each<[string, Request, number]>([
+  ['a create', create('/b'), SYSTEMERROR],
+  ['a much longer value', setData('/a', VALUE.repeat(100)), OK],
+  ['a shorter value that moves to the heap', setData('/a', 'v'.repeat(MAX_PACKED_BYTES)), OK],
+])('responds to %s when only the heap is full', (_, request, error) => {
+  expect(startWithFullHeap().request(request)?.error).toBe(error)
+})
+
+it('refuses to exchange a large value for small znodes when the heap is full', () => {
+  const operations = [remove('/a'), ...['/b', '/c', '/d', '/e'].map((path) => create(path))]
+  const client = startWithFullHeap()
+  client.request({ op: 'multi', operations })
+  expect([exists('/a'), exists('/b')].map((each) => client.request(each)?.error)).toEqual([OK, NONODE])
 })
 
 it('checks the total effect of a multi', () => {

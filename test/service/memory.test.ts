@@ -11,12 +11,13 @@ import { apply } from '../../src/service/apply.js'
 import type { Database } from '../../src/service/database.js'
 import { empty } from '../../src/service/database.js'
 import type { SimpleRecord, TransactionRecord } from '../../src/service/transaction.js'
+import { heapBytesOf } from '../../src/service/footprint.js'
 import { detachString } from '../../src/service/path.js'
 import { MAX_PACKED_BYTES } from '../../src/service/packed.js'
 import * as SortedMaps from '../../src/service/sorted-map.js'
 import * as Watches from '../../src/service/watch.js'
 import { decodeTransaction, encodeTransaction } from '../../src/wire/transaction.js'
-import { usedBytes } from '../support/used-bytes.js'
+import { usedBytes, usedHeapBytes } from '../support/used-bytes.js'
 import { sampled } from '../support/campaign.js'
 import { value } from '../support/decoded.js'
 
@@ -181,6 +182,19 @@ it.each<[string, count: number, (index: number) => SimpleRecord]>(
   for (let index = 0; index < count; index++) database = applyEncoded(database, 1 + index, recordOf(index))
   const share = (usedBytes() - before) / database.tree.footprint.bytes
   expect(database.tree.nodeCount).toBe(empty.tree.nodeCount + count)
+  expect(share).toBeLessThan(MAX_SHARE)
+  expect(share).toBeGreaterThan(MIN_SHARE)
+})
+
+it.each([
+  [MAX_PACKED_BYTES + 1, 10_000],
+  [10_000, 5_000],
+])('estimates the heap of znodes with %i bytes of data', { tags: 'gate' }, (length, count) => {
+  const before = usedHeapBytes()
+  let database = empty
+  for (let index = 0; index < count; index++)
+    database = applyEncoded(database, 1 + index, create(`/${index}`, new Uint8Array(length)))
+  const share = (usedHeapBytes() - before) / heapBytesOf(database.tree.footprint)
   expect(share).toBeLessThan(MAX_SHARE)
   expect(share).toBeGreaterThan(MIN_SHARE)
 })

@@ -6,11 +6,13 @@ const collectGarbage: unknown = runInNewContext('gc')
 
 const READINGS = 4
 
-const read = (): number => {
+const read = (): NodeJS.MemoryUsage => {
   if (typeof collectGarbage === 'function') Reflect.apply(collectGarbage, undefined, [])
-  const { arrayBuffers, heapUsed } = process.memoryUsage()
-  return arrayBuffers + heapUsed
+  return process.memoryUsage()
 }
+
+const lowest = (bytesOf: (usage: NodeJS.MemoryUsage) => number): number =>
+  Math.min(...Array.from({ length: READINGS }, () => bytesOf(read())))
 
 /**
  * Returns the heap and buffer bytes in use after garbage collection. Tests use it to detect retained memory.
@@ -18,4 +20,7 @@ const read = (): number => {
  * It takes the lowest of several readings, because one reading can be too high. V8 may free a buffer only during the
  * next collection, and `heapUsed` sometimes includes up to 256 KiB of free space.
  */
-export const usedBytes = (): number => Math.min(...Array.from({ length: READINGS }, read))
+export const usedBytes = (): number => lowest(({ arrayBuffers, heapUsed }) => arrayBuffers + heapUsed)
+
+/** Like `usedBytes`, without the buffers. */
+export const usedHeapBytes = (): number => lowest(({ heapUsed }) => heapUsed)

@@ -43,7 +43,7 @@ export const nodeHost: Host = {
       return maxFileDescriptors()
     },
   },
-  limits: limitsFor(usableBytes()),
+  limits: limitsFor(usableBytes(), machineBytes()),
   extras: {
     readKeyFiles,
     openTransports,

@@ -55,7 +55,7 @@ it('refuses growth, restarts and receives a snapshot while the tree is full', {
   const leader = await ensemble.leader()
   const [follower = leader] = ensemble.servers.filter((server) => server !== leader)
   const client = await connect(follower.address)
-  expect(await client.create('/large', 'x'.repeat(500_000)).catch(nameOf)).toBe('SYSTEM_ERROR')
+  expect(await client.create('/long'.padEnd(500_000, 'n')).catch(nameOf)).toBe('SYSTEM_ERROR')
   expect(await client.text(pathOf(0))).toBe('value')
   await client.close()
   expect([await clear(leader), await fill(leader)]).toEqual([batches, batches])

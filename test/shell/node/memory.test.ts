@@ -1,7 +1,9 @@
-/** The limits that derive from the heap size. */
+/** The limits that derive from the sizes of the heap and of the machine's memory. */
 import { expect, it } from 'vitest'
 import { oldSpaceOptionBytes } from '../../../src/shell/node/memory.js'
 import { limitsFor } from '../../../src/configuration/limits.js'
+import { OPEN } from '../../../src/service/acl.js'
+import { NO_FOOTPRINT, withLeaves } from '../../../src/service/footprint.js'
 import { costOf } from '../../../src/service/watch.js'
 import { bufferLimitsOf } from '../../../src/host/runtime/memory.js'
 
@@ -16,10 +18,23 @@ it.each([
   expect(oldSpaceOptionBytes(options)).toBe(bytes)
 })
 
-it.each([16, 40, 4096])('leaves room for three trees and the backlog in %i MiB', (size) => {
-  const { backlogBytes, sessions, treeBytes } = limitsFor(size * MIB)
-  expect(3 * treeBytes + backlogBytes).toBeLessThan(size * MIB)
-  expect(Math.min(backlogBytes, sessions, treeBytes)).toBeGreaterThan(0)
+it.each([16, 40, 4096])('leaves room for two trees and the watches in a heap of %i MiB', (size) => {
+  const { backlogBytes, sessions, treeBytes, treeHeapBytes, watchBytes } = limitsFor(size * MIB)
+  expect(2 * treeHeapBytes + watchBytes).toBeLessThan(size * MIB)
+  expect(2 * treeHeapBytes + backlogBytes).toBeLessThan(size * MIB)
+  expect(Math.min(backlogBytes, sessions, treeBytes, treeHeapBytes)).toBeGreaterThan(0)
+})
+
+it.each([64, 512, 8192])("gives two trees at most half of a container's %i MiB, whatever the heap", (size) => {
+  const { treeBytes } = limitsFor(size * MIB, size * MIB)
+  expect(2 * treeBytes).toBeLessThan((size * MIB) / 2)
+  expect(limitsFor(16 * MIB, size * MIB).treeBytes).toBe(treeBytes)
+})
+
+it('holds 250,000 znodes of 100 bytes in a container of 512 MiB', () => {
+  const { bytes } = withLeaves(NO_FOOTPRINT, 250_000, 250_000 * 10, 250_000 * 100, OPEN)
+  const { treeBytes, treeHeapBytes } = limitsFor(256 * MIB, 512 * MIB)
+  expect(bytes).toBeLessThan(Math.min(treeBytes, treeHeapBytes))
 })
 
 it('lets the watches grow with the heap', () => {

@@ -4,7 +4,6 @@
  */
 import { getHeapStatistics } from 'node:v8'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import type { ServerConfig } from '../../../server/server.js'
 import { authenticate, withSuper } from '../../../service/authentication.js'
 import { metricsText, type ScrapeData } from '../../../admin/prometheus.js'
 import type { Address } from '../../../service/configuration/host.js'
@@ -103,7 +102,7 @@ const openMetrics = (context: HttpPortsContext, address: Address): Promise<HttpP
       ? {
           status: 200,
           type: 'text/plain; version=0.0.4; charset=utf-8',
-          body: metricsText({ view: context.administered.view(), pauses, process: processFigures(context.config) }),
+          body: metricsText({ view: context.administered.view(), pauses, process: processFigures() }),
         }
       : text(404, 'metrics are at /metrics\n')
   return open(
@@ -142,14 +141,13 @@ const open = async (
 const MICROSECONDS = 1_000_000
 
 /** Returns this process's memory use, CPU time and start time. */
-const processFigures = ({ limits }: ServerConfig): ScrapeData['process'] => {
+const processFigures = (): ScrapeData['process'] => {
   const { system, user } = process.cpuUsage()
   const heap = getHeapStatistics()
   return {
     residentBytes: process.memoryUsage.rss(),
     heapUsedBytes: heap.used_heap_size,
     heapLimitBytes: heap.heap_size_limit,
-    treeLimitBytes: limits.treeBytes,
     cpuSeconds: (system + user) / MICROSECONDS,
     startedAtMs: Math.round(performance.timeOrigin),
   }
