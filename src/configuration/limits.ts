@@ -127,8 +127,8 @@ export interface Limits extends Readonly<Record<keyof typeof limits, number>>, S
 /** The heap that a server without data needs. */
 const IDLE_BYTES = 16 * 1024 * 1024
 
-/** The memory that the process of such a server needs. */
-const IDLE_PROCESS_BYTES = 4 * IDLE_BYTES
+/** The memory that the process of such a server needs, including the buffers for snapshots. */
+const PROCESS_BYTES = 6 * IDLE_BYTES
 
 /**
  * Returns the default limits, and divides the memory.
@@ -144,7 +144,7 @@ const IDLE_PROCESS_BYTES = 4 * IDLE_BYTES
  */
 export const limitsFor = (usableBytes: number, memoryBytes = 2 * usableBytes): Limits => {
   const free = Math.max(usableBytes - IDLE_BYTES, usableBytes / 4)
-  const freeMemory = Math.max(memoryBytes - IDLE_PROCESS_BYTES, memoryBytes / 2)
+  const freeMemory = Math.max(memoryBytes - PROCESS_BYTES, memoryBytes / 2)
   return {
     ...limits,
     ...serverLimits,

@@ -39,7 +39,7 @@ storage:
 
 resources:
   requests: { cpu: 500m, memory: 512Mi }
-  # The whole data tree is in memory. 2Gi hold a million small nodes, or 400 MiB of large values (docs/operate.md#sizing).
+  # The whole data tree is in memory. 2Gi hold a million small nodes, or 390 MiB of large values (docs/operate.md#sizing).
   limits: { memory: 2Gi }
 
 # Additional zoo.cfg settings, such as snapCount: 100000. See docs/configuration.md.
