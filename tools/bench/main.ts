@@ -58,7 +58,7 @@ const defineCommand = (): Command =>
     )
     .option('--servers <n>', 'number of voters', integerBetween(1, 31), 3)
     .option('--observers <n>', 'number of observers', integerBetween(0, 31), 0)
-    .option('--sessions <n>', 'number of client sessions, spread over the servers', integerBetween(1, 1000), 8)
+    .option('--sessions <n>', 'number of client sessions (with watches: 25 times as many)', integerBetween(1, 1000), 8)
     .option('--outstanding <n>', 'maximum requests in flight per session', integerBetween(1, 10_000), 64)
     .option('--size <bytes>', 'data size per node', integerBetween(0, 1_000_000), 100)
     .option(
@@ -73,7 +73,7 @@ const defineCommand = (): Command =>
     .option('--starts <n>', 'number of cold starts per round', integerBetween(1, 100), 3)
     .option(
       '--nodes <n>',
-      'number of nodes for the restart and catch-up measurements',
+      'number of nodes for restart, catch-up and watch-failover (at most 2,000 there)',
       integerBetween(1, 100_000_000),
       100_000,
     )

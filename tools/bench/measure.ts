@@ -13,6 +13,8 @@ import { measureRecovery, recoverySettings } from './recovery.js'
 import { percentile } from './statistics.js'
 import { type LoadResult, measureUnderLoad } from './under-load.js'
 import { largestMiB } from './usage.js'
+import { measureWatchFailover } from './watch-failover.js'
+import type { ZooCfgValues } from '../../oracle/runners/launcher/plan.js'
 
 const WRITABLE_LIMIT_MS = 60_000
 
@@ -29,18 +31,34 @@ export interface Round extends BenchOptions {
 /** These phases share one running ensemble per contender. */
 const SERVING: readonly Phase[] = ['memory', 'writes', 'reads', 'latency', 'failover', 'pause']
 
+/** The phases in which many watchers read one node, with their metrics. They share one new ensemble per contender. */
+const HERDS = [
+  ['discovery', 'cpuUsPerListing'],
+  ['large-value', 'cpuUsPerLargeRead'],
+] as const
+
 /** Runs the selected phases and records their samples. Rejects if a phase fails or the run is aborted. */
 export const measureRound = async (contenders: readonly Contender[], round: Round): Promise<void> => {
-  const { directory, phases, record, starts } = round
+  const { phases, record, starts } = round
   for (let count = 0; phases.has('start') && count < starts; count += 1)
     for (const contender of contenders) record(contender, { startMs: [await measureColdStart(contender, round)] })
   if (SERVING.some((phase) => phases.has(phase)))
     await withServing(contenders, round, (ensembles) => measureServing(ensembles, round))
-  if (!phases.has('catch-up') && !phases.has('restart')) return
-  for (const contender of contenders) {
-    const measure = (ensemble: Ensemble): Promise<Samples> => measureRecovery(ensemble, round)
-    record(contender, await withEnsemble(contender, round, directory, measure, recoverySettings(round)))
-  }
+  if (phases.has('catch-up') || phases.has('restart')) await measureAlone(contenders, round, measureRecovery)
+  if (phases.has('discovery') || phases.has('large-value'))
+    await withServing(contenders, round, (ensembles) => measureHerds(ensembles, round), recoverySettings(round))
+  if (phases.has('watch-failover')) await measureAlone(contenders, round, measureWatchFailover)
+}
+
+/** Measures one contender after another, each in a new ensemble that has the machine to itself. */
+const measureAlone = async (
+  contenders: readonly Contender[],
+  round: Round,
+  measure: (ensemble: Ensemble, options: BenchOptions) => Promise<Samples>,
+): Promise<void> => {
+  const use = (ensemble: Ensemble): Promise<Samples> => measure(ensemble, round)
+  for (const contender of contenders)
+    round.record(contender, await withEnsemble(contender, round, round.directory, use, recoverySettings(round)))
 }
 
 /** Returns the milliseconds from the start of an ensemble to its first acknowledged write. */
@@ -56,13 +74,15 @@ const withServing = (
   [contender, ...others]: readonly Contender[],
   round: Round,
   use: (ensembles: readonly Ensemble[]) => Promise<void>,
-): Promise<void> =>
-  contender === undefined
-    ? use([])
-    : withEnsemble(contender, round, round.directory, async (ensemble) => {
-        await awaitLeader(ensemble, round.stop)
-        await withServing(others, round, (ensembles) => use([ensemble, ...ensembles]))
-      })
+  settings: ZooCfgValues = {},
+): Promise<void> => {
+  if (contender === undefined) return use([])
+  const startOthers = async (ensemble: Ensemble): Promise<void> => {
+    await awaitLeader(ensemble, round.stop)
+    await withServing(others, round, (ensembles) => use([ensemble, ...ensembles]), settings)
+  }
+  return withEnsemble(contender, round, round.directory, startOthers, settings)
+}
 
 /** Measures memory, throughput, latency and failover. */
 const measureServing = async (ensembles: readonly Ensemble[], round: Round): Promise<void> => {
@@ -105,6 +125,13 @@ const measureReads = async (ensembles: readonly Ensemble[], round: Round): Promi
       cpuUsPerRead: [serverCpuUs / acknowledged],
       clientCpuUsPerRead: [cpuUs / acknowledged],
     })
+}
+
+/** Records only the servers' CPU time, because the load client limits the rate of such large responses. */
+const measureHerds = async (ensembles: readonly Ensemble[], round: Round): Promise<void> => {
+  for (const [kind, metric] of HERDS.filter(([phase]) => round.phases.has(phase)))
+    for (const { acknowledged, ensemble, serverCpuUs } of await measureUnderLoad(ensembles, round, kind, 'read'))
+      round.record(ensemble.contender, { [metric]: [serverCpuUs / acknowledged] })
 }
 
 /** Measures single writes, beside those of the floor, and then single reads. */

@@ -43,6 +43,26 @@ export const METRICS = {
     digits: 0,
   },
   catchUpCpuMs: { title: 'follower catch-up, CPU of all servers', unit: 'ms', better: 'lower', digits: 0 },
+  cpuUsPerListing: { title: 'service discovery, CPU of all servers per read', unit: 'µs', better: 'lower', digits: 0 },
+  cpuUsPerLargeRead: {
+    title: 'large watched value, CPU of all servers per read',
+    unit: 'µs',
+    better: 'lower',
+    digits: 0,
+  },
+  watchFailoverMs: { title: 'failover with many watches, time to restore all', unit: 'ms', better: 'lower', digits: 0 },
+  watchFailoverCpuMs: {
+    title: 'failover with many watches, CPU of the surviving servers',
+    unit: 'ms',
+    better: 'lower',
+    digits: 0,
+  },
+  watchFailoverClientCpuMs: {
+    title: 'failover with many watches, CPU of the load client',
+    unit: 'ms',
+    better: 'neither',
+    digits: 0,
+  },
 } as const satisfies Readonly<Record<string, Metric>>
 
 export type MetricName = keyof typeof METRICS

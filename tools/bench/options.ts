@@ -11,12 +11,15 @@ export const PHASES = [
   'pause',
   'catch-up',
   'restart',
+  'discovery',
+  'large-value',
+  'watch-failover',
 ] as const
 
 export type Phase = (typeof PHASES)[number]
 
 /** These phases require the ensemble to tolerate one server failure. */
-export const FAULT_PHASES: readonly Phase[] = ['failover', 'pause', 'catch-up']
+export const FAULT_PHASES: readonly Phase[] = ['failover', 'pause', 'catch-up', 'watch-failover']
 
 /** A server implementation to benchmark. */
 export interface Contender {
@@ -45,6 +48,16 @@ export interface BenchSize {
   /** The number of nodes to create in the `restart` and `catch-up` phases. */
   readonly nodes: number
 }
+
+const WATCHERS_PER_SESSION = 25
+const MAX_WATCHES_PER_CLIENT = 2000
+
+/** Returns the number of clients in the phases with watches. They need far more sessions than a pipeline does. */
+export const watchersOf = ({ sessions }: Pick<BenchSize, 'sessions'>): number => WATCHERS_PER_SESSION * sessions
+
+/** Returns the number of watches of each client in the `watch-failover` phase. */
+export const watchesPerClientOf = ({ nodes }: Pick<BenchSize, 'nodes'>): number =>
+  Math.min(nodes, MAX_WATCHES_PER_CLIENT)
 
 /** Receives progress reports: the start of a step, an update within the step, a permanent message, and the end. */
 type Progress = Readonly<Record<'step' | 'tick' | 'note', (text: string) => void> & { end: () => void }>

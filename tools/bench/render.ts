@@ -3,6 +3,7 @@ import type { Machine } from './machine.js'
 import { showMachine } from './machine.js'
 import { summarize } from './metric.js'
 import type { Phase } from './options.js'
+import { watchersOf, watchesPerClientOf } from './options.js'
 import type { BenchReport } from './run.js'
 import { renderMarkdown, renderText } from './table.js'
 import { pluralize, showCount } from '../../src/service/format.js'
@@ -51,6 +52,8 @@ const describe = (setting: BenchSetting): string => {
     [['memory', 'writes', 'latency'], `a write is a ${write === 'create' ? 'create' : 'setData'}`],
     [['restart'], `${creates} before all servers are killed`],
     [['catch-up'], `${creates} while a follower is down`],
+    [['discovery', 'large-value', 'watch-failover'], `${showCount(watchersOf(setting))} clients with watches`],
+    [['watch-failover'], `${showCount(watchesPerClientOf(setting))} watches per client in the failover`],
   ]
   const ensemble = `${servers} servers${observers === 0 ? '' : ` and ${pluralize(observers, 'observer')}`}, fsync on`
   const ran = details.flatMap(([about, text]) => (about.some((phase) => phases.has(phase)) ? [text] : []))

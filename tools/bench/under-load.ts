@@ -7,14 +7,30 @@ import { addressesOf, awaitLeader, pidsOf } from './ensemble.js'
 import type { Job, LoadOperation, LoadOutcome } from './load/job.js'
 import { type Load, startLoad } from './load-process.js'
 import type { BenchOptions } from './options.js'
+import { watchersOf } from './options.js'
 import { cpuUsOf } from './usage.js'
 import { queryStatus } from '../../oracle/runners/launcher/readiness.js'
 
 /** Reads are much faster than writes, so a measurable run needs more of them. */
 const READS_PER_WRITE = 20
 
-/** A pipeline needs a longer turn, because it takes time to fill and to drain. */
-const TURN_SECONDS: Readonly<Record<Job['kind'], number>> = { pipeline: 1, latency: 0.2 }
+interface Style {
+  readonly title: string
+  readonly turnSeconds: number
+  readonly sessionsOf: (options: BenchOptions, ensemble: Ensemble) => number
+}
+
+/** One more session makes the changes. */
+const herdSessionsOf = (options: BenchOptions): number => watchersOf(options) + 1
+
+const STYLES: Readonly<Record<Job['kind'], Style>> = {
+  // A pipeline needs a longer turn, because it takes time to fill and to drain.
+  pipeline: { title: 'pipelined', turnSeconds: 1, sessionsOf: ({ sessions }) => sessions },
+  // One session per server gives every server an equal share of the single requests.
+  latency: { title: 'one at a time', turnSeconds: 0.2, sessionsOf: (_, { servers }) => servers.length },
+  discovery: { title: 'of a watched list', turnSeconds: 1, sessionsOf: herdSessionsOf },
+  'large-value': { title: 'of a large watched value', turnSeconds: 1, sessionsOf: herdSessionsOf },
+}
 
 /** The totals of one ensemble's measured turns. */
 export interface LoadResult extends Omit<LoadOutcome, 'errors'> {
@@ -33,17 +49,12 @@ interface Participant {
 }
 
 /** Returns the job for a load client of this ensemble. */
-export const jobOf = (
-  ensemble: Ensemble,
-  { outstanding, sessions, sizeBytes }: BenchOptions,
-  kind: Job['kind'],
-): Job => ({
+export const jobOf = (ensemble: Ensemble, options: BenchOptions, kind: Job['kind']): Job => ({
   kind,
   addresses: addressesOf(ensemble),
-  // One session per server gives every server an equal share of the single requests.
-  sessions: kind === 'latency' ? ensemble.servers.length : sessions,
-  outstanding,
-  sizeBytes,
+  sessions: STYLES[kind].sessionsOf(options, ensemble),
+  outstanding: options.outstanding,
+  sizeBytes: options.sizeBytes,
 })
 
 /** Warms the ensembles up, measures them, and returns one result for each. Rejects if a request fails. */
@@ -53,7 +64,7 @@ export const measureUnderLoad = async (
   kind: Job['kind'],
   operation: LoadOperation,
 ): Promise<readonly LoadResult[]> => {
-  options.progress.step(`${operation} requests, ${kind === 'pipeline' ? 'pipelined' : 'one at a time'}`)
+  options.progress.step(`${operation} requests, ${STYLES[kind].title}`)
   const participants: Participant[] = []
   try {
     for (const ensemble of ensembles)
@@ -77,7 +88,7 @@ const takeTurns = async (
   kind: Job['kind'],
   runTurn: (participant: Participant, share: number) => Promise<LoadOutcome>,
 ): Promise<void> => {
-  const count = Math.ceil(seconds / TURN_SECONDS[kind])
+  const count = Math.ceil(seconds / STYLES[kind].turnSeconds)
   for (let turn = 0; turn < count; turn += 1) {
     const first = turn % participants.length
     for (const participant of [...participants.slice(first), ...participants.slice(0, first)])

@@ -35,7 +35,7 @@ describe('runBench', () => {
       expect(samples, name).toHaveLength(1)
       expect(samples[0], name).toBeGreaterThan(0)
     }
-    expect(Object.keys(ours)).toHaveLength(23)
+    expect(Object.keys(ours)).toHaveLength(28)
     expect(readdirSync(dataDir)).toEqual([])
   })
 
@@ -45,9 +45,9 @@ describe('runBench', () => {
       ...shortBench({ ours: contender('zab'), dataDir }).progress,
       note: (text: string) => notes.push(text),
     }
-    const phases = new Set(['pause', 'catch-up'] as const)
+    const phases = new Set(['pause', 'catch-up', 'watch-failover'] as const)
     expect((await run({ phases, progress, servers: 1 })).ours).toEqual({})
-    expect(notes).toEqual([expect.stringContaining('pause, catch-up')])
+    expect(notes).toEqual([expect.stringContaining('pause, catch-up, watch-failover')])
     expect(started).toEqual([])
   })
 

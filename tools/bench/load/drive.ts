@@ -15,7 +15,7 @@ export const drivePipeline = (
   new Promise((resolve, reject) => {
     const pipeline = new Pipeline(next, turn, onProgress)
     for (const session of sessions) {
-      session.onReply = (error) => {
+      session.onReply = ({ error }) => {
         pipeline.countReply(error)
         pipeline.sendNext(session)
         // Each response triggers a new request, so nothing is in flight only after a limit has been reached.
@@ -108,6 +108,15 @@ export const driveOneByOne = async (
     cpuUs: cpuSince(cpuBefore),
     latenciesMs,
   }
+}
+
+/** Measures `work`, which returns its number of operations and rejects if one fails. */
+export const timed = async (work: () => Promise<number>): Promise<LoadOutcome> => {
+  const cpuBefore = process.cpuUsage()
+  const startMs = performance.now()
+  const acknowledged = await work()
+  const seconds = (performance.now() - startMs) / 1000
+  return { acknowledged, errors: 0, seconds, cpuUs: cpuSince(cpuBefore), latenciesMs: [] }
 }
 
 const cpuSince = (before: NodeJS.CpuUsage): number => {

@@ -5,9 +5,15 @@ import { oneOf, record, taggedUnion } from '../../../src/wire/json.js'
 
 export type LoadOperation = 'create' | 'set' | 'read'
 
+/** The steps of watches.ts. The `operations` of their turns are the number of watched nodes. */
+type WatchStep = 'watch' | 'restore' | 'fire'
+
+/** The workloads of herd.ts. All their turns are reads. */
+export type HerdKind = 'discovery' | 'large-value'
+
 export interface Job {
   /** A `latency` job sends one request at a time and records each latency. */
-  readonly kind: 'pipeline' | 'latency'
+  readonly kind: 'pipeline' | 'latency' | HerdKind
   /** Sessions are distributed evenly across these servers. */
   readonly addresses: readonly Address[]
   readonly sessions: number
@@ -17,7 +23,7 @@ export interface Job {
 
 /** A period of load. It ends at its operation limit or time limit, whichever comes first. */
 export interface Turn {
-  readonly operation: LoadOperation
+  readonly operation: LoadOperation | WatchStep
   readonly operations: number
   readonly seconds: number
 }
@@ -30,7 +36,7 @@ export interface LoadOutcome {
   readonly seconds: number
   /** The CPU time of the load process during the turn. */
   readonly cpuUs: number
-  /** The latency of each operation. Empty for a `pipeline` job. */
+  /** The latency of each operation. Empty except in a `latency` job. */
   readonly latenciesMs: readonly number[]
 }
 
@@ -45,7 +51,7 @@ export type LoadReport =
 const address = record<Address>('an address', { host: t.string, port: t.number })
 
 export const loadJob = record<Job>('a load job', {
-  kind: oneOf('pipeline', 'latency'),
+  kind: oneOf('pipeline', 'latency', 'discovery', 'large-value'),
   addresses: t.readonlyArray(address, 'a list of addresses'),
   sessions: t.number,
   outstanding: t.number,
@@ -53,7 +59,7 @@ export const loadJob = record<Job>('a load job', {
 })
 
 export const loadTurn = record<Turn>('a turn', {
-  operation: oneOf('create', 'set', 'read'),
+  operation: oneOf('create', 'set', 'read', 'watch', 'restore', 'fire'),
   operations: t.number,
   seconds: t.number,
 })

@@ -4,12 +4,14 @@
  */
 import { createInterface } from 'node:readline'
 import { readLine } from '../line.js'
-import { driveOneByOne, drivePipeline } from './drive.js'
-import type { Job, LoadReport } from './job.js'
+import { driveOneByOne, drivePipeline, timed } from './drive.js'
+import { prepareHerd } from './herd.js'
+import type { Job, LoadOutcome, LoadReport, Turn } from './job.js'
 import { loadJob, loadTurn } from './job.js'
 import { makeRequests, prepareNodes } from './requests.js'
 import type { Session } from './session.js'
 import { openSession } from './session.js'
+import { awaitRestored, fireWatches, setWatches } from './watches.js'
 import { problemOf } from '../../../src/host/runtime/problem.js'
 
 const OPEN_LIMIT_MS = 30_000
@@ -22,25 +24,42 @@ const onProgress = (acknowledged: number): unknown => report({ event: 'progress'
 const openSessions = ({ addresses, sessions }: Job): Promise<readonly Session[]> =>
   Promise.all(
     Array.from({ length: sessions }, async (_, index) => {
-      const address = addresses[index % addresses.length]
+      const first = index % addresses.length
+      const [address, ...others] = [...addresses.slice(first), ...addresses.slice(0, first)]
       if (address === undefined) throw new Error('the job has no server address')
-      return openSession(address, OPEN_LIMIT_MS)
+      return openSession(address, OPEN_LIMIT_MS, others)
     }),
   )
 
-const run = async (job: Job): Promise<void> => {
-  const sessions = await openSessions(job)
+/** Creates the nodes that the job needs. Returns a function that runs one turn. */
+const prepare = async (job: Job, sessions: readonly Session[]): Promise<(turn: Turn) => Promise<LoadOutcome>> => {
+  if (job.kind === 'discovery' || job.kind === 'large-value') return prepareHerd(job.kind, sessions)
   const requests = makeRequests(job.sizeBytes, `node-${process.pid}`)
   await prepareNodes(sessions, job.sizeBytes)
-  report({ event: 'ready' })
-  for await (const line of createInterface(process.stdin)) {
-    const turn = readLine(loadTurn, line)
-    const next = requests[turn.operation]
-    const outcome = await (job.kind === 'pipeline'
-      ? drivePipeline(sessions, job.outstanding, next, turn, onProgress)
-      : driveOneByOne(sessions, next, turn))
-    report({ event: 'done', outcome })
+  return (turn) => {
+    switch (turn.operation) {
+      case 'create':
+      case 'set':
+      case 'read':
+        return job.kind === 'pipeline'
+          ? drivePipeline(sessions, job.outstanding, requests[turn.operation], turn, onProgress)
+          : driveOneByOne(sessions, requests[turn.operation], turn)
+      case 'watch':
+        return timed(() => setWatches(sessions, turn.operations))
+      case 'restore':
+        return timed(() => awaitRestored(sessions))
+      case 'fire':
+        return timed(() => fireWatches(sessions, turn.operations))
+    }
   }
+}
+
+const run = async (job: Job): Promise<void> => {
+  const sessions = await openSessions(job)
+  const runTurn = await prepare(job, sessions)
+  report({ event: 'ready' })
+  for await (const line of createInterface(process.stdin))
+    report({ event: 'done', outcome: await runTurn(readLine(loadTurn, line)) })
   // An unclosed session would expire during the next measurement.
   for (const session of sessions) await session.call({ op: 'closeSession' })
 }

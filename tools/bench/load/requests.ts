@@ -2,6 +2,7 @@
 import { OPEN } from '../../../src/service/acl.js'
 import { errorCode } from '../../../src/service/error.js'
 import type { ClientOperation } from '../../../src/client/protocol.js'
+import { NO_BYTES } from '../../../src/wire/jute.js'
 import type { LoadOperation } from './job.js'
 import type { Session } from './session.js'
 
@@ -18,6 +19,23 @@ const SHARED_NODES = 1000
 
 const sharedNode = (number: number): string => `${PARENT}/shared-${number % SHARED_NODES}`
 
+/** Returns a request that creates a persistent node. */
+export const creation = (path: string, data: Uint8Array = NO_BYTES): ClientOperation => ({
+  op: 'create',
+  path,
+  data,
+  acl: OPEN,
+  flags: PERSISTENT,
+})
+
+/** Returns a request that replaces the data of a node. */
+export const update = (path: string, data: Uint8Array = NO_BYTES): ClientOperation => ({
+  op: 'setData',
+  path,
+  data,
+  version: ANY_VERSION,
+})
+
 /** Returns a function per operation that generates the next request. `name` is a unique prefix for created nodes. */
 export const makeRequests = (
   sizeBytes: number,
@@ -26,30 +44,34 @@ export const makeRequests = (
   const data = new Uint8Array(sizeBytes).fill(FILLER_BYTE)
   let number = 0
   return {
-    create: () => ({ op: 'create', path: `${PARENT}/${name}-${number++}`, data, acl: OPEN, flags: PERSISTENT }),
-    set: () => ({ op: 'setData', path: sharedNode(number++), data, version: ANY_VERSION }),
+    create: () => creation(`${PARENT}/${name}-${number++}`, data),
+    set: () => update(sharedNode(number++), data),
     read: () => ({ op: 'getData', path: sharedNode(number++), watch: false }),
   }
 }
 
+/** Returns the session that writes on behalf of all. Throws if there is none. */
+export const firstOf = ([first]: readonly Session[]): Session => {
+  if (first === undefined) throw new Error('the job has no session')
+  return first
+}
+
 /** Creates the shared nodes and waits until every session can read them. */
 export const prepareNodes = async (sessions: readonly Session[], sizeBytes: number): Promise<void> => {
-  const [first] = sessions
-  if (first === undefined) return
   const data = new Uint8Array(sizeBytes).fill(FILLER_BYTE)
-  await createAll(first, [PARENT, ...Array.from({ length: SHARED_NODES }, (_, number) => sharedNode(number))], data)
-  for (const session of sessions) await session.call({ op: 'sync', path: PARENT })
+  const paths = Array.from({ length: SHARED_NODES }, (_, number) => sharedNode(number))
+  await createAll(firstOf(sessions), [PARENT, ...paths], data)
+  await syncAll(sessions)
 }
 
 /** Pipelines all create requests. Existing nodes are left unchanged. */
-const createAll = (session: Session, paths: readonly string[], data: Uint8Array): Promise<void> =>
-  new Promise((resolve, reject) => {
-    let waiting = paths.length
-    session.onClose = (reason) => reject(new Error(reason))
-    session.onReply = (error) => {
-      waiting -= 1
-      if (error !== errorCode.OK && error !== errorCode.NODEEXISTS) reject(new Error(`create: error ${error}`))
-      if (waiting === 0) resolve()
-    }
-    for (const path of paths) session.send({ op: 'create', path, data, acl: OPEN, flags: PERSISTENT })
-  })
+export const createAll = (session: Session, paths: readonly string[], data?: Uint8Array): Promise<void> =>
+  session.callAll(
+    paths.map((path) => creation(path, data)),
+    errorCode.NODEEXISTS,
+  )
+
+/** Waits until every session can read all writes that have been acknowledged. */
+export const syncAll = async (sessions: readonly Session[]): Promise<void> => {
+  await Promise.all(sessions.map((session) => session.callAll([{ op: 'sync', path: '/' }])))
+}

@@ -1,32 +1,44 @@
-/** A session of the load client. It never reconnects, so a connection loss cannot go unnoticed. */
+/** A session of the load client. It reconnects only on request, so a connection loss cannot go unnoticed. */
 import type { ClientOperation, Notice } from '../../../src/client/protocol.js'
-import type { Zxid } from '../../../src/core/zxid.js'
 import type { Address } from '../../../src/service/configuration/host.js'
+import { errorCode } from '../../../src/service/error.js'
+import type { Reply } from '../../../src/service/response.js'
 import { ClientSession } from '../../../src/client/shell/session.js'
 import { clientNetwork } from '../../../src/transport/node/network.js'
 
-/** The session needs no limit on pending requests, because the job already enforces one. */
-const CONFIG = { sessionTimeoutMs: 40_000, reconnectDelayMs: 0, maxPending: Infinity }
+/**
+ * The session needs no limit on pending requests, because the job already enforces one. The delay keeps hundreds of
+ * sessions from flooding the servers with connections during an election.
+ */
+const CONFIG = { sessionTimeoutMs: 40_000, reconnectDelayMs: 250, maxPending: Infinity }
 
-/** `error` is the ZooKeeper error code, or 0 on success. */
-export type OnReply = (error: number, zxid: Zxid) => void
+/** The callbacks of a session that survives the loss of its connection. */
+interface Reconnection {
+  readonly onLost: () => void
+  /** Called when a server has restored all watches of the session. */
+  readonly onRestored: () => void
+}
 
 export class Session {
   /** Called for each response, in request order. */
-  onReply: OnReply = () => undefined
+  onReply: (reply: Reply) => void = () => undefined
+  /** Called for each watch event. */
+  onEvent: (path: string) => void = () => undefined
   /** Called once, when the connection closes or the server violates the protocol. */
   onClose: (reason: string) => void = () => undefined
+  /** While this is set, a connection loss makes the session try the next server instead of closing. */
+  reconnection: Reconnection | undefined
   private readonly session: ClientSession<undefined>
   private problem: string | undefined
 
   constructor(
-    address: Address,
+    servers: readonly Address[],
     limitMs: number,
     private readonly onConnected: () => void,
   ) {
     this.session = new ClientSession({
       network: clientNetwork(),
-      servers: [address],
+      servers,
       config: { ...CONFIG, connectTimeoutMs: limitMs },
       onNotice: (notice) => this.onNotice(notice),
     })
@@ -41,11 +53,33 @@ export class Session {
    * Sends one request and returns its result. Rejects on connection loss. Do not use it while other requests are
    * outstanding.
    */
-  call(request: ClientOperation): Promise<{ readonly error: number; readonly zxid: Zxid }> {
+  call(request: ClientOperation): Promise<Reply> {
     return new Promise((resolve, reject) => {
-      this.onReply = (error, zxid) => resolve({ error, zxid })
+      this.onReply = resolve
       this.onClose = (reason) => reject(new Error(reason))
       this.send(request)
+    })
+  }
+
+  /** Like `call`, but pipelines one or more requests. Also rejects after any error code other than `allowed`. */
+  callAll(requests: readonly ClientOperation[], allowed: number = errorCode.OK): Promise<void> {
+    return new Promise((resolve, reject) => {
+      let answered = 0
+      this.onClose = (reason) => reject(new Error(reason))
+      this.onReply = ({ error }) => {
+        if (error !== errorCode.OK && error !== allowed) reject(new Error(`${requests[answered]?.op}: error ${error}`))
+        answered += 1
+        if (answered === requests.length) resolve()
+      }
+      for (const request of requests) this.send(request)
+    })
+  }
+
+  /** Waits for a watch event and returns its path. Rejects on connection loss. */
+  nextEvent(): Promise<string> {
+    return new Promise((resolve, reject) => {
+      this.onEvent = resolve
+      this.onClose = (reason) => reject(new Error(reason))
     })
   }
 
@@ -53,32 +87,39 @@ export class Session {
     this.session.dropConnection()
   }
 
-  /** Passes the client's events to the callbacks. A connection loss ends the session, which prevents a reconnect. */
+  /** Passes the client's events to the callbacks. */
   private onNotice(notice: Notice<undefined>): void {
     switch (notice.kind) {
       case 'Completed':
         // A request without a response is reported through `onClose`, when the session ends.
-        if (notice.outcome.kind === 'Answered') this.onReply(notice.outcome.reply.error, notice.outcome.reply.zxid)
+        if (notice.outcome.kind === 'Answered') this.onReply(notice.outcome.reply)
         return
       case 'SessionConnected':
         return this.onConnected()
       case 'ConnectionLost':
-        // Abandoning the session triggers `SessionEnded`, which reports this original cause.
+        if (this.reconnection !== undefined) return this.reconnection.onLost()
+        // Abandoning the session prevents a reconnect. It triggers `SessionEnded`, which reports this original cause.
         this.problem = notice.reason
         return this.session.abandon()
       case 'SessionEnded':
         return this.onClose(this.problem ?? notice.reason)
       case 'WatchFired':
+        return this.onEvent(notice.notification.path)
       case 'WatchesRestored':
+        return this.reconnection?.onRestored()
       case 'ProtocolViolated':
         return
     }
   }
 }
 
-/** Opens a new session. Rejects if the connection fails or takes longer than `limitMs`. */
-export const openSession = (address: Address, limitMs: number): Promise<Session> =>
+/**
+ * Opens a new session. Rejects if the connection fails or takes longer than `limitMs`.
+ *
+ * @param others the servers to try, in this order, if the session reconnects
+ */
+export const openSession = (address: Address, limitMs: number, others: readonly Address[] = []): Promise<Session> =>
   new Promise((resolve, reject) => {
-    const session: Session = new Session(address, limitMs, () => resolve(session))
+    const session: Session = new Session([address, ...others], limitMs, () => resolve(session))
     session.onClose = (reason) => reject(new Error(`${address.host}:${address.port}: ${reason}`))
   })
