@@ -128,6 +128,33 @@ const multi = (
     ? records.map((record) => failure(record.type === 'error' ? errorCodeOf(record.error) : errorCode.OK))
     : records.map((record) => perform(draft, context, record, changes))
 
+/** A multi that the leader applies record by record, because it validates each one against the earlier ones. */
+export interface PartialMulti {
+  readonly draft: Draft
+  readonly context: RecordContext
+  readonly results: MultiResult[]
+  readonly changes: NodeChange[]
+}
+
+/** Starts a multi without records. It does not affect `database`, so the caller may abandon it. */
+export const startMulti = (database: Database, context: RecordContext): PartialMulti => {
+  const draft = draftOf(database)
+  draft.lastProcessed = context.zxid
+  return { draft, context, results: [], changes: [] }
+}
+
+/** Applies the next record, which must not be an error. */
+export const extendMulti = ({ draft, context, results, changes }: PartialMulti, record: SimpleRecord): void => {
+  results.push(perform(draft, context, record, changes))
+}
+
+/** Returns the same result as `applyRecord` for a multi of all the records. */
+export const finishMulti = ({ draft, results, changes }: PartialMulti): ApplyResult => ({
+  database: finish(draft),
+  result: success({ op: 'multi', results }),
+  changes,
+})
+
 /**
  * Closes a session and deletes its ephemeral znodes (SESS-1). First deletes the paths that the record lists. Records in
  * old logs have no such list, so it then deletes any znodes that the session still owns.
@@ -218,7 +245,9 @@ const remove = (draft: Draft, { zxid }: RecordContext, path: string, changes: No
   const parent = parentPath === undefined ? undefined : Trees.find(tree, parentPath)
   if (parentPath === undefined || parent === undefined) return failure(errorCode.NONODE)
   // A fuzzy snapshot may hold an older parent, so its pzxid advances even if the znode is missing.
-  Trees.update(tree, parentPath, Znodes.withChildDeleted(parent, zxid))
+  const changed = Znodes.withChildDeleted(parent, zxid)
+  // Only the first delete of a transaction changes the parent.
+  if (changed !== parent) Trees.update(tree, parentPath, changed)
   const node = Trees.remove(tree, path)
   if (node === undefined) return failure(errorCode.NONODE)
   // The znode has children only if a fuzzy snapshot holds a newer znode at this path. Later records recreate them.

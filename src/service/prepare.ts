@@ -7,8 +7,8 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { expand, expansionBytes, isAllowed } from './access/authorization.js'
 import { permission } from './acl.js'
-import { applyRecord, applyToDraft } from './apply.js'
-import { digestOf, draftOf, ephemeralBytesOf, ephemeralsOf, pathBytes } from './database.js'
+import { applyRecord, extendMulti, finishMulti, startMulti } from './apply.js'
+import { digestOf, ephemeralBytesOf, ephemeralsOf, pathBytes } from './database.js'
 import { errorCode } from './error.js'
 import { isWithinLimits, type TreeLimits } from './footprint.js'
 import { hasNul, isUndeletable, isValid, parentOf, sequenceSuffix } from './path.js'
@@ -55,6 +55,8 @@ interface Validated<R extends TransactionRecord = SimpleRecord> {
   readonly record: R
   /** The path of a quota whose soft limit the record exceeds. */
   readonly exceeds?: string | undefined
+  /** The result of applying the record, if validation has already computed it. */
+  readonly applied?: ApplyResult
 }
 
 export interface PreparedTransaction extends Validated<TransactionRecord> {
@@ -127,9 +129,10 @@ export const expansionOf = (request: Write, ids: readonly Id[]): number =>
 const withOutcome = (
   database: Database,
   context: RecordContext,
-  { record, exceeds }: Validated<TransactionRecord>,
+  validated: Validated<TransactionRecord>,
 ): PreparedTransaction => {
-  const applied = applyRecord(database, context, record)
+  const { record, exceeds } = validated
+  const applied = validated.applied ?? applyRecord(database, context, record)
   return { record, digest: record.type === 'error' ? undefined : digestOf(applied.database), applied, exceeds }
 }
 
@@ -159,8 +162,8 @@ const validate = (database: Database, context: WriteContext, request: Write): Va
 // --- multi
 
 /**
- * Validates each operation against a draft that includes the previous operations. The operations after a failed one
- * report RUNTIMEINCONSISTENCY.
+ * Validates each operation against a draft that includes the previous operations. If all succeed, that draft is the
+ * outcome. Otherwise it is discarded, and the operations after the failed one report RUNTIMEINCONSISTENCY.
  */
 const validateMulti = (
   database: Database,
@@ -168,20 +171,20 @@ const validateMulti = (
   operations: readonly MultiOperation[],
 ): Validated<TransactionRecord> => {
   if (operations.some(hasInvalidMode)) return reject(errorCode.MARSHALLINGERROR)
-  const draft = draftOf(database)
+  const multi = startMulti(database, context)
   const records: SimpleRecord[] = []
   let exceeds: string | undefined
   for (const operation of operations) {
-    const validated = validateOperation(draft, context, normalizeForMulti(operation))
+    const validated = validateOperation(multi.draft, context, normalizeForMulti(operation))
     records.push(validated.record)
     if (validated.record.type === 'error') {
       const skipped = operations.slice(records.length).map(() => reject(errorCode.RUNTIMEINCONSISTENCY).record)
       return { record: { type: 'multi', records: [...records, ...skipped] } }
     }
     exceeds ??= validated.exceeds
-    applyToDraft(draft, context, validated.record)
+    extendMulti(multi, validated.record)
   }
-  return { record: { type: 'multi', records }, exceeds }
+  return { record: { type: 'multi', records }, exceeds, applied: finishMulti(multi) }
 }
 
 /** Apache ZooKeeper cannot decode a multi in which a create without a TTL has an unknown mode or a TTL mode. */

@@ -2,7 +2,7 @@
 
 const encoder = new TextEncoder()
 const scratch = new Uint8Array(8192)
-/** For text up to this length, a loop is faster than the native encoder. */
+/** For text up to this length, a loop is faster than the native encoder or a regular expression. */
 const SHORT_TEXT = 40
 
 /** Returns the UTF-8 length of a text in bytes, using a fixed buffer. A lone surrogate counts as U+FFFD. */
@@ -18,8 +18,11 @@ export const utf8Length = (text: string): number => {
   return length
 }
 
+const NON_ASCII = /[\u0080-\uffff]/
+
 /** Returns whether all characters of a text are ASCII. */
 export const isAscii = (text: string): boolean => {
+  if (text.length > SHORT_TEXT) return !NON_ASCII.test(text)
   for (let index = 0; index < text.length; index++) if (text.charCodeAt(index) >= 0x80) return false
   return true
 }

@@ -6,7 +6,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { MAX_COUNTER, MAX_EPOCH, zxid } from '../../src/core/zxid.js'
 import { OPEN, READ_ONLY } from '../../src/service/acl.js'
-import { apply } from '../../src/service/apply.js'
+import { apply, applyRecord } from '../../src/service/apply.js'
 import { empty, withLastProcessed } from '../../src/service/database.js'
 import { prepare } from '../../src/service/prepare.js'
 import { databaseFold } from '../../src/service/snapshot.js'
@@ -14,7 +14,7 @@ import { makeReplayWindow } from '../../src/storage/replay-window.js'
 import { snapshotChunks } from '../../src/storage/snapshots.js'
 import { SnapshotFileDecoder } from '../../src/wire/snapshot-file.js'
 import { decodeTransaction, encodeTransaction } from '../../src/wire/transaction.js'
-import { contextAt, run, view } from './histories.js'
+import { commands, contextAt, run, view } from './histories.js'
 import type { Entry } from '../../src/core/message.js'
 import type { Database } from '../../src/service/database.js'
 import type { MultiOperation, WriteRequest } from '../../src/service/request.js'
@@ -169,5 +169,46 @@ describe('replicas', () => {
 
   it('diverge if an injected bug skips a transaction during log replay', () => {
     expect(fc.check(agrees(1), { numRuns: 25, seed: 1, endOnFailure: true }).failed).toBe(true)
+  })
+})
+
+describe('a multi that the leader has prepared', () => {
+  it("has the state, results and changes that a follower gets, and leaves the leader's earlier state intact", () => {
+    const classify = cover({ hasLongMulti: 30, hasLateFailure: 10 })
+    const property = fc.property(commands(40), (all) => {
+      const steps = run(all)
+      let follower = empty
+      for (const { entry, prepared } of steps) {
+        const applied = apply(follower, decode(encodeTransaction(entry.zxid, entry.transaction)))
+        follower = applied.database
+        expect({ ...prepared.applied, database: view(prepared.applied.database) }).toEqual({
+          ...applied,
+          database: view(follower),
+        })
+      }
+      const multis = steps.flatMap(({ prepared: { record } }) => (record.type === 'multi' ? [record.records] : []))
+      const firstErrors = multis.map((records) => records.findIndex(({ type }) => type === 'error'))
+      classify({
+        hasLongMulti: multis.some(({ length }, index) => length > 1 && firstErrors[index] === -1),
+        hasLateFailure: firstErrors.some((index) => index > 0),
+      })
+    })
+    fc.assert(property, { numRuns: 40 })
+  })
+
+  it('is applied once', () => {
+    let reads = 0
+    // Only applying a record reads the time.
+    const context = {
+      ...contextAt(1, 1n),
+      get timeMs() {
+        return ++reads
+      },
+    }
+    const operations = ['/a', '/b'].map((path) => ({ op: 'create', path, data: null, acl: OPEN, flags: 0 }) as const)
+    const { record } = prepare(empty, context, { op: 'multi', operations })
+    expect(reads).toBe(2)
+    applyRecord(empty, context, record)
+    expect(reads).toBe(4)
   })
 })
