@@ -27,16 +27,19 @@ export class StreamBuffer {
    */
   append(chunk: Uint8Array): Uint8Array {
     if (this.end === 0) return plainBytes(chunk)
-    const wanted = this.end + chunk.length
-    if (wanted > this.bytes.length) {
-      // Doubling the capacity keeps total copying linear, even for tiny chunks.
-      const grown = new Uint8Array(Math.max(wanted, 2 * this.bytes.length))
-      grown.set(this.bytes.subarray(0, this.end))
-      this.bytes = grown
-    }
+    this.reserve(chunk.length)
     this.bytes.set(chunk, this.end)
-    this.end = wanted
-    return this.bytes.subarray(0, wanted)
+    this.end += chunk.length
+    return this.bytes.subarray(0, this.end)
+  }
+
+  /** Makes room for `extra` more bytes. Doubling the capacity keeps total copying linear, even for tiny chunks. */
+  reserve(extra: number): void {
+    const wanted = this.end + extra
+    if (wanted <= this.bytes.length) return
+    const grown = new Uint8Array(Math.max(wanted, 2 * this.bytes.length))
+    grown.set(this.bytes.subarray(0, this.end))
+    this.bytes = grown
   }
 
   /**
@@ -61,9 +64,17 @@ export class StreamBuffer {
 
 const PREFIX = 4
 
+/** A shorter chunk is copied at once, because its objects would take a large share of memory that `pending` omits. */
+const MIN_HELD_BYTES = 8192
+
 /** Splits a stream into frames with a 32-bit length prefix, as used on the client and election ports. */
 export class FrameSplitter {
   private buffer = new StreamBuffer()
+  /** The chunks of a long frame that follow `buffer`. They are copied together, so that the buffer grows only once. */
+  private readonly held: Uint8Array[] = []
+  private heldBytes = 0
+  /** The size of the incomplete frame with its prefix, or 0 until that prefix is complete. */
+  private expectedBytes = 0
 
   /**
    * @param maximumLength the frame size limit in bytes, excluding the prefix. A longer frame is rejected as soon as its
@@ -77,15 +88,35 @@ export class FrameSplitter {
 
   /** The number of buffered bytes of the incomplete frame, including its prefix. */
   get pending(): number {
-    return this.buffer.length
+    return this.buffer.length + this.heldBytes
   }
 
   /**
-   * Returns the frames that `chunk` completes, in order and without prefixes. The frames may share memory with `chunk`.
-   * After an error, frame boundaries are lost and the caller must close the connection.
+   * Returns the frames that `chunk` completes, in order and without prefixes. The frames and the splitter may share
+   * memory with `chunk`, so the caller must not overwrite it. After an error, frame boundaries are lost and the caller
+   * must close the connection.
    */
   split(chunk: Uint8Array): Either<WireError, readonly Uint8Array[]> {
-    const bytes = this.buffer.append(chunk)
+    if (chunk.length >= MIN_HELD_BYTES && this.pending + chunk.length < this.expectedBytes) {
+      this.held.push(chunk)
+      this.heldBytes += chunk.length
+      return right([])
+    }
+    return this.cut(this.join(chunk))
+  }
+
+  /** Returns the pending bytes followed by `chunk`. */
+  private join(chunk: Uint8Array): Uint8Array {
+    if (this.heldBytes > 0) {
+      this.buffer.reserve(this.heldBytes + chunk.length)
+      for (const earlier of this.held.splice(0)) this.buffer.append(earlier)
+      this.heldBytes = 0
+    }
+    return this.buffer.append(chunk)
+  }
+
+  /** Returns the complete frames in a result of `join`, and buffers the rest. */
+  private cut(bytes: Uint8Array): Either<WireError, readonly Uint8Array[]> {
     const frames: Uint8Array[] = []
     let offset = 0
     while (bytes.length - offset >= PREFIX) {
@@ -97,6 +128,7 @@ export class FrameSplitter {
       this.nextMaximum = this.maximumLength
       offset += PREFIX + length
     }
+    this.expectedBytes = bytes.length - offset < PREFIX ? 0 : PREFIX + intAt(bytes, offset)
     // The returned frames now own the buffer's memory.
     if (offset > 0 && this.buffer.length > 0) this.buffer = new StreamBuffer()
     this.buffer.keep(bytes, offset)

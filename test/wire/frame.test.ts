@@ -19,6 +19,37 @@ test('returns the same frames for any chunking of a stream', () =>
     }),
   ))
 
+test('returns the same long frames for any mix of long and short chunks, and counts the pending bytes', () => {
+  const lengths = fc.array(fc.constantFrom(0, 5, 8188, 30_000, 60_000), { minLength: 1, maxLength: 4 })
+  const sizes = fc.array(fc.constantFrom(1, 3, 8191, 8192, 8192, 20_000), { minLength: 8, maxLength: 30 })
+  fc.assert(
+    fc.property(lengths, sizes, (lengths, sizes) => {
+      const frames = lengths.map((length) => new Uint8Array(length).map((_, index) => index % 251))
+      const stream = concat(frames.map(framed))
+      const splitter = new FrameSplitter(60_000)
+      const found: Uint8Array[] = []
+      let at = 0
+      for (const size of [...sizes, stream.length]) {
+        const chunk = stream.slice(at, at + size)
+        at += chunk.length
+        found.push(...value(splitter.split(chunk)))
+        expect(splitter.pending).toBe(found.reduce((rest, { length }) => rest - 4 - length, at))
+      }
+      expect(Buffer.compare(concat(found.map(framed)), stream)).toBe(0)
+    }),
+    { numRuns: 40 },
+  )
+})
+
+test('assembles a long frame in a buffer of its exact size', () => {
+  const stream = framed(new Uint8Array(600_000))
+  const splitter = new FrameSplitter(600_000)
+  const frames: Uint8Array[] = []
+  for (let at = 0; at < stream.length; at += 65_536)
+    frames.push(...value(splitter.split(stream.slice(at, at + 65_536))))
+  expect(frames.map(({ buffer }) => buffer.byteLength)).toEqual([stream.length])
+})
+
 test('does not copy a frame that lies within one chunk', () => {
   const chunk = framed(fromHex('616263'))
   expect(value(new FrameSplitter(8).split(chunk))[0]?.buffer).toBe(chunk.buffer)
