@@ -1,8 +1,9 @@
 /**
  * A framed connection, as used on the client, quorum and election ports.
  *
- * Input is decoded into messages. All output of one event loop turn is sent in a single write. A long stream, such as a
- * snapshot, is generated as the socket drains. Messages and streams are sent in the order in which they were queued.
+ * Input is decoded into messages. All output of one event loop turn is sent in a single write, unless it includes a
+ * large array. A long stream, such as a snapshot, is generated as the socket drains. Messages and streams are sent in
+ * the order in which they were queued.
  *
  * A stream is an iterator of output chunks. The batch holds the encoded messages that follow all queued streams. A
  * budget is a memory limit that the connections of one port share.
@@ -238,6 +239,17 @@ export class Connection {
     this.isFlushScheduled = true
     // The event loop turn calls `flush` when it ends.
     this.options.turn.add(this)
+  }
+
+  /** Sends encoded bytes, which must never change. A large array goes to the socket at once, without a copy. */
+  writeBytes(bytes: Uint8Array): void {
+    if (!this.isOpen) return
+    if (bytes.length <= this.options.limits.sliceBytes || this.streams.length > 0)
+      return this.write((writer) => writer.raw(bytes))
+    this.writeBatch()
+    this.passedBytes += bytes.length
+    this.socket.write(bytes)
+    this.chargeOutput()
   }
 
   /**

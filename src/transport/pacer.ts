@@ -12,7 +12,7 @@
 import type { Limits } from '../configuration/limits.js'
 import type { Packet } from '../server/packet.js'
 import { Writer } from '../wire/jute.js'
-import { type DecodedPacket, encodePacket, type PacketContext } from '../wire/quorum.js'
+import { type DecodedPacket, encodePacket, type PacketContext, partsOfLargePacket } from '../wire/quorum.js'
 import { assert } from '../host/runtime/assert.js'
 import type { Connection } from './connection.js'
 
@@ -21,9 +21,18 @@ interface PacerOptions extends PacketContext {
   readonly queueMs: number
 }
 
+/** Whole packets that are released together, so that no urgent packet lands inside one. */
+interface Chunk {
+  /** Either consecutive packets, or the parts of one large packet. */
+  readonly content: Writer | readonly Uint8Array[]
+  readonly sinceMs: number
+}
+
 const RECEIPT_EPOCH = -1
 
 const isReceipt = (packet: Packet): boolean => packet.type === 'PING' && packet.zxid.epoch === RECEIPT_EPOCH
+
+const lengthOf = (parts: readonly Uint8Array[]): number => parts.reduce((sum, { length }) => sum + length, 0)
 
 export class Pacer {
   /** Called when a receipt releases packets that have waited for more than `queueMs`. */
@@ -32,7 +41,7 @@ export class Pacer {
   isActive = false
 
   /** The encoded packets that wait for the window, in chunks. */
-  private readonly queue: { readonly writer: Writer; readonly sinceMs: number }[] = []
+  private readonly queue: Chunk[] = []
   private queuedBytes = 0
   private confirmedBytes = 0
   private roundTripMs = 0
@@ -62,8 +71,10 @@ export class Pacer {
       this.takeSample()
     }
     const isUrgent = packet.type === 'PING' || packet.type === 'ACK'
-    if (isUrgent || !this.isActive || (this.queue.length === 0 && this.isWindowOpen)) this.connection.write(encode)
-    else this.enqueue(encode)
+    const mustWait = !isUrgent && this.isActive && (this.queue.length > 0 || !this.isWindowOpen)
+    const parts = partsOfLargePacket(packet, this.options.limits.sliceBytes)
+    if (parts === undefined) return mustWait ? this.enqueue(encode) : this.connection.write(encode)
+    return mustWait ? this.enqueueParts(parts) : this.writeParts(parts)
   }
 
   /** Passes all waiting packets to a connection that is about to end. */
@@ -88,23 +99,36 @@ export class Pacer {
   }
 
   private enqueue(encode: (writer: Writer) => void): void {
-    const last = this.queue.at(-1)?.writer
-    const writer = last !== undefined && last.length < this.stepBytes ? last : new Writer()
-    if (writer !== last) this.queue.push({ writer, sinceMs: performance.now() })
+    const last = this.queue.at(-1)?.content
+    const writer = last instanceof Writer && last.length < this.stepBytes ? last : new Writer()
+    if (writer !== last) this.queue.push({ content: writer, sinceMs: performance.now() })
     const lengthBefore = writer.length
     encode(writer)
-    this.queuedBytes += writer.length - lengthBefore
-    this.connection.setHeldOutput(this.queuedBytes)
+    this.addQueuedBytes(writer.length - lengthBefore)
+  }
+
+  private enqueueParts(parts: readonly Uint8Array[]): void {
+    this.queue.push({ content: parts, sinceMs: performance.now() })
+    this.addQueuedBytes(lengthOf(parts))
   }
 
   private releaseWhile(canSend: () => boolean): void {
     while (canSend()) {
-      const bytes = this.queue.shift()?.writer.subarray()
-      if (bytes === undefined) return
-      this.queuedBytes -= bytes.length
-      this.connection.setHeldOutput(this.queuedBytes)
-      this.connection.write((writer) => writer.raw(bytes))
+      const content = this.queue.shift()?.content
+      if (content === undefined) return
+      const parts = content instanceof Writer ? [content.subarray()] : content
+      this.addQueuedBytes(-lengthOf(parts))
+      this.writeParts(parts)
     }
+  }
+
+  private addQueuedBytes(bytes: number): void {
+    this.queuedBytes += bytes
+    this.connection.setHeldOutput(this.queuedBytes)
+  }
+
+  private writeParts(parts: readonly Uint8Array[]): void {
+    for (const part of parts) this.connection.writeBytes(part)
   }
 
   private onReceipt(counter: number): void {

@@ -6,6 +6,7 @@ import { ZERO, zxid } from '../../src/core/zxid.js'
 import type { Packet } from '../../src/server/packet.js'
 import { configurationFrom } from '../../src/service/configuration/text.js'
 import { databaseFold } from '../../src/service/snapshot.js'
+import { Writer } from '../../src/wire/jute.js'
 import { encodePacket, encodeSnapshotStream, packetType, QuorumDecoder, RECORD_BYTES } from '../../src/wire/quorum.js'
 import type { DecodedPacket, SnapshotCopy } from '../../src/wire/quorum.js'
 import { encodeSnapshot } from '../../src/wire/snapshot.js'
@@ -31,6 +32,13 @@ const withInfo = (packet: Packet): DecodedPacket =>
     : { packet }
 
 describe('quorum packet codecs', () => {
+  test('encode a large REQUEST without doubling the buffer', () => {
+    const writer = new Writer()
+    const request = { op: 'setData', path: '/a', data: new Uint8Array(100_000), version: -1 } as const
+    encodePacket(writer, { type: 'REQUEST', request: { sessionId: 1n, cxid: 1, request, ids: [] } }, context)
+    expect(writer.capacity).toBeLessThan(110_000)
+  })
+
   test.each([
     ['leader', leaderPacket],
     ['learner', learnerPacket],
