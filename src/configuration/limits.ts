@@ -24,6 +24,8 @@ export const limits = {
   transitBytes: 16 * sliceBytes,
   /** The input of all clients together per event loop turn. Beyond it, clients with large requests are throttled. */
   turnInputBytes: 32 * sliceBytes,
+  /** The encoded child names that the readers of long lists share. Beyond it, the oldest are encoded again on demand. */
+  cachedNamesBytes: bufferBytes / 8,
   /** A snapshot or log transfer times out unless it moves this many bytes per initLimit period. */
   progressBytes: 4 * sliceBytes,
   /**

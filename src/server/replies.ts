@@ -308,12 +308,6 @@ export const localWeight = ({ limits }: ServerConfig, request: Request): number 
 const HEADER_BYTES = 20
 const STAT_BYTES = 68
 const LENGTH_BYTES = 4
-/**
- * The longest list of names that is measured exactly. A longer list is sent incrementally, and its size is estimated
- * from its length.
- */
-const MAX_MEASURED_NAMES = 1000
-const TYPICAL_NAME_BYTES = 16
 
 /** Estimates the encoded size of a message in bytes, without encoding it. Every character counts as one byte. */
 export const sizeOf = (message: ClientMessage): number => {
@@ -368,11 +362,8 @@ const sizeOfBody = (body: ResponseBody): number => {
 }
 
 const sizeOfNames = (names: ChildNames): number => {
-  let bytes = LENGTH_BYTES
-  // Iterating over a hundred thousand names is too expensive for an estimate.
-  if (names.length > MAX_MEASURED_NAMES) return bytes + names.length * (LENGTH_BYTES + TYPICAL_NAME_BYTES)
-  for (const name of names) bytes += LENGTH_BYTES + name.length
-  return bytes
+  const characters = 'characters' in names ? names.characters : names.reduce((sum, name) => sum + name.length, 0)
+  return LENGTH_BYTES + names.length * LENGTH_BYTES + characters
 }
 
 const sizeOfRead = (result: MultiReadResult): number =>

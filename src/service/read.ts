@@ -3,15 +3,15 @@ import { permission } from './acl.js'
 import { isAllowed } from './access/authorization.js'
 import { ephemeralsOf } from './database.js'
 import { errorCode } from './error.js'
-import { hasNul } from './path.js'
-import { findWithUsage } from './quota.js'
+import { hasNul, nameOf, parentOf } from './path.js'
+import { findWithUsage, isStatsPath } from './quota.js'
 import * as SortedMaps from './sorted-map.js'
 import * as Trees from './tree.js'
 import type { Acl, Id } from './acl.js'
 import type { Database } from './database.js'
 import type { ErrorCode } from './error.js'
 import type { MultiReadOperation, NodeRead, ReadRequest } from './request.js'
-import type { ChildNames, MultiReadResult, ResponseBody } from './response.js'
+import type { ChildNames, MultiReadResult, ResponseBody, SharedNames } from './response.js'
 import type { SessionId } from './session.js'
 import type { WatchKind } from './watch.js'
 
@@ -44,7 +44,7 @@ export const read = (
     case 'getData':
     case 'getChildren':
     case 'getChildren2':
-      return readNode(database, reader.ids, request)
+      return readNode(findWithUsage(database.tree, request.path), reader.ids, request)
     case 'getACL':
       return readAcl(findWithUsage(database.tree, request.path), reader.ids)
     case 'getAllChildrenNumber':
@@ -60,9 +60,8 @@ export const read = (
   }
 }
 
-const readNode = (database: Database, ids: readonly Id[], request: NodeRead): ReadResult => {
+const readNode = (node: Trees.Node | undefined, ids: readonly Id[], request: NodeRead): ReadResult => {
   const { op, path, watch } = request
-  const node = findWithUsage(database.tree, path)
   switch (op) {
     case 'exists': {
       if (hasNul(path)) return failure(errorCode.BADARGUMENTS)
@@ -92,18 +91,40 @@ const readNode = (database: Database, ids: readonly Id[], request: NodeRead): Re
 }
 
 /** Up to this many names are copied into an array. Longer lists are read lazily from the immutable tree. */
-const MAX_COPIED_NAMES = 1000
+const MAX_COPIED_NAMES = 64
 
-/** Keeps one iterable per version of the children, so that callers can cache results by object identity. */
-const lazyNames = new WeakMap<Trees.Node['children'], ChildNames>()
+/** Keeps one list per version of the children, so that callers can cache results by object identity. */
+const sharedNames = new WeakMap<Trees.Node['children'], SharedNames>()
 
-/** Returns the names of the children, in unspecified order. */
+/**
+ * Returns the names of the children in descending order. ZooKeeper guarantees no order, and ascending order would hide
+ * bugs in clients that do not sort sequential znodes.
+ */
 const namesOf = ({ children }: Trees.Node): ChildNames => {
-  // ZooKeeper guarantees no order. Ascending order would hide bugs in clients that do not sort sequential znodes.
   if (children.size <= MAX_COPIED_NAMES) return SortedMaps.keys(children).toReversed()
-  const names = lazyNames.get(children) ?? { length: children.size, [Symbol.iterator]: () => children.keys() }
-  lazyNames.set(children, names)
+  const names = sharedNames.get(children) ?? {
+    length: children.size,
+    characters: estimateCharacters(children),
+    from: (name: string) => SortedMaps.descendingKeys(children, name),
+    [Symbol.iterator]: () => SortedMaps.descendingKeys(children),
+  }
+  sharedNames.set(children, names)
   return names
+}
+
+/** Iterating over a hundred thousand names is too expensive for an estimate. */
+const MAX_MEASURED_NAMES = 1000
+const TYPICAL_NAME_CHARACTERS = 16
+
+/** Estimates the total length of the names. The longest names are measured, so a small estimate means a small list. */
+const estimateCharacters = (children: Trees.Node['children']): number => {
+  let characters = 0
+  let measured = 0
+  for (const name of SortedMaps.descendingKeys(children)) {
+    characters += name.length
+    if (++measured === MAX_MEASURED_NAMES) break
+  }
+  return characters + (children.size - measured) * TYPICAL_NAME_CHARACTERS
 }
 
 /** Builds the response if the znode exists and the client has the READ permission. */
@@ -149,13 +170,27 @@ const readMany = (
   maxBytes: number,
 ): ReadResult => {
   const results: MultiReadResult[] = []
+  const find = makeFinder(database.tree)
   let bytes = 0
   for (const operation of operations) {
-    bytes += estimateBytes(findWithUsage(database.tree, operation.path), operation)
+    const node = find(operation.path)
+    bytes += estimateBytes(node, operation)
     if (bytes > maxBytes) return failure(errorCode.MARSHALLINGERROR)
-    results.push(readInMulti(database, reader, operation))
+    results.push(readInMulti(node, reader.ids, operation))
   }
   return success({ op: 'multiRead', results })
+}
+
+/** Returns `findWithUsage` for one tree. It looks up the parent of consecutive siblings only once. */
+const makeFinder = (tree: Trees.Tree): ((path: string) => Trees.Node | undefined) => {
+  let parent: { readonly path: string; readonly node: Trees.Node | undefined } | undefined
+  return (path) => {
+    const parentPath = parentOf(path) ?? ''
+    // The root has two spellings, and neither is the parent of `/` or `//a`.
+    if (parentPath.length <= 1 || isStatsPath(path)) return findWithUsage(tree, path)
+    if (parent?.path !== parentPath) parent = { path: parentPath, node: Trees.find(tree, parentPath) }
+    return parent.node && Trees.childOf(parent.node, nameOf(path))
+  }
 }
 
 /** Estimates the response size in bytes. Measuring every child name would be too expensive. */
@@ -167,8 +202,12 @@ const estimateBytes = (node: Trees.Node | undefined, { op }: MultiReadOperation)
 const TYPICAL_NAME_BYTES = 20
 
 /** Executes one read of a multiRead. Each read succeeds or fails independently. */
-const readInMulti = (database: Database, reader: ReadContext, operation: MultiReadOperation): MultiReadResult => {
-  const { error, body } = readNode(database, reader.ids, { ...operation, watch: false })
+const readInMulti = (
+  node: Trees.Node | undefined,
+  ids: readonly Id[],
+  { op, path }: MultiReadOperation,
+): MultiReadResult => {
+  const { error, body } = readNode(node, ids, { op, path, watch: false })
   return body?.op === 'getData' || body?.op === 'getChildren' ? body : { op: 'error', error }
 }
 

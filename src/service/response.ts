@@ -5,9 +5,17 @@ import type { ErrorCode } from './error.js'
 import type { SessionId } from './session.js'
 import type { Stat } from './stat.js'
 
-/** The child names in a getChildren response: an iterable with a known length, such as an array. */
-export interface ChildNames extends Iterable<string> {
+/** The child names in a getChildren response. */
+export type ChildNames = readonly string[] | SharedNames
+
+/** A long list that is read lazily from the immutable tree. All readers of one version get the same object. */
+export interface SharedNames extends Iterable<string> {
+  /** The number of names. */
   readonly length: number
+  /** An estimate of the total length of the names. */
+  readonly characters: number
+  /** Returns the suffix of the list that starts with this name. */
+  readonly from: (name: string) => Iterable<string>
 }
 
 export interface ConnectResponse {

@@ -8,9 +8,8 @@ import * as E from 'fp-ts/lib/Either.js'
 import { sizeOf } from '../server/replies.js'
 import type { ConnectionId, Now, ServerEvent } from '../server/event.js'
 import type { ClientMessage } from '../service/response.js'
-import { decodeClientRequest, decodeConnectRequest, encodeClientMessage, opcode } from '../wire/client.js'
-import { Writer } from '../wire/jute.js'
-import { encodeLargeReply } from '../wire/large-reply.js'
+import { decodeClientRequest, decodeConnectRequest, opcode } from '../wire/client.js'
+import { REPLY_CHUNK_BYTES, ReplyEncoder } from '../wire/large-reply.js'
 import type { WireError } from '../wire/error.js'
 import { FrameSplitter } from '../wire/frame.js'
 import type { ConnectionView } from '../admin/view.js'
@@ -55,12 +54,19 @@ export interface ClientPortOptions {
   readonly log: EndingLog
 }
 
+/** What the clients of one port share. */
+interface Shared {
+  /** The connections that `takeActive` returns next. */
+  readonly active: Set<Connection>
+  readonly encoder: ReplyEncoder
+  readonly input: Budgets['input']
+}
+
 export class ClientPort {
   /** All open connections, including those without a session. */
   readonly connections = new Map<ConnectionId, ClientConnection>()
   private readonly budgets: Budgets
-  /** The connections that `takeActive` returns next. */
-  private readonly active = new Set<Connection>()
+  private readonly shared: Shared
   /** Accepted sockets per address and in total. A socket counts even before its TLS handshake. */
   private readonly socketsPerHost = new Map<string, number>()
   private sockets = 0
@@ -68,6 +74,8 @@ export class ClientPort {
 
   constructor(private readonly options: ClientPortOptions) {
     this.budgets = makeBudgets(options.buffers.clientsInputBytes, options.buffers.clientsOutputBytes)
+    const encoder = new ReplyEncoder(options.limits.cachedNamesBytes)
+    this.shared = { active: new Set(), encoder, input: this.budgets.input }
   }
 
   /** Serves a new socket, or closes it at a connection limit. */
@@ -85,8 +93,10 @@ export class ClientPort {
       const id = this.nextId++
       const { limits, log, turn } = this.options
       const connection = new Connection(ready, { limits, log, turn, budgets: this.budgets, subject: 'client' })
-      const shared = { active: this.active, input: this.budgets.input }
-      this.connections.set(id, new ClientConnection(id, connection, transport.tlsPeerOf?.(ready), shared, this.options))
+      this.connections.set(
+        id,
+        new ClientConnection(id, connection, transport.tlsPeerOf?.(ready), this.shared, this.options),
+      )
       ready.once('close', () => this.connections.delete(id))
     }
     transport.accept(socket, serve, this.options.isHandshakeUseful)
@@ -114,9 +124,10 @@ export class ClientPort {
 
   /** Returns the connections that have had traffic or unsent output since the last call. Idle ones cost nothing. */
   takeActive(): readonly Connection[] {
-    const active = [...this.active].filter(({ socket }) => !socket.destroyed)
-    this.active.clear()
-    for (const connection of active) if (connection.isBackedUp || connection.isCongested) this.active.add(connection)
+    const active = [...this.shared.active].filter(({ socket }) => !socket.destroyed)
+    this.shared.active.clear()
+    for (const connection of active)
+      if (connection.isBackedUp || connection.isCongested) this.shared.active.add(connection)
     return active
   }
 
@@ -190,7 +201,7 @@ class ClientConnection {
     private readonly id: ConnectionId,
     readonly connection: Connection,
     private readonly tlsPeer: TlsPeer | undefined,
-    private readonly shared: { readonly active: Set<Connection>; readonly input: Budgets['input'] },
+    private readonly shared: Shared,
     private readonly options: ClientPortOptions,
   ) {
     const { dispatch, limits, maxFrameBytes, statistics, turn } = options
@@ -221,6 +232,7 @@ class ClientConnection {
    */
   send(message: ClientMessage): void {
     const { connection, statistics } = this
+    const { encoder } = this.shared
     const { buffers, limits } = this.options
     if (connection.unsentBytes > buffers.clientOutputBytes)
       connection.close({ code: 'output_unread', limit: ['clientOutputBytes', buffers.clientOutputBytes] })
@@ -230,13 +242,13 @@ class ClientConnection {
     if (message.kind === 'ConnectResponse') this.startSession(message.sessionId)
     else this.reportIfHeld()
     try {
+      const bytes = sizeOf(message)
       // A congested client gets a medium-sized reply lazily, so that its encoding takes no memory while it waits.
-      const isDeferred = connection.isCongested && message.kind === 'Reply' && sizeOf(message) > limits.smallBytes / 4
-      const chunks = encodeLargeReply(message) ?? (isDeferred ? encodeLater(message) : undefined)
-      if (chunks !== undefined) return connection.stream(this.measure(chunks), sizeOf(message))
+      const isLazy = bytes > (connection.isCongested ? limits.smallBytes / 4 : REPLY_CHUNK_BYTES)
+      if (isLazy && message.kind === 'Reply') return connection.stream(this.measure(encoder.stream(message)), bytes)
       connection.write((writer) => {
         const start = writer.length + PREFIX_BYTES
-        encodeClientMessage(writer, message)
+        encoder.write(writer, message)
         this.options.statistics.recordSize(message.kind, writer.length - start)
       })
     } catch (error) {
@@ -562,13 +574,6 @@ class ClientConnection {
       latency,
     }
   }
-}
-
-/** Encodes a message lazily. The generator's body runs only when the socket can take more output. */
-function* encodeLater(message: ClientMessage): Generator<Uint8Array, void> {
-  const writer = new Writer()
-  encodeClientMessage(writer, message)
-  yield writer.subarray()
 }
 
 /** The header of a ping: xid −2 and opcode 11. */

@@ -2,136 +2,117 @@
  * Streams replies that are too large to encode at once, such as 100,000 child names or a megabyte of data.
  *
  * Chunks are encoded on demand from immutable state, so a reply queued for a slow client holds only a reference. The
- * length prefix comes first, so one pass measures the reply and a second pass writes it.
+ * length prefix comes first, so one pass measures the reply and a second pass writes it. Neither pass copies large data,
+ * or encodes names whose bytes are cached.
  */
 import { errorCode } from '../service/error.js'
-import type {
-  ChildNames,
-  ClientMessage,
-  MultiReadResult,
-  MultiResult,
-  Reply,
-  ResponseBody,
-} from '../service/response.js'
-import { utf8Length } from '../service/utf8.js'
+import type { ChildNames, ClientMessage, Reply, SharedNames } from '../service/response.js'
 import { encodeClientMessage, writeReply } from './client.js'
-import { PAUSE, Writer } from './jute.js'
+import { int, PAUSE, Writer } from './jute.js'
+import { NamePages } from './name-pages.js'
 
-/** The target chunk size in bytes. A long name or path can exceed it. Smaller replies are not streamed. */
+/** The target chunk size in bytes. A long name, path or ACL can exceed it. Smaller replies need not be streamed. */
 export const REPLY_CHUNK_BYTES = 1 << 16
 
-/** Data is written in small pieces, because the last piece of a chunk can overshoot the chunk size. */
-const PIECE_BYTES = 1 << 13
+/** Shorter data is copied, and the elements of a list are encoded in parts of about this size. */
+const PART_BYTES = REPLY_CHUNK_BYTES / 8
 
-/** While measuring, the encoder yields to the event loop after this many bytes of child names, or this many parts. */
-const BYTES_PER_PAUSE = 1 << 18
-const PARTS_PER_PAUSE = 256
+/** While measuring, the encoder yields to the event loop after this many bytes. An empty part costs time too. */
+const BYTES_PER_PAUSE = 4 * REPLY_CHUNK_BYTES
+const PART_OVERHEAD_BYTES = 1024
 
 /** The length of a frame is a signed 32-bit integer. */
 const MAX_FRAME_BYTES = 0x7fffffff
 
-/**
- * Returns the same bytes as `encodeClientMessage` as lazily encoded chunks. Returns undefined for a small message.
- *
- * The iterator yields PAUSE while it measures a long reply. A reply that exceeds `maxFrameBytes` becomes a
- * MARSHALLINGERROR reply without a body.
- */
-export const encodeLargeReply = (
-  message: ClientMessage,
-  maxFrameBytes: number = MAX_FRAME_BYTES,
-): Iterable<Uint8Array> | undefined => {
-  if (message.kind !== 'Reply' || message.error !== errorCode.OK || message.body === undefined) return undefined
-  if (minimumSize(message.body) <= REPLY_CHUNK_BYTES) return undefined
-  return { [Symbol.iterator]: () => chunksOf(message, maxFrameBytes) }
-}
+/** Produces the same bytes as `encodeClientMessage`. The clients of one server share an encoder. */
+export class ReplyEncoder {
+  private readonly pages: NamePages
 
-/** Returns a lower bound on the encoded size in bytes. Stops counting once it exceeds one chunk. */
-const minimumSize = (body: ResponseBody | MultiResult | MultiReadResult): number => {
-  switch (body.op) {
-    case 'getData':
-      return STAT_BYTES + (body.data?.length ?? 0)
-    case 'setData':
-      return STAT_BYTES
-    case 'create':
-      return body.path.length
-    case 'create2':
-      return STAT_BYTES + body.path.length
-    case 'getChildren':
-    case 'getChildren2':
-      return boundedSum(body.children, (name) => 4 + name.length)
-    case 'multi':
-    case 'multiRead':
-      return boundedSum<MultiResult | MultiReadResult>(body.results, (each) => MULTI_HEADER_BYTES + minimumSize(each))
-    default:
-      return 0
+  /**
+   * @param cachedNamesBytes the memory for encoded child names
+   * @param maxFrameBytes a longer reply becomes a MARSHALLINGERROR reply without a body
+   */
+  constructor(
+    cachedNamesBytes: number,
+    private readonly maxFrameBytes = MAX_FRAME_BYTES,
+  ) {
+    this.pages = new NamePages(REPLY_CHUNK_BYTES, cachedNamesBytes)
   }
-}
 
-const STAT_BYTES = 68
-const MULTI_HEADER_BYTES = 9
-
-/** Sums the sizes, but stops as soon as the sum exceeds one chunk. */
-const boundedSum = <A>(values: Iterable<A>, sizeOf: (value: A) => number): number => {
-  let sum = 0
-  for (const value of values) {
-    sum += sizeOf(value)
-    if (sum > REPLY_CHUNK_BYTES) break
+  /** Writes a small message at once. */
+  write(writer: Writer, message: ClientMessage): void {
+    if (message.kind !== 'Reply' || !listsSharedNames(message)) return encodeClientMessage(writer, message)
+    const start = writer.beginFrame()
+    for (const piece of this.piecesOf(message)) writer.raw(piece)
+    writer.endFrame(start)
   }
-  return sum
-}
 
-/** Measures the reply, then yields its frame in chunks. An oversized reply becomes an error reply. */
-function* chunksOf(reply: Reply, maxFrameBytes: number): Generator<Uint8Array, void> {
-  const length = yield* measure(reply)
-  const writer = new Writer(REPLY_CHUNK_BYTES + PIECE_BYTES)
-  if (length > maxFrameBytes) encodeClientMessage(writer, { ...reply, error: errorCode.MARSHALLINGERROR })
-  else {
-    writer.int(length)
-    // A part is either encoded bytes, which are split into pieces, or a list of child names.
+  /** Yields PAUSE while it measures a reply, and then the frame in chunks, which the caller must not modify. */
+  *stream(reply: Reply): Generator<Uint8Array, void> {
+    const length = yield* this.measure(reply)
+    if (length <= this.maxFrameBytes) return yield* joinPieces(int.encode(length), this.piecesOf(reply))
+    const writer = new Writer()
+    encodeClientMessage(writer, { ...reply, error: errorCode.MARSHALLINGERROR })
+    yield writer.subarray()
+  }
+
+  /** Returns the encoded length of a reply in bytes. Stops counting once it exceeds a frame. */
+  private *measure(reply: Reply): Generator<Uint8Array, number> {
+    let length = 0
+    let bytesSincePause = 0
+    for (const part of partsOf(reply)) {
+      const partBytes = part instanceof Uint8Array ? part.length : yield* this.pages.measure(part)
+      length += partBytes
+      if (length > this.maxFrameBytes) break
+      bytesSincePause += PART_OVERHEAD_BYTES + partBytes
+      if (bytesSincePause < BYTES_PER_PAUSE) continue
+      bytesSincePause = 0
+      yield PAUSE
+    }
+    return length
+  }
+
+  /** Yields the bytes of a reply, without the length prefix. */
+  private *piecesOf(reply: Reply): Generator<Uint8Array, void> {
     for (const part of partsOf(reply))
-      for (const piece of part instanceof Uint8Array ? piecesOf(part) : part) {
-        if (typeof piece === 'string') writer.string(piece)
-        else writer.raw(piece)
-        if (writer.length >= REPLY_CHUNK_BYTES) yield writer.take()
-      }
+      if (part instanceof Uint8Array) yield part
+      else yield* this.pages.encode(part)
   }
-  if (writer.length > 0) yield writer.take()
 }
 
-function* piecesOf(bytes: Uint8Array): Generator<Uint8Array, void> {
-  for (let start = 0; start < bytes.length; start += PIECE_BYTES) yield bytes.subarray(start, start + PIECE_BYTES)
+const isShared = (names: ChildNames): names is SharedNames => 'from' in names
+
+const listsSharedNames = ({ body }: Reply): boolean =>
+  (body?.op === 'getChildren' || body?.op === 'getChildren2') && isShared(body.children)
+
+/** Joins consecutive pieces that fit into one chunk, because each chunk costs a system call. */
+function* joinPieces(first: Uint8Array, rest: Iterable<Uint8Array>): Generator<Uint8Array, void> {
+  let pieces = [first]
+  let length = first.length
+  for (const piece of rest) {
+    if (piece.length === 0) continue
+    if (length + piece.length > REPLY_CHUNK_BYTES) {
+      yield concatenate(pieces, length)
+      pieces = []
+      length = 0
+    }
+    pieces.push(piece)
+    length += piece.length
+  }
+  yield concatenate(pieces, length)
 }
 
-/** Returns the encoded length of a reply in bytes. */
-function* measure(reply: Reply): Generator<Uint8Array, number> {
-  let length = 0
-  let count = 0
-  for (const part of partsOf(reply)) {
-    length += part instanceof Uint8Array ? part.length : (lengths.get(part) ?? (yield* measureNames(part)))
-    if (++count % PARTS_PER_PAUSE === 0) yield PAUSE
-  }
-  return length
-}
-
-/** Caches encoded lengths. Child lists are immutable, and clients often request the same list repeatedly. */
-const lengths = new WeakMap<ChildNames, number>()
-
-/** Returns and caches the encoded length of the names, each with a 4-byte prefix. Yields PAUSE periodically. */
-function* measureNames(names: ChildNames): Generator<Uint8Array, number> {
-  let length = 0
-  let pauseAt = BYTES_PER_PAUSE
-  for (const name of names) {
-    length += 4 + utf8Length(name)
-    if (length < pauseAt) continue
-    pauseAt = length + BYTES_PER_PAUSE
-    yield PAUSE
-  }
-  lengths.set(names, length)
-  return length
+/** A single piece is not copied. */
+const concatenate = (pieces: readonly Uint8Array[], length: number): Uint8Array => {
+  const [first] = pieces
+  if (first?.length === length) return first
+  const writer = new Writer(length)
+  for (const piece of pieces) writer.raw(piece)
+  return writer.subarray()
 }
 
 /** A section of a reply: encoded bytes, or the elements of a vector of strings. */
-type Part = Uint8Array | ChildNames
+type Part = Uint8Array | SharedNames
 
 /** Runs the ordinary encoder on a reply, and yields the output part by part. */
 const partsOf = (reply: Reply): Iterable<Part> => {
@@ -140,17 +121,24 @@ const partsOf = (reply: Reply): Iterable<Part> => {
   return writer.drain()
 }
 
-/** A writer that keeps references to data, names and the results of a multi, instead of encoding them at once. */
+/** Yields views of at most one chunk, because the output budget counts all that a socket has not sent. */
+function* viewsOf(bytes: Uint8Array): Generator<Uint8Array, void> {
+  for (let at = 0; at < bytes.length; at += REPLY_CHUNK_BYTES) yield bytes.subarray(at, at + REPLY_CHUNK_BYTES)
+}
+
+/** A writer that keeps references to large data, names and the results of a multi, instead of encoding them at once. */
 class LazyWriter extends Writer {
   private sections: Iterable<Part>[] = []
 
   override raw(bytes: Uint8Array): void {
-    this.sections.push([this.take(), bytes])
+    if (bytes.length < PART_BYTES) super.raw(bytes)
+    else this.sections.push([this.take()], viewsOf(bytes))
   }
 
   override strings(names: ChildNames): void {
     this.int(names.length)
-    this.sections.push([this.take(), names])
+    if (isShared(names)) this.sections.push([this.take(), names])
+    else this.each(names, (name) => this.string(name))
   }
 
   override each<A>(values: readonly A[], write: (value: A) => void): void {
@@ -168,7 +156,7 @@ class LazyWriter extends Writer {
   private *writeEach<A>(values: readonly A[], write: (value: A) => void): Generator<Part, void> {
     for (const value of values) {
       write(value)
-      if (this.sections.length > 0 || this.length >= PIECE_BYTES) yield* this.drain()
+      if (this.sections.length > 0 || this.length >= PART_BYTES) yield* this.drain()
     }
     yield* this.drain()
   }

@@ -11,6 +11,7 @@ import type { Acl, Id } from '../../src/service/acl.js'
 import type { Database } from '../../src/service/database.js'
 import type { ErrorName } from '../../src/service/error.js'
 import type { NodeRead, ReadRequest, WriteRequest } from '../../src/service/request.js'
+import type { ChildNames } from '../../src/service/response.js'
 
 const WRITE_ONLY: readonly Acl[] = [{ permissions: 2, id: { scheme: 'world', id: 'anyone' } }]
 
@@ -36,6 +37,15 @@ const readNode = (op: NodeRead['op'], path: string, watch = false): ReturnType<t
   read(database, { ids: [], sessionId: 7n }, { op, path, watch })
 
 const failure = (name: ErrorName): unknown => ({ error: errorCode[name], body: undefined })
+
+const write = (before: Database, request: WriteRequest): Database =>
+  prepare(before, contextAt(10, 7n), request).applied.database
+
+const createAll = (before: Database, paths: readonly string[]): Database =>
+  write(before, {
+    op: 'multi',
+    operations: paths.map((path) => ({ op: 'create', path, data: null, acl: OPEN, flags: 0 })),
+  })
 
 describe('read', () => {
   it('returns data, children and stat', () => {
@@ -121,6 +131,22 @@ describe('read', () => {
     })
   })
 
+  it('finds the same znodes in a multiRead as in single reads, in any order of paths', () => {
+    const quota = ['/zookeeper/quota/a', '/zookeeper/quota/a/zookeeper_stats']
+    const withQuota = createAll(database, quota)
+    const paths = ['/a/b', '/a/c', '/a/d', '/a/', '/a//b', '/x/b', '/a', '//a', 'a/b', 'a', '/', '', ...quota]
+    const reader = { ids: [], sessionId: 7n }
+    const readAlone = (path: string): unknown => {
+      const { error, body } = read(withQuota, reader, { op: 'getData', path, watch: false })
+      return body ?? { op: 'error', error }
+    }
+    for (const pair of paths.flatMap((first) => paths.map((second) => [first, second]))) {
+      const operations = pair.map((path) => ({ op: 'getData', path }) as const)
+      const { body } = read(withQuota, reader, { op: 'multiRead', operations })
+      expect(body).toEqual({ op: 'multiRead', results: pair.map(readAlone) })
+    }
+  })
+
   it('rejects a multiRead that exceeds the size limit by repeating one znode', () => {
     const large = prepare(database, contextAt(20, 1n), {
       op: 'create',
@@ -137,21 +163,30 @@ describe('read', () => {
   })
 })
 
-describe('the child names of a large parent', () => {
-  it('are listed lazily, and the list is reused until the children change', () => {
-    const write = (database: Database, request: WriteRequest): Database =>
-      prepare(database, contextAt(1, 7n), request).applied.database
-    const namesIn = (database: Database): Iterable<string> => {
-      const { body } = read(database, { ids: [], sessionId: 7n }, { op: 'getChildren', path: '/', watch: false })
-      return body?.op === 'getChildren' ? body.children : []
-    }
-    const names = Array.from({ length: 1200 }, (_, index) => `${index}`)
-    const creates = names.map((name) => ({ op: 'create', path: `/${name}`, data: null, acl: OPEN, flags: 0 }) as const)
-    const wide = write(empty, { op: 'multi', operations: creates })
+describe('child names', () => {
+  const namesIn = (database: Database): ChildNames => {
+    const { body } = read(database, { ids: [], sessionId: 7n }, { op: 'getChildren', path: '/p', watch: false })
+    return body?.op === 'getChildren' ? body.children : []
+  }
+  const parentOf = (names: readonly string[]): Database =>
+    createAll(empty, ['/p', ...names.map((name) => `/p/${name}`)])
+  const numbered = (length: number): readonly string[] => Array.from({ length }, (_, index) => `${index}`)
+
+  it.each([3, 100, 1200])('are in descending order, to expose clients that do not sort: %i names', (count) => {
+    expect([...namesIn(parentOf(numbered(count)))]).toEqual(numbered(count).toReversed())
+  })
+
+  it('of a large parent are listed lazily, and the list is reused until the children change', () => {
+    const wide = parentOf(numbered(100))
     const listed = namesIn(wide)
-    expect(Array.isArray(listed)).toBe(false)
     expect(namesIn(wide)).toBe(listed)
-    expect([...namesIn(write(wide, { op: 'delete', path: '/7', version: -1 }))]).toHaveLength(1200)
-    expect([...listed].sort()).toEqual([...names, 'zookeeper'].sort())
+    expect([...namesIn(write(wide, { op: 'delete', path: '/p/7', version: -1 }))]).toHaveLength(99)
+    expect([...listed]).toHaveLength(100)
+    expect('from' in listed && [...listed.from('8')]).toEqual(numbered(9).toReversed())
+  })
+
+  it('have an estimated size that includes a long name among many short ones', () => {
+    const listed = namesIn(parentOf([...numbered(1200), 'n'.repeat(100_000)]))
+    expect('characters' in listed && listed.characters).toBeGreaterThan(100_000)
   })
 })

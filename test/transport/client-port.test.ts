@@ -24,6 +24,7 @@ import {
   type RecordingLog,
   replyOf,
 } from './support.js'
+import { CountedNames } from '../support/counted-names.js'
 import { eventLine } from '../support/messages.js'
 import { hostLimits } from '../support/limits.js'
 
@@ -479,6 +480,24 @@ it('encodes replies to a slow reader only as it reads them, in order', { tags: '
   port.close(1, { code: 'completed' })
   const received = Buffer.from(await closed(socket), 'latin1')
   expect(xids.map((xid) => received.readInt32BE(4 + (xid * received.length) / xids.length))).toEqual(xids)
+})
+
+it.each([100, 1000])('encodes a list of %i names once for all clients', async (count) => {
+  const children = CountedNames.of(count, 200)
+  const { number } = await start((event, itself) => {
+    if (event.kind !== 'ClientConnect') return
+    const reply = { ...replyOf(new Uint8Array(0)), body: { op: 'getChildren', children } } as const
+    itself.connections.get(event.connection)?.send(reply)
+    itself.close(event.connection, { code: 'completed' })
+  })
+  const list = async (): Promise<string> => {
+    const socket = await open(number)
+    socket.write(hello)
+    return closed(socket)
+  }
+  const received = await Promise.all([list(), list(), list()])
+  expect(received.map(({ length }) => length)).toEqual(Array(3).fill(24 + count * 204))
+  expect(children.reads).toBeLessThan(1.1 * count)
 })
 
 it('does not count a streamed response toward the limit on unread output', async () => {

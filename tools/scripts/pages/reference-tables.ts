@@ -140,6 +140,7 @@ const renderFixedLimits = (): string =>
       ],
       ['Pending requests of all clients', showBytes(serverLimits.outstandingBytes), PAUSES],
       ['Unread responses per client', showBytes(limits.transitBytes), PAUSES],
+      ['Encoded child names that clients share', showBytes(limits.cachedNamesBytes), 'drops the oldest'],
       [
         'Result of one `multiRead`',
         `${showBytes(serverLimits.multiReadBytes)}, or \`jute.maxbuffer\` if larger`,
