@@ -19,6 +19,7 @@ export const SMALL_LIMITS = {
   unpacedBytes: [1024, 4096],
   transitBytes: [256, 4096],
   turnInputBytes: [256, 2048],
+  cachedNamesBytes: [0, 2000],
   progressBytes: [256, 4096],
   queueItems: [1, 4],
   backlogBytes: [1, 4000, 16_000],
