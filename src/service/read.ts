@@ -3,7 +3,7 @@ import { permission } from './acl.js'
 import { isAllowed } from './access/authorization.js'
 import { ephemeralsOf } from './database.js'
 import { errorCode } from './error.js'
-import { hasNul, nameOf, parentOf } from './path.js'
+import { hasNul } from './path.js'
 import { findWithUsage, isStatsPath } from './quota.js'
 import * as SortedMaps from './sorted-map.js'
 import * as Trees from './tree.js'
@@ -170,27 +170,16 @@ const readMany = (
   maxBytes: number,
 ): ReadResult => {
   const results: MultiReadResult[] = []
-  const find = makeFinder(database.tree)
+  const find = Trees.makeFinder(database.tree)
   let bytes = 0
   for (const operation of operations) {
-    const node = find(operation.path)
+    const { path } = operation
+    const node = isStatsPath(path) ? findWithUsage(database.tree, path) : find(path)
     bytes += estimateBytes(node, operation)
     if (bytes > maxBytes) return failure(errorCode.MARSHALLINGERROR)
     results.push(readInMulti(node, reader.ids, operation))
   }
   return success({ op: 'multiRead', results })
-}
-
-/** Returns `findWithUsage` for one tree. It looks up the parent of consecutive siblings only once. */
-const makeFinder = (tree: Trees.Tree): ((path: string) => Trees.Node | undefined) => {
-  let parent: { readonly path: string; readonly node: Trees.Node | undefined } | undefined
-  return (path) => {
-    const parentPath = parentOf(path) ?? ''
-    // The root has two spellings, and neither is the parent of `/` or `//a`.
-    if (parentPath.length <= 1 || isStatsPath(path)) return findWithUsage(tree, path)
-    if (parent?.path !== parentPath) parent = { path: parentPath, node: Trees.find(tree, parentPath) }
-    return parent.node && Trees.childOf(parent.node, nameOf(path))
-  }
 }
 
 /** Estimates the response size in bytes. Measuring every child name would be too expensive. */

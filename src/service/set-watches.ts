@@ -36,9 +36,10 @@ export const restore = (
   const notifications: Watches.WatchNotice[] = []
   const next = Math.min(from + limit, watchCountOf(request))
   const unchanged: Record<Watches.WatchKind, string[]> = { data: [], child: [], persistent: [], recursive: [] }
+  const find = Trees.makeFinder(database.tree)
   for (let index = from; index < next; index += 1) {
     const { kind, path, missed } = watchAt(request, index)
-    const node = Trees.find(database.tree, path)
+    const node = find(path)
     const type = missed(node, request.relativeZxid)
     if (type === undefined) unchanged[kind].push(path)
     else if (node === undefined || isAllowed(node.acl, permission.READ, ids))
