@@ -124,7 +124,7 @@ export class ClientPort {
 
   /** Returns the connections that have had traffic or unsent output since the last call. Idle ones cost nothing. */
   takeActive(): readonly Connection[] {
-    const active = [...this.shared.active].filter(({ socket }) => !socket.destroyed)
+    const active = [...this.shared.active]
     this.shared.active.clear()
     for (const connection of active)
       if (connection.isBackedUp || connection.isCongested) this.shared.active.add(connection)
@@ -169,14 +169,14 @@ const PREFIX_BYTES = 4
 /** One client. Decodes its frames into server events and encodes the server's messages. */
 class ClientConnection {
   readonly statistics: ConnectionStatistics
-  private readonly splitter: FrameSplitter
+  private splitter: FrameSplitter
   private readonly establishedAtMs: number
   /** True from ClientOpened until the server closes the connection. */
   private isKnownToServer = false
   /** True once the server has responded to the session request. */
   private hasSession = false
   /** The complete frames that have not been dispatched, oldest first, and their total size. */
-  private frames: Uint8Array[] = []
+  private readonly frames: Uint8Array[] = []
   private frameBytes = 0
   private isPausedByServer = false
   /** True while reading is suspended because the clients together have used up the input budget of a turn. */
@@ -186,7 +186,6 @@ class ClientConnection {
   private allowanceTurn: Now | undefined
   /** The bytes of large frames that may be dispatched before this client waits behind the others again. */
   private admittedBytes = 0
-  private isAdmissionPending = false
   /** True if the last attempt to dispatch has left frames behind. */
   private hasWaitingFrames = false
   /** The event loop turn of the last ClientHeld event. */
@@ -196,6 +195,10 @@ class ClientConnection {
   /** True while a ClientReady event waits for the output to drain. */
   private isReadyPending = false
   private readonly onBacklogFree = (): void => this.dispatchFrames()
+  private readonly onAdmitted = (): void => {
+    this.admittedBytes = this.options.limits.transitBytes / 4
+    this.runSlice()
+  }
 
   constructor(
     private readonly id: ConnectionId,
@@ -215,6 +218,7 @@ class ClientConnection {
     connection.readPrefix((bytes) => this.readPrefix(bytes))
     connection.onDrain = () => this.handleDrain()
     connection.onClose = () => {
+      this.release()
       if (this.isKnownToServer) dispatch({ kind: 'ClientClosed', connection: id })
     }
   }
@@ -309,6 +313,16 @@ class ClientConnection {
   end(reason: Reason): void {
     this.isKnownToServer = false
     this.connection.end(reason)
+    this.release()
+  }
+
+  /** Frees the input. The budget no longer counts it, but a queued callback may keep this object in memory. */
+  private release(): void {
+    this.frames.length = 0
+    this.frameBytes = 0
+    this.splitter = new FrameSplitter(0)
+    this.options.turn.withdraw(this.onAdmitted)
+    this.shared.active.delete(this.connection)
   }
 
   private handleDrain(): void {
@@ -436,7 +450,8 @@ class ClientConnection {
   private isBlocked(frame: Uint8Array): boolean {
     const { connection } = this
     const { backlog } = this.options
-    const mustWait = (connection.isCongested || backlog.isFull) && !isPing(frame) && !isLogin(frame)
+    const isUrgent = (): boolean => this.isKnownToServer && (isPing(frame) || isLogin(frame))
+    const mustWait = (connection.isCongested || backlog.isFull) && !isUrgent()
     if (mustWait && backlog.isFull) backlog.whenFree(this.onBacklogFree)
     return !connection.isOpen || this.isPausedByServer || mustWait
   }
@@ -448,13 +463,7 @@ class ClientConnection {
   private isAdmitted(frame: Uint8Array): boolean {
     const { limits, turn } = this.options
     if (frame.length <= limits.smallBytes || this.admittedBytes > 0) return true
-    if (this.isAdmissionPending) return false
-    this.isAdmissionPending = true
-    turn.admit(() => {
-      this.isAdmissionPending = false
-      this.admittedBytes = limits.transitBytes / 4
-      this.runSlice()
-    })
+    turn.admit(this.onAdmitted)
     return false
   }
 

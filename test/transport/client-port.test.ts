@@ -341,7 +341,8 @@ it.each([
 
 it('dispatches the large requests of one client after another, but not without limit', async () => {
   const admissions: (() => void)[] = []
-  const setup = await start(undefined, { turn: { ...makeLoopTurn(hostLimits), admit: (run) => admissions.push(run) } })
+  const admit = (slice: () => void): unknown => admissions.includes(slice) || admissions.push(slice)
+  const setup = await start(undefined, { turn: { ...makeLoopTurn(hostLimits), admit } })
   const { events, port } = setup
   const [first, second] = [await openSession(setup), await openSession(setup)]
   const isWaiting = (counts: readonly number[]) => (): boolean =>
@@ -355,6 +356,31 @@ it('dispatches the large requests of one client after another, but not without l
     admissions.shift()?.()
     for (const xid of xids) expect(await events.next()).toMatchObject({ request: { xid } })
   }
+})
+
+it('forgets the waiting requests of a client that has left', async () => {
+  const admissions = new Set<() => void>()
+  const turn: LoopTurn = {
+    ...makeLoopTurn(hostLimits),
+    admit: (slice) => admissions.add(slice),
+    withdraw: (slice) => admissions.delete(slice),
+  }
+  const setup = await start(undefined, { turn })
+  const socket = await openSession(setup)
+  const client = setup.port.connections.get(1)
+  socket.end(Buffer.concat([large(1), large(2)]))
+  expect(await setup.events.next()).toEqual({ kind: 'ClientClosed', connection: 1 })
+  expect([admissions.size, client?.view().outstanding, setup.port.takeActive().length]).toEqual([0, 0, 0])
+})
+
+it('lets a login pass a full backlog, so that it cannot hold back a ping', async () => {
+  const backlog = new Backlog(1)
+  const setup = await start(undefined, { backlog })
+  const socket = await openSession(setup)
+  backlog.add(1)
+  socket.write(Buffer.concat([requests(1, 1, { op: 'auth', scheme: 'digest', auth: null }), pings(2, 1), PING]))
+  for (const xid of [1, -2]) expect(await setup.events.next()).toMatchObject({ request: { xid } })
+  expect([...setup.port.views()]).toMatchObject([{ outstanding: 1 }])
 })
 
 it('reports only the connections with recent traffic as active', async () => {

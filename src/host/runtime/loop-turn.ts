@@ -22,9 +22,12 @@ export interface LoopTurn {
   readonly later: (slice: () => void) => void
   /**
    * Queues a slice that starts a large task. All such slices share one place in the queue of `later`. However many
-   * tasks wait, other slices therefore run soon, and the started tasks finish before many more start.
+   * tasks wait, other slices therefore run soon, and the started tasks finish before many more start. A slice that
+   * already waits keeps its place.
    */
   readonly admit: (slice: () => void) => void
+  /** Removes a slice that waits for `admit`. */
+  readonly withdraw: (slice: () => void) => void
   /** Counts client input. Returns false if this turn's input budget is exceeded and the client should be throttled. */
   readonly countInput: (bytes: number) => boolean
   /** Returns true if this turn is too long to delay the output for peers until its end. */
@@ -49,8 +52,9 @@ export const makeLoopTurn = (
 class Scheduler implements LoopTurn {
   private outputs: Flushable[] = []
   private slices: (() => void)[] = []
-  /** Invariant: `slices` contains `runAdmissions` once if this queue is not empty. */
-  private readonly admissions: (() => void)[] = []
+  /** The slices of `admit`, oldest first. */
+  private readonly admissions = new Set<() => void>()
+  private areAdmissionsScheduled = false
   private admittedAtMs = -Infinity
   /** The time at which the running slices have spent their budget. */
   private slicesEndMs = 0
@@ -77,19 +81,30 @@ class Scheduler implements LoopTurn {
   }
 
   readonly admit = (slice: () => void): void => {
-    if (this.admissions.push(slice) === 1) this.later(this.runAdmissions)
+    this.admissions.add(slice)
+    this.scheduleAdmissions()
   }
 
-  /** Each admission stays in the queue while it runs, because it may add another. */
-  private readonly runAdmissions = (): void => {
-    const { admissions } = this
-    for (let left = admissions.length; left > 0 && this.canAdmit(); left -= 1) {
+  readonly withdraw = (slice: () => void): void => void this.admissions.delete(slice)
+
+  private scheduleAdmissions(): void {
+    if (this.areAdmissionsScheduled || this.admissions.size === 0) return
+    this.areAdmissionsScheduled = true
+    this.later(() => this.runAdmissions())
+  }
+
+  /** A slice may add another, which waits for the next call. */
+  private runAdmissions(): void {
+    let left = this.admissions.size
+    for (const slice of this.admissions) {
+      if (!this.canAdmit()) break
       this.admittedAtMs = this.clocks().monotonicMs
-      admissions[0]?.()
-      admissions.shift()
-      if (!this.hasSliceTime()) break
+      this.admissions.delete(slice)
+      slice()
+      if (--left === 0 || !this.hasSliceTime()) break
     }
-    if (admissions.length > 0) this.later(this.runAdmissions)
+    this.areAdmissionsScheduled = false
+    this.scheduleAdmissions()
   }
 
   /** While clients connect, few large tasks start. The sessions of the clients that wait to be accepted could expire. */

@@ -129,3 +129,13 @@ it('admits few tasks while clients connect, but does not starve them', () => {
   expect(admitted).toBeGreaterThan(1)
   expect(admitted).toBeLessThan(turns / 10)
 })
+
+it('admits a waiting task only once, and a withdrawn one never', () => {
+  const { scheduled, turn } = setup()
+  const done: string[] = []
+  const [kept, withdrawn] = [() => done.push('kept'), () => done.push('withdrawn')]
+  for (const slice of [withdrawn, kept, kept]) turn.admit(slice)
+  turn.withdraw(withdrawn)
+  for (const run of scheduled) run()
+  expect(done).toEqual(['kept'])
+})
