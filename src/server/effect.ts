@@ -45,7 +45,7 @@ export type ServerEffect =
   | { readonly kind: 'ClientContinue'; readonly connection: ConnectionId }
   /** Send the server a Continued event in a later step, to resume background work. */
   | { readonly kind: 'Continue' }
-  /** Pause or resume reading from a client, for back-pressure or during the handshake. */
+  /** Hold back or resume a client's requests, for back-pressure or during the handshake. Pings pass in a session. */
   | { readonly kind: 'ClientPause' | 'ClientResume'; readonly connection: ConnectionId }
   /** Skip all later effects, as a crash would. Then record that the history is suspect, and restart (SM-5). */
   | { readonly kind: 'Suspect'; readonly divergedAt: Zxid }

@@ -166,8 +166,8 @@ const closingReasonOf = ({ op }: Request): Reason | undefined => {
 export const onClientReady = (turn: Turn, id: ConnectionId): void => {
   const connection = findConnection(turn, id)
   if (connection?.responses !== 'awaiting') return
-  // SESS-2: reading responses keeps the client's session alive, because the server cannot receive pings on a paused
-  // connection.
+  // SESS-2: reading responses keeps the client's session alive, because its pings may be unread behind many
+  // requests.
   startFlowing(turn, touch(turn, connection))
 }
 

@@ -188,7 +188,8 @@ const estimateBytes = (node: Trees.Node | undefined, { op }: MultiReadOperation)
   return op === 'getData' ? Trees.lengthOf(node.data) : node.children.size * TYPICAL_NAME_BYTES
 }
 
-const TYPICAL_NAME_BYTES = 20
+/** A name has a length prefix of four bytes. */
+const TYPICAL_NAME_BYTES = 4 + TYPICAL_NAME_CHARACTERS
 
 /** Executes one read of a multiRead. Each read succeeds or fails independently. */
 const readInMulti = (

@@ -89,7 +89,7 @@ const PLANS: Readonly<Record<Outcome, (facts: Facts) => Plan>> = {
     // Only an epoch file may hold the higher promise, and further damage could lower it again.
     const { content, state } = facts.superblock
     const hasHigherPromise = state === 'valid' && superblock.acceptedEpoch > content.acceptedEpoch
-    // Apache ZooKeeper's files are not damaged. Without a record, it can continue them, and a later start may import them.
+    // Apache ZooKeeper's files are not damaged. Without a record, a server that has no id can still import them.
     const hasZooKeeperRun = isFromZooKeeper(facts) || mayHaveBeenIdle(facts)
     // Storage writes `superblock` before it changes any epoch or history, so the evidence lasts until the record exists.
     const canDefer = hasZooKeeperRun || (mayHaveHiddenFiles(facts) && !hasHigherPromise)

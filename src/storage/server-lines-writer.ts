@@ -41,7 +41,7 @@ export class ServerLinesWriter {
       settings: { zooCfgToRewrite: zooCfg },
     } = this
     if (zooCfg === undefined) return this.idle
-    // A joiner changes no file, so it must remember the servers that leave before it becomes a member.
+    // A joiner changes no file, so it keeps its first members, to record those that leave before it joins.
     if (previous === undefined || memberOf(committed, this.settings.self) !== undefined) this.previous = committed
     const report = (error: unknown): void =>
       log.warn(
