@@ -107,7 +107,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its heap'
-          remedy: Raise both the memory limit of the container or machine and the heap. See "Sizing" in docs/operate.md.
+          remedy: Raise the memory limit of the container or machine, and set the heap to half of it. See "Sizing" in docs/operate.md.
 
       - alert: ZabFewDescriptors
         expr: open_file_descriptor_count / (max_file_descriptor_count > 0) > 0.85

@@ -21,7 +21,7 @@ export interface Misfit {
 
 const RESOURCES = {
   tree: (used, limit) =>
-    `the data tree needs ${used} of ${limit} bytes. At that limit, a leader refuses every create. Remedy: ${MORE_MEMORY}`,
+    `the data tree needs ${used} of ${limit} bytes. A leader refuses writes that exceed that limit. Remedy: ${MORE_MEMORY}`,
   sessions: (used, limit) =>
     `${used} of ${limit} sessions are open. At that limit, no other can open. Remedy: ${MORE_MEMORY}`,
   ephemerals: (used, limit) =>

@@ -135,11 +135,14 @@ const PROCESS_BYTES = 6 * IDLE_BYTES
 /**
  * Returns the default limits, and divides the memory.
  *
- * A server can hold two trees that share nothing: the current one, and a snapshot that it loads, writes, sends or
- * receives. Each gets a third of the heap. The last third holds the watches or, while a learner synchronizes and has no
- * clients, its inbox. Large values are outside the heap, so only the machine's memory limits them. The whole tree gets
- * a fifth of that, because clients can replace such values so fast that a leader holds three versions: the current one,
- * one that it writes and one that it sends. Buffers and uncollected garbage need the rest.
+ * A server holds its current tree, and an older or newer one while it writes, sends or receives a snapshot. In the worst
+ * case, the two share nothing, so each gets a third of the heap. The last third holds the sessions and the watches or,
+ * while a learner synchronizes and has no clients, its inbox. Transactions in transit have no room of their own, because
+ * they are largely outside the heap.
+ *
+ * So are large values, which only the machine's memory limits. The whole tree gets a fifth of that. Clients can replace
+ * such values within seconds, so a leader may hold three versions of each: the current one, one that it writes and one
+ * that it sends. Buffers and uncollected garbage need the rest.
  *
  * @param usableBytes the heap for long-lived objects
  * @param memoryBytes the memory of the container or machine. By default, Node gives half of it to the heap.

@@ -122,7 +122,7 @@ export const serverLimits: ServerLimits = {
 
 /** The remedy at a limit that derives from the memory. In a container, a larger heap alone has no effect. */
 export const MORE_MEMORY =
-  'raise both the memory limit of the container or machine and the heap (docs/operate.md#sizing)'
+  'raise the memory limit of the container or machine, and set the heap to half of it (docs/operate.md#sizing)'
 
 /**
  * The number of pending requests at which a connection is closed. This is a safeguard in case the network layer does

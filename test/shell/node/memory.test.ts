@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { oldSpaceOptionBytes } from '../../../src/shell/node/memory.js'
 import { limitsFor } from '../../../src/configuration/limits.js'
 import { OPEN } from '../../../src/service/acl.js'
-import { NO_FOOTPRINT, withLeaves } from '../../../src/service/footprint.js'
+import { NO_FOOTPRINT, SESSION_BYTES, withLeaves } from '../../../src/service/footprint.js'
 import { costOf } from '../../../src/service/watch.js'
 import { bufferLimitsOf } from '../../../src/host/runtime/memory.js'
 
@@ -18,9 +18,9 @@ it.each([
   expect(oldSpaceOptionBytes(options)).toBe(bytes)
 })
 
-it.each([16, 40, 4096])('leaves room for two trees and the watches in a heap of %i MiB', (size) => {
+it.each([16, 40, 4096])('leaves room for two trees, the watches and the sessions in a heap of %i MiB', (size) => {
   const { backlogBytes, sessions, treeBytes, treeHeapBytes, watchBytes } = limitsFor(size * MIB)
-  expect(2 * treeHeapBytes + watchBytes).toBeLessThan(size * MIB)
+  expect(2 * treeHeapBytes + watchBytes + sessions * SESSION_BYTES).toBeLessThan(size * MIB)
   expect(2 * treeHeapBytes + backlogBytes).toBeLessThan(size * MIB)
   expect(Math.min(backlogBytes, sessions, treeBytes, treeHeapBytes)).toBeGreaterThan(0)
 })
