@@ -12,6 +12,7 @@ import { decodeClientRequest, decodeConnectRequest, opcode } from '../wire/clien
 import { REPLY_CHUNK_BYTES, ReplyEncoder } from '../wire/large-reply.js'
 import type { WireError } from '../wire/error.js'
 import { FrameSplitter } from '../wire/frame.js'
+import { FrameQueue } from '../wire/frame-queue.js'
 import type { ConnectionView } from '../admin/view.js'
 import type { FourLetterResponse } from '../admin/commands.js'
 import { ARGUMENT_BYTES, type FourLetterWord, TELNET_CLOSE, wordOf } from '../admin/four-letter-words.js'
@@ -175,9 +176,8 @@ class ClientConnection {
   private isKnownToServer = false
   /** True once the server has responded to the session request. */
   private hasSession = false
-  /** The complete frames that have not been dispatched, oldest first, and their total size. */
-  private readonly frames: Uint8Array[] = []
-  private frameBytes = 0
+  /** The complete frames that have not been dispatched. */
+  private frames = new FrameQueue()
   private isPausedByServer = false
   /** True while reading is suspended because the clients together have used up the input budget of a turn. */
   private isThrottled = false
@@ -318,8 +318,7 @@ class ClientConnection {
 
   /** Frees the input. The budget no longer counts it, but a queued callback may keep this object in memory. */
   private release(): void {
-    this.frames.length = 0
-    this.frameBytes = 0
+    this.frames = new FrameQueue()
     this.splitter = new FrameSplitter(0)
     this.options.turn.withdraw(this.onAdmitted)
     this.shared.active.delete(this.connection)
@@ -398,26 +397,21 @@ class ClientConnection {
       this.isThrottled = true
       turn.later(() => this.endThrottling())
     }
-    for (const frame of frames) {
-      this.frames.push(frame)
-      this.frameBytes += frame.length
-    }
+    this.frames.push(frames)
     this.dispatchFrames()
-    this.dispatchPingAmong(frames.length)
+    if (frames.length > 0) this.dispatchNewPing()
   }
 
   /**
-   * Lets one ping among the newest frames overtake those that wait. Its client would otherwise time out, reconnect and
+   * Lets one ping of the last read overtake the frames that wait. Its client would otherwise time out, reconnect and
    * repeat its requests. The ping waits behind a login, because the server may require that first.
    */
-  private dispatchPingAmong(newest: number): void {
-    const { connection, frames } = this
-    const [first] = frames
-    if (first === undefined || isLogin(first) || !this.hasSession || !connection.isOpen) return
-    const from = Math.max(0, frames.length - newest)
-    const found = frames.slice(from).findIndex(isPing)
-    if (found < 0) return
-    for (const ping of frames.splice(from + found, 1)) this.dispatchFrame(ping)
+  private dispatchNewPing(): void {
+    const first = this.frames.first()
+    if (first === undefined || isLogin(first) || !this.hasSession) return
+    const ping = this.frames.takeFromNewest(isPing)
+    if (ping === undefined) return
+    this.dispatchFrame(ping)
     this.regulateInput()
   }
 
@@ -436,13 +430,12 @@ class ClientConnection {
    * its own, which a large frame requires.
    */
   private dispatchFrames(isSlice = false): void {
-    const { frames } = this
-    for (let frame = frames[0]; frame !== undefined; frame = frames[0]) {
+    for (let frame = this.frames.first(); frame !== undefined; frame = this.frames.first()) {
       if (this.isBlocked(frame) || !this.isAdmitted(frame) || !this.spendAllowance(frame, isSlice)) break
-      frames.shift()
+      this.frames.shift()
       this.dispatchFrame(frame)
     }
-    if (frames.length === 0) this.admittedBytes = 0
+    if (this.frames.length === 0) this.admittedBytes = 0
     this.regulateInput()
   }
 
@@ -506,8 +499,8 @@ class ClientConnection {
     const { connection, frames } = this
     if (!connection.isOpen) return
     this.hasWaitingFrames = frames.length > 0
-    const bytes = this.frameBytes + this.splitter.pending
-    const mustPause = this.isThrottled || (this.isHeld && !this.canReadAhead(bytes - (frames[0]?.length ?? 0)))
+    const bytes = frames.bytes + this.splitter.pending
+    const mustPause = this.isThrottled || (this.isHeld && !this.canReadAhead(bytes - (frames.first()?.length ?? 0)))
     if (mustPause) connection.socket.pause()
     else connection.socket.resume()
     connection.setBufferedInput(bytes)
@@ -517,12 +510,11 @@ class ClientConnection {
   private canReadAhead(aheadBytes: number): boolean {
     const { buffers, limits } = this.options
     const hasRoom = this.shared.input.total() < buffers.clientsInputBytes / 2
-    return aheadBytes < (hasRoom ? limits.transitBytes : limits.smallBytes) && this.frames.length <= limits.queueItems
+    return aheadBytes < (hasRoom ? limits.transitBytes : limits.smallBytes)
   }
 
   /** Dispatches a frame that has left the queue. */
   private dispatchFrame(frame: Uint8Array): void {
-    this.frameBytes -= frame.length
     this.statistics.recordReceived(PREFIX_BYTES + frame.length)
     if (this.isKnownToServer) this.dispatchRequest(frame)
     else this.dispatchConnect(frame)

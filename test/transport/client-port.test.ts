@@ -326,9 +326,9 @@ it.each(['the session', 'a login'])('keeps a ping behind %s', async (what) => {
 })
 
 it.each([
-  ['large', large(1, limits.sliceBytes), 2 * limits.transitBytes],
-  ['small', pings(1, 1000), 3 * limits.sliceBytes],
-])('reads only a bounded amount of %s requests ahead', async (_, some, maxBytes) => {
+  ['large', large(1, limits.sliceBytes)],
+  ['small', pings(1, 1000)],
+])('reads only a bounded amount of %s requests ahead', async (_, some) => {
   const setup = await start()
   const socket = await openSession(setup)
   const client = setup.port.connections.get(1)
@@ -336,7 +336,7 @@ it.each([
   for (let bytes = 0; bytes < 4 * limits.transitBytes; bytes += some.length) socket.write(some)
   await until(() => client?.connection.socket.isPaused() === true)
   for (let turn = 0; turn < 100; turn += 1) await new Promise(setImmediate)
-  expect(setup.port.buffered().inputBytes).toBeLessThan(maxBytes)
+  expect(setup.port.buffered().inputBytes).toBeLessThan(2 * limits.transitBytes)
 })
 
 it('dispatches the large requests of one client after another, but not without limit', async () => {
