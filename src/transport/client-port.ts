@@ -184,7 +184,7 @@ class ClientConnection {
   /** The number of requests that may still be dispatched in the event loop turn `allowanceTurn`. */
   private allowance = 0
   private allowanceTurn: Now | undefined
-  /** The bytes of large frames that may be dispatched before this client waits behind the others again. */
+  /** The bytes of large setWatches frames that may be dispatched before this client waits behind the others again. */
   private admittedBytes = 0
   /** True if the last attempt to dispatch has left frames behind. */
   private hasWaitingFrames = false
@@ -450,12 +450,12 @@ class ClientConnection {
   }
 
   /**
-   * Returns false while a large frame waits behind those of other clients. After a failover, the server thus restores
-   * the watches of one client after another, and decodes each request only when its turn has come.
+   * Returns false while a large setWatches waits behind those of other clients. After a failover, the server thus
+   * finishes one client after another, and decodes each request only when its turn has come.
    */
   private isAdmitted(frame: Uint8Array): boolean {
     const { limits, turn } = this.options
-    if (frame.length <= limits.smallBytes || this.admittedBytes > 0) return true
+    if (frame.length <= limits.smallBytes || !isSetWatches(frame) || this.admittedBytes > 0) return true
     turn.admit(this.onAdmitted)
     return false
   }
@@ -477,7 +477,7 @@ class ClientConnection {
     if (this.allowance > 0 && (isSlice || !isLarge)) {
       // A large frame uses up the whole allowance.
       this.allowance = isLarge ? 0 : this.allowance - 1
-      if (isLarge) this.admittedBytes -= frame.length
+      if (isLarge) this.admittedBytes = Math.max(0, this.admittedBytes - frame.length)
       return true
     }
     if (this.isSliceScheduled) return false
@@ -583,6 +583,9 @@ const PING = Buffer.from('fffffffe0000000b', 'hex')
 const isPing = (frame: Uint8Array): boolean => frame.length === PING.length && PING.equals(frame)
 
 const isLogin = (frame: Uint8Array): boolean => opcodeOf(frame) === opcode.auth || opcodeOf(frame) === opcode.sasl
+
+const isSetWatches = (frame: Uint8Array): boolean =>
+  opcodeOf(frame) === opcode.setWatches || opcodeOf(frame) === opcode.setWatches2
 
 /** Returns the opcode of a request's frame. */
 const opcodeOf = (frame: Uint8Array): number =>

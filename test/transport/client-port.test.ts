@@ -274,8 +274,10 @@ const GRANT: ClientMessage = {
   readOnly: false,
 }
 
-const large = (xid: number, bytes = limits.smallBytes): Uint8Array =>
-  requests(xid, 1, { op: 'setData', path: '/a', data: new Uint8Array(bytes), version: -1 })
+const large = (xid: number, bytes = limits.smallBytes): Uint8Array => {
+  const lists = { dataWatches: ['/'.padEnd(bytes, 'a')], existWatches: [], childWatches: [] }
+  return requests(xid, 1, { op: 'setWatches', relativeZxid: UNTRUSTED, ...lists })
+}
 
 /** Opens a connection, and grants its session. */
 const openSession = async ({ events, number, port }: Setup): Promise<Awaited<ReturnType<typeof open>>> => {
@@ -292,7 +294,7 @@ const until = async (isReached: () => boolean): Promise<void> => {
   while (!isReached()) await new Promise(setImmediate)
 }
 
-it.each(['a pause', 'a full backlog', "other clients' large requests"])(
+it.each(['a pause', 'a full backlog', "other clients' watches"])(
   'lets a ping overtake the requests that wait for %s (SESS-7)',
   async (cause) => {
     const backlog = new Backlog(1)
@@ -339,7 +341,7 @@ it.each([
   expect(setup.port.buffered().inputBytes).toBeLessThan(2 * limits.transitBytes)
 })
 
-it('dispatches the large requests of one client after another, but not without limit', async () => {
+it('restores the watches of one client after another, but not without limit', async () => {
   const admissions: (() => void)[] = []
   const admit = (slice: () => void): unknown => admissions.includes(slice) || admissions.push(slice)
   const setup = await start(undefined, { turn: { ...makeLoopTurn(hostLimits), admit } })
@@ -371,6 +373,13 @@ it('forgets the waiting requests of a client that has left', async () => {
   socket.end(Buffer.concat([large(1), large(2)]))
   expect(await setup.events.next()).toEqual({ kind: 'ClientClosed', connection: 1 })
   expect([admissions.size, client?.view().outstanding, setup.port.takeActive().length]).toEqual([0, 0, 0])
+})
+
+it('does not hold a large write behind the watches of other clients', async () => {
+  const setup = await start(undefined, { turn: { ...makeLoopTurn(hostLimits), admit: () => undefined } })
+  const socket = await openSession(setup)
+  socket.write(requests(1, 1, { op: 'setData', path: '/a', data: new Uint8Array(limits.sliceBytes), version: -1 }))
+  expect(await setup.events.next()).toMatchObject({ request: { xid: 1 } })
 })
 
 it('lets a login pass a full backlog, so that it cannot hold back a ping', async () => {
