@@ -178,6 +178,8 @@ class ClientConnection {
   private hasSession = false
   /** The complete frames that have not been dispatched. */
   private frames = new FrameQueue()
+  /** Defined once the client has finished sending. The connection closes after its last frame. */
+  private inputEnd: Reason | undefined
   private isPausedByServer = false
   /** True while reading is suspended because the clients together have used up the input budget of a turn. */
   private isThrottled = false
@@ -217,6 +219,12 @@ class ClientConnection {
     connection.setDeadline(limits.sessionlessTimeoutMs, () => connection.close({ code: 'handshake_timeout', limit }))
     connection.readPrefix((bytes) => this.readPrefix(bytes))
     connection.onDrain = () => this.handleDrain()
+    // A client may send closeSession and leave at once, while earlier requests still wait.
+    connection.socket.allowHalfOpen = true
+    connection.onInputEnd = (reason) => {
+      this.inputEnd = reason
+      this.regulateInput()
+    }
     connection.onClose = () => {
       this.release()
       if (this.isKnownToServer) dispatch({ kind: 'ClientClosed', connection: id })
@@ -494,13 +502,17 @@ class ClientConnection {
     this.dispatchFrames(true)
   }
 
-  /** Charges the buffered input to the budget, and pauses or resumes the socket. */
+  /** Charges the buffered input to the budget, and pauses, resumes or closes the socket. */
   private regulateInput(): void {
     const { connection, frames } = this
     if (!connection.isOpen) return
-    this.hasWaitingFrames = frames.length > 0
+    const first = frames.first()
+    // A client that has left needs no watches.
+    if (this.inputEnd !== undefined && (first === undefined || isSetWatches(first)))
+      return connection.close(this.inputEnd)
+    this.hasWaitingFrames = first !== undefined
     const bytes = frames.bytes + this.splitter.pending
-    const mustPause = this.isThrottled || (this.isHeld && !this.canReadAhead(bytes - (frames.first()?.length ?? 0)))
+    const mustPause = this.isThrottled || (this.isHeld && !this.canReadAhead(bytes - (first?.length ?? 0)))
     if (mustPause) connection.socket.pause()
     else connection.socket.resume()
     connection.setBufferedInput(bytes)

@@ -68,6 +68,8 @@ const ignore = (): void => undefined
 export class Connection {
   /** Called once, with the reason of the first call to `end` or `close`. The connection has already logged it. */
   onClose: (reason: Reason) => void = ignore
+  /** Called when the other end has finished sending. ZooKeeper does not support half-open connections. */
+  onInputEnd: (reason: Reason) => void = (reason) => this.close(reason)
   /** Refines the reason before it is logged, for an owner that knows more about the cause. */
   explain: (reason: Reason) => Reason = (reason) => reason
   /** Identifies the connection in the log. */
@@ -110,8 +112,7 @@ export class Connection {
     socket.on('data', (chunk: Uint8Array) => this.onData(chunk))
     socket.on('drain', () => this.flush())
     socket.on('error', (error) => (loss = { code: 'socket_error', detail: problemOf(error) }))
-    // ZooKeeper does not support half-open connections.
-    socket.once('end', () => this.isOpen && this.close(loss))
+    socket.once('end', () => this.isOpen && this.onInputEnd(loss))
     socket.once('close', () => this.close(loss))
   }
 

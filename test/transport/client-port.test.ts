@@ -360,7 +360,7 @@ it('restores the watches of one client after another, but not without limit', as
   }
 })
 
-it('forgets the waiting requests of a client that has left', async () => {
+it('forgets the waiting watches of a client that has left', async () => {
   const admissions = new Set<() => void>()
   const turn: LoopTurn = {
     ...makeLoopTurn(hostLimits),
@@ -373,6 +373,18 @@ it('forgets the waiting requests of a client that has left', async () => {
   socket.end(Buffer.concat([large(1), large(2)]))
   expect(await setup.events.next()).toEqual({ kind: 'ClientClosed', connection: 1 })
   expect([admissions.size, client?.view().outstanding, setup.port.takeActive().length]).toEqual([0, 0, 0])
+})
+
+it('dispatches the waiting requests of a client that has closed its side, and then closes', async () => {
+  const setup = await start()
+  const socket = await openSession(setup)
+  const client = setup.port.connections.get(1)
+  client?.pause()
+  socket.end(Buffer.concat([pings(1, 1), requests(2, 1, { op: 'closeSession' })]))
+  await until(() => client?.connection.socket.readableEnded === true)
+  client?.resume()
+  for (const xid of [1, 2]) expect(await setup.events.next()).toMatchObject({ request: { xid } })
+  expect(await setup.events.next()).toEqual({ kind: 'ClientClosed', connection: 1 })
 })
 
 it('does not hold a large write behind the watches of other clients', async () => {
