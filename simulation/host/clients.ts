@@ -70,6 +70,11 @@ export class Client {
     void this.request({ op: 'closeSession' }).then(() => this.session.abandon())
   }
 
+  /** Gives up at once. A server that responds only to pings would keep `close` waiting. */
+  abandon(): void {
+    this.session.abandon()
+  }
+
   private handle(notice: Notice<Receive>): void {
     switch (notice.kind) {
       case 'Completed':

@@ -209,7 +209,7 @@ export class Workload {
     while (!isDone && loop.nowMs < endMs) {
       const acknowledged = [...this.acknowledged.keys()]
       const client = this.connect(servers)
-      const cancel = loop.schedule(loop.main, endMs - loop.nowMs, () => client.close())
+      const cancel = loop.schedule(loop.main, endMs - loop.nowMs, () => client.abandon())
       isDone = await attempt(client, acknowledged)
       cancel()
       client.close()
