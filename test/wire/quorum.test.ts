@@ -157,6 +157,20 @@ describe('time and memory bounds', () => {
     expect([records, records + 10].map((limit) => isLeft(decode(limit)))).toEqual([true, false])
   })
 
+  test('counts a long parent path once, and not for each child', () => {
+    const parent = '/'.padEnd(2000, 'a')
+    const nodes = items.map((item, index) => ({ ...item, path: ['', parent][index] ?? `${parent}/${index}` }))
+    const snap = encoded((writer) =>
+      encodePacket(writer, { type: 'SNAP', zxid: ZERO, snapshot: collectingSnapshot() }, context),
+    )
+    const bytes = concat([snap, ...encodeSnapshotStream(nodes)])
+    const isRefused = (maxBytes: number): boolean => {
+      const held = { records: Infinity, bytes: maxBytes }
+      return isLeft(new QuorumDecoder({ sender: 'leader', maximumLength: LIMIT, held, fold: databaseFold }).feed(bytes))
+    }
+    expect([bytes.length / 2, parent.length].map(isRefused)).toEqual([false, true])
+  })
+
   const header = (counter: string, type: string): string =>
     `0000000000000001 00000000 00000001${counter} 0000000000000001 ${type}`
   const packetOf = (type: number, counter: string, data: Uint8Array): Uint8Array =>
