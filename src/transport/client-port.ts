@@ -219,12 +219,8 @@ class ClientConnection {
     connection.setDeadline(limits.sessionlessTimeoutMs, () => connection.close({ code: 'handshake_timeout', limit }))
     connection.readPrefix((bytes) => this.readPrefix(bytes))
     connection.onDrain = () => this.handleDrain()
-    // A client may send closeSession and leave at once, while earlier requests still wait.
     connection.socket.allowHalfOpen = true
-    connection.onInputEnd = (reason) => {
-      this.inputEnd = reason
-      this.regulateInput()
-    }
+    connection.onInputEnd = (reason) => this.endInput(reason)
     connection.onClose = () => {
       this.release()
       if (this.isKnownToServer) dispatch({ kind: 'ClientClosed', connection: id })
@@ -423,6 +419,16 @@ class ClientConnection {
     this.regulateInput()
   }
 
+  /**
+   * A client may send closeSession and leave at once, so its waiting requests still run. An abandoned session request
+   * must not, because it would take the session from the client's next connection.
+   */
+  private endInput(reason: Reason): void {
+    if (!this.hasSession) return this.connection.close(reason)
+    this.inputEnd = reason
+    this.dispatchFrames()
+  }
+
   /** Resumes a throttled client as soon as a turn has input budget left. */
   private endThrottling(): void {
     const { limits, turn } = this.options
@@ -439,9 +445,11 @@ class ClientConnection {
    */
   private dispatchFrames(isSlice = false): void {
     for (let frame = this.frames.first(); frame !== undefined; frame = this.frames.first()) {
-      if (this.isBlocked(frame) || !this.isAdmitted(frame) || !this.spendAllowance(frame, isSlice)) break
+      // A client that has left needs no watches.
+      const isNeeded = this.inputEnd === undefined || !isSetWatches(frame)
+      if (isNeeded && (this.isBlocked(frame) || !this.isAdmitted(frame) || !this.spendAllowance(frame, isSlice))) break
       this.frames.shift()
-      this.dispatchFrame(frame)
+      if (isNeeded) this.dispatchFrame(frame)
     }
     if (this.frames.length === 0) this.admittedBytes = 0
     this.regulateInput()
@@ -507,9 +515,7 @@ class ClientConnection {
     const { connection, frames } = this
     if (!connection.isOpen) return
     const first = frames.first()
-    // A client that has left needs no watches.
-    if (this.inputEnd !== undefined && (first === undefined || isSetWatches(first)))
-      return connection.close(this.inputEnd)
+    if (this.inputEnd !== undefined && first === undefined) return connection.close(this.inputEnd)
     this.hasWaitingFrames = first !== undefined
     const bytes = frames.bytes + this.splitter.pending
     const mustPause = this.isThrottled || (this.isHeld && !this.canReadAhead(bytes - (first?.length ?? 0)))

@@ -380,11 +380,21 @@ it('dispatches the waiting requests of a client that has closed its side, and th
   const socket = await openSession(setup)
   const client = setup.port.connections.get(1)
   client?.pause()
-  socket.end(Buffer.concat([pings(1, 1), requests(2, 1, { op: 'closeSession' })]))
+  socket.end(Buffer.concat([pings(1, 1), large(9), requests(2, 1, { op: 'closeSession' })]))
   await until(() => client?.connection.socket.readableEnded === true)
   client?.resume()
   for (const xid of [1, 2]) expect(await setup.events.next()).toMatchObject({ request: { xid } })
   expect(await setup.events.next()).toEqual({ kind: 'ClientClosed', connection: 1 })
+})
+
+it('drops the waiting session request of a client that has left', async () => {
+  const backlog = new Backlog(1)
+  const { number, events } = await start(undefined, { backlog })
+  backlog.add(1)
+  const socket = await open(number)
+  await closed(socket.end(hello))
+  backlog.remove(1)
+  expect(events.waiting).toEqual([])
 })
 
 it('does not hold a large write behind the watches of other clients', async () => {
