@@ -19,6 +19,12 @@ interface Run {
 const frameAt = ({ bytes }: Run, at: number): Uint8Array =>
   new Uint8Array(bytes.buffer, at + PREFIX_BYTES, intAt(bytes, at))
 
+/** A small frame must not keep the buffer of a large predecessor in memory. */
+const isWasteful = ({ bytes, start, end }: Run): boolean => bytes.length > 4 * (end - start) + SLACK_BYTES
+
+/** The unused memory that is not worth a copy. */
+const SLACK_BYTES = 16 * RUN_OVERHEAD_BYTES
+
 export class FrameQueue {
   /** The number of frames. */
   length = 0
@@ -52,6 +58,8 @@ export class FrameQueue {
     if (run === undefined) return
     run.start += this.forget(run, run.start)
     if (run.start === run.end) this.runs.shift()
+    else if (isWasteful(run))
+      this.runs[0] = { bytes: run.bytes.slice(run.start, run.end), start: 0, end: run.end - run.start }
   }
 
   /** Removes and returns the first matching frame among those that were added last. */

@@ -47,3 +47,11 @@ it('counts the overhead of each read, but has none per frame', () => {
   expect(together.bytes).toBeLessThan(5 * empty.length)
   expect(apart.bytes).toBeGreaterThan(100 * empty.length)
 })
+
+it('releases the memory of the frames that have left', () => {
+  const queue = new FrameQueue()
+  queue.push(framesOf([...Array.from({ length: 10_000 }, () => [1]), [2]]))
+  while (queue.length > 1) queue.shift()
+  expect(queue.first()?.join()).toBe('2')
+  expect(queue.first()?.buffer.byteLength).toBeLessThan(5000)
+})
