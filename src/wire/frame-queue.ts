@@ -73,7 +73,8 @@ export class FrameQueue {
         { ...run, end: at },
         { ...run, start: at + this.forget(run, at) },
       ]
-      this.runs.splice(-1, 1, ...around.filter(({ start, end }) => start < end))
+      this.runs.pop()
+      for (const part of around) if (part.start < part.end) this.runs.push(part)
       return frame
     }
     return undefined
