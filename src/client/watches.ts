@@ -35,6 +35,9 @@ const ended: Readonly<Record<WatchedEvent['type'], readonly WatcherKind[]>> = {
   SessionEnded: ALL,
 }
 
+/** Returns whether a watch of this kind cannot fire again after the event has triggered it. */
+export const isEndedBy = ({ type }: WatchedEvent, kind: WatcherKind): boolean => ended[type].includes(kind)
+
 /** Returns a record with a fresh value for each kind of watch. */
 const byKind = <A>(make: () => A): Readonly<Record<WatcherKind, A>> => ({
   data: make(),
@@ -128,7 +131,7 @@ export class WatchTable<A> {
     return requests
   }
 
-  private at(kind: WatcherKind, path: string): readonly A[] {
+  at(kind: WatcherKind, path: string): readonly A[] {
     return [...(this.watchers[kind].get(path) ?? [])]
   }
 }

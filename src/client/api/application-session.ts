@@ -59,7 +59,7 @@ export class ApplicationSession {
     this.server = this.serverAt(0)
     this.channel = transport.open((notice) => this.receive(notice))
     this.requests = new Requests(this, options)
-    this.watches = new WatchRegistry(this.channel)
+    this.watches = new WatchRegistry(this.channel, this.abortListeners)
     for (const credential of credentials) this.authenticate(authRequest(credential))
   }
 
@@ -187,8 +187,7 @@ export class ApplicationSession {
 
   /** Calls the watchers that the event triggers, with the chroot removed from the path. */
   private notifyWatchers({ type, path }: WatchedEvent): void {
-    for (const watcher of this.watches.take({ type, path }))
-      this.guard(() => watcher({ type, path: this.clientPath(path) }))
+    this.watches.fire({ type, path }, (watcher) => this.guard(() => watcher({ type, path: this.clientPath(path) })))
   }
 
   /** Changes the state and notifies the application. A final state never changes. */

@@ -1,5 +1,4 @@
 /** `Client.follow`: reads a node again whenever its watch fires. */
-import { toServer } from '../connect-string.js'
 import { isError, ZooKeeperError } from '../error.js'
 import type { Client, NodeContent, ReadOptions } from './client.js'
 import type { RequestOptions } from './options.js'
@@ -33,6 +32,7 @@ export const follow = (client: Client, session: ApplicationSession, values: Para
 }
 
 class FollowLoop {
+  /** Cancels the pending read, and removes the watcher. */
   private readonly stopped = new AbortController()
   private isStale = true
   private wake: (() => void) | undefined
@@ -81,7 +81,6 @@ class FollowLoop {
     this.cancelRetry?.()
     session.abortListeners.remove(this.options.signal, this.stop)
     session.endListeners.delete(this.stop)
-    session.watches.release(toServer(session.chroot, this.path), this.invalidate)
     this.invalidate()
   }
 

@@ -13,7 +13,10 @@ export interface ClientCredential {
 
 /** The options that every operation accepts. */
 export interface RequestOptions {
-  /** Cancels the operation. A request that was already sent may still be applied. */
+  /**
+   * Cancels the pending call with ABORTED. A request that was already sent may still be applied. The signal also removes
+   * this call's watcher, even after the call has returned, so use `timeoutMs` to limit only the wait for the response.
+   */
   readonly signal?: AbortSignal | undefined
   /** Overrides the client's `requestTimeoutMs`. */
   readonly timeoutMs?: number | undefined

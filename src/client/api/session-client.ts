@@ -160,7 +160,7 @@ export class SessionClient implements Client {
     const [path, watcher, options] = validate('addWatch', values)
     const kind = options?.recursive === true ? 'recursive' : 'persistent'
     const request = { op: 'addWatch', path: this.toServer(path), mode: addWatchMode[kind] } as const
-    await this.send(request, options, this.session.watches.register(request, watcher))
+    await this.send(request, options, this.session.watches.register(request, watcher, options?.signal))
   }
 
   async removeWatches(...values: Parameters<Client['removeWatches']>): ReturnType<Client['removeWatches']> {
@@ -230,8 +230,9 @@ export class SessionClient implements Client {
    */
   private read(op: NodeRead['op'], path: string, given: ReadOptions | Watcher = {}): Promise<ResponseBody | undefined> {
     const options: ReadOptions = typeof given === 'function' ? { watch: given } : given
-    const request = { op, path, watch: options.watch !== undefined }
-    return this.send(request, options, options.watch && this.session.watches.register(request, options.watch))
+    const { watch, signal } = options
+    const request = { op, path, watch: watch !== undefined }
+    return this.send(request, options, watch && this.session.watches.register(request, watch, signal))
   }
 
   /** Returns the response body, or throws if the server reports an error. For `exists`, NONODE is not an error. */

@@ -1,9 +1,10 @@
 /** Runs the same tests against `zab/client` on a real server and against `zab/testing`. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { getEventListeners } from 'node:events'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { createEnsemble } from '../../../simulation/testing/index.js'
 import { sessionRules } from '../../../src/client/api/options.js'
 import type { Method } from '../../../src/client/api/signatures.js'
-import type { Client, SessionOptions } from '../../../src/client/node/index.js'
+import type { Client, SessionOptions, Watcher } from '../../../src/client/node/index.js'
 import { connect, isError, OPEN, operation, permission, READ_ONLY } from '../../../src/client/node/index.js'
 import { startStandalone } from '../../support/standalone.js'
 import { sharedDirectory } from '../../support/ensemble.js'
@@ -233,6 +234,38 @@ describe.each([
       { onStateChange: fail, onError: (each) => errors.push(each) },
     )
   })
+
+  it.each(['get', 'children', 'addWatch'] as const)(
+    'removes only the watcher of the %s whose signal aborts',
+    (method) =>
+      withClient(async (client) => {
+        const calls: string[] = []
+        const [own, shared, other] = ['own', 'shared', 'other'].map((name) => () => void calls.push(name))
+        const watch = (watcher: Watcher = ignore, signal?: AbortSignal): Promise<unknown> =>
+          method === 'addWatch'
+            ? client.addWatch('/a', watcher, { signal })
+            : client[method]('/a', { watch: watcher, signal })
+        const [aborted, kept] = [new AbortController(), new AbortController()]
+        await client.create('/a')
+        await Promise.all([watch(own, aborted.signal), watch(shared, aborted.signal), watch(shared, kept.signal)])
+        await Promise.all([watch(other), watch(other, kept.signal)])
+        aborted.abort()
+        await client.delete('/a')
+        expect(calls).toEqual(['shared', 'other'])
+        expect(getEventListeners(kept.signal, 'abort')).toHaveLength(method === 'addWatch' ? 1 : 0)
+        await client.close()
+        expect(getEventListeners(kept.signal, 'abort')).toEqual([])
+      }),
+  )
+
+  it('does not call a watcher whose signal an earlier watcher of the same event has aborted', () =>
+    withClient(async (client) => {
+      const [stop, late] = [new AbortController(), vi.fn()]
+      await client.get('/', () => stop.abort())
+      await client.get('/', { watch: late, signal: stop.signal })
+      await client.set('/', '')
+      expect([stop.signal.aborted, late.mock.calls]).toEqual([true, []])
+    }))
 
   it('follow() continues after removeWatches, and removes its watch when iteration ends', () =>
     withClient(async (client) => {
