@@ -1,10 +1,10 @@
-/** Builds write requests, for use alone or in a multi. */
+/** The data and the options of write requests. */
 import type { Acl } from '../service/acl.js'
 import { OPEN } from '../service/acl.js'
-import type { CreateOperation, MultiOperation } from '../service/request.js'
+import type { CreateOperation } from '../service/request.js'
 import { ZooKeeperError } from './error.js'
 import type { Rules } from './validation.js'
-import { anything, arrayOf, checkArguments, flag, int32, integer, optionsOf, record, text } from './validation.js'
+import { arrayOf, flag, int32, integer, record, text } from './validation.js'
 
 /** Node data. A string is stored as UTF-8. Null means no data, which differs from empty data. */
 export type Data = string | Uint8Array | null
@@ -65,38 +65,3 @@ const MIXED_MODES = 'use only one of ephemeral, container and ttlMs; a container
 
 /** True if the server appends a sequence number to the path of a create request with these flags. */
 export const isSequential = (flags: unknown): boolean => flags === 2 || flags === 3 || flags === 6
-
-/** Create options are validated here, because `multi` sees only the resulting request. */
-const CREATE = { path: anything, data: anything, options: optionsOf(createRules) }
-
-/** `multi` validates the fields of a request, but cannot see a surplus argument. */
-const SET = { path: anything, data: anything, version: anything }
-const VERSIONED = { path: anything, version: anything }
-
-/** Builds the operations for {@link Client.multi}. A `version` of −1, the default, matches any version. */
-export const operation = {
-  /** Creates a node, like {@link Client.create}. Throws BADARGUMENTS if the options are invalid. */
-  create: (...values: [path: string, data?: Data, options?: CreateOptions]) => {
-    checkArguments('operation.create', CREATE, values)
-    const [path, data, options] = values
-    return createRequest(path, data, options)
-  },
-  /** Replaces a node's data, like {@link Client.set}. */
-  set: (...values: [path: string, data: Data, version?: number]) => {
-    checkArguments('operation.set', SET, values)
-    const [path, data, version = -1] = values
-    return { op: 'setData', path, data: bytesOf(data), version }
-  },
-  /** Deletes a node without children, like {@link Client.delete}. */
-  delete: (...values: [path: string, version?: number]) => {
-    checkArguments('operation.delete', VERSIONED, values)
-    const [path, version = -1] = values
-    return { op: 'delete', path, version }
-  },
-  /** Fails the multi unless the node exists with this version. Changes nothing. */
-  check: (...values: [path: string, version?: number]) => {
-    checkArguments('operation.check', VERSIONED, values)
-    const [path, version = -1] = values
-    return { op: 'check', path, version }
-  },
-} as const satisfies Readonly<Record<string, (...values: never[]) => MultiOperation>>

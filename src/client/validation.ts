@@ -46,6 +46,10 @@ export const integer = (minimum: number, maximum = Number.MAX_SAFE_INTEGER): Rul
 /** Accepts every value. */
 export const anything: Rule = () => undefined
 export const int32 = integer(-MAX_INT32 - 1, MAX_INT32)
+export const int64 = rule(
+  'a signed 64-bit bigint',
+  (value) => typeof value === 'bigint' && value === BigInt.asIntN(64, value),
+)
 export const text = rule('a string', (value) => typeof value === 'string')
 export const flag = rule('true or false', (value) => typeof value === 'boolean')
 export const callback = rule('a function', (value) => typeof value === 'function')

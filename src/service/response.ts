@@ -30,10 +30,7 @@ export interface ConnectResponse {
   readonly readOnly: boolean | undefined
 }
 
-/**
- * The result of one operation in a multi. All create variants except `create` return a `create2` result. `Client.multi`
- * rejects instead of returning an `error` result.
- */
+/** The result of one operation in a multi. All create variants except `create` return a `create2` result. */
 export type MultiResult =
   | { readonly op: 'create'; readonly path: string }
   | { readonly op: 'create2'; readonly path: string; readonly stat: Stat }

@@ -76,7 +76,7 @@ export const showNodeLine = (
   path: string,
   data: Uint8Array | null,
   acl: readonly Acl[],
-  stat: Stat,
+  stat: Pick<Stat, 'ephemeralOwner'>,
   markers: Markers = {},
 ): string => {
   const line: NodeLine = {

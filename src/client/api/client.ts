@@ -1,14 +1,14 @@
 /** The client API that `zab/client` and `zab/testing` share. See docs/client.md. */
-import type { Zxid } from '../../core/zxid.js'
 import type { Acl } from '../../service/acl.js'
 import type { MultiOperation } from '../../service/request.js'
-import type { ClientInfo, MultiResult } from '../../service/response.js'
+import type { ClientInfo } from '../../service/response.js'
 import type { SessionId } from '../../service/session.js'
-import type { Stat } from '../../service/stat.js'
 import type { watcherType } from '../../service/watcher-type.js'
 import type { CreateOptions, Data } from '../requests.js'
 import type { Watcher } from '../watches.js'
+import type { JsonWritable } from './json.js'
 import type { ClientState, RequestOptions } from './options.js'
+import type { Stat } from './stat.js'
 
 /** The options of a read that can set a watch. Passing a function instead is shorthand for `{ watch }`. */
 export interface ReadOptions extends RequestOptions {
@@ -41,6 +41,13 @@ export interface NodeContent {
   readonly stat: Stat
 }
 
+/** The result of one operation in a multi. The creation of a container or a TTL node has the result `create2`. */
+export type MultiResult =
+  | { readonly op: 'create'; readonly path: string }
+  | { readonly op: 'create2'; readonly path: string; readonly stat: Stat }
+  | { readonly op: 'delete' | 'check' }
+  | { readonly op: 'setData'; readonly stat: Stat }
+
 /** The ensemble's membership, as stored in /zookeeper/config. */
 export interface EnsembleConfiguration {
   /** One line per server, followed by the configuration version. Empty for a standalone server. */
@@ -60,8 +67,11 @@ export interface Reconfiguration {
   readonly leaving?: readonly number[] | undefined
   /** All servers of the new configuration. It excludes `joining` and `leaving`. */
   readonly members?: readonly string[] | undefined
-  /** The expected version of the current configuration. A mismatch fails with BADVERSION. */
-  readonly version?: Zxid | undefined
+  /**
+   * The expected version of the current configuration, which its text gives in hexadecimal: for `version=100000003`,
+   * pass `0x100000003n`. A mismatch fails with BADVERSION. The default, `-1n`, matches any version.
+   */
+  readonly version?: bigint | undefined
 }
 
 /**
@@ -78,7 +88,7 @@ export interface Reconfiguration {
  * - SESSIONMOVED: the session has moved to another server (SESS-4).
  * - SESSIONEXPIRED or AUTHFAILED: the session has ended. Create a new client.
  */
-export interface Client {
+export interface Client extends JsonWritable {
   /** Stop using a lock as soon as this is not `connected`. The option `onStateChange` reports each change. */
   readonly state: ClientState
   /** Zero until the session is established. */

@@ -2,24 +2,25 @@
 export type { FailureOutcome } from '../error.js'
 export { isError, ZooKeeperError } from '../error.js'
 export type { CreateOptions, Data } from '../requests.js'
-export { operation } from '../requests.js'
 export type { Watcher, WatchedEvent } from '../watches.js'
-export type { Zxid } from '../../core/zxid.js'
 export type { Acl, Id } from '../../service/acl.js'
 export { OPEN, permission, READ_ONLY } from '../../service/acl.js'
 export type { ErrorName } from '../../service/error.js'
 export type { CreateOperation, MultiOperation } from '../../service/request.js'
-export type { ClientInfo, MultiResult, WatchEventType } from '../../service/response.js'
+export type { ClientInfo, WatchEventType } from '../../service/response.js'
 export type { SessionId } from '../../service/session.js'
-export type { Stat } from '../../service/stat.js'
 export type {
   Client,
   CreateNodeOptions,
   EnsembleConfiguration,
+  MultiResult,
   NodeBuffer,
   NodeContent,
   ReadOptions,
   Reconfiguration,
   WriteOptions,
 } from './client.js'
+export type { JsonWritable } from './json.js'
+export { operation } from './operation.js'
 export type { ClientCredential, ClientState, RequestOptions, SessionOptions } from './options.js'
+export type { Stat } from './stat.js'

@@ -3,7 +3,7 @@
 /** An object whose bigints `JSON.stringify` writes as decimal strings. */
 export interface JsonWritable {
   /**
-   * Returns a shallow copy in which each bigint is a decimal string. The method is not enumerable, so equality checks
+   * Returns the object's data, with each bigint as a decimal string. The method is not enumerable, so equality checks
    * ignore it, and a copy such as `{ ...stat }` lacks it. A test double may omit it.
    */
   readonly toJSON?: () => unknown

@@ -1,27 +1,29 @@
 /** The only implementation of {@link Client}: it turns calls into requests, and replies into results. */
-import { UNTRUSTED } from '../../core/zxid.js'
+import { fromBigInt } from '../../core/zxid.js'
 import type { Acl } from '../../service/acl.js'
 import { permission } from '../../service/acl.js'
 import { errorCode, errorNameOf } from '../../service/error.js'
 import { CONFIGURATION_PATH, parentOf } from '../../service/path.js'
 import type { CreateOperation, MultiOperation, NodeRead } from '../../service/request.js'
-import type { ResponseBody } from '../../service/response.js'
+import type { MultiResult as ServerMultiResult, ResponseBody } from '../../service/response.js'
 import type { SessionId } from '../../service/session.js'
 import { addWatchMode, watcherType } from '../../service/watcher-type.js'
 import type { Variant } from '../../wire/jute.js'
 import { fromServer, toServer } from '../connect-string.js'
 import { isError, ZooKeeperError } from '../error.js'
 import type { ClientOperation } from '../protocol.js'
-import { createRequest, isSequential, operation } from '../requests.js'
+import { createRequest, isSequential } from '../requests.js'
 import type { Watcher } from '../watches.js'
 import { kindsRemovedBy } from '../watches.js'
-import type { Client, EnsembleConfiguration, NodeBuffer, NodeContent, ReadOptions } from './client.js'
+import type { Client, EnsembleConfiguration, MultiResult, NodeBuffer, NodeContent, ReadOptions } from './client.js'
 import { follow } from './follow.js'
+import { operation } from './operation.js'
 import type { ClientState, RequestOptions } from './options.js'
 import type { ApplicationSession } from './application-session.js'
 import { authRequest } from './application-session.js'
 import type { Completion } from './requests.js'
 import { validate } from './signatures.js'
+import { statOf } from './stat.js'
 
 export class SessionClient implements Client {
   constructor(private readonly session: ApplicationSession) {}
@@ -36,6 +38,11 @@ export class SessionClient implements Client {
 
   get server(): string {
     return this.session.server
+  }
+
+  /** Omits the private session, which has cycles and holds the credentials. */
+  toJSON(): unknown {
+    return { state: this.state, sessionId: `${this.sessionId}`, server: this.server }
   }
 
   async create(...values: Parameters<Client['create']>): ReturnType<Client['create']> {
@@ -57,7 +64,8 @@ export class SessionClient implements Client {
 
   async set(...values: Parameters<Client['set']>): ReturnType<Client['set']> {
     const [path, data, options] = validate('set', values)
-    return bodyOf(await this.send(this.prepare(operation.set(path, data, options?.version)), options), 'setData').stat
+    const body = await this.send(this.prepare(operation.set(path, data, options?.version)), options)
+    return statOf(bodyOf(body, 'setData').stat)
   }
 
   async delete(...values: Parameters<Client['delete']>): ReturnType<Client['delete']> {
@@ -68,7 +76,7 @@ export class SessionClient implements Client {
   async exists(...values: Parameters<Client['exists']>): ReturnType<Client['exists']> {
     const [path, options] = validate('exists', values)
     const body = await this.read('exists', this.toServer(path), options)
-    return body && bodyOf(body, 'exists').stat
+    return body && statOf(bodyOf(body, 'exists').stat)
   }
 
   async children(...values: Parameters<Client['children']>): ReturnType<Client['children']> {
@@ -89,9 +97,7 @@ export class SessionClient implements Client {
     const failed = results[index]
     if (failed?.op === 'error')
       throw new ZooKeeperError(errorNameOf(failed.error), 'refused', { path: operations[index]?.path, index })
-    return results.map((result) =>
-      'path' in result ? { ...result, path: this.session.clientPath(result.path) } : result,
-    )
+    return results.map((result) => this.multiResultOf(result))
   }
 
   async descendantCount(...values: Parameters<Client['descendantCount']>): ReturnType<Client['descendantCount']> {
@@ -108,14 +114,14 @@ export class SessionClient implements Client {
   async getAcl(...values: Parameters<Client['getAcl']>): ReturnType<Client['getAcl']> {
     const [path, options] = validate('getAcl', values)
     const { acl, stat } = bodyOf(await this.send({ op: 'getACL', path: this.toServer(path) }, options), 'getACL')
-    return { acl: copyAcl(acl), stat }
+    return { acl: copyAcl(acl), stat: statOf(stat) }
   }
 
   async setAcl(...values: Parameters<Client['setAcl']>): ReturnType<Client['setAcl']> {
     const [path, acl, options] = validate('setAcl', values)
     const version = options?.version ?? -1
     const body = await this.send({ op: 'setACL', path: this.toServer(path), acl: copyAcl(acl), version }, options)
-    return bodyOf(body, 'setData').stat
+    return statOf(bodyOf(body, 'setData').stat)
   }
 
   async addAuth(...values: Parameters<Client['addAuth']>): ReturnType<Client['addAuth']> {
@@ -147,7 +153,8 @@ export class SessionClient implements Client {
   }
 
   async reconfig(...values: Parameters<Client['reconfig']>): ReturnType<Client['reconfig']> {
-    const [{ joining, leaving, members, version: fromConfig = UNTRUSTED }, options] = validate('reconfig', values)
+    const [{ joining, leaving, members, version = -1n }, options] = validate('reconfig', values)
+    const fromConfig = fromBigInt(version)
     const list = (items: readonly (string | number)[] | undefined): string | null => items?.join(',') ?? null
     const body = await this.send(
       { op: 'reconfig', joining: list(joining), leaving: list(leaving), newMembers: list(members), fromConfig },
@@ -202,6 +209,22 @@ export class SessionClient implements Client {
       if (isError(error, 'NODEEXISTS')) return
       // A server checks the parent's ACL first, so it may report NOAUTH for a node that exists.
       if (!isError(error, 'NOAUTH') || (await this.read('exists', request.path, options)) === undefined) throw error
+    }
+  }
+
+  private multiResultOf(result: ServerMultiResult): MultiResult {
+    switch (result.op) {
+      case 'create':
+        return { op: result.op, path: this.session.clientPath(result.path) }
+      case 'create2':
+        return { op: result.op, path: this.session.clientPath(result.path), stat: statOf(result.stat) }
+      case 'setData':
+        return { op: result.op, stat: statOf(result.stat) }
+      case 'delete':
+      case 'check':
+        return { op: result.op }
+      case 'error':
+        throw new Error('unexpected error result in the response to a multi without a failed operation')
     }
   }
 
@@ -262,7 +285,7 @@ type StoredContent = Pick<Variant<ResponseBody, 'op', 'getData'>, 'data' | 'stat
 const contentOf = ({ data, stat }: StoredContent): NodeContent => ({
   data: Buffer.from(new Uint8Array(data ?? []).buffer),
   isNull: data === null,
-  stat,
+  stat: statOf(stat),
 })
 
 const copyAcl = (acl: readonly Acl[]): readonly Acl[] =>
@@ -270,7 +293,7 @@ const copyAcl = (acl: readonly Acl[]): readonly Acl[] =>
 
 const configurationOf = ({ data, stat }: StoredContent): EnsembleConfiguration => ({
   text: new TextDecoder().decode(data ?? undefined),
-  stat,
+  stat: statOf(stat),
 })
 
 /** Narrows a response body to the type for `op`. Throws if the body is missing or of another type. */

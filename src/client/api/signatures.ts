@@ -11,6 +11,7 @@ import {
   checkArguments,
   flag,
   int32,
+  int64,
   integer,
   isBytes,
   isRecord,
@@ -27,7 +28,7 @@ import type { Client, ReadOptions, Reconfiguration, WriteOptions } from './clien
 import type { RequestOptions } from './options.js'
 
 /** The methods that take arguments. */
-export type Method = Exclude<keyof Client, 'state' | 'sessionId' | 'server' | 'close'>
+export type Method = Exclude<keyof Client, 'state' | 'sessionId' | 'server' | 'close' | 'toJSON'>
 
 /** Validates a complete path by the rules of Apache ZooKeeper's client. */
 export const path = rule(
@@ -74,7 +75,7 @@ const change = record({
   joining: optional(arrayOf(text)),
   leaving: optional(arrayOf(integer(0))),
   members: optional(arrayOf(text)),
-  version: optional(record({ epoch: int32, counter: integer(0, 0xffffffff) })),
+  version: optional(int64),
 } satisfies Rules<Reconfiguration>)
 
 const requestRules: Rules<RequestOptions> = { signal: abortSignal, timeoutMs: limit }

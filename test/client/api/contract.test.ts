@@ -9,6 +9,7 @@ import { connect, isError, OPEN, operation, permission, READ_ONLY } from '../../
 import { startStandalone } from '../../support/standalone.js'
 import { sharedDirectory } from '../../support/ensemble.js'
 import type { ServerProcess } from '../../support/server-process.js'
+import { trapsIn } from '../../support/traps.js'
 import { untyped } from '../../support/untyped.js'
 
 type Open = (options?: SessionOptions, chroot?: string) => Promise<Client>
@@ -59,7 +60,7 @@ const calls: { readonly [M in Method]: Required<Parameters<Client[M]>> } = {
   getAcl: ['/a', request],
   setAcl: ['/a', OPEN, write],
   addAuth: ['digest', 'bob:secret', request],
-  multi: [[operation.check('/a')], request],
+  multi: [[operation.check('/a'), operation.set('/a', ''), operation.create('/b', '', { container: true })], request],
   sync: ['/a', request],
   ephemerals: ['/a', request],
   descendantCount: ['/a', request],
@@ -71,10 +72,16 @@ const calls: { readonly [M in Method]: Required<Parameters<Client[M]>> } = {
   delete: ['/a', write],
 }
 
-const invoke = (client: Client, method: string, values: readonly unknown[]): Promise<unknown> => {
+/** Returns the result of a call, or the first value of a generator. */
+const resultOf = async (client: Client, method: string, values: readonly unknown[]): Promise<unknown> => {
   const result: Promise<unknown> | AsyncGenerator = Reflect.apply(untyped(Reflect.get(client, method)), client, values)
-  return outcomeOf('next' in result ? result.next().then(() => result.return(undefined)) : result)
+  if (!('next' in result)) return result
+  const first = await result.next()
+  await result.return(undefined)
+  return first.value
 }
+
+const invoke = (...call: Parameters<typeof resultOf>): Promise<unknown> => outcomeOf(resultOf(...call))
 
 const BAD_VALUES = [NaN, 'x', null, {}, -1.5]
 const BAD_PATHS = ['', 'a', '//a', '/a//b', '/../a', '/./a', '/a\0', '/\ud800', null]
@@ -111,6 +118,26 @@ describe.each([
       Object.fromEntries(Object.keys(sessionRules).map((key) => [key, undefined])),
     ))
 
+  it('returns no zxid object from any method, and only results that JSON.stringify accepts', () =>
+    withClient(async (client) => {
+      for (const [method, values] of Object.entries(calls))
+        expect(trapsIn(await resultOf(client, method, values).catch((error: unknown) => error)), method).toEqual([])
+      expect(trapsIn(operation.create('/a', '', { ttlMs: 1000 }))).toEqual([])
+      const { state, sessionId, server } = client
+      expect(JSON.parse(JSON.stringify(client))).toEqual({ state, sessionId: `${sessionId}`, server })
+    }))
+
+  it('returns zxids that compare in the order of their transactions', () =>
+    withClient(async (client) => {
+      await client.create('/a')
+      const { czxid } = (await client.get('/a')).stat
+      expect(await client.multi([operation.set('/a', ''), operation.create('/a/b')])).toMatchObject([
+        { stat: { czxid, mzxid: czxid + 1n } },
+        { path: '/a/b' },
+      ])
+      expect(await client.exists('/a')).toMatchObject({ czxid, pzxid: czxid + 1n })
+    }))
+
   it('rejects every invalid argument of every method without sending it', () =>
     withClient(async (client) => {
       for (const [method, values] of Object.entries(calls))
@@ -128,6 +155,7 @@ describe.each([
         client.multi([operation.create('a')]),
         client.get('/', { signal: untyped({ aborted: false, addEventListener: 1, removeEventListener: 1 }) }),
         client.multi([untyped({ op: 'delete', path: '/' })]),
+        ...[1, '1', 2n ** 63n].map((version) => client.reconfig({ leaving: [9], version: untyped(version) })),
       ]
       expect(await Promise.all(others.map(outcomeOf))).toEqual(others.map(() => INVALID))
       expect(() => operation.create('/a', '', untyped({ ephemral: true }))).toThrow('BADARGUMENTS')

@@ -1,6 +1,5 @@
 /** Shell commands for ACLs, authentication and ensemble membership. */
 import { readFileSync } from 'node:fs'
-import { fromBigInt } from '../../../src/core/zxid.js'
 import type { EnsembleConfiguration } from '../../../src/client/node/index.js'
 import { isError } from '../../../src/client/node/index.js'
 import { plainLines } from '../../../src/wire/plain-text.js'
@@ -137,7 +136,7 @@ const zxidOf = (text: string | undefined) => {
   if (text === undefined) return undefined
   if (!/^[\da-f]{1,16}$/i.test(text))
     throw new UsageError('-v requires the hexadecimal version that the config command prints')
-  return fromBigInt(BigInt(`0x${text}`))
+  return BigInt.asIntN(64, BigInt(`0x${text}`))
 }
 
 /** Returns the `server.` lines of a zoo.cfg or a dynamic configuration file. */

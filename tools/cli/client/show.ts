@@ -1,22 +1,21 @@
 /**
  * Formats values as zkCli.sh text and as JSON. Control characters from the server are always escaped (plain-text.ts).
  */
-import type { NodeContent } from '../../../src/client/api/client.js'
+import type { NodeContent, Stat } from '../../../src/client/api/index.js'
 import { showAcl, showPermissions } from '../../../src/client/acl-text.js'
-import { show, toHex } from '../../../src/core/zxid.js'
+import { fromBigInt, show, toHex } from '../../../src/core/zxid.js'
 import type { Acl } from '../../../src/service/acl.js'
 import { showSessionId } from '../../../src/service/session.js'
-import type { Stat } from '../../../src/service/stat.js'
 import { plainLine, plainLines } from '../../../src/wire/plain-text.js'
 
 /** Formats a stat with one field per line. */
 export const showStat = (stat: Stat): string =>
   [
-    `cZxid = ${toHex(stat.czxid)}`,
+    `cZxid = ${toHex(fromBigInt(stat.czxid))}`,
     `ctime = ${showTime(stat.ctimeMs)}`,
-    `mZxid = ${toHex(stat.mzxid)}`,
+    `mZxid = ${toHex(fromBigInt(stat.mzxid))}`,
     `mtime = ${showTime(stat.mtimeMs)}`,
-    `pZxid = ${toHex(stat.pzxid)}`,
+    `pZxid = ${toHex(fromBigInt(stat.pzxid))}`,
     `cversion = ${stat.cversion}`,
     `dataVersion = ${stat.version}`,
     `aclVersion = ${stat.aversion}`,
@@ -64,9 +63,9 @@ export const showJson = (value: unknown): string => plainLines(JSON.stringify(va
 /** Converts a stat to JSON, with zxids as `epoch:counter`. */
 export const statJson = (stat: Stat): unknown => ({
   ...stat,
-  czxid: show(stat.czxid),
-  mzxid: show(stat.mzxid),
-  pzxid: show(stat.pzxid),
+  czxid: show(fromBigInt(stat.czxid)),
+  mzxid: show(fromBigInt(stat.mzxid)),
+  pzxid: show(fromBigInt(stat.pzxid)),
   ephemeralOwner: showSessionId(stat.ephemeralOwner),
 })
 

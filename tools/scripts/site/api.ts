@@ -13,12 +13,12 @@ const ENTRY_POINTS = Object.values(manifest.exports).flatMap((target) =>
 )
 
 /**
- * The names that public types mention, but that no user needs: the inner state of the core, and the tables from which
- * unions are derived. Any other such type must be exported, or have the tag `@inline`.
+ * The names that public types mention, but that no user needs: the inner state of the core, and a table from which
+ * a union is derived. Any other such type must be exported, or have the tag `@inline`.
  */
 const OPAQUE = [
   ...['Stopped', 'Looking', 'Learning', 'Leading', 'Incomplete', 'FailedLeaders', 'Completion', 'Premises'],
-  ...['clauseIds', 'ErrorCode'],
+  'clauseIds',
 ]
 
 const OPTIONS: TypeDocOptions = {
