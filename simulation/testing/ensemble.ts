@@ -10,7 +10,6 @@ import { SessionClient } from '../../src/client/api/session-client.js'
 import { path } from '../../src/client/api/signatures.js'
 import { callback, checkArguments, flag, integer, oneOf, optionsOf, rule } from '../../src/client/validation.js'
 import type { ServerId } from '../../src/core/configuration.js'
-import type { History } from '../../model/consistency/history/history.js'
 import type { Verdict } from '../../model/consistency/verdict.js'
 import { inconclusive, violated } from '../../model/consistency/verdict.js'
 import type { Program } from '../world/machines/node.js'
@@ -31,7 +30,8 @@ import type { SimulatedTransport } from './simulated-transport.js'
 import { simulatedTransport } from './simulated-transport.js'
 import type { Simulation } from './simulation.js'
 import { makeSimulation, waitFor } from './simulation.js'
-import { recordedHistory, verdictOf } from './verdict.js'
+import type { RunVerdict } from './verdict.js'
+import { recordedHistory, runVerdictOf, verdictOf } from './verdict.js'
 
 /** The options of {@link createEnsemble}. An option set to undefined has its default. */
 export interface EnsembleOptions extends Timeouts {
@@ -102,10 +102,8 @@ export interface Ensemble {
   readonly tree: () => Tree
   /** Returns each client's requests, the lost responses and their effects, what still waits, and the tree. */
   readonly summary: () => string
-  /** Returns the calls of the simulated clients. */
-  readonly history: () => History
-  /** Returns the first violation of a server invariant, or else the result of checking `history()`. */
-  readonly verdict: () => Verdict
+  /** Returns the first violation of a server invariant, or else the result of checking the clients' calls. */
+  readonly verdict: () => RunVerdict
   /** Returns a hash of the run, for checking determinism. */
   readonly fingerprint: () => number
 }
@@ -176,8 +174,7 @@ export const createEnsembleWith = (options: EnsembleOptions, program?: Program):
     nowMs: world.nowMs,
     tree: () => treeOf(simulation),
     summary: () => reportOf(simulation),
-    history: () => recordedHistory(state.clients, world.commits()),
-    verdict: () => checkRun(state),
+    verdict: () => runVerdictOf(checkRun(state)),
     fingerprint: world.fingerprint,
   }
 }

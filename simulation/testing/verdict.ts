@@ -8,12 +8,43 @@ import { isLocal } from '../../src/service/path.js'
 import type { MultiOperation } from '../../src/service/request.js'
 import { checkWithZxids } from '../../model/consistency/check.js'
 import type { Commit, History } from '../../model/consistency/history/history.js'
-import { requestKey } from '../../model/consistency/history/history.js'
+import { requestKey, showCall, showEvent } from '../../model/consistency/history/history.js'
 import type { Verdict } from '../../model/consistency/verdict.js'
 import { inconclusive } from '../../model/consistency/verdict.js'
 import type { Operation } from '../../model/sequential/service.js'
 import { historyOf } from '../world/clients/client-log.js'
 import type { SimulatedTransport } from './simulated-transport.js'
+
+/** A clause or property that the servers violated. It is a bug in this package. */
+export interface RunViolation {
+  readonly kind: 'Violation'
+  /** The id of a clause in spec/clauses, such as `SESS-3`, or the name of a property. */
+  readonly clause: string
+  /** A description for people. Its wording may change. */
+  readonly what: string
+  /** One line per call or watch event that demonstrates the violation. The wording may change. */
+  readonly evidence: readonly string[]
+}
+
+/** The result of checking a run. Only `Consistent` is a pass. `Inconclusive` gives its reason in `why`. */
+export type RunVerdict =
+  | { readonly kind: 'Consistent' }
+  | RunViolation
+  | { readonly kind: 'Inconclusive'; readonly why: string }
+
+/** Replaces the checker's records with text, because their zxids and session ids do not suit an application. */
+export const runVerdictOf = (verdict: Verdict): RunVerdict => {
+  switch (verdict.kind) {
+    case 'Consistent':
+      return { kind: verdict.kind }
+    case 'Inconclusive':
+      return { kind: verdict.kind, why: verdict.why }
+    case 'Violation': {
+      const { kind, clause, what, calls, events = [] } = verdict
+      return { kind, clause, what, evidence: [...calls.map(showCall), ...events.map(showEvent)] }
+    }
+  }
+}
 
 /**
  * Returns the client history with its commit log. Omits reconfiguration requests and the error transactions that they

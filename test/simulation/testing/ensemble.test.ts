@@ -9,6 +9,7 @@ import { dropsWatchEvents, forgetsEpochs } from '../../../simulation/bugs/server
 import type { ClientState, WatchedEvent } from '../../../src/client/api/index.js'
 import { operation, READ_ONLY } from '../../../src/client/api/index.js'
 import { mentioning } from '../../support/messages.js'
+import { trapsIn } from '../../support/traps.js'
 import { untyped } from '../../support/untyped.js'
 
 /** Runs a program with one client and checks the resulting client history. */
@@ -486,7 +487,11 @@ describe("the ensemble's checks", () => {
       await client.create('/a', 'x')
       await client.get('/a')
     })
-    expect(ensemble.verdict().kind).toBe('Violation')
+    expect(ensemble.verdict()).toMatchObject({
+      kind: 'Violation',
+      evidence: expect.arrayContaining([expect.stringContaining('getData /a')]),
+    })
+    expect(trapsIn(ensemble.verdict())).toEqual([])
   })
 
   it.each([false, true])('detect a missing watch event (after a reconnection: %s)', async (isLost) => {
