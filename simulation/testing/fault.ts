@@ -1,6 +1,7 @@
 /** The faults that a test can inject into a simulated ensemble, and their validation. See docs/testing.md. */
 import * as t from 'io-ts'
 import type { ServerId } from '../../src/core/configuration.js'
+import type { SessionId } from '../../src/service/session.js'
 import { fromGuard, oneOf, optional, taggedUnion, textUpTo, wholeNumber } from '../../src/wire/json.js'
 import type { ServerFault } from '../world/command.js'
 import { showCommand } from '../world/command.js'
@@ -9,10 +10,10 @@ import { MAX_NUMBER, serverFaultFields } from '../world/scenario/command-codec.j
 /** @inline */
 interface Targeted {
   /**
-   * The client's number, or its session id as a decimal or `0x` string. Clients are numbered from 0: a simulated client
-   * when it is created, and a client on a socket when it gets its session.
+   * The client's number, or its session id as a bigint or as a decimal or `0x` string. Clients are numbered from 0: a
+   * simulated client when it is created, and a client on a socket when it gets its session.
    */
-  readonly client?: number | string | undefined
+  readonly client?: number | SessionId | string | undefined
 }
 
 /** @inline */
@@ -64,7 +65,7 @@ export type EnsembleFault =
 /** A fault without `after`. */
 export type ImmediateFault = MessageFault | ClientFault | EnsembleFault | ServerFault
 
-/** A failure for {@link Ensemble.inject}, as plain JSON. The default durations are in docs/testing.md. */
+/** A failure for {@link Ensemble.inject}, as plain data. The default durations are in docs/testing.md. */
 export type Fault = ImmediateFault & {
   /** Postpones the fault until the clients have together received this many more responses. Pings do not count. */
   readonly after?: number | undefined
@@ -103,9 +104,11 @@ const MAX_TEXT = 1000
 
 /** An optional count or duration. */
 export const optionalCount = optional(wholeNumber(0, MAX_NUMBER))
-const isClient = (value: unknown): value is number | string =>
-  typeof value === 'string' ? /^(?:-?\d{1,20}|0x[\da-f]{1,16})$/i.test(value) : wholeNumber(0, MAX_NUMBER).is(value)
-const client = optional(fromGuard("a client's number, or a session id as a string", isClient))
+const isClient = (value: unknown): value is number | SessionId | string =>
+  typeof value === 'string' || typeof value === 'bigint'
+    ? /^(?:-?\d{1,20}|0x[\da-f]{1,16})$/i.test(`${value}`)
+    : wholeNumber(0, MAX_NUMBER).is(value)
+const client = optional(fromGuard("a client's number, or a session id as a bigint or a string", isClient))
 const path = optional(t.refinement(textUpTo(MAX_TEXT), (text) => text.startsWith('/'), 'text that starts with /'))
 const isDuration = (value: unknown): value is number | 'session' =>
   value === 'session' || wholeNumber(0, MAX_NUMBER).is(value)

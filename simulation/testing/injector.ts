@@ -220,7 +220,7 @@ export class Injector implements Interceptor {
     })
   }
 
-  private find(name: number | string): ClientRecord {
+  private find(name: number | SessionId | string): ClientRecord {
     const { gateway } = this
     const found = typeof name === 'number' ? gateway.clients[name] : gateway.clientOf(BigInt.asIntN(64, BigInt(name)))
     const known = `The ensemble has ${pluralize(gateway.clients.length, 'client')}, numbered from 0`

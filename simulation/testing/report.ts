@@ -1,7 +1,9 @@
 /** Explains a run to the author of an application: what each client did, what still waits, and the final tree. */
+import type { JsonWritable } from '../../src/client/api/json.js'
+import { withJson } from '../../src/client/api/json.js'
 import { alignColumns, pluralize } from '../../src/service/format.js'
 import { isLocal } from '../../src/service/path.js'
-import { showSessionId } from '../../src/service/session.js'
+import type { SessionId } from '../../src/service/session.js'
 import * as SortedMaps from '../../src/service/sorted-map.js'
 import type { Node } from '../../src/service/tree.js'
 import { find, statOf, subtree } from '../../src/service/tree.js'
@@ -15,15 +17,15 @@ import type { Step } from './timeline.js'
 import { hasSucceeded, resultOf, showData, showResult } from './timeline.js'
 
 /** One committed node in {@link Ensemble.tree}. */
-export interface TreeNode {
+export interface TreeNode extends JsonWritable {
   /** The data, decoded as UTF-8. */
   readonly data: string
   /** The number of changes of the data. */
   readonly version: number
   /** The names of the children, in order. */
   readonly children: readonly string[]
-  /** The id of the session that owns an ephemeral node, in the form that faults accept as `client`. */
-  readonly owner?: string
+  /** The `sessionId` of the client that owns an ephemeral node. A fault accepts it as `client`. */
+  readonly owner?: SessionId
 }
 
 /** The committed nodes by path, without the root and ZooKeeper's own nodes. */
@@ -41,7 +43,7 @@ export const treeOf = ({ committed }: Simulation): Tree => {
       version,
       children: SortedMaps.keys(node.children),
     }
-    return ephemeralOwner === 0n ? content : { ...content, owner: showSessionId(ephemeralOwner) }
+    return ephemeralOwner === 0n ? content : withJson({ ...content, owner: ephemeralOwner })
   }
   return Object.fromEntries(nodesOf(committed()).map(([path, node]) => [path, view(node)]))
 }

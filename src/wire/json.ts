@@ -50,7 +50,7 @@ const MAX_VALUE_LENGTH = 40
 
 const showValue = (value: unknown): string => {
   if (value === undefined) return 'nothing'
-  const text = JSON.stringify(value)
+  const text = typeof value === 'bigint' ? `${value}n` : JSON.stringify(value)
   return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : text
 }
 

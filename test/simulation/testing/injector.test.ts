@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { Client, Ensemble } from '../../../simulation/testing/index.js'
 import { createEnsemble, isError } from '../../../simulation/testing/index.js'
 import { operation } from '../../../src/client/api/index.js'
+import { untyped } from '../../support/untyped.js'
 
 type Program = (ensemble: Ensemble, client: Client, other: Client) => Promise<void>
 
@@ -99,6 +100,8 @@ describe('a fault in a write', () => {
       await ensemble.inject([{ kind: 'loseRequest' }, { kind: 'expireSession', after: 1 }])
       ensemble.heal()
       expect(() => ensemble.inject([{ kind: 'loseRequest' }, { kind: 'dropClient', client: 2 }])).toThrow()
+      for (const bad of [{ client: 0n }, { client: 2n ** 80n }, { ms: 5n }])
+        expect(() => ensemble.inject(untyped({ kind: 'cutClient', ...bad }))).toThrow('BADARGUMENTS')
       expect([await codeOf(client.set('/node', '')), await codeOf(client.sync())]).toEqual(['OK', 'OK'])
     }))
 })
@@ -107,6 +110,7 @@ describe('expireSession', () => {
   it('resolves when the ephemeral nodes are gone, and the client then learns of the expiry', () =>
     check(async (ensemble, client, other) => {
       await client.create('/lock', '', { ephemeral: true })
+      expect(ensemble.tree()['/lock']?.owner).toBe(client.sessionId)
       await ensemble.inject({ kind: 'expireSession', client: ensemble.tree()['/lock']?.owner })
       expect([client.state, await other.exists('/lock')]).toEqual(['connecting', undefined])
       expect(await codeOf(client.sync())).toBe('SESSIONEXPIRED')

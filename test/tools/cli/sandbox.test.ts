@@ -62,9 +62,11 @@ describe('zab sandbox', () => {
     expect(first.connectString).toMatch(/^(?:127\.0\.0\.1:\d+,?){3}$/)
     expect(second.connectString).toMatch(/^(?:127\.0\.0\.1:\d+,?){2}$/)
     await (await first.client()).create('/first', 'a')
-    await (await second.client()).create('/second', 'b')
+    const holder = await second.client()
+    await holder.create('/second', 'b', { ephemeral: true })
+    const owner = showSessionId(holder.sessionId)
     expect(await first.ask('GET /tree')).toEqual({ '/first': { data: 'a', version: 0, children: [] } })
-    expect(await second.ask('GET /tree')).toEqual({ '/second': { data: 'b', version: 0, children: [] } })
+    expect(await second.ask('GET /tree')).toEqual({ '/second': { data: 'b', version: 0, children: [], owner } })
   })
 
   it('serves zab status, and refuses a --port that is in use', { tags: 'gate' }, async () => {

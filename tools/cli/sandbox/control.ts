@@ -3,6 +3,7 @@ import type { IncomingMessage, Server } from 'node:http'
 import { createServer } from 'node:http'
 import type { Injection } from '../../../simulation/testing/injector.js'
 import { isArmedOrDone } from '../../../simulation/testing/injector.js'
+import type { Tree } from '../../../simulation/testing/report.js'
 import { reportOf, treeOf } from '../../../simulation/testing/report.js'
 import { areAllServing, leaderOf, roleOf } from '../../../simulation/testing/servers.js'
 import { waitFor } from '../../../simulation/testing/simulation.js'
@@ -124,6 +125,15 @@ const chaos: Route = (sandbox) => {
   return [200, statusOf(sandbox)]
 }
 
+/** Writes each owner in hexadecimal, like the sessions in the status. */
+const treeJson = (tree: Tree): object =>
+  Object.fromEntries(
+    Object.entries(tree).map(([path, { owner, ...node }]) => [
+      path,
+      owner === undefined ? node : { ...node, owner: showSessionId(owner) },
+    ]),
+  )
+
 const routes: ReadonlyMap<string, Route> = new Map<string, Route>([
   ['POST /inject', inject],
   ['GET /faults/ID', awaitFault],
@@ -131,6 +141,6 @@ const routes: ReadonlyMap<string, Route> = new Map<string, Route>([
   ['POST /chaos', chaos],
   ['POST /reset', (sandbox) => sandbox.reset().then(() => [200, statusOf(sandbox)])],
   ['GET /status', (sandbox) => [200, statusOf(sandbox)]],
-  ['GET /tree', ({ round }) => [200, treeOf(round())]],
+  ['GET /tree', ({ round }) => [200, treeJson(treeOf(round()))]],
   ['GET /summary', ({ round }) => [200, reportOf(round(), true)]],
 ])
