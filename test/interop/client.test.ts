@@ -1,10 +1,12 @@
 /** Tests `zab/client` against real servers, covering the examples in docs/client.md and server failures. */
 import { readFileSync } from 'node:fs'
+import { connect } from 'node:net'
 import { join } from 'node:path'
 import { runInNewContext } from 'node:vm'
 import ts from 'typescript'
 import { expect, it } from 'vitest'
 import * as library from '../../src/client/node/index.js'
+import { listen } from '../support/client-relay.js'
 import { startStandalone } from '../support/standalone.js'
 import { makeEnsemble, temporaryDirectory } from '../support/ensemble.js'
 import { ROOT } from '../support/server-process.js'
@@ -19,18 +21,53 @@ const blocks = Array.from(page.matchAll(/^<!-- test -->\n```ts\n([^]*?)^```$/gm)
  */
 const run = async (block: string, hosts: string): Promise<void> => {
   const script = ts.transpile(`(async () => {\n${block}})()`, { target: ts.ScriptTarget.ES2022 })
-  const ended: unknown = runInNewContext(script, { expect, hosts, ...library })
+  const ended: unknown = runInNewContext(script, { expect, hosts, AbortController, AbortSignal, Symbol, ...library })
   await ended
 }
 
 it.each(['zab', 'apache'] as const)('runs the documented examples unchanged against %s', async (kind) => {
   const server = await startStandalone(kind, temporaryDirectory())
-  expect(blocks).toHaveLength(5)
+  expect(blocks).toHaveLength(8)
   expect(page.match(/^```ts$/gm)).toHaveLength(blocks.length)
   for (const block of blocks) await run(block, server.address)
   await expect(run('expect(1).toBe(2)\n', '')).rejects.toMatchObject({ actual: 1, expected: 2 })
   await server.kill()
 })
+
+it.each(['zab', 'apache'] as const)(
+  'creates one lock node on %s although the response to its create is lost',
+  async (kind) => {
+    const server = await startStandalone(kind, temporaryDirectory())
+    let isArmed = false
+    const port = await listen((socket) => {
+      const upstream = connect(server.clientPort, '127.0.0.1').on('error', () => undefined)
+      socket.pipe(upstream).pipe(socket)
+      socket.on('data', (request: Buffer) => {
+        if (!isArmed || !request.includes('-lock-')) return
+        isArmed = false
+        upstream
+          .unpipe(socket)
+          .once('data', () => socket.destroy())
+          .resume()
+      })
+    })
+    const states: string[] = []
+    await using first = await library.connect(server.address)
+    await using second = await library.connect(`127.0.0.1:${port}`)
+    second.onStateChange((state) => states.push(state))
+    const held = await first.lock('/lock')
+    await expect(second.lock('/lock', { timeoutMs: 200 })).rejects.toMatchObject({ code: 'REQUESTTIMEOUT' })
+    isArmed = true
+    const waiting = second.lock('/lock')
+    await untilTrue('the client has reconnected', () => states.length >= 2)
+    await held.release()
+    const lock = await waiting
+    expect(lock.token).toBeGreaterThan(held.token)
+    expect((await second.children('/lock')).map((name) => `/lock/${name}`)).toEqual([lock.path])
+    await lock.release()
+    expect([states, await second.children('/lock')]).toEqual([['connecting', 'connected'], []])
+  },
+)
 
 it('keeps the session, credentials and watches after a server crash, and reports in-flight requests as unknown', async () => {
   const ensemble = await makeEnsemble()

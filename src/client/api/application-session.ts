@@ -12,13 +12,13 @@ import { ZooKeeperError } from '../error.js'
 import { bytesOf } from '../requests.js'
 import type { WatchedEvent } from '../watches.js'
 import { AbortListeners } from './abort-listeners.js'
-import type { ClientCredential, ClientState, SessionOptions } from './options.js'
+import type { ClientCredential, ClientState, SessionOptions, StateListener } from './options.js'
 import { defaults } from './options.js'
 import { Requests } from './requests.js'
 import type { Channel, ClientTransport, PendingRequest } from './transport.js'
 import { WatchRegistry } from './watch-registry.js'
 
-/** `close` waits this long for its response, so that a silent server cannot delay a program's exit any further. */
+/** `close` and a lock's `release` wait this long, so that a silent server cannot delay a program's exit any further. */
 const CLOSE_WAIT_MS = 4000
 
 const states: Readonly<Record<EndOfSession, ClientState>> = {
@@ -38,6 +38,8 @@ export class ApplicationSession {
   readonly abortListeners = new AbortListeners()
   /** Internal callbacks that run once, when the session has ended. */
   readonly endListeners = new Set<() => void>()
+  /** Internal callbacks that run whenever `isConnected` turns false, before the application learns of it. */
+  readonly disconnectListeners = new Set<() => void>()
   /** Defined once the application has called `close`. */
   closing: Promise<void> | undefined
   /**
@@ -45,6 +47,7 @@ export class ApplicationSession {
    * notifications.
    */
   private finalState: ClientState | undefined
+  private readonly stateListeners = new Set<StateListener>()
   private pendingCredentials = 0
   private lastProblem = 'no response'
   private afterDelivery: (() => void) | undefined
@@ -60,6 +63,7 @@ export class ApplicationSession {
     this.channel = transport.open((notice) => this.receive(notice))
     this.requests = new Requests(this, options)
     this.watches = new WatchRegistry(this.channel, this.abortListeners)
+    if (options.onStateChange !== undefined) this.subscribe(options.onStateChange)
     for (const credential of credentials) this.authenticate(authRequest(credential))
   }
 
@@ -97,7 +101,50 @@ export class ApplicationSession {
     // Also wait if no session exists yet. `zab/testing` lets the application submit requests before the first
     // connection.
     this.closing ??= this.shutDown(this.state === 'connected' || this.sessionId === 0n ? CLOSE_WAIT_MS : 0)
+    this.notifyDisconnected()
     return this.closing
+  }
+
+  /** Returns true in the state `connected`, unless the application has called `close`. */
+  isConnected(): boolean {
+    return this.state === 'connected' && this.closing === undefined
+  }
+
+  /** Calls the listener at each later change of the state, until the signal aborts or the session ends. */
+  subscribe(listener: StateListener, signal?: AbortSignal): void {
+    if (signal?.aborted === true || this.hasEnded()) return
+    // Each subscription has its own function, so that a signal removes no other subscription of the same listener.
+    const own: StateListener = (state) => (signal?.aborted === true ? undefined : listener(state))
+    const remove = (): void => {
+      this.stateListeners.delete(own)
+      this.endListeners.delete(remove)
+      this.abortListeners.remove(signal, remove)
+    }
+    this.stateListeners.add(own)
+    this.endListeners.add(remove)
+    this.abortListeners.add(signal, remove)
+  }
+
+  /**
+   * Waits for a cleanup as `close` waits for its response: only while connected, and for a limited time. The cleanup
+   * continues afterwards, and the option `onError` then receives its failure.
+   */
+  waitBriefly(cleanup: Promise<void>): Promise<void> {
+    return new Promise<void>((resolve, reject) => {
+      const stopWaiting = (): void => {
+        resolve()
+        this.guard(() => cleanup)
+        removeTriggers()
+      }
+      const removeTriggers = (): void => {
+        cancelTimer()
+        this.disconnectListeners.delete(stopWaiting)
+      }
+      const cancelTimer = this.transport.setTimer(CLOSE_WAIT_MS, stopWaiting)
+      this.disconnectListeners.add(stopWaiting)
+      cleanup.finally(removeTriggers).then(resolve, reject)
+      if (!this.isConnected()) stopWaiting()
+    })
   }
 
   hasEnded(): boolean {
@@ -194,7 +241,12 @@ export class ApplicationSession {
   private setState(state: ClientState): void {
     if (this.state === state || this.hasEnded()) return
     this.state = state
-    this.guard(() => this.options.onStateChange?.(state))
+    if (state !== 'connected') this.notifyDisconnected()
+    for (const listener of [...this.stateListeners]) this.guard(() => listener(state))
+  }
+
+  private notifyDisconnected(): void {
+    for (const listener of this.disconnectListeners) listener()
   }
 
   /**

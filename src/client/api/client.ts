@@ -1,3 +1,4 @@
+/// <reference lib="esnext.disposable" preserve="true" />
 /** The client API that `zab/client` and `zab/testing` share. See docs/client.md. */
 import type { Acl } from '../../service/acl.js'
 import type { MultiOperation } from '../../service/request.js'
@@ -7,7 +8,7 @@ import type { watcherType } from '../../service/watcher-type.js'
 import type { CreateOptions, Data } from '../requests.js'
 import type { Watcher } from '../watches.js'
 import type { JsonWritable } from './json.js'
-import type { ClientState, RequestOptions } from './options.js'
+import type { ClientState, RequestOptions, StateListener } from './options.js'
 import type { Stat } from './stat.js'
 
 /** The options of a read that can set a watch. Passing a function instead is shorthand for `{ watch }`. */
@@ -74,6 +75,39 @@ export interface Reconfiguration {
   readonly version?: bigint | undefined
 }
 
+/** The options of {@link Client.lock}. */
+export interface LockOptions {
+  /** Cancels the wait with ABORTED. It has no effect on a lock that the call has returned. */
+  readonly signal?: AbortSignal | undefined
+  /** Limits the whole wait, which then fails with REQUESTTIMEOUT. By default, there is no limit. */
+  readonly timeoutMs?: number | undefined
+  /** The ACL of the lock's node, and of missing parents. Every contender needs READ, CREATE and DELETE. */
+  readonly acl?: readonly Acl[] | undefined
+}
+
+/** A lock that {@link Client.lock} has granted. Always release it, even after its signal has fired. */
+export interface Lock extends JsonWritable {
+  /** The holder's ephemeral node. Add `operation.check(lock.path)` to a `multi` to write only while it exists. */
+  readonly path: string
+  /** The fencing token, which is the `czxid` of that node. Each later holder has a higher token. */
+  readonly token: bigint
+  /**
+   * Fires when the holder must stop, and the lock is then lost for good. Its `reason` is a {@link ZooKeeperError}:
+   * CONNECTIONLOSS if the client has lost its connection, SESSIONEXPIRED or AUTHFAILED if the session has ended or is
+   * closing, NONODE if the node was deleted, and ABORTED after `release`.
+   */
+  readonly signal: AbortSignal
+  /**
+   * Fires the signal, and deletes the node. Like {@link Client.close}, it waits only while the client is connected, and
+   * at most 4 s. The client keeps trying afterwards, until the session ends. Repeated calls have no further effect.
+   *
+   * @throws ZooKeeperError NOAUTH without the DELETE permission on the lock's path
+   */
+  release(): Promise<void>
+  /** Calls {@link Lock.release} at the end of an `await using` block. */
+  [Symbol.asyncDispose](): Promise<void>
+}
+
 /**
  * A client with one ZooKeeper session. Operations execute in call order (SESS-5). Writes are linearizable, but a read
  * may miss another session's write (READ-1). Paths are absolute, and start at the chroot of the connect string.
@@ -89,7 +123,7 @@ export interface Reconfiguration {
  * - SESSIONEXPIRED or AUTHFAILED: the session has ended. Create a new client.
  */
 export interface Client extends JsonWritable {
-  /** Stop using a lock as soon as this is not `connected`. The option `onStateChange` reports each change. */
+  /** The current state. {@link Client.onStateChange} reports each change. */
   readonly state: ClientState
   /** Zero until the session is established. */
   readonly sessionId: SessionId
@@ -214,6 +248,20 @@ export interface Client extends JsonWritable {
    * matches all watches. The kinds `persistent` and `recursive` require ZooKeeper 3.9.
    */
   removeWatches(path: string, kind?: keyof typeof watcherType, options?: RequestOptions): Promise<void>
+  /**
+   * Waits until the caller holds the exclusive lock at `path`, which also elects a leader. Contenders get the lock in
+   * the order of their arrival. The call creates the path if it is missing, and survives connection losses. If it fails
+   * or is cancelled, it first deletes its node as {@link Lock.release} does.
+   *
+   * The lock is not reentrant: a second call waits for the first, even in the same client.
+   *
+   * @throws ZooKeeperError ABORTED, REQUESTTIMEOUT, SESSIONEXPIRED, AUTHFAILED, NOAUTH or NOCHILDRENFOREPHEMERALS
+   */
+  lock(path: string, options?: LockOptions): Promise<Lock>
+  /** Calls the listener at each later change of {@link Client.state}, until `signal` aborts. */
+  onStateChange(listener: StateListener, options?: { readonly signal?: AbortSignal | undefined }): void
   /** Closes the session. If the client is connected, its ephemeral nodes are deleted immediately. Never rejects. */
   close(): Promise<void>
+  /** Calls {@link Client.close} at the end of an `await using` block. */
+  [Symbol.asyncDispose](): Promise<void>
 }

@@ -7,8 +7,11 @@ import { validate } from './signatures.js'
 
 type Nodes = ReturnType<Client['follow']>
 
-/** The pause after a read that failed for a transient reason. */
-const RETRY_MS = 100
+/** The pause after a request that failed for a transient reason. */
+export const RETRY_MS = 100
+
+/** Returns whether a later attempt of the failed request can succeed in the same session. */
+export const isTransient = (error: unknown): boolean => isError(error, 'CONNECTIONLOSS', 'SESSIONMOVED', 'THROTTLEDOP')
 
 /** Returns the generator for `Client.follow`. The generator acquires no resources until `next` is first called. */
 export const follow = (client: Client, session: ApplicationSession, values: Parameters<Client['follow']>): Nodes => {
@@ -92,7 +95,7 @@ class FollowLoop {
 
   /** Returns `retry` for a transient error, or for any error once the loop has stopped. Rethrows other errors. */
   private readonly recover = (error: unknown): 'retry' => {
-    if (this.isActive() && !isError(error, 'CONNECTIONLOSS', 'SESSIONMOVED', 'THROTTLEDOP')) throw error
+    if (this.isActive() && !isTransient(error)) throw error
     return 'retry'
   }
 

@@ -13,6 +13,8 @@ export type {
   Client,
   CreateNodeOptions,
   EnsembleConfiguration,
+  Lock,
+  LockOptions,
   MultiResult,
   NodeBuffer,
   NodeContent,
@@ -22,5 +24,5 @@ export type {
 } from './client.js'
 export type { JsonWritable } from './json.js'
 export { operation } from './operation.js'
-export type { ClientCredential, ClientState, RequestOptions, SessionOptions } from './options.js'
+export type { ClientCredential, ClientState, RequestOptions, SessionOptions, StateListener } from './options.js'
 export type { Stat } from './stat.js'

@@ -34,8 +34,8 @@ export interface SessionOptions {
   readonly maxPending?: number | undefined
   /** The approximate maximum size of all pending requests. Default: 64 MiB. */
   readonly maxPendingBytes?: number | undefined
-  /** Called at each change of the client's state. */
-  readonly onStateChange?: ((state: ClientState) => void) | undefined
+  /** Called at each change of the client's state, including the first connection. */
+  readonly onStateChange?: StateListener | undefined
   /** Called when a connection is lost or an attempt fails. The client then tries the next server. */
   readonly onConnectionLost?: ((server: string, reason: string) => void) | undefined
   /** Receives errors thrown by watchers and listeners. By default `zab/client` emits a warning and `zab/testing` fails the run. */
@@ -47,6 +47,9 @@ export interface SessionOptions {
  * states `expired`, `refused` (a credential was rejected) and `closed` are final.
  */
 export type ClientState = 'connecting' | 'connected' | 'expired' | 'refused' | 'closed'
+
+/** Receives a client's new state. If it throws or rejects, the client calls `onError` and continues. */
+export type StateListener = (state: ClientState) => void
 
 export const defaults = {
   sessionTimeoutMs: 30_000,

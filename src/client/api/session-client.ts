@@ -17,6 +17,7 @@ import type { Watcher } from '../watches.js'
 import { kindsRemovedBy } from '../watches.js'
 import type { Client, EnsembleConfiguration, MultiResult, NodeBuffer, NodeContent, ReadOptions } from './client.js'
 import { follow } from './follow.js'
+import { Contender } from './lock.js'
 import { operation } from './operation.js'
 import type { ClientState, RequestOptions } from './options.js'
 import type { ApplicationSession } from './application-session.js'
@@ -26,6 +27,8 @@ import { validate } from './signatures.js'
 import { statOf } from './stat.js'
 
 export class SessionClient implements Client {
+  private contenderCount = 0
+
   constructor(private readonly session: ApplicationSession) {}
 
   get state(): ClientState {
@@ -180,8 +183,23 @@ export class SessionClient implements Client {
     await this.send(request, options, watches.unregister(kinds, request.path))
   }
 
+  async lock(...values: Parameters<Client['lock']>): ReturnType<Client['lock']> {
+    const [path, options = {}] = validate('lock', values)
+    this.contenderCount += 1
+    return new Contender(this, this.session, this.contenderCount, path, options).acquire()
+  }
+
+  onStateChange(...values: Parameters<Client['onStateChange']>): void {
+    const [listener, options] = validate('onStateChange', values)
+    this.session.subscribe(listener, options?.signal)
+  }
+
   close(): Promise<void> {
     return this.session.close()
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close()
   }
 
   /** Starts at the node and works upward, so that one request suffices if the parent exists. */

@@ -24,11 +24,11 @@ import {
   text,
   textOrBytes,
 } from '../validation.js'
-import type { Client, ReadOptions, Reconfiguration, WriteOptions } from './client.js'
+import type { Client, LockOptions, ReadOptions, Reconfiguration, WriteOptions } from './client.js'
 import type { RequestOptions } from './options.js'
 
 /** The methods that take arguments. */
-export type Method = Exclude<keyof Client, 'state' | 'sessionId' | 'server' | 'close' | 'toJSON'>
+export type Method = Exclude<keyof Client, 'state' | 'sessionId' | 'server' | 'close' | 'toJSON' | symbol>
 
 /** Validates a complete path by the rules of Apache ZooKeeper's client. */
 export const path = rule(
@@ -104,6 +104,8 @@ const signatures: Readonly<Record<Method, Signature>> = {
   config: { options: read },
   reconfig: { change, options },
   addWatch: { path, watcher: callback, options: optionsOf({ recursive: flag, ...requestRules }) },
+  lock: { path, options: optionsOf<LockOptions>({ acl, ...requestRules }) },
+  onStateChange: { listener: callback, options: optionsOf({ signal: abortSignal }) },
   removeWatches: { path, kind: optional(oneOf(Object.keys(watcherType))), options },
 }
 

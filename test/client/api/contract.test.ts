@@ -70,15 +70,18 @@ const calls: { readonly [M in Method]: Required<Parameters<Client[M]>> } = {
   addWatch: ['/a', ignore, { ...request, recursive: undefined }],
   removeWatches: ['/a', 'any', request],
   delete: ['/a', write],
+  lock: ['/a', { ...request, acl: undefined }],
+  onStateChange: [ignore, { signal: undefined }],
 }
 
 /** Returns the result of a call, or the first value of a generator. */
-const resultOf = async (client: Client, method: string, values: readonly unknown[]): Promise<unknown> => {
-  const result: Promise<unknown> | AsyncGenerator = Reflect.apply(untyped(Reflect.get(client, method)), client, values)
-  if (!('next' in result)) return result
-  const first = await result.next()
-  await result.return(undefined)
-  return first.value
+const resultOf = (client: Client, method: string, values: readonly unknown[]): Promise<unknown> => {
+  const call = (): Promise<unknown> | AsyncGenerator<unknown, undefined> =>
+    Reflect.apply(untyped(Reflect.get(client, method)), client, values)
+  // Only this method returns no promise, so only it may throw.
+  if (method === 'onStateChange') return Promise.resolve().then(call)
+  const result = call()
+  return 'next' in result ? result.next().then(({ value }) => result.return(undefined).then(() => value)) : result
 }
 
 const invoke = (...call: Parameters<typeof resultOf>): Promise<unknown> => outcomeOf(resultOf(...call))
@@ -320,6 +323,21 @@ describe.each([
     backend(async (open) => {
       const client = await open()
       expect(await Promise.all([client.create('/'), client.close()].map(outcomeOf))).toEqual(['done', 'done'])
+    }))
+
+  it('reports the state to each subscription until its own signal aborts, and closes after an await using block', () =>
+    backend(async (open) => {
+      const [aborted, kept] = [new AbortController(), new AbortController()]
+      const states: string[] = []
+      const listener = (state: string): void => void states.push(state)
+      {
+        await using client = await open()
+        await client.sync()
+        for (const signal of [aborted.signal, kept.signal, AbortSignal.abort()])
+          client.onStateChange(listener, { signal })
+        aborted.abort()
+      }
+      expect([states, getEventListeners(kept.signal, 'abort')]).toEqual([['closed'], []])
     }))
 
   it('ends the session when a credential is rejected', () =>

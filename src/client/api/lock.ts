@@ -1,0 +1,218 @@
+/**
+ * `Client.lock`: ZooKeeper's lock recipe. Each contender creates an ephemeral sequential node under the lock's path, and
+ * waits for the node before its own. The contender with the first node holds the lock.
+ */
+import { isError, ZooKeeperError } from '../error.js'
+import { MAX_INT32 } from '../validation.js'
+import type { ApplicationSession } from './application-session.js'
+import type { Client, Lock, LockOptions } from './client.js'
+import { isTransient, RETRY_MS } from './follow.js'
+import { withJson } from './json.js'
+import { operation } from './operation.js'
+import type { RequestOptions } from './options.js'
+
+/** The requests that delete a contender's node. They have no limit but the end of the session. */
+const CLEANUP: RequestOptions = { timeoutMs: Infinity }
+
+/** One call of `Client.lock`, from its first request until its node is deleted. */
+export class Contender {
+  /** Aborted when the contender stops waiting or holding. Its signal becomes the lock's. */
+  private readonly stopped = new AbortController()
+  /** The options of the requests that wait for the lock, or watch it. */
+  private readonly waiting: RequestOptions = { signal: this.stopped.signal, timeoutMs: Infinity }
+  /** The name of the contender's node, if a response has shown it. */
+  private name: string | undefined
+  /** True from the start of a create until a response shows whether it was applied. */
+  private isCreateInDoubt = false
+  private released: Promise<void> | undefined
+
+  /** `number` distinguishes the contenders of one session. The arguments must be valid. */
+  constructor(
+    private readonly client: Client,
+    private readonly session: ApplicationSession,
+    private readonly number: number,
+    private readonly path: string,
+    private readonly options: LockOptions,
+  ) {}
+
+  /** Waits for the lock. If that fails or the caller cancels it, deletes the contender's node and rejects. */
+  async acquire(): Promise<Lock> {
+    const { session, path } = this
+    const { signal, timeoutMs = Infinity } = this.options
+    const abort = (): void => this.stop(new ZooKeeperError('ABORTED', 'unsent', { path, cause: signal?.reason }))
+    const cancelTimer = session.transport.setTimer(timeoutMs, () =>
+      this.stop(new ZooKeeperError('REQUESTTIMEOUT', 'unsent', { path, reason: `no lock within ${timeoutMs} ms` })),
+    )
+    session.abortListeners.add(signal, abort)
+    if (signal?.aborted === true) abort()
+    try {
+      return this.hold(await this.retry(() => this.waitForTurn(), this.stopped.signal))
+    } catch (error) {
+      this.stop(error)
+      await this.release()
+      throw this.stopped.signal.reason
+    } finally {
+      cancelTimer()
+      session.abortListeners.remove(signal, abort)
+    }
+  }
+
+  /** Returns the path and the czxid of the contender's node, once that node is the first. */
+  private async waitForTurn(): Promise<Grant> {
+    for (;;) {
+      const names = await this.readNames(this.waiting)
+      if (this.name === undefined) {
+        await this.createNode()
+        continue
+      }
+      const predecessor = predecessorOf(this.name, names)
+      if (predecessor !== undefined) {
+        // The predecessor may only stop waiting, so the names must be read again after its deletion.
+        await this.untilDeleted(this.pathOf(predecessor))
+        continue
+      }
+      const path = this.pathOf(this.name)
+      const stat = await this.client.exists(path, this.waiting)
+      if (stat !== undefined) return { path, token: stat.czxid }
+    }
+  }
+
+  /** Returns the names of the lock's children, and finds the contender's own among them. */
+  private async readNames(options: RequestOptions): Promise<readonly string[]> {
+    const { client, path } = this
+    // A create without a response may still be in flight. The response to a later write, even an error, proves that it
+    // is not. `sync` would not suffice, because Apache ZooKeeper's leader treats it as a read.
+    if (this.isCreateInDoubt) await client.multi([operation.check(path)], options).catch(ignoring('NONODE', 'NOAUTH'))
+    const names = (await client.children(path, options).catch(ignoring('NONODE'))) ?? []
+    this.isCreateInDoubt = false
+    this.name = names.find((name) => name.startsWith(this.prefix()))
+    return names
+  }
+
+  /** Creates the contender's node, or else the lock's path if that is missing. */
+  private async createNode(): Promise<void> {
+    const { client, path } = this
+    const options = { ...this.waiting, acl: this.options.acl }
+    this.isCreateInDoubt = true
+    const created = await client
+      .create(this.pathOf(this.prefix()), '', { ...options, ephemeral: true, sequential: true })
+      .catch(ignoring('NONODE'))
+    this.isCreateInDoubt = false
+    if (created === undefined) await client.mkdirp(path, options).catch(ignoring('NONODE'))
+    else this.name = created.slice(this.pathOf('').length)
+  }
+
+  /** Returns the lock, and stops the contender when its connection or its node is gone. */
+  private hold(grant: Grant): Lock {
+    const { session, stopped } = this
+    if (!session.isConnected()) this.onDisconnect()
+    stopped.signal.throwIfAborted()
+    session.disconnectListeners.add(this.onDisconnect)
+    this.untilDeleted(grant.path).then(
+      () =>
+        this.stop(new ZooKeeperError('NONODE', 'refused', { path: grant.path, reason: "the lock's node was deleted" })),
+      (error: unknown) => this.stop(error),
+    )
+    const release = (): Promise<void> => this.release()
+    return withJson({ ...grant, signal: stopped.signal, release, [Symbol.asyncDispose]: release })
+  }
+
+  private readonly onDisconnect = (): void => {
+    const { session, path } = this
+    const reason = 'the lock may have passed to another client'
+    const isReconnecting = session.state === 'connecting'
+    this.stop(
+      isReconnecting ? new ZooKeeperError('CONNECTIONLOSS', 'unsent', { path, reason }) : session.endError(path),
+    )
+  }
+
+  /** Ends the wait or the hold. Only the first reason counts. The node stays until `release`. */
+  private stop(reason: unknown): void {
+    this.session.disconnectListeners.delete(this.onDisconnect)
+    this.stopped.abort(reason)
+  }
+
+  /** Deletes the contender's node. The signal fires first, so that it precedes the next holder. */
+  private release(): Promise<void> {
+    this.stop(new ZooKeeperError('ABORTED', 'unsent', { path: this.path, reason: 'the lock was released' }))
+    this.released ??= this.session.waitBriefly(
+      this.retry(() => this.deleteNode()).catch(ignoring('NONODE', 'SESSIONEXPIRED', 'AUTHFAILED')),
+    )
+    return this.released
+  }
+
+  private async deleteNode(): Promise<void> {
+    if (this.isCreateInDoubt) await this.readNames(CLEANUP)
+    if (this.name !== undefined) await this.client.delete(this.pathOf(this.name), CLEANUP)
+  }
+
+  /** Resolves when the node does not exist, or the application closes the session. */
+  private async untilDeleted(path: string): Promise<void> {
+    for await (const node of this.client.follow(path, this.waiting)) if (node === undefined) return
+  }
+
+  /** Repeats an action, after a pause, until it succeeds or fails for a reason that is not transient. */
+  private async retry<A>(action: () => Promise<A>, signal?: AbortSignal): Promise<A> {
+    for (;;) {
+      try {
+        return await action()
+      } catch (error) {
+        if (!isTransient(error)) throw error
+      }
+      await this.pause(signal)
+    }
+  }
+
+  /** Waits before a retry, but not beyond the signal. */
+  private pause(signal: AbortSignal | undefined): Promise<void> {
+    const { abortListeners, transport } = this.session
+    return new Promise((resolve) => {
+      const end = (): void => {
+        cancelTimer()
+        abortListeners.remove(signal, end)
+        resolve()
+      }
+      const cancelTimer = transport.setTimer(RETRY_MS, end)
+      abortListeners.add(signal, end)
+      if (signal?.aborted === true) end()
+    })
+  }
+
+  /** Returns the start of the contender's name, which no other contender ever has. The session must exist. */
+  private prefix(): string {
+    return `${BigInt.asUintN(64, this.session.sessionId).toString(16)}-${this.number}-lock-`
+  }
+
+  private pathOf(name: string): string {
+    return `${this.path === '/' ? '' : this.path}/${name}`
+  }
+}
+
+type Grant = Pick<Lock, 'path' | 'token'>
+
+/** Returns a rejection handler that swallows errors with these codes. */
+const ignoring =
+  (...codes: readonly ZooKeeperError['code'][]) =>
+  (error: unknown): undefined => {
+    if (!isError(error) || !codes.includes(error.code)) throw error
+  }
+
+/** Returns the number of a sequential node, and NaN for any other name. */
+const sequenceOf = (name: string): number => Number(/\d{10}$/.exec(name)?.[0])
+
+/**
+ * Returns the sequential node that directly precedes `own`, whichever library has created it.
+ *
+ * @throws ZooKeeperError BADARGUMENTS if the parent's 32-bit counter has overflowed, so that it no longer orders nodes
+ */
+export const predecessorOf = (own: string, names: readonly string[]): string | undefined => {
+  const sequence = sequenceOf(own)
+  if (!/-lock-\d{10}$/.test(own) || sequence >= MAX_INT32)
+    throw new ZooKeeperError('BADARGUMENTS', 'refused', {
+      reason: `the lock has used up its sequence numbers at ${own}. Delete the lock's path once it has no children`,
+    })
+  return names
+    .filter((name) => sequenceOf(name) < sequence)
+    .toSorted((one, other) => sequenceOf(one) - sequenceOf(other))
+    .at(-1)
+}

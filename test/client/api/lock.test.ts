@@ -1,0 +1,261 @@
+/** Tests `Client.lock` on a simulated ensemble. test/interop/client.test.ts runs it on Apache ZooKeeper. */
+import { getEventListeners, once } from 'node:events'
+import fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import type { Ensemble, EnsembleOptions, Fault } from '../../../simulation/testing/index.js'
+import { arbitraries, createEnsemble } from '../../../simulation/testing/index.js'
+import type { Client, Lock, LockOptions } from '../../../src/client/api/index.js'
+import { isError, OPEN, permission } from '../../../src/client/api/index.js'
+import { predecessorOf } from '../../../src/client/api/lock.js'
+import { SEED, sized } from '../../support/campaign.js'
+import { cover } from '../../support/cover.js'
+
+const PATH = '/locks/job'
+
+const nodesOf = (ensemble: Ensemble): readonly string[] =>
+  (ensemble.tree()[PATH]?.children ?? []).map((name) => `${PATH}/${name}`)
+
+const codeOf = (error: unknown): unknown => (isError(error) ? error.code : error)
+
+const scenario = (program: (ensemble: Ensemble) => Promise<void>): Promise<void> => {
+  const ensemble = createEnsemble({ sessionTimeoutMs: 20_000 })
+  return ensemble.run(() => program(ensemble))
+}
+
+it('grants the lock in the order of arrival, with rising tokens, also within one client', () =>
+  scenario(async (ensemble) => {
+    const [one, other] = [ensemble.client(), ensemble.client()]
+    const grants: (readonly [number, bigint])[] = []
+    const turns = [one, other, one].map(async (client, index) => {
+      await ensemble.sleep(1000 * index)
+      await using lock = await client.lock(PATH)
+      grants.push([index, lock.token])
+      expect(JSON.parse(JSON.stringify(lock))).toMatchObject({ token: `${(await client.exists(lock.path))?.czxid}` })
+      await ensemble.sleep(5000)
+      expect(grants).toHaveLength(index + 1)
+    })
+    await Promise.all(turns)
+    expect(grants.toSorted(([, a], [, b]) => Number(a - b)).map(([index]) => index)).toEqual([0, 1, 2])
+    expect(nodesOf(ensemble)).toEqual([])
+  }))
+
+it.each(['loseResponse', 'loseRequest', 'delayRequest'] as const)('creates and deletes one node despite %s', (kind) =>
+  scenario(async (ensemble) => {
+    const client = ensemble.client({ server: 1 })
+    await client.mkdirp(PATH)
+    await ensemble.inject({ kind })
+    const lock = await client.lock(PATH)
+    await ensemble.sleep(3000)
+    expect([nodesOf(ensemble), lock.signal.aborted]).toEqual([[lock.path], false])
+    await ensemble.inject({ kind })
+    await lock.release()
+    await ensemble.sleep(3000)
+    expect([nodesOf(ensemble), client.state]).toEqual([[], 'connected'])
+  }),
+)
+
+it('has deleted its node when a cancelled call rejects, at whatever moment it is cancelled', { tags: 'gate' }, () =>
+  scenario(async (ensemble) => {
+    const [holder, waiter] = [await ensemble.client().lock(PATH), ensemble.client()]
+    await waiter.sync()
+    for (let ms = 1; ms <= 60; ms += 1)
+      for (const [code, options] of [
+        ['ABORTED', () => ({ signal: AbortSignal.timeout(ms) })],
+        ['REQUESTTIMEOUT', () => ({ timeoutMs: ms })],
+      ] as const) {
+        expect(await waiter.lock(PATH, options()).catch(codeOf)).toBe(code)
+        expect(nodesOf(ensemble)).toEqual([holder.path])
+      }
+    expect(await waiter.lock(PATH, { signal: AbortSignal.abort() }).catch(codeOf)).toBe('ABORTED')
+    expect(await waiter.removeWatches(holder.path).catch(codeOf)).toBe('NOWATCHER')
+  }),
+)
+
+it('does not wait for a reconnect when a waiter gives up, and deletes its node afterwards', () =>
+  scenario(async (ensemble) => {
+    const [holder, waiter] = [await ensemble.client().lock(PATH), ensemble.client()]
+    const stop = new AbortController()
+    waiter.onStateChange((state) => state === 'connecting' && stop.abort())
+    await ensemble.inject({ kind: 'delayRequest' })
+    expect(await waiter.lock(PATH, { signal: stop.signal }).catch(codeOf)).toBe('ABORTED')
+    expect(waiter.state).toBe('connecting')
+    await ensemble.sleep(3000)
+    expect((await waiter.exists(PATH))?.cversion).toBe(3)
+    expect(nodesOf(ensemble)).toEqual([holder.path])
+  }))
+
+it('keeps a held lock after the signal and the timeout of its call', () =>
+  scenario(async (ensemble) => {
+    const stop = new AbortController()
+    const lock = await ensemble.client().lock(PATH, { signal: stop.signal, timeoutMs: 5000 })
+    expect(getEventListeners(stop.signal, 'abort')).toEqual([])
+    stop.abort()
+    await ensemble.sleep(60_000)
+    expect([nodesOf(ensemble), lock.signal.aborted]).toEqual([[lock.path], false])
+  }))
+
+it.each<readonly [string, string, (ensemble: Ensemble, client: Client, lock: Lock) => Promise<unknown>]>([
+  ['a lost connection', 'CONNECTIONLOSS', (ensemble) => ensemble.inject({ kind: 'dropClient', client: 0 })],
+  ['a deleted node', 'NONODE', (ensemble, _, { path }) => ensemble.client().delete(path)],
+  [
+    'a deleted node, even after removeWatches and a change of the node',
+    'NONODE',
+    async (_, client, { path }) => {
+      await client.removeWatches(path)
+      await client.set(path, 'changed')
+      await client.delete(path)
+    },
+  ],
+])("fires the lock's signal after %s", (_, code, act) =>
+  scenario(async (ensemble) => {
+    const client = ensemble.client()
+    const lock = await client.lock(PATH)
+    await Promise.all([once(lock.signal, 'abort'), act(ensemble, client, lock)])
+    expect(codeOf(lock.signal.reason)).toBe(code)
+    await ensemble.sleep(3000)
+    // After a lost connection, the node still keeps the next contender waiting until the holder has finished.
+    expect(nodesOf(ensemble)).toEqual(code === 'NONODE' ? [] : [lock.path])
+    await Promise.all([lock.release(), lock.release()])
+    expect(nodesOf(ensemble)).toEqual([])
+  }),
+)
+
+it("fires the lock's signal as soon as the application releases the lock or closes the client", () =>
+  scenario(async (ensemble) => {
+    const client = ensemble.client()
+    const [released, closed] = [await client.lock('/a'), await client.lock('/b')]
+    const waiting = client.lock('/b').catch(codeOf)
+    await ensemble.sleep(1000)
+    const ends = [released.release(), client.close()]
+    expect([released, closed].map(({ signal }) => codeOf(signal.reason))).toEqual(['ABORTED', 'SESSIONEXPIRED'])
+    await Promise.all([...ends, closed.release()])
+    expect(await waiting).toBe('SESSIONEXPIRED')
+  }))
+
+it('reports missing permissions, and creates no node that it cannot watch', () =>
+  scenario(async (ensemble) => {
+    const client = ensemble.client()
+    const without = (missing: number) => OPEN.map(({ id }) => ({ id, permissions: permission.ALL & ~missing }))
+    await client.mkdirp(PATH)
+    for (const missing of [permission.READ, permission.CREATE]) {
+      await client.setAcl(PATH, without(missing))
+      expect([await client.lock(PATH).catch(codeOf), nodesOf(ensemble)]).toEqual(['NOAUTH', []])
+    }
+    const acl = without(permission.DELETE)
+    const lock = await client.lock('/other', { acl })
+    expect([(await client.getAcl(lock.path)).acl, await lock.release().catch(codeOf)]).toEqual([acl, 'NOAUTH'])
+  }))
+
+describe('the predecessor', () => {
+  it('is the closest earlier sequential node of any library', () => {
+    const names = ['z-lock-0000000001', 'config', 'a-lock-0000000009', 'x__lock__0000000003', 'b-lock-0000000007']
+    expect(names.filter((name) => name.includes('-lock-')).map((own) => predecessorOf(own, names))).toEqual([
+      undefined,
+      'b-lock-0000000007',
+      'x__lock__0000000003',
+    ])
+  })
+
+  it.each(['2147483647', '-2147483648', '-000000001'])('is refused for the overflowed sequence number %s', (number) => {
+    expect(() => predecessorOf(`a-lock-${number}`, [])).toThrow(expect.objectContaining({ code: 'BADARGUMENTS' }))
+  })
+})
+
+describe('under random faults', { tags: 'gate' }, () => {
+  /** 3 × (syncLimit + 1) × tickTime, as docs/guarantees.md requires. */
+  const SAFE: EnsembleOptions = { tickTimeMs: 500, syncLimit: 3, sessionTimeoutMs: 6000 }
+  const UNSAFE: EnsembleOptions = { tickTimeMs: 2000, syncLimit: 5, sessionTimeoutMs: 4000 }
+
+  type Acquire = (client: Client, options: LockOptions) => Promise<Lock>
+  const acquire: Acquire = (client, options) => client.lock(PATH, options)
+
+  /** Four clients take the lock twice each, and some of them give up. Throws the name of a violated property. */
+  const contend = async (options: EnsembleOptions, faults: readonly Fault[], take: Acquire) => {
+    const ensemble = createEnsemble(options)
+    const seen = { hasOverlap: false, hasLostLock: false, hasGivenUp: false, hasExpiry: false }
+    const locks: Lock[] = []
+    const takeTurn = async (client: Client, timeoutMs: number): Promise<void> => {
+      await using lock = await take(client, { timeoutMs })
+      if (locks.some(({ token }) => token >= lock.token)) throw new Error('TOKENS')
+      seen.hasOverlap ||= locks.some(({ signal }) => !signal.aborted)
+      locks.push(lock)
+      // Faults follow responses, so these reads draw them to the holder.
+      for (let count = 0; count < 8 && !lock.signal.aborted; count += 1) await client.exists(lock.path).catch(codeOf)
+      if (!lock.signal.aborted)
+        await Promise.race([once(lock.signal, 'abort'), ensemble.sleep(Math.random() < 0.5 ? 8000 : 1)])
+      seen.hasLostLock ||= lock.signal.aborted
+    }
+    const takeTurns = async (): Promise<void> => {
+      const client = ensemble.client()
+      for (let turn = 0; turn < 2; turn += 1)
+        await takeTurn(client, Math.random() < 0.3 ? Math.ceil(3000 * Math.random() ** 2) : Infinity).catch(
+          (error: unknown) => {
+            if (!isError(error, 'REQUESTTIMEOUT', 'SESSIONEXPIRED')) throw error
+            seen[error.code === 'REQUESTTIMEOUT' ? 'hasGivenUp' : 'hasExpiry'] = true
+          },
+        )
+    }
+    await ensemble.run(async () => {
+      await ensemble.client().mkdirp(PATH)
+      await ensemble.inject(faults)
+      await Promise.all([1, 2, 3, 4].map(takeTurns))
+      // The clients stay open, so a forgotten node would remain.
+      ensemble.heal()
+      await ensemble.sleep(30_000)
+      if (nodesOf(ensemble).length > 0) throw new Error('LEFTOVER')
+    })
+    return seen
+  }
+
+  /** A run has about 150 responses. These faults are spread evenly over them. */
+  const lateFaults = fc.noBias(
+    fc.array(
+      fc
+        .tuple(arbitraries(fc).fault(), fc.integer({ min: 1, max: 150 }))
+        .map(([fault, after]) => ({ ...fault, after })),
+      { minLength: 4, maxLength: 8 },
+    ),
+  )
+
+  const property = (
+    options: EnsembleOptions,
+    check: (seen: Awaited<ReturnType<typeof contend>>) => void,
+    take = acquire,
+  ) =>
+    fc.asyncProperty(arbitraries(fc).scenario(), lateFaults, async ({ seed, faults }, late) =>
+      check(await contend({ ...options, seed }, [...faults, ...late], take)),
+    )
+  const runs = { seed: SEED, numRuns: sized(50, 600) }
+  const situations = { hasLostLock: 10, hasGivenUp: 30, hasExpiry: 5 }
+  const requireExclusion = ({ hasOverlap }: { readonly hasOverlap: boolean }): void => {
+    if (hasOverlap) throw new Error('EXCLUSION')
+  }
+
+  it("fires a holder's signal before the next grant if the session timeout is safe", () => {
+    const classify = cover(situations)
+    const check = (seen: Awaited<ReturnType<typeof contend>>): void => {
+      classify(seen)
+      requireExclusion(seen)
+    }
+    return fc.assert(property(SAFE, check), runs)
+  })
+
+  it('grants rising tokens and leaves no node, even if holders overlap because the timeout is unsafe', () =>
+    fc.assert(property(UNSAFE, cover({ ...situations, hasOverlap: 1 })), runs))
+
+  const changed =
+    (change: (lock: Lock) => Partial<Lock>): Acquire =>
+    async (client, options) => {
+      const lock = await acquire(client, options)
+      return { ...lock, ...change(lock) }
+    }
+
+  it.each<readonly [string, Acquire]>([
+    ['TOKENS', changed(({ token }) => ({ token: -token }))],
+    ['EXCLUSION', changed(() => ({ signal: new AbortController().signal }))],
+    ['LEFTOVER', (client, options) => acquire(client, options).finally(() => client.mkdirp(`${PATH}/x`).catch(codeOf))],
+  ])('detects an injected fault that violates %s', async (name, take) => {
+    const { errorInstance } = await fc.check(property(SAFE, requireExclusion, take), { seed: 1, endOnFailure: true })
+    expect(String(errorInstance)).toContain(name)
+  })
+})
