@@ -344,7 +344,8 @@ export class Ensemble {
     }
   }
 
-  private note(text: string): void {
+  /** Adds a line to the record of the run. */
+  note(text: string): void {
     this.entries.push({ kind: 'note', atMs: this.clock.nowMs(), text })
   }
 

@@ -2,7 +2,7 @@
 import { right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import type { Schedule } from '../../../simulation/checks/schedule.js'
-import { crash, isolate, request } from '../../../simulation/schedules/episodes.js'
+import { crash, isolate, request, restart } from '../../../simulation/schedules/episodes.js'
 import { sample } from '../../../simulation/schedules/combinators.js'
 import type { Command } from '../../../simulation/world/command.js'
 import { makeNodeCampaign } from '../../../oracle/node/campaign.js'
@@ -93,7 +93,8 @@ describe('an ensemble of nodes', () => {
         written.set(server, count + 1)
         return [{ type: 'write', record: count }]
       }
-      await runNodes(nodesOf(writing), STAGE.everything, withoutMilestones(schedule))
+      // In this stage, the simulator never starts over on empty disks.
+      await runNodes(nodesOf(writing), STAGE.isolatedLeader, withoutMilestones(schedule))
     }
     expect(recoveries).toEqual(new Set(['complete', 'suffix lost']))
   })
@@ -143,6 +144,87 @@ describe('an ensemble of nodes', () => {
     ['with an integer that JSON would round', 1, { zxid: 2 ** 60 }],
   ])('rejects a message %s', async (_, to, message) => {
     expect((await run(() => [{ type: 'send', to, message }]))?.violation?.clause).toBe('NODE-FAILED')
+  })
+})
+
+describe('the first start', () => {
+  type Report = 'deliver' | 'restore'
+  /** What server 1 has received and broadcast so far, oldest first. */
+  type Past = readonly ('value from 2' | 'value from 3' | 'reset' | 'broadcast')[]
+
+  /** Server 1 broadcasts a forwarded value if `isReady` holds. Each server reports it well after its fsync. */
+  const waitingPrimary = (report: Report, isReady: (past: Past) => boolean): Handler => {
+    let past: Past = []
+    let history: readonly string[] = []
+    const delivered = new Map<number, number>()
+    const onForwarded = (value: string, from: number): readonly NodeAction[] => {
+      past = [...past, from === 2 ? 'value from 2' : 'value from 3']
+      if (!isReady(past)) return []
+      past = [...past, 'broadcast']
+      history = [...history, value]
+      const sends = [1, 2, 3].map((to): NodeAction => ({ type: 'send', to, message: history.length }))
+      return [{ type: 'broadcast', value, epoch: 0 }, ...sends]
+    }
+    const onStored = (server: number, length: number): readonly NodeAction[] => {
+      const added = history.slice(delivered.get(server), length)
+      if (added.length === 0) return []
+      delivered.set(server, length)
+      if (report === 'restore') return [{ type: 'restore', values: history.slice(0, length) }]
+      return added.map((value) => ({ type: 'deliver', value }))
+    }
+    return (event, server) => {
+      if (event.type === 'start') delivered.delete(server)
+      if (event.type === 'start' && server === 1) [past, history] = [[], []]
+      if (event.type === 'reset' && server === 1) past = [...past, 'reset']
+      if (event.type === 'submit' && server !== 1) return [{ type: 'send', to: 1, message: event.value }]
+      if (event.type === 'timer') return onStored(server, Number(event.timer))
+      if (event.type !== 'receive') return []
+      if (typeof event.message === 'string') return onForwarded(event.message, event.from)
+      return [
+        { type: 'write', record: event.message },
+        { type: 'timer', after: 50, timer: event.message },
+      ]
+    }
+  }
+
+  const hasMetAll = (past: Past): boolean => past.includes('value from 3')
+  const commit: Command = { kind: 'next', of: 'commit', count: 1 }
+
+  describe.each<Report>(['deliver', 'restore'])('of a program that reports %s', (report) => {
+    it.each<readonly [string, (past: Past) => boolean, string | undefined]>([
+      ['only at first', hasMetAll, undefined],
+      ['for every value', (past) => past.at(-1) === 'value from 3', 'LIVENESS'],
+      ['and never starts', () => false, 'LIVENESS'],
+    ])('checks a majority that waits for the third server %s', async (_, isReady, clause) => {
+      const result = await run(waitingPrimary(report, isReady), [crash(3)], STAGE.everything)
+      expect(result?.violation?.clause).toBe(clause)
+    })
+  })
+
+  it('is no excuse in the earlier stages', async () => {
+    const result = await run(waitingPrimary('deliver', hasMetAll), [crash(3)], STAGE.isolatedLeader)
+    expect(result?.violation?.clause).toBe('LIVENESS')
+  })
+
+  it('is no excuse while all servers are connected', async () => {
+    const program = waitingPrimary('deliver', (past) => !past.includes('reset') || past.includes('broadcast'))
+    const result = await run(program, [crash(3), restart(3), { kind: 'advance', ms: 100 }], STAGE.everything)
+    expect(result?.violation?.clause).toBe('LIVENESS')
+  })
+
+  it.each<readonly [Report, string | undefined]>([
+    ['deliver', 'LIVENESS'],
+    ['restore', undefined],
+  ])('checks a majority that stalls after it has reported %s', async (report, clause) => {
+    const program = waitingPrimary(report, (past) => hasMetAll(past) || !past.includes('broadcast'))
+    expect((await run(program, [crash(3), commit], STAGE.everything))?.violation?.clause).toBe(clause)
+  })
+
+  it('keeps the commands that a replay needs to reach the second run', async () => {
+    // The first run stalls at its last command, and the second run fails before its first.
+    const program = waitingPrimary('deliver', () => false)
+    const result = await run(program, [crash(3), commit], STAGE.everything)
+    expect(await run(program, result?.commands, STAGE.everything)).toEqual(result)
   })
 })
 
