@@ -1,226 +1,422 @@
-// A replicated counter on `zab/core`. A transaction is a number to add.
-// `Server` is the host: it passes events to the core and executes every effect. The clock, the network and the disks
-// are simulated, so each run prints the same lines.
-import assert from 'node:assert/strict'
-import type { ConnectionSide, Durable, Effect, Entry, Event, Peer, ServerId, TimerName, Zxid } from 'zab/core'
-import { defaultConfig, defaultLimits, initial, Sequences, staticConfiguration, step, Zxids } from 'zab/core'
+// A replicated list of strings on `zab/core`, and a model for your own store. Each process is one server. To fuzz it:
+//
+//     npm install --save-dev tsx
+//     cp node_modules/zab/docs/examples/core.ts store.mts
+//     npx zab fuzz --node 'node --import tsx store.mts'
+//
+// `Host` passes events to the core and executes its effects. `Disk`, `Network` and `Timers` use the simulator
+// (docs/node.md), so a real store replaces these three. "Rule N" and "Duty" refer to the contract (src/core/README.md).
+// "In production" marks work that the simulator does for this program, or never requires.
+import { createInterface } from 'node:readline'
+import type { ConnectionSide, CoreConfig, Durable, Effect, Entry, Event, Notification, Peer } from 'zab/core'
+import type { QuorumMessage, ServerId, TimerName, Token, Zxid } from 'zab/core'
+import { defaultConfig, defaultLimits, defaultTiming, initial, needsFreshEntry } from 'zab/core'
+import { Sequences, staticConfiguration, step, Zxids } from 'zab/core'
 
-const NETWORK_MS = 1
-const FSYNC_MS = 5
-const ENTRIES_PER_SNAPSHOT = 3
-const ENSEMBLE = staticConfiguration([1, 2, 3])
-const LIMITS = { ...defaultLimits, committedWindow: 2 } // A follower that misses more commits needs a snapshot.
+// Small values let short runs reach timeouts, snapshots and SNAP. In production, begin with the defaults.
+const TIMING = {
+  ...defaultTiming,
+  tickTimeMs: 200,
+  initLimit: 4,
+  syncLimit: 2,
+  minAckTimeoutMs: 600,
+  finalizeWaitMs: 40,
+}
+const LIMITS = { ...defaultLimits, committedWindow: 4 }
+const ENTRIES_PER_SNAPSHOT = 5
 
-/** The application's state: the sum of all transactions up to `zxid`. */
-type Counter = Readonly<{ zxid: Zxid; value: number }>
-type Disk = Readonly<{ acceptedEpoch: number; currentEpoch: number; snapshot: Counter; log: readonly Entry<number>[] }>
-type Connection = Readonly<Record<ConnectionSide, Server>>
+// --- the application
 
-const EMPTY_DISK: Disk = { acceptedEpoch: 0, currentEpoch: 0, snapshot: { zxid: Zxids.ZERO, value: 0 }, log: [] }
-const OPPOSITE = { leader: 'learner', learner: 'leader' } as const
+/** A value to append to the list, or null for a transaction without effect. */
+type Transaction = string | null
 
-const disks = new Map<ServerId, Disk>() // Only these survive a crash.
-const running = new Map<ServerId, Server>()
-let nowMs = 0
+/** The list after all transactions up to `zxid`. It is immutable, so a reference to it is an exact snapshot. */
+interface State {
+  readonly zxid: Zxid
+  readonly values: readonly string[]
+}
 
-/** Returns the disk after a write. The core emits a Snapshot write directly after InstallSnapshot has set `counter`. */
-const withWrite = (disk: Disk, write: Durable<number>, counter: Counter): Disk => {
-  switch (write.kind) {
+const EMPTY_STATE: State = { zxid: Zxids.ZERO, values: [] }
+
+const apply = ({ values }: State, { zxid, transaction }: Entry<Transaction>): State => ({
+  zxid,
+  values: transaction === null ? values : [...values, transaction],
+})
+
+// --- the disk
+
+/** Rule 3: each write is one record, because the simulator keeps or loses a record as a whole. */
+type DiskRecord =
+  | Exclude<Durable<Transaction>, { readonly kind: 'Snapshot' }>
+  /** The leader's snapshot and the entries after it. Together they replace the whole history. */
+  | { readonly kind: 'Snapshot'; readonly snapshot: State; readonly entries: readonly Entry<Transaction>[] }
+  /** This server's own snapshot. It replaces only the entries that it contains. */
+  | { readonly kind: 'Compaction'; readonly snapshot: State }
+
+interface Recovered {
+  readonly acceptedEpoch: number
+  readonly currentEpoch: number
+  readonly snapshot: State
+  /** The entries after the snapshot. Some may be uncommitted, so only the core may deliver them. */
+  readonly log: readonly Entry<Transaction>[]
+}
+
+const EMPTY_DISK: Recovered = { acceptedEpoch: 0, currentEpoch: 0, snapshot: EMPTY_STATE, log: [] }
+
+/** The simulated disk only appends. In production, delete a replaced file once its replacement is durable. */
+const replay = (disk: Recovered, record: DiskRecord): Recovered => {
+  const entriesAfter = (zxid: Zxid) => disk.log.filter((entry) => Zxids.isAfter(entry.zxid, zxid))
+  const entriesUpTo = (zxid: Zxid) => disk.log.filter((entry) => !Zxids.isAfter(entry.zxid, zxid))
+  switch (record.kind) {
     case 'AcceptedEpoch':
-      return { ...disk, acceptedEpoch: write.epoch }
+      return { ...disk, acceptedEpoch: record.epoch }
     case 'CurrentEpoch':
-      return { ...disk, currentEpoch: write.epoch }
+      return { ...disk, currentEpoch: record.epoch }
     case 'Append':
-      return { ...disk, log: [...disk.log, ...write.entries] }
+      return { ...disk, log: [...disk.log, ...record.entries] }
     case 'Truncate':
-      return { ...disk, log: disk.log.filter(({ zxid }) => !Zxids.isAfter(zxid, write.zxid)) }
+      return { ...disk, log: entriesUpTo(record.zxid) }
     case 'Snapshot':
-      return { ...disk, snapshot: counter, log: write.entries }
+      return { ...disk, snapshot: record.snapshot, log: record.entries }
+    case 'Compaction':
+      return { ...disk, snapshot: record.snapshot, log: entriesAfter(record.snapshot.zxid) }
   }
 }
 
-/** One process, from its start until it crashes. */
-class Server {
-  counter: Counter
-  private peer: Peer<number>
-  private cache: Disk // The disk, plus the writes that are not yet durable.
-  private receivedSnapshot = EMPTY_DISK.snapshot
-  private readonly config
-  private readonly connections = new Set<Connection>()
-  readonly tasks = new Map<TimerName | symbol, { readonly atMs: number; readonly run: () => void }>()
+/**
+ * Rule 3: the simulator makes records durable in order. In production, use one queue for all writes, give each record a
+ * checksum, and replace a file by writing a new one, an fsync, a rename and an fsync of the directory.
+ */
+class Disk {
+  private written: number
+  /** The core's writes that are not yet durable, each with the number of records up to it. */
+  private pending: readonly { readonly token: Token; readonly count: number }[] = []
 
-  constructor(readonly id: ServerId) {
-    this.config = { ...defaultConfig(id, ENSEMBLE), limits: LIMITS }
-    this.peer = initial(this.config)
-    this.cache = disks.get(id) ?? EMPTY_DISK
-    const { acceptedEpoch, currentEpoch, snapshot, log } = this.cache
-    this.counter = snapshot // The core delivers the log again, once a leader has confirmed that it is committed.
-    this.print(
-      `starts with the value ${snapshot.value} and the log [${log.map(({ zxid }) => Zxids.show(zxid)).join()}]`,
-    )
-    const entries = Sequences.fromArray(log)
-    this.handle({ kind: 'Started', durable: { acceptedEpoch, currentEpoch, base: snapshot.zxid, entries } })
+  constructor(recoveredRecords: number) {
+    this.written = recoveredRecords
   }
 
-  handle(event: Event<number>): void {
+  /** Starts a write. Only the core's writes have a token. */
+  write(record: DiskRecord, token?: Token): void {
+    act({ type: 'write', record })
+    this.written += 1
+    if (token !== undefined) this.pending = [...this.pending, { token, count: this.written }]
+  }
+
+  /** Returns the token of the last write that has just become durable. It also stands for all earlier writes. */
+  onDurable(durableCount: number): Token | undefined {
+    const last = this.pending.filter(({ count }) => count <= durableCount).at(-1)
+    this.pending = this.pending.filter(({ count }) => last === undefined || count > last.count)
+    return last?.token
+  }
+}
+
+// --- the network
+
+/** A message of the core. A SNAP also carries the state. */
+type Message =
+  | Exclude<QuorumMessage<Transaction>, { readonly type: 'SNAP' }>
+  | { readonly type: 'SNAP'; readonly zxid: Zxid; readonly values: readonly string[] }
+
+/** The learner numbers its connections. `side` is the role of the packet's sender. */
+type Packet =
+  /** JSON has no bigint, so the round travels as a decimal string. */
+  | { readonly kind: 'Notification'; readonly notification: Omit<Notification, 'round'>; readonly round: string }
+  | { readonly kind: 'Open'; readonly connection: number }
+  | { readonly kind: 'Accept' | 'Close'; readonly connection: number; readonly side: ConnectionSide }
+  | { readonly kind: 'Message'; readonly connection: number; readonly side: ConnectionSide; readonly message: Message }
+
+type NetworkEvent =
+  | Extract<Event<Transaction>, { readonly kind: 'Notified' | 'Connected' | 'Disconnected' }>
+  | { readonly kind: 'Received'; readonly from: ServerId; readonly side: ConnectionSide; readonly message: Message }
+
+const OPPOSITE = { leader: 'learner', learner: 'leader' } as const
+
+/**
+ * Carries notifications and the core's connections over the simulator's one link per pair of servers.
+ *
+ * Rule 5: that link keeps packets in order, and reports a loss or a restart of the peer as `reset` before any later
+ * packet. In production, use one TCP socket per connection, authenticate the peer, and validate what it sends.
+ */
+class Network {
+  /** The number of each connection that is open or opening, by the role and the id of its other end. */
+  private readonly connections = { leader: new Map<ServerId, number>(), learner: new Map<ServerId, number>() }
+  private lastConnection = 0
+
+  /**
+   * Rule 8: a notification is sent once, and never to a later process of the receiver. In production, do not queue it
+   * for a server that is down, because an old vote could convince a wiped server that the ensemble is new.
+   */
+  notify(to: ServerId, { round, ...notification }: Notification): void {
+    this.transmit(to, { kind: 'Notification', notification, round: round.toString() })
+  }
+
+  /** Duty: the attempt ends with `Accept` or `reset`, unless the core gives up first and emits Disconnect. */
+  connect(leader: ServerId): void {
+    this.lastConnection += 1
+    this.connections.leader.set(leader, this.lastConnection)
+    this.transmit(leader, { kind: 'Open', connection: this.lastConnection })
+  }
+
+  /** Rule 4: a message for a closed connection is dropped. It must never travel on the next one. */
+  send(to: ServerId, side: ConnectionSide, message: Message): void {
+    const connection = this.connections[side].get(to)
+    if (connection !== undefined) this.transmit(to, { kind: 'Message', connection, side: OPPOSITE[side], message })
+  }
+
+  disconnect(peer: ServerId, side: ConnectionSide): void {
+    const connection = this.connections[side].get(peer)
+    this.connections[side].delete(peer)
+    if (connection !== undefined) this.transmit(peer, { kind: 'Close', connection, side: OPPOSITE[side] })
+  }
+
+  /** Returns the event that a packet causes, if any. */
+  onPacket(from: ServerId, packet: Packet): NetworkEvent | undefined {
+    if (packet.kind === 'Notification')
+      return { kind: 'Notified', from, notification: { ...packet.notification, round: BigInt(packet.round) } }
+    if (packet.kind === 'Open') {
+      // Rule 4: a learner's new connection replaces its old one.
+      this.connections.learner.set(from, packet.connection)
+      this.transmit(from, { kind: 'Accept', connection: packet.connection, side: 'leader' })
+      return { kind: 'Connected', from, side: 'learner' }
+    }
+    const { connection, side } = packet
+    // Rule 4: nothing is reported from a connection that was closed or replaced.
+    if (connection !== this.connections[side].get(from)) return undefined
+    switch (packet.kind) {
+      case 'Accept':
+        return { kind: 'Connected', from, side }
+      case 'Close':
+        return this.onClosed(from, side)
+      case 'Message':
+        return { kind: 'Received', from, side, message: packet.message }
+    }
+  }
+
+  /** Forgets a connection that has broken. Returns the event to report, unless it was closed already. */
+  onClosed(from: ServerId, side: ConnectionSide): NetworkEvent | undefined {
+    return this.connections[side].delete(from) ? { kind: 'Disconnected', from, side } : undefined
+  }
+
+  private transmit(to: ServerId, packet: Packet): void {
+    act({ type: 'send', to, message: packet })
+  }
+}
+
+// --- the timers
+
+interface Timer {
+  readonly name: TimerName
+  readonly serial: number
+}
+
+/** The simulator cannot cancel a timer, so this class ignores the outdated ones. In production, use `clearTimeout`. */
+class Timers {
+  private readonly running = new Map<TimerName, number>()
+  private lastSerial = 0
+
+  /** Starts a timer, and cancels the running one of the same name. */
+  set(name: TimerName, afterMs: number): void {
+    this.lastSerial += 1
+    this.running.set(name, this.lastSerial)
+    act({ type: 'timer', after: Math.ceil(afterMs), timer: { name, serial: this.lastSerial } })
+  }
+
+  cancel(name: TimerName): void {
+    this.running.delete(name)
+  }
+
+  isCurrent({ name, serial }: Timer): boolean {
+    return this.running.get(name) === serial
+  }
+}
+
+// --- the host
+
+/**
+ * One server, from its start until it crashes.
+ *
+ * The voters are fixed, so the duties that concern reconfiguration do not apply. The host omits the optional events
+ * Polled, Resigned and Progressed. In production, report Progressed if sending a snapshot can take `initLimit` ticks.
+ */
+class Host {
+  private readonly config: CoreConfig
+  private readonly disk: Disk
+  private readonly network = new Network()
+  private readonly timers = new Timers()
+  private peer: Peer<Transaction>
+  private state = EMPTY_STATE
+  /** The state that came with the last SNAP. */
+  private received = EMPTY_STATE
+  private entriesSinceSnapshot = 0
+
+  /**
+   * Rule 1: all `records` are durable, and no connection is open. In production, fsync the files before you read them,
+   * because the last process may have crashed between a write and its fsync.
+   */
+  constructor(id: ServerId, servers: readonly ServerId[], records: readonly DiskRecord[]) {
+    this.config = { ...defaultConfig(id, staticConfiguration(servers)), timing: TIMING, limits: LIMITS }
+    this.disk = new Disk(records.length)
+    this.peer = initial(this.config)
+    const { acceptedEpoch, currentEpoch, snapshot, log } = records.reduce(replay, EMPTY_DISK)
+    this.restore(snapshot)
+    // Rule 8: until a CurrentEpoch write is durable, this disk may be a wiped one. In production, a wrong checksum
+    // before the end of the log means `Unknown`. Store that finding before you discard anything, for later starts.
+    const loss = currentEpoch === 0 ? ({ kind: 'Empty' } as const) : undefined
+    const entries = Sequences.fromArray(log)
+    this.handle({ kind: 'Started', durable: { acceptedEpoch, currentEpoch, base: snapshot.zxid, entries, loss } })
+  }
+
+  onInput(input: Exclude<Input, { readonly type: 'start' }>): void {
+    switch (input.type) {
+      case 'submit':
+        return this.handle({ kind: 'Submitted', transaction: input.value })
+      case 'receive':
+        return this.onNetworkEvent(this.network.onPacket(input.from, input.message))
+      case 'reset':
+        // Rule 5: messages may have been lost, so both connections with this peer end.
+        this.onNetworkEvent(this.network.onClosed(input.peer, 'leader'))
+        return this.onNetworkEvent(this.network.onClosed(input.peer, 'learner'))
+      case 'durable': {
+        // Rule 3: this is the only place that reports Persisted.
+        const token = this.disk.onDurable(input.count)
+        if (token !== undefined) this.handle({ kind: 'Persisted', token })
+        return
+      }
+      case 'timer':
+        if (this.timers.isCurrent(input.timer)) this.handle({ kind: 'TimerFired', timer: input.timer.name })
+        return
+    }
+  }
+
+  private onNetworkEvent(event: NetworkEvent | undefined): void {
+    if (event === undefined) return
+    // Rule 6: the state of a SNAP waits here until the core emits InstallSnapshot.
+    if (event.kind === 'Received' && event.message.type === 'SNAP')
+      this.received = { zxid: event.message.zxid, values: event.message.values }
+    this.handle(event)
+  }
+
+  /** Runs a step, and then the work that belongs between two steps. */
+  private handle(event: Event<Transaction>): void {
+    this.runStep(event)
+    // Duty: a server that has lost its disk can rejoin only after a new commit, even if no client writes.
+    if (needsFreshEntry(this.peer)) this.runStep({ kind: 'Submitted', transaction: null })
+    if (this.entriesSinceSnapshot >= ENTRIES_PER_SNAPSHOT) this.compact()
+  }
+
+  /** Rule 2: `execute` never passes an event to the core. In production, queue an event that arises inside it. */
+  private runStep(event: Event<Transaction>): void {
     const { state, effects } = step(this.config, this.peer, event)
     this.peer = state
     for (const effect of effects) this.execute(effect)
-    this.compact()
   }
 
-  crash(): void {
-    running.delete(this.id)
-    for (const each of this.connections) this.close(each, each.leader === this ? 'learner' : 'leader')
-    this.print(this.cache === disks.get(this.id) ? 'crashes' : 'crashes and loses a write that was not yet durable')
-  }
-
-  private execute(effect: Effect<number>): void {
+  private execute(effect: Effect<Transaction>): void {
     switch (effect.kind) {
-      case 'Notify': {
-        const to = running.get(effect.to)
-        const event = { kind: 'Notified', from: this.id, notification: effect.notification } as const
-        return to?.after(NETWORK_MS, () => to.handle(event))
-      }
+      case 'Notify':
+        return this.network.notify(effect.to, effect.notification)
       case 'Connect':
-        return this.connect(effect.to)
+        return this.network.connect(effect.to)
       case 'Disconnect':
-        return this.close(this.connectionTo(effect.from, effect.side), effect.side)
-      case 'Send': {
-        const { message } = effect
-        const { counter } = this // SNAP carries only a zxid. The host attaches the state as it is now.
-        return this.transmit(this.connectionTo(effect.to, effect.side), effect.side, (to) => {
-          if (message.type === 'SNAP') to.receivedSnapshot = counter
-          if (['DIFF', 'TRUNC', 'SNAP'].includes(message.type)) to.print(`receives ${message.type}`)
-          to.handle({ kind: 'Received', from: this.id, side: OPPOSITE[effect.side], message })
-        })
-      }
+        return this.network.disconnect(effect.from, effect.side)
+      case 'Send':
+        return this.network.send(effect.to, effect.side, this.toMessage(effect.message))
       case 'Persist':
-        this.write(withWrite(this.cache, effect.durable, this.counter))
-        return this.after(FSYNC_MS, () => this.handle({ kind: 'Persisted', token: effect.token }))
+        return this.disk.write(this.toRecord(effect.durable), effect.token)
       case 'SetTimer':
-        return this.after(effect.afterMs, () => this.handle({ kind: 'TimerFired', timer: effect.timer }), effect.timer)
+        return this.timers.set(effect.timer, effect.afterMs)
       case 'CancelTimer':
-        this.tasks.delete(effect.timer)
-        return
+        return this.timers.cancel(effect.timer)
+      // Rule 6: after the start, only these two effects change the state.
       case 'Deliver':
-        this.counter = { zxid: effect.entry.zxid, value: this.counter.value + effect.entry.transaction }
-        return
+        return this.deliver(effect.entry)
       case 'InstallSnapshot':
-        this.counter = this.receivedSnapshot
+        return this.restore(this.received)
+      // In production, remember the zxid, and respond to the client when Deliver has the same one.
+      case 'Proposed': {
+        const { zxid, transaction } = effect.entry
+        if (transaction !== null) act({ type: 'broadcast', value: transaction, epoch: zxid.epoch })
         return
-      case 'ServiceChanged':
-        if (effect.service.kind === 'Leader') this.print(`leads epoch ${effect.service.epoch}`)
-        return
-      case 'Proposed':
-        return this.print(`proposes +${effect.entry.transaction} as ${Zxids.show(effect.entry.zxid)}`)
+      }
+      // The simulator submits values to every server, and expects no response. In production, send a refused client to
+      // the leader that ServiceChanged names. On `NotServing`, tell waiting clients that their outcome is unknown.
       case 'Refused':
-        return this.print(`refuses +${effect.transaction}, because it is not the leader`)
+      case 'ServiceChanged':
+        return
+      // Rule 7: the core never asks for the log, because LIMITS keeps the default `snapshotSizeFactor`.
       case 'SeekLog':
       case 'SendLog':
-        throw new Error('the default limits disable synchronization from the on-disk log')
+        throw new Error(`unexpected ${effect.kind}: this host cannot send its log`)
       case 'HistoriesDiffer':
+        return console.error(effect.reason)
+      // Duty: the process must stop, so nothing may catch this error.
       case 'Fatal':
         throw new Error(effect.reason)
     }
   }
 
-  /** From time to time, replaces the applied prefix of the log with a snapshot. */
+  /** Rule 6: a SNAP carries the state as it is now, which is later than the snapshot on disk. */
+  private toMessage(message: QuorumMessage<Transaction>): Message {
+    return message.type === 'SNAP' ? { ...message, values: this.state.values } : message
+  }
+
+  /** Rule 6: the Snapshot write stores the state that came with the last SNAP. */
+  private toRecord(write: Durable<Transaction>): DiskRecord {
+    return write.kind === 'Snapshot' ? { kind: 'Snapshot', snapshot: this.received, entries: write.entries } : write
+  }
+
+  private deliver(entry: Entry<Transaction>): void {
+    this.state = apply(this.state, entry)
+    this.entriesSinceSnapshot += 1
+    if (entry.transaction !== null) act({ type: 'deliver', value: entry.transaction })
+  }
+
+  private restore(snapshot: State): void {
+    this.state = snapshot
+    this.entriesSinceSnapshot = 0
+    act({ type: 'restore', values: snapshot.values })
+  }
+
+  /** Rule 6: a snapshot replaces the applied entries. It is one more write, in order with all the others. */
   private compact(): void {
-    const log = this.cache.log.filter((entry) => Zxids.isAfter(entry.zxid, this.counter.zxid))
-    if (this.cache.log.length - log.length >= ENTRIES_PER_SNAPSHOT)
-      this.write({ ...this.cache, snapshot: this.counter, log })
-  }
-
-  /** Starts a write. Writes become durable in order, and each one atomically. */
-  private write(disk: Disk): void {
-    this.cache = disk
-    this.after(FSYNC_MS, () => disks.set(this.id, disk))
-  }
-
-  private connect(to: ServerId): void {
-    const leader = running.get(to)
-    if (leader === undefined)
-      return this.after(NETWORK_MS, () => this.handle({ kind: 'Disconnected', from: to, side: 'leader' }))
-    const connection = { leader, learner: this }
-    for (const end of [leader, this]) end.connections.add(connection)
-    this.transmit(connection, 'leader', () => leader.handle({ kind: 'Connected', from: this.id, side: 'learner' }))
-    this.transmit(connection, 'learner', () => this.handle({ kind: 'Connected', from: to, side: 'leader' }))
-  }
-
-  private connectionTo(id: ServerId, side: ConnectionSide): Connection | undefined {
-    return [...this.connections].find((connection) => connection[side].id === id)
-  }
-
-  /** Runs `receive` at one end of a connection, unless that end has closed it in the meantime. */
-  private transmit(connection: Connection | undefined, side: ConnectionSide, receive: (to: Server) => void): void {
-    if (connection === undefined) return
-    const to = connection[side]
-    to.after(NETWORK_MS, () => {
-      if (to.connections.has(connection)) receive(to)
-    })
-  }
-
-  /** Closes this end of a connection. The other end, `side`, receives the messages in flight and then Disconnected. */
-  private close(connection: Connection | undefined, side: ConnectionSide): void {
-    if (connection === undefined) return
-    this.connections.delete(connection)
-    this.transmit(connection, side, (to) => {
-      to.connections.delete(connection)
-      to.handle({ kind: 'Disconnected', from: this.id, side: OPPOSITE[side] })
-    })
-  }
-
-  /** Schedules a task. It replaces an earlier task with the same name, and never runs after a crash. */
-  private after(delayMs: number, run: () => void, name: TimerName | symbol = Symbol()): void {
-    this.tasks.set(name, { atMs: nowMs + delayMs, run })
-  }
-
-  private print(text: string): void {
-    console.log(`${String(nowMs).padStart(5)} ms  server ${this.id} ${text}`)
+    this.disk.write({ kind: 'Compaction', snapshot: this.state })
+    this.entriesSinceSnapshot = 0
   }
 }
 
-// --- the scenario
+// --- the protocol of `zab fuzz --node`: one line with an event, and then one line with the actions
 
-/** Advances the clock and runs the tasks that become due. */
-const wait = (durationMs = 1000): void => {
-  for (const endMs = nowMs + durationMs; nowMs < endMs; ) {
-    nowMs += 1
-    for (const { tasks } of running.values())
-      for (const [name, { atMs, run }] of tasks) if (atMs <= nowMs && tasks.delete(name)) run()
-  }
-}
-const start = (...ids: ServerId[]): void => {
-  for (const id of ids) running.set(id, new Server(id))
-  wait()
-}
-const crash = (...ids: ServerId[]): void => ids.forEach((id) => running.get(id)?.crash())
-const add = (id: ServerId, transaction: number): void => running.get(id)?.handle({ kind: 'Submitted', transaction })
+type Input =
+  | {
+      readonly type: 'start'
+      readonly id: ServerId
+      readonly servers: readonly ServerId[]
+      readonly records: readonly DiskRecord[]
+    }
+  | { readonly type: 'submit'; readonly value: string }
+  | { readonly type: 'receive'; readonly from: ServerId; readonly message: Packet }
+  | { readonly type: 'reset'; readonly peer: ServerId }
+  | { readonly type: 'durable'; readonly count: number }
+  | { readonly type: 'timer'; readonly timer: Timer }
 
-start(1, 2, 3) // All histories are equal, so the highest id wins.
-add(3, 1)
-add(1, 5)
-wait()
+type Action =
+  | { readonly type: 'send'; readonly to: ServerId; readonly message: Packet }
+  | { readonly type: 'write'; readonly record: DiskRecord }
+  | { readonly type: 'timer'; readonly after: number; readonly timer: Timer }
+  // The simulator checks these three reports. A real store does not need them.
+  | { readonly type: 'broadcast'; readonly value: string; readonly epoch: number }
+  | { readonly type: 'deliver'; readonly value: string }
+  | { readonly type: 'restore'; readonly values: readonly string[] }
 
-add(3, 1000) // The followers crash before their fsync, so this transaction reaches only the leader's disk.
-wait(NETWORK_MS)
-crash(1, 2)
-wait(FSYNC_MS)
-crash(3)
-start(1, 2) // They start an epoch without it,
-start(3) // and the old leader must discard it: TRUNC.
+const actions: Action[] = []
+const act = (action: Action): void => void actions.push(action)
 
-crash(1)
-for (const transaction of [10, 20, 30]) add(2, transaction)
-wait()
-start(1) // It has missed more commits than the leader keeps in memory: SNAP.
-
-crash(2) // The followers notice that their leader is gone, and elect another.
-wait()
-crash(1, 3)
-start(1, 2, 3) // Each server recovers from its snapshot and its log.
-
-const values = [...running.values()].map(({ counter }) => counter.value)
-console.log(`counters: ${values.join(', ')}`)
-assert.deepEqual(values, [61, 61, 61])
+let host: Host | undefined
+createInterface({ input: process.stdin }).on('line', (line) => {
+  // The cast is safe, because the simulator returns only the packets, records and timers that this program wrote.
+  const input = JSON.parse(line) as Input
+  if (input.type === 'start') host = new Host(input.id, input.servers, input.records)
+  else host?.onInput(input)
+  console.log(JSON.stringify(actions.splice(0)))
+})

@@ -6,6 +6,7 @@ import { checkPackage, createPackageFromTarballData, Package } from '@arethetype
 import { publint } from 'publint'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import manifest from '../../package.json' with { type: 'json' }
+import { sized } from '../support/campaign.js'
 import { startStandalone } from '../support/standalone.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import type { Files } from '../support/links.js'
@@ -143,8 +144,8 @@ export const wrong = connect('127.0.0.1').then((client) => client.create(1))
   })
 })
 
-describe('a project that also has fast-check and @types/node', () => {
-  const links = ['node_modules/fast-check', 'node_modules/@types/node']
+describe('a project that also has fast-check, @types/node and tsx', () => {
+  const links = ['node_modules/fast-check', 'node_modules/@types/node', 'node_modules/tsx']
   beforeAll(() => {
     mkdirSync(join(project, 'node_modules/@types'), { recursive: true })
     for (const link of links) symlinkSync(join(ROOT, link), join(project, link))
@@ -171,7 +172,18 @@ export const wrong: fc.Arbitrary<number> = arbitraries(fc).scenario()
     expect(compileWithoutNodeTypes(source)).toEqual(COMPILED)
   })
 
-  it.each(EXAMPLES.filter((name) => name !== 'client.ts'))('runs the example %s', (name) => expectExitCode(0, name))
+  it.each(EXAMPLES.filter((name) => name !== 'client.ts' && name !== 'core.ts'))('runs the example %s', (name) =>
+    expectExitCode(0, name),
+  )
+
+  it('fuzzes a copy of the example core.ts with the commands of its page', () => {
+    const [, commands = ''] = /^(cp .*\nnpx zab fuzz .*)$/m.exec(contents.read('docs/examples/README.md')) ?? []
+    expect(contents.read('docs/examples/core.ts')).toContain(commands.replaceAll('\n', '\n//     '))
+    const script = `${commands} --cases ${sized(2, 50)} --json`
+    const { status, stdout, stderr } = spawnSync('sh', ['-ec', script], { cwd: project, encoding: 'utf8' })
+    expect(status, stderr).toBe(0)
+    expect(JSON.parse(stdout)).toMatchObject({ outcome: 'held' })
+  })
 
   it('runs the example client.ts twice against one server', async () => {
     const server = await startStandalone('zab', temporaryDirectory())

@@ -15,7 +15,7 @@ const text = names
 
 const COMMANDS = [
   'npm run build',
-  'npx tsx docs/examples/core.ts',
+  'npx tsx docs/examples/model.ts',
   'npx vitest run test/spec/clauses.test.ts',
   'npx vitest run --mode hostile test/hostile/records.test.ts',
   'zab check history docs/examples/history.ndjson',
