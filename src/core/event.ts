@@ -19,8 +19,8 @@ export type Event<T> =
   /** A quorum connection has closed or failed to open. Later messages on it are ignored. */
   | { readonly kind: 'Disconnected'; readonly from: ServerId; readonly side: ConnectionSide }
   /**
-   * A long transfer is making progress (LIVE-2). This extends the timeout, because a snapshot or a burst of proposals
-   * may take longer. The caller reports progress per block of bytes.
+   * Optional. A synchronization has moved another block of bytes on this connection, which extends its timeout
+   * (LIVE-2). Both ends report it. Without it, a learner never joins if its snapshot takes longer than initLimit.
    */
   | { readonly kind: 'Progressed'; readonly from: ServerId; readonly side: ConnectionSide }
   /** A message has arrived on a quorum connection. */
