@@ -169,8 +169,8 @@ export default tseslint.config(
   { files: ['oracle/**/*.ts'], rules: { 'no-restricted-syntax': ['error', RECURSIVE] } },
   {
     files: PURE_ALL,
-    // These parts of `zab/testing` use sockets and replace Node's timers. The simulated host uses timers and streams.
-    ignores: [...EFFECTFUL, 'simulation/testing/{bridge,escapes,simulated-connect}.ts', 'simulation/host/**'],
+    // These parts of `zab/testing` use sockets and hooks of Node. The simulated host uses timers and streams.
+    ignores: [...EFFECTFUL, 'simulation/testing/{bridge,escapes,simulated-connect,uncaught}.ts', 'simulation/host/**'],
     rules: {
       'no-restricted-imports': ['error', { patterns: [FP_TS, NODE] }],
       'no-restricted-globals': ['error', ...GLOBALS],

@@ -20,16 +20,18 @@ import type { Fault } from './fault.js'
 import { isArmedOrDone } from './injector.js'
 import type { Tree } from './report.js'
 import { editMessage, HEADING, reportOf, treeOf } from './report.js'
-import { Overdue } from './scheduler.js'
+import { drainPromiseQueue, Overdue } from './scheduler.js'
 import type { Timeouts } from './servers.js'
 import { leaderOf, MAX_LIMIT_TICKS, TICK_RANGE_MS } from './servers.js'
 import { connectStringOf, simulatedConnect } from './simulated-connect.js'
 import type { Time } from '../host/simulated-time.js'
-import { withSimulatedTime } from '../host/simulated-time.js'
+import { currentTime, withSimulatedTime } from '../host/simulated-time.js'
 import type { SimulatedTransport } from './simulated-transport.js'
 import { simulatedTransport } from './simulated-transport.js'
 import type { Simulation } from './simulation.js'
 import { makeSimulation, waitFor } from './simulation.js'
+import type { Catcher } from './uncaught.js'
+import { bindToCatcher, withCatcher } from './uncaught.js'
 import type { RunVerdict } from './verdict.js'
 import { recordedHistory, runVerdictOf, verdictOf } from './verdict.js'
 
@@ -76,7 +78,8 @@ export interface Ensemble {
    * connections and random numbers are simulated too. While the ensemble listens, the program runs in real time instead.
    *
    * Rejects if the program fails or connects to a real address, a server violates a clause, or `limitMs` passes
-   * (default: ten minutes). The error's message ends with `summary()`.
+   * (default: ten minutes). An unhandled rejection or an uncaught exception in code that the program has started is a
+   * failure too. The error's message ends with `summary()`.
    */
   readonly run: <A>(program: () => Promise<A>, limitMs?: number) => Promise<A>
   /** Serves the ensemble on free loopback ports, in real time, for any ZooKeeper client. Not deterministic. */
@@ -129,6 +132,7 @@ interface State extends Simulation {
   readonly options: EnsembleOptions
   readonly time: Time
   readonly clients: SimulatedTransport[]
+  readonly activeRuns: Set<Run>
   /** The logical clock that orders the events of all clients. */
   stampCount: number
   hasListened: boolean
@@ -149,13 +153,15 @@ export const createEnsembleWith = (options: EnsembleOptions, program?: Program):
   const { servers: voters = 3, observers = 0, seed = 1, codecs = false, tickTimeMs, initLimit, syncLimit } = options
   const simulation = makeSimulation({ seed, voters, observers, codecs, tickTimeMs, initLimit, syncLimit }, program)
   const { world, scheduler, injector } = simulation
+  const setTimer: Time['setTimer'] = (afterMs, task) => scheduler.setTimer(afterMs, bindToCatcher(task))
   // The program gets its own random numbers, so that drawing one does not change the servers' delays.
-  const time = { nowMs: world.nowMs, setTimer: scheduler.setTimer, random: makeRandom(~seed) }
+  const time = { nowMs: world.nowMs, setTimer, random: makeRandom(~seed) }
   const state: State = {
     ...simulation,
     options,
     time: { ...time, connect: simulatedConnect(simulation) },
     clients: [],
+    activeRuns: new Set(),
     stampCount: 0,
     hasListened: false,
     realTime: undefined,
@@ -190,6 +196,7 @@ const addClient = (state: State, own: ClientOptions): Client => {
     // By default, clients are spread over the servers in turn.
     firstServer: own.server ?? world.servers[clients.length % world.servers.length] ?? 1,
     stamp: () => (state.stampCount += 1),
+    requireRun: () => requireRun(state),
   })
   clients.push(transport)
   const { chroot = '/' } = own
@@ -197,28 +204,81 @@ const addClient = (state: State, own: ClientOptions): Client => {
   return new SessionClient(new ApplicationSession(transport, chroot === '/' ? '' : chroot, own))
 }
 
+/** One call of `Ensemble.run`. */
+interface Run {
+  /** Fails the run with an error that the program has not handled. */
+  readonly fail: (error: unknown) => void
+  hasFailed: boolean
+}
+
 const run = async <A>(state: State, program: () => Promise<A>, limitMs: number): Promise<A> => {
   checkArguments('run', { program: callback, limitMs: duration }, [program, limitMs])
   const { scheduler, time, realTime } = state
   const hints: string[] = []
+  const uncaught: unknown[] = []
+  let interrupt = scheduler.reportError
+  const fail = (error: unknown): void => {
+    uncaught.push(error)
+    interrupt(error)
+  }
   const simulate = (): Promise<A> => scheduler.run(program, limitMs)
-  try {
+  const start = (): Promise<A> => {
     if (realTime === undefined)
-      return await withSimulatedTime(time, () => explainingEscapes(time, simulate, (hint) => hints.push(hint)))
-    const overdue = sleep(state, limitMs).then(() => Promise.reject(new Overdue(limitMs)))
-    const stopped = realTime.then(() =>
-      Promise.reject(new Error('the ensemble was closed before the program finished')),
-    )
-    return await Promise.race([(async () => program())(), overdue, stopped])
+      return withSimulatedTime(time, () => explainingEscapes(time, simulate, (hint) => hints.push(hint)))
+    // The clock belongs to `listen`, and must outlive a failed run.
+    const interrupted = new Promise<never>((_, reject) => (interrupt = reject))
+    return Promise.race([interrupted, runWhileListening(state, realTime, program, limitMs)])
+  }
+  const own: Run = { fail, hasFailed: false }
+  state.activeRuns.add(own)
+  try {
+    return await withCatcher(catcherOf(state, own), start)
   } catch (error) {
+    own.hasFailed = true
     // Without a fault, a program that never finishes may be waiting for real work that `explainingEscapes` cannot see.
     const mayAwaitIo = error instanceof Overdue && realTime === undefined && state.injector.startedCount === 0
     if (mayAwaitIo && hints.length === 0) hints.push(IO_HINT)
+    if (uncaught.includes(error)) hints.unshift(UNCAUGHT_HINT)
     const report = reportOf(state, false, hints)
     // A program can throw the same error in several runs, so this report replaces any earlier one.
     throw editMessage(error, (text) => `${text.split(`\n\n${HEADING}`, 1)[0]}\n\n${report}\n`)
+  } finally {
+    state.activeRuns.delete(own)
   }
 }
+
+/** Runs the program beside the clock of `listen`. */
+const runWhileListening = async <A>(
+  state: State,
+  realTime: Promise<void>,
+  program: () => Promise<A>,
+  limitMs: number,
+): Promise<A> => {
+  const overdue = sleep(state, limitMs).then(() => Promise.reject(new Overdue(limitMs)))
+  const stopped = realTime.then(() => Promise.reject(new Error('the ensemble was closed before the program finished')))
+  const result = await Promise.race([(async () => program())(), overdue, stopped])
+  // Node has yet to report the rejections of the program's last turn.
+  await drainPromiseQueue()
+  return result
+}
+
+/** Decides what happens to an uncaught error of the code that `origin` has started, or else the clock of `listen`. */
+const catcherOf =
+  (state: State, origin?: Run): Catcher =>
+  (error) => {
+    const { activeRuns, hasListened, realTime } = state
+    // A run reports only its first error.
+    if (origin?.hasFailed === true) return true
+    // The code of a successful run continues in the ensemble's next run.
+    const target = origin !== undefined && activeRuns.has(origin) ? origin : [...activeRuns].at(-1)
+    target?.fail(error)
+    // Closing the ports breaks the connections of the code that a run has left behind.
+    const isClosed = hasListened && realTime === undefined
+    return target !== undefined || isClosed
+  }
+
+const UNCAUGHT_HINT =
+  'No code handles this error, so it would end a real process. Await the promise, or catch the error.'
 
 const IO_HINT =
   'If the program waits for a hash, an earlier timer or other real work, do that outside ensemble.run, or use ensemble.listen.'
@@ -229,7 +289,7 @@ const listen = async (state: State): Promise<Listening> => {
   state.hasListened = true
   await warmUp(state)
   const ports = await openPorts(() => state)
-  const { stop, stopped } = runInRealTime(state)
+  const { stop, stopped } = withCatcher(catcherOf(state), () => runInRealTime(state))
   // The ports close with the clock, even after a violation. `run` and `close` report that failure.
   const realTime = stopped.finally(() => {
     state.realTime = undefined
@@ -244,12 +304,23 @@ const listen = async (state: State): Promise<Listening> => {
   return { connectString: ports.addresses.join(','), close }
 }
 
+/**
+ * Throws outside a run, where time stands still and the caller would wait forever. Code that a run has left behind does
+ * wait, because an error there would end the process.
+ */
+const requireRun = ({ scheduler, time }: State): void => {
+  if (!scheduler.isRunning() && currentTime() !== time)
+    throw new Error(
+      'Simulated time advances only inside ensemble.run. Move this call into the program that you pass to it.',
+    )
+}
+
 /** Resolves after `ms` of simulated time. Rejects if `ms` is not a valid duration, or outside a run. */
-const sleep = ({ scheduler }: State, ms: number): Promise<void> =>
+const sleep = (state: State, ms: number): Promise<void> =>
   new Promise((resolve) => {
     checkArguments('sleep', { ms: duration }, [ms])
-    scheduler.requireRun()
-    scheduler.setTimer(ms, resolve)
+    requireRun(state)
+    state.scheduler.setTimer(ms, resolve)
   })
 
 /** Not an async function, so that an invalid fault throws even if the caller ignores the promise. */

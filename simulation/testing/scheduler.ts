@@ -1,5 +1,6 @@
 /** Alternates between the program under test and the simulation. Time advances only when the promise queue is empty. */
 import type { World } from '../world/world.js'
+import { exceptionCount } from './uncaught.js'
 
 /** Waits for a moment of real time. Resolves to the number of milliseconds by which the simulation may then advance. */
 export type Pace = () => Promise<number>
@@ -13,14 +14,6 @@ export class Scheduler {
 
   isRunning(): boolean {
     return this.state !== 'idle'
-  }
-
-  /** Throws outside a run, where time stands still and the caller would wait forever. */
-  requireRun(): void {
-    if (!this.isRunning())
-      throw new Error(
-        'Simulated time advances only inside ensemble.run. Move this call into the program that you pass to it.',
-      )
   }
 
   /** Schedules a callback of the program under test in simulated time. Returns a function that cancels the callback. */
@@ -50,9 +43,9 @@ export class Scheduler {
     this.setTimer(this.lastDeferredMs - nowMs, task)
   }
 
-  /** Fails the current run with the first reported error. */
+  /** Fails the current run with the first reported error. Without a run, it does nothing. */
   readonly reportError = (error: unknown): void => {
-    this.failure ??= { error }
+    if (this.isRunning()) this.failure ??= { error }
   }
 
   /**
@@ -110,16 +103,28 @@ export class Scheduler {
 const watchPromiseQueue = (): { readonly drain: () => Promise<void>; readonly close: () => void } => {
   const { port1, port2 } = new MessageChannel()
   let resume: (() => void) | undefined
-  port1.addEventListener('message', () => resume?.())
+  let countAtPost = 0
+  const post = (): void => {
+    countAtPost = exceptionCount()
+    port2.postMessage(undefined)
+  }
+  // After an uncaught exception, even of another run, Node postpones the remaining ticks and rejections.
+  port1.addEventListener('message', () => (exceptionCount() === countAtPost ? resume?.() : post()))
   port1.start()
   return {
     drain: () =>
       new Promise((resolve) => {
         resume = resolve
-        port2.postMessage(undefined)
+        post()
       }),
     close: () => port1.close(),
   }
+}
+
+/** Waits until all pending promise callbacks have run, and Node has reported the unhandled rejections. */
+export const drainPromiseQueue = (): Promise<void> => {
+  const queue = watchPromiseQueue()
+  return queue.drain().finally(queue.close)
 }
 
 /** The error of a run that reaches its time limit. */

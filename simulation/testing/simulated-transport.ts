@@ -19,6 +19,8 @@ export interface TransportOptions {
   readonly codecs: boolean
   /** Returns a strictly increasing timestamp for the client history. */
   readonly stamp: () => number
+  /** Throws if the caller would wait forever, because time stands still. */
+  readonly requireRun: () => void
 }
 
 export interface SimulatedTransport extends ClientTransport {
@@ -36,7 +38,7 @@ const isOversized = (request: ClientRequest): boolean => {
 export const simulatedTransport = (simulation: Simulation, options: TransportOptions): SimulatedTransport => {
   const { world, scheduler } = simulation
   const { gateway } = simulation.injector
-  const { codecs, timeoutMs, firstServer, stamp } = options
+  const { codecs, timeoutMs, firstServer, stamp, requireRun } = options
   const client = gateway.register(new ClientRecord())
   const log = new ClientLog(stamp)
   let notify: ((notice: Notice<PendingRequest>) => void) | undefined
@@ -65,10 +67,15 @@ export const simulatedTransport = (simulation: Simulation, options: TransportOpt
   }
   /** Every request starts with its timeout, so this also rejects a request outside a run. */
   const setTimer: ClientTransport['setTimer'] = (afterMs, task) => {
-    scheduler.requireRun()
+    requireRun()
     return scheduler.setTimer(afterMs, task)
   }
-  const { defer, reportError } = scheduler
+  const reportError: ClientTransport['reportError'] = (error) => {
+    // An async callback can fail after its run. Its rejection then stays unhandled.
+    if (!scheduler.isRunning()) throw error
+    scheduler.reportError(error)
+  }
+  const { defer } = scheduler
   return { log, setTimer, defer, reportError, open, servers: addressesOf(world.servers, firstServer) }
 }
 

@@ -1,11 +1,13 @@
 /** Compiles the TypeScript samples of the docs against the packed package, and runs the tutorial of docs/testing.md. */
+import type { SpawnSyncReturns } from 'node:child_process'
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import * as t from 'io-ts'
 import ts from 'typescript'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { inFullRun } from '../support/campaign.js'
+import { STRAY_ERRORS } from '../simulation/testing/uncaught-cases.js'
+import { inFullRun, sized } from '../support/campaign.js'
 import { jsonOf } from '../support/json.js'
 import type { Packed } from '../support/packed.js'
 import { installInProject, npm, pack } from '../support/packed.js'
@@ -41,6 +43,34 @@ const runNode = (...args: readonly string[]) =>
   spawnSync(process.execPath, args, { cwd: project, encoding: 'utf8', timeout: 280_000 })
 
 const runTool = (script: string, ...args: readonly string[]) => runNode(join(ROOT, 'node_modules', script), ...args)
+
+/** The two ways to use Jest that docs/testing.md describes. */
+const JEST = [
+  { name: 'jest-esm', type: 'module', flags: ['--experimental-vm-modules'], config: { transform: {} } },
+  {
+    name: 'jest-commonjs',
+    type: 'commonjs',
+    flags: [],
+    config: {
+      transform: { '\\.js$': ['babel-jest', { plugins: ['@babel/plugin-transform-modules-commonjs'] }] },
+      transformIgnorePatterns: ['/node_modules/(?!zab/)'],
+    },
+  },
+]
+
+/** Runs Jest in the directory with the given name. */
+const runJest = ({ name, type, flags, config }: (typeof JEST)[number], ...args: readonly string[]) => {
+  const jest = { ...config, cacheDirectory: join(packed.folder, 'jest'), testTimeout: 120_000 }
+  save(`${name}/package.json`, JSON.stringify({ type, jest }))
+  return runNode(
+    ...flags,
+    '../node_modules/jest/bin/jest.js',
+    '--config',
+    `${name}/package.json`,
+    '--runInBand',
+    ...args,
+  )
+}
 
 describe('the TypeScript samples', () => {
   const compile = (directory: string) => {
@@ -179,20 +209,66 @@ test('names an escaped timer', async () => {
     expect(stdout).toContain(`# pass ${testCount}\n# fail 0\n`)
   })
 
-  const commonJs = {
-    transform: { '\\.js$': ['babel-jest', { plugins: ['@babel/plugin-transform-modules-commonjs'] }] },
-    transformIgnorePatterns: ['/node_modules/(?!zab/)'],
+  it.each(JEST)('pass under $name', { tags: 'full' }, (runner) => {
+    saveSamples(runner.name, "import { expect, test } from '@jest/globals'")
+    const { stdout, stderr } = runJest(runner, '--json')
+    expect(JSON.parse(stdout), stderr).toMatchObject({ success: true, numPassedTests: testCount })
+  })
+})
+
+describe('errors that no code handles', () => {
+  const source = readFileSync(join(ROOT, 'test/simulation/testing/uncaught-cases.ts'), 'utf8')
+
+  interface Runner {
+    readonly name: string
+    /** The code that defines `test`. */
+    readonly prelude: string
+    readonly run: (file: string) => SpawnSyncReturns<string>
   }
 
-  it.each([
-    { type: 'module', flags: ['--experimental-vm-modules'], config: { transform: {} } },
-    { type: 'commonjs', flags: [], config: commonJs },
-  ])('pass under Jest in a project of type $type', { tags: 'full' }, ({ type, flags, config }) => {
-    saveSamples(type, "import { expect, test } from '@jest/globals'")
-    const jest = { ...config, cacheDirectory: join(packed.folder, 'jest'), testTimeout: 120_000 }
-    save(`${type}/package.json`, JSON.stringify({ type, jest }))
-    const options = ['--config', `${type}/package.json`, '--runInBand', '--json']
-    const { stdout, stderr } = runNode(...flags, '../node_modules/jest/bin/jest.js', ...options)
-    expect(JSON.parse(stdout), stderr).toMatchObject({ success: true, numPassedTests: testCount })
+  const runners: readonly Runner[] = [
+    {
+      name: 'script',
+      prelude: 'let last = Promise.resolve(); const test = (_, body) => (last = last.then(body))',
+      run: (file) => runNode(file),
+    },
+    { name: 'node-test', prelude: "import { test } from 'node:test'", run: (file) => runNode('--test', file) },
+    ...inFullRun<Runner>({
+      name: 'vitest',
+      prelude: "import { test } from 'vitest'",
+      run: (file) => runTool('vitest/vitest.mjs', 'run', '--testTimeout=120000', file),
+    }),
+    ...sized(JEST.slice(0, 1), JEST).map((jest) => ({
+      name: jest.name,
+      prelude: "import { test } from '@jest/globals'",
+      run: (file: string) => runJest(jest, file),
+    })),
+  ]
+
+  describe.each(runners)('under $name', ({ name, prelude, run }) => {
+    /** Runs a test file with this body, and returns the exit code and all output. */
+    const outcomeOf = (body: string) => {
+      const imports = "import * as testing from 'zab/testing'\nimport * as cases from './cases.js'"
+      const file = `${name}/uncaught.test.js`
+      save(`${name}/cases.js`, ts.transpile(source, { target: ts.ScriptTarget.ES2022 }))
+      save(file, [imports, prelude, body].join('\n'))
+      const { status, stdout, stderr } = run(file)
+      rmSync(join(project, file))
+      return { status, output: stdout + stderr }
+    }
+
+    it('fail only their own run', () => {
+      const last = "test('last', async () => console.log('last-' + 'test'))"
+      const { status, output } = outcomeOf(`cases.registerCaught(test, testing)\n${last}`)
+      expect(status, output).toBe(0)
+      expect(output).toContain('last-test')
+      expect(output).not.toContain('PromiseRejectionHandledWarning')
+    })
+
+    const strays = Object.keys(STRAY_ERRORS)
+    it.each(name === 'script' ? strays : strays.slice(0, 1))('fail the process: %s', (stray) => {
+      const body = `test('program', () => cases.STRAY_ERRORS['${stray}'](testing, 'stray-' + 'error'))`
+      expect(outcomeOf(body)).toMatchObject({ status: 1, output: expect.stringContaining('stray-error') })
+    })
   })
 })

@@ -37,7 +37,13 @@ it('omits the excepted kinds', () => {
 it('ends an isolation and starts no fault while a client waits for its duplicate node', async () => {
   const simulation = makeSimulation({ seed: 1, voters: 3, observers: 0 })
   const { injector, scheduler, world } = simulation
-  const transport = simulatedTransport(simulation, { timeoutMs: 4000, firstServer: 1, codecs: false, stamp: () => 0 })
+  const transport = simulatedTransport(simulation, {
+    timeoutMs: 4000,
+    firstServer: 1,
+    codecs: false,
+    stamp: () => 0,
+    requireRun: () => undefined,
+  })
   const client = new SessionClient(new ApplicationSession(transport, '', {}))
   const create = () => client.create('/n-', '', { ephemeral: true, sequential: true })
   // Long enough for an isolation to expire the session, and for many random faults.
