@@ -7,7 +7,7 @@ import * as t from 'io-ts'
 import ts from 'typescript'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { STRAY_ERRORS } from '../simulation/testing/uncaught-cases.js'
-import { inFullRun, sized } from '../support/campaign.js'
+import { inFullRun, sampled, sized } from '../support/campaign.js'
 import { jsonOf } from '../support/json.js'
 import type { Packed } from '../support/packed.js'
 import { installInProject, npm, pack } from '../support/packed.js'
@@ -117,6 +117,7 @@ describe('the tutorial of docs/testing.md', () => {
   const samples = samplesIn('docs/testing.md', 'ts')
   const versionsOf = (name: string) => samples.filter(({ file }) => file === name).map(({ code }) => code)
   const [obviousJoin = '', correctJoin = ''] = versionsOf('join.ts')
+  const [lock = ''] = versionsOf('lock.ts')
   const [obviousElection = ''] = versionsOf('election.ts')
 
   const outcome = t.type({ status: t.string, failureMessages: t.array(t.string) })
@@ -149,6 +150,20 @@ describe('the tutorial of docs/testing.md', () => {
     expect(run('lock.test.ts', { 'join.ts': correctJoin.replace(/^.*client\.sync\(.*\n/m, '') })).toMatchObject(
       failure(/FAULT delayRequest[^]*TOOK EFFECT: \/lock\/n-/),
     )
+  })
+
+  it('fails if lock.ts does not list the children again after the previous node is deleted', () => {
+    const hasty = lock
+      .replace('await new Promise(', 'const event = await new Promise<{ type?: string }>(')
+      .replace('    } catch', "      if (event === undefined || event.type === 'NodeDeleted') return own\n$&")
+    expect(run('lock.test.ts', { 'lock.ts': hasty })).toMatchObject(
+      failure(/expected \[ 'n-[^]*FAULT (?:expireSession|cutClient|isolate)/),
+    )
+  })
+
+  it('fails if lock.ts waits for a node that is already gone', { tags: 'full' }, () => {
+    const waiting = lock.replace('stat ?? wake(stat)', 'stat')
+    expect(run('lock.test.ts', { 'lock.ts': waiting })).toMatchObject(failure(/watches \/lock\/n-/))
   })
 
   it('fails with the obvious election.ts, because leaders overlap', () => {
@@ -266,7 +281,7 @@ describe('errors that no code handles', () => {
     })
 
     const strays = Object.keys(STRAY_ERRORS)
-    it.each(name === 'script' ? strays : strays.slice(0, 1))('fail the process: %s', (stray) => {
+    it.each(name === 'script' ? sampled(2, strays) : strays.slice(0, 1))('fail the process: %s', (stray) => {
       const body = `test('program', () => cases.STRAY_ERRORS['${stray}'](testing, 'stray-' + 'error'))`
       expect(outcomeOf(body)).toMatchObject({ status: 1, output: expect.stringContaining('stray-error') })
     })
