@@ -167,6 +167,7 @@ export const registerCaught = (test: Register, { createEnsemble, arbitraries, wi
     })
     const { counterexample, errorInstance } = await fc.check(fc.asyncProperty(arbitraries(fc).scenario(), beats), {
       seed: 1,
+      endOnFailure: false,
     })
     assert.equal(counterexample?.[0].faults.length, 1)
     assert.match(String(errorInstance), /^(?![^]*NOT REPEATABLE)[^]*CONNECTIONLOSS[^]*FAULT/)
