@@ -5,8 +5,8 @@
 //     npx zab fuzz --node 'node --import tsx store.mts'
 //
 // `Host` passes events to the core and executes its effects. `Disk`, `Network` and `Timers` use the simulator
-// (docs/node.md), so a real store replaces these three. "Rule N" and "Duty" refer to the contract (src/core/README.md).
-// "In production" marks work that the simulator does for this program, or never requires.
+// (docs/node.md), so a real store gives `Host` its own three. "Rule N" and "Duty" refer to the contract
+// (src/core/README.md). "In production" marks work that the simulator does for this program, or never requires.
 import { createInterface } from 'node:readline'
 import type { ConnectionSide, CoreConfig, Durable, Effect, Entry, Event, Notification, Peer } from 'zab/core'
 import type { QuorumMessage, ServerId, TimerName, Token, Zxid } from 'zab/core'
@@ -85,7 +85,8 @@ const replay = (disk: Recovered, record: DiskRecord): Recovered => {
 
 /**
  * Rule 3: the simulator makes records durable in order. In production, use one queue for all writes, give each record a
- * checksum, and replace a file by writing a new one, an fsync, a rename and an fsync of the directory.
+ * checksum, and replace a file by writing a new one, an fsync, a rename and an fsync of the directory. Lock the
+ * directory against a second process, and stop the process if a write or an fsync fails.
  */
 class Disk {
   private written: number
@@ -136,7 +137,8 @@ const OPPOSITE = { leader: 'learner', learner: 'leader' } as const
  * Carries notifications and the core's connections over the simulator's one link per pair of servers.
  *
  * Rule 5: that link keeps packets in order, and reports a loss or a restart of the peer as `reset` before any later
- * packet. In production, use one TCP socket per connection, authenticate the peer, and validate what it sends.
+ * packet. In production, use one TCP socket per connection, authenticate the peer, and validate what it sends. Close
+ * a connection whose unsent messages exceed a limit.
  */
 class Network {
   /** The number of each connection that is open or opening, by the role and the id of its other end. */
@@ -233,6 +235,22 @@ class Timers {
 
 // --- the host
 
+/** The side effects of a host. None of them may call the host before it returns (rule 2). */
+interface Environment {
+  readonly disk: Pick<Disk, 'write'>
+  readonly network: Pick<Network, 'notify' | 'connect' | 'send' | 'disconnect'>
+  readonly timers: Pick<Timers, 'set' | 'cancel'>
+  readonly report: (report: Report) => void
+}
+
+/** The simulator checks these reports. A real store can ignore them. */
+type Report =
+  | { readonly type: 'broadcast'; readonly value: string; readonly epoch: number }
+  | { readonly type: 'deliver'; readonly value: string }
+  | { readonly type: 'restore'; readonly values: readonly string[] }
+
+type HostEvent = NetworkEvent | Extract<Event<Transaction>, { readonly kind: 'Submitted' | 'Persisted' | 'TimerFired' }>
+
 /**
  * One server, from its start until it crashes.
  *
@@ -241,9 +259,7 @@ class Timers {
  */
 class Host {
   private readonly config: CoreConfig
-  private readonly disk: Disk
-  private readonly network = new Network()
-  private readonly timers = new Timers()
+  private readonly environment: Environment
   private peer: Peer<Transaction>
   private state = EMPTY_STATE
   /** The state that came with the last SNAP. */
@@ -251,54 +267,27 @@ class Host {
   private entriesSinceSnapshot = 0
 
   /**
-   * Rule 1: all `records` are durable, and no connection is open. In production, fsync the files before you read them,
-   * because the last process may have crashed between a write and its fsync.
+   * Rule 1: everything in `disk` is durable, and no connection is open. In production, fsync the files before you read
+   * them, because the last process may have crashed between a write and its fsync.
    */
-  constructor(id: ServerId, servers: readonly ServerId[], records: readonly DiskRecord[]) {
+  constructor(id: ServerId, servers: readonly ServerId[], disk: Recovered, environment: Environment) {
+    const { acceptedEpoch, currentEpoch, snapshot, log } = disk
     this.config = { ...defaultConfig(id, staticConfiguration(servers)), timing: TIMING, limits: LIMITS }
-    this.disk = new Disk(records.length)
+    this.environment = environment
     this.peer = initial(this.config)
-    const { acceptedEpoch, currentEpoch, snapshot, log } = records.reduce(replay, EMPTY_DISK)
     this.restore(snapshot)
-    // Rule 8: until a CurrentEpoch write is durable, this disk may be a wiped one. In production, a wrong checksum
-    // before the end of the log means `Unknown`. Store that finding before you discard anything, for later starts.
+    // Rule 8: until a CurrentEpoch write is durable, this disk may be a wiped one. In production, a wrong checksum means
+    // `Unknown`, even in the last record. See "Real disks" in src/core/README.md.
     const loss = currentEpoch === 0 ? ({ kind: 'Empty' } as const) : undefined
     const entries = Sequences.fromArray(log)
-    this.handle({ kind: 'Started', durable: { acceptedEpoch, currentEpoch, base: snapshot.zxid, entries, loss } })
-  }
-
-  onInput(input: Exclude<Input, { readonly type: 'start' }>): void {
-    switch (input.type) {
-      case 'submit':
-        return this.handle({ kind: 'Submitted', transaction: input.value })
-      case 'receive':
-        return this.onNetworkEvent(this.network.onPacket(input.from, input.message))
-      case 'reset':
-        // Rule 5: messages may have been lost, so both connections with this peer end.
-        this.onNetworkEvent(this.network.onClosed(input.peer, 'leader'))
-        return this.onNetworkEvent(this.network.onClosed(input.peer, 'learner'))
-      case 'durable': {
-        // Rule 3: this is the only place that reports Persisted.
-        const token = this.disk.onDurable(input.count)
-        if (token !== undefined) this.handle({ kind: 'Persisted', token })
-        return
-      }
-      case 'timer':
-        if (this.timers.isCurrent(input.timer)) this.handle({ kind: 'TimerFired', timer: input.timer.name })
-        return
-    }
-  }
-
-  private onNetworkEvent(event: NetworkEvent | undefined): void {
-    if (event === undefined) return
-    // Rule 6: the state of a SNAP waits here until the core emits InstallSnapshot.
-    if (event.kind === 'Received' && event.message.type === 'SNAP')
-      this.received = { zxid: event.message.zxid, values: event.message.values }
-    this.handle(event)
+    this.runStep({ kind: 'Started', durable: { acceptedEpoch, currentEpoch, base: snapshot.zxid, entries, loss } })
   }
 
   /** Runs a step, and then the work that belongs between two steps. */
-  private handle(event: Event<Transaction>): void {
+  handle(event: HostEvent): void {
+    // Rule 6: the state of a SNAP waits here until the core emits InstallSnapshot.
+    if (event.kind === 'Received' && event.message.type === 'SNAP')
+      this.received = { zxid: event.message.zxid, values: event.message.values }
     this.runStep(event)
     // Duty: a server that has lost its disk can rejoin only after a new commit, even if no client writes.
     if (needsFreshEntry(this.peer)) this.runStep({ kind: 'Submitted', transaction: null })
@@ -313,21 +302,22 @@ class Host {
   }
 
   private execute(effect: Effect<Transaction>): void {
+    const { disk, network, timers, report } = this.environment
     switch (effect.kind) {
       case 'Notify':
-        return this.network.notify(effect.to, effect.notification)
+        return network.notify(effect.to, effect.notification)
       case 'Connect':
-        return this.network.connect(effect.to)
+        return network.connect(effect.to)
       case 'Disconnect':
-        return this.network.disconnect(effect.from, effect.side)
+        return network.disconnect(effect.from, effect.side)
       case 'Send':
-        return this.network.send(effect.to, effect.side, this.toMessage(effect.message))
+        return network.send(effect.to, effect.side, this.toMessage(effect.message))
       case 'Persist':
-        return this.disk.write(this.toRecord(effect.durable), effect.token)
+        return disk.write(this.toRecord(effect.durable), effect.token)
       case 'SetTimer':
-        return this.timers.set(effect.timer, effect.afterMs)
+        return timers.set(effect.timer, effect.afterMs)
       case 'CancelTimer':
-        return this.timers.cancel(effect.timer)
+        return timers.cancel(effect.timer)
       // Rule 6: after the start, only these two effects change the state.
       case 'Deliver':
         return this.deliver(effect.entry)
@@ -336,7 +326,7 @@ class Host {
       // In production, remember the zxid, and respond to the client when Deliver has the same one.
       case 'Proposed': {
         const { zxid, transaction } = effect.entry
-        if (transaction !== null) act({ type: 'broadcast', value: transaction, epoch: zxid.epoch })
+        if (transaction !== null) report({ type: 'broadcast', value: transaction, epoch: zxid.epoch })
         return
       }
       // The simulator submits values to every server, and expects no response. In production, send a refused client to
@@ -369,31 +359,32 @@ class Host {
   private deliver(entry: Entry<Transaction>): void {
     this.state = apply(this.state, entry)
     this.entriesSinceSnapshot += 1
-    if (entry.transaction !== null) act({ type: 'deliver', value: entry.transaction })
+    if (entry.transaction !== null) this.environment.report({ type: 'deliver', value: entry.transaction })
   }
 
   private restore(snapshot: State): void {
     this.state = snapshot
     this.entriesSinceSnapshot = 0
-    act({ type: 'restore', values: snapshot.values })
+    this.environment.report({ type: 'restore', values: snapshot.values })
   }
 
   /** Rule 6: a snapshot replaces the applied entries. It is one more write, in order with all the others. */
   private compact(): void {
-    this.disk.write({ kind: 'Compaction', snapshot: this.state })
+    this.environment.disk.write({ kind: 'Compaction', snapshot: this.state })
     this.entriesSinceSnapshot = 0
   }
 }
 
 // --- the protocol of `zab fuzz --node`: one line with an event, and then one line with the actions
 
+interface Start {
+  readonly type: 'start'
+  readonly id: ServerId
+  readonly servers: readonly ServerId[]
+  readonly records: readonly DiskRecord[]
+}
+
 type Input =
-  | {
-      readonly type: 'start'
-      readonly id: ServerId
-      readonly servers: readonly ServerId[]
-      readonly records: readonly DiskRecord[]
-    }
   | { readonly type: 'submit'; readonly value: string }
   | { readonly type: 'receive'; readonly from: ServerId; readonly message: Packet }
   | { readonly type: 'reset'; readonly peer: ServerId }
@@ -404,19 +395,44 @@ type Action =
   | { readonly type: 'send'; readonly to: ServerId; readonly message: Packet }
   | { readonly type: 'write'; readonly record: DiskRecord }
   | { readonly type: 'timer'; readonly after: number; readonly timer: Timer }
-  // The simulator checks these three reports. A real store does not need them.
-  | { readonly type: 'broadcast'; readonly value: string; readonly epoch: number }
-  | { readonly type: 'deliver'; readonly value: string }
-  | { readonly type: 'restore'; readonly values: readonly string[] }
+  | Report
 
 const actions: Action[] = []
 const act = (action: Action): void => void actions.push(action)
 
-let host: Host | undefined
+/** Starts a host on the simulator. Returns the function that turns the simulator's inputs into its events. */
+const start = ({ id, servers, records }: Start): ((input: Input) => void) => {
+  const [disk, network, timers] = [new Disk(records.length), new Network(), new Timers()]
+  const host = new Host(id, servers, records.reduce(replay, EMPTY_DISK), { disk, network, timers, report: act })
+  const handle = (event: HostEvent | undefined): void => event && host.handle(event)
+  return (input) => {
+    switch (input.type) {
+      case 'submit':
+        return handle({ kind: 'Submitted', transaction: input.value })
+      case 'receive':
+        return handle(network.onPacket(input.from, input.message))
+      case 'reset':
+        // Rule 5: messages may have been lost, so both connections with this peer end.
+        handle(network.onClosed(input.peer, 'leader'))
+        return handle(network.onClosed(input.peer, 'learner'))
+      case 'durable': {
+        // Rule 3: this is the only place that reports Persisted.
+        const token = disk.onDurable(input.count)
+        if (token !== undefined) handle({ kind: 'Persisted', token })
+        return
+      }
+      case 'timer':
+        if (timers.isCurrent(input.timer)) handle({ kind: 'TimerFired', timer: input.timer.name })
+        return
+    }
+  }
+}
+
+let onInput: ((input: Input) => void) | undefined
 createInterface({ input: process.stdin }).on('line', (line) => {
   // The cast is safe, because the simulator returns only the packets, records and timers that this program wrote.
-  const input = JSON.parse(line) as Input
-  if (input.type === 'start') host = new Host(input.id, input.servers, input.records)
-  else host?.onInput(input)
+  const input = JSON.parse(line) as Start | Input
+  if (input.type === 'start') onInput = start(input)
+  else onInput?.(input)
   console.log(JSON.stringify(actions.splice(0)))
 })
