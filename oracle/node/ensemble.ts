@@ -53,6 +53,8 @@ export class Ensemble {
   readonly entries: Entry[] = []
   readonly values = new Values()
   violation: Violation | undefined
+  /** Whether the program may stall for a server that has never joined, and whether it has done so. */
+  firstStart: 'MustProgress' | 'MayStall' | 'HasStalled' = 'MustProgress'
   /** A violation that did not end the run, with the entries up to it. */
   earlySign: { readonly violation: Violation; readonly entries: readonly Entry[] } | undefined
   isAbandoned = false

@@ -29,7 +29,9 @@ export const awaitMilestone = async (
   const { clock, values } = ensemble
   const startMs = clock.nowMs()
   const majority = ensemble.connectedMajority()
-  const isRequired = majority.length > 0 && ensemble.isHealthy(majority)
+  // Once the program has shown that it waits for new servers, another long wait for them would show nothing.
+  const isExcused = ensemble.firstStart === 'HasStalled' && needsNewServer(ensemble)
+  const isRequired = majority.length > 0 && ensemble.isHealthy(majority) && !isExcused
   const hasProgressed = values.watchProgress()
   const stalled = () => (majority.length > 0 ? majority : ensemble.servers).filter((id) => !hasProgressed(id))
   const target = ensemble.countOf(milestone, server) + count
@@ -48,8 +50,9 @@ export const awaitMilestone = async (
       : SLOWNESS_MS + Math.max(ensemble.longestRecoveryMs, Math.min(3 * timerMs, 10 * SLOWNESS_MS))
     const waitedMs = clock.nowMs() - startMs
     if (waitedMs >= limitMs) {
-      if (isRequired)
-        ensemble.report({ clause: 'LIVENESS', what: describeStall(ensemble, majority, stalled(), limitMs) })
+      if (!isRequired) return
+      if (ensemble.firstStart === 'MayStall' && needsNewServer(ensemble)) ensemble.firstStart = 'HasStalled'
+      else ensemble.report({ clause: 'LIVENESS', what: describeStall(ensemble, majority, stalled(), limitMs) })
       return
     }
     await ensemble.submit(isReached)
@@ -59,6 +62,17 @@ export const awaitMilestone = async (
     await ensemble.advance(MIN_PAUSE_MS, isReached)
   }
   if (isRequired) ensemble.longestRecoveryMs = Math.max(ensemble.longestRecoveryMs, clock.nowMs() - startMs)
+}
+
+/** Returns whether a server is absent, and the connected servers that have reported `deliver` are not a majority. */
+const needsNewServer = (ensemble: Ensemble): boolean => {
+  const { servers, entries } = ensemble
+  const hasJoined = (id: number): boolean =>
+    entries.some(
+      (entry) => entry.kind === 'step' && entry.server === id && entry.actions.some(({ type }) => type === 'deliver'),
+    )
+  const connected = ensemble.connectedMajority()
+  return connected.length < servers.length && 2 * connected.filter(hasJoined).length <= servers.length
 }
 
 const describeStall = (

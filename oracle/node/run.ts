@@ -4,7 +4,6 @@ import type { Stage } from '../../simulation/schedules/stages.js'
 import { STAGE } from '../../simulation/schedules/stages.js'
 import type { Command } from '../../simulation/world/command.js'
 import type { Violation } from '../../simulation/world/state.js'
-import type { ServerId } from '../../src/core/configuration.js'
 import type { Entry } from './ensemble.js'
 import { Ensemble } from './ensemble.js'
 import { awaitMilestone } from './progress.js'
@@ -21,8 +20,9 @@ export interface NodeRun extends Schedule {
 /**
  * Runs a schedule on new servers. Resolves to undefined once `isOver` returns true.
  *
- * A program that guards against wiped disks may stall while its majority needs a server that has never joined. The
- * schedule then runs again after all servers have joined, where no stall is excused (docs/node.md#the-first-start).
+ * A program that guards against wiped disks may stall while its majority needs a server that has never joined. It
+ * must recover in that run. The schedule then runs again after all servers have joined, where no stall is excused
+ * (docs/node.md#the-first-start).
  */
 export const runNodes = async (
   nodes: Nodes,
@@ -31,18 +31,17 @@ export const runNodes = async (
   isOver: () => boolean = () => false,
 ): Promise<NodeRun | undefined> => {
   const fresh = await startEnsemble(nodes, stage, schedule, isOver)
+  if (stage === STAGE.everything) fresh.firstStart = 'MayStall'
   const first = await runCommands(fresh, stage, schedule)
-  if (first?.violation?.clause !== 'LIVENESS' || stage !== STAGE.everything || !needsNewServer(fresh)) return first
+  if (first === undefined || first.violation !== undefined || fresh.firstStart !== 'HasStalled') return first
   const joined = await startEnsemble(nodes, stage, schedule, isOver)
   joined.note('all servers join before the first fault, because the program waited for that in an earlier run')
   // The first value may reach a server in a snapshot, before that server has finished joining.
   await awaitMilestone(joined, 'commit')
   await awaitMilestone(joined, 'commit')
   const second = await runCommands(joined, stage, schedule)
-  // A replay repeats both runs, so it needs the commands of both.
-  return (
-    second && { ...second, commands: second.commands.length > first.commands.length ? second.commands : first.commands }
-  )
+  // A replay repeats both runs, and the first one has used all commands.
+  return second && { ...second, commands: first.commands }
 }
 
 const startEnsemble = async (
@@ -54,17 +53,6 @@ const startEnsemble = async (
   const ensemble = new Ensemble(nodes, stage, options, isOver)
   for (const id of ensemble.servers) await ensemble.start(id)
   return ensemble
-}
-
-/** Returns whether a server is absent, and the connected servers that have reported `deliver` are not a majority. */
-const needsNewServer = (ensemble: Ensemble): boolean => {
-  const { servers, entries } = ensemble
-  const hasJoined = (id: ServerId): boolean =>
-    entries.some(
-      (entry) => entry.kind === 'step' && entry.server === id && entry.actions.some(({ type }) => type === 'deliver'),
-    )
-  const connected = ensemble.connectedMajority()
-  return connected.length < servers.length && 2 * connected.filter(hasJoined).length <= servers.length
 }
 
 /**

@@ -195,6 +195,7 @@ describe('the first start', () => {
       ['only at first', hasMetAll, undefined],
       ['for every value', (past) => past.at(-1) === 'value from 3', 'LIVENESS'],
       ['and never starts', () => false, 'LIVENESS'],
+      ['and does not recover when it returns', (past) => hasMetAll(past.slice(0, 20)), 'LIVENESS'],
     ])('checks a majority that waits for the third server %s', async (_, isReady, clause) => {
       const result = await run(waitingPrimary(report, isReady), [crash(3)], STAGE.everything)
       expect(result?.violation?.clause).toBe(clause)
@@ -221,9 +222,11 @@ describe('the first start', () => {
   })
 
   it('keeps the commands that a replay needs to reach the second run', async () => {
-    // The first run stalls at its last command, and the second run fails before its first.
-    const program = waitingPrimary('deliver', () => false)
-    const result = await run(program, [crash(3), commit], STAGE.everything)
+    // The second run fails at its first commit, before the restart.
+    const program = waitingPrimary('deliver', (past) => past.at(-1) === 'value from 3')
+    const commands = [crash(3), commit, restart(3)]
+    const result = await run(program, commands, STAGE.everything)
+    expect(result).toMatchObject({ commands, violation: { clause: 'LIVENESS' } })
     expect(await run(program, result?.commands, STAGE.everything)).toEqual(result)
   })
 })
