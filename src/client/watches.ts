@@ -35,9 +35,6 @@ const ended: Readonly<Record<WatchedEvent['type'], readonly WatcherKind[]>> = {
   SessionEnded: ALL,
 }
 
-/** Returns whether a watch of this kind cannot fire again after the event has triggered it. */
-export const isEndedBy = ({ type }: WatchedEvent, kind: WatcherKind): boolean => ended[type].includes(kind)
-
 /** Returns a record with a fresh value for each kind of watch. */
 const byKind = <A>(make: () => A): Readonly<Record<WatcherKind, A>> => ({
   data: make(),
@@ -80,8 +77,12 @@ export class WatchTable<A> {
     else known.add(watcher)
   }
 
-  has(kinds: readonly WatcherKind[], path: string): boolean {
-    return kinds.some((kind) => this.watchers[kind].has(path))
+  /** Returns whether the path has a watcher of these kinds. If `only` is given, looks for just that watcher. */
+  has(kinds: readonly WatcherKind[], path: string, only?: A): boolean {
+    return kinds.some((kind) => {
+      const known = this.watchers[kind].get(path)
+      return known !== undefined && (only === undefined || known.has(only))
+    })
   }
 
   /** Removes and returns the watchers of these kinds. If `only` is given, removes just that watcher. */
@@ -131,7 +132,7 @@ export class WatchTable<A> {
     return requests
   }
 
-  at(kind: WatcherKind, path: string): readonly A[] {
+  private at(kind: WatcherKind, path: string): readonly A[] {
     return [...(this.watchers[kind].get(path) ?? [])]
   }
 }

@@ -3,24 +3,29 @@ import { errorCode } from '../../service/error.js'
 import { watcherType } from '../../service/watcher-type.js'
 import type { ClientOperation } from '../protocol.js'
 import type { WatchedEvent, Watcher, WatcherKind } from '../watches.js'
-import { ALL, isEndedBy, watchSetBy, WatchTable } from '../watches.js'
+import { ALL, watchSetBy, WatchTable } from '../watches.js'
 import type { AbortListeners } from './abort-listeners.js'
 import type { Completion } from './requests.js'
 import type { Channel } from './transport.js'
 
-/** One call's watcher. Calls may pass the same function with different signals, and each signal removes only its own. */
-interface Registration {
+/** A watcher and the signal that removes it. Calls may pass one function with different signals. */
+interface Subscriber {
   readonly watcher: Watcher
   readonly signal: AbortSignal | undefined
-  readonly kind: WatcherKind
-  /** Removes this registration. The signal calls it. */
-  readonly remove: () => void
+  /** The paths that the pair watches. The signal has a listener only while there are any. */
+  readonly paths: Set<string>
+  readonly onAbort: () => void
 }
+
+/** Stands for a missing signal in a WeakMap. */
+const NO_SIGNAL = {}
 
 export class WatchRegistry {
   /** The watchers of `follow` loops. When such a watcher is removed, its loop wakes up and sets the watch again. */
   readonly followers = new WeakSet<Watcher>()
-  private readonly watchers = new WatchTable<Registration>()
+  private readonly watchers = new WatchTable<Subscriber>()
+  /** One subscriber per signal and watcher, so that repeating a call, as polling does, takes no memory. */
+  private readonly subscribers = new WeakMap<object, WeakMap<Watcher, Subscriber>>()
   /** The number of pending requests that may set a watch, by path. */
   private readonly pending = new Map<string, number>()
   /** Paths that the server may still watch, although the application no longer needs the watch. */
@@ -40,7 +45,7 @@ export class WatchRegistry {
       const kind = reply && watchSetBy(request, reply)?.kind
       // A cancelled request may still have set a watch. That watch is an orphan, which `sweep` removes from the server.
       if (kind !== undefined && (isCancelled || signal?.aborted === true)) this.orphans.add(path)
-      else if (kind !== undefined) this.add(kind, path, watcher, signal)
+      else if (kind !== undefined) this.add(kind, path, this.subscriberOf(watcher, signal))
       this.sweep(path)
     }
   }
@@ -49,9 +54,9 @@ export class WatchRegistry {
   unregister(kinds: readonly WatcherKind[], path: string): Completion {
     return (reply) => {
       if (reply?.error !== errorCode.OK && reply?.error !== errorCode.NOWATCHER) return
-      for (const { watcher, signal, remove } of this.watchers.remove(kinds, path)) {
-        this.abortListeners.remove(signal, remove)
-        if (this.followers.has(watcher)) watcher({ type: 'NodeDataChanged', path })
+      for (const subscriber of this.watchers.remove(kinds, path)) {
+        this.forget(subscriber, path)
+        if (this.followers.has(subscriber.watcher)) subscriber.watcher({ type: 'NodeDataChanged', path })
       }
       this.sweep(path)
     }
@@ -66,9 +71,9 @@ export class WatchRegistry {
   fire(event: WatchedEvent, notify: (watcher: Watcher) => void): void {
     const triggered = this.watchers.take(event)
     this.sweep(event.path)
+    for (const subscriber of triggered) this.forget(subscriber, event.path)
     const notified = new Set<Watcher>()
-    for (const { watcher, signal, kind, remove } of triggered) {
-      if (isEndedBy(event, kind)) this.abortListeners.remove(signal, remove)
+    for (const { watcher, signal } of triggered) {
       // An earlier watcher of this event may have aborted the signal.
       if (signal?.aborted === true || notified.has(watcher)) continue
       notified.add(watcher)
@@ -80,18 +85,33 @@ export class WatchRegistry {
     return this.watchers.paths()
   }
 
-  /** Adds a watcher until its signal aborts. Repeating a call adds nothing, so that polling takes no memory. */
-  private add(kind: WatcherKind, path: string, watcher: Watcher, signal: AbortSignal | undefined): void {
-    if (this.watchers.at(kind, path).some((known) => known.watcher === watcher && known.signal === signal)) return
-    const remove = (): void => {
-      this.abortListeners.remove(signal, remove)
-      this.watchers.remove([kind], path, registration)
+  private subscriberOf(watcher: Watcher, signal: AbortSignal | undefined): Subscriber {
+    const ofSignal = this.subscribers.get(signal ?? NO_SIGNAL) ?? new WeakMap<Watcher, Subscriber>()
+    const onAbort = (): void => this.removeAll(subscriber)
+    const subscriber: Subscriber = ofSignal.get(watcher) ?? { watcher, signal, paths: new Set(), onAbort }
+    this.subscribers.set(signal ?? NO_SIGNAL, ofSignal.set(watcher, subscriber))
+    return subscriber
+  }
+
+  private add(kind: WatcherKind, path: string, subscriber: Subscriber): void {
+    this.watchers.add(kind, path, subscriber)
+    subscriber.paths.add(path)
+    this.abortListeners.add(subscriber.signal, subscriber.onAbort)
+  }
+
+  /** Removes the path from a subscriber that no longer has a watch on it. */
+  private forget(subscriber: Subscriber, path: string): void {
+    if (!this.watchers.has(ALL, path, subscriber)) subscriber.paths.delete(path)
+    if (subscriber.paths.size === 0) this.abortListeners.remove(subscriber.signal, subscriber.onAbort)
+  }
+
+  private removeAll(subscriber: Subscriber): void {
+    for (const path of subscriber.paths) {
+      this.watchers.remove(ALL, path, subscriber)
+      this.forget(subscriber, path)
       this.orphans.add(path)
       this.sweep(path)
     }
-    const registration = { watcher, signal, kind, remove }
-    this.watchers.add(kind, path, registration)
-    this.abortListeners.add(signal, remove)
   }
 
   private countPending(path: string, change: number): void {
