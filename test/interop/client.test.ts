@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 import { runInNewContext } from 'node:vm'
 import ts from 'typescript'
 import { expect, it } from 'vitest'
@@ -21,7 +22,15 @@ const blocks = Array.from(page.matchAll(/^<!-- test -->\n```ts\n([^]*?)^```$/gm)
  */
 const run = async (block: string, hosts: string): Promise<void> => {
   const script = ts.transpile(`(async () => {\n${block}})()`, { target: ts.ScriptTarget.ES2022 })
-  const ended: unknown = runInNewContext(script, { expect, hosts, AbortController, AbortSignal, Symbol, ...library })
+  const ended: unknown = runInNewContext(script, {
+    expect,
+    hosts,
+    AbortController,
+    AbortSignal,
+    Symbol,
+    setTimeout,
+    ...library,
+  })
   await ended
 }
 

@@ -250,12 +250,14 @@ export interface Client extends JsonWritable {
   removeWatches(path: string, kind?: keyof typeof watcherType, options?: RequestOptions): Promise<void>
   /**
    * Waits until the caller holds the exclusive lock at `path`, which also elects a leader. Contenders get the lock in
-   * the order of their arrival. The call creates the path if it is missing, and survives connection losses. If it fails
-   * or is cancelled, it first deletes its node as {@link Lock.release} does.
+   * the order of their arrival. If the path is missing, the call creates it as a container, which the servers delete
+   * some time after the last release. The call survives connection losses. If it fails or is cancelled, it first
+   * deletes its node as {@link Lock.release} does.
    *
    * The lock is not reentrant: a second call waits for the first, even in the same client.
    *
-   * @throws ZooKeeperError ABORTED, REQUESTTIMEOUT, SESSIONEXPIRED, AUTHFAILED, NOAUTH or NOCHILDRENFOREPHEMERALS
+   * @throws ZooKeeperError ABORTED, REQUESTTIMEOUT, SESSIONEXPIRED, AUTHFAILED, NOAUTH, NOCHILDRENFOREPHEMERALS, or
+   * BADARGUMENTS if the path has used up its 2^31 sequence numbers
    */
   lock(path: string, options?: LockOptions): Promise<Lock>
   /** Calls the listener at each later change of {@link Client.state}, until `signal` aborts. */

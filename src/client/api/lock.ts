@@ -98,8 +98,12 @@ export class Contender {
       .create(this.pathOf(this.prefix()), '', { ...options, ephemeral: true, sequential: true })
       .catch(ignoring('NONODE'))
     this.isCreateInDoubt = false
-    if (created === undefined) await client.mkdirp(path, options).catch(ignoring('NONODE'))
-    else this.name = created.slice(this.pathOf('').length)
+    if (created !== undefined) this.name = created.slice(this.pathOf('').length)
+    // The servers delete an empty container, so that one lock per key leaves nothing behind. A chroot must stay.
+    else
+      await client
+        .create(path, '', { ...options, container: path !== '/', recursive: true })
+        .catch(ignoring('NODEEXISTS', 'NONODE'))
   }
 
   /** Returns the lock, and stops the contender when its connection or its node is gone. */

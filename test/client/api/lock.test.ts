@@ -84,6 +84,14 @@ it('does not wait for a reconnect when a waiter gives up, and deletes its node a
     expect(nodesOf(ensemble)).toEqual([holder.path])
   }))
 
+it('leaves no path behind that it has created for a lock, except parents and the chroot', () =>
+  scenario(async (ensemble) => {
+    const [client, inChroot] = [ensemble.client(), ensemble.client({ chroot: '/app' })]
+    for (const lock of [await client.lock(PATH), await inChroot.lock('/')]) await lock.release()
+    await ensemble.sleep(180_000)
+    expect(Object.keys(ensemble.tree()).toSorted()).toEqual(['/app', '/locks'])
+  }))
+
 it('keeps a held lock after the signal and the timeout of its call', () =>
   scenario(async (ensemble) => {
     const stop = new AbortController()
