@@ -34,6 +34,12 @@ export class ApplicationSession {
   server: string
   readonly channel: Channel
   readonly requests: Requests
+  /** The requests of locks have no limits, so that a busy application cannot keep them from releasing or watching. */
+  readonly lockRequests = new Requests(this, {
+    maxPending: Infinity,
+    maxPendingBytes: Infinity,
+    requestTimeoutMs: Infinity,
+  })
   readonly watches: WatchRegistry
   readonly abortListeners = new AbortListeners()
   /** Internal callbacks that run once, when the session has ended. */

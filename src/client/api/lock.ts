@@ -11,22 +11,19 @@ import { withJson } from './json.js'
 import { operation } from './operation.js'
 import type { RequestOptions } from './options.js'
 
-/** The requests that delete a contender's node. They have no limit but the end of the session. */
-const CLEANUP: RequestOptions = { timeoutMs: Infinity }
-
 /** One call of `Client.lock`, from its first request until its node is deleted. */
 export class Contender {
   /** Aborted when the contender stops waiting or holding. Its signal becomes the lock's. */
   private readonly stopped = new AbortController()
   /** The options of the requests that wait for the lock, or watch it. */
-  private readonly waiting: RequestOptions = { signal: this.stopped.signal, timeoutMs: Infinity }
+  private readonly waiting: RequestOptions = { signal: this.stopped.signal }
   /** The name of the contender's node, if a response has shown it. */
   private name: string | undefined
   /** True from the start of a create until a response shows whether it was applied. */
   private isCreateInDoubt = false
   private released: Promise<void> | undefined
 
-  /** `number` distinguishes the contenders of one session. The arguments must be valid. */
+  /** The requests of `client` must not time out. `number` distinguishes the contenders of one session. */
   constructor(
     private readonly client: Client,
     private readonly session: ApplicationSession,
@@ -146,8 +143,8 @@ export class Contender {
   }
 
   private async deleteNode(): Promise<void> {
-    if (this.isCreateInDoubt) await this.readNames(CLEANUP)
-    if (this.name !== undefined) await this.client.delete(this.pathOf(this.name), CLEANUP)
+    if (this.isCreateInDoubt) await this.readNames({})
+    if (this.name !== undefined) await this.client.delete(this.pathOf(this.name))
   }
 
   /** Resolves when the node does not exist, or the application closes the session. */
@@ -201,17 +198,17 @@ const ignoring =
     if (!isError(error) || !codes.includes(error.code)) throw error
   }
 
-/** Returns the number of a sequential node, and NaN for any other name. */
-const sequenceOf = (name: string): number => Number(/\d{10}$/.exec(name)?.[0])
+/** Returns the sequence number of a contender's node. Returns NaN for a negative one, and for any other child. */
+const sequenceOf = (name: string): number => Number(/-lock-(\d{10})$/.exec(name)?.[1])
 
 /**
- * Returns the sequential node that directly precedes `own`, whichever library has created it.
+ * Returns the contender that directly precedes `own`.
  *
  * @throws ZooKeeperError BADARGUMENTS if the parent's 32-bit counter has overflowed, so that it no longer orders nodes
  */
 export const predecessorOf = (own: string, names: readonly string[]): string | undefined => {
   const sequence = sequenceOf(own)
-  if (!/-lock-\d{10}$/.test(own) || sequence >= MAX_INT32)
+  if (Number.isNaN(sequence) || sequence >= MAX_INT32)
     throw new ZooKeeperError('BADARGUMENTS', 'refused', {
       reason: `the lock has used up its sequence numbers at ${own}. Delete the lock's path once it has no children`,
     })

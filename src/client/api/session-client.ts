@@ -29,7 +29,10 @@ import { statOf } from './stat.js'
 export class SessionClient implements Client {
   private contenderCount = 0
 
-  constructor(private readonly session: ApplicationSession) {}
+  constructor(
+    private readonly session: ApplicationSession,
+    private readonly requests = session.requests,
+  ) {}
 
   get state(): ClientState {
     return this.session.state
@@ -129,7 +132,7 @@ export class SessionClient implements Client {
 
   async addAuth(...values: Parameters<Client['addAuth']>): ReturnType<Client['addAuth']> {
     const [scheme, auth, options] = validate('addAuth', values)
-    const { error } = await this.session.requests.send(authRequest({ scheme, auth }), options)
+    const { error } = await this.requests.send(authRequest({ scheme, auth }), options)
     if (error === errorCode.OK) return
     const reason =
       scheme === 'sasl'
@@ -186,7 +189,8 @@ export class SessionClient implements Client {
   async lock(...values: Parameters<Client['lock']>): ReturnType<Client['lock']> {
     const [path, options = {}] = validate('lock', values)
     this.contenderCount += 1
-    return new Contender(this, this.session, this.contenderCount, path, options).acquire()
+    const client = new SessionClient(this.session, this.session.lockRequests)
+    return new Contender(client, this.session, this.contenderCount, path, options).acquire()
   }
 
   onStateChange(...values: Parameters<Client['onStateChange']>): void {
@@ -282,7 +286,7 @@ export class SessionClient implements Client {
     options?: RequestOptions,
     complete?: Completion,
   ): Promise<ResponseBody | undefined> {
-    const { error, body } = await this.session.requests.send(request, options, complete)
+    const { error, body } = await this.requests.send(request, options, complete)
     if (error === errorCode.OK || (request.op === 'exists' && error === errorCode.NONODE)) return body
     const path = 'path' in request ? this.session.clientPath(request.path ?? '') : undefined
     const reason = error === errorCode.NONODE && request.op.startsWith('create') ? MISSING_PARENT : undefined

@@ -336,6 +336,13 @@ describe.each([
         for (const signal of [aborted.signal, kept.signal, AbortSignal.abort()])
           client.onStateChange(listener, { signal })
         aborted.abort()
+        // Neither a subscription that an earlier listener ends, nor one that it adds, receives the same change.
+        const ended = new AbortController()
+        client.onStateChange(() => {
+          ended.abort()
+          client.onStateChange(listener)
+        })
+        client.onStateChange(listener, { signal: ended.signal })
       }
       expect([states, getEventListeners(kept.signal, 'abort')]).toEqual([['closed'], []])
     }))

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import type { Ensemble, EnsembleOptions, Fault } from '../../../simulation/testing/index.js'
 import { arbitraries, createEnsemble } from '../../../simulation/testing/index.js'
 import type { Client, Lock, LockOptions } from '../../../src/client/api/index.js'
-import { isError, OPEN, permission } from '../../../src/client/api/index.js'
+import { isError, OPEN, permission, READ_ONLY } from '../../../src/client/api/index.js'
 import { predecessorOf } from '../../../src/client/api/lock.js'
 import { SEED, sized } from '../../support/campaign.js'
 import { cover } from '../../support/cover.js'
@@ -106,6 +106,17 @@ it.each<readonly [string, string, (ensemble: Ensemble, client: Client, lock: Loc
   ['a lost connection', 'CONNECTIONLOSS', (ensemble) => ensemble.inject({ kind: 'dropClient', client: 0 })],
   ['a deleted node', 'NONODE', (ensemble, _, { path }) => ensemble.client().delete(path)],
   [
+    'the loss of the permission to watch its node',
+    'NOAUTH',
+    async (_, client, { path }) => {
+      await client.setAcl(
+        path,
+        OPEN.map(({ id }) => ({ id, permissions: permission.WRITE })),
+      )
+      await client.removeWatches(path)
+    },
+  ],
+  [
     'a deleted node, even after removeWatches and a change of the node',
     'NONODE',
     async (_, client, { path }) => {
@@ -140,6 +151,75 @@ it("fires the lock's signal as soon as the application releases the lock or clos
     expect(await waiting).toBe('SESSIONEXPIRED')
   }))
 
+it('never returns a lock after the call was cancelled or the client was closed', { tags: 'gate' }, () =>
+  scenario(async (ensemble) => {
+    const outcomes = new Set<unknown>()
+    await ensemble.client().mkdirp(PATH)
+    for (let ms = 1; ms <= 50; ms += 1)
+      for (const isClosing of [false, true]) {
+        await using client = ensemble.client()
+        await client.sync()
+        const stop = new AbortController()
+        const call = client.lock(PATH, { signal: isClosing ? undefined : stop.signal })
+        const outcome = call.then(() => (stop.signal.aborted ? 'late' : 'granted'), codeOf)
+        await ensemble.sleep(ms)
+        stop.abort()
+        if (isClosing) await client.close()
+        outcomes.add(await outcome)
+      }
+    expect(outcomes).toEqual(new Set(['granted', 'ABORTED', 'SESSIONEXPIRED']))
+  }),
+)
+
+it("is bound by neither the client's limit on pending requests nor their timeout", () =>
+  scenario(async (ensemble) => {
+    const client = ensemble.client({ maxPending: 1, requestTimeoutMs: 1 })
+    const stop = new AbortController()
+    const load = (async () => {
+      while (!stop.signal.aborted) await client.sync('/', { timeoutMs: Infinity })
+    })()
+    const lock = await client.lock(PATH)
+    await lock.release()
+    expect(nodesOf(ensemble)).toEqual([])
+    stop.abort()
+    await load
+  }))
+
+it('joins the queue again if its node is deleted while it waits', () =>
+  scenario(async (ensemble) => {
+    const client = ensemble.client()
+    const [holder, waiting] = [await client.lock(PATH), ensemble.client().lock(PATH)]
+    await ensemble.sleep(1000)
+    const deleted = nodesOf(ensemble).find((path) => path !== holder.path) ?? expect.unreachable()
+    await client.delete(deleted)
+    await holder.release()
+    expect([(await waiting).path]).toEqual(nodesOf(ensemble))
+  }))
+
+it('survives a lost response while the path is missing', () =>
+  scenario(async (ensemble) => {
+    await ensemble.inject({ kind: 'loseResponse' })
+    expect([(await ensemble.client().lock(PATH)).path]).toEqual(nodesOf(ensemble))
+  }))
+
+it.each<readonly [string, Fault, number]>([
+  ['4 s for a silent server', { kind: 'cutClient', client: 0, ms: 5000 }, 4],
+  ['only until the connection breaks', { kind: 'loseRequest' }, 0],
+])('waits %s in release, and reports a later failure to onError', (_, fault, seconds) =>
+  scenario(async (ensemble) => {
+    const errors: unknown[] = []
+    const client = ensemble.client({ onError: (error) => errors.push(codeOf(error)) })
+    const lock = await client.lock(PATH)
+    await client.setAcl(PATH, READ_ONLY)
+    await ensemble.inject(fault)
+    const startMs = ensemble.nowMs()
+    await lock.release()
+    expect(Math.round((ensemble.nowMs() - startMs) / 1000)).toBe(seconds)
+    await ensemble.sleep(18_000)
+    expect(errors).toEqual(['NOAUTH'])
+  }),
+)
+
 it('reports missing permissions, and creates no node that it cannot watch', () =>
   scenario(async (ensemble) => {
     const client = ensemble.client()
@@ -155,13 +235,10 @@ it('reports missing permissions, and creates no node that it cannot watch', () =
   }))
 
 describe('the predecessor', () => {
-  it('is the closest earlier sequential node of any library', () => {
-    const names = ['z-lock-0000000001', 'config', 'a-lock-0000000009', 'x__lock__0000000003', 'b-lock-0000000007']
-    expect(names.filter((name) => name.includes('-lock-')).map((own) => predecessorOf(own, names))).toEqual([
-      undefined,
-      'b-lock-0000000007',
-      'x__lock__0000000003',
-    ])
+  it('is the closest earlier contender, and never another child', () => {
+    const contenders = ['z-lock-0000000001', 'a-lock-0000000009', 'b-lock-0000000007']
+    const predecessors = contenders.map((own) => predecessorOf(own, [...contenders, 'config', '0000000000']))
+    expect(predecessors).toEqual([undefined, 'b-lock-0000000007', 'z-lock-0000000001'])
   })
 
   it.each(['2147483647', '-2147483648', '-000000001'])('is refused for the overflowed sequence number %s', (number) => {
