@@ -100,8 +100,11 @@ const setInterval: Replacement = (time, callback, delay, ...args) => {
 const sleep: Replacement = (time, delay, value, options) =>
   new Promise((resolve, reject) => {
     const signal = options instanceof Object && 'signal' in options ? options.signal : undefined
-    const timer = new Timer(time, delay, () => resolve(value))
-    if (!(signal instanceof AbortSignal)) return
+    if (!(signal instanceof AbortSignal)) return void new Timer(time, delay, () => resolve(value))
+    const timer = new Timer(time, delay, () => {
+      signal.removeEventListener('abort', abort)
+      resolve(value)
+    })
     const abort = (): void => {
       timer.close()
       reject(Object.assign(new Error('The operation was aborted', { cause: signal.reason }), ABORT_ERROR))

@@ -1,4 +1,5 @@
 // Tests that Node's timers, clocks and random numbers follow the simulation inside a run, and only there.
+import { getEventListeners } from 'node:events'
 import { getRandomValues, randomBytes, randomFill, randomFillSync, randomInt, randomUUID } from 'node:crypto'
 import * as promises from 'node:timers/promises'
 import { promisify } from 'node:util'
@@ -24,6 +25,12 @@ it.each<readonly [string, () => Promise<unknown>]>([
     return read().map((ms, index) => ms - (before[index] ?? 0))
   })
   expect(elapsed).toEqual([WAIT_MS, WAIT_MS, WAIT_MS, WAIT_MS])
+})
+
+it('leaves no listener on the signal of a sleep that has ended', async () => {
+  const { signal } = new AbortController()
+  await create().run(() => promises.setTimeout(WAIT_MS, 0, { signal }))
+  expect(getEventListeners(signal, 'abort')).toEqual([])
 })
 
 it('repeats an interval until it is cleared, and never fires a cleared timeout', async () => {
