@@ -281,7 +281,7 @@ const UNCAUGHT_HINT =
   'No code handles this error, so it would end a real process. Await the promise, or catch the error.'
 
 const IO_HINT =
-  'If the program waits for a hash, an earlier timer or other real work, do that outside ensemble.run, or use ensemble.listen.'
+  'If a client still waits for a lock, check that its holder releases it. If the program waits for a hash, an earlier timer or other real work, do that outside ensemble.run, or use ensemble.listen.'
 
 const listen = async (state: State): Promise<Listening> => {
   if (state.hasListened || state.scheduler.isRunning())

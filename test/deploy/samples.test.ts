@@ -186,7 +186,14 @@ describe('the tutorial of docs/testing.md', () => {
     expect(run('election.test.ts', { 'election.test.ts': longSessions })).toMatchObject([{ status: 'passed' }])
   })
 
-  it.each(['lock.test.ts', ...inFullRun('election.test.ts'), 'library.test.ts', 'listen.test.ts'])(
+  it("fails if a holder ignores its lock's signal", () => {
+    const [test = ''] = versionsOf('holder.test.ts')
+    expect(run('holder.test.ts', { 'holder.test.ts': test.replace(' && !lock.signal.aborted', '') })).toMatchObject(
+      failure(/greater than or equal[^]*FAULT (?:expireSession|cutClient|isolate|crashEnsemble)/),
+    )
+  })
+
+  it.each(['lock.test.ts', ...inFullRun('election.test.ts', 'holder.test.ts'), 'library.test.ts', 'listen.test.ts'])(
     'passes %s with the correct files',
     (test) => {
       expect(run(test)).toMatchObject([{ status: 'passed', failureMessages: [] }])
