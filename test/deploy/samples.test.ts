@@ -11,6 +11,7 @@ import { inFullRun, sampled, sized } from '../support/campaign.js'
 import { jsonOf } from '../support/json.js'
 import type { Packed } from '../support/packed.js'
 import { installInProject, npm, pack } from '../support/packed.js'
+import type { Sample } from '../support/samples.js'
 import { samplesIn } from '../support/samples.js'
 import { ROOT } from '../support/server-process.js'
 
@@ -72,6 +73,9 @@ const runJest = ({ name, type, flags, config }: (typeof JEST)[number], ...args: 
   )
 }
 
+/** The README's other sample is an excerpt of the core, which test/docs/pages.test.ts checks. */
+const isProgram = ({ code }: Sample): boolean => code.startsWith('import')
+
 describe('the TypeScript samples', () => {
   const compile = (directory: string) => {
     const compilerOptions = { strict: true, noEmit: true, module: 'nodenext', target: 'es2022', types: ['node'] }
@@ -84,7 +88,8 @@ describe('the TypeScript samples', () => {
     const setup = samplesIn('docs/client.md', 'js').find(({ code }) => code.includes('const hosts'))?.code
     for (const page of ['README.md', ...docs.filter((name) => name.endsWith('.md')).map((name) => `docs/${name}`)]) {
       const prelude = page === 'docs/client.md' ? `import { expect } from 'vitest'\n${setup}` : ''
-      for (const [index, { file, code }] of samplesIn(page, '(?:ts|typescript)').entries()) {
+      const samples = samplesIn(page, '(?:ts|typescript)').filter((sample) => page !== 'README.md' || isProgram(sample))
+      for (const [index, { file, code }] of samples.entries()) {
         save(`samples/${page}/${index}.ts`, prelude + code)
         // Other samples import this one by its name.
         if (file !== undefined) save(`samples/${page}/${file}`, prelude + code)
@@ -105,7 +110,7 @@ describe('the TypeScript samples', () => {
 })
 
 it('the test in the README fails with the report that the README shows', () => {
-  save('readme.js', samplesIn('README.md', 'ts')[0]?.code ?? expect.unreachable())
+  save('readme.js', samplesIn('README.md', 'ts').find(isProgram)?.code ?? expect.unreachable())
   const report = samplesIn('README.md', 'text').find(({ code }) => code.includes('FAULT'))?.code ?? expect.unreachable()
   const linesOf = (text: string): readonly string[] => text.match(/\S.*/g) ?? []
   const { stderr } = runNode('readme.js')
