@@ -55,12 +55,14 @@ export type ClientFault =
   /** A follower, preferably the client's, loses its links to the other servers for `ms`. */
   | ({ readonly kind: 'isolateFollower' } & Targeted & Lasting)
 
-/** A fault that chooses its servers itself, and ends after `ms`. */
+/** A fault that chooses its target itself, and ends after `ms`. */
 export type EnsembleFault =
   /** The leader crashes, all servers crash, or the leader loses its links to the other servers. */
   | ({ readonly kind: 'crashLeader' | 'crashEnsemble' | 'isolateLeader' } & Lasting)
   /** Waits until a follower's client appears to hold a lock, and isolates that follower. */
   | ({ readonly kind: 'isolateHolder' } & Lasting)
+  /** Waits until a client appears to hold a lock, and blocks its traffic, by default until its session has expired. */
+  | ({ readonly kind: 'cutHolder' } & Lasting)
 
 /** A fault without `after`. */
 export type ImmediateFault = MessageFault | ClientFault | EnsembleFault | ServerFault
@@ -88,6 +90,7 @@ const WEIGHTS: readonly (readonly [weight: number, fault: MessageFault | ClientF
   // The client's network rejects or drops its packets. Only the leader's own timeout ends the session.
   [2, { kind: 'expireSession', byTimeout: true }],
   [1, { kind: 'cutClient', ms: 'session' }],
+  [2, { kind: 'cutHolder' }],
   // A partition between servers. Until `syncLimit`, a server answers reads and pings that the others never learn of.
   [1, { kind: 'isolateFollower' }],
   [3, { kind: 'isolateHolder' }],
@@ -126,6 +129,7 @@ export const immediateFault = taggedUnion<ImmediateFault, 'kind'>('a fault', 'ki
   dropClient: { client },
   isolateFollower: { client, ms },
   isolateHolder: { ms },
+  cutHolder: { ms },
   isolateLeader: { ms },
   crashLeader: { ms },
   crashEnsemble: { ms },
@@ -140,9 +144,12 @@ export const isMessageFault = (fault: ImmediateFault): fault is MessageFault =>
 export const isClientFault = (fault: ImmediateFault): fault is ClientFault =>
   ['expireSession', 'moveToLaggingServer', 'cutClient', 'dropClient', 'isolateFollower'].includes(fault.kind)
 
-/** Returns whether the fault chooses its servers itself. */
+/** Returns whether the fault chooses its target itself. */
 export const isEnsembleFault = (fault: ImmediateFault): fault is EnsembleFault =>
-  ['crashLeader', 'crashEnsemble', 'isolateLeader', 'isolateHolder'].includes(fault.kind)
+  ['crashLeader', 'crashEnsemble', 'isolateLeader'].includes(fault.kind) || awaitsHolder(fault)
+
+/** Returns whether the fault waits until a client appears to hold a lock. */
+export const awaitsHolder = ({ kind }: ImmediateFault): boolean => kind === 'isolateHolder' || kind === 'cutHolder'
 
 /** Returns the servers that a fault names. */
 export const serversIn = (fault: ImmediateFault): readonly ServerId[] => {

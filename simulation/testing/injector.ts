@@ -19,6 +19,7 @@ import { requestOf } from '../world/clients/client-wire.js'
 import type { World } from '../world/world.js'
 import type { ClientFault, EnsembleFault, ImmediateFault, MessageFault } from './fault.js'
 import {
+  awaitsHolder,
   optionalCount,
   immediateFault,
   isClientFault,
@@ -50,7 +51,7 @@ type Outage = EnsembleFault | Extract<ClientFault, { readonly kind: 'isolateFoll
 
 /** Returns whether the fault has taken effect, or waits for a response, a write, a watch event or a holder. */
 export const isArmedOrDone = ({ fault, after, state }: Injection): boolean =>
-  state === 'waiting' ? after > 0 || isMessageFault(fault) || fault.kind === 'isolateHolder' : state !== 'active'
+  state === 'waiting' ? after > 0 || isMessageFault(fault) || awaitsHolder(fault) : state !== 'active'
 
 /** The default duration of a fault. It is shorter than the default `syncLimit`, so it causes no election. */
 const DEFAULT_MS = 1000
@@ -208,15 +209,17 @@ export class Injector implements Interceptor {
     return [...this.recent].findLast(({ isExpiring, sessionId }) => !isExpiring && !hasEnded(this.world, sessionId))
   }
 
-  /** Returns an idle client of a learner that owns an ephemeral node, and watches no other session's. */
-  private holder(): ClientRecord | undefined {
+  /** Returns an idle client that the fault can hit, which owns an ephemeral node and watches no other session's. */
+  private holderFor({ kind }: ImmediateFault): ClientRecord | undefined {
     const { database } = this.committed()
-    return this.gateway.clients.find(({ connection, sessionId, watches, answeredAtMs }) => {
+    return this.gateway.clients.find(({ connection, sessionId, watches, answeredAtMs, hasLostWrite }) => {
       const isIdle = connection?.inFlight.size === 0 && this.world.nowMs() - answeredAtMs >= REACTION_MS
       if (!isIdle || ephemeralCountOf(database, sessionId) === 0) return false
       const owners = watches.paths().map((path) => find(database.tree, path)?.stat.ephemeralOwner ?? 0n)
       const isAtLearner = learnerAt(this.world, connection.server) === connection.server
-      return isAtLearner && owners.every((owner) => owner === 0n || owner === sessionId)
+      // A client that has lost a response may be deadlocked on its own node. An expiry would hide that bug.
+      const isTarget = kind === 'cutHolder' ? !hasLostWrite : isAtLearner
+      return isTarget && owners.every((owner) => owner === 0n || owner === sessionId)
     })
   }
 
@@ -268,7 +271,7 @@ export class Injector implements Interceptor {
     injection.onDue?.()
     if (isMessageFault(fault)) return
     const hasTarget = (): boolean => {
-      if (fault.kind === 'isolateHolder') return this.holder() !== undefined
+      if (awaitsHolder(fault)) return this.holderFor(fault) !== undefined
       if (isEnsembleFault(fault) || fault.kind === 'isolateFollower') return leaderOf(this.world) !== undefined
       return fault.kind !== 'expireSession' || client?.sessionId !== 0n
     }
@@ -286,6 +289,8 @@ export class Injector implements Interceptor {
     fault: Exclude<ImmediateFault, MessageFault>,
     client: ClientRecord | undefined,
   ): () => boolean {
+    if (fault.kind === 'cutHolder')
+      return this.perform(injection, { kind: 'cutClient', ms: fault.ms ?? 'session' }, this.holderFor(fault))
     if (fault.kind === 'isolateFollower' || isEnsembleFault(fault)) return this.performOutage(injection, fault, client)
     this.markStarted(injection, isClientFault(fault) ? client : undefined)
     if (isClientFault(fault)) return client === undefined ? always : this.performOnClient(fault, client)
@@ -298,7 +303,7 @@ export class Injector implements Interceptor {
   /** Crashes or isolates servers, and schedules the end of that outage. */
   private performOutage(injection: Injection, { kind }: Outage, latest: ClientRecord | undefined): () => boolean {
     const { world, timing, healCount } = this
-    const client = kind === 'isolateHolder' ? this.holder() : latest
+    const client = kind === 'isolateHolder' ? this.holderFor(injection.fault) : latest
     const hitsLearner = kind === 'isolateFollower' || kind === 'isolateHolder'
     const chosen = hitsLearner ? learnerAt(world, client?.connection?.server) : leaderOf(world)
     const servers = world.servers.filter((id) => kind === 'crashEnsemble' || id === chosen)

@@ -162,7 +162,7 @@ describe('the tutorial of docs/testing.md', () => {
       .replace('await new Promise(', 'const event = await new Promise<{ type?: string }>(')
       .replace('    } catch', "      if (event === undefined || event.type === 'NodeDeleted') return own\n$&")
     expect(run('lock.test.ts', { 'lock.ts': hasty })).toMatchObject(
-      failure(/expected \[ 'n-[^]*FAULT (?:expireSession|cutClient|isolate)/),
+      failure(/expected \[ 'n-[^]*FAULT (?:expireSession|cut|isolate)/),
     )
   })
 
@@ -173,7 +173,7 @@ describe('the tutorial of docs/testing.md', () => {
 
   it('fails with the obvious election.ts, because leaders overlap', () => {
     expect(run('election.test.ts', { 'election.ts': obviousElection })).toMatchObject(
-      failure(/expected \[ 'n-[^]*FAULT (?:expireSession|cutClient|isolate|crashEnsemble)/),
+      failure(/expected \[ 'n-[^]*FAULT (?:expireSession|cut|isolate|crashEnsemble)/),
     )
   })
 
@@ -194,7 +194,7 @@ describe('the tutorial of docs/testing.md', () => {
   it("fails if a holder ignores its lock's signal", () => {
     const [test = ''] = versionsOf('holder.test.ts')
     expect(run('holder.test.ts', { 'holder.test.ts': test.replace(' && !lock.signal.aborted', '') })).toMatchObject(
-      failure(/greater than or equal[^]*FAULT (?:expireSession|cutClient|isolate|crashEnsemble)/),
+      failure(/greater than or equal[^]*FAULT (?:expireSession|cut|isolate|crashEnsemble)/),
     )
   })
 

@@ -70,6 +70,6 @@ it.each([...new Set(DEFAULT_FAULTS)])('never ends a session before its timeout w
     expect(ensemble.tree()).toHaveProperty(['/lease'])
     // An outage is scaled to the session, however long that is.
     await ensemble.sleep(wellAfterMs)
-    expect('/lease' in ensemble.tree()).toBe(fault.kind !== 'expireSession' && fault.kind !== 'cutClient')
+    expect('/lease' in ensemble.tree()).toBe(!['expireSession', 'cutClient', 'cutHolder'].includes(fault.kind))
   })
 })

@@ -232,6 +232,22 @@ it('isolateHolder spares a waiting client, and hits it once it holds the lock', 
   })
 })
 
+it('cutHolder expires the holder, and spares a waiter and a client that has lost a response', async () => {
+  const ensemble = createEnsemble()
+  await ensemble.run(async () => {
+    const [unsure, waiter, holder] = [ensemble.client(), ensemble.client(), ensemble.client()]
+    await ensemble.inject({ kind: 'loseResponse' })
+    await unsure.create('/unsure', '', { ephemeral: true }).catch(() => undefined)
+    await holder.create('/first', '', { ephemeral: true })
+    await waiter.create('/second', '', { ephemeral: true })
+    await waiter.exists('/first', () => undefined)
+    await ensemble.sleep(1000)
+    await ensemble.inject({ kind: 'cutHolder' })
+    await ensemble.sleep(EXPIRY_MS)
+    expect(Object.keys(ensemble.tree())).toEqual(['/second', '/unsure'])
+  })
+})
+
 it('isolateLeader causes an election, and its end leaves another isolation in place', () =>
   check(
     async (ensemble) => {
