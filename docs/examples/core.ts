@@ -1,6 +1,6 @@
 // A replicated list of strings on `zab/core`, and a model for your own store. Each process is one server. To fuzz it:
 //
-//     npm install --save-dev tsx
+//     npm install --ignore-scripts --save-dev tsx
 //     cp node_modules/zab/docs/examples/core.ts store.mts
 //     npx zab fuzz --node 'node --import tsx store.mts'
 //
