@@ -129,9 +129,12 @@ interface Line {
   readonly value: string
 }
 
-/** Returns the session limits that keep locks safe (SESS-7). Returns none if they would contradict a line of the user. */
+/**
+ * Returns the session limits that keep locks safe (SESS-7), unless they would contradict a line of the user. A standalone
+ * server needs none, because no other server can expire its sessions. A sole voter does, because it can gain peers.
+ */
 const safeSessionLimitsOf = (settings: Settings, userKeys: readonly string[]): readonly Entry[] => {
-  if (userKeys.includes('minSessionTimeout')) return []
+  if (settings.standalone || userKeys.includes('minSessionTimeout')) return []
   const safeMs = Math.min(safeSessionTimeoutMs(settings), MAX_INT)
   const minimum: Entry = ['minSessionTimeout', safeMs]
   if (safeMs <= settings.maxSessionTimeoutMs) return [minimum]

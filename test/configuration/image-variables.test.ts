@@ -17,9 +17,8 @@ const linesOf = (variables: Variables): readonly string[] => {
 }
 
 describe('zoo.cfg', () => {
-  it('defaults to one server with the settings of the official image, but safe sessions', () => {
+  it('defaults to one server with the settings of the official image', () => {
     expect(linesOf({})).toEqual([
-      'minSessionTimeout=18000',
       'dataDir=/data',
       'dataLogDir=/datalog',
       'tickTime=2000',
@@ -64,7 +63,18 @@ describe('zoo.cfg', () => {
     [{ JVMFLAGS: '-Dzookeeper.minSessionTimeout=1000' }, { minSessionTimeoutMs: 1000, maxSessionTimeoutMs: 40_000 }],
     [{ JVMFLAGS: '-Dzookeeper.maxSessionTimeout=9000' }, { minSessionTimeoutMs: 4000, maxSessionTimeoutMs: 9000 }],
   ])('keeps sessions safe unless the user asks for shorter ones: %j', (variables, settings) => {
-    expect(parse(linesOf(variables).join('\n'), 'zoo.cfg', undefined, variables)).toMatchObject({ right: { settings } })
+    const text = linesOf({ ZOO_SERVERS: THREE, ...variables }).join('\n')
+    expect(parse(text, 'zoo.cfg', undefined, variables)).toMatchObject({ right: { settings } })
+  })
+
+  it.each<[Variables, boolean]>([
+    [{ ZOO_SERVERS: 'server.1=a:2888:3888;2181' }, false],
+    [{ ZOO_CFG_EXTRA: 'reconfigEnabled=true' }, false],
+    [{ ZOO_STANDALONE_ENABLED: 'false' }, true],
+    [{ ZOO_CFG_EXTRA: 'standaloneEnabled=false' }, true],
+    [{ ZOO_CFG_EXTRA: 'server.2=b:2888:3888;2181' }, true],
+  ])('raises the shortest session only if the server can have peers: %j', (variables, isRaised) => {
+    expect(linesOf(variables).includes('minSessionTimeout=18000')).toBe(isRaised)
   })
 
   it('does not let a value inject another line', () => {
