@@ -178,7 +178,11 @@ spec:
           image: "zab:0.1.0"
           imagePullPolicy: IfNotPresent
           env:
-            # The server id is derived from the pod name.
+            # The server id is the pod's ordinal plus one. The server refuses the volume of another pod.
+            - name: ZOO_MY_ID
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
             - name: ZOO_SERVERS
               value: "server.1=zab-0.zab-servers:2888:3888;2181 server.2=zab-1.zab-servers:2888:3888;2181 server.3=zab-2.zab-servers:2888:3888;2181"
             - name: NAMESPACE

@@ -12,7 +12,7 @@ import { MAX_INT } from './codecs.js'
 import { javaOptionsOf, type Variables } from './java-options.js'
 import { isSecretKey, plainKey, ROWS } from './keys.js'
 import type { Settings } from './settings.js'
-import { resolveSettings } from './start-configuration.js'
+import { type MyId, resolveSettings } from './start-configuration.js'
 import { isProtection, isUnknownKey } from './unsupported-keys.js'
 import { parse } from './zoo-cfg.js'
 
@@ -42,25 +42,34 @@ export const imageDirectoriesOf = (
   logs: valueOf(variables, 'ZOO_DATA_LOG_DIR'),
 })
 
-/** Returns the id for `myid`: `serverId` in the text of zoo.cfg, or else the id that the variables imply, or else 1. */
+/**
+ * Returns the id for a missing `myid`: `serverId` in the text of zoo.cfg, or else `ZOO_MY_ID`, or else a guess. The guess
+ * never becomes `serverId`, so that a start script can write another id to `myid`.
+ */
 export const myIdOf = (variables: Variables, zooCfg = ''): string => {
   const lines = getOrElseW(() => [])(parseProperties(zooCfg, ''))
-  return lines.findLast(({ key }) => plainKey(key) === 'serverId')?.value || serverIdOf(variables) || '1'
+  const guess = variables['KUBERNETES_SERVICE_HOST'] === undefined ? undefined : idOfPod(variables['HOSTNAME'] ?? '')
+  return lines.findLast(({ key }) => plainKey(key) === 'serverId')?.value || statedIdOf(variables) || (guess ?? '1')
 }
 
-/** Returns `ZOO_MY_ID`. The default is the pod ordinal plus one in a StatefulSet, and the empty string elsewhere. */
-const serverIdOf = (variables: Variables): string => {
-  const explicitId = valueOf(variables, 'ZOO_MY_ID')
-  if (explicitId !== '') return explicitId
-  // Match at most three digits, so that the five-character random suffix of a Deployment's pod is not mistaken for an
-  // ordinal.
-  const ordinal = /-(\d{1,3})$/.exec(variables['HOSTNAME'] ?? '')?.[1]
-  return variables['KUBERNETES_SERVICE_HOST'] === undefined || ordinal === undefined ? '' : String(Number(ordinal) + 1)
+/** Returns the id in `ZOO_MY_ID`. The variable may hold a pod's name, because a manifest cannot add one to an ordinal. */
+const statedIdOf = (variables: Variables): string => {
+  const value = valueOf(variables, 'ZOO_MY_ID')
+  return idOfPod(value) ?? value
 }
 
-/** Returns the text of zoo.cfg, or the errors. Each error's `file` field holds the name of the variable. */
-export const zooCfgOf = (environment: Variables): Either<readonly ConfigurationError[], string> => {
-  const variables: Variables = { ...environment, ZOO_MY_ID: serverIdOf(environment) }
+/** Returns the ordinal of a StatefulSet's pod plus one. The random suffix of a Deployment's pod has five characters. */
+const idOfPod = (name: string): string | undefined => {
+  const ordinal = /.-(\d{1,3})$/.exec(name)?.[1]
+  return ordinal === undefined ? undefined : String(Number(ordinal) + 1)
+}
+
+/**
+ * Returns the text of zoo.cfg, or the errors. Each error's `file` field holds the name of the variable.
+ * @param myId the file `myid`, if it exists
+ */
+export const zooCfgOf = (environment: Variables, myId?: MyId): Either<readonly ConfigurationError[], string> => {
+  const variables: Variables = { ...environment, ZOO_MY_ID: statedIdOf(environment) }
   // Each variable in `LISTS` holds whitespace-separated zoo.cfg lines, so a value must not contain whitespace.
   const splitErrors = LISTS.flatMap((name) => splitValueErrors(name, valueOf(variables, name)))
   if (splitErrors.length > 0) return left(splitErrors)
@@ -86,11 +95,10 @@ export const zooCfgOf = (environment: Variables): Either<readonly ConfigurationE
   const hasServers = (variables['ZOO_SERVERS'] ?? '').trim() !== ''
   // If ZOO_SERVERS is set, it must list this server. Otherwise each pod added by `kubectl scale` would run standalone.
   const standalone = settings.standalone && !hasServers
-  // The id is passed as a `myid`, so that an error names the variable.
-  const completed = resolveSettings({ ...settings, standalone, serverId: undefined }, 'ZOO_SERVERS', {
-    path: 'ZOO_MY_ID',
-    text: myIdOf(variables, text),
-  })
+  // An id from the variables is passed as a `myid`, so that an error names the variable.
+  const ofVariables = { path: 'ZOO_MY_ID', text: myIdOf(variables, text) }
+  const id = settings.serverId === undefined ? (myId ?? ofVariables) : ofVariables
+  const completed = resolveSettings({ ...settings, standalone, serverId: undefined }, 'ZOO_SERVERS', id)
   if (completed._tag === 'Left') return left(completed.left.map((error) => ({ ...error, line: 0 })))
   const userKeys = [...listed, ...javaOptionsOf(variables, []).settings].map(({ key }) => plainKey(key))
   return right(renderProperties(safeSessionLimitsOf(settings, userKeys)) + text)

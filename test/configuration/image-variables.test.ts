@@ -2,6 +2,7 @@
  * Tests that the environment variables of the official ZooKeeper Docker image produce the same zoo.cfg here. Errors
  * must name the variable.
  */
+import { getOrElseW } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { showError } from '../../src/service/configuration/error.js'
 import type { Variables } from '../../src/configuration/java-options.js'
@@ -90,6 +91,7 @@ describe('zoo.cfg', () => {
     [{ ZOO_CFG_EXTRA: 'snapCount' }, problem('Malformed ZOO_CFG_EXTRA:0 ZOO_CFG_EXTRA')],
     [{ ZOO_SERVERS: THREE, ZOO_MY_ID: '4' }, problem('Conflict ZOO_MY_ID:0 myid', 'ZOO_SERVERS', 'server.4', 1, 2, 3)],
     [{ ZOO_SERVERS: 'server.1=a:1:2', ZOO_MY_ID: '2' }, problem('Conflict ZOO_MY_ID:0 myid', 'server.2')],
+    [{ ZOO_SERVERS: THREE, ZOO_MY_ID: '-1' }, problem('Invalid ZOO_MY_ID:0 serverId')],
     [{ ZOO_SERVERS: THREE, ZOO_MY_ID: 'one' }, problem('Invalid ZOO_MY_ID:0 serverId', 'one')],
   ])('rejects %j', (variables, expected) => {
     expect(errorsIn(zooCfgOf(variables))).toEqual([expected])
@@ -120,6 +122,7 @@ describe('myid', () => {
   it.each<[Variables, string]>([
     [{}, '1'],
     [{ ZOO_MY_ID: '3', HOSTNAME: 'zab-0', ...POD }, '3'],
+    [{ ZOO_MY_ID: 'zab-2', HOSTNAME: 'node-7', ...POD }, '3'],
     [{ HOSTNAME: 'zab-0', ...POD }, '1'],
     [{ HOSTNAME: 'my-zab-12', ...POD }, '13'],
     // Numeric host name suffixes are ignored in a Deployment and outside Kubernetes.
@@ -129,10 +132,18 @@ describe('myid', () => {
     expect(myIdOf(variables)).toBe(id)
   })
 
-  it('agrees with serverId, which ZOO_MY_ID or the pod name sets', () => {
+  it('agrees with serverId, which ZOO_MY_ID sets', () => {
     expect(linesOf({ ZOO_SERVERS: THREE, ZOO_MY_ID: '2' })).toContain('serverId=2')
-    expect(linesOf({ ZOO_SERVERS: THREE, HOSTNAME: 'zab-2', ...POD })).toContain('serverId=3')
+    expect(linesOf({ ZOO_SERVERS: THREE, ZOO_MY_ID: 'zab-2' })).toContain('serverId=3')
     expect(myIdOf({}, 'dataDir=/d\nserverId=3')).toBe('3')
+  })
+
+  it.each<Variables>([{}, { HOSTNAME: 'zab-0', ...POD }])('overrides the id that is guessed from %j', (variables) => {
+    const servers = { ...variables, ZOO_SERVERS: 'server.11=a:2888:3888 server.12=b:2888:3888' }
+    const withMyId = (text: string) => zooCfgOf(servers, { path: '/data/myid', text })
+    expect(getOrElseW(() => undefined)(withMyId('11\n'))).not.toMatch('serverId')
+    expect(errorsIn(withMyId('13\n'))).toEqual([problem('Conflict /data/myid:0 myid', 'server.13')])
+    expect(errorsIn(zooCfgOf(servers))).toEqual([problem('Conflict ZOO_MY_ID:0 myid', 'server.1')])
   })
 })
 

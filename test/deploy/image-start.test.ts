@@ -74,6 +74,16 @@ it('checks the health of its own server, even without a client port or an admin 
   expect(check(own).status).toBe(1)
 })
 
+it('prefers myid to the name of its host, but not to ZOO_MY_ID', async () => {
+  const { address, at, variables } = await makeContainer()
+  const pod = { ...variables, ZOO_SERVERS: `server.7=127.0.0.1:1:2;${address}`, KUBERNETES_SERVICE_HOST: '10.0.0.1' }
+  fs.writeFileSync(at('data/myid'), '7\n')
+  await (await start({ ...pod, HOSTNAME: 'zab-0' })).kill()
+  const other = { ...variables, ZOO_CONF_DIR: at('next'), ZOO_MY_ID: 'zab-0' }
+  const { status, stderr } = runZabWithEnv(other, 'server', '--from-env')
+  expect([status, stderr]).toEqual([75, expect.stringContaining(at('data/myid'))])
+})
+
 it('stops if it cannot drop root', async () => {
   const { variables } = await makeContainer()
   const command = [

@@ -4,11 +4,15 @@
  */
 import { appendFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { flatMap } from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import * as t from 'io-ts'
 import { describe, expect, it } from 'vitest'
 import { parseAllDocuments } from 'yaml'
 import { RECOMMENDED_TIMINGS } from '../../src/configuration/generated.js'
-import { myIdOf, zooCfgOf } from '../../src/configuration/image-variables.js'
+import { zooCfgOf } from '../../src/configuration/image-variables.js'
+import { resolveSettings } from '../../src/configuration/start-configuration.js'
+import { parse } from '../../src/configuration/zoo-cfg.js'
 import { jsonOf } from '../support/json.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { ROOT } from '../support/server-process.js'
@@ -26,8 +30,9 @@ const HEAD = `# A three-server ensemble. Deploy it with:
 `
 
 const named = t.readonlyArray(t.type({ name: t.string }))
+const source = t.partial({ value: t.string, valueFrom: t.partial({ fieldRef: t.type({ fieldPath: t.string }) }) })
 const container = t.type({
-  env: t.readonlyArray(t.type({ name: t.string, value: t.union([t.string, t.undefined]) })),
+  env: t.readonlyArray(t.intersection([t.type({ name: t.string }), source])),
   ports: named,
   volumeMounts: named,
   startupProbe: t.type({ httpGet: t.type({ port: t.string }) }),
@@ -263,16 +268,28 @@ describe('the manifests', () => {
     for (const pair of Object.entries(RECOMMENDED_TIMINGS[2])) expect(lines).toContain(pair.join('='))
   })
 
-  it('give each pod the server id that zoo.cfg lists for it', () => {
-    const variables = Object.fromEntries(
-      server?.env.map(({ name, value }) => [name, value?.replace('$(NAMESPACE)', 'default')]) ?? [],
-    )
+  it('give each pod the server id that zoo.cfg lists for it, so that it refuses the volume of another pod', () => {
     for (let ordinal = 0; ordinal < spec.replicas; ordinal += 1) {
-      const pod = { ...variables, HOSTNAME: `zab-${ordinal}`, KUBERNETES_SERVICE_HOST: '10.0.0.1' }
-      const zooCfg = zooCfgOf(pod)
-      expect(zooCfg._tag === 'Right' ? zooCfg.right : zooCfg.left).toContain(
-        `server.${myIdOf(pod)}=zab-${ordinal}.${spec.serviceName}:2888:3888;2181\n`,
+      const pod = Object.fromEntries(
+        server?.env.map(({ name, value, valueFrom }) => [
+          name,
+          valueFrom?.fieldRef?.fieldPath === 'metadata.name'
+            ? `zab-${ordinal}`
+            : value?.replace('$(NAMESPACE)', 'default'),
+        ]) ?? [],
       )
+      const startOn = (owner: number) => {
+        const myId = { path: 'myid', text: `${owner}\n` }
+        return pipe(
+          zooCfgOf(pod, myId),
+          flatMap((zooCfg) => parse(zooCfg, 'zoo.cfg')),
+          flatMap(({ settings }) => resolveSettings(settings, 'zoo.cfg', myId)),
+        )
+      }
+      const [own, other] = [ordinal + 1, ((ordinal + 1) % spec.replicas) + 1]
+      expect(startOn(own)).toMatchObject({ right: { self: own } })
+      expect(startOn(other)).toMatchObject({ left: [{ kind: 'Conflict', file: 'myid' }] })
+      expect(pod['ZOO_SERVERS']).toContain(`server.${own}=zab-${ordinal}.${spec.serviceName}:2888:3888;2181`)
     }
   })
 })

@@ -18,20 +18,23 @@ export const writeImageFiles = async (
 ): Promise<Either<readonly ConfigurationError[], string>> => {
   const { configuration, data } = imageDirectoriesOf(variables)
   const zooCfg = named ?? path.join(configuration, 'zoo.cfg')
+  const myIdFile = path.join(data, 'myid')
+  const myIdText = await readIfPossible(myIdFile)
+  const myId = myIdText === undefined ? undefined : { path: myIdFile, text: myIdText }
   const zooCfgErrors =
-    named === undefined ? await writeIfMissing('ZOO_CONF_DIR', zooCfg, () => zooCfgOf(variables)) : []
+    named === undefined ? await writeIfMissing('ZOO_CONF_DIR', zooCfg, () => zooCfgOf(variables, myId)) : []
   // Without its zoo.cfg, the server's id is unknown, and a wrong myid would be kept on every later start.
   if (zooCfgErrors.length > 0) return left(zooCfgErrors)
-  const text = await readFile(zooCfg, 'utf8').catch(() => undefined)
+  const text = await readIfPossible(zooCfg)
   // The server reports an unreadable zoo.cfg.
   if (text === undefined) return right(zooCfg)
   const lost = lostProtectionsOf(variables, text)
   if (lost.length > 0) return left(lost)
-  const errors = await writeIfMissing('ZOO_DATA_DIR', path.join(data, 'myid'), () =>
-    right(`${myIdOf(variables, text)}\n`),
-  )
+  const errors = await writeIfMissing('ZOO_DATA_DIR', myIdFile, () => right(`${myIdOf(variables, text)}\n`))
   return errors.length === 0 ? right(zooCfg) : left(errors)
 }
+
+const readIfPossible = (file: string): Promise<string | undefined> => readFile(file, 'utf8').catch(() => undefined)
 
 /**
  * Creates a file unless it exists. The write must be atomic, because a partial file would be kept on every later start.

@@ -50,7 +50,11 @@ spec:
           imagePullPolicy: {{ . }}
           {{- end }}
           env:
-            # The server id is derived from the pod name.
+            # The server id is the pod's ordinal plus one. The server refuses the volume of another pod.
+            - name: ZOO_MY_ID
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
             - name: ZOO_SERVERS
               value: {{ include "zab.servers" . | quote }}
             - name: NAMESPACE
