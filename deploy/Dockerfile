@@ -1,14 +1,17 @@
 # One server, configured by the environment variables of ZooKeeper's official image. See docs/install.md.
 #
-# The package bundles its dependencies, so only the base image is downloaded. The base image needs
-# Node 20.19+, 22.13+ or 24+ and bash.
+# The base image must be one of Node's Debian images, with Node 20.19+, 22.13+ or 24+.
 ARG BASE=node:26-slim
 FROM ${BASE}
 
+# Health checks use the netcat of the official image.
+RUN apt-get update \
+  && apt-get install --yes --no-install-recommends netcat-openbsd \
+  && rm -rf /var/lib/apt/lists/*
+
 ADD zab-*.tgz /opt/
-RUN chmod +x /opt/package/dist/bundle/main.js /opt/package/deploy/image/nc.mjs \
+RUN chmod +x /opt/package/dist/bundle/main.js \
   && ln -s /opt/package/dist/bundle/main.js /usr/local/bin/zab \
-  && ln -s /opt/package/deploy/image/nc.mjs /usr/local/bin/nc \
   && install /opt/package/deploy/image/zkServer.sh /bin \
   && install /opt/package/deploy/image/docker-entrypoint.sh / \
   && install -d -o 1000 -g 1000 -m 0700 /data /datalog \

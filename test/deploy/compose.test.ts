@@ -67,7 +67,7 @@ it('runs a compose file of the official image, and survives a stop of the leader
 
   await up(zoo1, folder, network)
   await untilPasses(zoo1, 'zkServer.sh status | grep quorum')
-  for (const command of ['zkServer.sh status', 'nc -z localhost 1', 'touch /written'])
+  for (const command of ['zkServer.sh status', 'touch /written'])
     await expect(exec(zoo1, command)).rejects.toMatchObject({ code: 1 })
 
   for (const service of [zoo2, zoo3]) await up(service, folder, network)
