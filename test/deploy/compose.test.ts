@@ -4,8 +4,10 @@ import { mkdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import * as t from 'io-ts'
-import { expect, it, onTestFinished } from 'vitest'
+import { beforeAll, expect, it, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
+import { zooCfgOf } from '../../src/configuration/image-variables.js'
+import { ROWS } from '../../src/configuration/keys.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { ROOT } from '../support/server-process.js'
 import { until } from '../support/wait.js'
@@ -61,8 +63,27 @@ const up = (service: Service, folder: string, network: string): Promise<string> 
   )
 }
 
+beforeAll(() => run(join(ROOT, '.ci/build-image'), [zoo1.image]), 300_000)
+
+const runScript = (script: string) =>
+  podman('run', '--rm', '--network=none', ...LIMITS, zoo1.image, 'sh', '-ec', script)
+
+it("gives start scripts the official image's user and variables", async () => {
+  const lines = (await runScript('id zookeeper; test -d "$ZOO_LOG_DIR"; env')).split('\n')
+  // Earlier volumes belong to this number.
+  expect(lines[0]).toMatch(/^uid=1000\(zookeeper\) gid=1000\(zookeeper\)/)
+  const defaults = ROWS.flatMap(({ image }) => (image === undefined || image[1] === '' ? [] : image.join('=')))
+  expect(lines).toEqual(expect.arrayContaining([...defaults, 'ZOO_CONF_DIR=/conf', 'ZOOCFGDIR=/conf']))
+})
+
+it('writes zoo.cfg and myid, and returns, if a script calls the entry point without arguments', async () => {
+  const files = await runScript('/docker-entrypoint.sh; grep -h . /conf/zoo.cfg /data/myid')
+  expect(zooCfgOf({})).toMatchObject({ right: files.replace(/1$/, '') })
+  expect(files).toMatch(/\n1$/)
+  await expect(runScript('ZOO_TICK_TIME=fast /docker-entrypoint.sh')).rejects.toMatchObject({ code: 2 })
+})
+
 it('runs a compose file of the official image, and survives a stop of the leader', { timeout: 300_000 }, async () => {
-  await run(join(ROOT, '.ci/build-image'), [zoo1.image])
   const [folder, network] = [temporaryDirectory(), await createNetwork()]
 
   await up(zoo1, folder, network)
@@ -76,7 +97,7 @@ it('runs a compose file of the official image, and survives a stop of the leader
   expect(modes.toSorted()).toEqual(['Mode: follower', 'Mode: follower', 'Mode: leader'])
   expect(statSync(join(folder, 'zoo1/data/myid')).uid).toBe(1000)
   // Only JVMFLAGS allows a node with a TTL.
-  await exec(zoo1, 'zab cli create -t 600000 /node value')
+  await exec(zoo1, 'zkCli.sh -server zoo2 create -t 600000 /node value')
 
   const leader = SERVICES[modes.indexOf('Mode: leader')] ?? zoo1
   await podman('stop', '--time=20', nameOf(leader))

@@ -1,7 +1,7 @@
 /** Implements `zab server`. */
 import { stat } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { showError, showWarning } from '../../src/service/configuration/error.js'
+import { type ConfigurationError, showError, showWarning } from '../../src/service/configuration/error.js'
 import { readStartConfiguration } from '../../src/shell/read-configuration.js'
 import { JAVA_VARIABLES } from '../../src/configuration/java-options.js'
 import { exitCode } from '../../src/configuration/limits.js'
@@ -16,10 +16,19 @@ import { enterImage } from './enter-image.js'
 /** Prepares the container, and then runs the server. Resolves to the exit code. */
 export const serveInImage = async (file: string | undefined): Promise<number> => {
   const zooCfg = await enterImage(file)
-  if (zooCfg._tag === 'Right') return serve(zooCfg.right, healthSocketOf(process.env))
-  for (const error of zooCfg.left) report('error', showError(error))
+  return zooCfg._tag === 'Right' ? serve(zooCfg.right, healthSocketOf(process.env)) : refuseImage(zooCfg.left)
+}
+
+/** Prepares the container for a later start. Resolves to the exit code. */
+export const prepareImage = async (file: string | undefined): Promise<number> => {
+  const zooCfg = await enterImage(file)
+  return zooCfg._tag === 'Right' ? exitCode.stopped : refuseImage(zooCfg.left)
+}
+
+const refuseImage = (errors: readonly ConfigurationError[]): number => {
+  for (const error of errors) report('error', showError(error))
   // An inaccessible file may be a temporary problem, but an invalid setting is permanent.
-  return zooCfg.left.every(({ kind }) => kind === 'Unreadable') ? exitCode.unavailable : exitCode.misconfigured
+  return errors.every(({ kind }) => kind === 'Unreadable') ? exitCode.unavailable : exitCode.misconfigured
 }
 
 /** Runs the server, but no script beside zoo.cfg, because another user may have put it there. Resolves to the exit code. */

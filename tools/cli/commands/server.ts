@@ -3,7 +3,7 @@
  * official ZooKeeper image configure the server.
  */
 import { setFlagsFromString } from 'node:v8'
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import { exitCode } from '../../../src/configuration/limits.js'
 import type { AddCommand } from '../command.js'
 import { withExample } from '../command.js'
@@ -11,6 +11,7 @@ import { reportUsageError } from '../output.js'
 
 interface Flags {
   readonly fromEnv?: true
+  readonly prepareOnly?: true
 }
 
 const MEANINGS: Readonly<Record<(typeof exitCode)[keyof typeof exitCode], string>> = {
@@ -35,6 +36,7 @@ export const addServer: AddCommand = (program, finish) => {
     .description('Run one server from a zoo.cfg file')
     .argument('[zoo.cfg]', 'ZooKeeper configuration file')
     .option('--from-env', 'drop root, and create missing files from ZOO_* variables')
+    .addOption(new Option('--prepare-only', 'create those files, but run no server').implies({ fromEnv: true }))
     .action(async (file: string | undefined, flags: Flags) => finish(await runServer(file, flags)))
   withExample(withExitCodes(command), 'zab server data/server.1/zoo.cfg')
 }
@@ -45,8 +47,9 @@ export const addServer: AddCommand = (program, finish) => {
  * Node 20 optimizes the write path only after about ten thousand sequential writes, so this lowers V8's threshold.
  * Later versions lack the flag. It is set after loading, so that the startup code is not optimized.
  */
-const runServer = async (file: string | undefined, { fromEnv }: Flags): Promise<number> => {
-  const { serveInImage, serveOnHost } = await import('../serve.js')
+const runServer = async (file: string | undefined, { fromEnv, prepareOnly }: Flags): Promise<number> => {
+  const { prepareImage, serveInImage, serveOnHost } = await import('../serve.js')
+  if (prepareOnly) return prepareImage(file)
   if (process.version.startsWith('v20.')) setFlagsFromString('--interrupt-budget=8192')
   if (fromEnv) return serveInImage(file)
   return file === undefined
