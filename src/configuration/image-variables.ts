@@ -7,7 +7,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { getOrElseW, left, right } from 'fp-ts/lib/Either.js'
 import { safeSessionTimeoutMs } from '../server/lease.js'
 import type { ConfigurationError } from '../service/configuration/error.js'
-import { type Entry, parseProperties, renderProperties } from '../service/configuration/properties.js'
+import { type Entry, parseProperties, type Property, renderProperties } from '../service/configuration/properties.js'
 import { MAX_INT } from './codecs.js'
 import { javaOptionsOf, type Variables } from './java-options.js'
 import { isSecretKey, plainKey, ROWS } from './keys.js'
@@ -29,6 +29,9 @@ const DEFAULTS = new Map([
 /** Variables that contain whitespace-separated zoo.cfg lines. */
 const LISTS = ['ZOO_SERVERS', 'ZOO_CFG_EXTRA']
 
+/** A `ZOO_SERVERS` for Bitnami's image with one server, such as `a:2888:3888`. It means the same as none. */
+const BITNAMI_STANDALONE = /^[\w.-]+:\d+:\d+(?:::\d+)?$/
+
 /** Returns a variable's value or its default. As in the official image, an empty variable counts as unset. */
 const valueOf = (variables: Variables, name: string): string =>
   (variables[name] ?? '').trim() || (DEFAULTS.get(name) ?? '')
@@ -46,11 +49,14 @@ export const imageDirectoriesOf = (
  * Returns the id for a missing `myid`: `serverId` in the text of zoo.cfg, or else `ZOO_MY_ID`, or else a guess. The guess
  * never becomes `serverId`, so that a start script can write another id to `myid`.
  */
-export const myIdOf = (variables: Variables, zooCfg = ''): string => {
-  const lines = getOrElseW(() => [])(parseProperties(zooCfg, ''))
-  const guess = variables['KUBERNETES_SERVICE_HOST'] === undefined ? undefined : idOfPod(variables['HOSTNAME'] ?? '')
-  return lines.findLast(({ key }) => plainKey(key) === 'serverId')?.value || statedIdOf(variables) || (guess ?? '1')
-}
+export const myIdOf = (variables: Variables, zooCfg = ''): string =>
+  linesIn(zooCfg).findLast(({ key }) => plainKey(key) === 'serverId')?.value ||
+  statedIdOf(variables) ||
+  guessedIdOf(variables)
+
+/** Returns the id that the host name implies in a StatefulSet, and 1 elsewhere. */
+export const guessedIdOf = ({ HOSTNAME = '', KUBERNETES_SERVICE_HOST }: Variables): string =>
+  KUBERNETES_SERVICE_HOST === undefined ? '1' : (idOfPod(HOSTNAME) ?? '1')
 
 /** Returns the id in `ZOO_MY_ID`. The variable may hold a pod's name, because a manifest cannot add one to an ordinal. */
 const statedIdOf = (variables: Variables): string => {
@@ -69,18 +75,15 @@ const idOfPod = (name: string): string | undefined => {
  * @param myId the file `myid`, if it exists
  */
 export const zooCfgOf = (environment: Variables, myId?: MyId): Either<readonly ConfigurationError[], string> => {
-  const variables: Variables = { ...environment, ZOO_MY_ID: statedIdOf(environment) }
+  const variables: Variables = {
+    ...environment,
+    ZOO_MY_ID: statedIdOf(environment),
+    ZOO_SERVERS: environment['ZOO_SERVERS']?.trim().replace(BITNAMI_STANDALONE, ''),
+  }
   // Each variable in `LISTS` holds whitespace-separated zoo.cfg lines, so a value must not contain whitespace.
   const splitErrors = LISTS.flatMap((name) => splitValueErrors(name, valueOf(variables, name)))
   if (splitErrors.length > 0) return left(splitErrors)
-  // The zoo.cfg lines, each with the name of its variable. An error's line number then identifies the variable.
-  const listed = LISTS.flatMap((name) => entriesOf(name, valueOf(variables, name)))
-  const lines = [
-    ...KEY_VARIABLES.map(({ key, image: [name] }) => ({ name, key, value: valueOf(variables, name) })).filter(
-      ({ value }) => value !== '',
-    ),
-    ...listed,
-  ]
+  const lines = linesOf(variables)
   const text = renderProperties(lines.map(({ key, value }) => [key, value]))
   const parsed = parse(text, '', undefined, variables)
   if (parsed._tag === 'Left')
@@ -100,27 +103,39 @@ export const zooCfgOf = (environment: Variables, myId?: MyId): Either<readonly C
   const id = settings.serverId === undefined ? (myId ?? ofVariables) : ofVariables
   const completed = resolveSettings({ ...settings, standalone, serverId: undefined }, 'ZOO_SERVERS', id)
   if (completed._tag === 'Left') return left(completed.left.map((error) => ({ ...error, line: 0 })))
-  const userKeys = [...listed, ...javaOptionsOf(variables, []).settings].map(({ key }) => plainKey(key))
+  const userKeys = [...listedLinesOf(variables), ...javaOptionsOf(variables, []).settings].map(({ key }) =>
+    plainKey(key),
+  )
   return right(renderProperties(safeSessionLimitsOf(settings, userKeys)) + text)
+}
+
+/** Returns the zoo.cfg lines, each with the name of its variable. An error's line number then identifies the variable. */
+const linesOf = (variables: Variables): readonly Line[] => [
+  ...KEY_VARIABLES.map(({ key, image: [name] }) => ({ name, key, value: valueOf(variables, name) })).filter(
+    ({ value }) => value !== '',
+  ),
+  ...listedLinesOf(variables),
+]
+
+const listedLinesOf = (variables: Variables): readonly Line[] =>
+  LISTS.flatMap((name) => entriesOf(name, valueOf(variables, name)))
+
+const linesIn = (zooCfg: string): readonly Property[] => getOrElseW(() => [])(parseProperties(zooCfg, ''))
+
+/** Returns the value of each key with which the server would start. The variables stand in for a missing zoo.cfg. */
+export const settingsInEffect = (variables: Variables, zooCfg: string | undefined): ReadonlyMap<string, string> => {
+  const lines = zooCfg === undefined ? linesOf(variables).map((each) => ({ ...each, line: 0 })) : linesIn(zooCfg)
+  const all = [...javaOptionsOf(variables, lines).settings, ...lines]
+  return new Map(all.map(({ key, value }) => [plainKey(key), value]))
 }
 
 /** The variables never change an existing zoo.cfg. Returns an error for each protection that the server would thus lack. */
 export const lostProtectionsOf = (variables: Variables, zooCfg: string): readonly ConfigurationError[] => {
-  const lines = getOrElseW(() => [])(parseProperties(zooCfg, ''))
-  const applied = protectionsIn([...javaOptionsOf(variables, lines).settings, ...lines])
-  const secrets = {
-    name: 'ZOO_SESSION_SECRETS',
-    key: 'sessionSecrets',
-    value: valueOf(variables, 'ZOO_SESSION_SECRETS'),
-  }
-  const wanted = protectionsIn([secrets, ...LISTS.flatMap((name) => entriesOf(name, valueOf(variables, name)))])
-  return [...wanted].flatMap(([key, { name }]) => (applied.has(key) ? [] : { ...LOST_PROTECTION, file: name, key }))
-}
-
-/** Returns the last line of each key, if that line enables a protection. */
-const protectionsIn = <A extends Omit<Line, 'name'>>(lines: readonly A[]): ReadonlyMap<string, A> => {
-  const latest = new Map(lines.map((line) => [plainKey(line.key), line]))
-  return new Map([...latest].filter(([key, { value }]) => isProtection(key, value)))
+  const applied = settingsInEffect(variables, zooCfg)
+  const wanted = new Map(linesOf(variables).map((line) => [plainKey(line.key), line]))
+  return [...wanted]
+    .filter(([key, { value }]) => isProtection(key, value) && !isProtection(key, applied.get(key) ?? ''))
+    .map(([key, { name }]) => ({ ...LOST_PROTECTION, file: name, key }))
 }
 
 const LOST_PROTECTION = {

@@ -1,6 +1,6 @@
 /** Builds the image, and runs the services of compose.yaml in Podman, with read-only root file systems. Needs root. */
 import { execFile } from 'node:child_process'
-import { mkdirSync, readFileSync, statSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import * as t from 'io-ts'
@@ -65,8 +65,9 @@ const up = (service: Service, folder: string, network: string): Promise<string> 
 
 beforeAll(() => run(join(ROOT, '.ci/build-image'), [zoo1.image]), 300_000)
 
-const runScript = (script: string) =>
-  podman('run', '--rm', '--network=none', ...LIMITS, zoo1.image, 'sh', '-ec', script)
+const runOnce = (...args: readonly string[]) =>
+  podman('run', '--rm', '--network=none', '--timeout=20', ...LIMITS, ...args)
+const runScript = (script: string) => runOnce(zoo1.image, 'sh', '-ec', script)
 
 it("gives start scripts the official image's user and variables", async () => {
   const lines = (await runScript('id zookeeper; test -d "$ZOO_LOG_DIR"; env')).split('\n')
@@ -81,6 +82,17 @@ it('writes zoo.cfg and myid, and returns, if a script calls the entry point with
   expect(zooCfgOf({})).toMatchObject({ right: files.replace(/1$/, '') })
   expect(files).toMatch(/\n1$/)
   await expect(runScript('ZOO_TICK_TIME=fast /docker-entrypoint.sh')).rejects.toMatchObject({ code: 2 })
+})
+
+it("refuses a variable and a volume of Confluent's image, and writes no file", async () => {
+  const data = temporaryDirectory()
+  const volumes = [`--volume=${data}:/data`, `--volume=${temporaryDirectory()}:/var/lib/zookeeper/data`]
+  const started = runOnce('--env=ZOOKEEPER_SERVERS=a:2888:3888;b:2888:3888', ...volumes, zoo1.image)
+  await expect(started).rejects.toMatchObject({ code: 2 })
+  await expect(started).rejects.toThrow(
+    /^error: ZOOKEEPER_SERVERS: ensemble: .*\nerror: \/var\/lib\/zookeeper\/data: data: /m,
+  )
+  expect(readdirSync(data)).toEqual([])
 })
 
 it('runs a compose file of the official image, and survives a stop of the leader', { timeout: 300_000 }, async () => {

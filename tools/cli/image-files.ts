@@ -7,6 +7,8 @@ import { left, right } from 'fp-ts/lib/Either.js'
 import type { ConfigurationError } from '../../src/service/configuration/error.js'
 import type { Variables } from '../../src/configuration/java-options.js'
 import { myIdOf, imageDirectoriesOf, lostProtectionsOf, zooCfgOf } from '../../src/configuration/image-variables.js'
+import { otherImageErrors } from '../../src/configuration/other-images.js'
+import { mountPoints } from '../../src/host/node/procfs.js'
 import { showStorageError, toStorageError } from '../../src/storage/error.js'
 import { replaceFile } from '../../src/storage/file-operations.js'
 import { nodeFileSystem } from '../../src/storage/node/file-system.js'
@@ -21,13 +23,16 @@ export const writeImageFiles = async (
   const myIdFile = path.join(data, 'myid')
   const myIdText = await readIfPossible(myIdFile)
   const myId = myIdText === undefined ? undefined : { path: myIdFile, text: myIdText }
-  const zooCfgErrors =
-    named === undefined ? await writeIfMissing('ZOO_CONF_DIR', zooCfg, () => zooCfgOf(variables, myId)) : []
+  const existing = await readIfPossible(zooCfg)
+  // The server reports an unreadable zoo.cfg.
+  if (existing === undefined && (named !== undefined || existsSync(zooCfg))) return right(zooCfg)
+  // Refuse before writing, because the corrected variables would not change the files.
+  const refusals = otherImageErrors({ variables, mounts: mountPoints(), zooCfg: existing, hasMyId: myId !== undefined })
+  if (refusals.length > 0) return left(refusals)
+  const zooCfgErrors = await writeIfMissing('ZOO_CONF_DIR', zooCfg, () => zooCfgOf(variables, myId))
   // Without its zoo.cfg, the server's id is unknown, and a wrong myid would be kept on every later start.
   if (zooCfgErrors.length > 0) return left(zooCfgErrors)
-  const text = await readIfPossible(zooCfg)
-  // The server reports an unreadable zoo.cfg.
-  if (text === undefined) return right(zooCfg)
+  const text = existing ?? (await readFile(zooCfg, 'utf8'))
   const lost = lostProtectionsOf(variables, text)
   if (lost.length > 0) return left(lost)
   const errors = await writeIfMissing('ZOO_DATA_DIR', myIdFile, () => right(`${myIdOf(variables, text)}\n`))

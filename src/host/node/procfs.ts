@@ -24,3 +24,14 @@ export const maxFileDescriptors = (): number => {
     return -1
   }
 }
+
+/** Returns the paths at which file systems are mounted, or none if they are unknown. Whitespace remains escaped. */
+export const mountPoints = (): readonly string[] => {
+  try {
+    return readFileSync('/proc/self/mounts', 'utf8')
+      .split('\n')
+      .flatMap((line) => line.split(' ')[1] ?? [])
+  } catch {
+    return []
+  }
+}

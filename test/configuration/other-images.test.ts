@@ -1,0 +1,103 @@
+/** A container for Confluent's or Bitnami's image is refused only if it would lose its ensemble, data or security. */
+import { expect, it } from 'vitest'
+import { zooCfgOf } from '../../src/configuration/image-variables.js'
+import type { Variables } from '../../src/configuration/java-options.js'
+import { type Container, otherImageErrors } from '../../src/configuration/other-images.js'
+
+const errorsOf = (container: Partial<Container>) =>
+  otherImageErrors({ variables: {}, mounts: [], zooCfg: undefined, hasMyId: false, ...container })
+
+/** Returns each refused name with its harm. */
+const refusalsOf = (container: Partial<Container>) => errorsOf(container).map(({ file, key }) => `${file} ${key}`)
+
+const PEERS = { ZOO_SERVERS: 'server.1=a:2888:3888;2181 server.2=b:2888:3888;2181' }
+const extra = (ZOO_CFG_EXTRA: string): Variables => ({ ZOO_CFG_EXTRA })
+const SASL = '-Dzookeeper.sessionRequireClientSASLAuth=true'
+const JAAS = '-Djava.security.auth.login.config=/etc/jaas.conf'
+
+it.each<[name: string, value: string, harm: string, equivalent: Variables, context?: Variables]>([
+  ['ZOOKEEPER_SERVERS', 'a:2888:3888;b:2888:3888', 'ensemble', PEERS],
+  ['ZOOKEEPER_SERVER_ID', '2', 'ensemble', { ZOO_MY_ID: '2' }, PEERS],
+  ['ZOOKEEPER_GROUPS', '1;2', 'ensemble', extra('group.1=1 group.2=2'), PEERS],
+  ['ZOOKEEPER_WEIGHTS', '1;0', 'ensemble', extra('weight.2=0'), PEERS],
+  ['ZOOKEEPER_SECURE_CLIENT_PORT', '2281', 'security', extra('secureClientPort=2281')],
+  ['ZOOKEEPER_CLIENT_PORT_UNIFICATION', 'true', 'security', extra('client.portUnification=true')],
+  ['ZOOKEEPER_CLIENT_PORT_ADDRESS', '127.0.0.1', 'security', { ZOO_SERVERS: 'server.1=a:1:2;127.0.0.1:2181' }],
+  ['ZOOKEEPER_SSL_QUORUM', 'true', 'security', extra('sslQuorum=true')],
+  ['ZOOKEEPER_SSL_CRL', 'true', 'security', { JVMFLAGS: '-Dzookeeper.ssl.crl=true' }, extra('secureClientPort=2281')],
+  ['KAFKA_OPTS', `-Xmx1g ${JAAS}`, 'security', { JVMFLAGS: JAAS }],
+  ['EXTRA_ARGS', SASL, 'security', { JVMFLAGS: SASL }],
+  ['ZOO_SERVERS', 'a:2888:3888,b:2888:3888', 'ensemble', PEERS],
+  ['ZOO_SERVERS', 'a:2888:3888::1 b:2888:3888::4', 'ensemble', PEERS],
+  ['ZOO_SERVERS_FILE', '/run/servers', 'ensemble', PEERS],
+  ['ZOO_SERVER_ID', '2', 'ensemble', { ZOO_MY_ID: '2' }, PEERS],
+  ['ZOO_CFG_server_2', 'b:2888:3888', 'ensemble', PEERS],
+  ['ZOO_ENABLE_AUTH', 'yes', 'security', extra('sessionRequireClientSASLAuth=true')],
+  ['ZOO_ENABLE_AUTH_FILE', '/run/auth', 'security', extra('sessionRequireClientSASLAuth=true')],
+  ['ZOO_ENABLE_QUORUM_AUTH', '1', 'security', extra('sslQuorum=true')],
+  ['ZOO_TLS_CLIENT_ENABLE', 'True', 'security', extra('secureClientPort=3181')],
+  ['ZOO_TLS_QUORUM_ENABLE', 'true', 'security', extra('sslQuorum=true'), extra('sslQuorum=false')],
+  ['ZOO_CFG_enforce_auth_enabled', 'true', 'security', extra('enforce.auth.enabled=true')],
+])('refuses %s=%s for the sake of the %s, until it has %j', (name, value, harm, equivalent, context = {}) => {
+  const variables = { ...context, [name]: value }
+  expect(refusalsOf({ variables })).toEqual([`${name} ${harm}`])
+  expect(errorsOf({ variables })[0]?.remedy).toMatch(/ZOO_[A-Z]|JVMFLAGS/)
+  expect(refusalsOf({ variables: { ...variables, ...equivalent } })).toEqual([])
+  expect(refusalsOf({ variables: { ...variables, [name]: ' ' } })).toEqual([])
+})
+
+it.each([
+  '/var/lib/zookeeper',
+  '/var/lib/zookeeper/data',
+  '/var/lib/zookeeper/log',
+  '/bitnami',
+  '/bitnami/zookeeper',
+  '/bitnami/zookeeper/data',
+])('refuses an unused volume at %s, until the variables of its remedy are set', (path) => {
+  const mounts = ['/', '/data', '/datalog', path]
+  expect(refusalsOf({ mounts })).toEqual([`${path} data`])
+  expect(refusalsOf({ mounts, variables: { ZOO_DATA_DIR: `${path}2` } })).toEqual([`${path} data`])
+  const pairs = errorsOf({ mounts })[0]?.remedy.matchAll(/(ZOO_\w+)=([\w/]+)/g) ?? []
+  const variables = Object.fromEntries(Array.from(pairs, ([, name = '', value]) => [name, value]))
+  expect(refusalsOf({ mounts, variables })).toEqual([])
+  expect(refusalsOf({ mounts, zooCfg: `dataDir=${path}/own` })).toEqual([])
+})
+
+it('refuses a zoo.cfg that is mounted where the server does not read it', () => {
+  const path = '/opt/bitnami/zookeeper/conf/zoo.cfg'
+  expect(refusalsOf({ mounts: [path] })).toEqual([`${path} ensemble`])
+  expect(refusalsOf({ mounts: [path], zooCfg: 'dataDir=/data' })).toEqual([])
+})
+
+it('looks for the equivalent in an existing zoo.cfg, which the variables do not change', () => {
+  const variables = { ...PEERS, ZOOKEEPER_SERVERS: 'a:1:2;b:1:2' }
+  expect(refusalsOf({ variables, zooCfg: 'dataDir=/data' })).toEqual(['ZOOKEEPER_SERVERS ensemble'])
+  for (const zooCfg of ['server.1=a:1:2\nserver.2=b:1:2', 'dynamicConfigFile=/conf/members'])
+    expect(refusalsOf({ variables, zooCfg })).toEqual([])
+})
+
+it('accepts another id than the variable has, if myid states it', () => {
+  expect(refusalsOf({ variables: { ...PEERS, ZOO_SERVER_ID: '2' }, hasMyId: true })).toEqual([])
+})
+
+it.each<Variables>([
+  { ZOOKEEPER_CLIENT_PORT: '2181', ZOOKEEPER_TICK_TIME: '2000', ZOOKEEPER_SERVER_ID: '2' },
+  { ZOOKEEPER_SERVERS: 'a:2888:3888;', ZOOKEEPER_CLIENT_PORT_ADDRESS: '0.0.0.0', ZOOKEEPER_GROUPS: '1' },
+  { ZOOKEEPER_SSL_QUORUM: 'false', ZOOKEEPER_SSL_CRL: 'true', ZOOKEEPER_SSL_KEYSTORE_TYPE: 'JKS' },
+  { KAFKA_OPTS: '-Dzookeeper.4lw.commands.whitelist=* -javaagent:/a.jar -Dzookeeper.sasl.client=false' },
+  { ALLOW_ANONYMOUS_LOGIN: 'yes', ZOO_ENABLE_AUTH: 'no', ZOO_TLS_CLIENT_ENABLE: 'false', ZOO_TLS_CLIENT_AUTH: 'need' },
+  { ZOO_SERVERS: 'a:2888:3888', ZOO_SERVER_ID: '1', ZOO_CFG_snapCount: '5000' },
+  { ZOO_SERVERS: '0.0.0.0:2888:3888::3', ZOO_SERVER_ID: '3' },
+  { ...PEERS, ZOO_SERVER_ID: '1' },
+  { ...PEERS, ZOO_SERVER_ID: '2', HOSTNAME: 'zab-1', KUBERNETES_SERVICE_HOST: '10.0.0.1' },
+  // The clients' connect string, in a file of variables that all services share.
+  { ZOOKEEPER_SERVERS: 'a:2181,b:2181' },
+  // Kubernetes injects these for the services zookeeper, zookeeper-client and zookeeper-secure-client.
+  { ZOOKEEPER_PORT: 'tcp://10.0.0.2:2181', ZOOKEEPER_SERVICE_HOST: '10.0.0.2', ZOOKEEPER_SERVICE_PORT: '2181' },
+  { ZOOKEEPER_CLIENT_PORT: 'tcp://10.0.0.3:2181', ZOOKEEPER_CLIENT_PORT_2181_TCP_ADDR: '10.0.0.3' },
+  { ZOOKEEPER_SECURE_CLIENT_PORT: 'tcp://10.0.0.4:2281', ZOOKEEPER_SECURE_CLIENT_PORT_2281_TCP_PORT: '2281' },
+])('starts with %j', (variables) => {
+  const mounts = ['/', '/data', '/etc/zookeeper/secrets', '/var/lib/zookeeper-tools', '/bitnami/kafka']
+  expect(refusalsOf({ variables, mounts })).toEqual([])
+  expect(zooCfgOf(variables)._tag).toBe('Right')
+})
