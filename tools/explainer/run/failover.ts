@@ -37,15 +37,16 @@ export const changeOfLeader: Preset = {
     'All three servers have write 1:1. The leader, server 3, is about to confirm a second write and crash ' +
     'before any follower learns that it is committed.',
   scenario: {
-    options: { seed: 1, voters: 3, observers: 0, clients: 1 },
+    // With this seed, the response reaches the client before the COMMIT reaches server 2.
+    options: { seed: 2, voters: 3, observers: 0, clients: 1 },
     commands: [
       ...connectTo(3),
       { kind: 'cut', from: 3, to: 1 },
       create(0, '/kept'),
-      wait(8),
-      // The leader has just committed 1:2, and its COMMIT is still in flight.
+      wait(12),
+      // The leader has just confirmed 1:2, and its COMMIT is still in flight.
       { kind: 'cut', from: 3, to: 2 },
-      wait(14),
+      wait(10),
       create(0, '/lost'),
       wait(8),
       crash(3),
@@ -58,19 +59,22 @@ export const changeOfLeader: Preset = {
   fromMs: 1000,
   notes: [
     {
-      atMs: 1001,
+      atMs: 1002,
       title: 'proposed',
       text: 'The leader proposes write 1:2. Its link to server 1 has failed, so only server 2 receives the proposal.',
     },
     {
       atMs: 1008,
       title: 'confirmed',
-      text:
-        'Two of three servers have 1:2 on disk, so it is committed. The leader confirms the write to the client. ' +
-        'Then its second link fails, and neither follower receives the COMMIT.',
+      text: 'Two of three servers have 1:2 on disk, so it is committed. The leader confirms the write to the client.',
     },
     {
-      atMs: 1023,
+      atMs: 1012,
+      title: 'cut off',
+      text: 'The leader’s second link fails, so no follower receives the COMMIT. The leader can no longer reach a majority.',
+    },
+    {
+      atMs: 1025,
       title: 'crash',
       text: 'The leader stores one more write, 1:3. It reaches no other server, so it is not committed.',
     },

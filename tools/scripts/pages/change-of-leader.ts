@@ -69,10 +69,9 @@ const lastWrites = (run: Run): Phase => {
   // Server 3 is the leader. Its proposal of 1:2 must reach only server 2.
   run.command({ kind: 'cut', from: 3, to: 1 })
   run.request({ op: 'create', path: '/kept', value: 1 })
-  run.until('server 2 has logged 1:2', () => hasLogged(run, 2, '1:2'))
-  // From now on, no follower receives the leader's messages, but the ACK of server 2 still arrives.
-  run.command({ kind: 'cut', from: 3, to: 2 })
   run.until('the leader has committed 1:2', (world) => world.commits().length === 2)
+  // The COMMIT is still in flight, so no follower receives it.
+  run.command({ kind: 'cut', from: 3, to: 2 })
   run.command({ kind: 'advance', ms: 10 })
   run.request({ op: 'create', path: '/lost', value: 2 })
   run.until('the leader has logged 1:3', () => hasLogged(run, 3, '1:3'))
