@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import * as t from 'io-ts'
 import { preview } from 'vite'
-import { beforeAll, expect, it } from 'vitest'
+import { beforeAll, expect, it, onTestFinished } from 'vitest'
 import { deadLinks, isListed } from '../../tools/scripts/site/check.js'
 import { findProgram } from '../groups/prerequisites.js'
 import type { BrowserPage } from '../support/browser.mjs'
@@ -20,6 +20,7 @@ import { sharedDirectory } from '../support/ensemble.js'
 import { jsonOf } from '../support/json.js'
 
 const BASE = '/some/base/'
+const MIN_LABEL_PIXELS = 10
 const POLL = { timeout: 30_000 }
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const outDir = join(sharedDirectory(), 'site')
@@ -82,6 +83,26 @@ it('renders diagrams in the light and the dark theme', async () => {
     await expectAll('.diagram > svg:has(.actor)', hasLightText).toEqual(diagrams.map(() => theme === 'dark'))
     await expectClean(theme)
   }
+})
+
+it.each([360, 390])('shows every label of every diagram, legibly, on a phone of %i px', async (width) => {
+  const pages = readdirSync(outDir, { recursive: true, encoding: 'utf8' }).filter(
+    (file) => file.endsWith('.html') && readFileSync(join(outDir, file), 'utf8').includes('<div class="diagram"'),
+  )
+  expect(pages).toContain('docs/one-change-of-leader.html')
+  await page.show('light', width)
+  onTestFinished(() => page.show('light', 1280))
+  const isUnreadable = `node.getBoundingClientRect().left < 0 || node.getBoundingClientRect().right > ${width} ||
+    parseFloat(getComputedStyle(node).fontSize) * node.getScreenCTM().a < ${MIN_LABEL_PIXELS}`
+  for (const path of pages) {
+    await visit(path)
+    await expectAll('.diagram:not(:has(svg))').toEqual([])
+    await expectAll('.diagram text', isUnreadable).not.toContain(true)
+  }
+  await expectClean(`phone-${width}`)
+  // Confirm that the check can fail, by making a diagram wider than the screen.
+  await page.evaluate(`document.querySelector('.diagram svg').style.minWidth = '560px'`)
+  await expectAll('.diagram text', isUnreadable).toContain(true)
 })
 
 it('links to a line of a source file', async () => {

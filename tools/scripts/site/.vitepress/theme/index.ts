@@ -12,6 +12,16 @@ declare const mermaid: {
   readonly render: (id: string, source: string) => Promise<{ readonly svg: string }>
 }
 
+/** A diagram is only as wide as its labels need, so that it stays legible when it shrinks to the width of a phone. */
+const SEQUENCE_LAYOUT = {
+  mirrorActors: false,
+  width: 40,
+  height: 36,
+  actorMargin: 20,
+  noteMargin: 14,
+  diagramMarginX: 4,
+}
+
 let loaded: Promise<unknown> | undefined
 let nextId = 0
 
@@ -24,7 +34,7 @@ const Diagram = defineComponent(
       await (loaded ??= new Promise((onload, onerror) => {
         document.head.append(Object.assign(document.createElement('script'), { src: mermaidUrl, onload, onerror }))
       }))
-      mermaid.initialize({ startOnLoad: false, theme, sequence: { mirrorActors: false } })
+      mermaid.initialize({ startOnLoad: false, theme, sequence: SEQUENCE_LAYOUT })
       svg.value = (await mermaid.render(`diagram-${nextId++}`, decodeURIComponent(props.source))).svg
     })
     return () => h('div', { class: 'diagram', innerHTML: svg.value })
