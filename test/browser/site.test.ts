@@ -12,6 +12,7 @@ import { promisify } from 'node:util'
 import * as t from 'io-ts'
 import { preview } from 'vite'
 import { beforeAll, expect, it, onTestFinished } from 'vitest'
+import { premises } from '../../src/core/rules.js'
 import { deadLinks, isListed } from '../../tools/scripts/site/check.js'
 import { findProgram } from '../groups/prerequisites.js'
 import type { BrowserPage } from '../support/browser.mjs'
@@ -111,6 +112,28 @@ it('links to a line of a source file', async () => {
   await expectAll('.line:target').toHaveLength(1)
   await expectClean('source')
 })
+
+it.each(['discovery', 'synchronization', 'broadcast'])(
+  'links every citation in %s.ts to its definition',
+  async (name) => {
+    const source = readFileSync(join(root, `src/core/${name}.ts`), 'utf8').trimEnd()
+    const cited = source.match(/\b(?!ZOOKEEPER)[A-Z]+-\d+(?:\.\w+)?/g) ?? []
+    expect(cited.length).toBeGreaterThan(20)
+    await page.goto(`${address}source/src/core/${name}.ts.html`)
+    await expectAll('code a').toEqual(cited)
+    const definitions = await page.evaluate(`Promise.all([...document.querySelectorAll('code a')].map(async (link) => {
+    const target = new DOMParser().parseFromString(await (await fetch(link.href)).text(), 'text/html')
+    return target.getElementById(link.hash.slice(1))?.textContent.trim().split(/[ :]/)[0]
+  }))`)
+    expect(definitions).toEqual(cited.map((id) => (id in premises ? `'${id}'` : id.split('.')[0])))
+    // The links change neither the text that a reader copies nor the anchors of the lines.
+    expect(
+      await page.evaluate(`getSelection().selectAllChildren(document.querySelector('code')), String(getSelection())`),
+    ).toBe(source)
+    await expectAll('.line', 'node.id').toEqual(source.split('\n').map((_, index) => `L${index + 1}`))
+    await expectClean(name)
+  },
+)
 
 it('hosts the sources that the course links to, but only names the tests that a manual cites', async () => {
   await visit('docs/build-your-own-zab.html')

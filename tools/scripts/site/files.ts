@@ -2,9 +2,11 @@
 import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, extname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import type { DecorationItem } from 'shiki'
 import { bundledLanguages, codeToHtml } from 'shiki'
 import { escapeText } from '../../../simulation/reports/markup.js'
 import { makeDirectorySync } from '../../../oracle/runners/make-directory.js'
+import { citationsIn } from './citations.js'
 
 export const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 
@@ -51,16 +53,27 @@ export const urlOf = (file: string): string => {
 const STYLE = `:root { color-scheme: light dark; font: 16px/1.5 system-ui } h1 { font-size: 1.2rem } body { margin: 1rem }
 .line span { color: light-dark(var(--shiki-light), var(--shiki-dark)) } :target { background: #fc04; scroll-margin: 5rem }
 .line::before { counter-increment: n; content: counter(n); display: inline-block; width: 6ch; color: gray }
-code { counter-reset: n }`
+code { counter-reset: n } .line a { text-underline-offset: .2em }`
+
+/** Returns a link for each clause and premise that a file cites. */
+const linksIn = (file: string, source: string, base: string): DecorationItem[] =>
+  citationsIn(file, source).map(({ start, end, target }) => {
+    const [path = '', anchor = ''] = target.split('#')
+    const properties = { href: `${join(base, urlOf(path))}#${anchor}` }
+    return { start, end, properties, tagName: 'a', alwaysWrap: true }
+  })
 
 /** Lines have the same anchors as on GitHub: #L12. */
-const highlight = (path: string): Promise<string> =>
-  codeToHtml(readFileSync(path, 'utf8').trimEnd(), {
-    lang: Object.keys(bundledLanguages).find((name) => extname(path) === `.${name}`) ?? 'text',
+const highlight = (file: string, base: string): Promise<string> => {
+  const source = readFileSync(join(ROOT, file), 'utf8').trimEnd()
+  return codeToHtml(source, {
+    lang: Object.keys(bundledLanguages).find((name) => extname(file) === `.${name}`) ?? 'text',
+    decorations: linksIn(file, source, base),
     themes: { light: 'github-light', dark: 'github-dark-default' },
     defaultColor: false,
     transformers: [{ line: (node, line) => ({ ...node, properties: { ...node.properties, id: `L${line}` } }) }],
   })
+}
 
 /** Publishes a file, or a folder with its contents. */
 export const writeSource = async (file: string, outDir: string, base: string): Promise<void> => {
@@ -70,10 +83,11 @@ export const writeSource = async (file: string, outDir: string, base: string): P
   const children = isFolder(file) ? childrenOf(file) : undefined
   for (const child of children ?? []) await writeSource(child, outDir, base)
   const link = (child: string) => `<a href="${encodeURI(join(base, urlOf(child)))}">${escapeText(child)}</a>`
-  const html = `<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
+  const html = `<!doctype html><html lang="en"><meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${escapeText(file)}</title><link rel="icon" href="data:,"><style>${STYLE}</style>
 <h1><a href="${base}">Zab</a> / ${escapeText(file)}</h1>
-${children?.map(link).join('<br>') ?? (await highlight(from))}`
+${children?.map(link).join('<br>') ?? (await highlight(file, base))}`
   makeDirectorySync(dirname(to))
   writeFileSync(to, html)
 }
