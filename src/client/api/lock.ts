@@ -2,6 +2,7 @@
  * `Client.lock`: ZooKeeper's lock recipe. Each contender creates an ephemeral sequential node under the lock's path, and
  * waits for the node before its own. The contender with the first node holds the lock.
  */
+import { parentOf } from '../../service/path.js'
 import { isError, ZooKeeperError } from '../error.js'
 import { MAX_INT32 } from '../validation.js'
 import type { ApplicationSession } from './application-session.js'
@@ -59,10 +60,10 @@ export class Contender {
     for (;;) {
       const names = await this.readNames(this.waiting)
       if (this.name === undefined) {
-        await this.createNode()
+        await this.createNode(names)
         continue
       }
-      const predecessor = predecessorOf(this.name, names)
+      const predecessor = predecessorOf(this.name, names ?? [])
       if (predecessor !== undefined) {
         // The predecessor may only stop waiting, so the names must be read again after its deletion.
         await this.untilDeleted(this.pathOf(predecessor))
@@ -74,33 +75,36 @@ export class Contender {
     }
   }
 
-  /** Returns the names of the lock's children, and finds the contender's own among them. */
-  private async readNames(options: RequestOptions): Promise<readonly string[]> {
+  /** Returns the names of the lock's children, or undefined if its path is missing. Finds the contender's own. */
+  private async readNames(options: RequestOptions): Promise<readonly string[] | undefined> {
     const { client, path } = this
     // A create without a response may still be in flight. The response to a later write, even an error, proves that it
     // is not. `sync` would not suffice, because Apache ZooKeeper's leader treats it as a read.
     if (this.isCreateInDoubt) await client.multi([operation.check(path)], options).catch(ignoring('NONODE', 'NOAUTH'))
-    const names = (await client.children(path, options).catch(ignoring('NONODE'))) ?? []
+    const names = await client.children(path, options).catch(ignoring('NONODE'))
     this.isCreateInDoubt = false
-    this.name = names.find((name) => name.startsWith(this.prefix()))
+    this.name = names?.find((name) => name.startsWith(this.prefix()))
     return names
   }
 
-  /** Creates the contender's node, or else the lock's path if that is missing. */
-  private async createNode(): Promise<void> {
-    const { client, path } = this
-    const options = { ...this.waiting, acl: this.options.acl }
+  /** Tries to create the contender's node. `names` is undefined if the lock's path was missing. */
+  private async createNode(names: readonly string[] | undefined): Promise<void> {
+    const { client, path, waiting } = this
+    const { acl } = this.options
+    const node = operation.create(this.pathOf(this.prefix()), '', { acl, ephemeral: true, sequential: true })
+    // The servers delete an empty container once it has had a child, so one lock per key leaves nothing behind.
+    const container = names === undefined && path !== '/' ? [operation.create(path, '', { acl, container: true })] : []
     this.isCreateInDoubt = true
-    const created = await client
-      .create(this.pathOf(this.prefix()), '', { ...options, ephemeral: true, sequential: true })
-      .catch(ignoring('NONODE'))
-    this.isCreateInDoubt = false
-    if (created !== undefined) this.name = created.slice(this.pathOf('').length)
-    // The servers delete an empty container, so that one lock per key leaves nothing behind. A chroot must stay.
-    else
-      await client
-        .create(path, '', { ...options, container: path !== '/', recursive: true })
-        .catch(ignoring('NODEEXISTS', 'NONODE'))
+    try {
+      const created = (await client.multi([...container, node], waiting)).at(-1)
+      if (created !== undefined && 'path' in created) this.name = created.path.slice(this.pathOf('').length)
+      this.isCreateInDoubt = false
+    } catch (error) {
+      if (!isError(error, 'NONODE', 'NODEEXISTS')) throw error
+      this.isCreateInDoubt = false
+      if (error.code === 'NONODE')
+        await client.mkdirp(parentOf(path) || '/', { ...waiting, acl }).catch(ignoring('NONODE'))
+    }
   }
 
   /** Returns the lock, and stops the contender when its connection or its node is gone. */

@@ -88,6 +88,8 @@ it('leaves no path behind that it has created for a lock, except parents and the
   scenario(async (ensemble) => {
     const [client, inChroot] = [ensemble.client(), ensemble.client({ chroot: '/app' })]
     for (const lock of [await client.lock(PATH), await inChroot.lock('/')]) await lock.release()
+    for (let timeoutMs = 1; timeoutMs <= 40; timeoutMs += 1)
+      await client.lock(`/locks/${timeoutMs}`, { timeoutMs }).then((lock) => lock.release(), codeOf)
     await ensemble.sleep(180_000)
     expect(Object.keys(ensemble.tree()).toSorted()).toEqual(['/app', '/locks'])
   }))
