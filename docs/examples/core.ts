@@ -8,7 +8,7 @@
 // (docs/node.md), so a real store gives `Host` its own three. "Rule N" and "Duty" refer to the contract
 // (src/core/README.md). "In production" marks work that the simulator does for this program, or never requires.
 import { createInterface } from 'node:readline'
-import type { ConnectionSide, CoreConfig, Durable, Effect, Entry, Event, Notification, Peer } from 'zab/core'
+import type { ConnectionSide, CoreConfig, Durable, Effect, Entry, Event, Loss, Notification, Peer } from 'zab/core'
 import type { QuorumMessage, ServerId, TimerName, Token, Zxid } from 'zab/core'
 import { defaultConfig, defaultLimits, defaultTiming, initial, needsFreshEntry } from 'zab/core'
 import { Sequences, staticConfiguration, step, Zxids } from 'zab/core'
@@ -52,6 +52,8 @@ type DiskRecord =
   | { readonly kind: 'Snapshot'; readonly snapshot: State; readonly entries: readonly Entry<Transaction>[] }
   /** This server's own snapshot. It replaces only the entries that it contains. */
   | { readonly kind: 'Compaction'; readonly snapshot: State }
+  /** Rule 8: in production, write this at the start if a checksum is wrong. See "Real disks" in src/core/README.md. */
+  | { readonly kind: 'Damage' }
 
 interface Recovered {
   readonly acceptedEpoch: number
@@ -59,9 +61,18 @@ interface Recovered {
   readonly snapshot: State
   /** The entries after the snapshot. Some may be uncommitted, so only the core may deliver them. */
   readonly log: readonly Entry<Transaction>[]
+  /** Rule 8: what this disk may have lost. Only a CurrentEpoch write clears it. */
+  readonly loss: Loss | undefined
 }
 
-const EMPTY_DISK: Recovered = { acceptedEpoch: 0, currentEpoch: 0, snapshot: EMPTY_STATE, log: [] }
+/** Rule 8: an empty disk may be a wiped one. */
+const EMPTY_DISK: Recovered = {
+  acceptedEpoch: 0,
+  currentEpoch: 0,
+  snapshot: EMPTY_STATE,
+  log: [],
+  loss: { kind: 'Empty' },
+}
 
 /** The simulated disk only appends. In production, delete a replaced file once its replacement is durable. */
 const replay = (disk: Recovered, record: DiskRecord): Recovered => {
@@ -71,7 +82,7 @@ const replay = (disk: Recovered, record: DiskRecord): Recovered => {
     case 'AcceptedEpoch':
       return { ...disk, acceptedEpoch: record.epoch }
     case 'CurrentEpoch':
-      return { ...disk, currentEpoch: record.epoch }
+      return { ...disk, currentEpoch: record.epoch, loss: undefined }
     case 'Append':
       return { ...disk, log: [...disk.log, ...record.entries] }
     case 'Truncate':
@@ -80,6 +91,8 @@ const replay = (disk: Recovered, record: DiskRecord): Recovered => {
       return { ...disk, snapshot: record.snapshot, log: record.entries }
     case 'Compaction':
       return { ...disk, snapshot: record.snapshot, log: entriesAfter(record.snapshot.zxid) }
+    case 'Damage':
+      return { ...EMPTY_DISK, loss: { kind: 'Unknown' } }
   }
 }
 
@@ -138,7 +151,7 @@ const OPPOSITE = { leader: 'learner', learner: 'leader' } as const
  *
  * Rule 5: that link keeps packets in order, and reports a loss or a restart of the peer as `reset` before any later
  * packet. In production, use one TCP socket per connection, authenticate the peer, and validate what it sends. Close
- * a connection whose unsent messages exceed a limit.
+ * a connection whose unsent messages exceed a limit, which must not count those of a synchronization.
  */
 class Network {
   /** The number of each connection that is open or opening, by the role and the id of its other end. */
@@ -271,14 +284,11 @@ class Host {
    * them, because the last process may have crashed between a write and its fsync.
    */
   constructor(id: ServerId, servers: readonly ServerId[], disk: Recovered, environment: Environment) {
-    const { acceptedEpoch, currentEpoch, snapshot, log } = disk
+    const { acceptedEpoch, currentEpoch, snapshot, log, loss } = disk
     this.config = { ...defaultConfig(id, staticConfiguration(servers)), timing: TIMING, limits: LIMITS }
     this.environment = environment
     this.peer = initial(this.config)
     this.restore(snapshot)
-    // Rule 8: until a CurrentEpoch write is durable, this disk may be a wiped one. In production, a wrong checksum means
-    // `Unknown`, even in the last record. See "Real disks" in src/core/README.md.
-    const loss = currentEpoch === 0 ? ({ kind: 'Empty' } as const) : undefined
     const entries = Sequences.fromArray(log)
     this.runStep({ kind: 'Started', durable: { acceptedEpoch, currentEpoch, base: snapshot.zxid, entries, loss } })
   }

@@ -153,7 +153,22 @@ describe('after a wiped disk', { tags: 'gate' }, () => {
   })
 
   it('loses a delivered value without rule 8', async () => {
-    expect((await run(changed('currentEpoch === 0', 'false'))).violation?.clause).toBe('AGREEMENT')
+    expect((await run(changed("loss: { kind: 'Empty' }", 'loss: undefined'))).violation?.clause).toBe('AGREEMENT')
+  })
+
+  it('reports damage at every start, until a repair has written the current epoch', async () => {
+    const losses: unknown[] = []
+    const step: typeof Core.step = (config, peer, event) => {
+      if (event.kind === 'Started') losses.push(event.durable.loss?.kind)
+      return Core.step(config, peer, event)
+    }
+    const nodes = load(EXAMPLE, { ...Core, step })
+    const [adopted, promised] = ['CurrentEpoch', 'AcceptedEpoch'].map((kind) => ({ kind, epoch: 1 }))
+    for (const later of [[], [promised], [promised, adopted]]) {
+      const records = [promised, adopted, { kind: 'Damage' }, ...later]
+      await nodes.call(1, JSON.stringify({ type: 'start', id: 1, servers: [1, 2, 3], records }))
+    }
+    expect(losses).toEqual(['Unknown', 'Unknown', undefined])
   })
 
   it('does not repair the server without the fresh entry', async () => {
