@@ -10,15 +10,12 @@ import { isWildcardHost } from '../service/configuration/host.js'
 import { guessedIdOf, settingsInEffect } from './image-variables.js'
 import { javaOptionsOf, type Variables } from './java-options.js'
 import { DYNAMIC_FILE_KEY, plainKey } from './keys.js'
+import { unusedVolumesOf, type Volumes } from './other-volumes.js'
 import { isProtection } from './unsupported-keys.js'
 
 /** A container before the image writes any file. */
-export interface Container {
+export interface Container extends Volumes {
   readonly variables: Variables
-  /** The paths at which volumes are mounted. */
-  readonly mounts: readonly string[]
-  /** The text of zoo.cfg, if that file exists. */
-  readonly zooCfg: string | undefined
   readonly hasMyId: boolean
 }
 
@@ -30,7 +27,7 @@ interface Server extends Container {
 /** Each harm, and its consequence. */
 const HARMS = {
   ensemble: 'the servers would not form the intended ensemble',
-  data: 'the server would neither read nor keep its data there',
+  data: 'the server would not read and keep all of its data there',
   security: 'the server would be less secure than configured',
 } as const
 
@@ -47,15 +44,18 @@ interface Row {
 /** Returns an error for each variable and volume that the server must not ignore. No error quotes a value. */
 export const otherImageErrors = (container: Container): readonly ConfigurationError[] => {
   const server = { ...container, settings: settingsInEffect(container.variables, container.zooCfg) }
-  return [...CONFLUENT, ...BITNAMI, ...bitnamiKeysIn(container.variables)].flatMap(
-    ({ name, harm, equivalent, isLost }): readonly ConfigurationError[] => {
-      const value = valueIn(container, name)
-      if (value === '' || !isLost(value, server)) return []
-      const reason = `this is written for Confluent's or Bitnami's image and has no effect here, so ${HARMS[harm]}`
-      const remedy = `${equivalent}. See docs/install.md#files-for-other-images`
-      return [{ kind: 'Unsupported', file: name, line: 0, key: harm, reason, remedy }]
-    },
-  )
+  const rows = [...CONFLUENT, ...BITNAMI, ...bitnamiKeysIn(container.variables)].filter(({ name, isLost }) => {
+    const value = valueIn(container, name)
+    return value !== '' && isLost(value, server)
+  })
+  const volumes = unusedVolumesOf(container, container.variables, server.settings)
+  return [...rows.map(errorOf), ...volumes.map((volume) => errorOf({ ...volume, harm: 'data' }))]
+}
+
+const errorOf = ({ name, harm, equivalent }: Omit<Row, 'isLost'>): ConfigurationError => {
+  const reason = `this is written for Confluent's or Bitnami's image and has no effect here, so ${HARMS[harm]}`
+  const remedy = `${equivalent}. See docs/install.md#files-for-other-images`
+  return { kind: 'Unsupported', file: name, line: 0, key: harm, reason, remedy }
 }
 
 /** Kubernetes injects `NAME_PORT=tcp://…` for each service, which can collide with a variable in the table. */
@@ -128,14 +128,6 @@ const javaOptions = (name: string): Row => ({
     ),
 })
 
-/** A volume that must contain the directory that `key` names. */
-const dataVolume = (name: string, key: 'dataDir' | 'dataLogDir', variables: string): Row => ({
-  name,
-  harm: 'data',
-  equivalent: `set ${variables}`,
-  isLost: (_, { settings }) => !`${settings.get(key) ?? settings.get('dataDir')}/`.startsWith(`${name}/`),
-})
-
 const configurationVolume = (name: string): Row => ({
   name,
   harm: 'ensemble',
@@ -143,17 +135,11 @@ const configurationVolume = (name: string): Row => ({
   isLost: (_, { zooCfg }) => zooCfg === undefined,
 })
 
-const CONFLUENT_DATA = 'ZOO_DATA_DIR=/var/lib/zookeeper/data'
-const CONFLUENT_LOGS = 'ZOO_DATA_LOG_DIR=/var/lib/zookeeper/log'
-
 const CONFLUENT: readonly Row[] = [
   serverList('ZOOKEEPER_SERVERS', (value) => isSeveral(value, /;/)),
   serverId('ZOOKEEPER_SERVER_ID'),
   quorumLines('ZOOKEEPER_GROUPS', 'group.'),
   quorumLines('ZOOKEEPER_WEIGHTS', 'weight.'),
-  dataVolume('/var/lib/zookeeper', 'dataDir', `${CONFLUENT_DATA} and ${CONFLUENT_LOGS}`),
-  dataVolume('/var/lib/zookeeper/data', 'dataDir', CONFLUENT_DATA),
-  dataVolume('/var/lib/zookeeper/log', 'dataLogDir', CONFLUENT_LOGS),
   protection('ZOOKEEPER_SECURE_CLIENT_PORT', 'secureClientPort'),
   protection('ZOOKEEPER_CLIENT_PORT_UNIFICATION', 'client.portUnification'),
   protection('ZOOKEEPER_SSL_QUORUM', 'sslQuorum'),
@@ -172,9 +158,6 @@ const CONFLUENT: readonly Row[] = [
   },
 ]
 
-/** Bitnami's image keeps the transaction logs beside the snapshots. */
-const BITNAMI_DATA = 'ZOO_DATA_DIR=/bitnami/zookeeper/data and ZOO_DATA_LOG_DIR=/bitnami/zookeeper/data'
-
 /** Bitnami's image also reads each variable from the file that `NAME_FILE` names. That file may ask for anything. */
 const orFile = (row: Row): readonly Row[] => [row, { ...row, name: `${row.name}_FILE` }]
 
@@ -184,9 +167,6 @@ const BITNAMI: readonly Row[] = [
   ...orFile(serverId('ZOO_SERVER_ID')),
   configurationVolume('/opt/bitnami/zookeeper/conf'),
   configurationVolume('/opt/bitnami/zookeeper/conf/zoo.cfg'),
-  dataVolume('/bitnami', 'dataDir', BITNAMI_DATA),
-  dataVolume('/bitnami/zookeeper', 'dataDir', BITNAMI_DATA),
-  dataVolume('/bitnami/zookeeper/data', 'dataDir', BITNAMI_DATA),
   ...orFile({
     ...protection('ZOO_ENABLE_AUTH', 'sessionRequireClientSASLAuth'),
     equivalent: 'set saslUsersFile and sessionRequireClientSASLAuth=true in ZOO_CFG_EXTRA',

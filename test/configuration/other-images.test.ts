@@ -5,7 +5,14 @@ import type { Variables } from '../../src/configuration/java-options.js'
 import { type Container, otherImageErrors } from '../../src/configuration/other-images.js'
 
 const errorsOf = (container: Partial<Container>) =>
-  otherImageErrors({ variables: {}, mounts: [], zooCfg: undefined, hasMyId: false, ...container })
+  otherImageErrors({
+    variables: {},
+    mounts: [],
+    dataFilesIn: () => [],
+    zooCfg: undefined,
+    hasMyId: false,
+    ...container,
+  })
 
 /** Returns each refused name with its harm. */
 const refusalsOf = (container: Partial<Container>) => errorsOf(container).map(({ file, key }) => `${file} ${key}`)
@@ -46,22 +53,70 @@ it.each<[name: string, value: string, harm: string, equivalent: Variables, conte
   expect(refusalsOf({ variables: { ...variables, [name]: ' ' } })).toEqual([])
 })
 
-it.each([
-  '/var/lib/zookeeper',
-  '/var/lib/zookeeper/data',
-  '/var/lib/zookeeper/log',
-  '/bitnami',
-  '/bitnami/zookeeper',
-  '/bitnami/zookeeper/data',
-])('refuses an unused volume at %s, until the variables of its remedy are set', (path) => {
-  const mounts = ['/', '/data', '/datalog', path]
-  expect(refusalsOf({ mounts })).toEqual([`${path} data`])
-  expect(refusalsOf({ mounts, variables: { ZOO_DATA_DIR: `${path}2` } })).toEqual([`${path} data`])
-  const pairs = errorsOf({ mounts })[0]?.remedy.matchAll(/(ZOO_\w+)=([\w/]+)/g) ?? []
-  const variables = Object.fromEntries(Array.from(pairs, ([, name = '', value]) => [name, value]))
-  expect(refusalsOf({ mounts, variables })).toEqual([])
-  expect(refusalsOf({ mounts, zooCfg: `dataDir=${path}/own` })).toEqual([])
+const [Z, B] = ['/var/lib/zookeeper', '/bitnami/zookeeper']
+const directories = (ZOO_DATA_DIR: string, ZOO_DATA_LOG_DIR: string): Variables => ({ ZOO_DATA_DIR, ZOO_DATA_LOG_DIR })
+
+/** Returns a container with further volumes, and with a snapshot and a log in the given directories. */
+const withData = (volumes: readonly string[], snapshots?: string, logs?: string) => ({
+  mounts: ['/', '/data', '/datalog', ...volumes],
+  dataFilesIn: (directory: string) => [
+    ...(directory === snapshots ? ['snapshot.0'] : []),
+    ...(directory === logs ? ['log.1'] : []),
+  ],
 })
+
+/** Returns the `name=value` pairs in the remedies. */
+const adviceFor = (container: Partial<Container>): Variables => {
+  const pairs = errorsOf(container).flatMap(({ remedy }) => [...remedy.matchAll(/(\w+)=([\w/]+)/g)])
+  return Object.fromEntries(pairs.map(([, name = '', value]) => [name, value]))
+}
+
+it.each<[volumes: readonly string[], snapshots: string, logs: string, variables: Variables]>([
+  [[Z], `${Z}/data`, `${Z}/log`, {}],
+  [[Z], `${Z}/data`, `${Z}/log`, { ZOO_DATA_DIR: `${Z}/data` }],
+  [[`${Z}/data`, `${Z}/log`], `${Z}/data`, `${Z}/log`, {}],
+  [['/bitnami'], `${B}/data`, `${B}/data`, {}],
+  [[`${B}/data`], `${B}/data`, `${B}/data`, { ZOO_DATA_DIR: `${B}/data` }],
+  [[B], `${B}/data`, `${B}/dataLog`, { ZOO_DATA_LOG_DIR: `${B}/dataLog` }],
+  [[B, '/own'], `${B}/data`, '/own', { ZOO_DATA_LOG_DIR: '/own' }],
+])('directs a server with volumes at %j to %s and %s, given %j', (volumes, snapshots, logs, variables) => {
+  const advice = directories(snapshots, logs)
+  for (const container of [withData(volumes), withData(volumes, snapshots, logs)]) {
+    expect(refusalsOf({ ...container, variables })).toEqual([`${volumes[0]} data`])
+    expect(adviceFor({ ...container, variables })).toEqual(advice)
+    expect(refusalsOf({ ...container, variables: advice })).toEqual([])
+  }
+})
+
+it.each<[volume: string, snapshots: string, logs: string, variables: Variables]>([
+  [Z, Z, Z, directories(`${Z}/data`, `${Z}/log`)],
+  [B, `${B}/data`, `${B}/data`, directories(B, B)],
+  [B, `${B}/data`, `${B}/dataLog`, directories(`${B}/data`, `${B}/data`)],
+])('refuses empty directories on %s if the data is in %s and %s', (volume, snapshots, logs, variables) => {
+  expect(adviceFor({ ...withData([volume], snapshots, logs), variables })).toEqual(directories(snapshots, logs))
+})
+
+it.each([`${Z}/data`, `${Z}/log`])("refuses %s alone, until Confluent's other volume is mounted too", (volume) => {
+  const both = directories(`${Z}/data`, `${Z}/log`)
+  for (const variables of [{}, { ZOO_DATA_DIR: `${Z}/data` }, both])
+    expect(refusalsOf({ ...withData([volume], volume), variables })).toEqual([`${volume} data`])
+  expect(refusalsOf({ ...withData([`${Z}/data`, `${Z}/log`]), variables: both })).toEqual([])
+})
+
+it.each([undefined, '/datalog', `${Z}/log`])('keeps the data in /data despite a volume, with logs in %s', (logs) => {
+  expect(refusalsOf(withData([Z], '/data', logs))).toEqual([])
+})
+
+it.each<Partial<Container>>([{ zooCfg: 'dataDir=/data' }, { variables: extra('dataDir=/data') }])(
+  'names the keys if %j overrides the variables for the directories',
+  (container) => {
+    expect(adviceFor({ ...withData([Z]), ...container })).toMatchObject({
+      dataDir: `${Z}/data`,
+      dataLogDir: `${Z}/log`,
+    })
+    expect(refusalsOf({ ...withData([Z]), zooCfg: `dataDir=${Z}/data\ndataLogDir=${Z}/log` })).toEqual([])
+  },
+)
 
 it('refuses a zoo.cfg that is mounted where the server does not read it', () => {
   const path = '/opt/bitnami/zookeeper/conf/zoo.cfg'

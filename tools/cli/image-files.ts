@@ -1,5 +1,5 @@
 /** Writes zoo.cfg and myid from the environment variables of the container image. */
-import { existsSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
@@ -11,6 +11,7 @@ import { otherImageErrors } from '../../src/configuration/other-images.js'
 import { mountPoints } from '../../src/host/node/procfs.js'
 import { showStorageError, toStorageError } from '../../src/storage/error.js'
 import { replaceFile } from '../../src/storage/file-operations.js'
+import { VERSION_DIRECTORY } from '../../src/storage/names.js'
 import { nodeFileSystem } from '../../src/storage/node/file-system.js'
 
 /** Creates the files that do not exist yet, but never a `named` zoo.cfg. Returns the path of zoo.cfg, or the errors. */
@@ -27,7 +28,13 @@ export const writeImageFiles = async (
   // The server reports an unreadable zoo.cfg.
   if (existing === undefined && (named !== undefined || existsSync(zooCfg))) return right(zooCfg)
   // Refuse before writing, because the corrected variables would not change the files.
-  const refusals = otherImageErrors({ variables, mounts: mountPoints(), zooCfg: existing, hasMyId: myId !== undefined })
+  const refusals = otherImageErrors({
+    variables,
+    mounts: mountPoints(),
+    dataFilesIn,
+    zooCfg: existing,
+    hasMyId: myId !== undefined,
+  })
   if (refusals.length > 0) return left(refusals)
   const zooCfgErrors = await writeIfMissing('ZOO_CONF_DIR', zooCfg, () => zooCfgOf(variables, myId))
   // Without its zoo.cfg, the server's id is unknown, and a wrong myid would be kept on every later start.
@@ -37,6 +44,14 @@ export const writeImageFiles = async (
   if (lost.length > 0) return left(lost)
   const errors = await writeIfMissing('ZOO_DATA_DIR', myIdFile, () => right(`${myIdOf(variables, text)}\n`))
   return errors.length === 0 ? right(zooCfg) : left(errors)
+}
+
+const dataFilesIn = (directory: string): readonly string[] => {
+  try {
+    return readdirSync(path.join(directory, VERSION_DIRECTORY))
+  } catch {
+    return []
+  }
 }
 
 const readIfPossible = (file: string): Promise<string | undefined> => readFile(file, 'utf8').catch(() => undefined)
