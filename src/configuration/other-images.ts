@@ -72,6 +72,15 @@ const hasPeers = (server: Server): boolean =>
 
 const isEnabled = ({ settings }: Server, key: string): boolean => isProtection(key, settings.get(key) ?? '')
 
+/** A server line that names the TLS port only advertises it. */
+const hasPlaintextPort = (server: Server): boolean => {
+  const { settings } = server
+  const inLines = keysOf(server, 'server.').flatMap((key) => /;.*?(\d+)\s*$/.exec(settings.get(key) ?? '')?.[1] ?? [])
+  return (
+    Number(settings.get('clientPort') ?? 0) !== 0 || inLines.some((port) => port !== settings.get('secureClientPort'))
+  )
+}
+
 const isSeveral = (list: string, separator: RegExp): boolean =>
   list.split(separator).filter((entry) => entry !== '').length > 1
 
@@ -141,6 +150,15 @@ const CONFLUENT: readonly Row[] = [
   quorumLines('ZOOKEEPER_GROUPS', 'group.'),
   quorumLines('ZOOKEEPER_WEIGHTS', 'weight.'),
   protection('ZOOKEEPER_SECURE_CLIENT_PORT', 'secureClientPort'),
+  // Confluent's image opens a plaintext port only for ZOOKEEPER_CLIENT_PORT.
+  {
+    name: 'ZOOKEEPER_SECURE_CLIENT_PORT',
+    harm: 'security',
+    equivalent:
+      'close the plaintext port: remove clientPort, and write the server lines without ";PORT", as in ' +
+      'ZOO_SERVERS=server.1=localhost:2888:3888. To keep that port open, set ZOOKEEPER_CLIENT_PORT',
+    isLost: (_, server) => valueIn(server, 'ZOOKEEPER_CLIENT_PORT') === '' && hasPlaintextPort(server),
+  },
   protection('ZOOKEEPER_CLIENT_PORT_UNIFICATION', 'client.portUnification'),
   protection('ZOOKEEPER_SSL_QUORUM', 'sslQuorum'),
   ...tlsRestrictions('ZOOKEEPER_SSL_', 'ssl.', 'secureClientPort'),

@@ -27,7 +27,13 @@ it.each<[name: string, value: string, harm: string, equivalent: Variables, conte
   ['ZOOKEEPER_SERVER_ID', '2', 'ensemble', { ZOO_MY_ID: '2' }, PEERS],
   ['ZOOKEEPER_GROUPS', '1;2', 'ensemble', extra('group.1=1 group.2=2'), PEERS],
   ['ZOOKEEPER_WEIGHTS', '1;0', 'ensemble', extra('weight.2=0'), PEERS],
-  ['ZOOKEEPER_SECURE_CLIENT_PORT', '2281', 'security', extra('secureClientPort=2281')],
+  [
+    'ZOOKEEPER_SECURE_CLIENT_PORT',
+    '2281',
+    'security',
+    extra('secureClientPort=2281'),
+    { ZOOKEEPER_CLIENT_PORT: '2181' },
+  ],
   ['ZOOKEEPER_CLIENT_PORT_UNIFICATION', 'true', 'security', extra('client.portUnification=true')],
   ['ZOOKEEPER_CLIENT_PORT_ADDRESS', '127.0.0.1', 'security', { ZOO_SERVERS: 'server.1=a:1:2;127.0.0.1:2181' }],
   ['ZOOKEEPER_SSL_QUORUM', 'true', 'security', extra('sslQuorum=true')],
@@ -51,6 +57,19 @@ it.each<[name: string, value: string, harm: string, equivalent: Variables, conte
   expect(errorsOf({ variables })[0]?.remedy).toMatch(/ZOO_[A-Z]|JVMFLAGS/)
   expect(refusalsOf({ variables: { ...variables, ...equivalent } })).toEqual([])
   expect(refusalsOf({ variables: { ...variables, [name]: ' ' } })).toEqual([])
+})
+
+it.each<[Variables, boolean]>([
+  [{}, true],
+  [{ ZOOKEEPER_CLIENT_PORT: 'tcp://10.0.0.3:2181' }, true],
+  [{ ZOO_SERVERS: 'server.1=a:1:2;0.0.0.0:2181' }, true],
+  [{ ZOO_SERVERS: 'server.1=a:1:2 clientPort=2181' }, true],
+  [{ ZOO_SERVERS: 'server.1=a:1:2' }, false],
+  [{ ZOO_SERVERS: 'server.1=a:1:2;10.0.0.1:2281' }, false],
+  [{ ZOOKEEPER_CLIENT_PORT: '2181' }, false],
+])("refuses a plaintext port that Confluent's image would not open: %j", (others, isRefused) => {
+  const variables = { ZOOKEEPER_SECURE_CLIENT_PORT: '2281', ...extra('secureClientPort=2281'), ...others }
+  expect(refusalsOf({ variables })).toEqual(isRefused ? ['ZOOKEEPER_SECURE_CLIENT_PORT security'] : [])
 })
 
 const [Z, B] = ['/var/lib/zookeeper', '/bitnami/zookeeper']
