@@ -70,11 +70,18 @@ const idOfPod = (name: string): string | undefined => {
   return ordinal === undefined ? undefined : String(Number(ordinal) + 1)
 }
 
+/** Whether this process starts the server, or a later one. In between, a script can add peers to zoo.cfg. */
+export type Start = 'now' | 'later'
+
 /**
  * Returns the text of zoo.cfg, or the errors. Each error's `file` field holds the name of the variable.
  * @param myId the file `myid`, if it exists
  */
-export const zooCfgOf = (environment: Variables, myId?: MyId): Either<readonly ConfigurationError[], string> => {
+export const zooCfgOf = (
+  environment: Variables,
+  myId?: MyId,
+  start: Start = 'later',
+): Either<readonly ConfigurationError[], string> => {
   const variables: Variables = {
     ...environment,
     ZOO_MY_ID: statedIdOf(environment),
@@ -106,6 +113,8 @@ export const zooCfgOf = (environment: Variables, myId?: MyId): Either<readonly C
   const userKeys = [...listedLinesOf(variables), ...javaOptionsOf(variables, []).settings].map(({ key }) =>
     plainKey(key),
   )
+  // No other server can expire the sessions of a standalone server. A sole voter differs, because it can gain peers.
+  if (settings.standalone && start === 'now') return right(text)
   return right(renderProperties(safeSessionLimitsOf(settings, userKeys)) + text)
 }
 
@@ -152,12 +161,9 @@ interface Line {
   readonly value: string
 }
 
-/**
- * Returns the session limits that keep locks safe (SESS-7), unless they would contradict a line of the user. A standalone
- * server needs none, because no other server can expire its sessions. A sole voter does, because it can gain peers.
- */
+/** Returns the session limits that keep locks safe (SESS-7), unless they would contradict a line of the user. */
 const safeSessionLimitsOf = (settings: Settings, userKeys: readonly string[]): readonly Entry[] => {
-  if (settings.standalone || userKeys.includes('minSessionTimeout')) return []
+  if (userKeys.includes('minSessionTimeout')) return []
   const safeMs = Math.min(safeSessionTimeoutMs(settings), MAX_INT)
   const minimum: Entry = ['minSessionTimeout', safeMs]
   if (safeMs <= settings.maxSessionTimeoutMs) return [minimum]

@@ -13,7 +13,7 @@ import { errorsIn, problem } from './problems.js'
 const THREE = 'server.1=a:2888:3888;2181 server.2=b:2888:3888;2181\n server.3=c:2888:3888;2181'
 
 const linesOf = (variables: Variables): readonly string[] => {
-  const text = zooCfgOf(variables)
+  const text = zooCfgOf(variables, undefined, 'now')
   return text._tag === 'Left' ? text.left.map(showError) : text.right.trimEnd().split('\n')
 }
 

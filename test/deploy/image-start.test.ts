@@ -84,6 +84,14 @@ it('prefers myid to the name of its host, but not to ZOO_MY_ID', async () => {
   expect([status, stderr]).toEqual([75, expect.stringContaining(at('data/myid'))])
 })
 
+it('omits the safe minimum of sessions only if no script can add peers before the start', async () => {
+  const [served, prepared] = [await makeContainer(), await makeContainer()]
+  await start(served.variables)
+  expect(runZabWithEnv(prepared.variables, 'server', '--prepare-only').status).toBe(0)
+  expect(fs.readFileSync(served.at('conf/zoo.cfg'), 'utf8')).not.toContain('minSessionTimeout')
+  expect(fs.readFileSync(prepared.at('conf/zoo.cfg'), 'utf8')).toContain('minSessionTimeout=18000')
+})
+
 it('stops if it cannot drop root', async () => {
   const { variables } = await makeContainer()
   const command = [

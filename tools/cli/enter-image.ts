@@ -1,7 +1,7 @@
 /** Implements `--from-env`, which does the work of the entry point of ZooKeeper's official image. */
 import path from 'node:path'
 import { type Either, isLeft } from 'fp-ts/lib/Either.js'
-import { imageDirectoriesOf } from '../../src/configuration/image-variables.js'
+import { imageDirectoriesOf, type Start } from '../../src/configuration/image-variables.js'
 import type { ConfigurationError } from '../../src/service/configuration/error.js'
 import { runEnvironmentScripts } from './environment-scripts.js'
 import { writeImageFiles } from './image-files.js'
@@ -14,6 +14,7 @@ import { plainLines } from '../../src/wire/plain-text.js'
  */
 export const enterImage = async (
   zooCfg: string | undefined,
+  start: Start,
   user: User = IMAGE_USER,
 ): Promise<Either<readonly ConfigurationError[], string>> => {
   const { configuration } = imageDirectoriesOf(process.env)
@@ -26,5 +27,5 @@ export const enterImage = async (
   const options = runEnvironmentScripts(directory, { ...process.env, ZOO_CONF_DIR: configuration })
   if (isLeft(options)) return options
   Object.assign(process.env, options.right)
-  return writeImageFiles(process.env, named)
+  return writeImageFiles(process.env, named, start)
 }

@@ -6,7 +6,13 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import type { ConfigurationError } from '../../src/service/configuration/error.js'
 import type { Variables } from '../../src/configuration/java-options.js'
-import { myIdOf, imageDirectoriesOf, lostProtectionsOf, zooCfgOf } from '../../src/configuration/image-variables.js'
+import {
+  myIdOf,
+  imageDirectoriesOf,
+  lostProtectionsOf,
+  type Start,
+  zooCfgOf,
+} from '../../src/configuration/image-variables.js'
 import { otherImageErrors } from '../../src/configuration/other-images.js'
 import { mountPoints } from '../../src/host/node/procfs.js'
 import { showStorageError, toStorageError } from '../../src/storage/error.js'
@@ -18,6 +24,7 @@ import { nodeFileSystem } from '../../src/storage/node/file-system.js'
 export const writeImageFiles = async (
   variables: Variables,
   named: string | undefined,
+  start: Start,
 ): Promise<Either<readonly ConfigurationError[], string>> => {
   const { configuration, data } = imageDirectoriesOf(variables)
   const zooCfg = named ?? path.join(configuration, 'zoo.cfg')
@@ -36,7 +43,7 @@ export const writeImageFiles = async (
     hasMyId: myId !== undefined,
   })
   if (refusals.length > 0) return left(refusals)
-  const zooCfgErrors = await writeIfMissing('ZOO_CONF_DIR', zooCfg, () => zooCfgOf(variables, myId))
+  const zooCfgErrors = await writeIfMissing('ZOO_CONF_DIR', zooCfg, () => zooCfgOf(variables, myId, start))
   // Without its zoo.cfg, the server's id is unknown, and a wrong myid would be kept on every later start.
   if (zooCfgErrors.length > 0) return left(zooCfgErrors)
   const text = existing ?? (await readFile(zooCfg, 'utf8'))

@@ -15,13 +15,13 @@ import { enterImage } from './enter-image.js'
 
 /** Prepares the container, and then runs the server. Resolves to the exit code. */
 export const serveInImage = async (file: string | undefined): Promise<number> => {
-  const zooCfg = await enterImage(file)
+  const zooCfg = await enterImage(file, 'now')
   return zooCfg._tag === 'Right' ? serve(zooCfg.right, healthSocketOf(process.env)) : refuseImage(zooCfg.left)
 }
 
 /** Prepares the container for a later start. Resolves to the exit code. */
 export const prepareImage = async (file: string | undefined): Promise<number> => {
-  const zooCfg = await enterImage(file)
+  const zooCfg = await enterImage(file, 'later')
   return zooCfg._tag === 'Right' ? exitCode.stopped : refuseImage(zooCfg.left)
 }
 

@@ -95,7 +95,7 @@ const restoreBackup = async (file: string, flags: Flags): Promise<number> => {
 const findZooCfgs = async ({ config, fromEnv }: Flags): Promise<Either<string, readonly string[]>> => {
   if ((config === undefined) === (fromEnv === undefined)) return left('pass either --config <zoo.cfg> or --from-env')
   if (config !== undefined) return right(config.flatMap((name) => (existsSync(name) ? [name] : name.split(','))))
-  const written = await enterImage(undefined, dataOwnerOf(process.env))
+  const written = await enterImage(undefined, 'later', dataOwnerOf(process.env))
   return isLeft(written) ? left(written.left.map(showError).join('\n')) : right([written.right])
 }
 
