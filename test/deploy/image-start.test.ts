@@ -17,6 +17,8 @@ const makeContainer = async () => {
   const [port = 0] = await freePorts(1)
   const address = `127.0.0.1:${port}`
   const variables = {
+    // The image sets this variable, even if the user chooses another ZOO_CONF_DIR.
+    ZOOCFGDIR: '/conf',
     ZOO_CONF_DIR: at('conf'),
     ZOO_DATA_DIR: at('data'),
     ZOO_DATA_LOG_DIR: at('new/logs'),

@@ -19,7 +19,9 @@ export const enterImage = async (
 ): Promise<Either<readonly ConfigurationError[], string>> => {
   const { configuration } = imageDirectoriesOf(process.env)
   // ZOOCFGDIR and ZOOCFG select another file in Apache ZooKeeper's zkServer.sh.
-  const directory = process.env['ZOOCFGDIR'] || configuration
+  const { ZOOCFGDIR = '' } = process.env
+  // The image sets ZOOCFGDIR to the default directory, which must not override the user's ZOO_CONF_DIR.
+  const directory = ['', imageDirectoriesOf({}).configuration].includes(ZOOCFGDIR) ? configuration : ZOOCFGDIR
   const selected = path.resolve(directory, process.env['ZOOCFG'] || 'zoo.cfg')
   const isDefault = selected === path.resolve(configuration, 'zoo.cfg')
   const named = zooCfg ?? (isDefault ? undefined : selected)
