@@ -30,7 +30,7 @@ const DEFAULTS = new Map([
 const LISTS = ['ZOO_SERVERS', 'ZOO_CFG_EXTRA']
 
 /** A `ZOO_SERVERS` for Bitnami's image with one server, such as `a:2888:3888`. It means the same as none. */
-const BITNAMI_STANDALONE = /^[\w.-]+:\d+:\d+(?:::\d+)?$/
+const BITNAMI_STANDALONE = /^[\w.-]+:\d+:\d+(?:::\d+)?(?:;2181)?$/
 
 /** Returns a variable's value or its default. As in the official image, an empty variable counts as unset. */
 const valueOf = (variables: Variables, name: string): string =>

@@ -75,14 +75,17 @@ const isEnabled = ({ settings }: Server, key: string): boolean => isProtection(k
 /** A server line that names the TLS port only advertises it. */
 const hasPlaintextPort = (server: Server): boolean => {
   const { settings } = server
-  const inLines = keysOf(server, 'server.').flatMap((key) => /;.*?(\d+)\s*$/.exec(settings.get(key) ?? '')?.[1] ?? [])
+  const inLines = keysOf(server, 'server.').flatMap(
+    (key) => settings.get(key)?.split(';')[1]?.split(':').at(-1)?.trim() || [],
+  )
   return (
     Number(settings.get('clientPort') ?? 0) !== 0 || inLines.some((port) => port !== settings.get('secureClientPort'))
   )
 }
 
-const isSeveral = (list: string, separator: RegExp): boolean =>
-  list.split(separator).filter((entry) => entry !== '').length > 1
+/** Counts each `host:port:port`, whatever separates them. An IPv6 host or a server's further address does not count. */
+const serverCountOf = (list: string): number =>
+  list.replaceAll(/\|[^\s,;]*|\[[^[\]]*\]/g, '').match(/:\d+:\d+/g)?.length ?? 0
 
 const serverList = (name: string, isEnsemble: (value: string) => boolean): Row => ({
   name,
@@ -145,7 +148,7 @@ const configurationVolume = (name: string): Row => ({
 })
 
 const CONFLUENT: readonly Row[] = [
-  serverList('ZOOKEEPER_SERVERS', (value) => isSeveral(value, /;/)),
+  serverList('ZOOKEEPER_SERVERS', (value) => serverCountOf(value) > 1),
   serverId('ZOOKEEPER_SERVER_ID'),
   quorumLines('ZOOKEEPER_GROUPS', 'group.'),
   quorumLines('ZOOKEEPER_WEIGHTS', 'weight.'),
@@ -180,7 +183,7 @@ const CONFLUENT: readonly Row[] = [
 const orFile = (row: Row): readonly Row[] => [row, { ...row, name: `${row.name}_FILE` }]
 
 const BITNAMI: readonly Row[] = [
-  serverList('ZOO_SERVERS', (value) => !value.includes('=') && isSeveral(value, /[\s,;]/)),
+  serverList('ZOO_SERVERS', (value) => !value.includes('=') && serverCountOf(value) > 1),
   serverList('ZOO_SERVERS_FILE', () => true),
   ...orFile(serverId('ZOO_SERVER_ID')),
   configurationVolume('/opt/bitnami/zookeeper/conf'),

@@ -24,6 +24,8 @@ const JAAS = '-Djava.security.auth.login.config=/etc/jaas.conf'
 
 it.each<[name: string, value: string, harm: string, equivalent: Variables, context?: Variables]>([
   ['ZOOKEEPER_SERVERS', 'a:2888:3888;b:2888:3888', 'ensemble', PEERS],
+  ['ZOOKEEPER_SERVERS', 'a:2888:3888,b:2888:3888', 'ensemble', PEERS],
+  ['ZOOKEEPER_SERVERS', 'server.1=a:2888:3888 server.2=[::1]:2888:3888', 'ensemble', PEERS],
   ['ZOOKEEPER_SERVER_ID', '2', 'ensemble', { ZOO_MY_ID: '2' }, PEERS],
   ['ZOOKEEPER_GROUPS', '1;2', 'ensemble', extra('group.1=1 group.2=2'), PEERS],
   ['ZOOKEEPER_WEIGHTS', '1;0', 'ensemble', extra('weight.2=0'), PEERS],
@@ -164,6 +166,9 @@ it.each<Variables>([
   { ZOO_SERVERS: '0.0.0.0:2888:3888::3', ZOO_SERVER_ID: '3' },
   { ...PEERS, ZOO_SERVER_ID: '1' },
   { ...PEERS, ZOO_SERVER_ID: '2', HOSTNAME: 'zab-1', KUBERNETES_SERVICE_HOST: '10.0.0.1' },
+  { ZOOKEEPER_SERVERS: 'server.1=a:2888:3888;2181' },
+  { ZOO_SERVERS: 'a:2888:3888;2181' },
+  { ZOOKEEPER_SERVERS: '[2001:db8:1:2::1]:2888:3888|b:2888:3888' },
   // The clients' connect string, in a file of variables that all services share.
   { ZOOKEEPER_SERVERS: 'a:2181,b:2181' },
   // Kubernetes injects these for the services zookeeper, zookeeper-client and zookeeper-secure-client.
