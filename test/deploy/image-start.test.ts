@@ -86,6 +86,12 @@ it('prefers myid to the name of its host, but not to ZOO_MY_ID', async () => {
   expect([status, stderr]).toEqual([75, expect.stringContaining(at('data/myid'))])
 })
 
+it('writes the guessed id to the dataDir in ZOO_CFG_EXTRA', async () => {
+  const { at, variables } = await makeContainer()
+  await start({ ...variables, ZOO_CFG_EXTRA: `dataDir=${at('data/own')}` })
+  expect(fs.readFileSync(at('data/own/myid'), 'utf8')).toBe('1\n')
+})
+
 it('omits the safe minimum of sessions only if no script can add peers before the start', async () => {
   const [served, prepared] = [await makeContainer(), await makeContainer()]
   await start(served.variables)

@@ -10,6 +10,7 @@ import {
   myIdOf,
   imageDirectoriesOf,
   lostProtectionsOf,
+  settingsInEffect,
   type Start,
   zooCfgOf,
 } from '../../src/configuration/image-variables.js'
@@ -26,14 +27,14 @@ export const writeImageFiles = async (
   named: string | undefined,
   start: Start,
 ): Promise<Either<readonly ConfigurationError[], string>> => {
-  const { configuration, data } = imageDirectoriesOf(variables)
+  const { configuration } = imageDirectoriesOf(variables)
   const zooCfg = named ?? path.join(configuration, 'zoo.cfg')
-  const myIdFile = path.join(data, 'myid')
-  const myIdText = await readIfPossible(myIdFile)
-  const myId = myIdText === undefined ? undefined : { path: myIdFile, text: myIdText }
   const existing = await readIfPossible(zooCfg)
   // The server reports an unreadable zoo.cfg.
   if (existing === undefined && (named !== undefined || existsSync(zooCfg))) return right(zooCfg)
+  const myIdInEffect = myIdFileOf(variables, existing)
+  const myIdText = await readIfPossible(myIdInEffect)
+  const myId = myIdText === undefined ? undefined : { path: myIdInEffect, text: myIdText }
   // Refuse before writing, because the corrected variables would not change the files.
   const refusals = otherImageErrors({
     variables,
@@ -49,9 +50,14 @@ export const writeImageFiles = async (
   const text = existing ?? (await readFile(zooCfg, 'utf8'))
   const lost = lostProtectionsOf(variables, text)
   if (lost.length > 0) return left(lost)
+  // As in the official image, only the variables decide where to write. A mounted zoo.cfg may name an unmounted volume.
+  const myIdFile = myIdFileOf(variables, undefined)
   const errors = await writeIfMissing('ZOO_DATA_DIR', myIdFile, () => right(`${myIdOf(variables, text)}\n`))
   return errors.length === 0 ? right(zooCfg) : left(errors)
 }
+
+const myIdFileOf = (variables: Variables, zooCfg: string | undefined): string =>
+  path.join(settingsInEffect(variables, zooCfg).get('dataDir') ?? imageDirectoriesOf(variables).data, 'myid')
 
 const dataFilesIn = (directory: string): readonly string[] => {
   try {
