@@ -55,7 +55,7 @@ export const myIdOf = (variables: Variables, zooCfg = ''): string =>
   guessedIdOf(variables)
 
 /** Returns the id that the host name implies in a StatefulSet, and 1 elsewhere. */
-export const guessedIdOf = ({ HOSTNAME = '', KUBERNETES_SERVICE_HOST }: Variables): string =>
+const guessedIdOf = ({ HOSTNAME = '', KUBERNETES_SERVICE_HOST }: Variables): string =>
   KUBERNETES_SERVICE_HOST === undefined ? '1' : (idOfPod(HOSTNAME) ?? '1')
 
 /** Returns the id in `ZOO_MY_ID`. The variable may hold a pod's name, because a manifest cannot add one to an ordinal. */

@@ -7,7 +7,7 @@
 import { isEnsembleKey } from '../service/configuration/ensemble.js'
 import type { ConfigurationError } from '../service/configuration/error.js'
 import { isWildcardHost } from '../service/configuration/host.js'
-import { guessedIdOf, settingsInEffect } from './image-variables.js'
+import { myIdOf, settingsInEffect } from './image-variables.js'
 import { javaOptionsOf, type Variables } from './java-options.js'
 import { DYNAMIC_FILE_KEY, plainKey } from './keys.js'
 import { unusedVolumesOf, type Volumes } from './other-volumes.js'
@@ -16,7 +16,8 @@ import { isProtection } from './unsupported-keys.js'
 /** A container before the image writes any file. */
 export interface Container extends Volumes {
   readonly variables: Variables
-  readonly hasMyId: boolean
+  /** The text of myid, if that file exists. */
+  readonly myId: string | undefined
 }
 
 /** A container, and the value of each key with which its server would start. */
@@ -97,11 +98,10 @@ const serverList = (name: string, isEnsemble: (value: string) => boolean): Row =
 const serverId = (name: string): Row => ({
   name,
   harm: 'ensemble',
-  equivalent: 'set ZOO_MY_ID',
-  isLost: (value, server) => {
-    const isStated = server.hasMyId || server.settings.has('serverId') || valueIn(server, 'ZOO_MY_ID') !== ''
-    return hasPeers(server) && !isStated && value !== guessedIdOf(server.variables)
-  },
+  equivalent: 'set ZOO_MY_ID, or serverId if zoo.cfg already exists',
+  // The server itself compares `serverId` with myid.
+  isLost: (value, server) =>
+    hasPeers(server) && !server.settings.has('serverId') && value !== (server.myId?.trim() ?? myIdOf(server.variables)),
 })
 
 /** The lines of hierarchical quorums. */

@@ -10,7 +10,7 @@ const errorsOf = (container: Partial<Container>) =>
     mounts: [],
     dataFilesIn: () => [],
     zooCfg: undefined,
-    hasMyId: false,
+    myId: undefined,
     ...container,
   })
 
@@ -152,8 +152,10 @@ it('looks for the equivalent in an existing zoo.cfg, which the variables do not 
     expect(refusalsOf({ variables, zooCfg })).toEqual([])
 })
 
-it('accepts another id than the variable has, if myid states it', () => {
-  expect(refusalsOf({ variables: { ...PEERS, ZOO_SERVER_ID: '2' }, hasMyId: true })).toEqual([])
+it.each(['ZOOKEEPER_SERVER_ID', 'ZOO_SERVER_ID'])('accepts %s only if myid agrees with it', (name) => {
+  const variables = { ...PEERS, [name]: '2' }
+  expect(refusalsOf({ variables, myId: '2\n' })).toEqual([])
+  expect(refusalsOf({ variables, myId: '1\n' })).toEqual([`${name} ensemble`])
 })
 
 it.each<Variables>([

@@ -41,7 +41,7 @@ export const writeImageFiles = async (
     mounts: mountPoints(),
     dataFilesIn,
     zooCfg: existing,
-    hasMyId: myId !== undefined,
+    myId: myIdText,
   })
   if (refusals.length > 0) return left(refusals)
   const zooCfgErrors = await writeIfMissing('ZOO_CONF_DIR', zooCfg, () => zooCfgOf(variables, myId, start))
