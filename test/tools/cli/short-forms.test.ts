@@ -22,6 +22,13 @@ it.each<[string, AddCommand, readonly string[], readonly string[]]>([
   ['check', addCheck, TRACES, ['trace', ...TRACES]],
   ['check', addCheck, [PARENT], ['data', ...DIRECTORIES]],
   ['check', addCheck, ['data', PARENT], ['data', ...DIRECTORIES]],
+  ['cli', addCli, ['-server', NO_SERVER, '-waitforconnection', 'ls', '/'], [NO_SERVER, 'ls', '/']],
+  [
+    'cli',
+    addCli,
+    ['-server', NO_SERVER, '-timeout', '1000', 'ls', '/'],
+    ['--session-timeout', '1s', NO_SERVER, 'ls', '/'],
+  ],
   ['cli', addCli, ['--json', '-server', NO_SERVER, 'ls', '/'], ['--json', NO_SERVER, 'ls', '/']],
   ['museum', addMuseum, ['4643', '--by', 'fuzzing'], ['ZK-4643', '--by', 'fuzzing']],
 ])('zab %s treats short form %# like the long form', async (name, add, short, long) => {

@@ -38,7 +38,7 @@ export const addCli: AddCommand = (program, finish) => {
     .option('--json', 'print each result as a JSON object')
     .addOption(durationOption('--session-timeout', 'session timeout to request from the server'))
     .passThroughOptions()
-  acceptServerFlag(command)
+  acceptZkCliFlags(command)
   let hosts = DEFAULT_HOSTS
   const targetOf = (): Target => ({ hosts, connection: connectionOf(command.opts<CliFlags>()) })
   for (const add of [addDump, addLoad]) add(command, targetOf, finish)
@@ -55,14 +55,25 @@ export const addCli: AddCommand = (program, finish) => {
   withExample(withAccess(command), 'zab cli 127.0.0.1:2181 ls -R /')
 }
 
-/** Ignores the `-server` that zkCli.sh requires before the connect string. Commander cannot define such an option. */
-const acceptServerFlag = (command: Command): void => {
+/** Accepts the options of zkCli.sh. Commander cannot define a long option with a single dash. */
+const acceptZkCliFlags = (command: Command): void => {
   const parseOptions = command.parseOptions.bind(command)
   command.parseOptions = (args) => {
     const parsed = parseOptions(args)
-    const [flag, ...rest] = parsed.unknown
-    return parsed.operands.length === 0 && flag === '-server' && rest.length > 0 ? parseOptions(rest) : parsed
+    return parsed.operands.length === 0 && parsed.unknown.length > 0
+      ? parseOptions(fromZkCli(parsed.unknown, []))
+      : parsed
   }
+}
+
+/** Translates the leading options of zkCli.sh, and puts the connect string after them. */
+const fromZkCli = (args: readonly string[], hosts: readonly string[]): string[] => {
+  const [flag, value, ...rest] = args
+  // The shell always waits for its connection.
+  if (flag === '-waitforconnection') return fromZkCli(args.slice(1), hosts)
+  if (flag === '-server' && value !== undefined) return fromZkCli(rest, [value])
+  if (flag === '-timeout' && value !== undefined) return ['--session-timeout', `${value}ms`, ...fromZkCli(rest, hosts)]
+  return [...hosts, ...args]
 }
 
 const connectionOf = (flags: CliFlags): Target['connection'] => ({
