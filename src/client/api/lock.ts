@@ -100,6 +100,9 @@ export class Contender {
       if (created !== undefined && 'path' in created) this.name = created.path.slice(this.pathOf('').length)
       this.isCreateInDoubt = false
     } catch (error) {
+      // A server checks the parent's ACL first, so it may report NOAUTH for a path that another client has just created.
+      const isContainerRefused = container.length > 0 && isError(error, 'NOAUTH') && error.index === 0
+      if (isContainerRefused && (await client.exists(path, waiting)) !== undefined) return
       if (!isError(error, 'NONODE', 'NODEEXISTS')) throw error
       this.isCreateInDoubt = false
       if (error.code === 'NONODE')

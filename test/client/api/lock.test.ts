@@ -236,6 +236,16 @@ it('reports missing permissions, and creates no node that it cannot watch', () =
     expect([(await client.getAcl(lock.path)).acl, await lock.release().catch(codeOf)]).toEqual([acl, 'NOAUTH'])
   }))
 
+it('needs no permission to create a path that appears during the call', () =>
+  scenario(async (ensemble) => {
+    const client = ensemble.client()
+    await client.mkdirp('/locks')
+    // The lock's first read precedes both writes.
+    const [lock] = await Promise.all([client.lock(PATH), client.create(PATH), client.setAcl('/locks', READ_ONLY)])
+    expect(nodesOf(ensemble)).toEqual([lock.path])
+    expect(await client.lock('/locks/other').catch(codeOf)).toBe('NOAUTH')
+  }))
+
 describe('the predecessor', () => {
   it('is the closest earlier contender, and never another child', () => {
     const contenders = ['z-lock-0000000001', 'a-lock-0000000009', 'b-lock-0000000007']
