@@ -79,7 +79,7 @@ export const unusedVolumesOf = (
       `set ZOO_DATA_DIR=${data} and ZOO_DATA_LOG_DIR=${logs}`,
       ...(place === undefined ? [] : [`set dataDir=${data} and dataLogDir=${logs} in ${place}`]),
     ].join(', then ')
-    const alternative = empty.length === 2 ? '. If ZooKeeper never used this volume, you can remove it instead' : ''
+    const alternative = empty.length === 2 ? '. If this is a new installation, you can remove the volume instead' : ''
     return [{ name, equivalent: steps + alternative }]
   })
 
