@@ -52,7 +52,10 @@ type DiskRecord =
   | { readonly kind: 'Snapshot'; readonly snapshot: State; readonly entries: readonly Entry<Transaction>[] }
   /** This server's own snapshot. It replaces only the entries that it contains. */
   | { readonly kind: 'Compaction'; readonly snapshot: State }
-  /** Rule 8: in production, write this at the start if a checksum is wrong. See "Real disks" in src/core/README.md. */
+  /**
+   * Rule 8: in production, write this at the start if a checksum is wrong. Keep the damaged files, because they may hold
+   * the last copy of a write. See "Real disks" in src/core/README.md.
+   */
   | { readonly kind: 'Damage' }
 
 interface Recovered {
