@@ -11,7 +11,7 @@ const linksIn = (file: string, source: string) =>
 
 it('links clauses, steps and premises, but neither punctuation nor other ids', () => {
   expect(
-    linksIn('any.ts', "SYNC-2. BCAST-1.3: premises['DISC-4.newer'] ZOOKEEPER-1277 UTF-8 DISC-400 RESYNC-2"),
+    linksIn('any.ts', "SYNC-2. BCAST-1.3: premises['DISC-4.newer'] ZOOKEEPER-1277 UTF-8 NONE-400 RESYNC-2"),
   ).toEqual([
     ['SYNC-2', 'spec/clauses/synchronization.md'],
     ['BCAST-1.3', 'spec/clauses/broadcast.md'],
