@@ -1,4 +1,5 @@
 /** Tests `zab/client` against real servers, covering the examples in docs/client.md and server failures. */
+import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
@@ -77,6 +78,28 @@ it.each(['zab', 'apache'] as const)(
     expect([states, await second.children('/lock')]).toEqual([['connecting', 'connected'], []])
   },
 )
+
+it('orders its tokens with those that docs/guarantees.md computes for kazoo', async () => {
+  const guarantees = readFileSync(join(ROOT, 'docs/guarantees.md'), 'utf8')
+  const token = /`(client\.exists\([^`]*)`/.exec(guarantees)?.[1] ?? expect.unreachable()
+  const program = `import sys
+from kazoo.client import KazooClient
+client = KazooClient(hosts=sys.argv[1])
+client.start()
+lock = client.Lock("/lock")
+with lock:
+    print(${token})
+client.stop()`
+  const server = await startStandalone('zab', temporaryDirectory())
+  const kazooToken = (): bigint =>
+    BigInt(execFileSync('/usr/bin/python3', ['-c', program, server.address], { encoding: 'utf8', timeout: 60_000 }))
+  await using client = await library.connect(server.address)
+  const earlier = kazooToken()
+  const lock = await client.lock('/lock')
+  await lock.release()
+  expect(lock.token).toBeGreaterThan(earlier)
+  expect(kazooToken()).toBeGreaterThan(lock.token)
+})
 
 it('keeps the session, credentials and watches after a server crash, and reports in-flight requests as unknown', async () => {
   const ensemble = await makeEnsemble()
