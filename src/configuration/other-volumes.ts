@@ -12,15 +12,26 @@ export interface Volumes {
   readonly mounts: readonly string[]
   /** The text of zoo.cfg, if that file exists. */
   readonly zooCfg: string | undefined
-  /** Returns the names in the `version-2` of a directory. */
-  readonly dataFilesIn: (directory: string) => readonly string[]
+  /** Returns undefined if the directory has no readable `version-2`. */
+  readonly dataIn: (directory: string) => Data | undefined
+}
+
+/** The `version-2` of a directory. */
+export interface Data {
+  /** The same for all paths to one directory, because a volume can be mounted twice. */
+  readonly identity: string
+  readonly files: readonly string[]
+  /** Whether a superblock exists, with which the server itself notices missing logs (RECV-10). */
+  readonly hasSuperblock: boolean
 }
 
 /** The prefix of the files in `dataDir` or in `dataLogDir`. */
 type Kind = 'snapshot' | 'log'
 
+type Directories = Readonly<Record<Kind, string>>
+
 /** The directories of another image. */
-interface Layout extends Readonly<Record<Kind, string>> {
+interface Layout extends Directories {
   /** The directory that contains both others. */
   readonly home: string
   /** The usual mount points. */
@@ -62,26 +73,41 @@ export const unusedVolumesOf = (
     const name = layout.volumes.find((volume) => container.mounts.includes(volume))
     const dataDir = settings.get('dataDir')
     if (name === undefined || dataDir === undefined) return []
-    // The server already keeps its data elsewhere, so the volume is a leftover.
-    if (!isWithin(dataDir, layout.home) && hasFiles(container, dataDir, 'snapshot')) return []
-    const dataLogDir = settings.get('dataLogDir') ?? dataDir
-    const data = directoryFor('snapshot', dataDir, layout, container)
-    const logs = directoryFor('log', dataLogDir, layout, container)
-    const empty = [
-      ...(hasFiles(container, data, 'snapshot') ? [] : [data]),
-      ...(hasFiles(container, logs, 'log') ? [] : [logs]),
-    ]
-    if (data === dataDir && logs === dataLogDir && empty.every((each) => isOnVolume(each, container))) return []
-    const missing = new Set(empty.filter((each) => layout.hasAnonymousVolumes || !isOnVolume(each, container)))
-    const place = placeOfKeys(container, variables)
-    const steps = [
-      ...(missing.size === 0 ? [] : [mountAdvice([...missing])]),
-      `set ZOO_DATA_DIR=${data} and ZOO_DATA_LOG_DIR=${logs}`,
-      ...(place === undefined ? [] : [`set dataDir=${data} and dataLogDir=${logs} in ${place}`]),
-    ].join(', then ')
-    const alternative = empty.length === 2 ? '. If this is a new installation, you can remove the volume instead' : ''
-    return [{ name, equivalent: steps + alternative }]
+    const current = { snapshot: dataDir, log: settings.get('dataLogDir') ?? dataDir }
+    const equivalent = remedyFor(current, layout, container, placeOfKeys(container, variables))
+    return equivalent === undefined ? [] : [{ name, equivalent }]
   })
+
+/** Returns undefined if the server can start with its `current` directories. */
+const remedyFor = (current: Directories, layout: Layout, container: Volumes, place?: string): string | undefined => {
+  const snapshots = directoriesWith('snapshot', current, layout, container)
+  const logs = directoriesWith('log', current, layout, container)
+  const hasOwnData = snapshots[0] === current.snapshot && !isWithin(current.snapshot, layout.home)
+  if (snapshots.length > 1 || logs.length > 1 || (hasOwnData && logs.some((each) => each !== current.log)))
+    return choiceAdvice(snapshots, logs, place)
+  // The volume has no data that the server lacks, so it is a leftover.
+  if (hasOwnData) return undefined
+  const snapshot = snapshots[0] ?? chosenOr(current.snapshot, layout.snapshot)
+  // The other image has written these snapshots, so their logs may be on a volume that is not mounted.
+  const mayLackLogs = hasFiles(container, layout.snapshot, 'snapshot') && !container.dataIn(snapshot)?.hasSuperblock
+  const log = logs[0] ?? (mayLackLogs ? layout.log : chosenOr(current.log, layout.log))
+  const empty = [...(snapshots.length === 0 ? [snapshot] : []), ...(logs.length === 0 ? [log] : [])]
+  const unmounted = empty.filter((each) => !isOnVolume(each, container))
+  if (snapshot === current.snapshot && log === current.log && unmounted.length === 0) return undefined
+  const missing = new Set(layout.hasAnonymousVolumes ? empty : unmounted)
+  const steps = [
+    ...(missing.size === 0 ? [] : [mountAdvice([...missing])]),
+    `set ZOO_DATA_DIR=${snapshot} and ZOO_DATA_LOG_DIR=${log}`,
+    ...(place === undefined ? [] : [`set dataDir=${snapshot} and dataLogDir=${log} in ${place}`]),
+  ].join(', then ')
+  return empty.length === 2 ? `${steps}. If this is a new installation, you can remove the volume instead` : steps
+}
+
+/** The directories may hold different histories, and only the operator knows which one the clients need. */
+const choiceAdvice = (snapshots: readonly string[], logs: readonly string[], place?: string): string =>
+  `find out which directories hold your data (snapshots: ${snapshots.join(', ') || 'none'}; ` +
+  `logs: ${logs.join(', ') || 'none'}). Name them in ${place ?? 'ZOO_DATA_DIR and ZOO_DATA_LOG_DIR'}, ` +
+  'and unmount the other snapshots and logs, or move them to a backup. Delete nothing'
 
 const mountAdvice = (directories: readonly string[]): string =>
   `mount the old container's data at ${directories.join(' and ')} ("docker inspect" also lists its anonymous volumes; ` +
@@ -93,16 +119,22 @@ const placeOfKeys = ({ zooCfg }: Volumes, { ZOO_CFG_EXTRA = '' }: Variables): st
   return /\bdata(?:Log)?Dir=/.test(ZOO_CFG_EXTRA) ? 'ZOO_CFG_EXTRA' : undefined
 }
 
-/** Returns the directory that has such files, or else the directory that the user chose, or else the other image's. */
-const directoryFor = (kind: Kind, current: string, layout: Layout, container: Volumes): string => {
-  const candidates = [current, layout[kind], layout.snapshot, `${layout.home}/dataLog`, layout.home]
-  const { data, logs } = imageDirectoriesOf({})
-  const fallback = [data, logs].includes(current) ? layout[kind] : current
-  return candidates.find((directory) => hasFiles(container, directory, kind)) ?? fallback
+/** Returns the distinct directories that have such files, beginning with the current one. */
+const directoriesWith = (kind: Kind, current: Directories, layout: Layout, container: Volumes): readonly string[] => {
+  const candidates = [current[kind], layout[kind], layout.snapshot, `${layout.home}/dataLog`, layout.home]
+  const found = candidates.filter((directory) => hasFiles(container, directory, kind))
+  const identities = found.map((directory) => container.dataIn(directory)?.identity)
+  return found.filter((_, index) => identities.indexOf(identities[index]) === index)
 }
 
-const hasFiles = ({ dataFilesIn }: Volumes, directory: string, kind: Kind): boolean =>
-  dataFilesIn(directory).some((name) => name.startsWith(`${kind}.`))
+/** Returns `directory` if the user has chosen it, and `fallback` if it is a default of this image. */
+const chosenOr = (directory: string, fallback: string): string => {
+  const { data, logs } = imageDirectoriesOf({})
+  return [data, logs].includes(directory) ? fallback : directory
+}
+
+const hasFiles = ({ dataIn }: Volumes, directory: string, kind: Kind): boolean =>
+  dataIn(directory)?.files.some((name) => name.startsWith(`${kind}.`)) ?? false
 
 const isOnVolume = (directory: string, { mounts }: Volumes): boolean =>
   mounts.some((mount) => mount !== '/' && isWithin(directory, mount))

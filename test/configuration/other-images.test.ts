@@ -3,12 +3,13 @@ import { expect, it } from 'vitest'
 import { zooCfgOf } from '../../src/configuration/image-variables.js'
 import type { Variables } from '../../src/configuration/java-options.js'
 import { type Container, otherImageErrors } from '../../src/configuration/other-images.js'
+import type { Data } from '../../src/configuration/other-volumes.js'
 
 const errorsOf = (container: Partial<Container>) =>
   otherImageErrors({
     variables: {},
     mounts: [],
-    dataFilesIn: () => [],
+    dataIn: () => undefined,
     zooCfg: undefined,
     myId: undefined,
     ...container,
@@ -77,13 +78,18 @@ it.each<[Variables, boolean]>([
 const [Z, B] = ['/var/lib/zookeeper', '/bitnami/zookeeper']
 const directories = (ZOO_DATA_DIR: string, ZOO_DATA_LOG_DIR: string): Variables => ({ ZOO_DATA_DIR, ZOO_DATA_LOG_DIR })
 
-/** Returns a container with further volumes, and with a snapshot and a log in the given directories. */
-const withData = (volumes: readonly string[], snapshots?: string, logs?: string) => ({
+/** Returns a container with further volumes, and with a snapshot and a log in the given space-separated directories. */
+const withData = (volumes: readonly string[], snapshots = '', logs = '', changes: Partial<Data> = {}) => ({
   mounts: ['/', '/data', '/datalog', ...volumes],
-  dataFilesIn: (directory: string) => [
-    ...(directory === snapshots ? ['snapshot.0'] : []),
-    ...(directory === logs ? ['log.1'] : []),
-  ],
+  dataIn: (directory: string): Data => ({
+    identity: directory,
+    files: [
+      ...(snapshots.split(' ').includes(directory) ? ['snapshot.0'] : []),
+      ...(logs.split(' ').includes(directory) ? ['log.1'] : []),
+    ],
+    hasSuperblock: false,
+    ...changes,
+  }),
 })
 
 /** Returns the `name=value` pairs in the remedies. */
@@ -124,7 +130,30 @@ it.each([`${Z}/data`, `${Z}/log`])("refuses %s alone, until Confluent's other vo
   expect(refusalsOf({ ...withData([`${Z}/data`, `${Z}/log`]), variables: both })).toEqual([])
 })
 
-it.each([undefined, '/datalog', `${Z}/log`])('keeps the data in /data despite a volume, with logs in %s', (logs) => {
+it.each(['', `dataLogDir=${Z}/data/log`])("refuses Confluent's snapshots without their logs, given %j", (line) => {
+  const [volumes, zooCfg] = [[`${Z}/data`], `dataDir=${Z}/data\n${line}`]
+  expect(adviceFor({ ...withData(volumes, `${Z}/data`), zooCfg })).toMatchObject({ dataLogDir: `${Z}/log` })
+  // A new server may use these directories, and may restart before its first write.
+  expect(refusalsOf({ ...withData(volumes), zooCfg })).toEqual([])
+  expect(refusalsOf({ ...withData(volumes, `${Z}/data`, '', { hasSuperblock: true }), zooCfg })).toEqual([])
+})
+
+it.each<[snapshots: string, logs: string, variables: Variables]>([
+  [`/data ${Z}/data`, `/datalog ${Z}/log`, {}],
+  ['/data', `${Z}/log`, {}],
+  [`${Z}/data ${Z}`, `${Z}/log`, directories(`${Z}/data`, `${Z}/log`)],
+  [`${Z}/data`, `${Z}/data ${Z}/log`, directories(`${Z}/data`, `${Z}/data`)],
+])('lets the operator choose among snapshots in %s and logs in %s', (snapshots, logs, variables) => {
+  const container = { ...withData([Z], snapshots, logs), variables }
+  expect(errorsOf(container)[0]?.remedy.match(/(?<= )\/[\w/]+/g)).toEqual(`${snapshots} ${logs}`.split(' '))
+  expect(adviceFor(container)).toEqual({})
+})
+
+it('accepts one volume that is mounted for both images', () => {
+  expect(refusalsOf(withData([B], `/data ${B}/data`, `/datalog ${B}/data`, { identity: 'same' }))).toEqual([])
+})
+
+it.each([undefined, '/datalog'])('keeps the data in /data despite an empty volume, with logs in %s', (logs) => {
   expect(refusalsOf(withData([Z], '/data', logs))).toEqual([])
 })
 

@@ -1,5 +1,5 @@
 /** Writes zoo.cfg and myid from the environment variables of the container image. */
-import { existsSync, readdirSync } from 'node:fs'
+import { existsSync, readdirSync, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
@@ -15,10 +15,11 @@ import {
   zooCfgOf,
 } from '../../src/configuration/image-variables.js'
 import { otherImageErrors } from '../../src/configuration/other-images.js'
+import type { Data } from '../../src/configuration/other-volumes.js'
 import { mountPoints } from '../../src/host/node/procfs.js'
 import { showStorageError, toStorageError } from '../../src/storage/error.js'
 import { replaceFile } from '../../src/storage/file-operations.js'
-import { VERSION_DIRECTORY } from '../../src/storage/names.js'
+import { SUPERBLOCK, VERSION_DIRECTORY } from '../../src/storage/names.js'
 import { nodeFileSystem } from '../../src/storage/node/file-system.js'
 
 /** Creates the files that do not exist yet, but never a `named` zoo.cfg. Returns the path of zoo.cfg, or the errors. */
@@ -39,7 +40,7 @@ export const writeImageFiles = async (
   const refusals = otherImageErrors({
     variables,
     mounts: mountPoints(),
-    dataFilesIn,
+    dataIn,
     zooCfg: existing,
     myId: myIdText,
   })
@@ -59,11 +60,14 @@ export const writeImageFiles = async (
 const myIdFileOf = (variables: Variables, zooCfg: string | undefined): string =>
   path.join(settingsInEffect(variables, zooCfg).get('dataDir') ?? imageDirectoriesOf(variables).data, 'myid')
 
-const dataFilesIn = (directory: string): readonly string[] => {
+const dataIn = (directory: string): Data | undefined => {
+  const data = path.join(directory, VERSION_DIRECTORY)
   try {
-    return readdirSync(path.join(directory, VERSION_DIRECTORY))
+    const { dev, ino } = statSync(data, { bigint: true })
+    const files = readdirSync(data)
+    return { identity: `${dev}:${ino}`, files, hasSuperblock: files.includes(SUPERBLOCK) }
   } catch {
-    return []
+    return undefined
   }
 }
 
