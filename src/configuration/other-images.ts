@@ -134,8 +134,9 @@ const javaOptions = (name: string): Row => ({
   name,
   harm: 'security',
   equivalent: 'move its -D options to JVMFLAGS',
-  isLost: (JVMFLAGS, server) =>
-    javaOptionsOf({ JVMFLAGS }, []).settings.some(
+  // The list form of a compose file keeps quotation marks in the value.
+  isLost: (options, server) =>
+    javaOptionsOf({ JVMFLAGS: options.replaceAll(/["']/g, '') }, []).settings.some(
       ({ key, value }) => isProtection(plainKey(key), value) && !isEnabled(server, plainKey(key)),
     ),
 })

@@ -42,6 +42,7 @@ it.each<[name: string, value: string, harm: string, equivalent: Variables, conte
   ['ZOOKEEPER_SSL_QUORUM', 'true', 'security', extra('sslQuorum=true')],
   ['ZOOKEEPER_SSL_CRL', 'true', 'security', { JVMFLAGS: '-Dzookeeper.ssl.crl=true' }, extra('secureClientPort=2281')],
   ['KAFKA_OPTS', `-Xmx1g ${JAAS}`, 'security', { JVMFLAGS: JAAS }],
+  ['KAFKA_OPTS', `"${JAAS}"`, 'security', { JVMFLAGS: JAAS }],
   ['EXTRA_ARGS', SASL, 'security', { JVMFLAGS: SASL }],
   ['ZOO_SERVERS', 'a:2888:3888,b:2888:3888', 'ensemble', PEERS],
   ['ZOO_SERVERS', 'a:2888:3888::1 b:2888:3888::4', 'ensemble', PEERS],
