@@ -87,9 +87,12 @@ export class PathTester {
       const second = await this.tryPort(quorum)
       verdict = verdictOf(member, `quorum port ${showAddress(quorum)}`, second, isApache ? 'NotListening' : undefined)
     }
-    // The member logs each refusal, and Apache ZooKeeper logs each test. Other failures are retested soon.
+    // A new failure is retested soon, because a member that loads or stops also closes connections without a response.
+    const isConfirmed = verdict.state === 'Works' || verdict.state === path.verdict.state
+    // The member logs each refusal, and Apache ZooKeeper logs each test. Other failures cost it nothing.
     const usualMs = verdict.state === 'Works' || verdict.state === 'Refused' ? limits.pathTestMs : limits.intervalMs
-    path.dueAtMs = performance.now() + (isApache ? limits.pathLogMs : usualMs)
+    const confirmedMs = isApache ? limits.pathLogMs : usualMs
+    path.dueAtMs = performance.now() + (isConfirmed ? confirmedMs : limits.intervalMs)
     if (!this.isStopped) this.record(member, path, verdict)
   }
 

@@ -19,7 +19,8 @@ it.each([
   await client.close()
   await ensemble.waitForSync()
   expect(await follower.metric('zk_digest_mismatches_count')).toBe('0')
-  expect(runZab('status', ensemble.connectString)).toMatchObject({ status: 0 })
+  const survey = runZab('status', ensemble.connectString)
+  expect(survey.status, survey.stdout).toBe(0)
   await ensemble.killAll()
 
   const check = runZab('check', 'data', ...ensemble.servers.map(({ dataDirectory }) => dataDirectory))

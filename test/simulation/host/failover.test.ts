@@ -1,6 +1,8 @@
 /** Tests failovers over connections that have died unnoticed, and the tests of the paths that a failover needs. */
 import { describe, expect, it } from 'vitest'
 import { PORTS } from '../../../simulation/host/installation.js'
+import type { HostPatch } from '../../../simulation/host/server.js'
+import { REPORT_WORD } from '../../../src/admin/report.js'
 import { limits } from '../../../src/configuration/limits.js'
 import { alarmsIn, type Scenario, simulate } from './scenario.js'
 
@@ -138,6 +140,20 @@ describe('the tests of failover paths', () => {
       expect(zab.find(2, 'failover-path.broken', 1, 'Refused')).toHaveLength(warnings)
     }),
   )
+
+  it.each([2500, 8000])('accept a member soon after it has loaded for %i ms', (loadingMs) => {
+    const patch: HostPatch = (host) => ({
+      ...host,
+      lock: (paths) => new Promise((resolve) => setTimeout(resolve, loadingMs)).then(() => host.lock(paths)),
+    })
+    return simulate({ patch }, async (zab) => {
+      zab.initialize(1, 3)
+      await zab.serve(1, 3)
+      await zab.serve(2)
+      await zab.loop.sleep(2 * limits.intervalMs)
+      expect(JSON.parse(await zab.send(1, REPORT_WORD))).toHaveProperty('paths', [{ to: 2 }, { to: 3 }])
+    })
+  })
 
   it('report a name that no longer exists', () =>
     simulate({}, async (zab) => {
