@@ -27,8 +27,13 @@ export interface PathTesterOptions
   readonly log: EndingLog
 }
 
+/** A member closes a test's connection as it stops, and again as it loads. So the first failures are retested soon. */
+const FAILURES_TO_CONFIRM = 3
+
 class Path {
   verdict: Verdict = { state: 'Untested', detail: '' }
+  /** The number of consecutive tests that have ended in the state of `verdict`. */
+  equalVerdicts = 0
   /** The time of the next test. It is Infinity while a test runs. */
   dueAtMs = 0
   hasResponded = false
@@ -87,8 +92,8 @@ export class PathTester {
       const second = await this.tryPort(quorum)
       verdict = verdictOf(member, `quorum port ${showAddress(quorum)}`, second, isApache ? 'NotListening' : undefined)
     }
-    // A new failure is retested soon, because a member that loads or stops also closes connections without a response.
-    const isConfirmed = verdict.state === 'Works' || verdict.state === path.verdict.state
+    path.equalVerdicts = verdict.state === path.verdict.state ? path.equalVerdicts + 1 : 1
+    const isConfirmed = verdict.state === 'Works' || path.equalVerdicts >= FAILURES_TO_CONFIRM
     // The member logs each refusal, and Apache ZooKeeper logs each test. Other failures cost it nothing.
     const usualMs = verdict.state === 'Works' || verdict.state === 'Refused' ? limits.pathTestMs : limits.intervalMs
     const confirmedMs = isApache ? limits.pathLogMs : usualMs

@@ -141,7 +141,11 @@ describe('the tests of failover paths', () => {
     }),
   )
 
-  it.each([2500, 8000])('accept a member soon after it has loaded for %i ms', (loadingMs) => {
+  it.each([
+    [2500, 0],
+    [8000, 0],
+    [2500, 1],
+  ])('accept a member soon after it has loaded for %i ms, with %i restarts', (loadingMs, restarts) => {
     const patch: HostPatch = (host) => ({
       ...host,
       lock: (paths) => new Promise((resolve) => setTimeout(resolve, loadingMs)).then(() => host.lock(paths)),
@@ -150,6 +154,7 @@ describe('the tests of failover paths', () => {
       zab.initialize(1, 3)
       await zab.serve(1, 3)
       await zab.serve(2)
+      if (restarts > 0) await zab.stop(2).then(() => zab.serve(2))
       await zab.loop.sleep(2 * limits.intervalMs)
       expect(JSON.parse(await zab.send(1, REPORT_WORD))).toHaveProperty('paths', [{ to: 2 }, { to: 3 }])
     })
