@@ -57,6 +57,9 @@ const LAYOUTS: readonly Layout[] = [
   },
 ]
 
+/** The directories of this image, unless a variable moves them. */
+const DEFAULTS: readonly string[] = [imageDirectoriesOf({}).data, imageDirectoriesOf({}).logs]
+
 /** A volume whose data the server would neither read nor keep. */
 export interface UnusedVolume {
   readonly name: string
@@ -82,11 +85,13 @@ export const unusedVolumesOf = (
 const remedyFor = (current: Directories, layout: Layout, container: Volumes, place?: string): string | undefined => {
   const snapshots = directoriesWith('snapshot', current, layout, container)
   const logs = directoriesWith('log', current, layout, container)
-  const hasOwnData = snapshots[0] === current.snapshot && !isWithin(current.snapshot, layout.home)
-  if (snapshots.length > 1 || logs.length > 1 || (hasOwnData && logs.some((each) => each !== current.log)))
-    return choiceAdvice(snapshots, logs, place)
-  // The volume has no data that the server lacks, so it is a leftover.
-  if (hasOwnData) return undefined
+  const isInLayout = (directory: string): boolean => isWithin(directory, layout.home)
+  // Snapshots and logs in the places of two images belong together only if the operator has configured that pair.
+  const isMixed = new Set([...snapshots, ...logs].map(isInLayout)).size > 1
+  const isConfigured = snapshots[0] === current.snapshot && logs[0] === current.log
+  if (snapshots.length > 1 || logs.length > 1 || (isMixed && !isConfigured)) return choiceAdvice(snapshots, logs, place)
+  // The server already keeps its data elsewhere, so the volume is a leftover.
+  if (snapshots[0] === current.snapshot && !isInLayout(current.snapshot)) return undefined
   const snapshot = snapshots[0] ?? chosenOr(current.snapshot, layout.snapshot)
   // The other image has written these snapshots, so their logs may be on a volume that is not mounted.
   const mayLackLogs = hasFiles(container, layout.snapshot, 'snapshot') && !container.dataIn(snapshot)?.hasSuperblock
@@ -106,12 +111,14 @@ const remedyFor = (current: Directories, layout: Layout, container: Volumes, pla
 /** The directories may hold different histories, and only the operator knows which one the clients need. */
 const choiceAdvice = (snapshots: readonly string[], logs: readonly string[], place?: string): string =>
   `find out which directories hold your data (snapshots: ${snapshots.join(', ') || 'none'}; ` +
-  `logs: ${logs.join(', ') || 'none'}). Name them in ${place ?? 'ZOO_DATA_DIR and ZOO_DATA_LOG_DIR'}, ` +
-  'and unmount the other snapshots and logs, or move them to a backup. Delete nothing'
+  `logs: ${logs.join(', ') || 'none'}). Both must come from the same server, so first mount any volume of that ` +
+  'server that is missing here ("docker inspect" also lists anonymous volumes). ' +
+  `Name both in ${place ?? 'ZOO_DATA_DIR and ZOO_DATA_LOG_DIR'}. ` +
+  'Then unmount the other snapshots and logs, or move them to a backup. Delete nothing'
 
 const mountAdvice = (directories: readonly string[]): string =>
   `mount the old container's data at ${directories.join(' and ')} ("docker inspect" also lists its anonymous volumes; ` +
-  'only a new installation may use empty ones)'
+  'use an empty one only if no server has written such files)'
 
 /** Returns the place whose keys override the variables for the directories, if there is one. */
 const placeOfKeys = ({ zooCfg }: Volumes, { ZOO_CFG_EXTRA = '' }: Variables): string | undefined => {
@@ -121,17 +128,14 @@ const placeOfKeys = ({ zooCfg }: Volumes, { ZOO_CFG_EXTRA = '' }: Variables): st
 
 /** Returns the distinct directories that have such files, beginning with the current one. */
 const directoriesWith = (kind: Kind, current: Directories, layout: Layout, container: Volumes): readonly string[] => {
-  const candidates = [current[kind], layout[kind], layout.snapshot, `${layout.home}/dataLog`, layout.home]
+  const candidates = [current[kind], layout[kind], layout.snapshot, `${layout.home}/dataLog`, layout.home, ...DEFAULTS]
   const found = candidates.filter((directory) => hasFiles(container, directory, kind))
   const identities = found.map((directory) => container.dataIn(directory)?.identity)
   return found.filter((_, index) => identities.indexOf(identities[index]) === index)
 }
 
 /** Returns `directory` if the user has chosen it, and `fallback` if it is a default of this image. */
-const chosenOr = (directory: string, fallback: string): string => {
-  const { data, logs } = imageDirectoriesOf({})
-  return [data, logs].includes(directory) ? fallback : directory
-}
+const chosenOr = (directory: string, fallback: string): string => (DEFAULTS.includes(directory) ? fallback : directory)
 
 const hasFiles = ({ dataIn }: Volumes, directory: string, kind: Kind): boolean =>
   dataIn(directory)?.files.some((name) => name.startsWith(`${kind}.`)) ?? false

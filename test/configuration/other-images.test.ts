@@ -106,7 +106,6 @@ it.each<[volumes: readonly string[], snapshots: string, logs: string, variables:
   [['/bitnami'], `${B}/data`, `${B}/data`, {}],
   [[`${B}/data`], `${B}/data`, `${B}/data`, { ZOO_DATA_DIR: `${B}/data` }],
   [[B], `${B}/data`, `${B}/dataLog`, { ZOO_DATA_LOG_DIR: `${B}/dataLog` }],
-  [[B, '/own'], `${B}/data`, '/own', { ZOO_DATA_LOG_DIR: '/own' }],
 ])('directs a server with volumes at %j to %s and %s, given %j', (volumes, snapshots, logs, variables) => {
   const advice = directories(snapshots, logs)
   for (const container of [withData(volumes), withData(volumes, snapshots, logs)]) {
@@ -117,6 +116,7 @@ it.each<[volumes: readonly string[], snapshots: string, logs: string, variables:
 })
 
 it.each<[volume: string, snapshots: string, logs: string, variables: Variables]>([
+  [Z, '/data', '/datalog', directories(`${Z}/data`, `${Z}/log`)],
   [Z, Z, Z, directories(`${Z}/data`, `${Z}/log`)],
   [B, `${B}/data`, `${B}/data`, directories(B, B)],
   [B, `${B}/data`, `${B}/dataLog`, directories(`${B}/data`, `${B}/data`)],
@@ -142,12 +142,19 @@ it.each(['', `dataLogDir=${Z}/data/log`])("refuses Confluent's snapshots without
 it.each<[snapshots: string, logs: string, variables: Variables]>([
   [`/data ${Z}/data`, `/datalog ${Z}/log`, {}],
   ['/data', `${Z}/log`, {}],
+  [`${Z}/data`, '/own', { ZOO_DATA_LOG_DIR: '/own' }],
+  [`${Z}/data /data`, '/datalog', { ZOO_DATA_DIR: `${Z}/data` }],
   [`${Z}/data ${Z}`, `${Z}/log`, directories(`${Z}/data`, `${Z}/log`)],
   [`${Z}/data`, `${Z}/data ${Z}/log`, directories(`${Z}/data`, `${Z}/data`)],
 ])('lets the operator choose among snapshots in %s and logs in %s', (snapshots, logs, variables) => {
   const container = { ...withData([Z], snapshots, logs), variables }
   expect(errorsOf(container)[0]?.remedy.match(/(?<= )\/[\w/]+/g)).toEqual(`${snapshots} ${logs}`.split(' '))
   expect(adviceFor(container)).toEqual({})
+})
+
+it('accepts logs outside the volume once the operator has named both directories', () => {
+  const variables = directories(`${B}/data`, '/own')
+  expect(refusalsOf({ ...withData([B, '/own'], `${B}/data`, '/own'), variables })).toEqual([])
 })
 
 it('accepts one volume that is mounted for both images', () => {
