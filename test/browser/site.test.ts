@@ -106,6 +106,25 @@ it.each([360, 390])('shows every label of every diagram, legibly, on a phone of 
   await expectAll('.diagram text', isUnreadable).toContain(true)
 })
 
+it.each(['docs/one-change-of-leader.html', 'docs/why-zab-is-safe.html', 'docs/findings/README.html'])(
+  'shows every label of the log pictures in %s, legibly, on a phone',
+  async (path) => {
+    await page.show('light', 360)
+    onTestFinished(() => page.show('light', 1280))
+    await visit(path)
+    // A script cannot measure the labels inside an image, so replace each image with its SVG at the same width.
+    await page.evaluate(`Promise.all([...document.querySelectorAll('main img')].map(async (image) => {
+      await image.decode()
+      const svg = await (await fetch(image.src)).text()
+      image.outerHTML = svg.replace('<svg', '<svg class="logs" style="width: ' + image.width + 'px"')
+    }))`)
+    const isUnreadable = `node.getBoundingClientRect().right > node.ownerSVGElement.getBoundingClientRect().right ||
+      parseFloat(getComputedStyle(node).fontSize) * node.getScreenCTM().a < ${MIN_LABEL_PIXELS}`
+    await expectAll('.logs text').not.toHaveLength(0)
+    await expectAll('.logs text', isUnreadable).not.toContain(true)
+  },
+)
+
 it('links to a line of a source file', async () => {
   await visit('docs/why-zab-is-safe.html')
   await page.click('main a[href*="Ghost.lean.html#L"]')

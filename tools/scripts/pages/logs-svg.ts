@@ -19,7 +19,7 @@ export interface Row {
   /** The server's role, in two or three words. */
   readonly role: string
   readonly cells: readonly Cell[]
-  /** A short note at the right end of the row. */
+  /** A short note below the role. */
   readonly note?: string
   readonly isHighlighted?: boolean
 }
@@ -36,8 +36,6 @@ export interface Panel {
   readonly heading: string
   readonly rows: readonly Row[]
   readonly frames?: readonly Frame[]
-  /** The distance between rows in pixels, for a panel without frames. */
-  readonly rowHeight?: number
 }
 
 export interface Picture {
@@ -56,38 +54,37 @@ export const logsSvg = ({ title, description, panels }: Picture): string => {
     return parts
   })
   const shades = new Set(panels.flatMap(({ rows }) => rows.flatMap(({ cells }) => cells.map(({ shade }) => shade))))
+  const legend = (['committed', 'open', 'cut', 'missing'] as const).filter((shade) => shades.has(shade))
+  const height = y + legend.length * LABEL
   return [
-    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${y + LEGEND}" width="${WIDTH}" height="${y + LEGEND}" role="img" aria-labelledby="title description">`,
+    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" height="${height}" role="img" aria-labelledby="title description">`,
     `<title id="title">${escapeText(title)}</title>`,
     `<desc id="description">${escapeText(description)}</desc>`,
     `<style>${STYLE}</style>`,
     ...drawn,
-    ...drawLegend(
-      (['committed', 'open', 'cut', 'missing'] as const).filter((shade) => shades.has(shade)),
-      y,
-    ),
+    ...legend.map((shade, index) => drawLegendLine(shade, y + index * LABEL)),
     '</svg>',
     '',
   ].join('\n')
 }
 
-const WIDTH = 640
+/** A picture is narrow, so that it stays legible when it shrinks to the width of a phone. */
+const WIDTH = 432
 const HEADING = 34
-/** The height of a frame's label, in pixels. */
+/** The height of a frame's label or a line of the legend, in pixels. */
 const LABEL = 24
 const ROW = 50
 const GAP = 14
-const LEGEND = 30
-const CELL = { width: 46, height: 28, gap: 6, padding: 8, left: 178 }
+const CELL = { width: 42, height: 28, gap: 5, padding: 4, left: 166 }
 /** The width of a monospaced character, in pixels. */
 const LETTER = 8.5
 
 const STYLE = `
 svg{color:#1f2328;--accent:#0969da;--on-accent:#fff;--second:#9a6700;--quiet:#59636e}
 @media (prefers-color-scheme:dark){svg{color:#e6edf3;--accent:#4493f8;--on-accent:#0d1117;--second:#d29922;--quiet:#9198a1}}
-text{font:15px system-ui,sans-serif;fill:currentColor}
-.heading{font-weight:600}.name{font-weight:600;font-size:17px}.role,.legend{fill:var(--quiet);font-size:13px}
-.cell{font:14px ui-monospace,monospace}.note{font:14px ui-monospace,monospace}
+text{font:14px system-ui,sans-serif;fill:currentColor}
+.heading{font-weight:600}.name{font-weight:600;font-size:17px}.role,.legend{fill:var(--quiet)}
+.cell{font:14px ui-monospace,monospace}
 rect{fill:none;stroke:currentColor;stroke-width:1.5}
 .committed{fill:var(--accent);stroke:var(--accent)}.committed+.cell{fill:var(--on-accent)}
 .cut{stroke-dasharray:3 3;stroke:var(--quiet)}.cut+.cell{fill:var(--quiet);text-decoration:line-through}
@@ -104,16 +101,16 @@ const LEGEND_LABELS: Readonly<Record<Shade, string>> = {
   missing: 'committed, not in the log',
 }
 
-const heightOf = ({ rows, frames = [], rowHeight = ROW }: Panel): number =>
-  HEADING + rows.length * rowHeight + (frames.length === 0 ? 0 : 2 * LABEL) + GAP
+const heightOf = ({ rows, frames = [] }: Panel): number =>
+  HEADING + rows.length * ROW + (frames.length === 0 ? 0 : 2 * LABEL) + GAP
 
 /** Draws the heading, the frames and the rows. A panel with frames leaves room for a label above its rows. */
-const drawPanel = ({ heading, rows, frames = [], rowHeight = ROW }: Panel, y: number): readonly string[] => {
+const drawPanel = ({ heading, rows, frames = [] }: Panel, y: number): readonly string[] => {
   const top = y + HEADING + (frames.length === 0 ? 0 : LABEL)
   return [
     `<text class="heading" x="4" y="${y + 22}">${escapeText(heading)}</text>`,
     ...frames.map((frame) => drawFrame(frame, top)),
-    ...rows.map((row, index) => drawRow(row, top + index * rowHeight)),
+    ...rows.map((row, index) => drawRow(row, top + index * ROW)),
   ]
 }
 
@@ -132,18 +129,16 @@ const drawFrame = ({ first, last, label, side }: Frame, top: number): string => 
   )
 }
 
-/** Draws an optional highlight, then the server's name, role, log entries and note from left to right. */
+/** Draws an optional highlight, then the server's name, its role above its note, and its log entries. */
 const drawRow = ({ name, role, cells, note, isHighlighted = false }: Row, y: number): string =>
   [
     isHighlighted
       ? `<rect class="highlight" x="13" y="${y + 7}" width="${WIDTH - 26}" height="${ROW - 14}" rx="5"/>`
       : '',
-    `<text class="name" x="22" y="${y + 31}">${escapeText(name)}</text>`,
-    `<text class="role" x="44" y="${y + 30}">${escapeText(role)}</text>`,
+    `<text class="name" x="18" y="${y + 31}">${escapeText(name)}</text>`,
+    `<text class="role" x="38" y="${y + (note === undefined ? 30 : 22)}">${escapeText(role)}</text>`,
     ...drawCells(cells, y),
-    ...(note === undefined
-      ? []
-      : [`<text class="note" x="${WIDTH - 22}" y="${y + 30}" text-anchor="end">${escapeText(note)}</text>`]),
+    ...(note === undefined ? [] : [`<text x="38" y="${y + 38}">${escapeText(note)}</text>`]),
   ].join('')
 
 /** Draws log entries from left to right, as boxes that are wide enough for their text. */
@@ -160,13 +155,7 @@ const drawCells = (cells: readonly Cell[], y: number): readonly string[] => {
   })
 }
 
-/** Draws a sample box and a label for each shade, in one line. A label takes about 6.7 pixels per character. */
-const drawLegend = (shades: readonly Shade[], y: number): readonly string[] => {
-  let x = 22
-  return shades.map((shade) => {
-    const at = x
-    // The 48 pixels hold the sample box and the gaps around the label.
-    x += 48 + LEGEND_LABELS[shade].length * 6.7
-    return `<rect class="${shade}" x="${at}" y="${y + 4}" width="20" height="14" rx="3"/><text class="legend" x="${at + 27}" y="${y + 16}">${LEGEND_LABELS[shade]}</text>`
-  })
-}
+/** Draws a sample box and its label. */
+const drawLegendLine = (shade: Shade, y: number): string =>
+  `<rect class="${shade}" x="18" y="${y + 4}" width="20" height="14" rx="3"/>` +
+  `<text class="legend" x="45" y="${y + 16}">${LEGEND_LABELS[shade]}</text>`

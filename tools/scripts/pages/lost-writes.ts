@@ -25,7 +25,6 @@ const highlighted = (role: string, cells: readonly Cell[], note: string): Server
 /** Returns the panel for one step of the schedule. Servers are numbered from 1. */
 const step = (heading: string, servers: readonly Server[]): Panel => ({
   heading,
-  rowHeight: 36,
   rows: servers.map((row, index) => ({ name: String(index + 1), ...row })),
 })
 
@@ -44,21 +43,21 @@ const panels = [
     server('is down', [OLD]),
     server('is paused', [OLD]),
   ]),
-  step('Step 3: Server 5 resumes, logs 1:6, and receives a snapshot', [
+  step('Step 3: Server 5 logs 1:6 and receives a snapshot', [
     server('follows 3', COMPLETE),
     server('follows 3', COMPLETE),
     server('leads epoch 2', COMPLETE),
     server('is down', [OLD]),
     highlighted('follows 3', BROKEN, 'has 50 of 50'),
   ]),
-  step('Step 4: Server 5 leads again and sends its log to server 4', [
+  step('Step 4: Server 5 sends its log to server 4', [
     server('follows 5', COMPLETE),
     server('follows 5', COMPLETE),
     server('is down', COMPLETE),
     highlighted('follows 5', BROKEN, 'has 0 of 50'),
     server('leads epoch 3', BROKEN),
   ]),
-  step('Step 5: Server 4 leads and grants the same lock to client B', [
+  step('Step 5: Server 4 grants the same lock to client B', [
     highlighted('follows 4', COMPLETE, 'A has the lock'),
     server('follows 4', COMPLETE),
     server('is down', COMPLETE),
