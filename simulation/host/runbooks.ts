@@ -113,15 +113,20 @@ const editId = async (task: Task): Promise<void> => {
   const { ensemble, omits, server, workload } = task
   if (ensemble.id === undefined || omits !== undefined) {
     ensemble.id ??= ensemble.domain
-    for (const each of ensemble.deployed()) {
+    // The voters will ignore a non-member that lacks the id (RECV-16.3).
+    const nonMembers = ensemble.deployed().filter((each) => !ensemble.members().includes(each))
+    await stop(ensemble, { group: idsOf(nonMembers) })
+    for (const each of ensemble.members()) {
       void workload.write(3, 1, 1)
       if (performs(task, 'stop', each)) await stop(ensemble, { group: [each.id] })
       if (performs(task, 'setId', each)) await ensemble.install(each)
       if (performs(task, 'start', each)) await start(task, [each])
-      if (each.isEnabled && ensemble.members().includes(each)) await workload.expectService([each])
+      if (each.isEnabled) await workload.expectService([each])
     }
     if (omits !== undefined) await restart(task, server, ensemble.membership)
     await workload.expectService([server])
+    for (const each of nonMembers) await ensemble.install(each)
+    for (const each of nonMembers) each.start()
   }
   for (const ensembleId of ['mistyped', undefined])
     await expectRefusal(task, () => ensemble.install(server, { ensembleId }))

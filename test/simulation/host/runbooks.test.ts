@@ -60,6 +60,12 @@ it.each<Runbook>(sampled(4, ['editId', 'moveHosts', 'clone', 'migrate', 'restore
   },
 )
 
+it('accepts editId beside a non-member that still looks for a leader when the last voter has the id', async () => {
+  const commands = [{ kind: 'operate', runbook: 'editId', server: 1 }] as const
+  const setup = { commands, lacksId: true, settings: ['reconfigEnabled=true'], observers: 2 } as const
+  for (const seed of [1, 2, 3]) expect(await verdictOf('editId', { ...setup, seed })).toBe('held')
+})
+
 const omissions = hostFaultGroups.runbooks.flatMap(
   (runbook) => OMISSIONS[runbook]?.map((omits) => ({ runbook, omits })) ?? [],
 )
