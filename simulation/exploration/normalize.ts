@@ -68,7 +68,13 @@ const withoutClocks = <T>(role: Role<T>): Role<T> => {
     }
     case 'Leading': {
       const learners = role.learners.map((learner) => ({ ...learner, activity: 'active', isOverdue: false }) as const)
-      return { ...role, lagMark: Zxids.ZERO, lagMarkAge: 0, learners: learners.sort((one, other) => one.id - other.id) }
+      return {
+        ...role,
+        lagMark: Zxids.ZERO,
+        overdueMark: Zxids.ZERO,
+        lagMarkAge: 0,
+        learners: learners.sort((one, other) => one.id - other.id),
+      }
     }
   }
 }

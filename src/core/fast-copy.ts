@@ -59,6 +59,7 @@ export const copyLeading = (
   committedFloor: role.committedFloor,
   ownAck,
   lagMark: role.lagMark,
+  overdueMark: role.overdueMark,
   lagMarkAge: role.lagMarkAge,
 })
 

@@ -125,6 +125,7 @@ export const leading: Leading = {
   committedFloor: zxid(4, 9),
   ownAck: zxid(5, 31),
   lagMark: zxid(5, 29),
+  overdueMark: zxid(5, 29),
   lagMarkAge: 0,
 }
 

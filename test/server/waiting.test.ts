@@ -33,6 +33,7 @@ const leading = (phase: LeaderPhase, learners: readonly Learner[]): Role<unknown
   committedFloor: ZERO,
   ownAck: ZERO,
   lagMark: ZERO,
+  overdueMark: ZERO,
   lagMarkAge: 0,
 })
 

@@ -40,6 +40,7 @@ export const startLeading = <T>(
     // Placeholders. Synchronization sets the leader's own ACK and the mark for lagging followers.
     ownAck: Zxids.ZERO,
     lagMark: Zxids.ZERO,
+    overdueMark: Zxids.ZERO,
     lagMarkAge: 0,
   }
   return pipe(

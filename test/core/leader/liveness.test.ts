@@ -98,6 +98,13 @@ describe('learner timeouts', () => {
     expect(leader.closed()).toEqual([])
   })
 
+  it('keeps a follower that lags at every check, until one proposal has waited for two intervals (BCAST-8)', () => {
+    const leader = established().submits('a').fires(LIVENESS).submits('b').fires(LIVENESS)
+    for (const zxid of ['1:1', '1:2', '1:3'])
+      expect(leader.receives(2, 'learner', ack(zxid)).submits('c').fires(LIVENESS).closed()).toEqual([])
+    expect(leader.receives(2, 'learner', ping('1:0')).fires(LIVENESS).closed()).toEqual(['learner 2'])
+  })
+
   it('does not expect ACKs from an observer', () => {
     const leader = joins(established({ observers: [9] }), 9, 'observer').submits('a')
     for (let check = 0; check < 5; check++)
