@@ -1,8 +1,12 @@
 /** With the generated timeouts, a stall that is longer than syncLimit causes no election (BCAST-8). */
+import { readFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, it } from 'vitest'
+import { queryStatus } from '../../../oracle/runners/launcher/readiness.js'
 import { GENERATED_TIMING } from '../../../src/configuration/generated.js'
 import { limitsFor } from '../../../src/configuration/limits.js'
+import * as Zxids from '../../../src/core/zxid.js'
+import { decodeSuperblock } from '../../../src/storage/superblock.js'
 import { connect } from '../../support/client.js'
 import { makeEnsemble } from '../../support/ensemble.js'
 import { get, withHttp } from '../../support/http.js'
@@ -53,6 +57,9 @@ const start = async (leaderHeapMiB = SMALL_HEAP_MIB) => {
 
 const elections = (server: ServerProcess): readonly string[] => server.log().match(/\[election\.begins\]/g) ?? []
 
+const recordedBy = ({ dataDirectory }: ServerProcess): bigint =>
+  Zxids.toBigInt(decodeSuperblock(readFileSync(`${dataDirectory}/version-2/superblock`))?.committed ?? Zxids.ZERO)
+
 it.each([
   ['all servers', false, SMALL_HEAP_MIB],
   ['both followers with a full backlog', true, SMALL_HEAP_MIB],
@@ -60,6 +67,9 @@ it.each([
 ])('keeps the leader during a disk stall of %s', async (_, fillsBacklog, leaderHeapMiB) => {
   const { client, expectNoElection, followers, leader, untilAbove } = await start(leaderHeapMiB)
   const stalled = fillsBacklog ? followers : [...followers, leader]
+  // Recording an earlier commit would start the stall before the next write, which would then never return.
+  const { zxid } = (await queryStatus(leader)) ?? expect.fail()
+  await untilTrue('all commits are recorded', () => stalled.every((server) => recordedBy(server) === zxid))
   const releases = await Promise.all(stalled.map(hangDisk))
   await client.create('/node')
   await untilAbove(stalled, 'zab_disk_operation_age_seconds', 0.2)
