@@ -107,13 +107,10 @@ describe('learner timeouts', () => {
 
   it('does not expect ACKs from an observer', () => {
     const leader = joins(established({ observers: [9] }), 9, 'observer').submits('a')
-    for (let check = 0; check < 5; check++)
-      leader
-        .receives(2, 'learner', ack('1:1'))
-        .receives(9, 'learner', ping('1:0'))
-        .receives(2, 'learner', ping('1:0'))
-        .fires(LIVENESS)
-    expect(leader.closed()).toEqual([])
+    for (let check = 0; check < 5; check++) {
+      leader.receives(2, 'learner', ack('1:1')).receives(9, 'learner', ping('1:0'))
+      expect(leader.fires(LIVENESS).closed()).toEqual([])
+    }
   })
 
   it('disconnects a learner that is still unsynchronized when the initLimit timer fires a second time', () => {
@@ -147,11 +144,11 @@ describe('learner timeouts', () => {
   })
 
   it('gives a newly synchronized follower two check intervals to acknowledge outstanding proposals', () => {
-    const leader = joins(established().submits('a').fires(LIVENESS), 1)
+    const leader = joins(established().submits('a').fires(LIVENESS).fires(LIVENESS), 1)
     const runCheck = () =>
       leader.receives(1, 'learner', ping('1:0')).receives(2, 'learner', ping('1:0')).fires(LIVENESS)
-    expect(runCheck().closed()).toEqual([])
-    expect(runCheck().closed()).toEqual(['learner 2', 'learner 1'])
+    expect(runCheck().closed()).toEqual(['learner 2'])
+    expect(runCheck().closed()).toEqual(['learner 1'])
   })
 
   it('the leader keeps a learner that finishes synchronization', () => {
