@@ -90,11 +90,13 @@ const remedyFor = (current: Directories, layout: Layout, container: Volumes, pla
   const isMixed = new Set([...snapshots, ...logs].map(isInLayout)).size > 1
   const isConfigured = snapshots[0] === current.snapshot && logs[0] === current.log
   if (snapshots.length > 1 || logs.length > 1 || (isMixed && !isConfigured)) return choiceAdvice(snapshots, logs, place)
-  // The server already keeps its data elsewhere, so the volume is a leftover.
-  if (snapshots[0] === current.snapshot && !isInLayout(current.snapshot)) return undefined
   const snapshot = snapshots[0] ?? chosenOr(current.snapshot, layout.snapshot)
-  // The other image has written these snapshots, so their logs may be on a volume that is not mounted.
-  const mayLackLogs = hasFiles(container, layout.snapshot, 'snapshot') && !container.dataIn(snapshot)?.hasSuperblock
+  // If the other image has written these snapshots, their logs may be on a volume that is not mounted.
+  const isForeign = hasFiles(container, layout.snapshot, 'snapshot') && !container.dataIn(snapshot)?.hasSuperblock
+  const mayLackLogs = isForeign && layout.hasAnonymousVolumes
+  const readsAllData = isConfigured || (snapshots[0] === current.snapshot && logs.length === 0 && !mayLackLogs)
+  // The server already keeps its data elsewhere, so the volume is a leftover.
+  if (readsAllData && !isInLayout(snapshot)) return undefined
   const log = logs[0] ?? (mayLackLogs ? layout.log : chosenOr(current.log, layout.log))
   const empty = [...(snapshots.length === 0 ? [snapshot] : []), ...(logs.length === 0 ? [log] : [])]
   const unmounted = empty.filter((each) => !isOnVolume(each, container))

@@ -117,6 +117,7 @@ it.each<[volumes: readonly string[], snapshots: string, logs: string, variables:
 
 it.each<[volume: string, snapshots: string, logs: string, variables: Variables]>([
   [Z, '/data', '/datalog', directories(`${Z}/data`, `${Z}/log`)],
+  [Z, '/data', '/datalog', { ZOO_DATA_LOG_DIR: `${Z}/log` }],
   [Z, Z, Z, directories(`${Z}/data`, `${Z}/log`)],
   [B, `${B}/data`, `${B}/data`, directories(B, B)],
   [B, `${B}/data`, `${B}/dataLog`, directories(`${B}/data`, `${B}/data`)],
@@ -155,6 +156,16 @@ it.each<[snapshots: string, logs: string, variables: Variables]>([
 it('accepts logs outside the volume once the operator has named both directories', () => {
   const variables = directories(`${B}/data`, '/own')
   expect(refusalsOf({ ...withData([B, '/own'], `${B}/data`, '/own'), variables })).toEqual([])
+})
+
+it("asks for Bitnami's own log directory if it is not mounted", () => {
+  const variables = directories(`${B}/data`, '/own')
+  expect(adviceFor({ ...withData([B], `${B}/data`), variables })).toEqual(variables)
+})
+
+it("asks for Confluent's logs even if its snapshots are mounted at /data too", () => {
+  const container = withData([`${Z}/data`], `/data ${Z}/data`, '', { identity: 'same' })
+  expect(adviceFor(container)).toEqual(directories('/data', `${Z}/log`))
 })
 
 it('accepts one volume that is mounted for both images', () => {
