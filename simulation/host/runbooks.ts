@@ -126,7 +126,7 @@ const editId = async (task: Task): Promise<void> => {
     if (omits !== undefined) await restart(task, server, ensemble.membership)
     await workload.expectService([server])
     for (const each of nonMembers) await ensemble.install(each)
-    for (const each of nonMembers) each.start()
+    if (nonMembers.length > 0) await start(task, nonMembers)
   }
   for (const ensembleId of ['mistyped', undefined])
     await expectRefusal(task, () => ensemble.install(server, { ensembleId }))
