@@ -24,6 +24,7 @@ const copyPeer = <T, R extends Role<T>>(
   incomplete: peer.incomplete,
   round: peer.round,
   failedLeaders: peer.failedLeaders,
+  missedPromise: peer.missedPromise,
   attempt: peer.attempt,
   incarnation: peer.incarnation,
   nextToken,

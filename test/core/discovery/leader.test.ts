@@ -173,6 +173,13 @@ describe('DISC-2: an established leader', () => {
     expect(withVoterAhead().fires('phase.limit').role).toBe('Looking')
   })
 
+  it('exceeds that promise in its next epoch, even if the voter is late again', () => {
+    const leader = withVoterAhead().fires('phase.limit')
+    const { role, round } = leader.peer
+    leader.receivesVote(2, role.kind === 'Looking' ? role.proposal : expect.fail(), round).fires('election.finalize')
+    expect(leader.connects(2, 'learner').receives(2, 'learner', followerInfo(1)).peer.acceptedEpoch).toBe(10)
+  })
+
   it('keeps leading if the voter with the later epoch has disconnected', () => {
     expect(withVoterAhead().loses(1, 'learner').fires('phase.limit').role).toBe('Leading')
   })

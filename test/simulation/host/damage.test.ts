@@ -273,3 +273,13 @@ it('a damaged standalone server refuses to start, until the operator restores wh
       zab.kill(1)
     }
   }))
+
+it.each(['acceptedEpoch', 'currentEpoch'])('repairs a voter whose %s is far too high with one election', (name) =>
+  simulate({}, async (zab) => {
+    await zab.serve(1, 2, 3)
+    await zab.stop(2)
+    await zab.setData(2, zab.dataOf(2), (files) => files.set(name, Buffer.from('1001')))
+    await zab.serve(2)
+    expect(zab.find(3, 'election.leads')).toHaveLength(2)
+  }),
+)

@@ -110,6 +110,7 @@ variable {env : Env} {p v o first : V} {f : Fields} {disk : Disk} {unsynced : Li
 @[simp] theorem fields_role : fields (p.set "role" v) = fields p := by simp [fields]
 @[simp] theorem fields_service : fields (p.set "service" v) = fields p := by simp [fields]
 @[simp] theorem fields_round : fields (p.set "round" v) = fields p := by simp [fields]
+@[simp] theorem fields_missed : fields (p.set "missedPromise" v) = fields p := by simp [fields]
 @[simp] theorem fields_failed : fields (p.set "failedLeaders" v) = fields p := by simp [fields]
 @[simp] theorem fields_history : fields (p.set "history" v) = { fields p with history := v } := by simp [fields]
 @[simp] theorem fields_withRole : fields (FastCopy.withRole p v) = fields p ∧
