@@ -113,7 +113,19 @@ const mayHaveHiddenFiles = ({ hasLogs, history, snapshot, superblock: { content,
   state === 'missing' ? snapshot?.isMarked !== true : !hasLogs && Zxids.isAfter(content.committed, history.last)
 
 /** A log that cannot be read still shows by its name that the server has promised its epoch. */
-const shownEpochs = ({ epochs, namedEpoch }: Facts): Epochs => withPromise(epochs, namedEpoch, epochLimits.catchUp)
+const shownEpochs = (facts: Facts): Epochs => withPromise(trustedEpochs(facts), facts.namedEpoch, epochLimits.catchUp)
+
+/**
+ * A flipped bit in an epoch file can invent a promise. No leader starts a new epoch for an observer (DISC-2), so an
+ * observer keeps only the promise in its superblock. Rule 8 of the core's contract allows that after a loss.
+ */
+const trustedEpochs = (facts: Facts): Epochs => {
+  const { epochs, listed, superblock } = facts
+  const isObserver = listed?.ensemble.members.some(({ id, role }) => id === listed.self && role === 'observer') === true
+  return isObserver && isOwn(facts) && epochs.acceptedEpoch > superblock.content.acceptedEpoch
+    ? superblock.content
+    : epochs
+}
 
 /** The purge comes first, because the other writes need free space. A marked snapshot must follow the superblock. */
 const keepFiles = (facts: Facts, superblock: Superblock): Plan => ({

@@ -274,12 +274,17 @@ it('a damaged standalone server refuses to start, until the operator restores wh
     }
   }))
 
-it.each(['acceptedEpoch', 'currentEpoch'])('repairs a voter whose %s is far too high with one election', (name) =>
-  simulate({}, async (zab) => {
-    await zab.serve(1, 2, 3)
-    await zab.stop(2)
-    await zab.setData(2, zab.dataOf(2), (files) => files.set(name, Buffer.from('1001')))
-    await zab.serve(2)
-    expect(zab.find(3, 'election.leads')).toHaveLength(2)
-  }),
-)
+describe.each(['acceptedEpoch', 'currentEpoch'])('a much higher %s', (name) => {
+  it.each([
+    ['a voter', 1, 2],
+    ['an observer', 0, 4],
+  ])('on %s is repaired with %i further elections', (_, elections, id) =>
+    simulate({ observers: 1 }, async (zab) => {
+      await zab.serve(1, 2, 3, 4)
+      await zab.stop(id)
+      await zab.setData(id, zab.dataOf(id), (files) => files.set(name, Buffer.from('1001')))
+      await zab.serve(1, 2, 3, 4)
+      expect(zab.find(3, 'election.leads')).toHaveLength(1 + elections)
+    }),
+  )
+})
