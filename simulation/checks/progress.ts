@@ -80,8 +80,8 @@ const POLL_MS = 250
 
 /**
  * Checks liveness with a persistent fault on a minority of the voters and no other faults (LIVE-4). A write must commit
- * in time, unless a reconfiguration has left the other servers unable to elect a leader. The leader must not change,
- * unless a connected voter has promised a higher epoch (DISC-2).
+ * in time. The leader must not change, unless a connected voter has promised a higher epoch (DISC-2). Neither applies
+ * if a reconfiguration has left the other servers unable to elect a leader.
  */
 export const checkMinorityFault = (world: CheckedWorld, options: WorldOptions): void => {
   const { lasting: fault } = options
@@ -97,13 +97,16 @@ export const checkMinorityFault = (world: CheckedWorld, options: WorldOptions): 
   const keptRunning = fault === 'crash' ? healthy : world.servers
   // A server with a slow disk still communicates. The other faults disconnect it.
   const connected = fault === 'slowDisk' ? world.servers : healthy
-  if (awaitCommit(world, keptRunning)) checkLeaderIsStable(world, connected, why)
-  else if (!isReconfigurable(options) || !connected.every(world.isUp) || canElect(peersOf(world, connected)))
-    world.report('LIVE-4', `no write commits within ${LIVENESS_MS} ms ${why}`)
+  const failure = awaitCommit(world, keptRunning)
+    ? findLeaderChange(world, connected)
+    : `no write commits within ${LIVENESS_MS} ms`
+  if (failure === undefined) return
+  if (!isReconfigurable(options) || !connected.every(world.isUp) || canElect(peersOf(world, connected)))
+    world.report('LIVE-4', `${failure} ${why}`)
 }
 
-/** Checks for `STABLE_MS` that the `connected` servers keep their leader. `why` ends the violation's message. */
-const checkLeaderIsStable = (world: CheckedWorld, connected: readonly ServerId[], why: string): void => {
+/** Watches the `connected` servers for `STABLE_MS`. Describes the loss of their leader, or returns undefined. */
+const findLeaderChange = (world: CheckedWorld, connected: readonly ServerId[]): string | undefined => {
   let last = sampleEpochs(world, connected)
   for (let watchedMs = 0; watchedMs < STABLE_MS && world.violation() === undefined; watchedMs += POLL_MS) {
     world.run({ kind: 'advance', ms: POLL_MS })
@@ -111,9 +114,10 @@ const checkLeaderIsStable = (world: CheckedWorld, connected: readonly ServerId[]
     // A voter that has promised a higher epoch cannot follow this leader, which justifies a new election.
     const hadStableLeader = last.leaderEpoch !== undefined && last.promised <= last.leaderEpoch
     if (hadStableLeader && now.leaderEpoch !== last.leaderEpoch)
-      return world.report('LIVE-4', `the leader of epoch ${last.leaderEpoch} loses leadership ${why}`)
+      return `the leader of epoch ${last.leaderEpoch} loses leadership`
     last = now
   }
+  return undefined
 }
 
 /**

@@ -44,7 +44,18 @@ describe('with one permanently faulty voter', () => {
 })
 
 describe('the progress check', () => {
-  it('detects a leader that steps down needlessly, even though writes commit', () => {
+  it('accepts the loss of the leader if a delayed reconfiguration adds a second faulty voter', () => {
+    const options = { seed: 2086478472, voters: 3, observers: 0, clients: 2, joiners: 2, reconfiguration: true }
+    const { violation, world } = runSchedule({ ...options, lasting: 'outboundLoss' }, [
+      { kind: 'pause', server: 4, ms: 1000 },
+      { kind: 'reconfigure', client: 1, voters: [5], observers: [], leaving: [] },
+      { kind: 'advance', ms: 400 },
+    ])
+    expect(violation).toBeUndefined()
+    expect(world.stateOf(3)?.peer.currentEpoch).toBeGreaterThan(1)
+  })
+
+  it.each([false, true])('detects a leader that steps down needlessly, with reconfiguration: %s', (reconfiguration) => {
     // While a voter is missing, every 16th quorum check fails and triggers a new election.
     let calls = 0
     const unstable = withPremises({
@@ -53,7 +64,8 @@ describe('the progress check', () => {
         return rules.premises['BCAST-8.quorum'](quorums, isIn) && (hasAllVoters(quorums, isIn) || calls % 16 !== 0)
       },
     })
-    expect(runWith(unstable, 'crash').violation).toMatchObject({
+    const options = { seed: 1, voters: 3, observers: 0, clients: 1, rules: unstable, reconfiguration }
+    expect(runSchedule({ ...options, lasting: 'crash' }, []).violation).toMatchObject({
       clause: 'LIVE-4',
       // Rule out the other LIVE-4 violation, a write that does not commit. Its message would mention the time limit.
       what: expect.not.stringMatching(mentioning(LIVENESS_MS)),
