@@ -1,7 +1,7 @@
 /** Checks liveness after all faults have ended, and while a minority of the voters stays faulty (LIVE-1…4). */
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Peer } from '../../src/core/state.js'
-import type { Epoch } from '../../src/core/zxid.js'
+import { type Epoch, isAfter } from '../../src/core/zxid.js'
 import { configurationOf } from '../../src/service/configuration/data.js'
 import type { PersistentFault, WorldOptions } from '../world/options.js'
 import { isReconfigurable, votersOf } from '../world/options.js'
@@ -80,8 +80,8 @@ const POLL_MS = 250
 
 /**
  * Checks liveness with a persistent fault on a minority of the voters and no other faults (LIVE-4). A write must commit
- * in time. The leader must not change, unless a connected voter has promised a higher epoch (DISC-2). Neither applies
- * if a reconfiguration has left the other servers unable to elect a leader.
+ * in time, unless a reconfiguration has left the other servers unable to elect a leader. The leader must not change,
+ * unless a connected voter has promised a higher epoch (DISC-2), or a reconfiguration has taken the leader's quorum.
  */
 export const checkMinorityFault = (world: CheckedWorld, options: WorldOptions): void => {
   const { lasting: fault } = options
@@ -97,28 +97,35 @@ export const checkMinorityFault = (world: CheckedWorld, options: WorldOptions): 
   const keptRunning = fault === 'crash' ? healthy : world.servers
   // A server with a slow disk still communicates. The other faults disconnect it.
   const connected = fault === 'slowDisk' ? world.servers : healthy
-  const failure = awaitCommit(world, keptRunning)
-    ? findLeaderChange(world, connected)
-    : `no write commits within ${LIVENESS_MS} ms`
-  if (failure === undefined) return
-  if (!isReconfigurable(options) || !connected.every(world.isUp) || canElect(peersOf(world, connected)))
-    world.report('LIVE-4', `${failure} ${why}`)
+  if (awaitCommit(world, keptRunning)) checkLeaderIsStable(world, connected, why)
+  else if (!isReconfigurable(options) || !connected.every(world.isUp) || canElect(peersOf(world, connected)))
+    world.report('LIVE-4', `no write commits within ${LIVENESS_MS} ms ${why}`)
 }
 
-/** Watches the `connected` servers for `STABLE_MS`. Describes the loss of their leader, or returns undefined. */
-const findLeaderChange = (world: CheckedWorld, connected: readonly ServerId[]): string | undefined => {
+/** Checks for `STABLE_MS` that the `connected` servers keep their leader. `why` ends the violation's message. */
+const checkLeaderIsStable = (world: CheckedWorld, connected: readonly ServerId[], why: string): void => {
   let last = sampleEpochs(world, connected)
   for (let watchedMs = 0; watchedMs < STABLE_MS && world.violation() === undefined; watchedMs += POLL_MS) {
     world.run({ kind: 'advance', ms: POLL_MS })
     const now = sampleEpochs(world, connected)
     // A voter that has promised a higher epoch cannot follow this leader, which justifies a new election.
     const hadStableLeader = last.leaderEpoch !== undefined && last.promised <= last.leaderEpoch
-    if (hadStableLeader && now.leaderEpoch !== last.leaderEpoch)
-      return `the leader of epoch ${last.leaderEpoch} loses leadership`
+    if (hadStableLeader && now.leaderEpoch !== last.leaderEpoch && !hasProposedFaultyQuorum(world, last, connected))
+      return world.report('LIVE-4', `the leader of epoch ${last.leaderEpoch} loses leadership ${why}`)
     last = now
   }
-  return undefined
 }
+
+/** A delayed request can change the voters after `minorityOf`, so that the connected ones are no longer a quorum. */
+const hasProposedFaultyQuorum = (
+  world: CheckedWorld,
+  { leaders }: EpochSample,
+  connected: readonly ServerId[],
+): boolean =>
+  peersOf(world, leaders).some(
+    ({ configuration: { committed, lastSeen } }) =>
+      isAfter(lastSeen.version, committed.version) && !quorumPredicateOf(votersIn(lastSeen), undefined)(connected),
+  )
 
 /**
  * Returns a maximal set of voters that can fail while a quorum remains. The set must include all voters with damaged
@@ -171,6 +178,7 @@ const peersOf = (world: CheckedWorld, servers: readonly ServerId[]): readonly Pe
 interface EpochSample {
   /** The highest epoch that currently has an established leader, if any. */
   readonly leaderEpoch: Epoch | undefined
+  readonly leaders: readonly ServerId[]
   readonly promised: Epoch
 }
 
@@ -180,6 +188,7 @@ const sampleEpochs = (world: CheckedWorld, servers: readonly ServerId[]): EpochS
   const epochs = peers.flatMap(({ service }) => (service.kind === 'Leader' ? [service.epoch] : []))
   return {
     leaderEpoch: epochs.length === 0 ? undefined : Math.max(...epochs),
+    leaders: peers.flatMap(({ self, service }) => (service.kind === 'Leader' ? [self] : [])),
     promised: Math.max(0, ...peers.map(({ acceptedEpoch }) => acceptedEpoch)),
   }
 }
