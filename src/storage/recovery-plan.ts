@@ -117,7 +117,7 @@ const shownEpochs = (facts: Facts): Epochs => withPromise(trustedEpochs(facts), 
 
 /**
  * A flipped bit in an epoch file can invent a promise. No leader starts a new epoch for an observer (DISC-2), so an
- * observer keeps only the promise in its superblock. Rule 8 of the core's contract allows that after a loss.
+ * observer prefers the promise in its superblock. Rule 8 of the core's contract allows that after a loss.
  */
 const trustedEpochs = (facts: Facts): Epochs => {
   const { epochs, listed, superblock } = facts
