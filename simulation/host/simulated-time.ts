@@ -100,7 +100,10 @@ const setInterval: Replacement = (time, callback, delay, ...args) => {
 const sleep: Replacement = (time, delay, value, options) =>
   new Promise((resolve, reject) => {
     const signal = options instanceof Object && 'signal' in options ? options.signal : undefined
-    if (!(signal instanceof AbortSignal)) return void new Timer(time, delay, () => resolve(value))
+    if (!(signal instanceof AbortSignal)) {
+      new Timer(time, delay, () => resolve(value))
+      return
+    }
     const timer = new Timer(time, delay, () => {
       signal.removeEventListener('abort', abort)
       resolve(value)

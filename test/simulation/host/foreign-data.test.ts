@@ -115,9 +115,9 @@ describe('the id of an ensemble (RECV-16)', () => {
     )
   })
 
-  it.each([
-    ['an empty', (zab: Scenario) => zab.wipe(1)],
-    ['a damaged', (zab: Scenario) => emptySuperblock(zab.server(1).machine.disk)],
+  it.each<[string, (zab: Scenario) => unknown]>([
+    ['an empty', (zab) => zab.wipe(1)],
+    ['a damaged', (zab) => emptySuperblock(zab.server(1).machine.disk)],
   ])('is required at once by %s server, which joins when the others have it', (_, lose) =>
     simulate({}, async (zab) => {
       await zab.serve(...ALL)
