@@ -7,7 +7,6 @@ import { isDeclared } from '../core/election/incomplete.js'
 import { isEnabled } from '../core/membership.js'
 import * as Sequences from '../core/sequence.js'
 import * as Zxids from '../core/zxid.js'
-import { MAX_MEMBERS } from '../service/configuration/text.js'
 import type { Occasion } from './event.js'
 import type { Server, Turn } from './state.js'
 
@@ -42,25 +41,13 @@ export const recordWithdrawal = ({ effects, server: { peer } }: Turn, before: Se
 /** Runs at the end of every step, so that each record follows the writes that it describes. */
 export const recordChanges = (turn: Turn, before: Server['peer']): void => {
   const { effects, server } = turn
-  if (server.service.kind !== 'NotServing') return recordConfiguration(turn)
+  if (server.service.kind !== 'NotServing') return
   // The core may have served while the server was still applying earlier transactions, so ask the core.
   const hasStoppedServing = before.service.kind !== 'NotServing' && server.peer.service.kind === 'NotServing'
   if (!hasStoppedServing) return
   // All applied transactions are committed. An election follows.
   recordCommitted(turn, 'ServiceEnd')
   effects.push({ kind: 'PrepareEpoch', name: 'acceptedEpoch' })
-}
-
-/** Records each committed configuration once per process. */
-const recordConfiguration = ({ config, effects, server }: Turn): void => {
-  const configuration = server.peer.configuration.committed
-  if (!isEnabled(config.core) || !isReplicated(configuration)) return
-  if (Zxids.equals(configuration.version, server.recordedVersion)) return
-  server.recordedVersion = configuration.version
-  const removed = server.knownMembers.filter(({ id }) => configuration.members.every((member) => member.id !== id))
-  server.knownMembers = [...configuration.members, ...removed.slice(0, MAX_MEMBERS)]
-  // The server lines come first, because a start rewrites them only for a configuration that it has not recorded.
-  effects.push({ kind: 'ConfigurationCommitted', configuration }, { kind: 'RecordMembers', configuration })
 }
 
 /** A server that does not serve records nothing, because its applied transactions may still be truncated. */
