@@ -27,7 +27,7 @@ export class ResourceCheck {
     checkApplied(step)
     if (hasDeferredWork && !this.isContinuationScheduled) step.report('LIMITS', 'did not schedule deferred work')
     expectAtMost(step, 'bytes of committed transactions kept in memory', after.windowBytes, config.limits.windowBytes)
-    expectAtMost(step, 'transactions since the last snapshot', after.deliveredSinceSnapshot, config.snapCount)
+    expectAtMost(step, 'transactions since the last snapshot', after.snapshotSchedule.applied, config.snapCount)
     // The state is immutable, so identical objects have already been checked.
     if (after.connections === before.connections && after.watches === before.watches) return
     checkWatchTable(step)
