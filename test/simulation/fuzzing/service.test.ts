@@ -43,6 +43,11 @@ const firstViolation = (program: Program, among = cases): string | undefined => 
   return undefined
 }
 
+const withTimerFiredAt = (server: Server, timerFiredMs: number): Server => ({
+  ...server,
+  processPauses: { ...server.processPauses, timerFiredMs },
+})
+
 /** Builds a server whose clock is wrong by `ms` milliseconds whenever the given timer fires. */
 const skewed = (timer: ServerTimer, ms: number): Program => ({
   initial,
@@ -50,8 +55,8 @@ const skewed = (timer: ServerTimer, ms: number): Program => ({
     if (event.kind !== 'TimerFired' || event.timer !== timer) return step(config, before, event, now)
     if (timer === 'node.reaping') return step(config, before, event, { ...now, wallMs: now.wallMs + ms })
     const monotonicMs = now.monotonicMs + ms
-    const result = step(config, { ...before, timerFiredMs: monotonicMs }, event, { ...now, monotonicMs })
-    return { ...result, server: { ...result.server, timerFiredMs: now.monotonicMs } }
+    const result = step(config, withTimerFiredAt(before, monotonicMs), event, { ...now, monotonicMs })
+    return { ...result, server: withTimerFiredAt(result.server, now.monotonicMs) }
   },
 })
 
