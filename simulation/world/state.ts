@@ -121,7 +121,7 @@ export const noteTraffic = (world: WorldState, server: ServerId, traffic: Server
   const state = world.journal !== undefined ? world.nodes.get(server)?.process?.server : undefined
   if (state === undefined) return
   // Clients retry often while a server does not serve, and it closes each of their connections.
-  const isRefusing = state.service.kind === 'NotServing' && !state.isReadOnly
+  const isRefusing = state.service.kind === 'NotServing' && !state.local.isReadOnly
   if (isRefusing && (traffic.kind === 'ClientConnect' || traffic.kind === 'ClientClose')) return
   const text = showClientTraffic(traffic)
   const isWatchEvent = traffic.kind === 'ClientSend' && traffic.message.kind === 'WatchNotification'

@@ -15,7 +15,7 @@ export const refusePassword = (turn: Turn, connection: Connection, password: Uin
   const keys = config.service.sessionKeys
   const missing = missingKeyIdOf(keys, sessionId, password)
   // Once the session has ended, the client must learn that, even if no server has its key. Read-only data may be stale.
-  const mayBeLive = server.isReadOnly || SortedMaps.has(server.database.sessions, sessionId)
+  const mayBeLive = server.local.isReadOnly || SortedMaps.has(server.database.sessions, sessionId)
   if (!mayBeLive) return reject(turn, connection, { code: 'session_gone' })
   if (missing === undefined) return reject(turn, connection, { code: 'wrong_password' })
   const detail =

@@ -66,7 +66,7 @@ describe('local sessions', () => {
     expect(ensemble.connect(here, { former }).session?.sessionId).toBe(former.sessionId)
     ensemble.advance(20_000)
     expect(ensemble.connect(here, { former }).session?.timeoutMs).toBe(0)
-    expect(ensemble.server(here).localSessions.size).toBe(0)
+    expect(ensemble.server(here).local.sessions.size).toBe(0)
   })
 })
 

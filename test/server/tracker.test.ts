@@ -3,7 +3,7 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import * as SortedMaps from '../../src/service/sorted-map.js'
 import type { SessionId } from '../../src/service/session.js'
-import type { SessionTracker, TrackedSession } from '../../src/server/state.js'
+import type { SessionTracker, TrackedSession } from '../../src/server/tracker.js'
 import * as Trackers from '../../src/server/tracker.js'
 
 const TICK = 2000

@@ -21,7 +21,7 @@ export const monitorClients = (hit: Hit): ((step: Step) => void) => {
   const sessionServers = new Map<SessionId, ServerId>()
   return ({ id, config, event, before, after, effects }) => {
     if (event.kind === 'ClientConnect' && Zxids.isAfter(event.request.lastZxidSeen, before.lastProcessed)) {
-      if (before.isReadOnly) hit('laggingRefusesReadOnly')
+      if (before.local.isReadOnly) hit('laggingRefusesReadOnly')
       else if (before.service.kind !== 'NotServing' && config.localSessions !== 'Disabled') hit('laggingRefusesLocal')
     }
     for (const effect of effects) if (effect.kind === 'ClientSend') onMessage(hit, sessionServers, id, effect.message)

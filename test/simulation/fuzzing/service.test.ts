@@ -192,8 +192,11 @@ describe('simulations of service features', () => {
   })
 
   it.each([
-    ['local', ignoringLastZxidSeen(({ localSessions }, { isReadOnly }) => localSessions !== 'Disabled' && !isReadOnly)],
-    ['read-only', ignoringLastZxidSeen((_config, { isReadOnly }) => isReadOnly)],
+    [
+      'local',
+      ignoringLastZxidSeen(({ localSessions }, { local }) => localSessions !== 'Disabled' && !local.isReadOnly),
+    ],
+    ['read-only', ignoringLastZxidSeen((_config, { local }) => local.isReadOnly)],
   ])('detect within ten runs a lagging server that grants a %s session', (_kind, program) => {
     expect(firstViolation(program, cases.slice(0, 10))).toBe('SESS-3')
   })

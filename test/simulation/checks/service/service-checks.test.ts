@@ -54,7 +54,10 @@ it('accepts a session that moves to an observer while its write is in flight', (
 })
 
 it('reports TOTAL if the state of a server makes a service check throw', () => {
-  const corrupt = rewriteSteps((_, __, step) => ({ ...step, server: { ...step.server, localSessions: untyped(null) } }))
+  const corrupt = rewriteSteps((_, __, step) => ({
+    ...step,
+    server: { ...step.server, local: { ...step.server.local, sessions: untyped(null) } },
+  }))
   const options = { seed: 1, voters: 1, observers: 0, clients: 0, profile: { limits: [], features: [] } }
   expect(runSchedule(options, [wait(600)], corrupt).violation?.clause).toBe('TOTAL')
 })
