@@ -104,7 +104,11 @@ const configurationJson = ({ configuration }: AdminView): JsonObject => {
 
 /** Returns the recorded digests of the data tree, with the field names of the `hash` command. */
 const digestsOf = ({ state }: AdminView) =>
-  Sequences.toArray(state.digests).map(({ digest, zxid }) => ({ zxid: toBigInt(zxid), digest, digest_version: 2 }))
+  Sequences.toArray(state.trust.digests).map(({ digest, zxid }) => ({
+    zxid: toBigInt(zxid),
+    digest,
+    digest_version: 2,
+  }))
 
 const digestsText = (view: AdminView): string =>
   digestsOf(view)

@@ -1,12 +1,9 @@
-/** The bounded records that a replica keeps: the committed window, and the tree digests for the `hash` command. */
+/** A replica bounds the memory of its committed window and of its deferred transactions. */
 import { describe, expect, it, vi } from 'vitest'
 import { view } from '../service/histories.js'
 import * as Sequences from '../../src/core/sequence.js'
-import { zxid } from '../../src/core/zxid.js'
 import { checkedStep } from '../../src/server/claims.js'
-import { backlogBytesOf, withDigestAfter } from '../../src/server/replica.js'
-import type { DigestEntry } from '../../src/server/state.js'
-import { digestOf, empty } from '../../src/service/database.js'
+import { backlogBytesOf } from '../../src/server/replica.js'
 import type { Transaction } from '../../src/service/transaction.js'
 import { Ensemble } from './ensemble.js'
 import { create, setData } from './requests.js'
@@ -77,15 +74,6 @@ describe('the contract of the core', () => {
     )
     expect(new Set(rests.map(String))).toEqual(new Set(['SaveSnapshot']))
   })
-})
-
-it('records a digest every 128 transactions, and keeps the last 1024', () => {
-  let digests = Sequences.empty<DigestEntry>()
-  for (let counter = 1; counter <= 128 * 1025; counter += 1) digests = withDigestAfter(digests, zxid(3, counter), empty)
-  const kept = Sequences.toArray(digests)
-  expect(kept).toHaveLength(1024)
-  expect(kept[0]).toEqual({ zxid: zxid(3, 256), digest: digestOf(empty) })
-  expect(kept.at(-1)?.zxid).toEqual(zxid(3, 128 * 1025))
 })
 
 it('causes back-pressure for deferred transactions only while it serves', () => {
