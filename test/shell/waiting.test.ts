@@ -17,7 +17,7 @@ describe('log messages while waiting for a quorum', () => {
     vi.useFakeTimers()
     onTestFinished(() => void vi.useRealTimers())
     const waiting = makeWaitReporter(
-      () => describeWait({ peer: peer(looking([1])), leaderRefusal }),
+      () => describeWait({ peer: peer(looking([1])), warnings: { leaderRefusal } }),
       { info: record, warn: record, error: record },
       (text) => void statuses.push(text),
       hostLimits,
