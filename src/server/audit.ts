@@ -9,38 +9,32 @@ import type { NodeChange } from '../service/apply.js'
 import { errorCode } from '../service/error.js'
 import type { MultiOperation, Request } from '../service/request.js'
 import type { SessionId } from '../service/session.js'
-import type { AuditedOperation } from './effect.js'
-import type { Connection, Turn } from './state.js'
+import type { AuditedOperation, ServerEffect } from './effect.js'
+import { NONE } from './part.js'
+import type { Connection } from './state.js'
 
-/** Emits the audit entries for a request. `outcome` is undefined if the result is not known yet. */
+/** Returns the audit entries for a request. `outcome` is undefined if the result is not known yet. */
 export const audit = (
-  turn: Turn,
   { ids, sessionId }: Connection,
   request: Request,
   outcome: RequestResult | undefined,
-): void => {
+): readonly ServerEffect[] => {
   const operations = auditedOperations(request, outcome)
-  if (operations.length === 0) return
+  if (operations.length === 0) return NONE
   const users = ids.map((id) => clientInfo(id).user).filter((user) => user !== '')
   const address = ids.find(({ scheme }) => scheme === 'ip')?.id ?? ''
-  turn.effects.push({
-    kind: 'Audited',
-    entries: operations.map((each) => ({ session: sessionId, users, address, ...each })),
-  })
+  return [{ kind: 'Audited', entries: operations.map((each) => ({ session: sessionId, users, address, ...each })) }]
 }
 
 /**
  * Audits the deletion of a session's ephemeral nodes. Every server logs the deletion, because the client may not be
  * connected to any server.
  */
-export const auditClosing = (turn: Turn, session: SessionId, changes: readonly NodeChange[]): void => {
-  if (changes.length === 0) return
+export const auditClosing = (session: SessionId, changes: readonly NodeChange[]): readonly ServerEffect[] => {
+  if (changes.length === 0) return NONE
   const operation = 'ephemeralZNodeDeletionOnSessionCloseOrExpire'
   const deleted = changes.filter(({ type }) => type === 'deleted')
-  turn.effects.push({
-    kind: 'Audited',
-    entries: deleted.map(({ path }) => ({ session, operation, path, result: 'success' })),
-  })
+  return [{ kind: 'Audited', entries: deleted.map(({ path }) => ({ session, operation, path, result: 'success' })) }]
 }
 
 /** Returns the changes that a request asks for, each with its result. Reads yield none. */

@@ -7,21 +7,23 @@ import { isDeclared } from '../core/election/incomplete.js'
 import { isEnabled } from '../core/membership.js'
 import * as Sequences from '../core/sequence.js'
 import * as Zxids from '../core/zxid.js'
+import type { ServerEffect } from './effect.js'
 import type { Occasion } from './event.js'
-import type { Server, Turn } from './state.js'
+import { NONE, type View } from './part.js'
+import type { Server } from './state.js'
 
 /**
  * Precedes the write of `currentEpoch`. From that write on, the server's earlier votes no longer describe its history.
  * A repeated vote that reports no data could tell a wiped peer that the ensemble is new (ELEC-10). The theorem assumes
  * that this never happens.
  */
-export const beforeAdoptingEpoch = (turn: Turn): void => {
-  turn.effects.push({ kind: 'ForgetVotes' })
-  if (turn.config.isStandalone !== true) turn.effects.push({ kind: 'RecordMembers', configuration: membersOf(turn) })
-}
+export const beforeAdoptingEpoch = (view: View): readonly ServerEffect[] =>
+  view.config.isStandalone === true
+    ? [{ kind: 'ForgetVotes' }]
+    : [{ kind: 'ForgetVotes' }, { kind: 'RecordMembers', configuration: membersOf(view) }]
 
 /** Returns the members with which the next start must compare its zoo.cfg (RECV-15). */
-const membersOf = ({ config: { core }, server }: Turn): Configuration => {
+const membersOf = ({ config: { core }, server }: View): Configuration => {
   const { committed, lastSeen } = server.peer.configuration
   // Until the first entry is delivered, `committed` still holds the members of zoo.cfg, so `lastSeen` applies.
   const replicated = isEnabled(core) ? [committed, lastSeen].find(isReplicated) : undefined
@@ -33,32 +35,28 @@ const membersOf = ({ config: { core }, server }: Turn): Configuration => {
  * does not repeat the declaration (ELEC-10.3). Adopting an epoch also ends it, but storage must write the epoch first,
  * so that write deletes the file itself.
  */
-export const recordWithdrawal = ({ effects, server: { peer } }: Turn, before: Server['peer']): void => {
-  if (isDeclared(before) && !isDeclared(peer) && peer.incomplete !== undefined)
-    effects.push({ kind: 'WithdrawDeclaration' })
-}
+export const recordWithdrawal = (before: Server['peer'], after: Server['peer']): readonly ServerEffect[] =>
+  isDeclared(before) && !isDeclared(after) && after.incomplete !== undefined ? [{ kind: 'WithdrawDeclaration' }] : NONE
 
-/** Runs at the end of every step, so that each record follows the writes that it describes. */
-export const recordChanges = (turn: Turn, before: Server['peer']): void => {
-  const { effects, server } = turn
-  if (server.service.kind !== 'NotServing') return
+/** Runs at the end of every step, so that the record follows the writes that it describes. */
+export const recordServiceEnd = (before: Server['peer'], server: Server): readonly ServerEffect[] => {
+  if (server.service.kind !== 'NotServing') return NONE
   // The core may have served while the server was still applying earlier transactions, so ask the core.
   const hasStoppedServing = before.service.kind !== 'NotServing' && server.peer.service.kind === 'NotServing'
-  if (!hasStoppedServing) return
   // All applied transactions are committed. An election follows.
-  recordCommitted(turn, 'ServiceEnd')
-  effects.push({ kind: 'PrepareEpoch', name: 'acceptedEpoch' })
+  return hasStoppedServing
+    ? [recordCommitted(server, 'ServiceEnd'), { kind: 'PrepareEpoch', name: 'acceptedEpoch' }]
+    : NONE
 }
 
 /** A server that does not serve records nothing, because its applied transactions may still be truncated. */
-export const onRecordDue = (turn: Turn, occasion: Occasion): void => {
-  if (turn.server.service.kind !== 'NotServing') recordCommitted(turn, occasion)
-}
+export const onRecordDue = (server: Server, occasion: Occasion): readonly ServerEffect[] =>
+  server.service.kind === 'NotServing' ? NONE : [recordCommitted(server, occasion)]
 
-const recordCommitted = ({ effects, server: { database, deferred, peer } }: Turn, occasion: Occasion): void => {
+const recordCommitted = ({ database, deferred, peer }: Server, occasion: Occasion): ServerEffect => {
   const unapplied = [
     ...Sequences.toArray(deferred).flatMap((work) => (work.kind === 'Transaction' ? [work.entry] : [])),
     ...Sequences.slice(peer.history.entries, peer.history.delivered),
   ]
-  effects.push({ kind: 'RecordCommitted', database, unapplied, occasion })
+  return { kind: 'RecordCommitted', database, unapplied, occasion }
 }

@@ -7,21 +7,32 @@
 import { quorumsOf } from '../core/membership.js'
 import { votersOf } from '../core/quorum.js'
 import type { ServerEvent } from './event.js'
-import type { Server } from './state.js'
+import type { View } from './part.js'
+
+/** The stage of the shutdown. A leader in `Draining` completes its proposals, and one in `Voting` has resigned. */
+export type HandOver = 'NotBegun' | 'Draining' | 'Voting'
+
+export const initial: HandOver = 'NotBegun'
+
+/** What a hand-over reads of the server. */
+interface Leaver extends Pick<View['server'], 'peer'> {
+  readonly handOver: HandOver
+  readonly leadership: { readonly outstanding: { readonly length: number } } | undefined
+}
 
 /** Returns whether the server leads other voters, so that a hand-over shortens their outage. */
-export const canHandOver = ({ peer }: Server): boolean =>
+export const canHandOver = ({ peer }: Leaver): boolean =>
   peer.service.kind === 'Leader' && votersOf(quorumsOf(peer)).length > 1
 
 /** Returns whether the current stage of a hand-over has nothing left to wait for. */
-export const isStageComplete = ({ handOver, leadership, peer: { role } }: Server): boolean =>
+export const isStageComplete = ({ handOver, leadership, peer: { role } }: Leaver): boolean =>
   handOver === 'Draining'
     ? (leadership?.outstanding.length ?? 0) === 0
     : handOver === 'Voting' && (role.kind !== 'Stopped' || role.votes === undefined)
 
 /** Returns whether a hand-over keeps an event from its handler. A client then reconnects to another server. */
-export const isWithheld = ({ handOver }: Server, event: ServerEvent): boolean =>
-  handOver !== undefined &&
+export const isWithheld = ({ handOver }: Leaver, event: ServerEvent): boolean =>
+  handOver !== 'NotBegun' &&
   (handOver !== 'Draining' ||
     event.kind === 'ClientConnect' ||
     event.kind === 'ClientRequested' ||
