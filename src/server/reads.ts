@@ -7,7 +7,8 @@ import type { SetWatches } from '../service/request.js'
 import { restore } from '../service/set-watches.js'
 import * as Watches from '../service/watch.js'
 import { kindOfMode, kindsOfType } from '../service/watcher-type.js'
-import type { Connection, OrderedRequest, PendingRequest, Turn } from './state.js'
+import type { Connection, OrderedRequest, PendingRequest } from './state.js'
+import type { Turn } from './turn.js'
 
 /** A local request that completes in one step. Only setWatches may take several steps. */
 export type ImmediateRequest = Exclude<PendingRequest['request'], OrderedRequest | SetWatches>

@@ -6,7 +6,7 @@ import type { Acl } from '../service/acl.js'
 import type { NodeChange } from '../service/apply.js'
 import * as Watches from '../service/watch.js'
 import { close, findConnection, notify } from './connections.js'
-import type { Turn } from './state.js'
+import type { Turn } from './turn.js'
 
 /** Removing a one-time watch takes about as long as sending this many messages. */
 const CREDIT_PER_REMOVAL = 3
