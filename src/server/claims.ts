@@ -156,7 +156,11 @@ const checkPromise = <T>(peer: Peer<T>, event: Received<T>): Objection<T> | unde
 }
 
 /** Returns the limit above which a promise is lowered, and the limit above which it is refused. */
-const promiseLimitsOf = <T>({ role, acceptedEpoch, history }: Peer<T>): { accepted: Epoch; refused: Epoch } => {
+const promiseLimitsOf = <T>({
+  role,
+  acceptedEpoch,
+  history,
+}: Peer<T>): Readonly<{ accepted: Epoch; refused: Epoch }> => {
   const reach = reachOf(acceptedEpoch)
   // No epoch is chosen yet, so a voter that is far ahead can be approached over several attempts.
   if (role.kind !== 'Leading' || role.phase.kind === 'CollectingEpochs')

@@ -80,6 +80,19 @@ describe('a sorted map', () => {
     )
   })
 
+  it.each([
+    [1, [0, 1, 2, 3, 4, 5, 6]],
+    [3, [0, 3, 6]],
+    [4, [0, 4]],
+  ])('finds each multiple of %i once, by resuming after the previous one', (divisor, expected) => {
+    const map = SortedMaps.fromEntries([0, 1, 2, 3, 4, 5, 6].map((key) => [key, null] as const))
+    const findAll = (rest: SortedMaps.Rest<number, null> | undefined): readonly number[] => {
+      const found = SortedMaps.findNext(rest, (key) => key % divisor === 0)
+      return found === undefined ? [] : [found.key, ...findAll(found.rest)]
+    }
+    expect(findAll(SortedMaps.restOf(map))).toEqual(expected)
+  })
+
   it('returns the same map when nothing changes, and shares the empty map', () => {
     const map = SortedMaps.set(SortedMaps.empty<string, null>(), 'a', null)
     expect(SortedMaps.has(map, 'a')).toBe(true)
