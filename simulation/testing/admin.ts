@@ -107,7 +107,7 @@ export class MeteredServer {
       protocol,
       obstacle: () => describeStandstill(state.peer),
       failoverPaths: testedMembers(state).map((member) => testPath(world, config.core.self, member)),
-      metrics: metricsOf(state),
+      metrics: metricsOf(config, state),
       tickTimeMs: config.tickTimeMs,
       ...countMembers(committed, learners),
       // The connection that sent the word counts too.

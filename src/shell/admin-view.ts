@@ -2,7 +2,7 @@
 import * as path from 'node:path'
 import type { Configuration, Member } from '../core/configuration.js'
 import { metricsOf } from '../server/metrics.js'
-import type { Server } from '../server/server.js'
+import type { Server, ServerConfig } from '../server/server.js'
 import { renderConfigurationText } from '../service/configuration/text.js'
 import { sessionKeysOf, showKeyIds } from '../service/session-key.js'
 import { countMembers } from '../admin/ensemble.js'
@@ -17,12 +17,11 @@ import type { StorageStatistics } from '../storage/statistics.js'
 import type { Storage } from '../storage/storage.js'
 import { descriptorShares } from './descriptors.js'
 
-export interface AdminSources extends Pick<AdminView, 'config' | 'misfits' | 'obstacle'> {
+export interface AdminSources extends Pick<AdminView, 'misfits' | 'obstacle'> {
+  readonly config: ServerConfig
   readonly host: Host
   readonly configuration: StartConfiguration
   readonly server: Server
-  /** False for a leader that rejects clients. As in ZooKeeper, four-letter words then report "not serving". */
-  readonly isServing: boolean
   readonly statistics: Statistics
   readonly storage: Pick<Storage, 'backlog' | 'statistics' | 'watch'>
   readonly loadingTime: Measurements
@@ -45,7 +44,7 @@ export const adminViewOf = (sources: AdminSources): AdminView => {
     misfits: sources.misfits,
     obstacle: sources.obstacle,
     maxConnections: () => descriptorShares(machine.descriptors, configuration.maxCnxns, sources.host.limits).clients,
-    metrics: sources.isServing ? metricsOf(server) : { ...metricsOf(server), mode: 'not serving' },
+    metrics: metricsOf(sources.config, server),
     statistics: sources.statistics,
     disk,
     protocol: sources.protocol,

@@ -6,7 +6,6 @@ import { secret } from '../../src/service/secret.js'
 import { passwordOf } from '../../src/service/session.js'
 import { sessionKeysOf } from '../../src/service/session-key.js'
 import { withoutSecrets } from '../../src/service/settings.js'
-import { metricsOf } from '../../src/server/metrics.js'
 import { Ensemble } from './ensemble.js'
 import {
   bytes,
@@ -28,7 +27,7 @@ describe.each([1, 3])('with %i servers', (participants) => {
 
   it('establishes one leader that all other servers follow', () => {
     const ensemble = start()
-    expect(metricsOf(ensemble.server(ensemble.leader)).mode).toBe('leader')
+    expect(ensemble.metrics(ensemble.leader).mode).toBe('leader')
     expect(ensemble.followers).toHaveLength(participants - 1)
   })
 
@@ -53,7 +52,7 @@ describe.each([1, 3])('with %i servers', (participants) => {
     expect(client.transcript.slice(1)).toEqual([0, 1, 2, 3, 4].map((offset) => `reply ${first + offset}`))
     expect(client.replyTo(read)).toMatchObject({ body: { data: bytes('one'), stat: { version: 0 } } })
     expect(client.replyTo(last)).toMatchObject({ body: { data: bytes('two'), stat: { version: 1 } } })
-    expect(metricsOf(ensemble.server(1)).outstandingRequests).toBe(0)
+    expect(ensemble.metrics(1).outstandingRequests).toBe(0)
   })
 
   it('validates each write against a state that includes all earlier writes, even uncommitted ones (SM-1)', () => {
@@ -151,7 +150,7 @@ describe.each([1, 3])('with %i servers', (participants) => {
     expect(client.request(closeSession)).toMatchObject({ error: OK, body: undefined })
     expect(client.isClosed).toBe(true)
     expect(other.transcript.at(-1)).toBe('NodeDeleted /e')
-    expect(metricsOf(ensemble.server(1)).globalSessions).toBe(1)
+    expect(ensemble.metrics(1).globalSessions).toBe(1)
   })
 
   it('expires an idle session and keeps an active one (SESS-2)', () => {
@@ -275,9 +274,9 @@ describe.each([1, 3])('with %i servers', (participants) => {
 
   it('accepts a client whose last seen zxid is the start of the current epoch', () => {
     const ensemble = start()
-    const { epoch = 0 } = metricsOf(ensemble.server(1))
+    const { epoch = 0 } = ensemble.metrics(1)
     expect(epoch).toBeGreaterThan(0)
-    expect(metricsOf(ensemble.server(participants)).lastZxid).toEqual(Zxids.newLeaderZxid(epoch))
+    expect(ensemble.metrics(participants).lastZxid).toEqual(Zxids.newLeaderZxid(epoch))
     expect(ensemble.connect(1, { lastZxidSeen: Zxids.newLeaderZxid(epoch) }).transcript).toEqual(['connected'])
     expect(ensemble.connect(1, { lastZxidSeen: Zxids.newLeaderZxid(epoch + 1) }).transcript).toEqual([])
   })
@@ -290,7 +289,7 @@ describe.each([1, 3])('with %i servers', (participants) => {
     expect(client.transcript).toEqual(['connected', `reply ${xids[0]}`, `reply ${xids[1]}`])
     expect(client.isClosed).toBe(true)
     expect(ensemble.connect(1).request(exists('/late'))?.error).toBe(NONODE)
-    expect(metricsOf(ensemble.server(participants)).outstandingRequests).toBe(0)
+    expect(ensemble.metrics(participants).outstandingRequests).toBe(0)
   })
 
   it('returns errors for malformed requests, unknown opcodes and unknown auth schemes', () => {
@@ -320,7 +319,7 @@ describe.each([1, 3])('with %i servers', (participants) => {
     ensemble.run()
     expect(busy.isPaused).toBe(true)
     expect(idle.isPaused).toBe(false)
-    expect(metricsOf(ensemble.server(1)).outstandingRequests).toBe(12)
+    expect(ensemble.metrics(1).outstandingRequests).toBe(12)
     expect(idle.request(exists('/'))?.error).toBe(OK)
     ensemble.releasePersisted()
     expect(busy.isPaused).toBe(false)
@@ -338,17 +337,17 @@ describe.each([1, 3])('with %i servers', (participants) => {
     expect(other.isPaused).toBe(true)
     busy.disconnect()
     expect(other.isPaused).toBe(false)
-    expect(metricsOf(ensemble.server(1)).outstandingRequests).toBe(1)
+    expect(ensemble.metrics(1).outstandingRequests).toBe(1)
   })
 
   it('reports its role and phase in the metrics', () => {
     const ensemble = start()
     const { leader, followers } = ensemble
-    expect(metricsOf(ensemble.server(leader))).toMatchObject({ peerState: 'leading - broadcast', connections: 0 })
-    for (const id of followers) expect(metricsOf(ensemble.server(id)).peerState).toBe('following - broadcast')
+    expect(ensemble.metrics(leader)).toMatchObject({ peerState: 'leading - broadcast', connections: 0 })
+    for (const id of followers) expect(ensemble.metrics(id).peerState).toBe('following - broadcast')
     ensemble.connect(leader).request(createEphemeral('/e'))
-    expect(metricsOf(ensemble.server(leader))).toMatchObject({ connections: 1, globalSessions: 1, ephemeralCount: 1 })
-    expect(metricsOf(new Ensemble({ participants }).server(1))).toMatchObject({ mode: 'not serving', epoch: undefined })
+    expect(ensemble.metrics(leader)).toMatchObject({ connections: 1, globalSessions: 1, ephemeralCount: 1 })
+    expect(new Ensemble({ participants }).metrics(1)).toMatchObject({ mode: 'not serving', epoch: undefined })
   })
 
   it('requests a snapshot of the exact state at one zxid after enough transactions (SM-2)', () => {
@@ -367,7 +366,7 @@ describe.each([1, 3])('with %i servers', (participants) => {
     for (let index = 0; index < 40; index += 1) clients[index % participants]?.send(create(`/n${index % 25}`))
     ensemble.run()
     for (let id = 1; id <= participants; id += 1) {
-      expect(metricsOf(ensemble.server(id)).digestMismatches).toBe(0)
+      expect(ensemble.metrics(id).digestMismatches).toBe(0)
       expect(ensemble.server(id).lastProcessed).toEqual(ensemble.server(1).lastProcessed)
     }
   })

@@ -18,6 +18,7 @@ import type { ServerEffect } from '../../src/server/effect.js'
 import type { ConnectionId, ServerEvent } from '../../src/server/event.js'
 import type { Packet } from '../../src/server/packet.js'
 import { serverLimits, type ServerLimits } from '../../src/server/limits.js'
+import { metricsOf, type ServerMetrics } from '../../src/server/metrics.js'
 import { initial, step } from '../../src/server/server.js'
 import type { Server, ServerConfig, ServerStep } from '../../src/server/server.js'
 import { encodeTransaction } from '../../src/wire/transaction.js'
@@ -160,6 +161,10 @@ export class Ensemble {
 
   server(id: ServerId): Server {
     return this.node(id).server
+  }
+
+  metrics(id: ServerId): ServerMetrics {
+    return metricsOf(this.configuration(id), this.server(id))
   }
 
   /** Modifies a server's state directly, for states that would take too long to reach. */

@@ -16,7 +16,7 @@ it('counts ephemeral nodes only when ephemeralCount is read', () => {
       return server.database.ephemerals
     },
   }
-  const metrics = metricsOf({ ...server, database })
+  const metrics = metricsOf(ensemble.configuration(1), { ...server, database })
   expect([metrics.mode, metrics.nodeCount, reads]).toEqual(['leader', 5, 0])
   expect([metrics.ephemeralCount, reads]).toEqual([1, 1])
 })

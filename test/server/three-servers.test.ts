@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest'
 import * as Zxids from '../../src/core/zxid.js'
 import { OPEN, permission } from '../../src/service/acl.js'
 import { errorCode } from '../../src/service/error.js'
-import { metricsOf } from '../../src/server/metrics.js'
 import { Ensemble, withoutZxids } from './ensemble.js'
 import { create, createEphemeral, exists, getData, setData, sync } from './requests.js'
 
@@ -104,7 +103,7 @@ describe('with three servers', () => {
       { sessionId: session, cxid: write, request: { op: 'create' } },
       { sessionId: session, cxid: synced, request: { op: 'sync' } },
     ])
-    expect(metricsOf(ensemble.server(follower)).outstandingRequests).toBe(2)
+    expect(ensemble.metrics(follower).outstandingRequests).toBe(2)
     ensemble.releasePersisted()
     expect([write, synced].map((xid) => client.replyTo(xid)?.error)).toEqual([OK, OK])
     const others = [1, 2, 3].filter((id) => id !== follower)
@@ -166,7 +165,7 @@ describe('with three servers', () => {
     ensemble.crash(leader)
     expect(client.isClosed).toBe(true)
     expect(client.replyTo(lost)).toBeUndefined()
-    expect(metricsOf(ensemble.server(follower))).toMatchObject({
+    expect(ensemble.metrics(follower)).toMatchObject({
       outstandingRequests: 0,
       connections: 0,
       watchCount: 0,
@@ -201,7 +200,7 @@ describe('with three servers', () => {
     const reader = ensemble.connect(late)
     expect(reader.request(exists('/n699'))?.error).toBe(OK)
     expect(reader.request(create('/after'))?.error).toBe(OK)
-    expect(metricsOf(ensemble.server(late))).toMatchObject({
+    expect(ensemble.metrics(late)).toMatchObject({
       digestMismatches: 0,
       ephemeralCount: 1,
       globalSessions: 2,
@@ -224,13 +223,13 @@ describe('with three servers', () => {
   it('steps down when the zxid counter is exhausted, and serves again in the next epoch (ZOOKEEPER-1277)', () => {
     const ensemble = start()
     const { leader } = ensemble
-    const former = metricsOf(ensemble.server(leader)).epoch ?? 0
+    const former = ensemble.metrics(leader).epoch ?? 0
     const client = ensemble.connect(leader)
     ensemble.alter(leader, withoutZxids)
     expect(client.request(create('/a'))).toBeUndefined()
     expect(client.isClosed).toBe(true)
     ensemble.advance(20_000)
-    expect(metricsOf(ensemble.server(ensemble.leader)).epoch).toBeGreaterThan(former)
+    expect(ensemble.metrics(ensemble.leader).epoch).toBeGreaterThan(former)
     expect(ensemble.connect(ensemble.leader).request(create('/a'))?.error).toBe(OK)
   })
 
@@ -242,9 +241,9 @@ describe('with three servers', () => {
     client.send(create('/a'))
     client.send(sync)
     ensemble.run()
-    expect(metricsOf(ensemble.server(ensemble.leader)).pendingSyncs).toBe(1)
+    expect(ensemble.metrics(ensemble.leader).pendingSyncs).toBe(1)
     ensemble.crash(follower)
-    expect(metricsOf(ensemble.server(ensemble.leader)).pendingSyncs).toBe(0)
+    expect(ensemble.metrics(ensemble.leader).pendingSyncs).toBe(0)
   })
 
   it('gives every session its full timeout again under a new leader (SESS-2)', () => {
@@ -266,11 +265,27 @@ describe('with three servers', () => {
 describe('with an observer', () => {
   it('serves reads, writes and syncs through the observer', () => {
     const ensemble = Ensemble.started({ participants: 3, observers: 1 })
-    expect(metricsOf(ensemble.server(4)).mode).toBe('observer')
+    expect(ensemble.metrics(4).mode).toBe('observer')
     const client = ensemble.connect(4)
     const xids = [create('/a', 'x'), getData('/a'), sync].map((request) => client.send(request))
     ensemble.run()
     expect(xids.map((xid) => client.replyTo(xid)?.error)).toEqual([OK, OK, OK])
     expect(ensemble.connect(1).request(exists('/a'))?.error).toBe(OK)
+  })
+})
+
+describe('with leaderServes=no', () => {
+  it('turns clients away at the leader, which still orders the writes of its followers', () => {
+    const ensemble = Ensemble.started({ participants: 3, serving: { leaderServes: false } })
+    const [follower = 0] = ensemble.followers
+    expect(ensemble.connect(ensemble.leader)).toMatchObject({ isClosed: true, received: [] })
+    expect(ensemble.connect(follower).request(create('/a'))?.error).toBe(OK)
+    expect([ensemble.leader, follower].map((id) => ensemble.metrics(id).mode)).toEqual(['not serving', 'follower'])
+  })
+
+  it('serves clients at a standalone server', () => {
+    const ensemble = Ensemble.started({ participants: 1, serving: { leaderServes: false, isStandalone: true } })
+    expect(ensemble.connect(1).request(create('/a'))?.error).toBe(OK)
+    expect(ensemble.metrics(1).mode).toBe('leader')
   })
 })

@@ -58,7 +58,6 @@ const start = async (
       handle(event, port)
       events.put(event)
     },
-    isServing: () => true,
     respondToWord: options.respondToWord ?? ((word) => `answer to ${word}`),
     turn: options.turn ?? makeLoopTurn(hostLimits),
     statistics: new StatisticsRecorder(0),

@@ -136,7 +136,6 @@ export const startClientServer = async (limits: Partial<ServerLimits> = {}): Pro
     maxConnectionsPerHost: 0,
     maxConnections: Infinity,
     dispatch,
-    isServing: () => true,
     respondToWord: (word) => word,
     turn,
     statistics: new StatisticsRecorder(0),
