@@ -2,6 +2,7 @@
  * The reasons for which a session, a connection, a lease or a role ends. Every function that ends one takes a Reason,
  * and src/host/runtime/endings.ts counts and logs it. The table in the documentation is generated from this catalogue.
  */
+import type { ServerId } from '../core/configuration.js'
 import type { EventAt, LogLine } from './log-event.js'
 
 /**
@@ -136,6 +137,10 @@ export interface Ending {
   /** True if another log line covers this ending, which is then only counted. */
   readonly isQuiet?: boolean
 }
+
+/** Formats ids as `server 2` or `servers 1, 3`. */
+export const serversOf = (ids: readonly ServerId[]): string =>
+  `${ids.length === 1 ? 'server' : 'servers'} ${ids.toSorted((one, other) => one - other).join(', ')}`
 
 /** Formats a reason as `code: meaning (key = value): detail`. */
 export const showReason = (reason: Reason): string => {

@@ -6,6 +6,7 @@ import { areSame, isQuorum, votersOf, weightOf } from '../core/quorum.js'
 import type { Leading, Learner, Learning, Looking, Peer } from '../core/state.js'
 import * as Votes from '../core/vote.js'
 import { isRestored } from './identity.js'
+import { serversOf } from './reason.js'
 
 /** The part of the core's state that `waitOf` reads. */
 export type WaitingPeer = Pick<Peer<unknown>, 'self' | 'configuration' | 'role'>
@@ -125,10 +126,6 @@ const showResponses = ({ present, missing }: Responses, noun: string): string =>
   ]
   return `${present.length} of ${present.length + missing.length} ${noun} (${names.join('; ')})`
 }
-
-/** Formats ids as `server 2` or `servers 1, 3`. */
-export const serversOf = (ids: readonly ServerId[]): string =>
-  `${ids.length === 1 ? 'server' : 'servers'} ${ids.toSorted((one, other) => one - other).join(', ')}`
 
 /** An election that cannot end, because too many voters abstain (ELEC-10). */
 export interface Standstill {
