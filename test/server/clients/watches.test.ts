@@ -1,14 +1,14 @@
 // Persistent watches: responses, event order, permissions and limits.
 import { describe, expect, it } from 'vitest'
-import * as Zxids from '../../src/core/zxid.js'
-import { errorCode } from '../../src/service/error.js'
-import type { Request } from '../../src/service/request.js'
-import * as Watches from '../../src/service/watch.js'
-import { watcherType } from '../../src/service/watcher-type.js'
-import type { ServerLimits } from '../../src/server/limits.js'
-import type { Client } from './client.js'
-import { Ensemble } from './ensemble.js'
-import { closeSession, create, createEphemeral, exists, remove, setData } from './requests.js'
+import * as Zxids from '../../../src/core/zxid.js'
+import { errorCode } from '../../../src/service/error.js'
+import type { Request } from '../../../src/service/request.js'
+import * as Watches from '../../../src/service/watch.js'
+import { watcherType } from '../../../src/service/watcher-type.js'
+import type { ServerLimits } from '../../../src/server/limits.js'
+import type { Client } from '../client.js'
+import { Ensemble } from '../ensemble.js'
+import { closeSession, create, createEphemeral, exists, remove, setData } from '../requests.js'
 
 const start = (limits: Partial<ServerLimits> = {}): Ensemble =>
   Ensemble.started({ participants: 1, limits, globalOutstandingLimit: 1000 })

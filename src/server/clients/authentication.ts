@@ -1,12 +1,12 @@
 /** Handles the requests that add identities to a connection: `auth` and the SASL exchange. */
 import { isLeft } from 'fp-ts/lib/Either.js'
-import type { RequestResult } from '../service/apply.js'
-import { authenticate, withIds, withSuper } from '../service/authentication.js'
-import { errorCode } from '../service/error.js'
-import * as Sasl from '../service/sasl/server.js'
-import type { ServiceSettings } from '../service/settings.js'
-import { MAX_ID_LENGTH_PER_CONNECTION, MAX_IDS_PER_CONNECTION } from './limits.js'
-import type { AuthenticationRequest, Connection } from './state.js'
+import type { RequestResult } from '../../service/apply.js'
+import { authenticate, withIds, withSuper } from '../../service/authentication.js'
+import { errorCode } from '../../service/error.js'
+import * as Sasl from '../../service/sasl/server.js'
+import type { ServiceSettings } from '../../service/settings.js'
+import { MAX_ID_LENGTH_PER_CONNECTION, MAX_IDS_PER_CONNECTION } from '../limits.js'
+import type { AuthenticationRequest, Connection } from '../state.js'
 
 /** The result for the client, and the connection with its new identities. After an error, the caller closes it. */
 interface AuthenticationResult extends RequestResult {

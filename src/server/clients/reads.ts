@@ -1,14 +1,14 @@
 /** Serves the requests that need only local state: reads and watch registrations. READ-1. */
-import type { RequestResult } from '../service/apply.js'
-import { clientInfo } from '../service/authentication.js'
-import { errorCode } from '../service/error.js'
-import { read } from '../service/read.js'
-import type { SetWatches } from '../service/request.js'
-import { restore } from '../service/set-watches.js'
-import * as Watches from '../service/watch.js'
-import { kindOfMode, kindsOfType } from '../service/watcher-type.js'
-import type { Connection, OrderedRequest, PendingRequest } from './state.js'
-import type { Turn } from './turn.js'
+import type { RequestResult } from '../../service/apply.js'
+import { clientInfo } from '../../service/authentication.js'
+import { errorCode } from '../../service/error.js'
+import { read } from '../../service/read.js'
+import type { SetWatches } from '../../service/request.js'
+import { restore } from '../../service/set-watches.js'
+import * as Watches from '../../service/watch.js'
+import { kindOfMode, kindsOfType } from '../../service/watcher-type.js'
+import type { Connection, OrderedRequest, PendingRequest } from '../state.js'
+import type { Turn } from '../turn.js'
 
 /** A local request that completes in one step. Only setWatches may take several steps. */
 export type ImmediateRequest = Exclude<PendingRequest['request'], OrderedRequest | SetWatches>

@@ -1,14 +1,14 @@
 /** Client authentication on leaders and followers. */
 import { describe, expect, it } from 'vitest'
-import { ZERO } from '../../src/core/zxid.js'
-import { errorCode } from '../../src/service/error.js'
-import { MAX_ID_LENGTH_PER_CONNECTION, MAX_IDS_PER_CONNECTION } from '../../src/server/limits.js'
-import { toBase64 } from '../../src/service/base64.js'
-import { withoutSecrets } from '../../src/service/settings.js'
-import type { Client } from './client.js'
-import { Ensemble } from './ensemble.js'
-import { bytes, create, getData, setData } from './requests.js'
-import { secret } from '../../src/service/secret.js'
+import { ZERO } from '../../../src/core/zxid.js'
+import { errorCode } from '../../../src/service/error.js'
+import { MAX_ID_LENGTH_PER_CONNECTION, MAX_IDS_PER_CONNECTION } from '../../../src/server/limits.js'
+import { toBase64 } from '../../../src/service/base64.js'
+import { withoutSecrets } from '../../../src/service/settings.js'
+import type { Client } from '../client.js'
+import { Ensemble } from '../ensemble.js'
+import { bytes, create, getData, setData } from '../requests.js'
+import { secret } from '../../../src/service/secret.js'
 
 const started = (): Ensemble => Ensemble.started({ participants: 3 })
 

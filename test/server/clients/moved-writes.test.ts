@@ -1,12 +1,12 @@
 /** A client restarts its xids on each connection, and moves to another server while writes are in flight. SESS-8. */
 import { describe, expect, it } from 'vitest'
-import type { ServerId } from '../../src/core/configuration.js'
-import { errorCode } from '../../src/service/error.js'
-import type { Request } from '../../src/service/request.js'
-import { fromDatabase } from '../../src/server/tracker.js'
-import type { Client } from './client.js'
-import { Ensemble } from './ensemble.js'
-import { create, exists } from './requests.js'
+import type { ServerId } from '../../../src/core/configuration.js'
+import { errorCode } from '../../../src/service/error.js'
+import type { Request } from '../../../src/service/request.js'
+import { fromDatabase } from '../../../src/server/tracker.js'
+import type { Client } from '../client.js'
+import { Ensemble } from '../ensemble.js'
+import { create, exists } from '../requests.js'
 
 /** Starts an ensemble, and opens a session at the follower `origin`. Disk writes then stop completing. */
 const start = () => {

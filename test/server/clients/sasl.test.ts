@@ -1,12 +1,12 @@
 /** SASL authentication on the server, and its effect on ACL checks. */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
-import { errorCode } from '../../src/service/error.js'
-import { respondToChallenge, INITIAL_TOKEN } from '../../src/service/sasl/client.js'
-import { secretOf } from '../../src/service/sasl/digest-md5.js'
-import { withoutSecrets } from '../../src/service/settings.js'
-import type { Client } from './client.js'
-import { Ensemble } from './ensemble.js'
+import { errorCode } from '../../../src/service/error.js'
+import { respondToChallenge, INITIAL_TOKEN } from '../../../src/service/sasl/client.js'
+import { secretOf } from '../../../src/service/sasl/digest-md5.js'
+import { withoutSecrets } from '../../../src/service/settings.js'
+import type { Client } from '../client.js'
+import { Ensemble } from '../ensemble.js'
 
 const sasl = {
   superUser: undefined,
