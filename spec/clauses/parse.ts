@@ -15,7 +15,7 @@
  *     - `DISC-4.newer` — the offered epoch is above the promised epoch.
  *
  *     **Decided by**
- *     - `functionName` in `src/server/tracker.ts` — a guard that is implemented outside the core.
+ *     - `functionName` in `src/server/sessions/tracker.ts` — a guard that is implemented outside the core.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'

@@ -4,7 +4,7 @@
  */
 import { toBigInt, toHex, UNTRUSTED } from '../core/zxid.js'
 import type { ConnectionId } from '../server/event.js'
-import { deadlineOf } from '../server/tracker.js'
+import { deadlineOf } from '../server/sessions/tracker.js'
 import { showSessionId } from '../service/session.js'
 import type { SessionId } from '../service/session.js'
 import { reapableOf } from '../service/database.js'

@@ -5,7 +5,7 @@
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { getOrElseW, left, right } from 'fp-ts/lib/Either.js'
-import { safeSessionTimeoutMs } from '../server/lease.js'
+import { safeSessionTimeoutMs } from '../server/sessions/lease.js'
 import type { ConfigurationError } from '../service/configuration/error.js'
 import { type Entry, parseProperties, type Property, renderProperties } from '../service/configuration/properties.js'
 import { MAX_INT } from './codecs.js'

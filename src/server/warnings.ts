@@ -1,5 +1,5 @@
 /** The warnings that a server has already given, so that it does not repeat them. */
-import { safeSessionTimeoutMs } from './lease.js'
+import { safeSessionTimeoutMs } from './sessions/lease.js'
 import { type Outcome, outcome, type View } from './part.js'
 
 export interface Warnings {

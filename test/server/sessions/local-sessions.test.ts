@@ -1,12 +1,12 @@
 /** Local sessions, their upgrade to global sessions, and read-only mode. */
 import { describe, expect, it } from 'vitest'
-import { sessionsOf } from '../../src/service/database.js'
-import { errorCode } from '../../src/service/error.js'
-import type { ServerConfig } from '../../src/server/config.js'
-import type { Client } from './client.js'
-import { Ensemble, withoutZxids } from './ensemble.js'
-import { violatedInvariants } from '../../simulation/checks/service/invariant.js'
-import { closeSession, create, createEphemeral, exists, getData, sync } from './requests.js'
+import { sessionsOf } from '../../../src/service/database.js'
+import { errorCode } from '../../../src/service/error.js'
+import type { ServerConfig } from '../../../src/server/config.js'
+import type { Client } from '../client.js'
+import { Ensemble, withoutZxids } from '../ensemble.js'
+import { violatedInvariants } from '../../../simulation/checks/service/invariant.js'
+import { closeSession, create, createEphemeral, exists, getData, sync } from '../requests.js'
 
 const started = (serving: Partial<ServerConfig>): Ensemble => Ensemble.started({ participants: 3, serving })
 

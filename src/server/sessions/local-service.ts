@@ -5,9 +5,9 @@
  * In read-only mode, a server that cannot find a quorum serves reads to the clients that opt in. Their sessions are
  * local, and end when the server finds a quorum.
  */
-import type { SessionId } from '../service/session.js'
-import * as SortedMaps from '../service/sorted-map.js'
-import { type Outcome, outcome, type View } from './part.js'
+import type { SessionId } from '../../service/session.js'
+import * as SortedMaps from '../../service/sorted-map.js'
+import { type Outcome, outcome, type View } from '../part.js'
 import type { ExpiryBatch, ExpirySearch, SessionTracker } from './tracker.js'
 import * as Trackers from './tracker.js'
 

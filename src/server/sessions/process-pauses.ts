@@ -2,7 +2,7 @@
  * Detects pauses of the process, such as SIGSTOP, swapping or a VM migration. Client heartbeats may still be waiting in
  * socket buffers or on learners. The server must receive them before it expires any session. SESS-2.
  */
-import type { View } from './part.js'
+import type { View } from '../part.js'
 
 /** Both times are on the monotonic clock. */
 export interface ProcessPauses {
