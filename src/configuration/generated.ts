@@ -1,6 +1,6 @@
 /** The settings that our tools write to zoo.cfg, and those that our pages recommend. The fuzzer runs all of them. */
 import type { ServerId } from '../core/configuration.js'
-import type { Invitation } from '../server/admission.js'
+import type { Invitation } from '../server/peers/admission.js'
 import type { Secret } from '../service/secret.js'
 
 /**

@@ -1,6 +1,6 @@
 /** Hides the difference between plaintext and TLS. A port receives a socket once it is ready for its data. */
 import type { Expiry } from '../admin/view.js'
-import type { ServerCertificate } from '../server/admission.js'
+import type { ServerCertificate } from '../server/peers/admission.js'
 import type { Dial, Socket } from './socket.js'
 
 export interface Transport {

@@ -5,7 +5,7 @@ import { quorumsOf } from '../core/membership.js'
 import { areSame, isQuorum, votersOf, weightOf } from '../core/quorum.js'
 import type { Leading, Learner, Learning, Looking, Peer } from '../core/state.js'
 import * as Votes from '../core/vote.js'
-import { isRestored } from './identity.js'
+import { isRestored } from './peers/identity.js'
 import { serversOf } from './reason.js'
 
 /** The part of the core's state that `waitOf` reads. */

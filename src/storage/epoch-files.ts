@@ -7,7 +7,7 @@
  */
 import { isRight } from 'fp-ts/lib/Either.js'
 import { type Epoch, isAfter, type Zxid } from '../core/zxid.js'
-import { epochLimits } from '../server/claims.js'
+import { epochLimits } from '../server/peers/claims.js'
 import { decodeEpoch, encodeEpoch } from '../wire/number-file.js'
 import type { Directories } from './cleaning.js'
 import { type DataDirectory, replaceFile } from './file-operations.js'

@@ -13,7 +13,7 @@ import {
 import { type Configuration, isReplicated } from '../core/configuration.js'
 import { areSame, votersOf } from '../core/quorum.js'
 import * as Zxids from '../core/zxid.js'
-import { epochInId, isRestored } from '../server/identity.js'
+import { epochInId, isRestored } from '../server/peers/identity.js'
 import { AFTER_RESTORE, IF_NEW } from '../server/waiting.js'
 import { configurationIn, configurationOf } from '../service/configuration/data.js'
 import type { Facts } from './recovery-facts.js'

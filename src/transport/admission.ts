@@ -8,7 +8,7 @@
  */
 import type { ServerId } from '../core/configuration.js'
 import type { Limits } from '../configuration/limits.js'
-import { type Admission, admissionOf } from '../server/admission.js'
+import { type Admission, admissionOf } from '../server/peers/admission.js'
 import { pathResponse } from '../wire/election.js'
 import type { AddressesOf } from './address.js'
 import { type Connection, isLoss } from './connection.js'

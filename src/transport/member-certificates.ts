@@ -4,8 +4,8 @@
  * The check wraps the transports, so it covers every port and both directions, whichever id the peer claims.
  */
 import type { StartConfiguration } from '../configuration/start-configuration.js'
-import type { CertificateRefusal, MembershipView, ServerCertificate } from '../server/admission.js'
-import { certificateRefusalOf } from '../server/admission.js'
+import type { CertificateRefusal, MembershipView, ServerCertificate } from '../server/peers/admission.js'
+import { certificateRefusalOf } from '../server/peers/admission.js'
 import type { Socket } from '../host/socket.js'
 import type { Transport, Transports } from '../host/transport.js'
 import type { EndingLog } from '../host/runtime/endings.js'

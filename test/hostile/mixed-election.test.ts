@@ -7,7 +7,7 @@ import { step as uncheckedStep } from '../../src/core/peer.js'
 import { rules } from '../../src/core/rules.js'
 import type { Vote } from '../../src/core/vote.js'
 import * as Zxids from '../../src/core/zxid.js'
-import { checkedStep } from '../../src/server/claims.js'
+import { checkedStep } from '../../src/server/peers/claims.js'
 import { ensembleOf, Network } from '../core/support/network.js'
 
 const APACHE = 1

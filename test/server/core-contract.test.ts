@@ -1,6 +1,6 @@
 /** Only the core decides about votes: the server invents no vote and no timer, and does not edit the core's state. */
 import { expect, it } from 'vitest'
-import { checkedStep } from '../../src/server/claims.js'
+import { checkedStep } from '../../src/server/peers/claims.js'
 import type { StepCore } from '../../src/server/config.js'
 import { step } from '../../src/server/server.js'
 import { Ensemble } from './ensemble.js'

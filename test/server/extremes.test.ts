@@ -10,8 +10,8 @@ import type { ConnectionSide, Notification, QuorumMessage } from '../../src/core
 import type { Peer } from '../../src/core/peer.js'
 import { step as uncheckedStep } from '../../src/core/peer.js'
 import * as Zxids from '../../src/core/zxid.js'
-import { configurationsOf } from '../../src/server/admission.js'
-import { checkedStep, epochLimits } from '../../src/server/claims.js'
+import { configurationsOf } from '../../src/server/peers/admission.js'
+import { checkedStep, epochLimits } from '../../src/server/peers/claims.js'
 import {
   ack,
   ackEpoch,

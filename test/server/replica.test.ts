@@ -2,7 +2,7 @@
 import { describe, expect, it, vi } from 'vitest'
 import { view } from '../service/histories.js'
 import * as Sequences from '../../src/core/sequence.js'
-import { checkedStep } from '../../src/server/claims.js'
+import { checkedStep } from '../../src/server/peers/claims.js'
 import { backlogBytesOf } from '../../src/server/replica.js'
 import type { Transaction } from '../../src/service/transaction.js'
 import { Ensemble } from './ensemble.js'

@@ -7,7 +7,7 @@ import { type ReadOnlyFiles, readOnlyFiles } from '../../oracle/runners/read-onl
 import type { Configuration } from '../../src/core/configuration.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import { equals, isAfter, show, ZERO } from '../../src/core/zxid.js'
-import { epochInId } from '../../src/server/identity.js'
+import { epochInId } from '../../src/server/peers/identity.js'
 import type { LogEvent } from '../../src/server/log-event.js'
 import { configurationIn } from '../../src/service/configuration/data.js'
 import { renderConfigurationText } from '../../src/service/configuration/text.js'

@@ -17,7 +17,7 @@ import {
   X509CertificateGenerator,
 } from '@peculiar/x509'
 import { authoritySubjectOf, invitationUriOf } from '../../src/configuration/generated.js'
-import type { Invitation } from '../../src/server/admission.js'
+import type { Invitation } from '../../src/server/peers/admission.js'
 
 const KEYS = { name: 'ECDSA', namedCurve: 'P-256' } as const
 const SIGNING = { name: 'ECDSA', hash: 'SHA-256' } as const

@@ -1,12 +1,12 @@
 /** What a learner exchanges with its current leader, besides the core's messages. */
-import type { Sequence } from '../core/sequence.js'
-import * as Sequences from '../core/sequence.js'
-import type { SessionId } from '../service/session.js'
-import type { SortedMap } from '../service/sorted-map.js'
-import * as SortedMaps from '../service/sorted-map.js'
-import type { ConnectionId } from './event.js'
-import type { SessionTouch } from './packet.js'
-import type { View } from './part.js'
+import type { Sequence } from '../../core/sequence.js'
+import * as Sequences from '../../core/sequence.js'
+import type { SessionId } from '../../service/session.js'
+import type { SortedMap } from '../../service/sorted-map.js'
+import * as SortedMaps from '../../service/sorted-map.js'
+import type { ConnectionId } from '../event.js'
+import type { SessionTouch } from '../packet.js'
+import type { View } from '../part.js'
 
 export interface Learnership {
   /** The number of PINGs that this learner has responded to. */

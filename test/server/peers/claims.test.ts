@@ -1,8 +1,8 @@
 /** Tests the check of what a peer's packet claims (EDGE-2). extremes.test.ts tries every field in every phase. */
 import { describe, expect, it } from 'vitest'
-import { MAX_EPOCH } from '../../src/core/zxid.js'
-import { checkedStep, RESERVED_EPOCH } from '../../src/server/claims.js'
-import { MAX_MEMBERS } from '../../src/service/configuration/text.js'
+import { MAX_EPOCH } from '../../../src/core/zxid.js'
+import { checkedStep, RESERVED_EPOCH } from '../../../src/server/peers/claims.js'
+import { MAX_MEMBERS } from '../../../src/service/configuration/text.js'
 import {
   ackEpoch,
   configuration,
@@ -18,7 +18,7 @@ import {
   Server,
   sync,
   vote,
-} from '../core/support/server.js'
+} from '../../core/support/server.js'
 
 const checked = { step: checkedStep }
 

@@ -1,14 +1,14 @@
 /** A server reports that its tree differs from the leader's, keeps its data, and ignores harmless mismatches (SM-5). */
 import { describe, expect, it } from 'vitest'
-import * as Sequences from '../../src/core/sequence.js'
-import { zxid } from '../../src/core/zxid.js'
-import { checkDigest, initial, recordDigest, type Trust } from '../../src/server/divergence.js'
-import type { Server } from '../../src/server/state.js'
-import { digestOf, draftOf, empty, finish } from '../../src/service/database.js'
-import * as Trees from '../../src/service/tree.js'
-import { contextAt, entryOf } from '../service/histories.js'
-import { Ensemble } from './ensemble.js'
-import { create, remove, setData } from './requests.js'
+import * as Sequences from '../../../src/core/sequence.js'
+import { zxid } from '../../../src/core/zxid.js'
+import { checkDigest, initial, recordDigest, type Trust } from '../../../src/server/peers/divergence.js'
+import type { Server } from '../../../src/server/state.js'
+import { digestOf, draftOf, empty, finish } from '../../../src/service/database.js'
+import * as Trees from '../../../src/service/tree.js'
+import { contextAt, entryOf } from '../../service/histories.js'
+import { Ensemble } from '../ensemble.js'
+import { create, remove, setData } from '../requests.js'
 
 /** Changes the data of a znode without a transaction. */
 const damaged =

@@ -1,15 +1,15 @@
 /** Reconfiguration through a client: responses, voter sets and /zookeeper/config. */
 import { describe, expect, it } from 'vitest'
-import * as Zxids from '../../src/core/zxid.js'
-import { renderConfigurationText } from '../../src/service/configuration/text.js'
-import { errorCode } from '../../src/service/error.js'
-import type { ForwardedRequest } from '../../src/server/packet.js'
-import * as Sequences from '../../src/core/sequence.js'
-import { withConfigurationNode } from '../../src/server/reconfiguration.js'
-import { configurationIn, reconfiguredAtMs } from '../../src/service/configuration/data.js'
-import { configOf, Ensemble } from './ensemble.js'
-import { bytes, create, getData, reconfig } from './requests.js'
-import { integersIn, lineWith } from '../support/messages.js'
+import * as Zxids from '../../../src/core/zxid.js'
+import { renderConfigurationText } from '../../../src/service/configuration/text.js'
+import { errorCode } from '../../../src/service/error.js'
+import type { ForwardedRequest } from '../../../src/server/packet.js'
+import * as Sequences from '../../../src/core/sequence.js'
+import { withConfigurationNode } from '../../../src/server/peers/reconfiguration.js'
+import { configurationIn, reconfiguredAtMs } from '../../../src/service/configuration/data.js'
+import { configOf, Ensemble } from '../ensemble.js'
+import { bytes, create, getData, reconfig } from '../requests.js'
+import { integersIn, lineWith } from '../../support/messages.js'
 
 const { OK, BADARGUMENTS, BADVERSION, NEWCONFIGNOQUORUM, RECONFIGDISABLED, RECONFIGINPROGRESS } = errorCode
 

@@ -1,8 +1,8 @@
 /** Decides which received packets the quorum port may delay or skip. It passes on all others in order. */
-import type { ConnectionSide } from '../core/message.js'
-import * as Zxids from '../core/zxid.js'
-import type { SessionId } from '../service/session.js'
-import type { Packet } from './packet.js'
+import type { ConnectionSide } from '../../core/message.js'
+import * as Zxids from '../../core/zxid.js'
+import type { SessionId } from '../../service/session.js'
+import type { Packet } from '../packet.js'
 
 /**
  * Returns whether back-pressure holds a packet back, behind the packets that it already holds. `side` is the role of

@@ -1,10 +1,10 @@
 /** Tests when a digest mismatch makes a server mark its own history as suspect (SM-5). */
 import { describe, expect, it } from 'vitest'
-import { fromArray } from '../../src/core/sequence.js'
-import { ZERO, zxid } from '../../src/core/zxid.js'
-import { checkSuspicion, type Trust } from '../../src/server/divergence.js'
-import { initial, type Server, step } from '../../src/server/server.js'
-import { Ensemble } from './ensemble.js'
+import { fromArray } from '../../../src/core/sequence.js'
+import { ZERO, zxid } from '../../../src/core/zxid.js'
+import { checkSuspicion, type Trust } from '../../../src/server/peers/divergence.js'
+import { initial, type Server, step } from '../../../src/server/server.js'
+import { Ensemble } from '../ensemble.js'
 
 type Replica = Partial<Trust> & Pick<Server, 'lastProcessed' | 'service'> & Pick<Server['learnership'], 'leaderDigest'>
 

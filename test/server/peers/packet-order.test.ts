@@ -1,8 +1,8 @@
 /** Tests which packets the transport may delay or skip. The tests of the quorum port run these rules on sockets. */
 import { describe, expect, it } from 'vitest'
-import { zxid } from '../../src/core/zxid.js'
-import type { Packet } from '../../src/server/packet.js'
-import { isRedundantAck, isHeldBack } from '../../src/server/packet-order.js'
+import { zxid } from '../../../src/core/zxid.js'
+import type { Packet } from '../../../src/server/packet.js'
+import { isRedundantAck, isHeldBack } from '../../../src/server/peers/packet-order.js'
 
 it("holds back a leader's packets, except its PINGs", () => {
   const packets = (['COMMIT', 'PING'] as const).map((type) => ({ type, zxid: zxid(1, 1), touched: undefined }))

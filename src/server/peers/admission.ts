@@ -4,12 +4,12 @@
  * Peer ids are not authenticated. A server is a non-member if it is not listed in any configuration. A non-member is
  * admitted only if reconfiguration is enabled. The network layer checks the host in a certificate.
  */
-import type { Configuration, ServerId } from '../core/configuration.js'
-import type { Peer } from '../core/peer.js'
-import * as Zxids from '../core/zxid.js'
-import { reconfiguredAtMs } from '../service/configuration/data.js'
-import { allAddressesOf } from '../service/configuration/server-line.js'
-import type { Database } from '../service/database.js'
+import type { Configuration, ServerId } from '../../core/configuration.js'
+import type { Peer } from '../../core/peer.js'
+import * as Zxids from '../../core/zxid.js'
+import { reconfiguredAtMs } from '../../service/configuration/data.js'
+import { allAddressesOf } from '../../service/configuration/server-line.js'
+import type { Database } from '../../service/database.js'
 
 /** Returns whether the history or zoo.cfg lists the server. */
 export const isKnownMember = (

@@ -2,10 +2,10 @@
  * Gives slow disks the time to start or join an epoch (LIVE-2). Until the server serves, each durable write restarts
  * the initLimit timer. Each timeout doubles the limit. Safety does not depend on when a timer fires.
  */
-import type { Learner } from '../core/state.js'
-import { initLimitTimer } from '../core/timer.js'
-import type { ServerEffect } from './effect.js'
-import { type Outcome, outcome, type View } from './part.js'
+import type { Learner } from '../../core/state.js'
+import { initLimitTimer } from '../../core/timer.js'
+import type { ServerEffect } from '../effect.js'
+import { type Outcome, outcome, type View } from '../part.js'
 
 export interface AttemptLimit {
   /** The timeouts since the server last began or ceased to serve. */
