@@ -1,9 +1,9 @@
 /** Decides when a server takes its next snapshot. SM-2. */
-import type { Zxid } from '../core/zxid.js'
-import type { Database } from '../service/database.js'
-import type { ServerConfig } from './config.js'
-import type { Started } from './event.js'
-import { type Outcome, outcome } from './part.js'
+import type { Zxid } from '../../core/zxid.js'
+import type { Database } from '../../service/database.js'
+import type { ServerConfig } from '../config.js'
+import type { Started } from '../event.js'
+import { type Outcome, outcome } from '../part.js'
 
 export interface SnapshotSchedule {
   /** The transactions since the last snapshot. A large one counts as several. */

@@ -1,13 +1,13 @@
 /** Tests what a server records besides the core's writes, and when it stops repeating its votes. */
 import { describe, expect, it } from 'vitest'
-import { empty as noEntries } from '../../src/core/sequence.js'
-import { ZERO, zxid } from '../../src/core/zxid.js'
-import type { ServerEffect } from '../../src/server/effect.js'
-import type { ServerEvent } from '../../src/server/event.js'
-import { initial, step } from '../../src/server/server.js'
-import { empty } from '../../src/service/database.js'
-import { configOf, Ensemble } from './ensemble.js'
-import { create, reconfig } from './requests.js'
+import { empty as noEntries } from '../../../src/core/sequence.js'
+import { ZERO, zxid } from '../../../src/core/zxid.js'
+import type { ServerEffect } from '../../../src/server/effect.js'
+import type { ServerEvent } from '../../../src/server/event.js'
+import { initial, step } from '../../../src/server/server.js'
+import { empty } from '../../../src/service/database.js'
+import { configOf, Ensemble } from '../ensemble.js'
+import { create, reconfig } from '../requests.js'
 
 const nameOf = (effect: ServerEffect): string => {
   if (effect.kind === 'Persist') return effect.durable.kind
