@@ -1,7 +1,7 @@
 /** Collects the data for four-letter words and admin commands. */
 import * as path from 'node:path'
 import type { Configuration, Member } from '../core/configuration.js'
-import { metricsOf } from '../server/metrics.js'
+import { metricsOf } from '../server/reports/metrics.js'
 import type { Server, ServerConfig } from '../server/server.js'
 import { renderConfigurationText } from '../service/configuration/text.js'
 import { sessionKeysOf, showKeyIds } from '../service/session-key.js'

@@ -1,5 +1,5 @@
 /** Periodically logs why a server is not serving. */
-import { waitingFor, type WaitingPeer } from '../server/waiting.js'
+import { waitingFor, type WaitingPeer } from '../server/reports/waiting.js'
 import type { ServiceState } from '../core/effect.js'
 import type { Limits } from '../configuration/limits.js'
 import type { Log } from '../host/runtime/log.js'

@@ -1,7 +1,7 @@
 // A server without a quorum periodically logs why it is waiting.
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { describeWait, makeWaitReporter } from '../../src/shell/waiting.js'
-import { looking, peer } from '../server/waiting-peer.js'
+import { looking, peer } from '../server/reports/waiting-peer.js'
 import type { LogEvent } from '../../src/server/log-event.js'
 import { eventLine, tagged } from '../support/messages.js'
 import { hostLimits } from '../support/limits.js'

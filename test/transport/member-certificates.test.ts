@@ -7,7 +7,7 @@ import type { MembershipView } from '../../src/server/peers/admission.js'
 import { empty, withConfigurationText } from '../../src/service/database.js'
 import { plaintextTransports } from '../../src/host/transport.js'
 import { MemberCertificates } from '../../src/transport/member-certificates.js'
-import { looking } from '../server/waiting-peer.js'
+import { looking } from '../server/reports/waiting-peer.js'
 
 vi.setSystemTime(1000)
 afterAll(() => void vi.useRealTimers())

@@ -1,8 +1,8 @@
 /** The audit log records a change when the server responds or the client disconnects. */
 import { expect, it } from 'vitest'
-import type { AuditEntry } from '../../src/server/effect.js'
-import { Ensemble } from './ensemble.js'
-import { create, createEphemeral, getData, remove, setData } from './requests.js'
+import type { AuditEntry } from '../../../src/server/effect.js'
+import { Ensemble } from '../ensemble.js'
+import { create, createEphemeral, getData, remove, setData } from '../requests.js'
 
 const start = () => {
   const ensemble = Ensemble.started({ participants: 3, serving: { isAudited: true } })

@@ -1,9 +1,9 @@
 /** Fixtures for a voter that is not yet serving, in an ensemble of three. */
-import type { Configuration } from '../../src/core/configuration.js'
-import type { Looking, Role } from '../../src/core/state.js'
-import { MINIMAL_VOTE } from '../../src/core/vote.js'
-import { ZERO } from '../../src/core/zxid.js'
-import type { WaitingPeer } from '../../src/server/waiting.js'
+import type { Configuration } from '../../../src/core/configuration.js'
+import type { Looking, Role } from '../../../src/core/state.js'
+import { MINIMAL_VOTE } from '../../../src/core/vote.js'
+import { ZERO } from '../../../src/core/zxid.js'
+import type { WaitingPeer } from '../../../src/server/reports/waiting.js'
 
 const ensemble: Configuration = {
   version: ZERO,

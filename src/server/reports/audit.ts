@@ -3,15 +3,15 @@
  * entry when it responds. If the client disconnects first, the server still logs the request, so a client cannot hide a
  * change. Callers check that `isAudited` is set.
  */
-import type { RequestResult } from '../service/apply.js'
-import { clientInfo } from '../service/authentication.js'
-import type { NodeChange } from '../service/apply.js'
-import { errorCode } from '../service/error.js'
-import type { MultiOperation, Request } from '../service/request.js'
-import type { SessionId } from '../service/session.js'
-import type { AuditedOperation, ServerEffect } from './effect.js'
-import { NONE } from './part.js'
-import type { Connection } from './state.js'
+import type { RequestResult } from '../../service/apply.js'
+import { clientInfo } from '../../service/authentication.js'
+import type { NodeChange } from '../../service/apply.js'
+import { errorCode } from '../../service/error.js'
+import type { MultiOperation, Request } from '../../service/request.js'
+import type { SessionId } from '../../service/session.js'
+import type { AuditedOperation, ServerEffect } from '../effect.js'
+import { NONE } from '../part.js'
+import type { Connection } from '../state.js'
 
 /** Returns the audit entries for a request. `outcome` is undefined if the result is not known yet. */
 export const audit = (

@@ -1,11 +1,11 @@
 // A server that is not serving reports which peers have responded and which are missing.
 import { describe, expect, it } from 'vitest'
-import type { LeaderPhase, Learner, LearnerPhase, LearnerStage, Role } from '../../src/core/state.js'
-import * as Sequences from '../../src/core/sequence.js'
-import { ZERO } from '../../src/core/zxid.js'
-import { type Wait, waitingFor, waitOf } from '../../src/server/waiting.js'
+import type { LeaderPhase, Learner, LearnerPhase, LearnerStage, Role } from '../../../src/core/state.js'
+import * as Sequences from '../../../src/core/sequence.js'
+import { ZERO } from '../../../src/core/zxid.js'
+import { type Wait, waitingFor, waitOf } from '../../../src/server/reports/waiting.js'
 import { finalVote, looking, peer } from './waiting-peer.js'
-import { lineWith } from '../support/messages.js'
+import { lineWith } from '../../support/messages.js'
 
 const following = (phase: LearnerPhase<unknown>): Role<unknown> => ({
   kind: 'Following',

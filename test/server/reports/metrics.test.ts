@@ -1,8 +1,8 @@
 /** Metrics are read frequently, so expensive values must be computed lazily. */
 import { expect, it } from 'vitest'
-import { metricsOf } from '../../src/server/metrics.js'
-import { Ensemble } from './ensemble.js'
-import { createEphemeral } from './requests.js'
+import { metricsOf } from '../../../src/server/reports/metrics.js'
+import { Ensemble } from '../ensemble.js'
+import { createEphemeral } from '../requests.js'
 
 it('counts ephemeral nodes only when ephemeralCount is read', () => {
   const ensemble = Ensemble.started({ participants: 1 })

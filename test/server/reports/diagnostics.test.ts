@@ -1,12 +1,12 @@
 /** A learner logs why it leaves its leader, and a leader logs why it steps down. BCAST-8, LIVE-2, SYNC-11. */
 import { describe, expect, it } from 'vitest'
-import type { ServerId } from '../../src/core/configuration.js'
-import * as Sequences from '../../src/core/sequence.js'
-import { zxid } from '../../src/core/zxid.js'
-import type { Packet } from '../../src/server/packet.js'
-import { eventLine, integersIn, mentioning, tagged } from '../support/messages.js'
-import { Ensemble } from './ensemble.js'
-import { lineOf } from '../../src/server/reason.js'
+import type { ServerId } from '../../../src/core/configuration.js'
+import * as Sequences from '../../../src/core/sequence.js'
+import { zxid } from '../../../src/core/zxid.js'
+import type { Packet } from '../../../src/server/packet.js'
+import { eventLine, integersIn, mentioning, tagged } from '../../support/messages.js'
+import { Ensemble } from '../ensemble.js'
+import { lineOf } from '../../../src/server/reason.js'
 
 const LEADER = 3
 
