@@ -1,12 +1,12 @@
 /** Fires the watches that a transaction triggers. SESS-6. */
 import type { Zxid } from '../../core/zxid.js'
 import { isAllowed } from '../../service/access/authorization.js'
-import { NO_IDS, permission } from '../../service/acl.js'
 import type { Acl } from '../../service/acl.js'
+import { NO_IDS, permission } from '../../service/acl.js'
 import type { NodeChange } from '../../service/apply.js'
 import * as Watches from '../../service/watch.js'
-import { close, findConnection, notify } from './connections.js'
 import type { Turn } from '../turn.js'
+import { close, findConnection, notify } from './connections.js'
 
 /** Removing a one-time watch takes about as long as sending this many messages. */
 const CREDIT_PER_REMOVAL = 3

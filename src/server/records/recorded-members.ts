@@ -1,8 +1,8 @@
 /** Records each committed configuration on the disk, and remembers the servers that it has removed. RECFG-1, RECV-15. */
 import { isReplicated, type Member } from '../../core/configuration.js'
 import { isEnabled } from '../../core/membership.js'
-import * as Zxids from '../../core/zxid.js'
 import type { Zxid } from '../../core/zxid.js'
+import * as Zxids from '../../core/zxid.js'
 import { MAX_MEMBERS } from '../../service/configuration/text.js'
 import type { ServerConfig } from '../config.js'
 import { type Outcome, outcome, type View } from '../part.js'

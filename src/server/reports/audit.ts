@@ -3,9 +3,8 @@
  * entry when it responds. If the client disconnects first, the server still logs the request, so a client cannot hide a
  * change. Callers check that `isAudited` is set.
  */
-import type { RequestResult } from '../../service/apply.js'
+import type { NodeChange, RequestResult } from '../../service/apply.js'
 import { clientInfo } from '../../service/authentication.js'
-import type { NodeChange } from '../../service/apply.js'
 import { errorCode } from '../../service/error.js'
 import type { MultiOperation, Request } from '../../service/request.js'
 import type { SessionId } from '../../service/session.js'

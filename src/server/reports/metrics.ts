@@ -1,10 +1,11 @@
 /** Server statistics for metrics and the four-letter words. */
+
+import type { Epoch, Zxid } from '../../core/zxid.js'
 import * as Databases from '../../service/database.js'
 import * as SortedMaps from '../../service/sorted-map.js'
-import type { Epoch, Zxid } from '../../core/zxid.js'
+import { REAPER } from '../../service/stat.js'
 import { leadsWithoutClients, type ServerConfig } from '../config.js'
 import type { Server } from '../state.js'
-import { REAPER } from '../../service/stat.js'
 
 export interface ServerMetrics {
   readonly mode: 'leader' | 'follower' | 'observer' | 'read-only' | 'not serving'

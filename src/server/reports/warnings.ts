@@ -1,6 +1,7 @@
 /** The warnings that a server has already given, so that it does not repeat them. */
-import { safeSessionTimeoutMs } from '../sessions/lease.js'
+
 import { type Outcome, outcome, type View } from '../part.js'
+import { safeSessionTimeoutMs } from '../sessions/lease.js'
 
 export interface Warnings {
   /** The shortest session timeout that this server has warned about, or Infinity. */
