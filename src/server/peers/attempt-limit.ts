@@ -43,8 +43,8 @@ export const extendAttempt = (view: View, limit: AttemptLimit): Outcome<AttemptL
 /**
  * Restarts the timer, if a serving leader gives a learner more time because earlier ones have timed out. A voter that
  * has only registered may be waiting for this timer to end the epoch (DISC-2), so it takes precedence. Otherwise
- * `postponedMs` becomes 0, and the limit of the next attempt doubles. If the host does not poll, the server's own
- * attempts keep the fixed limit.
+ * the timer is the core's, and a failed attempt doubles the limit of the next one. If the host does not poll, the
+ * server's own attempts keep the fixed limit.
  */
 export const onTimeout = (view: View, limit: AttemptLimit): Outcome<AttemptLimit> => {
   const { peer } = view.server
@@ -57,6 +57,9 @@ export const onTimeout = (view: View, limit: AttemptLimit): Outcome<AttemptLimit
   const isCounted = (peer.service.kind === 'NotServing' && peer.attempt !== undefined) || hasOverdueLearner
   return outcome({ ...limit, postponedMs: 0, timeouts: limit.timeouts + (isCounted ? 1 : 0) })
 }
+
+/** Returns whether `onTimeout` has restarted the timer. The core must then not learn that it has fired. */
+export const isPostponed = ({ postponedMs }: AttemptLimit): boolean => postponedMs > 0
 
 const joiningLearnersOf = ({ role, service }: View['server']['peer']): readonly Learner[] =>
   role.kind === 'Leading' && service.kind === 'Leader'

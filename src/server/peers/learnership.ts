@@ -36,7 +36,7 @@ export const listSession = (learnership: Learnership, touch: SessionTouch): Lear
   touches: Sequences.append(touch)(learnership.touches),
 })
 
-/** Follows the sending of a PING. In the new round, each connection may list its session again. */
+/** Starts a new round after a PING. In it, each connection may list its session again. */
 export const startRound = (learnership: Learnership): Learnership => ({
   ...learnership,
   pingRound: learnership.pingRound + 1,

@@ -126,7 +126,7 @@ interface Refusal {
 }
 
 /** Returns why the leader does not propose a valid configuration, if it does not. RECFG-1, RECFG-2. */
-export const refusalOf = (view: FullView, proposed: Configuration): Refusal | undefined =>
+export const reconfigRefusalOf = (view: FullView, proposed: Configuration): Refusal | undefined =>
   moveRefusalOf(view, proposed) ?? voterRefusalOf(view, proposed)
 
 /** Refuses a new address for a known id, unless the leader has started with that address in zoo.cfg. RECFG-1. */

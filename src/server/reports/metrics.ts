@@ -1,5 +1,4 @@
 /** Server statistics for metrics and the four-letter words. */
-
 import type { Epoch, Zxid } from '../../core/zxid.js'
 import * as Databases from '../../service/database.js'
 import * as SortedMaps from '../../service/sorted-map.js'

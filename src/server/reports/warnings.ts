@@ -1,5 +1,4 @@
 /** The warnings that a server has already given, so that it does not repeat them. */
-
 import { type Outcome, outcome, type View } from '../part.js'
 import { safeSessionTimeoutMs } from '../sessions/lease.js'
 
