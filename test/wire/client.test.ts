@@ -64,6 +64,18 @@ describe('client protocol codecs', () => {
       { numRuns: 300 },
     ))
 
+  const stat = { ...ZERO_STAT, dataLength: 1, childCount: 2 }
+
+  test.each([
+    ['createContainer', { op: 'create2', path: '/a', stat }],
+    ['createTTL', { op: 'create2', path: '/a', stat }],
+    ['setACL', { op: 'setData', stat }],
+  ] as const)('decodes the reply to %s, which has the layout of another operation', (op, body) => {
+    const reply: Reply = { kind: 'Reply', xid: 7, zxid: zxid(1, 9), error: 0, body }
+    const bytes = unframed(encoded((writer) => encodeClientMessage(writer, reply)))
+    expect(value(decodeReply(bytes, op))).toEqual(reply)
+  })
+
   test('omits the body of an error reply, except for a SASL token that the decoder ignores', () =>
     fc.assert(
       fc.property(replyXid, anyZxid, failure, responseBody, (xid, zxid, error, body) => {

@@ -12,7 +12,7 @@ import type { DecodedPacket, SnapshotCopy } from '../../src/wire/quorum.js'
 import { encodeSnapshot } from '../../src/wire/snapshot.js'
 import { leaderPacket, learnerPacket } from './arbitraries.js'
 import { collected, collectingFold } from './collecting-fold.js'
-import { chunksOf, concat, encoded, fromHex, toHex, value } from './support.js'
+import { chunksOf, concat, encoded, feedAndOverwrite, fromHex, toHex, value } from './support.js'
 
 const context = { self: 1, configurationText: 'version=0' }
 const LIMIT = 1 << 20
@@ -47,7 +47,7 @@ describe('quorum packet codecs', () => {
       fc.property(fc.array(packet, { maxLength: 5 }), fc.array(fc.nat(), { maxLength: 10 }), (packets, cuts) => {
         const decoder = decoderOf(sender)
         const chunks = chunksOf(concat(packets.map(bytesOf)), cuts)
-        expect(chunks.flatMap((chunk) => value(decoder.feed(chunk)))).toEqual(packets.map(withInfo))
+        expect(chunks.flatMap((chunk) => value(feedAndOverwrite(decoder, chunk)))).toEqual(packets.map(withInfo))
         expect(decoder.ignored).toBe(0)
       }),
       { numRuns: 100 },

@@ -11,14 +11,14 @@ import type { DecodedSnapshotFile, SnapshotDigest } from '../../src/wire/snapsho
 import { anyZxid, long, snapshotItems } from './arbitraries.js'
 import { itemsFold } from './collecting-fold.js'
 import type { Collected } from './collecting-fold.js'
-import { chunksOf, concat, fromHex, value } from './support.js'
+import { chunksOf, concat, feedAndOverwrite, fromHex, value } from './support.js'
 
 const NAME = zxid(1, 2)
 const LIMIT = 1 << 16
 
 const decode = (chunks: readonly Uint8Array[]): DecodedSnapshotFile<Collected> => {
   const decoder = new SnapshotFileDecoder(itemsFold, LIMIT)
-  for (const chunk of chunks) value(decoder.feed(chunk))
+  for (const chunk of chunks) value(feedAndOverwrite(decoder, chunk))
   return value(decoder.finish(NAME))
 }
 

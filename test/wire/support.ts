@@ -25,6 +25,14 @@ export const unframed = (bytes: Uint8Array): Uint8Array => {
   return bytes.slice(4)
 }
 
+/** Feeds a copy of the chunk, and then overwrites that copy. This exposes decoded values that share memory with it. */
+export const feedAndOverwrite = <A>(decoder: { readonly feed: (chunk: Uint8Array) => A }, chunk: Uint8Array): A => {
+  const copy = chunk.slice()
+  const result = decoder.feed(copy)
+  copy.fill(0xee)
+  return result
+}
+
 /** Splits `bytes` at the given offsets, which need not be sorted. Some chunks may be empty. */
 export const chunksOf = (bytes: Uint8Array, cuts: readonly number[]): readonly Uint8Array[] => {
   const offsets = [0, ...cuts.map((cut) => cut % (bytes.length + 1)).sort((one, other) => one - other), bytes.length]
