@@ -52,6 +52,22 @@ const onRestart = (change: (event: Extract<ServerEvent, { readonly kind: 'Starte
 const isPacket = (each: ServerEffect | ServerEvent, type: string): boolean =>
   'packet' in each && each.packet.type === type
 
+/** Only a learner may send an ACK, so the follower's decoder skips this packet. */
+const withAckForCommit = (effect: ServerEffect): ServerEffect =>
+  effect.kind === 'Send' && effect.packet.type === 'COMMIT'
+    ? { ...effect, packet: { type: 'ACK', zxid: effect.packet.zxid } }
+    : effect
+
+/** Storage computes the checksum from the shortened bytes, so each record looks intact. */
+const withShortRecords = (effect: ServerEffect): ServerEffect => {
+  if (effect.kind !== 'Persist' || effect.durable.kind !== 'Append') return effect
+  const entries = effect.durable.entries.map((entry) => ({
+    ...entry,
+    transaction: { ...entry.transaction, bytes: entry.transaction.bytes.slice(0, -1) },
+  }))
+  return { ...effect, durable: { kind: 'Append', entries } }
+}
+
 const premises = { ...rules.premises, 'BCAST-5.quorum': () => true }
 
 /** A leader commits without a quorum. */
@@ -92,6 +108,8 @@ describe('the contract of a host', { tags: 'gate' }, () => {
     ['NO-RECOVERY', 'a dial has no result', without('Connect')],
     ['HOST-5', 'an ACK is sent twice', onEffects((effect) => (isPacket(effect, 'ACK') ? [effect, effect] : [effect]))],
     ['HOST-5', 'a COMMIT is lost', onEvents((event) => (isPacket(event, 'COMMIT') ? undefined : event))],
+    ['HOST-5', 'a leader sends an ACK in place of a COMMIT', onEffects((effect) => [withAckForCommit(effect)])],
+    ['RECOVERABLE', 'the log lacks the last byte of a transaction', onEffects((effect) => [withShortRecords(effect)])],
     ['SESS-7', 'a PING is lost', onEvents((event) => (isPacket(event, 'PING') ? undefined : event))],
     [
       'HOST-6',
