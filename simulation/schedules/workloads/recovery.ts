@@ -11,7 +11,7 @@ import { votersOf } from '../../world/options.js'
 import { between, objects } from '../combinators.js'
 import type { Episode, Participants, Steps, Workload } from '../episodes.js'
 import { append, crash, cut, either, episodes, flush, heal, isolate, maybe, moveClient } from '../episodes.js'
-import { repeat, request, reset, restart, slowDisk, using, wait, waitOneOf } from '../episodes.js'
+import { repeat, request, reset, restart, sequence, slowDisk, using, wait, waitOneOf } from '../episodes.js'
 
 const burst = ({ ownRequest }: Participants): Steps => repeat(between(3, 12), ownRequest)
 
@@ -129,6 +129,8 @@ export const lostDisks = episodes(
 /**
  * Runs rounds in which a majority writes, all voters crash, and up to two lose data. The voters then restart in a
  * random order, so incomplete servers meet lagging candidates and outdated votes (ELEC-10).
+ *
+ * Half of the schedules begin by emptying a voter's disk, because an incomplete server votes only in a first start.
  */
 export const damagedRounds: Workload = (options, length) => {
   const voters = votersOf(options)
@@ -136,14 +138,16 @@ export const damagedRounds: Workload = (options, length) => {
   const flip = (server: ServerId): Steps =>
     objects({ kind: 'flip', server, restorable: true }, { where: fc.constantFrom('log', 'log', 'snapshot') })
   const repair = (server: ServerId): Steps => ({ kind: 'repair', server })
-  return episodes(({ server, other, third, client }) => [
+  const emptyDisk = objects({ kind: 'replaceDisk' }, { server: fc.constantFrom(...voters) })
+  const rounds = episodes(({ server, other, third, client }) => [
     // `third` usually misses the writes, and sometimes an epoch too.
     [wait(700), either([], crash(third), crash(third), crash(third)), maybe(crash(other), restart(other)), wait(700)],
     [{ kind: 'move', client, server }, wait(300), repeat(between(1, 3), append(client)), waitOneOf(5, 50, 50)],
     [crash(other), crash(third), either(damage(server), flip(server)), crash(server), maybe(flip(other))],
     using(shuffled, (order) => order.map((each) => [restart(each), waitOneOf(1, 30, 600)])),
     [wait(1, 700), voters.map(repair)],
-  ])(options, 2 * length)
+  ])
+  return sequence([maybe(emptyDisk), rounds(options, 2 * length)])
 }
 
 /** Creates and deletes the same few nodes in quick succession, so that a fuzzy snapshot mixes their versions. */
