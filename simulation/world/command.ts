@@ -90,7 +90,7 @@ export type Command =
   | { readonly kind: 'request'; readonly client: number; readonly action: ClientAction }
   /** Moves the client's session to the server. With `abrupt`, the old connection stays open. */
   | { readonly kind: 'move'; readonly client: number; readonly server: ServerId; readonly abrupt?: true }
-  /** Breaks the client's connection at a random byte. */
+  /** Breaks the client's connection. A random prefix of the requests in flight still arrives. */
   | { readonly kind: 'drop'; readonly client: number }
   /** Makes every client read and watch the path repeatedly. */
   | { readonly kind: 'storm'; readonly path: string; readonly count: number }
@@ -364,7 +364,7 @@ export const showCommand = (command: Command): string => {
     case 'heal':
       return 'heal all links'
     case 'reset': {
-      const where = command.partial === true ? ', at a random byte' : ''
+      const where = command.partial === true ? ', after a random number of packets' : ''
       return `reset the connections between ${command.first} and ${command.second}${where}`
     }
     case 'halfOpen':

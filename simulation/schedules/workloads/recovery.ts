@@ -67,7 +67,7 @@ export const betweenHistoryAndEpoch: Episode = ({ server, other, client }) => [
  */
 export const interruptedSnapshot: Episode = ({ server, other, third, client }) => {
   const forOthers = (stepsOf: (peer: number) => Steps): Steps => [other, third].map(stepsOf)
-  const breakAtRandomByte = forOthers((second) => ({ kind: 'reset', first: server, second, partial: true }))
+  const breakAtRandomPacket = forOthers((second) => ({ kind: 'reset', first: server, second, partial: true }))
   const breakAfterSnap = [
     heal,
     forOthers((from) => [{ kind: 'arrive', from, to: server, port: 'quorum' }, reset(server, from)]),
@@ -79,8 +79,8 @@ export const interruptedSnapshot: Episode = ({ server, other, third, client }) =
     // The slow disk leaves time to stall the link before the leader sends the snapshot.
     [slowDisk(server, 300), restart(server), wait(200)],
     [forOthers((from) => cut(from, server, 'quorum')), wait(900)],
-    // Break the connection at a random byte of the held-back data, or just after the first packet.
-    either(breakAtRandomByte, breakAfterSnap, breakAfterSnap),
+    // Break the connection after a random number of the held-back packets, or just after the first.
+    either(breakAtRandomPacket, breakAfterSnap, breakAfterSnap),
     [slowDisk(server, 1), heal, wait(300, 2000)],
   ]
 }

@@ -7,7 +7,7 @@ import { makeRandom } from '../../../simulation/world/random.js'
 import type { Loss } from '../../../src/core/effect.js'
 import * as Sequences from '../../../src/core/sequence.js'
 import { show, zxid } from '../../../src/core/zxid.js'
-import { append, database } from './fixtures.js'
+import { append, database, entry } from './fixtures.js'
 
 describe('random', () => {
   it('produces a sequence that depends only on the seed', () => {
@@ -141,5 +141,38 @@ describe('disk', () => {
     if (isRewritten) disk.rewriteTail()
     disk.losePower()
     expect(zxids(disk)).toEqual(kept)
+  })
+})
+
+describe('disk corruption', () => {
+  const epoch = {
+    kind: 'persist',
+    token: 9,
+    durable: { kind: 'AcceptedEpoch', epoch: 4 },
+    snapshot: undefined,
+  } as const
+
+  it('results from reordered records only if no fsync separates them', () => {
+    const disk = makeDisk(database(0, 0))
+    disk.write(append(1, 1))
+    expect(disk.scatter()).toBe(false)
+    disk.write(epoch)
+    disk.write(append(2, 2))
+    expect(disk.scatter()).toBe(false)
+    disk.sync(3)
+    disk.write(append(3, 3))
+    disk.write(append(4, 4))
+    expect([disk.isComplete(), disk.scatter()]).toEqual([true, true])
+    expect(disk.recover().durable.loss).toEqual({ kind: 'Unknown' })
+  })
+
+  it('in a snapshot is recoverable only if an older snapshot exists', () => {
+    const disk = makeDisk(database(0, 0))
+    disk.write(append(1, 1, 2))
+    disk.write({ kind: 'save', snapshot: { zxid: entry(1, 2).zxid, database: database(1, 2) } })
+    disk.sync(2)
+    expect(disk.dropSnapshot()).toBe(true)
+    expect(Sequences.toArray(disk.recover().durable.entries)).toHaveLength(2)
+    expect(disk.dropSnapshot()).toBe(false)
   })
 })

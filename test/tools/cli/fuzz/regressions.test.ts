@@ -9,11 +9,11 @@ import { unpackToken } from '../../../../tools/cli/fuzz/token.js'
 const tokens = [
   [
     'a server becomes leader and steps down in the same step',
-    'zab1.vZLBTsMwEET_Zc6WsJOSir3CP3BAHIyzVa06dvC66aHKv6NSUaVITUsPHK23szuz6z2EuQUZ3dSPzdLUjcKQCmcB1QrpQzgP3y-j4ILnWI7Epa7zpXD76mObdqBKQaLtn9M2FtBCH0padgJa2SB8VNjYCuhtj42PLQi2HWx0DIVODqLF06hOMPPnlqXgZzBIK1hXfIqgPVIPgstsy0Hf27IG4cFCYbBhyyA9TpqdTzJa64uw0c3yVqXLVtZQOK4JVE2YhLR78bKZYKOwsq6kfLVRrRCSCAgxRcZMpTlV2hBwtj8pNpdp01lqLoau77Q67-DX8SekzX5VziP2nDsfAoOqudtdcXqnt_r_T2VmaXXr__xLSqP1-D5-AQ',
+    'zab1.vZLBTsMwEET_Zc6WsJOSir3CP3BAHIy9Va06drDd9FDl31GJqBKkpqUHjtab3Z3Z9RGZ2YKUbOrHZq3qRqCPhVMG1QLxI3Pqv19KwHjHoYzExLZ1pbB9dcHGA6gSyEF3z3EfCmglR4kONoPejti5YEHQttfBMATafFKtngZxhok_95wLfiaBpIA2xcUAOiJ2IJjEupzqO122IDxoCPTa7xkkh0mz-SQlpbwIG9msb600SectBMa9gKoJyz4eXlzeTbAS2GhTYrraqBbwMWcQQgyMBaU6K7X3mO0vF53KtOkiVRdD13daXXbw6_gTYpPblHnEjlPrvGdQtXS7K07v9Fb__6nUIq1u_Z9_SamkHN6HLw',
   ],
   [
     'an observer handles a sync, a read and a write from one session',
-    'zab1.nZHNTsNADITfZc4rkaT0h73SN-DAAXFwdx26arIbYicVivLuKImAwK0cLY_nm5EHCLOH3TwUh32e77KtQZ-UW4HdGKSTcNvPU27gqsBRl41LdR1U2T-H6NMVtjCQSM1j6qLCbieFZyewJVXCywFFL7AvAy4heliQ7yk6hkE9EbLRfK9cS3KGwcKfkVyW7BS2WMlafu9YFF_h5hzkNKQIOyA1sxWTTpCG9AyLO4JBT1XHsNm4MpMqXY9BLitsYVCS09RO8bIbwfIRHcYbj95Yj6T0K-74r8ZPkzJqoGpldvrpfr_L18Z_nrE_ZOPr-Ak',
+    'zab1.nZHLTsMwEEX_5a4tkaT0gbf0D1iwQCym9oRaTexgT1KhyP-OkggI7MrSmutz7mhGJGYLvXmoDvuy3BVbhSEIxwS9UQinxHGYX6WCaRx7WSYmtK0TYfvsvA1X6EoheeoeQ-8FerskyNsE_TLi4ryFBtmBvGEotBOyyOp7ZCKlMxQW4ezgumYj0NUqFvm95yT4ajOLyYgLHnpE6GYUk0ySjuQMjTuCwkBNz9BFXsFSE65Hly4rbaVQk5EQp3rFjeL04Q3yjZ_eWI4k9Ktu_tfGT1PSi6NmBTv97H6_K9fgP8fYH4r8mj8B',
   ],
   [
     'an incomplete server rejects a unanimous vote for a history that its candidate has lost',
