@@ -18,7 +18,7 @@ import type { ServerId } from '../../src/core/configuration.js'
 
 /** The faults that ZAB itself must survive. The others concern ZooKeeper's ports, files, clocks and clients. */
 export const nodeFaults: readonly FaultName[] = [
-  ...(['cut', 'isolation', 'asymmetry', 'partition', 'reset', 'midFrame', 'halfOpen', 'slowLink'] as const),
+  ...(['cut', 'isolation', 'asymmetry', 'partition', 'reset', 'partialReset', 'halfOpen', 'slowLink'] as const),
   ...(['crash', 'crashAtEffect', 'crashAtSync', 'slowDisk'] as const),
 ]
 

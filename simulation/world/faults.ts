@@ -2,7 +2,7 @@
 import type { Command } from './command.js'
 
 export const faultGroups = {
-  network: ['cut', 'portCut', 'isolation', 'asymmetry', 'partition', 'reset', 'midFrame', 'halfOpen', 'slowLink'],
+  network: ['cut', 'portCut', 'isolation', 'asymmetry', 'partition', 'reset', 'partialReset', 'halfOpen', 'slowLink'],
   process: ['crash', 'crashAtEffect', 'crashAtSync', 'pause', 'olderDisk', 'emptyDisk'],
   disk: ['slowDisk', 'lostRename', 'scatteredWrites', 'flip', 'ioError', 'full'],
   clock: ['drift', 'jump', 'stalledTimers'],
@@ -72,7 +72,7 @@ export const faultOf = (command: Command): FaultName | undefined => {
     case 'isolate':
       return command.direction === undefined ? 'isolation' : 'asymmetry'
     case 'reset':
-      return command.partial === true ? 'midFrame' : 'reset'
+      return command.partial === true ? 'partialReset' : 'reset'
     case 'crash':
       return crashOf(command)
     case 'replaceDisk':
