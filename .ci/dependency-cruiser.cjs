@@ -163,6 +163,14 @@ module.exports = {
       },
     },
     {
+      name: 'world-without-bytes',
+      severity: 'error',
+      comment: 'simulation/world passes values. Test a codec in test/wire, or on whole servers in simulation/host.',
+      from: { path: '^simulation/world/' },
+      // Replay tokens are JSON, and the server's limits depend on the size of an encoded transaction.
+      to: { path: '^src/wire/', pathNot: '^src/wire/(json|transaction)\\.ts$' },
+    },
+    {
       name: 'search-is-generic',
       severity: 'error',
       comment: "The explorer's search works on any model, so it may import only fp-ts.",

@@ -28,7 +28,8 @@ const CLEAN: Readonly<Record<string, string>> = {
   'spec/voters.ts': "import type { Q } from '../src/core/quorum.js'\nexport const v: Q = 1\n",
   'model/service.ts': "import { b } from '../src/service/tree.js'\nexport const i = b\n",
   'model/consistency/order.ts': 'export const j = 1\n',
-  'simulation/world/net.ts': "import { d } from '../../src/wire/jute.js'\nexport const k = d\n",
+  'src/wire/json.ts': "export { d } from './jute.js'\n",
+  'simulation/world/net.ts': "import { d } from '../../src/wire/json.js'\nexport const k = d\n",
   // A folder and its subfolders may import each other.
   'simulation/world/world.ts': "import './net/a.js'\nexport {}\n",
   'simulation/world/net/a.ts': "import '../clock.js'\nexport {}\n",
@@ -110,6 +111,7 @@ describe('import rules', () => {
       ['shell-is-the-edge', 'simulation/world/p39.ts', "import '../../src/shell/run.js'"],
       ['pure-code-without-node', 'simulation/exploration/p40.ts', "import 'node:os'"],
       ['world-without-checkers', 'simulation/world/disks/p27.ts', "import '../p27.js'"],
+      ['world-without-bytes', 'simulation/world/p45.ts', "import '../../src/wire/jute.js'"],
       ['proofs-on-pure-code', 'proofs/p11.ts', "import '../simulation/world/net.js'"],
       ['proofs-on-pure-code', 'proofs/p44.ts', "import '../spec/zab.js'"],
       ['proofs-on-pure-code', 'proofs/p25.ts', "import '../model/service.js'"],
