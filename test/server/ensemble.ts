@@ -13,7 +13,6 @@ import { ZERO } from '../../src/core/zxid.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import { renderConfigurationText } from '../../src/service/configuration/text.js'
 import type { ConnectResponse } from '../../src/service/response.js'
-import { encodeNothing } from '../../src/server/config.js'
 import type { ServerEffect } from '../../src/server/effect.js'
 import type { ConnectionId, ServerEvent } from '../../src/server/event.js'
 import type { Packet } from '../../src/server/packet.js'
@@ -86,7 +85,7 @@ export const configOf = (options: EnsembleOptions, self: ServerId): ServerConfig
     skipAcl: joiners > 0,
     configurationText: joiners > 0 ? renderConfigurationText(ensemble) : '',
     limits: { ...serverLimits, ...options.limits },
-    encodeTransaction: options.maximumTransactionBytes === undefined ? encodeNothing : encodeTransaction,
+    encodeTransaction,
     maximumTransactionBytes: options.maximumTransactionBytes ?? 1 << 21,
     ephemeralLimitBytes: options.ephemeralLimitBytes ?? 1 << 20,
   }

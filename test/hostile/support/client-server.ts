@@ -4,7 +4,7 @@ import { defaultLimits, defaultTiming } from '../../../src/core/config.js'
 import { rules } from '../../../src/core/rules.js'
 import * as Sequences from '../../../src/core/sequence.js'
 import { ZERO } from '../../../src/core/zxid.js'
-import { defaultServing, encodeNothing } from '../../../src/server/config.js'
+import { defaultServing } from '../../../src/server/config.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
 import type { ServerEvent } from '../../../src/server/event.js'
 import { type ServerLimits, serverLimits } from '../../../src/server/limits.js'
@@ -20,6 +20,7 @@ import { bufferLimitsOf } from '../../../src/host/runtime/memory.js'
 import { StatisticsRecorder } from '../../../src/admin/client-statistics.js'
 import { makeLoopTurn } from '../../../src/host/runtime/loop-turn.js'
 import { intAt } from '../../../src/wire/jute.js'
+import { encodeTransaction } from '../../../src/wire/transaction.js'
 import { listenOnLoopback, Mailbox, recordingLog } from '../../transport/support.js'
 import { withoutSecrets } from '../../../src/service/settings.js'
 import { tagged } from '../../support/messages.js'
@@ -117,7 +118,7 @@ export const startClientServer = async (limits: Partial<ServerLimits> = {}): Pro
       maximumTransactionBytes: 1 << 21,
       ephemeralLimitBytes: 1 << 20,
       configurationText: '',
-      encodeTransaction: encodeNothing,
+      encodeTransaction,
       limits: { ...serverLimits, ...limits },
     },
     turn.now,
