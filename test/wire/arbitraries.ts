@@ -4,7 +4,7 @@ import { NO_SERVER } from '../../src/core/configuration.js'
 import type { Notification } from '../../src/core/message.js'
 import { MINIMAL, UNTRUSTED, ZERO, zxid } from '../../src/core/zxid.js'
 import type { Zxid } from '../../src/core/zxid.js'
-import type { ForwardedRequest, Packet } from '../../src/server/packet.js'
+import type { ForwardedRequest, Grant, Packet } from '../../src/server/packet.js'
 import type { Acl, Id } from '../../src/service/acl.js'
 import { errorCode } from '../../src/service/error.js'
 import type { ErrorCode } from '../../src/service/error.js'
@@ -329,6 +329,13 @@ const snapshot = fc.tuple(snapshotItems, anyZxid).map(([items, lastProcessed]) =
   return { type: 'SNAP' as const, zxid: lastProcessed, snapshot: database }
 })
 
+const grant: fc.Arbitrary<Grant> = fc.record({
+  stamp: fc.nat(2 ** 32 - 1),
+  quorumAgeMs: fc.nat(),
+  roundTripMs: fc.nat(),
+  expired: fc.array(long, { maxLength: 3 }),
+})
+
 export const leaderPacket: fc.Arbitrary<Packet> = fc.oneof(
   fc.record({ type: fc.constantFrom('LEADERINFO' as const, 'NEWLEADER' as const), epoch }),
   fc.record({ type: fc.constant('NEWLEADER' as const), epoch, configuration }),
@@ -336,8 +343,18 @@ export const leaderPacket: fc.Arbitrary<Packet> = fc.oneof(
   fc.record({ type: fc.constant('INFORMANDACTIVATE' as const), entry, leader: serverId }),
   ofZxid('DIFF', 'TRUNC', 'COMMIT'),
   fc.record({ type: fc.constantFrom('PROPOSAL' as const, 'INFORM' as const), entry }),
-  fc.record({ type: fc.constant('PING' as const), zxid: anyZxid, touched: fc.constant(undefined) }),
-  fc.record({ type: fc.constant('REVALIDATED' as const), sessionId: long, valid: fc.boolean() }),
+  fc.record({
+    type: fc.constant('PING' as const),
+    zxid: anyZxid,
+    touched: fc.constant(undefined),
+    grant: fc.oneof(fc.constant(undefined), grant),
+  }),
+  fc.record({
+    type: fc.constant('REVALIDATED' as const),
+    sessionId: long,
+    valid: fc.boolean(),
+    mayBeStale: fc.constantFrom(undefined, false, true),
+  }),
   fc.constantFrom<Packet>({ type: 'SYNC' }, { type: 'UPTODATE' }),
   snapshot,
 )

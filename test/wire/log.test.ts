@@ -103,6 +103,14 @@ describe('damaged logs', () => {
     }
   })
 
+  test('takes a last record that ends in the padding for torn, and not for corrupt', () => {
+    // The first 12 bytes hold the checksum and the length.
+    for (let size = startOf(2) + 12; size < fileOf(three).length; size++) {
+      const { payloads, end } = scanAll(fileOf(three, 30).fill(0, size))
+      expect([payloads.length, end]).toEqual([2, { kind: 'Torn', reason: 'NoEndMark' }])
+    }
+  })
+
   test('detects a change to any byte of a record and finds the next valid record', () => {
     const file = fileOf(three, 30)
     for (let at = startOf(1); at < startOf(2); at++) {
