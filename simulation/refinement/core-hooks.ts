@@ -3,7 +3,7 @@
  * them from a simulated world. Tests of the core, which have no servers, supply them directly.
  */
 import { originOf } from '../world/ensemble-age.js'
-import { isSameTransaction } from '../world/equality.js'
+import { isSameValue } from '../world/equality.js'
 import { isCorePacket } from '../world/machines/node.js'
 import type { Checker, WorldOptions } from '../world/options.js'
 import { serversOf, votersOf } from '../world/options.js'
@@ -84,7 +84,7 @@ const hostOf = (options: WorldOptions, report: Report): CoreHost => {
     observers: serversOf(options).filter((id) => !voters.includes(id)),
     report,
     origin: originOf(options),
-    isSame: isSameTransaction,
+    isSame: isSameValue,
     quorums: quorumsOf(voters, options.groups),
   }
 }

@@ -10,7 +10,7 @@ import type { Entry } from '../../../src/core/message.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Transaction } from '../../../src/service/transaction.js'
-import { isSameTransaction } from '../../world/equality.js'
+import { isSameValue } from '../../world/equality.js'
 import type { EnsembleAge } from '../../world/ensemble-age.js'
 import type { Report } from '../../world/world-hooks.js'
 import { lastWritten } from './server-record.js'
@@ -41,7 +41,7 @@ const checkLogMatching = (context: Context, server: ServerId, entry: Entry<Trans
   // A predecessor ⟨e, 0⟩ marks a snapshot from the start of epoch e and does not identify a transaction.
   const isPreviousComparable = previous.counter !== 0
   if (first === undefined) logged.set(keyOf(context, zxid), { entry, previous })
-  else if (!isSameTransaction(first.entry.transaction, entry.transaction))
+  else if (!isSameValue(first.entry.transaction, entry.transaction))
     report('H2', `server ${server} has a conflicting transaction at ${Zxids.show(zxid)}`)
   else if (!Zxids.equals(first.previous, previous) && isPreviousComparable)
     report(

@@ -1,6 +1,6 @@
 /** Records what no single server knows: which transactions were proposed and committed, and which were lost. */
 import { requestKey } from '../../../model/consistency/history/history.js'
-import { isSameEntry } from '../../../simulation/world/equality.js'
+import { isSameValue } from '../../../simulation/world/equality.js'
 import * as Histories from '../../../src/core/history.js'
 import type { Entry } from '../../../src/core/message.js'
 import * as Sequences from '../../../src/core/sequence.js'
@@ -117,3 +117,7 @@ const deletedPathsOf = (record: TransactionRecord): readonly string[] =>
     if (part.type === 'closeSession') return part.paths ?? []
     return part.type === 'delete' || part.type === 'deleteContainer' ? [part.path] : []
   })
+
+/** Ignores the configuration, which a server derives from the transaction. */
+const isSameEntry = ({ zxid, transaction }: Entry<Transaction>, other: Entry<Transaction> | undefined): boolean =>
+  isSameValue([zxid, transaction], [other?.zxid, other?.transaction])
