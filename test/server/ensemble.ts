@@ -39,7 +39,6 @@ export interface EnsembleOptions {
   readonly committedWindow?: number
   readonly snapCount?: number
   readonly limits?: Partial<ServerLimits>
-  /** Setting this option also enables transaction encoding. */
   readonly maximumTransactionBytes?: number
   readonly ephemeralLimitBytes?: number
   /** The number of extra servers outside the configuration. A positive value enables reconfiguration and skips ACLs. */

@@ -103,7 +103,7 @@ describe('damaged logs', () => {
     }
   })
 
-  test('takes a last record that ends in the padding for torn, and not for corrupt', () => {
+  test('classifies a last record that ends in the padding as torn', () => {
     // The first 12 bytes hold the checksum and the length.
     for (let size = startOf(2) + 12; size < fileOf(three).length; size++) {
       const { payloads, end } = scanAll(fileOf(three, 30).fill(0, size))

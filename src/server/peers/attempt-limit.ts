@@ -43,7 +43,7 @@ export const extendAttempt = (view: View, limit: AttemptLimit): Outcome<AttemptL
 /**
  * Restarts the timer, if a serving leader gives a learner more time because earlier ones have timed out. A voter that
  * has only registered may be waiting for this timer to end the epoch (DISC-2), so it takes precedence. Otherwise
- * the timer is the core's, and a failed attempt doubles the limit of the next one. If the host does not poll, the
+ * the core handles the timeout, and a failed attempt doubles the limit of the next one. If the host does not poll, the
  * server's own attempts keep the fixed limit.
  */
 export const onTimeout = (view: View, limit: AttemptLimit): Outcome<AttemptLimit> => {
@@ -58,7 +58,7 @@ export const onTimeout = (view: View, limit: AttemptLimit): Outcome<AttemptLimit
   return outcome({ ...limit, postponedMs: 0, timeouts: limit.timeouts + (isCounted ? 1 : 0) })
 }
 
-/** Returns whether `onTimeout` has restarted the timer. The core must then not learn that it has fired. */
+/** Returns whether `onTimeout` has restarted the timer. The caller then does not pass the event to the core. */
 export const isPostponed = ({ postponedMs }: AttemptLimit): boolean => postponedMs > 0
 
 const joiningLearnersOf = ({ role, service }: View['server']['peer']): readonly Learner[] =>
