@@ -14,8 +14,9 @@ export const attribute = (files: Files, definitions: readonly Definition[], erro
   // The other functions in the declaration did not cause such an error.
   if (missing !== undefined) return { declaration: name, theorems, functions: [], missing }
   // The tactic `walk` names the handlers in its message. Any other proof names the functions that it unfolds.
-  const inMessage = functionsIn(definitions, message)
-  return { declaration: name, theorems, functions: inMessage.length > 0 ? inMessage : functionsIn(definitions, text) }
+  const mentionedIn = (place: string) => functionsIn(definitions, namespacesOpenIn(file), place)
+  const inMessage = mentionedIn(message)
+  return { declaration: name, theorems, functions: inMessage.length > 0 ? inMessage : mentionedIn(text) }
 }
 
 /** Captures the name of a declaration. A `#guard` has none, so the command itself serves as its name. */
@@ -39,12 +40,20 @@ const dependsOn = (files: Files, module: string, file: string): boolean => {
   return own === file || imports.some(([, imported = '']) => dependsOn(files, imported, file))
 }
 
+/** Returns the prefixes that a file may omit from a name. Both src/core and spec have a `History`. */
+const namespacesOpenIn = (file: string): readonly string[] =>
+  file.startsWith('Spec/') ? ['', 'Spec.'] : ['', 'Core.', 'Service.']
+
 /** Returns the origins of the translated functions that a text mentions, in the order of their first mention. */
-const functionsIn = (definitions: readonly Definition[], text: string): readonly string[] => {
+const functionsIn = (
+  definitions: readonly Definition[],
+  prefixes: readonly string[],
+  text: string,
+): readonly string[] => {
   const words = new Set(text.match(/(?:[\w.']|«[^«»]*»)+/g))
   return [...words].flatMap((word) =>
     definitions
-      .filter(({ name, sort }) => isFunction(sort) && [word, `Core.${word}`, `Service.${word}`].includes(name))
+      .filter(({ name, sort }) => isFunction(sort) && prefixes.some((prefix) => name === prefix + word))
       .map(({ origin }) => origin),
   )
 }

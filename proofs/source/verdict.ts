@@ -97,8 +97,7 @@ const findErrors = (output: string): readonly LeanError[] =>
     message,
   }))
 
-const RENAME_REMEDY =
-  'If you renamed, moved or removed this function in src/core or znode.ts, update the proof to match.'
+const RENAME_REMEDY = 'If you renamed, moved or removed this function, update the proof to match.'
 
 /** Replaces Lean's message about a `#guard`, whose first line says nothing. */
 const GUARD_FAILS = 'the scenario no longer does what this line expects'

@@ -34,6 +34,18 @@ it('names the theorems that depend on the module, and the functions in the faile
   expect(rejected('failed')).toMatchObject({ theorems, functions: [NEWER] })
 })
 
+it('tells a function of the specification from one of the core with the same name', () => {
+  const origins = { Core: 'src/core/history.ts:1 last', Spec: 'spec/history.ts:1 last' }
+  const twins = Object.entries(origins).map(([layer, origin]) => ({
+    name: `${layer}.History.last`,
+    origin,
+    code: '',
+    sort: arrow([V], V),
+  }))
+  const functionsAt = (file: string) => attribute(files, twins, { file, line: 1, message: 'History.last' }).functions
+  expect(['Ensemble/A.lean', 'Spec/A.lean'].flatMap(functionsAt)).toEqual([origins.Core, origins.Spec])
+})
+
 it("prefers the functions in Lean's message", () => {
   expect(rejected('in Core.Broadcast.tryCommit')).toMatchObject({ functions: [COMMIT] })
 })
@@ -41,7 +53,7 @@ it("prefers the functions in Lean's message", () => {
 it.each(['identifier', 'constant'])('reports an unknown %s as missing, and blames no other function', (kind) => {
   const problem = rejected(`Unknown ${kind} \`Vote.summaryOf\``)
   expect(problem).toMatchObject({ functions: [], missing: 'Vote.summaryOf' })
-  expect(showProblem(problem)).toMatch(/Vote\.summaryOf.*src\/core/)
+  expect(showProblem(problem)).toMatch(/missing +Vote\.summaryOf/)
 })
 
 it.each(['Ensemble.isSafe', NEWER])('prints %s', (name) => {

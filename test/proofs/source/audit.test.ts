@@ -44,7 +44,7 @@ defaultTargets = ["Audit"]
 lean_lib = [{ name = "Fixture", globs = ["Fixture.+"] }, { name = "Audit", needs = ["Fixture"] }]`
 
 /** The real audit, applied to the fixture instead of the real libraries. */
-const AUDIT = `${read(ROOT, 'Audit.lean').replace(/^#eval [^]*/m, '')}
+const AUDIT = `${read(ROOT, 'Audit.lean').replace(/^#eval\b[^]*/m, '')}
 #eval audit #[\`Fixture.Statement] #[\`Fixture.Nested.Proofs]`
 
 /** Builds and audits the proofs. Returns the build, and the verdict on the named theorems. */

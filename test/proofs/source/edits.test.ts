@@ -1,7 +1,7 @@
 /**
  * Tests that Lean rejects a core that breaks the rules for lost disks, reconfiguration or tokens, or that does nothing.
- * It must also reject a wrong rule for a znode. museum.test.ts has more bugs of the core, and repair.test.ts has its
- * harmless changes.
+ * It must also reject a wrong rule for a znode, and a weakened guard of the specification. museum.test.ts has more bugs
+ * of the core, and repair.test.ts has its harmless changes.
  */
 import { beforeAll, expect, it } from 'vitest'
 import { checkSource } from '../../../proofs/source/check.js'
@@ -9,8 +9,9 @@ import type { Problem } from '../../../proofs/source/verdict.js'
 import { showProblem } from '../../../proofs/source/verdict.js'
 import { addLeanToPath } from '../../groups/lean.js'
 import { ROOT } from '../../support/server-process.js'
-import type { Bug } from './edits.js'
+import type { Bug, Edit } from './edits.js'
 import { applied, LOST_DISK_BUGS, RECONFIGURATION_BUGS } from './edits.js'
+import { HARMLESS_EDITS, LATER_COMMIT_COUNTS, WEAKENED_GUARDS } from './spec-edits.js'
 
 beforeAll(addLeanToPath)
 
@@ -19,6 +20,8 @@ const PROPOSES_NOTHING = { file: 'rules.ts', from: 'last.counter < Zxids.MAX_COU
 
 it('has only edits that apply to the current source', () => {
   applied([...LOST_DISK_BUGS, ...RECONFIGURATION_BUGS, SKIPS_A_TOKEN, PROPOSES_NOTHING])
+  applied([...Object.values(WEAKENED_GUARDS), LATER_COMMIT_COUNTS], 'spec')
+  applied(HARMLESS_EDITS, 'spec')
 })
 
 /** Returns whether one problem names the main theorem and the bug's lemma and function. */
@@ -75,4 +78,30 @@ it('accepts equivalent rules for cversion and pzxid', { tags: 'full' }, async ()
   )
   // The build omits the audit, so it is incomplete.
   expect(problems).toMatchObject([{ kind: 'Incomplete', output: expect.stringContaining('Built Replay.Theorem') }])
+})
+
+/** Returns the problems of the theorem about the specification, after these edits of spec. */
+const problemsOfSpec = async (edits: readonly Edit[]) =>
+  (await checkSource(ROOT, { jobs: 2, targets: ['Spec.Theorem', 'Spec.Witness'] }, applied(edits, 'spec'))).problems
+
+/** Matches a problem that leaves the theorem unproved, and that names this function of spec. */
+const reportOf = (file: string, name: string): unknown =>
+  expect.objectContaining({
+    declaration: name,
+    theorems: ['Spec.isSafe'],
+    functions: expect.arrayContaining([expect.stringMatching(`^spec/${file}:\\d+ ${name}$`)]),
+  })
+
+it('names each action of the specification whose guard is weakened', { tags: 'full' }, async () => {
+  const reports = Object.keys(WEAKENED_GUARDS).map((action) => reportOf('zab.ts', action))
+  expect(await problemsOfSpec(Object.values(WEAKENED_GUARDS))).toEqual(expect.arrayContaining(reports))
+})
+
+it('rejects voters whose change only a later epoch has committed', { tags: 'full' }, async () => {
+  expect(await problemsOfSpec([LATER_COMMIT_COUNTS])).toContainEqual(reportOf('voters.ts', 'votersOf'))
+})
+
+it('needs no repair for added or moved guards, or for one that agreement does not need', { tags: 'full' }, async () => {
+  const built = [{ kind: 'Incomplete', output: expect.stringContaining('Built Spec.Theorem') }]
+  expect(await problemsOfSpec(HARMLESS_EDITS)).toMatchObject(built)
 })

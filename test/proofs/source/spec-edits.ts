@@ -1,0 +1,41 @@
+/** Edits of spec: unsafe ones that must break the theorem about the specification, and harmless ones that must not. */
+import type { Edit } from './edits.js'
+
+const inZab = (from: string, to: string): Edit => ({ file: 'zab.ts', from, to })
+
+/** One unsafe edit per action that has guards. Each breaks the lemma of its action, so one build shows them all. */
+export const WEAKENED_GUARDS: Readonly<Record<string, Edit>> = {
+  promise: inZab('id === leader || earlier.has(leader)', 'true'),
+  startEpoch: inZab('epochOf(state, epoch).leader === undefined', 'true'),
+  synchronize: inZab('contains(state, point, commonPrefix(', 'contains(state, log, commonPrefix('),
+  adopt: inZab(
+    'contains(state, durable, initial)',
+    'contains(state, log, initial) || contains(state, durable, initial)',
+  ),
+  establish: inZab('canDecide(state, epoch, initial, adopted)', 'adopted.length > 0'),
+  propose: inZab(
+    "      'the epoch is established': committed !== undefined,\n",
+    "      'a leader exists': committed === undefined || true,\n",
+  ),
+  acknowledge: inZab('acceptedEpoch === zxid.epoch', 'acceptedEpoch >= zxid.epoch'),
+  commit: inZab('canCommit(state, zxid, acked)', 'canCommit(state, zxid, among)'),
+  deliver: inZab('contains(state, state.committed, point)', 'contains(state, serverOf(state, id).log, point)'),
+  crash: inZab('contains(state, point, durable)', 'contains(state, durable, point)'),
+  reportLoss: inZab("'the server has lost its disk': !hasDisk(state, id)", ''),
+  repair: inZab(' && isAfter(point, fence)', ''),
+}
+
+export const LATER_COMMIT_COUNTS: Edit = {
+  file: 'voters.ts',
+  from: 'each <= epoch &&',
+  to: '(each <= epoch || true) &&',
+}
+
+const NO_LATER_PROMISE = "      'no later promise': epoch >= acceptedEpoch,\n"
+const NOT_PROMISED_BEFORE = "      'not promised before': epoch !== acceptedEpoch,\n"
+
+export const HARMLESS_EDITS: readonly Edit[] = [
+  inZab('isSnapshot || contains(', 'true || isSnapshot || contains('),
+  inZab(NOT_PROMISED_BEFORE + NO_LATER_PROMISE, NO_LATER_PROMISE + NOT_PROMISED_BEFORE),
+  inZab("'a quorum has acknowledged':", "'the counter is positive': zxid.counter > 0, 'a quorum has acknowledged':"),
+]
