@@ -1,6 +1,6 @@
 /** Runs the protocol checker on short message sequences that are based on real ensembles. */
 import { describe, expect, it } from 'vitest'
-import { checkProtocol } from '../../../oracle/protocol/checker.js'
+import { checkProtocol, createProtocolChecker, MAX_EPOCHS } from '../../../oracle/protocol/checker.js'
 import type { Content, EventDetail, ProtocolEvent } from '../../../oracle/protocol/event.js'
 import { staticConfiguration } from '../../../src/core/configuration.js'
 import type { QuorumMessage } from '../../../src/core/message.js'
@@ -299,4 +299,18 @@ describe('a change of the voters 1, 2 and 3, of which server 2 leads', () => {
     ]
     expect(check([...handOver, ...joins(4, 5, 2, change), ...starts(4, 5, 2)])).toMatchObject({ kind: 'Consistent' })
   })
+})
+
+it('checks MAX_EPOCHS epochs, and is inconclusive about 100,000', { tags: 'gate' }, () => {
+  const offers = Array.from(
+    { length: 100_000 },
+    (_, index): SentMessage => [2, 1, { type: 'LEADERINFO', epoch: index + 2 }],
+  )
+  const checker = createProtocolChecker({ voters: [1, 2, 3], observers: [] })
+  const events = eventsOf([...acknowledged, ...offers])
+  const limit = acknowledged.length + MAX_EPOCHS - 1
+  events.slice(0, limit).forEach(checker.add)
+  expect([checker.end().kind, checker.committed()]).toEqual(['Consistent', []])
+  events.slice(limit).forEach(checker.add)
+  expect([checker.end().kind, checker.committed()]).toEqual(['Inconclusive', undefined])
 })
