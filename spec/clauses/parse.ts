@@ -4,7 +4,7 @@
  * A clause has this format:
  *
  *     ### DISC-4 — A follower responds to an offered epoch
- *     `paper` `zab-1.0` · `must` · `implemented`
+ *     `paper` `zab-1.0` · `must`
  *
  *     Prose, optionally with numbered steps:
  *
@@ -14,11 +14,12 @@
  *     **Premises**
  *     - `DISC-4.newer` — the offered epoch is above the promised epoch.
  *
- *     **Decided by**
- *     - `functionName` in `src/server/sessions/tracker.ts` — a guard that is implemented outside the core.
+ *     **Code:**
+ *     [core/discovery.ts](../../src/core/discovery.ts) ([onLeaderInfo](../../src/core/discovery.ts#onLeaderInfo))
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
+import { dropLeftWhile } from 'fp-ts/lib/ReadonlyArray.js'
 
 /** The origin of a clause: the DSN 2011 paper, Zab 1.0, current ZooKeeper releases or this project. */
 export type Source = 'paper' | 'zab-1.0' | 'today' | 'ours'
@@ -29,29 +30,21 @@ export interface Premise {
   readonly text: string
 }
 
-/** A function in the service or server layer that implements a guard. */
-export interface Decision {
-  readonly name: string
-  readonly file: string
-  readonly text: string
-}
-
 export interface Clause {
   /** For example `DISC-4`. */
   readonly id: string
   readonly title: string
-  /** The verbatim Markdown between the tag line and the lists of guards. */
+  /** The verbatim Markdown between the tag line and the lists of premises and code. */
   readonly prose: string
   /** The number of steps. Code cites them as `DISC-4.1`, `DISC-4.2` and so on. */
   readonly steps: number
   readonly sources: readonly Source[]
   /** `must` is required of every implementation. `may` is optional behaviour that a checker must accept. */
   readonly force: 'must' | 'may'
-  readonly status: 'implemented' | 'later'
   /** Guards in the core, named as in src/core/rules.ts. */
   readonly premises: readonly Premise[]
-  /** Guards outside the core. */
-  readonly decisions: readonly Decision[]
+  /** The files that cite the clause, such as `src/core/discovery.ts`. */
+  readonly code: readonly string[]
   /** The file and one-based line of the heading. */
   readonly file: string
   readonly line: number
@@ -78,6 +71,9 @@ export const topics = [
   'liveness',
   'edge',
 ] as const
+
+/** Begins the last paragraph of a clause, which tools/scripts/generate-pages.ts writes. */
+export const CODE_HEADING = '**Code:**'
 
 /** Returns the family of a clause id, for example `DISC` for `DISC-4`. */
 export const familyOf = (id: string): string => id.slice(0, id.lastIndexOf('-'))
@@ -118,12 +114,6 @@ const parsePremise = (line: string): readonly { readonly name: string; readonly 
   return name === undefined || text === undefined ? [] : [{ name, text }]
 }
 
-/** Parses a list item that names a function and its source file. Returns an empty list for any other line. */
-const parseDecision = (line: string): readonly Decision[] => {
-  const [, name, file, text] = /^- `(\w+)` in `(src\/[\w/-]+\.ts)` — (\S.*)$/.exec(line) ?? []
-  return name === undefined || file === undefined || text === undefined ? [] : [{ name, file, text }]
-}
-
 /** Parses one clause from its lines, or returns its first error. `start` is the zero-based line of the heading. */
 const parseClause = (file: string, start: number, lines: readonly string[]): Parsed => {
   const parseError = (message: string): Parsed => ({ error: `${file}:${start + 1}: ${message}` })
@@ -134,7 +124,7 @@ const parseClause = (file: string, start: number, lines: readonly string[]): Par
     return parseError('expected a heading of the form "### FAMILY-1 — Title"')
   const tags = parseTags(lines[1] ?? '')
   if (tags === undefined)
-    return parseError(`${id}: expected tags after the heading, such as "\`paper\` · \`must\` · \`implemented\`"`)
+    return parseError(`${id}: expected tags after the heading, such as "\`paper\` · \`must\`"`)
   const prose = proseOf(lines)
   const steps = prose.flatMap((line) => /^(\d+)\. /.exec(line)?.[1] ?? [])
   if (steps.some((step, index) => step !== `${index + 1}`))
@@ -149,28 +139,32 @@ const parseClause = (file: string, start: number, lines: readonly string[]): Par
     steps: steps.length,
     ...tags,
     premises,
-    decisions: lines.flatMap(parseDecision),
+    code: codeOf(lines),
     file,
     line: start + 1,
   }
 }
 
-/** Returns the lines after the tags, up to the lists of guards or the next section heading. */
+/** Returns the lines after the tags, up to the premises, the code or the next section heading. */
 const proseOf = (lines: readonly string[]): readonly string[] => {
-  const end = lines.findIndex((line) => /^(?:\*\*(?:Premises|Decided by)\*\*|#{1,2} )/.test(line))
+  const end = lines.findIndex((line) => line === CODE_HEADING || /^(?:\*\*Premises\*\*|#{1,2} )/.test(line))
   return lines.slice(2, end < 0 ? lines.length : end)
 }
 
-/** Parses the line below a heading, of the form `sources · force · status`. Returns undefined if it is malformed. */
-const parseTags = (line: string): Pick<Clause, 'sources' | 'force' | 'status'> | undefined => {
-  const tags = /^((?:`(?:paper|zab-1\.0|today|ours)` )+)· `(must|may)` · `(implemented|later)`$/.exec(line)
+/** Returns the files below the heading of the code. Each line there begins with a link to one. */
+const codeOf = (lines: readonly string[]): readonly string[] =>
+  dropLeftWhile((line: string) => line !== CODE_HEADING)(lines).flatMap(
+    (line) => /^\[[^\]]+\]\(\.\.\/\.\.\/(src\/[\w/-]+\.ts)\)/.exec(line)?.[1] ?? [],
+  )
+
+/** Parses the line below a heading, of the form `sources · force`. Returns undefined if it is malformed. */
+const parseTags = (line: string): Pick<Clause, 'sources' | 'force'> | undefined => {
+  const tags = /^((?:`(?:paper|zab-1\.0|today|ours)` )+)· `(must|may)`$/.exec(line)
   const force = tags?.[2]
-  const status = tags?.[3]
   if (force !== 'must' && force !== 'may') return undefined
-  if (status !== 'implemented' && status !== 'later') return undefined
   const named = tags?.[1] ?? ''
   const sources = (['paper', 'zab-1.0', 'today', 'ours'] as const).filter((source) => named.includes(`\`${source}\``))
-  return { sources, force, status }
+  return { sources, force }
 }
 
 /** The ids of deleted clauses. Old reports may cite them, so a new clause must not take one. */

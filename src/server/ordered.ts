@@ -26,6 +26,6 @@ export const isOrdered = (request: Request): request is OrderedRequest => {
   }
 }
 
-/** Returns true for a write or sync whose outcome is not known yet. */
+/** Returns true for a write or sync whose outcome is not known yet. It blocks later responses (FWD-2). */
 export const isUnfinished = ({ request, outcome }: PendingRequest): boolean =>
   outcome === undefined && isOrdered(request)

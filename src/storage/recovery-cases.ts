@@ -215,6 +215,7 @@ const DAMAGED = {
   outcome: 'Damaged',
 } as const
 
+/** The cases that decide how a server starts (RECV-15). */
 export const RECOVERY_CASES = [
   ...SUPERBLOCK_CASES,
   ...MEMBERSHIP_CASES,

@@ -60,7 +60,10 @@ export interface Facts extends FoundSnapshot, Pick<RecoveryOptions, 'autocreate'
   readonly damage: readonly string[]
 }
 
-/** Completes or discards any interrupted replacement of files, and reads the rest. Rejects with a StorageFailure. */
+/**
+ * Completes or discards any interrupted replacement of files, and reads and verifies the rest (RECV-15). Rejects with a
+ * StorageFailure.
+ */
 export const readFacts = async (
   directories: Directories,
   superblock: FoundSuperblock,

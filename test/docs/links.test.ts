@@ -20,7 +20,7 @@ describe('the check of links', () => {
     expect(deadLinks(files)).toEqual([])
   })
 
-  it.each(['gone.md', '#gone', 'target.md#comment', '../LICENSE#L9999', '../dist', '/target.md'])(
+  it.each(['gone.md', '#gone', 'target.md#comment', '../LICENSE#L9999', '../src/core/peer.ts#gone', '../dist', '/target.md'])(
     'reports a link, a bold link and a picture that lead to %s',
     (link) => {
       for (const text of [`[two\nlines](${link})`, `**[\`code\`](${link})**`, `![picture](${link})`])
@@ -28,7 +28,7 @@ describe('the check of links', () => {
     },
   )
 
-  it.each(['target.md#a-title', 'target.md#a-title-1', '../LICENSE#L1', '../src'])('accepts %s', (link) => {
+  it.each(['target.md#a-title', 'target.md#a-title-1', '../LICENSE#L1', '../src/core/peer.ts#step', '../src'])('accepts %s', (link) => {
     expect(check(`[local](${link}), [web](https://example.org/) and \`[code](gone.md)\``)).toEqual([])
   })
 

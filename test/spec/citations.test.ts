@@ -5,7 +5,8 @@ import { familyOf } from '../../spec/clauses/parse.js'
 import { readClauses, readSources } from './sources.js'
 
 const clauses = readClauses()
-const implemented = clauses.filter(({ status }) => status === 'implemented')
+// QUO-3 describes an option of Apache ZooKeeper that we do not support.
+const implemented = clauses.filter(({ id }) => id !== 'QUO-3')
 const families = new Set(clauses.map(({ id }) => familyOf(id)))
 
 /** Returns the cited clauses, such as `SYNC-2`, and the cited steps, such as `SYNC-2.1`. */
@@ -29,6 +30,10 @@ describe('citations', () => {
   it('in the code cover every implemented clause and each of its steps', () => {
     const cited = citationsIn(code)
     expect(implemented.flatMap(withSteps).filter((id) => !cited.has(id))).toEqual([])
+  })
+
+  it('give every implemented clause a link to its code', () => {
+    expect(implemented.filter(({ code }) => code.length === 0).map(({ id }) => id)).toEqual([])
   })
 
   it('in the tests cover every implemented clause', () => {

@@ -17,7 +17,7 @@ const texts = readClauseTexts(root)
 
 /** Builds a small clause file for the parser tests. */
 const text = (...lines: readonly string[]) => [{ file: 'x.md', text: lines.join('\n') }]
-const tags = '`paper` `zab-1.0` · `must` · `implemented`'
+const tags = '`paper` `zab-1.0` · `must`'
 
 describe('clauses', () => {
   it('match src/core/clause.ts (to update, run npx tsx tools/scripts/generate-clauses.ts)', () => {
@@ -39,20 +39,9 @@ describe('clauses', () => {
     expect([...written].sort()).toEqual(Object.keys(rules.premises).sort())
   })
 
-  it('list only existing functions under "Decided by"', () => {
-    const absent = readClauses().flatMap(({ id, decisions }) =>
-      decisions.flatMap(({ name, file }) =>
-        new RegExp(`^(?:export )?(?:const|class) ${name}\\b`, 'm').test(readFileSync(join(root, file), 'utf8'))
-          ? []
-          : [`${id}: ${name} in ${file}`],
-      ),
-    )
-    expect(absent).toEqual([])
-  })
-
   it('contain no guard entry that the parser skips', () => {
-    const bullets = texts.flatMap(({ text }) => text.split('\n').filter((line) => /^- `[^`]*`( in `| — )/.test(line)))
-    const guards = readClauses().flatMap(({ premises, decisions }) => [...premises, ...decisions])
+    const bullets = texts.flatMap(({ text }) => text.split('\n').filter((line) => /^- `[^`]*` — /.test(line)))
+    const guards = readClauses().flatMap(({ premises }) => premises)
     expect(bullets).toHaveLength(guards.length)
   })
 
@@ -70,7 +59,7 @@ describe('clauses', () => {
 })
 
 describe('the parser', () => {
-  it('parses the heading, tags and premises', () => {
+  it('parses the heading, tags, premises and code', () => {
     expect(
       parseClauses(
         text(
@@ -85,8 +74,10 @@ describe('the parser', () => {
           '',
           '**Premises**',
           '- `DISC-1.newer` — text.',
-          '**Decided by**',
-          '- `isOld` in `src/server/x.ts` — text.',
+          '',
+          '**Code:**',
+          '[core/x.ts](../../src/core/x.ts) ([isOld](../../src/core/x.ts#isOld)),',
+          '[server/y.ts](../../src/server/y.ts)',
         ),
       ),
     ).toEqual({
@@ -99,9 +90,8 @@ describe('the parser', () => {
           steps: 2,
           sources: ['paper', 'zab-1.0'],
           force: 'must',
-          status: 'implemented',
           premises: [{ name: 'DISC-1.newer', text: 'text.' }],
-          decisions: [{ name: 'isOld', file: 'src/server/x.ts', text: 'text.' }],
+          code: ['src/core/x.ts', 'src/server/y.ts'],
           file: 'x.md',
           line: 1,
         },
@@ -114,7 +104,7 @@ describe('the parser', () => {
     ['a duplicate number', ['### A-1 — One', tags, '### A-1 — One', tags], mentioning('x.md:3', 'A-1', 'used')],
     ['the id of a deleted clause', ['### DISC-10 — Ten', tags], mentioning('x.md:1', 'DISC-10', 'used')],
     ['a heading without a title', ['### A-1'], mentioning('x.md:1', '###')],
-    ['an unknown tag', ['### A-1 — One', '`paper` · `should` · `implemented`'], mentioning('x.md:1', 'A-1', '`must`')],
+    ['an unknown tag', ['### A-1 — One', '`paper` · `should`'], mentioning('x.md:1', 'A-1', '`must`')],
     [
       'steps that are not numbered consecutively',
       ['### A-1 — One', tags, '1. First.', '3. Third.'],

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { INLINE } from '../../tools/explainer/documentation.js'
+import { declarationsIn } from '../../tools/scripts/pages/declarations.js'
 import { anchorOf } from '../../tools/scripts/pages/references.js'
 import { ROOT } from './server-process.js'
 
@@ -83,12 +84,13 @@ const linksOf = (paragraph: string): readonly string[] =>
     return part.endsWith(')') ? [part.slice(part.indexOf('](') + 2, -1)] : []
   })
 
-/** Returns whether a file or folder exists. An anchor must name a heading of a page, or a line of another file. */
+/** Returns whether a file or folder exists. An anchor must name a heading of a page, a line or a declaration. */
 const hasTarget = ({ names, read }: Files, target: string, anchor: string | undefined): boolean => {
   const folder = join(target, '/')
   if (!names.includes(target)) return anchor === undefined && names.some((name) => name.startsWith(folder))
   if (anchor === undefined) return true
   if (target.endsWith('.md')) return anchorsOf(read(target)).includes(anchor)
+  if (target.endsWith('.ts') && !/^L\d+$/.test(anchor)) return declarationsIn(read(target)).some(({ name }) => name === anchor)
   return /^L[1-9]\d*$/.test(anchor) && Number(anchor.slice(1)) <= read(target).trimEnd().split('\n').length
 }
 

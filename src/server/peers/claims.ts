@@ -69,7 +69,7 @@ interface Objection<T> {
 type Notified = Extract<Event<never>, { readonly kind: 'Notified' }>
 type Received<T> = Extract<Event<T>, { readonly kind: 'Received' }>
 
-/** Returns the first objection to an event, or undefined if it is plausible. `side` is the role of the sender. */
+/** Returns the first objection to an event, or undefined if it is plausible (EDGE-2). `side` is the role of the sender. */
 const checkClaims = <T>(config: CoreConfig, peer: Peer<T>, event: Event<T>): Objection<T> | undefined => {
   if (event.kind === 'Notified')
     return checkHint<T>(event) ?? checkSenders(config, peer, event) ?? checkVote(peer, event)

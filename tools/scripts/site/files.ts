@@ -6,6 +6,7 @@ import type { DecorationItem } from 'shiki'
 import { bundledLanguages, codeToHtml } from 'shiki'
 import { escapeText } from '../../../simulation/reports/markup.js'
 import { makeDirectorySync } from '../../../oracle/runners/make-directory.js'
+import { declarationsIn } from '../pages/declarations.js'
 import { citationsIn } from './citations.js'
 
 export const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
@@ -26,8 +27,8 @@ export const LESSONS = [
   'docs/exercises.md',
 ]
 
-/** Matches the front page, and the guides to the code that a learner reads. */
-const GUIDE = /^(?:(?:src\/core|spec|model|proofs)\/)?README\.md$/
+/** Matches the front page, the guides to the code that a learner reads, and the clauses. */
+const GUIDE = /^(?:(?:(?:spec|model|proofs)\/)?README|(?:src\/core|spec\/clauses)\/[\w-]+)\.md$/
 
 /**
  * Returns whether the site keeps a link from `page` to `file`. It hosts the examples, the deployment files and the
@@ -63,12 +64,16 @@ const linksIn = (file: string, source: string, base: string): DecorationItem[] =
     return { start, end, properties, tagName: 'a', alwaysWrap: true }
   })
 
+/** Returns an anchor for each declaration, such as #onProposal. The clauses link to them. */
+const anchorsIn = (file: string, source: string): DecorationItem[] =>
+  (file.endsWith('.ts') ? declarationsIn(source) : []).map(({ name, label }) => ({ ...label, properties: { id: name }, alwaysWrap: true }))
+
 /** Lines have the same anchors as on GitHub: #L12. */
 const highlight = (file: string, base: string): Promise<string> => {
   const source = readFileSync(join(ROOT, file), 'utf8').trimEnd()
   return codeToHtml(source, {
     lang: Object.keys(bundledLanguages).find((name) => extname(file) === `.${name}`) ?? 'text',
-    decorations: linksIn(file, source, base),
+    decorations: [...anchorsIn(file, source), ...linksIn(file, source, base)],
     themes: { light: 'github-light', dark: 'github-dark-default' },
     defaultColor: false,
     transformers: [{ line: (node, line) => ({ ...node, properties: { ...node.properties, id: `L${line}` } }) }],
