@@ -83,7 +83,6 @@ const makeInvariantChecks = (options: WorldOptions, { servers, nodeOf, report }:
     isReconfigurable: isReconfigurable(options),
     decide: options.groups && quorumPredicateOf(voters, options.groups),
     past: options,
-    digestOf: Databases.digestOf,
     report,
   })
   for (const id of servers) for (const durable of initialWrites(options)) checks.persisting(id, durable)

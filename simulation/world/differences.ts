@@ -1,4 +1,5 @@
 /** Names the fields in which two values differ, so that no report prints two whole values for the reader to compare. */
+import type { ServerId } from '../../src/core/configuration.js'
 import { showSessionId } from '../../src/service/session.js'
 import type { FieldDifference } from '../../model/sequential/result.js'
 import { showData, showDifference } from '../../model/sequential/result.js'
@@ -8,17 +9,47 @@ import { isObject, isSameValue } from './equality.js'
 export const MAX_DIFFERENCES = 4
 const MAX_VALUE_CHARACTERS = 120
 
+/** Says where each of two values is, such as `on server 1`. A report that uses it calls neither value expected. */
+export type Sides = readonly [first: string, second: string]
+
+/** Returns the sides for two servers. A server may also contradict its own past, for example after a restart. */
+export const sidesOf = (earlier: ServerId, later: ServerId): Sides =>
+  earlier === later
+    ? [`on server ${earlier} earlier`, `on server ${later} now`]
+    : [`on server ${earlier}`, `on server ${later}`]
+
 /**
  * Compares plain data as `isSameValue` does. Returns undefined if the values are equal, and otherwise one line such as
  * `stat.version: expected 2, got 1; data: expected "b", got "a"`.
  */
-export const describeDifferences = (expected: unknown, actual: unknown): string | undefined => {
-  const differences = compare('', expected, actual)
+export const describeDifferences = (expected: unknown, actual: unknown, sides?: Sides): string | undefined =>
+  summarize(compare('', expected, actual), sides)
+
+/** The parts of a large value, each under its name in a report, such as `znode /a`. */
+export type Parts = ReadonlyMap<string, unknown>
+
+/** Like `describeDifferences`, but returns a line such as `stat.version of znode /a: 2 on server 1, 1 on server 3`. */
+export const describePartDifferences = (first: Parts, second: Parts, sides: Sides): string | undefined => {
+  const differences = [...new Set([...first.keys(), ...second.keys()])].flatMap((name) =>
+    compare('', first.get(name), second.get(name)).map(({ field, ...values }) => ({
+      field: field === '' ? shorten(name) : `${field} of ${shorten(name)}`,
+      ...values,
+    })),
+  )
+  return summarize(differences, sides)
+}
+
+const summarize = (differences: readonly FieldDifference[], sides: Sides | undefined): string | undefined => {
   if (differences.length === 0) return undefined
   const omitted = differences.length - MAX_DIFFERENCES
-  const shown = differences.slice(0, MAX_DIFFERENCES).map(showDifference)
+  const shown = differences
+    .slice(0, MAX_DIFFERENCES)
+    .map((each) => (sides === undefined ? showDifference(each) : showSides(each, sides)))
   return [...shown, ...(omitted > 0 ? [`and ${omitted} more`] : [])].join('; ')
 }
+
+const showSides = ({ field, expected, got }: FieldDifference, [first, second]: Sides): string =>
+  `${field === '' ? '' : `${field}: `}${expected} ${first}, ${got} ${second}`
 
 /** Returns the innermost fields that differ. `field` is the path to both values, in JavaScript's notation. */
 const compare = (field: string, expected: unknown, actual: unknown): readonly FieldDifference[] => {
@@ -54,10 +85,10 @@ const hasFields = (value: unknown): value is Readonly<Record<string, unknown>> =
 const isZxid = (value: Readonly<Record<string, unknown>>): boolean =>
   Object.keys(value).length === 2 && typeof value['epoch'] === 'number' && typeof value['counter'] === 'number'
 
-const show = (value: unknown): string => {
-  const text = showInFull(value)
-  return text.length > MAX_VALUE_CHARACTERS ? `${text.slice(0, MAX_VALUE_CHARACTERS)}…` : text
-}
+const show = (value: unknown): string => shorten(showInFull(value))
+
+const shorten = (text: string): string =>
+  text.length > MAX_VALUE_CHARACTERS ? `${text.slice(0, MAX_VALUE_CHARACTERS)}…` : text
 
 /** Writes zxids, session ids and paths as the trace does, because the trace selects the steps that mention them. */
 const showInFull = (value: unknown): string => {

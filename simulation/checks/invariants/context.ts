@@ -1,6 +1,5 @@
 /** The parts of the simulator that the invariant checkers read, and the state that they share. */
 import type { ServerId } from '../../../src/core/configuration.js'
-import type { Database } from '../../../src/service/database.js'
 import type { Entry } from '../../../src/core/message.js'
 import type { Epoch, Zxid } from '../../../src/core/zxid.js'
 import type { Transaction } from '../../../src/service/transaction.js'
@@ -11,16 +10,15 @@ import { quorumPredicateOf } from '../../world/quorums.js'
 import { originOf } from '../../world/ensemble-age.js'
 import type { ConfigurationsCheck, ConfigurationsHost, Voters } from './configurations.js'
 import { makeConfigurations } from './configurations.js'
+import { makeReplicaComparison } from './replicas.js'
 import type { ServerRecords } from './server-record.js'
 import { makeServerRecords } from './server-record.js'
-import { makeTableComparison } from './tables.js'
 
 export interface ChecksHost extends ConfigurationsHost {
   /** The quorum predicate for the initial voters. Defaults to a majority. */
   readonly decide?: QuorumPredicate | undefined
   /** The epochs and zxid counters that the run skips. */
   readonly past?: EnsembleAge
-  readonly digestOf: (database: Database) => bigint
 }
 
 /** An entry and its predecessor, as the first server to log its zxid wrote them. */
@@ -44,9 +42,7 @@ export interface Context extends ChecksHost {
   readonly leaderships: { readonly leader: ServerId; readonly epoch: Epoch; readonly initialEnd: Zxid }[]
   /** The last zxid of the initial history of each epoch, once it is known. */
   readonly initialEnds: Map<Epoch, Zxid>
-  /** The expected digests, by the number of applied entries. */
-  readonly digests: Map<number, bigint>
-  readonly compareTables: ReturnType<typeof makeTableComparison>
+  readonly compareReplicas: ReturnType<typeof makeReplicaComparison>
 }
 
 /** Creates the state for one run, with an empty committed sequence. */
@@ -61,8 +57,7 @@ export const makeContext = (host: ChecksHost): Context => ({
   lastVoters: [],
   leaderships: [],
   initialEnds: new Map(),
-  digests: new Map(),
-  compareTables: makeTableComparison(host.report),
+  compareReplicas: makeReplicaComparison(host.report),
 })
 
 /** Returns whether the server is complete (ELEC-10), and a voter in any configuration proposed so far. */

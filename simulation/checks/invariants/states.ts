@@ -1,5 +1,5 @@
 /**
- * Checks that servers apply the committed sequence in order and that equal prefixes give equal states (SM-5).
+ * Checks that servers apply the committed sequence in order and that equal prefixes give equal states (SAME-STATE).
  *
  * A position is a number of applied entries. `recordOf(server)` is the checkers' record of a server.
  */
@@ -7,7 +7,9 @@ import type { ServerId } from '../../../src/core/configuration.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Database } from '../../../src/service/database.js'
+import { digestOf } from '../../../src/service/database.js'
 import { firstIndex } from '../../../model/consistency/lists.js'
+import { describeDifferences } from '../../world/differences.js'
 import type { Context } from './context.js'
 import { commitUpTo } from './sequence.js'
 
@@ -20,8 +22,9 @@ export const checkDatabase = (context: Context, server: ServerId, database: Data
   record.database = database
   checkMonotonic(context, server, before, lastProcessed)
   const position = commitApplied(context, server, lastProcessed)
-  compareDigest(context, server, position, context.digestOf(database))
-  context.compareTables(server, position, database)
+  // The first violation ends a run, and only the comparison of two replicas can name a znode.
+  context.compareReplicas(server, position, database)
+  checkLoggedDigest(context, server, position, digestOf(database))
 }
 
 /** Treats all entries up to `applied` as committed and returns their number. `applied` must be one of them. */
@@ -52,13 +55,16 @@ const checkMonotonic = ({ recordOf, report }: Context, server: ServerId, before:
   record.served = now
 }
 
-/** Checks that the digest matches the other servers' digests and the leader's prediction (SM-5). */
-const compareDigest = (context: Context, server: ServerId, position: number, digest: bigint): void => {
-  const { digests, committed, report } = context
-  const expected = digests.get(position)
-  if (expected === undefined) digests.set(position, digest)
-  else if (expected !== digest) report('SM-5', `the state of server ${server} diverges after ${position} transactions`)
+/** Checks that the digest is the one that the leader has predicted. Either of the two may be wrong (SM-5). */
+const checkLoggedDigest = (
+  { committed, report }: Context,
+  server: ServerId,
+  position: number,
+  digest: bigint,
+): void => {
   const last = committed[position - 1]
-  if (last?.transaction.digest !== undefined && last.transaction.digest !== digest)
-    report('SM-5', `the digest of server ${server} differs from the digest in transaction ${Zxids.show(last.zxid)}`)
+  const logged = last?.transaction.digest
+  if (last === undefined || logged === undefined || logged === digest) return
+  const differences = describeDifferences(logged, digest, ["in the leader's transaction", `on server ${server}`])
+  report('SAME-STATE', `two digests of the tree after ${Zxids.show(last.zxid)} differ: ${differences}`)
 }

@@ -16,7 +16,7 @@ interface Expected {
   readonly seed?: number
 }
 
-/** The bugs detected by the simulator checks (including SM-3) or the election checks (ELEC-3, ELEC-7). */
+/** The bugs detected by the simulator checks or the election checks (ELEC-3, ELEC-7). */
 const foundByWorld: Readonly<Record<Exclude<CatalogueId, (typeof needsRefinement)[number]>, Expected>> = {
   'ZK-335': { by: ['PRIMARY-INTEGRITY'], within: 20, seed: 7 },
   'ZK-1154': { by: ['H4'], within: 30 },
@@ -26,7 +26,7 @@ const foundByWorld: Readonly<Record<Exclude<CatalogueId, (typeof needsRefinement
   'ZK-1291': { by: ['RECV-1'], within: 20 },
   'ZK-1277': { by: ['H3'], within: 20 },
   'ZK-1319': { by: ['RECV-3', 'RECV-4', 'H3', 'H4'], within: 60, seed: 2 },
-  'ZK-1367': { by: ['SM-3'], within: 30 },
+  'ZK-1367': { by: ['SAME-STATE'], within: 30 },
   'ZK-1419': { by: ['ELEC-3'], within: 150 },
   'ZK-1514': { by: ['ELEC-7'], within: 60 },
   'ZK-2959': { by: ['Q1', 'RECV-5'], within: 100 },
@@ -34,7 +34,7 @@ const foundByWorld: Readonly<Record<Exclude<CatalogueId, (typeof needsRefinement
   'ZK-2845': { by: ['H4', 'Q2'], within: 30 },
   'ZK-3911': { by: ['RECV-4'], within: 20 },
   'ZK-4643': { by: ['RECV-3'], within: 30 },
-  'ZK-3104': { by: ['SM-5', 'SM-3'], within: 60 },
+  'ZK-3104': { by: ['SAME-STATE'], within: 60 },
   'ZK-2354': { by: ['RECV-10'], within: 20 },
   'ZK-2846': { by: ['H3', 'H4'], within: 30 },
   'ZK-4925': { by: ['H3'], within: 30 },
@@ -49,7 +49,7 @@ const foundByWorld: Readonly<Record<Exclude<CatalogueId, (typeof needsRefinement
   'delivered-before-uptodate': { by: ['Q2'], within: 60 },
   'zxid-reused': { by: ['H1'], within: 20 },
   'stale-ack-counted': { by: ['Q2'], within: 150 },
-  'delivery-skipped': { by: ['SM-3', 'SM-5'], within: 20 },
+  'delivery-skipped': { by: ['SAME-STATE'], within: 20 },
 }
 
 /** The number of schedules that the unmodified core must pass per bug. */

@@ -11,21 +11,26 @@ import { database } from '../../world/fixtures.js'
 export interface Bench {
   readonly checks: Checks
   readonly found: readonly string[]
+  /** The message of each violation in `found`. */
+  readonly messages: readonly string[]
   readonly disk: (server: number) => Disk
   /** Writes and fsyncs the record on each of the servers. */
   readonly store: (durable: Durable<Transaction>, ...servers: readonly number[]) => void
 }
 
-export const bench = ({ digestOf = (): bigint => 0n, isReconfigurable = false } = {}): Bench => {
+export const bench = ({ isReconfigurable = false } = {}): Bench => {
   const disks = new Map([1, 2, 3, 4, 5].map((id) => [id, makeDisk(database(0, 0))]))
   const found: string[] = []
+  const messages: string[] = []
   const disk = (server: number): Disk => disks.get(server) ?? makeDisk(database(0, 0))
   const checks = makeChecks({
     voters: [1, 2, 3],
     disk,
-    digestOf,
     isReconfigurable,
-    report: (clause) => found.push(clause),
+    report: (clause, what) => {
+      found.push(clause)
+      messages.push(what)
+    },
   })
   const store = (durable: Durable<Transaction>, ...servers: readonly number[]): void => {
     for (const server of servers) {
@@ -35,7 +40,7 @@ export const bench = ({ digestOf = (): bigint => 0n, isReconfigurable = false } 
       checks.synced(server)
     }
   }
-  return { checks, found, disk, store }
+  return { checks, found, messages, disk, store }
 }
 
 export const append = (...entries: readonly ReturnType<typeof entry>[]): Durable<Transaction> => ({

@@ -3,9 +3,6 @@ import { describe, expect, it } from 'vitest'
 import type { Durable } from '../../../../src/core/effect.js'
 import { ZERO, zxid } from '../../../../src/core/zxid.js'
 import type { Transaction } from '../../../../src/service/transaction.js'
-import type { Database } from '../../../../src/service/database.js'
-import { withEphemeral } from '../../../../src/service/database.js'
-import * as SortedMaps from '../../../../src/service/sorted-map.js'
 import { database, entry } from '../../world/fixtures.js'
 import { append, bench } from './bench.js'
 
@@ -196,37 +193,5 @@ describe('the delivery checker', () => {
     expect(found).toEqual(['SESS-3'])
     checks.applied(1, database(0, 0))
     expect(found).toContain('BCAST-6')
-  })
-
-  it('reports SM-5 if the same transactions produce different states', () => {
-    let digest = 0n
-    const { store, checks, found } = bench({ digestOf: () => (digest += 1n) })
-    store(append(entry(1, 1)), 1, 2)
-    checks.applied(1, database(1, 1))
-    checks.applied(2, database(1, 1))
-    expect(found).toEqual(['SM-5'])
-  })
-
-  it('reports SM-3 if the same transactions produce different sessions', () => {
-    const { store, checks, found } = bench()
-    const withSession = (timeoutMs: number): Database => ({
-      ...database(1, 1),
-      sessions: SortedMaps.set(SortedMaps.empty<bigint, number>(), 7n, timeoutMs),
-    })
-    store(append(entry(1, 1)), 1, 2, 3)
-    checks.applied(1, withSession(4000))
-    checks.applied(2, withSession(4000))
-    expect(found).toEqual([])
-    checks.applied(3, withSession(5000))
-    expect(found).toEqual(['SM-3'])
-  })
-
-  it('reports SM-3 if only the ephemeral nodes differ', () => {
-    const { store, checks, found } = bench()
-    const owned = { ...database(1, 1), sessions: SortedMaps.set(SortedMaps.empty<bigint, number>(), 7n, 4000) }
-    store(append(entry(1, 1)), 1, 2, 3)
-    checks.applied(1, owned)
-    checks.applied(2, { ...owned, ephemerals: withEphemeral(owned.ephemerals, 7n, '/e') })
-    expect(found).toEqual(['SM-3'])
   })
 })
