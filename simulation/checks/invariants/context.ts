@@ -23,6 +23,7 @@ export interface ChecksHost extends ConfigurationsHost {
 
 /** An entry and its predecessor, as the first server to log its zxid wrote them. */
 interface LoggedEntry {
+  readonly server: ServerId
   readonly entry: Entry<Transaction>
   readonly previous: Zxid
 }

@@ -10,6 +10,7 @@ import type { Entry } from '../../../src/core/message.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Transaction } from '../../../src/service/transaction.js'
+import { describeDifferences, sidesOf } from '../../world/differences.js'
 import { isSameValue } from '../../world/equality.js'
 import type { EnsembleAge } from '../../world/ensemble-age.js'
 import type { Report } from '../../world/world-hooks.js'
@@ -40,15 +41,14 @@ const checkLogMatching = (context: Context, server: ServerId, entry: Entry<Trans
   const first = logged.get(keyOf(context, zxid))
   // A predecessor ⟨e, 0⟩ marks a snapshot from the start of epoch e and does not identify a transaction.
   const isPreviousComparable = previous.counter !== 0
-  if (first === undefined) logged.set(keyOf(context, zxid), { entry, previous })
-  else if (!isSameValue(first.entry.transaction, entry.transaction))
-    report('H2', `server ${server} has a conflicting transaction at ${Zxids.show(zxid)}`)
-  else if (!Zxids.equals(first.previous, previous) && isPreviousComparable)
-    report(
-      'H4',
-      `server ${server} has ${Zxids.show(previous)} before ${Zxids.show(zxid)}, ` +
-        `but other servers have ${Zxids.show(first.previous)}`,
-    )
+  if (first === undefined) logged.set(keyOf(context, zxid), { server, entry, previous })
+  else if (!isSameValue(first.entry.transaction, entry.transaction)) {
+    const differences = describeDifferences(first.entry.transaction, entry.transaction, sidesOf(first.server, server))
+    report('H2', `two transactions have the zxid ${Zxids.show(zxid)}: ${differences}`)
+  } else if (!Zxids.equals(first.previous, previous) && isPreviousComparable) {
+    const differences = describeDifferences(first.previous, previous, sidesOf(first.server, server))
+    report('H4', `two logs differ in the zxid before ${Zxids.show(zxid)}: ${differences}`)
+  }
 }
 
 /** Extends the committed sequence to `zxid`, by following predecessors back to the last commit. */

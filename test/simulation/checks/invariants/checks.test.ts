@@ -22,19 +22,21 @@ describe('the log checker', () => {
   })
 
   it('reports H2 for different transactions with the same zxid', () => {
-    const { store, found } = bench()
+    const { store, found, messages } = bench()
     store(append(entry(1, 1)), 1)
     store(append(entry(1, 1)), 2)
     expect(found).toEqual([])
     store(append(entry(1, 1, 5)), 3)
     expect(found).toEqual(['H2'])
+    expect(messages[0]).toMatch(/timeMs: 0 .*server 1, 5 .*server 3/)
   })
 
   it('reports H4 for logs that share a zxid but differ before it', () => {
-    const { store, found } = bench()
+    const { store, found, messages } = bench()
     store(append(entry(1, 1), entry(1, 2), entry(2, 1)), 1)
     store(append(entry(1, 1), entry(2, 1)), 2)
     expect(found).toEqual(['H4'])
+    expect(messages[0]).toMatch(/1:2 .*server 1, 1:1 .*server 2/)
   })
 
   it('reports the truncation of a committed entry', () => {
