@@ -278,8 +278,11 @@ export class Server implements HostHooks {
     if (FAILURES.includes(event)) this.isStopping = true
     if (event === 'storage.failed' || event === 'storage.refused') this.failure ||= text
     if (text.includes('internal error')) log.report('TOTAL', `server ${id} logs: ${text}`)
-    if (ALARMS.includes(event) || (event === 'storage.recovered' && text.startsWith('empty: ') && this.hasServed))
-      reportUnless(log, this.excuseForAlarm(event, text), 'ALARM', `server ${id} logs ${event}, ${UNEXPLAINED}`)
+    if (ALARMS.includes(event) || (event === 'storage.recovered' && text.startsWith('empty: ') && this.hasServed)) {
+      // The server that notices a difference may be the correct one. Its line says what it has compared.
+      const what = `server ${id} logs ${event}, ${UNEXPLAINED}${event.endsWith('.differs') ? `: ${text}` : ''}`
+      reportUnless(log, this.excuseForAlarm(event, text), 'ALARM', what)
+    }
     if (!SERVING_EVENTS.includes(event)) return
     this.hasServed = true
     this.isImported = false

@@ -12,6 +12,7 @@ import { isWithheld } from '../../../src/server/peers/hand-over.js'
 import type { Packet } from '../../../src/server/packet.js'
 import { digestOf } from '../../../src/service/database.js'
 import type { Transaction } from '../../../src/service/transaction.js'
+import { describeDatabaseDifferences } from '../../world/database-differences.js'
 import { describeDifferences } from '../../world/differences.js'
 import { isSameValue } from '../../world/equality.js'
 import { PORTS } from '../installation.js'
@@ -144,7 +145,7 @@ export class ConnectionCheck implements HostHooks {
     const isTranslated = given?.kind !== 'Received' || given.message.type === 'PING' || given.message.type === 'SNAP'
     const seen = isTranslated ? packet : given.message
     if (sent === undefined || !isSamePacket(sent, seen)) {
-      const differences = describeDifferences(summaryOf(sent), summaryOf(seen))
+      const differences = describePacketDifferences(sent, seen)
       report('HOST-5', `receives a ${packet.type} that is not the next packet of server ${from}: ${differences}`)
     }
     packets.splice(0, index + 1, ...packets.slice(0, index).filter(({ type }) => type !== 'ACK'))
@@ -172,6 +173,11 @@ const isSamePacket = (sent: Packet, seen: Seen): boolean =>
   'entry' in sent && 'entry' in seen
     ? sent.type === seen.type && isSameEntry(sent.entry, seen.entry)
     : isSameValue(summaryOf(sent), summaryOf(seen))
+
+const describePacketDifferences = (sent: Packet | undefined, seen: Seen): string | undefined =>
+  (sent?.type === 'SNAP' && 'snapshot' in seen
+    ? describeDatabaseDifferences(sent.snapshot, seen.snapshot, ['as sent', 'as received'])
+    : undefined) ?? describeDifferences(summaryOf(sent), summaryOf(seen))
 
 /** Replaces the large parts of a packet with values that identify them. */
 const summaryOf = (packet: Seen | undefined): unknown => {

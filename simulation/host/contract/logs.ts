@@ -10,6 +10,9 @@ import type { Database } from '../../../src/service/database.js'
 import * as Databases from '../../../src/service/database.js'
 import * as SortedMaps from '../../../src/service/sorted-map.js'
 import type { Transaction } from '../../../src/service/transaction.js'
+import { describeDatabaseDifferences } from '../../world/database-differences.js'
+import type { Sides } from '../../world/differences.js'
+import { describeDifferences } from '../../world/differences.js'
 
 export interface Log {
   readonly zxid: Zxid
@@ -87,3 +90,12 @@ export const isStateOf = (database: Database, { state }: Log): boolean =>
   Databases.digestOf(database) === Databases.digestOf(state) &&
   database.sessions.size === state.sessions.size &&
   SortedMaps.keys(state.sessions).every((id) => SortedMaps.has(database.sessions, id))
+
+/** Names the fields in which the database differs from the result of the log. Call it only if `isStateOf` fails. */
+export const describeStateDifferences = (database: Database, { state }: Log): string | undefined => {
+  const sides: Sides = ['on the server', 'in a replay of the log']
+  return (
+    describeDatabaseDifferences(database, state, sides) ??
+    describeDifferences({ lastProcessed: database.lastProcessed }, { lastProcessed: state.lastProcessed }, sides)
+  )
+}

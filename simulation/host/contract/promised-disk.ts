@@ -5,7 +5,7 @@ import * as Zxids from '../../../src/core/zxid.js'
 import type { Database } from '../../../src/service/database.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import type { Log, Logs } from './logs.js'
-import { isPrefix, isStateOf, upTo } from './logs.js'
+import { describeStateDifferences, isPrefix, isStateOf, upTo } from './logs.js'
 
 type Write = Durable<Transaction>
 
@@ -140,7 +140,10 @@ export const findBrokenPromise = (
   const applied = upTo(found.log, Sequences.at(entries, delivered - 1)?.zxid ?? base)
   const label = Zxids.show(applied.zxid)
   if (!logs.isDelivered(applied)) return `a state machine at ${label}, which no server has delivered`
-  if (!isStateOf(recovered.database, applied)) return `a state machine that is not the result of the log up to ${label}`
+  if (!isStateOf(recovered.database, applied)) {
+    const differences = describeStateDifferences(recovered.database, applied)
+    return `a state machine that is not the result of the log up to ${label}: ${differences}`
+  }
   if (harm === 'Imported' && !isEmpty(found) && found.acceptedEpoch < promised.durable.acceptedEpoch)
     return `acceptedEpoch ${found.acceptedEpoch}, which is below its promise`
   if (harm === 'Imported') return found.loss && 'a loss, although it has imported intact files'

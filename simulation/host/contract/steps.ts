@@ -9,13 +9,14 @@ import * as Sequences from '../../../src/core/sequence.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
 import { configurationOf } from '../../../src/service/configuration/data.js'
+import type { Database } from '../../../src/service/database.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import { isSameValue } from '../../world/equality.js'
 import { isCorePacket } from '../../world/machines/node.js'
 import type { CoreStep, HostHooks, HostStep } from '../observe.js'
 import type { Context } from './context.js'
 import type { Log } from './logs.js'
-import { isStateOf, lastReconfiguration, upTo } from './logs.js'
+import { describeStateDifferences, isStateOf, lastReconfiguration, upTo } from './logs.js'
 
 type AnyEffect = Effect<Transaction> | ServerEffect
 
@@ -106,9 +107,13 @@ export class StepCheck implements HostHooks {
     const queue = this.postponed.get(channel) ?? []
     if (actual.kind === 'Disconnect')
       return void queue.splice(0, queue.findIndex(({ effect }) => effect.kind === 'Disconnect') + 1)
+    const { report } = this.context
     const next = queue.shift()
-    if (next === undefined || !isExecutionOf(actual, next.effect, next.delivered))
-      this.context.report('HOST-2', `executes a ${actual.kind} for ${channel} that is not the next one of its core`)
+    if (next === undefined || !isExecutionOf(actual, next.effect))
+      return report('HOST-2', `executes a ${actual.kind} for ${channel} that is not the next one of its core`)
+    // A SNAP must carry the state of the entries that the core had delivered when it sent the message.
+    if (actual.kind === 'Send' && actual.packet.type === 'SNAP' && !isStateOf(actual.packet.snapshot, next.delivered))
+      report('HOST-2', `sends ${channel} a SNAP that ${describeWrongState(actual.packet.snapshot, next.delivered)}`)
   }
 
   private checkStateMachine({ before, after }: HostStep): void {
@@ -120,9 +125,12 @@ export class StepCheck implements HostHooks {
     const applied = isCaughtUp ? this.delivered : upTo(this.delivered, database.lastProcessed)
     const isUnchanged = database === before.database && Zxids.equals(database.lastProcessed, applied.zxid)
     if (!isUnchanged && !isStateOf(database, applied))
-      report('HOST-6', `has a state machine that is not the result of its deliveries up to ${Zxids.show(applied.zxid)}`)
+      report('HOST-6', `has a state machine that ${describeWrongState(database, applied)}`)
   }
 }
+
+const describeWrongState = (database: Database, delivered: Log): string =>
+  `is not the result of its deliveries up to ${Zxids.show(delivered.zxid)}: ${describeStateDifferences(database, delivered)}`
 
 const lastApplied = ({ base, delivered = 0, entries }: DurableState<Transaction>): Zxids.Zxid =>
   Sequences.at(entries, delivered - 1)?.zxid ?? base
@@ -134,8 +142,7 @@ const isReadFrom = (log: Log | undefined, configuration: Configuration | undefin
   return isSameValue(configuration?.version, entry?.zxid) && isSameValue(configuration?.quorums, quorums)
 }
 
-/** A SNAP must carry the state of the entries that the core had delivered when it sent the message. */
-const isExecutionOf = (actual: ServerEffect, expected: Effect<Transaction>, delivered: Log): boolean => {
+const isExecutionOf = (actual: ServerEffect, expected: Effect<Transaction>): boolean => {
   if (actual.kind === 'Persist')
     return expected.kind === 'Persist' && actual.durable === expected.durable && actual.token === expected.token
   if (actual.kind !== 'Send' || expected.kind !== 'Send') return actual === expected
@@ -143,7 +150,5 @@ const isExecutionOf = (actual: ServerEffect, expected: Effect<Transaction>, deli
   // The server adds a configuration for Apache ZooKeeper's learners.
   if (packet.type === 'NEWLEADER')
     return expected.message.type === 'NEWLEADER' && packet.epoch === expected.message.epoch
-  return packet.type === 'SNAP'
-    ? expected.message.type === 'SNAP' && isStateOf(packet.snapshot, delivered)
-    : packet === expected.message
+  return packet.type === 'SNAP' ? expected.message.type === 'SNAP' : packet === expected.message
 }
