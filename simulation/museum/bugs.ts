@@ -99,7 +99,7 @@ export const bugs = {
     background:
       'Reported in 2012. Transactions applied during synchronization did not update the session table. If the ' +
       'follower later became leader, it kept the ephemeral nodes of expired sessions.',
-    breaks: ['SM-3', 'SESS-1'],
+    breaks: ['SESS-1'],
     kind: 'service',
     variation: faults['learner does not track the sessions of a sync batch'],
   },

@@ -11,14 +11,15 @@ import { makeExecutor } from '../../../simulation/fuzzing/execute.js'
 import type { HostRun } from '../../../simulation/host/run.js'
 import type { Command } from '../../../simulation/world/command.js'
 import type { Checker, PlainOptions } from '../../../simulation/world/options.js'
+import type { Violation } from '../../../simulation/world/state.js'
 import type { RunReport } from '../../../simulation/checks/report.js'
 import { runReportOf } from '../../../simulation/checks/report.js'
 import type { Shrinking } from '../../../simulation/fuzzing/fuzz.js'
 import type { NodeRun } from '../../../oracle/node/run.js'
 import { nodeReportOf } from '../../../oracle/node/report.js'
-import { NO_DESCRIPTIONS, describeId } from '../../../oracle/report/descriptions.js'
+import { describeId, descriptionsOf } from '../../../oracle/report/descriptions.js'
 import type { ClauseId } from '../../../src/core/clause.js'
-import { readClauseDescriptions } from '../clauses/clause-descriptions.js'
+import { readRules } from '../clauses/clause-descriptions.js'
 import { clausesOf } from '../../../simulation/fuzzing/related-clauses.js'
 import type { Failure } from './failure.js'
 import type { FuzzSetup } from '../../../simulation/fuzzing/subject.js'
@@ -44,19 +45,35 @@ export const failureOf = (
   shrinking?: Shrinking,
 ): Failure => {
   const { account, lastStep } = recordRun(subject, scenario.options, scenario.commands)
-  const { violation } = account
-  // If the check was inconclusive, the report lists no violated clauses.
-  const definiteViolation = violation?.clause === 'UNKNOWN' ? undefined : violation
-  // An injected bug declares the clauses that it breaks. Otherwise they are inferred from the violation.
-  const clauses = definiteViolation === undefined ? [] : (bug?.breaks ?? clausesOf(definiteViolation, lastStep))
-  const titles = violation === undefined ? NO_DESCRIPTIONS : readClauseDescriptions()
   return {
     ...factsOf(account, scenario, shrinking),
     planted: bug === undefined ? undefined : { id: bug.id, title: bug.title },
-    check: violation === undefined ? undefined : describeId(violation.clause, titles),
+    // An injected bug declares the clauses that it breaks. Otherwise they are inferred from the violation.
+    ...rulesOf(account.violation, (violation) => bug?.breaks ?? clausesOf(violation, lastStep)),
+  }
+}
+
+const NO_RULES = { check: undefined, clauses: [], broken: [], ensuredBy: [], code: {} }
+
+/** Looks up the failed check, the clauses that are known to be broken or else may be, and their files. */
+const rulesOf = (
+  violation: Violation | undefined,
+  brokenBy: (violation: Violation) => readonly ClauseId[],
+): Pick<Failure, keyof typeof NO_RULES> => {
+  if (violation === undefined) return NO_RULES
+  const rules = readRules()
+  const titles = descriptionsOf(rules.clauses, rules.invariants)
+  // If the check was inconclusive, the report lists no violated clauses.
+  const clauses = violation.clause === 'UNKNOWN' ? [] : brokenBy(violation)
+  const invariant = rules.invariants.find(({ id }) => id === violation.clause)
+  const ensuredBy = clauses.length > 0 ? [] : (invariant?.ensuredBy ?? [])
+  const related = [...clauses, ...ensuredBy].flatMap((id) => rules.clauses.filter((clause) => clause.id === id))
+  return {
+    check: describeId(violation.clause, titles),
     clauses,
-    // The same clauses, each with its title.
     broken: clauses.map((clause) => describeId(clause, titles)),
+    ensuredBy,
+    code: Object.fromEntries(related.map(({ id, code }) => [id, code])),
   }
 }
 
@@ -73,14 +90,15 @@ export const nodeFailureOf = (
   const { options, commands, violation } = run
   const scenario = { options, commands, ...(fingerprint !== undefined && { fingerprint }) }
   const facts = factsOf(nodeReportOf(run), scenario, shrinking)
-  return { ...facts, node, stage, planted: undefined, check: violation?.clause, clauses: [], broken: [] }
+  return { ...facts, ...NO_RULES, node, stage, planted: undefined, check: violation?.clause }
 }
 
-/** Returns the report of a run of whole servers. Its checks see no steps, so it infers no clauses. */
-export const hostFailureOf = ({ schedule, violation, report }: HostRun, shrinking?: Shrinking): Failure => {
-  const check = violation && describeId(violation.clause, readClauseDescriptions())
-  return { ...factsOf(report, schedule, shrinking), planted: undefined, check, clauses: [], broken: [] }
-}
+/** Returns the report of a run of whole servers. Their messages may quote a log, so only the check names a clause. */
+export const hostFailureOf = ({ schedule, violation, report }: HostRun, shrinking?: Shrinking): Failure => ({
+  ...factsOf(report, schedule, shrinking),
+  planted: undefined,
+  ...rulesOf(violation, (found) => clausesOf({ ...found, what: '' })),
+})
 
 const factsOf = (account: RunReport, scenario: Replayable, shrinking: Shrinking | undefined) => ({
   account,

@@ -1,5 +1,6 @@
 /**
- * Formats the report of a violation: its cause, the related clauses, the schedule, the trace and the settings.
+ * Formats the report of a violation: its cause, the related clauses and their files, the schedule, the trace and the
+ * settings.
  *
  * A *clause* is a numbered rule of the specification. The `account` of a failure is the simulator's report of the run.
  */
@@ -30,6 +31,10 @@ export interface Failure extends Shrinking {
   readonly clauses: readonly ClauseId[]
   /** The entries of `clauses`, each with its title. */
   readonly broken: readonly string[]
+  /** If an invariant has failed and no clause is known to be broken: the clauses that ensure that invariant. */
+  readonly ensuredBy: readonly string[]
+  /** For each entry of `clauses` and `ensuredBy`, the files that implement it. */
+  readonly code: Readonly<Record<string, readonly string[]>>
   readonly token: string
   /** The values of `--node` and `--stage`, if any. The replay token does not include them. */
   readonly node?: string
@@ -51,8 +56,15 @@ export const renderFailure = (failure: Failure): string => {
     ...(account.trace === undefined ? [] : wrapIndented(NODE_TRACE_LEGEND, '  ')),
     ...account.summary.split('\n').flatMap(wrapNumbered),
     ...optionalSection('evidence', evidenceOf(failure)),
+    ...codeOf(failure),
     ...optionalSection('settings', settingsOf(failure)),
   ].join('\n')
+}
+
+/** Returns the section that lists the files of each clause. */
+const codeOf = ({ code }: Failure): readonly string[] => {
+  const rows = Object.entries(code).map(([id, files]): Remark => [id, files.join(', ')])
+  return rows.length === 0 ? [] : ['', 'code:', ...inColumns(rows)]
 }
 
 const optionalSection = (title: string, lines: readonly string[]): readonly string[] =>
@@ -113,7 +125,7 @@ const scheduleOf = ({ account: { commands, summary }, commandsBefore }: Failure)
 
 /** Returns the `[label, text]` pairs below the verdict: the injected bug, the clauses, the check and the ensemble. */
 const remarksOn = (failure: Failure): readonly Remark[] => {
-  const { account, check, planted, broken, node, isShrinkingCutShort, isAnotherRun } = failure
+  const { account, check, planted, broken, ensuredBy, node, isShrinkingCutShort, isAnotherRun } = failure
   const { violation, trace } = account
   const definition = node === undefined ? undefined : DEFINITIONS[violation?.clause ?? '']
   return [
@@ -124,6 +136,7 @@ const remarksOn = (failure: Failure): readonly Remark[] => {
     ...(violation === undefined || definition !== undefined
       ? []
       : [['found by', `the check ${check ?? violation.clause}, at ${violation.atMs} ms`] as const]),
+    ...(ensuredBy.length === 0 ? [] : [['ensured by', `${ensuredBy.join(', ')}. ${CAUSE_NOTE}`] as const]),
     ['ensemble', describeEnsemble(failure)],
     ...(isShrinkingCutShort ? [['note', SHRINKING_NOTE] as const] : []),
     ...(isAnotherRun ? [['note', node === undefined ? DIVERGENCE_NOTE : NODE_DIVERGENCE_NOTE] as const] : []),
@@ -157,6 +170,8 @@ const evidenceOf = ({ account: { violation } }: Failure): readonly string[] =>
 const NODE_TRACE_LEGEND =
   'Each step is "event → actions", and #3 is the third record on a disk. Repeated steps are omitted. ' +
   'A message to the sender itself arrives at once, and has a step only if it causes an action.'
+
+const CAUSE_NOTE = 'The check cannot tell which clause is broken'
 
 const SHRINKING_NOTE =
   'shrinking did not finish, so the failure may not need all the commands and settings below. Raise --shrink'

@@ -1,0 +1,33 @@
+/** Tests which clauses and files a failure report names. */
+import { isLeft } from 'fp-ts/lib/Either.js'
+import { expect, it } from 'vitest'
+import { subjectOf } from '../../../../simulation/fuzzing/subject.js'
+import type { Checker } from '../../../../simulation/world/options.js'
+import { failureOf } from '../../../../tools/cli/fuzz/diagnose.js'
+
+/** Returns the report of a run of correct servers, in which a checker reports this id at the first step. */
+const reportOf = (id: string) => {
+  const setup = subjectOf(undefined)
+  if (isLeft(setup)) return expect.fail(setup.left)
+  const complain: Checker = (_, report) => ({ beforeEffects: () => report(id, 'a finding') })
+  const subject = { ...setup.right.subject, checkers: [complain] }
+  return failureOf(
+    { subject, bug: undefined },
+    { options: { seed: 1, voters: 1, observers: 0, clients: 1 }, commands: [] },
+  )
+}
+
+it('names the files that cite a violated clause', () => {
+  const { clauses, ensuredBy, code } = reportOf('RECV-2')
+  expect([clauses, ensuredBy, code]).toEqual([['RECV-2'], [], { 'RECV-2': ['src/core/discovery.ts'] }])
+})
+
+it('blames no clause for a violated invariant, and names the files of all clauses that ensure it', () => {
+  const { clauses, ensuredBy, code } = reportOf('H2')
+  expect([clauses, ensuredBy, Object.keys(code)]).toEqual([[], ['DISC-7', 'BCAST-1'], ['DISC-7', 'BCAST-1']])
+  expect(code['BCAST-1']).toContain('src/core/broadcast.ts')
+})
+
+it('names no file if the checks were inconclusive', () => {
+  expect(reportOf('UNKNOWN').code).toEqual({})
+})
