@@ -18,7 +18,7 @@ that only reconfiguration changes the voters (`MayList`, `MayDisable`). A server
 Neither the votes that it receives nor its operator may tell a wiped or joining server that the ensemble is new
 (rule 8). The theorem does not say that the ensemble makes progress, or that the rest of src is such a host.
 
-Comments marked **Rule 1** to **Rule 8** match the caller's contract in src/core/README.md. The file has six sections:
+Comments marked **Rule 1** to **Rule 8** match the caller's contract in src/core/contract.md. The file has six sections:
 
 1. Logs, zxids and voters
 2. What a host stores
