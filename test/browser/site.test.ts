@@ -127,9 +127,15 @@ it.each(['docs/one-change-of-leader.html', 'docs/why-zab-is-safe.html', 'docs/fi
 
 it('links to a line of a source file', async () => {
   await visit('docs/why-zab-is-safe.html')
-  await page.click('main a[href*="Ghost.lean.html#L"]')
+  await page.click('main a[href*="Safety.lean.html#L"]')
   await expectAll('.line:target').toHaveLength(1)
   await expectClean('source')
+})
+
+it.each(['onLeaderInfo', 'DISC-4.newer'])('links a clause to the declaration of %s', async (name) => {
+  await visit('spec/clauses/discovery.html')
+  await page.click(`main a[href$=".ts.html#${name}"]`)
+  await expectAll('.line :target').toHaveLength(1)
 })
 
 it.each(['discovery', 'synchronization', 'broadcast'])(

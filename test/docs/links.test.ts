@@ -20,17 +20,25 @@ describe('the check of links', () => {
     expect(deadLinks(files)).toEqual([])
   })
 
-  it.each(['gone.md', '#gone', 'target.md#comment', '../LICENSE#L9999', '../src/core/peer.ts#gone', '../dist', '/target.md'])(
-    'reports a link, a bold link and a picture that lead to %s',
+  it.each([
+    'gone.md',
+    '#gone',
+    'target.md#comment',
+    '../LICENSE#L9999',
+    '../src/core/peer.ts#gone',
+    '../dist',
+    '/target.md',
+  ])('reports a link, a bold link and a picture that lead to %s', (link) => {
+    for (const text of [`[two\nlines](${link})`, `**[\`code\`](${link})**`, `![picture](${link})`])
+      expect(check(text)).toEqual([`docs/new.md: ${link}`])
+  })
+
+  it.each(['target.md#a-title', 'target.md#a-title-1', '../LICENSE#L1', '../src/core/peer.ts#step', '../src'])(
+    'accepts %s',
     (link) => {
-      for (const text of [`[two\nlines](${link})`, `**[\`code\`](${link})**`, `![picture](${link})`])
-        expect(check(text)).toEqual([`docs/new.md: ${link}`])
+      expect(check(`[local](${link}), [web](https://example.org/) and \`[code](gone.md)\``)).toEqual([])
     },
   )
-
-  it.each(['target.md#a-title', 'target.md#a-title-1', '../LICENSE#L1', '../src/core/peer.ts#step', '../src'])('accepts %s', (link) => {
-    expect(check(`[local](${link}), [web](https://example.org/) and \`[code](gone.md)\``)).toEqual([])
-  })
 
   it.each(['[a [b]](gone.md)', '[a]: gone.md', '<img src="gone.svg">'])('refuses to skip %s', (text) => {
     expect(() => check(text)).toThrow('[text](target)')

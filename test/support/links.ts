@@ -90,7 +90,8 @@ const hasTarget = ({ names, read }: Files, target: string, anchor: string | unde
   if (!names.includes(target)) return anchor === undefined && names.some((name) => name.startsWith(folder))
   if (anchor === undefined) return true
   if (target.endsWith('.md')) return anchorsOf(read(target)).includes(anchor)
-  if (target.endsWith('.ts') && !/^L\d+$/.test(anchor)) return declarationsIn(read(target)).some(({ name }) => name === anchor)
+  if (target.endsWith('.ts') && !/^L\d+$/.test(anchor))
+    return declarationsIn(read(target)).some(({ name }) => name === anchor)
   return /^L[1-9]\d*$/.test(anchor) && Number(anchor.slice(1)) <= read(target).trimEnd().split('\n').length
 }
 

@@ -66,7 +66,11 @@ const linksIn = (file: string, source: string, base: string): DecorationItem[] =
 
 /** Returns an anchor for each declaration, such as #onProposal. The clauses link to them. */
 const anchorsIn = (file: string, source: string): DecorationItem[] =>
-  (file.endsWith('.ts') ? declarationsIn(source) : []).map(({ name, label }) => ({ ...label, properties: { id: name }, alwaysWrap: true }))
+  (file.endsWith('.ts') ? declarationsIn(source) : []).map(({ name, label }) => ({
+    ...label,
+    properties: { id: name },
+    alwaysWrap: true,
+  }))
 
 /** Lines have the same anchors as on GitHub: #L12. */
 const highlight = (file: string, base: string): Promise<string> => {
