@@ -7,10 +7,6 @@ import { flatten } from 'fp-ts/lib/ReadonlyArray.js'
 import type { History } from './history.js'
 import type { Leading, Learner, LearnerStage, Peer, Role } from './state.js'
 
-// This unused object stops V8 from storing the fields of a zxid as doubles. The large counter in UNTRUSTED would
-// otherwise put every counter in a separate heap object, which uses a third more memory.
-Object.freeze({ epoch: undefined, counter: undefined })
-
 /** Returns `{ ...peer, history, nextToken, pending, role }`. */
 const copyPeer = <T, R extends Role<T>>(
   peer: Peer<T>,
