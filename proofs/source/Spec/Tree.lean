@@ -14,6 +14,7 @@ structure Tree (s : State) : Prop where
   root : s.Contains s.origin s.origin
   /-- A prefix has a lower zxid. It is in the tree too, and begins at the origin. -/
   path : ∀ {h x}, s.Contains h x → x ≤ h ∧ s.Contains h h ∧ s.Contains x x ∧ s.Contains x s.origin
+  /-- A prefix of a prefix is a prefix. -/
   trans : ∀ {h y x}, s.Contains h y → s.Contains y x → s.Contains h x
   /-- On one path, the order of zxids is the order of prefixes. -/
   ordered : ∀ {h x y}, s.Contains h x → s.Contains h y → x ≤ y → s.Contains y x
@@ -22,10 +23,11 @@ structure Tree (s : State) : Prop where
     s.Contains (s.history x.epoch) x ∧ (x = s.origin ∨ 0 < x.counter ∧ s.committed x.epoch ≠ none)
   /-- The history of an epoch begins with its initial history. -/
   initial : ∀ e, s.Contains (s.history e) (s.initial e)
-  /-- It ends there, or with a proposal of that epoch. -/
+  /-- The history of an epoch ends with its initial history, or with a proposal of that epoch. -/
   history : ∀ e, s.history e = s.initial e ∨ (s.history e).epoch = e
-  /-- All its transactions of earlier epochs are in the initial history. -/
+  /-- A transaction of an earlier epoch can only be in the initial history. -/
   inherited : ∀ {e x}, s.Contains (s.history e) x → x.epoch < e → s.Contains (s.initial e) x
+  /-- An epoch without a leader has no history yet. -/
   unstarted : ∀ e, s.leader e = none → s.history e = s.origin
   /-- An epoch inherits only from earlier ones. -/
   started : ∀ e, s.leader e ≠ none → (s.initial e).epoch < e
@@ -48,20 +50,24 @@ grind_pattern Tree.ordered => Tree s, s.Contains h x, s.Contains h y, s.Contains
 theorem Tree.compare (tree : Tree s) (one : s.Contains h x) (other : s.Contains h y) :
     s.Contains x y ∨ s.Contains y x := by grind
 
+/-- All that `Tree` says about one epoch. -/
 theorem Tree.epoch (tree : Tree s) (e) :
     s.Contains (s.history e) (s.initial e) ∧ (s.leader e = none ∧ s.history e = s.origin ∧ s.initial e = s.origin ∨
       s.leader e ≠ none ∧ (s.initial e).epoch < e ∧ (s.history e).epoch ≤ e) := by
   have := tree.initial e; have := tree.history e; have := tree.started e; have := tree.unstarted e
   grind
 
+/-- An epoch starts after the origin, and has no transaction of a later epoch. -/
 theorem Tree.range (tree : Tree s) (started : s.leader e ≠ none) (has : s.Contains (s.history e) x) :
     s.origin.epoch < e ∧ x.epoch ≤ e := by
   have := tree.epoch e; grind
 
+/-- An epoch that has a proposal is established. -/
 theorem Tree.established (tree : Tree s) (valid : s.Contains x x) (new : s.origin.epoch < x.epoch) :
     ∃ K, s.committed x.epoch = some K :=
   Option.ne_none_iff_exists'.1 ((tree.proposed valid).2.resolve_left (by rintro rfl; omega)).2
 
+/-- A committed history is in the tree. -/
 theorem Tree.isCommitted (tree : Tree s) (committed : s.IsCommitted e x) : s.Contains x x := by
   have := tree.root; grind [State.IsCommitted]
 

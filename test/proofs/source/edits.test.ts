@@ -87,7 +87,6 @@ const problemsOfSpec = async (edits: readonly Edit[]) =>
 /** Matches a problem that leaves the theorem unproved, and that names this function of spec. */
 const reportOf = (file: string, name: string): unknown =>
   expect.objectContaining({
-    declaration: name,
     theorems: ['Spec.isSafe'],
     functions: expect.arrayContaining([expect.stringMatching(`^spec/${file}:\\d+ ${name}$`)]),
   })

@@ -6,22 +6,19 @@ const inZab = (from: string, to: string): Edit => ({ file: 'zab.ts', from, to })
 /** One unsafe edit per action that has guards. Each breaks the lemma of its action, so one build shows them all. */
 export const WEAKENED_GUARDS: Readonly<Record<string, Edit>> = {
   promise: inZab('id === leader || earlier.has(leader)', 'true'),
-  startEpoch: inZab('epochOf(state, epoch).leader === undefined', 'true'),
+  startEpoch: inZab('!isAhead(promises.get(id) ?? own, own)', '!isAhead(promises.get(id) ?? own, own) || true'),
   synchronize: inZab('contains(state, point, commonPrefix(', 'contains(state, log, commonPrefix('),
   adopt: inZab(
     'contains(state, durable, initial)',
     'contains(state, log, initial) || contains(state, durable, initial)',
   ),
   establish: inZab('canDecide(state, epoch, initial, adopted)', 'adopted.length > 0'),
-  propose: inZab(
-    "      'the epoch is established': committed !== undefined,\n",
-    "      'a leader exists': committed === undefined || true,\n",
-  ),
+  propose: inZab('committed !== undefined', 'committed !== undefined || true'),
   acknowledge: inZab('acceptedEpoch === zxid.epoch', 'acceptedEpoch >= zxid.epoch'),
   commit: inZab('canCommit(state, zxid, acked)', 'canCommit(state, zxid, among)'),
   deliver: inZab('contains(state, state.committed, point)', 'contains(state, serverOf(state, id).log, point)'),
   crash: inZab('contains(state, point, durable)', 'contains(state, durable, point)'),
-  reportLoss: inZab("'the server has lost its disk': !hasDisk(state, id)", ''),
+  reportLoss: inZab(': !hasDisk(state, id)', ': true'),
   repair: inZab(' && isAfter(point, fence)', ''),
 }
 
