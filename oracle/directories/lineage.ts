@@ -7,6 +7,7 @@
  * A label is the zxid in a snapshot's name. A run is the records of one epoch. The base is the zxid before the first
  * run.
  */
+import { firstIndex } from '../../model/consistency/lists.js'
 import { isNext } from '../../src/core/history.js'
 import type { Epoch, Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
@@ -163,8 +164,10 @@ const before = ({ epoch, counter }: Zxid): Zxid => Zxids.zxid(epoch, counter - 1
 export const endOf = ({ base, runs }: Lineage): Zxid => runs.at(-1)?.last.zxid ?? base
 
 /** Returns the range of records in the given epoch, if there are any. */
-export const runOf = ({ runs }: Lineage, epoch: Epoch): Run | undefined =>
-  runs.find(({ last }) => last.zxid.epoch === epoch)
+export const runOf = ({ runs }: Lineage, epoch: Epoch): Run | undefined => {
+  const run = runs[firstIndex(runs, ({ last }) => last.zxid.epoch >= epoch)]
+  return run?.last.zxid.epoch === epoch ? run : undefined
+}
 
 /**
  * Returns the last counter of the epoch, or 0 if the epoch has no transactions. Returns undefined for an epoch before

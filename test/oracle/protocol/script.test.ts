@@ -301,16 +301,31 @@ describe('a change of the voters 1, 2 and 3, of which server 2 leads', () => {
   })
 })
 
-it('checks MAX_EPOCHS epochs, and is inconclusive about 100,000', { tags: 'gate' }, () => {
-  const offers = Array.from(
-    { length: 100_000 },
-    (_, index): SentMessage => [2, 1, { type: 'LEADERINFO', epoch: index + 2 }],
-  )
+/** Server 2 offers each epoch from 2 to `last`. */
+const offersUpTo = (last: number): readonly SentMessage[] =>
+  Array.from({ length: last - 1 }, (_, index) => [2, 1, { type: 'LEADERINFO', epoch: index + 2 }])
+
+it('checks MAX_EPOCHS epochs, and is inconclusive about 100,000', { tags: 'full' }, () => {
   const checker = createProtocolChecker({ voters: [1, 2, 3], observers: [] })
-  const events = eventsOf([...acknowledged, ...offers])
+  const events = eventsOf([...acknowledged, ...offersUpTo(100_000)])
   const limit = acknowledged.length + MAX_EPOCHS - 1
   events.slice(0, limit).forEach(checker.add)
   expect([checker.end().kind, checker.committed()]).toEqual(['Consistent', []])
   events.slice(limit).forEach(checker.add)
   expect([checker.end().kind, checker.committed()]).toEqual(['Inconclusive', undefined])
+})
+
+it('is inconclusive after fewer epochs if the voters have changed often', { tags: 'gate' }, () => {
+  const configuration = staticConfiguration([1, 2, 3])
+  const changes = Array.from({ length: 100 }, (_, index): readonly SentMessage[] => {
+    const at = zxid(1, index + 1)
+    return [
+      [2, 1, { type: 'PROPOSAL', entry: { zxid: at, transaction: 'a', configuration } }],
+      [1, 2, { type: 'ACK', zxid: at }],
+      [2, 1, { type: 'COMMITANDACTIVATE', zxid: at, leader: 2 }],
+    ]
+  })
+  const kindAfter = (epochs: number) =>
+    check([...joins(1, 2, 1), ...starts(1, 2, 1), ...changes.flat(), ...offersUpTo(epochs)]).kind
+  expect([MAX_EPOCHS / 10, MAX_EPOCHS / 10 + 1].map(kindAfter)).toEqual(['Consistent', 'Inconclusive'])
 })
