@@ -67,7 +67,7 @@ export class ConnectionCheck {
     if (errorOf(expected) === 'SESSIONMOVED') step.report('SESS-4', `the ${subject} goes to a session that has moved`)
     // The result of checkWatches or removeWatches (`watcherType`) is predictable only if the watches are known.
     if (this.areWatchesKnown || !('watcherType' in request))
-      expectEqual(step, outcome ? 'FWD-3' : 'READ-1', subject, resultOf(reply), expected)
+      expectEqual(step, outcome ? 'WRITE-LINEARIZABLE' : 'OSC', subject, resultOf(reply), expected)
     checkTimestamps(step, replica, reply, subject)
     if (outcome?.zxid !== undefined && request.op !== 'closeSession') checkAudit(step, request, expected, next)
     // The server must close the connection after these two responses.

@@ -113,7 +113,7 @@ export class StepCheck implements HostHooks {
       return report('HOST-2', `executes a ${actual.kind} for ${channel} that is not the next one of its core`)
     // A SNAP must carry the state of the entries that the core had delivered when it sent the message.
     if (actual.kind === 'Send' && actual.packet.type === 'SNAP' && !isStateOf(actual.packet.snapshot, next.delivered))
-      report('HOST-2', `sends ${channel} a SNAP that ${describeWrongState(actual.packet.snapshot, next.delivered)}`)
+      report('HOST-6', `sends ${channel} a SNAP that ${describeWrongState(actual.packet.snapshot, next.delivered)}`)
   }
 
   private checkStateMachine({ before, after }: HostStep): void {

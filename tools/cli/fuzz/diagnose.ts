@@ -48,32 +48,36 @@ export const failureOf = (
   return {
     ...factsOf(account, scenario, shrinking),
     planted: bug === undefined ? undefined : { id: bug.id, title: bug.title },
-    // An injected bug declares the clauses that it breaks. Otherwise they are inferred from the violation.
-    ...rulesOf(account.violation, (violation) => bug?.breaks ?? clausesOf(violation, lastStep)),
+    ...rulesOf(account.violation, { breaks: bug?.breaks, lastStep }),
   }
 }
 
-const NO_RULES = { check: undefined, clauses: [], broken: [], ensuredBy: [], code: {} }
+const NO_RULES = { check: undefined, clauses: [], broken: [], suspects: [], code: {} }
 
-/** Looks up the failed check, the clauses that are known to be broken or else may be, and their files. */
+/**
+ * Looks up the failed check, its clauses and their files. A clause is known to be broken only if an injected bug
+ * `breaks` it, or if it is the failed check. Otherwise the report has only suspects.
+ */
 const rulesOf = (
   violation: Violation | undefined,
-  brokenBy: (violation: Violation) => readonly ClauseId[],
+  { breaks, lastStep }: { readonly breaks?: readonly ClauseId[] | undefined; readonly lastStep?: readonly ClauseId[] },
 ): Pick<Failure, keyof typeof NO_RULES> => {
   if (violation === undefined) return NO_RULES
   const rules = readRules()
   const titles = descriptionsOf(rules.clauses, rules.invariants)
-  // If the check was inconclusive, the report lists no violated clauses.
-  const clauses = violation.clause === 'UNKNOWN' ? [] : brokenBy(violation)
-  const invariant = rules.invariants.find(({ id }) => id === violation.clause)
-  const ensuredBy = clauses.length > 0 ? [] : (invariant?.ensuredBy ?? [])
-  const related = [...clauses, ...ensuredBy].flatMap((id) => rules.clauses.filter((clause) => clause.id === id))
+  const check = describeId(violation.clause, titles)
+  if (violation.clause === 'UNKNOWN') return { ...NO_RULES, check }
+  const related = clausesOf(violation, lastStep)
+  const clauses = breaks ?? related.filter((id) => id === violation.clause)
+  const ensuring = rules.invariants.find(({ id }) => id === violation.clause)?.ensuredBy ?? []
+  const suspects = clauses.length > 0 ? [] : [...new Set([...related, ...ensuring])]
+  const cited = [...clauses, ...suspects].flatMap((id) => rules.clauses.filter((clause) => clause.id === id))
   return {
-    check: describeId(violation.clause, titles),
+    check,
     clauses,
     broken: clauses.map((clause) => describeId(clause, titles)),
-    ensuredBy,
-    code: Object.fromEntries(related.map(({ id, code }) => [id, code])),
+    suspects,
+    code: Object.fromEntries(cited.map(({ id, code }) => [id, code])),
   }
 }
 
@@ -93,11 +97,11 @@ export const nodeFailureOf = (
   return { ...facts, ...NO_RULES, node, stage, planted: undefined, check: violation?.clause }
 }
 
-/** Returns the report of a run of whole servers. Their messages may quote a log, so only the check names a clause. */
+/** Returns the report of a run of whole servers. */
 export const hostFailureOf = ({ schedule, violation, report }: HostRun, shrinking?: Shrinking): Failure => ({
   ...factsOf(report, schedule, shrinking),
   planted: undefined,
-  ...rulesOf(violation, (found) => clausesOf({ ...found, what: '' })),
+  ...rulesOf(violation, {}),
 })
 
 const factsOf = (account: RunReport, scenario: Replayable, shrinking: Shrinking | undefined) => ({

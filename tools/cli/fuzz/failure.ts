@@ -27,13 +27,13 @@ export interface Failure extends Shrinking {
   readonly planted: Pick<Bug, 'id' | 'title'> | undefined
   /** The id and title of the failed check, or undefined if there is no violation. */
   readonly check: string | undefined
-  /** The clauses related to the injected bug or the violation, most relevant first. */
+  /** The clauses that are known to be broken, most relevant first. */
   readonly clauses: readonly ClauseId[]
   /** The entries of `clauses`, each with its title. */
   readonly broken: readonly string[]
-  /** If an invariant has failed and no clause is known to be broken: the clauses that ensure that invariant. */
-  readonly ensuredBy: readonly string[]
-  /** For each entry of `clauses` and `ensuredBy`, the files that implement it. */
+  /** If no clause is known to be broken: those of the failed action, or those that ensure the failed invariant. */
+  readonly suspects: readonly string[]
+  /** For each entry of `clauses` and `suspects`, the files that implement it. */
   readonly code: Readonly<Record<string, readonly string[]>>
   readonly token: string
   /** The values of `--node` and `--stage`, if any. The replay token does not include them. */
@@ -125,7 +125,7 @@ const scheduleOf = ({ account: { commands, summary }, commandsBefore }: Failure)
 
 /** Returns the `[label, text]` pairs below the verdict: the injected bug, the clauses, the check and the ensemble. */
 const remarksOn = (failure: Failure): readonly Remark[] => {
-  const { account, check, planted, broken, ensuredBy, node, isShrinkingCutShort, isAnotherRun } = failure
+  const { account, check, planted, broken, suspects, node, isShrinkingCutShort, isAnotherRun } = failure
   const { violation, trace } = account
   const definition = node === undefined ? undefined : DEFINITIONS[violation?.clause ?? '']
   return [
@@ -136,7 +136,7 @@ const remarksOn = (failure: Failure): readonly Remark[] => {
     ...(violation === undefined || definition !== undefined
       ? []
       : [['found by', `the check ${check ?? violation.clause}, at ${violation.atMs} ms`] as const]),
-    ...(ensuredBy.length === 0 ? [] : [['ensured by', `${ensuredBy.join(', ')}. ${CAUSE_NOTE}`] as const]),
+    ...(suspects.length === 0 ? [] : [['suspects', `${suspects.join(', ')}. ${CAUSE_NOTE}`] as const]),
     ['ensemble', describeEnsemble(failure)],
     ...(isShrinkingCutShort ? [['note', SHRINKING_NOTE] as const] : []),
     ...(isAnotherRun ? [['note', node === undefined ? DIVERGENCE_NOTE : NODE_DIVERGENCE_NOTE] as const] : []),
@@ -171,7 +171,8 @@ const NODE_TRACE_LEGEND =
   'Each step is "event → actions", and #3 is the third record on a disk. Repeated steps are omitted. ' +
   'A message to the sender itself arrives at once, and has a step only if it causes an action.'
 
-const CAUSE_NOTE = 'The check cannot tell which clause is broken'
+/** A bug can break an invariant from afar, for example by electing a leader that lacks a commit. */
+const CAUSE_NOTE = 'Start there, although the cause may be elsewhere'
 
 const SHRINKING_NOTE =
   'shrinking did not finish, so the failure may not need all the commands and settings below. Raise --shrink'

@@ -47,7 +47,7 @@ it.each([
     onEvents((event) => (event.kind === 'Started' ? { ...event, database: spoil(event.database) } : event)),
     [7, 0],
   ],
-  ['HOST-2', 'in a SNAP that it sends', onSteps((step) => ({ ...step, effects: step.effects.map(spoilSnap) })), [7, 0]],
+  ['HOST-6', 'in a SNAP that it sends', onSteps((step) => ({ ...step, effects: step.effects.map(spoilSnap) })), [7, 0]],
   ['HOST-5', 'in a SNAP that it receives', onEvents(spoilSnap), [0, 7]],
   [
     'HOST-6',

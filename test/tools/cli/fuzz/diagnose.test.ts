@@ -6,10 +6,10 @@ import type { Checker } from '../../../../simulation/world/options.js'
 import { failureOf } from '../../../../tools/cli/fuzz/diagnose.js'
 
 /** Returns the report of a run of correct servers, in which a checker reports this id at the first step. */
-const reportOf = (id: string) => {
+const reportOf = (id: string, what = 'a finding') => {
   const setup = subjectOf(undefined)
   if (isLeft(setup)) return expect.fail(setup.left)
-  const complain: Checker = (_, report) => ({ beforeEffects: () => report(id, 'a finding') })
+  const complain: Checker = (_, report) => ({ beforeEffects: () => report(id, what) })
   const subject = { ...setup.right.subject, checkers: [complain] }
   return failureOf(
     { subject, bug: undefined },
@@ -18,14 +18,23 @@ const reportOf = (id: string) => {
 }
 
 it('names the files that cite a violated clause', () => {
-  const { clauses, ensuredBy, code } = reportOf('RECV-2')
-  expect([clauses, ensuredBy, code]).toEqual([['RECV-2'], [], { 'RECV-2': ['src/core/discovery.ts'] }])
+  const { clauses, suspects, code } = reportOf('RECV-2')
+  expect([clauses, suspects, code]).toEqual([
+    ['RECV-2'],
+    [],
+    { 'RECV-2': expect.arrayContaining(['src/core/discovery.ts']) },
+  ])
 })
 
 it('blames no clause for a violated invariant, and names the files of all clauses that ensure it', () => {
-  const { clauses, ensuredBy, code } = reportOf('H2')
-  expect([clauses, ensuredBy, Object.keys(code)]).toEqual([[], ['DISC-7', 'BCAST-1'], ['DISC-7', 'BCAST-1']])
+  const { clauses, suspects, code } = reportOf('H2')
+  expect([clauses, suspects, Object.keys(code)]).toEqual([[], ['DISC-7', 'BCAST-1'], ['DISC-7', 'BCAST-1']])
   expect(code['BCAST-1']).toContain('src/core/broadcast.ts')
+})
+
+it('blames none of the clauses of an action whose guard has failed', () => {
+  const { clauses, suspects } = reportOf('commit', 'no quorum\nclauses: QUO-1, BCAST-5')
+  expect([clauses, suspects]).toEqual([[], ['QUO-1', 'BCAST-5']])
 })
 
 it('names no file if the checks were inconclusive', () => {
