@@ -1,4 +1,6 @@
 /** Ends each clause with links to the code that cites it. A link names a declaration, so moving lines changes none. */
+import { range } from 'fp-ts/lib/ReadonlyNonEmptyArray.js'
+import { groupBy } from '../../../model/consistency/lists.js'
 import type { SourceText } from '../../../spec/clauses/parse.js'
 import { CODE_HEADING } from '../../../spec/clauses/parse.js'
 import { declarationsIn } from './declarations.js'
@@ -10,16 +12,21 @@ interface Citation {
   readonly name: string | undefined
 }
 
+/** Matches one id, or a range such as `SM-1 … SM-4` or `SM-1…4`. */
+const CITATION = /\b([A-Z]+)-(\d+)(?: ?… ?(?:\1-)?(\d+))?/g
+
 /** Returns the mentions of clauses, of their steps and of their premises, in the order of the sources. */
 export const citationsOf = (sources: readonly SourceText[]): readonly Citation[] =>
   sources.flatMap(({ file, text }) => {
-    const matches = [...text.matchAll(/\b[A-Z]+-\d+\b/g)]
+    const matches = [...text.matchAll(CITATION)]
     const declarations = matches.length === 0 ? [] : declarationsIn(text)
-    return matches.flatMap(({ 0: id, index }) => {
+    return matches.flatMap(({ 1: family, 2: first, 3: last = first, index }) => {
       const name = declarations.findLast(({ start, end }) => start <= index && index < end)?.name
       const isInHeader = text.startsWith('/**') && index < text.indexOf('*/')
       // A type that mentions a clause does not implement it.
-      return name === undefined && !isInHeader ? [] : [{ id, file, name }]
+      return name === undefined && !isInHeader
+        ? []
+        : range(Number(first), Number(last)).map((n) => ({ id: `${family}-${n}`, file, name }))
     })
   })
 
@@ -37,10 +44,16 @@ export const withCodeLinks = (page: string, citations: readonly Citation[]): str
     .join('\n\n')
     .concat('\n')
 
-/** Returns one line per file: a link to the file, and then to each of its declarations. */
+/**
+ * Returns one line per file: a link to the file, and then to each of its declarations. The files that cite the clause
+ * most often come first, because they implement it, whereas the last ones may only mention it.
+ */
 const linksTo = (citations: readonly Citation[]): readonly string[] =>
-  [...new Set(citations.map(({ file }) => file))].map((file) => {
-    const names = new Set(citations.flatMap((each) => (each.file === file ? (each.name ?? []) : [])))
-    const links = [...names].map((name) => `[${name}](../../${file}#${name})`)
-    return `[${file.replace('src/', '')}](../../${file})${links.length === 0 ? '' : ` (${links.join(', ')})`}`
-  })
+  [...groupBy(citations, ({ file }) => file)]
+    .toSorted(([, one], [, other]) => other.length - one.length)
+    .map(([file, own]) => {
+      const links = [...new Set(own.flatMap(({ name }) => name ?? []))].map(
+        (name) => `[${name}](../../${file}#${name})`,
+      )
+      return `[${file.replace('src/', '')}](../../${file})${links.length === 0 ? '' : ` (${links.join(', ')})`}`
+    })

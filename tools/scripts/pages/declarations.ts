@@ -1,7 +1,7 @@
 /** Finds the named parts of a TypeScript file, so that a link can name one instead of a line. */
 import ts from 'typescript'
 
-/** A top-level constant or class, a member of such a class, or a premise of src/core/rules.ts. Types do not count. */
+/** A top-level constant, function or class, a member of such a class, or a premise of src/core/rules.ts. Types do not count. */
 export interface Declaration {
   /** Such as `onProposal`, `Storage.persist` or `DISC-4.newer`. It is also the anchor of a link. */
   readonly name: string
@@ -29,6 +29,7 @@ export const declarationsIn = (source: string): readonly Declaration[] => {
           },
         ]
   return file.statements.flatMap((statement) => {
+    if (ts.isFunctionDeclaration(statement)) return declare(statement, statement.name)
     if (ts.isClassDeclaration(statement))
       return [
         ...declare(statement, statement.name),

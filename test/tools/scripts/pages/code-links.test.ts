@@ -14,6 +14,8 @@ class Port {
   open() {}
 }
 export const premises = { 'A-6.newer': () => true }
+/** A generator cites A-7 … A-9. */
+function* items() {}
 `
 
 const PAGE = '# Title\n\n### A-2 — Two\n`ours` · `must`\n\nText.\n\n## Section\n\n### A-4 — Four\n`ours` · `may`\n'
@@ -27,6 +29,7 @@ it('attributes a citation to the declaration around or below it, and ignores one
     ['A-3', 'inner'],
     ['A-5', 'Port.open'],
     ['A-6', 'A-6.newer'],
+    ...['A-7', 'A-8', 'A-9'].map((id) => [id, 'items']),
   ])
 })
 
