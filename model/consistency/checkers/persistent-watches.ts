@@ -11,6 +11,7 @@ import type { WatchEventType } from '../../../src/service/response.js'
 import type { PersistentWatch, WatchEvent } from '../history/history.js'
 import { showEvent } from '../history/history.js'
 import type { Observation } from '../history/observations.js'
+import { firstIndex } from '../lists.js'
 import type { Verdict } from '../verdict.js'
 import { consistent, violated } from '../verdict.js'
 import type { Changes, NodeChange } from './changes.js'
@@ -55,6 +56,11 @@ interface Session {
   watches: readonly Watch[]
   /** True from a reconnect until the setWatches2 response. During this period, watch events are optional. */
   isRestoring: boolean
+  /**
+   * Defined from the setWatches2 response until the next response. That first response may repeat the client's old zxid
+   * (SESS-9), so the events in between can be checked only at the second one.
+   */
+  postponed: WatchEvent[] | undefined
   /** Index of the first change that may still require an event. */
   from: number
   readonly reported: Set<PathChange>
@@ -75,7 +81,7 @@ export const checkPersistentWatches = (
   if (!observations.some(({ kind }) => kind === 'watching')) return { verdict: consistent, explained: new Set() }
   const session: Session = {
     ...{ changes, explained: new Set(), verdict: consistent, watches: [] },
-    ...{ isRestoring: false, from: 0, reported: new Set() },
+    ...{ isRestoring: false, postponed: undefined, from: 0, reported: new Set() },
   }
   for (const observation of observations) observe(session, observation)
   return { verdict: isComplete ? session.verdict : consistent, explained: session.explained }
@@ -94,14 +100,29 @@ const observe = (session: Session, observation: Observation): void => {
       return
     case 'reconnected':
       session.isRestoring = observation.watches !== 'Gone'
+      session.postponed = undefined
       if (observation.watches === 'Gone') session.watches = []
       return
     case 'restored':
       onResponse(session, observation.zxid)
       session.isRestoring = false
-      // A restored watch need not report the changes that it missed while the client was disconnected.
-      session.watches = session.watches.map((watch) => ({ ...watch, zxid: observation.zxid }))
+      session.postponed = []
   }
+}
+
+/**
+ * Checks the events between a restoration and the next response, which is at `zxid`. A restored watch need not report
+ * the changes that it missed while the client was disconnected. But from its first event on, it must report all.
+ */
+const checkPostponed = (session: Session, events: readonly WatchEvent[], zxid: Zxids.Zxid): void => {
+  session.postponed = undefined
+  const until = firstIndex(session.changes, (change) => Zxids.isAfter(change.zxid, zxid))
+  const possible = session.changes.slice(session.from, until).filter((change) => isExpected(session, change))
+  // The events must be those of the last changes. The transaction of the first event must have all its events.
+  const first = possible[Math.max(0, possible.length - events.length)]
+  for (const change of possible)
+    if (first === undefined || Zxids.isBefore(change.zxid, first.zxid)) session.reported.add(change)
+  for (const event of events) onEvent(session, event)
 }
 
 /** Adds or removes a watch. If a watch is added twice, it keeps the zxid at which it was first added. */
@@ -121,6 +142,7 @@ const isExpected = ({ reported, watches }: Session, change: PathChange): boolean
 
 /** Handles a response at `zxid`. The events for all changes up to that zxid must have arrived. */
 const onResponse = (session: Session, zxid: Zxids.Zxid): void => {
+  if (session.postponed !== undefined) checkPostponed(session, session.postponed, zxid)
   const { changes } = session
   const next = (): PathChange | undefined => changes[session.from]
   for (let change = next(); change !== undefined && !Zxids.isAfter(change.zxid, zxid); change = next()) {
@@ -138,6 +160,7 @@ const onEvent = (session: Session, event: WatchEvent): void => {
   if (!session.watches.some((watch) => coversEvent(watch, event.type, event.path))) return
   session.explained.add(event)
   if (session.isRestoring) return
+  if (session.postponed !== undefined) return void session.postponed.push(event)
   const candidates = nextExpectedChanges(session)
   // The order of events within one transaction is not checked.
   const match = candidates.find(({ type, path }) => type === event.type && path === event.path)

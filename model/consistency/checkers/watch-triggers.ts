@@ -38,7 +38,11 @@ export const checkWatches = (history: History): Verdict => {
   )
   const oneShot = [...groupBy(paired.spans, ({ read }) => read.session)].map(([session, spans]) => {
     const positions = positionsOf(observations.get(session) ?? [])
-    return checkSession({ changes, hidden, positions, reconnections: reconnections.get(session) ?? [] }, spans)
+    const responses = positions.filter(({ call }) => call !== undefined)
+    return checkSession(
+      { changes, hidden, positions, responses, reconnections: reconnections.get(session) ?? [] },
+      spans,
+    )
   })
   return all([...oneShot, paired.verdict, ...persistent.map(({ verdict }) => verdict)])
 }
@@ -72,6 +76,8 @@ interface Session {
   readonly changes: Changes
   readonly hidden: HiddenCause
   readonly positions: readonly Position[]
+  /** The positions without those of setWatches. */
+  readonly responses: readonly Position[]
   readonly reconnections: readonly Reconnection[]
 }
 
@@ -104,7 +110,7 @@ const checkSession = (session: Session, spans: readonly WatchSpan[]): Verdict =>
  * Finds the trigger of a span. A client misses a node that is created and deleted while it is disconnected. The
  * restored watch then waits for the next creation.
  */
-const withTrigger = ({ changes, hidden, reconnections }: Session, span: WatchSpan): Watch => {
+const withTrigger = ({ changes, hidden, responses, reconnections }: Session, span: WatchSpan): Watch => {
   const { kind, path, read, endedAt } = span
   const own = (kind === 'child' ? changes.ofChildren : changes.ofNode).get(path) ?? []
   const indexAfter = (zxid: Zxids.Zxid): number => firstIndex(own, (change) => Zxids.isAfter(change.zxid, zxid))
@@ -112,7 +118,11 @@ const withTrigger = ({ changes, hidden, reconnections }: Session, span: WatchSpa
   let watch: Watch = { ...span, since: read.outcome.returned, trigger: own[indexAfter(read.outcome.zxid)] }
   if (kind !== 'exist') return watch
   const survived = reconnections.slice(countBefore(watch.since), countBefore(endedAt))
-  for (const { at, zxid } of survived.flatMap(({ restored }) => restored ?? [])) {
+  for (const restored of survived.flatMap((each) => each.restored ?? [])) {
+    const { at } = restored
+    // The server may have been as far as the next response (SESS-9). If no event precedes that, the node was missing.
+    const next = responses[firstIndex(responses, (each) => each.at > at)]
+    const { zxid } = next !== undefined && next.at < endedAt ? next : restored
     const wasCreated = watch.trigger !== undefined && !Zxids.isAfter(watch.trigger.zxid, zxid)
     const mayBeGone = hidden !== undefined || own[indexAfter(zxid) - 1]?.type === 'NodeDeleted'
     if (at < endedAt && wasCreated && mayBeGone)

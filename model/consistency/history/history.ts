@@ -114,8 +114,9 @@ export interface Reconnection {
   /** The time at which the client got the new connection. */
   readonly at: number
   /**
-   * The time and zxid of the setWatches response. If the field is absent here and in all later reconnections, the
-   * checker assumes that the client dropped its watches.
+   * The time and zxid of the last setWatches response. The server may have been further than that zxid, but not further
+   * than the session's next response. If the field is absent here and in all later reconnections, the checker
+   * assumes that the client dropped its watches.
    */
   readonly restored?: { readonly at: number; readonly zxid: Zxid }
 }

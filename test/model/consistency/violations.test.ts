@@ -248,6 +248,29 @@ describe('watch checker', () => {
     expect(verdict([event(5, 'NodeDataChanged')], [create5, data, change], reconnected(6))).toBe('Consistent')
     expect(verdict([event(5)], [create5, data, change], reconnected(6))).toBe('SESS-6')
   })
+  describe('if the response to setWatches repeats an old zxid (SESS-9)', () => {
+    const reconnections = [{ session: 2n, at: 10, restored: { at: 11, zxid: zxid(1, 4) } }]
+    const readAt = (counter: number): Call => ok(2, 2, exists('/b'), [20, 21], counter, NONODE)
+    const deleted = ok(1, 2, { op: 'delete', path: '/a', version: -1 }, [5, 6], 6, { error: 'OK' })
+
+    it('requires the event for a creation by the next response, unless the node is gone again', () => {
+      expect(verdict([], [watch, create5, readAt(5)], { reconnections })).toBe('SESS-6')
+      expect(verdict([], [watch, create5, deleted, readAt(6)], { reconnections })).toBe('Consistent')
+    })
+
+    it.each([
+      ['Consistent', []],
+      ['Consistent', ['NodeDeleted']],
+      ['Consistent', ['NodeCreated', 'NodeDeleted']],
+      ['SESS-6', ['NodeCreated']],
+      ['SESS-6', ['NodeDeleted', 'NodeCreated']],
+      ['SESS-6', ['NodeDeleted', 'NodeDeleted']],
+    ] as const)('gives %s for a persistent watch that reports %j of a creation and a deletion', (expected, types) => {
+      const persistentWatches = [{ session: 2n, at: 2, zxid: zxid(1, 4), path: '/a', isRecursive: false }]
+      const events = types.map((type, index) => event(12 + index, type))
+      expect(verdict(events, [create5, deleted, readAt(6)], { reconnections, persistentWatches })).toBe(expected)
+    })
+  })
   it('accepts watches that are restored only on the second reconnection', () => {
     const reconnected = {
       reconnections: [
