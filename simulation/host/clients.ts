@@ -46,6 +46,8 @@ export class Client {
         ...protocolConfig(servers.length, sessionTimeoutMs, options.connectTimeoutMs),
         reconnectDelayMs,
         restartsXids: true,
+        // Each watch needs its own request, so that a fault can come between two of them.
+        setWatchesBytes: 1,
       },
       onSend: (_, request) => log?.sending((requests += 1), request),
       onNotice: (notice) => {

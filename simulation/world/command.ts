@@ -61,6 +61,10 @@ export type Loss = 'all' | 'none' | 'scattered'
  */
 export const rawConnectModes = ['new', 'resume', 'duplicate', 'readWrite', 'wrongPassword'] as const
 
+/** The client libraries whose handling of zxids the world imitates (clients/cache-client.ts). */
+export const libraries = ['java', 'go', 'node'] as const
+export type Library = (typeof libraries)[number]
+
 /**
  * What a schedule of `zab fuzz --node` can wait for. A `diskStep` writes a record or completes an fsync, and `writes` is
  * a step with several records. An `epoch` begins with its first broadcast. A `delivery` is the first one of its value. A
@@ -94,6 +98,17 @@ export type Command =
   | { readonly kind: 'drop'; readonly client: number }
   /** Makes every client read and watch the path repeatedly. */
   | { readonly kind: 'storm'; readonly path: string; readonly count: number }
+  /**
+   * The caching client of this library closes its connection. With `server`, it connects there, restores its watches, and
+   * also watches `paths`. With `cutAfter`, that connection breaks after this number of responses.
+   */
+  | {
+      readonly kind: 'cache'
+      readonly library: Library
+      readonly server?: ServerId
+      readonly paths?: readonly string[]
+      readonly cutAfter?: number
+    }
   // --- raw clients, for simulations of service features
   | {
       readonly kind: 'rawConnect'
@@ -329,6 +344,8 @@ export const showCommand = (command: Command): string => {
     }
     case 'drop':
       return `the connection of client ${command.client} breaks`
+    case 'cache':
+      return showCache(command)
     case 'rawConnect': {
       const { slot, server, mode, timeoutMs } = command
       return `raw client ${slot} connects to server ${server} (${mode}, timeout ${timeoutMs} ms)`
@@ -385,6 +402,13 @@ export const showCommand = (command: Command): string => {
     case 'repair':
       return `repair server ${command.server}`
   }
+}
+
+const showCache = ({ library, server, paths = [], cutAfter }: Extract<Command, { readonly kind: 'cache' }>): string => {
+  if (server === undefined) return `the ${library} client disconnects`
+  const watching = paths.length === 0 ? '' : ` and watches ${paths.join(', ')}`
+  const cut = cutAfter === undefined ? '' : `, but the connection breaks after response ${cutAfter}`
+  return `the ${library} client connects to server ${server}${watching}${cut}`
 }
 
 /** Describes a reconfiguration in one line. It is incremental if `leaving` is present, and otherwise a replacement. */

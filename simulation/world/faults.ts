@@ -104,6 +104,7 @@ export const faultOf = (command: Command): FaultName | undefined => {
     case 'flush':
     case 'fire':
     case 'request':
+    case 'cache':
     case 'rawConnect':
     case 'rawSend':
     case 'restart':

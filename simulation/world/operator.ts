@@ -45,6 +45,8 @@ export const perform = (world: WorldState, command: Command): void => {
       if (client !== undefined) performOnClient(world, client, command)
       return
     }
+    case 'cache':
+      return world.caches.get(command.library)?.run(command)
     case 'rawConnect':
       return world.rawClients[command.slot]?.connect(command)
     case 'rawSend':

@@ -12,6 +12,8 @@ import type { Random } from './random.js'
 import type { Fingerprint } from './reports/fingerprint.js'
 import type { JournalItem, Weight } from './reports/journal.js'
 import { showClientTraffic, showPacket } from './reports/show.js'
+import type { CacheClient } from './clients/cache-client.js'
+import type { Library } from './command.js'
 import type { RawClient } from './clients/raw-client.js'
 import type { WorldHooks } from './world-hooks.js'
 
@@ -30,6 +32,7 @@ export interface WorldState {
   readonly network: Network
   readonly clients: readonly Client[]
   readonly rawClients: readonly RawClient[]
+  readonly caches: ReadonlyMap<Library, CacheClient>
   /** The client endpoint and the server of each client connection. */
   readonly clientConnections: Map<ConnectionId, { readonly endpoint: ClientEndpoint; readonly server: ServerId }>
   connectionCount: number

@@ -110,7 +110,7 @@ export class WatchTable<A> {
   }
 
   /** Returns the requests that restore all watches. The client has received all events up to `since`. */
-  restoreRequests(since: Zxid): readonly SetWatches[] {
+  restoreRequests(since: Zxid, maxBytes = MAX_REQUEST_BYTES): readonly SetWatches[] {
     const requests: SetWatches[] = []
     let paths = byKind((): string[] => [])
     let bytes = 0
@@ -124,7 +124,7 @@ export class WatchTable<A> {
       for (const path of this.paths([kind]).toSorted()) {
         // A string is encoded with a four-byte length prefix.
         const length = 4 + utf8Length(path)
-        if (bytes + length > MAX_REQUEST_BYTES) finishRequest()
+        if (bytes + length > maxBytes) finishRequest()
         paths[kind].push(path)
         bytes += length
       }

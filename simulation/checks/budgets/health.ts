@@ -92,6 +92,7 @@ const WORKLOAD: readonly Command['kind'][] = [
   'advance',
   'next',
   'request',
+  'cache',
   'rawConnect',
   'rawSend',
   'move',

@@ -40,6 +40,8 @@ export class ConnectionCheck {
    */
   areWatchesKnown = true
   readonly notified: string[] = []
+  /** The highest zxid that the client has presented or received, and whether a setWatches may come next (SESS-9). */
+  client = { zxid: Zxids.ZERO, mayRestore: false }
   private saslTokens = 0
 
   constructor(public ids: readonly Id[]) {}
@@ -58,6 +60,7 @@ export class ConnectionCheck {
     const head = this.pending.shift()
     if (head?.xid !== reply.xid) return step.report('FWD-2', `answered request ${reply.xid} out of order`)
     const { request, outcome } = head
+    this.checkZxid(step, request, reply)
     const subject = `response to ${request.op}${'path' in request ? ` ${request.path ?? ''}` : ''}`
     // A write has an `outcome` once it is proposed. Any other request is executed on the model now.
     const expected = outcome?.result ?? this.execute(step, replica, request, reply)
@@ -74,6 +77,20 @@ export class ConnectionCheck {
     if (request.op === 'closeSession' || request.op === 'unimplemented') this.closing = 'required'
     // If a setWatches is next, the server may already have sent events that the model has yet to predict.
     if (!this.isRestoring()) this.checkEvents(step)
+  }
+
+  /** Checks that a response which shows no state leaves the zxid of a restoring client unchanged (SESS-9). */
+  private checkZxid(step: ObservedStep, request: Request, reply: Reply): void {
+    const isRestoration = 'relativeZxid' in request
+    const zxid = isRestoration ? Zxids.max(this.client.zxid, request.relativeZxid) : this.client.zxid
+    const isOvertaking = request.op === 'ping' || request.op === 'auth' || request.op === 'sasl'
+    const mayRestore = this.client.mayRestore || this.pending.some((each) => 'relativeZxid' in each.request)
+    if (isRestoration || (isOvertaking && mayRestore))
+      expectEqual(step, 'SESS-9', `zxid of the response to ${request.op}`, reply.zxid, zxid)
+    this.client = {
+      zxid: Zxids.max(zxid, reply.zxid),
+      mayRestore: isRestoration || (isOvertaking && this.client.mayRestore),
+    }
   }
 
   /** Compares the watch events sent since the last call with the predicted ones, and clears both lists. */

@@ -1,6 +1,7 @@
 /** Workloads for sessions, syncs and watches (SESS-6). */
 import fc from 'fast-check'
-import { objects } from '../combinators.js'
+import { libraries } from '../../world/command.js'
+import { between, objects } from '../combinators.js'
 import type { Episode, Participants, Steps } from '../episodes.js'
 import { append, either, episodes, heal, maybe, moveClient, repeat, request } from '../episodes.js'
 import { slowLink, using, wait } from '../episodes.js'
@@ -97,6 +98,23 @@ const persistentWatch = onPath(({ server, client, path, watch, change, read }) =
   ])
 })
 
+const CACHED = ['/w1', '/w2', '/w3']
+
+/** A cache misses changes, and then loses its connection once or twice more while it restores its watches (SESS-9). */
+const interruptedRestoration: Episode = ({ server, other, third, client }) =>
+  using(fc.constantFrom(...libraries), (library) => {
+    const cache = { kind: 'cache', library } as const
+    const paths = fc.shuffledSubarray(CACHED, { minLength: 2 })
+    const change = using(fc.constantFrom(...CACHED), (path) => request(client, { op: 'setData', path, value: 1 }))
+    const interrupted = objects({ ...cache, server: other, paths: CACHED }, { cutAfter: between(1, 3) })
+    return [
+      [CACHED.map((path) => request(client, { op: 'create', path, value: 0 })), wait(300, 600)],
+      [objects({ ...cache, server }, { paths }), wait(50, 100), cache],
+      repeat(between(1, 2), change, maybe(change), wait(30, 60), interrupted, wait(30, 60)),
+      [{ ...cache, server: third, paths: CACHED }, wait(50, 100)],
+    ]
+  })
+
 /** Changes watched nodes while their clients are connected or disconnected. */
 export const watchers = episodes(
   whileConnected,
@@ -105,4 +123,6 @@ export const watchers = episodes(
   ephemeralDeletion,
   persistentWatch,
   persistentWatch,
+  interruptedRestoration,
+  interruptedRestoration,
 )

@@ -5,7 +5,7 @@ import type { Acl, Id } from '../../../src/service/acl.js'
 import type { MultiReadOperation } from '../../../src/service/request.js'
 import { oneOf, optional, record, taggedUnion, textUpTo, wholeNumber } from '../../../src/wire/json.js'
 import type { ClientAction, Command } from '../command.js'
-import { milestones, rawConnectModes } from '../command.js'
+import { libraries, milestones, rawConnectModes } from '../command.js'
 import type { RawData, RawOperation, RawRequest } from '../raw-request.js'
 import { saslAttempts } from '../sasl-logins.js'
 
@@ -152,6 +152,7 @@ export const command = taggedUnion<Command, 'kind'>('a command', 'kind', {
   request: { client: number, action },
   move: { client: number, server, abrupt: flag },
   drop: { client: number },
+  cache: { library: oneOf(...libraries), server: optional(server), paths: optional(paths), cutAfter: optional(number) },
   rawConnect: { slot: number, server, timeoutMs: number, mode: oneOf(...rawConnectModes) },
   rawSend: { slot: number, request: rawRequest },
   storm: { path, count: wholeNumber(1, 1000) },

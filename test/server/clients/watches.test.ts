@@ -218,3 +218,61 @@ describe('persistent watches', () => {
     expect(ensemble.server(1).watches).toEqual(Watches.empty)
   })
 })
+
+describe('a client that restores its watches (SESS-9)', () => {
+  const PING: Request = { op: 'ping' }
+  const AUTH: Request = { op: 'auth', scheme: 'digest', auth: new TextEncoder().encode('user:password') }
+  const restore = (relativeZxid: Zxids.Zxid): Request => ({
+    ...{ op: 'setWatches', relativeZxid },
+    ...{ dataWatches: ['/'], existWatches: [], childWatches: [] },
+  })
+
+  /** Returns a client that has seen the zxid `seen`, and has reconnected after another client's write. */
+  const reconnected = (participants = 1) => {
+    const ensemble = Ensemble.started({ participants, globalOutstandingLimit: 1000 })
+    const [first, writer] = [ensemble.connect(1), ensemble.connect(1)]
+    const write = (): Zxids.Zxid => writer.request(setData('/', 'x'))?.zxid ?? expect.fail()
+    const seen = first.request(exists('/'))?.zxid ?? expect.fail()
+    write()
+    const client = ensemble.connect(1, { former: first.session ?? expect.fail(), lastZxidSeen: seen })
+    const zxidsOf = (...requests: readonly Request[]) => requests.map((each) => client.request(each)?.zxid)
+    return { ensemble, client, seen, write, zxidsOf }
+  }
+
+  it('keeps its zxid before, between and after its setWatches, until it reads', () => {
+    const { seen, write, zxidsOf } = reconnected()
+    const latest = write()
+    const restoring = [AUTH, PING, restore(seen), PING, AUTH, restore(seen), PING]
+    expect(zxidsOf(...restoring)).toEqual(restoring.map(() => seen))
+    expect(zxidsOf(exists('/'))).toEqual([latest])
+    const next = write()
+    expect(zxidsOf(PING, AUTH)).toEqual([next, Zxids.ZERO])
+  })
+
+  it.each([exists('/'), setData('/', 'y')])('keeps the zxid of a $op that goes ahead of setWatches', (request) => {
+    const { seen, write, zxidsOf } = reconnected()
+    const [ahead] = zxidsOf(request)
+    write()
+    expect(zxidsOf(restore(seen), PING)).toEqual([ahead, ahead])
+  })
+
+  it('keeps the zxid of its handshake if it restores relative to an earlier one', () => {
+    const { seen, zxidsOf } = reconnected()
+    expect(zxidsOf(restore(Zxids.ZERO))).toEqual([seen])
+  })
+
+  it('gets no zxid that the server has not reached', () => {
+    const { write, zxidsOf } = reconnected()
+    const latest = write()
+    expect(zxidsOf(restore(Zxids.zxid(99, 1)))).toEqual([latest])
+  })
+
+  it('keeps its zxid in a ping that overtakes a pending setWatches', () => {
+    const { ensemble, client, seen, write, zxidsOf } = reconnected(3)
+    const [read] = zxidsOf(exists('/'))
+    write()
+    const [, , ping = 0] = [setData('/', 'y'), restore(seen), PING].map((each) => client.send(each))
+    ensemble.run()
+    expect(client.replyTo(ping)?.zxid).toEqual(read)
+  })
+})

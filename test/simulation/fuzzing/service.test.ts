@@ -117,6 +117,15 @@ const faults: readonly (readonly [name: string, clause: string, program: Program
   ['writes no audit entries', 'ACCOUNTING', rewriteEffects((effect) => (effect.kind === 'Audited' ? [] : [effect]))],
   ['drops watch events', 'SESS-6', dropsWatchEvents],
   [
+    'shows its own zxid in a response to setWatches',
+    'SESS-9',
+    rewriteEffects((effect) => [
+      effect.kind === 'ClientSend' && effect.message.kind === 'Reply' && effect.restoredAt !== undefined
+        ? { ...effect, message: { ...effect.message, zxid: effect.restoredAt } }
+        : effect,
+    ]),
+  ],
+  [
     'ignores quotas',
     'SM-1',
     rewriteConfig((config) => ({ ...config, service: { ...config.service, enforcesQuotas: false } })),

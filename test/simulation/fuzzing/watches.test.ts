@@ -1,6 +1,17 @@
 /** The fuzzer detects late, missing, duplicate and incorrect watch events from the client history (SESS-6). */
+import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { CampaignCase } from '../../../simulation/fuzzing/campaign.js'
+import type { Run } from '../../../simulation/checks/schedule.js'
+import { runSchedule } from '../../../simulation/checks/schedule.js'
+import type { ScheduleConstraints } from '../../../simulation/schedules/schedules.js'
+import { schedules } from '../../../simulation/schedules/schedules.js'
+import type { Library } from '../../../simulation/world/command.js'
+import { libraries } from '../../../simulation/world/command.js'
+import * as Sequences from '../../../src/core/sequence.js'
+import type { Zxid } from '../../../src/core/zxid.js'
+import { UNTRUSTED, equals, ZERO } from '../../../src/core/zxid.js'
+import * as server from '../../../src/server/server.js'
+import * as SortedMaps from '../../../src/service/sorted-map.js'
 import { makeCampaign } from '../../../simulation/fuzzing/campaign.js'
 import { probes } from '../../../simulation/fuzzing/coverage/probes.js'
 import { checkWatches } from '../../../model/consistency/checkers/watch-triggers.js'
@@ -11,15 +22,10 @@ import * as Watches from '../../../src/service/watch.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
 import type { WatchNotification } from '../../../src/service/response.js'
 
-const campaignOf = (program?: Program) =>
-  makeCampaign({
-    seed: 4,
-    constraints: {
-      ...{ voters: 3, observers: 1, clients: 3, faults: faultNames },
-      workloads: ['watchers', 'watchers', 'random'],
-    },
-    subject: program === undefined ? {} : { program },
-  })
+const CONSTRAINTS: ScheduleConstraints = {
+  ...{ voters: 3, observers: 1, clients: 3, faults: faultNames },
+  workloads: ['watchers', 'watchers', 'random'],
+}
 
 type WatchEffect = Extract<ServerEffect, { readonly kind: 'ClientSend' }> & { readonly message: WatchNotification }
 const isWatchEffect = (effect: ServerEffect): effect is WatchEffect =>
@@ -68,11 +74,31 @@ const twiceToPersistent: Program = rewriteSteps((before, _, step) => {
   }
 })
 
+/** Forgets the restored watches of these kinds. */
+const forgetsRestored = (...kinds: readonly Watches.WatchKind[]): Program =>
+  rewriteSteps((_, __, step) => {
+    let { watches } = step.server
+    for (const effect of step.effects)
+      if (effect.kind === 'ClientSend' && effect.restoredAt !== undefined)
+        for (const path of ['/', '/a', '/b', '/a/c'])
+          for (const kind of kinds) watches = Watches.unregister(watches, kind, path, effect.connection)
+    return { ...step, server: { ...step.server, watches } }
+  })
+
+/** Drops the events of this type that a restoration must send. They have no zxid. */
+const dropsMissed = (type: WatchNotification['type']): Program =>
+  mapWatchEffects((fired) => (fired.message.type === type && equals(fired.message.zxid, UNTRUSTED) ? [] : [fired]))
+
 const faults: readonly (readonly [string, Program])[] = [
   ['delays events', late],
   ['reorders events', reversed],
   ['fires persistent watches only once', vanishing],
   ['duplicates the events of persistent watches', twiceToPersistent],
+  ['forgets restored one-shot watches', forgetsRestored('data', 'child')],
+  ['forgets restored persistent watches', forgetsRestored('persistent', 'recursive')],
+  ...(['NodeCreated', 'NodeDataChanged', 'NodeDeleted', 'NodeChildrenChanged'] as const).map(
+    (type) => [`drops a missed ${type}`, dropsMissed(type)] as const,
+  ),
   ['drops all events', mapWatchEffects(() => [])],
   ['drops the events for one path', mapWatchEffects((fired) => (fired.message.path === '/a' ? [] : [fired]))],
   ['duplicates all events', mapWatchEffects((fired) => [fired, fired])],
@@ -86,12 +112,15 @@ const faults: readonly (readonly [string, Program])[] = [
   ],
 ]
 
-/** Returns the first case with a violation. */
-const find = (program: Program, count: number): CampaignCase | undefined => {
-  const campaign = campaignOf(program)
-  for (let index = 0; index < count; index += 1) {
-    const next = campaign.next()
-    if (next.run.violation !== undefined) return next
+/** Returns the first run with a violation. It omits the caches, which have their own check. */
+const find = (program: Program, count: number): Run | undefined => {
+  for (const { options, commands } of fc.sample(schedules(CONSTRAINTS), { seed: 4, numRuns: count })) {
+    const run = runSchedule(
+      options,
+      commands.filter(({ kind }) => kind !== 'cache'),
+      program,
+    )
+    if (run.violation !== undefined) return run
   }
   return undefined
 }
@@ -99,15 +128,62 @@ const find = (program: Program, count: number): CampaignCase | undefined => {
 describe('watch fuzzing', () => {
   it.each(faults)('detects from the client history alone that a server %s', (_name, program) => {
     const found = find(program, 40)
-    expect(found?.run.violation?.clause).toBe('SESS-6')
-    const verdict = found === undefined ? undefined : checkWatches(found.run.world.history())
+    expect(found?.violation?.clause).toBe('SESS-6')
+    const verdict = found === undefined ? undefined : checkWatches(found.world.history())
     expect(verdict).toMatchObject({ kind: 'Violation', clause: 'SESS-6' })
+  })
+})
+
+/** Builds a server whose responses to setWatches have the zxid that `zxidOf` returns. */
+const withRestoredZxid = (zxidOf: (zxids: { readonly own: Zxid; readonly relative: Zxid }) => Zxid): Program =>
+  rewriteSteps((before, event, step) => {
+    const effects = step.effects.map((effect): ServerEffect => {
+      if (effect.kind !== 'ClientSend' || effect.message.kind !== 'Reply' || effect.restoredAt === undefined)
+        return effect
+      const pending = SortedMaps.get(before.connections, effect.connection)?.pending ?? Sequences.empty()
+      const requests = [...Sequences.toArray(pending), ...(event.kind === 'ClientRequested' ? [event.request] : [])]
+      const [relative = ZERO] = requests.flatMap(({ request }) =>
+        'relativeZxid' in request ? request.relativeZxid : [],
+      )
+      return { ...effect, message: { ...effect.message, zxid: zxidOf({ own: effect.restoredAt, relative }) } }
+    })
+    return { ...step, effects }
+  })
+
+describe('the caches of other libraries (SESS-9)', () => {
+  /** Returns the violation in the first of 40 schedules that has one, if only this library connects. */
+  const findWith = (library: Library, program: Program): string | undefined => {
+    const constraints = { voters: 3, observers: 0, clients: 2, faults: [], workloads: ['watchers'] } as const
+    for (const { options, commands } of fc.sample(schedules(constraints), { seed: 1, numRuns: 40 })) {
+      const own = commands.map((command) => (command.kind === 'cache' ? { ...command, library } : command))
+      const { violation } = runSchedule(options, own, program)
+      if (violation !== undefined) return `${violation.clause}: ${violation.what}`
+    }
+    return undefined
+  }
+
+  it.each([
+    [
+      'java',
+      'loses an event',
+      "the server's zxid, as from Apache ZooKeeper",
+      withRestoredZxid(({ own }) => own),
+      'never',
+    ],
+    ['go', 'gets a false event', 'the relativeZxid', withRestoredZxid(({ relative }) => relative), 'false'],
+    ['node', 'gets a false event', 'the zxid 0', withRestoredZxid(() => ZERO), 'false'],
+  ] as const)('detect that the %s client %s if setWatches returns %s', (library, _harm, _fault, program, word) => {
+    expect(findWith(library, program)).toMatch(new RegExp(`^SESS-6: .*${library} .*${word}`))
+  })
+
+  it.each(libraries)('let the %s client accept the real servers', (library) => {
+    expect(findWith(library, server)).toBeUndefined()
   })
 })
 
 describe('the real servers', () => {
   it('deliver every watch event in time, including across reconnections', () => {
-    const campaign = campaignOf()
+    const campaign = makeCampaign({ seed: 4, constraints: CONSTRAINTS, subject: {} })
     for (let index = 0; index < 80; index += 1) {
       const { run } = campaign.next()
       expect(run.violation).toBeUndefined()
