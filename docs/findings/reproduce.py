@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Reproduces four bugs of Apache ZooKeeper 3.9.6. Needs Java and Python 3.8+ on a Unix system.
+"""Reproduces five bugs of Apache ZooKeeper 3.9.6. Needs Java and Python 3.8+ on a Unix system.
 
 The script starts unmodified servers on free loopback ports, with the timeouts of zoo_sample.cfg.
 It injects faults only with signals. JVMFLAGS adds options for Java.
@@ -9,6 +9,7 @@ bugs:
   failed-restart  a server that is killed while it catches up cannot start again
   lock-deadlock   the lock recipe misses its own node after a reconnect, and then waits for that node
   stale-acl       a write that is pipelined behind setACL is checked against the old ACL
+  lost-events     a client that reconnects twice never gets the event for a watched node
 
 exit codes:
   0  the schedule completed and the bug did not occur
@@ -235,6 +236,29 @@ def stale_acl(ensemble):
     return accepted or rejected, f'wrongly_accepted={accepted:d} wrongly_rejected={rejected:d}'
 
 
+def lost_events(ensemble):
+    """Returns whether the bug occurred, and the observations. The client handles zxids as the Java client does."""
+    report('Step 1: three servers start. The client has read /a and /b, and both change while it is disconnected.')
+    ensemble.start(1, 2, 3)
+    ensemble.wait_for_leader()
+    client, writer = Client(ensemble, 1), Client(ensemble, 1)
+    client.create('/a')
+    client.create('/b')
+    client.stream.close()
+    for path in '/a', '/b':
+        writer.request(Client.SET_DATA, set_data_request(path))
+
+    report('Step 2: the client restores its watch on /a. The connection breaks before its second setWatches.')
+    client.reconnect()
+    events = client.restore_watch('/a')
+    client.stream.close()
+
+    report('Step 3: the client reconnects, and restores its watch on /b.')
+    client.reconnect()
+    events += client.restore_watch('/b')
+    return events < 2, f'changes=2 events={events}'
+
+
 class Ensemble:
     """The server processes and their files. Servers are numbered from 1."""
 
@@ -360,7 +384,8 @@ class Ensemble:
 class Client:
     """A minimal ZooKeeper client that uses one server. It sends no pings, so only requests keep its session alive."""
 
-    CREATE, EXISTS, SET_DATA, SET_ACL, GET_CHILDREN, SYNC, CLOSE = 1, 3, 5, 7, 8, 9, -11
+    CREATE, EXISTS, SET_DATA, SET_ACL, GET_CHILDREN, SYNC, SET_WATCHES, CLOSE = 1, 3, 5, 7, 8, 9, 101, -11
+    EVENT_XID = -1
     NO_AUTH, NODE_EXISTS = -102, -110
 
     def __init__(self, ensemble, server, timeout_ms=40_000):
@@ -390,6 +415,15 @@ class Client:
     def owner(self, path):
         """Returns the ephemeralOwner field of the node's stat."""
         return struct.unpack_from('>44xq', self.read(self.EXISTS, path))[0]
+
+    def restore_watch(self, path):
+        """Restores one data watch, and adopts the zxid of the response. Returns the number of missed events."""
+        self.send(self.SET_WATCHES, struct.pack('>qi', self.zxid, 1) + sized(path.encode()) + struct.pack('>ii', 0, 0))
+        events = 0
+        while (header := struct.unpack_from('>iq', self.receive()))[0] == self.EVENT_XID:
+            events += 1
+        self.zxid = header[1]
+        return events
 
     def close(self):
         self.request(self.CLOSE, b'')
@@ -485,6 +519,7 @@ BUGS = {
     'failed-restart': (failed_restart, 3),
     'lock-deadlock': (lock_deadlock, 5),
     'stale-acl': (stale_acl, 3),
+    'lost-events': (lost_events, 3),
 }
 
 

@@ -35,6 +35,7 @@ it.each([
   ['lock-deadlock', 1, ['nodes_found=0', 'nodes_owned=2']],
   ['lock-deadlock --sync', 0, ['nodes_found=1', 'nodes_owned=1']],
   ['stale-acl', 1, ['wrongly_accepted=1', 'wrongly_rejected=1']],
+  ['lost-events', 1, ['changes=2', 'events=1']],
 ])(
   'reproduce.py %s exits with %i and observes %j',
   { tags: 'full', timeout: TIMEOUT_MS },
