@@ -9,6 +9,7 @@
  */
 import ipaddr from 'ipaddr.js'
 import type { Limits } from '../configuration/limits.js'
+import type { Clock } from '../host/runtime/clock.js'
 import type { Log } from '../host/runtime/log.js'
 import { waitAtMost } from '../host/runtime/wait.js'
 import { codeOf, problemOf } from '../host/runtime/problem.js'
@@ -21,7 +22,7 @@ export interface NameCacheOptions {
   readonly isOwn: (host: string) => boolean
   readonly lookup: Lookup
   readonly log: Pick<Log, 'warn'>
-  readonly nowMs: () => number
+  readonly clock: Clock
   readonly limits: Pick<Limits, 'intervalMs' | 'nameRefreshMs' | 'slowLookupMs'>
 }
 
@@ -59,20 +60,20 @@ export class NameCache {
 
   /** Calls `start` after a delay, unless the cache stops first. */
   startAfter(delayMs: number): void {
-    this.timer = setTimeout(() => this.start(), delayMs).unref()
+    this.timer = this.options.clock.setTimeout(() => this.start(), delayMs).unref()
   }
 
   /** Drops the queued lookups, because each would delay the exit of the process. */
   stop(): void {
     this.isStopped = true
-    clearTimeout(this.timer)
+    this.options.clock.clearTimeout(this.timer)
   }
 
   /** Returns the known addresses of a member's host without waiting. Refreshes them at most once per second. */
   readonly ipsOf = (host: string): readonly string[] => {
     if (isIpAddress(host)) return [host]
     const entry = this.entryOf(host)
-    if (this.options.nowMs() - entry.refreshedAtMs >= this.options.limits.intervalMs) this.refresh(host, entry)
+    if (this.options.clock.nowMs() - entry.refreshedAtMs >= this.options.limits.intervalMs) this.refresh(host, entry)
     return entry.ips
   }
 
@@ -108,15 +109,16 @@ export class NameCache {
     const result = entry.wasSlow ? this.slowLookups.then(resolve) : resolve()
     const ended = result.catch(() => undefined).then(() => (entry.refresh = undefined))
     if (entry.wasSlow) this.slowLookups = ended
-    const { slowLookupMs } = this.options.limits
-    return (entry.refresh = { result, endedOrSlow: waitAtMost(slowLookupMs, (done) => void ended.then(done)) })
+    const { clock, limits } = this.options
+    const endedOrSlow = waitAtMost(limits.slowLookupMs, (done) => void ended.then(done), clock)
+    return (entry.refresh = { result, endedOrSlow })
   }
 
   /** Runs one lookup, and records its outcome. */
   private async resolve(host: string, entry: Entry): Promise<readonly string[]> {
-    const { limits, log, lookup, nowMs } = this.options
+    const { clock, limits, log, lookup } = this.options
     if (this.isStopped) throw new Error('the server is stopping')
-    const startedAtMs = nowMs()
+    const startedAtMs = clock.nowMs()
     try {
       entry.ips = await lookup(host)
       entry.outcome = 'Found'
@@ -127,7 +129,7 @@ export class NameCache {
       if (isFirstLookup) log.warn(`cannot resolve ${host}: ${problemOf(error)}`, 'host.unresolved')
       throw error
     } finally {
-      entry.refreshedAtMs = nowMs()
+      entry.refreshedAtMs = clock.nowMs()
       entry.wasSlow = entry.refreshedAtMs - startedAtMs > limits.slowLookupMs
     }
   }

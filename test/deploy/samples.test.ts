@@ -5,15 +5,17 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { dirname, join } from 'node:path'
 import * as t from 'io-ts'
 import ts from 'typescript'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { STRAY_ERRORS } from '../simulation/testing/uncaught-cases.js'
 import { inFullRun, sampled, sized } from '../support/campaign.js'
+import { temporaryDirectory } from '../support/ensemble.js'
 import { jsonOf } from '../support/json.js'
 import type { Packed } from '../support/packed.js'
 import { installInProject, npm, pack } from '../support/packed.js'
 import type { Sample } from '../support/samples.js'
 import { samplesIn } from '../support/samples.js'
 import { ROOT } from '../support/server-process.js'
+import { startStandalone } from '../support/standalone.js'
 
 /** Only this file needs these packages, so they are not in the lockfile. */
 const PACKAGES = [
@@ -241,6 +243,24 @@ test('names an escaped timer', async () => {
     const { stdout, stderr } = runJest(runner, '--json')
     expect(JSON.parse(stdout), stderr).toMatchObject({ success: true, numPassedTests: testCount })
   })
+})
+
+it.each(sized(JEST.slice(0, 1), JEST))('zab/client ignores the fake timers of $name', async (jest) => {
+  const server = await startStandalone('zab', temporaryDirectory(), ['minSessionTimeout=3000'])
+  onTestFinished(() => server.kill())
+  const source = readFileSync(join(ROOT, 'test/client/node/fake-timers-cases.ts'), 'utf8')
+  const load = jest.type === 'module' ? 'import' : 'require'
+  const file = `${jest.name}/fake-timers.test.js`
+  save(
+    file,
+    `import { jest as runner, test } from '@jest/globals'
+import * as testing from 'zab/testing'
+${ts.transpile(source, { target: ts.ScriptTarget.ES2022 })}
+registerFakeTimerCases({ test, runner, testing, importClient: () => ${load}('zab/client'), port: () => ${server.clientPort} })`,
+  )
+  const { stdout, stderr } = runJest(jest, '--json', file)
+  rmSync(join(project, file))
+  expect(JSON.parse(stdout), stderr).toMatchObject({ success: true, numPassedTests: 5 })
 })
 
 describe('errors that no code handles', () => {

@@ -1,6 +1,7 @@
 // Tests which lookups the cache of host names starts, and when it responds.
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { limits } from '../../src/configuration/limits.js'
+import { globalClock } from '../../src/host/runtime/clock.js'
 import { NameCache } from '../../src/transport/name-cache.js'
 import { recordingLog } from './support.js'
 import { hostLimits } from '../support/limits.js'
@@ -35,7 +36,7 @@ const open = async () => {
     isOwn,
     lookup,
     log: recordingLog(),
-    nowMs: () => Date.now(),
+    clock: globalClock,
   })
   names.start()
   await vi.advanceTimersByTimeAsync(1)

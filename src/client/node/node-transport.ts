@@ -8,6 +8,7 @@ import type { ClientTransport } from '../api/transport.js'
 import type { Credentials } from '../../service/sasl/client.js'
 import type { Address } from '../../transport/address.js'
 import { showAddress } from '../../transport/address.js'
+import { nodeClock } from './node-clock.js'
 import type { ConnectOptions } from './options.js'
 import { type ClientNetwork, ClientSession } from '../shell/session.js'
 
@@ -28,6 +29,7 @@ export const nodeTransport = (
   servers: readonly Address[],
   options: ConnectOptions,
   network: ClientNetwork,
+  clock = nodeClock,
 ): ClientTransport => {
   // The server count divides the timeout among connection attempts. One host name may stand for a whole ensemble.
   const hasName = servers.some(({ host }) => isIP(host) === 0)
@@ -40,12 +42,12 @@ export const nodeTransport = (
   }
   return {
     servers: servers.map(showAddress),
-    open: (onNotice) => new ClientSession({ network, servers, config, onNotice }),
+    open: (onNotice) => new ClientSession({ network, clock, servers, config, onNotice }),
     setTimer: (afterMs, run) => {
-      const timer = afterMs <= MAX_TIMER_MS ? setTimeout(run, afterMs) : undefined
-      return () => clearTimeout(timer)
+      const timer = afterMs <= MAX_TIMER_MS ? clock.setTimeout(run, afterMs) : undefined
+      return () => clock.clearTimeout(timer)
     },
-    defer: (task) => void setImmediate(task),
+    defer: (task) => void clock.setImmediate(task),
     reportError: (error) =>
       process.emitWarning('A watcher or listener of zab/client failed. Use the option onError to handle this.', {
         code: 'ZAB_CALLBACK_FAILED',

@@ -1,11 +1,12 @@
 /** A wait with a time limit, which leaves no timer behind. */
+import { globalClock } from './clock.js'
 
 /** Calls `begin`, and resolves when it calls `done` or after `ms`, whichever comes first. */
-export const waitAtMost = (ms: number, begin: (done: () => void) => void): Promise<void> =>
+export const waitAtMost = (ms: number, begin: (done: () => void) => void, clock = globalClock): Promise<void> =>
   new Promise((resolve) => {
-    const timer = setTimeout(resolve, ms)
+    const timer = clock.setTimeout(resolve, ms)
     begin(() => {
-      clearTimeout(timer)
+      clock.clearTimeout(timer)
       resolve()
     })
   })

@@ -12,6 +12,7 @@ import type { ClientTransport } from '../../../src/client/api/transport.js'
 import type { Client } from '../../../src/client/node/index.js'
 import { isError } from '../../../src/client/node/index.js'
 import { nodeTransport } from '../../../src/client/node/node-transport.js'
+import { globalClock } from '../../../src/host/runtime/clock.js'
 import { clientNetwork } from '../../../src/transport/node/network.js'
 import { PATH, ScriptedServer } from './scripted-server.js'
 
@@ -218,7 +219,7 @@ const property = (fault: Fault = () => ({})) =>
   fc.asyncProperty(fc.commands([step], { maxCommands: 40, size: 'max' }), async (commands) => {
     vi.clearAllTimers()
     const [model, server] = [new Model(), new ScriptedServer()]
-    const transport = nodeTransport([{ host: '127.0.0.1', port: 1 }], OPTIONS, clientNetwork(server.dial))
+    const transport = nodeTransport([{ host: '127.0.0.1', port: 1 }], OPTIONS, clientNetwork(server.dial), globalClock)
     const session = new ApplicationSession({ ...transport, ...fault(transport) }, '', OPTIONS)
     const client = new SessionClient(session)
     model.start((signal) => session.establish(5000, signal).catch(() => model.require('CONNECT', !isLive(client))))
