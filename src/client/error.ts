@@ -25,8 +25,9 @@ export interface ErrorDetails {
 }
 
 /**
- * A failed operation. `code` is ZooKeeper's error name, such as `NONODE`, or `ABORTED` if an AbortSignal cancelled the
- * operation. Check `outcome` before retrying a write.
+ * A failed operation. `code` is ZooKeeper's error name, such as `NONODE`. The client adds `ABORTED` if an AbortSignal
+ * cancelled the operation, and `LOCKBUSY` if a lock with `timeoutMs: 0` found another contender ahead.
+ * Check `outcome` before retrying a write.
  */
 export class ZooKeeperError extends Error {
   /** `AbortError` for the code `ABORTED`, as in other APIs that take an AbortSignal. */
@@ -39,7 +40,7 @@ export class ZooKeeperError extends Error {
   /** Builds the message from the arguments. An application needs this only in a test double. */
   constructor(
     /** The reason for the failure. {@link Client} lists the codes of each operation. */
-    readonly code: ErrorName | 'ABORTED',
+    readonly code: ErrorName | 'ABORTED' | 'LOCKBUSY',
     /** Only with `unknown` may the operation have been applied. */
     readonly outcome: FailureOutcome,
     { path, reason, index, cause }: ErrorDetails = {},

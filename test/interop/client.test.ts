@@ -37,7 +37,7 @@ const run = async (block: string, hosts: string): Promise<void> => {
 
 it.each(['zab', 'apache'] as const)('runs the documented examples unchanged against %s', async (kind) => {
   const server = await startStandalone(kind, temporaryDirectory())
-  expect(blocks).toHaveLength(8)
+  expect(blocks).toHaveLength(9)
   expect(page.match(/^```ts$/gm)).toHaveLength(blocks.length)
   for (const block of blocks) await run(block, server.address)
   await expect(run('expect(1).toBe(2)\n', '')).rejects.toMatchObject({ actual: 1, expected: 2 })
@@ -67,6 +67,7 @@ it.each(['zab', 'apache'] as const)(
     second.onStateChange((state) => states.push(state))
     const held = await first.lock('/lock')
     await expect(second.lock('/lock', { timeoutMs: 200 })).rejects.toMatchObject({ code: 'REQUESTTIMEOUT' })
+    await expect(second.lock('/lock', { timeoutMs: 0 })).rejects.toMatchObject({ code: 'LOCKBUSY' })
     isArmed = true
     const waiting = second.lock('/lock')
     await untilTrue('the client has reconnected', () => states.length >= 2)

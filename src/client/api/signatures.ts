@@ -78,6 +78,7 @@ const change = record({
   version: optional(int64),
 } satisfies Rules<Reconfiguration>)
 
+const limitOrZero = rule('0, a positive number or Infinity', (value) => typeof value === 'number' && value >= 0)
 const requestRules: Rules<RequestOptions> = { signal: abortSignal, timeoutMs: limit }
 const options = optionsOf(requestRules)
 const write = optionsOf<WriteOptions>({ version: int32, ...requestRules })
@@ -104,7 +105,7 @@ const signatures: Readonly<Record<Method, Signature>> = {
   config: { options: read },
   reconfig: { change, options },
   addWatch: { path, watcher: callback, options: optionsOf({ recursive: flag, ...requestRules }) },
-  lock: { path, options: optionsOf<LockOptions>({ acl, ...requestRules }) },
+  lock: { path, options: optionsOf<LockOptions>({ acl, ...requestRules, timeoutMs: limitOrZero }) },
   onStateChange: { listener: callback, options: optionsOf({ signal: abortSignal }) },
   removeWatches: { path, kind: optional(oneOf(Object.keys(watcherType))), options },
 }

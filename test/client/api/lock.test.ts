@@ -1,12 +1,13 @@
 /** Tests `Client.lock` on a simulated ensemble. test/interop/client.test.ts runs it on Apache ZooKeeper. */
 import { getEventListeners, once } from 'node:events'
 import fc from 'fast-check'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { Ensemble, EnsembleOptions, Fault } from '../../../simulation/testing/index.js'
 import { arbitraries, createEnsemble } from '../../../simulation/testing/index.js'
 import type { Client, Lock, LockOptions } from '../../../src/client/api/index.js'
-import { isError, OPEN, permission, READ_ONLY } from '../../../src/client/api/index.js'
+import { isError, OPEN, permission, READ_ONLY, ZooKeeperError } from '../../../src/client/api/index.js'
 import { predecessorOf } from '../../../src/client/api/lock.js'
+import { SessionClient } from '../../../src/client/api/session-client.js'
 import { SEED, sized } from '../../support/campaign.js'
 import { cover } from '../../support/cover.js'
 
@@ -83,6 +84,71 @@ it('does not wait for a reconnect when a waiter gives up, and deletes its node a
     expect((await waiter.exists(PATH))?.cversion).toBe(3)
     expect(nodesOf(ensemble)).toEqual([holder.path])
   }))
+
+describe('with timeoutMs 0', () => {
+  const attempt = (client: Client, signal?: AbortSignal): Promise<unknown> =>
+    client.lock(PATH, { timeoutMs: 0, signal }).then((lock) => lock.release().then(() => 'granted'), codeOf)
+
+  it('grants a free lock, and refuses a held one without waiting, even in the same client', () =>
+    scenario(async (ensemble) => {
+      const [client, other] = [ensemble.client(), ensemble.client()]
+      const lock = await client.lock(PATH, { timeoutMs: 0 })
+      const startMs = ensemble.nowMs()
+      for (const each of [client, other])
+        await expect(each.lock(PATH, { timeoutMs: 0 })).rejects.toMatchObject({
+          code: 'LOCKBUSY',
+          outcome: 'refused',
+          path: PATH,
+        })
+      expect(ensemble.nowMs() - startMs).toBeLessThan(500)
+      expect([nodesOf(ensemble), lock.signal.aborted]).toEqual([[lock.path], false])
+      expect(await client.lock(PATH, { timeoutMs: -1 }).catch(codeOf)).toBe('BADARGUMENTS')
+    }))
+
+  it.each(['granted', 'LOCKBUSY'])(
+    'ends as %s and leaves no node, whenever the connection breaks',
+    { tags: 'gate' },
+    async (outcome) => {
+      for (let ms = 0; ms <= 60; ms += sized(3, 1))
+        await scenario(async (ensemble) => {
+          const client = ensemble.client()
+          await client.sync()
+          const held = outcome === 'granted' ? [] : [(await ensemble.client().lock(PATH)).path]
+          const call = attempt(client)
+          await ensemble.sleep(ms)
+          await ensemble.inject({ kind: 'dropClient', client: 0 })
+          expect(await call).toBe(outcome)
+          await ensemble.sleep(3000)
+          expect([nodesOf(ensemble), client.state]).toEqual([held, 'connected'])
+        })
+    },
+  )
+
+  it('does not count a node that its own session is still deleting', () =>
+    scenario(async (ensemble) => {
+      const client = ensemble.client()
+      const lock = await client.lock(PATH)
+      // The attempt overtakes the retry of this deletion.
+      const throttled = new ZooKeeperError('THROTTLEDOP', 'refused')
+      const spy = vi.spyOn(SessionClient.prototype, 'delete').mockRejectedValueOnce(throttled)
+      onTestFinished(() => spy.mockRestore())
+      expect(await Promise.all([lock.release(), attempt(client)])).toEqual([undefined, 'granted'])
+    }))
+
+  it.each([
+    ['it reconnects', 15_000, 100_000, 'granted'],
+    ['its signal fires', 15_000, 1000, 'ABORTED'],
+    ['its session ends', 60_000, 100_000, 'SESSIONEXPIRED'],
+  ])('waits in a disconnected client until %s', (_, ms, abortMs, outcome) =>
+    scenario(async (ensemble) => {
+      const client = ensemble.client()
+      await client.sync()
+      await ensemble.inject({ kind: 'cutClient', client: 0, ms })
+      await new Promise((resolve) => client.onStateChange(resolve))
+      expect(await attempt(client, AbortSignal.timeout(abortMs))).toBe(outcome)
+    }),
+  )
+})
 
 it('leaves no path behind that it has created for a lock, except parents and the chroot', () =>
   scenario(async (ensemble) => {
