@@ -25,7 +25,7 @@ export interface ClientOptions {
 
 type Receive = (reply: Reply | undefined) => void
 
-const RECONNECT_DELAY_MS = 200
+export const RECONNECT_DELAY_MS = 200
 
 /** One session. It reconnects until it expires or is closed, and restarts its xids on each connection. */
 export class Client {

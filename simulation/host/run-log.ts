@@ -31,6 +31,12 @@ const CHECKER_PROBES = [
   'a failover is timed',
   'a voter passes the fence',
   'a wiped voter receives a vote of a survivor',
+  'a contender waits for a lock',
+  'a contender times out',
+  'a contender aborts its wait',
+  'a contender tries a busy lock',
+  'a contender leaves the queue while disconnected',
+  'a holder loses its lock',
 ] as const
 
 const probeOf = (label: string): string => `the recovery case ${label}`

@@ -11,6 +11,7 @@ import { diagram } from '../world/reports/diagram.js'
 import { hashOf } from '../world/reports/fingerprint.js'
 import { renderNarrative } from '../world/reports/narrative.js'
 import type { Violation } from '../world/state.js'
+import { Contenders } from './contenders.js'
 import { checkContract } from './contract/contract.js'
 import { checkCounters } from './counters.js'
 import { damageFiles, excuseForReplacement, excuseForServer, replaceData } from './damage.js'
@@ -128,14 +129,20 @@ class Runner {
   async play(): Promise<void> {
     const { ensemble } = this
     await this.bootstrap()
-    if (ensemble.schedule.hasLocks === true) competeForLocks(ensemble, this.network)
+    const contenders = new Contenders(ensemble, this.network)
+    if (ensemble.schedule.hasLocks === true) {
+      competeForLocks(ensemble, this.network)
+      contenders.start()
+    }
     for (const command of ensemble.schedule.commands) await this.perform(command)
+    contenders.stop()
     const { final } = ensemble.schedule
     if (final !== undefined) {
       if (!ensemble.isQuorum(completeMembers(ensemble))) await this.settle()
       await new FinalPhase(ensemble, this.network, this.workload, final).run()
     }
     await this.settle()
+    await contenders.check()
     await this.roaming.check()
     await checkCounters(ensemble, this.network, ensemble.members())
     await this.checkDisks()

@@ -28,7 +28,7 @@ export interface HostSchedule {
   readonly lacksId?: true
   /** Moves the server lines to a `dynamicConfigFile`. */
   readonly hasDynamicFile?: true
-  /** Adds one client per server, which compete for locks. They ask for the shortest session timeout. */
+  /** Adds the clients of lock.ts and contenders.ts, which take locks. They ask for the shortest session timeout. */
   readonly hasLocks?: true
   /** The typical delay of a packet. */
   readonly networkMicros?: number
@@ -327,7 +327,7 @@ export const describeHostSettings = (schedule: HostSchedule): readonly string[] 
     schedule.hasEarlyJoiners && 'the joiners start together with the founders',
     schedule.lacksId && 'zoo.cfg has no ensembleId',
     hasDynamicFile && 'the server lines are in a dynamicConfigFile',
-    hasLocks && 'one client per server holds a lock, with the shortest session timeout',
+    hasLocks && 'clients hold and compete for locks, with the shortest session timeout',
     networkMicros && `a packet takes about ${networkMicros / 1000} ms`,
     syncMicros && `an fsync takes about ${syncMicros / 1000} ms`,
     schedule.slowDiskOf && `an fsync of server ${schedule.slowDiskOf} takes about ${STEADY_SLOW_SYNC_MS} ms`,
