@@ -57,10 +57,10 @@ interface Session {
   /** True from a reconnect until the setWatches2 response. During this period, watch events are optional. */
   isRestoring: boolean
   /**
-   * Defined from the setWatches2 response until the next response. That first response may repeat the client's old zxid
-   * (SESS-9), so the events in between can be checked only at the second one.
+   * The time of the setWatches2 response, and the events since then. That response may repeat the client's old zxid
+   * (SESS-9), so these events are checked only at the next response, or when the connection ends.
    */
-  postponed: WatchEvent[] | undefined
+  postponed: { readonly restoredAt: number; readonly events: WatchEvent[] } | undefined
   /** Index of the first change that may still require an event. */
   from: number
   readonly reported: Set<PathChange>
@@ -84,6 +84,7 @@ export const checkPersistentWatches = (
     ...{ isRestoring: false, postponed: undefined, from: 0, reported: new Set() },
   }
   for (const observation of observations) observe(session, observation)
+  checkPostponed(session, undefined)
   return { verdict: isComplete ? session.verdict : consistent, explained: session.explained }
 }
 
@@ -99,31 +100,64 @@ const observe = (session: Session, observation: Observation): void => {
       session.watches = withChange(session.watches, observation.watch)
       return
     case 'reconnected':
+      checkPostponed(session, undefined)
       session.isRestoring = observation.watches !== 'Gone'
-      session.postponed = undefined
       if (observation.watches === 'Gone') session.watches = []
       return
     case 'restored':
       onResponse(session, observation.zxid)
       session.isRestoring = false
-      session.postponed = []
+      session.postponed = { restoredAt: observation.at, events: [] }
   }
 }
 
 /**
- * Checks the events between a restoration and the next response, which is at `zxid`. A restored watch need not report
- * the changes that it missed while the client was disconnected. But from its first event on, it must report all.
+ * Checks the events since a restoration. `zxid` is that of the next response, if there is one.
+ *
+ * A restored watch need not report the changes that it missed while the client was disconnected, and the history does
+ * not show which those were. So this finds the change at which the events begin, and excuses the earlier ones.
  */
-const checkPostponed = (session: Session, events: readonly WatchEvent[], zxid: Zxids.Zxid): void => {
+const checkPostponed = (session: Session, zxid: Zxids.Zxid | undefined): void => {
+  if (session.postponed === undefined) return
+  const { restoredAt, events } = session.postponed
   session.postponed = undefined
-  const until = firstIndex(session.changes, (change) => Zxids.isAfter(change.zxid, zxid))
-  const possible = session.changes.slice(session.from, until).filter((change) => isExpected(session, change))
-  // The events must be those of the last changes. The transaction of the first event must have all its events.
-  const first = possible[Math.max(0, possible.length - events.length)]
-  for (const change of possible)
-    if (first === undefined || Zxids.isBefore(change.zxid, first.zxid)) session.reported.add(change)
+  const isLive = (change: PathChange): boolean =>
+    (change.call?.invoked ?? -Infinity) > restoredAt || (zxid !== undefined && Zxids.isAfter(change.zxid, zxid))
+  const { changes, missable } = candidatesOf(session, isLive, events.length)
+  // The events must reach every change that the response reflects.
+  const due = zxid === undefined ? 0 : changes.filter((change) => !Zxids.isAfter(change.zxid, zxid)).length
+  let first = Math.min(missable, Math.max(0, due - events.length))
+  while (first < missable && !beginsAt(changes, first, events)) first += 1
+  const start = changes[first]
+  for (const change of changes)
+    if (start === undefined || Zxids.isBefore(change.zxid, start.zxid)) session.reported.add(change)
   for (const event of events) onEvent(session, event)
 }
+
+/**
+ * Returns the next changes that need an event. The watch may have missed the first `missable` of them, which precede the
+ * first live one. The list has enough further changes for `count` events.
+ */
+const candidatesOf = (session: Session, isLive: (change: PathChange) => boolean, count: number) => {
+  const changes: PathChange[] = []
+  let missable = Infinity
+  for (let index = session.from; changes.length <= missable + count; index += 1) {
+    const change = session.changes[index]
+    if (change === undefined) break
+    if (isLive(change)) missable = Math.min(missable, changes.length)
+    if (isExpected(session, change)) changes.push(change)
+  }
+  return { changes, missable: Math.min(missable, changes.length) }
+}
+
+/** Returns whether each event belongs to the transaction of the change at its position, counted from `first`. */
+const beginsAt = (changes: readonly PathChange[], first: number, events: readonly WatchEvent[]): boolean =>
+  events.every(({ type, path }, offset) => {
+    const zxid = changes[first + offset]?.zxid
+    const from = firstIndex(changes, (change) => zxid === undefined || !Zxids.isBefore(change.zxid, zxid))
+    const until = firstIndex(changes, (change) => zxid === undefined || Zxids.isAfter(change.zxid, zxid))
+    return changes.slice(from, until).some((change) => change.type === type && change.path === path)
+  })
 
 /** Adds or removes a watch. If a watch is added twice, it keeps the zxid at which it was first added. */
 const withChange = (watches: readonly Watch[], watch: PersistentWatch): readonly Watch[] => {
@@ -142,7 +176,7 @@ const isExpected = ({ reported, watches }: Session, change: PathChange): boolean
 
 /** Handles a response at `zxid`. The events for all changes up to that zxid must have arrived. */
 const onResponse = (session: Session, zxid: Zxids.Zxid): void => {
-  if (session.postponed !== undefined) checkPostponed(session, session.postponed, zxid)
+  checkPostponed(session, zxid)
   const { changes } = session
   const next = (): PathChange | undefined => changes[session.from]
   for (let change = next(); change !== undefined && !Zxids.isAfter(change.zxid, zxid); change = next()) {
@@ -160,7 +194,7 @@ const onEvent = (session: Session, event: WatchEvent): void => {
   if (!session.watches.some((watch) => coversEvent(watch, event.type, event.path))) return
   session.explained.add(event)
   if (session.isRestoring) return
-  if (session.postponed !== undefined) return void session.postponed.push(event)
+  if (session.postponed !== undefined) return void session.postponed.events.push(event)
   const candidates = nextExpectedChanges(session)
   // The order of events within one transaction is not checked.
   const match = candidates.find(({ type, path }) => type === event.type && path === event.path)

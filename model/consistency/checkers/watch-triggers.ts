@@ -4,6 +4,7 @@
  * A change is *hidden* if it may have happened but is missing from the history, like an indeterminate write or a
  * session expiry.
  */
+import { takeLeftWhile } from 'fp-ts/lib/ReadonlyArray.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { History, Reconnection, WatchEvent } from '../history/history.js'
 import { showEvent } from '../history/history.js'
@@ -120,13 +121,18 @@ const withTrigger = ({ changes, hidden, responses, reconnections }: Session, spa
   const survived = reconnections.slice(countBefore(watch.since), countBefore(endedAt))
   for (const restored of survived.flatMap((each) => each.restored ?? [])) {
     const { at } = restored
-    // The server may have been as far as the next response (SESS-9). If no event precedes that, the node was missing.
+    // The server had applied the changes up to the zxid of its response, and perhaps later ones (SESS-9). If the next
+    // response came before any event, those may reach that response. None was invoked after the restoration.
     const next = responses[firstIndex(responses, (each) => each.at > at)]
-    const { zxid } = next !== undefined && next.at < endedAt ? next : restored
-    const wasCreated = watch.trigger !== undefined && !Zxids.isAfter(watch.trigger.zxid, zxid)
-    const mayBeGone = hidden !== undefined || own[indexAfter(zxid) - 1]?.type === 'NodeDeleted'
+    const known = indexAfter(restored.zxid)
+    const possible = next !== undefined && next.at < endedAt ? own.slice(known, indexAfter(next.zxid)) : []
+    const applied = known + takeLeftWhile(({ call }: NodeChange) => (call?.invoked ?? -Infinity) <= at)(possible).length
+    const last = own[applied - 1]
+    const wasCreated =
+      watch.trigger !== undefined && last !== undefined && !Zxids.isAfter(watch.trigger.zxid, last.zxid)
+    const mayBeGone = last?.type === 'NodeDeleted' || hidden?.({ path, receivedAt: at }) === true
     if (at < endedAt && wasCreated && mayBeGone)
-      watch = { ...span, since: at, trigger: own[indexAfter(zxid)], isRestored: countBefore(at) < countBefore(endedAt) }
+      watch = { ...span, since: at, trigger: own[applied], isRestored: countBefore(at) < countBefore(endedAt) }
   }
   return watch
 }

@@ -250,6 +250,7 @@ describe('watch checker', () => {
   })
   describe('if the response to setWatches repeats an old zxid (SESS-9)', () => {
     const reconnections = [{ session: 2n, at: 10, restored: { at: 11, zxid: zxid(1, 4) } }]
+    const persistentWatches = [{ session: 2n, at: 2, zxid: zxid(1, 4), path: '/a', isRecursive: false }]
     const readAt = (counter: number): Call => ok(2, 2, exists('/b'), [20, 21], counter, NONODE)
     const deleted = ok(1, 2, { op: 'delete', path: '/a', version: -1 }, [5, 6], 6, { error: 'OK' })
 
@@ -266,9 +267,32 @@ describe('watch checker', () => {
       ['SESS-6', ['NodeDeleted', 'NodeCreated']],
       ['SESS-6', ['NodeDeleted', 'NodeDeleted']],
     ] as const)('gives %s for a persistent watch that reports %j of a creation and a deletion', (expected, types) => {
-      const persistentWatches = [{ session: 2n, at: 2, zxid: zxid(1, 4), path: '/a', isRecursive: false }]
       const events = types.map((type, index) => event(12 + index, type))
       expect(verdict(events, [create5, deleted, readAt(6)], { reconnections, persistentWatches })).toBe(expected)
+    })
+
+    it('checks the events of a persistent watch even if no response follows them', () => {
+      const idle = (...types: readonly WatchEvent['type'][]): string =>
+        verdict(
+          types.map((type, index) => event(12 + index, type)),
+          [create5, deleted],
+          { reconnections, persistentWatches },
+        )
+      expect([idle('NodeCreated'), idle('NodeDeleted', 'NodeDeleted')]).toEqual(['Consistent', 'SESS-6'])
+    })
+
+    it('excuses no write that was invoked after the restoration', () => {
+      const writes = [
+        ok(1, 1, create('/a'), [13, 14], 5, createResult('/a')),
+        ok(1, 2, { op: 'delete', path: '/a', version: -1 }, [15, 16], 6, { error: 'OK' }),
+      ]
+      expect(verdict([], [watch, ...writes, readAt(6)], { reconnections })).toBe('SESS-6')
+      expect(verdict([], [...writes, readAt(6)], { reconnections, persistentWatches })).toBe('SESS-6')
+    })
+
+    it('does not excuse a missed creation with an unknown write to another node', () => {
+      const unknown = pending(3, 1, create('/z'), 3)
+      expect(verdict([], [watch, create5, unknown, readAt(5)], { reconnections })).toBe('SESS-6')
     })
   })
   it('accepts watches that are restored only on the second reconnection', () => {
