@@ -83,6 +83,8 @@ export class ConnectionCheck {
   private checkZxid(step: ObservedStep, request: Request, reply: Reply): void {
     const isRestoration = 'relativeZxid' in request
     const zxid = isRestoration ? Zxids.max(this.client.zxid, request.relativeZxid) : this.client.zxid
+    // The server never repeats a zxid that it has not reached.
+    if (Zxids.isAfter(zxid, step.after.lastProcessed)) return
     const isOvertaking = request.op === 'ping' || request.op === 'auth' || request.op === 'sasl'
     const mayRestore = this.client.mayRestore || this.pending.some((each) => 'relativeZxid' in each.request)
     if (isRestoration || (isOvertaking && mayRestore))

@@ -261,6 +261,11 @@ describe('a client that restores its watches (SESS-9)', () => {
     expect(zxidsOf(restore(Zxids.ZERO))).toEqual([seen])
   })
 
+  it('keeps its zxid if the server rejects an unknown opcode', () => {
+    const { seen, zxidsOf } = reconnected()
+    expect(zxidsOf({ op: 'unimplemented', opcode: 99 })).toEqual([seen])
+  })
+
   it('gets no zxid that the server has not reached', () => {
     const { write, zxidsOf } = reconnected()
     const latest = write()
