@@ -256,11 +256,26 @@ it.each(sized(JEST.slice(0, 1), JEST))('zab/client ignores the fake timers of $n
     `import { jest as runner, test } from '@jest/globals'
 import * as testing from 'zab/testing'
 ${ts.transpile(source, { target: ts.ScriptTarget.ES2022 })}
-registerFakeTimerCases({ test, runner, testing, importClient: () => ${load}('zab/client'), port: () => ${server.clientPort} })`,
+const loaders = { importClient: () => ${load}('zab/client'), importTesting: () => ${load}('zab/testing') }
+registerFakeTimerCases({ test, runner, testing, ...loaders, port: () => ${server.clientPort} })`,
   )
   const { stdout, stderr } = runJest(jest, '--json', file)
   rmSync(join(project, file))
-  expect(JSON.parse(stdout), stderr).toMatchObject({ success: true, numPassedTests: 5 })
+  expect(JSON.parse(stdout), stderr).toMatchObject({ success: true, numPassedTests: 6 })
+})
+
+it('zab/client fails instead of hanging while node:test hides the real timers from it', () => {
+  save(
+    'mocked-timers.js',
+    `import { mock } from 'node:test'
+mock.timers.enable()
+const { connect } = await import('zab/client')
+const attempt = () => connect('127.0.0.1:1', { connectTimeoutMs: 1 }).catch((error) => error.code ?? error.name)
+const mocked = await attempt()
+mock.timers.reset()
+console.log(mocked, await attempt())`,
+  )
+  expect(runNode('mocked-timers.js').stdout.trim()).toBe('Error CONNECTIONLOSS')
 })
 
 describe('errors that no code handles', () => {

@@ -14,6 +14,7 @@ interface Setup {
   readonly runner: Readonly<Record<'useFakeTimers' | 'useRealTimers' | 'resetModules' | 'getTimerCount', () => unknown>>
   readonly importClient: () => Promise<typeof Library>
   readonly testing: typeof Testing
+  readonly importTesting: () => Promise<typeof Testing>
   /** Returns the client port of a real server that grants sessions of 3 s. */
   readonly port: () => number
 }
@@ -33,7 +34,7 @@ const openRelay = async (port: number) => {
   return Object.assign(relay, { hosts: `localhost:${address?.port}` })
 }
 
-export const registerFakeTimerCases = ({ test, runner, importClient, testing, port }: Setup): void => {
+export const registerFakeTimerCases = ({ test, runner, importClient, testing, importTesting, port }: Setup): void => {
   const withFreshModules = (title: string, body: () => Promise<void>): void =>
     test(title, () => {
       runner.resetModules()
@@ -76,4 +77,13 @@ export const registerFakeTimerCases = ({ test, runner, importClient, testing, po
         await client.close()
       })
     })
+
+  withFreshModules('reaches a listening ensemble if fake timers start before the import', async () => {
+    runner.useFakeTimers()
+    const listening = await (await importTesting()).createEnsemble().listen()
+    const client = await (await importClient()).connect(listening.connectString)
+    assert(await client.exists('/'))
+    await client.close()
+    await listening.close()
+  })
 }

@@ -22,5 +22,6 @@ registerFakeTimerCases({
   runner: vi,
   importClient: () => import('../../../src/client/node/index.js'),
   testing,
+  importTesting: () => import('../../../simulation/testing/index.js'),
   port: () => server.clientPort,
 })
