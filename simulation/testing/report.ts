@@ -22,7 +22,7 @@ export interface TreeNode extends JsonWritable {
   readonly data: string
   /** The number of changes of the data. */
   readonly version: number
-  /** The names of the children, in order. */
+  /** The names of the children, sorted. */
   readonly children: readonly string[]
   /** The `sessionId` of the client that owns an ephemeral node. A fault accepts it as `client`. */
   readonly owner?: SessionId
@@ -41,7 +41,7 @@ export const treeOf = ({ committed }: Simulation): Tree => {
     const content = {
       data: new TextDecoder().decode(node.data ?? undefined),
       version,
-      children: SortedMaps.keys(node.children),
+      children: SortedMaps.keys(node.children).toSorted(),
     }
     return ephemeralOwner === 0n ? content : withJson({ ...content, owner: ephemeralOwner })
   }
