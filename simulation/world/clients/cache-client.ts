@@ -29,7 +29,7 @@ interface Habits {
 const HABITS: Readonly<Record<Library, Habits>> = {
   java: { watchesPerRequest: 1, adoptsAnyZxid: false, readsFirst: false },
   go: { watchesPerRequest: 1, adoptsAnyZxid: false, readsFirst: true },
-  node: { watchesPerRequest: Infinity, adoptsAnyZxid: true, readsFirst: false },
+  node: { watchesPerRequest: Infinity, adoptsAnyZxid: true, readsFirst: true },
 }
 
 const TIMEOUT_MS = 10_000
