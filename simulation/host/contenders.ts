@@ -119,7 +119,7 @@ export class Contenders {
       ensemble.log.report('TWO-HOLDERS', `${lock.path} has the token ${lock.token}, after the token ${holder.token}`)
   }
 
-  /** Until the call ends, checks that it waits only for another contender. A call that only tries may not even do that. */
+  /** Until the call ends, checks that it waits only for another contender. With `timeoutMs: 0`, it must not wait at all. */
   private async checkWait(client: Client, isTry: boolean, ended: AbortSignal): Promise<void> {
     const { log, loop } = this.ensemble
     for (let reads = 0; reads < MAX_READS; ) {
