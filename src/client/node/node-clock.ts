@@ -28,10 +28,10 @@ const loaded = findTimers()
 let real = areMocked(loaded) ? undefined : loaded
 
 /** Returns Node's own timers. Throws if node:test has mocked them ever since this module was loaded. */
-export const realTimers = (): Timers => {
+const realTimers = (): Timers => {
   if (real !== undefined) return real
   const found = findTimers()
-  if (areMocked(found)) throw new Error('zab needs real timers. Import it before you call mock.timers.enable().')
+  if (areMocked(found)) throw new Error('zab/client needs real timers. Import it before you call mock.timers.enable().')
   real = found
   return found
 }
