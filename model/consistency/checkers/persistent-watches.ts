@@ -128,20 +128,18 @@ const checkPostponed = (session: Session, zxid: Zxids.Zxid | undefined): void =>
   const due = zxid === undefined ? 0 : changes.filter((change) => !Zxids.isAfter(change.zxid, zxid)).length
   let first = Math.min(missable, Math.max(0, due - events.length))
   while (first < missable && !beginsAt(changes, first, events)) first += 1
-  const start = changes[first]
-  for (const change of changes)
-    if (start === undefined || Zxids.isBefore(change.zxid, start.zxid)) session.reported.add(change)
+  for (const change of changes.slice(0, first)) session.reported.add(change)
   for (const event of events) onEvent(session, event)
 }
 
 /**
  * Returns the next changes that need an event. The watch may have missed the first `missable` of them, which precede the
- * first live one. The list has enough further changes for `count` events.
+ * first live one. The list has enough further changes for `count` events, and ends with a whole transaction.
  */
 const candidatesOf = (session: Session, isLive: (change: PathChange) => boolean, count: number) => {
   const changes: PathChange[] = []
   let missable = Infinity
-  for (let index = session.from; changes.length <= missable + count; index += 1) {
+  for (let index = session.from; changes.length < missable + count || !isBoundary(session.changes, index); index += 1) {
     const change = session.changes[index]
     if (change === undefined) break
     if (isLive(change)) missable = Math.min(missable, changes.length)
@@ -150,14 +148,28 @@ const candidatesOf = (session: Session, isLive: (change: PathChange) => boolean,
   return { changes, missable: Math.min(missable, changes.length) }
 }
 
-/** Returns whether each event belongs to the transaction of the change at its position, counted from `first`. */
-const beginsAt = (changes: readonly PathChange[], first: number, events: readonly WatchEvent[]): boolean =>
-  events.every(({ type, path }, offset) => {
-    const zxid = changes[first + offset]?.zxid
-    const from = firstIndex(changes, (change) => zxid === undefined || !Zxids.isBefore(change.zxid, zxid))
-    const until = firstIndex(changes, (change) => zxid === undefined || Zxids.isAfter(change.zxid, zxid))
-    return changes.slice(from, until).some((change) => change.type === type && change.path === path)
-  })
+/** Returns false if the change at `index` belongs to the same transaction as the one before it. */
+const isBoundary = (changes: readonly PathChange[], index: number): boolean => {
+  const [before, change] = [changes[index - 1], changes[index]]
+  return before === undefined || change === undefined || !Zxids.equals(before.zxid, change.zxid)
+}
+
+/** Returns whether a transaction begins at `first`, and the events report it and its successors in order. */
+const beginsAt = (changes: readonly PathChange[], first: number, events: readonly WatchEvent[]): boolean => {
+  let [from, until] = [first, first]
+  const used = new Set<PathChange>()
+  const isNext = ({ type, path }: WatchEvent): boolean => {
+    if (first + used.size === until) {
+      from = until
+      do until += 1
+      while (!isBoundary(changes, until))
+    }
+    const match = changes.slice(from, until).find((each) => each.type === type && each.path === path && !used.has(each))
+    if (match !== undefined) used.add(match)
+    return match !== undefined
+  }
+  return isBoundary(changes, first) && events.every(isNext)
+}
 
 /** Adds or removes a watch. If a watch is added twice, it keeps the zxid at which it was first added. */
 const withChange = (watches: readonly Watch[], watch: PersistentWatch): readonly Watch[] => {

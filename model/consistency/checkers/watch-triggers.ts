@@ -121,6 +121,9 @@ const withTrigger = ({ changes, hidden, responses, reconnections }: Session, spa
   const survived = reconnections.slice(countBefore(watch.since), countBefore(endedAt))
   for (const restored of survived.flatMap((each) => each.restored ?? [])) {
     const { at } = restored
+    // A restoration does not excuse an event that was overdue before it.
+    const deadline = watch.trigger && firstPositionReaching(responses, watch.since, watch.trigger.zxid)
+    if (deadline !== undefined && deadline.at < at) break
     // The server had applied the changes up to the zxid of its response, and perhaps later ones (SESS-9). If the next
     // response came before any event, those may reach that response. None was invoked after the restoration.
     const next = responses[firstIndex(responses, (each) => each.at > at)]

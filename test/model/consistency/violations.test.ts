@@ -281,6 +281,27 @@ describe('watch checker', () => {
       expect([idle('NodeCreated'), idle('NodeDeleted', 'NodeDeleted')]).toEqual(['Consistent', 'SESS-6'])
     })
 
+    it('lets the events of a persistent watch begin only with a whole transaction', () => {
+      const results = [createResult('/b'), createResult('/a')]
+      const multi = { op: 'multi', operations: [create('/b'), create('/a')] } as const
+      const missed = [ok(1, 1, multi, [3, 4], 5, { error: 'OK', results }), deleted]
+      const live = [
+        ok(1, 3, create('/a'), [13, 14], 7, createResult('/a')),
+        ok(1, 4, { op: 'delete', path: '/a', version: -1 }, [15, 16], 8, { error: 'OK' }),
+      ]
+      const events = [event(17, 'NodeCreated'), event(18, 'NodeDeleted')]
+      const recursive = persistentWatches.map((each) => ({ ...each, path: '/', isRecursive: true }))
+      const extra = { reconnections, persistentWatches: recursive }
+      expect(verdict(events, [...missed, ...live], extra)).toBe('Consistent')
+      expect(verdict(events, missed, extra)).toBe('SESS-6')
+    })
+
+    it('does not excuse an event that was overdue before the reconnect', () => {
+      const overtaking = ok(2, 2, exists('/b'), [4.2, 4.8], 5, NONODE)
+      const later = ok(2, 3, exists('/b'), [20, 21], 6, NONODE)
+      expect(verdict([], [watch, create5, overtaking, deleted, later], { reconnections })).toBe('SESS-6')
+    })
+
     it('excuses no write that was invoked after the restoration', () => {
       const writes = [
         ok(1, 1, create('/a'), [13, 14], 5, createResult('/a')),
