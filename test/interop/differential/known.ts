@@ -218,5 +218,7 @@ export const knownDifferences: readonly KnownDifference[] = [
  * - Watches on several ephemeral nodes of a session that ends. The order of the events is unspecified.
  * - Session expiry and TTL expiry. Both depend on timing.
  *
+ * side.ts does not compare the zxids that zab repeats for a client that restores its watches (SESS-9).
+ *
  * With ZooKeeper 3.8, the tables also avoid the cases that docs/compatibility.md lists as changed in 3.9.6.
  */

@@ -16,6 +16,8 @@ export class Link extends RawConnection {
   isOpen = false
   /** Whether the ConnectResponse has been consumed. */
   hasResponded = false
+  /** True from a reconnect or a setWatches until the response to a request that shows the server's state (SESS-9). */
+  mayRestore = false
   /** The sent requests, by xid. */
   readonly requests = new Map<number, Request>()
   tamper: Tamper | undefined

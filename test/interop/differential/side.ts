@@ -138,6 +138,7 @@ export class Side {
     const sessionId = this.claimed(claim)
     const lastZxidSeen = ahead === undefined ? zxidOf(0, 0) : this.zxidAt(ahead)
     const password = claim === 'wrong password' ? new Uint8Array(16) : passwordOf(sessionId)
+    link.mayRestore = sessionId !== 0n || ahead !== undefined
     const bytes = bytesOf([connectRequest({ lastZxidSeen, timeoutMs, sessionId, password, readOnly })])
     await link.callRaw(claim === 'null password' ? withoutPassword(bytes) : bytes)
     const response = link.frames[0]
@@ -162,7 +163,7 @@ export class Side {
     return zxidOf(this.last.epoch, this.last.counter + distance)
   }
 
-  /** Pings every connection. The ping response arrives after all effects of the step and carries the latest zxid. */
+  /** Pings every connection. The ping response arrives after all effects of the step. */
   private async settle(): Promise<void> {
     await Promise.all(
       [...this.links.values()].map(async (link) => {
@@ -196,7 +197,8 @@ export class Side {
     this.note(frame)
     const request = link.requests.get(new Reader(frame).int())
     if (request !== undefined) this.options.witness?.onResponse(on, request, frame)
-    const text = showReply(frame, request && opcodeOf(request), this.names)
+    const shown = showReply(frame, request && opcodeOf(request), this.names)
+    const text = request !== undefined && repeatsZxid(link, request) ? shown.replace(/zxid=\S+/, 'zxid=any') : shown
     return { text: `connection ${on}: ${text}`, hex: hexOf(frame) }
   }
 
@@ -241,6 +243,16 @@ export class Side {
 }
 
 /**
+ * Notes the next response. Returns whether zab repeats the client's zxid in it, where Apache ZooKeeper sends its own
+ * (SESS-9).
+ */
+const repeatsZxid = (link: Link, { op }: Request): boolean => {
+  if (op === 'setWatches' || op === 'setWatches2') link.mayRestore = true
+  else if (!['ping', 'auth', 'sasl', 'unimplemented'].includes(op)) link.mayRestore = false
+  return link.mayRestore
+}
+
+/**
  * Returns whether the server disconnects after this response. That is the case after an unknown opcode (zxid −1),
  * AUTHFAILED or closeSession.
  */
@@ -249,9 +261,9 @@ const announcesClose = (link: Link, frame: Uint8Array): boolean => {
   const xid = reader.int()
   const { epoch } = reader.zxid()
   const error = reader.int()
-  return (
-    xid !== -1 && ((error === -6 && epoch === -1) || error === -115 || link.requests.get(xid)?.op === 'closeSession')
-  )
+  const op = link.requests.get(xid)?.op
+  const isUnknown = op === 'unimplemented' || (error === -6 && epoch === -1)
+  return xid !== -1 && (isUnknown || error === -115 || op === 'closeSession')
 }
 
 /** Replaces the password in an encoded ConnectRequest with null. */
