@@ -53,6 +53,22 @@ it('accepts a session that moves to an observer while its write is in flight', (
   expect(violation).toBeUndefined()
 })
 
+it('accepts a missed event for a node whose ACL changes later in the same restoration', () => {
+  const profile = { limits: [{ name: 'watchesPerStep', value: 1 }], features: [] } as const
+  const existWatches = ['/a', ...Array.from({ length: 100 }, (_, index) => `/missing${index}`)]
+  const acl = [{ permissions: 0, id: { scheme: 'world', id: 'anyone' } }]
+  const { violation } = runSchedule({ seed: 1, voters: 1, observers: 0, clients: 1, profile }, [
+    wait(600),
+    { kind: 'rawSend', slot: 1, request: { op: 'create', path: '/a' } },
+    wait(100),
+    send({ op: 'setWatches', dataWatches: [], existWatches, childWatches: [] }),
+    wait(30),
+    { kind: 'rawSend', slot: 1, request: { op: 'setACL', path: '/a', acl } },
+    wait(3000),
+  ])
+  expect(violation).toBeUndefined()
+})
+
 it('reports TOTAL if the state of a server makes a service check throw', () => {
   const corrupt = rewriteSteps((_, __, step) => ({
     ...step,
