@@ -16,7 +16,7 @@ import { dropsWatchEvents } from '../../../simulation/bugs/server-patches.js'
 import { ProtocolClient } from '../../../src/client/client.js'
 import type { ClientEvent } from '../../../src/client/protocol.js'
 import { first } from '../../../src/core/sequence.js'
-import { ZERO } from '../../../src/core/zxid.js'
+import { isAfter, ZERO } from '../../../src/core/zxid.js'
 import type { ServerConfig } from '../../../src/server/config.js'
 import type { ServerTimer } from '../../../src/server/event.js'
 import { initial, step } from '../../../src/server/server.js'
@@ -86,7 +86,9 @@ const answeringSyncsEarly = rewriteSteps((before, event, result) =>
 const ignoringLastZxidSeen = (isAffected: (config: ServerConfig, server: Server) => boolean): Program => ({
   initial,
   step: (config, before, event, now) =>
-    event.kind === 'ClientConnect' && isAffected(config, before)
+    event.kind === 'ClientConnect' &&
+    isAfter(event.request.lastZxidSeen, before.lastProcessed) &&
+    isAffected(config, before)
       ? step(config, before, { ...event, request: { ...event.request, lastZxidSeen: ZERO } }, now)
       : step(config, before, event, now),
 })
