@@ -283,8 +283,8 @@ describe('watch checker', () => {
 
     it('lets the events of a persistent watch begin only with a whole transaction', () => {
       const results = [createResult('/b'), createResult('/a')]
-      const multi = { op: 'multi', operations: [create('/b'), create('/a')] } as const
-      const missed = [ok(1, 1, multi, [3, 4], 5, { error: 'OK', results }), deleted]
+      const operations = [create('/b'), create('/a')].flatMap((each) => (each.op === 'create' ? [each] : []))
+      const missed = [ok(1, 1, { op: 'multi', operations }, [3, 4], 5, { error: 'OK', results }), deleted]
       const live = [
         ok(1, 3, create('/a'), [13, 14], 7, createResult('/a')),
         ok(1, 4, { op: 'delete', path: '/a', version: -1 }, [15, 16], 8, { error: 'OK' }),
