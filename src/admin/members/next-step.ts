@@ -1,0 +1,176 @@
+/**
+ * Decides the next step of `zab member`. It depends only on the command and the live members, so a command can be
+ * repeated after an interruption at any point.
+ *
+ * A new server joins as an observer, and is promoted once it is in sync. A dead voter that it replaces is removed just
+ * before the promotion, because a promotion needs all voters (RECFG-2). A live one is removed afterwards.
+ */
+import { isReplicated, type Member, type ServerId } from '../../core/configuration.js'
+import { type Address, isSameHost } from '../../service/configuration/host.js'
+import { isCurrent, type LiveEnsemble, memberIn, reportOf, standingOf, votersBesides } from './live-ensemble.js'
+import type { Refusal } from './refusal.js'
+
+export interface Addition {
+  readonly kind: 'Add'
+  /** The host and client port of the new server, by which a repeated command finds it. */
+  readonly address: Address
+  readonly role: Member['role']
+  readonly replaces: ServerId | undefined
+}
+
+/** What the operator has asked for. `Refresh` changes no member. */
+export type Change = Addition | { readonly kind: 'Remove'; readonly id: ServerId } | { readonly kind: 'Refresh' }
+
+export type Step =
+  /** Add the new server as an observer. The same request removes the dead member whose address it takes. */
+  | { readonly kind: 'Enlist'; readonly leaving: Member | undefined }
+  /** Wait for the operator to install or repair the new server. `problem` is undefined if it does not respond. */
+  | { readonly kind: 'Await'; readonly newcomer: Member; readonly problem: string | undefined }
+  | { readonly kind: 'Promote'; readonly newcomer: Member }
+  | { readonly kind: 'Remove'; readonly member: Member; readonly isDown: boolean }
+  | { readonly kind: 'Refuse'; readonly refusal: Refusal }
+  /** `missed` lists the members that may lack the last change. */
+  | { readonly kind: 'Done'; readonly missed: readonly Member[] }
+
+/** Fewer voters tolerate no failure. */
+const MIN_VOTERS = 3
+
+/** Returns what to do next. A request must be conditional on the version of `live.configuration`. */
+export const nextStep = (change: Change, live: LiveEnsemble): Step => {
+  if (!isReplicated(live.configuration) || live.configuration.quorums.kind !== 'Majority')
+    return refuse({ code: 'not-reconfigurable' })
+  switch (change.kind) {
+    case 'Add':
+      return addStep(change, live)
+    case 'Remove': {
+      const member = memberIn(live, change.id)
+      return member === undefined ? finalStep(live) : removeStep(member, live)
+    }
+    case 'Refresh':
+      return { kind: 'Done', missed: [] }
+  }
+}
+
+/** Returns the member that an addition has already created, if any. */
+export const newcomerOf = (change: Change, { configuration }: LiveEnsemble): Member | undefined =>
+  change.kind === 'Add'
+    ? configuration.members.find((member) => member.id !== change.replaces && isAt(member, change.address))
+    : undefined
+
+const isAt = ({ host, clientAddress }: Member, address: Address): boolean =>
+  isSameHost(host, address.host) && clientAddress?.port === address.port
+
+const refuse = (refusal: Refusal): Step => ({ kind: 'Refuse', refusal })
+
+// --- Adding
+
+const addStep = (addition: Addition, live: LiveEnsemble): Step => {
+  const [newcomer, old] = [newcomerOf(addition, live), memberIn(live, addition.replaces)]
+  const mistake = checkAddition(addition, newcomer, old, live)
+  if (mistake !== undefined) return refuse(mistake)
+  const staying = votersBesides(live, old?.id)
+  const awaited = newcomer?.role === 'observer' ? awaitStep(newcomer, staying, live) : undefined
+  if (awaited !== undefined) return awaited
+  const obstacle = checkVoters(staying, live)
+  if (obstacle !== undefined) return refuse(obstacle)
+  if (newcomer === undefined) return enlistStep(addition, old, live)
+  if (newcomer.role === addition.role) return old === undefined ? finalStep(live) : removeStep(old, live)
+  return old !== undefined && standingOf(live, old) === 'Down' ? removeStep(old, live) : { kind: 'Promote', newcomer }
+}
+
+/** Returns why the addition could not be completed, even if all servers were ready. */
+const checkAddition = (
+  { role }: Addition,
+  newcomer: Member | undefined,
+  old: Member | undefined,
+  live: LiveEnsemble,
+): Refusal | undefined => {
+  if (old !== undefined && old.role !== role) return { code: 'other-role', old }
+  const voters = votersBesides(live).length
+  if (newcomer?.role === 'participant' && role === 'observer') return { code: 'already-member', member: newcomer }
+  if (newcomer !== undefined && old !== undefined) {
+    // A replacement has a higher id than its predecessor, and is an extra voter until that one is removed.
+    const isExtra = newcomer.role === 'observer' || voters > MIN_VOTERS
+    if (newcomer.id < old.id || !isExtra) return { code: 'already-member', member: newcomer }
+  }
+  if (role === 'observer' || newcomer?.role === 'participant') return undefined
+  if (voters === 1) return { code: 'sole-voter' }
+  return old !== undefined && voters < MIN_VOTERS ? { code: 'too-few-voters', member: old } : undefined
+}
+
+const enlistStep = ({ address }: Addition, old: Member | undefined, live: LiveEnsemble): Step => {
+  if (old === undefined || !isAt(old, address)) return { kind: 'Enlist', leaving: undefined }
+  return standingOf(live, old) === 'Down' ? { kind: 'Enlist', leaving: old } : refuse({ code: 'name-in-use', old })
+}
+
+/** Waits until the observer is in sync, and until it and the ready voters have reached each other's election ports. */
+const awaitStep = (newcomer: Member, voters: readonly Member[], live: LiveEnsemble): Step | undefined => {
+  const wait = (problem: string | undefined): Step => ({ kind: 'Await', newcomer, problem })
+  const own = reportOf(live, newcomer.id)
+  if (standingOf(live, newcomer) !== 'Ready') return wait(own && (own.problem ?? 'it is synchronizing'))
+  const [problem] = voters
+    .filter((voter) => standingOf(live, voter) === 'Ready')
+    .flatMap((voter) => [[voter, newcomer] as const, [newcomer, voter] as const])
+    .flatMap(([from, to]) => {
+      const path = pathOf(live, from, to)
+      return path === undefined ? `server ${from.id} is testing its path to server ${to.id}` : (path.problem ?? [])
+    })
+  return problem === undefined ? undefined : wait(problem)
+}
+
+/** Returns the result of the last test of a path, or undefined before the first. */
+const pathOf = (live: LiveEnsemble, from: Member, to: Member) => {
+  const path = reportOf(live, from.id)?.paths.find((each) => each.to === to.id)
+  return path && { problem: path.problem && `server ${from.id} cannot reach server ${to.id}: ${path.problem}` }
+}
+
+// --- Removing
+
+const removeStep = (member: Member, live: LiveEnsemble): Step => {
+  const isDown = standingOf(live, member) === 'Down'
+  const check = isDown ? checkMajority : checkReadyRemoval
+  const refusal = member.role === 'observer' ? undefined : check(member, live)
+  return refusal === undefined ? { kind: 'Remove', member, isDown } : refuse(refusal)
+}
+
+/** The leader checks this too, but it still counts a voter that has just failed. */
+const checkMajority = (member: Member, live: LiveEnsemble): Refusal | undefined => {
+  const staying = votersBesides(live, member.id)
+  const ready = staying.filter((voter) => standingOf(live, voter) === 'Ready')
+  return 2 * ready.length > staying.length ? undefined : checkVoters(staying, live)
+}
+
+/** A majority is not enough. A voter that is down would miss the removal, and might never find the others again. */
+const checkReadyRemoval = (member: Member, live: LiveEnsemble): Refusal | undefined => {
+  const staying = votersBesides(live, member.id)
+  if (staying.length < MIN_VOTERS) return { code: 'too-few-voters', member }
+  const [problem] = staying.flatMap((from) => staying.flatMap((to) => pathOf(live, from, to)?.problem ?? []))
+  return checkVoters(staying, live) ?? (problem === undefined ? undefined : { code: 'broken-path', problem })
+}
+
+// --- Both
+
+/** Returns a refusal unless all these voters are ready, and have recorded the last change. */
+const checkVoters = (voters: readonly Member[], live: LiveEnsemble): Refusal | undefined => {
+  const down = voters.find((voter) => standingOf(live, voter) === 'Down')
+  if (down !== undefined) return { code: 'voter-down', member: down }
+  const silent = voters.find((voter) => standingOf(live, voter) === 'Silent')
+  return silent === undefined ? checkRecorded(voters, live) : { code: 'voter-silent', member: silent }
+}
+
+/** Returns a refusal unless each of these members has the last change, both in its history and in its zoo.cfg. */
+const checkRecorded = (members: readonly Member[], live: LiveEnsemble): Refusal | undefined =>
+  members
+    .flatMap((member): readonly Refusal[] => {
+      const problem = isCurrent(live, member) ? reportOf(live, member.id)?.linesProblem : 'it lags behind the leader'
+      return problem === undefined ? [] : [{ code: 'unrecorded', member, problem }]
+    })
+    .at(0)
+
+const finalStep = (live: LiveEnsemble): Step => {
+  const { members } = live.configuration
+  const ready = members.filter((member) => standingOf(live, member) === 'Ready')
+  const refusal = checkRecorded(ready, live)
+  const missed = members.filter((member) => !ready.includes(member) && !isCurrent(live, member))
+  return refusal === undefined ? { kind: 'Done', missed } : refuse(refusal)
+}

@@ -1,0 +1,61 @@
+/** The reasons for which `zab member` stops, each with its remedy. */
+import type { Member } from '../../core/configuration.js'
+
+export type Refusal =
+  | { readonly code: 'no-leader' | 'not-reconfigurable' | 'sole-voter' | 'withdrawn' }
+  | { readonly code: 'already-member' | 'too-few-voters' | 'voter-down' | 'voter-silent'; readonly member: Member }
+  | { readonly code: 'other-role' | 'name-in-use'; readonly old: Member }
+  | { readonly code: 'unrecorded'; readonly member: Member; readonly problem: string }
+  | { readonly code: 'broken-path' | 'request-failed' | 'no-folder'; readonly problem: string }
+
+/** Returns whether the reason may end without the operator, for example with an election or a restart. */
+export const isTransient = ({ code }: Refusal): boolean =>
+  !['already-member', 'no-folder', 'other-role', 'sole-voter', 'too-few-voters', 'withdrawn'].includes(code)
+
+const nameOf = ({ id, host }: Member): string => `server ${id} (${host})`
+
+const THEN_REPEAT = 'and then repeat this command'
+
+/** Returns the reason and the remedy. */
+export const showRefusal = (refusal: Refusal): string => {
+  switch (refusal.code) {
+    case 'no-leader':
+      return `found no leader that can change the members. Run zab status, resolve its findings, ${THEN_REPEAT}`
+    case 'not-reconfigurable':
+      return 'the ensemble does not use reconfiguration with majority quorums. Follow docs/reconfiguration.md instead'
+    case 'sole-voter':
+      return (
+        'a sole voter cannot promote another server. To grow, stop it, and restore its backup on three hosts, as in ' +
+        'docs/members.md#restore-on-other-hosts'
+      )
+    case 'withdrawn':
+      return 'another command has removed the new server. Stop that server if it runs, and erase its data'
+    case 'already-member':
+      return `${nameOf(refusal.member)} is a member already. Name a new host`
+    case 'too-few-voters':
+      return `without ${nameOf(refusal.member)}, fewer than three voters would remain. First add a voter with zab member add HOST`
+    case 'voter-down': {
+      const { id } = refusal.member
+      return (
+        `${nameOf(refusal.member)} is a voter, and is not ready. Start it, ${THEN_REPEAT}. ` +
+        `If it is lost, first run zab member add HOST --replace ${id}, or zab member remove ${id} if several voters are lost`
+      )
+    }
+    case 'voter-silent':
+      return `${nameOf(refusal.member)} does not respond at its client port, although the leader counts it. Open that port to this machine, ${THEN_REPEAT}`
+    case 'other-role':
+      return refusal.old.role === 'observer'
+        ? `${nameOf(refusal.old)} is an observer. To replace it, add --observer`
+        : `${nameOf(refusal.old)} is a voter. To replace it, omit --observer`
+    case 'name-in-use':
+      return `${nameOf(refusal.old)} still serves under that name. Give the new host a new name`
+    case 'unrecorded':
+      return `${nameOf(refusal.member)} cannot record the members: ${refusal.problem}. Correct that, ${THEN_REPEAT}`
+    case 'broken-path':
+      return `the remaining voters might elect no leader, because ${refusal.problem}. Repair that path, ${THEN_REPEAT}`
+    case 'request-failed':
+      return `the request has failed: ${refusal.problem}. Look for reconfig.refused in the leader's log, ${THEN_REPEAT}`
+    case 'no-folder':
+      return refusal.problem
+  }
+}
