@@ -1,5 +1,5 @@
 /** Runs every command from the installed package, in a directory that has no checkout. */
-import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { Command } from 'commander'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
@@ -8,7 +8,7 @@ import { sized } from '../support/campaign.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import type { Packed } from '../support/packed.js'
 import { install, pack } from '../support/packed.js'
-import { freePort, freeRange } from '../support/ports.js'
+import { freePort, freePorts, freeRange } from '../support/ports.js'
 import { ROOT } from '../support/server-process.js'
 import { untilTrue } from '../support/wait.js'
 import { startInstallation } from '../support/zab-process.js'
@@ -89,8 +89,23 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
     writeFileSync(join(directory, 'empty.ndjson'), '')
     await run(4, 'check', 'trace', 'empty.ndjson')
   },
-  init: async ({ run }) => {
-    expect(await run(0, 'init', '--hosts', '127.0.0.1')).toMatch(/^ +zab server \S+\/server\.1\/zoo\.cfg$/m)
+  'init, member add, member remove, member refresh': async ({ directory, run, start }) => {
+    const [first = '', second = ''] = [await freePorts(3), await freePorts(3)].map(
+      (ports) => `127.0.0.1:${ports.join(':')}`,
+    )
+    expect(await run(0, 'init', '--hosts', first)).toMatch(/^ +zab server \S+\/server\.1\/zoo\.cfg$/m)
+    const serve = (file: string) => {
+      appendFileSync(join(directory, file), 'admin.enableServer=false\nmetricsProvider.httpPort=0\n')
+      return start('server', file)
+    }
+    await serve('ensemble/server.1/zoo.cfg').waitForOutput(SERVING)
+    const client = ['--client', 'ensemble/clients/admin.properties']
+    const adding = start('member', 'add', second, '--observer', ...client)
+    await adding.waitForOutput(/^ +zab server \S+\/server\.2\/zoo\.cfg$/m)
+    serve('ensemble/server.2/zoo.cfg')
+    expect(await adding.waitForExit()).toMatchObject({ code: 0 })
+    await run(0, 'member', 'remove', '2', ...client)
+    await run(0, 'member', 'refresh', ...client)
   },
   fuzz: async ({ directory, run }) => {
     await run(0, 'fuzz', '--cases', '2', ...sized(['--faults', 'none'], []))

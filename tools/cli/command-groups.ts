@@ -9,6 +9,7 @@ export const commandGroups: Readonly<Record<string, Loaders>> = {
     start: async () => (await import('./commands/start.js')).addStart,
     init: async () => (await import('./commands/init.js')).addInit,
     server: async () => (await import('./commands/server.js')).addServer,
+    member: async () => (await import('./commands/member.js')).addMember,
     backup: async () => (await import('./commands/backup.js')).addBackup,
     restore: async () => (await import('./commands/restore.js')).addRestore,
   },

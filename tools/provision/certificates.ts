@@ -1,6 +1,6 @@
 /**
  * Creates a private certificate authority (CA) and issues certificates. The X.509 library takes a second to load, so
- * only `zab init` imports it.
+ * only the commands that issue certificates import it.
  */
 // `@peculiar/x509` requires this polyfill to be loaded first.
 import 'reflect-metadata'
@@ -16,8 +16,7 @@ import {
   X509Certificate,
   X509CertificateGenerator,
 } from '@peculiar/x509'
-import { authoritySubjectOf, invitationUriOf } from '../../src/configuration/generated.js'
-import type { Invitation } from '../../src/server/peers/admission.js'
+import { authoritySubjectOf } from '../../src/configuration/generated.js'
 
 const KEYS = { name: 'ECDSA', namedCurve: 'P-256' } as const
 const SIGNING = { name: 'ECDSA', hash: 'SHA-256' } as const
@@ -61,18 +60,10 @@ export const makeAuthority = async (): Promise<Identity> => {
  *
  * @param rank position in the order of expiry, starting at 0. Expiry is staggered so that servers fail one at a time.
  * @param host the server's DNS name or IP address, or undefined for a client certificate
- * @param invitation lets the server connect as a non-member until the next reconfiguration
  */
-export const issue = async (
-  authority: Identity,
-  rank: number,
-  subject: string,
-  host?: string,
-  invitation?: Invitation,
-): Promise<Identity> => {
+export const issue = async (authority: Identity, rank: number, subject: string, host?: string): Promise<Identity> => {
   const keys = await webcrypto.subtle.generateKey(KEYS, true, ['sign', 'verify'])
   const issuer = new X509Certificate(authority.certificate)
-  const invitations = invitation === undefined ? [] : [{ type: 'url', value: invitationUriOf(invitation) } as const]
   const certificate = await X509CertificateGenerator.create({
     subject,
     issuer: issuer.subjectName,
@@ -87,12 +78,7 @@ export const issue = async (
       ),
       ...(host === undefined
         ? []
-        : [
-            new SubjectAlternativeNameExtension([
-              { type: isIP(host) === 0 ? 'dns' : 'ip', value: host },
-              ...invitations,
-            ]),
-          ]),
+        : [new SubjectAlternativeNameExtension([{ type: isIP(host) === 0 ? 'dns' : 'ip', value: host }])]),
     ],
   })
   return { certificate: pemOf(certificate), key: keyPem(keys.privateKey) }
@@ -104,12 +90,18 @@ const validFor = (days: number, latest?: Date) => ({
   notAfter: new Date(Math.min(Date.now() + days * DAY_MS, latest?.getTime() ?? Infinity)),
 })
 
-/** Reissues a PEM certificate for the same subject and host, with a new key and expiry date and no invitation. */
+/** Reissues a PEM certificate for the same subject and host, with a new key and expiry date. */
 export const reissue = (authority: Identity, rank: number, store: string): Promise<Identity> => {
   const { subject, subjectAltName } = new OwnCertificate(store)
-  // The first alternative name is the host, such as `DNS:one.example.org` or `IP Address:127.0.0.1`.
-  const name = subjectAltName?.split(', ')[0]
-  return issue(authority, rank, subject, name?.slice(name.indexOf(':') + 1))
+  // The alternative name is the host, such as `DNS:one.example.org` or `IP Address:127.0.0.1`.
+  return issue(authority, rank, subject, subjectAltName?.slice(subjectAltName.indexOf(':') + 1))
+}
+
+/** Returns the first rank whose expiry is at least a week away from that of each given PEM certificate. */
+export const freeRankAmong = (stores: readonly string[]): number => {
+  const days = stores.map((store) => (Date.parse(new OwnCertificate(store).validTo) - Date.now()) / DAY_MS)
+  const taken = new Set(days.map((each) => Math.round((each - ISSUED_DAYS) / STAGGER_DAYS)))
+  return [...days.keys()].find((rank) => !taken.has(rank)) ?? days.length
 }
 
 /** Returns the expiry date of a PEM certificate in UTC, such as `2027-12-22`. */

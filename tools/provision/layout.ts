@@ -1,4 +1,5 @@
 /** Decides where a server of `zab init` keeps its files. The configuration is never inside dataDir. */
+import { existsSync } from 'node:fs'
 import path from 'node:path'
 import { replaceFile, zooCfgFile } from '../../oracle/runners/launcher/directory.js'
 import type { ServerLocation, ServerPlan, ServerSpec } from '../../oracle/runners/launcher/plan.js'
@@ -16,7 +17,17 @@ export const FILES = {
   admin: 'clients/admin.pem',
   adminPassword: 'clients/admin.password',
   program: 'clients/program.pem',
+  adminClient: 'clients/admin.properties',
+  programClient: 'clients/program.properties',
 } as const
+
+/** Returns an error message if the CA's certificate or key is missing. */
+export const checkAuthorityFiles = (out: string): string | undefined => {
+  const missing = [FILES.authority, FILES.authorityKey]
+    .map((name) => path.join(out, name))
+    .find((file) => !existsSync(file))
+  return missing && `${missing} is missing. Use the directory that zab init wrote, including its authority folder`
+}
 
 /** The PEM files in each server's folder: the server's certificate with its key, and the CA certificate. */
 export const SERVER_FILES = {
@@ -59,6 +70,6 @@ export const locationOf = ({ client, host, id }: ServerSpec, layout: Layout): Se
 
 /** Writes a server's zoo.cfg. Also creates its empty dataDir, unless systemd does that on the host. */
 export const writeZooCfg = (plan: ServerPlan, { isForSystemd }: Layout): void => {
-  replaceFile(zooCfgFile(plan), plan.zooCfg)
   if (!isForSystemd) makeDirectorySync(plan.dataDirectory, DIRECTORY_MODE)
+  replaceFile(zooCfgFile(plan), plan.zooCfg)
 }

@@ -1,8 +1,9 @@
-/** Parses the host lists of `zab init` and assigns server ids and ports. */
+/** Parses the host lists of `zab init` and `zab member`, and assigns server ids and ports. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import {
   canonicalHost,
+  isSameHost,
   isWildcardHost,
   parsePort,
   splitHost,
@@ -10,53 +11,53 @@ import {
 } from '../../src/service/configuration/host.js'
 import { parseIpAddress } from '../../src/service/access/address.js'
 import type { ServerSpec } from '../../oracle/runners/launcher/plan.js'
+import type { Layout } from './layout.js'
 
-/** The ports of the first server on a host. Additional servers on that host use consecutive ports. */
+/** The ports of the first server on a host. Additional servers on that host use the next free ones. */
 const FIRST_PORTS = { quorum: 2888, election: 3888, admin: 8080, metrics: 7000 } as const
 
+export const TLS_CLIENT_PORT = 2281
+
 /**
- * Parses comma-separated entries of the form `host[:clientPort[:quorumPort[:electionPort]]]`. Returns the new servers,
- * or Left for an invalid host, an invalid port or a duplicate address.
+ * Parses comma-separated entries of the form `host[:clientPort[:quorumPort[:electionPort]]]`. Returns one server per
+ * entry, or Left for an invalid host, an invalid port or a duplicate address.
  *
- * @param present existing servers, whose ids and ports are already taken
+ * @param present existing servers. An entry with the address of one stands for that server, and no other takes its ports.
  * @param lastId the highest id ever used. Reusing a removed server's id could make its certificate valid again.
  */
 export const parseServerSpecs = (
   voters: string,
   observers = '',
-  firstClientPort = 2281,
+  firstClientPort = TLS_CLIENT_PORT,
   present: readonly ServerSpec[] = [],
   lastId = 0,
 ): Either<string, readonly ServerSpec[]> => {
-  const specs = [...present]
+  const specs: ServerSpec[] = []
   for (const [role, list] of [['participant', voters] as const, ['observer', observers] as const])
     for (const text of list === '' ? [] : list.split(',')) {
-      const serversOnHost = specs.filter(
-        ({ host }) => canonicalHost(host) === canonicalHost(splitHost(text)?.host ?? ''),
-      ).length
-      const id = specs.reduce((last, spec) => Math.max(last, spec.id), lastId) + 1
-      const parsed = parseServerSpec(text, { id, role }, serversOnHost, firstClientPort + serversOnHost)
+      const parsed = parseHostEntry(text)
       if (parsed._tag === 'Left') return parsed
-      specs.push(parsed.right)
+      const entry = parsed.right
+      const client = entry.client ?? firstClientPort + specs.filter(({ host }) => isSameHost(host, entry.host)).length
+      const known = [...present, ...specs]
+      const id = known.reduce((last, spec) => Math.max(last, spec.id), lastId) + 1
+      const existing = present.find((spec) => isAt(spec, { ...entry, client }))
+      specs.push({ ...(existing ?? { id, ...withFreePorts({ ...entry, client }, known) }), role })
     }
-  const duplicate = sharedPort(specs)
-  return duplicate === undefined
-    ? right(specs.slice(present.length))
-    : left(`${duplicate} is used twice. Give one server different ports, as in host:2282:2889:3889`)
+  const problem = checkAddresses(specs)
+  return problem === undefined ? right(specs) : left(problem)
 }
 
-/**
- * Parses one entry of a host list.
- *
- * @param serversOnHost the number of servers already on the same host
- * @param clientPort the default client port
- */
-const parseServerSpec = (
-  text: string,
-  server: Pick<ServerSpec, 'id' | 'role'>,
-  serversOnHost: number,
-  clientPort: number,
-): Either<string, ServerSpec> => {
+/** One entry of a host list. A port is undefined unless the entry names it. */
+export interface HostEntry {
+  readonly host: string
+  readonly client: number | undefined
+  readonly quorum: number | undefined
+  readonly election: number | undefined
+}
+
+/** Parses one entry of a host list. */
+export const parseHostEntry = (text: string): Either<string, HostEntry> => {
   const split = splitHost(text)
   if (split === undefined || isWildcardHost(split.host) || !isValidHost(text, split.host))
     return left(`"${text}" is not a valid server host. Use a DNS name or IP address, such as one.example.org`)
@@ -64,15 +65,20 @@ const parseServerSpec = (
   if (ports.length > 3 || ports.includes(undefined))
     return left(`"${text}" has invalid ports. Use host, host:2281 or host:2281:2888:3888`)
   const [client, quorum, election] = ports
-  return right({
-    ...server,
-    host: split.host,
-    client: client ?? clientPort,
-    quorum: quorum ?? FIRST_PORTS.quorum + serversOnHost,
-    election: election ?? FIRST_PORTS.election + serversOnHost,
-    admin: FIRST_PORTS.admin + serversOnHost,
-    metrics: FIRST_PORTS.metrics + serversOnHost,
-  })
+  return right({ host: split.host, client, quorum, election })
+}
+
+const isAt = (spec: ServerSpec, entry: HostEntry): boolean =>
+  isSameHost(spec.host, entry.host) &&
+  (['client', 'quorum', 'election'] as const).every((port) => [undefined, spec[port]].includes(entry[port]))
+
+/** Gives the entry the first ports that no known server on its host has, unless it names its own. */
+export const withFreePorts = (entry: HostEntry & { readonly client: number }, known: readonly ServerSpec[]) => {
+  const neighbours = known.filter(({ host }) => isSameHost(host, entry.host))
+  const free = (kind: keyof typeof FIRST_PORTS, port: number = FIRST_PORTS[kind]): number =>
+    neighbours.some((spec) => spec[kind] === port) ? free(kind, port + 1) : port
+  const [quorum, election] = [entry.quorum ?? free('quorum'), entry.election ?? free('election')]
+  return { ...entry, quorum, election, admin: free('admin'), metrics: free('metrics') }
 }
 
 /** Returns true for an IP address or a DNS name. Both are valid in a certificate and safe in a shell command. */
@@ -84,10 +90,19 @@ const isValidHost = (text: string, host: string): boolean =>
 const MAX_LABEL_LENGTH = 63
 const LABEL = /^[a-z\d](?:[a-z\d-]*[a-z\d])?$/i
 
-/** Returns the first address that is assigned twice, if any. */
-const sharedPort = (specs: readonly ServerSpec[]): string | undefined => {
+/** Returns an error message if two servers have the same address. */
+export const checkAddresses = (specs: readonly ServerSpec[]): string | undefined => {
   const addresses = specs.flatMap(({ host, client, quorum, election }) =>
     [client, quorum, election].map((port) => `${withBrackets(canonicalHost(host))}:${port}`),
   )
-  return addresses.find((address, index) => addresses.indexOf(address) !== index)
+  const duplicate = addresses.find((address, index) => addresses.indexOf(address) !== index)
+  return duplicate && `${duplicate} is used twice. Give one server different ports, as in host:2282:2889:3889`
+}
+
+/** Returns an error message if two servers would use the same directories on one host. */
+export const checkSharedHosts = (specs: readonly ServerSpec[], { isForSystemd }: Layout): string | undefined => {
+  const second = specs.find(({ host }, index) => specs.slice(0, index).some((other) => isSameHost(other.host, host)))
+  return isForSystemd && second !== undefined
+    ? `${second.host} would have two servers, but the layout of --systemd allows one per host. Choose another host`
+    : undefined
 }

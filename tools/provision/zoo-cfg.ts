@@ -7,7 +7,7 @@ import { renderProperties } from '../../src/service/configuration/properties.js'
 import { ensembleSettings } from '../../src/configuration/generated.js'
 import { PROMETHEUS } from '../../src/configuration/keys.js'
 import type { ServerSpec } from '../../oracle/runners/launcher/plan.js'
-import type { ExistingEnsemble } from './existing-ensemble.js'
+import type { SharedSettings } from './existing-ensemble.js'
 import { type HostPaths, SERVER_FILES } from './layout.js'
 
 /** The subject of the admin's certificate. */
@@ -17,14 +17,15 @@ export const ADMIN = 'CN=admin'
 export const secureZooCfg = (
   { admin, client, host, id, metrics }: ServerSpec,
   ensemble: Configuration,
-  { sessionSecrets, shared, superDigest }: Pick<ExistingEnsemble, 'sessionSecrets' | 'shared' | 'superDigest'>,
+  { sessionSecrets, values, superDigest }: SharedSettings,
   { configuration, dataDir }: HostPaths,
 ): string => {
   const join = (name: string): string => path.join(configuration, name)
   const lines = {
     serverId: id,
     ...ensembleSettings(dataDir, superDigest, sessionSecrets),
-    ...shared,
+    reconfigEnabled: true,
+    ...values,
     // The metrics port has no TLS. It stays on loopback until the operator changes metricsProvider.httpHost.
     plaintextBeyondLoopback: 'metrics',
     secureClientPort: client,

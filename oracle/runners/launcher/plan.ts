@@ -78,7 +78,13 @@ export const ensembleOf = (specs: readonly ServerSpec[]): Configuration => {
 /** Like `ensembleOf`, but with the client addresses, by which Curator and `zab status` find the members. */
 export const advertisedEnsembleOf = (specs: readonly ServerSpec[]): Configuration => ({
   ...ensembleOf(specs),
-  members: specs.map((spec) => ({ ...memberOf(spec), clientAddress: { host: spec.host, port: spec.client } })),
+  members: specs.map(advertisedMemberOf),
+})
+
+/** Returns the member with its client address. */
+export const advertisedMemberOf = (spec: ServerSpec): Member => ({
+  ...memberOf(spec),
+  clientAddress: { host: spec.host, port: spec.client },
 })
 
 /** Plans a server without TLS whose zoo.cfg lists the members of `ensemble`. `settings` override the defaults. */

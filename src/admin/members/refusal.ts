@@ -16,11 +16,11 @@ const nameOf = ({ id, host }: Member): string => `server ${id} (${host})`
 
 const THEN_REPEAT = 'and then repeat this command'
 
-/** Returns the reason and the remedy. */
-export const showRefusal = (refusal: Refusal): string => {
+/** Returns the reason and the remedy. `zab` is the command line that runs this installation. */
+export const showRefusal = (refusal: Refusal, zab = 'zab'): string => {
   switch (refusal.code) {
     case 'no-leader':
-      return `found no leader that can change the members. Run zab status, resolve its findings, ${THEN_REPEAT}`
+      return `found no leader that can change the members. Run ${zab} status, resolve its findings, ${THEN_REPEAT}`
     case 'not-reconfigurable':
       return 'the ensemble does not use reconfiguration with majority quorums. Follow docs/reconfiguration.md instead'
     case 'sole-voter':
@@ -33,12 +33,12 @@ export const showRefusal = (refusal: Refusal): string => {
     case 'already-member':
       return `${nameOf(refusal.member)} is a member already. Name a new host`
     case 'too-few-voters':
-      return `without ${nameOf(refusal.member)}, fewer than three voters would remain. First add a voter with zab member add HOST`
+      return `without ${nameOf(refusal.member)}, fewer than three voters would remain. First add a voter with ${zab} member add HOST`
     case 'voter-down': {
       const { id } = refusal.member
       return (
         `${nameOf(refusal.member)} is a voter, and is not ready. Start it, ${THEN_REPEAT}. ` +
-        `If it is lost, first run zab member add HOST --replace ${id}, or zab member remove ${id} if several voters are lost`
+        `If it is lost, first run ${zab} member add HOST --replace ${id}. If several voters are lost, first run ${zab} member remove ID for each`
       )
     }
     case 'voter-silent':

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { HOME, PORTS, zooCfgOf } from '../../../simulation/host/installation.js'
 import { ensembleOf } from '../../../oracle/runners/launcher/plan.js'
-import { GENERATED_TIMING, RECOMMENDED_TIMINGS } from '../../../src/configuration/generated.js'
+import { RECOMMENDED_TIMINGS } from '../../../src/configuration/generated.js'
 import { secret } from '../../../src/service/secret.js'
 import { secureZooCfg } from '../../../tools/provision/zoo-cfg.js'
 
@@ -17,8 +17,8 @@ it('installs the zoo.cfg of zab init, apart from TLS, administration and preallo
   const superDigest = secret(installed['DigestAuthenticationProvider.superDigest'] ?? '')
   const secrets = { superDigest, sessionSecrets: secret(installed['sessionSecrets'] ?? '') }
   const paths = { configuration: '/etc/zab', dataDir: HOME }
-  const shared = { ...GENERATED_TIMING, ensembleId: 'example', reconfigEnabled: false }
-  const generated = secureZooCfg(spec, ensembleOf([spec]), { ...secrets, shared }, paths).match(/^\w.*/gm) ?? []
+  const shared = { ...secrets, values: { ensembleId: 'example' }, revocationLists: '' }
+  const generated = secureZooCfg(spec, ensembleOf([spec]), shared, paths).match(/^\w.*/gm) ?? []
   const lines = Object.entries({ serverId: 1, ...installed }).map((pair) => pair.join('='))
   expect(lines.filter((line) => !OMITTED.test(line))).toEqual(generated.filter((line) => !OMITTED.test(line)))
 })

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { commandGroups } from '../../../tools/cli/command-groups.js'
 import { durationOption, millisecondsOf } from '../../../tools/cli/duration.js'
 
-const MAX_COMMANDS = 15
+const MAX_COMMANDS = 16
 
 /** Matches a name or placeholder that implies a unit of time, such as `--max-seconds` or `<ms>`. */
 const TIME_UNIT = /\b(?:ms|millis|milliseconds|seconds|minutes|hours)\b/

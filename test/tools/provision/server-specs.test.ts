@@ -26,7 +26,7 @@ describe('host list parsing', () => {
     )
   })
 
-  it('gives added servers unused ids and ports', () => {
+  it('keeps the id of an existing server, and gives a new one an unused id and free ports', () => {
     const present = {
       ...voter,
       id: 7,
@@ -37,10 +37,20 @@ describe('host list parsing', () => {
       admin: 8080,
       metrics: 7000,
     }
-    expect(parseServerSpecs('a', undefined, 2281, [present])).toEqual(
-      right([{ ...voter, id: 8, host: 'a', client: 2282, quorum: 2889, election: 3889, admin: 8081, metrics: 7001 }]),
+    const added = {
+      ...voter,
+      id: 10,
+      host: 'a',
+      client: 2282,
+      quorum: 2889,
+      election: 3889,
+      admin: 8081,
+      metrics: 7001,
+    }
+    expect(parseServerSpecs('a:2282', 'A:2281', 2281, [present], 9)).toEqual(
+      right([added, { ...present, role: 'observer' }]),
     )
-    expect(parseServerSpecs('a:2281', undefined, 2281, [present])).toEqual(left(expect.stringContaining('a:2281')))
+    expect(parseServerSpecs('a,a:2281', undefined, 2281, [present])).toEqual(left(expect.stringContaining('a:2281')))
   })
 
   // The example of valid input that each kind of error must show.

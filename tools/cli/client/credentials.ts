@@ -2,10 +2,12 @@
 import { readFileSync } from 'node:fs'
 import type { Command } from 'commander'
 import { InvalidArgumentError, Option } from 'commander'
+import { getOrElseW } from 'fp-ts/lib/Either.js'
 import type { ClientCredential, ClientTls, ConnectOptions } from '../../../src/client/node/index.js'
 import { dialByTls } from '../../../src/client/node/tls.js'
 import type { Transport } from '../../../src/host/transport.js'
 import { problemOf } from '../../../src/host/runtime/problem.js'
+import { type ClientFile, readClientFile } from './client-file.js'
 
 export interface TlsFlags {
   readonly tlsCa?: Buffer
@@ -26,6 +28,44 @@ export interface AuthFlags {
 }
 
 export interface AccessFlags extends TlsFlags, AuthFlags {}
+
+export interface ClientFileFlags {
+  readonly client?: string
+  /** The content of the file that `--client` or ZAB_CLIENT names. */
+  readonly clientFile?: ClientFile
+}
+
+/**
+ * Adds `--client`. The file supplies the TLS and authentication flags that the command line omits. Its password belongs
+ * to its own certificate and servers, so any of those flags disables the password.
+ *
+ * @param isNeeded false if the other flags make the command ignore the file
+ */
+export const withClientFile = (command: Command, isNeeded: () => boolean = () => true): Command =>
+  command.option('--client <file>', 'connect as this client file says (default: $ZAB_CLIENT)').hook('preAction', () => {
+    const flags = command.opts<AccessFlags & ClientFileFlags>()
+    const name = flags.client ?? process.env['ZAB_CLIENT'] ?? ''
+    if (name === '' || flags.clientFile !== undefined || !isNeeded()) return
+    const fail = (problem: string): never =>
+      command.error(`error: ${flags.client === undefined ? 'ZAB_CLIENT' : '--client'}: ${problem}`)
+    const file = getOrElseW(fail)(readClientFile(name))
+    const hasOwnIdentity = [flags.auth, flags.passwordFile, flags.tlsCa, flags.tlsKey].some(
+      (flag) => flag !== undefined,
+    )
+    const set = (flag: keyof AccessFlags, value: string | undefined, parse: (text: string) => unknown): void => {
+      if (value === undefined || flags[flag] !== undefined) return
+      try {
+        command.setOptionValue(flag, parse(value))
+      } catch (error) {
+        fail(`${name} names ${flag === 'auth' ? 'invalid credentials' : value}. ${problemOf(error)}`)
+      }
+    }
+    set('tlsCa', file.trustStore, readTrustStore)
+    set('tlsKey', file.keyStore, readKeyStore)
+    set('auth', hasOwnIdentity ? undefined : file.auth, (text) => collectCredential(text, []))
+    set('passwordFile', hasOwnIdentity ? undefined : file.passwordFile, readPassword)
+    command.setOptionValue('clientFile', file)
+  })
 
 /**
  * Adds `--auth` and `--password-file`. A password file is safer, because all local users can read command-line
@@ -58,9 +98,9 @@ export const passwordProblem = ({ auth = [], passwordFile }: AuthFlags): string 
     : undefined
 }
 
-/** Adds the authentication and TLS options to a command. */
+/** Adds the client file, and the authentication and TLS options, to a command. */
 export const withAccess = (command: Command): Command =>
-  withTls(withAuth(command, 'digest:user:password or sasl:user:password'))
+  withTls(withAuth(withClientFile(command), 'digest:user:password or sasl:user:password'))
 
 /** Returns the credentials, with missing passwords filled in. `passwordFile` holds the content of the file. */
 export const credentialsOf = ({ auth = [], passwordFile }: AuthFlags): readonly ClientCredential[] =>

@@ -57,5 +57,5 @@ const remedyOf = ({ code, message }: ZooKeeperError): string => {
  */
 const connectionLossRemedy = (message: string): string =>
   message.includes(CONNECTION_CLOSED)
-    ? `the server may have no leader (run ${zabCommand('status', 'HOSTS')}), require TLS (add --tls-ca and --tls-key), or refuse this client (see its log)`
+    ? `the server may have no leader (run ${zabCommand('status', 'HOSTS')}), require TLS (set ZAB_CLIENT, or add --tls-ca and --tls-key), or refuse this client (see its log)`
     : 'check that a server is running at that address'

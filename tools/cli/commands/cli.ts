@@ -10,13 +10,13 @@ import { stopOnSignal, withExample } from '../command.js'
 import { durationOption } from '../duration.js'
 import { reportUsageError } from '../output.js'
 import type { ShellSettings } from '../client/interactive.js'
-import type { AccessFlags } from '../client/credentials.js'
+import type { AccessFlags, ClientFileFlags } from '../client/credentials.js'
 import { accessOf, withAccess } from '../client/credentials.js'
 import { addDump } from '../client/dump.js'
 import { addLoad } from '../client/load.js'
 import type { Target } from '../client/transfer.js'
 
-interface CliFlags extends AccessFlags {
+interface CliFlags extends AccessFlags, ClientFileFlags {
   readonly json?: true
   /** In milliseconds. */
   readonly sessionTimeout?: number
@@ -33,14 +33,20 @@ export const addCli: AddCommand = (program, finish) => {
     .command('cli')
     .description('Read and write znodes with a zkCli-compatible shell')
     .usage('[options] [hosts] [command...]')
-    .argument('[hosts]', `connect string with an optional chroot path (default: ${DEFAULT_HOSTS})`)
+    .argument(
+      '[hosts]',
+      `connect string with an optional chroot path (default: from the client file, or ${DEFAULT_HOSTS})`,
+    )
     .argument('[command...]', 'command to run (default: start an interactive shell)')
     .option('--json', 'print each result as a JSON object')
     .addOption(durationOption('--session-timeout', 'session timeout to request from the server'))
     .passThroughOptions()
   acceptZkCliFlags(command)
-  let hosts = DEFAULT_HOSTS
-  const targetOf = (): Target => ({ hosts, connection: connectionOf(command.opts<CliFlags>()) })
+  let hosts: string | undefined
+  const targetOf = (): Target => {
+    const flags = command.opts<CliFlags>()
+    return { hosts: hosts ?? defaultHostsOf(flags), connection: connectionOf(flags) }
+  }
   for (const add of [addDump, addLoad]) add(command, targetOf, finish)
   command.action(async (first: string | undefined, words: readonly string[], flags: CliFlags) => {
     if ((flags.sessionTimeout ?? Infinity) < MIN_SESSION_TIMEOUT_MS)
@@ -72,9 +78,12 @@ const fromZkCli = (args: readonly string[], hosts: readonly string[]): string[] 
   // The shell always waits for its connection.
   if (flag === '-waitforconnection') return fromZkCli(args.slice(1), hosts)
   if (flag === '-server' && value !== undefined) return fromZkCli(rest, [value])
+  if (flag === '-client-configuration' && value !== undefined) return ['--client', value, ...fromZkCli(rest, hosts)]
   if (flag === '-timeout' && value !== undefined) return ['--session-timeout', `${value}ms`, ...fromZkCli(rest, hosts)]
   return [...hosts, ...args]
 }
+
+const defaultHostsOf = ({ clientFile }: CliFlags): string => clientFile?.servers ?? DEFAULT_HOSTS
 
 const connectionOf = (flags: CliFlags): Target['connection'] => ({
   ...accessOf(flags),
@@ -95,7 +104,7 @@ const runShell = async (first: string | undefined, rest: readonly string[], flag
   if (words[0]?.startsWith('--') === true)
     return reportUsageError(`${words[0]} is not a command. Put options before the connect string`)
   const settings: ShellSettings = {
-    hosts: isCommand ? DEFAULT_HOSTS : (first ?? DEFAULT_HOSTS),
+    hosts: isCommand || first === undefined ? defaultHostsOf(flags) : first,
     isJson: flags.json === true,
     connection: connectionOf(flags),
   }

@@ -22,7 +22,7 @@ export const addInit: AddCommand = (program, finish) => {
     .option('--out-dir <directory>', 'write the files to this empty directory', 'ensemble')
     .option('--systemd', 'use /etc/zab and /var/lib/zab on the hosts, not --out-dir', false)
     .option('--renew', 'renew the certificates in --out-dir', false)
-    .option('--add', 'add the given servers to the ensemble in --out-dir', false)
+    .option('--for-restore', 'rewrite --out-dir for these hosts, to restore a backup there', false)
     .option('--insecure-loopback', 'disable TLS and listen only on loopback addresses', false)
     .option('--json', 'print the result as JSON', false)
     .action(async (flags: Flags) => finish(await runInit(flags)))

@@ -13,8 +13,8 @@ import { parseConnectString } from '../../../src/client/connect-string.js'
 import { limits } from '../../../src/configuration/limits.js'
 import { showAddress } from '../../../src/service/configuration/host.js'
 import type { Address } from '../../../src/service/configuration/host.js'
-import type { TlsFlags } from '../client/credentials.js'
-import { accessOf, dialOf, withTls } from '../client/credentials.js'
+import type { ClientFileFlags, TlsFlags } from '../client/credentials.js'
+import { accessOf, dialOf, withClientFile, withTls } from '../client/credentials.js'
 import { open } from '../client/open.js'
 import type { AddCommand } from '../command.js'
 import { addressIn, LOCAL_SERVER, withExample } from '../command.js'
@@ -26,7 +26,7 @@ import { type Access, type Membership, readSummary, survey } from '../status/sur
 import { type Verdict, verdictOf } from '../status/verdict.js'
 import { fourLetter, isNotOnWhitelist, CLOSED_WITHOUT_RESPONSE } from '../../../src/client/node/four-letter.js'
 
-interface Flags extends TlsFlags, JsonFlag {
+interface Flags extends TlsFlags, ClientFileFlags, JsonFlag {
   readonly alone?: true
   readonly fromEnv?: true
   readonly send?: string
@@ -48,12 +48,17 @@ export const addStatus: AddCommand = (program, finish) => {
     .description(
       'Check every member of an ensemble, and show which servers may be stopped. Exit codes: 0 all checks pass, 1 a check fails, 4 a result is unknown.',
     )
-    .argument('[hosts]', 'one or more comma-separated client addresses (default: 127.0.0.1:2181)', readServers)
+    .argument(
+      '[hosts]',
+      'comma-separated client addresses (default: from the client file, or 127.0.0.1:2181)',
+      readServers,
+    )
     .option('--alone', 'check only whether the given servers are serving')
     .option('--from-env', 'check only the server in this container')
     .option('--send <word>', 'print the response to this four-letter word, such as mntr', readWord)
     .option('--json', 'print the results as JSON')
-    .action(async (servers: readonly Address[] = [LOCAL_SERVER], flags: Flags) => {
+    .action(async (given: readonly Address[] | undefined, flags: Flags) => {
+      const servers = given ?? (flags.clientFile === undefined ? [LOCAL_SERVER] : readServers(flags.clientFile.servers))
       if (flags.fromEnv && (command.args.length > 0 || flags.send !== undefined))
         return finish(reportUsageError('--from-env cannot be combined with hosts or --send. Pass only one of them'))
       if (flags.fromEnv) return finish(await printHealth(flags))
@@ -63,6 +68,7 @@ export const addStatus: AddCommand = (program, finish) => {
       await printResult(flags, verdict, showVerdict(verdict))
       finish(verdict.exitCode)
     })
+  withClientFile(command, () => command.opts<Flags>().fromEnv === undefined)
   withExample(withTls(command), 'zab status 127.0.0.1:2181')
 }
 

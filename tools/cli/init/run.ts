@@ -3,50 +3,62 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, map, right } from 'fp-ts/lib/Either.js'
-import { isLoopbackHost, isSameHost } from '../../../src/service/configuration/host.js'
-import type { ServerSpec } from '../../../oracle/runners/launcher/plan.js'
+import { isLoopbackHost } from '../../../src/service/configuration/host.js'
+import { advertisedEnsembleOf, type ServerSpec } from '../../../oracle/runners/launcher/plan.js'
 import { planLocalServer } from '../../local/layout.js'
 import { makeEnsembleId, makeSessionSecret } from '../../local/superuser.js'
-import { type Layout, locationOf, writeZooCfg, FILES, SERVER_FILES } from '../../provision/layout.js'
-import { parseServerSpecs } from '../../provision/server-specs.js'
+import { writeClientFile } from '../../provision/client-files.js'
+import { type ExistingEnsemble, readExistingEnsemble, readSharedSettings } from '../../provision/existing-ensemble.js'
+import {
+  checkAuthorityFiles,
+  type Layout,
+  locationOf,
+  writeZooCfg,
+  FILES,
+  SERVER_FILES,
+} from '../../provision/layout.js'
+import { refreshFolders } from '../../provision/refresh.js'
+import { checkSharedHosts, parseServerSpecs, TLS_CLIENT_PORT } from '../../provision/server-specs.js'
+import { zabCommand } from '../invocation.js'
+import { findServing } from '../member/ask.js'
 import type { InitReport } from './report.js'
-import { checkTolerance, reportAdded, reportOf, reportRenewed, votersIn } from './report.js'
-import { type ExistingEnsemble, readExistingEnsemble, readLastId } from '../../provision/existing-ensemble.js'
+import { checkTolerance, reportForRestore, reportOf, reportRenewed } from './report.js'
 
 const CLIENT_PORT = 2181
-const TLS_CLIENT_PORT = 2281
 
 export interface InitOptions extends Layout {
   readonly hosts: string | undefined
   readonly observerHosts: string | undefined
   readonly insecureLoopback: boolean
   readonly renew: boolean
-  /** If true, adds the given servers to an existing ensemble. */
-  readonly add: boolean
+  /** If true, the given hosts replace the members in the folders of a stopped ensemble. */
+  readonly forRestore: boolean
 }
 
 /**
- * Creates or extends an ensemble, or renews its certificates. If the options are invalid, returns Left and writes no
- * files.
+ * Creates an ensemble, prepares its restore or renews its certificates. If the options are invalid, returns Left and
+ * writes no files.
  */
 export const init = async (options: InitOptions): Promise<Either<string, InitReport>> => {
   const { out, hosts = '' } = options
   if (options.renew)
-    return hosts === '' && options.observerHosts === undefined && !options.add
+    return hosts === '' && options.observerHosts === undefined && !options.forRestore
       ? renew(out)
-      : left('--renew applies to all existing servers and takes no hosts. To add servers, run --add separately')
-  if (options.add)
-    return options.insecureLoopback
-      ? left('--add requires a TLS ensemble. Without TLS, follow docs/reconfiguration.md')
-      : addServers(options)
+      : left(
+          `--renew applies to all existing servers and takes no hosts. To add a server, run ${zabCommand('member', 'add', 'HOST')}`,
+        )
   if (hosts === '') return left('no servers given. List their hosts, as in --hosts a,b,c')
+  if (options.forRestore)
+    return options.insecureLoopback
+      ? left('--for-restore requires an ensemble with TLS')
+      : prepareRestore(hosts, options)
   const specs = parseServerSpecs(hosts, options.observerHosts, options.insecureLoopback ? CLIENT_PORT : TLS_CLIENT_PORT)
   if (specs._tag === 'Left') return specs
   const shared = checkSharedHosts(specs.right, options)
   if (shared !== undefined) return left(shared)
   if (existsSync(out) && readdirSync(out).length > 0)
     return left(
-      `${out} is not empty. Use --out-dir to choose another directory, --renew to renew certificates, or --add to add servers`,
+      `${out} is not empty. Use --out-dir to choose another directory, --renew to renew certificates, or zab member to change the servers`,
     )
   const written = options.insecureLoopback
     ? writePlaintext(specs.right, options)
@@ -65,6 +77,7 @@ const writePlaintext = (specs: readonly ServerSpec[], layout: Layout): Either<st
     return planLocalServer(spec, specs, location, { serverId: spec.id, ...shared })
   })
   for (const plan of plans) writeZooCfg(plan, layout)
+  writeClientFile(path.join(layout.out, FILES.programClient), advertisedEnsembleOf(specs))
   return right(reportOf(plans, layout))
 }
 
@@ -87,50 +100,37 @@ const renew = async (out: string): Promise<Either<string, InitReport>> => {
   return right(reportRenewed(files, expiryDateOf(readFileSync(files[0] ?? '', 'utf8'))))
 }
 
-/** Writes the folders of new servers for the TLS ensemble in `out`, and returns the instructions for adding them. */
-const addServers = async (options: InitOptions): Promise<Either<string, InitReport>> => {
-  const { observerHosts, out, hosts = '' } = options
+/** Rewrites the folders in `out` for the given members. A host that has a folder keeps its id and its certificate. */
+const prepareRestore = async (hosts: string, options: InitOptions): Promise<Either<string, InitReport>> => {
+  const { observerHosts, out } = options
   const missing = checkAuthorityFiles(out)
   if (missing !== undefined) return left(missing)
-  const existing = readExistingEnsemble(out)
-  if (existing._tag === 'Left') return existing
-  const specs = parseServerSpecs(hosts, observerHosts, TLS_CLIENT_PORT, existing.right.specs, readLastId(out))
-  if (specs._tag === 'Left') return specs
-  if (specs.right.length === 0) return left('no servers to add. List their hosts with --hosts or --observer-hosts')
-  if (votersIn(specs.right).length > 1)
-    return left(
-      'adding several voters at once could lose acknowledged writes. Give --hosts one host, and finish the printed ' +
-        'steps before you add the next. See docs/reconfiguration.md',
-    )
-  const ensemble = { ...existing.right, isForSystemd: options.isForSystemd || existing.right.isForSystemd }
-  const shared = checkSharedHosts([...ensemble.specs, ...specs.right], ensemble)
-  if (shared !== undefined) return left(shared)
-  const { writeAddedServers } = await import('../../provision/folders.js')
-  const promoted = secondVoterIn(specs.right, ensemble)
-  const joining = specs.right.map((spec): ServerSpec => (spec === promoted ? { ...spec, role: 'observer' } : spec))
-  const report = reportAdded(await writeAddedServers(joining, ensemble), joining, ensemble, promoted)
-  return right({ ...report, warning: checkTolerance([...ensemble.specs, ...specs.right]) })
+  const read = readExistingEnsemble(out)
+  if (read._tag === 'Left') return read
+  const existing = read.right
+  const present = existing.folders.map(({ spec }) => spec)
+  const parsed = parseServerSpecs(hosts, observerHosts, TLS_CLIENT_PORT, present, existing.lastId)
+  if (parsed._tag === 'Left') return parsed
+  const specs = parsed.right.toSorted((one, other) => one.id - other.id)
+  const shared = readSharedSettings(existing)
+  if (shared._tag === 'Left') return shared
+  const problem = checkSharedHosts(specs, existing) ?? (await checkStopped(existing))
+  if (problem !== undefined) return left(problem)
+  const { writeAddedServer } = await import('../../provision/folders.js')
+  const [ensemble, { ensembleId }] = [advertisedEnsembleOf(specs), existing.folders[0].settings]
+  for (const spec of specs.filter(({ id }) => id > existing.lastId))
+    await writeAddedServer(spec, ensemble, ensembleId, shared.right, existing)
+  const written = readExistingEnsemble(out)
+  if (written._tag === 'Left') return written
+  refreshFolders(written.right, ensemble, ensembleId)
+  const dropped = present.filter(({ id }) => specs.every((spec) => spec.id !== id))
+  return right({ ...reportForRestore(specs, dropped, existing), warning: checkTolerance(specs) })
 }
 
-/**
- * Returns the added voter if it must first join as an observer. An empty server does not vote, and without
- * reconfiguration, a sole voter would need that vote to lead again.
- */
-const secondVoterIn = (added: readonly ServerSpec[], { shared, specs }: ExistingEnsemble): ServerSpec | undefined =>
-  !shared.reconfigEnabled && votersIn(specs).length === 1 ? votersIn(added)[0] : undefined
-
-/** Returns an error message if two servers would use the same directories on one host. */
-const checkSharedHosts = (specs: readonly ServerSpec[], { isForSystemd }: Layout): string | undefined => {
-  const second = specs.find(({ host }, index) => specs.slice(0, index).some((other) => isSameHost(other.host, host)))
-  return isForSystemd && second !== undefined
-    ? `${second.host} has two servers, but --systemd allows one per host. Choose another host`
-    : undefined
-}
-
-/** Returns an error message if the CA's certificate or key is missing. */
-const checkAuthorityFiles = (out: string): string | undefined => {
-  const missing = [FILES.authority, FILES.authorityKey].find((name) => !existsSync(path.join(out, name)))
-  return missing === undefined
+/** Returns an error message if the ensemble serves, because its members would lose their folders. */
+const checkStopped = async (existing: ExistingEnsemble): Promise<string | undefined> => {
+  const serving = await findServing(existing)
+  return serving === undefined
     ? undefined
-    : `${path.join(out, missing)} is missing. Point --out-dir to the output of zab init, including its authority folder`
+    : `server ${serving} still serves. To change a running ensemble, use zab member. To restore it, stop all servers first`
 }

@@ -1,12 +1,11 @@
 /** Tests the files that `zab init` generates. */
 import { X509Certificate } from 'node:crypto'
-import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isRight, left, mapLeft } from 'fp-ts/lib/Either.js'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { removedMembersIn } from '../../../../src/configuration/server-lines.js'
+import { removedMembersIn, valueIn } from '../../../../src/configuration/server-lines.js'
 import { nodeHost } from '../../../../src/shell/node/host.js'
-import { serverCertificateOf } from '../../../../src/transport/node/tls/names.js'
 import { init, type InitOptions } from '../../../../tools/cli/init/run.js'
 import { readStartConfiguration } from '../../../../src/shell/read-configuration.js'
 import { Authority } from '../../../support/certificates.js'
@@ -24,9 +23,14 @@ const run = (options: Partial<InitOptions> = {}) =>
     isForSystemd: false,
     insecureLoopback: false,
     renew: false,
-    add: false,
+    forRestore: false,
     ...options,
   })
+
+/** Runs `zab init` for the loopback addresses 127.0.9.N, at which no server responds. */
+const runFor = (folder: string, voters: readonly number[], options: Partial<InitOptions> = {}) =>
+  run({ out: folder, hosts: voters.map((last) => `127.0.9.${last}`).join(), ...options })
+const RESTORE = { forRestore: true }
 
 const certificate = (file: string): X509Certificate => new X509Certificate(readFileSync(join(out, file)))
 
@@ -43,7 +47,7 @@ describe('zab init', () => {
           notes: [],
           configuration: {
             self: id,
-            reconfigEnabled: false,
+            reconfigEnabled: true,
             clientAddress: undefined,
             ensemble: { members: ['one.example.org', '::1'].map((host) => ({ clientAddress: { host, port: 2281 } })) },
             quorumListenOnAllIPs: undefined,
@@ -78,27 +82,29 @@ describe('zab init', () => {
   it.each([
     { key: 'sessionSecrets', line: /^sessionSecrets=\w{64}$/m },
     { key: 'ensembleId', line: /^ensembleId=\w{16}$/m },
-  ])('gives all servers of an ensemble one random $key, and refuses --add if they differ', async ({ key, line }) => {
-    const [grown, plain] = [join(directory, `grown-${key.toLowerCase()}`), join(directory, `plain-${key}`)]
-    const lineIn = (folder: string, id: number) =>
-      line.exec(readFileSync(join(folder, `server.${id}/zoo.cfg`), 'utf8'))?.[0] ?? expect.fail()
-    await run({ out: grown })
-    await run({ out: grown, hosts: 'three.example.org', add: true })
-    await run({ out: plain, hosts: '127.0.0.1', insecureLoopback: true })
-    expect(new Set([1, 2, 3].map((id) => lineIn(grown, id))).size).toBe(1)
-    expect(new Set([out, grown, plain].map((folder) => lineIn(folder, 1))).size).toBe(3)
-    writeFileSync(join(grown, 'server.2/zoo.cfg'), `${key}=public\n`, { flag: 'a' })
-    const refused = await run({ out: grown, hosts: 'four.example.org', add: true })
-    expect(refused).toEqual(left(expect.stringContaining(key)))
-  })
+  ])(
+    'gives all servers of an ensemble one random $key, and writes no new folder if they differ',
+    async ({ key, line }) => {
+      const [grown, plain] = [join(directory, `grown-${key.toLowerCase()}`), join(directory, `plain-${key}`)]
+      const lineIn = (folder: string, id: number) =>
+        line.exec(readFileSync(join(folder, `server.${id}/zoo.cfg`), 'utf8'))?.[0] ?? expect.fail()
+      await runFor(grown, [1, 2])
+      await runFor(grown, [1, 2, 3], RESTORE)
+      await run({ out: plain, hosts: '127.0.0.1', insecureLoopback: true })
+      expect(new Set([1, 2, 3].map((id) => lineIn(grown, id))).size).toBe(1)
+      expect(new Set([out, grown, plain].map((folder) => lineIn(folder, 1))).size).toBe(3)
+      writeFileSync(join(grown, 'server.2/zoo.cfg'), 'sessionSecrets=public\n', { flag: 'a' })
+      expect(await runFor(grown, [1, 2, 4], RESTORE)).toEqual(left(expect.stringContaining('sessionSecrets')))
+    },
+  )
 
-  it("gives an added server the ensemble's timeouts, and refuses --add if they differ", async () => {
+  it("gives an added server the ensemble's timeouts, and refuses if they differ", async () => {
     const slow = join(directory, 'slow')
     const timing =
       'tickTime=1000\ninitLimit=60\nsyncLimit=5\nleaderSyncLimit=0\nminSessionTimeout=18000\nmaxSessionTimeout=50000\n'
     const retime = (id: number) => writeFileSync(join(slow, `server.${id}/zoo.cfg`), timing, { flag: 'a' })
-    const add = () => run({ out: slow, hosts: 'three.example.org', add: true })
-    await run({ out: slow })
+    const add = () => runFor(slow, [1, 2, 3], RESTORE)
+    await runFor(slow, [1, 2])
     retime(1)
     expect(await add()).toEqual(left(expect.stringContaining('tickTime')))
     retime(2)
@@ -106,12 +112,12 @@ describe('zab init', () => {
     expect(readFileSync(join(slow, 'server.3/zoo.cfg'), 'utf8')).toContain(timing)
   })
 
-  it('gives an added server the revocation lists, and refuses --add while a folder lacks them', async () => {
+  it('gives an added server the revocation lists, and refuses while a folder lacks them', async () => {
     const revoking = join(directory, 'revoking')
     const crl = ['old', 'new'].map((name) => new Authority(directory, name).revoke()).toSorted()
     const append = (file: string, text: string) => writeFileSync(join(revoking, file), text, { flag: 'a' })
-    const add = () => run({ out: revoking, hosts: 'three.example.org', add: true })
-    await run({ out: revoking })
+    const add = () => runFor(revoking, [1, 2, 3], RESTORE)
+    await runFor(revoking, [1, 2])
     for (const key of ['ssl.crl', 'ssl.quorum.crl']) {
       append('server.1/zoo.cfg', `${key}=true\n`)
       expect(await add()).toEqual(left(expect.stringContaining(key)))
@@ -140,92 +146,26 @@ describe('zab init', () => {
     expect(readFileSync(join(out, 'authority/certificate.pem'))).toEqual(authority)
   })
 
-  it('gives added servers no "initialize" file, and lists all members in every zoo.cfg', async () => {
-    const kept = readFileSync(join(out, 'server.1/zoo.cfg'), 'utf8')
-    const added = await run({ hosts: 'four.example.org', observerHosts: '[::1]', add: true })
-    expect(added).toMatchObject({
-      right: { text: expect.stringContaining('server.3=four.example.org:') },
-    })
-    expect(added).not.toHaveProperty('right.facts.promotion')
-    expect(readFileSync(join(out, 'server.1/zoo.cfg'), 'utf8')).toContain(kept)
-    expect(certificate('server.3/server.pem').checkHost('four.example.org')).toBe('four.example.org')
-    expect(readdirSync(join(out, 'server.4')).toSorted()).toEqual(['authority.pem', 'server.pem', 'zoo.cfg'])
-    expect(readdirSync(join(out, 'data.4'))).toEqual([])
-    const read = await readStartConfiguration(nodeHost, join(out, 'server.4/zoo.cfg'))
-    expect(read).toMatchObject({ right: { warnings: [], configuration: { self: 4 } } })
-    const members = isRight(read) ? read.right.configuration.ensemble.members : []
-    expect(members.map(({ id, role }) => [id, role])).toEqual([
-      [1, 'participant'],
-      [2, 'participant'],
-      [3, 'participant'],
-      [4, 'observer'],
-    ])
-    // The operator may use any generated folder to replace a lost host, so each folder must list all members.
-    for (const id of [1, 2, 3])
-      expect(await readStartConfiguration(nodeHost, join(out, `server.${id}/zoo.cfg`))).toMatchObject({
-        right: { warnings: [], configuration: { ensemble: { members } } },
+  it('rewrites the folders for a restore: kept hosts keep their ids, and no folder allows a first start', async () => {
+    const moved = join(directory, 'moved')
+    const read = (name: string): string => readFileSync(join(moved, name), 'utf8')
+    await runFor(moved, [1, 2, 3])
+    const kept = read('server.2/server.pem')
+    for (const removed of [[1, 3], []])
+      expect(await runFor(moved, [7, 2, 8], { ...RESTORE, observerHosts: '127.0.9.9' })).toMatchObject({
+        right: { facts: { removed, servers: [2, 4, 5, 6].map((id) => ({ id })) } },
       })
-  })
-
-  it('adds one voter at a time, and lets the second voter join as an observer', async () => {
-    const single = join(directory, 'single')
-    const add = (hosts?: string, observerHosts?: string) => run({ out: single, hosts, observerHosts, add: true })
-    await run({ out: single, hosts: 'a' })
-    expect(await add('b,c')).toEqual(left(expect.stringContaining('--hosts')))
-    expect(await add(undefined, 'b')).toMatchObject({
-      right: { facts: expect.not.objectContaining({ promotion: expect.anything() }) },
-    })
-    const promotion = 'server.3=c:2888:3888:participant;c:2281'
-    expect(await add('c')).toMatchObject({ right: { text: expect.stringContaining(promotion), facts: { promotion } } })
-    for (const id of [1, 2, 3])
-      expect(readFileSync(join(single, `server.${id}/zoo.cfg`), 'utf8')).toContain('server.3=c:2888:3888:observer;')
-    expect(readdirSync(join(single, 'data.3'))).toEqual([])
-    rmSync(join(single, 'server.3'), { recursive: true })
-    expect(await add('d')).toEqual(left(expect.stringContaining('server.3')))
-  })
-
-  it('does not bring back a removed voter whose folder remains', async () => {
-    const shrunk = join(directory, 'shrunk')
-    const file = join(shrunk, 'server.1/zoo.cfg')
-    await run({ out: shrunk, hosts: 'a,b' })
-    writeFileSync(file, readFileSync(file, 'utf8').replace(/^server\.2=.*/m, ''))
-    expect(await run({ out: shrunk, hosts: 'c', add: true })).toEqual(left(expect.stringContaining('server.2')))
-  })
-
-  it('prints a reconfig request for one voter, and enables reconfiguration on the added servers', async () => {
-    const dynamic = join(directory, 'dynamic')
-    await run({ out: dynamic, hosts: 'a' })
-    writeFileSync(join(dynamic, 'server.1/zoo.cfg'), 'reconfigEnabled=true\n', { flag: 'a' })
-    const joins = [expect.stringMatching(/-add 'server\.2=.*:participant;b:2281,server\.3=.*:observer;c:2281'/)]
-    expect(await run({ out: dynamic, hosts: 'b,c', add: true })).toEqual(left(expect.stringContaining('--hosts')))
-    expect(await run({ out: dynamic, hosts: 'b', observerHosts: 'c', add: true })).toMatchObject({
-      right: { facts: { joins } },
-    })
-    expect(readFileSync(join(dynamic, 'server.3/zoo.cfg'), 'utf8')).toContain('reconfigEnabled=true')
-  })
-
-  it('invites a voter with an unused id, and completes the client addresses', async () => {
-    const old = join(directory, 'old')
-    const fileOf = (id: number): string => join(old, `server.${id}/zoo.cfg`)
-    await run({ out: old, hosts: 'a,b,c' })
-    rmSync(join(old, 'server.3'), { recursive: true })
-    for (const file of [1, 2].map(fileOf))
-      writeFileSync(file, `${readFileSync(file, 'utf8').replace(/;.*/g, '')}reconfigEnabled=true\n`)
-    const joins = [/;a:2281,.*;b:2281,server\.4=.*:participant;c:2281'$/]
-    expect(await run({ out: old, hosts: 'c', add: true })).toMatchObject({
-      right: { facts: { joins: joins.map((pattern): unknown => expect.stringMatching(pattern)) } },
-    })
-    for (const id of [1, 4]) expect(removedMembersIn(readFileSync(fileOf(id), 'utf8'))).toMatchObject([{ id: 3 }])
-    expect(
-      readFileSync(fileOf(1), 'utf8')
-        .match(/^server\.\d|;./gm)
-        ?.join(''),
-    ).toBe('server.1;aserver.2;bserver.4;c')
-    const read = (id: number) => serverCertificateOf(certificate(`../old/server.${id}/server.pem`))
-    expect(read(1)).toMatchObject({ id: 1, invitation: undefined })
-    expect(read(4)?.invitation?.issuedAtMs).toBeLessThanOrEqual(Date.now())
-    await run({ out: old, hosts: undefined, renew: true })
-    expect(certificate('../old/server.4/server.pem').subjectAltName).toBe('DNS:c')
+    expect(read('server.2/server.pem')).toBe(kept)
+    expect(certificate('../moved/server.4/server.pem').checkIP('127.0.9.7')).toBe('127.0.9.7')
+    expect(readdirSync(moved).filter((name) => name.startsWith('server.'))).toHaveLength(4)
+    const ensemble = { members: [2, 4, 5, 6].map((id) => ({ id })), quorums: { voters: [2, 4, 5] } }
+    for (const id of [2, 4, 5, 6]) {
+      expect(await readStartConfiguration(nodeHost, join(moved, `server.${id}/zoo.cfg`))).toMatchObject({
+        right: { warnings: [], configuration: { self: id, ensemble } },
+      })
+      expect(valueIn(read(`server.${id}/zoo.cfg`), 'db.autocreate')).toBe('false')
+      expect(removedMembersIn(read(`server.${id}/zoo.cfg`))).toMatchObject([{ id: 1 }, { id: 3 }])
+    }
   })
 
   it('allows plaintext only on loopback addresses', async () => {
@@ -254,9 +194,9 @@ describe('zab init', () => {
     expect(await run({ ...installed, hosts: 'a,a', isForSystemd: true })).toEqual(
       left(expect.stringContaining('--systemd')),
     )
-    await run({ ...installed, hosts: 'a', isForSystemd: true })
-    expect(await run({ ...installed, hosts: 'a', add: true })).toEqual(left(expect.stringContaining('--systemd')))
-    await run({ ...installed, hosts: 'b', add: true })
+    await runFor(installed.out, [1], { isForSystemd: true })
+    expect(await runFor(installed.out, [1, 1], RESTORE)).toEqual(left(expect.stringContaining('--systemd')))
+    await runFor(installed.out, [1, 2], RESTORE)
     for (const id of [1, 2])
       expect(readFileSync(join(installed.out, `server.${id}/zoo.cfg`), 'utf8').split('\n')).toEqual(
         expect.arrayContaining([
@@ -270,10 +210,9 @@ describe('zab init', () => {
   it('reports missing options and a missing CA', async () => {
     const suggested = mapLeft(optionsIn)
     expect(suggested(await run({ hosts: undefined }))).toEqual(left(['--hosts']))
-    expect(suggested(await run({ renew: true }))).toEqual(left(['--add', '--renew']))
-    expect(suggested(await run({ hosts: undefined, add: true }))).toEqual(left(['--hosts', '--observer-hosts']))
+    expect(suggested(await run({ renew: true }))).toEqual(left(['--renew']))
     const noAuthority = left(expect.stringContaining(join(directory, 'authority/certificate.pem')))
-    expect(await run({ out: directory, add: true })).toEqual(noAuthority)
+    expect(await run({ out: directory, ...RESTORE })).toEqual(noAuthority)
     expect(await run({ out: directory, hosts: undefined, renew: true })).toEqual(noAuthority)
   })
 })

@@ -23,12 +23,13 @@ it('staggers expiry dates so that server certificates expire first, and reports 
   const shortestGapDays = (files: readonly string[]): number =>
     Math.min(...files.slice(1).map((file, index) => (expiryOf(file) - expiryOf(files[index] ?? '')) / 86_400_000))
   const servers = [1, 2, 3].map((id) => `server.${id}/server.pem`)
-  for (const options of [['--hosts', 'a,b,c'], ['--renew']]) {
+  for (const options of [['--hosts', '127.0.9.1,127.0.9.2,127.0.9.3'], ['--renew']]) {
     const { stdout } = await runCommand(addInit, ['init', ...options, '--out-dir', out, '--json'])
     expect(shortestGapDays([...servers, 'clients/admin.pem', 'clients/program.pem'])).toBeGreaterThan(13)
     const certificatesEnd = new Date(expiryOf('server.1/server.pem')).toISOString().slice(0, 10)
     expect(JSON.parse(stdout)).toMatchObject({ certificatesEnd })
   }
-  await runCommand(addInit, ['init', '--add', '--hosts', 'd', '--out-dir', out])
-  expect(shortestGapDays([...servers, 'server.4/server.pem'])).toBeGreaterThan(13)
+  for (const hosts of ['127.0.9.2,127.0.9.3,127.0.9.4', '127.0.9.3,127.0.9.4,127.0.9.5'])
+    await runCommand(addInit, ['init', '--for-restore', '--hosts', hosts, '--out-dir', out])
+  expect(shortestGapDays([5, 3, 4].map((id) => `server.${id}/server.pem`))).toBeGreaterThan(13)
 })

@@ -1,0 +1,114 @@
+/** Tests the step that `zab member` derives from the live members. */
+import { expect, it } from 'vitest'
+import { liveEnsembleOf } from '../../../src/admin/members/live-ensemble.js'
+import { type Change, nextStep, type Step } from '../../../src/admin/members/next-step.js'
+import { reportsIn, type Situation, textOf } from './reports.js'
+
+const add = (host: string, replaces?: number, role: 'participant' | 'observer' = 'participant'): Change => ({
+  kind: 'Add',
+  address: { host, port: 2281 },
+  role,
+  replaces,
+})
+const remove = (id: number): Change => ({ kind: 'Remove', id })
+
+const summaryOf = (step: Step): string => {
+  switch (step.kind) {
+    case 'Enlist':
+      return step.leaving === undefined ? 'Enlist' : `Enlist without ${step.leaving.id}`
+    case 'Await':
+    case 'Promote':
+      return `${step.kind} ${step.newcomer.id}`
+    case 'Remove':
+      return `Remove ${step.isDown ? 'dead ' : ''}${step.member.id}`
+    case 'Refuse':
+      return step.refusal.code + ('member' in step.refusal ? ` ${step.refusal.member.id}` : '')
+    case 'Done':
+      return ['Done', ...step.missed.map(({ id }) => id)].join(' ')
+  }
+}
+
+const FIVE = [1, 2, 3, 4, 5]
+const FOUR = [1, 2, 3, 4]
+const OUTDATED = { configurations: [textOf({ version: 4 })] }
+const UNWRITTEN = { linesProblem: 'EROFS' }
+const blockedTo = (id: number) => ({ paths: FIVE.map((to) => ({ to, problem: to === id ? 'blocked' : undefined })) })
+
+it.each<[string, Change, Situation, string]>([
+  ['begins a replacement with an observer', add('h4', 3), { down: [3] }, 'Enlist'],
+  ['keeps a dead voter until its successor is in sync', add('h4', 3), { observers: [4], down: [3, 4] }, 'Await 4'],
+  ['removes a dead voter before the promotion', add('h4', 3), { observers: [4], down: [3] }, 'Remove dead 3'],
+  ['promotes after that removal', add('h4', 3), { voters: [1, 2], observers: [4] }, 'Promote 4'],
+  ['promotes before it removes a live voter', add('h4', 3), { observers: [4] }, 'Promote 4'],
+  ['treats a silent predecessor as alive', add('h4', 3), { observers: [4], silent: [3] }, 'Promote 4'],
+  ['removes a live voter after the promotion', add('h4', 3), { voters: FOUR }, 'Remove 3'],
+  ['removes a voter that has died since the promotion', add('h4', 3), { voters: FOUR, down: [3] }, 'Remove dead 3'],
+  ['keeps a live voter until its successor follows', add('h4', 3), { voters: FOUR, down: [4] }, 'voter-down 4'],
+  ['changes nothing when it is repeated at the end', add('h4', 3), { voters: [1, 2, 4] }, 'Done'],
+  ['replaces an observer once its successor serves', add('h5', 4, 'observer'), { observers: [4, 5] }, 'Remove 4'],
+  ['adds an observer to a sole voter', add('h2', undefined, 'observer'), { voters: [1] }, 'Enlist'],
+  ['leaves an observer as it is', add('h4', undefined, 'observer'), { observers: [4] }, 'Done'],
+  ['recognizes a host in another spelling', add('H4.'), { observers: [4] }, 'Promote 4'],
+
+  ['gives the name of a dead voter to a new id', add('h3', 3), { down: [3] }, 'Enlist without 3'],
+  ['finds that new id again', add('h3', 3), { voters: [1, 2], observers: [4], hosts: { 4: 'h3' } }, 'Promote 4'],
+  ['refuses the name of a live voter', add('h3', 3), {}, 'name-in-use'],
+  ['refuses the name of a silent voter', add('h3', 3), { silent: [3] }, 'name-in-use'],
+
+  ['waits for an observer that reports a problem', add('h4'), { observers: [4], 4: { problem: 'disk' } }, 'Await 4'],
+  ['waits for a path to the observer', add('h4'), { observers: [4], 2: blockedTo(4) }, 'Await 4'],
+  ['waits for a path from the observer', add('h4'), { observers: [4], 4: blockedTo(2) }, 'Await 4'],
+  ['waits for untested paths', add('h4'), { observers: [4], 4: { paths: [] } }, 'Await 4'],
+  ['adds no voter beside a dead one', add('h4'), { down: [3] }, 'voter-down 3'],
+  ['replaces none of two dead voters', add('h6', 4), { voters: FIVE, down: [4, 5] }, 'voter-down 5'],
+  ['adds no server if it cannot ask a voter', add('h4'), { silent: [2] }, 'voter-silent 2'],
+  ['adds no server if a voter cannot write its lines', add('h4'), { 2: UNWRITTEN }, 'unrecorded 2'],
+  ['replaces a voter that cannot write its lines', add('h4', 2), { 2: UNWRITTEN }, 'Enlist'],
+  ['promotes only after all voters have the observer', add('h4'), { observers: [4], 2: OUTDATED }, 'unrecorded 2'],
+  ['succeeds only if every voter has the change', add('h4'), { voters: FOUR, 2: OUTDATED }, 'unrecorded 2'],
+  ['does not succeed while a voter is down', add('h4'), { voters: FOUR, down: [2] }, 'voter-down 2'],
+  ['refuses to grow a sole voter', add('h2'), { voters: [1] }, 'sole-voter'],
+  ['refuses to replace one of two voters', add('h3', 2), { voters: [1, 2] }, 'too-few-voters 2'],
+  ['never demotes a voter', add('h3', undefined, 'observer'), {}, 'already-member 3'],
+  ['takes no older member for a successor', add('h1', 5), { voters: FIVE }, 'already-member 1'],
+  ['takes no earlier replacement for a successor', add('h4', 2), { voters: [1, 2, 4], down: [2] }, 'already-member 4'],
+  ['replaces no voter by an observer', add('h4', 3, 'observer'), {}, 'other-role'],
+  ['replaces no observer by a voter', add('h5', 4), { observers: [4] }, 'other-role'],
+
+  ['removes one of four ready voters', remove(4), { voters: FOUR }, 'Remove 4'],
+  ['keeps three ready voters', remove(3), {}, 'too-few-voters 3'],
+  ['keeps a silent one of three voters', remove(3), { silent: [3] }, 'too-few-voters 3'],
+  ['keeps a ready voter while another is down', remove(4), { voters: FIVE, down: [5] }, 'voter-down 5'],
+  ['keeps a ready voter while another is silent', remove(4), { voters: FIVE, silent: [5] }, 'voter-silent 5'],
+  ['keeps a ready voter while a path is broken', remove(1), { voters: FOUR, 2: blockedTo(3) }, 'broken-path'],
+  ['removes a ready voter that the others cannot reach', remove(3), { voters: FOUR, 2: blockedTo(3) }, 'Remove 3'],
+  ['removes a dead one of three voters', remove(3), { down: [3] }, 'Remove dead 3'],
+  ['removes one of two dead voters', remove(4), { voters: FIVE, down: [4, 5] }, 'Remove dead 4'],
+  ['keeps a sick voter that the quorum needs', remove(2), { 2: { problem: 'data' }, silent: [3] }, 'voter-silent 3'],
+  ['removes an observer while a voter is down', remove(4), { observers: [4], down: [3] }, 'Remove 4'],
+  ['names the members that have missed a change', remove(4), { observers: [5], down: [3, 5] }, 'Done 3 5'],
+  ['waits for an observer that has not applied the change', remove(4), { observers: [5], 5: OUTDATED }, 'unrecorded 5'],
+])('%s', (_, change, situation, expected) => {
+  expect(summaryOf(nextStep(change, liveEnsembleOf(reportsIn(situation)) ?? expect.fail()))).toBe(expected)
+})
+
+it('refuses an ensemble that takes its members from zoo.cfg', () => {
+  const configurations = [textOf({}).replace(/version=.*/, 'version=0')]
+  const live = liveEnsembleOf(reportsIn({ voters: [1], 1: { configurations } })) ?? expect.fail()
+  expect(summaryOf(nextStep(remove(3), live))).toBe('not-reconfigurable')
+})
+
+it.each<[string, Situation]>([
+  ['no server responds', { down: [1, 2, 3] }],
+  ['the leader has lost its quorum', { 1: { problem: 'no quorum' } }],
+  ['two servers lead', { 2: { role: 'leader' } }],
+  ['a change is pending', { 1: { configurations: [textOf({}), textOf({ version: 6 })] } }],
+  ['a follower knows a later change than the leader', { 1: OUTDATED }],
+])('finds no live ensemble if %s', (_, situation) => {
+  expect(liveEnsembleOf(reportsIn(situation))).toBeUndefined()
+})
+
+it('ignores a server of another ensemble', () => {
+  const other = { ensembleId: 'other', configurations: [textOf({ version: 9 })] }
+  expect(liveEnsembleOf(reportsIn({ 3: other }))?.reports.map(({ id }) => id)).toEqual([1, 2])
+})

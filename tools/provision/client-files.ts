@@ -1,0 +1,62 @@
+/**
+ * Writes the client files: ZooKeeper's client properties, and keys that begin with `zab.`, which its client ignores.
+ * tools/cli/client/client-file.ts reads them.
+ */
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import path from 'node:path'
+import { replaceFile } from '../../oracle/runners/launcher/directory.js'
+import { valueIn, withValue } from '../../src/configuration/server-lines.js'
+import type { Configuration } from '../../src/core/configuration.js'
+import { showAddress } from '../../src/service/configuration/host.js'
+import { type Entry, renderProperties } from '../../src/service/configuration/properties.js'
+import { FILES } from './layout.js'
+
+/** The keys of a client file that `zab` reads. */
+export const CLIENT_KEYS = {
+  servers: 'zab.servers',
+  secure: 'zookeeper.client.secure',
+  keyStore: 'zookeeper.ssl.keyStore.location',
+  trustStore: 'zookeeper.ssl.trustStore.location',
+  auth: 'zab.auth',
+  passwordFile: 'zab.passwordFile',
+} as const
+
+const HEADER = '# Pass this file to zab as ZAB_CLIENT or --client, and to zkCli.sh as -client-configuration.\n'
+
+/** Writes the files of the admin and of applications. Paths are absolute, because Java resolves others by its working directory. */
+export const writeClientFiles = (out: string, ensemble: Configuration): void => {
+  const tls = (keyStore: string): readonly Entry[] => [
+    [CLIENT_KEYS.secure, true],
+    ['zookeeper.clientCnxnSocket', 'org.apache.zookeeper.ClientCnxnSocketNetty'],
+    [CLIENT_KEYS.keyStore, path.join(out, keyStore)],
+    [CLIENT_KEYS.trustStore, path.join(out, FILES.trusted)],
+  ]
+  writeClientFile(path.join(out, FILES.programClient), ensemble, tls(FILES.program))
+  // The certificate makes the admin a superuser only on the leader (EDGE-3).
+  writeClientFile(path.join(out, FILES.adminClient), ensemble, [
+    ...tls(FILES.admin),
+    [CLIENT_KEYS.auth, 'digest:admin'],
+    [CLIENT_KEYS.passwordFile, path.join(out, FILES.adminPassword)],
+  ])
+}
+
+/** Writes a client file with the members' addresses and the given entries. */
+export const writeClientFile = (file: string, ensemble: Configuration, entries: readonly Entry[] = []): void =>
+  replaceFile(file, HEADER + renderProperties([[CLIENT_KEYS.servers, connectStringOf(ensemble)], ...entries]))
+
+/** Sets the members' addresses in every client file, including those that the operator has added. */
+export const refreshClientFiles = (out: string, ensemble: Configuration): void => {
+  const folder = path.dirname(path.join(out, FILES.adminClient))
+  for (const name of existsSync(folder) ? readdirSync(folder).filter((each) => each.endsWith('.properties')) : []) {
+    const text = readFileSync(path.join(folder, name), 'utf8')
+    const edited = withValue(text, CLIENT_KEYS.servers, connectStringOf(ensemble))
+    if (valueIn(text, CLIENT_KEYS.servers) !== undefined && edited !== text)
+      replaceFile(path.join(folder, name), edited)
+  }
+}
+
+/** Returns the client addresses of the members. It names each host as its certificate does. */
+export const connectStringOf = ({ members }: Pick<Configuration, 'members'>): string =>
+  members
+    .flatMap(({ clientAddress, host }) => (clientAddress ? showAddress({ host, port: clientAddress.port }) : []))
+    .join()
