@@ -3,14 +3,16 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, map, right, traverseArray, tryCatch } from 'fp-ts/lib/Either.js'
-import { isNonEmpty } from 'fp-ts/lib/ReadonlyArray.js'
+import { isNonEmpty, rights } from 'fp-ts/lib/ReadonlyArray.js'
 import type { ReadonlyNonEmptyArray } from 'fp-ts/lib/ReadonlyNonEmptyArray.js'
+import { isEnsembleKey } from '../../src/service/configuration/ensemble.js'
+import { parseProperties } from '../../src/service/configuration/properties.js'
 import { showError } from '../../src/service/configuration/error.js'
 import { parseId } from '../../src/service/configuration/server-line.js'
 import type { Secret } from '../../src/service/secret.js'
 import type { GENERATED_TIMING } from '../../src/configuration/generated.js'
 import type { Member, ServerId } from '../../src/core/configuration.js'
-import { memberOf, removedMembersIn } from '../../src/configuration/server-lines.js'
+import { memberOf, removedMembersIn, valueIn } from '../../src/configuration/server-lines.js'
 import type { Settings } from '../../src/configuration/settings.js'
 import { parse } from '../../src/configuration/zoo-cfg.js'
 import { problemOf } from '../../src/host/runtime/problem.js'
@@ -39,7 +41,7 @@ export interface SharedSettings {
   readonly superDigest: Secret
   /** Undefined if the ensemble uses ZooKeeper's public session passwords. */
   readonly sessionSecrets: Secret | undefined
-  /** Further values, by their keys in zoo.cfg. */
+  /** The values on which all folders agree, by their keys in zoo.cfg, without the server lines. */
   readonly values: ZooCfgValues
   /** The revocation lists in every server's trust store, in PEM format. Empty if there are none. */
   readonly revocationLists: string
@@ -89,8 +91,18 @@ export const readSharedSettings = ({ folders }: ExistingEnsemble): Either<string
     if (key !== undefined)
       return left(`${key} in ${other.file} differs from another server's folder. Set the current value in all folders`)
   }
-  const shared = { superDigest, sessionSecrets: settings.sessionSecrets, values: sharedValuesOf(settings) }
+  const shared = { superDigest, sessionSecrets: settings.sessionSecrets, values: commonValuesOf(folders) }
   return map((revocationLists: string) => ({ ...shared, revocationLists }))(readRevocationLists(folders))
+}
+
+const commonValuesOf = ([first, ...others]: ExistingEnsemble['folders']): ZooCfgValues => {
+  const keys = rights([parseProperties(first.text, first.file)]).flatMap((properties) =>
+    properties.map(({ key }) => key),
+  )
+  const isCommon = (key: string) => others.every(({ text }) => valueIn(text, key) === valueIn(first.text, key))
+  return Object.fromEntries(
+    keys.filter((key) => !isEnsembleKey(key) && isCommon(key)).map((key) => [key, valueIn(first.text, key)]),
+  )
 }
 
 /** Returns Left if the folders have different lists, because a new server could then accept a revoked certificate. */

@@ -26,7 +26,7 @@ export const showRefusal = (refusal: Refusal, zab = 'zab'): string => {
     case 'sole-voter':
       return (
         'a sole voter cannot promote another server. To grow, stop it, and restore its backup on three hosts, as in ' +
-        'docs/members.md#restore-on-other-hosts'
+        'docs/runbook.md#restore'
       )
     case 'withdrawn':
       return 'another command has removed the new server. Stop that server if it runs, and erase its data'

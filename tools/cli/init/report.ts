@@ -49,24 +49,23 @@ export const describeServer = ({ client, directory, id }: ServerLocation, layout
   return { id, address: showAddress(client), host: client.host, folder: directory, place, dataDir, start }
 }
 
-/** Returns the lines that explain how to install and start a server from its folder. docs/install.md has the same commands. */
-export const showInstallation = (location: ServerLocation, layout: Layout): readonly string[] => {
+/** Returns the lines that explain how to install a server's folder, and how to start the server unless it must wait. */
+export const showInstallation = (location: ServerLocation, layout: Layout, mayStart = true): readonly string[] => {
   const { dataDir, folder, host, id, place, start } = describeServer(location, layout)
+  const starting = mayStart ? [indent(start)] : []
   if (!layout.isForSystemd)
-    return [
-      `Server ${id}: copy ${folder} to the same path on ${host}, create ${dataDir} there, and run:`,
-      indent(start),
-    ]
+    return [`Server ${id}: copy ${folder} to the same path on ${host}, and create ${dataDir} there.`, ...starting]
+  // These commands also work on a host that has an older folder.
   const commands = [
-    `useradd --system --home-dir ${dataDir} --shell /usr/sbin/nologin zab`,
-    `mv -T server.${id} ${place}`,
-    `chown -R zab:zab ${place}`,
+    `id zab || useradd --system --home-dir ${dataDir} --shell /usr/sbin/nologin zab`,
+    `install -d -o zab -g zab -m 0700 ${place} ${dataDir}`,
+    `install -o zab -g zab -m 0600 server.${id}/* ${place} && rm -r server.${id}`,
     'install -D -m 0644 "$(npm root --global)/zab/deploy/systemd/zab.service" /etc/systemd/system/zab.service',
-    start,
   ]
   return [
-    `Server ${id}: install the package on ${host}, copy ${folder} there, and run as root:`,
+    `Server ${id}: copy ${folder} to ${host}. There, install the package, mount any volume for ${dataDir}, and run as root:`,
     ...commands.map(indent),
+    ...starting,
   ]
 }
 
@@ -76,16 +75,19 @@ export const reportForRestore = (
   dropped: readonly ServerSpec[],
   layout: Layout,
 ): InitReport => {
-  const servers = specs.map((spec) => describeServer(locationOf(spec, layout), layout))
+  const locations = specs.map((spec) => locationOf(spec, layout))
+  const servers = locations.map((location) => describeServer(location, layout))
   const text = [
-    'Wrote these folders. Install each on its host, also if the host has an older one, but start no server yet:',
-    ...servers.map(({ folder, host, place }) => indent(`${folder} on ${host} as ${place}`)),
+    `Wrote the folders of ${pluralize(specs.length, 'server')}. Install each one, also on a host that has an older one.`,
     ...dropped.map(({ host, id }) => `The old server ${id} (${host}) must stay stopped.`),
+    ...locations.flatMap((location) => ['', ...showInstallation(location, layout, false)]),
     '',
-    'Then restore the backup, beginning on the first host, and start the servers:',
-    indent(zabCommand('restore', 'BACKUP', '--config', `${servers[0]?.place}/zoo.cfg`)),
-    'Once they serve, copy the new ensemble id to the folders:',
-    indent(zabCommand('member', 'refresh', '--client', path.join(layout.out, FILES.adminClient))),
+    ...servers
+      .slice(0, 1)
+      .flatMap(({ host, place }) => [
+        `Start no server yet. Copy the backup to every host as last.snapshot, and begin the restore on ${host}:`,
+        indent(zabCommand('restore', 'last.snapshot', '--config', `${place}/zoo.cfg`)),
+      ]),
   ].join('\n')
   return { text, facts: { servers, removed: dropped.map(({ id }) => id) } }
 }

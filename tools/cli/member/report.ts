@@ -65,7 +65,7 @@ export const reportChanged = (change: Change, { live, missed }: Changed, existin
     ...missed.map(
       (member) =>
         `warning: ${nameOf(member)} has missed this change. If it does not become ready after its next start, ` +
-        'reinstall it as in docs/members.md#reinstall-a-server',
+        'reinstall it from its folder, as in docs/runbook.md#replace-a-disk',
     ),
   ].join('\n')
   const facts = {

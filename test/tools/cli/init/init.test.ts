@@ -112,6 +112,16 @@ describe('zab init', () => {
     expect(readFileSync(join(slow, 'server.3/zoo.cfg'), 'utf8')).toContain(timing)
   })
 
+  it('gives an added server each setting on which all folders agree, but its own paths and ports', async () => {
+    const tuned = join(directory, 'tuned')
+    const fileOf = (id: number): string => join(tuned, `server.${id}/zoo.cfg`)
+    await runFor(tuned, [1, 2])
+    for (const id of [1, 2]) writeFileSync(fileOf(id), `snapCount=500\nmaxClientCnxns=${id}\n`, { flag: 'a' })
+    await runFor(tuned, [1, 2, 2], RESTORE)
+    const keys = ['snapCount', 'maxClientCnxns', 'secureClientPort', 'admin.serverPort']
+    expect(keys.map((key) => valueIn(readFileSync(fileOf(3), 'utf8'), key))).toEqual(['500', undefined, '2282', '8081'])
+  })
+
   it('gives an added server the revocation lists, and refuses while a folder lacks them', async () => {
     const revoking = join(directory, 'revoking')
     const crl = ['old', 'new'].map((name) => new Authority(directory, name).revoke()).toSorted()
