@@ -68,18 +68,30 @@ export const resolveWritable = async (location: string): Promise<string> => {
   return fsp.realpath(location)
 }
 
-/** Durably gives the file `to` the owner and mode of the file `from`. */
+/**
+ * Durably gives the file `to` the owner, group and mode of the file `from`. The systemd unit forbids chown, so this
+ * calls it only for a difference. If it fails, `to` may keep its group, provided that no user's rights change.
+ */
 export const copyAccess = async (from: string, to: string): Promise<void> => {
   const { gid, mode, uid } = await fsp.stat(from)
   const handle = await fsp.open(to, O_RDWR | fs.constants.O_NOFOLLOW)
   try {
-    await handle.chown(uid, gid)
+    const created = await handle.stat()
+    if (created.uid !== uid || created.gid !== gid)
+      await handle.chown(uid, gid).catch((error: unknown) => {
+        if (created.uid === uid && !hasGroupRights(mode)) return
+        const message = `cannot keep the owner and group of ${from}, so give it to the server's user and group`
+        throw Object.assign(new Error(`${message} (${problemOf(error)})`), { code: codeOf(error) })
+      })
     await handle.chmod(mode)
     await promisify(fs.fsync)(handle.fd)
   } finally {
     await handle.close()
   }
 }
+
+/** Returns whether the members of a file's group have other rights than the remaining users. */
+const hasGroupRights = (mode: number): boolean => ((mode >> 3) & 0o7) !== (mode & 0o7)
 
 const statusOf = async (location: string): Promise<FileStatus | undefined> => {
   try {
