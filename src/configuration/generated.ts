@@ -1,6 +1,5 @@
 /** The settings that our tools write to zoo.cfg, and those that our pages recommend. The fuzzer runs all of them. */
 import type { ServerId } from '../core/configuration.js'
-import type { Invitation } from '../server/peers/admission.js'
 import type { Secret } from '../service/secret.js'
 
 /**
@@ -50,14 +49,4 @@ export const serverSubjectOf = (id: ServerId): string => `CN=server-${id}`
 export const certifiedIdOf = (subject = '', issuer = ''): ServerId | undefined => {
   const id = /^CN=server-(\d+)$/.exec(subject)?.[1]
   return id !== undefined && /^CN=authority [\d:T-]{19}$/.test(issuer) ? Number(id) : undefined
-}
-
-/** Returns the URI that the certificate of an invited server has as its last alternative name (EDGE-1). */
-export const invitationUriOf = ({ issuedAtMs, ensembleId = '' }: Invitation): string =>
-  `zab:invited:${issuedAtMs}:${ensembleId}`
-
-/** Returns the invitation among a certificate's alternative names, which are in Node's format. */
-export const invitationIn = (names = ''): Invitation | undefined => {
-  const match = /, URI:zab:invited:(\d+):(\S+)?$/.exec(names)
-  return match === null ? undefined : { issuedAtMs: Number(match[1]), ensembleId: match[2] }
 }

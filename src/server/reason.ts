@@ -53,11 +53,6 @@ export const REASONS = {
   output_failed: fault('this server could not produce its output'),
   tls_failed: fault('the TLS handshake failed'),
   certificate_of_non_member: fault('the certificate belongs to a server that was removed, or is not added yet'),
-  invitation_ended: fault(
-    'the server was removed, another reconfiguration came first, or a week has passed. To add it, see docs/reconfiguration.md',
-  ),
-  invitation_in_future: fault('the invitation is dated in the future. Check the clocks here and where zab init ran'),
-  invitation_unchecked: notice('this server admits an invited server only while it is serving'),
   handshake_timeout: timeout('the handshake did not finish in time'),
   handshake_backlog: fault('the TLS handshake did not start in time, because too many clients connect at once'),
   too_many_handshakes: limit('too many connections have not finished their handshake'),

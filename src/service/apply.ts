@@ -258,15 +258,13 @@ const remove = (draft: Draft, { zxid }: RecordContext, path: string, changes: No
 
 const setData = (
   { tree }: Draft,
-  { zxid, timeMs, sessionId }: RecordContext,
-  { type, path, data, version }: Extract<SimpleRecord, { readonly type: 'setData' | 'reconfig' }>,
+  { zxid, timeMs }: RecordContext,
+  { path, data, version }: Extract<SimpleRecord, { readonly type: 'setData' | 'reconfig' }>,
   changes: NodeChange[],
 ): MultiResult => {
   const node = Trees.find(tree, path)
   if (node === undefined) return failure(errorCode.NONODE)
-  // The first configuration changes no member, so it keeps the mtime, which would end all invitations (EDGE-1).
-  const mtimeMs = type === 'reconfig' && sessionId === 0n ? node.stat.mtimeMs : timeMs
-  const changed = Znodes.withData(node, data, zxid, mtimeMs, version)
+  const changed = Znodes.withData(node, data, zxid, timeMs, version)
   Trees.update(tree, path, changed)
   changes.push({ type: 'dataChanged', path, acl: node.acl })
   return { op: 'setData', stat: Stats.clientStat(changed.stat, Trees.lengthOf(data), node.children.size) }

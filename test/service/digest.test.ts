@@ -67,7 +67,7 @@ describe('digest', () => {
   })
 
   it('excludes the znodes under /zookeeper', () => {
-    const configured = withConfigurationText(empty, 'server.1=a:1:2:participant', { epoch: 1, counter: 2 }, 77)
+    const configured = withConfigurationText(empty, 'server.1=a:1:2:participant', { epoch: 1, counter: 2 })
     expect(digestOf(configured)).toBe(digestOf(empty))
     expect(configured.lastProcessed).toEqual(empty.lastProcessed)
     expect(nodeDigest('/zookeeper/quota', null, ZERO_STAT)).toBe(0)

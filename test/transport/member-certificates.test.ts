@@ -1,47 +1,39 @@
-/** A server certificate from `zab init` connects only while that server is a member or is invited. */
+/** A server certificate from `zab init` connects only while that server is a member. */
 import { PassThrough } from 'node:stream'
-import { afterAll, expect, it, vi } from 'vitest'
+import { expect, it } from 'vitest'
 import { ensembleOf } from '../../oracle/runners/launcher/plan.js'
-import { ZERO } from '../../src/core/zxid.js'
 import type { MembershipView } from '../../src/server/peers/admission.js'
-import { empty, withConfigurationText } from '../../src/service/database.js'
 import { plaintextTransports } from '../../src/host/transport.js'
 import { MemberCertificates } from '../../src/transport/member-certificates.js'
 import { looking } from '../server/reports/waiting-peer.js'
 
-vi.setSystemTime(1000)
-afterAll(() => void vi.useRealTimers())
-
 const membersOf = (ids: readonly number[]) =>
   ensembleOf(ids.map((id) => ({ id, role: 'participant', host: `host${id}`, client: 1, quorum: 2, election: 3 })))
 
-type State = Pick<MembershipView, 'peer' | 'database'>
+type State = Pick<MembershipView, 'peer'>
 
-/** The last reconfiguration was at time 100. */
 const stateOf = (isServing: boolean, committed: readonly number[], lastSeen = committed): State => ({
   peer: {
     role: looking([]),
     service: isServing ? { kind: 'Leader', epoch: 1 } : { kind: 'NotServing' },
     configuration: { committed: membersOf(committed), lastSeen: membersOf(lastSeen) },
   },
-  database: withConfigurationText(empty, '', ZERO, 100),
 })
 
 /** Starts a server whose zoo.cfg lists servers 1 to 3. Every connection has a certificate for `id` and `host`. */
-const start = (state: State, id?: number, host = `host${id}`, issuedAtMs?: number, settings = {}) => {
+const start = (state: State, id?: number, host = `host${id}`) => {
   const makeSocket = () => Object.assign(new PassThrough(), { bytesRead: 0, bytesWritten: 0 })
   const plain = plaintextTransports((_, ready) => makeSocket().once('connect', () => ready?.()))
   const isValidForHost = (name: string) => name === host
-  const invitation = issuedAtMs === undefined ? undefined : { issuedAtMs, ensembleId: 'first' }
   const peer = {
-    serverCertificate: () => (id === undefined ? undefined : { id, invitation, isValidForHost }),
+    serverCertificate: () => (id === undefined ? undefined : { id, isValidForHost }),
     subject: () => '',
     hasCertificate: () => true,
     hasHost: () => true,
     isValidForHost,
   }
   const transports = { ...plain, servers: { ...plain.servers, tlsPeerOf: () => peer } }
-  const configuration = { ensemble: membersOf([1, 2, 3]), ensembleId: 'first', reconfigEnabled: true, ...settings }
+  const configuration = { ensemble: membersOf([1, 2, 3]) }
   const guard = new MemberCertificates(transports, configuration, () => state, { ended: () => undefined })
   /** Dials once, and accepts a connection on every transport. Returns the admitted sockets. */
   const connect = () => {
@@ -59,24 +51,14 @@ const start = (state: State, id?: number, host = `host${id}`, issuedAtMs?: numbe
   return { connect, poll }
 }
 
-const serving = stateOf(true, [1, 2])
 const electing = stateOf(false, [1, 2])
 const hinted = {
   ...electing,
   peer: { ...electing.peer, role: { ...looking([]), hints: new Map([[2, membersOf([2, 4])]]) } },
 }
-const rewritten = { ...serving, database: withConfigurationText(serving.database, '', ZERO) }
 
 it.each([
-  ['an invited server', 2, start(serving, 4, 'host4', 101)],
-  ['an invited server, without reconfiguration', 0, start(serving, 4, 'host4', 101, { reconfigEnabled: false })],
-  ['a member whose invitation has ended', 5, start(serving, 2, 'host2', 100)],
-  ['an ended invitation', 0, start(serving, 4, 'host4', 100)],
-  ['an ended invitation, after a start has rewritten the node', 0, start(rewritten, 4, 'host4', 100)],
-  ['an invitation from before a restore', 0, start(serving, 4, 'host4', 101, { ensembleId: 'restored' })],
-  ['an invitation, at an empty server', 0, start({ ...stateOf(false, [1, 2]), database: empty }, 4, 'host4', 100)],
-  ['an invitation from the future', 0, start(serving, 4, 'host4', Infinity)],
-  ['a member with an invitation from the future', 0, start(serving, 2, 'host2', Infinity)],
+  ['a server that is not added yet', 0, start(stateOf(true, [1, 2, 3]), 4)],
   ['a client', 5, start(stateOf(true, [1, 2]))],
   ['a member', 5, start(stateOf(true, [1, 4]), 4)],
   ['a proposed member', 5, start(stateOf(true, [1, 2], [1, 2, 4]), 4)],
@@ -99,9 +81,4 @@ it('closes the connections of a removed server at the second poll, and refuses i
   expect(connect()).toEqual([])
   poll()
   expect(sockets.filter(({ destroyed }) => destroyed)).toHaveLength(5)
-})
-
-it('ends an invitation after a week', () => {
-  vi.setSystemTime(1000 + 7 * 24 * 3_600_000)
-  expect(start(stateOf(true, [1, 2, 3]), 4, 'host4', 101).connect()).toEqual([])
 })

@@ -7,9 +7,7 @@
 import type { Configuration, ServerId } from '../../core/configuration.js'
 import type { Peer } from '../../core/peer.js'
 import * as Zxids from '../../core/zxid.js'
-import { reconfiguredAtMs } from '../../service/configuration/data.js'
 import { allAddressesOf } from '../../service/configuration/server-line.js'
-import type { Database } from '../../service/database.js'
 
 /** Returns whether the history or zoo.cfg lists the server. */
 export const isKnownMember = (
@@ -62,63 +60,24 @@ const NON_MEMBER: Admission = { kind: 'NonMember' }
 export const isRecentlyActive = (lastReceivedMs: number, nowMs: number, aliveMs: number): boolean =>
   nowMs - lastReceivedMs < aliveMs
 
-/** The permission from `zab init --add` to synchronize as a non-member. */
-export interface Invitation {
-  readonly issuedAtMs: number
-  readonly ensembleId: string | undefined
-}
-
 /** The content of a server certificate from `zab init`. */
 export interface ServerCertificate {
   readonly id: ServerId
-  readonly invitation: Invitation | undefined
   readonly isValidForHost: (host: string) => boolean
 }
 
 /** What a server knows about the members. */
 export interface MembershipView {
   readonly peer: Pick<Peer<unknown>, 'configuration' | 'role' | 'service'>
-  readonly database: Database
   /** The members in zoo.cfg. */
   readonly listed: Configuration
   /** Whether the server has served since its start. */
   readonly hasServed: boolean
-  readonly ensembleId: string | undefined
-  readonly wallMs: number
 }
 
-/** An invitation lasts a week at most, because an ensemble that loses all its data forgets its reconfigurations. */
-const INVITATION_MS = 7 * 24 * 3_600_000
-
-export type CertificateRefusal =
-  | 'certificate_of_non_member'
-  | 'invitation_ended'
-  | 'invitation_in_future'
-  | 'invitation_unchecked'
-
-/**
- * Returns why a certificate is refused, or undefined if it belongs to a member or to an invited server. EDGE-1.
- *
- * Every reconfiguration ends all earlier invitations, so a removed server has none.
- *
- * @param allowsNonMembers true on the ports for peers, if reconfiguration is enabled
- */
-export const certificateRefusalOf = (
-  { id, invitation, isValidForHost }: ServerCertificate,
-  view: MembershipView,
-  allowsNonMembers: boolean,
-): CertificateRefusal | undefined => {
-  // This applies to a member too, because such an invitation would outlast its removal.
-  if (invitation !== undefined && invitation.issuedAtMs > view.wallMs) return 'invitation_in_future'
-  if (memberHostsOf(id, view).some(isValidForHost)) return undefined
-  if (invitation === undefined || !allowsNonMembers) return 'certificate_of_non_member'
-  // A restored backup may predate the last reconfiguration, but a restore changes the id.
-  if (invitation.ensembleId !== view.ensembleId) return 'invitation_ended'
-  if (invitation.issuedAtMs <= reconfiguredAtMs(view.database)) return 'invitation_ended'
-  if (view.wallMs > invitation.issuedAtMs + INVITATION_MS) return 'invitation_ended'
-  // An empty or outdated server may have missed a reconfiguration.
-  return view.peer.service.kind === 'NotServing' ? 'invitation_unchecked' : undefined
-}
+/** Returns whether a certificate has the id and a host of a member. EDGE-1. */
+export const isMemberCertificate = ({ id, isValidForHost }: ServerCertificate, view: MembershipView): boolean =>
+  memberHostsOf(id, view).some(isValidForHost)
 
 /**
  * Returns the hosts of a member, or none for any other id. A line in zoo.cfg may be that of a removed server, so it

@@ -168,7 +168,7 @@ const voterRefusalOf = (
   if (leader.left === 'VoterMissing') return { error: errorCode.NEWCONFIGNOQUORUM, reason: describeMissingVoters(peer) }
   const reason =
     leader.left === 'NotSynchronized'
-      ? 'the new voter is not synchronized. Remedy: start it, and wait until it serves. If it is refused, see docs/reconfiguration.md#if-the-invitation-has-ended'
+      ? 'the new voter is not synchronized. Remedy: start it, and wait until it serves. With the certificates of zab init, use "zab member add", which first adds it as an observer'
       : 'too few of the new voters follow this leader, and observers do not count. Remedy: see docs/reconfiguration.md#if-a-request-fails'
   return { error: errorCode.NEWCONFIGNOQUORUM, reason }
 }

@@ -26,7 +26,3 @@ export const configurationOf = ({ record }: Transaction): Configuration | undefi
 /** Returns the configuration in /zookeeper/config, or `undefined` if its data is empty or invalid. */
 export const configurationIn = (database: Database): Configuration | undefined =>
   decodeConfiguration(find(database.tree, CONFIGURATION_PATH)?.data ?? null)
-
-/** Returns the wall-clock time of the last reconfiguration, or 0 if there was none. */
-export const reconfiguredAtMs = (database: Database): number =>
-  find(database.tree, CONFIGURATION_PATH)?.stat.mtimeMs ?? 0

@@ -6,7 +6,9 @@ import { errorCode } from '../../../src/service/error.js'
 import type { ForwardedRequest } from '../../../src/server/packet.js'
 import * as Sequences from '../../../src/core/sequence.js'
 import { withConfigurationNode } from '../../../src/server/peers/reconfiguration.js'
-import { configurationIn, reconfiguredAtMs } from '../../../src/service/configuration/data.js'
+import { configurationIn } from '../../../src/service/configuration/data.js'
+import { CONFIGURATION_PATH } from '../../../src/service/path.js'
+import { find } from '../../../src/service/tree.js'
 import { configOf, Ensemble } from '../ensemble.js'
 import { bytes, create, getData, reconfig } from '../requests.js'
 import { integersIn, lineWith } from '../../support/messages.js'
@@ -231,11 +233,11 @@ describe('the first committed configuration (RECFG-9)', () => {
     for (const server of [1, 2, 4]) expect(textAt(ensemble, server)).toContain('version=100000001')
   })
 
-  it('ends no invitation, unlike a change', () => {
-    const ensemble = Ensemble.started({ participants: 3, joiners: 1 })
-    expect(reconfiguredAtMs(ensemble.server(1).database)).toBe(0)
-    ensemble.connect(1).request(reconfig({ joining: lineOf(4) }))
-    expect(reconfiguredAtMs(ensemble.server(1).database)).toBe(ensemble.nowMs)
+  it('sets the mtime of /zookeeper/config, like any reconfig transaction', () => {
+    const { database, peer } = Ensemble.started({ participants: 3, joiners: 1 }).server(3)
+    const timeMs = Sequences.at(peer.history.entries, 0)?.transaction.timeMs
+    expect(timeMs).toBeGreaterThan(0)
+    expect(find(database.tree, CONFIGURATION_PATH)?.stat.mtimeMs).toBe(timeMs)
   })
 
   it.each([

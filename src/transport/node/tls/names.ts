@@ -4,7 +4,7 @@ import { isIP } from 'node:net'
 import { TLSSocket } from 'node:tls'
 import type * as Asn1 from 'asn1js'
 import { getOrElseW } from 'fp-ts/lib/Either.js'
-import { certifiedIdOf, invitationIn } from '../../../configuration/generated.js'
+import { certifiedIdOf } from '../../../configuration/generated.js'
 import type { ServerCertificate } from '../../../server/peers/admission.js'
 import { subjectOf } from '../../../wire/certificate.js'
 import type { Socket } from '../../../host/socket.js'
@@ -54,8 +54,7 @@ export const tlsPeerOf = (socket: Socket): TlsPeer | undefined => {
 export const serverCertificateOf = (certificate: X509Certificate | undefined): ServerCertificate | undefined => {
   const id = certifiedIdOf(certificate?.subject, certificate?.issuer)
   if (certificate === undefined || id === undefined) return undefined
-  const invitation = invitationIn(certificate.subjectAltName)
-  return { id, invitation, isValidForHost: (host) => isValidForHost(certificate, host) }
+  return { id, isValidForHost: (host) => isValidForHost(certificate, host) }
 }
 
 /** Formats the subject on one line. Despite its declared type, Node's `subject` is undefined when empty. */
