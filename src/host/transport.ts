@@ -42,6 +42,8 @@ export interface Transports {
   readonly secureClients: Transport
   /** The transport for the admin server. */
   readonly admin: Pick<Transport, 'accept'>
+  /** Returns whether this server's present quorum certificate is a server certificate from `zab init`. */
+  readonly hasGeneratedCertificate: () => boolean
   /** Returns the expiry times of all certificates in use, without duplicates. */
   readonly expiries: () => readonly Expiry[]
   readonly stop: () => void
@@ -51,5 +53,5 @@ export interface Transports {
 export const plaintextTransports = (dial: Dial): Transports => {
   const plain = plaintextOver(dial)
   const ports = { servers: plain, clients: plain, secureClients: plain, admin: plain }
-  return { ...ports, expiries: () => [], stop: () => undefined }
+  return { ...ports, hasGeneratedCertificate: () => false, expiries: () => [], stop: () => undefined }
 }

@@ -2,9 +2,9 @@
  * Admission control for the quorum and election ports (EDGE-1, RECFG-10).
  *
  * A configuration must list a member, and its certificate must name its host. The source address does not matter,
- * because proxies and virtual addresses change it. Non-members are admitted only if reconfiguration is enabled. They have
- * separate connection limits, so they cannot displace members. A non-member receives all data, so a client's certificate
- * must not admit it.
+ * because proxies and virtual addresses change it. Non-members are admitted only if reconfiguration is enabled, and
+ * this server's certificate is not from `zab init`. They have separate connection limits, so they cannot displace members.
+ * A non-member receives all data, so a client's certificate must not admit it.
  */
 import type { ServerId } from '../core/configuration.js'
 import type { Limits } from '../configuration/limits.js'
@@ -64,6 +64,14 @@ const NO_SERVER_CERTIFICATE: Admission = {
   reason: 'the peer is not a member, and has no certificate with a host in its subjectAltName',
 }
 
+/** Keeps all non-members away from a server whose certificate comes from `zab init`. Other servers exclude no peer. */
+export interface Exclusion {
+  /** Returns why a peer with this id may not connect, if it may not. A legacy learner sends no id. */
+  readonly refusalOf: (server: ServerId | undefined) => Reason | undefined
+  /** Closes the connection within one tick once that server is excluded. */
+  readonly watch: (connection: Pick<Connection, 'close' | 'socket'>, server: ServerId) => void
+}
+
 export interface PeerAdmissionOptions {
   readonly self: ServerId
   readonly transport: Transport
@@ -72,6 +80,7 @@ export interface PeerAdmissionOptions {
   /** Returns a member's addresses for this kind of port, or an empty list for a non-member. */
   readonly addressesOf: AddressesOf
   readonly checkAdmission: AdmissionCheck
+  readonly exclusion: Exclusion
   /** The time within which an accepted connection must identify itself. */
   readonly handshakeTimeoutMs: number
   readonly limits: Limits
@@ -106,7 +115,10 @@ export class PeerAdmission {
   admit(connection: Connection, server: ServerId | undefined): Admission['kind'] {
     this.pending.delete(connection)
     connection.clearDeadline()
-    return this.check(connection, server)
+    const refusal = this.options.exclusion.refusalOf(server)
+    if (refusal === undefined) return this.check(connection, server)
+    connection.close(refusal)
+    return 'Refused'
   }
 
   private check(connection: Connection, server: ServerId | undefined): Admission['kind'] {
@@ -121,9 +133,10 @@ export class PeerAdmission {
 
   /** Tells a server that tests its path whether it would be admitted, and ends the connection (LIVE-1). */
   respondToTest(connection: Connection, server: ServerId): void {
-    const { addressesOf, checkAdmission, self, transport } = this.options
+    const { addressesOf, checkAdmission, exclusion, self, transport } = this.options
     const { kind } = checkAdmission(server, transport.tlsPeerOf?.(connection.socket))
-    const admission = addressesOf(server).length === 0 ? 'NotMember' : kind === 'Refused' ? kind : 'Admitted'
+    const isMember = addressesOf(server).length > 0 && exclusion.refusalOf(server) === undefined
+    const admission = !isMember ? 'NotMember' : kind === 'Refused' ? kind : 'Admitted'
     // The connection stays pending, so that the limits on such connections still apply.
     connection.explain = (reason) => reason
     connection.onClose = () => void this.pending.delete(connection)

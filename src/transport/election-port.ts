@@ -239,6 +239,7 @@ export class ElectionPort {
     if (evicted !== undefined && links.length >= maxLinks) peer.drop(evicted, { code: 'replaced' })
     const link: Link = { connection, sent: undefined, hasReceived: false }
     peer.links.add(link)
+    this.options.exclusion.watch(connection, peer.id)
     peer.isUnreachable = false
     peer.requestedAtMs = undefined
     peer.markAlive()

@@ -1,25 +1,31 @@
 /**
- * Lets a server certificate from `zab init` connect only while that server is a member (EDGE-1).
+ * Limits the certificates of `zab init` to members, with two rules (EDGE-1).
  *
- * The check wraps the transports, so it covers every port and both directions, whichever id the peer claims.
+ * - A peer's certificate connects only while its server is a member. This check wraps the transports, so it covers every
+ *   port and both directions, whichever id the peer claims.
+ * - If this server's own certificate is from `zab init`, the id of a peer must be a member's, whichever certificate the
+ *   peer has. The quorum and election ports ask for this check.
  */
 import type { StartConfiguration } from '../configuration/start-configuration.js'
+import type { ServerId } from '../core/configuration.js'
 import type { MembershipView, ServerCertificate } from '../server/peers/admission.js'
-import { isMemberCertificate } from '../server/peers/admission.js'
+import { isCurrentMember, isMemberCertificate } from '../server/peers/admission.js'
+import type { Reason } from '../server/reason.js'
 import type { Socket } from '../host/socket.js'
 import type { Transport, Transports } from '../host/transport.js'
 import type { EndingLog } from '../host/runtime/endings.js'
+import type { Exclusion } from './admission.js'
 import { remoteOf } from './listener.js'
 
-/** An open connection with such a certificate. */
-interface Connection {
-  readonly certificate: ServerCertificate
-  /** Whether the last poll found the certificate invalid. */
-  readonly wasInvalid: boolean
+/** One rule, applied to one open connection. */
+interface Check {
+  readonly isValid: () => boolean
+  readonly close: () => void
 }
 
-export class MemberCertificates {
-  private readonly open = new Map<Socket, Connection>()
+export class MemberCertificates implements Exclusion {
+  /** The checks of the open connections, each with whether it has failed at the last poll. */
+  private readonly checks = new Map<Check, boolean>()
   private hasServed = false
 
   constructor(
@@ -45,17 +51,38 @@ export class MemberCertificates {
     }
   }
 
+  readonly refusalOf: Exclusion['refusalOf'] = (server) =>
+    this.isExcluded(server) ? nonMemberReason(server) : undefined
+
+  readonly watch: Exclusion['watch'] = (connection, server) =>
+    this.add(connection.socket, {
+      isValid: () => !this.isExcluded(server),
+      close: () => connection.close(nonMemberReason(server)),
+    })
+
   /**
-   * Closes the connections whose certificate is invalid at two polls in a row. The delay lets a removed server receive
-   * the commit of its removal, and respond to the client that requested it.
+   * Closes the connections that break a rule at two polls in a row. The delay lets a removed server receive the commit
+   * of its removal, and respond to the client that requested it.
    */
   poll(): void {
-    const view = this.observe()
-    for (const [socket, { certificate, wasInvalid }] of this.open) {
-      const isInvalid = !isMemberCertificate(certificate, view)
-      this.open.set(socket, { certificate, wasInvalid: isInvalid })
-      if (isInvalid && wasInvalid) this.refuse(socket, certificate)
+    this.observe()
+    for (const [check, hasFailed] of this.checks) {
+      const isValid = check.isValid()
+      this.checks.set(check, !isValid)
+      if (isValid || !hasFailed) continue
+      this.checks.delete(check)
+      check.close()
     }
+  }
+
+  private isExcluded(server: ServerId | undefined): boolean {
+    if (!this.unchecked.hasGeneratedCertificate()) return false
+    return server === undefined || !isCurrentMember(server, this.observe())
+  }
+
+  private add(socket: Socket, check: Check): void {
+    this.checks.set(check, false)
+    socket.once('close', () => this.checks.delete(check))
   }
 
   private guard<T extends Pick<Transport, 'accept'>>(transport: T): T {
@@ -67,9 +94,12 @@ export class MemberCertificates {
   private admit(socket: Socket, ready: (socket: Socket) => void): void {
     const certificate = this.unchecked.servers.tlsPeerOf?.(socket)?.serverCertificate()
     if (certificate === undefined) return ready(socket)
-    if (!isMemberCertificate(certificate, this.observe())) return this.refuse(socket, certificate)
-    this.open.set(socket, { certificate, wasInvalid: false })
-    socket.once('close', () => this.open.delete(socket))
+    const check: Check = {
+      isValid: () => isMemberCertificate(certificate, this.observe()),
+      close: () => this.refuse(socket, certificate),
+    }
+    if (!check.isValid()) return check.close()
+    this.add(socket, check)
     ready(socket)
   }
 
@@ -82,7 +112,13 @@ export class MemberCertificates {
   private refuse(socket: Socket, { id }: ServerCertificate): void {
     const name = `connection with server ${id} at ${remoteOf(socket)}`
     this.log.ended({ subject: 'tls', name, reason: { code: 'certificate_of_non_member' } })
-    this.open.delete(socket)
     socket.destroy()
   }
 }
+
+const nonMemberReason = (server: ServerId | undefined): Reason => ({
+  code: 'peer_refused',
+  detail:
+    `${server === undefined ? 'a peer without an id' : `server ${server}`} is not a member. ` +
+    'A server with a certificate from zab init admits only members',
+})

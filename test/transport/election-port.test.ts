@@ -65,6 +65,7 @@ const start = async (id: ServerId, choices: Choices = {}): Promise<Node> => {
     turn: makeLoopTurn(hostLimits),
     transport: choices.transport ?? plaintext,
     lookup: nodeNetwork.lookup,
+    exclusion: { refusalOf: () => undefined, watch: () => undefined },
     checkAdmission: choices.check ?? (() => ({ kind: 'Member' })),
     handshakeTimeoutMs: choices.handshakeTimeoutMs ?? NEVER_MS,
     received: (from, payload) => received.put(`${from}: ${Buffer.from(payload).toString()}`),

@@ -21,7 +21,7 @@ const stateOf = (isServing: boolean, committed: readonly number[], lastSeen = co
 })
 
 /** Starts a server whose zoo.cfg lists servers 1 to 3. Every connection has a certificate for `id` and `host`. */
-const start = (state: State, id?: number, host = `host${id}`) => {
+const start = (state: State, id?: number, host = `host${id}`, isGenerated = true) => {
   const makeSocket = () => Object.assign(new PassThrough(), { bytesRead: 0, bytesWritten: 0 })
   const plain = plaintextTransports((_, ready) => makeSocket().once('connect', () => ready?.()))
   const isValidForHost = (name: string) => name === host
@@ -32,23 +32,34 @@ const start = (state: State, id?: number, host = `host${id}`) => {
     hasHost: () => true,
     isValidForHost,
   }
-  const transports = { ...plain, servers: { ...plain.servers, tlsPeerOf: () => peer } }
+  const transports = {
+    ...plain,
+    hasGeneratedCertificate: () => isGenerated,
+    servers: { ...plain.servers, tlsPeerOf: () => peer },
+  }
   const configuration = { ensemble: membersOf([1, 2, 3]) }
   const guard = new MemberCertificates(transports, configuration, () => state, { ended: () => undefined })
   /** Dials once, and accepts a connection on every transport. Returns the admitted sockets. */
   const connect = () => {
-    const { expiries: _, stop: _stop, ...ports } = guard.transports()
+    const { admin, clients, secureClients, servers } = guard.transports()
     const admitted: { readonly destroyed: boolean }[] = []
-    const dialled = ports.servers.dial({ host, port: 2 }, () => void admitted.push(dialled))
+    const dialled = servers.dial({ host, port: 2 }, () => void admitted.push(dialled))
     dialled.emit('connect')
-    for (const { accept } of Object.values(ports)) accept(makeSocket(), (socket) => admitted.push(socket))
+    for (const { accept } of [admin, clients, secureClients, servers])
+      accept(makeSocket(), (socket) => admitted.push(socket))
     return admitted
   }
   const poll = (next = state): void => {
     state = next
     guard.poll()
   }
-  return { connect, poll }
+  /** Opens a connection with a peer that claims an id. Returns the reasons for which it is closed. */
+  const watch = (server: number): readonly string[] => {
+    const codes: string[] = []
+    guard.watch({ socket: makeSocket(), close: ({ code }) => void codes.push(code) }, server)
+    return codes
+  }
+  return { connect, poll, refusalOf: guard.refusalOf, watch }
 }
 
 const electing = stateOf(false, [1, 2])
@@ -82,3 +93,32 @@ it('closes the connections of a removed server at the second poll, and refuses i
   poll()
   expect(sockets.filter(({ destroyed }) => destroyed)).toHaveLength(5)
 })
+
+it.each([
+  ['a member', undefined, stateOf(true, [1, 2]), 2],
+  ['a proposed member', undefined, stateOf(true, [1, 2], [1, 2, 4]), 4],
+  ['a server for which a voter has vouched', undefined, hinted, 4],
+  ['a listed server, before this server has joined', undefined, electing, 3],
+  ['an unlisted server', 'peer_refused', electing, 4],
+  ['a removed server that is still listed', 'peer_refused', stateOf(true, [1, 2]), 3],
+  ['no server', 'peer_refused', electing, undefined],
+])('responds to the id of %s with %s, unless its own certificate is hand-made', (_, code, state, server) => {
+  expect(start(state).refusalOf(server)?.code).toBe(code)
+  expect(start(state, undefined, '', false).refusalOf(server)).toBeUndefined()
+})
+
+it.each([
+  [true, ['peer_refused']],
+  [false, []],
+])(
+  'closes the connection with a removed id at the second poll (own certificate generated: %s)',
+  (isGenerated, codes) => {
+    const { poll, watch } = start(stateOf(true, [1, 2, 3]), undefined, '', isGenerated)
+    const [kept, removed] = [watch(2), watch(3)]
+    poll(stateOf(true, [1, 2]))
+    expect(removed).toEqual([])
+    poll()
+    poll()
+    expect([kept, removed]).toEqual([[], codes])
+  },
+)

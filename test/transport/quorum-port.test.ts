@@ -51,6 +51,7 @@ const start = async (
     },
     transport: plaintext,
     lookup: nodeHost.lookup,
+    exclusion: { refusalOf: () => undefined, watch: () => undefined },
     checkAdmission: () => ({ kind: 'Member' }),
     ensembleIdFor: () => '',
     checkEnsembleId: () => undefined,

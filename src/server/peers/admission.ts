@@ -2,7 +2,8 @@
  * Admits peers to the quorum and election ports based on membership. EDGE-1, RECFG-10.
  *
  * Peer ids are not authenticated. A server is a non-member if it is not listed in any configuration. A non-member is
- * admitted only if reconfiguration is enabled. The network layer checks the host in a certificate.
+ * admitted only if reconfiguration is enabled, and never by a server with a certificate from `zab init`. The network
+ * layer checks the host in a certificate.
  */
 import type { Configuration, ServerId } from '../../core/configuration.js'
 import type { Peer } from '../../core/peer.js'
@@ -78,6 +79,10 @@ export interface MembershipView {
 /** Returns whether a certificate has the id and a host of a member. EDGE-1. */
 export const isMemberCertificate = ({ id, isValidForHost }: ServerCertificate, view: MembershipView): boolean =>
   memberHostsOf(id, view).some(isValidForHost)
+
+/** Returns whether the id is a member's. Unlike `isKnownMember`, it ignores a removed server's line in zoo.cfg. EDGE-1. */
+export const isCurrentMember = (server: ServerId, view: MembershipView): boolean =>
+  memberHostsOf(server, view).length > 0
 
 /**
  * Returns the hosts of a member, or none for any other id. A line in zoo.cfg may be that of a removed server, so it
