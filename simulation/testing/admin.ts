@@ -105,6 +105,7 @@ export class MeteredServer {
       now,
       statistics,
       protocol,
+      lines: () => ({ isWriting: false, problem: undefined }),
       obstacle: () => describeStandstill(state.peer),
       failoverPaths: testedMembers(state).map((member) => testPath(world, config.core.self, member)),
       metrics: metricsOf(config, state),

@@ -80,6 +80,8 @@ export const limits = {
   slowLookupMs: intervalMs / 10,
   /** The interval at which all host names are refreshed, so that an outage finds recent addresses. */
   nameRefreshMs: 6 * timeoutMs,
+  /** The interval at which a member reads its server lines again, and repeats a failed write. */
+  linesCheckMs: timeoutMs,
   /** Time after which a vote without a response makes its link suspect. It ends before the first resend (ELEC-11). */
   voteResponseMs: 0.15 * intervalMs,
   /** The interval at which a server tests its failover path to each member. */

@@ -1,6 +1,7 @@
 /**
  * Decides what a server does if its server lines differ from the committed members (RECFG-9). A configuration that is
- * new to the server changes the lines. Any other difference may be the operator's edit, and causes a warning.
+ * new to the server changes the lines. In a hand-written zoo.cfg, any other difference may be the operator's edit, and
+ * only causes a warning. The lines of a dynamic file, or of a zoo.cfg from `zab init`, belong to the server.
  */
 import { type Either, isLeft, isRight, left, right } from 'fp-ts/lib/Either.js'
 import { type Configuration, isReplicated, type Member } from '../core/configuration.js'
@@ -8,6 +9,7 @@ import { areSame, votersOf } from '../core/quorum.js'
 import * as Zxids from '../core/zxid.js'
 import { hasSameAddresses, hasWildcardHost } from '../service/configuration/server-line.js'
 import { type DynamicFile, dynamicFileName, versionOfName } from './dynamic-file.js'
+import { isGeneratedZooCfg } from './generated.js'
 import { DYNAMIC_FILE_KEY } from './keys.js'
 import { isReconfigurable, showConfiguration } from './membership.js'
 import { lineOf, memberOf, membersIn, removedMembersIn, valueIn, withMembers, withValue } from './server-lines.js'
@@ -32,17 +34,20 @@ export interface Rewrite {
 /**
  * Returns what a committed configuration means for the files, or why they cannot list it.
  * @param previous the members that the server has last recorded, unless its disk was empty
+ * @param known all present and past members that the server knows
  */
 export const rewriteOf = (
   settings: StartConfiguration,
   files: ConfigurationFiles,
   previous: Configuration | undefined,
   committed: Configuration,
+  known: readonly Member[] = [],
 ): Either<string, Rewrite> => {
   const { dynamic } = files
-  const isKnown = previous !== undefined && Zxids.equals(previous.version, committed.version)
-  // The start has already warned about an edit. A dynamic file belongs to the server, so the server also repairs it.
-  if (isKnown && dynamic === undefined) return right({ files: undefined, warning: undefined })
+  const isGenerated = isGeneratedZooCfg(files.text)
+  const isRecorded = previous !== undefined && Zxids.equals(previous.version, committed.version)
+  // The start has already warned about an edit.
+  if (isRecorded && dynamic === undefined && !isGenerated) return right({ files: undefined, warning: undefined })
   const listed = membersIn((dynamic ?? files).text)
   if (listed === undefined) return left('the server lines are invalid, or the file is in UTF-16')
   const own = memberOf(committed, settings.self)
@@ -51,13 +56,15 @@ export const rewriteOf = (
   const hasVersion = dynamic === undefined || Zxids.equals(versionOfName(dynamic.path), committed.version)
   // The operator may have deleted the line of a removed server before the request.
   const recorded = removedMembersIn((dynamic ?? files).text).map(({ id }) => id)
-  const leavers = (previous ?? listed).members.filter(({ id }) => !memberOf(committed, id) && !recorded.includes(id))
+  // A generated file gets a line only for a member, so any other line is that of a removed server.
+  const former = isGenerated ? distinct([...known, ...listed.members]) : (previous ?? listed).members
+  const leavers = former.filter(({ id }) => !memberOf(committed, id) && !recorded.includes(id))
   if (hasVersion && leavers.length === 0 && isCurrent(listed, committed))
     return right({ files: undefined, warning: undefined })
   const edited = edit(
     files,
     withMembers((dynamic ?? files).text, listed, committed, leavers),
-    previous ?? listed,
+    isGenerated && votersOf(listed.quorums).length > 1 ? listed : (previous ?? listed),
     committed,
     own,
   )
@@ -67,9 +74,13 @@ export const rewriteOf = (
     warning:
       previous !== undefined && isCurrent(listed, previous)
         ? undefined
-        : describeDifference({ ...settings, ensemble: listed }, committed),
+        : describeDifference({ ...settings, ensemble: listed, isGenerated }, committed),
   })
 }
+
+const distinct = (members: readonly Member[]): readonly Member[] => [
+  ...new Map(members.map((member) => [member.id, member])).values(),
+]
 
 const edit = (
   files: ConfigurationFiles,
@@ -122,6 +133,16 @@ const isCurrent = (listed: Configuration, committed: Configuration): boolean =>
   unlisted(listed, committed).length + uncommitted(listed, committed).length === 0
 
 /**
+ * Returns whether the lines of a hand-written file are outdated. They may list the next server before its request, as
+ * the chart does. A higher id than any in `known` identifies that server.
+ */
+export const isOutdated = (listed: Configuration, committed: Configuration, known: readonly Member[]): boolean => {
+  const [extra, ...more] = uncommitted(listed, committed)
+  const isNext = extra !== undefined && more.length === 0 && known.every(({ id }) => id < extra.id)
+  return isNext ? unlisted(listed, committed).length > 0 : !isCurrent(listed, committed)
+}
+
+/**
  * Returns a warning if the listed ids, roles or quorums are not the committed ones. The server cannot tell an edit from
  * an outdated file, and `committed` may itself be outdated at a start, so the remedy must be safe in each case.
  */
@@ -132,6 +153,11 @@ export const describeDifference = (
   if (committed === undefined || !isReplicated(committed) || !isReconfigurable(settings)) return undefined
   // A joining or removed server must list itself, and its lines say nothing about the operator's intention.
   if (!memberOf(committed, settings.self) || isCurrent(settings.ensemble, committed)) return undefined
+  if (settings.isGenerated === true)
+    return (
+      `the server lines differ from configuration ${showConfiguration(committed)}, which decides who votes. The server ` +
+      'corrects them by itself while it serves. Remedy: only if you meant to change the members, run "zab member"'
+    )
   const change = describeChange(settings, committed)
   return (
     change &&

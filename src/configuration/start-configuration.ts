@@ -34,6 +34,8 @@ export interface StartConfiguration extends ResolvedSettings {
   readonly adminServer: (AdminServerSettings & { readonly tls: TlsWithKeys | undefined }) | undefined
   /** The absolute path of zoo.cfg, whose server lines follow the committed members. */
   readonly zooCfgToRewrite?: string
+  /** Whether zoo.cfg came from `zab init` when the server started. */
+  readonly isGenerated?: boolean
   /** The servers whose lines a committed configuration has deleted. */
   readonly removedMembers?: readonly Member[]
   /** The SASL users. Absent if SASL is disabled. */

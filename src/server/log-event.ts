@@ -304,17 +304,19 @@ export const LOG_EVENTS = {
   'configuration.outdated': {
     level: 'warn',
     means: 'The server lines differ from the committed members. After a disk loss, they could form a second ensemble.',
-    remedy: 'List the current members. If you meant to change them, send the request in the message.',
+    remedy:
+      'The server corrects a zoo.cfg from zab init by itself. In any other, list the current members. If you meant to change them, follow the message.',
   },
   'configuration.address': {
     level: 'warn',
     means: 'An address in /zookeeper/config is missing, is a wildcard, or differs from the one in zoo.cfg.',
-    remedy: 'Start all servers with the right address in zoo.cfg, and then send that line in a reconfig request.',
+    remedy: 'Follow the steps in the message.',
   },
   'configuration.unwritten': {
     level: 'warn',
     means: 'The server could not update its server lines, for example because zoo.cfg is read-only.',
-    remedy: 'List the current members by hand.',
+    remedy:
+      'Let the server write a zoo.cfg from zab init, which it retries by itself. In any other, list the current members by hand.',
   },
   'membership.refused': {
     level: 'error',

@@ -17,7 +17,7 @@ import type { StorageStatistics } from '../storage/statistics.js'
 import type { Storage } from '../storage/storage.js'
 import { descriptorShares } from './descriptors.js'
 
-export interface AdminSources extends Pick<AdminView, 'misfits' | 'obstacle'> {
+export interface AdminSources extends Pick<AdminView, 'lines' | 'misfits' | 'obstacle'> {
   readonly config: ServerConfig
   readonly host: Host
   readonly configuration: StartConfiguration
@@ -41,6 +41,7 @@ export const adminViewOf = (sources: AdminSources): AdminView => {
   return {
     standalone: configuration.standalone,
     config: sources.config,
+    lines: sources.lines,
     misfits: sources.misfits,
     obstacle: sources.obstacle,
     maxConnections: () => descriptorShares(machine.descriptors, configuration.maxCnxns, sources.host.limits).clients,

@@ -23,13 +23,17 @@ export const warnAboutAddresses = (
 ): void => {
   // This server's own line may be only a listen address.
   const peers = configuration.ensemble.members.filter(({ id }) => id !== configuration.self)
+  const remedy =
+    configuration.isGenerated === true
+      ? 'install zoo.cfg from the current folder of this server. To move a member, run "zab member add HOST --replace ID"'
+      : 'start all servers with the right address in zoo.cfg, and then send that line with "reconfig -add"'
   for (const member of committed.members) {
     const isOverridden = peers.some((peer) => peer.id === member.id && !hasSameAddresses(peer, member))
     if (!isOverridden && !hasWildcardHost(member)) continue
     log.warn(
       `/zookeeper/config has server.${member.id}=${renderServerLine(member)}, but ` +
         `${isOverridden ? 'this server dials the address in zoo.cfg' : 'peers cannot dial a wildcard host'}. Remedy: ` +
-        'start all servers with the right address in zoo.cfg, and then send that line with "reconfig -add"',
+        remedy,
       'configuration.address',
     )
   }

@@ -9,6 +9,7 @@ import type { KeyFiles, TlsSettings } from '../configuration/tls-settings.js'
 import type { Host } from '../host/host.js'
 import { codeOf } from '../host/runtime/problem.js'
 import { dynamicFileIn } from '../configuration/dynamic-file.js'
+import { isGeneratedZooCfg } from '../configuration/generated.js'
 import type { Variables } from '../configuration/java-options.js'
 import { usersOfJaas, usersOfLines } from '../configuration/sasl-users.js'
 import { removedMembersIn } from '../configuration/server-lines.js'
@@ -43,7 +44,8 @@ export const readStartConfiguration = async (
   const loaded = await loadReferencedFiles(host, parsed.right, file)
   if (isLeft(loaded)) return loaded
   const removedMembers = removedMembersIn(dynamic.right?.text ?? text.right)
-  const configuration = { ...loaded.right.configuration, removedMembers, zooCfgToRewrite: path.resolve(file) }
+  const lines = { removedMembers, zooCfgToRewrite: path.resolve(file), isGenerated: isGeneratedZooCfg(text.right) }
+  const configuration = { ...loaded.right.configuration, ...lines }
   return right({ ...loaded.right, configuration })
 }
 

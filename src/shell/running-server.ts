@@ -4,6 +4,7 @@ import type { AdminView } from '../admin/view.js'
 import { exitCode } from '../configuration/limits.js'
 import type { StartConfiguration } from '../configuration/start-configuration.js'
 import type { Token } from '../core/effect.js'
+import { isReconfiguring } from '../core/membership.js'
 import type { Zxid } from '../core/zxid.js'
 import { type AuditFile, type HttpPorts, needsExtras } from '../host/extras.js'
 import type { Driver, Host } from '../host/host.js'
@@ -66,7 +67,7 @@ export const startServer = async (
       return data
     }
     const { disk, superblock } = data.right
-    lines ??= new ServerLinesWriter(configuration, superblock.configuration, host.files, log)
+    lines ??= new ServerLinesWriter(configuration, superblock.configuration, host, log)
     const shell = new Shell(host, configuration, log, listeners.right, disk, lines, showStatus, startedAtMs)
     const started = await shell.start(data.right, stopping)
     return isLeft(started) && started.left === RESTART ? start() : started
@@ -138,7 +139,11 @@ class Shell {
     this.engine = new Engine(config, turn.now, host.wrapDriver?.(driver) ?? driver, this.observe)
     const { dispatch, server } = this.engine
     const parts = { config, configuration, disk, host, server }
-    this.monitor = new Monitor({ ...parts, listeners, showStatus, ports: () => this.ports }, plainLog, startedAtMs)
+    this.monitor = new Monitor(
+      { ...parts, lines, listeners, showStatus, ports: () => this.ports },
+      plainLog,
+      startedAtMs,
+    )
     const { log, statistics } = this.monitor
     this.ports = makePorts({ ...parts, dispatch, log, statistics, turn, administered: this.monitor })
     this.timers = new Timers(config.tickTimeMs, (timer) => dispatch({ kind: 'TimerFired', timer }))
@@ -231,6 +236,9 @@ class Shell {
     const { certificates, quorum } = this.ports
     this.monitor.poll()
     certificates.poll()
+    const { peer, service } = this.engine.server()
+    // During a change, `zab member` may have written the new lines before this server learns of the commit.
+    if (service.kind !== 'NotServing' && !isReconfiguring(peer)) this.lines.poll(peer.configuration.committed)
     const transferredBytes = quorum.transferredBytes()
     // Disks are often slow together, so a silent peer may be waiting for the same write as this server.
     const isDiskSlow = this.disk.watch.ageMs >= this.host.limits.slowMs

@@ -85,7 +85,7 @@ describe('dynamic configuration on disk', () => {
         zooCfgToRewrite: file,
       },
       undefined,
-      nodeHost.files,
+      nodeHost,
       {
         info: () => undefined,
         warn: (text, event) => void (events ?? expect.unreachable(text)).push(event),

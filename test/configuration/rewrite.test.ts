@@ -3,7 +3,8 @@ import * as fs from 'node:fs'
 import path from 'node:path'
 import { right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
-import { describeDifference, rewriteOf } from '../../src/configuration/rewrite.js'
+import { GENERATED_HEADER } from '../../src/configuration/generated.js'
+import { describeDifference, isOutdated, rewriteOf } from '../../src/configuration/rewrite.js'
 import { membersIn, removedMembersIn } from '../../src/configuration/server-lines.js'
 import { zxid } from '../../src/core/zxid.js'
 import { nodeHost } from '../../src/shell/node/host.js'
@@ -110,6 +111,80 @@ describe('the warning about other lines', () => {
   })
 })
 
+it.each([
+  ['the members', lines(1, 2, 4), [], false],
+  ['the next server', lines(1, 2, 4, 5), [], false],
+  ['the next server in place of a member', lines(1, 2, 5), [], true],
+  ['two more servers', lines(1, 2, 4, 5, 6), [], true],
+  ['a server with a lower id', lines(1, 2, 3, 4), [], true],
+  ['a removed server', lines(1, 2, 4, 5), [5], true],
+  ['another role', lines(1, 2) + line(4, 'observer'), [], true],
+])('decides whether hand-written lines are outdated if they list %s', (_, text, removed, expected) => {
+  const known = committed(lines(1, 2, 4, ...removed)).members
+  expect(isOutdated(committed(text), committed(lines(1, 2, 4)), known)).toBe(expected)
+})
+
+describe('the writer of a zoo.cfg from zab init', () => {
+  const textOf = (...ids: readonly number[]): string => GENERATED_HEADER + HEAD + lines(...ids)
+
+  /** Returns a writer that has recorded these members, and whose file lists servers 1 and 2. */
+  const makeWriter = (recorded: readonly number[], files = nodeHost.files) => {
+    const directory = temporaryDirectory()
+    const file = path.join(directory, 'zoo.cfg')
+    fs.writeFileSync(file, textOf(1, 2))
+    const events: string[] = []
+    const note = (_: string, event: string): void => void events.push(event)
+    const settings = { ...settingsOf(lines(1, 2)), zooCfgToRewrite: file, isGenerated: true }
+    const host = { files, limits: { ...nodeHost.limits, linesCheckMs: 0 } }
+    const writer = new ServerLinesWriter(settings, committed(lines(...recorded), 1), host, { info: note, warn: note })
+    const hasProblemAfterPoll = async (): Promise<boolean> => {
+      writer.poll(committed(lines(...recorded), 1))
+      await writer.idle
+      return writer.statusOf(committed(lines(...recorded), 1)).problem !== undefined
+    }
+    return { directory, events, file, hasProblemAfterPoll, writer }
+  }
+
+  it('keeps equivalent lines that zab member writes at the same time, without a warning', async () => {
+    const refreshed = `${textOf(1, 2, 3)}db.autocreate=false\n`
+    const files = { ...nodeHost.files, copyAccess: (from: string) => fs.promises.writeFile(from, refreshed) }
+    const { directory, events, file, writer } = makeWriter([1, 2], files)
+    await writer.write(committed(lines(1, 2, 3)))
+    expect([fs.readFileSync(file, 'utf8'), fs.readdirSync(directory), events]).toEqual([refreshed, ['zoo.cfg'], []])
+    expect(writer.statusOf(committed(lines(1, 2, 3)))).toEqual({ isWriting: false, problem: undefined })
+  })
+
+  it.each<[string, (file: string) => void]>([
+    ['a read-only file', (file) => fs.chmodSync(file, 0o444)],
+    ['a read-only directory', (file) => fs.chmodSync(path.dirname(file), 0o555)],
+    ['a missing file', (file) => fs.rmSync(file)],
+    ['an empty file', (file) => fs.truncateSync(file)],
+  ])('reports %s until it is repaired, and warns once', async (_, damage) => {
+    const { directory, events, file, hasProblemAfterPoll, writer } = makeWriter([1, 2])
+    await writer.write(committed(lines(1, 2), 1))
+    damage(file)
+    const before = [await hasProblemAfterPoll(), await hasProblemAfterPoll()]
+    fs.chmodSync(directory, 0o755)
+    fs.rmSync(file, { force: true })
+    fs.writeFileSync(file, textOf(1, 2))
+    expect([...before, await hasProblemAfterPoll()]).toEqual([true, true, false])
+    expect([events, fs.readdirSync(directory)]).toEqual([['configuration.unwritten'], ['zoo.cfg']])
+  })
+
+  it('reports that it could not keep the owner, before any change is due', async () => {
+    const files = { ...nodeHost.files, copyAccess: () => Promise.reject(new Error('EPERM')) }
+    const { hasProblemAfterPoll, writer } = makeWriter([1, 2], files)
+    await writer.write(committed(lines(1, 2), 1))
+    expect(await hasProblemAfterPoll()).toBe(true)
+  })
+
+  it('protects the last voter from an empty disk after a reinstall from an outdated folder', async () => {
+    const { file, writer } = makeWriter([1])
+    await writer.write(committed(lines(1), 1))
+    expect(fs.readFileSync(file, 'utf8')).toContain('db.autocreate=false')
+  })
+})
+
 describe('the writer', () => {
   const textOf = (...ids: readonly number[]): string => `# Zürich\n${HEAD}${lines(...ids)}`.replaceAll('\n', '\r\n')
 
@@ -123,7 +198,12 @@ describe('the writer', () => {
     const events: string[] = []
     const note = (_: string, event: string): void => void events.push(event)
     const settings = { ...settingsOf(lines(1, 2)), zooCfgToRewrite: link }
-    const writer = new ServerLinesWriter(settings, committed(lines(1, 2), 1), files, { info: note, warn: note })
+    const writer = new ServerLinesWriter(
+      settings,
+      committed(lines(1, 2), 1),
+      { ...nodeHost, files },
+      { info: note, warn: note },
+    )
     await writer.write(committed(lines(1, 2, 3)))
     expect([fs.readlinkSync(link), fs.statSync(real).mode & 0o777]).toEqual([real, mode])
     expect(fs.readdirSync(directory)).toEqual(['real', 'zoo.cfg'])

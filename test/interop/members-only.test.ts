@@ -83,9 +83,12 @@ it('admits a hand-made certificate from the same authority only while its id is 
   await reconfig({ joining: [lineOf(4, 'observer')] })
   const member = install(4, FOUNDERS, [4])
   await member.waitForOutput(eventLine('election.observes'))
+  // A removed observer disconnects by itself, but a removed follower would keep following.
+  await reconfig({ joining: [lineOf(4)] })
+  await member.waitForOutput(eventLine('election.follows'))
   await reconfig({ leaving: [4] })
-  await member.waitForOutput(/\[election\.observes\][^]*\[election\.begins\][^]*\[quorum\.(?:awaited|missing)\]/)
-  expect((await member.interrupt()).output.match(new RegExp(SERVES, 'g'))).toHaveLength(1)
+  await member.waitForOutput(/\[election\.follows\][^]*\[election\.begins\][^]*\[quorum\.(?:awaited|missing)\]/)
+  expect((await member.interrupt()).output.match(/\[election\.follows\]/g)).toHaveLength(1)
 })
 
 it('admits a non-member if the servers have hand-made certificates', { tags: 'full' }, async () => {

@@ -15,7 +15,17 @@ export type Identified = Sighting & { readonly id: ServerId }
 
 /** A check that has not passed. docs/monitoring.md explains each one. */
 export interface Finding {
-  readonly check: 'ready' | 'leader' | 'members' | 'server-id' | 'ensemble-id' | 'secrets' | 'fit' | 'path' | 'failover'
+  readonly check:
+    | 'ready'
+    | 'leader'
+    | 'members'
+    | 'lines'
+    | 'server-id'
+    | 'ensemble-id'
+    | 'secrets'
+    | 'fit'
+    | 'path'
+    | 'failover'
   readonly result: 'violated' | 'unknown'
   readonly servers: readonly ServerId[]
   readonly text: string
@@ -46,6 +56,12 @@ export const compareIdentities = (servers: readonly Identified[]): readonly Find
     return addresses.length > 1 ? [violated('server-id', [id], `${addresses.join(' and ')} have the same id`)] : []
   }),
 ]
+
+/** Returns a finding for each server whose server lines are outdated, or cannot be written. */
+export const checkLines = (servers: readonly Identified[]): readonly Finding[] =>
+  servers.flatMap(({ id, report }) =>
+    report?.linesProblem === undefined ? [] : [violated('lines', [id], report.linesProblem)],
+  )
 
 const MISSED_ADDITION_REMEDY =
   'start a voter that has the change, or else restore the ensemble, as in docs/reconfiguration.md#if-a-voter-has-missed-an-addition'

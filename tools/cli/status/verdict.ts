@@ -5,6 +5,7 @@ import { showAddress } from '../../../src/service/configuration/host.js'
 import { EXIT } from '../exit-code.js'
 import { type Finding, type Identified, isOverload, isWorse } from './findings.js'
 import {
+  checkLines,
   compareIdentities,
   compareLoads,
   compareSecrets,
@@ -67,6 +68,7 @@ export const verdictOf = (sightings: readonly Sighting[]): Verdict => {
   const findings = [
     ...rows.flatMap(checkReady),
     ...compareIdentities(servers),
+    ...checkLines(servers),
     ...compareSecrets(servers),
     ...compareLoads(servers),
     ...brokenPaths(members, rows),

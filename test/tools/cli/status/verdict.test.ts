@@ -79,6 +79,8 @@ it.each<[string, Setup, exitCode: number, survives: string, mayStop: readonly nu
   ['a leader that is a group', { groups: 'group.1=1\ngroup.2=2:3\nweight.3=0' }, 1, 'no', [3], 'failover'],
   ['a pending removal', { 1: { configurations: [linesOf(1, 2, 3), linesOf(1, 2)] } }, 1, 'no', [3], 'members failover'],
   ['different members', { 3: { configurations: [linesOf(1, 3)] } }, 1, 'no', [2], 'members failover'],
+  ['outdated server lines', { 2: { linesProblem: 'outdated' } }, 1, 'yes', [1, 2, 3], 'lines'],
+  ['server lines that are being written', { 2: { isWritingLines: true } }, 0, 'yes', [1, 2, 3], ''],
   ['a duplicate id', { 3: { id: 2 } }, 1, 'unknown', [], 'ready server-id failover'],
   ['two ensemble ids', { 2: { ensembleId: 'a' }, 3: { ensembleId: 'b' } }, 1, 'no', [2, 3], 'ensemble-id failover'],
   ['two leaders', { 3: { role: 'leader' } }, 1, 'no', [], 'leader'],
