@@ -2,13 +2,12 @@
  * A file system overlay that keeps deletions, truncations and writes in memory. It allows a dry run of the real
  * recovery code.
  *
- * It never opens a file for writing and takes no locks. It rejects pipes and sockets instead of blocking on them.
+ * It never opens a file for writing and takes no locks. If a server may be running, build it on frozen-disk.ts.
  */
-import * as fs from 'node:fs'
 import * as path from 'node:path'
 import type { File, FileSystem } from '../../src/host/file-system.js'
 import { ioFailure } from '../../src/storage/file-operations.js'
-import { attempt, transfer } from '../../src/storage/node/file-system.js'
+import { type Disk, realDisk } from './disk.js'
 
 /** A change that the overlay recorded instead of applying it to the disk. */
 export type Change =
@@ -27,14 +26,15 @@ type Entry =
   | { readonly kind: 'InMemory'; bytes: Uint8Array }
 
 interface Overlay {
+  readonly disk: Disk
   /** The paths whose state differs from the disk. */
   readonly entries: Map<string, Entry>
   readonly changes: Change[]
 }
 
-/** Creates an empty overlay over the real file system. Its `changes` method lists the recorded changes in order. */
-export const readOnlyFiles = (): ReadOnlyFiles => {
-  const overlay: Overlay = { entries: new Map(), changes: [] }
+/** Creates an empty overlay over a disk. Its `changes` method lists the recorded changes in order. */
+export const readOnlyFiles = (disk: Disk = realDisk): ReadOnlyFiles => {
+  const overlay: Overlay = { disk, entries: new Map(), changes: [] }
   return {
     changes: () => overlay.changes,
     list: (directory) => list(overlay, directory),
@@ -48,13 +48,12 @@ export const readOnlyFiles = (): ReadOnlyFiles => {
   }
 }
 
-const entryOf = ({ entries }: Overlay, location: string): Entry =>
-  entries.get(location) ?? (fs.existsSync(location) ? { kind: 'OnDisk', path: location } : { kind: 'Gone' })
+const entryOf = ({ disk, entries }: Overlay, location: string): Entry =>
+  entries.get(location) ?? (disk.has(location) ? { kind: 'OnDisk', path: location } : { kind: 'Gone' })
 
 /** Lists the names on the disk, with the overlay's deletions and additions applied. */
-const list = async ({ entries }: Overlay, directory: string): Promise<string[]> => {
-  const onDisk = fs.existsSync(directory) ? await attempt('list', directory, () => fs.promises.readdir(directory)) : []
-  const names = new Set(onDisk)
+const list = async ({ disk, entries }: Overlay, directory: string): Promise<string[]> => {
+  const names = new Set(await disk.list(directory))
   for (const [location, { kind }] of entries) {
     if (path.dirname(location) !== directory) continue
     if (kind === 'Gone') names.delete(path.basename(location))
@@ -96,12 +95,13 @@ const openExisting = async (overlay: Overlay, location: string): Promise<File> =
 
 /** Opens a real file through the overlay. A truncation only changes its apparent size, and writes are ignored. */
 const openOnDisk = async (
-  { changes, entries }: Overlay,
+  { changes, disk, entries }: Overlay,
   location: string,
   entry: Extract<Entry, { readonly kind: 'OnDisk' }>,
 ): Promise<File> => {
-  const file = await openForReading(entry.path)
-  const size = (): number => entry.size ?? file.size
+  const file = await disk.open(entry.path)
+  const sizeOnDisk = await file.size()
+  const size = (): number => entry.size ?? sizeOnDisk
   return {
     path: location,
     size: () => Promise.resolve(size()),
@@ -142,33 +142,3 @@ const openInMemory = (location: string, entry: Extract<Entry, { readonly kind: '
   sync: () => Promise.resolve(),
   close: () => Promise.resolve(),
 })
-
-interface Readable {
-  /** The size in bytes when the file was opened. A running server may append more. */
-  readonly size: number
-  readonly read: (target: Uint8Array, length: number, position: number) => Promise<number>
-  readonly close: () => Promise<void>
-}
-
-/** Opens a regular file read-only. Rejects for any other kind of file, without blocking. */
-const openForReading = async (location: string): Promise<Readable> => {
-  // Without O_NONBLOCK, opening a pipe blocks until a writer opens it too.
-  const flags = fs.constants.O_RDONLY | fs.constants.O_NONBLOCK
-  const handle = await attempt('open', location, () => fs.promises.open(location, flags))
-  const stats = await attempt('stat', location, () => handle.stat())
-  if (!stats.isFile()) {
-    await handle.close()
-    throw ioFailure('open', location, { code: 'EINVAL', message: 'not a regular file' })
-  }
-  return {
-    size: stats.size,
-    read: (target, length, position) =>
-      transfer(
-        'read',
-        location,
-        length,
-        async (at) => (await handle.read(target, at, length - at, position + at)).bytesRead,
-      ),
-    close: () => attempt('close', location, () => handle.close()),
-  }
-}

@@ -30,6 +30,9 @@ const FIRST_WINDOW_BYTES = 4096
  */
 const maxTailBytes = ({ fieldBytes, syncBytes }: Limits): number => fieldBytes + 4 * syncBytes
 
+/** The operations on a file that a reader needs. */
+export type ReadableFile = Pick<File, 'path' | 'size' | 'read' | 'close'>
+
 export interface ScannedRecord {
   readonly zxid: Zxid
   /** The record occupies the file from `offset` up to, but not including, `end`. */
@@ -55,7 +58,7 @@ export type LogEnd =
  * @param from the offset at which to resume an earlier scan
  */
 export const scanLog = async (
-  file: File,
+  file: ReadableFile,
   limits: Limits,
   onRecord: (record: ScannedRecord) => boolean,
   from = 0,
@@ -82,7 +85,7 @@ export const scanLog = async (
 
 /** Passes the records from offset `from` to `onRecord`, one window at a time. Returns where and how the scan ended. */
 const scanRecords = async (
-  file: File,
+  file: ReadableFile,
   limits: Limits,
   size: number,
   window: Window,
@@ -139,7 +142,7 @@ const zxidOf = (payload: Uint8Array): Zxid =>
   payload.length < 20 ? Zxids.ZERO : Zxids.zxid(intAt(payload, 12), intAt(payload, 16) >>> 0)
 
 /** Classifies the bytes from `offset` to the end of the file. Rejects if they are corrupt. */
-const endAt = async (file: File, limits: Limits, size: number, offset: number): Promise<LogEnd> => {
+const endAt = async (file: ReadableFile, limits: Limits, size: number, offset: number): Promise<LogEnd> => {
   const length = (await endOfContent(file, limits, offset, size)) - offset
   const bytes = new Uint8Array(Math.min(length, maxTailBytes(limits)))
   await file.read(bytes, bytes.length, offset)
@@ -152,14 +155,19 @@ const endAt = async (file: File, limits: Limits, size: number, offset: number): 
 }
 
 /** Returns the zxid that precedes the file's first record, or ZERO if its header does not say. */
-export const previousZxidOf = async (file: File): Promise<Zxid> => {
+export const previousZxidOf = async (file: ReadableFile): Promise<Zxid> => {
   const header = new Uint8Array(LOG_HEADER_SIZE)
   await file.read(header, header.length, 0)
   return previousZxidIn(header)
 }
 
 /** Returns the position after the last non-zero byte between `offset` and `size`, or `offset` if all are zero. */
-const endOfContent = async (file: File, limits: Limits, offset: number, size: number): Promise<number> => {
+export const endOfContent = async (
+  file: ReadableFile,
+  limits: Limits,
+  offset: number,
+  size: number,
+): Promise<number> => {
   const chunk = new Uint8Array(Math.min(limits.transitBytes, size - offset))
   const zeros = Buffer.alloc(chunk.length)
   for (let end = size; end > offset; end -= chunk.length) {
@@ -187,7 +195,7 @@ const lastNonZero = (bytes: Uint8Array, length: number, zeros: Buffer): number =
 type Window = (offset: number, needed: number) => Promise<Uint8Array>
 
 /** Creates a read buffer over a file. The read size doubles with each refill, up to `maxBytes`. */
-const makeWindow = (file: File, size: number, maxBytes: number): Window => {
+const makeWindow = (file: ReadableFile, size: number, maxBytes: number): Window => {
   let bytes = new Uint8Array(0)
   let from = 0
   let filled = 0

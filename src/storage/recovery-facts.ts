@@ -25,7 +25,7 @@ import {
 export interface RecoveryOptions {
   /** Undefined for a tool that has no zoo.cfg. Recovery then assumes that the directory matches that file. */
   readonly listed: Listed | undefined
-  /** True for a backup, which starts no server, and may read the files while a server changes them. */
+  /** True for a backup, which starts no server. */
   readonly isBackup?: boolean
   /** `db.autocreate`: an empty directory may take part in a first start. */
   readonly autocreate: boolean

@@ -1,7 +1,9 @@
 /** Rebuilds a server's state from its files, and collects evidence that the files are incomplete. */
 import * as path from 'node:path'
+import { withFrozenFiles } from '../../oracle/runners/directories/frozen-disk.js'
 import type { Location } from '../../oracle/runners/directories/location.js'
 import { NAME_BOTH_DIRECTORIES } from '../../oracle/runners/directories/location.js'
+import { type Disk, realDisk } from '../../oracle/runners/disk.js'
 import { nodeHost } from '../../src/shell/node/host.js'
 import { type ReadOnlyFiles, readOnlyFiles } from '../../oracle/runners/read-only.js'
 import type { Configuration } from '../../src/core/configuration.js'
@@ -38,20 +40,20 @@ const OPTIONS = { listed: undefined, isBackup: true, autocreate: true, decidesAl
 
 /**
  * Returns the state at the end of the log, which may include uncommitted transactions. Does not modify the files.
- * Rejects if recovery fails or writes may be missing.
+ * Rejects if recovery fails or writes may be missing. The server may be running.
  */
-export const readDirectory = async (source: DirectorySource): Promise<Database> => {
+export const readDirectory = (source: DirectorySource, disk: Disk = realDisk): Promise<Database> =>
+  withFrozenFiles(disk, [source.location], (frozen) => readState(source, readOnlyFiles(frozen)))
+
+const readState = async (source: DirectorySource, fileSystem: ReadOnlyFiles): Promise<Database> => {
   const { location, warn } = source
   const { dataDirectory, directory } = location
-  const fileSystem = readOnlyFiles()
   const reported: string[] = []
   // Collect the evidence of missing writes, and forward other warnings.
   const log = (level: string, text: string, event: LogEvent): void => {
     if (event === 'snapshot.differs') reported.push(text)
     else if (level !== 'info') warn(text)
   }
-  // List the files first, because a running server may create another log during recovery.
-  const names = await fileSystem.list(directory)
   const directories = { host: nodeHost, fileSystem, dataDirectory, directory, log }
   const facts = await salvageFacts(directories, await openSuperblock(directories, OPTIONS))
   if (facts.superblock.content.identity.ensemble === UNFINISHED_RESTORE)
@@ -66,7 +68,7 @@ export const readDirectory = async (source: DirectorySource): Promise<Database> 
     ...damage,
     damage.length === 0 && isDamaged(superblock.content) ? recorded : undefined,
     ...(await Promise.all(history.ends.map((end) => findTruncation(fileSystem, end, warn)))),
-    findUnreadLog(directory, names, database.lastProcessed),
+    findUnreadLog(directory, await fileSystem.list(directory), database.lastProcessed),
   ]
   const problems = evidence.filter((problem) => problem !== undefined)
   reportProblems(source, problems, database.lastProcessed)

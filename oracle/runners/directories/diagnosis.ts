@@ -9,6 +9,7 @@ import { recover } from '../../../src/storage/recovery.js'
 import type { RecoveryLabel } from '../../../src/storage/recovery-cases.js'
 import { endOf } from '../../directories/lineage.js'
 import type { Location } from './location.js'
+import type { Disk } from '../disk.js'
 import type { Change } from '../read-only.js'
 import { readOnlyFiles } from '../read-only.js'
 import type { LogFile, DirectoryScan } from './scan.js'
@@ -44,8 +45,12 @@ export type Start =
   | { readonly kind: 'Refuses'; readonly reason: string }
 
 /** Diagnoses a directory without modifying it. Rejects with a StorageFailure if the directory is unreadable. */
-export const diagnose = async (location: Location, progress: (bytes: number) => void): Promise<Diagnosis> => {
-  const { files, logs, snapshots, problems } = await scanDirectory(readOnlyFiles(), location, progress)
+export const diagnose = async (
+  disk: Disk,
+  location: Location,
+  progress: (bytes: number) => void,
+): Promise<Diagnosis> => {
+  const { files, logs, snapshots, problems } = await scanDirectory(readOnlyFiles(disk), location, progress)
   return {
     location,
     acceptedEpoch: files.acceptedEpoch?.epoch,
@@ -56,13 +61,13 @@ export const diagnose = async (location: Location, progress: (bytes: number) => 
     snapshots,
     committed: files.committed?.zxid,
     problems,
-    start: await tryStart(location),
+    start: await tryStart(disk, location),
   }
 }
 
 /** Runs the real recovery code on an overlay that keeps all changes in memory. */
-const tryStart = async ({ dataDirectory, directory, recovery }: Location): Promise<Start> => {
-  const fileSystem = readOnlyFiles()
+const tryStart = async (disk: Disk, { dataDirectory, directory, recovery }: Location): Promise<Start> => {
+  const fileSystem = readOnlyFiles(disk)
   const warnings: string[] = []
   const log = (level: string, text: string): void => {
     if (level !== 'info') warnings.push(text)

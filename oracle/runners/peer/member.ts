@@ -5,6 +5,7 @@ import { isLeft } from 'fp-ts/lib/Either.js'
 import { separate } from 'fp-ts/lib/ReadonlyArray.js'
 import type { Configuration } from '../../../src/core/configuration.js'
 import { locate } from '../directories/location.js'
+import { realDisk } from '../disk.js'
 import { readOnlyFiles } from '../read-only.js'
 import { markAsNew, prepareDirectory } from '../launcher/directory.js'
 import type { LaunchOptions } from '../launcher/launched-server.js'
@@ -96,7 +97,7 @@ export class Member extends LaunchedServer {
       recorder.recordProblem(`the disk of server ${server} was not checked: ${location.left}`)
       return
     }
-    const { acceptedEpoch, currentEpoch, end, problems } = await diagnose(location.right, () => undefined)
+    const { acceptedEpoch, currentEpoch, end, problems } = await diagnose(realDisk, location.right, () => undefined)
     const found = {
       ...(acceptedEpoch === undefined ? {} : { acceptedEpoch }),
       ...(currentEpoch === undefined ? {} : { currentEpoch }),

@@ -9,6 +9,7 @@ import { addCheckData } from '../../../tools/cli/check/data.js'
 import type { Diagnosis } from '../../../oracle/runners/directories/diagnosis.js'
 import { rangeAtRisk, diagnose } from '../../../oracle/runners/directories/diagnosis.js'
 import { locate } from '../../../oracle/runners/directories/location.js'
+import { realDisk } from '../../../oracle/runners/disk.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { runCommand } from '../../support/run-command.js'
 import { entries, open } from '../../storage/support/harness.js'
@@ -28,7 +29,8 @@ const directory = async (): Promise<string> => {
   return dataDir
 }
 
-const diagnosisOf = async (dataDir: string): Promise<Diagnosis> => diagnose(value(locate(dataDir)), () => undefined)
+const diagnosisOf = async (dataDir: string): Promise<Diagnosis> =>
+  diagnose(realDisk, value(locate(dataDir)), () => undefined)
 
 const digest = (dataDir: string): string => {
   const hash = createHash('sha256')

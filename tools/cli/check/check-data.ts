@@ -5,10 +5,12 @@ import type { Diagnosis } from '../../../oracle/runners/directories/diagnosis.js
 import { diagnose } from '../../../oracle/runners/directories/diagnosis.js'
 import type { DirectoryOptions } from '../../../oracle/runners/directories/check.js'
 import { checkDirectories } from '../../../oracle/runners/directories/check.js'
+import { withFrozenFiles } from '../../../oracle/runners/directories/frozen-disk.js'
 import type { Location } from '../../../oracle/runners/directories/location.js'
 import { expandParent, locateArgument, NAME_BOTH_DIRECTORIES } from '../../../oracle/runners/directories/location.js'
 import type { Verdict } from '../../../oracle/verdict.js'
 import { all, unchecked } from '../../../oracle/verdict.js'
+import { realDisk } from '../../../oracle/runners/disk.js'
 import { readOnlyFiles } from '../../../oracle/runners/read-only.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Zxid } from '../../../src/core/zxid.js'
@@ -44,7 +46,9 @@ export const checkData = async (args: readonly string[], flags: DataFlags): Prom
     if (flags.explain === true) return await explainEach(locations, flags)
     const { confirmed, guesses } = await confirmLayout(locations)
     const task = await runTask(NOTHING_READ, (setStatus) =>
-      checkDirectories(readOnlyFiles(), confirmed, optionsOf(flags, setStatus)),
+      withFrozenFiles(realDisk, confirmed, (disk) =>
+        checkDirectories(readOnlyFiles(disk), confirmed, optionsOf(flags, setStatus)),
+      ),
     )
     return await publish([{ subject: names.join(', '), verdict: withGuesses(verdictOfTask(task), guesses) }], flags)
   } catch (thrown) {
@@ -58,8 +62,10 @@ const explainEach = async (locations: readonly Location[], flags: DataFlags): Pr
   const task = await runTask(NOTHING_READ, async (setStatus) => {
     const progress = showBytesRead(setStatus)
     const diagnoses: Diagnosis[] = []
-    for (const location of locations)
-      diagnoses.push(await diagnose(location, (bytes) => progress(bytes, location.name)))
+    for (const location of locations) {
+      const onBytes = (bytes: number): void => progress(bytes, location.name)
+      diagnoses.push(await withFrozenFiles(realDisk, [location], (disk) => diagnose(disk, location, onBytes)))
+    }
     return diagnoses
   })
   return isLeft(task) ? reportInterruption(flags, task.left) : printDiagnoses(task.right, flags)
@@ -95,7 +101,7 @@ const confirmLayout = async (
   const assumed = locations.filter(({ isLogDirectoryAssumed }) => isLogDirectoryAssumed === true)
   const withoutLogs: string[] = []
   for (const { directory, name } of assumed)
-    if (filesOf('log', await readOnlyFiles().list(directory)).length === 0) withoutLogs.push(name)
+    if (filesOf('log', await realDisk.list(directory)).length === 0) withoutLogs.push(name)
   // If no member has logs in its dataDir, the layout remains unconfirmed.
   if (withoutLogs.length === assumed.length) return { confirmed: locations, guesses: [] }
   return {
