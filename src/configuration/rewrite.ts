@@ -17,6 +17,9 @@ import { shellQuote } from './shell-quote.js'
 import { type StartConfiguration, wildcardConflict } from './start-configuration.js'
 import { parse } from './zoo-cfg.js'
 
+/** A server sets this key to false in a generated file, so that the ensemble can have only one first start. */
+const AUTOCREATE = 'db.autocreate'
+
 /** The path and text of zoo.cfg, and the dynamic file that it names. */
 export interface ConfigurationFiles {
   readonly path: string
@@ -59,15 +62,14 @@ export const rewriteOf = (
   // A generated file gets a line only for a member, so any other line is that of a removed server.
   const former = isGenerated ? distinct([...known, ...listed.members]) : (previous ?? listed).members
   const leavers = former.filter(({ id }) => !memberOf(committed, id) && !recorded.includes(id))
-  if (hasVersion && leavers.length === 0 && isCurrent(listed, committed))
+  // The lines of other voters have kept this server from founding a new ensemble on an empty disk.
+  const hasBecomeSole = votersOf(committed.quorums).length === 1 && votersOf((previous ?? listed).quorums).length > 1
+  const isGuarded = !isGenerated || valueIn(files.text, AUTOCREATE) === 'false'
+  if (hasVersion && isGuarded && leavers.length === 0 && isCurrent(listed, committed))
     return right({ files: undefined, warning: undefined })
-  const edited = edit(
-    files,
-    withMembers((dynamic ?? files).text, listed, committed, leavers),
-    isGenerated && votersOf(listed.quorums).length > 1 ? listed : (previous ?? listed),
-    committed,
-    own,
-  )
+  const relisted = edit(files, withMembers((dynamic ?? files).text, listed, committed, leavers), committed, own)
+  const edited =
+    isGenerated || hasBecomeSole ? { ...relisted, text: withValue(relisted.text, AUTOCREATE, 'false') } : relisted
   if (!canStart(settings, files, edited, committed)) return left('this server could not start with the new lines')
   return right({
     files: edited,
@@ -82,23 +84,14 @@ const distinct = (members: readonly Member[]): readonly Member[] => [
   ...new Map(members.map((member) => [member.id, member])).values(),
 ]
 
-const edit = (
-  files: ConfigurationFiles,
-  lines: string,
-  before: Configuration,
-  committed: Configuration,
-  own: Member,
-): ConfigurationFiles => {
+const edit = (files: ConfigurationFiles, lines: string, committed: Configuration, own: Member): ConfigurationFiles => {
   const dynamic = files.dynamic && { path: dynamicFileName(files.path, committed), text: lines }
   const listing = dynamic === undefined ? lines : withValue(files.text, DYNAMIC_FILE_KEY, dynamic.path)
   // Apache ZooKeeper reads this key after a rollback.
   const typed = valueIn(listing, 'peerType') === undefined ? listing : withValue(listing, 'peerType', own.role)
   if (votersOf(committed.quorums).length > 1) return { ...files, dynamic, text: typed }
   // A sole voter would otherwise restart standalone, and ignore the members in its log.
-  const sole = withValue(typed, 'standaloneEnabled', 'false')
-  // The lines of the other voters have kept it from founding a new ensemble on an empty disk.
-  const text = votersOf(before.quorums).length > 1 ? withValue(sole, 'db.autocreate', 'false') : sole
-  return { ...files, dynamic, text }
+  return { ...files, dynamic, text: withValue(typed, 'standaloneEnabled', 'false') }
 }
 
 /** True if the edit has the intended members, and adds no error. Files that need Java options never parse here. */

@@ -125,7 +125,8 @@ it.each([
 })
 
 describe('the writer of a zoo.cfg from zab init', () => {
-  const textOf = (...ids: readonly number[]): string => GENERATED_HEADER + HEAD + lines(...ids)
+  const textOf = (...ids: readonly number[]): string =>
+    `${GENERATED_HEADER}${HEAD}db.autocreate=false\n${lines(...ids)}`
 
   /** Returns a writer that has recorded these members, and whose file lists servers 1 and 2. */
   const makeWriter = (recorded: readonly number[], files = nodeHost.files) => {
@@ -146,7 +147,7 @@ describe('the writer of a zoo.cfg from zab init', () => {
   }
 
   it('keeps equivalent lines that zab member writes at the same time, without a warning', async () => {
-    const refreshed = `${textOf(1, 2, 3)}db.autocreate=false\n`
+    const refreshed = `${textOf(1, 2, 3)}ensembleId=a\n`
     const files = { ...nodeHost.files, copyAccess: (from: string) => fs.promises.writeFile(from, refreshed) }
     const { directory, events, file, writer } = makeWriter([1, 2], files)
     await writer.write(committed(lines(1, 2, 3)))
@@ -178,11 +179,15 @@ describe('the writer of a zoo.cfg from zab init', () => {
     expect(await hasProblemAfterPoll()).toBe(true)
   })
 
-  it('protects the last voter from an empty disk after a reinstall from an outdated folder', async () => {
-    const { file, writer } = makeWriter([1])
-    await writer.write(committed(lines(1), 1))
-    expect(fs.readFileSync(file, 'utf8')).toContain('db.autocreate=false')
-  })
+  it.each([[[1]], [[1, 2]]])(
+    'forbids a second first start once the server has served with the voters %j',
+    async (ids) => {
+      const { file, writer } = makeWriter(ids)
+      fs.writeFileSync(file, GENERATED_HEADER + HEAD + lines(1, 2))
+      await writer.write(committed(lines(...ids), 1))
+      expect(fs.readFileSync(file, 'utf8')).toContain('db.autocreate=false')
+    },
+  )
 })
 
 describe('the writer', () => {

@@ -138,7 +138,7 @@ describe('a zoo.cfg from zab init', () => {
       await zab.logs(2, 'configuration.committed', /servers 1, 2, 3 \[/)
       const report = await reportOf(zab, 2)
       expect([report.isWritingLines, report.linesProblem]).toEqual([true, undefined])
-      await zab.logs(2, 'configuration.written')
+      await zab.logs(2, 'configuration.written', /servers 1, 2, 3 to/)
       expect((await reportOf(zab, 2)).isWritingLines).toBe(false)
     }))
 
