@@ -1,4 +1,4 @@
-# One server, configured by the environment variables of ZooKeeper's official image. See docs/install.md.
+# One server, configured by the environment variables of ZooKeeper's official image. See docs/containers.md.
 #
 # The base image must be one of Node's Debian images, with Node 20.19+, 22.13+ or 24+.
 ARG BASE=node:26-slim

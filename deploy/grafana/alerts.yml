@@ -9,7 +9,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.job }}: no server has a quorum, so all writes fail'
-          remedy: Check that a majority of the servers are running and can reach each other. See "No leader" in docs/troubleshooting.md.
+          remedy: Check that a majority of the servers are running and can reach each other. See "No leader" in docs/runbook.md.
 
       - alert: ZabServerGone
         expr: up{job=~"zab.*"} == 0

@@ -102,7 +102,7 @@ const stepsOf = (current: Membership, wanted: Membership): readonly Membership[]
   return [next, ...stepsOf(next, wanted)]
 }
 
-/** Follows docs/reconfiguration.md: starts the new servers, repeats each request, and updates the non-members. */
+/** Follows docs/hand-written.md: starts the new servers, repeats each request, and updates the non-members. */
 export const reconfigure = async (ensemble: Ensemble, network: Network, wanted: Membership): Promise<void> => {
   const { loop, log } = ensemble
   ensemble.requested = stepsOf(ensemble.membership, wanted)

@@ -55,7 +55,7 @@ export const otherImageErrors = (container: Container): readonly ConfigurationEr
 
 const errorOf = ({ name, harm, equivalent }: Omit<Row, 'isLost'>): ConfigurationError => {
   const reason = `this is written for Confluent's or Bitnami's image and has no effect here, so ${HARMS[harm]}`
-  const remedy = `${equivalent}. See docs/install.md#files-for-other-images`
+  const remedy = `${equivalent}. See docs/migrate.md#files-for-other-images`
   return { kind: 'Unsupported', file: name, line: 0, key: harm, reason, remedy }
 }
 

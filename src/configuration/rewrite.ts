@@ -171,7 +171,7 @@ const describeChange = (
   if ([ensemble, committed].some(({ quorums }) => quorums.kind !== 'Majority'))
     return areSame(ensemble.quorums, committed.quorums)
       ? 'send all server, group and weight lines with "reconfig -members"'
-      : 'follow docs/reconfiguration.md#changes-that-need-a-restore'
+      : 'follow docs/hand-written.md#changes-that-need-a-restore'
   const send = (change: string): string =>
     `send one request per server, beginning with "reconfig -v ${Zxids.toBigInt(committed.version).toString(16)} ${change}"`
   const [leaver] = unlisted(ensemble, committed)

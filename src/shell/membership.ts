@@ -10,7 +10,7 @@ export const warnAboutClientAddresses = ({ members }: Configuration, log: Pick<L
   if (missing.length === 0 || missing.length === members.length) return
   log.warn(
     `/zookeeper/config has no client address for ${missing.map(({ id }) => `server.${id}`).join(', ')}, so Curator ` +
-      'uses only the other members. Remedy: see "Client addresses" in docs/reconfiguration.md',
+      'uses only the other members. Remedy: see docs/hand-written.md#client-addresses',
     'configuration.address',
   )
 }

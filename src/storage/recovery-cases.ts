@@ -181,7 +181,7 @@ const MEMBERSHIP_CASES = [
     outcome: 'Refused',
     explain: (facts) =>
       `${showVoters(facts)}. Remedy: use the server lines with which the ensemble has last served. If zoo.cfg has ` +
-      'them already, or to change the voters, follow docs/reconfiguration.md#if-a-server-refuses-the-change',
+      'them already, or to change the voters, follow docs/hand-written.md#if-a-server-refuses-the-change',
   },
   {
     label: 'outdated-voters',

@@ -28,7 +28,7 @@ const prepare = async (options: Options) => {
 /** Backs up a stopped server with the options in a section of a page. The restored server must serve /kept. */
 const expectRecovery = async (server: ServerProcess, page: string, heading: string): Promise<void> => {
   const [, section = ''] = readFileSync(join(ROOT, 'docs', page), 'utf8').split(`# ${heading}\n`)
-  const options = /`zab backup \S+ ([^`]*--out) /.exec(section)?.[1]?.split(' ') ?? []
+  const options = /zab backup \S+ ([^`]*--out) /.exec(section)?.[1]?.split(' ') ?? []
   const backup = join(temporaryDirectory(), 'backup')
   const saved = runZab('backup', zooCfgOf(server), ...options, backup)
   expect(saved.status, saved.stderr).toBe(0)
@@ -70,7 +70,7 @@ it.each([...inFullRun('false'), 'true'])(
     await server.stop()
     await ensemble.killAll()
     writeFileSync(zooCfgOf(server), readFileSync(zooCfgOf(server), 'utf8').replaceAll(/^server\.[23]=.*/gm, ''))
-    await expectRecovery(server, 'troubleshooting.md', 'Lost majority')
+    await expectRecovery(server, 'runbook.md', 'Save the surviving data')
   },
 )
 

@@ -1,9 +1,9 @@
 /**
- * Runs the backup and recovery commands of docs/operate.md and docs/troubleshooting.md on an ensemble that is set up as
- * in docs/install.md. Only the ports and the root directory of each host differ.
+ * Runs the backup and recovery commands of the reference pages. test/deploy/runbook.test.ts follows the runbook.
+ * Only the ports and the root directory of each host differ.
  */
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { SYSTEMD_PATHS } from '../../tools/provision/layout.js'
@@ -18,7 +18,7 @@ const { configuration: ETC, dataDir: DATA } = SYSTEMD_PATHS
 
 /** Returns the code spans and the one-line code blocks of a section. */
 const codeIn = (page: string, heading: string): readonly string[] => {
-  const [section = ''] = new RegExp(`### ${heading}\n[^]*?(?:\n#|$)`).exec(readFileSync(join(ROOT, page), 'utf8')) ?? []
+  const [section = ''] = new RegExp(`## ${heading}\n[^]*?(?:\n#|$)`).exec(readFileSync(join(ROOT, page), 'utf8')) ?? []
   return Array.from(section.matchAll(/```sh\n(.*)\n```|`([^`]+)`/g), ([, block, span]) => block ?? span ?? '')
 }
 
@@ -65,10 +65,10 @@ const prepareAccident = async () => {
   const cli = (...lines: readonly string[]): string =>
     run(clients, `zab cli --tls-ca authority.pem --tls-key program.pem ${address} <<END\n${lines.join('\n')}\nEND`)
   cli(...['/app', '/app/key', '/other'].map((path) => `create ${path} old auth::cdrwa`))
-  const [download = '', backUpFiles = ''] = commandsIn(codeIn('docs/operate.md', 'Take a backup'))
+  const [download = ''] = commandsIn(codeIn('docs/operate.md', 'Download a backup'))
   run(clients, download.replace('8080', String(hosts[0].adminPort)))
   cli('deleteall /app', 'set /other new')
-  return { address, backUpFiles, cli, clients, hosts, servers, start }
+  return { address, cli, clients, hosts, servers, start }
 }
 
 it('recovers a deleted subtree with its ACLs, without losing later writes', async () => {
@@ -95,19 +95,14 @@ it('recovers a deleted subtree with its ACLs, without losing later writes', asyn
   expect(cli('getAcl /app/key')).toBe(cli('getAcl /other'))
 })
 
-it('restores a backup on every host, and can still back up the files', { tags: 'full' }, async () => {
-  const { backUpFiles, cli, clients, hosts, servers, start } = await prepareAccident()
+it('restores a backup as the page for a hand-written zoo.cfg says', { tags: 'full' }, async () => {
+  const { cli, clients, hosts, servers, start } = await prepareAccident()
   await Promise.all(servers.map((server) => server.interrupt()))
-  const [backUp = '', restore = ''] = commandsIn(codeIn('docs/operate.md', 'Restore a backup'))
-  run(clients, hosts[0].relocate(backUp))
+  const [restore = ''] = commandsIn(codeIn('docs/hand-written.md', 'Restore'))
   const [first, ...others] = hosts
   const printed = lastLine(run(clients, first.relocate(restore).replace('last.', 'monday.')))
   for (const { zooCfg } of others) run(clients, printed.replace(first.zooCfg, zooCfg))
 
-  const restored = await start()
+  await start()
   expect(cli('get /app/key', 'get /other')).toBe('old\nold\n')
-
-  await Promise.all(restored.map((server) => server.interrupt()))
-  rmSync(join(clients, 'monday.snapshot'))
-  run(clients, hosts[0].relocate(backUpFiles))
 })

@@ -110,7 +110,7 @@ const alarmsIn = (logs: readonly string[]): readonly string[] =>
   logs.flatMap((log) => log.split('\n')).filter((line) => / (WARN|ERROR) /.test(line))
 
 describe('an observer', () => {
-  it('joins a running ensemble through the rolling restart described in docs/install.md', {
+  it('joins a running ensemble through the rolling restart described in docs/hand-written.md', {
     tags: 'full',
   }, async () => {
     const ensemble = await makeEnsemble({ kinds: ['zab', 'zab', 'zab', 'zab'], observers: 1, joiners: [4] })

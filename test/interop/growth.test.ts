@@ -1,4 +1,4 @@
-/** Grows an ensemble as in docs/reconfiguration.md and docs/install.md. No server has an `initialize` file. */
+/** Grows an ensemble as in docs/hand-written.md. No server has an `initialize` file. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { zooCfgFile } from '../../oracle/runners/launcher/directory.js'

@@ -150,14 +150,15 @@ describe('the documented procedures for an ensemble from zab init', () => {
     expect(cli(1, 'get', '/kept').stdout).toBe('yes\n')
   })
 
-  it('expose the metrics and the admin server to other hosts', async () => {
+  it('expose the metrics to other hosts, but not the admin server', async () => {
     const file = join((await makeServers()).out, 'server.1/zoo.cfg')
     const page = readFileSync(join(ROOT, 'docs/monitoring.md'), 'utf8')
-    const lines = page.match(/^(?:metricsProvider|admin)\.\w+=.*|admin\.forceHttps=true/gm) ?? []
+    const lines = page.match(/^(?:metricsProvider|admin)\.\w+=.*/gm) ?? []
     appendFileSync(file, lines.join('\n'))
-    const exposed = { host: '0.0.0.0' }
     expect(await readStartConfiguration(nodeHost, file)).toMatchObject({
-      right: { configuration: { metricsAddress: exposed, adminServer: { address: exposed } } },
+      right: {
+        configuration: { metricsAddress: { host: '0.0.0.0' }, adminServer: { address: { host: '127.0.0.1' } } },
+      },
     })
   })
 })
@@ -171,8 +172,7 @@ it('serves the TLS client examples of the installation guide', { tags: 'full', t
   })
   for (const server of servers) await server.waitForOutput(/\[election\.(?:leads|follows)\]/)
 
-  const [section = ''] =
-    /## Connect clients\n[^]*?\n## /.exec(readFileSync(join(ROOT, 'docs/install.md'), 'utf8')) ?? []
+  const [, section = ''] = readFileSync(join(ROOT, 'docs/install.md'), 'utf8').split('## Connect clients\n')
   const examples = ['one', 'two', 'three'].reduce(
     (text, name, index) => text.replaceAll(`${name}.example.org:2281`, hosts[index] ?? ''),
     section,
@@ -180,7 +180,7 @@ it('serves the TLS client examples of the installation guide', { tags: 'full', t
   const blocksOf = (language: string): readonly string[] =>
     Array.from(examples.matchAll(new RegExp(`\`\`\`${language}\n([^\`]+)`, 'g')), ([, code = '']) => code)
   const cwd = join(out, 'clients')
-  const files = { python: 'connect.py', properties: 'client.properties', java: 'Connect.java' }
+  const files = { python: 'connect.py', java: 'Connect.java' }
   for (const [language, name] of Object.entries(files)) writeFileSync(join(cwd, name), blocksOf(language).join(''))
 
   const setup = `PATH="$PATH:/usr/share/zookeeper/bin"\nzab() { "${process.execPath}" "${ROOT}/dist/bundle/main.js" "$@"; }\n`
@@ -189,10 +189,10 @@ it('serves the TLS client examples of the installation guide', { tags: 'full', t
     expect(result.status, result.stderr).toBe(0)
     return result.stdout
   }
-  const [status = '', classPath = '', zkCli = '', java = '', ...untested] = blocksOf('sh')
+  const [status = '', java = '', zkCli = '', ...untested] = blocksOf('sh')
   expect(untested).toEqual([])
-  expect(runScript(status)).toContain('leader')
-  expect(runScript(`${PYTHON} connect.py`)).toBe("['zookeeper']\n")
-  expect(splitEvents(runScript(classPath + zkCli)).responses).toContain('[zookeeper]\n')
-  expect(runScript(classPath + java)).toBe('[zookeeper]\n')
+  expect(runScript(`cd ../..\n${status}`)).toContain('leader')
+  expect(runScript(`${PYTHON} connect.py`)).toBe("['hello', 'zookeeper']\n")
+  expect(runScript(java)).toBe('[hello, zookeeper]\n')
+  expect(splitEvents(runScript(`${java.split('\n')[0]}\n${zkCli}`)).responses).toContain('[hello, zookeeper]\n')
 })

@@ -55,7 +55,7 @@ export interface Restored {
   readonly kept: readonly string[]
 }
 
-const RUNBOOK = 'docs/operate.md#restore-a-backup'
+const RUNBOOK = 'docs/runbook.md#restore'
 const STOP_PROXY = 'Stop that server first, and then any proxy that still accepts connections for it'
 const TO_REJOIN = 'To bring one server back into an ensemble that serves, see docs/troubleshooting.md#lost-disk'
 
@@ -143,7 +143,7 @@ const chooseId = (
   if (first === undefined)
     return left(
       `--ensemble-id is missing. Restore server ${lowest} first, and run the command that it prints. ` +
-        'If that server is unavailable, see docs/operate.md#if-a-host-is-unavailable',
+        'If that server is unavailable, see docs/hand-written.md#if-a-host-is-unavailable',
     )
   const known = local.reduce((highest, old) => Math.max(highest, reachedBy(old)), reached)
   const epoch = Math.max(backup.zxid.epoch, known) + epochLimits.step

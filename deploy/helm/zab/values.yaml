@@ -1,6 +1,6 @@
 # Check the spelling of your values, because the chart ignores most unknown top-level keys.
 
-# The number of voters, which should be odd. To change it after installation, see docs/install.md.
+# The number of voters, which should be odd. To change it after installation, see docs/containers.md.
 replicaCount: 3
 
 # Build the image with deploy/Dockerfile. ZooKeeper's official image lacks the /livez and /readyz probes.
@@ -56,7 +56,7 @@ configuration:
 # After a restore, set it to the id that `zab restore` printed.
 ensembleId: ''
 
-# If true, the pods mount their volumes but run no server. See docs/install.md#restore-in-kubernetes.
+# If true, the pods mount their volumes but run no server. See docs/containers.md#restore-in-kubernetes.
 maintenance: false
 
 # The name of a Secret with the key `sessionSecrets`. If the name is empty, the chart generates <full name>-sessions.

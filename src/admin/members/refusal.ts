@@ -22,7 +22,7 @@ export const showRefusal = (refusal: Refusal, zab = 'zab'): string => {
     case 'no-leader':
       return `found no leader that can change the members. Run ${zab} status, resolve its findings, ${THEN_REPEAT}`
     case 'not-reconfigurable':
-      return 'the ensemble does not use reconfiguration with majority quorums. Follow docs/reconfiguration.md instead'
+      return 'the ensemble does not use reconfiguration with majority quorums. Follow docs/hand-written.md instead'
     case 'sole-voter':
       return (
         'a sole voter cannot promote another server. To grow, stop it, and restore its backup on three hosts, as in ' +

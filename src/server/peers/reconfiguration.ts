@@ -169,7 +169,7 @@ const voterRefusalOf = (
   const reason =
     leader.left === 'NotSynchronized'
       ? 'the new voter is not synchronized. Remedy: start it, and wait until it serves. With the certificates of zab init, use "zab member add", which first adds it as an observer'
-      : 'too few of the new voters follow this leader, and observers do not count. Remedy: see docs/reconfiguration.md#if-a-request-fails'
+      : 'too few of the new voters follow this leader, and observers do not count. Remedy: see docs/hand-written.md#if-a-request-fails'
   return { error: errorCode.NEWCONFIGNOQUORUM, reason }
 }
 
@@ -177,14 +177,14 @@ const describeMissingVoters = (peer: Server['peer']): string => {
   const missing = votersOf(quorumsOf(peer)).filter((id) => isLeading(peer) && !isSynchronized(peer)(id))
   return (
     `not all voters are synchronized (missing ${serversOf(missing)}), and one that misses an addition can block a later ` +
-    'election. Remedy: wait until all voters serve, or remove a dead voter first. See docs/reconfiguration.md#if-a-request-fails'
+    'election. Remedy: wait until all voters serve, or remove a dead voter first. See docs/hand-written.md#if-a-request-fails'
   )
 }
 
 /** Lists the single changes that lead to the proposed voters. Additions come first, so that a voter always remains. */
 const describeSteps = ({ quorums: before }: Configuration, { quorums: after }: Configuration): string => {
   if (before.kind !== 'Majority' || after.kind !== 'Majority')
-    return 'it changes groups or weights. Remedy: follow docs/reconfiguration.md#changes-that-need-a-restore'
+    return 'it changes groups or weights. Remedy: follow docs/hand-written.md#changes-that-need-a-restore'
   const steps = [
     ...votersOf(after).flatMap((id) => (isVoter(before, id) ? [] : `add voter ${id}`)),
     ...votersOf(before).flatMap((id) => (isVoter(after, id) ? [] : `remove voter ${id}`)),

@@ -114,7 +114,7 @@ const describeRefusal = (peer: LearnerPeer<Transaction>, message: QuorumMessage<
     const detail =
       `refused the history of leader ${leader}: it has a gap between ${show(last)} and ${show(message.entry.zxid)}. ` +
       'Other servers may have accepted the gap, so do not restart any server yet. ' +
-      'Follow docs/troubleshooting.md#gap-in-the-leaders-history'
+      'Follow docs/migrate.md#gap-in-the-leaders-history'
     return { code: 'history_gap', detail }
   }
   const detail =

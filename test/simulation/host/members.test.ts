@@ -1,5 +1,5 @@
 /**
- * Follows the procedures of docs/reconfiguration.md on whole servers.
+ * Follows the procedures of docs/hand-written.md on whole servers.
  *
  * @module-tag gate
  */

@@ -80,7 +80,9 @@ const restoreBackup = async (file: string, flags: Flags): Promise<number> => {
   const restored = task.right
   if (isLeft(restored)) return reportError(`restore failed: ${restored.left}`, EXIT.violated)
   const unedited = await writeIds(zooCfgs, restored.right.ensembleId)
-  const lines = [...showOutcome(directories, restored.right), ...showNextSteps(file, zooCfgs, flags, restored.right)]
+  const isGenerated = configurations.some((each) => each.isGenerated === true)
+  const steps = showNextSteps(file, zooCfgs, flags, restored.right, isGenerated)
+  const lines = [...showOutcome(directories, restored.right), ...steps]
   await printResult(flags, { ...summaryOf(restored.right), unedited }, lines.join('\n'))
   for (const directory of configurations.flatMap(ownedByRoot))
     await printText(
@@ -142,10 +144,13 @@ const showNextSteps = (
   [zooCfg = '']: readonly string[],
   { clone, fromEnv }: Flags,
   { ensembleId, otherServers }: Restored,
+  isGenerated: boolean,
 ): readonly string[] => {
   const start =
-    `The new ensemble has ensembleId=${ensembleId}. When all servers are restored, set this id wherever zoo.cfg comes ` +
-    "from (ZOO_ENSEMBLE_ID, the chart's ensembleId, or the folders of zab init), and start them."
+    `The new ensemble has ensembleId=${ensembleId}. ` +
+    (isGenerated
+      ? 'When all servers are restored, start them. Then "zab member refresh" copies this id to the folders on your workstation.'
+      : "When all servers are restored, set this id wherever zoo.cfg comes from, such as ZOO_ENSEMBLE_ID or the chart's ensembleId, and start them.")
   const warnings = clone
     ? []
     : ['Every old server that you do not restore must stay stopped, even if it is unreachable.']

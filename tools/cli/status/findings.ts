@@ -64,7 +64,7 @@ export const checkLines = (servers: readonly Identified[]): readonly Finding[] =
   )
 
 const MISSED_ADDITION_REMEDY =
-  'start a voter that has the change, or else restore the ensemble, as in docs/reconfiguration.md#if-a-voter-has-missed-an-addition'
+  'start a voter that has the change, or else restore the ensemble, as in docs/troubleshooting.md#a-voter-has-missed-an-addition'
 
 /**
  * Explains an election in which a voter ignores another one, because it has missed that one's addition (RECFG-7). Such a
@@ -82,7 +82,7 @@ export const findMissedAdditions = (servers: readonly Identified[]): readonly Fi
   const text =
     'some voters do not respond, and may have changed the members. Remedy: start them, and pass the addresses of all ' +
     `servers. Only if this command then reports a missed addition, ${MISSED_ADDITION_REMEDY}. ` +
-    'Otherwise, see docs/troubleshooting.md#no-leader'
+    'Otherwise, see docs/runbook.md#no-leader'
   return [unknown('members', [], text)]
 }
 

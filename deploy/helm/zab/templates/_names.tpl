@@ -64,7 +64,7 @@ quorumListenOnAllIPs=true admin.serverAddress=0.0.0.0
 {{- $present := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "zab.fullname" .) }}
 {{- $replicas := dig "spec" "replicas" 0 $present | int }}
 {{- if and $replicas (not .Values.maintenance) (ne $replicas (int .Values.replicaCount)) (not (contains "reconfigEnabled=true" (toJson $present))) }}
-{{- fail "cannot change replicaCount: first roll out configuration.reconfigEnabled=true to all servers. See docs/install.md" }}
+{{- fail "cannot change replicaCount: first roll out configuration.reconfigEnabled=true to all servers. See docs/containers.md" }}
 {{- end }}
 {{- .Values.replicaCount }}
 {{- end }}

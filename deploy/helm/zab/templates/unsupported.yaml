@@ -1,6 +1,6 @@
 {{- /* These values of `helm create` cannot work for an ensemble, so the chart accepts them only while they are disabled. */}}
 {{- if (.Values.autoscaling).enabled }}
-{{- fail "cannot enable autoscaling: each new voter needs a reconfiguration. Set replicaCount, as in docs/install.md" }}
+{{- fail "cannot enable autoscaling: each new voter needs a reconfiguration. Set replicaCount, as in docs/containers.md" }}
 {{- end }}
 {{- range $key := list "ingress" "httpRoute" }}
 {{- if (get $.Values $key | default dict).enabled }}

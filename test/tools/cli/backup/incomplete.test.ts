@@ -235,7 +235,7 @@ it('accepts the documented copy of a locked directory, which skips the lock', { 
   fs.cpSync(logs, data, { recursive: true })
   onTestFinished((await acquireLock(data)).release)
   const page = fs.readFileSync(new URL('../../../../docs/operate.md', import.meta.url), 'utf8')
-  const commands = /### Copy the files[^]*?\n#/.exec(page)?.[0].match(/(?<=```sh\n).*/g) ?? []
+  const commands = /## Start from a copy of the files[^]*?\n#/.exec(page)?.[0].match(/(?<=```sh\n).*/g) ?? []
   const script = [...commands, 'mkdir unpacked', 'tar -xf copy-1.tar -C unpacked'].join('\n')
   const cwd = temporaryDirectory()
   const result = spawnSync('sh', ['-ec', script.replaceAll('/var/lib/zab', data)], { cwd, encoding: 'utf8' })
