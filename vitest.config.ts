@@ -10,8 +10,9 @@ import { defineConfig } from 'vitest/config'
 import { LONG_TIMEOUT_MS, filesOf, testFiles } from './test/groups/groups.js'
 import { SHORT_LIVED, sized } from './test/support/campaign.js'
 
-/** These files load or disturb real servers for a fixed time, so no other file of their group runs beside them. */
-const EXCLUSIVE = /^test\/(tools\/bench\/|hostile\/processes\/(brief-stalls|impostor)|interop\/conform-peer)/
+/** These files load or disturb real servers for a fixed time, or take the bridge, so no other file of their group runs beside them. */
+const EXCLUSIVE =
+  /^test\/(tools\/bench\/|hostile\/processes\/(brief-stalls|impostor)|interop\/conform-peer|deploy\/runbook)/
 
 const BUILT = /\/dist\/(src|spec|model|proofs|simulation|oracle|tools)\/.*\.js$/
 /** Keep in step with `exclude` in tools/build/tsconfig.build.json. */

@@ -14,6 +14,8 @@ const COMMAND_TIMEOUT_MS = sized(240_000, 840_000)
 export interface ZabProcess {
   /** Resolves when the output matches the pattern. */
   readonly waitForOutput: (pattern: RegExp) => Promise<void>
+  /** Returns the output so far. */
+  readonly output: () => string
   /** Waits for the process to exit and returns its exit code and output. */
   readonly waitForExit: () => Promise<ExitResult>
   /** Sends SIGINT and waits for the process to exit. */
@@ -62,6 +64,7 @@ export const startInstallation = (launcher: readonly string[], args: readonly st
   })
   return {
     waitForOutput: (pattern) => untilTrue(`zab ${args[0] ?? ''} prints ${pattern}`, () => pattern.test(output)),
+    output: () => output,
     waitForExit: end,
     interrupt: () => {
       child.kill('SIGINT')
