@@ -245,7 +245,7 @@ it('restarts a server, changes the members, waits for its volumes and survives a
   await run('zab cli create /hello/7')
 
   // All servers start without their data. They must not form a new ensemble.
-  const noLeader = task('No leader', 4)
+  const noLeader = task('No leader', 5)
   const founders = [1, 2, 3].map(machine)
   for (const each of founders) await each.run(`${noLeader(2)}\nmv /var/lib/zab /var/lib/volume\nmkdir /var/lib/zab`)
   for (const each of founders) await each.run(noLeader(1))
@@ -253,7 +253,7 @@ it('restarts a server, changes the members, waits for its volumes and survives a
   await run(noLeader(0), 1)
   for (const each of founders) {
     expect(await each.run(`${noLeader(2)}\n${noLeader(3)} || true`)).toEqual(messageWith('empty'))
-    await each.run(`rm -r /var/lib/zab\nmv /var/lib/volume /var/lib/zab\n${noLeader(1)}`)
+    await each.run(`rm -r /var/lib/zab\nmv /var/lib/volume /var/lib/zab\n${noLeader(4)}\n${noLeader(1)}`)
   }
   await untilHealthy()
 

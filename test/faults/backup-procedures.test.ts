@@ -68,16 +68,16 @@ const prepareAccident = async () => {
   const [download = ''] = commandsIn(codeIn('docs/operate.md', 'Download a backup'))
   run(clients, download.replace('8080', String(hosts[0].adminPort)))
   cli('deleteall /app', 'set /other new')
-  return { address, cli, clients, hosts, servers, start }
+  return { cli, clients, hosts, servers, start }
 }
 
 it('recovers a deleted subtree with its ACLs, without losing later writes', async () => {
-  const { address, cli, clients, hosts } = await prepareAccident()
+  const { cli, clients, hosts } = await prepareAccident()
   cli('create /app new auth::cdrwa')
   const scratchPort = String(await freePort())
-  const code = codeIn('docs/troubleshooting.md', 'Recover a subtree').map((text) =>
-    text.replace('2191', scratchPort).replace('one.example.org:2281', address),
-  )
+  const code = ['Dump a backup', 'Recover a subtree']
+    .flatMap((heading) => codeIn('docs/troubleshooting.md', heading))
+    .map((text) => text.replace('2191', scratchPort))
   const [superDigest] = /^.*superDigest=.*/m.exec(readFileSync(hosts[0].zooCfg, 'utf8')) ?? []
   writeFileSync(join(clients, 'scratch.cfg'), [...code.filter((text) => text.includes('=')), superDigest].join('\n'))
 

@@ -6,42 +6,55 @@ import { rmSync } from 'node:fs'
 import path from 'node:path'
 import { replaceFile } from '../../oracle/runners/launcher/directory.js'
 import { memberOf, removedMembersIn, withMembers, withValue } from '../../src/configuration/server-lines.js'
-import type { Configuration, Member, ServerId } from '../../src/core/configuration.js'
+import type { Configuration, Member } from '../../src/core/configuration.js'
+import { hasSameAddresses } from '../../src/service/configuration/server-line.js'
 import { refreshClientFiles } from './client-files.js'
-import { type ExistingEnsemble, type Folder, folderIdsIn, serversIn } from './existing-ensemble.js'
+import { type ExistingEnsemble, type Folder, serversIn } from './existing-ensemble.js'
 import { FILES, folderOf } from './layout.js'
 
-/**
- * Updates the members' folders and the client files, and deletes the other folders. Each file is replaced atomically,
- * and a folder is deleted only after the others record its server as removed. So a repetition completes an interrupted call.
- *
- * @param spared a server that is about to become a member, whose folder stays as it is
- */
+/** Updates the members' folders and the client files. Each file is replaced atomically, so a repetition completes the rest. */
+export const updateFolders = (
+  existing: ExistingEnsemble,
+  ensemble: Configuration,
+  ensembleId: string | undefined,
+): void => {
+  const { folders, lastId, out } = existing
+  const removed = removedFrom(ensemble, folders)
+  replaceFile(path.join(out, FILES.lastId), `${Math.max(lastId, ...ensemble.members.map(({ id }) => id))}\n`)
+  refreshClientFiles(out, ensemble)
+  for (const folder of folders.filter(({ spec }) => memberOf(ensemble, spec.id) !== undefined)) {
+    const text = refreshedText(folder, ensemble, ensembleId, removed)
+    if (text !== folder.text) replaceFile(folder.file, text)
+  }
+}
+
+/** Like `updateFolders`, but then also deletes the folders of removed servers, which the others have recorded by then. */
 export const refreshFolders = (
   existing: ExistingEnsemble,
   ensemble: Configuration,
   ensembleId: string | undefined,
-  spared?: ServerId,
 ): void => {
-  const { folders, lastId, out } = existing
-  const isGone = (id: ServerId): boolean => id !== spared && memberOf(ensemble, id) === undefined
-  const removed = new Map(
-    folders.flatMap(serversIn).flatMap((server) => (isGone(server.id) ? [[server.id, server]] : [])),
-  )
-  const current = folders.filter(({ spec }) => memberOf(ensemble, spec.id) !== undefined)
-  replaceFile(path.join(out, FILES.lastId), `${Math.max(lastId, ...ensemble.members.map(({ id }) => id))}\n`)
-  refreshClientFiles(out, ensemble)
-  for (const folder of current) {
-    const text = refreshedText(folder, ensemble, ensembleId, [...removed.values()])
-    if (text !== folder.text) replaceFile(folder.file, text)
-  }
+  const { folders, out } = existing
+  updateFolders(existing, ensemble, ensembleId)
   // The last folders hold the only copy of the secrets.
-  if (current.length === 0) return
-  // A folder above `lastId` is new, and belongs to a concurrent command.
-  for (const id of folderIdsIn(out).filter((each) => isGone(each) && each <= lastId)) {
+  if (folders.every(({ spec }) => memberOf(ensemble, spec.id) === undefined)) return
+  for (const { id } of removedFrom(ensemble, folders)) {
     rmSync(path.join(folderOf(out, id), 'zoo.cfg'), { force: true })
     rmSync(folderOf(out, id), { recursive: true, force: true })
   }
+}
+
+/**
+ * Returns the servers that will never be members again. A server that only its own folder lists may be about to join, unless
+ * a repeated command has given its address to a later id.
+ */
+const removedFrom = (ensemble: Configuration, folders: readonly Folder[]): readonly Member[] => {
+  const isSuperseded = (own: Member): boolean =>
+    ensemble.members.some((member) => member.id > own.id && hasSameAddresses(member, own))
+  const former = folders.flatMap((folder) =>
+    serversIn(folder).filter((server) => server.id !== folder.spec.id || isSuperseded(server)),
+  )
+  return [...new Map(former.map((server) => [server.id, server])).values()].filter(({ id }) => !memberOf(ensemble, id))
 }
 
 /** The ensemble has had its first start, so `db.autocreate=false` keeps reinstalled servers from founding another. */

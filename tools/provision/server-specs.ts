@@ -41,7 +41,7 @@ export const parseServerSpecs = (
       const client = entry.client ?? firstClientPort + specs.filter(({ host }) => isSameHost(host, entry.host)).length
       const known = [...present, ...specs]
       const id = known.reduce((last, spec) => Math.max(last, spec.id), lastId) + 1
-      const existing = present.find((spec) => isAt(spec, { ...entry, client }))
+      const existing = present.findLast((spec) => isAt(spec, { ...entry, client }))
       specs.push({ ...(existing ?? { id, ...withFreePorts({ ...entry, client }, known) }), role })
     }
   const problem = checkAddresses(specs)

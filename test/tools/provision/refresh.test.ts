@@ -1,5 +1,5 @@
 /** Tests how the folders of `zab init` follow the members. */
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { membersIn, removedMembersIn, valueIn } from '../../../src/configuration/server-lines.js'
@@ -14,9 +14,9 @@ const prepare = async () => {
   const flags = { isForSystemd: true, insecureLoopback: false, renew: false, forRestore: false }
   value(await init({ ...flags, out, hosts: 'h1,h2,h3', observerHosts: 'h4' }))
   const read = (name: string): string => readFileSync(join(out, name), 'utf8')
-  const refresh = (ids: readonly number[], spared?: number): void => {
-    const lines = ids.map((id) => `server.${id}=h${id}:2888:3888:participant;h${id}:2281\n`).join('')
-    refreshFolders(value(readExistingEnsemble(out)), membersIn(lines) ?? expect.fail(), 'new-id', spared)
+  const refresh = (ids: readonly number[], hostOf = (id: number) => `h${id}`): void => {
+    const lines = ids.map((id) => `server.${id}=${hostOf(id)}:2888:3888:participant;${hostOf(id)}:2281\n`).join('')
+    refreshFolders(value(readExistingEnsemble(out)), membersIn(lines) ?? expect.fail(), 'new-id')
   }
   return { out, read, refresh }
 }
@@ -63,12 +63,15 @@ it('completes an interrupted refresh, and deletes an incomplete folder', async (
   expect([read('server.2/zoo.cfg'), folderIdsIn(out)]).toEqual([after, [1, 2, 4]])
 })
 
-it('leaves the folder of a server that is about to join', async () => {
-  const { read, refresh } = await prepare()
-  const before = read('server.4/zoo.cfg')
-  refresh([1, 2, 3], 4)
-  expect(read('server.4/zoo.cfg')).toBe(before)
-  expect(removedMembersIn(read('server.1/zoo.cfg'))).toEqual([])
+it('leaves the folder of a server that may be about to join, until a later id has its address', async () => {
+  const { out, read, refresh } = await prepare()
+  cpSync(join(out, 'server.4'), join(out, 'server.5'), { recursive: true })
+  const pending = `${read('server.4/zoo.cfg')}serverId=5\nserver.5=h5:2888:3888:observer;h5:2281\n`
+  writeFileSync(join(out, 'server.5/zoo.cfg'), pending)
+  refresh([1, 2, 3, 4, 6])
+  expect([read('server.5/zoo.cfg'), removedMembersIn(read('server.1/zoo.cfg'))]).toEqual([pending, []])
+  refresh([1, 2, 3, 4, 6, 7], (id) => (id === 7 ? 'h5' : `h${id}`))
+  expect(folderIdsIn(out)).toEqual([1, 2, 3, 4])
 })
 
 it('keeps the last folders, which hold the secrets', async () => {

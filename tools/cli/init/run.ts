@@ -17,7 +17,7 @@ import {
   FILES,
   SERVER_FILES,
 } from '../../provision/layout.js'
-import { refreshFolders } from '../../provision/refresh.js'
+import { updateFolders } from '../../provision/refresh.js'
 import { checkSharedHosts, parseServerSpecs, TLS_CLIENT_PORT } from '../../provision/server-specs.js'
 import { zabCommand } from '../invocation.js'
 import { findServing } from '../member/ask.js'
@@ -122,7 +122,8 @@ const prepareRestore = async (hosts: string, options: InitOptions): Promise<Eith
     await writeAddedServer(spec, ensemble, ensembleId, shared.right, existing)
   const written = readExistingEnsemble(out)
   if (written._tag === 'Left') return written
-  refreshFolders(written.right, ensemble, ensembleId)
+  // The old folders stay until the restored ensemble serves, so that a corrected command finds their ids again.
+  updateFolders(written.right, ensemble, ensembleId)
   const dropped = present.filter(({ id }) => specs.every((spec) => spec.id !== id))
   return right({ ...reportForRestore(specs, dropped, existing), warning: checkTolerance(specs) })
 }

@@ -55,9 +55,10 @@ export const reportChanged = (change: Change, { live, missed }: Changed, existin
   const [voters, observers] = [idsOf('participant'), idsOf('observer')]
   const added = existing.folders.find(({ spec }) => spec.id === newcomerOf(change, live)?.id)?.spec
   const removed = existing.folders.flatMap(serversIn).find(({ id }) => id === removedBy(change))
+  const unfiled = members.filter(({ id }) => existing.folders.every(({ spec }) => spec.id !== id))
   const text = [
     `Voters: ${voters.join(', ')}.${observers.length === 0 ? '' : ` Observers: ${observers.join(', ')}.`}`,
-    `The folders and client files in ${existing.out} are current.`,
+    `The folders and client files in ${existing.out} list these members.`,
     ...(change.kind === 'Refresh' ? [] : ['Give your applications the new addresses from zab.servers in those files.']),
     ...(removed === undefined || members.some((member) => isSameAddress(member, removed))
       ? []
@@ -66,6 +67,10 @@ export const reportChanged = (change: Change, { live, missed }: Changed, existin
       (member) =>
         `warning: ${nameOf(member)} has missed this change. If it does not become ready after its next start, ` +
         'reinstall it from its folder, as in docs/runbook.md#replace-a-disk',
+    ),
+    ...unfiled.map(
+      (member) =>
+        `warning: ${nameOf(member)} has no folder here, so you cannot renew its certificate. Put the folder back, or replace that host`,
     ),
   ].join('\n')
   const facts = {
@@ -76,6 +81,7 @@ export const reportChanged = (change: Change, { live, missed }: Changed, existin
     added: added && describeServer(locationOf(added, existing), existing),
     removed: removedBy(change),
     missed: missed.map(({ id }) => id),
+    withoutFolder: unfiled.map(({ id }) => id),
   }
   return { text, facts, warning: change.kind === 'Refresh' ? undefined : checkTolerance(members) }
 }

@@ -37,8 +37,8 @@ export const makeWorkstation = ({ access, addresses, newHost, out, show }: Works
   survey: () => askForReports([...addresses, ...addressesIn(mustRead(out))], access),
   issue: async (live, leaving) =>
     newHost === undefined ? left('no host given') : issue(mustRead(out), newHost, live, leaving),
-  refresh: ({ configuration, leader }, issued) =>
-    Promise.resolve(refreshFolders(mustRead(out), configuration, leader.ensembleId, issued)),
+  refresh: ({ configuration, leader }) =>
+    Promise.resolve(refreshFolders(mustRead(out), configuration, leader.ensembleId)),
   request: (live, request) => send(live, request, access),
   show,
   sleep: (ms) => sleep(ms),

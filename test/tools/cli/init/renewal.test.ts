@@ -1,6 +1,6 @@
 /** Tests certificate expiry and renewal as described in docs/troubleshooting.md. */
 import { X509Certificate } from 'node:crypto'
-import { cpSync, readFileSync } from 'node:fs'
+import { cpSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { addInit } from '../../../../tools/cli/commands/init.js'
@@ -29,7 +29,7 @@ it('staggers expiry dates so that server certificates expire first, and reports 
     const certificatesEnd = new Date(expiryOf('server.1/server.pem')).toISOString().slice(0, 10)
     expect(JSON.parse(stdout)).toMatchObject({ certificatesEnd })
   }
-  for (const hosts of ['127.0.9.2,127.0.9.3,127.0.9.4', '127.0.9.3,127.0.9.4,127.0.9.5'])
-    await runCommand(addInit, ['init', '--for-restore', '--hosts', hosts, '--out-dir', out])
-  expect(shortestGapDays([5, 3, 4].map((id) => `server.${id}/server.pem`))).toBeGreaterThan(13)
+  rmSync(join(out, 'server.1'), { recursive: true })
+  await runCommand(addInit, ['init', '--for-restore', '--hosts', '127.0.9.4,127.0.9.5', '--out-dir', out])
+  expect(shortestGapDays([4, 2, 3, 5].map((id) => `server.${id}/server.pem`))).toBeGreaterThan(13)
 })
