@@ -51,7 +51,7 @@ interface Run {
   readonly issued?: Member
   /** Whether the new server has been a member. */
   readonly hasJoined?: true
-  /** The version that this run has last written to the folders. */
+  /** The version at which this run has last written a folder. It refreshes the folders at each later one. */
   readonly refreshed?: Zxids.Zxid
   /** The step that has been the next one since `sinceMs`, and the errors of its requests. */
   readonly current?: { readonly key: string; readonly sinceMs: number; readonly failures: readonly string[] }
@@ -142,6 +142,8 @@ const perform = async (
   // The folder comes first, and only ever gets an unused id. So no id can have two folders.
   const issued = run.issued === undefined ? await workstation.issue(live, step.leaving) : right(run.issued)
   if (isLeft(issued)) return left({ code: 'no-folder', problem: issued.left })
-  const refreshed = await refresh({ ...run, issued: issued.right }, live, workstation)
-  return send({ joining: issued.right, leaving: step.leaving?.id }, refreshed)
+  // The folders follow at the next version. Until then, the request of an interrupted run may still add its server,
+  // whose folder a refresh would delete.
+  const enlisting = { ...run, issued: issued.right, refreshed: live.configuration.version }
+  return send({ joining: issued.right, leaving: step.leaving?.id }, enlisting)
 }
