@@ -27,6 +27,8 @@ export interface Host extends Network {
   readonly extras?: Extras
   /** Enables the assertions that are too slow for production. */
   readonly hasExpensiveAssertions?: boolean
+  /** Makes a server without `extras` admit only members, as a certificate from `zab init` does. The fuzzer has no TLS. */
+  readonly admitsOnlyMembers?: boolean
   /** Wraps the driver at each start of a server. The fuzzer sees every event and effect through this hook. */
   readonly wrapDriver?: (driver: Driver) => Driver
   /** Tells the fuzzer that a running server has been given this incoming connection. */

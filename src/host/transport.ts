@@ -50,8 +50,8 @@ export interface Transports {
 }
 
 /** Returns the transports of a server without TLS. */
-export const plaintextTransports = (dial: Dial): Transports => {
+export const plaintextTransports = (dial: Dial, admitsOnlyMembers = false): Transports => {
   const plain = plaintextOver(dial)
   const ports = { servers: plain, clients: plain, secureClients: plain, admin: plain }
-  return { ...ports, hasGeneratedCertificate: () => false, expiries: () => [], stop: () => undefined }
+  return { ...ports, hasGeneratedCertificate: () => admitsOnlyMembers, expiries: () => [], stop: () => undefined }
 }
