@@ -113,18 +113,24 @@ export const create = (path: string, data = new Uint8Array(0), flags = 0): Creat
   flags,
 })
 
-const CONF_LIMIT_MS = 5000
-
-/** Resolves to the configuration that a server uses, or to undefined if it does not respond to `conf` with one. */
-export const askConfiguration = (network: Network, { machine }: Server): Promise<Configuration | undefined> =>
+/** Sends a four-letter word to a client port. Resolves to the text that has arrived in time, or to none after an error. */
+export const ask = (network: Network, host: string, word: string, limitMs: number): Promise<string> =>
   new Promise((resolve) => {
-    const socket = network.dial({ host: machine.node.ip, port: PORTS.client })
-    const timer = setTimeout(() => socket.destroy(), CONF_LIMIT_MS)
+    const socket = network.dial({ host, port: PORTS.client })
+    const timer = setTimeout(() => socket.destroy(), limitMs)
     let text = ''
     socket.on('data', (chunk) => (text += String(chunk))).on('error', () => (text = ''))
     socket.on('close', () => {
       clearTimeout(timer)
-      resolve(configurationFrom(/^membership: \n(.*version=\w+)/ms.exec(text)?.[1] ?? ''))
+      resolve(text)
     })
-    socket.write('conf')
+    socket.write(word)
   })
+
+const CONF_LIMIT_MS = 5000
+
+/** Resolves to the configuration that a server uses, or to undefined if it does not respond to `conf` with one. */
+export const askConfiguration = async (network: Network, { machine }: Server): Promise<Configuration | undefined> => {
+  const text = await ask(network, machine.node.ip, 'conf', CONF_LIMIT_MS)
+  return configurationFrom(/^membership: \n(.*version=\w+)/ms.exec(text)?.[1] ?? '')
+}

@@ -33,8 +33,8 @@ export class Ensemble {
   membership: Membership
   /** The last membership with which all members have served. */
   servedMembership: Membership | undefined
-  /** The memberships that the operator is requesting, in order. Each may take effect at any time. */
-  requested: readonly Membership[] = []
+  /** The memberships that the operator is requesting, in order. Each may take effect at any time. `zab member` appends to it. */
+  requested: Membership[] = []
 
   /** @param domain the suffix of the host names */
   constructor(
@@ -50,6 +50,7 @@ export class Ensemble {
       memoryBytes: 1024 * memoryKiB,
       tearsSectors: schedule.tearsSectors === true,
       limits: schedule.limits,
+      admitsOnlyMembers: schedule.isGenerated === true,
     })
     this.loop = network.loop
     const { reconfigEnabled, syncLimit, tickTime } = zooCfgOf(schedule)

@@ -1,9 +1,9 @@
 /** The files that an operator puts on a simulated machine: those of `zab init`, without TLS and HTTP. */
 import { dirname } from 'node:path'
-import { ensembleSettings } from '../../src/configuration/generated.js'
+import { ensembleSettings, GENERATED_HEADER } from '../../src/configuration/generated.js'
+import { lineOf, removalOf } from '../../src/configuration/server-lines.js'
 import type { Configuration, Member, ServerId } from '../../src/core/configuration.js'
 import { renderProperties } from '../../src/service/configuration/properties.js'
-import { renderServerLine } from '../../src/service/configuration/server-line.js'
 import { secret } from '../../src/service/secret.js'
 import { VERSION_DIRECTORY } from '../../src/storage/names.js'
 import type { Machine } from './machine.js'
@@ -28,13 +28,28 @@ export interface Membership {
 
 export const membersOf = ({ voters, observers }: Membership): readonly ServerId[] => [...voters, ...observers]
 
+export const membershipOf = (members: readonly Member[]): Membership => ({
+  voters: members.filter(({ role }) => role === 'participant').map(({ id }) => id),
+  observers: members.filter(({ role }) => role === 'observer').map(({ id }) => id),
+})
+
 /** Returns whether a configuration has exactly these voters and observers. */
-export const isListed = (membership: Membership, configuration: Configuration | undefined): boolean =>
+export const isListed = (membership: Membership, configuration: Pick<Configuration, 'members'> | undefined): boolean =>
   configuration?.members.length === membersOf(membership).length &&
   configuration.members.every(({ id, role }) => membership[role === 'observer' ? 'observers' : 'voters'].includes(id))
 
 /** Returns the host name of a server. `domain` distinguishes ensembles. */
 export const hostNameOf = (id: ServerId, domain: string): string => `zab${id}.${domain}`
+
+/** Returns a member with the usual ports. */
+export const memberAt = (id: ServerId, role: Member['role'], host: string): Member => ({
+  id,
+  role,
+  host,
+  quorumPort: PORTS.quorum,
+  electionPort: PORTS.election,
+  clientAddress: { host: '0.0.0.0', port: PORTS.client },
+})
 
 /** Returns the `server.N=…` lines of a membership, in the order of the ids. `hosts` overrides the usual names. */
 export const serverLinesOf = (
@@ -45,15 +60,8 @@ export const serverLinesOf = (
   membersOf(membership)
     .toSorted((one, other) => one - other)
     .map((id) => {
-      const member: Member = {
-        id,
-        role: membership.voters.includes(id) ? 'participant' : 'observer',
-        host: hosts[id - 1] ?? hostNameOf(id, domain),
-        quorumPort: PORTS.quorum,
-        electionPort: PORTS.election,
-        clientAddress: { host: '0.0.0.0', port: PORTS.client },
-      }
-      return `server.${id}=${renderServerLine(member)}`
+      const role = membership.voters.includes(id) ? 'participant' : 'observer'
+      return lineOf(memberAt(id, role, hosts[id - 1] ?? hostNameOf(id, domain)))
     })
 
 /** Returns the values of zoo.cfg by key, without the server lines. */
@@ -73,25 +81,28 @@ export const zooCfgOf = ({ settings }: Pick<HostSchedule, 'settings'>): Readonly
 }
 
 /** The content of a server's configuration files. */
-export interface Installation extends Pick<HostSchedule, 'settings' | 'hasDynamicFile'> {
+export interface Installation extends Pick<HostSchedule, 'settings' | 'hasDynamicFile' | 'isGenerated'> {
   readonly id: ServerId
   readonly ensembleId: string | undefined
   readonly domain: string
   readonly hosts: readonly string[]
   readonly membership: Membership
+  /** The servers that get a `# removed:` comment. */
+  readonly removed?: readonly Member[]
 }
 
 /** Creates a server's configuration and its empty dataDir. A joining server lists the members and itself. */
 export const install = async ({ disk }: Machine, installation: Installation): Promise<void> => {
-  const { domain, ensembleId, hasDynamicFile, hosts, id, membership } = installation
+  const { domain, ensembleId, hasDynamicFile, hosts, id, isGenerated, membership, removed = [] } = installation
   const listed = membersOf(membership).includes(id) ? membership : { ...membership, voters: [...membership.voters, id] }
-  const lines = `${serverLinesOf(listed, domain, hosts).join('\n')}\n`
+  const lines = `${[...removed.map(removalOf), ...serverLinesOf(listed, domain, hosts)].join('\n')}\n`
   const ids = { serverId: id, ...(ensembleId !== undefined && { ensembleId }) }
   const values = renderProperties(Object.entries({ ...ids, ...zooCfgOf(installation) }))
+  const header = isGenerated ? GENERATED_HEADER : ''
   const dynamicFile = `${ZOO_CFG}.dynamic`
   const files = {
     ...(hasDynamicFile && { [dynamicFile]: lines }),
-    [ZOO_CFG]: values + (hasDynamicFile ? `dynamicConfigFile=${dynamicFile}\n` : lines),
+    [ZOO_CFG]: header + values + (hasDynamicFile ? `dynamicConfigFile=${dynamicFile}\n` : lines),
   }
   for (const directory of [HOME, dirname(ZOO_CFG)]) await disk.makeDirectory(directory)
   for (const [path, text] of Object.entries(files)) disk.put(path, new TextEncoder().encode(text))

@@ -15,6 +15,8 @@ export interface Hardware {
   /** True if a power cut may keep any sectors of a write, and not only a prefix. */
   readonly tearsSectors?: boolean
   readonly limits?: SmallLimits | undefined
+  /** Stands for a certificate from `zab init`. */
+  readonly admitsOnlyMembers?: boolean
 }
 
 export class Machine {
@@ -93,6 +95,7 @@ export class Machine {
       lock: files.lock,
       randomBytes: (count) => Uint8Array.from({ length: count }, () => this.loop.random.below(256)),
       hasExpensiveAssertions: true,
+      admitsOnlyMembers: this.hardware.admitsOnlyMembers === true,
       compressors: { gz: gzip, snappy: { compress: lacksSnappy, decompress: lacksSnappy } },
       machine: { memoryBytes, heapBytes: memoryBytes, descriptors: DESCRIPTORS },
       limits: { ...limitsFor(memoryBytes), ...this.hardware.limits },

@@ -38,11 +38,13 @@ export const stop = async (
   }
   for (const { machine } of servers) machine.onOperation.add(countDown)
   if (remaining === 0 || !(await loop.waitFor(() => remaining === 0, OPERATIONS_LIMIT_MS))) stopNow()
-  for (const server of servers) {
+  // The operator of `zab member` may start a server again before this function sees that it has stopped.
+  const processes = servers.map(({ machine }) => machine.process)
+  for (const [index, server] of servers.entries()) {
     // Recovery has no timeout, so its disk must be fast until the server has exited.
     const { diskSlowdown } = server.machine
     if (server.isRunning && server.isStarting) server.machine.diskSlowdown = 1
-    if (!(await loop.waitFor(() => !server.isRunning, EXIT_LIMIT_MS)))
+    if (!(await loop.waitFor(() => processes[index]?.isDead !== false, EXIT_LIMIT_MS)))
       log.report('NO-EXIT', `server ${server.id} still runs ${EXIT_LIMIT_MS / 1000} s after SIGTERM`)
     server.machine.diskSlowdown = diskSlowdown
   }
@@ -77,7 +79,7 @@ export const awaitJoin = async (
 /** Returns whether the operator may request this membership now. */
 export const canReconfigure = (ensemble: Ensemble, wanted: Membership): boolean => {
   const members = membersOf(wanted)
-  if (ensemble.requested.length > 0 || wanted.voters.length < 3) return false
+  if (ensemble.schedule.isGenerated || ensemble.requested.length > 0 || wanted.voters.length < 3) return false
   if (ensemble.select(members).length < members.length) return false
   const excuse = excuseForMembers(ensemble, wanted)
   return excuse === undefined || !ensemble.log.excuse(excuse)
@@ -105,7 +107,7 @@ const stepsOf = (current: Membership, wanted: Membership): readonly Membership[]
 /** Follows docs/hand-written.md: starts the new servers, repeats each request, and updates the non-members. */
 export const reconfigure = async (ensemble: Ensemble, network: Network, wanted: Membership): Promise<void> => {
   const { loop, log } = ensemble
-  ensemble.requested = stepsOf(ensemble.membership, wanted)
+  ensemble.requested = [...stepsOf(ensemble.membership, wanted)]
   for (const server of ensemble.select(membersOf(wanted))) if (!ensemble.members().includes(server)) server.start()
   for (const step of ensemble.requested) {
     while (!(await tryToReconfigure(ensemble, network, step))) await loop.sleep(500)

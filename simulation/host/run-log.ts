@@ -1,4 +1,5 @@
 /** The record of one run: its journal, the situations that it has reached and its first violation. */
+import type { Refusal } from '../../src/admin/members/refusal.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { LogEvent } from '../../src/server/log-event.js'
 import { RECOVERY_CASES } from '../../src/storage/recovery-cases.js'
@@ -6,6 +7,7 @@ import type { JournalItem, Weight } from '../world/reports/journal.js'
 import type { Violation } from '../world/state.js'
 import type { EventLoop } from './event-loop.js'
 import type { Excuse } from './excuses.js'
+import { MOMENTS, type Moment } from './schedule.js'
 
 /** The situations that a campaign should reach, each with the log line that shows it. */
 const LOGGED_PROBES: readonly (readonly [name: string, event: LogEvent, text?: string])[] = [
@@ -37,7 +39,26 @@ const CHECKER_PROBES = [
   'a contender tries a busy lock',
   'a contender leaves the queue while disconnected',
   'a holder loses its lock',
+  'a new host takes the name of a dead one',
+  'zab member names a member that has missed a change',
 ] as const
+
+type MemberProbe =
+  | `zab member ${'reaches' | 'is interrupted after'} ${Moment}`
+  | `zab member refuses with ${Refusal['code']}`
+
+/** The other refusals need a sole voter, a hand-written ensemble, a second operator or a real folder. */
+const REFUSALS: readonly Refusal['code'][] = [
+  ...(['no-leader', 'already-member', 'too-few-voters', 'voter-down', 'voter-silent', 'other-role'] as const),
+  ...(['name-in-use', 'unrecorded', 'broken-path', 'request-failed'] as const),
+]
+
+const MEMBER_PROBES: readonly MemberProbe[] = [
+  ...MOMENTS.flatMap(
+    (moment) => [`zab member reaches ${moment}`, `zab member is interrupted after ${moment}`] as const,
+  ),
+  ...REFUSALS.map((code) => `zab member refuses with ${code}` as const),
+]
 
 const probeOf = (label: string): string => `the recovery case ${label}`
 
@@ -45,6 +66,7 @@ export const hostProbes: readonly string[] = [
   ...LOGGED_PROBES.map(([name]) => name),
   ...RECOVERY_CASES.map(({ label }) => probeOf(label)),
   ...CHECKER_PROBES,
+  ...MEMBER_PROBES,
 ]
 
 /** The log lines that a summary may show. The others appear only in the event log of a report. */
@@ -117,7 +139,7 @@ export class RunLog {
   }
 
   /** Records that a checker has run. */
-  reach(probe: (typeof CHECKER_PROBES)[number]): void {
+  reach(probe: (typeof CHECKER_PROBES)[number] | MemberProbe): void {
     this.reached.add(probe)
   }
 

@@ -3,6 +3,7 @@
  * exit codes, log events and the names of files. Replication hides one server's mistakes from its users, so contract/
  * also checks every step inside each server. final-phase.ts checks progress after the last command.
  */
+import { changeMembers } from '../../src/admin/members/change-members.js'
 import type { Network } from '../../src/host/host.js'
 import type { RunReport } from '../checks/report.js'
 import { checkWithZxids } from '../../model/consistency/check.js'
@@ -23,13 +24,14 @@ import { inject } from './inject.js'
 import { competeForLocks } from './lock.js'
 import type { Machine } from './machine.js'
 import { INITIALIZE } from './installation.js'
+import { MemberOperator, type Procedure } from './member-operator.js'
 import { SimulatedNetwork } from './network.js'
 import { awaitJoin, canReconfigure, intervene, reconfigure, stop } from './operator.js'
 import { completeMembers, findWrongFiles, recoveryLimitMs, serversThatMustServe } from './promises.js'
 import { Roaming } from './roaming.js'
 import { reportUnless, RunLog, SILENT } from './run-log.js'
 import { isApplicable, RUNBOOKS } from './runbooks.js'
-import type { HostCommand, HostSchedule, Operation } from './schedule.js'
+import type { HostCommand, HostSchedule, MemberCommand, Operation } from './schedule.js'
 import { showHostCommand } from './schedule.js'
 import type { HostPatch, Server } from './server.js'
 import { connectIdly, flood } from './silent-connections.js'
@@ -53,11 +55,13 @@ export interface HostRun {
  * Runs the commands and the final phase, ends all faults and checks the ensemble. The result depends only on the arguments.
  * Only one run may be active in a process.
  * @param view `outside` omits the checks inside the servers, which would preempt a test of the other checks
+ * @param procedure the loop of `zab member`, or one with an injected bug
  */
 export const runHostSchedule = async (
   schedule: HostSchedule,
   patch?: HostPatch,
   view: 'inside' | 'outside' = 'inside',
+  procedure: Procedure = changeMembers,
 ): Promise<HostRun> => {
   const loop = new EventLoop(schedule.seed)
   const log = new RunLog(loop)
@@ -68,7 +72,8 @@ export const runHostSchedule = async (
     log.note('helpful', `a firewall drops a packet from ${from.name} to ${to.name} on an old connection (port ${port})`)
   const clients = network.addNode('client')
   if (view === 'inside') ensemble.hooks.push(checkContract(ensemble))
-  const runner = new Runner(ensemble, network.viewOf(clients, loop.main))
+  const operator = schedule.isGenerated && new MemberOperator(ensemble, procedure)
+  const runner = new Runner(ensemble, network.viewOf(clients, loop.main), operator)
   await loop
     .run(() => runner.play())
     .catch((error: unknown) => {
@@ -109,7 +114,10 @@ const PURGE_LIMIT_MS = 60_000
 const BACKGROUND_SESSIONS = 3
 
 /** Commands that the summary omits. Their results have lines of their own. */
-const OMITTED_FROM_SUMMARY: readonly HostCommand['kind'][] = ['advance', 'awaitJoin', 'write', 'check', 'repair']
+const OMITTED_FROM_SUMMARY: readonly HostCommand['kind'][] = [
+  ...(['advance', 'awaitJoin', 'awaitMoment', 'write', 'check', 'repair'] as const),
+  ...(['settle', 'killLeader'] as const),
+]
 
 class Runner {
   readonly workload: Workload
@@ -117,10 +125,14 @@ class Runner {
   /** One description per command that has started. */
   readonly descriptions: string[] = []
 
-  /** @param network the view of the clients' machine */
+  /**
+   * @param network the view of the clients' machine
+   * @param operator defined only for a generated ensemble
+   */
   constructor(
     private readonly ensemble: Ensemble,
     private readonly network: Network,
+    private readonly operator: MemberOperator | undefined,
   ) {
     this.workload = new Workload(ensemble, network)
     this.roaming = new Roaming(ensemble, network)
@@ -182,6 +194,10 @@ class Runner {
       return
     }
     if (command.kind === 'operate') return this.operate(command)
+    if (command.kind === 'member') {
+      this.changeMembers(command)
+      return
+    }
     const isRefused = command.kind === 'setMembers' && !canReconfigure(ensemble, command)
     this.record(command, isRefused ? undefined : showHostCommand(command))
     switch (command.kind) {
@@ -208,6 +224,13 @@ class Runner {
         return this.isolateLeader(command.count)
       case 'awaitJoin':
         return awaitJoin(ensemble, command)
+      case 'awaitMoment':
+        return this.operator?.awaitMoment(command.moment)
+      case 'settle':
+        return this.settle()
+      case 'killLeader':
+        this.killLeader()
+        return
       case 'diverge':
         for (const server of ensemble.select([command.server])) await this.diverge(server)
         return
@@ -248,22 +271,31 @@ class Runner {
     await this.read(ensemble.members())
   }
 
+  private changeMembers(command: MemberCommand): void {
+    const { ensemble, operator } = this
+    const canRun = ensemble.requested.length === 0 && operator?.canRun(command) === true
+    this.record(command, canRun ? showHostCommand(command) : undefined)
+    if (canRun) void operator.run(command)
+  }
+
   /** Damages a server, unless that exceeds the promise. Returns a description of the effect, if there is any. */
   private async damage(
     command: Extract<HostCommand, { readonly kind: 'damage' | 'replaceData' }>,
   ): Promise<string | undefined> {
     const { ensemble } = this
     const [server] = ensemble.select([command.server])
-    if (server === undefined || this.isExcused(excuseForServer(ensemble, server))) return undefined
+    if (server === undefined || server.isMissing || this.isExcused(excuseForServer(ensemble, server))) return undefined
     if (command.kind === 'replaceData') {
       const [peer] = ensemble.select(command.peer === undefined ? [] : [command.peer])
       if (command.peer !== undefined && (peer === undefined || peer === server)) return undefined
+      if (command.isReinstalled && ensemble.requested.length > 0) return undefined
       if (this.isExcused(excuseForReplacement(server, peer))) return undefined
       const foreign = command.foreignEpoch === undefined ? undefined : await this.runOtherEnsemble(command.foreignEpoch)
       server.stop('kill')
       server.hasForeignData = foreign !== undefined || peer?.hasForeignData === true
       server.noteDamage()
       await replaceData(server, foreign ?? peer?.machine)
+      if (command.isReinstalled) await this.operator?.workstation.install(server)
       return showHostCommand(command)
     }
     const state = server.isRunning ? (command.isLive ? 'running' : 'killed') : 'stopped'
@@ -273,9 +305,20 @@ class Runner {
     return state === 'killed' ? `kill server ${server.id}` : undefined
   }
 
+  private leader(): Server | undefined {
+    return this.ensemble.servers.find(({ state }) => state?.service.kind === 'Leader')
+  }
+
+  private killLeader(): void {
+    const leader = this.leader()
+    if (leader === undefined) return
+    this.ensemble.log.note('essential', `kill leader ${leader.id}`)
+    leader.stop('kill')
+  }
+
   private async isolateLeader(count: number): Promise<void> {
     const { ensemble } = this
-    const leader = ensemble.servers.find(({ state }) => state?.service.kind === 'Leader')
+    const leader = this.leader()
     if (leader === undefined) return
     ensemble.log.note('essential', 'is the leader', leader.id)
     await this.workload.writeAfter(leader, count, () => inject(ensemble, { kind: 'isolate', server: leader.id }))

@@ -24,6 +24,8 @@ export interface HostSchedule {
   readonly hasEarlyJoiners?: true
   /** Overrides of the generated zoo.cfg. Each has one or more `key=value` pairs, separated by spaces. */
   readonly settings: readonly string[]
+  /** The files are those of `zab init`, which only `zab member` changes. A joiner stays off until it gets a folder. */
+  readonly isGenerated?: true
   /** Omits the `ensembleId`, as a zoo.cfg from Apache ZooKeeper does. */
   readonly lacksId?: true
   /** Moves the server lines to a `dynamicConfigFile`. */
@@ -75,6 +77,13 @@ type SharedCommand = Extract<Command, { readonly kind: 'advance' | keyof typeof 
 export type HostCommand =
   | SharedCommand
   | Operation
+  | MemberCommand
+  /** Aims the next fault at a moment of the running `zab member`. */
+  | { readonly kind: 'awaitMoment'; readonly moment: Moment }
+  /** Ends all faults, starts all servers, and waits until every change has ended and every member serves. */
+  | { readonly kind: 'settle' }
+  /** Kills the leader. */
+  | { readonly kind: 'killLeader' }
   /** Starts those servers of the group that are not running. A service manager restarts a server that fails. */
   | { readonly kind: 'start'; readonly group: readonly ServerId[] }
   /** Stops servers, by default with SIGTERM. They stop together, after `operations` more of their disk operations. */
@@ -127,7 +136,37 @@ export type HostCommand =
       readonly server: ServerId
       readonly foreignEpoch?: number
       readonly peer?: ServerId
+      /** Also installs the server's folder, unless `zab member` is running. */
+      readonly isReinstalled?: true
     }
+
+/** An operator runs `zab member` in a generated ensemble, unless it is running already. The next command starts. */
+export interface MemberCommand {
+  readonly kind: 'member'
+  readonly action: 'add' | 'addObserver' | 'remove'
+  /** The member to replace or remove. */
+  readonly old?: ServerId
+  /** The member whose host name the operator gives, instead of a new name. */
+  readonly host?: ServerId
+  /** These voters lose their power first. No command starts them until the operator has finished. */
+  readonly lost?: readonly ServerId[]
+  /** The time that the operator takes to install a new host. */
+  readonly installMs?: number
+  readonly interruptions?: readonly Interruption[]
+  /** Leaves a removed host running, or lets it boot again. */
+  readonly keepsOld?: true
+}
+
+/** `issue` has written a folder. The others after `start` are steps, and a step with a request is about to send it. */
+export const MOMENTS = ['start', 'issue', 'Enlist', 'Await', 'Promote', 'Remove', 'Done'] as const
+
+export type Moment = (typeof MOMENTS)[number]
+
+/** The operator kills the command `ms` after it next reaches the moment, and then repeats it. */
+export interface Interruption {
+  readonly after: Moment
+  readonly ms?: number
+}
 
 /** An operator ends all faults, and follows a runbook. runbooks.ts describes each one, and its slip. */
 export interface Operation {
@@ -186,7 +225,13 @@ export const faultsOf = (command: HostCommand): readonly AnyFault[] => {
     case 'check':
     case 'readSlowly':
     case 'awaitJoin':
+    case 'awaitMoment':
+    case 'settle':
       return []
+    case 'member':
+      return ['memberCommand']
+    case 'killLeader':
+      return ['kill']
     case 'isolateLeader':
       return ['isolation']
     case 'flood':
@@ -305,9 +350,18 @@ export const showHostCommand = (command: HostCommand): string => {
       return `for the rest of the run, firewalls forget connections that are idle for ${command.idleMs} ms`
     case 'setMembers':
       return `reconfigure to voters ${command.voters.join(', ')} and observers ${command.observers.join(', ') || 'none'}`
+    case 'member':
+      return showMemberCommand(command)
+    case 'awaitMoment':
+      return `let zab member reach ${command.moment}`
+    case 'settle':
+      return 'end all faults, and wait until every member serves'
+    case 'killLeader':
+      return 'kill the leader'
     case 'damage':
       return `damage files of server ${command.server}`
     case 'replaceData':
+      if (command.isReinstalled) return `reinstall server ${command.server} from its folder`
       if (command.peer !== undefined)
         return `give server ${command.server} a copy of the data of server ${command.peer}`
       return command.foreignEpoch === undefined
@@ -318,6 +372,21 @@ export const showHostCommand = (command: HostCommand): string => {
   }
 }
 
+const showMemberCommand = (command: MemberCommand): string => {
+  const { action, host, installMs, interruptions = [], keepsOld, lost, old } = command
+  const addition = `add ${action === 'add' ? 'a voter' : 'an observer'}${old ? ` in place of server ${old}` : ''}`
+  return [
+    lost && `lose ${showServers(lost)}`,
+    `${action === 'remove' ? `remove server ${old ?? 'none'}` : addition} with zab member`,
+    host && `use the name of server ${host}`,
+    installMs && `install a new host after ${installMs} ms`,
+    ...interruptions.map(({ after, ms = 0 }) => `interrupt ${ms} ms after ${after}`),
+    keepsOld && 'keep a removed host',
+  ]
+    .filter((part) => typeof part === 'string')
+    .join(', ')
+}
+
 /** Returns one line per setting that differs from the default. */
 export const describeHostSettings = (schedule: HostSchedule): readonly string[] => {
   const { settings, joiners, hasDynamicFile, hasLocks, networkMicros, syncMicros, memoryKiB, final } = schedule
@@ -325,6 +394,7 @@ export const describeHostSettings = (schedule: HostSchedule): readonly string[] 
     ...settings.map((pairs) => `zoo.cfg has ${pairs}`),
     joiners && `${pluralize(joiners, 'server')} outside the initial configuration`,
     schedule.hasEarlyJoiners && 'the joiners start together with the founders',
+    schedule.isGenerated && 'the files are those of zab init',
     schedule.lacksId && 'zoo.cfg has no ensembleId',
     hasDynamicFile && 'the server lines are in a dynamicConfigFile',
     hasLocks && 'clients hold and compete for locks, with the shortest session timeout',
@@ -368,6 +438,8 @@ const damage = record<Damage>('a damaged file', {
   isConfiguration: flag,
 })
 
+const interruption = record<Interruption>('an interruption', { after: oneOf(...MOMENTS), ms: positive })
+
 export const hostCommand = taggedUnion<HostCommand, 'kind'>('a command', 'kind', {
   ...sharedFields,
   // The time limits of the checks allow for a pause of this length.
@@ -384,6 +456,19 @@ export const hostCommand = taggedUnion<HostCommand, 'kind'>('a command', 'kind',
     omits: optional(oneOf(...RUNBOOK_STEPS)),
     operations: positive,
   },
+  member: {
+    action: oneOf('add', 'addObserver', 'remove'),
+    old: optional(server),
+    host: optional(server),
+    lost: optional(listOf(server, 'servers')),
+    // The time limit of the check that the command finishes allows for this delay.
+    installMs: optional(wholeNumber(1, 30_000)),
+    interruptions: optional(listOf(interruption, 'interruptions')),
+    keepsOld: flag,
+  },
+  awaitMoment: { moment: oneOf(...MOMENTS) },
+  settle: {},
+  killLeader: {},
   diverge: { server },
   flood: { server },
   advance: { ms: number },
@@ -400,7 +485,7 @@ export const hostCommand = taggedUnion<HostCommand, 'kind'>('a command', 'kind',
   narrowLinks: { server, bytesPerSecond: optional(wholeNumber(100, MAX_NUMBER)) },
   setMembers: { voters: servers, observers: servers },
   damage: { server, files: listOf(damage, 'files'), isLive: flag },
-  replaceData: { server, foreignEpoch: optional(wholeNumber(1, 100)), peer: optional(server) },
+  replaceData: { server, foreignEpoch: optional(wholeNumber(1, 100)), peer: optional(server), isReinstalled: flag },
 })
 
 const finalConditions = record<FinalConditions>('the conditions of the final phase', {
@@ -419,6 +504,7 @@ export const hostSchedule = record<HostSchedule>('a schedule', {
   joiners: optional(wholeNumber(1, 9)),
   settings: t.readonlyArray(textUpTo(1000), 'a list of settings'),
   hasEarlyJoiners: flag,
+  isGenerated: flag,
   lacksId: flag,
   hasDynamicFile: flag,
   hasLocks: flag,

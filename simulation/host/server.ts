@@ -68,6 +68,8 @@ export class Server implements HostHooks {
   isEnabled = false
   /** The former content of the files that the operator must put back, by path. */
   readonly lostConfiguration = new Map<string, Uint8Array>()
+  /** True while the machine is lost, discarded or not yet installed. It then ignores `start`. */
+  isMissing = false
   hasForeignData = false
   hasServed = false
   /** True from SIGTERM or a fatal failure until the next start. */
@@ -199,6 +201,7 @@ export class Server implements HostHooks {
   }
 
   start(): void {
+    if (this.isMissing) return
     this.isEnabled = true
     if (this.isRunning) return
     this.shutdown = new AbortController()

@@ -133,7 +133,8 @@ export class Workload {
    * The read needs no sync, because the creation of its session is a write that the server has applied.
    */
   read(server: Server, limitMs: number): Promise<boolean> {
-    const memberships = this.ensemble.memberships()
+    // A running `zab member` appends to this list during the read.
+    const { membership, requested } = this.ensemble
     return this.retry([server], limitMs, async (client, expected) => {
       void client.request({ op: 'getData', path: SHARED, watch: false })
       void client.request({ op: 'getData', path: `${PARENT}/${expected.at(-1) ?? 'none'}`, watch: false })
@@ -143,7 +144,7 @@ export class Workload {
       const lost = expected.filter((name) => !found.has(name))
       if (lost.length > 0) this.reportLoss(server, lost, expected.length)
       const [used] = await Promise.all([askConfiguration(this.network, server), this.locate(client, found)])
-      if (used !== undefined && !memberships.some((each) => isListed(each, used))) {
+      if (used !== undefined && ![membership, ...requested].some((each) => isListed(each, used))) {
         const ids = used.members.map(({ id, role }) => (role === 'observer' ? `${id} (observer)` : id))
         this.ensemble.log.report('WRONG-MEMBERS', `server ${server.id} serves with the members ${ids.join(', ')}`)
       }

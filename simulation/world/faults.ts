@@ -18,6 +18,7 @@ export const faultGroups = {
  * - `busyLink` narrows links, and fills them with a burst of writes. In the final phase, no server may lose its lease.
  * - `tornSectors` lets a power cut keep any sectors of an unfinished write, and not only a prefix.
  * - `shortSession` adds clients that take locks with the shortest session timeout, and sometimes reconnect.
+ * - `memberCommand` runs `zab member` in an ensemble from `zab init`. Such a schedule edits no line by hand.
  * - `foreignDisk` gives a server the data of another ensemble, or a copy of a peer's data.
  * - `divergence` changes the digest of a learner's tree in memory, so the learner must discard its history.
  */
@@ -26,6 +27,7 @@ export const hostFaultGroups = {
   process: ['shutdown', 'kill'],
   disk: ['steadySlowDisk', 'tornSectors'],
   clients: ['shortSession', 'flood'],
+  operators: ['memberCommand'],
   runbooks: [
     ...(['editId', 'unsafeEdit', 'downgrade', 'moveHosts', 'editVoters', 'replaceVoter'] as const),
     ...(['clone', 'migrate', 'acceptLoss', 'restore', 'skipSync'] as const),

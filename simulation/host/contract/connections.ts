@@ -15,7 +15,7 @@ import type { Transaction } from '../../../src/service/transaction.js'
 import { describeDatabaseDifferences } from '../../world/database-differences.js'
 import { describeDifferences } from '../../world/differences.js'
 import { isSameValue } from '../../world/equality.js'
-import { PORTS } from '../installation.js'
+import { membersOf, PORTS } from '../installation.js'
 import type { HostHooks, HostStep } from '../observe.js'
 import { reportUnless } from '../run-log.js'
 import type { TcpSocket } from '../tcp-socket.js'
@@ -106,7 +106,9 @@ export class ConnectionCheck implements HostHooks {
   private checkClosing(from: ServerId, side: ConnectionSide): void {
     const { ensemble, server } = this.context
     const link = this.links[side].get(from)
-    if (link?.socket.hasEnded === false && this.newSocketsOf(from, side).length === 0) {
+    // EDGE-1 requires this of a server from `zab init`.
+    const isExcluded = ensemble.schedule.isGenerated === true && !membersOf(ensemble.membership).includes(from)
+    if (link?.socket.hasEnded === false && !isExcluded && this.newSocketsOf(from, side).length === 0) {
       const hasLostLog = link.logStart !== undefined && (server.isDamaged || !hasLogFrom(server, link.logStart))
       const what = `server ${server.id} closes its connection to server ${from} without cause`
       reportUnless(ensemble.log, hasLostLog ? 'unreadableLog' : undefined, 'LIVE-4', what)
