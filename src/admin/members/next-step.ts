@@ -162,7 +162,9 @@ const checkVoters = (voters: readonly Member[], live: LiveEnsemble): Refusal | u
 const checkRecorded = (members: readonly Member[], live: LiveEnsemble): Refusal | undefined =>
   members
     .flatMap((member): readonly Refusal[] => {
-      const problem = isCurrent(live, member) ? reportOf(live, member.id)?.linesProblem : 'it lags behind the leader'
+      const own = reportOf(live, member.id)
+      const writing = own?.isWritingLines === true ? 'it is still writing its zoo.cfg' : undefined
+      const problem = isCurrent(live, member) ? (own?.linesProblem ?? writing) : 'it lags behind the leader'
       return problem === undefined ? [] : [{ code: 'unrecorded', member, problem }]
     })
     .at(0)

@@ -64,6 +64,17 @@ describe('the operator of zab member', () => {
     for (const seed of [1, 4, 5]) expect(await outcomeOf(commands, { seed })).toEqual(['held'])
   })
 
+  it('succeeds only when a voter with a slow disk has written its zoo.cfg', async () => {
+    const slow = { kind: 'slowDisk', server: 1, factor: 4000 } as const
+    const commands = [
+      member('remove', { old: 4 }),
+      { kind: 'awaitMoment', moment: 'Remove' } as const,
+      slow,
+      wait(3000),
+    ]
+    expect(await outcomeOf(commands, { observers: 1 })).toEqual(['held'])
+  })
+
   it('reinstalls an observer that was down while all voters were replaced', async () => {
     const replacements = [1, 2, 3].flatMap((old) => [member('add', { old }), wait(20_000)])
     expect(await outcomeOf([stop(4), ...replacements], { observers: 1 })).toEqual(['held'])
