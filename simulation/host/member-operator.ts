@@ -160,6 +160,8 @@ export class MemberOperator {
         return ensemble.voters().length > 1 ? change : undefined
       case 'other-role':
         return change.kind === 'Add' ? { ...change, role: refusal.old.role } : undefined
+      case 'not-member':
+        return change.kind === 'Add' ? { ...change, replaces: undefined } : undefined
       case 'already-member':
       case 'name-in-use':
         return change.kind === 'Add' ? this.addition(change.role, change.replaces) : undefined

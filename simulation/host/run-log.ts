@@ -50,7 +50,7 @@ type MemberProbe =
 /** The other refusals need a sole voter, a hand-written ensemble, a second operator or a real folder. */
 const REFUSALS: readonly Refusal['code'][] = [
   ...(['no-leader', 'already-member', 'too-few-voters', 'voter-down', 'voter-silent', 'other-role'] as const),
-  ...(['name-in-use', 'unrecorded', 'broken-path', 'request-failed'] as const),
+  ...(['name-in-use', 'not-member', 'unrecorded', 'broken-path', 'request-failed'] as const),
 ]
 
 const MEMBER_PROBES: readonly MemberProbe[] = [

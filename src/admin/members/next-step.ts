@@ -80,11 +80,13 @@ const addStep = (addition: Addition, live: LiveEnsemble): Step => {
 
 /** Returns why the addition could not be completed, even if all servers were ready. */
 const checkAddition = (
-  { role }: Addition,
+  { replaces, role }: Addition,
   newcomer: Member | undefined,
   old: Member | undefined,
   live: LiveEnsemble,
 ): Refusal | undefined => {
+  // No step removes the old member before the new one has joined. The new one could get a mistyped id.
+  if (replaces !== undefined && old === undefined && newcomer === undefined) return { code: 'not-member', id: replaces }
   if (old !== undefined && old.role !== role) return { code: 'other-role', old }
   const voters = votersBesides(live).length
   if (newcomer?.role === 'participant' && role === 'observer') return { code: 'already-member', member: newcomer }

@@ -1,16 +1,19 @@
 /** The reasons for which `zab member` stops, each with its remedy. */
-import type { Member } from '../../core/configuration.js'
+import type { Member, ServerId } from '../../core/configuration.js'
 
 export type Refusal =
   | { readonly code: 'no-leader' | 'not-reconfigurable' | 'sole-voter' | 'withdrawn' }
   | { readonly code: 'already-member' | 'too-few-voters' | 'voter-down' | 'voter-silent'; readonly member: Member }
   | { readonly code: 'other-role' | 'name-in-use'; readonly old: Member }
+  | { readonly code: 'not-member'; readonly id: ServerId }
   | { readonly code: 'unrecorded'; readonly member: Member; readonly problem: string }
   | { readonly code: 'broken-path' | 'request-failed' | 'no-folder'; readonly problem: string }
 
 /** Returns whether the reason may end without the operator, for example with an election or a restart. */
 export const isTransient = ({ code }: Refusal): boolean =>
-  !['already-member', 'no-folder', 'other-role', 'sole-voter', 'too-few-voters', 'withdrawn'].includes(code)
+  !['already-member', 'no-folder', 'not-member', 'other-role', 'sole-voter', 'too-few-voters', 'withdrawn'].includes(
+    code,
+  )
 
 const nameOf = ({ id, host }: Member): string => `server ${id} (${host})`
 
@@ -32,6 +35,8 @@ export const showRefusal = (refusal: Refusal, zab = 'zab'): string => {
       return 'another command has removed the new server. Stop that server if it runs, and erase its data'
     case 'already-member':
       return `${nameOf(refusal.member)} is a member already. Name a new host`
+    case 'not-member':
+      return `server ${refusal.id} is not a member. Take the id from zab status, or omit --replace`
     case 'too-few-voters':
       return `without ${nameOf(refusal.member)}, fewer than three voters would remain. First add a voter with ${zab} member add HOST`
     case 'voter-down': {

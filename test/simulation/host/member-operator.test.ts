@@ -85,6 +85,7 @@ describe('the operator of zab member', () => {
     ['voter-down', [stop(1), member('addObserver'), wait(10_000)], {}],
     ['voter-down', [member('add', { old: 1, lost: [1, 2] })], { voters: 5 }],
     ['other-role', [member('addObserver', { old: 1 })], {}],
+    ['not-member', [member('add', { old: 4 })], {}],
     ['name-in-use', [member('add', { old: 1, host: 1 })], {}],
     ['already-member', [member('addObserver', { host: 1 })], {}],
     ['no-leader', [stop(1, 2), member('addObserver'), wait(10_000)], {}],
