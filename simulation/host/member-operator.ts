@@ -242,7 +242,10 @@ export class MemberOperator {
       const attempt = { change, process, interrupt, hasProceeded: false, hasActed: false }
       loop.schedule(process, 0, () => {
         this.reach(attempt, 'start')
-        void this.procedure(change, this.workstationOf(attempt)).then(exit)
+        // The delay lets an interruption hide the result.
+        void this.procedure(change, this.workstationOf(attempt)).then((result) =>
+          loop.schedule(process, 1, () => exit(result)),
+        )
       })
     })
   }
@@ -281,9 +284,9 @@ export class MemberOperator {
         this.reach(attempt, 'issue')
         return issued
       },
-      refresh: async (live, issued) => {
+      refresh: async (live) => {
         await act()
-        workstation.refresh(live, issued)
+        workstation.refresh(live)
       },
       request: async (live, request) => {
         await act()

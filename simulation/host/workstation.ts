@@ -72,13 +72,13 @@ export class SimulatedWorkstation {
     return right(newcomer)
   }
 
-  refresh({ configuration: { members }, leader: { ensembleId } }: LiveEnsemble, issued: ServerId | undefined): void {
+  refresh({ configuration: { members }, leader: { ensembleId } }: LiveEnsemble): void {
     const isMember = (server: ServerId): boolean => members.some(({ id }) => id === server)
     this.removed = [...this.removed, ...this.members.filter(({ id }) => !isMember(id))]
     this.members = members
     for (const id of this.folders.keys())
       if (isMember(id)) this.folders.set(id, { members, removed: this.removed, ensembleId })
-      else if (id !== issued) this.folders.delete(id)
+    for (const { id } of this.removed) this.folders.delete(id)
   }
 
   /** Sends the request through any ready server, because a learner can delay it for longer than the leader does. */

@@ -13,8 +13,8 @@ export interface Workstation {
   readonly survey: () => Promise<readonly Report[]>
   /** Writes the folder of a new observer, with an id that no folder has had. If it returns Left, it has written nothing. */
   readonly issue: (live: LiveEnsemble, leaving: Member | undefined) => Promise<Either<string, Member>>
-  /** Gives the members' folders the live lines and ensemble id, and deletes the others, except that of `issued`. */
-  readonly refresh: (live: LiveEnsemble, issued: ServerId | undefined) => Promise<void>
+  /** Gives the members' folders the live lines and ensemble id, and deletes those of removed servers. */
+  readonly refresh: (live: LiveEnsemble) => Promise<void>
   /** Sends a request that is conditional on the version of `live.configuration`. Left means failed or unknown. */
   readonly request: (live: LiveEnsemble, request: MemberRequest) => Promise<Either<string, void>>
   /** Shows the step before it is performed, or while it is delayed. */
@@ -51,7 +51,7 @@ interface Run {
   readonly issued?: Member
   /** Whether the new server has been a member. */
   readonly hasJoined?: true
-  /** The version at which this run has last written a folder. It refreshes the folders at each later one. */
+  /** The version that this run has last written to the folders. */
   readonly refreshed?: Zxids.Zxid
   /** The step that has been the next one since `sinceMs`, and the errors of its requests. */
   readonly current?: { readonly key: string; readonly sinceMs: number; readonly failures: readonly string[] }
@@ -63,15 +63,8 @@ export const changeMembers = async (change: Change, workstation: Workstation): P
     const live = liveEnsembleOf(await workstation.survey())
     const step = stepFor(change, live, run)
     run = observe(run, step, live && newcomerOf(change, live), workstation.nowMs())
-    const waitedMs = workstation.nowMs() - (run.current?.sinceMs ?? 0)
-    const patienceMs = run.refreshed === undefined ? SETTLE_MS : PATIENCE_MS
-    const isDue = waitedMs >= delayOf(step, patienceMs)
-    // A change comes from this run or from an interrupted one, so the folders follow whenever the command proceeds.
-    if (
-      live !== undefined &&
-      (run.refreshed !== undefined || (isDue && step.kind !== 'Refuse' && step.kind !== 'Enlist'))
-    )
-      run = await refresh(run, live, workstation)
+    const isDue = isDueAt(workstation.nowMs(), step, run)
+    if (live !== undefined && mayRefresh(step, isDue, run)) run = await refresh(run, live, workstation)
     workstation.show(step, isDue)
     if (!isDue || step.kind === 'Await') continue
     if (step.kind === 'Refuse') return left(step.refusal)
@@ -82,6 +75,16 @@ export const changeMembers = async (change: Change, workstation: Workstation): P
     run = next.right
   }
 }
+
+const isDueAt = (nowMs: number, step: Step, { current, refreshed }: Run): boolean =>
+  nowMs - (current?.sinceMs ?? nowMs) >= delayOf(step, refreshed === undefined ? SETTLE_MS : PATIENCE_MS)
+
+/**
+ * The last change may come from an interrupted run, so the folders follow as soon as the command proceeds. An addition can
+ * still be refused until it has issued its folder.
+ */
+const mayRefresh = (step: Step, isDue: boolean, { refreshed }: Run): boolean =>
+  refreshed !== undefined || (isDue && step.kind !== 'Refuse' && step.kind !== 'Enlist')
 
 const stepFor = (change: Change, live: LiveEnsemble | undefined, { hasJoined, refreshed }: Run): Step => {
   if (live === undefined || Zxids.isAfter(refreshed ?? Zxids.ZERO, live.configuration.version))
@@ -107,8 +110,7 @@ const delayOf = (step: Step, patienceMs: number): number => {
     case 'Remove':
       return step.isDown && step.member.role === 'participant' ? SETTLE_MS : 0
     case 'Done':
-      // A server reports a failure to write its zoo.cfg a moment after the commit.
-      return step.missed.length > 0 ? SETTLE_MS : POLL_MS
+      return step.missed.length > 0 ? SETTLE_MS : 0
     case 'Await':
     case 'Promote':
       return 0
@@ -118,7 +120,7 @@ const delayOf = (step: Step, patienceMs: number): number => {
 const refresh = async (run: Run, live: LiveEnsemble, workstation: Workstation): Promise<Run> => {
   const { version } = live.configuration
   if (run.refreshed !== undefined && !Zxids.isAfter(version, run.refreshed)) return run
-  await workstation.refresh(live, run.hasJoined ? undefined : run.issued?.id)
+  await workstation.refresh(live)
   return { ...run, refreshed: version }
 }
 
@@ -142,8 +144,6 @@ const perform = async (
   // The folder comes first, and only ever gets an unused id. So no id can have two folders.
   const issued = run.issued === undefined ? await workstation.issue(live, step.leaving) : right(run.issued)
   if (isLeft(issued)) return left({ code: 'no-folder', problem: issued.left })
-  // The folders follow at the next version. Until then, the request of an interrupted run may still add its server,
-  // whose folder a refresh would delete.
-  const enlisting = { ...run, issued: issued.right, refreshed: live.configuration.version }
+  const enlisting = await refresh({ ...run, issued: issued.right }, live, workstation)
   return send({ joining: issued.right, leaving: step.leaving?.id }, enlisting)
 }

@@ -24,7 +24,7 @@ export type Change = Addition | { readonly kind: 'Remove'; readonly id: ServerId
 export type Step =
   /** Add the new server as an observer. The same request removes the dead member whose address it takes. */
   | { readonly kind: 'Enlist'; readonly leaving: Member | undefined }
-  /** Wait for the operator to install or repair the new server. `problem` is undefined if it does not respond. */
+  /** Wait for the operator to install or repair the new server. `problem` is undefined if it does not seem to run. */
   | { readonly kind: 'Await'; readonly newcomer: Member; readonly problem: string | undefined }
   | { readonly kind: 'Promote'; readonly newcomer: Member }
   | { readonly kind: 'Remove'; readonly member: Member; readonly isDown: boolean }
@@ -109,7 +109,9 @@ const enlistStep = ({ address }: Addition, old: Member | undefined, live: LiveEn
 const awaitStep = (newcomer: Member, voters: readonly Member[], live: LiveEnsemble): Step | undefined => {
   const wait = (problem: string | undefined): Step => ({ kind: 'Await', newcomer, problem })
   const own = reportOf(live, newcomer.id)
-  if (standingOf(live, newcomer) !== 'Ready') return wait(own && (own.problem ?? 'it is synchronizing'))
+  const standing = standingOf(live, newcomer)
+  if (standing === 'Silent') return wait('it runs, but its client port does not respond to this machine')
+  if (standing === 'Down') return wait(own && (own.problem ?? 'it is synchronizing'))
   const [problem] = voters
     .filter((voter) => standingOf(live, voter) === 'Ready')
     .flatMap((voter) => [[voter, newcomer] as const, [newcomer, voter] as const])

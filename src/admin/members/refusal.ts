@@ -36,7 +36,7 @@ export const showRefusal = (refusal: Refusal, zab = 'zab'): string => {
     case 'already-member':
       return `${nameOf(refusal.member)} is a member already. Name a new host`
     case 'not-member':
-      return `server ${refusal.id} is not a member. Take the id from zab status, or omit --replace`
+      return `server ${refusal.id} is not a member. Take the id from ${zab} status, or omit --replace`
     case 'too-few-voters':
       return `without ${nameOf(refusal.member)}, fewer than three voters would remain. First add a voter with ${zab} member add HOST`
     case 'voter-down': {

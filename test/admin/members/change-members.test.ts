@@ -15,8 +15,7 @@ const run = async (change: Change, situations: readonly Situation[], overrides: 
   const result = await changeMembers(change, {
     survey: async () => reportsIn(situations[surveys++] ?? situations.at(-1) ?? {}),
     issue: async () => right((effects.push('issue'), NEWCOMER)),
-    refresh: async ({ configuration }, spared) =>
-      void effects.push(`refresh ${configuration.version.counter} ${spared}`),
+    refresh: async ({ configuration }) => void effects.push(`refresh ${configuration.version.counter}`),
     request: async (_, { joining, leaving }) => right(void effects.push(`request ${joining?.role} ${leaving}`)),
     show: () => undefined,
     sleep: async (ms) => void (nowMs += ms),
@@ -31,8 +30,8 @@ it('writes the folder before the first request, and refreshes the folders once p
   expect(await run(ADD, [{}, { ...joined, down: [4] }, joined, { voters: [1, 2, 3, 4], version: 7 }])).toEqual({
     code: 'done',
     effects: [
-      ...['issue', 'refresh 5 4', 'request observer undefined'],
-      ...['refresh 6 undefined', 'request participant undefined', 'refresh 7 undefined'],
+      ...['issue', 'refresh 5', 'request observer undefined'],
+      ...['refresh 6', 'request participant undefined', 'refresh 7'],
     ],
   })
 })
@@ -50,15 +49,15 @@ it('does not take a voter for dead that returns after an election', async () => 
 
 it('issues one folder for all attempts, and gives up if they all fail', async () => {
   const { code, effects } = await run(ADD, [{}], { request: async () => left('NOAUTH') })
-  expect({ code, effects }).toEqual({ code: 'request-failed', effects: ['issue', 'refresh 5 4'] })
+  expect({ code, effects }).toEqual({ code: 'request-failed', effects: ['issue', 'refresh 5'] })
 })
 
 it('does not bring back a new server that another command has removed', async () => {
   const { code, effects } = await run(ADD, [{ observers: [4], down: [4] }, { version: 6 }])
-  expect({ code, effects }).toEqual({ code: 'withdrawn', effects: ['refresh 5 undefined', 'refresh 6 undefined'] })
+  expect({ code, effects }).toEqual({ code: 'withdrawn', effects: ['refresh 5', 'refresh 6'] })
 })
 
 it('never writes an older configuration to the folders', async () => {
   const { code, effects } = await run(ADD, [{ observers: [4], down: [4], version: 6 }, { version: 5 }])
-  expect({ code, effects }).toEqual({ code: 'no-leader', effects: ['refresh 6 undefined'] })
+  expect({ code, effects }).toEqual({ code: 'no-leader', effects: ['refresh 6'] })
 })

@@ -72,6 +72,13 @@ it.each<[string, Change, Situation, string]>([
   ['never demotes a voter', add('h3', undefined, 'observer'), {}, 'already-member 3'],
   ['takes no older member for a successor', add('h1', 5), { voters: FIVE }, 'already-member 1'],
   ['takes no earlier replacement for a successor', add('h4', 2), { voters: [1, 2, 4], down: [2] }, 'already-member 4'],
+  ['replaces no server that is not a member', add('h4', 9), {}, 'not-member'],
+  [
+    'waits for a voter that is writing its lines',
+    add('h4'),
+    { voters: FOUR, 2: { isWritingLines: true } },
+    'unrecorded 2',
+  ],
   ['replaces no voter by an observer', add('h4', 3, 'observer'), {}, 'other-role'],
   ['replaces no observer by a voter', add('h5', 4), { observers: [4] }, 'other-role'],
 

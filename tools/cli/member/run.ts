@@ -7,6 +7,7 @@ import { changeMembers, type Workstation } from '../../../src/admin/members/chan
 import type { Change } from '../../../src/admin/members/next-step.js'
 import { showRefusal } from '../../../src/admin/members/refusal.js'
 import { parseConnectString } from '../../../src/client/connect-string.js'
+import { removedMembersIn } from '../../../src/configuration/server-lines.js'
 import { showDuration } from '../../../src/service/format.js'
 import { type ExistingEnsemble, readExistingEnsemble } from '../../provision/existing-ensemble.js'
 import { FILES } from '../../provision/layout.js'
@@ -34,7 +35,10 @@ export const runChange = async (change: Change, flags: MemberFlags, newHost?: Ne
   const workstation = makeWorkstation({ out, addresses, access: flags, newHost, show: makeShow(line, out) })
   const { signal } = stopOnSignal()
   const interrupted = once(signal, 'abort').then(() => undefined)
-  const result = await Promise.race([changeMembers(change, workstation), interrupted]).finally(line.end)
+  const result = await Promise.race([
+    changeMembers(withoutRemoved(change, found.right), workstation),
+    interrupted,
+  ]).finally(line.end)
   if (result === undefined) return reportInterruption(flags, 'interrupted. Repeat this command to complete the change')
   if (isLeft(result)) {
     const [{ code }, reason] = [result.left, showLines([showRefusal(result.left, zabCommand())])]
@@ -62,6 +66,13 @@ const findEnsemble = (change: Change, { clientFile, tlsKey }: MemberFlags): Eith
         `${read.right.out} knows no server ${id}. Take the id from zab status. If it shows that id, first run ${zabCommand('member', 'refresh')}`,
       )
     : right(read.right)
+}
+
+/** Turns the replacement of a server that an earlier command has removed into a plain addition. */
+const withoutRemoved = (change: Change, { folders }: ExistingEnsemble): Change => {
+  if (change.kind !== 'Add' || folders.some(({ spec }) => spec.id === change.replaces)) return change
+  const isRemoved = folders.some(({ text }) => removedMembersIn(text).some(({ id }) => id === change.replaces))
+  return isRemoved ? { ...change, replaces: undefined } : change
 }
 
 /** Prints each request, and the instructions for the new host once. Any other step only updates the progress line. */
