@@ -1,5 +1,5 @@
 /** Runs every command from the installed package, in a directory that has no checkout. */
-import { appendFileSync, existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, cpSync, existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { Command } from 'commander'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
@@ -99,6 +99,7 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
       return start('server', file)
     }
     await serve('ensemble/server.1/zoo.cfg').waitForOutput(SERVING)
+    cpSync(join(directory, 'ensemble'), join(directory, 'copy'), { recursive: true })
     const client = ['--client', 'ensemble/clients/admin.properties']
     const adding = start('member', 'add', second, '--observer', ...client)
     await adding.waitForOutput(/^ +zab server \S+\/server\.2\/zoo\.cfg$/m)
@@ -106,6 +107,10 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
     expect(await adding.waitForExit()).toMatchObject({ code: 0 })
     await run(0, 'member', 'remove', '2', ...client)
     await run(0, 'member', 'refresh', ...client)
+    // An old copy of the folders does not know server 2, whose id must stay unused.
+    const again = start('member', 'add', second, '--observer', '--client', 'copy/clients/admin.properties')
+    await again.waitForOutput(/copy\/server\.3/)
+    expect(await again.interrupt()).toMatchObject({ code: 4 })
   },
   fuzz: async ({ directory, run }) => {
     await run(0, 'fuzz', '--cases', '2', ...sized(['--faults', 'none'], []))

@@ -43,19 +43,19 @@ export const showRefusal = (refusal: Refusal, zab = 'zab'): string => {
       const { id } = refusal.member
       return (
         `${nameOf(refusal.member)} is a voter, and is not ready. Start it, ${THEN_REPEAT}. ` +
-        `If it is lost, first run ${zab} member add HOST --replace ${id}. If several voters are lost, first run ${zab} member remove ID for each`
+        `If it is the only lost voter, first run ${zab} member add HOST --replace ${id}. If several are lost, first run ${zab} member remove ${id}`
       )
     }
     case 'voter-silent':
       return `${nameOf(refusal.member)} does not respond at its client port, although the leader counts it. Open that port to this machine, ${THEN_REPEAT}`
     case 'other-role':
       return refusal.old.role === 'observer'
-        ? `${nameOf(refusal.old)} is an observer. To replace it, add --observer`
+        ? `${nameOf(refusal.old)} is an observer. To replace it with an observer, add --observer. To get a voter instead, run ${zab} member remove ${refusal.old.id}, and omit --replace`
         : `${nameOf(refusal.old)} is a voter. To replace it, omit --observer`
     case 'name-in-use':
       return `${nameOf(refusal.old)} still serves under that name. Give the new host a new name`
     case 'unrecorded':
-      return `${nameOf(refusal.member)} cannot record the members: ${refusal.problem}. Correct that, ${THEN_REPEAT}`
+      return `${nameOf(refusal.member)} has not recorded the members: ${refusal.problem}. Any change that this command has printed is in effect. Correct that server, ${THEN_REPEAT}`
     case 'broken-path':
       return `the remaining voters might elect no leader, because ${refusal.problem}. Repair that path, ${THEN_REPEAT}`
     case 'request-failed':

@@ -102,6 +102,10 @@ const secretsAdvice = (out: string, expiryDate: string): readonly string[] => [
   `The earliest certificate expiry is on ${expiryDate}. Servers warn a month in advance. To renew, run: ${zabCommand('init', '--renew', '--out-dir', out)}`,
 ]
 
+/** Returns the warning about a member whose folder is missing. */
+export const describeMissingFolder = ({ host, id }: Pick<ServerSpec, 'host' | 'id'>): string =>
+  `server ${id} (${host}) has no folder here, so its certificate cannot be renewed. Put the folder back, or replace that host`
+
 /** Returns a warning if the ensemble tolerates fewer failures than its size suggests. */
 export const checkTolerance = (servers: readonly Pick<ServerSpec, 'host' | 'role'>[]): string | undefined => {
   const hosts = servers.filter(({ role }) => role === 'participant').map(({ host }) => host)

@@ -11,6 +11,7 @@ import { writeClientFile } from '../../provision/client-files.js'
 import { type ExistingEnsemble, readExistingEnsemble, readSharedSettings } from '../../provision/existing-ensemble.js'
 import {
   checkAuthorityFiles,
+  folderOf,
   type Layout,
   locationOf,
   writeZooCfg,
@@ -20,9 +21,9 @@ import {
 import { updateFolders } from '../../provision/refresh.js'
 import { checkSharedHosts, parseServerSpecs, TLS_CLIENT_PORT } from '../../provision/server-specs.js'
 import { zabCommand } from '../invocation.js'
-import { findServing } from '../member/ask.js'
+import { findServing } from '../status/ask.js'
 import type { InitReport } from './report.js'
-import { checkTolerance, reportForRestore, reportOf, reportRenewed } from './report.js'
+import { checkTolerance, describeMissingFolder, reportForRestore, reportOf, reportRenewed } from './report.js'
 
 const CLIENT_PORT = 2181
 
@@ -97,7 +98,11 @@ const renew = async (out: string): Promise<Either<string, InitReport>> => {
   if (missing !== undefined) return left(missing)
   const { expiryDateOf } = await import('../../provision/certificates.js')
   const files = await renewCertificates(out)
-  return right(reportRenewed(files, expiryDateOf(readFileSync(files[0] ?? '', 'utf8'))))
+  const report = reportRenewed(files, expiryDateOf(readFileSync(files[0] ?? '', 'utf8')))
+  const read = readExistingEnsemble(out)
+  const listed = read._tag === 'Left' ? [] : (read.right.folders.at(-1)?.settings.ensemble.members ?? [])
+  const skipped = listed.find(({ id }) => !existsSync(folderOf(out, id)))
+  return right({ ...report, warning: skipped && describeMissingFolder(skipped) })
 }
 
 /** Rewrites the folders in `out` for the given members. A host that has a folder keeps its id and its certificate. */

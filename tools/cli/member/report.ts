@@ -5,7 +5,13 @@ import { newcomerOf } from '../../../src/admin/members/next-step.js'
 import type { Member, ServerId } from '../../../src/core/configuration.js'
 import { type ExistingEnsemble, serversIn } from '../../provision/existing-ensemble.js'
 import { locationOf } from '../../provision/layout.js'
-import { checkTolerance, describeServer, type InitReport, showInstallation } from '../init/report.js'
+import {
+  checkTolerance,
+  describeMissingFolder,
+  describeServer,
+  type InitReport,
+  showInstallation,
+} from '../init/report.js'
 import { zabCommand } from '../invocation.js'
 
 const nameOf = ({ id, host }: Member): string => `server ${id} (${host})`
@@ -32,6 +38,11 @@ export const showStep = (step: Step, isDue: boolean): string => {
   }
 }
 
+/** Returns the warning about a new host that takes the name of a dead voter. */
+export const describeSameName = (old: Member): string =>
+  `warning: the new host has the name of ${nameOf(old)}, which must therefore leave first. The ensemble then lacks a voter ` +
+  'until you have installed the new host. To avoid that, press Ctrl-C now, and choose a new name'
+
 /** Returns how to install the new server. A second folder is never issued, because its id may already have run. */
 export const showInstructions = (newcomer: Member, existing: ExistingEnsemble): string => {
   const { id } = newcomer
@@ -40,7 +51,7 @@ export const showInstructions = (newcomer: Member, existing: ExistingEnsemble): 
     return `${existing.out} has no folder for ${nameOf(newcomer)}. Unless you have installed it, press Ctrl-C, run ${zabCommand('member', 'remove', String(id))}, and repeat this command.`
   return [
     '',
-    `Server ${id} is a member, but does not run. Install it on exactly one machine, unless you have done so.`,
+    `Server ${id} is a member, but does not run. Unless you have done so, install it on exactly one machine, whose data directory must be empty.`,
     ...showInstallation(locationOf(folder.spec, existing), existing),
     '',
     'This command continues by itself. You may also press Ctrl-C, and repeat it later.',
@@ -68,10 +79,7 @@ export const reportChanged = (change: Change, { live, missed }: Changed, existin
         `warning: ${nameOf(member)} has missed this change. If it does not become ready after its next start, ` +
         'reinstall it from its folder, as in docs/runbook.md#replace-a-disk',
     ),
-    ...unfiled.map(
-      (member) =>
-        `warning: ${nameOf(member)} has no folder here, so you cannot renew its certificate. Put the folder back, or replace that host`,
-    ),
+    ...unfiled.map((member) => `warning: ${describeMissingFolder(member)}`),
   ].join('\n')
   const facts = {
     outcome: 'done',

@@ -20,7 +20,7 @@ import { type JsonFlag, printResult, printText, reportError, reportUsageError } 
 import { makeProgressLine, type ProgressLine } from '../progress-line.js'
 import { showLines } from '../status/show.js'
 import { reportInterruption } from '../task.js'
-import { removedBy, reportChanged, showInstructions, showStep } from './report.js'
+import { describeSameName, removedBy, reportChanged, showInstructions, showStep } from './report.js'
 import { makeWorkstation, mustRead, type NewHost } from './workstation.js'
 
 export interface MemberFlags extends AccessFlags, ClientFileFlags, JsonFlag {}
@@ -77,15 +77,16 @@ const withoutRemoved = (change: Change, { folders }: ExistingEnsemble): Change =
 
 /** Prints each request, and the instructions for the new host once. Any other step only updates the progress line. */
 const makeShow = (line: ProgressLine, out: string): Workstation['show'] => {
-  let lastNote = ''
-  let hasInstructed = false
+  const printed = new Set<string>()
+  const noteOnce = (text: string): void => {
+    if (!printed.has(text)) line.note(text)
+    printed.add(text)
+  }
   return (step, isDue) => {
     const text = showLines([showStep(step, isDue)])
-    if (step.kind === 'Await' && step.problem === undefined && !hasInstructed)
-      line.note(showInstructions(step.newcomer, mustRead(out)))
-    hasInstructed ||= step.kind === 'Await'
-    const isRequest = isDue && ['Enlist', 'Promote', 'Remove'].includes(step.kind)
-    if (!isRequest) return line.tick((elapsedMs) => `${showDuration(elapsedMs)}: ${text}`)
-    if (text !== lastNote) line.note((lastNote = text))
+    if (step.kind === 'Await' && step.problem === undefined) noteOnce(showInstructions(step.newcomer, mustRead(out)))
+    if (step.kind === 'Enlist' && step.leaving?.role === 'participant') noteOnce(describeSameName(step.leaving))
+    if (isDue && ['Enlist', 'Promote', 'Remove'].includes(step.kind)) noteOnce(text)
+    else line.tick((elapsedMs) => `${showDuration(elapsedMs)}: ${text}`)
   }
 }

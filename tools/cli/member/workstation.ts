@@ -8,6 +8,7 @@ import { isError } from '../../../src/client/node/index.js'
 import { lineOf } from '../../../src/configuration/server-lines.js'
 import type { Member } from '../../../src/core/configuration.js'
 import { toBigInt } from '../../../src/core/zxid.js'
+import { codeOf } from '../../../src/host/runtime/problem.js'
 import type { Address } from '../../../src/service/configuration/host.js'
 import { sessionKeysOf } from '../../../src/service/session-key.js'
 import { connectStringOf } from '../../provision/client-files.js'
@@ -17,7 +18,7 @@ import { refreshFolders } from '../../provision/refresh.js'
 import { checkAddresses, checkSharedHosts, type HostEntry, withFreePorts } from '../../provision/server-specs.js'
 import { type AccessFlags, accessOf } from '../client/credentials.js'
 import { open } from '../client/open.js'
-import { addressesIn, askForReports, TIMEOUT_MS } from './ask.js'
+import { addressesIn, askForReports, TIMEOUT_MS } from '../status/ask.js'
 
 /** The host that `zab member add` names. */
 export type NewHost = HostEntry & { readonly client: number }
@@ -54,13 +55,15 @@ export const mustRead = (out: string): ExistingEnsemble =>
 const issue = async (
   existing: ExistingEnsemble,
   host: NewHost,
-  { configuration, leader }: LiveEnsemble,
+  { configuration, leader, reports }: LiveEnsemble,
   leaving: Member | undefined,
 ): Promise<Either<string, Member>> => {
   const shared = readSharedSettings(existing)
   if (isLeft(shared)) return shared
   const staying = configuration.members.filter(({ id }) => id !== leaving?.id).map((member) => specOf(member, existing))
-  const id = Math.max(existing.lastId, ...configuration.members.map((member) => member.id)) + 1
+  // The servers know later ids if the folders are an old copy.
+  const used = [...configuration.members.map((member) => member.id), ...reports.flatMap(({ lastId }) => lastId ?? [])]
+  const id = Math.max(existing.lastId, ...used) + 1
   const spec: ServerSpec = { id, role: 'observer', ...withFreePorts(host, staying) }
   const specs = [...staying, spec]
   const keyIds = sessionKeysOf(shared.right.sessionSecrets).map((key) => key.id)
@@ -73,8 +76,13 @@ const issue = async (
       : `sessionSecrets in ${existing.folders[0].file} is not the leader's. Set the current value in all folders`)
   if (problem !== undefined) return left(problem)
   const { writeAddedServer } = await import('../../provision/folders.js')
-  await writeAddedServer(spec, advertisedEnsembleOf(specs), leader.ensembleId, shared.right, existing)
-  return right(advertisedMemberOf(spec))
+  try {
+    await writeAddedServer(spec, advertisedEnsembleOf(specs), leader.ensembleId, shared.right, existing)
+    return right(advertisedMemberOf(spec))
+  } catch (error) {
+    if (codeOf(error) !== 'EEXIST') throw error
+    return left(`another command has just taken the id ${id}. Wait until it has finished, and then repeat this command`)
+  }
 }
 
 /** Only a server's folder has its HTTP ports. */

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { addInit } from '../../../../tools/cli/commands/init.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
+import { messageWith } from '../../../support/messages.js'
 import { runCommand } from '../../../support/run-command.js'
 
 it('renews all certificates after the certificate authority is replaced', { tags: 'gate' }, async () => {
@@ -15,6 +16,15 @@ it('renews all certificates after the certificate authority is replaced', { tags
   const { publicKey } = new X509Certificate(readFileSync(join(next, 'authority/certificate.pem')))
   for (const file of ['server.1/server.pem', 'clients/admin.pem', 'clients/program.pem'])
     expect(new X509Certificate(readFileSync(join(ensemble, file))).verify(publicKey), file).toBe(true)
+})
+
+it('names a member whose folder is missing, because its certificate is not renewed', async () => {
+  const out = temporaryDirectory()
+  await runCommand(addInit, ['init', '--hosts', 'a,b,c', '--out-dir', out])
+  rmSync(join(out, 'server.2'), { recursive: true })
+  expect(await runCommand(addInit, ['init', '--renew', '--out-dir', out])).toMatchObject({
+    stderr: messageWith(2, 'b'),
+  })
 })
 
 it('staggers expiry dates so that server certificates expire first, and reports the earliest date', async () => {

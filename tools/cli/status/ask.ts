@@ -1,4 +1,4 @@
-/** Collects the reports of an ensemble's servers for `zab member`. */
+/** Collects the reports of an ensemble's servers for `zab member` and `zab init --for-restore`. */
 import { existsSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import type { Report } from '../../../src/admin/report.js'
@@ -8,7 +8,7 @@ import type { Address } from '../../../src/service/configuration/host.js'
 import type { ExistingEnsemble } from '../../provision/existing-ensemble.js'
 import { FILES } from '../../provision/layout.js'
 import { dialOf, type TlsFlags } from '../client/credentials.js'
-import { survey } from '../status/survey.js'
+import { survey } from './survey.js'
 
 /** Each survey waits this long for a host that is down. */
 export const TIMEOUT_MS = 2000
