@@ -42,5 +42,5 @@ export const addCheckData: AddCommand = (check, finish) => {
 const readZxid = (text: string): Zxid => {
   const zxid = parse(text)
   if (zxid !== undefined) return zxid
-  throw new InvalidArgumentError('Expected a zxid such as 1:7, or 0x100000007 as ZooKeeper prints it.')
+  throw new InvalidArgumentError('Expected a zxid such as 1:7.')
 }

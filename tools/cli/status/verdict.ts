@@ -1,6 +1,7 @@
 /** Decides whether an ensemble is healthy, whether it would survive the loss of its leader, and what may be stopped. */
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
 import { isQuorum, isVoter, type QuorumSystem, weightOf } from '../../../src/core/quorum.js'
+import * as Zxids from '../../../src/core/zxid.js'
 import { showAddress } from '../../../src/service/configuration/host.js'
 import { EXIT } from '../exit-code.js'
 import { type Finding, type Identified, isOverload, isWorse } from './findings.js'
@@ -26,6 +27,7 @@ export interface Row {
   readonly address: string | null
   readonly role: string | null
   readonly version: string | null
+  /** The last zxid, as `epoch:counter`. */
   readonly zxid: string | null
   /** Whether the server is ready and synchronized with the leader. */
   readonly ready: Answer
@@ -115,9 +117,15 @@ const rowOf = (id: Row['id'], sighting: Sighting | undefined, atLeader: string |
   address: sighting === undefined ? null : showAddress(sighting.address),
   role: sighting === undefined ? null : roleOf(sighting),
   version: sighting?.version?.split(',')[0] ?? null,
-  zxid: sighting?.zxid ?? null,
+  zxid: showZxid(sighting?.zxid),
   ...readinessOf(sighting, atLeader),
 })
+
+/** Converts the hexadecimal form that servers send. Apache ZooKeeper sends −1 if it has no data yet. */
+const showZxid = (text = ''): string | null => {
+  const zxid = Zxids.parse(text.trim())
+  return zxid === undefined || zxid.epoch < 0 ? null : Zxids.show(zxid)
+}
 
 /** Combines a server's own statement with its status at the leader, which is undefined if no leader reports it. */
 const readinessOf = (sighting: Sighting | undefined, atLeader: string | undefined): Pick<Row, 'ready' | 'problem'> => {

@@ -19,6 +19,8 @@ interface Setup {
   readonly apache?: readonly number[]
   /** The watches of each Apache ZooKeeper server. Without them, it refuses `mntr`. */
   readonly watches?: number
+  /** The zxid in the response to `srvr`. */
+  readonly zxid?: string
   readonly [id: number]: Partial<Report>
 }
 
@@ -35,7 +37,8 @@ const accessTo = (setup: Setup): Access => {
       ...setup[id],
     }
     if (word === REPORT_WORD && id !== setup.withoutReport) return JSON.stringify(report)
-    if (word === 'srvr') return `Zookeeper version: ${apache.includes(id) ? '3.9.6' : report.version}\nMode: ${role}\n`
+    const version = apache.includes(id) ? '3.9.6' : report.version
+    if (word === 'srvr') return `Zookeeper version: ${version}\nZxid: ${setup.zxid ?? ''}\nMode: ${role}\n`
     if (word !== 'mntr' || watches === undefined) return ''
     return `zk_approximate_data_size\t9\nzk_znode_count\t5\nzk_num_alive_connections\t1\nzk_watch_count\t${watches}\n`
   }
@@ -102,6 +105,18 @@ it.each<[string, Setup, exitCode: number, survives: string, mayStop: readonly nu
   )
   expect([...new Set(verdict.findings.map(({ check }) => check))].join(' ')).toBe(checks)
   expect(verdict).toMatchObject({ exitCode, survivesLeaderLoss, mayStop })
+})
+
+it.each([
+  ['0x10000000a', '1:10'],
+  ['0x0', '0:0'],
+  ['0xffffffffffffffff', null],
+  ['0x10000000000000000', null],
+  ['garbage', null],
+])('shows the zxid %s of either implementation as %s', async (zxid, shown) => {
+  const access = accessTo({ ids: [1, 2], apache: [1], zxid, 2: { zxid } })
+  const { servers } = verdictOf(await survey([{ host: 'h1', port: 2181 }], access))
+  expect(servers.map((server) => server.zxid)).toEqual([shown, shown])
 })
 
 it('names the stops that would overload another server in the last line', async () => {
