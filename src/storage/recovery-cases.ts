@@ -30,7 +30,10 @@ export type Outcome =
 
 type RecoveryCase<F> = {
   readonly label: string
+  /** The row of the table in the documentation. */
   readonly situation: string
+  /** Returns what has happened to this directory. Without it, the log and `zab check data` show `situation`. */
+  readonly describe?: (facts: F) => string
   readonly applies: (facts: F) => boolean
 } & ({ readonly outcome: Outcome } | { readonly outcome: 'Refused'; readonly explain: (facts: F) => string })
 
@@ -131,9 +134,15 @@ const showVoters = (facts: Facts): string => {
   return `The voters were ${before}, and would now be ${now}`
 }
 
+const describeIds = (stored: string | undefined, listed: string | undefined): string => {
+  if (stored === undefined) return `The data is older than the restore that created ensemble ${listed ?? ''}.`
+  const other = listed === undefined ? 'no ensembleId' : `ensembleId=${listed}`
+  return `The data belongs to ensemble ${stored}, but zoo.cfg has ${other}.`
+}
+
 /** Only the id of a later restore is safe to adopt. Another id could revive an old ensemble, or admit a foreign one. */
 const explainIds = (stored = 'none', listed = 'none'): string =>
-  `The data has ${stored}, and zoo.cfg has ${listed}. Remedy: ` +
+  'Remedy: ' +
   (epochInId(stored) > epochInId(listed)
     ? `if you have restored this ensemble, set ensembleId=${stored}, also wherever zoo.cfg comes from. Otherwise, `
     : '') +
@@ -146,9 +155,28 @@ const explainNoPeer = (facts: Facts): string => {
   if (canBeNew(facts)) return `The directory is empty, and db.autocreate is false. ${remedy}. ${IF_NEW}`
   return isBlank(facts)
     ? `The directory is empty. ${remedy}. ${AFTER_RESTORE}`
-    : `${facts.damage[0] ?? 'Its superblock records a loss, or belongs to another server'}. ${remedy}. ` +
-        'If they are, follow docs/troubleshooting.md#lost-majority'
+    : `${describeDamage(facts)} ${remedy}. If they are, follow docs/troubleshooting.md#lost-majority`
 }
+
+/** Describes why a directory that is not blank has no usable history. The log also has a line for each finding. */
+const describeDamage = (facts: Facts): string => {
+  const { content, state } = facts.superblock
+  if (state === 'valid' && !isOwn(facts)) return describeOwner(facts)
+  const [finding] = facts.damage
+  if (finding !== undefined) return `The data is damaged: ${finding.replace(`${facts.dataDirectory}: `, '')}.`
+  return content.standing === 'Empty'
+    ? 'The server stopped before it had received all data from its first leader.'
+    : 'An earlier start found the data incomplete, and no leader has repaired it since.'
+}
+
+const describeOwner = ({ superblock }: Facts): string =>
+  `The data belongs to server ${superblock.content.identity.server ?? ''}.`
+
+/** Only the settings show whether an empty server may be new. */
+const describeEmpty = (facts: Facts): string =>
+  canBeNew(facts) && (facts.autocreate || facts.isDeclared)
+    ? 'The directory is empty, so the server waits for a leader or for the first start of the ensemble.'
+    : 'The directory is empty, so the server waits until a leader sends it the data.'
 
 const NOT_IMPORTED = "Apache ZooKeeper's files verify, but zoo.cfg has an ensemble id."
 
@@ -167,6 +195,7 @@ export const SUPERBLOCK_CASES = [
     // RECV-16.1
     label: 'other-ensemble',
     situation: 'The data has an ensemble id that zoo.cfg lacks. Or it has none, and is older than the last restore.',
+    describe: ({ listed, superblock }) => describeIds(superblock.content.identity.ensemble, listed?.ensembleId),
     applies: ({ listed, superblock }) => listed !== undefined && isOfOtherEnsemble(superblock.content, listed),
     outcome: 'Refused',
     explain: ({ listed, superblock }) => explainIds(superblock.content.identity.ensemble, listed?.ensembleId),
@@ -211,6 +240,7 @@ const MEMBERSHIP_CASES = [
 const DAMAGED = {
   label: 'damaged',
   situation: 'A file fails its checks, or an earlier start was incomplete and no leader has repaired the server.',
+  describe: describeDamage,
   applies: () => true,
   outcome: 'Damaged',
 } as const
@@ -249,6 +279,7 @@ export const RECOVERY_CASES = [
   {
     label: 'empty',
     situation: 'The directory has no transaction, so the server is new or was wiped.',
+    describe: describeEmpty,
     applies: isBlank,
     outcome: 'Empty',
   },
@@ -271,12 +302,14 @@ export const RECOVERY_CASES = [
   {
     label: 'unlogged-epoch',
     situation: 'Apache ZooKeeper has adopted an epoch that no log shows. Either no client wrote, or that log is lost.',
+    describe: ({ epochs }) => `Apache ZooKeeper has adopted epoch ${epochs.acceptedEpoch}, which no log shows.`,
     applies: mayHaveBeenIdle,
     outcome: 'Damaged',
   },
   {
     label: 'other-server',
     situation: 'The superblock belongs to another server.',
+    describe: describeOwner,
     applies: (facts) => facts.superblock.state === 'valid' && !isOwn(facts),
     outcome: 'Damaged',
   },
@@ -288,6 +321,10 @@ export type RecoveryLabel = (typeof RECOVERY_CASES)[number]['label']
 /** Returns the first case that applies. */
 export const caseOf = (facts: Facts): (typeof RECOVERY_CASES)[number] =>
   RECOVERY_CASES.find(({ applies }) => applies(facts)) ?? DAMAGED
+
+/** Returns what has happened to a directory to which the case applies. */
+export const describeCase = <F>({ describe, situation }: RecoveryCase<F>, facts: F): string =>
+  describe?.(facts) ?? situation
 
 /** True if the case with this label refuses the members in zoo.cfg, and not the files. */
 export const refusesMembers = (label: string): boolean => MEMBERSHIP_CASES.some((each) => each.label === label)

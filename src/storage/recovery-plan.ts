@@ -13,6 +13,7 @@ import type { NamedFile } from './names.js'
 import {
   canBeNew,
   caseOf,
+  describeCase,
   isBlank,
   isFromZooKeeper,
   isOwn,
@@ -27,6 +28,7 @@ import { historyAt, NO_SNAPSHOT, type VerifiedHistory } from './verified-history
 
 export interface Recovered extends Pick<VerifiedHistory, 'applied' | 'appliedBytes'>, Pick<Facts, 'damage'> {
   readonly label: RecoveryLabel
+  /** What has happened to the directory, as a sentence. */
   readonly situation: string
   readonly durable: DurableState<Transaction>
   /** The state at `durable.base`. The later records in `durable.entries` have not been applied. */
@@ -54,7 +56,8 @@ export type Write =
 export const planRecovery = (facts: Facts): Either<Refusal, readonly [Recovered, readonly Write[]]> => {
   const { damage, dataDirectory, snapshot, unusable } = facts
   const found = caseOf(facts)
-  const { label, situation } = found
+  const { label } = found
+  const situation = describeCase(found, facts)
   if (found.outcome === 'Refused')
     return left({ kind: 'Refused', label, path: dataDirectory, reason: `${situation} ${found.explain(facts)}` })
   const { history, loss, superblock, writes } = PLANS[found.outcome](facts)

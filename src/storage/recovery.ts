@@ -14,7 +14,7 @@ import { StorageFailure, toStorageError } from './error.js'
 import { removeDurably } from './file-operations.js'
 import { repairTails } from './logs.js'
 import { fileName, INITIALIZE } from './names.js'
-import { canBeNew, mayHaveBeenIdle, SUPERBLOCK_CASES } from './recovery-cases.js'
+import { canBeNew, describeCase, mayHaveBeenIdle, SUPERBLOCK_CASES } from './recovery-cases.js'
 import { type Facts, findAbsentLog, findDeclarations, readFacts, type RecoveryOptions } from './recovery-facts.js'
 import { planRecovery, type Recovered, type Write } from './recovery-plan.js'
 import { renameToSnapshot, writeSnapshot } from './snapshots.js'
@@ -129,7 +129,7 @@ const checkSuperblock = (
   const facts = { listed, superblock }
   const refusal = SUPERBLOCK_CASES.find(({ applies }) => applies(facts))
   if (refusal === undefined) return facts.superblock
-  const reason = `${refusal.situation} ${refusal.explain(facts)}`
+  const reason = `${describeCase(refusal, facts)} ${refusal.explain(facts)}`
   throw new StorageFailure({ kind: 'Refused', label: refusal.label, path: directories.dataDirectory, reason })
 }
 

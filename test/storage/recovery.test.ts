@@ -99,6 +99,16 @@ const start = async (disk: SimulatedDisk, options: Partial<StorageOptions> = {})
   return [recovered.label, names().at(-1) ?? readable]
 }
 
+test.each<[string, readonly Damage[], string]>([
+  ['the owner of a copy', [record({ identity: { server: 7 } })], '7'],
+  ['the epoch that no log shows', idleApache, '3'],
+  ['the commit that a missing log held', [remove(NEWER)], '2:1'],
+])('the description of a start names %s', async (_, damages, value) => {
+  const { recovered, storage } = await open(await damagedBy(...damages), { listed: listing() })
+  await storage.close()
+  expect(recovered.situation).toContain(value)
+})
+
 describe('the table of cases', () => {
   const NEWER_FORMAT = JSON.stringify({ format: 2 })
   const voters = (...ids: readonly number[]) => ({ listed: listing(ids) })

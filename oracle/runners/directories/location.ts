@@ -46,6 +46,13 @@ export const locateArgument = (name: string): Either<string, Location> => {
 }
 
 /**
+ * Like {@link locateArgument}, but predicts a start. A server creates the directories that its zoo.cfg names, so they
+ * may be missing.
+ */
+export const locateForStart = (name: string): Either<string, Location> =>
+  isFile(name) ? fromZooCfg(name, futureVersionDirectory) : locateArgument(name)
+
+/**
  * Returns the dataDirs in a folder that holds several servers, as the folder of `zab start` does. Returns any other
  * argument unchanged.
  */
@@ -63,7 +70,7 @@ export const expandParent = (name: string): readonly string[] => {
 export const NAME_BOTH_DIRECTORIES = "Pass the server's zoo.cfg, or both directories as dataDir:dataLogDir"
 
 /** Resolves the directories and the ensemble that a zoo.cfg names. */
-const fromZooCfg = (file: string): Either<string, Location> => {
+const fromZooCfg = (file: string, find = versionDirectory): Either<string, Location> => {
   const text = fs.readFileSync(file, 'utf8')
   const named = dynamicFileIn(text) ?? ''
   const dynamic = isFile(named) ? { path: named, text: fs.readFileSync(named, 'utf8') } : undefined
@@ -74,7 +81,7 @@ const fromZooCfg = (file: string): Either<string, Location> => {
   }
   const { settings } = parsed.right
   const { autocreateDatabase: autocreate, dataDir, dataLogDir, ensemble, forceSync, trustsEmptySnapshot } = settings
-  const located = locationOf(file, dataDir, dataLogDir, ensemble.members.length > 0 ? ensemble : undefined)
+  const located = locationOf(file, dataDir, dataLogDir, ensemble.members.length > 0 ? ensemble : undefined, find)
   if (isLeft(located)) return located
   const resolved = resolveSettings(settings, file, { path: 'myid', text: located.right.server?.toString() })
   const listed = isLeft(resolved) ? undefined : resolved.right
@@ -87,8 +94,9 @@ const locationOf = (
   dataDir: string,
   dataLogDir: string,
   configuration: Configuration | undefined,
+  find = versionDirectory,
 ): Either<string, Location> => {
-  const [dataDirectory, directory] = [versionDirectory(dataDir), versionDirectory(dataLogDir)]
+  const [dataDirectory, directory] = [find(dataDir), find(dataLogDir)]
   if (dataDirectory === undefined)
     return left(`${name}: there is no ${VERSION_DIRECTORY} in ${dataDir}. Pass the server's dataDir.`)
   if (directory === undefined)
@@ -104,6 +112,10 @@ const versionDirectory = (directory: string): string | undefined => {
     ? path.resolve(directory)
     : undefined
 }
+
+/** A relative path depends on the server's working directory, so its absence here shows nothing. */
+const futureVersionDirectory = (directory: string): string | undefined =>
+  versionDirectory(directory) ?? (path.isAbsolute(directory) ? path.join(directory, VERSION_DIRECTORY) : undefined)
 
 const MAX_MYID_BYTES = 64
 

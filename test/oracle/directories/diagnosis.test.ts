@@ -67,6 +67,17 @@ it('check data --explain reports each directory, and exits with 1 if any is dama
   for (const name of [intact, damaged]) expect(both.stdout).toContain(name)
 })
 
+it.each(['.', 'missing'])('check data --explain labels the unused dataDir %j of a zoo.cfg as empty', async (name) => {
+  const parent = temporaryDirectory()
+  const zooCfg = join(parent, 'zoo.cfg')
+  const lines = [1, 2, 3].map((id) => `server.${id}=host${id}:2888:3888;2181`)
+  const settings = ['serverId=1', 'initLimit=5', 'syncLimit=2', 'db.autocreate=false', `dataDir=${join(parent, name)}`]
+  writeFileSync(zooCfg, [...settings, ...lines].join('\n'))
+  const { status, stdout } = await runCommand(addCheckData, ['data', '--explain', '--json', zooCfg])
+  expect([status, JSON.parse(stdout)]).toMatchObject([0, [{ start: { label: 'empty' } }]])
+  expect(readdirSync(parent)).toEqual(['zoo.cfg'])
+})
+
 it('predicts the truncation of a torn record without modifying the log', async () => {
   const dataDir = await directory()
   const { offset = 0 } = (await diagnosisOf(dataDir)).logs[0]?.end ?? {}

@@ -7,7 +7,12 @@ import type { DirectoryOptions } from '../../../oracle/runners/directories/check
 import { checkDirectories } from '../../../oracle/runners/directories/check.js'
 import { withFrozenFiles } from '../../../oracle/runners/directories/frozen-disk.js'
 import type { Location } from '../../../oracle/runners/directories/location.js'
-import { expandParent, locateArgument, NAME_BOTH_DIRECTORIES } from '../../../oracle/runners/directories/location.js'
+import {
+  expandParent,
+  locateArgument,
+  locateForStart,
+  NAME_BOTH_DIRECTORIES,
+} from '../../../oracle/runners/directories/location.js'
 import type { Verdict } from '../../../oracle/verdict.js'
 import { all, unchecked } from '../../../oracle/verdict.js'
 import { realDisk } from '../../../oracle/runners/disk.js'
@@ -37,7 +42,9 @@ const NOTHING_READ = 'no logs read'
 /** Checks or explains the named directories and prints the result. Resolves to the exit code. */
 export const checkData = async (args: readonly string[], flags: DataFlags): Promise<number> => {
   const names = args.flatMap(expandParent)
-  const { left: errors, right: locations } = separate(names.map(locateArgument))
+  const { left: errors, right: locations } = separate(
+    names.map(flags.explain === true ? locateForStart : locateArgument),
+  )
   if (errors.length > 0) return reportUsageError(errors.join('\nerror: '))
   // `--explain` describes each directory separately, so duplicates are harmless there.
   const duplicate = flags.explain === true ? undefined : findDuplicate(locations)
