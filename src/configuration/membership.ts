@@ -9,7 +9,10 @@ import { hasWildcardHost } from '../service/configuration/server-line.js'
 import type { StartConfiguration } from './start-configuration.js'
 
 /** The settings that say who a server is, and who its peers are. */
-export type Listed = Pick<StartConfiguration, 'ensemble' | 'ensembleId' | 'reconfigEnabled' | 'self' | 'standalone'>
+export type Listed = Pick<
+  StartConfiguration,
+  'ensemble' | 'ensembleId' | 'isGenerated' | 'reconfigEnabled' | 'self' | 'standalone'
+>
 
 /** True if the ensemble replicates its members. */
 export const isReconfigurable = ({ reconfigEnabled, standalone }: Listed): boolean => reconfigEnabled && !standalone

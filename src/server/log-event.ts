@@ -33,7 +33,7 @@ export const LOG_EVENTS = {
   'server.killed': {
     level: 'error',
     means: 'A hung disk operation prevents a normal exit, so the process ends by a signal.',
-    remedy: 'Check the disk.',
+    remedy: 'Check the disk. See docs/troubleshooting.md#hung-disk.',
   },
   'signal.ignored': { level: 'info', means: 'The server ignored a signal.' },
 
@@ -45,7 +45,7 @@ export const LOG_EVENTS = {
   'quorum.missing': {
     level: 'warn',
     means: 'The server is still waiting for a quorum or for its leader.',
-    remedy: 'Start the missing servers, or check the network.',
+    remedy: 'Start the missing servers, or check the network. See docs/runbook.md#no-leader.',
   },
   'election.leads': { level: 'info', means: 'This server is the leader, and a quorum has synchronized with it.' },
   'election.follows': {
@@ -61,28 +61,31 @@ export const LOG_EVENTS = {
   'peer.implausible': {
     level: 'warn',
     means: 'The server rejected an implausible epoch, zxid or configuration from a peer.',
-    remedy: 'Check which process uses that server id. See docs/troubleshooting.md.',
+    remedy:
+      'Check which process uses that server id. See docs/troubleshooting.md#if-the-leader-rejects-one-servers-epoch.',
   },
   'quorum.lost': {
     level: 'warn',
     means: 'The leader stepped down because it has no quorum.',
-    remedy: 'Check the followers listed in the message.',
+    remedy: 'Check the followers listed in the message. See docs/troubleshooting.md#servers-time-out.',
   },
   'lease.ended': {
     level: 'warn',
     means: 'The server had no contact with a quorum for syncLimit, so it closed its client connections.',
-    remedy: 'Check the servers for pauses, then the network and the disks.',
+    remedy:
+      'Check the servers for pauses, then the network and the disks. See docs/troubleshooting.md#servers-time-out.',
   },
   'lease.renewed': { level: 'info', means: 'The server has contact with a quorum again, and accepts clients.' },
   'session.unsafe': {
     level: 'warn',
     means: 'The server granted a session timeout that is too short to keep locks safe.',
-    remedy: 'Raise minSessionTimeout, or lower the other timeouts. See docs/operate.md.',
+    remedy: 'Raise minSessionTimeout, or lower the other timeouts. See docs/operate.md#timeouts.',
   },
   'leader.silent': {
     level: 'warn',
     means: 'The leader did not respond within syncLimit, or synchronization stalled.',
-    remedy: 'Check the leader for pauses, then the network and the disks.',
+    remedy:
+      'Check the leader for pauses, then the network and the disks. See docs/troubleshooting.md#servers-time-out.',
   },
   'leader.refused': {
     level: 'warn',
@@ -92,7 +95,7 @@ export const LOG_EVENTS = {
   'read-only.begins': {
     level: 'warn',
     means: 'The server has no quorum and entered read-only mode.',
-    remedy: 'Start the missing servers, or check the network.',
+    remedy: 'Start the missing servers, or check the network. See docs/runbook.md#no-leader.',
   },
   'read-only.ends': { level: 'info', means: 'The server found a quorum and left read-only mode.' },
 
@@ -112,7 +115,8 @@ export const LOG_EVENTS = {
   'failover-path.broken': {
     level: 'warn',
     means: 'New connections to a member fail, so a failover may fail too.',
-    remedy: 'Start that member, or check its name, the firewall and the certificates.',
+    remedy:
+      'Start that member, or check its name, the firewall and the certificates. See docs/operate.md#failover-paths.',
   },
   'failover-path.restored': { level: 'info', means: 'New connections to a member work again.' },
   'notification.refused': {
@@ -131,17 +135,17 @@ export const LOG_EVENTS = {
   'session.expired': {
     level: 'warn',
     means: 'A session expired, and its ephemeral nodes are deleted.',
-    remedy: 'Search the logs of all servers for the session id. See docs/troubleshooting.md.',
+    remedy: 'Search the logs of all servers for the session id. See docs/troubleshooting.md#sessions-expire.',
   },
   'client.closed': {
     level: 'warn',
     means: 'The server closed a client connection.',
-    remedy: 'Fix the client, or raise the limit that it exceeded.',
+    remedy: 'Fix the client, or raise the limit that it exceeded. See docs/troubleshooting.md#clients-disconnect.',
   },
   'session.unknown-key': {
     level: 'warn',
     means: 'A session password comes from a secret that this server lacks.',
-    remedy: 'Set the same `sessionSecrets` on all servers. See docs/troubleshooting.md.',
+    remedy: 'Set the same `sessionSecrets` on all servers. See docs/troubleshooting.md#mismatched-session-secrets.',
   },
   'quota.exceeded': {
     level: 'warn',
@@ -156,7 +160,7 @@ export const LOG_EVENTS = {
   'tree.full': {
     level: 'warn',
     means: 'The data tree is full, so the leader refuses writes that enlarge it.',
-    remedy: 'Delete nodes, or give every server more memory. See docs/troubleshooting.md.',
+    remedy: 'Delete nodes, or give every server more memory. See docs/troubleshooting.md#full-tree.',
   },
 
   'requests.slow': { level: 'info', means: 'A request took long. The line shows the recent delays.' },
@@ -176,17 +180,19 @@ export const LOG_EVENTS = {
   'storage.failed': {
     level: 'error',
     means: 'A disk operation failed or timed out, so the server exits. It has acknowledged only durable writes.',
-    remedy: 'Check the disk and its free space. See docs/troubleshooting.md.',
+    remedy:
+      'Check the disk and its free space. See docs/troubleshooting.md#disk-full and docs/troubleshooting.md#hung-disk.',
   },
   'storage.damaged': {
     level: 'warn',
     means: 'A file is corrupt or missing. At startup, the server is then incomplete until a leader repairs it.',
-    remedy: 'Check the disk. Keep the files. See docs/troubleshooting.md.',
+    remedy: 'Check the disk. Keep the files. See docs/data-directory.md#damaged-files.',
   },
   'epoch.unlogged': {
     level: 'warn',
     means: 'Apache ZooKeeper ran without a write, or its log is lost. The server waits until a leader repairs it.',
-    remedy: 'Change no file. If the ensemble waits, restore it. See docs/migrate.md.',
+    remedy:
+      'Change no file. If the ensemble waits, restore it. See docs/migrate.md#if-no-client-wrote-after-a-rollback.',
   },
   'storage.lost': {
     level: 'error',
@@ -196,17 +202,17 @@ export const LOG_EVENTS = {
   'storage.unlocked': {
     level: 'warn',
     means: 'The file system cannot hold a lock, so the server runs without one.',
-    remedy: 'Never start a second server on this directory. See docs/data-directory.md.',
+    remedy: 'Never start a second server on this directory. See docs/data-directory.md#locking.',
   },
   'storage.set-aside': {
     level: 'warn',
     means: 'The server kept damaged files, or a replaced history that may be the last copy, under new names.',
-    remedy: 'Check the disk. See docs/data-directory.md.',
+    remedy: 'Check the disk. See docs/data-directory.md#damaged-files.',
   },
   'disk.stalled': {
     level: 'warn',
     means: 'A disk operation is overdue. The server is not ready, and exits if the stall continues.',
-    remedy: 'Check the disk. See docs/troubleshooting.md.',
+    remedy: 'Check the disk. See docs/troubleshooting.md#hung-disk.',
   },
   'disk.resumed': { level: 'info', means: 'The disk responds again after a stall.' },
   'initialize.removed': {
@@ -233,7 +239,7 @@ export const LOG_EVENTS = {
   'history.gap': {
     level: 'warn',
     means: 'The leader sent a history with a gap, so this server refused it.',
-    remedy: 'See docs/troubleshooting.md.',
+    remedy: 'See docs/migrate.md#gap-in-the-leaders-history.',
   },
   'history.differs': {
     level: 'error',
@@ -243,7 +249,8 @@ export const LOG_EVENTS = {
   'ensemble.differs': {
     level: 'error',
     means: 'This server and a peer have different ensemble ids, so they ignore each other.',
-    remedy: 'Check `ensembleId` and the `server.N` lines in the zoo.cfg of both servers.',
+    remedy:
+      'Check `ensembleId` and the `server.N` lines in the zoo.cfg of both servers. See docs/troubleshooting.md#data-of-another-ensemble.',
   },
   'data.suspect': {
     level: 'error',
@@ -264,7 +271,7 @@ export const LOG_EVENTS = {
   'snapshot.failed': {
     level: 'error',
     means: 'The server could not write a snapshot, so the transaction log keeps growing.',
-    remedy: 'Free disk space.',
+    remedy: 'Free disk space. See docs/troubleshooting.md#disk-full.',
   },
   'snapshot.unfinished': {
     level: 'error',
@@ -381,7 +388,7 @@ export const LOG_EVENTS = {
   'tls.expires': {
     level: 'warn',
     means: 'A certificate expires within a month.',
-    remedy: 'Renew the certificate. See docs/troubleshooting.md.',
+    remedy: 'Renew the certificate. See docs/troubleshooting.md#expired-certificate.',
   },
   'audit.unwritten': {
     level: 'error',

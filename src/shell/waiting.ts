@@ -1,5 +1,5 @@
 /** Periodically logs why a server is not serving. */
-import { waitingFor, type WaitingPeer } from '../server/reports/waiting.js'
+import { missingVotesOf, remedyForAbsent, waitingFor, type WaitingPeer } from '../server/reports/waiting.js'
 import type { ServiceState } from '../core/effect.js'
 import type { Limits } from '../configuration/limits.js'
 import type { Log } from '../host/runtime/log.js'
@@ -15,7 +15,10 @@ export const describeWait = ({ deferred, peer, warnings }: WaitingServer): strin
   if (deferred !== undefined && deferred.length > 0) return `applying committed transactions, ${deferred.length} remain`
   const { leaderRefusal } = warnings
   const wait = waitingFor(peer)
-  return wait === undefined || leaderRefusal === undefined ? wait : `${wait}; earlier: ${leaderRefusal}`
+  if (wait === undefined) return undefined
+  if (leaderRefusal !== undefined) return `${wait}; earlier: ${leaderRefusal}`
+  const absent = missingVotesOf(peer)
+  return absent.length === 0 ? wait : `${wait}. ${remedyForAbsent(absent)}`
 }
 
 export interface WaitReporter {

@@ -98,7 +98,7 @@ export const showDamage = (error: Damage): string => {
   }
 }
 
-const RESTART = 'restart the server, which then checks its files. See docs/data-directory.md'
+const RESTART = 'restart the server, which then checks its files. See docs/data-directory.md#damaged-files'
 
 /** Formats an error as one line with the location, the reason and the remedy. */
 export const showStorageError = (error: StorageError): string => {

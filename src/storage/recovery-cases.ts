@@ -152,6 +152,8 @@ const explainNoPeer = (facts: Facts): string => {
   if (isFromZooKeeper(facts))
     return `${NOT_IMPORTED} Remedy: follow docs/migrate.md#if-zoocfg-already-has-an-ensembleid`
   const remedy = 'Remedy: check that dataDir and dataLogDir are correct and mounted'
+  if (canBeNew(facts) && facts.listed?.isGenerated === true)
+    return `The directory is empty, so its data is missing. ${remedy}. If the data is lost, follow docs/runbook.md#restore`
   if (canBeNew(facts)) return `The directory is empty, and db.autocreate is false. ${remedy}. ${IF_NEW}`
   return isBlank(facts)
     ? `The directory is empty. ${remedy}. ${AFTER_RESTORE}`
@@ -209,8 +211,10 @@ const MEMBERSHIP_CASES = [
     applies: hasChangedVoters,
     outcome: 'Refused',
     explain: (facts) =>
-      `${showVoters(facts)}. Remedy: use the server lines with which the ensemble has last served. If zoo.cfg has ` +
-      'them already, or to change the voters, follow docs/hand-written.md#if-a-server-refuses-the-change',
+      `${showVoters(facts)}. Remedy: use the server lines with which the ensemble has last served. ` +
+      (facts.listed?.isGenerated === true
+        ? 'To change the voters, run "zab member", as in docs/runbook.md#add-or-remove-a-server'
+        : 'If zoo.cfg has them already, or to change the voters, follow docs/hand-written.md#if-a-server-refuses-the-change'),
   },
   {
     label: 'outdated-voters',

@@ -249,7 +249,9 @@ export class ElectionPort {
     connection.name = `election link to server ${peer.id} (${connection.remote})`
     connection.isQuiet = false
     // One silent link is normal when two servers start at the same time.
-    const hint = `again without a message. Check the peer's log and that its configuration lists server ${this.options.self}`
+    const hint =
+      `again without a message. Server ${this.options.self} was probably removed, or is not added yet. Remedy: if you ` +
+      "have removed it, stop it for good. Otherwise, read the peer's log"
     connection.explain = (reason) =>
       isLoss(reason) && peer.wasSilent && !link.hasReceived
         ? { ...reason, detail: [reason.detail ?? [], hint].flat().join(', ') }

@@ -6,6 +6,7 @@ import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
 import { showError } from '../../../src/service/configuration/error.js'
 import { dynamicFileIn } from '../../../src/configuration/dynamic-file.js'
+import { isGeneratedZooCfg } from '../../../src/configuration/generated.js'
 import { parseForInspection } from '../../../src/configuration/zoo-cfg.js'
 import { resolveSettings } from '../../../src/configuration/start-configuration.js'
 import type { RecoveryOptions } from '../../../src/storage/recovery-facts.js'
@@ -84,7 +85,7 @@ const fromZooCfg = (file: string, find = versionDirectory): Either<string, Locat
   const located = locationOf(file, dataDir, dataLogDir, ensemble.members.length > 0 ? ensemble : undefined, find)
   if (isLeft(located)) return located
   const resolved = resolveSettings(settings, file, { path: 'myid', text: located.right.server?.toString() })
-  const listed = isLeft(resolved) ? undefined : resolved.right
+  const listed = isLeft(resolved) ? undefined : { ...resolved.right, isGenerated: isGeneratedZooCfg(text) }
   return right({ ...located.right, recovery: { autocreate, forceSync, listed, trustsEmpty: trustsEmptySnapshot } })
 }
 

@@ -12,7 +12,7 @@ const MAX_RESPONSE_BYTES = 4 * limits.listingCharacters
 
 /** The error message for a server that closes the connection without responding. */
 export const CLOSED_WITHOUT_RESPONSE =
-  'connection closed without a response. If the port uses TLS, add --tls-ca and --tls-key. The server logs a refused certificate'
+  'connection closed without a response. Remedy: if the port uses TLS, set ZAB_CLIENT, or add --tls-ca and --tls-key. The server logs a refused certificate'
 
 /** Returns true if the server rejected the command because it is not on the whitelist. */
 export const isNotOnWhitelist = (response: string): boolean =>

@@ -149,7 +149,7 @@ const checkPromise = <T>(peer: Peer<T>, event: Received<T>): Objection<T> | unde
   if (message.acceptedEpoch >= -1 && message.acceptedEpoch <= accepted) return undefined
   const why =
     `its accepted epoch ${message.acceptedEpoch} is too far from this server's epoch ${peer.acceptedEpoch}. ` +
-    'If that epoch is genuine, see docs/troubleshooting.md. Otherwise, another host is impersonating the learner'
+    'If that epoch is genuine, see docs/troubleshooting.md#if-the-leader-rejects-one-servers-epoch. Otherwise, another host is impersonating the learner'
   if (message.acceptedEpoch < -1 || message.acceptedEpoch > refused) return refuse(event, why)
   const instead = { ...event, message: { ...message, acceptedEpoch: accepted } }
   return { reason: `assumed epoch ${accepted} for learner ${event.from}: ${why}`, instead }

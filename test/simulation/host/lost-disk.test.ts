@@ -53,7 +53,7 @@ describe('two of three servers that have lost their data', () => {
         zab.kill(id)
         zab.start(id)
       }
-      for (const id of [2, 3]) await zab.logs(id, 'quorum.awaited', 1, 'initialize')
+      for (const id of [2, 3]) await zab.logs(id, 'quorum.awaited', 1, '#no-leader')
       expect(await zab.modesOf(2, 3)).toEqual([undefined, undefined])
     }))
 

@@ -73,7 +73,7 @@ const lostMajority = (cause: string, harm: (zab: Scenario, id: number) => unknow
   endsSessions: true,
   script: async (zab) => {
     for (const id of [2, 3]) await harm(zab, id)
-    await expectWait(zab, ALL, '#when-the-ensemble-waits')
+    await expectWait(zab, ALL, '#no-leader')
     await zab.restore(ALL)
   },
 })
@@ -221,7 +221,7 @@ const INCIDENTS: Readonly<Record<Reason, readonly [Incident, ...Incident[]]>> = 
       script: async (zab) => {
         for (const id of ALL) await idleUnderApache(zab.server(id).machine.disk)
         const before = ALL.map((id) => zab.dataOf(id))
-        await expectWait(zab, ALL, '#when-the-ensemble-waits')
+        await expectWait(zab, ALL, '#no-leader')
         for (const id of ALL) await zab.logs(id, 'epoch.unlogged', '#if-no-client-wrote-after-a-rollback')
         await zab.stop(...ALL)
         expect(ALL.map((id) => zab.dataOf(id))).toEqual(before)
@@ -253,7 +253,7 @@ const INCIDENTS: Readonly<Record<Reason, readonly [Incident, ...Incident[]]>> = 
       script: async (zab) => {
         const mount = remember(zab, [2, 3])
         await zab.wipe(2, 3)
-        await expectWait(zab, [2, 3], '#the-first-start')
+        await expectWait(zab, [2, 3], 1, '#no-leader')
         await expectWait(zab, [1], 'dataDir')
         await mount()
       },
@@ -270,7 +270,7 @@ const INCIDENTS: Readonly<Record<Reason, readonly [Incident, ...Incident[]]>> = 
         await expectWait(zab, [2, 3], '#if-the-founders-list-different-voters')
         zab.kill(2, 3)
         configure(zab, ALL)
-        await expectWait(zab, [2, 3], 'dataDir')
+        await expectWait(zab, [2, 3], 1, '#no-leader')
         await mount()
       },
     },
@@ -311,11 +311,11 @@ describe.each(Object.entries(INCIDENTS))('the remedy for %s', (_, incidents) => 
 })
 
 it.each([
-  { voters: 5, settings: '' },
-  { voters: 3, settings: 'db.autocreate=false' },
-])('three of $voters new servers with $settings start once each has followed its remedy', (options) =>
+  { voters: 5, settings: '', hint: 5 },
+  { voters: 3, settings: 'db.autocreate=false', hint: 'initialize' },
+])('three of $voters new servers with $settings name $hint, and start once each is declared', ({ hint, ...options }) =>
   simulate(options, async (zab) => {
-    await expectWait(zab, ALL, 'initialize')
+    await expectWait(zab, ALL, hint)
     for (const id of ALL) {
       zab.initialize(id)
       await zab.stop(id)

@@ -90,7 +90,7 @@ const messageFor = (code: string, { command, path, words = [] }: FailedCommand):
     case 'RECONFIGDISABLED':
       return 'KeeperErrorCode = Reconfig is disabled; set reconfigEnabled=true in zoo.cfg on all servers'
     case 'NEWCONFIGNOQUORUM':
-      return 'No quorum of new config is connected and up-to-date with the leader of last committed config; check with zab status that all present and new voters are ready. Remove a dead voter before you add one. See docs/hand-written.md#if-a-request-fails'
+      return 'No quorum of new config is connected and up-to-date with the leader of last committed config; check with zab status that all present and new voters are ready. Remove a dead voter before you add one. For an ensemble from zab init, use zab member. Otherwise, see docs/hand-written.md#if-a-request-fails'
     case 'NOWATCHER':
       return `KeeperErrorCode = No such watcher for ${path}`
     case 'SESSIONEXPIRED':

@@ -28,7 +28,14 @@ export interface Finding {
     | 'failover'
   readonly result: 'violated' | 'unknown'
   readonly servers: readonly ServerId[]
+  /** The problem, and then any remedy after the word `Remedy:`. */
   readonly text: string
+}
+
+/** Separates a problem from its remedy, if it has one. */
+export const splitRemedy = (text: string): { readonly problem: string; readonly remedy: string | undefined } => {
+  const [problem = '', ...rest] = text.split('. Remedy: ')
+  return { problem, remedy: rest.length === 0 ? undefined : rest.join('. ') }
 }
 
 const withResult =
@@ -53,7 +60,10 @@ export const compareIdentities = (servers: readonly Identified[]): readonly Find
   }),
   ...[...new Set(idsOf(servers))].flatMap((id) => {
     const addresses = servers.filter((server) => server.id === id).map(({ address }) => showAddress(address))
-    return addresses.length > 1 ? [violated('server-id', [id], `${addresses.join(' and ')} have the same id`)] : []
+    const text =
+      `${addresses.join(' and ')} have the same id. Remedy: stop the one that is not at the address in the server.${id} ` +
+      'line. See docs/data-directory.md#a-replaced-host-returns'
+    return addresses.length > 1 ? [violated('server-id', [id], text)] : []
   }),
 ]
 
@@ -70,19 +80,23 @@ const MISSED_ADDITION_REMEDY =
  * Explains an election in which a voter ignores another one, because it has missed that one's addition (RECFG-7). Such a
  * voter does not list the added one either, so the result is unknown if it is the only source of addresses.
  */
-export const findMissedAdditions = (servers: readonly Identified[]): readonly Finding[] => {
+export const findMissedAdditions = (
+  servers: readonly Identified[],
+  sightings: readonly Sighting[],
+): readonly Finding[] => {
   const found = servers.flatMap((server) => {
     const ignored = idsOf(servers.filter((other) => hasMissedAddition(server, other, servers)))
     const text = `it has missed the addition of ${serversOf(ignored)}, whose votes it ignores. Remedy: ${MISSED_ADDITION_REMEDY}`
     return ignored.length === 0 ? [] : [violated('members', [server.id], text)]
   })
   const isReconfigurable = servers.some(({ configurations = [] }) => configurations.some(isReplicated))
-  const isVoterDown = servers.flatMap(votersListedBy).some((id) => !idsOf(servers).includes(id))
+  // An operator who has named the silent voters is not relying on the list of this one.
+  const isNamed = (id: ServerId): boolean => sightings.some(({ expected, isGiven }) => isGiven && expected.includes(id))
+  const isVoterDown = servers.flatMap(votersListedBy).some((id) => !idsOf(servers).includes(id) && !isNamed(id))
   if (found.length > 0 || !isReconfigurable || !isVoterDown) return found
   const text =
-    'some voters do not respond, and may have changed the members. Remedy: start them, and pass the addresses of all ' +
-    `servers. Only if this command then reports a missed addition, ${MISSED_ADDITION_REMEDY}. ` +
-    'Otherwise, see docs/runbook.md#no-leader'
+    'the voters that do not respond may have added a server. To check that, pass the addresses of all servers. ' +
+    'See docs/troubleshooting.md#a-voter-has-missed-an-addition'
   return [unknown('members', [], text)]
 }
 
@@ -108,6 +122,12 @@ const showMembers = (configuration: Configuration): string => {
   return `members ${[...members, ...groups.toSorted()].join(', ')}`
 }
 
+const REMEDIES: Readonly<Partial<Record<Finding['check'], string>>> = {
+  'ensemble-id': 'follow docs/troubleshooting.md#data-of-another-ensemble',
+  secrets:
+    'give all servers the same secrets and logins in zoo.cfg. See docs/troubleshooting.md#mismatched-session-secrets',
+}
+
 /** Returns a finding if the servers that have a value do not all have the same one. */
 const disagreement = (
   check: Finding['check'],
@@ -116,8 +136,9 @@ const disagreement = (
 ): readonly Finding[] => {
   const values = [...new Set(servers.flatMap((server) => valueOf(server) ?? []))]
   const holdersOf = (value: string) => idsOf(servers.filter((server) => valueOf(server) === value))
-  const text = values.map((value) => `${value} on server ${holdersOf(value).join(' and ')}`).join('; ')
-  return values.length > 1 ? [violated(check, values.flatMap(holdersOf), `the servers disagree: ${text}`)] : []
+  const text = values.map((value) => `${value} on ${serversOf(holdersOf(value))}`).join('; ')
+  const remedy = REMEDIES[check] === undefined ? '' : `. Remedy: ${REMEDIES[check]}`
+  return values.length > 1 ? [violated(check, values.flatMap(holdersOf), `the servers disagree: ${text}${remedy}`)] : []
 }
 
 /** Checks that each server accepts the passwords of all others, which also holds during a rotation, and their logins. */

@@ -1,19 +1,28 @@
 /** Formats the verdict of `zab status` for people. */
+import { serversOf } from '../../../src/server/reason.js'
 import { plainLine } from '../../../src/wire/plain-text.js'
-import type { Finding } from './findings.js'
+import { type Finding, splitRemedy } from './findings.js'
 import type { Row, Verdict } from './verdict.js'
 import { alignColumns } from '../../../src/service/format.js'
 
 const COLUMNS = ['id', 'address', 'role', 'ready', 'zxid', 'version'] as const
 
-/** Returns a table of the servers, the findings and the two answers. */
-export const showVerdict = ({ findings, mayStop, overloadedByStop, servers, survivesLeaderLoss }: Verdict): string =>
+/** Returns a table of the servers, the findings, the two answers and the next step. */
+export const showVerdict = ({
+  findings,
+  mayStop,
+  nextStep,
+  overloadedByStop,
+  servers,
+  survivesLeaderLoss,
+}: Verdict): string =>
   showLines([
     ...tableOf(servers),
     '',
-    ...findings.map(showFinding),
+    ...showFindings(findings),
     `Survives the loss of its leader: ${survivesLeaderLoss}`,
     `May be stopped now: ${showStops(mayStop, overloadedByStop)}`,
+    ...(nextStep === null ? [] : ['', `Next step: ${nextStep.text}`]),
   ])
 
 const showStops = (mayStop: Verdict['mayStop'], overloaded: Verdict['overloadedByStop']): string => {
@@ -34,5 +43,14 @@ const tableOf = (servers: readonly Row[]): readonly string[] => {
   return alignColumns('l'.repeat(COLUMNS.length), rows)
 }
 
-const showFinding = ({ check, result, servers, text }: Finding): string =>
-  `${result}: ${servers.length === 1 ? `server ${servers.join()}: ` : ''}${text} [${check}]`
+/** Omits the remedies, and merges the equal findings of single servers. Other findings name their servers themselves. */
+const showFindings = (findings: readonly Finding[]): readonly string[] => {
+  const lineOf = ({ check, result, text }: Finding, subject = ''): string =>
+    `${result}: ${subject}${splitRemedy(text).problem} [${check}]`
+  const lines = findings.map((finding) => {
+    if (finding.servers.length !== 1) return lineOf(finding)
+    const equal = findings.filter((other) => other.servers.length === 1 && lineOf(other) === lineOf(finding))
+    return lineOf(finding, `${serversOf(equal.flatMap(({ servers }) => servers))}: `)
+  })
+  return [...new Set(lines)]
+}

@@ -10,12 +10,16 @@ import { costOf } from '../../../src/service/watch.js'
 import { CLOSED_WITHOUT_RESPONSE } from '../../../src/client/node/four-letter.js'
 import { readJson } from '../../../src/wire/json.js'
 
+/** Why an address has given no response. `Untrusted` means that this command has refused the server's certificate. */
+export type Silence = 'Down' | 'Expired' | 'Untrusted' | 'Closed'
+
 /** What a server has said about itself. A field is absent if it is unknown. */
 export interface Statement {
   /** The mode in `srvr`, or `not serving`. Absent if no server has responded. */
   readonly role?: string
   /** Why the server is not ready, or why there is no response. */
   readonly problem?: string | undefined
+  readonly silence?: Silence
   readonly version?: string | undefined
   readonly zxid?: string | undefined
   readonly id?: ServerId
@@ -120,22 +124,30 @@ const identify = ({ role }: Statement, id: ServerId, texts: readonly string[]) =
 
 /** Interprets the response to `srvr`, or a connection error (Left). */
 export const readSummary = (response: Either<string, string>): Statement => {
-  if (isLeft(response)) return { problem: `no response: ${response.left}` }
+  if (isLeft(response)) return { problem: `no response: ${response.left}`, silence: silenceOf(response.left) }
   const text = response.right
   if (text === '')
     return {
       problem: `${CLOSED_WITHOUT_RESPONSE}. Otherwise, check that this is the client port and not the admin port`,
+      silence: 'Closed',
     }
   const problem = valueIn(text, 'Reason: ')
   if (text.startsWith(NOT_SERVING)) return { role: 'not serving', problem: problem ?? 'the server has no leader' }
   const role = valueIn(text, 'Mode: ')
-  if (role === undefined) return { problem: 'not a ZooKeeper response. Check that this is the client port' }
+  if (role === undefined) return { problem: 'not a ZooKeeper response. Remedy: check that this is the client port' }
   return {
     role,
     problem: role === 'read-only' ? 'the server has no quorum' : problem,
     version: valueIn(text, 'Zookeeper version: '),
     zxid: valueIn(text, 'Zxid: '),
   }
+}
+
+/** Classifies the message of a connection error, which comes from Node or OpenSSL. */
+const silenceOf = (error: string): Silence => {
+  if (/certificate (has )?expired/.test(error)) return 'Expired'
+  if (/ECONNRESET|EPIPE|\balert\b|before secure TLS/.test(error)) return 'Closed'
+  return /\bcertificate\b/.test(error) ? 'Untrusted' : 'Down'
 }
 
 /** Returns the rest of the first line that starts with `prefix`. */

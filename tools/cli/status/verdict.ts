@@ -2,6 +2,7 @@
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
 import { isQuorum, isVoter, type QuorumSystem, weightOf } from '../../../src/core/quorum.js'
 import * as Zxids from '../../../src/core/zxid.js'
+import { serversOf } from '../../../src/server/reason.js'
 import { showAddress } from '../../../src/service/configuration/host.js'
 import { EXIT } from '../exit-code.js'
 import { type Finding, type Identified, isOverload, isWorse } from './findings.js'
@@ -17,6 +18,7 @@ import {
   unknown,
   violated,
 } from './findings.js'
+import { type NextStep, nextStepOf } from './next-step.js'
 import { isZab, type Sighting } from './survey.js'
 
 export type Answer = 'yes' | 'no' | 'unknown'
@@ -44,6 +46,8 @@ export interface Verdict {
   /** The servers that would lack room for their share of the clients if another server stopped. */
   readonly overloadedByStop: readonly ServerId[]
   readonly findings: readonly Finding[]
+  /** Null if there are no findings. */
+  readonly nextStep: NextStep | null
 }
 
 interface Ensemble {
@@ -68,18 +72,19 @@ export const verdictOf = (sightings: readonly Sighting[]): Verdict => {
       : withLeader({ servers, rows, leader, systems })
   const members = servers.filter((server) => roleOf(server) !== 'non-member')
   const findings = [
-    ...rows.flatMap(checkReady),
+    ...checkReady(rows),
     ...compareIdentities(servers),
     ...checkLines(servers),
     ...compareSecrets(servers),
     ...compareLoads(servers),
     ...brokenPaths(members, rows),
     ...ofFailover,
-    ...(leaders.length === 0 ? findMissedAdditions(servers) : []),
+    ...(leaders.length === 0 ? findMissedAdditions(servers, sightings) : []),
   ]
   const worst = findings.find(({ result }) => result === 'violated') ?? findings[0]
   const overloadedByStop = idsOf(servers.filter((server) => misfitsOn(server, servers).some(isOverload)))
-  return { exitCode: EXIT[worst?.result ?? 'held'], servers: rows, ...outlook, overloadedByStop, findings }
+  const nextStep = nextStepOf({ sightings, servers, leader, findings })
+  return { exitCode: EXIT[worst?.result ?? 'held'], servers: rows, ...outlook, overloadedByStop, findings, nextStep }
 }
 
 // --- The members
@@ -132,27 +137,42 @@ const readinessOf = (sighting: Sighting | undefined, atLeader: string | undefine
   if (sighting?.role !== undefined && sighting.problem !== undefined) return { ready: 'no', problem: sighting.problem }
   const isAbsent = atLeader === 'disconnected' || atLeader === 'synchronizing'
   const reasons = atLeader === undefined ? [] : [`the leader reports it as ${atLeader}`]
-  if (sighting === undefined) reasons.push('it is not at the expected client address, so pass its address too')
+  if (sighting === undefined) reasons.push('it is not at the expected client address. Remedy: pass its address too')
   else if (sighting.id === undefined)
-    reasons.push(sighting.problem ?? 'it does not state its id. Add conf to its 4lw.commands.whitelist')
+    reasons.push(sighting.problem ?? 'it does not state its id. Remedy: add conf to its 4lw.commands.whitelist')
   else if (!isAbsent) return { ready: 'yes', problem: null }
   return { ready: isAbsent ? 'no' : 'unknown', problem: reasons.join('; ') }
 }
 
-const checkReady = ({ address, id, problem, ready }: Row): readonly Finding[] => {
-  if (problem === null) return []
-  const finding = ready === 'no' ? violated : unknown
-  return [id === null ? finding('ready', [], `${address ?? ''}: ${problem}`) : finding('ready', [id], problem)]
+/** Returns one finding per member that is not ready, and one per problem of the addresses that have no member. */
+const checkReady = (rows: readonly Row[]): readonly Finding[] => {
+  // Without the address, which the table shows, the errors of several servers are equal.
+  const textOf = ({ address, problem }: Row): string => problem?.replace(` ${address ?? '?'}`, '') ?? ''
+  const findingOf = ({ ready }: Row) => (ready === 'no' ? violated : unknown)
+  const failing = rows.filter(({ problem }) => problem !== null)
+  const others = failing.filter(({ id }) => id === null)
+  return failing.flatMap((row) => {
+    if (row.id !== null) return [findingOf(row)('ready', [row.id], textOf(row))]
+    const equal = others.filter((other) => textOf(other) === textOf(row))
+    const addresses = equal.map(({ address }) => address).join(', ')
+    return equal[0] === row ? [findingOf(row)('ready', [], `${addresses}: ${textOf(row)}`)] : []
+  })
 }
 
 // --- Failover
 
 type Outlook = Pick<Verdict, 'survivesLeaderLoss' | 'mayStop' | 'findings'>
 
+/** A deposed leader needs a moment to notice that. */
+const IF_SEVERAL_LEAD =
+  'repeat this command. If several servers still lead, follow docs/troubleshooting.md#diverged-histories'
+
 const withoutLeader = (leaders: readonly Identified[], rows: readonly Row[]): Outlook => {
   const isCertain = leaders.length > 1 || rows.every(({ ready }) => ready === 'no')
   const text =
-    leaders.length > 1 ? 'several servers lead' : 'no leader was found. If the given server is down, ask another one'
+    leaders.length > 1
+      ? `${serversOf(idsOf(leaders))} each claim to lead. Remedy: ${IF_SEVERAL_LEAD}`
+      : 'no leader was found'
   const findings = [(isCertain ? violated : unknown)('leader', idsOf(leaders), text)]
   return { survivesLeaderLoss: isCertain ? 'no' : 'unknown', mayStop: [], findings }
 }
@@ -223,12 +243,15 @@ const pathOf = (servers: readonly Identified[], one: ServerId, other: ServerId):
   return tests.length > 0 && !tests.includes(undefined) ? 'yes' : 'unknown'
 }
 
+const REPAIR_PATH =
+  'check the firewall, host names and certificates before you stop any server. See docs/operate.md#failover-paths'
+
 /** Omits the paths to a server that does not respond at all, because that server has a finding of its own. */
 const brokenPaths = (servers: readonly Identified[], rows: readonly Row[]): readonly Finding[] =>
   servers.flatMap(({ id, report }) =>
     (report?.paths ?? []).flatMap(({ to, problem }) =>
       problem === undefined || rows.some((row) => row.id === to && row.role === null && row.ready === 'no')
         ? []
-        : [violated('path', [id, to], `server ${id} cannot reach server ${to}: ${problem}`)],
+        : [violated('path', [id, to], `server ${id} cannot reach server ${to}: ${problem}. Remedy: ${REPAIR_PATH}`)],
     ),
   )

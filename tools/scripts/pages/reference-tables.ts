@@ -112,7 +112,7 @@ const renderLogEvents = (heading: string, level: LogLevel): string =>
       `\`${id}\``,
       `${means} ${remedy}`
         .replace(COMPARE_FIRST, 'Keep all data, and [compare the servers](troubleshooting.md#diverged-histories)')
-        .replace(/docs\/([\w-]+)\.md/g, '[$1]($1.md)')
+        .replace(/docs\/([\w-]+\.md#([\w-]+))/g, (_, link: string, entry: string) => `[${entry}](${link})`)
         .trim(),
     ]),
   )

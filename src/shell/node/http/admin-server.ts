@@ -57,7 +57,7 @@ const commandList = (commandUrl: string): HttpResponse =>
 
 const RESTORE_UNSUPPORTED =
   'Restoring into a running ensemble is not supported. Stop all servers and run zab restore, ' +
-  'or copy a subtree with zab cli dump and zab cli load. See docs/operate.md.'
+  'or copy a subtree with zab cli dump and zab cli load. See docs/runbook.md#restore and docs/troubleshooting.md#recover-a-subtree.'
 
 /** Runs the admin command with this name or alias. An unknown, forbidden or unavailable command gets a JSON error. */
 const handleCommand = (

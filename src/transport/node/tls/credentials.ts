@@ -75,7 +75,7 @@ const chainOf = (first: X509Certificate, all: readonly X509Certificate[]): reado
 const checkValidity = (certificate: X509Certificate): StoreProblem | undefined => {
   const { validFrom, validTo } = certificate
   const name = showSubject(certificate)
-  const remedy = 'renew the certificate or correct the system clock'
+  const remedy = 'renew the certificate (docs/troubleshooting.md#expired-certificate) or correct the system clock'
   if (Date.parse(validTo) < Date.now())
     return { code: 'Expired', reason: `the certificate of ${name} expired on ${validTo}`, remedy }
   return Date.parse(validFrom) > Date.now()

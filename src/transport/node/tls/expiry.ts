@@ -49,7 +49,7 @@ export const watchExpiry = (expiries: () => readonly Expiry[], log: Pick<Log, 'w
       const state = days < 0 ? 'has expired' : `expires in ${days} days`
       if (days < WARNED_DAYS)
         log.warn(
-          `${subject} in ${store}.location ${state} (${new Date(atMs).toISOString()}); see docs/troubleshooting.md to renew it`,
+          `${subject} in ${store}.location ${state} (${new Date(atMs).toISOString()}). Remedy: renew it, as in docs/troubleshooting.md#expired-certificate`,
           'tls.expires',
         )
     }

@@ -3,6 +3,8 @@ import { left, right } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
 import { checkFit } from '../../../../src/admin/misfits.js'
 import { type Report, REPORT_WORD, reportOf } from '../../../../src/admin/report.js'
+import { COMPARE_FIRST } from '../../../../src/server/log-event.js'
+import { LOCAL_SERVER } from '../../../../tools/cli/command.js'
 import { showVerdict } from '../../../../tools/cli/status/show.js'
 import { type Access, survey } from '../../../../tools/cli/status/survey.js'
 import { verdictOf } from '../../../../tools/cli/status/verdict.js'
@@ -16,6 +18,8 @@ interface Setup {
   readonly suffix?: string
   readonly withoutReport?: number
   readonly unreachable?: number
+  /** The connection error of each server that does not respond. */
+  readonly errors?: Readonly<Record<number, string>>
   readonly apache?: readonly number[]
   /** The watches of each Apache ZooKeeper server. Without them, it refuses `mntr`. */
   readonly watches?: number
@@ -43,8 +47,11 @@ const accessTo = (setup: Setup): Access => {
     return `zk_approximate_data_size\t9\nzk_znode_count\t5\nzk_num_alive_connections\t1\nzk_watch_count\t${watches}\n`
   }
   return {
-    send: async ({ host, port }, word) =>
-      port !== 2181 || Number(host[1]) === unreachable ? left('down') : right(respond(Number(host[1]), word)),
+    send: async ({ host, port }, word) => {
+      const id = Number(host[1])
+      const error = port !== 2181 || id === unreachable ? 'down' : setup.errors?.[id]
+      return error === undefined ? right(respond(id, word)) : left(error)
+    },
     readMembership: async ({ host }) => ({ id: Number(host[1]), text }),
   }
 }
@@ -119,10 +126,10 @@ it.each([
   expect(servers.map((server) => server.zxid)).toEqual([shown, shown])
 })
 
-it('names the stops that would overload another server in the last line', async () => {
+it('names the stops that would overload another server beside the permitted ones', async () => {
   const verdict = verdictOf(await survey([{ host: 'h1', port: 2181 }], accessTo({ 2: CROWDED })))
   expect(verdict.overloadedByStop).toEqual([2])
-  expect(showVerdict(verdict)).toMatch(/2\D+3\D+3\D+\[fit\]$/)
+  expect(showVerdict(verdict)).toMatch(/2\D+3\D+3\D+\[fit\]$/m)
 })
 
 it.each([
@@ -149,5 +156,62 @@ it.each<[string, asked: number, Setup, expected: readonly object[]]>([
   ['gives no advice without reconfiguration', 3, { 3: waitingWith('0', 2, 3), unreachable: 2 }, []],
 ])('after a missed addition, %s', async (_, asked, setup, expected) => {
   const { findings } = verdictOf(await survey([{ host: `h${asked}`, port: 2181 }], accessTo(setup)))
-  expect(findings.filter(({ text }) => text.includes('#if-a-voter-has-missed-an-addition'))).toMatchObject(expected)
+  expect(findings.filter(({ text }) => text.includes('#a-voter-has-missed-an-addition'))).toMatchObject(expected)
+})
+
+const refusedAt = (...ids: readonly number[]) =>
+  Object.fromEntries(ids.map((id) => [id, `connect ECONNREFUSED h${id}:2181`]))
+const WAITING = { role: 'not serving', problem: 'no quorum. Remedy: REMEDY' }
+const withMembers = (version: string, ...ids: readonly number[]) => ({
+  configurations: [`${linesOf(...ids)}version=${version}`],
+})
+const CURRENT = withMembers('100000005', 1, 2, 3)
+
+const verdictFor = async (setup: Setup, ...ids: readonly number[]) =>
+  verdictOf(
+    await survey(
+      ids.map((id) => ({ host: `h${id}`, port: 2181 })),
+      accessTo(setup),
+    ),
+  )
+
+it.each<[string, Setup, action: string | undefined, servers: readonly number[] | undefined]>([
+  ['nothing is wrong', {}, undefined, undefined],
+  ['a follower is down', { errors: refusedAt(3) }, 'start-servers', [3]],
+  ['two voters wait for the third', { 1: WAITING, 2: WAITING, errors: refusedAt(3) }, 'start-servers', [3]],
+  ['all servers are down', { errors: refusedAt(1, 2, 3) }, 'start-servers', []],
+  ['all servers wait', { 1: WAITING, 2: WAITING, 3: WAITING }, 'follow-remedy', [1, 2, 3]],
+  ['votes do not arrive', { 2: { ...WAITING, missingVotes: [1, 3] } }, 'connect-peers', [2]],
+  ['a certificate has expired', { errors: { 2: 'certificate has expired' } }, 'renew-certificates', [2]],
+  ['a certificate is foreign', { errors: { 2: 'certificate signature failure' } }, 'match-certificates', [2]],
+  ['an id differs', { 2: { ...WAITING, ensembleId: 'a', missingVotes: [1] } }, 'correct-identity', [1, 3, 2]],
+  ['a file is read-only', { 2: { linesProblem: 'read-only. Remedy: REMEDY' } }, 'follow-remedy', [2]],
+  ['data differs while a server is down', { 2: { problem: COMPARE_FIRST }, errors: refusedAt(3) }, 'compare-data', [2]],
+  ['a server synchronizes', { 2: { problem: 'synchronizing' } }, 'ask-again', []],
+])('chooses the next step if %s', async (_, setup, action, servers) => {
+  const { nextStep } = await verdictFor(setup, 1, 2, 3)
+  expect([nextStep?.action, nextStep?.servers]).toEqual([action, servers])
+})
+
+it.each([
+  ['100000001', 'stop-removed'],
+  ['0', 'connect-peers'],
+])('advises an unlisted server that waits with version %s to %s', async (version, action) => {
+  const unlisted = { ...WAITING, ...withMembers(version, 1, 2, 3, 4), missingVotes: [1, 2, 3] }
+  const { nextStep } = await verdictFor({ 1: CURRENT, 2: CURRENT, 3: CURRENT, 4: unlisted }, 4)
+  expect(nextStep).toMatchObject({ action, servers: [4] })
+})
+
+it('asks for a client file if nothing listens at the default address', async () => {
+  const access = { ...accessTo({}), send: async () => left('down') }
+  expect(verdictOf(await survey([LOCAL_SERVER], access)).nextStep?.action).toBe('name-ensemble')
+})
+
+it.each<[string, Setup]>([
+  ['no quorum', { 1: WAITING, 2: WAITING, 3: WAITING }],
+  ['REMEDY', { 1: WAITING, 2: WAITING, 3: WAITING }],
+  ['ECONNREFUSED', { errors: refusedAt(2, 3) }],
+  ['ECONNREFUSED', { errors: refusedAt(1, 2, 3) }],
+])('prints %s once although several servers report it', async (text, setup) => {
+  expect(showVerdict(await verdictFor(setup, 1, 2, 3)).split(text)).toHaveLength(2)
 })

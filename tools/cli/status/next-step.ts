@@ -1,0 +1,173 @@
+/** Chooses the one thing that the operator should do next. A cause comes before its consequences. */
+import { isReplicated, type ServerId } from '../../../src/core/configuration.js'
+import { isVoter } from '../../../src/core/quorum.js'
+import { isAfter } from '../../../src/core/zxid.js'
+import { COMPARE_FIRST } from '../../../src/server/log-event.js'
+import { serversOf } from '../../../src/server/reason.js'
+import { NO_LEADER } from '../../../src/server/reports/waiting.js'
+import { showAddress } from '../../../src/service/configuration/host.js'
+import { LOCAL_SERVER } from '../command.js'
+import { type Finding, type Identified, idsOf, splitRemedy } from './findings.js'
+import type { Sighting, Silence } from './survey.js'
+
+/** What `zab status` has found. */
+export interface Situation {
+  readonly sightings: readonly Sighting[]
+  readonly servers: readonly Identified[]
+  readonly leader: Identified | undefined
+  readonly findings: readonly Finding[]
+}
+
+interface Advice {
+  /** The servers to act on. Empty if their ids are unknown, or if the step concerns no particular server. */
+  readonly servers: readonly ServerId[]
+  readonly text: string
+}
+
+export interface NextStep extends Advice {
+  readonly action: (typeof STEPS)[number][0]
+}
+
+type Step = (situation: Situation) => Advice | undefined
+
+// --- Servers that respond
+
+/** Starting a server could let a wrong leader overwrite the only correct copy. */
+const compareData: Step = ({ servers }) => {
+  const ids = idsOf(servers.filter(({ problem }) => problem?.includes(COMPARE_FIRST)))
+  return ids.length === 0 ? undefined : { servers: ids, text: COMPARE_FIRST }
+}
+
+const stopRemoved: Step = ({ leader, servers }) => {
+  const ids = idsOf(servers.filter((server) => leader !== undefined && isRemoved(server, leader)))
+  const text = `the ensemble does not list ${serversOf(ids)}. Unless you are adding that server, stop it for good`
+  return ids.length === 0 ? undefined : { servers: ids, text }
+}
+
+/** A server that is about to join has not received a replicated configuration yet. */
+const isRemoved = ({ id, problem, report, configurations: [own] = [] }: Identified, leader: Identified): boolean => {
+  const [current] = leader.configurations ?? []
+  if (problem === undefined || own === undefined || current === undefined) return false
+  const isSameEnsemble = report?.ensembleId === leader.report?.ensembleId
+  const isListed = current.members.some((member) => member.id === id)
+  return isSameEnsemble && !isListed && isReplicated(own) && !isAfter(own.version, current.version)
+}
+
+/** Advises the remedy of the first violation of one of these checks. */
+const remedyOf =
+  (...checks: readonly Finding['check'][]): Step =>
+  ({ findings }) =>
+    adviceIn(findings.filter(({ check, result }) => result === 'violated' && checks.includes(check)))
+
+/** Returns the first remedy, with all servers that need it. */
+const adviceIn = (findings: readonly Finding[]): Advice | undefined => {
+  const remedyIn = ({ text }: Finding): string | undefined => splitRemedy(text).remedy
+  const [remedy] = findings.flatMap((finding) => remedyIn(finding) ?? [])
+  if (remedy === undefined) return undefined
+  const found = findings.filter((finding) => remedyIn(finding) === remedy)
+  const servers = [...new Set(found.flatMap((finding) => finding.servers))]
+  const isLocal = found.every(({ check }) => check === 'lines' || check === 'fit')
+  return { servers, text: isLocal ? `on ${serversOf(servers)}, ${remedy}` : remedy }
+}
+
+const connectPeers: Step = ({ leader, servers }) => {
+  const [found] = servers.flatMap(({ configurations = [], id, report }) => {
+    // A server without a vote waits for votes until a leader exists.
+    if (leader === undefined && !configurations.some(({ quorums }) => isVoter(quorums, id))) return []
+    const running = (report?.missingVotes ?? []).filter((other) => idsOf(servers).includes(other))
+    return running.length === 0 ? [] : [{ id, running }]
+  })
+  return (
+    found && {
+      servers: [found.id],
+      text:
+        `server ${found.id} receives no vote from ${serversOf(found.running)}. If this lasts, open the ports in the ` +
+        'server.N lines between these hosts, and read their logs. See docs/operate.md#ports-and-firewall',
+    }
+  )
+}
+
+// --- Servers that do not respond
+
+/** Advises on the members that are silent for this reason, or on the given addresses if no server has responded. */
+const ifSilent =
+  (silence: Silence, advise: (subject: string, situation: Situation, ids: readonly ServerId[]) => string): Step =>
+  (situation) => {
+    const silent = situation.sightings.filter((sighting) => sighting.silence === silence)
+    const ids = [...new Set(silent.flatMap(({ expected }) => expected))].toSorted((one, other) => one - other)
+    if (ids.length > 0) return { servers: ids, text: advise(serversOf(ids), situation, ids) }
+    const addresses = silent.filter(({ isGiven }) => isGiven).map(({ address }) => showAddress(address))
+    if (addresses.length === 0 || situation.servers.length > 0) return undefined
+    const subject = `${addresses.length === 1 ? 'the server' : 'the servers'} at ${addresses.join(', ')}`
+    return { servers: [], text: advise(subject, situation, []) }
+  }
+
+const NAME_CLIENT_FILE = 'set ZAB_CLIENT to ensemble/clients/admin.properties, as in docs/install.md#connect-clients'
+
+const nameEnsemble: Step = ({ sightings }) =>
+  sightings.every(({ address, silence }) => silence === 'Down' && showAddress(address) === showAddress(LOCAL_SERVER))
+    ? { servers: [], text: `unless a server should run on this machine, pass an address, or ${NAME_CLIENT_FILE}` }
+    : undefined
+
+const renewCertificates = ifSilent('Expired', () => 'follow docs/runbook.md#renew-the-certificates')
+
+const matchCertificates = ifSilent('Untrusted', (subject, { servers }) =>
+  servers.length === 0
+    ? `check that the client file belongs to this ensemble, because it does not trust ${subject}. ` +
+      'See docs/install.md#connect-clients'
+    : `on ${subject}, install the right certificate. After zab init, the .pem files are in that server's folder in ensemble. See docs/install.md#start-the-servers-with-systemd`,
+)
+
+const useCredentials = ifSilent(
+  'Closed',
+  (subject) =>
+    `if the port uses TLS, ${NAME_CLIENT_FILE}. If it is set, the log of ${subject} says why the connection is refused`,
+)
+
+const startServers = ifSilent('Down', (subject, { leader, sightings }, ids) => {
+  // Only a refused connection shows that no server listens.
+  const mayRun = sightings.some(({ problem, silence }) => silence === 'Down' && !problem?.includes('ECONNREFUSED'))
+  const start = `start ${subject}${mayRun ? '. If a server runs already, check that this machine can reach it' : ''}`
+  const readLog = 'If a server exits, its log says why'
+  if (leader === undefined) return `${start}. ${readLog}. See ${NO_LEADER}`
+  // `zab member add` first adds every server as an observer.
+  const [current] = leader.configurations ?? []
+  const mayBeNew = current?.members.some(({ id, role }) => ids.includes(id) && role === 'observer') === true
+  return mayBeNew
+    ? `${start}. If "zab member add" has just added a server, repeat that command, which shows how to install it. ` +
+        'See docs/runbook.md#add-or-remove-a-server'
+    : `${start}. ${readLog}. If a host is lost, follow docs/runbook.md#replace-a-host`
+})
+
+// --- The table
+
+const askAgain: Step = () => ({
+  servers: [],
+  text: 'repeat this command in a few seconds. If the findings remain, see docs/monitoring.md#check-the-ensemble',
+})
+
+/** The first step that applies wins. */
+const STEPS = [
+  ['compare-data', compareData],
+  ['correct-identity', remedyOf('leader', 'server-id', 'ensemble-id')],
+  ['stop-removed', stopRemoved],
+  ['name-ensemble', nameEnsemble],
+  ['renew-certificates', renewCertificates],
+  ['match-certificates', matchCertificates],
+  ['use-credentials', useCredentials],
+  ['confirm-addition', remedyOf('members')],
+  ['start-servers', startServers],
+  ['connect-peers', connectPeers],
+  ['follow-remedy', ({ findings }) => adviceIn(findings)],
+  ['ask-again', askAgain],
+] as const satisfies readonly (readonly [string, Step])[]
+
+/** Returns the next step, or null if there are no findings. */
+export const nextStepOf = (situation: Situation): NextStep | null => {
+  if (situation.findings.length === 0) return null
+  const [first = null] = STEPS.flatMap(([action, step]) => {
+    const advice = step(situation)
+    return advice === undefined ? [] : [{ action, ...advice }]
+  })
+  return first
+}
