@@ -4,6 +4,7 @@
  */
 import type { Call, WatchEvent } from './history/history.js'
 import { showCall } from './history/history.js'
+import { pluralize } from '../../src/service/format.js'
 
 /** A violated clause or property, with a description and the calls that demonstrate the violation. */
 export interface Violation {
@@ -64,8 +65,8 @@ const MAX_SHOWN = 120
 export const undecided = ({ explained, responses, optional, stuckAt }: Progress): Verdict => ({
   kind: 'Inconclusive',
   why:
-    `the search for a valid order reached its move limit after explaining ${explained} of ${responses} responses, ` +
-    `with ${optional} writes or session expiries of unknown outcome` +
+    `the search for a valid order reached its move limit after explaining ${explained} of ${pluralize(responses, 'response')}, ` +
+    `with ${pluralize(optional, 'write or session expiry', 'writes or session expiries')} of unknown outcome` +
     (stuckAt[0] === undefined ? '' : `. First unexplained response: ${showCall(stuckAt[0]).slice(0, MAX_SHOWN)}`),
   progress: { explained, responses, optional, stuckAt },
 })

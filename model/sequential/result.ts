@@ -4,6 +4,7 @@ import type { Acl } from '../../src/service/acl.js'
 import type { ErrorName } from '../../src/service/error.js'
 import type { SessionId } from '../../src/service/session.js'
 import { showSessionId } from '../../src/service/session.js'
+import { pluralize } from '../../src/service/format.js'
 
 /** The stat of a node, without timestamps. */
 export interface NodeStat {
@@ -166,7 +167,7 @@ export const showResult = (result: PartialResult): string => {
     ...(result.stat === undefined ? [] : [showStat(result.stat)]),
     ...(result.children === undefined ? [] : [`children {${[...result.children].sort().join(' ')}}`]),
     ...(result.acl === undefined ? [] : [result.acl.map(showAcl).join()]),
-    ...(result.count === undefined ? [] : [`${result.count} descendants`]),
+    ...(result.count === undefined ? [] : [pluralize(result.count, 'descendant')]),
     ...(result.results === undefined ? [] : [`(${result.results.map(showResult).join('; ')})`]),
   ]
   return ['OK', ...parts].join(' ')

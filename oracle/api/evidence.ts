@@ -6,6 +6,7 @@ import { showField, showValue, STAT } from './finding.js'
 import type { Fields, Step } from './scenario.js'
 import { fieldsIn, isList, plain } from './scenario.js'
 import type { Entry, Transcript } from './transcript.js'
+import { pluralize } from '../../src/service/format.js'
 
 const MAX_EVIDENCE = 16
 
@@ -50,9 +51,10 @@ const showEntry = (entry: Entry, steps: readonly Step[], isShown: (statField: st
 export const showRequest = (request: Request): string => showFields(fieldsIn(plain(request)), () => false)
 
 const showSent = (step: Step | undefined): string => {
-  if (step?.kind === 'send') return `sends ${showRequest(step.request)}${step.times ? ` ${step.times} times` : ''}`
+  if (step?.kind === 'send')
+    return `sends ${showRequest(step.request)}${step.times ? ` ${pluralize(step.times, 'time')}` : ''}`
   if (step?.kind === 'cut') return 'closes the connection, but not the session'
-  if (step?.kind === 'wait') return `waits for ${step.timeouts} session timeouts`
+  if (step?.kind === 'wait') return `waits for ${pluralize(step.timeouts, 'session timeout')}`
   if (step?.kind === 'heartbeat')
     return step.request === null ? 'stops sending' : `sends ${showRequest(step.request)} instead of pings`
   if (step?.kind !== 'connect' || step.claim === 'new') return 'connects'

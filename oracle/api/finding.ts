@@ -2,6 +2,7 @@
 import { fromBigInt, show } from '../../src/core/zxid.js'
 import type { Value } from './scenario.js'
 import { isList } from './scenario.js'
+import { pluralize } from '../../src/service/format.js'
 
 /** The start of the topics for the fields of a stat. */
 export const STAT = 'stat.'
@@ -64,5 +65,5 @@ export const showMismatch = (name: string, expected: Value | undefined, actual: 
     return `${name}: expected ${showValue(expected)}, got ${showValue(actual)}`
   const missing = expected.find((each) => !actual.includes(each))
   const example = missing === undefined ? '' : `, without ${showValue(missing)}`
-  return `${name}: expected ${expected.length} entries, got ${actual.length}${example}`
+  return `${name}: expected ${pluralize(expected.length, 'entry', 'entries')}, got ${actual.length}${example}`
 }

@@ -101,5 +101,6 @@ const showGap = ({ what, why }: NotChecked): string => `${what}, because ${why}`
 const describe = ({ what, scenarios }: Difference): string =>
   scenarios.length === 0 ? what : `${what} (in ${showScenarios(scenarios)})`
 
+/** Each name has one plural noun, as in `requests of unknown outcome`. */
 const showCounts = (counts: Coverage['counts']): string =>
-  [...counts].map(([what, count]) => `${count} ${what}`).join(', ')
+  [...counts].map(([what, count]) => pluralize(count, what.replace(/s\b/, ''), what)).join(', ')

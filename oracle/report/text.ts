@@ -8,6 +8,7 @@ import { findingsOf, headline, outcomeOf } from './results.js'
 import { sanitizeResult } from './sanitize.js'
 import type { ClauseDescriptions } from './descriptions.js'
 import { NO_DESCRIPTIONS, describeId } from './descriptions.js'
+import { pluralize } from '../../src/service/format.js'
 
 export interface TextOptions {
   /** Whether to include the coverage of inconclusive verdicts. Consistent verdicts always include it. */
@@ -126,7 +127,7 @@ const renderCoverage = ({ grain, counts, notChecked = [] }: Coverage): readonly 
     ...(grain.length === 0 ? [] : ['  properties checked', ...grain.map((sentence) => `    ${sentence}`)]),
     ...(seen.length === 0 ? [] : ['  observed']),
     ...shown.map(([what, count]) => `    ${String(count).padStart(width)}  ${what}`),
-    ...(seen.length > MAX_COUNTS ? [`    … and ${seen.length - MAX_COUNTS} more kinds`] : []),
+    ...(seen.length > MAX_COUNTS ? [`    … and ${pluralize(seen.length - MAX_COUNTS, 'more kind')}`] : []),
     ...(missing.length === 0 ? [] : [`  not observed: ${listed(missing)}`]),
   ]
 }

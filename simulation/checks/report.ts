@@ -11,6 +11,7 @@ import type { Run } from './schedule.js'
 import { runSchedule } from './schedule.js'
 import { renderNarrative } from '../world/reports/narrative.js'
 import type { Violation } from '../world/state.js'
+import { pluralize } from '../../src/service/format.js'
 
 /** Returns a JSON replay token with the run's options and commands. */
 export const tokenOf = (options: WorldOptions, commands: readonly Command[]): string =>
@@ -52,7 +53,7 @@ export const runReportOf = ({ world, violation, commands }: Run): RunReport => (
 /** Formats the verdict, including the violation if there is one. */
 export const showVerdict = ({ violation, steps, durationMs }: RunReport): string =>
   violation === undefined
-    ? `held: ${steps} steps, ${durationMs} ms of simulated time`
+    ? `held: ${pluralize(steps, 'step')}, ${durationMs} ms of simulated time`
     : `violated: ${violation.clause} at ${violation.atMs} ms: ${violation.what}`
 
 /** Replays the run with the journal enabled and returns a plain-text report. */

@@ -7,6 +7,7 @@ import type { RunReport } from '../checks/report.js'
 import { showVerdict } from '../checks/report.js'
 import { shownItems } from '../world/reports/diagram.js'
 import type { JournalItem } from '../world/reports/journal.js'
+import { pluralize } from '../../src/service/format.js'
 
 /** Returns the HTML report of a run. `notes` are extra lines below the verdict. `settings` follow the summary. */
 export const renderPage = (
@@ -100,7 +101,8 @@ const table = (items: readonly JournalItem[]): string => {
     return `<tr class="${kind}"><td>${item.atMs}</td><td>${where}</td><td>${escapeText(item.text)}</td></tr>`
   })
   const omitted = items.length - shown.length
-  const label = omitted === 0 ? 'events' : `events (${omitted} earlier events omitted)`
+  const noun = shown.length === 1 ? 'event' : 'events'
+  const label = omitted === 0 ? noun : `${noun} (${pluralize(omitted, 'earlier event')} omitted)`
   return collapsible(
     shown.length,
     label,

@@ -8,10 +8,10 @@ const SHORT_WINDOW = 2
 
 export const bugs = {
   'ZK-335': {
-    title: 'Histories are compared by zxid only (also 1081, 1082)',
+    title: 'Histories are compared by zxid only',
     background:
       'Reported in 2009, before epochs were persisted. A long history from an old epoch won against a newer epoch ' +
-      'that had no transactions, so discarded transactions reappeared.',
+      'that had no transactions, so discarded transactions reappeared. ZOOKEEPER-1081 and ZOOKEEPER-1082 are related.',
     breaks: ['ELEC-3', 'DISC-5'],
     kind: 'safety',
     variation: { ...faults['histories are compared by zxid only'], schedule: 'uncommittedTails' },
@@ -126,10 +126,10 @@ export const bugs = {
     variation: { ...faults['server leads with votes from an earlier round'], schedule: 'quickRestarts' },
   },
   'ZK-2959': {
-    title: 'Observers count toward quorums (also 764, 769)',
+    title: 'Observers count toward quorums',
     background:
       'Reported in 2010, when observers were new, and again in 2017. Some quorum checks counted ' +
-      'observers as voters.',
+      'observers as voters. ZOOKEEPER-764 and ZOOKEEPER-769 are related.',
     breaks: ['OBS-1', 'QUO-1', 'DISC-2', 'DISC-5', 'SYNC-3'],
     kind: 'safety',
     variation: { ...faults['observers count toward quorums'], options: { observers: 2 } },
@@ -165,10 +165,10 @@ export const bugs = {
     variation: faults['learner acknowledges NEWLEADER before the history is durable'],
   },
   'ZK-4643': {
-    title: 'currentEpoch is persisted before the history (also 4785)',
+    title: 'currentEpoch is persisted before the history',
     background:
       'Reported in 2022. A follower wrote currentEpoch before the history. After a crash between the two writes, ' +
-      'it could win an election with the new epoch and a stale history.',
+      'it could win an election with the new epoch and a stale history. ZOOKEEPER-4785 is related.',
     breaks: ['SYNC-2', 'RECV-3'],
     kind: 'safety',
     variation: faults['learner persists currentEpoch before the history'],

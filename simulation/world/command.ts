@@ -9,6 +9,7 @@ import { addWatchMode, watcherType } from '../../src/service/watcher-type.js'
 import type { RawRequest } from './raw-request.js'
 import { requestOfRaw } from './raw-request.js'
 import { showRequest } from './reports/show-request.js'
+import { pluralize } from '../../src/service/format.js'
 
 export type ClientAction =
   | {
@@ -353,7 +354,7 @@ export const showCommand = (command: Command): string => {
     case 'rawSend':
       return `raw client ${command.slot}: ${showRawRequest(command.request)}`
     case 'storm':
-      return `every client reads and watches ${command.path} ${command.count} times`
+      return `every client reads and watches ${command.path} ${pluralize(command.count, 'time')}`
     case 'reconfigure':
       return showReconfiguration(command)
     case 'crash': {
@@ -363,7 +364,8 @@ export const showCommand = (command: Command): string => {
     case 'restart':
       return `restart server ${command.server}`
     case 'replaceDisk': {
-      const disk = command.lost === undefined ? 'an empty disk' : `a disk that lacks its last ${command.lost} records`
+      const disk =
+        command.lost === undefined ? 'an empty disk' : `a disk that lacks its last ${pluralize(command.lost, 'record')}`
       return `restart server ${command.server} with ${disk}`
     }
     case 'pause':

@@ -9,6 +9,7 @@ import type { Database } from '../service/database.js'
 import { capacityFor } from '../service/footprint.js'
 import * as SortedMaps from '../service/sorted-map.js'
 import { REAPER } from '../service/stat.js'
+import { pluralize } from '../service/format.js'
 
 export interface Misfit {
   /** A key of `RESOURCES`. A newer release may report others. */
@@ -30,7 +31,7 @@ const RESOURCES = {
   data: (used, limit) =>
     `a node has ${used} bytes, but a client can write at most ${limit}. Remedy: raise jute.maxbuffer`,
   acls: (used) =>
-    `the ACLs of ${used} nodes grant a permission only through a scheme that this server lacks. ` +
+    `the ACLs of ${pluralize(used, 'node')} grant a permission only through a scheme that this server lacks. ` +
     'Remedy: configure SASL or client TLS, or grant the permission through another scheme',
   watches: (used, limit) =>
     `while another server is down, watches would need ${used} of ${limit} bytes, and clients would be disconnected. Remedy: ${MORE_MEMORY}`,

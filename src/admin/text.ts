@@ -1,6 +1,7 @@
 /** Formats numbers as Apache ZooKeeper does, and splits long responses into chunks. */
 import { plainLines } from '../wire/plain-text.js'
 import { limits } from '../configuration/limits.js'
+import { pluralize } from '../service/format.js'
 
 /** Formats a number with one to four decimal places, such as `0.0` or `3.6667`. */
 export const showDecimal = (value: number): string => {
@@ -38,7 +39,8 @@ export function* listing(lines: Iterable<string>, end = '', header = ''): Genera
       if (remaining < 0 && line !== '') omitted += 1
       yield remaining < 0 ? '' : line
     }
-    yield (omitted === 0 ? '' : `(${omitted} more lines omitted: the response reached its size limit)\n`) + end
+    yield (omitted === 0 ? '' : `(${pluralize(omitted, 'more line')} omitted: the response reached its size limit)\n`) +
+      end
   }
   for (const chunk of inChunks(bounded())) yield plainLines(chunk)
 }

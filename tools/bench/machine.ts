@@ -1,5 +1,6 @@
 /** Describes the machine that runs the benchmark. */
 import { cpus, platform, release, totalmem } from 'node:os'
+import { pluralize } from '../../src/service/format.js'
 
 export interface Machine {
   readonly date: string
@@ -22,4 +23,4 @@ export const describeMachine = (): Machine => ({
 
 /** Formats the machine description as one line. */
 export const showMachine = ({ cores, date, memoryGiB, node, processor, system }: Machine): string =>
-  `${date}; ${cores} cores (${processor}), ${memoryGiB} GiB of memory, ${system}, Node ${node}; servers and load client share the machine.`
+  `${date}; ${pluralize(cores, 'core')} (${processor}), ${memoryGiB} GiB of memory, ${system}, Node ${node}; servers and load client share the machine.`

@@ -47,7 +47,10 @@ const describe = (setting: BenchSetting): string => {
   const { nodes, observers, outstanding, phases, servers, sessions, size, write } = setting
   const creates = `${showCount(nodes)} creates`
   const details: readonly (readonly [about: readonly Phase[], text: string])[] = [
-    [['memory', 'writes', 'reads'], `${sessions} sessions with ${outstanding} outstanding requests each`],
+    [
+      ['memory', 'writes', 'reads'],
+      `${pluralize(sessions, 'session')} with ${pluralize(outstanding, 'outstanding request')} each`,
+    ],
     [['memory', 'writes', 'reads', 'latency', 'restart', 'catch-up'], `nodes of ${size} bytes`],
     [['memory', 'writes', 'latency'], `a write is a ${write === 'create' ? 'create' : 'setData'}`],
     [['restart'], `${creates} before all servers are killed`],
@@ -55,7 +58,7 @@ const describe = (setting: BenchSetting): string => {
     [['discovery', 'large-value', 'watch-failover'], `${showCount(watchersOf(setting))} clients with watches`],
     [['watch-failover'], `${showCount(watchesPerClientOf(setting))} watches per client in the failover`],
   ]
-  const ensemble = `${servers} servers${observers === 0 ? '' : ` and ${pluralize(observers, 'observer')}`}, fsync on`
+  const ensemble = `${pluralize(servers, 'server')}${observers === 0 ? '' : ` and ${pluralize(observers, 'observer')}`}, fsync on`
   const ran = details.flatMap(([about, text]) => (about.some((phase) => phases.has(phase)) ? [text] : []))
   return `${[ensemble, ...ran].join('; ')}. Figures are medians, with the range in parentheses.`
 }

@@ -7,6 +7,7 @@ import type { Client, RequestOptions } from '../../src/client/node/index.js'
 import { isError, OPEN, ZooKeeperError } from '../../src/client/node/index.js'
 import type { StoredNode } from './node-line.js'
 import { readNodeLine } from './node-line.js'
+import { pluralize } from '../../src/service/format.js'
 
 /** The input is malformed or incomplete. */
 export class InvalidDump extends Error {}
@@ -56,7 +57,9 @@ class CompletenessChecker {
     if (count === undefined) return
     if (this.dumpStart === undefined) this.report(`line ${lineNumber}: the first line of this dump is missing`)
     else if (this.total - this.dumpStart !== count)
-      this.report(`line ${lineNumber}: the dump has ${this.total - this.dumpStart} nodes instead of ${count}`)
+      this.report(
+        `line ${lineNumber}: the dump has ${pluralize(this.total - this.dumpStart, 'node')} instead of ${count}`,
+      )
     this.dumpStart = undefined
   }
 

@@ -14,6 +14,7 @@ import { meaningOf } from '../../history/errors.js'
 import type { HistoryEvent } from '../../history/event.js'
 import type { Round, Target } from './round.js'
 import { recordRound } from './round.js'
+import { pluralize } from '../../../src/service/format.js'
 
 export interface ClientsOptions extends Limitations {
   readonly seed: number
@@ -76,7 +77,8 @@ export const runClients = async (target: Target, options: ClientsOptions): Promi
     findings.add(`history-${done}.ndjson`, root, plan, round)
     options.onProgress?.(findings.counts)
   }
-  const incomplete = done < required ? [`the clients completed only ${done} of ${required} kinds of rounds`] : []
+  const incomplete =
+    done < required ? [`the clients completed only ${done} of ${pluralize(required, 'kind')} of rounds`] : []
   return findings.result(incomplete, leftOutBy(plans, rounds, target))
 }
 
@@ -132,7 +134,7 @@ class Findings {
     const reasons = round.obstacle === undefined ? [...diagnosis.reasons] : []
     const { losses } = round
     if (losses.length > MAX_LOSSES)
-      reasons.push(`${name}: the clients lost ${losses.length} connections (${losses[0]})`)
+      reasons.push(`${name}: the clients lost ${pluralize(losses.length, 'connection')} (${losses[0]})`)
     this.reasons.push(...reasons)
     if (reasons.length > 0) this.inconclusiveRounds += 1
     if (found.length + reasons.length > 0) this.histories.set(name, text)
@@ -155,7 +157,9 @@ class Findings {
     const responses = counts.get('checked responses') ?? 0
     const requests = counts.get('requests') ?? 0
     const isEnough = responses >= MIN_RESPONSES && 2 * responses >= requests
-    const tooFew = isEnough ? [] : [`the clients got only ${responses} results for ${requests} requests`]
+    const tooFew = isEnough
+      ? []
+      : [`the clients got only ${pluralize(responses, 'result')} for ${pluralize(requests, 'request')}`]
     const early = obstacle === undefined ? [...incomplete, ...tooFew].slice(0, 1) : [obstacle]
     const notes = leftovers.length === 0 ? [] : [`The clients could not delete ${leftovers.join(', ')}.`]
     const undecided = gaps.slice(0, 1).map((first) => ({

@@ -18,6 +18,7 @@ import type { Transcript } from '../../api/transcript.js'
 import type { PlayOptions } from './play-all.js'
 import { playAll } from './play-all.js'
 import type { Target } from './round.js'
+import { pluralize } from '../../../src/service/format.js'
 
 export interface GeneratedOptions extends Pick<PlayOptions, 'stop' | 'limits'> {
   readonly seed: number
@@ -86,14 +87,14 @@ class Campaign {
       // All programs of a round, and their shrinking, go to one server. The next round goes to another.
       const { servers } = this.target
       this.target = { ...this.target, servers: [...servers.slice(1), ...servers.slice(0, 1)] }
-      onProgress?.(`${this.programs} programs`)
+      onProgress?.(pluralize(this.programs, 'program'))
     }
     const { differences, obstacle, programs, responses } = this
     return {
       outcome: obstacle === undefined ? outcomeWith(differences) : { kind: 'NotRun', reason: obstacle },
       differences,
       notChecked: this.leftOut(),
-      notes: [`${programs} generated programs got ${responses} responses`],
+      notes: [`${pluralize(programs, 'generated program')} got ${pluralize(responses, 'response')}`],
     }
   }
 

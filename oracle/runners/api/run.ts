@@ -15,6 +15,7 @@ import { findObstacle } from './play-all.js'
 import type { Target } from './round.js'
 import type { ScenariosResult } from './scenarios.js'
 import { probe, ScenarioRun } from './scenarios.js'
+import { pluralize } from '../../../src/service/format.js'
 
 export interface ApiTestOptions extends Pick<ClientsOptions, 'seed' | 'rounds' | 'timeoutMs' | 'onHistory' | 'stop'> {
   /** The scenarios to run. The name CLIENTS selects the concurrent clients. */
@@ -95,7 +96,7 @@ export const testApi = async (target: Target, options: ApiTestOptions): Promise<
         budgetMs === undefined && rounds === undefined
           ? CLIENTS_MS
           : Math.max(MIN_CLIENTS_MS, endMs - performance.now()),
-      onProgress: (counts) => progress.tick(`${counts.get('requests') ?? 0} requests`),
+      onProgress: (counts) => progress.tick(pluralize(counts.get('requests') ?? 0, 'request')),
     })
     return clients.differences.length === 0 || isAvailable(target)
   }

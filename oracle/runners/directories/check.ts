@@ -17,6 +17,7 @@ import type { DirectoryScan } from './scan.js'
 import { readEntries, scanDirectory } from './scan.js'
 import type { RebuiltState, States } from './states.js'
 import { byPoint, rebuildStates } from './states.js'
+import { pluralize } from '../../../src/service/format.js'
 
 export interface DirectoryOptions {
   /** The voters, all with equal weight. Defaults to the configuration found in the directories. */
@@ -184,9 +185,9 @@ const listUnchecked = ({
   ...(acceptedEpoch === undefined || currentEpoch === undefined
     ? [`the epochs of ${name}, which lacks an epoch file`]
     : []),
-  ...(repeated > 0 ? [`the content of ${repeated} log records in ${name} that repeat an earlier zxid`] : []),
+  ...(repeated > 0 ? [`the content of ${pluralize(repeated, 'log record')} in ${name} with a repeated zxid`] : []),
   ...(lineage.replaced > 0
-    ? [`the order of ${lineage.replaced} log records in ${name} that a snapshot supersedes`]
+    ? [`the order of ${pluralize(lineage.replaced, 'log record')} in ${name} that a snapshot supersedes`]
     : []),
 ]
 

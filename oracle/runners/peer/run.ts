@@ -7,6 +7,7 @@ import { scenarioNames } from './scenarios/scenarios.js'
 import { SUBJECT } from './scenarios/harness.js'
 import { runWithFaults } from './fault-run.js'
 import type { PeerTestOutcome, PeerTestOptions } from './options.js'
+import { pluralize } from '../../../src/service/format.js'
 
 /**
  * Runs the plan. Resolves after stopping all server processes. A phase that finds a violation is the last one. An
@@ -72,7 +73,10 @@ const requiringCount = (limit: number, summary: ScenarioSummary): ScenarioSummar
   summary.isOutOfTime && limit !== Infinity
     ? {
         ...summary,
-        verdicts: [...summary.verdicts, inconclusive(`the budget ended before ${limit} scenarios had run`)],
+        verdicts: [
+          ...summary.verdicts,
+          inconclusive(`the budget ended before ${pluralize(limit, 'scenario')} had run`),
+        ],
       }
     : summary
 

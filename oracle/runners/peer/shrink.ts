@@ -9,6 +9,7 @@ import type { CheckResult } from '../../report/results.js'
 import { simplerSequences } from './scenarios/generator.js'
 import type { ScenarioResult } from './scenarios/run.js'
 import { findingOf, runScenario } from './scenarios/run.js'
+import { pluralize } from '../../../src/service/format.js'
 
 interface Shrinking {
   readonly settings: PeerTestOptions
@@ -40,7 +41,7 @@ export const shrinkSequence = async (failure: ScenarioResult, shrinking: Shrinki
   const finding = findingOf(failure.verdict) ?? ''
   let simplest = failure
   await shrinkOnProcesses(failure.selection, simplerSequences, shrinking, async (sequence, count) => {
-    shrinking.onTrial(`shrinking ${finding}, trial ${count}: ${sequence.steps.length} steps`)
+    shrinking.onTrial(`shrinking ${finding}, trial ${count}: ${pluralize(sequence.steps.length, 'step')}`)
     const directory = `${failure.directory}-trial-${count}`
     const result = await runScenario(sequence, { ...shrinking.settings, directory })
     if (findingOf(result.verdict) !== finding || typeof result.selection === 'string') return undefined
@@ -68,7 +69,7 @@ export const shrinkSchedule = async (
   const broken = violatedClauses(results)
   if (broken.length === 0) return moves
   return shrinkOnProcesses(moves, shorterSchedules, shrinking, async (script, count) => {
-    onTrial(`trial ${count}: ${script.length} steps`)
+    onTrial(`trial ${count}: ${pluralize(script.length, 'step')}`)
     const directory = join(settings.directory, `trial-${count}`)
     const rerun = await testPeer({ ...settings, plan: { kind: 'Replay', script }, directory })
     return violatedClauses(rerun.results).some((clause) => broken.includes(clause)) ? script : undefined

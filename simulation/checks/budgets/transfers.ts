@@ -14,6 +14,7 @@ import type { Server } from '../../../src/server/state.js'
 import { firstIndex } from '../../../model/consistency/lists.js'
 import type { ObservedStep } from './activity.js'
 import type { Context } from './context.js'
+import { pluralize } from '../../../src/service/format.js'
 
 /** Checks one step against the limits on synchronization traffic, committed window size and snapshot frequency. */
 export const checkTransfers = (context: Context, step: ObservedStep, config: ServerConfig): void => {
@@ -134,7 +135,10 @@ const checkWindow = (
   const hasDefaultByteLimit = limits.windowBytes >= serverLimits.windowBytes
   const isTooLong = delivered > committedWindow
   if (isTooLong || (delivered < committedWindow && isTrimmed && hasDefaultByteLimit))
-    report('SYNC-4', `server ${own.id} keeps ${delivered} committed entries in memory instead of ${committedWindow}`)
+    report(
+      'SYNC-4',
+      `server ${own.id} keeps ${pluralize(delivered, 'committed entry', 'committed entries')} in memory instead of ${committedWindow}`,
+    )
 }
 
 /**
@@ -150,7 +154,10 @@ const checkSnapshots = (
   const positionOf = (zxid: Zxid): number => firstIndex(checks.committed(), (entry) => Zxids.isAfter(entry.zxid, zxid))
   const countUpTo = (zxid: Zxid): number => positionOf(zxid) - positionOf(own.snapshot)
   const reportCount = (count: number): void =>
-    report('SM-2', `server ${own.id} applied ${count} transactions between snapshots; snapCount is ${snapCount}`)
+    report(
+      'SM-2',
+      `server ${own.id} applied ${pluralize(count, 'transaction')} between snapshots; snapCount is ${snapCount}`,
+    )
   for (const effect of effects) {
     // A snapshot received from the leader restarts the count, and may come at any time.
     if (effect.kind === 'Persist' && effect.durable.kind === 'Snapshot') own.snapshot = effect.durable.zxid

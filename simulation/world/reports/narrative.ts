@@ -1,6 +1,7 @@
 /** Summarizes a run as a numbered narrative of at most twenty lines. */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { JournalItem, Weight } from './journal.js'
+import { pluralize } from '../../../src/service/format.js'
 
 const MAX_LINES = 20
 /** The number of initial lines to keep when the middle of a long narrative is omitted. */
@@ -116,7 +117,7 @@ const numberLines = (lines: readonly string[]): readonly string[] => {
   const omitted = withNumbers.length - (MAX_LINES - 1)
   return [
     ...withNumbers.slice(0, OPENING_LINES),
-    `      … ${omitted} steps omitted …`,
+    `      … ${pluralize(omitted, 'step')} omitted …`,
     ...withNumbers.slice(OPENING_LINES + omitted),
   ]
 }

@@ -4,6 +4,7 @@ import type { Limits } from '../../configuration/limits.js'
 import type { LogLine } from '../../server/log-event.js'
 import { type Ending, lineOf, REASONS } from '../../server/reason.js'
 import { DROPPED_EVENTS, type Log, logAtLevel } from './log.js'
+import { pluralize } from '../../service/format.js'
 
 /** The log of a running server. */
 export interface EndingLog extends Log {
@@ -39,7 +40,7 @@ export const withEndings = (
     const summarize = (): void =>
       logAtLevel(log)(
         level,
-        `dropped ${period.count - maxLines} more lines in ${periodMs} ms for ${key}`,
+        `dropped ${pluralize(period.count - maxLines, 'more line')} in ${periodMs} ms for ${key}`,
         DROPPED_EVENTS[level],
       )
     if (period.count === maxLines + 1) setTimeout(summarize, period.startMs + periodMs - nowMs).unref()

@@ -1,4 +1,5 @@
 import type { EventAt, LogLevel } from '../../server/log-event.js'
+import { pluralize } from '../../service/format.js'
 
 /** A server's logger. Each line has a message and a stable event name. */
 export type Log = { readonly [L in LogLevel]: (text: string, event: EventAt<L>) => void }
@@ -34,7 +35,7 @@ export const throttleMessages = (
       suppressed += 1
       return
     }
-    emit(suppressed === 0 ? text : `${text}; ${suppressed} earlier messages suppressed`)
+    emit(suppressed === 0 ? text : `${text}; ${pluralize(suppressed, 'earlier message')} suppressed`)
     second = current
     suppressed = 0
   }

@@ -26,6 +26,7 @@ import type { TrackedSession } from '../sessions/tracker.js'
 import type { FullView } from '../state.js'
 import { waitingFor } from './waiting.js'
 import { recordRefusal, type Warnings } from './warnings.js'
+import { pluralize } from '../../service/format.js'
 
 /** One step of the core. The core states no reasons, so they are derived from its input and its clauses. */
 interface Transition {
@@ -176,7 +177,7 @@ const stepDownReason = (view: FullView, { before, event, step }: Transition, { l
       ? `server ${id} has not connected in this epoch`
       : `server ${id} has not responded for ${Math.round(now.monotonicMs - contact.receivedAtMs)} ms`
   })
-  const detail = `epoch ${phase.epoch} has ${inSync.size} of ${others.length} other voters in sync: ${states.join(', ')}`
+  const detail = `epoch ${phase.epoch} has ${inSync.size} of ${pluralize(others.length, 'other voter')} in sync: ${states.join(', ')}`
   const limitMs = leaderSyncLimitMs(config.core.timing)
   const hasLeftEarly = (id: ServerId): boolean =>
     learners.every((learner) => learner.id !== id) &&

@@ -19,6 +19,7 @@ import type { Log } from '../../host/runtime/log.js'
 import { rateLimitLog } from '../../host/runtime/log-limit.js'
 import { plainLine } from '../../wire/plain-text.js'
 import { lineWriter, type WriteLine } from './standard-streams.js'
+import { pluralize } from '../../service/format.js'
 
 const logRecord = t.type({ level: t.string, time: t.string, event: t.string, msg: t.string })
 
@@ -35,7 +36,7 @@ const countingLost = (write: WriteLine, lineOf: (text: string) => string): ((lin
   let lost = 0
   let cause = ''
   return (line) => {
-    const before = lost === 0 ? '' : lineOf(`${lost} log lines could not be written (${cause})`)
+    const before = lost === 0 ? '' : lineOf(`${pluralize(lost, 'log line')} could not be written (${cause})`)
     const failure = write(`${before}${line}`)
     if (failure === undefined) lost = 0
     else {

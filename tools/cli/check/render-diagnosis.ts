@@ -10,6 +10,7 @@ import type { LogFile } from '../../../oracle/runners/directories/scan.js'
 import { show } from '../../../src/core/zxid.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import { plainLine } from '../../../src/wire/plain-text.js'
+import { pluralize } from '../../../src/service/format.js'
 
 /** File names and reasons are untrusted, so each line is sanitized and truncated to this length. */
 const MAX_LINE_LENGTH = 500
@@ -52,7 +53,7 @@ const showLog = ({ path, bytes, records, first, last, end }: LogFile): string =>
   const name = path.slice(path.lastIndexOf('/') + 1)
   const tail =
     end.kind === 'Clean' ? '' : `; ${end.kind === 'Torn' ? 'torn' : 'damaged'} at byte ${end.offset}: ${end.reason}`
-  return `${name}: ${bytes} bytes, ${records} records, ${range(first, last)}${tail}`
+  return `${name}: ${bytes} bytes, ${pluralize(records, 'record')}, ${range(first, last)}${tail}`
 }
 
 /** Returns the lines that say whether a restart would succeed, and which files its recovery would change. */

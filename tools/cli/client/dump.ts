@@ -11,6 +11,7 @@ import { printText } from '../output.js'
 import { dump, writeLines } from '../../transfer/dump.js'
 import type { AddTransfer, Target } from './transfer.js'
 import { transfer } from './transfer.js'
+import { pluralize } from '../../../src/service/format.js'
 
 interface DumpFlags {
   readonly omitAcls?: true
@@ -48,7 +49,7 @@ const dumpSubtree = async (target: Target, path: string, flags: DumpFlags): Prom
   const complete = errorExitCode === undefined
   const aclWarning = scope.omitsAcls ? '\nACLs were omitted: loading this dump opens its nodes to all clients.' : ''
   const text = complete
-    ? `Exported ${counts.nodes} nodes and skipped ${counts.ephemerals} ephemeral nodes.\n${NOT_EXPORTED}${aclWarning}`
+    ? `Exported ${pluralize(counts.nodes, 'node')} and skipped ${pluralize(counts.ephemerals, 'ephemeral node')}.\n${NOT_EXPORTED}${aclWarning}`
     : 'The dump failed. Its output is incomplete: discard it.'
   await printText(`${flags.json === true ? JSON.stringify({ ...counts, complete }) : text}\n`, process.stderr)
   return errorExitCode ?? EXIT.held

@@ -14,6 +14,7 @@ import { load, readNodes } from '../../transfer/load.js'
 import type { AddTransfer, Target } from './transfer.js'
 import { transfer } from './transfer.js'
 import { linesUntil } from './input.js'
+import { pluralize } from '../../../src/service/format.js'
 
 interface LoadFlags {
   readonly overwrite?: true
@@ -73,7 +74,7 @@ const loadDump = async (target: Target, file: string, flags: LoadFlags): Promise
   })
   if (sequentialPath !== undefined && counts.created > 0) warnAboutSequenceCounters(sequentialPath)
   const { created, skipped, overwritten } = counts
-  const text = `${created} nodes created, ${skipped} skipped, ${overwritten} overwritten`
+  const text = `${pluralize(created, 'node')} created, ${skipped} skipped, ${overwritten} overwritten`
   await printText(`${json ? JSON.stringify(counts) : text}\n`)
   if (errorExitCode !== undefined && done() > 0 && onExisting === 'refuse')
     process.stderr.write('To resume, add --skip-existing. To replace existing nodes, add --overwrite.\n')

@@ -9,6 +9,7 @@ import { stopOnSignal } from '../command.js'
 import { reportError } from '../output.js'
 import { DumpFailure } from '../../transfer/dump.js'
 import { InvalidDump } from '../../transfer/load.js'
+import { pluralize } from '../../../src/service/format.js'
 
 /** The ensemble to connect to, and the settings of the session. */
 export interface Target {
@@ -48,7 +49,10 @@ export const transfer = async (
     await work({
       client,
       signal: stop.signal,
-      tick: () => line.tick((elapsedMs) => `${count()} nodes, ${Math.round(count() / (elapsedMs / 1000))} per second`),
+      tick: () =>
+        line.tick(
+          (elapsedMs) => `${pluralize(count(), 'node')}, ${Math.round(count() / (elapsedMs / 1000))} per second`,
+        ),
     })
     return undefined
   } catch (error) {

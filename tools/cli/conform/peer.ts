@@ -30,6 +30,7 @@ import { zabCommand } from '../invocation.js'
 import { makeProgressLine, type ProgressLine } from '../progress-line.js'
 import { problemOf } from '../../../src/host/runtime/problem.js'
 import { reservePorts } from '../../../oracle/runners/launcher/ports.js'
+import { pluralize } from '../../../src/service/format.js'
 
 export interface PeerTestFlags extends ReportFlags {
   readonly server: string
@@ -196,7 +197,7 @@ const renderSummary = (
   // Only the walk records its traffic here. Each scenario has its own subdirectory.
   const hasWalked = existsSync(join(directory, TRAFFIC_FILE))
   return [
-    `${hasWalked ? `${script.length} steps in ${(walkMs / 1000).toFixed(0)} s; ` : ''}the server under test was server ${subject}`,
+    `${hasWalked ? `${pluralize(script.length, 'step')} in ${(walkMs / 1000).toFixed(0)} s; ` : ''}the server under test was server ${subject}`,
     ...(budget === undefined ? [] : ['the budget ended the run']),
     ...[...eventCounts].map(([what, count]) => `${String(count).padStart(8)}  ${what}`),
     ...failures.map(({ selection }) => repeat('--scenario', showSelection(selection), '--seed', String(seed))),

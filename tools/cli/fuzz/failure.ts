@@ -15,6 +15,7 @@ import { firstLine } from '../../../simulation/world/reports/narrative.js'
 import { describeSettings } from '../../../simulation/world/settings.js'
 import type { Shrinking } from '../../../simulation/fuzzing/fuzz.js'
 import type { Bug } from '../../../simulation/museum/bug.js'
+import { actionNames } from '../../../simulation/refinement/mapping.js'
 import { linesWithoutClauses } from '../../../simulation/refinement/violation.js'
 import { DEFINITIONS } from '../../../oracle/node/properties.js'
 import type { ClauseId } from '../../../src/core/clause.js'
@@ -85,7 +86,7 @@ const verdictOf = (failure: Failure): readonly string[] => {
   const { violation, steps, durationMs } = failure.account
   return [
     ...(violation === undefined
-      ? [`held: ${steps} steps, ${durationMs} ms of simulated time`]
+      ? [`held: ${pluralize(steps, 'step')}, ${durationMs} ms of simulated time`]
       : [
           violation.clause === 'UNKNOWN'
             ? 'unknown: the checks were inconclusive'
@@ -115,7 +116,9 @@ const scheduleOf = ({ account: { commands, summary }, commandsBefore }: Failure)
   const numbered = commands.map((command, index) => `${String(index + 1).padStart(4)}. ${command}`)
   const omitted = commands.length - MAX_COMMANDS
   return [
-    commandsBefore === commands.length ? 'schedule:' : `schedule (shrunk from ${commandsBefore}):`,
+    commandsBefore === commands.length
+      ? 'schedule:'
+      : `schedule (shrunk from ${pluralize(commandsBefore, 'command')}):`,
     ...(commands.length === 0 ? ['      the failure needs no faults and no other requests'] : []),
     ...(omitted > 0 ? [`      … ${pluralize(omitted, 'command')} omitted …`] : []),
     ...numbered.slice(-MAX_COMMANDS).flatMap(wrapNumbered),
@@ -135,7 +138,7 @@ const remarksOn = (failure: Failure): readonly Remark[] => {
     ...(trace?.facts ?? []),
     ...(violation === undefined || definition !== undefined
       ? []
-      : [['found by', `the check ${check ?? violation.clause}, at ${violation.atMs} ms`] as const]),
+      : [['failed check', `${describeCheck(check ?? violation.clause)}, at ${violation.atMs} ms`] as const]),
     ...(suspects.length === 0 ? [] : [['suspects', `${suspects.join(', ')}. ${CAUSE_NOTE}`] as const]),
     ['ensemble', describeEnsemble(failure)],
     ...(isShrinkingCutShort ? [['note', SHRINKING_NOTE] as const] : []),
@@ -143,9 +146,13 @@ const remarksOn = (failure: Failure): readonly Remark[] => {
   ]
 }
 
+/** A check of refinement has no title, only the name of an action, such as `commit`. */
+const describeCheck = (check: string): string =>
+  actionNames.includes(check) ? `whether the specification allows the action "${check}"` : check
+
 const describeEnsemble = ({ node, options }: Failure): string => {
   if (node !== undefined) return pluralize(options.voters, 'server')
-  const kind = 'level' in options ? 'as whole servers' : pluralize(options.clients, 'client')
+  const kind = 'level' in options ? 'running as whole servers' : pluralize(options.clients, 'client')
   return `${pluralize(options.voters, 'voter')}, ${pluralize(options.observers, 'observer')}, ${kind}`
 }
 

@@ -4,6 +4,7 @@ import { renderJunit as render } from '../../../simulation/reports/junit.js'
 import type { CampaignSummary } from '../../../simulation/fuzzing/fuzz.js'
 import type { Failure } from './failure.js'
 import { violatedIdOf, renderFailure, replayCommandOf, describeViolation } from './failure.js'
+import { pluralize } from '../../../src/service/format.js'
 
 /** Returns XML with one test for the campaign and one per coverage probe. Unreached probes count as skipped. */
 export const renderJunit = (summary: CampaignSummary, failure: Failure | undefined): string => {
@@ -15,7 +16,7 @@ export const renderJunit = (summary: CampaignSummary, failure: Failure | undefin
     cases: [
       {
         className: 'zab.fuzz',
-        name: `seed ${seed}, shard ${shard.index}/${shard.count}: ${progress.cases} schedules`,
+        name: `seed ${seed}, shard ${shard.index}/${shard.count}: ${pluralize(progress.cases, 'schedule')}`,
         seconds,
         result: resultOf(summary, failure),
       },

@@ -41,7 +41,7 @@ export const showStage = (
   if (outcome === 'violated' || outcome === 'unknown') return verdict
   if (isPassed) return `${verdict}\n${showNext(name)}`
   const obstacles = endedBy === undefined ? reducedBy : [...reducedBy, '--budget']
-  return `${verdict}\nLet the whole search run${obstacles.map((each) => `, without ${each}`).join('')}.`
+  return `${verdict}\nRun the whole search${obstacles.length === 0 ? '' : `, without ${obstacles.join(' or ')}`}.`
 }
 
 const showNext = (name: Stage): string => {

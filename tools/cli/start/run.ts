@@ -50,7 +50,7 @@ const runLocked = async (options: EnsembleOptions): Promise<Either<string, numbe
     // committed writes.
     if (onDisk !== undefined && onDisk !== voters)
       return left(
-        `${options.dataDir} contains data for ${onDisk} voters, not ${voters}. ` +
+        `${options.dataDir} contains data for ${pluralize(onDisk, 'voter')}, not ${voters}. ` +
           `Pass --servers ${onDisk}, or choose another directory with --data`,
       )
     return await runOnFreePorts(options, voters, onDisk !== undefined)

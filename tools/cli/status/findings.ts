@@ -53,7 +53,7 @@ export const compareIdentities = (servers: readonly Identified[]): readonly Find
   ...disagreement('members', servers, ({ configurations: [committed] = [] }) => committed && showMembers(committed)),
   ...disagreement('ensemble-id', servers, ({ report }) => report && `ensembleId ${report.ensembleId ?? 'unset'}`),
   ...servers.flatMap(({ id, configurations: [committed, pending] = [] }) => {
-    if (committed === undefined) return [unknown('members', [id], 'the server does not state its members')]
+    if (committed === undefined) return [unknown('members', [id], 'the server does not report its members')]
     return pending === undefined
       ? []
       : [violated('members', [id], `a change to ${showMembers(pending)} is in progress`)]
@@ -194,6 +194,6 @@ export const isWorse = (misfit: Misfit, ofLeader: readonly Misfit[]): boolean =>
 export const compareLoads = (servers: readonly Identified[]): readonly Finding[] =>
   servers.flatMap((server) =>
     server.load === undefined && servers.some(({ report }) => report !== undefined)
-      ? [unknown('fit', [server.id], 'cannot count its watches. Remedy: add mntr to its 4lw.commands.whitelist')]
+      ? [unknown('fit', [server.id], 'it does not report its watches. Remedy: add mntr to its 4lw.commands.whitelist')]
       : misfitsOn(server, servers).map(({ text }) => violated('fit', [server.id], text)),
   )

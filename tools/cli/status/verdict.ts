@@ -139,7 +139,7 @@ const readinessOf = (sighting: Sighting | undefined, atLeader: string | undefine
   const reasons = atLeader === undefined ? [] : [`the leader reports it as ${atLeader}`]
   if (sighting === undefined) reasons.push('it is not at the expected client address. Remedy: pass its address too')
   else if (sighting.id === undefined)
-    reasons.push(sighting.problem ?? 'it does not state its id. Remedy: add conf to its 4lw.commands.whitelist')
+    reasons.push(sighting.problem ?? 'it does not report its id. Remedy: add conf to its 4lw.commands.whitelist')
   else if (!isAbsent) return { ready: 'yes', problem: null }
   return { ready: isAbsent ? 'no' : 'unknown', problem: reasons.join('; ') }
 }
@@ -205,20 +205,21 @@ const survivalOf = (ensemble: Ensemble): readonly [Answer, reason: string] => {
   const mayReach = (from: ServerId) => possible.filter((to) => pathOf(servers, from, to) !== 'no')
   const reaches = (from: ServerId) => certain.filter((to) => pathOf(servers, from, to) === 'yes')
   const isCandidate = (id: ServerId): boolean => ensemble.systems.some((system) => weightOf(system, id) > 0)
-  if (!hasQuorum(ensemble, possible)) return ['no', 'without the leader, the ready voters are no quorum']
+  if (!hasQuorum(ensemble, possible))
+    return ['no', 'if the leader failed, too few voters would be left to elect another']
   if (!possible.some((id) => isCandidate(id) && hasQuorum(ensemble, mayReach(id))))
     return ['no', 'no follower can reach a quorum without the leader']
   const misfits = servers.filter(({ id }) => certain.includes(id)).flatMap((server) => misfitsOn(server, servers))
   if (misfits.some((misfit) => isWorse(misfit, misfitsOn(leader, servers))))
-    return ['no', 'the data or the clients do not fit a server that could become the leader']
+    return ['no', 'a server that could become the leader cannot handle the data or the clients']
   if (compareLoads(servers).some(({ result }) => result === 'unknown'))
-    return ['unknown', 'the clients are not known to fit the remaining servers']
+    return ['unknown', 'it is unknown whether the remaining servers have room for all clients']
   // Votes spread over any path, so any candidate in contact with a quorum may win. The winner must reach one itself.
   const able = certain.filter((id) => isCandidate(id) && hasQuorum(ensemble, reaches(id)))
   const rivals = able.flatMap(mayReach).filter((id) => isCandidate(id) && !able.includes(id))
   if (able.length > 0 && rivals.length === 0) return ['yes', '']
   const note = servers.every(isZab) ? '' : '. Apache ZooKeeper does not test its paths'
-  return ['unknown', `a follower that could win the election is not known to reach a quorum${note}`]
+  return ['unknown', `it is unknown whether every follower that could become the leader can reach a quorum${note}`]
 }
 
 /** Returns the voters whose readiness is among `answers`. A voter that runs as an observer does not vote. */

@@ -5,6 +5,7 @@ import { showStanding } from '../stage/draw-stage.js'
 import { showTimeout } from '../stage/draw-timeouts.js'
 import { LOOKS, entryOf, shownZxids } from '../stage/entries.js'
 import type { Moment } from '../stage/narration.js'
+import { pluralize } from '../../../src/service/format.js'
 
 interface Properties {
   readonly moment: Moment
@@ -30,7 +31,9 @@ export const Logs = ({ moment, active }: Properties) => {
             <th scope="col" class="epoch" title="currentEpoch on disk: the highest epoch that the server has adopted">
               adopted
             </th>
-            <th scope="col">log{hidden > 0 ? ` (${hidden} earlier entries hidden)` : ''}</th>
+            <th scope="col">
+              log{hidden > 0 ? ` (${pluralize(hidden, 'earlier entry', 'earlier entries')} hidden)` : ''}
+            </th>
           </tr>
         </thead>
         <tbody>

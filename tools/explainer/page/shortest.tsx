@@ -1,5 +1,6 @@
 /** The panel that shows the shortest counterexample for a museum bug. */
 import { Collapsible } from './collapsible.js'
+import { pluralize } from '../../../src/service/format.js'
 
 const files = import.meta.glob<string>('../../../simulation/museum/shortest/*.txt', {
   query: '?raw',
@@ -11,7 +12,7 @@ const files = import.meta.glob<string>('../../../simulation/museum/shortest/*.tx
 export const ShortestCounterexample = ({ bug }: { readonly bug: string }) => {
   const [within, steps] = partsOf(files[`../../../simulation/museum/shortest/${bug}.txt`] ?? '')
   return steps.length === 0 ? null : (
-    <Collapsible class="shortest" summary={`Shortest counterexample: ${steps.length} steps`}>
+    <Collapsible class="shortest" summary={`Shortest counterexample: ${pluralize(steps.length, 'step')}`}>
       {() => (
         <>
           <p>A breadth-first search found this trace {within}. No shorter trace exists within these bounds.</p>

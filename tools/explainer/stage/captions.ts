@@ -216,7 +216,7 @@ const establishedCaption = (
   view: View,
   overlap: Overlap | undefined,
 ): Caption => {
-  const detail = `A majority has stored the log of server ${leader}, so all of it is committed, even writes that were not before.`
+  const detail = `A majority has stored the log of server ${leader}, so all of it is committed, including writes that were still uncommitted.`
   const established = `Server ${leader} now leads epoch ${epoch}.`
   if (overlap === undefined || overlap.shared.length === 0 || !logOf(view, leader).includes(overlap.commit.zxid))
     return { chapter: COMMITTED, headline: established, detail }
@@ -225,7 +225,7 @@ const establishedCaption = (
     chapter: COMMITTED,
     headline: overlap.wasCommitKnown
       ? `${zxid} survived the election. Why?`
-      : `${zxid} survived, though no living server knew that it was committed. Why?`,
+      : `${zxid} survived, although no running server knew that it was committed. Why?`,
     detail: `${established} ${detail}`,
     answer: answerOf(overlap),
   }

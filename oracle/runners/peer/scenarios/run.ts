@@ -16,6 +16,7 @@ import type { Scenario, ScenarioName } from './scenarios.js'
 import { SCENARIOS } from './scenarios.js'
 import type { HarnessOptions } from './harness.js'
 import { ScenarioHarness } from './harness.js'
+import { pluralize } from '../../../../src/service/format.js'
 
 export interface ScenarioOptions extends HarnessOptions {
   readonly seed: number
@@ -133,7 +134,10 @@ export const runGenerated = async (
   let count = 0
   let hasStarted = true
   for (; count < limit && !shouldEnd(); count += 1) {
-    progress(count, `generated scenarios, ${generator.coverage} triples covered, ${failures.size} findings`)
+    progress(
+      count,
+      `generated scenarios, ${pluralize(generator.coverage, 'triple')} covered, ${pluralize(failures.size, 'finding')}`,
+    )
     const directory = join(options.directory, `scenario-generated-${count + 1}`)
     const result = await runScenario(generator.next(), { ...options, directory, shouldEnd })
     // Stop if the server does not start. The `typeof` test only narrows the type, because this is always a sequence.

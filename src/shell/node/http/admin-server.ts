@@ -9,6 +9,7 @@ import { statusPage } from '../../../admin/status-page.js'
 import { isCrossSite } from './guard.js'
 import type { HttpResponse, HttpRequest } from './http-port.js'
 import { text } from './http-port.js'
+import { pluralize } from '../../../service/format.js'
 
 export interface AdminServerHost {
   readonly server: AdminTarget
@@ -88,6 +89,9 @@ const json = (fields: JsonObject, command: string, error: string | null, status 
   type: 'application/json',
   body: jsonChunks(fields, (omitted) => ({
     command,
-    error: omitted === 0 ? error : `${omitted} entries omitted because the response reached its size limit`,
+    error:
+      omitted === 0
+        ? error
+        : `${pluralize(omitted, 'entry', 'entries')} omitted because the response reached its size limit`,
   })),
 })

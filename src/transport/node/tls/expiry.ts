@@ -6,6 +6,7 @@ import type { Log } from '../../../host/runtime/log.js'
 import { nextUpdateOf, showSubject } from './names.js'
 import { readPem } from './pem.js'
 import type { TlsSettings } from '../../../configuration/tls-settings.js'
+import { pluralize } from '../../../service/format.js'
 
 const DAY_MS = 86_400_000
 /** The alert ZabCertificateExpiring has the same threshold. */
@@ -46,7 +47,7 @@ export const watchExpiry = (expiries: () => readonly Expiry[], log: Pick<Log, 'w
   const check = (): void => {
     for (const { atMs, store, subject } of expiries()) {
       const days = Math.floor((atMs - Date.now()) / DAY_MS)
-      const state = days < 0 ? 'has expired' : `expires in ${days} days`
+      const state = days < 0 ? 'has expired' : `expires in ${pluralize(days, 'day')}`
       if (days < WARNED_DAYS)
         log.warn(
           `${subject} in ${store}.location ${state} (${new Date(atMs).toISOString()}). Remedy: renew it, as in docs/troubleshooting.md#expired-certificate`,

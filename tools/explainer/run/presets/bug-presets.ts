@@ -19,7 +19,7 @@ const descriptions: Readonly<Record<CatalogueId, Description>> = {
     'catchUp',
     'A returning leader keeps a discarded write',
     'The old leader has a write that was never committed. ' +
-      'The new leader sends the missing writes, but does not have that one removed.',
+      'The new leader sends the missing writes, but does not tell it to remove that one.',
   ],
   'ZK-1156': [
     'disks',
@@ -187,7 +187,7 @@ const descriptions: Readonly<Record<CatalogueId, Description>> = {
     'elections',
     'A follower promises one epoch to two leaders',
     'Two candidates choose the same epoch, and both count the promise of one follower. ' +
-      'One leader commits a write, and the other has it truncated.',
+      'One leader commits a write, and the other makes the follower truncate it.',
   ],
   'stale-trunc-obeyed': [
     'catchUp',
