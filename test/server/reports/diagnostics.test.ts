@@ -62,7 +62,7 @@ describe.each([
         receive({ type: 'DIFF', zxid: zxid(1, 9) })
       }
       for (const counter of [2, 9]) receive({ type, entry: entryAt(counter) })
-      const facts = [LEADER, '1:2', '1:9', 'docs/troubleshooting.md']
+      const facts = [LEADER, '1:2', '1:9', 'docs/migrate.md']
       expect(warnings()).toEqual([expect.stringMatching(eventLine('history.gap', ...facts))])
       expect(ensemble.server(id).warnings.leaderRefusal).toMatch(mentioning(...facts))
     },
