@@ -250,8 +250,8 @@ export class ElectionPort {
     connection.isQuiet = false
     // One silent link is normal when two servers start at the same time.
     const hint =
-      `again without a message. Server ${this.options.self} was probably removed, or is not added yet. Remedy: if you ` +
-      "have removed it, stop it for good. Otherwise, read the peer's log"
+      `again before its first message. The peer probably refuses server ${this.options.self}, or its certificate. Remedy: ` +
+      "read the peer's log. If you have removed this server, stop it for good"
     connection.explain = (reason) =>
       isLoss(reason) && peer.wasSilent && !link.hasReceived
         ? { ...reason, detail: [reason.detail ?? [], hint].flat().join(', ') }

@@ -115,7 +115,7 @@ const matchCertificates = ifSilent('Untrusted', (subject, { servers }) =>
   servers.length === 0
     ? `check that the client file belongs to this ensemble, because it does not trust ${subject}. ` +
       'See docs/install.md#connect-clients'
-    : `on ${subject}, install the right certificate. After zab init, the .pem files are in that server's folder in ensemble. See docs/install.md#start-the-servers-with-systemd`,
+    : `give ${subject} a certificate of this ensemble, as in docs/runbook.md#renew-the-certificates`,
 )
 
 const useCredentials = ifSilent(
