@@ -36,12 +36,12 @@ export const fourLetter = (
       resolve(result)
     }
     // A plaintext server may ignore a TLS handshake, which causes a timeout.
-    const remedy = connect === plaintext.dial ? '' : '. If the port does not use TLS, remove --tls-ca and --tls-key'
+    const remedy = connect === plaintext.dial ? '' : '. If the port does not use TLS, connect without it'
     let cause = ''
-    const timer = setTimeout(() => end(left(`timed out after ${timeoutMs} ms${cause}${remedy}`)), timeoutMs)
+    const timer = setTimeout(() => end(left(`timed out after ${timeoutMs} ms${cause}`)), timeoutMs)
     socket
       .on('connect', () => {
-        cause = ', although the port is open. The server may be loading its data, or be frozen'
+        cause = `, although the port is open. The server may be loading its data, or be frozen${remedy}`
         socket.write(word)
       })
       .on('data', (part: Buffer) => {

@@ -127,7 +127,7 @@ export const reportRenewed = (files: readonly string[], expiryDate: string): Ini
   text: [
     `Renewed these certificates (earliest expiry: ${expiryDate}):`,
     ...files.map((file) => `  ${file}`),
-    'Copy each server.pem to its host. Running servers reload it within seconds. Distribute the other files to clients.',
+    'Copy each server.pem to its host. Running servers reload it within seconds. Give only program.pem to applications.',
   ].join('\n'),
   facts: { files, certificatesEnd: expiryDate },
 })

@@ -51,7 +51,7 @@ export const showInstructions = (newcomer: Member, existing: ExistingEnsemble): 
     return `${existing.out} has no folder for ${nameOf(newcomer)}. Unless you have installed it, press Ctrl-C, run ${zabCommand('member', 'remove', String(id))}, and repeat this command.`
   return [
     '',
-    `Server ${id} is a member, but does not run. Unless you have done so, install it on exactly one machine, whose data directory must be empty.`,
+    `Now install server ${id}, on exactly one machine with an empty data directory. If you have already installed it, start it.`,
     ...showInstallation(locationOf(folder.spec, existing), existing),
     '',
     'This command continues by itself. You may also press Ctrl-C, and repeat it later.',
