@@ -124,7 +124,9 @@ const expectNodes = async ({ run }: Operator, machine: Machine, names: readonly 
 }
 
 const replaceDisk = async ({ copy, run, untilHealthy }: Operator, machine: Machine, id: number): Promise<void> => {
-  const step = task('Replace a disk', 6)
+  const all = task('Replace a disk', 7)
+  // The first command is only for a reverted machine.
+  const step = (index: number): string => all(index + 1)
   await machine.run(step(0))
   await run(step(1))
   copy(`server.${id}`, machine)
@@ -252,7 +254,7 @@ it('restarts a server, changes the members, waits for its volumes and survives a
   for (const { server } of founders) await server?.waitForOutput(eventLine('quorum.awaited'))
   await run(noLeader(0), 1)
   for (const each of founders) {
-    expect(await each.run(`${noLeader(2)}\n${noLeader(3)} || true`)).toEqual(messageWith('empty'))
+    expect(await each.run(`${noLeader(2)}\n${noLeader(3)} || true`)).toEqual(messageWith('unused'))
     await each.run(`rm -r /var/lib/zab\nmv /var/lib/volume /var/lib/zab\n${noLeader(4)}\n${noLeader(1)}`)
   }
   await untilHealthy()

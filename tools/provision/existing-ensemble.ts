@@ -83,6 +83,12 @@ export const serversIn = ({ settings, text }: Folder): readonly Member[] => [
   ...removedMembersIn(text),
 ]
 
+/** Returns the servers that some folder lists, and that none records as removed. */
+export const currentMembersIn = ({ folders }: ExistingEnsemble): readonly Member[] => {
+  const removed = folders.flatMap(({ text }) => removedMembersIn(text)).map(({ id }) => id)
+  return folders.flatMap(({ settings }) => settings.ensemble.members).filter(({ id }) => !removed.includes(id))
+}
+
 /** Returns the settings for a new folder, or Left if the existing ones disagree about them. */
 export const readSharedSettings = ({ folders }: ExistingEnsemble): Either<string, SharedSettings> => {
   const [{ settings, superDigest }] = folders

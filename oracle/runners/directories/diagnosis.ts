@@ -27,6 +27,8 @@ export interface Diagnosis {
   readonly snapshots: DirectoryScan['snapshots']
   /** The highest zxid that this server recorded as committed, if it recorded one. */
   readonly committed: Zxid | undefined
+  /** True if the files show that no server has adopted an epoch with them, and so none has acknowledged a write. */
+  readonly isUnused: boolean
   /** Messages about unreadable or invalid files. */
   readonly problems: readonly string[]
   readonly start: Start
@@ -51,15 +53,18 @@ export const diagnose = async (
   progress: (bytes: number) => void,
 ): Promise<Diagnosis> => {
   const { files, logs, snapshots, problems } = await scanDirectory(readOnlyFiles(disk), location, progress)
+  const epoch = files.currentEpoch?.epoch
+  const hasNoEpoch = epoch === undefined ? logs.length + snapshots.length === 0 : epoch === 0
   return {
     location,
     acceptedEpoch: files.acceptedEpoch?.epoch,
-    currentEpoch: files.currentEpoch?.epoch,
+    currentEpoch: epoch,
     end: endOf(files.lineage),
     ranges: files.lineage.runs.map(({ first, last }) => ({ first: first.zxid, last: last.zxid })),
     logs,
     snapshots,
     committed: files.committed?.zxid,
+    isUnused: problems.length === 0 && hasNoEpoch && Zxids.equals(files.committed?.zxid ?? Zxids.ZERO, Zxids.ZERO),
     problems,
     start: await tryStart(disk, location),
   }

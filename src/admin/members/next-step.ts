@@ -85,7 +85,7 @@ const checkAddition = (
   old: Member | undefined,
   live: LiveEnsemble,
 ): Refusal | undefined => {
-  // No step removes the old member before the new one has joined. The new one could get a mistyped id.
+  // No step removes the old member before the new one has joined, so an unknown id is a mistake.
   if (replaces !== undefined && old === undefined && newcomer === undefined) return { code: 'not-member', id: replaces }
   if (old !== undefined && old.role !== role) return { code: 'other-role', old }
   const voters = votersBesides(live).length

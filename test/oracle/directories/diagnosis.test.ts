@@ -1,6 +1,6 @@
 /** A diagnosis describes a data directory and predicts the outcome of a restart without modifying any file. */
 import { createHash } from 'node:crypto'
-import { readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { nodeFileSystem } from '../../../src/storage/node/file-system.js'
@@ -74,8 +74,15 @@ it.each(['.', 'missing'])('check data --explain labels the unused dataDir %j of 
   const settings = ['serverId=1', 'initLimit=5', 'syncLimit=2', 'db.autocreate=false', `dataDir=${join(parent, name)}`]
   writeFileSync(zooCfg, [...settings, ...lines].join('\n'))
   const { status, stdout } = await runCommand(addCheckData, ['data', '--explain', '--json', zooCfg])
-  expect([status, JSON.parse(stdout)]).toMatchObject([0, [{ start: { label: 'empty' } }]])
+  expect([status, JSON.parse(stdout)]).toMatchObject([0, [{ isUnused: true, start: { label: 'empty' } }]])
   expect(readdirSync(parent)).toEqual(['zoo.cfg'])
+})
+
+it('does not call a directory unused from which a server has served, even without its epoch file', async () => {
+  const dataDir = await directory()
+  const before = await diagnosisOf(dataDir)
+  rmSync(join(before.location.dataDirectory, 'currentEpoch'))
+  expect([before.isUnused, (await diagnosisOf(dataDir)).isUnused]).toEqual([false, false])
 })
 
 it('predicts the truncation of a torn record without modifying the log', async () => {

@@ -24,6 +24,7 @@ export const renderDiagnosis = (diagnosis: Diagnosis): string =>
     ...diagnosis.logs.map((log) => `  log        ${showLog(log)}`),
     ...diagnosis.ranges.map(({ first, last }) => `  history    epoch ${first.epoch}: ${show(first)} to ${show(last)}`),
     `  ends at    ${show(diagnosis.end)}`,
+    ...(diagnosis.isUnused ? ['  unused     no server has served from this directory'] : []),
     ...diagnosis.problems.map((problem) => `  problem    ${problem}`),
     ...showStart(diagnosis.start),
     ...showAtRisk(diagnosis),

@@ -8,7 +8,12 @@ import { advertisedEnsembleOf, type ServerSpec } from '../../../oracle/runners/l
 import { planLocalServer } from '../../local/layout.js'
 import { makeEnsembleId, makeSessionSecret } from '../../local/superuser.js'
 import { writeClientFile } from '../../provision/client-files.js'
-import { type ExistingEnsemble, readExistingEnsemble, readSharedSettings } from '../../provision/existing-ensemble.js'
+import {
+  currentMembersIn,
+  type ExistingEnsemble,
+  readExistingEnsemble,
+  readSharedSettings,
+} from '../../provision/existing-ensemble.js'
 import {
   checkAuthorityFiles,
   folderOf,
@@ -100,7 +105,7 @@ const renew = async (out: string): Promise<Either<string, InitReport>> => {
   const files = await renewCertificates(out)
   const report = reportRenewed(files, expiryDateOf(readFileSync(files[0] ?? '', 'utf8')))
   const read = readExistingEnsemble(out)
-  const listed = read._tag === 'Left' ? [] : (read.right.folders.at(-1)?.settings.ensemble.members ?? [])
+  const listed = read._tag === 'Left' ? [] : currentMembersIn(read.right)
   const skipped = listed.find(({ id }) => !existsSync(folderOf(out, id)))
   return right({ ...report, warning: skipped && describeMissingFolder(skipped) })
 }

@@ -136,7 +136,8 @@ const startServers = ifSilent('Down', (subject, { leader, sightings }, ids) => {
   return mayBeNew
     ? `${start}. If "zab member add" has just added a server, repeat that command, which shows how to install it. ` +
         'See docs/runbook.md#add-or-remove-a-server'
-    : `${start}. ${readLog}. If a host is lost, follow docs/runbook.md#replace-a-host`
+    : `${start}. ${readLog}. If a host is lost, follow docs/runbook.md#replace-a-host. ` +
+        'If its disk is an old copy, start nothing, and follow docs/runbook.md#replace-a-disk'
 })
 
 // --- The table
