@@ -77,5 +77,5 @@ it('starts from the installed package and notifies systemd of readiness and shut
   expect(readdirSync(join(home, 'volume'))).toEqual(['conf', 'data', 'log'])
   server.kill('SIGTERM')
   expect(await within('the server to exit', ended)).toEqual([0, null])
-  expect(notifications()).toContain('STOPPING=1')
+  await untilTrue('the notification of the stop arrives', () => notifications().includes('STOPPING=1'))
 })

@@ -35,6 +35,8 @@ export const runServer = async (configuration: StartConfiguration, healthSocket?
   else stopping.addEventListener('abort', () => void server.stop(), { once: true })
   const code = await server.ended
   if (server.view().disk.operationAgeMs >= limits.diskStallMs) killProcess(log)
+  // Otherwise, a quick stop loses the notifications that are still queued.
+  await manager.sent()
   return code
 }
 

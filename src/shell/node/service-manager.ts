@@ -17,6 +17,8 @@ export interface ServiceManager {
   /** Sets the text that `systemctl status` shows. */
   readonly status: (text: string) => void
   readonly stopping: () => void
+  /** Resolves when all notifications so far have been sent, or have failed. */
+  readonly sent: () => Promise<void>
 }
 
 const PROGRAM = 'systemd-notify'
@@ -37,6 +39,7 @@ export const makeServiceManager = (
     ready: () => notify('--ready'),
     status: (text) => notify(`--status=${text}`),
     stopping: () => notify('STOPPING=1', '--status=stopping'),
+    sent: () => queue,
   }
 }
 
