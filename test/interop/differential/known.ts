@@ -157,13 +157,13 @@ export const knownDifferences: readonly KnownDifference[] = [
       isSameExceptError(-8, -13, ours, theirs),
   },
   {
-    name: 'the initial configuration node has the zxid of the first entry, and an mtime of 0',
+    name: 'the initial configuration node has the zxid and the time of the first entry',
     reason:
       'Apache ZooKeeper does not log its first voters (RECFG-9), and each of its servers uses its own start time.',
     applies: (_, ours, theirs) =>
       isSameText(
         ours.map(({ text }) =>
-          text.replace(/version=-\d+"/, 'version=0"').replace(/ mzxid=-\d+ (.*) mtime=0/, ' mzxid=0 $1 mtime=local'),
+          text.replace(/version=-\d+"/, 'version=0"').replace(/ mzxid=-\d+ (.*) mtime=its/, ' mzxid=0 $1 mtime=local'),
         ),
         theirs,
       ),
