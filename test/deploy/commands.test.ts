@@ -94,12 +94,12 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
       (ports) => `127.0.0.1:${ports.join(':')}`,
     )
     expect(await run(0, 'init', '--hosts', first)).toMatch(/^ +zab server \S+\/server\.1\/zoo\.cfg$/m)
+    cpSync(join(directory, 'ensemble'), join(directory, 'copy'), { recursive: true })
     const serve = (file: string) => {
       appendFileSync(join(directory, file), 'admin.enableServer=false\nmetricsProvider.httpPort=0\n')
       return start('server', file)
     }
     await serve('ensemble/server.1/zoo.cfg').waitForOutput(SERVING)
-    cpSync(join(directory, 'ensemble'), join(directory, 'copy'), { recursive: true })
     const client = ['--client', 'ensemble/clients/admin.properties']
     const adding = start('member', 'add', second, '--observer', ...client)
     await adding.waitForOutput(/^ +zab server \S+\/server\.2\/zoo\.cfg$/m)

@@ -74,8 +74,11 @@ export const readExistingEnsemble = (out: string): Either<string, ExistingEnsemb
   if (!isNonEmpty(folders)) return left(`${out} has no server folders. Use the directory that zab init wrote`)
   const isForSystemd = path.dirname(folders[0].settings.clientTls?.keyStore?.path ?? '') === SYSTEMD_PATHS.configuration
   const mentioned = folders.flatMap(serversIn).map(({ id }) => id)
-  return right({ out, isForSystemd, folders, lastId: Math.max(readLastId(out), ...ids, ...mentioned) })
+  return right({ out, isForSystemd, folders, lastId: highestOf([readLastId(out), ...ids, ...mentioned]) })
 }
+
+/** Returns the highest id, or 0 if there is none. */
+export const highestOf = (ids: readonly ServerId[]): ServerId => ids.reduce((highest, id) => Math.max(highest, id), 0)
 
 /** Returns the servers that have a line or a `# removed:` comment in the folder. */
 export const serversIn = ({ settings, text }: Folder): readonly Member[] => [

@@ -9,7 +9,7 @@ import { memberOf, removedMembersIn, withMembers, withValue } from '../../src/co
 import type { Configuration, Member } from '../../src/core/configuration.js'
 import { hasSameAddresses } from '../../src/service/configuration/server-line.js'
 import { refreshClientFiles } from './client-files.js'
-import { type ExistingEnsemble, type Folder, serversIn } from './existing-ensemble.js'
+import { type ExistingEnsemble, type Folder, highestOf, serversIn } from './existing-ensemble.js'
 import { FILES, folderOf } from './layout.js'
 
 /** Updates the members' folders and the client files. Each file is replaced atomically, so a repetition completes the rest. */
@@ -20,7 +20,7 @@ export const updateFolders = (
 ): void => {
   const { folders, lastId, out } = existing
   const removed = removedFrom(ensemble, folders)
-  replaceFile(path.join(out, FILES.lastId), `${Math.max(lastId, ...ensemble.members.map(({ id }) => id))}\n`)
+  replaceFile(path.join(out, FILES.lastId), `${highestOf([lastId, ...ensemble.members.map(({ id }) => id)])}\n`)
   refreshClientFiles(out, ensemble)
   for (const folder of folders.filter(({ spec }) => memberOf(ensemble, spec.id) !== undefined)) {
     const text = refreshedText(folder, ensemble, ensembleId, removed)

@@ -59,7 +59,9 @@ interface Run {
 
 /** Makes the change. It waits without a limit only for the new server. A refusal that comes first changes nothing. */
 export const changeMembers = async (change: Change, workstation: Workstation): Promise<Either<Refusal, Changed>> => {
-  for (let run: Run = {}; ; await workstation.sleep(POLL_MS)) {
+  let run: Run = {}
+  for (let pauseMs = 0; ; pauseMs = POLL_MS) {
+    await workstation.sleep(pauseMs)
     const live = liveEnsembleOf(await workstation.survey())
     const step = stepFor(change, live, run)
     run = observe(run, step, live && newcomerOf(change, live), workstation.nowMs())

@@ -12,7 +12,12 @@ import { codeOf } from '../../../src/host/runtime/problem.js'
 import type { Address } from '../../../src/service/configuration/host.js'
 import { sessionKeysOf } from '../../../src/service/session-key.js'
 import { connectStringOf } from '../../provision/client-files.js'
-import { type ExistingEnsemble, readExistingEnsemble, readSharedSettings } from '../../provision/existing-ensemble.js'
+import {
+  type ExistingEnsemble,
+  highestOf,
+  readExistingEnsemble,
+  readSharedSettings,
+} from '../../provision/existing-ensemble.js'
 import { checkAuthorityFiles } from '../../provision/layout.js'
 import { refreshFolders } from '../../provision/refresh.js'
 import { checkAddresses, checkSharedHosts, type HostEntry, withFreePorts } from '../../provision/server-specs.js'
@@ -63,7 +68,7 @@ const issue = async (
   const staying = configuration.members.filter(({ id }) => id !== leaving?.id).map((member) => specOf(member, existing))
   // The servers know later ids if the folders are an old copy.
   const used = [...configuration.members.map((member) => member.id), ...reports.flatMap(({ lastId }) => lastId ?? [])]
-  const id = Math.max(existing.lastId, ...used) + 1
+  const id = highestOf([existing.lastId, ...used]) + 1
   const spec: ServerSpec = { id, role: 'observer', ...withFreePorts(host, staying) }
   const specs = [...staying, spec]
   const keyIds = sessionKeysOf(shared.right.sessionSecrets).map((key) => key.id)
