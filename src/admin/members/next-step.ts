@@ -177,6 +177,7 @@ const finalStep = (live: LiveEnsemble): Step => {
   const { members } = live.configuration
   const ready = members.filter((member) => standingOf(live, member) === 'Ready')
   const refusal = checkRecorded(ready, live)
-  const missed = members.filter((member) => !ready.includes(member) && !isCurrent(live, member))
+  // A member may have the change in its history, but it writes its zoo.cfg only while it serves.
+  const missed = members.filter((member) => !ready.includes(member))
   return refusal === undefined ? { kind: 'Done', missed } : refuse(refusal)
 }

@@ -93,6 +93,7 @@ it.each<[string, Change, Situation, string]>([
   ['removes one of two dead voters', remove(4), { voters: FIVE, down: [4, 5] }, 'Remove dead 4'],
   ['keeps a sick voter that the quorum needs', remove(2), { 2: { problem: 'data' }, silent: [3] }, 'voter-silent 3'],
   ['removes an observer while a voter is down', remove(4), { observers: [4], down: [3] }, 'Remove 4'],
+  ['names a voter that has the change, but does not serve', remove(4), { 3: { problem: 'electing' } }, 'Done 3'],
   ['names the members that have missed a change', remove(4), { observers: [5], down: [3, 5] }, 'Done 3 5'],
   ['waits for an observer that has not applied the change', remove(4), { observers: [5], 5: OUTDATED }, 'unrecorded 5'],
 ])('%s', (_, change, situation, expected) => {

@@ -76,7 +76,7 @@ export const reportChanged = (change: Change, { live, missed }: Changed, existin
       : [`Stop ${nameOf(removed)} for good if you can reach it, and then erase its data.`]),
     ...missed.map(
       (member) =>
-        `warning: ${nameOf(member)} has missed this change. If it does not become ready after its next start, ` +
+        `warning: ${nameOf(member)} is not ready, and may have missed this change. If it does not become ready although it runs, ` +
         'reinstall it from its folder, as in docs/runbook.md#replace-a-disk',
     ),
     ...unfiled.map((member) => `warning: ${describeMissingFolder(member)}`),
