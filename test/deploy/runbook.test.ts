@@ -88,11 +88,13 @@ const startWriter = async ({ desk, machines }: Operator) => {
   onTestFinished(() => void (isStopped = true))
   const acknowledged: string[] = []
   const write = async (): Promise<void> => {
-    for (let count = 0; !isStopped && count < 60_000; count += 1, await pause(WRITE_INTERVAL_MS))
+    for (let count = 0; !isStopped && count < 60_000; count += 1) {
+      await pause(WRITE_INTERVAL_MS)
       await client.create(`/hello/${count}`).then(
         () => acknowledged.push(String(count)),
         (error: unknown) => expect(isError(error, 'CONNECTIONLOSS'), String(error)).toBe(true),
       )
+    }
   }
   const writing = write()
   return async (): Promise<readonly string[]> => {

@@ -43,8 +43,10 @@ export const makeWorkstation = ({ access, addresses, newHost, out, show }: Works
   survey: () => askForReports([...addresses, ...addressesIn(mustRead(out))], access),
   issue: async (live, leaving) =>
     newHost === undefined ? left('no host given') : issue(mustRead(out), newHost, live, leaving),
-  refresh: ({ configuration, leader }) =>
-    Promise.resolve(refreshFolders(mustRead(out), configuration, leader.ensembleId)),
+  refresh: ({ configuration, leader }) => {
+    refreshFolders(mustRead(out), configuration, leader.ensembleId)
+    return Promise.resolve()
+  },
   request: (live, request) => send(live, request, access),
   show,
   sleep: (ms) => sleep(ms),
