@@ -15,7 +15,8 @@ import { encodeHandshake, encodeNotification } from '../../src/wire/election.js'
 import { findRunning } from '../../tools/backup/old-servers.js'
 import { value } from '../support/decoded.js'
 import { temporaryDirectory } from '../support/ensemble.js'
-import { closed, frame, listenOnLoopback, Mailbox, NEVER_MS, open } from '../transport/support.js'
+import { hostLimits, NEVER_MS } from '../support/limits.js'
+import { closed, frame, listenOnLoopback, Mailbox, open } from '../transport/support.js'
 import { configurationIn, withObserver } from './support.js'
 
 /** All its fields are zero, which asks for a new session. */
@@ -38,7 +39,7 @@ const pausingHost = () => {
   const pause = (): Promise<void> => new Promise((resume) => paused.put(resume))
   const host: Host = {
     ...nodeHost,
-    limits: { ...nodeHost.limits, pendingPerAddress: 2, intervalMs: NEVER_MS },
+    limits: { ...hostLimits, pendingPerAddress: 2, intervalMs: NEVER_MS },
     listen: async (address, accept, failed) => {
       const recordAndAccept = (socket: Socket): void => {
         accept(socket)

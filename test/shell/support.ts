@@ -9,6 +9,7 @@ import { nodeHost } from '../../src/shell/node/host.js'
 import { type RunningServer, startServer } from '../../src/shell/running-server.js'
 import { Mailbox } from '../transport/support.js'
 import { defaultSettings } from '../../src/configuration/settings.js'
+import { hostLimits } from '../support/limits.js'
 import { tagged } from '../support/messages.js'
 
 export interface TestServer extends RunningServer {
@@ -55,7 +56,7 @@ export const startTestServer = async (changes: Partial<StartConfiguration> = {})
   const warnings = new Mailbox<string>()
   const serving = new Mailbox<string>()
   const started = await startServer(
-    nodeHost,
+    { ...nodeHost, limits: hostLimits },
     { ...configurationIn(directory), ...changes },
     {
       info: (text, event) => {

@@ -1,10 +1,10 @@
 // A server without a quorum periodically logs why it is waiting.
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { limitsFor } from '../../src/configuration/limits.js'
 import { describeWait, makeWaitReporter } from '../../src/shell/waiting.js'
 import { looking, peer } from '../server/reports/waiting-peer.js'
 import type { LogEvent } from '../../src/server/log-event.js'
 import { eventLine, tagged } from '../support/messages.js'
-import { hostLimits } from '../support/limits.js'
 
 const FIRST_REPORT_MS = 5000
 const REPORT_INTERVAL_MS = 30_000
@@ -20,7 +20,7 @@ describe('log messages while waiting for a quorum', () => {
       () => describeWait({ peer: peer(looking([1])), warnings: { leaderRefusal } }),
       { info: record, warn: record, error: record },
       (text) => void statuses.push(text),
-      hostLimits,
+      limitsFor(2 ** 30),
     )
     /** Fires the pending timer and returns its delay in milliseconds. */
     const fire = (): number => {

@@ -8,7 +8,7 @@ import { ClientPort } from '../../src/transport/client-port.js'
 import { plaintext } from '../../src/transport/node/network.js'
 import { Backlog } from '../../src/host/runtime/backlog.js'
 import { bufferLimitsOf } from '../../src/host/runtime/memory.js'
-import { limits } from '../../src/configuration/limits.js'
+import { type Limits, limits } from '../../src/configuration/limits.js'
 import { StatisticsRecorder } from '../../src/admin/client-statistics.js'
 import { type LoopTurn, makeLoopTurn } from '../../src/host/runtime/loop-turn.js'
 import { encodeClientRequest } from '../../src/wire/client.js'
@@ -39,6 +39,7 @@ interface Setup {
 const start = async (
   handle: (event: ServerEvent, port: ClientPort) => void = () => undefined,
   options: {
+    readonly limits?: Limits
     readonly maxConnections?: number
     readonly turn?: LoopTurn
     readonly backlog?: Backlog
@@ -48,7 +49,7 @@ const start = async (
   const events = new Mailbox<ServerEvent>()
   const log = recordingLog()
   const port: ClientPort = new ClientPort({
-    limits: hostLimits,
+    limits: options.limits ?? hostLimits,
     backlog: options.backlog ?? new Backlog(Infinity),
     buffers: bufferLimitsOf(hostLimits, 0),
     maxFrameBytes: 1 << 20,
@@ -388,12 +389,22 @@ it('dispatches the waiting requests of a client that has closed its side, and th
 
 it('drops the waiting session request of a client that has left', async () => {
   const backlog = new Backlog(1)
-  const { number, events } = await start(undefined, { backlog })
+  const { number, events, port } = await start(undefined, { backlog })
   backlog.add(1)
-  const socket = await open(number)
-  await closed(socket.end(hello))
+  const socket = (await open(number)).resume().end(hello)
+  await until(() => port.connections.has(1) || socket.closed)
+  const client = port.connections.get(1)
+  await until(() => client === undefined || client.connection.socket.readableEnded)
   backlog.remove(1)
+  await closed(socket)
   expect(events.waiting).toEqual([])
+})
+
+it('closes a connection that does not request a session in time', async () => {
+  const { number, log } = await start(undefined, { limits: { ...hostLimits, sessionlessTimeoutMs: 1 } })
+  const socket = await open(number)
+  await closed(socket)
+  expect(await log.lines.next()).toMatch(eventLine('client.closed', 'handshake_timeout'))
 })
 
 it('does not hold a large write behind the watches of other clients', async () => {

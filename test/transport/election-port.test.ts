@@ -8,20 +8,10 @@ import type { Transport } from '../../src/host/transport.js'
 import { limits } from '../../src/configuration/limits.js'
 import { nodeNetwork, plaintext } from '../../src/transport/node/network.js'
 import { encodeHandshake } from '../../src/wire/election.js'
-import {
-  closed,
-  frame,
-  hex,
-  listenOnLoopback,
-  Mailbox,
-  NEVER_MS,
-  open,
-  recordingLog,
-  type RecordingLog,
-} from './support.js'
+import { closed, frame, hex, listenOnLoopback, Mailbox, open, recordingLog, type RecordingLog } from './support.js'
 import { makeLoopTurn } from '../../src/host/runtime/loop-turn.js'
 import { eventLine, integersIn, lineWith } from '../support/messages.js'
-import { hostLimits } from '../support/limits.js'
+import { hostLimits, NEVER_MS } from '../support/limits.js'
 
 interface Node {
   readonly id: ServerId

@@ -17,7 +17,7 @@ import { entries, open } from '../storage/support/harness.js'
 import { listenOnLoopback, Mailbox, recordingLog, type RecordingLog } from './support.js'
 import { eventLine } from '../support/messages.js'
 import { makeDisk } from '../../simulation/host/disk.js'
-import { hostLimits } from '../support/limits.js'
+import { hostLimits, NEVER_MS } from '../support/limits.js'
 
 interface End {
   readonly port: QuorumPort
@@ -57,7 +57,7 @@ const start = async (
     checkEnsembleId: () => undefined,
     aliveMs: 0,
     heartbeatMs: 1000,
-    handshakeTimeoutMs: 10_000,
+    handshakeTimeoutMs: NEVER_MS,
     configurationText: 'version=0',
     ...choices,
     dispatch: (event) => {

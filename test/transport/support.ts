@@ -51,9 +51,6 @@ export const recordingLog = (info: EndingLog['info'] = () => undefined): Recordi
   return { lines, ended, info, warn: put, error: put }
 }
 
-/** Longer than any test, so that this timeout cannot be the cause of a closed connection. */
-export const NEVER_MS = 3_600_000
-
 /** Listens on a free loopback port. */
 export const listenOnLoopback = async (accept: Parameters<typeof listen>[2]): Promise<Listener> =>
   value(await listen(nodeHost, { host: '127.0.0.1', port: 0 }, accept, { warn: () => undefined }))

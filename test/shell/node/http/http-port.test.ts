@@ -10,7 +10,7 @@ import { get } from '../../../support/http.js'
 import { untilTrue } from '../../../support/wait.js'
 import { closed, open, recordingLog } from '../../../transport/support.js'
 import { messageWith } from '../../../support/messages.js'
-import { hostLimits } from '../../../support/limits.js'
+import { hostLimits, NEVER_MS } from '../../../support/limits.js'
 
 /** Enough chunks to fill the socket buffers. */
 const PIECES = 400
@@ -22,7 +22,7 @@ afterEach(() => {
   for (const port of opened.splice(0)) port.close()
 })
 
-const start = async (handle: HttpPortOptions['handle'], port = 0, idleTimeoutMs = 10_000) => {
+const start = async (handle: HttpPortOptions['handle'], port = 0, idleTimeoutMs = NEVER_MS) => {
   const log = recordingLog()
   const http = await openHttpPort({
     address: { host: '127.0.0.1', port },
@@ -120,6 +120,8 @@ describe('the HTTP port', () => {
   })
 
   it('closes the connection on an oversized, malformed or stalled request', async () => {
+    // The timeout for the headers must not be what closes the first two connections.
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
     const { port } = await start(() => text(200, 'fine'))
     const send = async (request: string): Promise<string> => {
       const socket = await open(port)
@@ -129,7 +131,6 @@ describe('the HTTP port', () => {
     }
     expect(await send(`GET / HTTP/1.1\r\nA: ${'x'.repeat(2 * limits.httpHeaderBytes)}\r\n\r\n`)).not.toContain('fine')
     expect(await send('\0\0\0\x05nonsense\r\n\r\n')).not.toContain('fine')
-    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
     const silent = await open(port)
     const end = closed(silent)
     silent.write('GET / HTTP/1.1\r\n')

@@ -17,6 +17,7 @@ import type { TestServer } from '../../support.js'
 import { startTestServer } from '../../support.js'
 import { secret } from '../../../../src/service/secret.js'
 import { sharedDirectory, temporaryDirectory } from '../../../support/ensemble.js'
+import { NEVER_MS } from '../../../support/limits.js'
 import { eventLine, messageWith } from '../../../support/messages.js'
 
 const started: TestServer[] = []
@@ -36,7 +37,7 @@ const start = async (
       address: { host: '127.0.0.1', port: admin },
       hasDefaultHost: true,
       commandUrl: '/zk',
-      idleTimeoutMs: 10_000,
+      idleTimeoutMs: NEVER_MS,
       maySpeakPlaintext,
       tls: tls && (await withKeys(tls)),
       snapshotEnabled: true,

@@ -14,7 +14,7 @@ import { makeSecureTransport, type SecureTransport } from '../../../../src/trans
 import type { TlsSettings } from '../../../../src/configuration/tls-settings.js'
 import { limits } from '../../../../src/configuration/limits.js'
 import { Authority, storeAt } from '../../../support/certificates.js'
-import { closed, Mailbox, NEVER_MS, open, recordingLog, type RecordingLog } from '../../support.js'
+import { closed, Mailbox, open, recordingLog, type RecordingLog } from '../../support.js'
 import { settingsFor } from './support.js'
 import { eventLine, lineWith } from '../../../support/messages.js'
 import { value } from '../../../support/decoded.js'
@@ -42,7 +42,7 @@ interface End {
 }
 
 const settingsWith = (choices: Partial<TlsSettings>): TlsSettings =>
-  settingsFor({ keyStore: storeAt(own), trustStore: storeAt(authority.file), handshakeTimeoutMs: NEVER_MS, ...choices })
+  settingsFor({ keyStore: storeAt(own), trustStore: storeAt(authority.file), ...choices })
 
 const credentialsOf = async (settings: TlsSettings) => value(await readCredentials(settings))
 

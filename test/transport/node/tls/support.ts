@@ -4,6 +4,7 @@ import { cipherSuites } from '../../../../src/configuration/cipher-suites.js'
 import { readKeyFiles } from '../../../../src/transport/node/tls/key-files.js'
 import type { TlsSettings } from '../../../../src/configuration/tls-settings.js'
 import { value } from '../../../support/decoded.js'
+import { NEVER_MS } from '../../../support/limits.js'
 
 export const settingsFor = (choices: Partial<TlsSettings>): TlsSettings => ({
   prefix: 'ssl.quorum.',
@@ -16,7 +17,7 @@ export const settingsFor = (choices: Partial<TlsSettings>): TlsSettings => ({
   verifiesClientHost: false,
   usesRevocationLists: false,
   isReloaded: false,
-  handshakeTimeoutMs: 10_000,
+  handshakeTimeoutMs: NEVER_MS,
   ...choices,
 })
 
