@@ -2,11 +2,12 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import * as Sequences from '../../src/core/sequence.js'
-import { OPEN } from '../../src/service/acl.js'
+import { type Id, OPEN, permission } from '../../src/service/acl.js'
 import { empty as emptyDatabase } from '../../src/service/database.js'
 import { prepare } from '../../src/service/prepare.js'
 import { restore } from '../../src/service/set-watches.js'
 import * as Watches from '../../src/service/watch.js'
+import { kindOfMode, kindsOfType } from '../../src/service/watcher-type.js'
 import { lengthOf } from '../../src/service/watchers.js'
 import { contextAt } from './histories.js'
 import type { NodeChange } from '../../src/service/apply.js'
@@ -279,11 +280,40 @@ describe('a large watch table', () => {
     expect([Watches.isSwept(swept), entriesOf(swept)]).toEqual([true, paths.length])
   })
 
+  it('stops a sweep after the given amount of work', () => {
+    const closed = Watches.removeConnection(Watches.registerAll(Watches.empty, 'data', paths, 1), 1)
+    expect([0, 10].map((limit) => entriesOf(Watches.sweep(closed, limit)))).toEqual([40, 30])
+  })
+
   it('does not grow while a client adds and removes one watch', () => {
     let table = full
     for (let round = 0; round < 100; round += 1)
       table = Watches.register(Watches.unregister(table, 'data', '/0', 0), 'data', '/0', 0)
     expect(entriesOf(table)).toBeLessThanOrEqual(entriesOf(full) + clients.length)
+  })
+})
+
+describe("a connection's watches", () => {
+  const long = '/'.padEnd(1000, 'a')
+  const table = tableOf(['data', '/a', 1], ['child', '/bc', 1], ['persistent', long, 2], ['recursive', '/a', 3])
+
+  it('are measured by their number and by the length of their paths', () => {
+    expect([1, 4].map((id) => Watches.usageOf(table, id))).toEqual([
+      { size: 2, pathLength: 5 },
+      { size: 0, pathLength: 0 },
+    ])
+    const tables = [table, Watches.removeConnection(table, 2), Watches.empty]
+    expect(tables.map(Watches.largestConnection)).toEqual([2, 1, undefined])
+  })
+
+  it('count as persistent if one is persistent or recursive', () => {
+    expect([1, 2, 3, 4].filter((id) => Watches.hasPersistentWatch(table, id))).toEqual([2, 3])
+  })
+
+  it("are selected by ZooKeeper's codes for AddWatchMode and WatcherType", () => {
+    expect([0, 1, 2].map(kindOfMode)).toEqual(['persistent', 'recursive', undefined])
+    const kinds = [undefined, ['child'], ['data'], Watches.KINDS, ['persistent'], ['recursive'], undefined]
+    expect([0, 1, 2, 3, 4, 5, 6].map(kindsOfType)).toEqual(kinds)
   })
 })
 
@@ -346,6 +376,18 @@ describe('restore', () => {
     ])
     const first = restore(database, Watches.empty, { id: 4, ids: [] }, request, 0, 3)
     expect(restore(database, first.table, { id: 4, ids: [] }, request, first.next, 9).table.size).toBe(4)
+  })
+
+  it('reports a missed event only to a client that may read the znode (SESS-6)', () => {
+    const reader: Id = { scheme: 'ip', id: '10.0.0.1' }
+    const acl = [{ permissions: permission.READ, id: reader }]
+    const { applied } = prepare(database, contextAt(8, 7n), { op: 'setACL', path: '/new', acl, version: -1 })
+    const lists = { dataWatches: ['/new', '/gone'], existWatches: [], childWatches: [] }
+    const request = { op: 'setWatches', relativeZxid: { epoch: 1, counter: 5 }, ...lists } as const
+    const restoredFor = (...ids: readonly Id[]) => restore(applied.database, Watches.empty, { id: 4, ids }, request)
+    expect(notificationsOf(restoredFor(reader))).toEqual(['4 NodeDataChanged /new', '4 NodeDeleted /gone'])
+    expect(notificationsOf(restoredFor())).toEqual(['4 NodeDeleted /gone'])
+    expect(restoredFor().table.size).toBe(0)
   })
 
   it("does not report a change at exactly the client's last seen zxid", () => {
