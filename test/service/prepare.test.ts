@@ -1,9 +1,17 @@
 /** Tests the record, the effects and the validation order of each write request. */
 import { describe, expect, it } from 'vitest'
 import { OPEN, READ_ONLY } from '../../src/service/acl.js'
-import { digestOf, empty, ephemeralsOf, sessionsOf, withConfigurationText } from '../../src/service/database.js'
+import {
+  digestOf,
+  empty,
+  ephemeralCountOf,
+  ephemeralsOf,
+  sessionsOf,
+  someEphemeralsOf,
+  withConfigurationText,
+} from '../../src/service/database.js'
 import { errorCode } from '../../src/service/error.js'
-import { prepare } from '../../src/service/prepare.js'
+import { expansionOf, prepare, prepareRemoval } from '../../src/service/prepare.js'
 import { find, statOf } from '../../src/service/tree.js'
 import { contextAt } from './histories.js'
 import type { Acl } from '../../src/service/acl.js'
@@ -505,4 +513,59 @@ describe('a malformed request', () => {
   it('becomes an error transaction that consumes a zxid', () => {
     expectError(empty, { op: 'malformed' }, 'MARSHALLINGERROR')
   })
+})
+
+describe('ephemeral znodes', () => {
+  const ephemeral = (path: string) => create(path, { flags: 1 })
+  const database = after(ephemeral('/a'), ephemeral('/é'), ephemeral('/c'))
+
+  it('cannot belong to a local session', () => {
+    expectError(empty, ephemeral('/a'), 'SESSIONEXPIRED', { session: 'local' })
+    expect(prepare(empty, { ...contextAt(1, 7n), session: 'local' }, create('/a')).record.type).toBe('create')
+  })
+
+  it('must fit into the closeSession record of their session (ZOOKEEPER-4306)', () => {
+    const limit = { ephemeralLimitBytes: 4 * 4 + Buffer.byteLength('/a/é/c/d') }
+    const typeOf = (before: Database, request: WriteRequest) =>
+      prepare(before, { ...contextAt(9, 7n), ...limit }, request).record.type
+    expectError(database, ephemeral('/dd'), 'QUOTAEXCEEDED', limit)
+    expect([typeOf(database, ephemeral('/d')), typeOf(database, create('/dd'))]).toEqual(['create', 'create'])
+    const { applied } = prepare(database, contextAt(8, 7n), remove('/c'))
+    expect(typeOf(applied.database, ephemeral('/1234567'))).toBe('create')
+  })
+
+  it('can be removed in parts before their session closes (SESS-1)', () => {
+    const some = someEphemeralsOf(database, 7n, 2)
+    const rest = prepareRemoval(database, contextAt(9, 0n), some).applied.database
+    expect([...some, ...someEphemeralsOf(rest, 7n, 2)].toSorted()).toEqual(['/a', '/c', '/é'])
+    expect([ephemeralCountOf(database, 7n), ephemeralCountOf(rest, 7n), ephemeralCountOf(rest, 8n)]).toEqual([3, 1, 0])
+    expect(someEphemeralsOf(rest, 8n, 2)).toEqual([])
+  })
+})
+
+describe('a full tree', () => {
+  const database = after(create('/a'))
+  const treeLimits = { treeBytes: 0, treeHeapBytes: 0 }
+  const prepareIn = (request: WriteRequest) => prepare(database, { ...contextAt(9, 7n), treeLimits }, request)
+
+  it('refuses only the writes that enlarge it', () => {
+    expectError(database, setData('/a'), 'SYSTEMERROR', { treeLimits })
+    expect([create('/b'), remove('/a')].map((request) => prepareIn(request).isTreeFull)).toEqual([true, undefined])
+  })
+
+  it('fails a multi at its first operation that stores data', () => {
+    expect(prepareIn({ op: 'multi', operations: [check('/a'), create('/b'), create('/c')] }).record).toMatchObject({
+      records: [{ type: 'check' }, { error: errorCode.SYSTEMERROR }, { error: errorCode.RUNTIMEINCONSISTENCY }],
+    })
+  })
+})
+
+it("estimates the growth of a request from its `auth` entries and the client's authenticated identities", () => {
+  const auth: Acl = { permissions: 1, id: { scheme: 'auth', id: '' } }
+  const ids = ['digest', 'sasl', 'x509', 'ip'].map((scheme) => ({ scheme, id: 'bob' }))
+  // An encoded entry has its permissions and two length prefixes.
+  const entryBytes = 3 * 12 + ['digest', 'bob', 'sasl', 'bob', 'x509', 'bob'].join('').length
+  const single = create('/a', { acl: [auth, ...OPEN, auth] })
+  expect(expansionOf(single, ids)).toBe(2 * entryBytes)
+  expect(expansionOf({ op: 'multi', operations: [single, remove('/a'), single] }, ids)).toBe(4 * entryBytes)
 })
