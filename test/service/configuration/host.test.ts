@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import {
   canonicalHost,
+  isLoopbackHost,
   isSameHost,
   isWildcardHost,
   parseHost,
@@ -147,6 +148,12 @@ describe('a host', () => {
       expect(isWildcardHost(host), host).toBe(true)
     for (const host of ['::1', '10.0.0.0', 'a', '0.0.0.0.0', '0.example.org'])
       expect(isWildcardHost(host), host).toBe(false)
+  })
+
+  it('is a loopback host only if it is localhost or a loopback address', () => {
+    const loopback = ['LocalHost.', '::1', '127.0.0.1', '127.9.9.9', '::ffff:127.0.0.1']
+    const others = ['127.example.org', '10.0.0.127', '::2', '0.0.0.0', 'localhost.example.org']
+    expect([...loopback, ...others].filter(isLoopbackHost)).toEqual(loopback)
   })
 
   it('may omit IPv6 brackets if it has no port', () => {

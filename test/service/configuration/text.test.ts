@@ -57,6 +57,29 @@ describe('the configuration text', () => {
     expect(errorOf('server.1=\\u12')).toEqual(messageWith('server.1', '\\u'))
   })
 
+  it.each([
+    ['an invalid number in a key', 'server.x=c:1:2', ['server.x']],
+    ['a repeated server', 'server.01=c:1:2', ['server.01', 1]],
+    ['a voter without a group', 'group.1=1', ['group.1', 2]],
+    ['weights without groups', 'weight.1=1', ['weight.1']],
+    ['a voter in two groups', 'group.8=1\ngroup.7=1:2', ['group.8', 7]],
+    ['an observer in a group', 'group.1=1:2:3', ['group.1', 3]],
+    ['an invalid group member', 'group.1=1:2:x', ['group.1', '"x"']],
+    ['a weight for an observer', 'group.1=1:2\nweight.3=1', ['weight.3']],
+    ['a negative weight', 'group.1=1:2\nweight.1=-1', ['weight.1']],
+    ['a weight that makes sums inexact (QUO-2)', `group.1=1:2\nweight.1=${2 ** 31}`, ['weight.1']],
+    ['no positive weight', 'group.1=1:2\nweight.1=0\nweight.2=0', ['group.1']],
+  ])('is rejected for %s', (_, lines, values) => {
+    expect(errorOf(`server.1=a:1:2\nserver.2=b:1:2\nserver.3=c:1:2:observer\n${lines}`)).toEqual(messageWith(...values))
+  })
+
+  it('gives a group member the weight 1 by default, and allows a group without weight', () => {
+    const text = `server.1=a:1:2\nserver.2=b:1:2\nserver.3=c:1:2\ngroup.1=1 : 2\ngroup.2=3\nweight.2=0\nweight.3=0`
+    expect(configurationFrom(text)?.quorums).toMatchObject({
+      groups: [{ members: [{ weight: 1 }, { weight: 0 }] }, { members: [{ weight: 0 }] }],
+    })
+  })
+
   it('is ignored by configurationFrom if it is invalid or has no members', () => {
     expect(configurationFrom('version=100000000')).toBeUndefined()
     expect(configurationFrom('')).toBeUndefined()
@@ -95,7 +118,7 @@ describe('untrusted configuration text', () => {
     Array.from({ length: count }, (_, index) => `server.${index + 1}=h${index}:1:2:participant`).join('\n')
 
   it('is rejected if it has too many members, properties or servers per group', () => {
-    expect(configurationFrom(servers(MAX_MEMBERS))?.members.length).toBe(MAX_MEMBERS)
+    expect(configurationFrom(`${servers(MAX_MEMBERS)}\nversion=1`)?.members.length).toBe(MAX_MEMBERS)
     expect(errorOf(servers(MAX_MEMBERS + 1))).toEqual(messageWith(1000))
     const line = (index: number): string => `weight.${index}=1\n`
     expect(errorOf(Array.from({ length: 3 * MAX_MEMBERS + 2 }, (_, index) => line(index)).join(''))).toEqual(
