@@ -9,7 +9,7 @@ import { empty, ephemeralsOf, reapableOf, sessionsOf } from '../../src/service/d
 import { errorCode } from '../../src/service/error.js'
 import * as SortedMaps from '../../src/service/sorted-map.js'
 import { prepare } from '../../src/service/prepare.js'
-import { isEphemeral, ttlOwner } from '../../src/service/stat.js'
+import { isEphemeral, MAX_TTL_MS, ttlMsOf, ttlOwner } from '../../src/service/stat.js'
 import { find, statOf } from '../../src/service/tree.js'
 import { contextAt, entryOf } from './histories.js'
 import type { ApplyResult } from '../../src/service/apply.js'
@@ -92,6 +92,11 @@ describe('apply', () => {
     ])
   })
 
+  it('keeps any TTL in the owner of its znode', () => {
+    const owners = [ttlOwner(1n), ttlOwner(MAX_TTL_MS), 0n, -1n]
+    expect(owners.map(ttlMsOf)).toEqual([1, 2 ** 40 - 1, undefined, undefined])
+  })
+
   it('changes only the ACL and aversion on setACL', () => {
     const before = applyAll(create('/a', 1))
     const { database, changes, result } = applyOne(before, 2, {
@@ -132,6 +137,11 @@ describe('apply', () => {
   it("never decreases the parent's cversion", () => {
     const database = applyAll(create('/a', 9), create('/b', 3))
     expect(storedStat(database, '/')).toMatchObject({ cversion: 9, pzxid: { epoch: 1, counter: 1 } })
+  })
+
+  it("keeps the parent's later pzxid when replaying a creation that the parent already counts (SM-4)", () => {
+    const fuzzy = applyAll(create('/p', 1), create('/p/a', 1), { type: 'delete', path: '/p/a' })
+    expect(storedStat(applyOne(fuzzy, 2, create('/p/a', 1)).database, '/p')).toEqual(storedStat(fuzzy, '/p'))
   })
 
   it("updates only the ACL and the parent's stat when replaying the creation of an existing znode", () => {

@@ -1,7 +1,7 @@
 /** Tests digest authentication, the superuser and whoAmI entries. */
 import { createHash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { authenticate, clientInfo, isSuper, withIds } from '../../src/service/authentication.js'
+import { authenticate, clientInfo, hasRequiredScheme, isSuper, withIds } from '../../src/service/authentication.js'
 import type { ServiceSettings } from '../../src/service/settings.js'
 import { secret } from '../../src/service/secret.js'
 import { PUBLIC_KEY } from '../../src/service/session-key.js'
@@ -52,6 +52,34 @@ describe('authenticate', () => {
   it('does not add a duplicate identity', () => {
     const [bob] = authenticate(settings, '', 'digest', proof('bob:secret')) ?? []
     if (bob === undefined) throw new Error('not authenticated')
-    expect(withIds([bob], [{ ...bob }, { scheme: 'ip', id: '::1' }])).toHaveLength(2)
+    const others = [
+      { ...bob, scheme: 'sasl' },
+      { ...bob, id: 'other' },
+    ]
+    expect(withIds([bob, { scheme: 'ip', id: '::1' }], [{ ...bob }, ...others]).slice(2)).toEqual(others)
+  })
+
+  it.each(['sasl', 'x509'] as const)('recognizes the %s superuser only in its own scheme', (scheme) => {
+    const own = { [scheme]: { superUser: 'root', users: new Map(), nonceOf: () => '' } }
+    const isSuperIn = (enabled: object, id: string): boolean => isSuper({ ...settings, ...enabled }, { scheme, id })
+    expect([isSuperIn(own, 'root'), isSuperIn(own, 'bob'), isSuperIn({}, 'root')]).toEqual([true, false, false])
+    expect(isSuper({ ...settings, ...own }, { scheme: 'ip', id: 'root' })).toBe(false)
+  })
+
+  it('requires one of the configured schemes, if there are any', () => {
+    const ids = ['ip', 'sasl'].map((scheme) => ({ scheme, id: '' }))
+    const required = [[], ['digest', 'sasl'], ['digest']]
+    expect(required.map((requiredSchemes) => hasRequiredScheme({ ...settings, requiredSchemes }, ids))).toEqual([
+      true,
+      true,
+      false,
+    ])
+  })
+
+  it('shows no user for the superuser, and the whole id for a scheme without a password', () => {
+    expect(['super', 'ip'].map((scheme) => clientInfo({ scheme, id: 'a::1' }))).toEqual([
+      { scheme: 'super', user: '' },
+      { scheme: 'ip', user: 'a::1' },
+    ])
   })
 })

@@ -1,6 +1,12 @@
 /** Tests session ids, passwords and timeouts. The expected password was recorded from Apache ZooKeeper. */
 import { describe, expect, it } from 'vitest'
-import { initialSessionId, isPasswordOf, negotiateTimeout, passwordOf } from '../../src/service/session.js'
+import {
+  initialSessionId,
+  isPasswordOf,
+  negotiateTimeout,
+  passwordOf,
+  showSessionId,
+} from '../../src/service/session.js'
 
 const hex = (bytes: Uint8Array): string => [...bytes].map((byte) => byte.toString(16).padStart(2, '0')).join('')
 
@@ -23,6 +29,10 @@ describe('session', () => {
     expect(initialSessionId(1, 0xff_0000_0000_0001n)).toBe(0x0100000000010000n)
     expect(initialSessionId(255, 1n)).toBe(BigInt.asIntN(64, 0xff00000000010000n))
     expect(initialSessionId(128, 0n)).toBe(BigInt.asIntN(64, 0x8000000000000001n))
+  })
+
+  it('shows an id as unsigned hexadecimal', () => {
+    expect([0x1an, -1n].map(showSessionId)).toEqual(['0x1a', '0xffffffffffffffff'])
   })
 
   it('clamps a requested timeout between the minimum and the maximum', () => {

@@ -39,6 +39,13 @@ describe('expand', () => {
     expect(expand([entry('sasl', 'bob')], [])).toBeUndefined()
   })
 
+  it('accepts only valid distinguished names, and only if x509 is enabled', () => {
+    const x509 = { superUser: undefined }
+    expect(expand([entry('x509', 'CN=bob')], [], { x509 })).toEqual([entry('x509', 'CN=bob')])
+    expect(expand([entry('x509', 'bob')], [], { x509 })).toBeUndefined()
+    expect(expand([entry('x509', 'CN=bob')], [])).toBeUndefined()
+  })
+
   it.each([
     ['world', 'unknown'],
     ['digest', 'a'],
