@@ -1,17 +1,18 @@
 // Tests the client port's events and back-pressure without a server.
-import { expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { ServerEvent } from '../../src/server/event.js'
 import type { Request } from '../../src/service/request.js'
 import type { ClientMessage } from '../../src/service/response.js'
 import { UNTRUSTED } from '../../src/core/zxid.js'
-import { ClientPort } from '../../src/transport/client-port.js'
+import { ClientPort, type ClientPortOptions } from '../../src/transport/client-port.js'
 import { plaintext } from '../../src/transport/node/network.js'
 import { Backlog } from '../../src/host/runtime/backlog.js'
 import { bufferLimitsOf } from '../../src/host/runtime/memory.js'
-import { type Limits, limits } from '../../src/configuration/limits.js'
+import { limits } from '../../src/configuration/limits.js'
 import { StatisticsRecorder } from '../../src/admin/client-statistics.js'
 import { type LoopTurn, makeLoopTurn } from '../../src/host/runtime/loop-turn.js'
 import { encodeClientRequest } from '../../src/wire/client.js'
+import { REPLY_CHUNK_BYTES } from '../../src/wire/large-reply.js'
 import { Writer } from '../../src/wire/jute.js'
 import {
   closed,
@@ -25,8 +26,11 @@ import {
   replyOf,
 } from './support.js'
 import { CountedNames } from '../support/counted-names.js'
-import { eventLine } from '../support/messages.js'
+import { eventLine, messageWith } from '../support/messages.js'
 import { hostLimits } from '../support/limits.js'
+import type { Transport } from '../../src/host/transport.js'
+import { errorCode } from '../../src/service/error.js'
+import { endTurns, FakeSocket, useFakeClock } from './fake-socket.js'
 
 interface Setup {
   readonly port: ClientPort
@@ -38,31 +42,26 @@ interface Setup {
 /** Starts a client port. `handle` receives each event before it is recorded. */
 const start = async (
   handle: (event: ServerEvent, port: ClientPort) => void = () => undefined,
-  options: {
-    readonly limits?: Limits
-    readonly maxConnections?: number
-    readonly turn?: LoopTurn
-    readonly backlog?: Backlog
-    readonly respondToWord?: (word: string) => string | Iterable<string>
-  } = {},
+  options: Partial<ClientPortOptions> = {},
 ): Promise<Setup> => {
   const events = new Mailbox<ServerEvent>()
   const log = recordingLog()
   const port: ClientPort = new ClientPort({
-    limits: options.limits ?? hostLimits,
-    backlog: options.backlog ?? new Backlog(Infinity),
+    limits: hostLimits,
+    backlog: new Backlog(Infinity),
     buffers: bufferLimitsOf(hostLimits, 0),
     maxFrameBytes: 1 << 20,
     maxConnectionsPerHost: 0,
-    maxConnections: options.maxConnections ?? Infinity,
+    maxConnections: Infinity,
     dispatch: (event) => {
       handle(event, port)
       events.put(event)
     },
-    respondToWord: options.respondToWord ?? ((word) => `answer to ${word}`),
-    turn: options.turn ?? makeLoopTurn(hostLimits),
+    respondToWord: (word) => `answer to ${word}`,
+    turn: makeLoopTurn(hostLimits),
     statistics: new StatisticsRecorder(0),
     log,
+    ...options,
   })
   const listener = await listenOnLoopback((socket) => port.accept(socket, plaintext))
   onTestFinished(() => {
@@ -590,4 +589,204 @@ it('disconnects only the client if a response cannot be encoded', async () => {
   port.connections.get(1)?.send(reply)
   expect(await log.lines.next()).toMatch(eventLine('client.closed'))
   await closed(socket)
+})
+
+/** Starts a client port on a simulated clock and without a network. */
+const startWithFakes = async (options: Partial<ClientPortOptions> = {}) => {
+  const seen: (string | number)[] = []
+  const statistics = new StatisticsRecorder(0)
+  const record = (event: ServerEvent): unknown =>
+    seen.push(event.kind === 'ClientRequested' ? event.request.xid : event.kind)
+  const setup = await start(record, { statistics, ...options })
+  useFakeClock()
+  /** Returns the kinds of the events, or the xids of their requests, since the last call. */
+  const takeEvents = () => seen.splice(0)
+  const connect = (address?: string, transport: Transport = plaintext): FakeSocket => {
+    const socket = new FakeSocket(address)
+    setup.port.accept(socket, transport)
+    return socket
+  }
+  const send = (message: ClientMessage, id = 1): Promise<void> => {
+    setup.port.outputOf(id)?.send(message)
+    return endTurns()
+  }
+  const connectSession = async (id = 1): Promise<FakeSocket> => {
+    const socket = connect()
+    await socket.receive(hello)
+    await send(GRANT, id).finally(takeEvents)
+    return socket
+  }
+  return { ...setup, connect, connectSession, send, statistics, takeEvents }
+}
+
+const write = (xid: number, bytes: number): Uint8Array =>
+  requests(xid, 1, { op: 'setData', path: '/a', data: new Uint8Array(bytes), version: -1 })
+
+it('limits the open connections of each address, in either notation', async () => {
+  const { connect, log } = await startWithFakes({ maxConnectionsPerHost: 2 })
+  const sockets = ['10.0.0.1', '::ffff:10.0.0.1', '10.0.0.1', '10.0.0.2'].map((address) => connect(address))
+  expect(sockets.map(({ destroyed }) => destroyed)).toEqual([false, false, true, false])
+  expect(log.lines.waiting).toEqual([expect.stringMatching(eventLine('client.closed', 'maxClientCnxns', 2))])
+  await sockets[0]?.disconnect()
+  expect([connect('10.0.0.1').destroyed, connect('10.0.0.1').destroyed]).toEqual([false, true])
+})
+
+it('passes on the subject of a TLS client, and shows the connection as secure', async () => {
+  const { connect, events, port } = await startWithFakes()
+  const peer = { hasCertificate: vi.fn(), serverCertificate: vi.fn(), hasHost: vi.fn(), isValidForHost: vi.fn() }
+  await connect(undefined, { ...plaintext, tlsPeerOf: () => ({ ...peer, subject: () => 'CN=bob' }) }).receive(hello)
+  connect()
+  expect(await events.next()).toMatchObject({ kind: 'ClientOpened', subject: 'CN=bob' })
+  expect([...port.views()]).toMatchObject([{ isSecure: true }, { isSecure: false, paused: false }])
+})
+
+it('keeps a client that has requested a session beyond the timeout, and ends it when the port stops', async () => {
+  const { connectSession, log, port } = await startWithFakes()
+  const socket = await connectSession()
+  vi.advanceTimersByTime(hostLimits.sessionlessTimeoutMs)
+  port.stop()
+  port.close(1, { code: 'completed' })
+  expect([log.codes, socket.writableEnded, port.outputOf(1)]).toEqual([['stopping'], true, undefined])
+})
+
+it.each([
+  ['a health check', [], '', 'completed'],
+  ["telnet's interrupt", ['fff4fffd'], '', 'completed'],
+  ['a word in pieces', ['7275', '6f6b'], 'ruok 0', 'completed'],
+  ['stmk and its argument in pieces', ['73746d6b 00000000000001', '02'], 'stmk 258', 'completed'],
+  ['an incomplete word', ['7275'], '', 'closed_by_peer'],
+  ['a malformed session request', ['00000001 00'], '', 'protocol_error'],
+  ['a negative length', ['ffffffff'], '', 'protocol_error'],
+])('ends a connection without a session after %s', async (_, chunks, response, code) => {
+  const { connect, log, port, takeEvents } = await startWithFakes({ respondToWord: (word, mask) => `${word} ${mask}` })
+  const socket = connect()
+  for (const chunk of chunks) await socket.receive(hex(chunk))
+  await socket.disconnect()
+  expect([socket.text, log.codes, takeEvents(), port.connections.size]).toEqual([response, [code], [], 0])
+})
+
+it.each([
+  ['an oversized request', hex('00100001'), ['request_too_large', 'jute.maxbuffer', 1 << 20, (1 << 20) + 1]],
+  ['a negative length', hex('ffffffff'), ['protocol_error']],
+  ['a truncated header', Buffer.concat([frame(hex('00000001')), PING]), ['protocol_error']],
+])('closes the connection after %s, and names its session', async (_, bytes, values) => {
+  const { connectSession, log, takeEvents } = await startWithFakes()
+  await (await connectSession()).receive(bytes)
+  expect(takeEvents()).toEqual(['ClientClosed'])
+  expect(log.lines.waiting).toEqual([
+    expect.stringMatching(eventLine('client.closed', '10.0.0.9:50000', '0x1', ...values)),
+  ])
+})
+
+it.each([
+  ['breaks', [7, 'ECONNRESET']],
+  ['loses its session', [7]],
+])('logs how long a client was silent before it %s', async (cause, values) => {
+  const info = vi.fn()
+  const { connectSession, port } = await startWithFakes({ log: recordingLog(info) })
+  const socket = await connectSession()
+  vi.advanceTimersByTime(100)
+  await socket.receive(PING)
+  vi.advanceTimersByTime(7)
+  if (cause === 'breaks') await socket.disconnect('ECONNRESET')
+  else port.close(1, { code: 'session_gone' })
+  expect(info.mock.calls).toEqual([[messageWith(...values), 'client.ended']])
+})
+
+it('logs only the first NOAUTH of a connection', async () => {
+  const { connectSession, log, send, takeEvents } = await startWithFakes()
+  await connectSession()
+  const reply = replyOf(new Uint8Array(0))
+  await send(reply)
+  expect([log.events, takeEvents()]).toEqual([[], []])
+  for (const _ of [1, 2]) await send({ ...reply, error: errorCode.NOAUTH })
+  expect(log.events).toEqual(['client.denied'])
+})
+
+it('counts the packets and bytes of sessions, words, and short and streamed replies', async () => {
+  const { connect, connectSession, port, send, statistics } = await startWithFakes()
+  const socket = await connectSession()
+  const [request, granted] = [write(1, 0), socket.bytesWritten]
+  await socket.receive(request, PING)
+  for (const bytes of [1, REPLY_CHUNK_BYTES]) await send(replyOf(new Uint8Array(bytes)))
+  await until(() => port.buffered().outputBytes === 0 && [...port.views()][0]?.paused === false)
+  expect([...port.views()]).toMatchObject([{ received: 3, sent: 3, last: { operation: 'SETD', xid: 1 } }])
+  await connect().receive('ruok')
+  expect(statistics).toMatchObject({
+    sessionRequests: 1,
+    sessionResumptions: 0,
+    bytesReceived: hello.length + request.length + PING.length + 'ruok'.length,
+    replyBytes: socket.bytesWritten - granted - 2 * 4,
+  })
+})
+
+it('keeps a client that does not read among the active ones, and does not report it as held (SESS-7.7)', async () => {
+  const { connectSession, port, send, takeEvents } = await startWithFakes()
+  const socket = await connectSession()
+  socket.isStuck = true
+  await send(replyOf(new Uint8Array(1)))
+  expect([port.takeActive().length, port.takeActive().length]).toEqual([1, 1])
+  await send(replyOf(new Uint8Array(2 * REPLY_CHUNK_BYTES)))
+  port.outputOf(1)?.pause()
+  await send(replyOf(new Uint8Array(1)))
+  expect(takeEvents()).toEqual([])
+})
+
+it('dispatches no ClientReady for a client that has left', async () => {
+  const { connectSession, port, takeEvents } = await startWithFakes()
+  const socket = await connectSession()
+  port.outputOf(1)?.continue()
+  await socket.disconnect('ECONNRESET')
+  expect(takeEvents()).toEqual(['ClientClosed'])
+})
+
+it('reads ahead for a paused client only while half of the shared budget is free', async () => {
+  const request = write(1, limits.smallBytes)
+  const buffers = { ...bufferLimitsOf(hostLimits, 0), clientsInputBytes: 7 * request.length }
+  const { connectSession, port } = await startWithFakes({ buffers })
+  const socket = await connectSession()
+  port.outputOf(1)?.pause()
+  const isPausedAfterRead = () => socket.receive(request).then(() => socket.isPaused())
+  for (const isPaused of [false, false, false, false, true]) expect(await isPausedAfterRead()).toBe(isPaused)
+})
+
+describe('in time slices', () => {
+  /** Returns a client with a session. Slices run only when the test calls `runSlice`, and the turn never ends. */
+  const startSliced = async () => {
+    const slices: (() => void)[] = []
+    const state = { hasInputBudget: true }
+    const now = { wallMs: 0, monotonicMs: 0 }
+    const turn: LoopTurn = {
+      ...makeLoopTurn(hostLimits),
+      isDelayingAccepts: () => false,
+      isLong: () => false,
+      now: () => now,
+      later: (slice) => slices.push(slice),
+      countInput: () => state.hasInputBudget,
+    }
+    const setup = await startWithFakes({ turn, limits: { ...hostLimits, sliceItems: 3 } })
+    const runSlice = () => (slices.shift()?.(), setup.takeEvents())
+    return { ...setup, runSlice, slices, socket: await setup.connectSession(), state }
+  }
+
+  it('gives a large request a slice of its own', async () => {
+    const { runSlice, slices, socket, takeEvents } = await startSliced()
+    await socket.receive(pings(1, 1), write(2, limits.smallBytes))
+    await socket.receive(pings(3, 4))
+    expect([takeEvents(), slices.length]).toEqual([[1], 1])
+    expect([runSlice(), runSlice(), runSlice()]).toEqual([[2], [3, 4, 5], [6]])
+  })
+
+  it('stops reading only large input until a turn has input budget again', async () => {
+    const { runSlice, send, socket, state, takeEvents } = await startSliced()
+    state.hasInputBudget = false
+    await socket.receive(PING)
+    expect(socket.isPaused()).toBe(false)
+    await socket.receive(write(1, 2 * limits.smallBytes).subarray(0, -1))
+    await send(replyOf(new Uint8Array(0)))
+    expect([takeEvents(), runSlice(), socket.isPaused()]).toEqual([[-2, 'ClientHeld'], [], true])
+    state.hasInputBudget = true
+    runSlice()
+    expect(socket.isPaused()).toBe(false)
+  })
 })

@@ -1,47 +1,13 @@
-// Tests batching, ordering, back-pressure and closing of a connection's output.
-import { Socket } from 'node:net'
+// Tests batching, ordering, back-pressure and closing of a connection's output, and dialling.
 import fc from 'fast-check'
-import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { Connection, makeBudgets } from '../../src/transport/connection.js'
 import { limits } from '../../src/configuration/limits.js'
 import { makeLoopTurn } from '../../src/host/runtime/loop-turn.js'
 import { hostLimits } from '../support/limits.js'
 import type { Reason } from '../../src/server/reason.js'
-
-/** A socket without a network. While `isStuck` is set, a write keeps its reference to the bytes until `drain`. */
-class FakeSocket extends Socket {
-  readonly writes: Buffer[] = []
-  isStuck = false
-  private complete: (() => void) | undefined
-
-  override _write(bytes: Buffer, _: unknown, done: () => void): void {
-    this.complete = () => {
-      this.complete = undefined
-      this.writes.push(Buffer.from(bytes))
-      done()
-    }
-    if (!this.isStuck) this.complete()
-  }
-
-  override _writev(chunks: readonly { readonly chunk: Buffer }[], done: () => void): void {
-    this._write(Buffer.concat(chunks.map(({ chunk }) => chunk)), undefined, done)
-  }
-
-  override _read(): void {}
-
-  override _final(done: () => void): void {
-    done()
-  }
-
-  drain(): void {
-    this.isStuck = false
-    this.complete?.()
-  }
-
-  get text(): string {
-    return Buffer.concat(this.writes).toString()
-  }
-}
+import { FakeSocket, fakeTransport, useFakeClock } from './fake-socket.js'
+import { recordingLog } from './support.js'
 
 const setup = (budgets = makeBudgets(Infinity, Infinity), transitBytes = limits.transitBytes) => {
   const turns: (() => void)[] = []
@@ -148,6 +114,35 @@ describe('messages', () => {
     await settle()
     expect(socket.writes).toEqual([])
   })
+
+  it('are ignored in every form once the connection is ending', async () => {
+    const { connection, reasons, socket, send, settle } = setup()
+    connection.stream([Buffer.from('early')])
+    connection.end({ code: 'completed' })
+    send('late')
+    connection.stream([Buffer.from('late')])
+    connection.end({ code: 'stopping' })
+    await settle()
+    connection.writeBytes(new Uint8Array(2 * limits.sliceBytes))
+    await socket.disconnect()
+    expect([socket.text, reasons]).toEqual(['early', [{ code: 'completed' }]])
+  })
+
+  it('count as written, then as backed up, and as sent once the kernel has them', async () => {
+    const { budgets, connection, socket, send, settle } = setup()
+    const counts = () => [connection.writtenBytes, connection.isBackedUp, connection.sentBytes]
+    const large = new Uint8Array(2 * limits.sliceBytes)
+    const total = 3 + large.length
+    socket.isStuck = true
+    send('abc')
+    expect(counts()).toEqual([3, false, 0])
+    connection.writeBytes(large)
+    expect([...counts(), budgets.output.total()]).toEqual([total, true, 0, total])
+    socket.drain()
+    connection.stream([Buffer.from('de')])
+    await settle()
+    expect(counts()).toEqual([total + 2, false, total + 2])
+  })
 })
 
 describe('a stream', () => {
@@ -178,6 +173,27 @@ describe('a stream', () => {
     send('after')
     await settle()
     expect([socket.text, turns]).toEqual(['before ', []])
+  })
+
+  it('charges the memory that it retains while it waits behind another stream', async () => {
+    const { budgets, connection, send, settle } = setup()
+    connection.stream([chunk], 100)
+    send('abc')
+    connection.stream([chunk], 20)
+    expect([budgets.output.total(), connection.isCongested]).toEqual([23, true])
+    await settle()
+    expect([budgets.output.total(), connection.isCongested]).toEqual([0, false])
+  })
+
+  it('is not read any further after the connection has closed', async () => {
+    const { connection, settle } = setup()
+    const next = vi.fn(() => {
+      connection.close({ code: 'stopping' })
+      return { value: chunk }
+    })
+    connection.stream({ [Symbol.iterator]: () => ({ next }) })
+    await settle()
+    expect([next.mock.calls.length, connection.writtenBytes]).toEqual([1, 0])
   })
 
   it.each([
@@ -225,8 +241,7 @@ it('writes all output in order before it ends, for any sequence of messages, str
 })
 
 it('closes during a graceful end if the peer stops reading', () => {
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
-  onTestFinished(() => void vi.useRealTimers())
+  useFakeClock()
   const { connection, socket, send } = setup()
   socket.isStuck = true
   send('unread')
@@ -234,4 +249,95 @@ it('closes during a graceful end if the peer stops reading', () => {
   expect(socket.destroyed).toBe(false)
   vi.advanceTimersByTime(4 * limits.intervalMs)
   expect(socket.destroyed).toBe(true)
+})
+
+it.each(['reads slowly', 'waits for a stream'])('keeps ending gracefully while the peer %s', async (cause) => {
+  useFakeClock()
+  const { connection, socket, settle } = setup()
+  const chunks = Array.from({ length: 9 }, () => new Uint8Array(limits.sliceBytes))
+  const pending = { [Symbol.asyncIterator]: () => ({ next: () => new Promise<never>(() => undefined) }) }
+  connection.stream(cause === 'reads slowly' ? chunks : pending)
+  connection.end({ code: 'completed' })
+  socket.isStuck = true
+  await settle()
+  for (let period = 0; period < 3; period++) {
+    socket.drain()
+    socket.isStuck = true
+    await settle()
+    vi.advanceTimersByTime(2 * limits.intervalMs)
+  }
+  expect(socket.destroyed).toBe(false)
+  vi.advanceTimersByTime(2 * limits.intervalMs)
+  expect(socket.destroyed).toBe(cause === 'reads slowly')
+})
+
+it('closes as soon as the peer has closed its side, even if output waits', async () => {
+  const { endTurn, reasons, send, socket } = setup()
+  socket.isStuck = true
+  send('unread')
+  await endTurn()
+  await socket.disconnect()
+  expect(reasons).toEqual([{ code: 'closed_by_peer' }])
+})
+
+it('notices the end of a paused connection, and ignores its remaining input', async () => {
+  const { connection, reasons, socket } = setup()
+  const handle = vi.fn()
+  connection.readPrefix(handle)
+  socket.pause()
+  await socket.receive('unread')
+  connection.end({ code: 'completed' })
+  await socket.disconnect()
+  expect([handle.mock.calls, reasons]).toEqual([[], [{ code: 'completed' }]])
+})
+
+it('closes the connection with the most buffered input at the shared limit', () => {
+  const budgets = makeBudgets(10, Infinity)
+  const [large, small] = [setup(budgets), setup(budgets)]
+  large.connection.setBufferedInput(7)
+  small.connection.setBufferedInput(4)
+  large.connection.setBufferedInput(5)
+  expect([large.reasons, small.reasons, budgets.input.total()]).toMatchObject([[{ code: 'input_full' }], [], 4])
+})
+
+describe('an outgoing connection', () => {
+  const LOOKUP_MS = 7000
+
+  const dial = () => {
+    useFakeClock()
+    const { lastDialled, transport } = fakeTransport()
+    const [log, ready] = [recordingLog(), vi.fn()]
+    const lookup = () => new Promise<readonly string[]>((resolve) => setTimeout(() => resolve(['::1']), LOOKUP_MS))
+    const options = { limits: hostLimits, turn: makeLoopTurn(hostLimits), log, subject: 'quorum_link' } as const
+    const connection = Connection.dial({ lookup, transport }, { host: 'two', port: 2888 }, options, ready)
+    return { codes: log.codes, connection, ready, socket: lastDialled() }
+  }
+
+  it('times out if it is not established, without counting the lookup', async () => {
+    const { codes } = dial()
+    await vi.advanceTimersByTimeAsync(LOOKUP_MS + hostLimits.timeoutMs - 1)
+    expect(codes).toEqual([])
+    vi.advanceTimersByTime(1)
+    expect(codes).toEqual(['handshake_timeout'])
+  })
+
+  it.each([
+    ['fails', false, 'ECONNREFUSED', 'unreachable'],
+    ['is closed during its handshake', false, undefined, 'closed_by_peer'],
+    ['breaks later', true, 'ECONNRESET', 'socket_error'],
+  ])('reports why it %s', async (_, isEstablished, error, code) => {
+    const { codes, socket } = dial()
+    await vi.advanceTimersByTimeAsync(LOOKUP_MS)
+    if (isEstablished) await socket.connect().then(() => vi.advanceTimersByTime(hostLimits.timeoutMs))
+    await socket.disconnect(error)
+    expect(codes).toEqual([code])
+  })
+
+  it('neither becomes ready nor leaves a timer after it was cancelled', async () => {
+    const { connection, ready, socket } = dial()
+    connection.close({ code: 'stopping' })
+    await socket.connect()
+    await vi.advanceTimersByTimeAsync(LOOKUP_MS)
+    expect([ready.mock.calls, vi.getTimerCount()]).toEqual([[], 0])
+  })
 })

@@ -1,17 +1,18 @@
-// Tests election links over loopback, with both correct and misbehaving peers.
-import { afterEach, describe, expect, it } from 'vitest'
+// Tests election links over loopback and on a simulated clock, with both correct and misbehaving peers.
+import { afterEach, describe, expect, it, vi } from 'vitest'
 import type { ServerId } from '../../src/core/configuration.js'
-import type { AdmissionCheck } from '../../src/transport/admission.js'
+import type { AdmissionCheck, Exclusion } from '../../src/transport/admission.js'
 import { ElectionPort } from '../../src/transport/election-port.js'
 import type { Socket } from '../../src/host/socket.js'
 import type { Transport } from '../../src/host/transport.js'
 import { limits } from '../../src/configuration/limits.js'
-import { nodeNetwork, plaintext } from '../../src/transport/node/network.js'
-import { encodeHandshake } from '../../src/wire/election.js'
+import { plaintext } from '../../src/transport/node/network.js'
+import { encodeHandshake, encodePathTest, pathResponse } from '../../src/wire/election.js'
 import { closed, frame, hex, listenOnLoopback, Mailbox, open, recordingLog, type RecordingLog } from './support.js'
 import { makeLoopTurn } from '../../src/host/runtime/loop-turn.js'
 import { eventLine, integersIn, lineWith } from '../support/messages.js'
 import { hostLimits, NEVER_MS } from '../support/limits.js'
+import { FakeSocket, fakeTransport, useFakeClock } from './fake-socket.js'
 
 interface Node {
   readonly id: ServerId
@@ -35,6 +36,7 @@ interface Choices {
   readonly handshakeTimeoutMs?: number
   readonly transport?: Transport
   readonly check?: AdmissionCheck
+  readonly exclusion?: Exclusion
 }
 
 const start = async (id: ServerId, choices: Choices = {}): Promise<Node> => {
@@ -54,8 +56,8 @@ const start = async (id: ServerId, choices: Choices = {}): Promise<Node> => {
     },
     turn: makeLoopTurn(hostLimits),
     transport: choices.transport ?? plaintext,
-    lookup: nodeNetwork.lookup,
-    exclusion: { refusalOf: () => undefined, watch: () => undefined },
+    lookup: () => Promise.resolve(['127.0.0.1']),
+    exclusion: choices.exclusion ?? { refusalOf: () => undefined, watch: () => undefined },
     checkAdmission: choices.check ?? (() => ({ kind: 'Member' })),
     handshakeTimeoutMs: choices.handshakeTimeoutMs ?? NEVER_MS,
     received: (from, payload) => received.put(`${from}: ${Buffer.from(payload).toString()}`),
@@ -105,17 +107,6 @@ describe('election links', () => {
       await two.lost.next()
     }
     expect(dialled).toEqual(['a', 'b', 'a'])
-  })
-
-  it('are dialled again after a failure, although the member has requested the link only once', {
-    tags: 'gate',
-  }, async () => {
-    const dial: Transport['dial'] = ({ host, port }, ready) =>
-      plaintext.dial({ host: '127.0.0.1', port: host === 'stale' ? 0 : port }, ready)
-    const one = await start(1)
-    const two = await start(2, { hosts: ['stale', 'current'], transport: { ...plaintext, dial } })
-    one.links.send(2, frame('vote of 1'))
-    expect(await two.received.next()).toBe('1: vote of 1')
   })
 
   it('are also opened when the server with the smaller id sends first', async () => {
@@ -386,5 +377,228 @@ describe('the election port closes only the offending connection and logs one wa
     await closed(first)
     expect(await one.log.lines.next()).toMatch(eventLine('election-link.closed'))
     for (const socket of sockets) socket.destroy()
+  })
+})
+
+/** Starts server 50 on a simulated clock and without a network. Servers 1 and 99 are the other members. */
+const startWithFakes = async (choices: Choices = {}) => {
+  const { dialled, lastDialled, transport } = fakeTransport()
+  const node = await start(50, { ...choices, transport })
+  ports.set(1, 1).set(99, 99)
+  useFakeClock()
+  const connect = async (...input: readonly Uint8Array[]): Promise<FakeSocket> => {
+    const socket = new FakeSocket()
+    node.links.accept(socket)
+    await socket.receive(...input)
+    return socket
+  }
+  /** Sends a message to server 1, and completes the connection that this opens. */
+  const openLink = async (): Promise<FakeSocket> => {
+    node.links.send(1, frame('first'))
+    await lastDialled().connect()
+    return lastDialled()
+  }
+  return { ...node, connect, dialled, lastDialled, openLink }
+}
+
+const VOTE = frame('vote')
+
+describe('a link that may have died (LIVE-1)', () => {
+  const { intervalMs, voteResponseMs } = limits
+
+  it.each([
+    ['is replaced if a vote gets no response', intervalMs - voteResponseMs, voteResponseMs, 'nothing', 2],
+    ['is kept if the peer was recently alive', intervalMs - voteResponseMs - 1, voteResponseMs, 'nothing', 1],
+    ['is kept while the response may be in flight', intervalMs, voteResponseMs - 1, 'nothing', 1],
+    ['is kept if the peer has responded', intervalMs, intervalMs, 'response', 1],
+    ['is kept if this server has decided meanwhile', intervalMs, intervalMs, 'decision', 1],
+    ['is kept if the vote belongs to an earlier election', intervalMs, intervalMs, 'new election', 1],
+  ])('%s', async (_, idleMs, waitMs, meanwhile, connections) => {
+    const { dialled, links, openLink } = await startWithFakes()
+    vi.advanceTimersByTime(intervalMs)
+    const link = await openLink()
+    vi.advanceTimersByTime(idleMs)
+    links.send(1, VOTE, true)
+    if (meanwhile === 'response') await link.receive(VOTE)
+    if (meanwhile === 'decision') links.send(1, VOTE)
+    if (meanwhile === 'new election') links.forgetMessages()
+    vi.advanceTimersByTime(waitMs)
+    links.send(1, VOTE, true)
+    expect(dialled).toHaveLength(connections)
+  })
+
+  it('stays in use until its replacement exists, which is attempted at a limited rate', async () => {
+    const { dialled, lastDialled, links, openLink } = await startWithFakes()
+    const old = await openLink()
+    const connectionsAfter = (ms: number, vote: string): number => {
+      vi.advanceTimersByTime(ms)
+      links.send(1, frame(vote), true)
+      return dialled.length
+    }
+    expect([connectionsAfter(0, 'a'), connectionsAfter(intervalMs, 'b')]).toEqual([1, 2])
+    await lastDialled().disconnect('ECONNREFUSED')
+    expect([connectionsAfter(hostLimits.timeoutMs - 1, 'c'), connectionsAfter(1, 'latest')]).toEqual([2, 3])
+    expect([old.text.endsWith('latest'), old.destroyed]).toEqual([true, false])
+    await lastDialled().connect()
+    expect([lastDialled().output, old.destroyed]).toEqual([Buffer.concat([handshakeOf(50), frame('latest')]), true])
+  })
+
+  it.each([
+    ['ETIMEDOUT', 2],
+    ['ECONNRESET', 1],
+  ])('is probed by the kernel, and reopened after %s at once or on request', async (error, connections) => {
+    const { dialled, links, openLink } = await startWithFakes()
+    const link = await openLink()
+    for (const member of [1, 99]) links.ensureLink(member)
+    expect([links.hasLink(1), links.hasLink(99), dialled.length]).toEqual([true, false, 1])
+    expect(link.setKeepAlive).toHaveBeenCalledWith(true, intervalMs)
+    await link.disconnect(`read ${error}`)
+    expect([links.hasLink(1), dialled.length]).toEqual([false, connections])
+    links.ensureLink(1)
+    expect(dialled).toHaveLength(2)
+  })
+})
+
+describe('a request for a link', () => {
+  it('consists of the handshake alone', async () => {
+    const { lastDialled, links } = await startWithFakes()
+    links.send(99, VOTE)
+    await lastDialled().connect()
+    const { output, writableEnded } = lastDialled()
+    expect([output, writableEnded, links.hasLink(99)]).toEqual([Buffer.from(handshakeOf(50)), true, false])
+  })
+
+  it('replaces an open link only three times per period, however often it is repeated', async () => {
+    const { connect, dialled, lastDialled, log } = await startWithFakes()
+    const isGranted = async (): Promise<boolean> => {
+      const before = dialled.length
+      for (const _ of [1, 2]) expect((await connect(handshakeOf(1))).destroyed).toBe(true)
+      await lastDialled().connect()
+      return dialled.length > before
+    }
+    vi.advanceTimersByTime(limits.intervalMs)
+    for (const _ of ['first link', 1, 2, 3]) expect(await isGranted()).toBe(true)
+    vi.advanceTimersByTime(2 * hostLimits.timeoutMs - 1)
+    expect([await isGranted(), log.codes.at(-1)]).toEqual([false, 'peer_refused'])
+    vi.advanceTimersByTime(1)
+    expect(await isGranted()).toBe(true)
+  })
+
+  it('makes the server dial for a limited time, because DNS may lack the new address (ELEC-11)', async () => {
+    const { connect, dialled, lastDialled } = await startWithFakes()
+    const attemptsAfterFailure = async (afterMs: number): Promise<number> => {
+      vi.advanceTimersByTime(afterMs)
+      await lastDialled().disconnect('ENOTFOUND')
+      vi.advanceTimersByTime(limits.intervalMs)
+      return dialled.length
+    }
+    vi.advanceTimersByTime(limits.addressWaitMs)
+    await connect(handshakeOf(1))
+    expect(await attemptsAfterFailure(limits.addressWaitMs - limits.intervalMs - 1)).toBe(2)
+    expect(await attemptsAfterFailure(1)).toBe(2)
+  })
+})
+
+it('logs only the first of several failed attempts in a row, and does not repeat them by itself', async () => {
+  const { lastDialled, links, log, openLink } = await startWithFakes()
+  const failTwice = async (): Promise<void> => {
+    for (const _ of [1, 2]) {
+      links.send(1, VOTE)
+      await lastDialled().disconnect('ECONNREFUSED')
+    }
+  }
+  await failTwice()
+  expect(vi.getTimerCount()).toBe(0)
+  await (await openLink()).disconnect()
+  await failTwice()
+  expect(log.events).toEqual(['election-link.unreachable', 'election-link.ended', 'election-link.unreachable'])
+})
+
+it('repeats a message on request, and sends only the latest one after the socket was full', async () => {
+  const { connect, links } = await startWithFakes()
+  const link = await connect(handshakeOf(99))
+  const large = frame(new Uint8Array(link.writableHighWaterMark))
+  links.send(99, VOTE)
+  links.send(99, VOTE)
+  link.isStuck = true
+  for (const message of [large, frame('outdated'), frame('latest')]) links.send(99, message)
+  link.drain()
+  await link.receive()
+  expect(link.output.equals(Buffer.concat([VOTE, VOTE, large, frame('latest')]))).toBe(true)
+})
+
+it.each<[string, ServerId, Choices, string]>([
+  ['a member', 1, {}, 'Admitted'],
+  ['a member with a wrong certificate', 1, { check: () => ({ kind: 'Refused', reason: REFUSAL }) }, 'Refused'],
+  ['a non-member', 7, {}, 'NotMember'],
+  [
+    'an excluded server',
+    1,
+    { exclusion: { refusalOf: () => ({ code: 'peer_refused' }), watch: vi.fn() } },
+    'NotMember',
+  ],
+])('responds to the path test of %s without opening a link (LIVE-1)', async (_, id, choices, admission) => {
+  const { connect, dialled, log, stop } = await startWithFakes(choices)
+  const socket = await connect(encodePathTest(id))
+  expect(pathResponse.decode(socket.output)).toMatchObject({ right: { id: 50, admission } })
+  expect([socket.writableEnded, dialled, log.codes]).toEqual([true, [], ['completed']])
+  stop()
+  expect(socket.destroyed).toBe(true)
+})
+
+it('refuses an excluded id, and watches the links of all others (EDGE-1)', async () => {
+  const watch = vi.fn()
+  const refusalOf: Exclusion['refusalOf'] = (id) => (id === 77 ? { code: 'peer_refused' } : undefined)
+  const { connect, received } = await startWithFakes({ exclusion: { refusalOf, watch } })
+  const [excluded, member] = [await connect(handshakeOf(77), VOTE), await connect(handshakeOf(99), VOTE)]
+  expect([excluded.destroyed, member.destroyed, received.waiting]).toEqual([true, false, ['99: vote']])
+  expect(watch.mock.calls).toEqual([[expect.anything(), 99]])
+})
+
+it('ends the limits on handshakes with the handshake, and does not log a health check', async () => {
+  const { connect, log } = await startWithFakes({ handshakeTimeoutMs: 10 })
+  const link = await connect(handshakeOf(99))
+  await (await connect()).disconnect()
+  vi.advanceTimersByTime(10)
+  expect([link.destroyed, log.codes]).toEqual([false, ['completed']])
+})
+
+it('closes every connection when it stops, and dials neither afterwards nor itself', async () => {
+  const { connect, dialled, lastDialled, links, stop } = await startWithFakes()
+  await connect(handshakeOf(1))
+  await lastDialled().disconnect('ECONNREFUSED')
+  for (const id of [50, 99]) links.send(id, VOTE)
+  const sockets = [lastDialled(), await connect(), await connect(handshakeOf(99))]
+  stop()
+  links.send(1, VOTE)
+  expect(sockets.map(({ destroyed }) => destroyed)).toEqual([true, true, true])
+  expect([dialled.map(({ remotePort }) => remotePort), vi.getTimerCount()]).toEqual([[1, 99], 0])
+})
+
+describe('the state of a non-member (RECFG-10)', () => {
+  it('holds its first usable address until an attempt fails', async () => {
+    const { connect, dialled, lastDialled, links } = await startWithFakes()
+    await connect(encodeHandshake({ id: 7, addresses: ['malformed', '0.0.0.0:1', 'seven:2', 'other:3'] }))
+    await lastDialled().disconnect('ECONNREFUSED')
+    links.send(7, VOTE)
+    expect(dialled.map(({ remoteAddress }) => remoteAddress)).toEqual(['seven'])
+  })
+
+  it('holds no message beyond its link', async () => {
+    const { connect, links } = await startWithFakes()
+    const first = await connect(handshakeOf(77))
+    links.send(77, VOTE)
+    await first.disconnect()
+    expect((await connect(handshakeOf(77))).writes).toEqual([])
+  })
+
+  it('is evicted first if it is idle, then by its latest handshake, and never displaces a member', async () => {
+    const { connect, links } = await startWithFakes()
+    const ids = Array.from({ length: limits.unverifiedPeers }, (_, index) => 100 + index)
+    await connect(handshakeOf(99))
+    const sockets = await Promise.all(ids.map((id) => connect(handshakeOf(id))))
+    await sockets[5]?.disconnect()
+    for (const id of [100, 200, 201]) await connect(handshakeOf(id))
+    expect([99, ...ids, 200, 201].filter((id) => !links.hasLink(id))).toEqual([101, 105])
   })
 })

@@ -1,5 +1,5 @@
-// Tests the lifecycle and events of quorum connections over loopback.
-import { afterEach, describe, expect, it } from 'vitest'
+// Tests the lifecycle, events and back-pressure of quorum connections, over loopback and with fake sockets.
+import { afterEach, describe, expect, it, vi } from 'vitest'
 import type { ServerId } from '../../src/core/configuration.js'
 import { zxid, ZERO } from '../../src/core/zxid.js'
 import type { ServerEvent } from '../../src/server/event.js'
@@ -14,10 +14,13 @@ import { limits } from '../../src/configuration/limits.js'
 import { makeLoopTurn } from '../../src/host/runtime/loop-turn.js'
 import type { LoggedTransaction } from '../../src/storage/log-range.js'
 import { entries, open } from '../storage/support/harness.js'
-import { listenOnLoopback, Mailbox, recordingLog, type RecordingLog } from './support.js'
+import { hex, listenOnLoopback, Mailbox, recordingLog, type RecordingLog } from './support.js'
 import { eventLine } from '../support/messages.js'
 import { makeDisk } from '../../simulation/host/disk.js'
 import { hostLimits, NEVER_MS } from '../support/limits.js'
+import { encodePacket } from '../../src/wire/quorum.js'
+import { concat, encoded } from '../wire/support.js'
+import { endTurns, FakeSocket, fakeTransport, useFakeClock } from './fake-socket.js'
 
 interface End {
   readonly port: QuorumPort
@@ -33,7 +36,7 @@ const numbers = new Map<ServerId, number>()
 const start = async (
   self: ServerId,
   handle: (event: ServerEvent, port: QuorumPort) => void = () => undefined,
-  choices: Partial<Pick<QuorumPortOptions, 'addressesOf' | 'checkAdmission' | 'aliveMs' | 'backlog'>> = {},
+  choices: Partial<QuorumPortOptions> = {},
 ): Promise<End> => {
   const events = new Mailbox<ServerEvent>()
   const log = recordingLog()
@@ -59,12 +62,12 @@ const start = async (
     heartbeatMs: 1000,
     handshakeTimeoutMs: NEVER_MS,
     configurationText: 'version=0',
+    turn: makeLoopTurn(hostLimits),
     ...choices,
     dispatch: (event) => {
       handle(event, port)
       events.put(event)
     },
-    turn: makeLoopTurn(hostLimits),
     log,
   })
   const listener = await listenOnLoopback((socket) => port.accept(socket))
@@ -322,4 +325,215 @@ it('holds a REVALIDATE only behind the held requests of its session (SESS-8)', a
   expect(await leader.events.next()).toEqual({ kind: 'Received', from: 1, side: 'learner', packet: validate(2) })
   backlog.remove(1)
   for (const packet of [request, validate(1)]) expect(await leader.events.next()).toMatchObject({ packet })
+})
+
+const bytesOf = (packets: readonly Packet[], self = 1, ensembleId = ''): Uint8Array =>
+  encoded((writer) =>
+    packets.forEach((each) => encodePacket(writer, each, { self, ensembleId, configurationText: '' })),
+  )
+
+const UPTODATE: Packet = { type: 'UPTODATE' }
+const COMMIT: Packet = { type: 'COMMIT', zxid: zxid(3, 1) }
+const PING: Packet = { type: 'PING', zxid: zxid(3, 1), touched: undefined }
+const GRANT: Packet = { ...PING, grant: { stamp: 0, quorumAgeMs: 0, roundTripMs: 0, expired: [] } }
+const receiptOf = (counter: number, touched?: []): Packet => ({ type: 'PING', zxid: { epoch: -1, counter }, touched })
+
+const requestOf = (pathLength = 1): Packet => ({
+  type: 'REQUEST',
+  request: { sessionId: 1n, cxid: 1, request: { op: 'sync', path: '/'.padEnd(pathLength, 'a') }, ids: [] },
+})
+
+/** Starts server 2 on a simulated clock and without a network. */
+const startWithFakes = async (choices: Partial<QuorumPortOptions> = {}) => {
+  const { lastDialled, transport } = fakeTransport()
+  const events: string[] = []
+  const record = (event: ServerEvent): void => void events.push('packet' in event ? event.packet.type : event.kind)
+  const addresses = [{ host: '127.0.0.1', port: 2888 }]
+  const { log, port } = await start(2, record, { transport, addressesOf: () => addresses, ...choices })
+  useFakeClock()
+  /** Returns the kinds of the events, or the types of their packets, since the last call. */
+  const takeEvents = (): readonly string[] => events.splice(0)
+  const accept = async (bytes: Uint8Array): Promise<FakeSocket> => {
+    const socket = new FakeSocket()
+    port.accept(socket)
+    await socket.receive(bytes)
+    return socket
+  }
+  const addLearner = async (id = 1): Promise<FakeSocket> => accept(bytesOf([info], id)).finally(takeEvents)
+  const follow = async (leader = 3): Promise<FakeSocket> => {
+    port.connect(leader)
+    await lastDialled().connect().finally(takeEvents)
+    return lastDialled()
+  }
+  return { accept, addLearner, follow, log, port, takeEvents }
+}
+
+describe('a leader', () => {
+  it.each([
+    ['does not start with FOLLOWERINFO', bytesOf([ack(1), info]), 'protocol_error'],
+    ['belongs to another ensemble', bytesOf([info], 1, 'foreign'), 'peer_refused'],
+  ])('closes a connection that %s', async (_, bytes, code) => {
+    const { accept, log, takeEvents } = await startWithFakes({
+      checkEnsembleId: (_id, claimed) => (claimed === 'foreign' ? { code: 'peer_refused' } : undefined),
+    })
+    expect([(await accept(bytes)).destroyed, log.codes, takeEvents()]).toEqual([true, [code], []])
+  })
+
+  it('lists its learners with their roles, gives legacy learners distinct ids, and watches them all', async () => {
+    const watch = vi.fn()
+    const { accept, port } = await startWithFakes({ exclusion: { refusalOf: () => undefined, watch } })
+    const legacy = hex('0000000b 0000000300000000 ffffffff ffffffff')
+    for (const bytes of [bytesOf([{ ...info, role: 'observer' }], 4), legacy, legacy]) await accept(bytes)
+    expect(port.learners()).toMatchObject([
+      { server: 4, role: 'observer', synced: false, remote: '10.0.0.9:50000' },
+      { server: -1, role: 'participant' },
+      { server: -2 },
+    ])
+    expect(watch.mock.calls).toEqual([4, -1, -2].map((id): unknown => [expect.anything(), id]))
+  })
+
+  it('skips an ACK that the next one makes redundant', async () => {
+    const { addLearner, takeEvents } = await startWithFakes()
+    await (await addLearner()).receive(bytesOf([ack(1), ack(2), validate(1), ack(3)]))
+    expect(takeEvents()).toEqual(['ACK', 'REVALIDATE', 'ACK'])
+  })
+
+  it.each([
+    ['before UPTODATE', [], 'Disconnected'],
+    ['after UPTODATE', [UPTODATE], 'REQUEST'],
+  ])('treats a large packet %s as untrusted or as a request', async (_, sent, event) => {
+    const { addLearner, port, takeEvents } = await startWithFakes()
+    const socket = await addLearner()
+    for (const packet of sent) port.send(1, 'learner', packet)
+    await socket.receive(bytesOf([requestOf(limits.sliceBytes)]))
+    expect(takeEvents()).toEqual([event])
+  })
+
+  it("limits the memory of its learners' incomplete packets", async () => {
+    const buffers = { ...bufferLimitsOf(hostLimits, 0), learnersInputBytes: 100 }
+    const { addLearner, log } = await startWithFakes({ buffers })
+    await (await addLearner()).receive(bytesOf([requestOf(200)]).subarray(0, -1))
+    expect(log.codes).toEqual(['input_full'])
+  })
+
+  it('holds requests while the backlog is full, and stops reading if there are too many', async () => {
+    const backlog = new Backlog(1)
+    const { addLearner, port, takeEvents } = await startWithFakes({ backlog, limits: { ...hostLimits, queueItems: 2 } })
+    const socket = await addLearner()
+    backlog.add(1)
+    await socket.receive(bytesOf([requestOf(), ack(1)]))
+    expect([takeEvents(), port.isInputPaused()]).toEqual([['ACK'], false])
+    await socket.receive(bytesOf([requestOf()]))
+    await addLearner(4)
+    expect(port.isInputPaused()).toBe(true)
+    backlog.remove(1)
+    expect([takeEvents(), port.isInputPaused()]).toEqual([['REQUEST', 'REQUEST'], false])
+  })
+
+  it('reports a learner whose receipts come late, and sends it the waiting packets before it stops', async () => {
+    const paced = { ...hostLimits, unpacedBytes: 2, backlogBytes: 8 }
+    const { accept, addLearner, port, takeEvents } = await startWithFakes({ limits: paced })
+    const [synced, registered, pending] = [await addLearner(1), await addLearner(4), await accept(hex('00'))]
+    const confirm = () => endTurns().then(() => synced.receive(bytesOf([receiptOf(synced.bytesWritten, [])])))
+    port.send(1, 'learner', UPTODATE)
+    await confirm()
+    for (const _ of [1, 2, 3]) port.send(1, 'learner', COMMIT)
+    vi.advanceTimersByTime(251)
+    await confirm()
+    expect(takeEvents()).toEqual(['Delayed'])
+    port.send(1, 'learner', validate(1))
+    port.send(4, 'learner', COMMIT)
+    port.stop()
+    expect([synced.output.includes(Buffer.from(bytesOf([validate(1)]))), synced.writableEnded]).toEqual([true, true])
+    expect([registered.writes, registered.destroyed, pending.destroyed, takeEvents()]).toEqual([[], true, true, []])
+  })
+
+  it.each([true, false])('sends and stops reading in the middle of a turn only if it is long (%s)', async (isLong) => {
+    const { addLearner, port } = await startWithFakes({ turn: { ...makeLoopTurn(hostLimits), isLong: () => isLong } })
+    const socket = await addLearner()
+    port.send(1, 'learner', PING)
+    for (let step = 0; step < 32; step++) port.onStep()
+    const received = socket.receive(bytesOf([ack(1)]))
+    expect([socket.writes.length > 0, port.isInputPaused()]).toEqual([isLong, isLong])
+    await received
+    expect([port.isInputPaused(), port.transferredBytes()]).toEqual([false, bytesOf([info, ack(1), PING]).length])
+  })
+})
+
+describe('a learner', () => {
+  it('leaves its former leader, discards the partial snapshot, and names its ensemble to the next one', async () => {
+    const snapshots = { receiveSnapshot: vi.fn(), discardIncoming: vi.fn() }
+    const { addLearner, follow, port } = await startWithFakes({ snapshots, ensembleIdFor: (id) => `for-${id}` })
+    const [former, next] = [await follow(3), await follow(4)]
+    port.send(4, 'leader', info)
+    await (await addLearner()).disconnect()
+    expect([former.destroyed, concat(next.writes)]).toEqual([true, bytesOf([info], 2, 'for-4')])
+    expect(snapshots.discardIncoming).toHaveBeenCalledOnce()
+  })
+
+  it('reports progress for each progressBytes until it is synchronized', async () => {
+    const progressBytes = bytesOf([COMMIT, COMMIT]).length
+    const { follow, takeEvents } = await startWithFakes({ limits: { ...hostLimits, progressBytes } })
+    const socket = await follow()
+    for (const packet of [COMMIT, COMMIT, COMMIT, UPTODATE, COMMIT, COMMIT]) await socket.receive(bytesOf([packet]))
+    expect(takeEvents()).toEqual(['COMMIT', 'COMMIT', 'Progressed', 'COMMIT', 'UPTODATE', 'COMMIT', 'COMMIT'])
+  })
+
+  it.each([
+    ['heap', { heapBytes: 5000 }],
+    ['memory', { memoryBytes: 100 }],
+  ])('disconnects a leader whose data exceeds its share of the %s', async (_, small) => {
+    const { follow, log } = await startWithFakes({ host: { machine: { ...nodeHost.machine, ...small } } })
+    const socket = await follow()
+    await socket.receive(bytesOf([COMMIT, COMMIT, COMMIT]))
+    expect(log.codes).toEqual([])
+    await socket.receive(bytesOf([COMMIT]))
+    expect(log.codes).toEqual(['protocol_error'])
+  })
+
+  it('stops reading from an Apache ZooKeeper leader while the backlog is full, and reports that (LIVE-3)', async () => {
+    const backlog = new Backlog(1)
+    const { follow, takeEvents } = await startWithFakes({ backlog })
+    const socket = await follow()
+    const eventsIn = async (ms: number) => vi.advanceTimersByTimeAsync(ms).then(takeEvents)
+    backlog.add(1)
+    expect(await eventsIn(1000)).toEqual([])
+    for (const packet of [UPTODATE, COMMIT]) await socket.receive(bytesOf([packet]))
+    expect(await eventsIn(2000)).toEqual(['UPTODATE', 'LeaderHeld', 'LeaderHeld'])
+    backlog.remove(1)
+    expect(await eventsIn(1000)).toEqual(['COMMIT'])
+    await socket.disconnect()
+    expect([await eventsIn(1000), vi.getTimerCount()]).toEqual([['Disconnected'], 0])
+  })
+
+  it('handles only PINGs and withholds its receipts while the backlog is full (SESS-7.8)', async () => {
+    const backlog = new Backlog(1)
+    const { follow, port, takeEvents } = await startWithFakes({ backlog, limits: { ...hostLimits, unpacedBytes: 2 } })
+    const socket = await follow()
+    await socket.receive(bytesOf([UPTODATE, GRANT]))
+    await socket.receive(bytesOf([receiptOf(socket.bytesWritten)]))
+    backlog.add(1)
+    await socket.receive(bytesOf([COMMIT]))
+    const receipts = socket.writes.length
+    await socket.receive(bytesOf([{ type: 'SYNC' }, PING]))
+    expect([takeEvents(), socket.writes.length]).toEqual([['UPTODATE', 'PING', 'PING'], receipts])
+    expect(port.isInputPaused()).toBe(false)
+    backlog.remove(1)
+    await endTurns()
+    expect([takeEvents(), socket.writes.length]).toEqual([['COMMIT', 'SYNC'], receipts + 1])
+  })
+})
+
+it('delivers held requests only until they fill the backlog again, and none after a disconnect', async () => {
+  const backlog = new Backlog(1)
+  const fill = (event: ServerEvent): void => backlog.add('packet' in event && event.packet.type === 'REQUEST' ? 1 : 0)
+  const { events, port } = await start(2, fill, { backlog })
+  const socket = new FakeSocket()
+  port.accept(socket)
+  await socket.receive(bytesOf([info, requestOf(), requestOf(), requestOf(), requestOf()]))
+  const delivered = () => events.waiting.length - ['Connected', info].length
+  const deliveredAfterSync = () => (backlog.remove(1), delivered())
+  expect([delivered(), deliveredAfterSync(), deliveredAfterSync()]).toEqual([1, 2, 3])
+  port.disconnect(1, 'learner', { code: 'completed' })
+  expect(deliveredAfterSync()).toBe(3)
 })

@@ -9,7 +9,7 @@ import { Writer } from '../../src/wire/jute.js'
 import type { LogEvent } from '../../src/server/log-event.js'
 import { tagged } from '../support/messages.js'
 import type { EndingLog } from '../../src/host/runtime/endings.js'
-import { type Ending, lineOf } from '../../src/server/reason.js'
+import { type Ending, lineOf, type ReasonCode } from '../../src/server/reason.js'
 import { value } from '../support/decoded.js'
 import { ZERO_STAT } from '../../src/service/stat.js'
 
@@ -36,19 +36,34 @@ export class Mailbox<A> {
 }
 
 export interface RecordingLog extends EndingLog {
+  /** The warnings and errors. */
   readonly lines: Mailbox<string>
+  /** The events of all lines. */
+  readonly events: LogEvent[]
+  /** The reasons of all endings, including those without a line. */
+  readonly codes: ReasonCode[]
 }
 
-/** Returns a log that records only warnings and errors, without a rate limit. */
-export const recordingLog = (info: EndingLog['info'] = () => undefined): RecordingLog => {
+/** Returns a log without a rate limit. */
+export const recordingLog = (onInfo: EndingLog['info'] = () => undefined): RecordingLog => {
   const lines = new Mailbox<string>()
-  const put = (text: string, event: LogEvent): void => lines.put(tagged(text, event))
+  const events: LogEvent[] = []
+  const codes: ReasonCode[] = []
+  const info: EndingLog['info'] = (text, event) => {
+    events.push(event)
+    onInfo(text, event)
+  }
+  const put = (text: string, event: LogEvent): void => {
+    events.push(event)
+    lines.put(tagged(text, event))
+  }
   const ended = (ending: Ending): void => {
+    codes.push(ending.reason.code)
     const line = lineOf(ending)
     if (line?.[0] === 'info') info(line[1], line[2])
     else if (line !== undefined) put(line[1], line[2])
   }
-  return { lines, ended, info, warn: put, error: put }
+  return { codes, events, lines, ended, info, warn: put, error: put }
 }
 
 /** Listens on a free loopback port. */
