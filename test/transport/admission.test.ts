@@ -33,6 +33,12 @@ it('admits a member only with a certificate for its host (EDGE-1)', () => {
   expect(check(1, certificateFor('')).kind).toBe('Refused')
 })
 
+it('accepts a wildcard only for a whole label, and a member with several hosts for any of them', () => {
+  const addressesOf = () => ['other', 'one.zoo.example'].map((host) => ({ host, port: 1 }))
+  const kindFor = (names: string) => makeAdmissionCheck({ ...options, addressesOf })(1, certificateFor(names)).kind
+  expect(['DNS:*.zoo.example', 'DNS:o*.zoo.example'].map(kindFor)).toEqual(['Member', 'Refused'])
+})
+
 it('admits a member with any certificate if verification is off', () => {
   expect(makeAdmissionCheck({ ...options, verifiesHost: false })(1, certificateFor('DNS:two')).kind).toBe('Member')
 })

@@ -3,9 +3,11 @@ import { PassThrough } from 'node:stream'
 import { expect, it } from 'vitest'
 import { ensembleOf } from '../../oracle/runners/launcher/plan.js'
 import type { MembershipView } from '../../src/server/peers/admission.js'
+import type { Socket } from '../../src/host/socket.js'
 import { plaintextTransports } from '../../src/host/transport.js'
 import { MemberCertificates } from '../../src/transport/member-certificates.js'
 import { looking } from '../server/reports/waiting-peer.js'
+import { recordingLog } from './support.js'
 
 const membersOf = (ids: readonly number[]) =>
   ensembleOf(ids.map((id) => ({ id, role: 'participant', host: `host${id}`, client: 1, quorum: 2, election: 3 })))
@@ -38,11 +40,12 @@ const start = (state: State, id?: number, host = `host${id}`, isGenerated = true
     servers: { ...plain.servers, tlsPeerOf: () => peer },
   }
   const configuration = { ensemble: membersOf([1, 2, 3]) }
-  const guard = new MemberCertificates(transports, configuration, () => state, { ended: () => undefined })
+  const log = recordingLog()
+  const guard = new MemberCertificates(transports, configuration, () => state, log)
   /** Dials once, and accepts a connection on every transport. Returns the admitted sockets. */
   const connect = () => {
     const { admin, clients, secureClients, servers } = guard.transports()
-    const admitted: { readonly destroyed: boolean }[] = []
+    const admitted: Socket[] = []
     const dialled = servers.dial({ host, port: 2 }, () => void admitted.push(dialled))
     dialled.emit('connect')
     for (const { accept } of [admin, clients, secureClients, servers])
@@ -59,7 +62,7 @@ const start = (state: State, id?: number, host = `host${id}`, isGenerated = true
     guard.watch({ socket: makeSocket(), close: ({ code }) => void codes.push(code) }, server)
     return codes
   }
-  return { connect, poll, refusalOf: guard.refusalOf, watch }
+  return { codes: log.codes, connect, poll, refusalOf: guard.refusalOf, watch }
 }
 
 const electing = stateOf(false, [1, 2])
@@ -92,6 +95,13 @@ it('closes the connections of a removed server at the second poll, and refuses i
   expect(connect()).toEqual([])
   poll()
   expect(sockets.filter(({ destroyed }) => destroyed)).toHaveLength(5)
+})
+
+it('logs each connection that it closes, and forgets those that have closed by themselves', () => {
+  const { codes, connect, poll } = start(stateOf(true, [1, 2, 3]), 3)
+  for (const socket of connect().slice(1)) socket.emit('close')
+  for (const _ of [1, 2, 3]) poll(stateOf(true, [1, 2]))
+  expect(codes).toEqual(['certificate_of_non_member'])
 })
 
 it.each([

@@ -1,10 +1,12 @@
-// PEM key stores, and errors for unusable ones. test/interop/key-stores.test.ts covers PKCS#12 and JKS.
+// PEM key stores, and errors for unusable ones. pkcs12.test.ts covers PKCS#12.
+import { createPrivateKey } from 'node:crypto'
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { readCredentials } from '../../../../src/transport/node/tls/credentials.js'
 import type { TlsSettings } from '../../../../src/configuration/tls-settings.js'
+import { secret } from '../../../../src/service/secret.js'
 import { Authority, storeAt } from '../../../support/certificates.js'
 import { settingsFor } from './support.js'
 import { lineWith } from '../../../support/messages.js'
@@ -48,6 +50,35 @@ describe('readCredentials', () => {
     })
   })
 
+  it('sends the issuers from the key store, but trusts only the trust store', async () => {
+    const [issuer, unrelated] = [authority.file, new Authority(directory, 'unrelated').file]
+    const textOf = (file: string): string => readFileSync(file, 'utf8')
+    writeFileSync(at('chain.pem'), [unrelated, issuer, own].map(textOf).join('a comment\n'))
+    const { ca, cert } = value(await readCredentials(settingsFor({ keyStore: storeAt(at('chain.pem')) })))
+    expect([ca, cert]).toEqual([[], textOf(own).replace(textOf(own.replace('.pem', '.key')), textOf(issuer))])
+  })
+
+  it('decrypts a key with the password, or with a password file without its final newline', async () => {
+    const encryption = { type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase: 'secret' } as const
+    const key = createPrivateKey(readFileSync(own)).export(encryption).toString()
+    writeFileSync(at('locked.pem'), readFileSync(own, 'utf8').replace(/-----BEGIN PRIVATE[^]*/, key))
+    writeFileSync(at('password'), 'secret\r\n')
+    const [right, wrong] = [secret('secret'), secret('wrong')]
+    for (const [password, passwordPath, code] of [
+      [right, undefined, undefined],
+      [wrong, at('password'), undefined],
+      [wrong, undefined, 'WrongPassword'],
+      [undefined, undefined, 'NoPassword'],
+      [right, at('missing'), 'Unreadable'],
+    ] as const)
+      expect((await problemWith({ keyStore: { path: at('locked.pem'), password, passwordPath } }))?.code).toBe(code)
+  })
+
+  it.each([[['TLSv1.2']], [['TLSv1.3']], [['TLSv1.2', 'TLSv1.3']]] as const)('allows only %j', async (protocols) => {
+    const { maxVersion, minVersion } = value(await readCredentials(settingsFor({ protocols })))
+    expect([minVersion, maxVersion]).toEqual([protocols[0], protocols.at(-1)])
+  })
+
   it('reports why a store is unusable', async () => {
     const key = readFileSync(own.replace('.pem', '.key'))
     writeFileSync(at('key-only.pem'), key)
@@ -55,6 +86,7 @@ describe('readCredentials', () => {
     appendFileSync(at('others-key.pem'), key)
     writeFileSync(at('cut.pem'), readFileSync(own).subarray(0, 300))
     writeFileSync(at('text'), 'hello')
+    writeFileSync(at('old.jks'), Buffer.from('feedfeed00000002', 'hex'))
     const expired = authority.issue({ subject: '/O=example/CN=late', days: -1 })
     for (const [file, code, ...values] of [
       [at('missing'), 'Unreadable', 'ENOENT'],
@@ -63,6 +95,7 @@ describe('readCredentials', () => {
       [authority.file, 'NoKey'],
       [at('cut.pem'), 'Damaged'],
       [at('text'), 'UnsupportedFormat'],
+      [at('old.jks'), 'UnsupportedFormat', 'JKS'],
       [expired, 'Expired', 'O=example, CN=late'],
     ] as const)
       expect(await problemWith({ keyStore: storeAt(file) })).toMatchObject({

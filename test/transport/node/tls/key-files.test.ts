@@ -1,11 +1,13 @@
 // Tests reloading certificates while a server runs.
-import { copyFileSync, writeFileSync } from 'node:fs'
+import { copyFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { watchKeyFiles, readKeyFiles } from '../../../../src/transport/node/tls/key-files.js'
 import { Authority, storeAt } from '../../../support/certificates.js'
-import { Mailbox } from '../../support.js'
+import { value } from '../../../support/decoded.js'
+import { endTurns, useFakeClock } from '../../fake-socket.js'
+import { Mailbox, recordingLog } from '../../support.js'
 import { settingsFor } from './support.js'
 import type { LogEvent } from '../../../../src/server/log-event.js'
 import { eventLine, tagged } from '../../../support/messages.js'
@@ -55,4 +57,25 @@ it.each([-10, 10])('rejects a certificate while the clock is off by %i days, the
   const first = await events.next()
   vi.useRealTimers()
   expect([first, await events.next()]).toEqual(['tls.not-renewed', 'tls.renewed'])
+})
+
+it.each([
+  ['is unchanged', 'valid', []],
+  ['stays invalid', 'invalid', ['tls.not-renewed']],
+  ['stays missing', 'missing', ['tls.not-renewed']],
+])('logs nothing further while a key store %s, and stops polling on request', async (_, state, events) => {
+  const store = authority.issue()
+  const settings = settingsFor({ keyStore: storeAt(store) })
+  const { fingerprint } = value(await readKeyFiles(settings))
+  if (state === 'invalid') writeFileSync(store, 'half')
+  if (state === 'missing') rmSync(store)
+  useFakeClock()
+  const log = recordingLog()
+  const stop = watchKeyFiles(settings, fingerprint, () => undefined, log)
+  for (const _poll of [1, 2]) {
+    vi.runOnlyPendingTimers()
+    while (vi.getTimerCount() === 0) await endTurns()
+  }
+  stop()
+  expect([log.events, vi.getTimerCount()]).toEqual([events, 0])
 })

@@ -1,4 +1,5 @@
 // Tests TLS handshakes, certificate checks and plaintext detection over loopback.
+import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect, TLSSocket } from 'node:tls'
@@ -14,6 +15,7 @@ import { makeSecureTransport, type SecureTransport } from '../../../../src/trans
 import type { TlsSettings } from '../../../../src/configuration/tls-settings.js'
 import { limits } from '../../../../src/configuration/limits.js'
 import { Authority, storeAt } from '../../../support/certificates.js'
+import { FakeSocket } from '../../fake-socket.js'
 import { closed, Mailbox, open, recordingLog, type RecordingLog } from '../../support.js'
 import { settingsFor } from './support.js'
 import { eventLine, lineWith } from '../../../support/messages.js'
@@ -150,6 +152,50 @@ describe('TLS', () => {
     expect(await readFrom((await endWith({ keyStore: storeAt(untrusted.issue()) })).transport, port)).toBe('')
   })
 
+  it.each(['want', 'none'] as const)(
+    'with clientAuth=%s, attributes nothing to a client without a verified certificate',
+    async (clientAuth) => {
+      const { transport } = await endWith({ clientAuth })
+      const { accepted, port } = await openPort(transport.accept)
+      const client = await endWith(clientAuth === 'want' ? { keyStore: undefined } : {})
+      void readFrom(client.transport, port)
+      const peer = transport.tlsPeerOf?.(await accepted.next())
+      expect([peer?.hasCertificate(), peer?.hasHost(), peer?.isValidForHost('localhost')]).toEqual([
+        false,
+        false,
+        false,
+      ])
+      expect([peer?.subject(), peer?.serverCertificate()]).toEqual([undefined, undefined])
+    },
+  )
+
+  it('attributes nothing to a certificate that was presented but not verified', async () => {
+    const { transport } = await endWith({ clientAuth: 'none' })
+    const { port } = await openPort(transport.accept)
+    const socket = connect({ host: '127.0.0.1', port, rejectUnauthorized: false })
+    ends.push(() => socket.destroy())
+    await once(socket, 'secureConnect')
+    expect([transport.tlsPeerOf?.(socket)?.hasCertificate(), provenSubject(socket)]).toEqual([false, undefined])
+  })
+
+  it.each([
+    ['localhost', 'localhost'],
+    ['127.0.0.1', false],
+  ])('indicates the server name %s only if it is no IP address', async (host, servername) => {
+    const { transport } = await endWith()
+    const { accepted, port } = await openPort(transport.accept)
+    void readFrom(transport, port, host)
+    expect(await accepted.next()).toHaveProperty('servername', servername)
+  })
+
+  it('closes a health check without a log line', async () => {
+    const { log, transport } = await endWith()
+    const socket = new FakeSocket()
+    transport.accept(socket, vi.fn())
+    await socket.disconnect()
+    expect([socket.destroyed, log.codes]).toEqual([true, []])
+  })
+
   it('rejects a server whose subjectAltName does not match the host, even if its common name does', async () => {
     const server = await endWith({
       keyStore: storeAt(authority.issue({ subject: '/CN=localhost', names: 'DNS:zoo1' })),
@@ -236,6 +282,18 @@ describe('TLS', () => {
       })
       expect([await readFrom(transport, second.port), await received]).toEqual(['', ''])
       expect(await log.lines.next()).toMatch(eventLine('tls.refused', 'handshake_backlog'))
+    })
+
+    it('reports a client that gives up while the server grants no sessions', async () => {
+      const { log, transport } = await endWith()
+      vi.stubGlobal('setImmediate', vi.fn())
+      onTestFinished(() => void vi.unstubAllGlobals())
+      const socket = new FakeSocket()
+      transport.accept(socket, vi.fn(), () => false)
+      socket.push(Uint8Array.of(0x16))
+      await once(socket, 'readable')
+      await once(socket.destroy(), 'close')
+      expect(log.codes).toEqual(['not_serving'])
     })
 
     it('closes the connection if the client disconnects', async () => {
