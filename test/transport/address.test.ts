@@ -13,12 +13,23 @@ it.each([
   expect(showAddress(address)).toBe(text)
 })
 
-it.each(['', 'host', 'host:', ':3888', 'host:0', 'host:65536', 'host:-1', '::1:3888', 'a b:1', 'host/x:1', 'h:1\n'])(
-  'rejects %j',
-  (text) => {
-    expect(parseAddress(text)).toBeUndefined()
-  },
-)
+it.each([
+  '',
+  ' h:1',
+  '[]:1',
+  'host',
+  'host:',
+  ':3888',
+  'host:0',
+  'host:65536',
+  'host:-1',
+  '::1:3888',
+  'a b:1',
+  'host/x:1',
+  'h:1\n',
+])('rejects %j', (text) => {
+  expect(parseAddress(text)).toBeUndefined()
+})
 
 it('recognizes wildcard addresses', () => {
   expect(isWildcard({ host: '0.0.0.0', port: 1 })).toBe(true)

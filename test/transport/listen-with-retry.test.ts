@@ -1,12 +1,14 @@
 // Tests retries when the listen address is not yet available.
 import * as E from 'fp-ts/lib/Either.js'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import type { Listener, ListenProblem } from '../../src/transport/listener.js'
 import { listenWithRetry } from '../../src/transport/listener.js'
 import { limits } from '../../src/configuration/limits.js'
 import type { LogEvent } from '../../src/server/log-event.js'
 import { eventLine, tagged, lineWith } from '../support/messages.js'
 import { hostLimits } from '../support/limits.js'
+import { useFakeClock } from './fake-socket.js'
+import { recordingLog } from './support.js'
 
 const notYet: E.Either<ListenProblem, Listener> = E.left({ kind: 'NotYet', reason: 'no address' })
 const never: E.Either<ListenProblem, Listener> = E.left({ kind: 'Never', reason: 'in use' })
@@ -67,6 +69,28 @@ describe('listenWithRetry', () => {
     const waiting = listenWithRetry(() => new Promise(() => undefined), '', stopping.signal, silence, hostLimits)
     stopping.abort()
     expect(await waiting).toEqual(undefined)
+  })
+
+  it('logs nothing if the first attempt succeeds', async () => {
+    expect(await run(() => listening)).toEqual({ result: listening, attempts: 1, lines: [] })
+  })
+
+  it('closes a port that opens after the shutdown', async () => {
+    const [stopping, close] = [new AbortController(), vi.fn()]
+    const opening = new Promise(setImmediate).then(() => E.right({ port: 7, hosts: [], close }))
+    const waiting = listenWithRetry(() => opening, '', stopping.signal, recordingLog(), hostLimits)
+    stopping.abort()
+    await Promise.all([waiting, opening, new Promise(setImmediate)])
+    expect(close).toHaveBeenCalledOnce()
+  })
+
+  it('waits between its attempts, but not during a shutdown', async () => {
+    useFakeClock()
+    const [stopping, open] = [new AbortController(), vi.fn(() => Promise.resolve(notYet))]
+    const waiting = listenWithRetry(open, '', stopping.signal, recordingLog(), hostLimits)
+    await vi.advanceTimersByTimeAsync(2.5 * limits.intervalMs)
+    stopping.abort()
+    expect([await waiting, open.mock.calls.length, vi.getTimerCount()]).toEqual([undefined, 3, 0])
   })
 
   it('does not retry if the port is in use', async () => {

@@ -3,12 +3,14 @@ import { once } from 'node:events'
 import { connect, createServer, type Server } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import * as E from 'fp-ts/lib/Either.js'
-import { afterEach, expect, it } from 'vitest'
+import { afterEach, expect, it, vi } from 'vitest'
 import { listen, type Listener, type ListenProblem, plainIp } from '../../src/transport/listener.js'
+import type { Network } from '../../src/host/host.js'
 import type { Socket } from '../../src/host/socket.js'
 import { nodeHost } from '../../src/shell/node/host.js'
 import { eventLine, tagged, lineWith } from '../support/messages.js'
 import { value } from '../support/decoded.js'
+import { recordingLog } from './support.js'
 
 const ends: (() => void)[] = []
 afterEach(() => {
@@ -107,12 +109,39 @@ it.each(['0.0.0.0', '::', '0:0:0:0:0:0:0:0'])(
   },
 )
 
+it.each([
+  ['tries another free port', 0, 9, { right: { port: 10 } }],
+  ['gives up after ten free ports', 0, 10, { left: { kind: 'Never' } }],
+  ['does not replace a configured port', 7, 1, { left: { kind: 'Never' } }],
+])('%s if the second address has that port in use', async (_, wanted, failures, outcome) => {
+  let attempts = 0
+  const network: Pick<Network, 'listen' | 'lookup'> = {
+    lookup: () => Promise.resolve(['first', 'second']),
+    listen: async ({ ip = '', port }) => {
+      if (ip === 'first') attempts += 1
+      else if (attempts <= failures) throw Object.assign(new Error('in use'), { code: 'EADDRINUSE' })
+      return { ip, port: port || attempts, close: () => undefined }
+    },
+  }
+  expect(await listen(network, { host: 'zoo', port: wanted }, () => undefined, recordingLog())).toMatchObject(outcome)
+})
+
+it('warns about a connection that it cannot accept, and closes its port only once', async () => {
+  const [log, close] = [recordingLog(), vi.fn()]
+  const failing: Network['listen'] = async ({ ip = '', port }, _, failed) => {
+    failed(new Error('EMFILE'))
+    return { ip, port, close }
+  }
+  const listener = value(await listen({ ...nodeHost, listen: failing }, { host: '::', port: 7 }, vi.fn(), log))
+  for (const _ of [1, 2]) listener.close()
+  expect(log.lines.waiting).toEqual([expect.stringMatching(eventLine('port.partial', 7, 'EMFILE'))])
+  expect(close).toHaveBeenCalledOnce()
+})
+
 it('converts IPv4-mapped IPv6 addresses to IPv4', () => {
-  expect(['::ffff:10.1.2.3', '::FFFF:10.1.2.3', '10.1.2.3', '::1', 'fe80::ffff:1'].map(plainIp)).toEqual([
-    '10.1.2.3',
-    '10.1.2.3',
-    '10.1.2.3',
-    '::1',
-    'fe80::ffff:1',
-  ])
+  expect(
+    ['::ffff:10.1.2.3', '::FFFF:10.1.2.3', '10.1.2.3', '::1', 'fe80::ffff:1', '::ffff:1', '1::ffff:1.2.3.4'].map(
+      plainIp,
+    ),
+  ).toEqual(['10.1.2.3', '10.1.2.3', '10.1.2.3', '::1', 'fe80::ffff:1', '::ffff:1', '1::ffff:1.2.3.4'])
 })

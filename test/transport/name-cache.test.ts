@@ -4,6 +4,7 @@ import { limits } from '../../src/configuration/limits.js'
 import { globalClock } from '../../src/host/runtime/clock.js'
 import { NameCache } from '../../src/transport/name-cache.js'
 import { recordingLog } from './support.js'
+import { eventLine } from '../support/messages.js'
 import { hostLimits } from '../support/limits.js'
 
 beforeEach(() => void vi.useFakeTimers())
@@ -13,12 +14,12 @@ const HOSTS = ['one', 'two', 'three']
 const SLOW_MS = 50 * limits.slowLookupMs
 
 /** Returns a cache that knows all hosts, and a resolver that gives every name the address `ip`. */
-const open = async () => {
+const open = async (removed: readonly string[] = []) => {
   const dns = {
     ip: '10.0.0.1',
     delayMs: 1,
     isFailing: false,
-    removed: new Array<string>(),
+    removed,
     inFlight: new Array<string>(),
   }
   const lookup = async (host: string) => {
@@ -29,13 +30,14 @@ const open = async () => {
     if (dns.removed.includes(host)) throw Object.assign(new Error(host), { code: 'ENOTFOUND' })
     return [dns.ip]
   }
+  const log = recordingLog()
   const isOwn = (host: string) => host === 'three'
   const names = new NameCache({
     limits: hostLimits,
     hosts: () => HOSTS,
     isOwn,
     lookup,
-    log: recordingLog(),
+    log,
     clock: globalClock,
   })
   names.start()
@@ -45,7 +47,7 @@ const open = async () => {
     const outcome = names.lookup(host).catch(() => 'failed')
     return Promise.race([outcome, vi.advanceTimersByTimeAsync(ms + 1).then(() => 'pending')])
   }
-  return { dns, names, outcomeAfter }
+  return { dns, log, names, outcomeAfter }
 }
 
 it('returns a changed address at once if the lookup is fast', async () => {
@@ -102,4 +104,25 @@ it('runs one lookup per name, one at a time once they are slow, and none after i
   names.stop()
   await vi.advanceTimersByTimeAsync(SLOW_MS)
   expect([dns.inFlight, vi.getTimerCount()]).toEqual([[], 0])
+})
+
+it('warns about a name that has never resolved only once, and fails its lookups', async () => {
+  const { dns, log, outcomeAfter } = await open(['one'])
+  dns.isFailing = true
+  expect([await outcomeAfter(1, 'one'), await outcomeAfter(1, 'two')]).toEqual(['failed', ['10.0.0.1']])
+  expect(log.lines.waiting).toEqual([expect.stringMatching(eventLine('host.unresolved', 'one'))])
+})
+
+it('returns the known addresses without waiting, and refreshes them at most once per second', async () => {
+  const { dns, names } = await open()
+  dns.ip = '10.0.0.2'
+  await vi.advanceTimersByTimeAsync(limits.intervalMs - 1)
+  expect([names.ipsOf('one'), dns.inFlight]).toEqual([['10.0.0.1'], []])
+  await vi.advanceTimersByTimeAsync(1)
+  expect([names.ipsOf('one'), dns.inFlight]).toEqual([['10.0.0.1'], ['one']])
+})
+
+it.each(['10.0.0.7', '::1'])('never looks up the address %s', async (ip) => {
+  const { dns, names } = await open()
+  expect([names.ipsOf(ip), await names.lookup(ip), dns.inFlight]).toEqual([[ip], [ip], []])
 })

@@ -1,10 +1,11 @@
-// Tests that dialling tries every address of a host.
+// Tests that dialling tries every address of a host, and the other functions of Node's network.
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { afterEach, expect, it } from 'vitest'
 import type { Lookup, Socket } from '../../../src/host/socket.js'
-import { plaintext } from '../../../src/transport/node/network.js'
+import { clientNetwork, nodeNetwork, plaintext } from '../../../src/transport/node/network.js'
 import { problemOf } from '../../../src/host/runtime/problem.js'
+import { listenOnLoopback, Mailbox, open } from '../support.js'
 
 const ends: (() => void)[] = []
 afterEach(() => {
@@ -54,4 +55,21 @@ it('emits a socket error if the name does not resolve', async () => {
     Promise.reject(new Error('ENOTFOUND')),
   )
   expect(await problemWith(socket)).toBe('ENOTFOUND')
+})
+
+it.each([
+  ['a server', nodeNetwork],
+  ['a client', clientNetwork()],
+])('looks up addresses and resets connections for %s', async (_, { dial, lookup, reset }) => {
+  expect(await lookup('127.0.0.1')).toEqual(['127.0.0.1'])
+  const accepted = new Mailbox<Socket>()
+  const { close, port } = await listenOnLoopback((socket) => accepted.put(socket))
+  ends.push(close)
+  const socket = await open(port)
+  const problem = problemWith((await accepted.next()).resume())
+  reset(socket)
+  expect(await problem).toContain('ECONNRESET')
+  const pending = dial({ host: '127.0.0.1', port })
+  reset(pending)
+  expect(pending.destroyed).toBe(true)
 })
