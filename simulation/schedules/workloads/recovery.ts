@@ -153,7 +153,9 @@ export const damagedRounds: Workload = (options, length) => {
 /** Creates and deletes the same few nodes in quick succession, so that a fuzzy snapshot mixes their versions. */
 export const churn = episodes(({ client }) => {
   const op = fc.constantFrom('create', 'create', 'createContainer', 'createEphemeral', 'delete', 'delete', 'setData')
-  const action = objects({ value: 1 }, { op, path: fc.constantFrom('/a', '/a/c', '/a/c', '/a/c/d') })
+  const action = fc
+    .record({ op, path: fc.constantFrom('/a', '/a/c', '/a/c', '/a/c/d') })
+    .map(({ op, path }) => (op === 'delete' ? { op, path } : { op, path, value: 1 }))
   const write = objects({ kind: 'request', client }, { action })
   return [wait(500), repeat(between(10, 30), write), maybe(request(client, { op: 'closeSession' }))]
 })

@@ -28,6 +28,11 @@ describe('schedules', () => {
     expect(drawn(1, {}, 8)[0]?.commands).not.toEqual(drawn(1)[0]?.commands)
   })
 
+  it('contain only commands that a replay token accepts, also if the workload deletes nodes', () => {
+    const commands = drawn(2, { workloads: ['churn'] }).flatMap((schedule) => schedule.commands)
+    expect(commands.filter((command) => !commandCodec.is(command))).toEqual([])
+  })
+
   it('have every option that the caller specifies, except the seed', () => {
     const [{ options } = expect.fail()] = drawn(1, { fixed: { committedWindow: 3, voters: 5, seed: 1 } })
     expect(options).toMatchObject({ committedWindow: 3, voters: 5, observers: 1 })
