@@ -219,5 +219,7 @@ const constraintsOf = (
     // About a third of the runs exercise the service (ACLs, quotas, limits) instead of replication. Injected bugs
     // affect only replication, so they get no such runs.
     servicePercent: bug === undefined ? 33 : 0,
+    // Busy clients expose bugs in watches. They nearly double the cost of a run, so most runs do without them.
+    busyPercent: bug === undefined ? 25 : 0,
   }
 }

@@ -5,6 +5,7 @@ import type { Run } from '../../../simulation/checks/schedule.js'
 import { runSchedule } from '../../../simulation/checks/schedule.js'
 import type { ScheduleConstraints } from '../../../simulation/schedules/schedules.js'
 import { schedules } from '../../../simulation/schedules/schedules.js'
+import { shrinkRun } from '../../../simulation/schedules/simplify.js'
 import type { Library } from '../../../simulation/world/command.js'
 import { libraries } from '../../../simulation/world/command.js'
 import * as Sequences from '../../../src/core/sequence.js'
@@ -17,10 +18,14 @@ import { probes } from '../../../simulation/fuzzing/coverage/probes.js'
 import { checkWatches } from '../../../model/consistency/checkers/watch-triggers.js'
 import { faultNames } from '../../../simulation/world/faults.js'
 import type { Program } from '../../../simulation/world/machines/node.js'
-import { rewriteEffects, rewriteSteps, rewriteStepsWithState } from '../../../simulation/bugs/fault.js'
+import { rewriteEffects, rewriteEvents, rewriteSteps, rewriteStepsWithState } from '../../../simulation/bugs/fault.js'
 import * as Watches from '../../../src/service/watch.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
 import type { WatchNotification } from '../../../src/service/response.js'
+import { watcherType } from '../../../src/service/watcher-type.js'
+import { isCompleted, isWrite } from '../../../model/consistency/history/history.js'
+import { SEED, sized } from '../../support/campaign.js'
+import { cover } from '../../support/cover.js'
 
 const CONSTRAINTS: ScheduleConstraints = {
   ...{ voters: 3, observers: 1, clients: 3, faults: faultNames },
@@ -113,8 +118,8 @@ const faults: readonly (readonly [string, Program])[] = [
 ]
 
 /** Returns the first run with a violation. It omits the caches, which have their own check. */
-const find = (program: Program, count: number): Run | undefined => {
-  for (const { options, commands } of fc.sample(schedules(CONSTRAINTS), { seed: 4, numRuns: count })) {
+const find = (program: Program, count: number, arbitrary = schedules(CONSTRAINTS)): Run | undefined => {
+  for (const { options, commands } of fc.sample(arbitrary, { seed: 4, numRuns: count })) {
     const run = runSchedule(
       options,
       commands.filter(({ kind }) => kind !== 'cache'),
@@ -178,6 +183,41 @@ describe('the caches of other libraries (SESS-9)', () => {
 
   it.each(libraries)('let the %s client accept the real servers', (library) => {
     expect(findWith(library, server)).toBeUndefined()
+  })
+})
+
+describe('busy clients', () => {
+  const busySchedules = schedules({ ...CONSTRAINTS, workloads: ['random'], busyPercent: 100 })
+
+  it('get watch events during their own writes, and lose their connections during calls', () => {
+    const classify = cover({ hasEventDuringWrite: 40, hasInterruptedCall: 20 })
+    const isCorrect = fc.property(busySchedules, ({ options, commands }) => {
+      const { violation, world } = runSchedule(options, commands)
+      const { calls, events = [] } = world.history()
+      const writes = calls.filter(isWrite).filter(isCompleted)
+      classify({
+        hasEventDuringWrite: events.some(({ session, receivedAt }) =>
+          writes.some(
+            (call) => call.session === session && call.invoked < receivedAt && receivedAt < call.outcome.returned,
+          ),
+        ),
+        hasInterruptedCall: calls.some(({ outcome }) => outcome.kind === 'unknown'),
+      })
+      expect(violation).toBeUndefined()
+    })
+    fc.assert(isCorrect, { seed: SEED, numRuns: sized(12, 60), unbiased: true, endOnFailure: true })
+  })
+
+  it('expose a removeWatches that removes every kind of watch, and shrink to a few commands', async () => {
+    const program = rewriteEvents((event) => {
+      if (event.kind !== 'ClientRequested' || event.request.request.op !== 'removeWatches') return event
+      const request = { ...event.request.request, watcherType: watcherType.any }
+      return { ...event, request: { ...event.request, request } }
+    })
+    const found = find(program, 40, busySchedules) ?? expect.fail('no schedule exposes the bug')
+    expect(found.violation?.clause).toBe('SESS-6')
+    const simplest = await shrinkRun(found, ({ options, commands }) => runSchedule(options, commands, program))
+    expect(simplest.commands.length).toBeLessThan(10)
   })
 })
 

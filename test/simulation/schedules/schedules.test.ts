@@ -12,6 +12,7 @@ import type { FaultName } from '../../../simulation/world/faults.js'
 import { faultGroups, faultNames, faultOf } from '../../../simulation/world/faults.js'
 import type { RawRequest } from '../../../simulation/world/raw-request.js'
 import { command as commandCodec } from '../../../simulation/world/scenario/command-codec.js'
+import { cover } from '../../support/cover.js'
 
 const samples = <A>(arbitrary: fc.Arbitrary<A>, numRuns: number, seed = 7): readonly A[] =>
   fc.sample(arbitrary, { seed, numRuns, unbiased: true })
@@ -66,6 +67,36 @@ describe('schedules', () => {
     const seeds = [1, 2, 3, 4, 5]
     expect(seeds.filter((seed) => hasReconfiguration(true, seed))).toEqual(seeds)
     expect(seeds.filter((seed) => hasReconfiguration(false, seed))).toEqual([])
+  })
+})
+
+describe('busy clients', () => {
+  /** Returns each command other than a wait or a request, with the time at which it runs. */
+  const timesOf = (commands: readonly Command[]): readonly (readonly [atMs: number, command: Command])[] => {
+    let atMs = 0
+    return commands.flatMap((command) => {
+      if (command.kind === 'advance') atMs += command.ms
+      return command.kind === 'advance' || command.kind === 'request' ? [] : [[atMs, command] as const]
+    })
+  }
+
+  it('add requests to some schedules, and change neither the world nor the time of a fault', () => {
+    const classify = cover({ isBusy: 25, isUnchanged: 25 })
+    const quiet = drawn(20)
+    for (const [index, { options, commands }] of drawn(20, { busyPercent: 50 }).entries()) {
+      const original = quiet[index] ?? expect.fail()
+      classify({
+        isBusy: commands.length > original.commands.length,
+        isUnchanged: commands.length === original.commands.length,
+      })
+      expect([options, timesOf(commands)]).toEqual([original.options, timesOf(original.commands)])
+      expect(commands.filter((command) => !commandCodec.is(command))).toEqual([])
+    }
+  })
+
+  it('leave the schedules of a service profile unchanged', () => {
+    const service = { faults: [], servicePercent: 100 }
+    expect(drawn(1, { ...service, busyPercent: 100 })).toEqual(drawn(1, service))
   })
 })
 
