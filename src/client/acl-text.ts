@@ -14,8 +14,6 @@ const LETTERS: readonly (readonly [letter: string, permission: number])[] = [
   ['a', permission.ADMIN],
 ]
 
-const NOT_A_STRING = 'an ACL must be a string of the form scheme:id:perm'
-
 /** Formats a permission mask as letters, such as `cdrwa`. */
 export const showPermissions = (permissions: number): string =>
   LETTERS.map(([letter, bit]) => ((permissions & bit) === 0 ? '' : letter)).join('')
@@ -25,7 +23,6 @@ export const showAcl = ({ id, permissions }: Acl): string => `${id.scheme}:${id.
 
 /** Parses one `scheme:id:perm` entry. The id may contain colons. Returns Left with a message for invalid input. */
 export const parseAcl = (text: string): Either<string, Acl> => {
-  if (typeof text !== 'string') return left(NOT_A_STRING)
   const [first, last] = [text.indexOf(':'), text.lastIndexOf(':')]
   if (first < 0 || first === last) return left(`${text} does not have the form scheme:id:perm`)
   const letters = text.slice(last + 1)
@@ -40,10 +37,8 @@ export const parseAcl = (text: string): Either<string, Acl> => {
 }
 
 /** Parses comma-separated ACL entries. Returns Left with a message for the first invalid entry. */
-export const parseAcls = (text: string): Either<string, readonly Acl[]> => {
-  if (typeof text !== 'string') return left(NOT_A_STRING)
-  return traverseArray((part: string) => parseAcl(part.trim()))(text.split(','))
-}
+export const parseAcls = (text: string): Either<string, readonly Acl[]> =>
+  traverseArray((part: string) => parseAcl(part.trim()))(text.split(','))
 
 /**
  * Returns an error message if the ACL has a masked digest. Servers replace password digests with `x` for clients that
