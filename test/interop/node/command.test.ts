@@ -25,11 +25,16 @@ const verdictOn = async (node: string, ...more: readonly string[]): Promise<stri
   return `${code} ${/^violated: ([A-Z-]+)$/m.exec(output)?.[1] ?? ''}`.trim()
 }
 
-const withMistake = (file: string, correct: string, wrong: string): string => {
-  const parts = readFileSync(join(ROOT, file), 'utf8').split(correct)
+/** Returns the text of the file, with its only occurrence of `from` replaced. */
+const replaceOnce = (file: string, from: string, to: string): string => {
+  const parts = readFileSync(join(ROOT, file), 'utf8').split(from)
   expect(parts).toHaveLength(2)
+  return parts.join(to)
+}
+
+const withMistake = (file: string, correct: string, wrong: string): string => {
   const copy = join(temporaryDirectory(), 'node.py')
-  writeFileSync(copy, parts.join(wrong))
+  writeFileSync(copy, replaceOnce(file, correct, wrong))
   return python(copy)
 }
 
@@ -71,6 +76,35 @@ describe.each(Object.entries(MISTAKES))('%s', (file, mistakes) => {
 
   it.each(sampled(8, mistakes))('fails if it %s', async (_, correct, wrong) => {
     expect(await verdictOn(withMistake(file, correct, wrong))).toMatch(/^1 (?!NODE-FAILED)/)
+  })
+})
+
+describe('docs/examples/blocking.py', () => {
+  const LOOP = 'docs/examples/blocking.py'
+  /** Makes raft.py continue after each write, as if the write were already durable. */
+  const BLOCKING_DISK = `from blocking import act, serve
+class Disk:
+    def __init__(self, count): pass
+    def write(self, record): act("write", record=record)
+    def when_durable(self, callback): callback()
+    def on_durable(self, count): raise AssertionError("the loop must keep this event")`
+
+  const blockingRaft = (loop: string): string => {
+    const directory = temporaryDirectory()
+    const raft = replaceOnce('test/interop/node/raft.py', 'from skeleton import Disk, act, serve', BLOCKING_DISK)
+    writeFileSync(join(directory, 'blocking.py'), loop)
+    writeFileSync(join(directory, 'node.py'), raft)
+    return python(join(directory, 'node.py'))
+  }
+
+  it('lets a Raft with blocking writes pass', async () => {
+    const node = blockingRaft(readFileSync(join(ROOT, LOOP), 'utf8'))
+    expect(await verdictOn(node, '--cases', String(sized(10, 200)))).toBe('0')
+  })
+
+  it('fails if it releases messages before the write is durable', async () => {
+    const node = blockingRaft(replaceOnce(LOOP, 'self.durable < self.written', 'False'))
+    expect(await verdictOn(node, '--cases', '10')).toBe('1 DURABILITY')
   })
 })
 
