@@ -41,7 +41,8 @@ export const nodeSchedules = (voters: number, faults: readonly FaultName[], stag
     const crashes = oneOf([4, rivalry(groups)], [1, randomFaults(groups, faults)])
     if (groups.left.length === 0) return crashes
     return oneOf(
-      [10, crashes],
+      [9, crashes],
+      [1, lostAcknowledgements(groups)],
       [5, livingRivalry(groups)],
       [7, comeback(groups)],
       [3, staleAcknowledgement(groups)],
@@ -284,6 +285,16 @@ const lateAcknowledgement = ({ left, right, pivots }: Groups): Steps => {
   const preventCommits = either(right.map(stallDisk), pivots.map(stallDisk))
   const arrival = [maybe(wait(150)), heal, left.map(syncOnce), roundTrip]
   return [delay, load, propose, nextEpoch, preventCommits, arrival, propose]
+}
+
+/**
+ * A minority receives values and their commits, but its responses are lost. The leader stays in office, and repeats
+ * what the minority has delivered and perhaps compacted. There are two rounds, as the minority may lead in the first.
+ */
+const lostAcknowledgements = ({ left, right, pivots }: Groups): Steps => {
+  const others = [...right, ...pivots]
+  const resets = left.flatMap((one) => others.map((other) => reset(one, other)))
+  return repeat(2, commit, hold(left, others), propose, propose, waitOneOf(120, 500, 1000), resets, heal)
 }
 
 const anyStall = (from: ServerId, to: ServerId): Steps =>

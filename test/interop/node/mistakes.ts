@@ -32,5 +32,6 @@ export const MISTAKES: Readonly<Record<string, readonly Mistake[]>> = {
     ['accepts entries from an earlier term', 'if term == self.term:', 'if term == self.term or kind == "append":'],
     ['keeps the votes of its last election', '"candidate", set()', '"candidate", getattr(self, "votes", set())'],
     ['keeps the match indexes of its last term', '{server: 0 for server in self.servers}', 'getattr(self, "matched", dict.fromkeys(self.servers, 0)) | {self.id: 0}'],
+    ['ignores a repetition of entries that it has committed', '        end = at + len(entries)', '        if at <= self.committed: return\n        end = at + len(entries)'],
   ],
 }
