@@ -15,6 +15,8 @@ import { renderConfigurationText } from '../../src/service/configuration/text.js
 import type { ConnectResponse } from '../../src/service/response.js'
 import type { ServerEffect } from '../../src/server/effect.js'
 import type { ConnectionId, ServerEvent } from '../../src/server/event.js'
+import type { LogEvent } from '../../src/server/log-event.js'
+import type { ReasonCode } from '../../src/server/reason.js'
 import type { Packet } from '../../src/server/packet.js'
 import { serverLimits, type ServerLimits } from '../../src/server/limits.js'
 import { metricsOf, type ServerMetrics } from '../../src/server/reports/metrics.js'
@@ -178,6 +180,28 @@ export class Ensemble {
   /** The effects of a server, grouped by step. */
   steps(id: ServerId): readonly (readonly ServerEffect[])[] {
     return this.node(id).steps
+  }
+
+  /** Returns the effects that events would have on a copy of a server. Nothing reaches the other servers. */
+  preview(id: ServerId, events: readonly ServerEvent[], changes: Partial<Server> = {}): readonly ServerEffect[] {
+    const now = { wallMs: this.nowMs, monotonicMs: this.nowMs }
+    let server = { ...this.server(id), ...changes }
+    return events.flatMap((event) => {
+      const done = (this.options.step ?? step)(this.configuration(id), server, event, now)
+      server = done.server
+      return done.effects
+    })
+  }
+
+  /** Returns the texts that a server has logged with this event. */
+  logged(id: ServerId, event: LogEvent): readonly string[] {
+    return this.effects(id).flatMap((each) => (each.kind === 'Log' && each.line[2] === event ? each.line[1] : []))
+  }
+
+  /** Returns why the server has closed a client's connection, if it has. */
+  closeReasonOf({ connection, serverId }: Client): ReasonCode | undefined {
+    const closes = this.effects(serverId).filter((each) => each.kind === 'ClientClose')
+    return closes.find((each) => each.connection === connection)?.reason.code
   }
 
   /** Returns true if a packet of this type was sent to the server. */
