@@ -25,13 +25,12 @@ const startWith = (...paths: readonly string[]) => {
   const client = ensemble.connect(ensemble.leader)
   for (const path of paths) client.request(create(path))
   const [follower = 0, other = 0] = ensemble.followers
-  const warnings = (id: number): number =>
-    ensemble.effects(id).filter((effect) => effect.kind === 'Log' && effect.line[2] === 'data.differs').length
+  const warnings = (id: number): number => ensemble.logged(id, 'data.differs').length
   return { ensemble, client, follower, other, warnings }
 }
 
 describe('a follower whose tree differs', () => {
-  it('warns and records that once, and stays diverged until a digest matches again', () => {
+  it('suspects itself before any other effect, warns once, and stays diverged until a digest matches again', () => {
     const { ensemble, client, follower, other, warnings } = startWith('/a')
     ensemble.alter(follower, damaged('/a'))
     client.request(create('/b'))
@@ -42,6 +41,8 @@ describe('a follower whose tree differs', () => {
     expect(ensemble.effects(follower).filter(({ kind }) => kind === 'RecordDifference')).toMatchObject([
       { zxid: first },
     ])
+    const suspecting = ensemble.steps(follower).find((effects) => effects.some(({ kind }) => kind === 'Suspect'))
+    expect(suspecting?.[0]).toEqual({ kind: 'Suspect', divergedAt: first })
     client.request(remove('/a'))
     expect(ensemble.server(follower).trust.divergedAt).toBeUndefined()
   })

@@ -9,6 +9,23 @@ it("holds back a leader's packets, except its PINGs", () => {
   expect(packets.map((packet) => isHeldBack('leader', packet, []))).toEqual([true, false])
 })
 
+it("holds back a learner's requests, and a REVALIDATE only behind a packet of its session (SESS-8)", () => {
+  const request = (sessionId: bigint): Packet => ({
+    type: 'REQUEST',
+    request: { sessionId, cxid: 1, request: { op: 'closeSession' }, ids: [] },
+  })
+  const revalidate = (sessionId: bigint): Packet => ({ type: 'REVALIDATE', sessionId, timeoutMs: 1 })
+  const packets = [
+    request(3n),
+    revalidate(1n),
+    revalidate(2n),
+    revalidate(3n),
+    { type: 'ACK', zxid: zxid(1, 1) } as const,
+  ]
+  const held = [request(1n), revalidate(2n)]
+  expect(packets.map((packet) => isHeldBack('learner', packet, held))).toEqual([true, true, true, false, false])
+})
+
 describe('ACK coalescing', () => {
   const ack = (epoch: number, counter: number): Packet => ({ type: 'ACK', zxid: zxid(epoch, counter) })
   const ping: Packet = { type: 'PING', zxid: zxid(1, 9), touched: [] }

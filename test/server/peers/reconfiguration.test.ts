@@ -9,6 +9,7 @@ import { withConfigurationNode } from '../../../src/server/peers/reconfiguration
 import { configurationIn } from '../../../src/service/configuration/data.js'
 import { CONFIGURATION_PATH } from '../../../src/service/path.js'
 import { find } from '../../../src/service/tree.js'
+import { initial, step } from '../../../src/server/server.js'
 import { configOf, Ensemble } from '../ensemble.js'
 import { bytes, create, getData, reconfig } from '../requests.js'
 import { integersIn, lineWith } from '../../support/messages.js'
@@ -32,9 +33,7 @@ const votersAt = (ensemble: Ensemble, server: number): readonly number[] => {
 }
 
 const refusalsAt = (ensemble: Ensemble, server: number): readonly string[] =>
-  ensemble
-    .effects(server)
-    .flatMap((each) => (each.kind === 'Log' && each.line[2] === 'reconfig.refused' ? each.line[1] : []))
+  ensemble.logged(server, 'reconfig.refused')
 
 /** Advances the clock by 30 seconds without client requests. */
 const settle = (ensemble: Ensemble): void => ensemble.advance(30_000)
@@ -140,7 +139,7 @@ describe('skipACL on the leader', () => {
 })
 
 describe('a server that receives a snapshot', () => {
-  it('adopts the configuration in the snapshot (RECFG-3)', () => {
+  it('adopts the configuration in the snapshot, also after a restart (RECFG-3)', () => {
     const ensemble = Ensemble.started({ participants: 3, joiners: 2, committedWindow: 1 })
     ensemble.connect(1).request(reconfig({ joining: lineOf(4) }))
     ensemble.crash(5)
@@ -148,6 +147,21 @@ describe('a server that receives a snapshot', () => {
     ensemble.advance(1000)
     expect(ensemble.server(5).peer.history.entries.length).toBe(0)
     expect(votersAt(ensemble, 5)).toEqual([1, 2, 3, 4])
+
+    const [config, { database }] = [ensemble.configuration(5), ensemble.server(5)]
+    const durable = {
+      acceptedEpoch: 1,
+      currentEpoch: 1,
+      base: database.lastProcessed,
+      entries: Sequences.empty<never>(),
+    }
+    const restarted = step(
+      config,
+      initial(config),
+      { kind: 'Started', durable, database, applied: 0 },
+      { monotonicMs: 0, wallMs: 0 },
+    )
+    expect(restarted.server.peer.configuration.committed.quorums).toMatchObject({ voters: [1, 2, 3, 4] })
   })
 })
 
@@ -160,6 +174,21 @@ describe('an unparsable configuration', () => {
     const packet = { type: 'PROPOSAL', entry: { zxid: Zxids.zxid(1, 1), transaction } } as const
     ensemble.post(4, { kind: 'Received', from: leader, side: 'leader', packet })
     expect(() => ensemble.run()).toThrow(lineWith(4, '1:1'))
+
+    const durable = {
+      acceptedEpoch: 1,
+      currentEpoch: 1,
+      base: Zxids.ZERO,
+      entries: Sequences.fromArray([packet.entry]),
+    }
+    const stopsAtStart = (joiners: number): boolean => {
+      const config = configOf({ participants: 3, joiners }, 1)
+      const blank = initial(config)
+      const started = { kind: 'Started', durable, database: blank.database, applied: 0 } as const
+      return step(config, blank, started, { monotonicMs: 0, wallMs: 0 }).effects.every(({ kind }) => kind === 'Fatal')
+    }
+    // A server without reconfiguration never uses the entry.
+    expect([1, 0].map(stopsAtStart)).toEqual([true, false])
   })
 })
 
@@ -197,16 +226,36 @@ describe('a reconfig request', () => {
     expect(refusalsAt(ensemble, 3).flatMap(integersIn)).toEqual([3, 4, 1, 2])
   })
 
+  it('never gives the id of a member or of a removed server to another host (RECFG-1)', () => {
+    const removedMembers = [{ id: 7, role: 'observer', host: 'old', quorumPort: 2895, electionPort: 3895 }] as const
+    const ensemble = Ensemble.started({ participants: 3, joiners: 1, serving: { removedMembers } })
+    const client = ensemble.connect(3)
+    const errorOf = (joining: string) => client.request(reconfig({ joining }))?.error
+    const [here, elsewhere] = [lineOf(8, 'observer'), lineOf(8, 'observer').replace('127.0.0.1', 'elsewhere')]
+    expect([lineOf(7, 'observer'), here, elsewhere].map(errorOf)).toEqual([BADARGUMENTS, OK, BADARGUMENTS])
+    expect(client.request(reconfig({ leaving: '8' }))?.error).toBe(OK)
+    expect([elsewhere, here].map(errorOf)).toEqual([BADARGUMENTS, OK])
+    expect(refusalsAt(ensemble, 3).map((text) => integersIn(text)[0])).toEqual([7, 8, 8])
+  })
+
   it.each([
-    ['fails if a member', 1, BADARGUMENTS],
-    ['fails if its joiner', 4, BADARGUMENTS],
-    ['succeeds if only a non-member', 5, OK],
-  ])('%s runs Apache ZooKeeper', (_, from, error) => {
+    ['fails if a member runs Apache ZooKeeper', 1, { isOtherImplementation: true }, BADARGUMENTS],
+    ['fails if its joiner runs Apache ZooKeeper', 4, { isOtherImplementation: true }, BADARGUMENTS],
+    ['succeeds if only a non-member runs Apache ZooKeeper', 5, { isOtherImplementation: true }, OK],
+    ['fails if a member would keep the old voters', 1, { hasFixedVoters: true }, RECONFIGDISABLED],
+  ])('%s', (_, from, sender, error) => {
     const ensemble = Ensemble.started({ participants: 3, joiners: 2 })
     const vote = { leader: 3, zxid: Zxids.ZERO, peerEpoch: 1 }
     const notification = { state: 'FOLLOWING', vote, round: 1n, configurationVersion: FIRST } as const
-    ensemble.post(3, { kind: 'Notified', from, notification, isOtherImplementation: true })
+    ensemble.post(3, { kind: 'Notified', from, notification, ...sender })
     expect(ensemble.connect(2).request(reconfig({ joining: lineOf(4) }))).toMatchObject({ error })
+  })
+
+  it('admits a server without the ensemble id only as an observer (RECV-16)', () => {
+    // The notifications of this test ensemble carry no id.
+    const client = Ensemble.started({ participants: 3, joiners: 1, serving: { ensembleId: 'one' } }).connect(3)
+    const errors = [lineOf(4), lineOf(4, 'observer')].map((joining) => client.request(reconfig({ joining }))?.error)
+    expect(errors).toEqual([BADARGUMENTS, OK])
   })
 
   it('fails while another reconfiguration is in progress (RECFG-1)', () => {
