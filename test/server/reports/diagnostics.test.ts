@@ -4,9 +4,13 @@ import type { ServerId } from '../../../src/core/configuration.js'
 import * as Sequences from '../../../src/core/sequence.js'
 import { zxid } from '../../../src/core/zxid.js'
 import type { Packet } from '../../../src/server/packet.js'
-import { eventLine, integersIn, mentioning, tagged } from '../../support/messages.js'
-import { Ensemble } from '../ensemble.js'
+import { eventLine, integersIn, mentioning, messageWith, tagged } from '../../support/messages.js'
+import { create, createEphemeral, closeSession, reconfig } from '../requests.js'
+import { Ensemble, withoutZxids } from '../ensemble.js'
 import { lineOf } from '../../../src/server/reason.js'
+import type { ServerEvent } from '../../../src/server/event.js'
+import type { Server } from '../../../src/server/server.js'
+import * as Leases from '../../../src/server/sessions/lease.js'
 
 const LEADER = 3
 
@@ -154,10 +158,106 @@ describe('an ensemble that keeps its quorum', () => {
   })
 })
 
-it('an observer that has promised a later epoch than its leader names the remedy', () => {
+it('an observer that has promised a later epoch than its leader names the remedy once', () => {
   const ensemble = Ensemble.started({ participants: 3, observers: 1 })
   ensemble.alter(4, (server) => ({ ...server, peer: { ...server.peer, acceptedEpoch: 9 } }))
   ensemble.post(4, { kind: 'Disconnected', from: LEADER, side: 'leader' })
   ensemble.advance(5000)
-  expect(warnings(ensemble, 4)).toContainEqual(expect.stringContaining('#a-server-without-a-vote-is-ahead'))
+  expect(warnings(ensemble, 4)).toEqual([expect.stringContaining('#a-server-without-a-vote-is-ahead')])
+})
+
+describe('the reasons that a leader records', () => {
+  const ensemble = Ensemble.started({ participants: 3, observers: 1 })
+  const { connection } = ensemble.connect(LEADER)
+  const fires = (timer: 'liveness' | 'phase.limit' | 'leader.ping'): ServerEvent => ({ kind: 'TimerFired', timer })
+  const sends = (from: ServerId, packet: Packet): ServerEvent => ({ kind: 'Received', from, side: 'learner', packet })
+  const registers = (from: ServerId, acceptedEpoch: number): readonly ServerEvent[] => [
+    { kind: 'Connected', from, side: 'learner' },
+    sends(from, { type: 'FOLLOWERINFO', role: 'participant', acceptedEpoch, configurationVersion: zxid(0, 0) }),
+  ]
+  const write: ServerEvent = {
+    kind: 'ClientRequested',
+    connection,
+    request: { xid: 1, request: create('/a') },
+    bytes: 9,
+  }
+  const responds = [sends(1, { type: 'PING', zxid: zxid(0, 0), touched: [] }), fires('liveness')]
+  const silence = [fires('liveness'), fires('liveness'), fires('liveness')]
+
+  const effectsOf = (events: readonly ServerEvent[], changes?: Partial<Server>) =>
+    ensemble.preview(LEADER, events, changes)
+  const limitOf = (limitMs: number): unknown => [expect.any(String), limitMs, 'ms']
+
+  it.each<[string, readonly ServerEvent[], object]>([
+    ['is silent', silence, { code: 'learner_silent', limit: limitOf(10_000) }],
+    [
+      'acknowledges nothing',
+      [write, ...responds, ...responds, ...responds],
+      { code: 'learner_lagging', limit: limitOf(10_000) },
+    ],
+    [
+      'does not synchronize',
+      [...registers(1, 1), fires('phase.limit'), fires('phase.limit')],
+      { code: 'sync_timeout', limit: limitOf(20_000) },
+    ],
+    ['claims an implausible epoch', registers(1, 99_999), { code: 'peer_refused', detail: messageWith(99_999) }],
+    ['needs a later epoch', [...registers(1, 5), fires('phase.limit')], { code: 'role_ended' }],
+  ])('explain the disconnect of a follower that %s', (_, events, reason) => {
+    expect(effectsOf(events).findLast((each) => each.kind === 'Disconnect' && each.from === 1)).toMatchObject({
+      reason,
+    })
+  })
+
+  it.each<[string, readonly ServerEvent[], Partial<Server>, string]>([
+    ['a voter has promised a later epoch', [...registers(1, 5), fires('phase.limit')], {}, 'voter_ahead'],
+    ['its epoch has no zxid left', [write], withoutZxids(ensemble.server(LEADER)), 'epoch_exhausted'],
+    [
+      'its voters are connected but not in sync',
+      [...registers(1, 1), ...registers(2, 1), fires('leader.ping')],
+      {},
+      'quorum_lost',
+    ],
+    ['its voters have long been silent', [...silence, fires('leader.ping')], { lease: Leases.initial }, 'quorum_lost'],
+  ])('explain that it steps down because %s', (_, events, start, code) => {
+    const endings = effectsOf(events, start).filter((each) => each.kind === 'Ended')
+    expect(endings).toMatchObject([{ subject: 'role', reason: { code }, isQuiet: false }])
+  })
+
+  it('are not those of a follower, which closes a learner as not_leading', () => {
+    expect(ensemble.preview(1, [{ kind: 'Connected', from: 2, side: 'learner' }])).toMatchObject([
+      { kind: 'Disconnect', reason: { code: 'not_leading' } },
+    ])
+  })
+
+  it('come with a warning about an implausible claim, and a line for each synchronization', () => {
+    expect(effectsOf(registers(1, 99_999))).toContainEqual({
+      kind: 'Log',
+      line: ['warn', messageWith(99_999), 'peer.implausible'],
+    })
+    expect(ensemble.logged(LEADER, 'learner.synchronized').flatMap(integersIn).toSorted(ascending)).toEqual([1, 2, 4])
+  })
+})
+
+it('records a reconfiguration as the reason why the removed leader and its followers leave their roles', () => {
+  const ensemble = Ensemble.started({ participants: 3, joiners: 1 })
+  ensemble.connect(LEADER).request(reconfig({ leaving: String(LEADER) }))
+  ensemble.advance(1000)
+  for (const id of [1, LEADER])
+    expect(ensemble.effects(id).find((each) => each.kind === 'Ended')).toMatchObject({
+      reason: { code: 'reconfigured' },
+    })
+})
+
+it('logs an expiry at the leader, and at a follower only if it deletes nodes', () => {
+  const ensemble = Ensemble.started({ participants: 2 })
+  const [owner, polite] = [ensemble.connect(1), ensemble.connect(1)]
+  ensemble.connect(1)
+  owner.request(createEphemeral('/lock'))
+  for (const request of [createEphemeral('/closed'), closeSession]) polite.request(request)
+  ensemble.advance(14_000)
+  const reasonsAt = (id: ServerId) => ensemble.effects(id).flatMap((each) => (each.kind === 'Ended' ? each.reason : []))
+  const expired = { code: 'session_expired', limit: [expect.any(String), 10_000, 'ms'] }
+  expect(reasonsAt(2)).toMatchObject([expired, expired])
+  expect(reasonsAt(2)).toContainEqual({ ...expired, detail: messageWith('server 1', '/lock') })
+  expect(reasonsAt(1)).toEqual([{ code: 'expired_by_leader', detail: messageWith('/lock') }])
 })

@@ -2,10 +2,11 @@
 import { describe, expect, it } from 'vitest'
 import type { LeaderPhase, Learner, LearnerPhase, LearnerStage, Role } from '../../../src/core/state.js'
 import * as Sequences from '../../../src/core/sequence.js'
-import { ZERO } from '../../../src/core/zxid.js'
-import { type Wait, waitingFor, waitOf } from '../../../src/server/reports/waiting.js'
+import { ZERO, zxid } from '../../../src/core/zxid.js'
+import { describeRemoval, missingVotesOf, type Wait, waitingFor, waitOf } from '../../../src/server/reports/waiting.js'
+import { staticConfiguration } from '../../../src/core/configuration.js'
 import { finalVote, looking, peer } from './waiting-peer.js'
-import { lineWith } from '../../support/messages.js'
+import { integersIn, lineWith } from '../../support/messages.js'
 
 const following = (phase: LearnerPhase<unknown>): Role<unknown> => ({
   kind: 'Following',
@@ -39,6 +40,7 @@ const leading = (phase: LeaderPhase, learners: readonly Learner[]): Role<unknown
 
 const batch = { snapshot: undefined, entries: Sequences.empty<never>(), committedZxid: ZERO }
 const acknowledged: LearnerStage = { kind: 'AcknowledgedEpoch', acceptedEpoch: 5, counts: true, lastZxid: ZERO }
+const synced: LearnerStage = { kind: 'Synced', acked: ZERO }
 const informed: LearnerStage = { kind: 'Registered', acceptedEpoch: 4 }
 
 describe('waitOf and waitingFor', () => {
@@ -70,13 +72,43 @@ describe('waitOf and waitingFor', () => {
       leading({ kind: 'CollectingAcks', epoch: 5 }, [learner(2, acknowledged), learner(9, informed, false)]),
       { kind: 'NewLeaderAcks', epoch: 5, present: [], missing: [2, 3] },
     ],
+    [
+      leading({ kind: 'CollectingAcks', epoch: 5 }, [learner(2, synced), learner(9, synced, false)]),
+      { kind: 'NewLeaderAcks', epoch: 5, present: [2], missing: [3] },
+    ],
+    [
+      leading({ kind: 'CollectingAckEpochs', epoch: 5 }, [learner(2, synced)]),
+      { kind: 'EpochAcks', epoch: 5, present: [2], missing: [3] },
+    ],
     [leading({ kind: 'StoringCurrentEpoch', epoch: 5 }, []), { kind: 'Disk', epoch: 5 }],
     [leading({ kind: 'Broadcasting', epoch: 5, lastProposed: ZERO }, []), undefined],
   ])('describe the step that the server is waiting for (case %#)', (role, wait) => {
     expect(waitOf(peer(role))).toEqual(wait)
+    expect(missingVotesOf(peer(role))).toEqual(wait?.kind === 'Votes' ? wait.missing : [])
     const values = Object.values<unknown>({ ...wait })
       .flat()
       .filter((value) => typeof value === 'number')
     expect(waitingFor(peer(role))).toEqual(wait && expect.stringMatching(lineWith(...values)))
   })
+})
+
+it.each([
+  [[], [1, 3, 1, 2, 3]],
+  [[3], [2, 3, 1, 3, 2]],
+  [
+    [2, 3],
+    [3, 3, 1, 2, 3],
+  ],
+])('with votes from %j, shows the two counts, then the present and the missing voters', (received, numbers) => {
+  expect(integersIn(waitingFor(peer(looking(received))) ?? '')).toEqual(numbers)
+})
+
+it.each([
+  [3, zxid(1, 1), true],
+  [2, zxid(1, 1), false],
+  [3, ZERO, false],
+])('tells server %i that it was removed, if the voters 1 and 2 have the version %j: %s', (self, version, isRemoved) => {
+  const committed = { ...staticConfiguration([1, 2]), version }
+  const text = describeRemoval({ self, role: looking([]), configuration: { committed, lastSeen: committed } })
+  expect(text !== undefined).toBe(isRemoved)
 })
