@@ -82,8 +82,7 @@ it('opens and closes sessions at the limit, and accepts growth once there is roo
   const { client, ensemble } = startFull()
   const operator = ensemble.connect(ensemble.leader)
   expect([create('/b'), create('/c')].map((each) => operator.request(each)?.error)).toEqual([SYSTEMERROR, SYSTEMERROR])
-  const events = ensemble.effects(ensemble.leader).flatMap((effect) => (effect.kind === 'Log' ? [effect.line[2]] : []))
-  expect(events.filter((event) => event === 'tree.full')).toHaveLength(1)
+  expect(ensemble.logged(ensemble.leader, 'tree.full')).toHaveLength(1)
   client.request(closeSession)
   expect(operator.request(create('/b'))?.error).toBe(OK)
 })
@@ -94,4 +93,15 @@ it('refuses a new session at the session limit, until another one ends', () => {
   expect(ensemble.connect(2).session).toBeUndefined()
   first.request(closeSession)
   expect(ensemble.connect(2).request(exists('/'))?.error).toBe(OK)
+})
+
+it('warns about a full tree once per minute', () => {
+  const ensemble = Ensemble.started({ participants: 1, limits: { treeBytes: 0 } })
+  const client = ensemble.connect(1, { timeoutMs: 40_000 })
+  const counts = [0, 30_000, 29_999, 1].map((waitMs) => {
+    ensemble.advance(waitMs)
+    client.request(create('/a'))
+    return ensemble.logged(1, 'tree.full').length
+  })
+  expect(counts).toEqual([1, 1, 1, 2])
 })

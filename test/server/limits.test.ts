@@ -13,10 +13,11 @@ import type { ServerEffect } from '../../src/server/effect.js'
 import type { ServerLimits } from '../../src/server/limits.js'
 import { serverLimits } from '../../src/server/limits.js'
 import { sizeOf } from '../../src/server/replies.js'
+import { errorCode } from '../../src/service/error.js'
 import { BYTES_PER_REQUEST, type Client } from './client.js'
 import { Ensemble } from './ensemble.js'
 import { violatedInvariants } from '../../simulation/checks/service/invariant.js'
-import { closeSession, create, exists, getData, ping, setData, sync } from './requests.js'
+import { closeSession, create, createEphemeral, exists, getData, ping, setData, sync } from './requests.js'
 import { cover } from '../support/cover.js'
 
 const started = (limits: Partial<ServerLimits> = {}, globalOutstandingLimit = 1000): Ensemble => {
@@ -92,6 +93,35 @@ describe('responses queued behind a write', () => {
     ensemble.releasePersisted()
     expect(excesses(ensemble, { ...serverLimits, answersPerStep: 9 })).toEqual(['40 responses'])
     expect(excesses(ensemble, { ...serverLimits, answerBytesPerStep: 900 })).toHaveLength(1)
+  })
+
+  it('keep the session of a client alive while it reads them (SESS-2)', () => {
+    const ensemble = started({ answerBytesPerStep: 1 })
+    const client = queueReadsBehindWrite(ensemble, 20, 10)
+    ensemble.holdsResponses = true
+    ensemble.releasePersisted()
+    for (const _ of [1, 2, 3, 4]) {
+      ensemble.post(1, { kind: 'ClientReady', connection: client.connection })
+      ensemble.advance(4000)
+    }
+    expect([client.isClosed, repliesOf(client).length]).toEqual([false, 6])
+  })
+
+  it.each<Request>([
+    { op: 'getEphemerals', prefix: '/none' },
+    {
+      op: 'setWatches',
+      relativeZxid: Zxids.ZERO,
+      dataWatches: ['/'.padEnd(300, 'p')],
+      existWatches: [],
+      childWatches: [],
+    },
+  ])('wait for the client after the work of a $op, although its reply is short', (request) => {
+    const ensemble = started({ answerBytesPerStep: 300 })
+    const client = ensemble.connect(1)
+    client.request(createEphemeral('/'.padEnd(300, 'e')))
+    ensemble.holdsResponses = true
+    expect([client.request(request)?.error, client.request(exists('/'))]).toEqual([errorCode.OK, undefined])
   })
 
   it('wait until the client has read the previous batch', () => {
@@ -189,22 +219,32 @@ describe('request queue', () => {
     expect(client.isPaused).toBe(false)
   })
 
-  it.each<readonly [string, Partial<ServerLimits>]>([
-    ['requests per connection', { pendingRequests: 10 }],
-    ['bytes per connection', { pendingBytes: 10 * BYTES_PER_REQUEST }],
-    ['bytes across all connections', { outstandingBytes: 10 * BYTES_PER_REQUEST - 1 }],
-  ])('pauses a client at the limit on %s, and keeps its connection open', (_, limits) => {
-    const ensemble = started(limits)
-    const client = behindSync(
-      ensemble,
-      Array.from({ length: 100 }, (__, index) => create(`/n${index}`)),
-    )
-    expect(client.isPaused).toBe(true)
-    expect(ensemble.server(1).outstandingRequests).toBe(10)
-    ensemble.releasePersisted()
-    expect(client.isClosed).toBe(false)
-    expect(repliesOf(client)).toHaveLength(102)
-  })
+  it.each<readonly [string, Partial<ServerLimits>, number]>([
+    ['requests per connection', { pendingRequests: 10 }, 1000],
+    ['bytes per connection', { pendingBytes: 10 * BYTES_PER_REQUEST }, 1000],
+    ['requests across all connections', {}, 9],
+    ['bytes across all connections', { outstandingBytes: 9 * BYTES_PER_REQUEST }, 1000],
+  ])(
+    'pauses a client at the limit on %s until half of it is free, and keeps its connection open',
+    (_, limits, globalLimit) => {
+      const ensemble = started(limits, globalLimit)
+      const client = behindSync(
+        ensemble,
+        Array.from({ length: 100 }, (__, index) => create(`/n${index}`)),
+      )
+      expect(client.isPaused).toBe(true)
+      expect(ensemble.server(1).outstandingRequests).toBe(10)
+      const pending = [1, 2, 3, 4, 5].map(() => {
+        ensemble.persistNext(1)
+        return ensemble.server(1).outstandingRequests
+      })
+      // The first write also completes the sync. Below five requests, the server reads up to the limit again.
+      expect(pending).toEqual([8, 7, 6, 5, 10])
+      ensemble.releasePersisted()
+      expect(client.isClosed).toBe(false)
+      expect(repliesOf(client)).toHaveLength(102)
+    },
+  )
 
   it('at the hard limit, closes only the connection with the most pending bytes and logs one warning', () => {
     const ensemble = started({ outstandingBytesAtMost: 10 * BYTES_PER_REQUEST })
@@ -220,6 +260,16 @@ describe('request queue', () => {
     expect(
       ensemble.effects(1).filter((effect) => effect.kind === 'ClientClose' && 'limit' in effect.reason),
     ).toHaveLength(1)
+  })
+
+  it('at the hard limit, closes the sender of a request that is larger than every other share', () => {
+    const ensemble = started({ outstandingBytesAtMost: 10 * BYTES_PER_REQUEST })
+    const greedy = ensemble.connect(1)
+    const modest = behindSync(ensemble, [])
+    greedy.request({ op: 'multi', operations: [create('/a'), create('/b')] })
+    expect([ensemble.closeReasonOf(greedy), modest.isClosed]).toEqual(['too_many_requests', false])
+    ensemble.releasePersisted()
+    expect(modest.request(exists('/a'))?.error).toBe(errorCode.NONODE)
   })
 
   it('resumes a client that has no pending requests, even if another client has stopped reading', () => {
@@ -278,6 +328,19 @@ describe('request queue', () => {
     expect([other.isPaused, client.isPaused]).toEqual([false, false])
     expect(violatedInvariants(ensemble.server(1))).toEqual([])
     expect(repliesOf(client)).toHaveLength(22)
+  })
+
+  it('keeps a client with a half-full queue paused when the server is no longer busy', () => {
+    const ensemble = started({ pendingRequests: 8 }, 10)
+    const writes = (count: number) => Array.from({ length: count }, () => setData('/w', 'x'))
+    const [leaving, client] = [ensemble.connect(1), ensemble.connect(1)]
+    ensemble.holdsPersisted = true
+    for (const request of writes(7)) leaving.send(request)
+    for (const request of writes(4)) client.send(request)
+    leaving.disconnect()
+    expect([ensemble.server(1).outstandingRequests, client.isPaused]).toEqual([4, true])
+    ensemble.releasePersisted()
+    expect(client.isPaused).toBe(false)
   })
 
   describe('watches', () => {

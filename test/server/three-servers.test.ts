@@ -19,12 +19,13 @@ describe('with three servers', () => {
     if (session === undefined) throw new Error('no session')
     old.request(createEphemeral('/e'))
     const forged = { ...session, password: new Uint8Array(16).fill(7) }
-    expect(ensemble.connect(there, { former: forged }).transcript).toEqual(['rejected'])
+    const forger = ensemble.connect(there, { former: forged })
+    expect([forger.transcript, ensemble.closeReasonOf(forger)]).toEqual([['rejected'], 'wrong_password'])
     const moved = ensemble.connect(there, { former: session })
     expect(moved.session?.sessionId).toBe(session.sessionId)
     expect(old.isClosed).toBe(false)
     expect(old.request(create('/late'))).toBeUndefined()
-    expect(old.isClosed).toBe(true)
+    expect(ensemble.closeReasonOf(old)).toBe('session_moved')
     expect(moved.isClosed).toBe(false)
     expect(moved.request(exists('/e'))?.error).toBe(OK)
     expect(moved.request(exists('/late'))?.error).toBe(NONODE)
@@ -163,7 +164,7 @@ describe('with three servers', () => {
     client.send(sync)
     ensemble.run()
     ensemble.crash(leader)
-    expect(client.isClosed).toBe(true)
+    expect(ensemble.closeReasonOf(client)).toBe('role_ended')
     expect(client.replyTo(lost)).toBeUndefined()
     expect(ensemble.metrics(follower)).toMatchObject({
       outstandingRequests: 0,
@@ -171,7 +172,7 @@ describe('with three servers', () => {
       watchCount: 0,
     })
     const early = ensemble.connect(follower)
-    expect(early.isClosed).toBe(true)
+    expect(ensemble.closeReasonOf(early)).toBe('not_serving')
     ensemble.releasePersisted()
     ensemble.advance(20_000)
     const again = ensemble.connect(follower, { former: session })
@@ -233,17 +234,17 @@ describe('with three servers', () => {
     expect(ensemble.connect(ensemble.leader).request(create('/a'))?.error).toBe(OK)
   })
 
-  it('drops the pending syncs of a disconnected learner', () => {
+  it('drops the pending syncs of a disconnected learner, and completes all others', () => {
     const ensemble = start()
-    const [follower = 0] = ensemble.followers
-    const client = ensemble.connect(follower)
+    const [leaving, ...staying] = [ensemble.connect(1), ensemble.connect(2), ensemble.connect(3)]
     ensemble.holdsPersisted = true
-    client.send(create('/a'))
-    client.send(sync)
-    ensemble.run()
-    expect(ensemble.metrics(ensemble.leader).pendingSyncs).toBe(1)
-    ensemble.crash(follower)
-    expect(ensemble.metrics(ensemble.leader).pendingSyncs).toBe(0)
+    leaving.request(create('/a'))
+    for (const client of [leaving, ...staying]) client.request(sync)
+    expect(ensemble.metrics(ensemble.leader).pendingSyncs).toBe(3)
+    ensemble.crash(1)
+    expect(ensemble.metrics(ensemble.leader).pendingSyncs).toBe(2)
+    ensemble.releasePersisted()
+    expect(staying.map((client) => client.replyTo(1)?.error)).toEqual([OK, OK])
   })
 
   it('gives every session its full timeout again under a new leader (SESS-2)', () => {

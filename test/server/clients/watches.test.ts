@@ -8,7 +8,7 @@ import { watcherType } from '../../../src/service/watcher-type.js'
 import type { ServerLimits } from '../../../src/server/limits.js'
 import type { Client } from '../client.js'
 import { Ensemble } from '../ensemble.js'
-import { closeSession, create, createEphemeral, exists, remove, setData } from '../requests.js'
+import { bytes, closeSession, create, createEphemeral, exists, remove, setData } from '../requests.js'
 
 const start = (limits: Partial<ServerLimits> = {}): Ensemble =>
   Ensemble.started({ participants: 1, limits, globalOutstandingLimit: 1000 })
@@ -180,6 +180,23 @@ describe('persistent watches', () => {
     expect(events).toEqual(['NodeCreated /secret/open', 'NodeDeleted /secret/open'])
   })
 
+  it("notify only the clients that the ACL admits, and apply the parent's ACL to a change of children", () => {
+    const ensemble = start()
+    const [before, owner, after] = [ensemble.connect(1), ensemble.connect(1), ensemble.connect(1)]
+    owner.request({ op: 'auth', scheme: 'digest', auth: bytes('bob:secret') })
+    const acl = [{ permissions: 31, id: { scheme: 'auth', id: '' } }]
+    for (const client of [before, owner, after])
+      for (const path of ['/', '/own']) client.request(addWatch(path, PERSISTENT))
+    for (const request of [{ ...create('/own'), acl }, setData('/own', 'x'), create('/own/open')])
+      owner.request(request)
+    const eventsOf = ({ transcript }: Client) => transcript.filter((line) => line.startsWith('Node'))
+    expect([before, owner, after].map(eventsOf)).toEqual([
+      ['NodeChildrenChanged /'],
+      ['NodeCreated /own', 'NodeChildrenChanged /', 'NodeDataChanged /own', 'NodeChildrenChanged /own'],
+      ['NodeChildrenChanged /'],
+    ])
+  })
+
   it('are removed in batches after a disconnect, and no longer fire', () => {
     const ensemble = start({ watchesPerStep: 10 })
     const [client, other] = [ensemble.connect(1), ensemble.connect(1)]
@@ -213,7 +230,10 @@ describe('persistent watches', () => {
     modest.request(exists('/b', true))
     const events = during(modest, () => writer.request({ op: 'multi', operations: [...operations, create('/b')] }))
     expect(events).toEqual(['NodeCreated /b'])
-    expect([first, second, modest, writer].map(({ isClosed }) => isClosed)).toEqual([true, true, false, false])
+    const reasons = [first, second, modest, writer].map((client) => ensemble.closeReasonOf(client))
+    expect(reasons).toEqual(['too_many_events', 'too_many_events', undefined, undefined])
+    const closing = ensemble.effects(1).find(({ kind }) => kind === 'ClientClose')
+    expect(closing).toMatchObject({ reason: { limit: ['eventsPerTransaction', 20] } })
     expect(first.transcript.filter((line) => line === 'NodeDataChanged /a')).toHaveLength(11)
     expect(ensemble.server(1).watches).toEqual(Watches.empty)
   })

@@ -7,7 +7,7 @@ import type { ServerEvent } from '../../../src/server/event.js'
 import { initial, step } from '../../../src/server/server.js'
 import { empty } from '../../../src/service/database.js'
 import { configOf, Ensemble } from '../ensemble.js'
-import { create, reconfig } from '../requests.js'
+import { create, reconfig, sync } from '../requests.js'
 
 const nameOf = (effect: ServerEffect): string => {
   if (effect.kind === 'Persist') return effect.durable.kind
@@ -80,7 +80,7 @@ describe('the committed state', () => {
     const ensemble = Ensemble.started({ participants: 1 })
     const client = ensemble.connect(1)
     ensemble.holdsPersisted = true
-    for (const path of ['/deferred', '/uncommitted']) client.request(create(path))
+    for (const request of [create('/deferred'), sync, create('/uncommitted')]) client.request(request)
     // The pending Continue effect never returns, so the committed transaction stays deferred.
     ensemble.alter(1, (server) => ({ ...server, applyCredit: 0, isContinuing: true }))
     ensemble.persistNext(1)
