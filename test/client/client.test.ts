@@ -1,6 +1,7 @@
 /** Scripted tests of the client state machine: sessions, pipelining and protocol violations. */
 import { describe, expect, it } from 'vitest'
-import type { ClientOperation } from '../../src/client/protocol.js'
+import { ProtocolClient } from '../../src/client/client.js'
+import type { ClientConfig, ClientOperation } from '../../src/client/protocol.js'
 import type { ClientMessage } from '../../src/service/response.js'
 import { messageWith } from '../support/messages.js'
 import { at, config, connectResponse, Driver, kindsOf, replyTo, sentBy, SESSION } from './driver.js'
@@ -10,6 +11,8 @@ const AUTH: ClientOperation = { op: 'auth', scheme: 'digest', auth: new Uint8Arr
 const CLOSE: ClientOperation = { op: 'closeSession' }
 const READ: ClientOperation = { op: 'exists', path: '/a', watch: false }
 const WATCHING: ClientOperation = { op: 'exists', path: '/a', watch: true }
+
+const EVENT: ClientMessage = { kind: 'WatchNotification', type: 'NodeDeleted', path: '/a', zxid: at(1) }
 
 const frameOf = (message: ClientMessage): Uint8Array => bytesOf([message]).subarray(4)
 
@@ -23,7 +26,7 @@ describe('client session (SESS-1, SESS-3)', () => {
   it('the client tries each server in turn until one grants a session', () => {
     const driver = new Driver()
     expect(driver.wait()).toMatchObject([
-      { kind: 'Connect', connection: 0, server: 0, request: { sessionId: 0n, timeoutMs: 9000 } },
+      { kind: 'Connect', connection: 0, server: 0, request: { sessionId: 0n, timeoutMs: 9000, readOnly: false } },
       { kind: 'SetTimer', afterMs: 1000 },
     ])
     expect(kindsOf(driver.wait(1000))).toEqual(['Disconnect', 'ConnectionLost', 'SetTimer'])
@@ -72,6 +75,14 @@ describe('client session (SESS-1, SESS-3)', () => {
     ])
   })
 
+  it('the client disconnects on time from a server that sends only watch events', () => {
+    const driver = connected()
+    driver.nowMs += 5000
+    expect(driver.receive(EVENT)).toEqual([{ kind: 'WatchFired', notification: EVENT }])
+    expect(driver.wait()).toMatchObject([{ request: { op: 'ping' } }, { kind: 'SetTimer', afterMs: 1000 }])
+    expect(kindsOf(driver.wait(1000))).toContain('ConnectionLost')
+  })
+
   it('the client stops when the session expires, and reports queued operations as unsent', () => {
     const driver = connected()
     driver.disconnect()
@@ -115,12 +126,21 @@ describe('client session (SESS-1, SESS-3)', () => {
     expect(driver.effects.at(-1)).toMatchObject({ kind: 'SessionEnded', reason: 'Abandoned' })
   })
 
+  it('the client keeps connecting to send a queued closeSession, and rejects operations behind it', () => {
+    const driver = new Driver()
+    driver.submit(CLOSE, 'close')
+    driver.submit(READ, 'late')
+    driver.wait()
+    driver.disconnect()
+    expect([sentBy(driver.connect()), driver.outcomes]).toEqual([[[1, 'closeSession']], [['late', 'Unsent']]])
+  })
+
   it('the session can be abandoned in every phase', () => {
     const drivers = [new Driver(), new Driver(), connected()]
     drivers[1]?.wait()
     for (const driver of drivers) {
       driver.submit(READ, 'a')
-      driver.dispatch({ kind: 'Abandoned' })
+      expect(kindsOf(driver.dispatch({ kind: 'Abandoned' })).includes('Disconnect')).toBe(driver !== drivers[0])
       expect(driver.effects.at(-1)).toMatchObject({ kind: 'SessionEnded', reason: 'Abandoned' })
       expect(driver.outcomes).toHaveLength(1)
       expect(driver.dispatch({ kind: 'Abandoned' })).toEqual([])
@@ -180,6 +200,29 @@ describe('request pipeline (FWD-2, FWD-4, SESS-5)', () => {
     }
   })
 
+  it('with restartsXids, numbers the requests of each connection from 1', () => {
+    const driver = new Driver({ ...config, restartsXids: true })
+    driver.connect()
+    driver.submit(READ, 'a')
+    driver.disconnect()
+    driver.submit(READ, 'b')
+    expect(sentBy(driver.connect())).toEqual([[1, 'exists']])
+  })
+
+  it('performs all effects of an event before those of an event that one of them dispatches', () => {
+    const kinds: string[] = []
+    const client: ProtocolClient<string> = new ProtocolClient(
+      config,
+      () => 0,
+      ({ kind }) => {
+        if (kind === 'Connect') client.dispatch({ kind: 'Abandoned' })
+        kinds.push(kind)
+      },
+    )
+    client.dispatch({ kind: 'TimerFired' })
+    expect(kinds).toEqual(['Connect', 'SetTimer', 'Disconnect', 'CancelTimer', 'SessionEnded'])
+  })
+
   it('wraps around to xid 1 after the largest xid', () => {
     const driver = connected()
     driver.client.xid = 0x7ffffffe
@@ -220,6 +263,8 @@ describe('client authentication', () => {
     driver.disconnect()
     expect(driver.outcomes).toEqual([['auth', 'Unknown']])
     expect(sentBy(driver.connect())).toEqual([[-4, 'auth']])
+    driver.disconnect()
+    expect(driver.outcomes).toHaveLength(1)
   })
 })
 
@@ -249,6 +294,16 @@ describe('client with a faulty server', () => {
     ])
   })
 
+  it.each([replyTo(1), EVENT])('disconnects on a $kind before the ConnectResponse', (message) => {
+    const driver = new Driver()
+    driver.wait()
+    expect(driver.receive(message)).toMatchObject([{ violation: 'unexpected-reply' }, {}, {}, {}])
+  })
+
+  it('disconnects on a reply while no request is in flight', () => {
+    expect(connected().receive(replyTo(1))).toMatchObject([{ violation: 'unexpected-reply' }, {}, {}, {}])
+  })
+
   it('disconnects if the server returns a different or zero session id', () => {
     const driver = connected()
     driver.disconnect()
@@ -263,19 +318,29 @@ describe('client with a faulty server', () => {
     driver.submit(READ, 'b')
     driver.wait()
     const frames = [frameOf(connectResponse(SESSION)), frameOf(replyTo(1, { error: 'NONODE' })), new Uint8Array(3)]
-    const effects = driver.dispatch({ kind: 'FramesReceived', connection: 0, frames })
-    expect(kindsOf(effects).slice(0, 6)).toEqual([
+    const effects = driver.dispatch({ kind: 'FramesReceived', connection: 0, frames: [...frames, ...frames] })
+    expect(kindsOf(effects)).toEqual([
       'SessionConnected',
       'Send',
       'Send',
       'SetTimer',
       'Completed',
       'ProtocolViolated',
+      'Disconnect',
+      'ConnectionLost',
+      'Completed',
+      'SetTimer',
     ])
     expect(driver.outcomes).toEqual([
       ['a', 'Answered'],
       ['b', 'Unknown'],
     ])
+  })
+
+  it('expects no body in a ping reply that overtakes an operation', () => {
+    const driver = connected()
+    driver.submit(READ, 'a')
+    expect(driver.dispatch({ kind: 'FramesReceived', connection: 0, frames: [frameOf(replyTo(-2))] })).toEqual([])
   })
 
   it('disconnects on malformed bytes', () => {
@@ -301,6 +366,7 @@ describe('cancellation', () => {
     const driver = new Driver()
     driver.wait()
     for (const token of ['a', 'b', 'c']) driver.submit(READ, token)
+    expect(driver.dispatch({ kind: 'Withdrawn', token: 'other' })).toEqual([])
     expect(driver.dispatch({ kind: 'Withdrawn', token: 'b' })).toEqual([
       { kind: 'Completed', token: 'b', outcome: { kind: 'Unsent', reason: 'Withdrawn' } },
     ])
@@ -317,6 +383,48 @@ describe('cancellation', () => {
     driver.submit(READ, 'a')
     expect(driver.dispatch({ kind: 'Withdrawn', token: 'a' })).toEqual([])
     expect(driver.receive(replyTo(1))).toMatchObject([{ token: 'a', outcome: { kind: 'Answered' } }])
+  })
+})
+
+describe('expiry on the client side', () => {
+  /** Returns a client that has lost its connection 1 s after the last response. */
+  const disconnected = (settings: ClientConfig = { ...config, expiresLocally: true }): Driver => {
+    const driver = new Driver(settings)
+    driver.connect()
+    driver.nowMs += 1000
+    driver.disconnect()
+    return driver
+  }
+
+  it('happens 4/3 of the timeout after the last response, even during a later attempt', () => {
+    const driver = disconnected()
+    driver.wait(100)
+    driver.disconnect()
+    expect(driver.wait(10_600)).toMatchObject([{ kind: 'Connect' }, { kind: 'SetTimer', afterMs: 300 }])
+    expect(driver.wait(300).at(-1)).toMatchObject({ kind: 'SessionEnded', reason: 'Expired' })
+  })
+
+  it('ignores a ConnectResponse that arrives at that moment', () => {
+    const driver = disconnected()
+    driver.wait()
+    driver.nowMs += 11_000
+    expect(driver.receive(connectResponse(SESSION)).at(-1)).toMatchObject({ kind: 'SessionEnded', reason: 'Expired' })
+  })
+
+  it('is called off by a reconnect', () => {
+    const driver = disconnected()
+    driver.nowMs += 10_000
+    driver.connect()
+    expect(sentBy(driver.wait(3000))).toEqual([[-2, 'ping']])
+  })
+
+  it('never happens without expiresLocally', () => {
+    const driver = disconnected(config)
+    driver.nowMs += 100_000
+    driver.connect()
+    driver.submit(READ, 'a')
+    driver.nowMs += 100_000
+    expect(driver.receive(replyTo(1))).toMatchObject([{ outcome: { kind: 'Answered' } }])
   })
 })
 
@@ -348,7 +456,13 @@ it('if one server refuses to restore the watches, the client restores them on th
 
 it('sends a credential once per new connection, even if it was added repeatedly', () => {
   const driver = connected()
-  for (const byte of [1, 2, 1]) driver.submit({ ...AUTH, auth: Uint8Array.of(byte) }, 'auth')
+  const others = [{ auth: null }, { auth: Uint8Array.of(2) }, { scheme: 'other' }].map((each) => ({ ...AUTH, ...each }))
+  for (const credential of [AUTH, ...others, ...others, { ...AUTH, auth: Uint8Array.of(1) }]) {
+    driver.submit(credential, 'auth')
+    driver.receive(replyTo(-4))
+  }
   driver.disconnect()
-  expect(sentBy(driver.connect())).toHaveLength(2)
+  expect(driver.connect().filter(({ kind }) => kind === 'Send')).toMatchObject(
+    [AUTH, ...others].map((request) => ({ request })),
+  )
 })

@@ -53,11 +53,13 @@ describe('SASL login', () => {
     expect([outcome('Secret'), continueLogin(firstStep.login, saslReply(new Uint8Array(1)))]).not.toContainEqual(
       withoutToken,
     )
-    expect(continueLogin(firstStep.login, new Uint8Array(3))).toMatchObject({ kind: 'Refused' })
+    for (const frame of [new Uint8Array(3), saslReply(new Uint8Array(1))])
+      expect(continueLogin(firstStep.login, frame)).toMatchObject({ kind: 'Refused' })
   })
 
   it('a SASL login is skipped if the server grants no session', () => {
-    expect(continueLogin(login('secret'), session(0))).toEqual({ kind: 'Done', session: session(0) })
+    for (const frame of [session(0), new Uint8Array(3)])
+      expect(continueLogin(login('secret'), frame)).toEqual({ kind: 'Done', session: frame })
   })
 })
 
@@ -87,6 +89,7 @@ describe('a client with SASL credentials', () => {
   it('ends the session without sending them if the login fails', () => {
     const { effects, outcomes } = logIn('Secret')
     expect(outcomes).toEqual([['first', 'Unsent']])
+    expect(effects).toContainEqual(expect.objectContaining({ kind: 'ConnectionLost', hadSession: false }))
     expect(effects.at(-1)).toMatchObject({ kind: 'SessionEnded', reason: 'AuthenticationFailed' })
   })
 })

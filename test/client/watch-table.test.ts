@@ -23,6 +23,7 @@ const triggeredBy = (type: WatchedEvent['type'], path: string): readonly string[
 
 it.each([
   ['NodeCreated', '/a', 'data exist persistent recursive above | persistent recursive above |'],
+  ['NodeDataChanged', '/a', 'data exist persistent recursive above | persistent recursive above |'],
   ['NodeDeleted', '/a', 'data exist child persistent recursive above | persistent recursive above |'],
   ['NodeChildrenChanged', '/a', 'child persistent | persistent |'],
   ['NodeDataChanged', '/a/b', 'recursive above | recursive above |'],
@@ -44,4 +45,11 @@ it('a watcher registered for several watch kinds is called once per event, and n
   expect(watchers.has(['persistent'], '/a')).toBe(true)
   watchers.remove(KINDS, '/a')
   expect([watchers.take({ type: 'NodeDeleted', path: '/a' }), watchers.paths()]).toEqual([[], []])
+})
+
+it('finds and removes one watcher without the others of its path', () => {
+  const watchers = new WatchTable<string>()
+  for (const name of ['one', 'other']) watchers.add('data', '/a', name)
+  expect(['one', 'one'].map((name) => watchers.remove(KINDS, '/a', name))).toEqual([['one'], []])
+  expect(['one', 'other', undefined].map((name) => watchers.has(KINDS, '/a', name))).toEqual([false, true, true])
 })

@@ -5,7 +5,7 @@ import type { Request } from '../../src/service/request.js'
 import type { WatchEventType } from '../../src/service/response.js'
 import { UNTRUSTED } from '../../src/core/zxid.js'
 import type { ErrorName } from '../../src/service/error.js'
-import { at, Driver, replyTo } from './driver.js'
+import { at, config, Driver, replyTo } from './driver.js'
 
 const addWatch = (path: string, mode: number): ClientOperation => ({ op: 'addWatch', path, mode })
 const remove = (path: string, watcherType: number): ClientOperation => ({ op: 'removeWatches', path, watcherType })
@@ -60,5 +60,53 @@ describe('watch restoration', () => {
     driver.receive(replyTo(-8, { at: relativeZxid }))
     for (const path of ['/a', '/b']) execute(driver, remove(path, 2))
     expect(reconnect(driver)).toEqual([])
+  })
+
+  it('restores a watch only if its read has set one', () => {
+    const driver = new Driver()
+    driver.connect()
+    for (const op of ['exists', 'getData', 'getChildren', 'getChildren2'] as const) {
+      execute(driver, { op, path: `/${op}`, watch: true })
+      execute(driver, { op, path: `/missing/${op}`, watch: true }, 'NONODE')
+      execute(driver, { op, path: '/forbidden', watch: true }, 'NOAUTH')
+      execute(driver, { op, path: '/unwatched', watch: false })
+    }
+    execute(driver, addWatch('/forbidden', 0), 'NOAUTH')
+    execute(driver, addWatch('/unknown-mode', 7))
+    execute(driver, remove('/exists', 9))
+    expect(reconnect(driver)).toMatchObject([
+      {
+        op: 'setWatches',
+        dataWatches: ['/exists', '/getData'],
+        existWatches: ['/missing/exists'],
+        childWatches: ['/getChildren', '/getChildren2'],
+      },
+    ])
+  })
+
+  /** Watches the paths in a client whose setWatches requests have room for two paths of two bytes. */
+  const watching = (...paths: readonly string[]): Driver => {
+    const driver = new Driver({ ...config, setWatchesBytes: 12 })
+    driver.connect()
+    for (const path of paths) execute(driver, exists(path))
+    return driver
+  }
+
+  it('splits the watches by their size in bytes, and sends an oversized path alone', () => {
+    const batches = [['/0-oversized'], ['/a', '/b'], ['/c'], ['/é']]
+    expect(reconnect(watching(...batches.flat().toReversed()))).toMatchObject(
+      batches.map((dataWatches) => ({ dataWatches })),
+    )
+  })
+
+  it('asks for the same events again until the last setWatches request has succeeded', () => {
+    const driver = watching('/a', '/b', '/c')
+    driver.disconnect()
+    expect(driver.connect()[0]).toMatchObject({ kind: 'SessionConnected', isRestoring: true })
+    expect(driver.receive(replyTo(-8, { at: at(8) }))).toEqual([])
+    expect(reconnect(driver)).toMatchObject([{ relativeZxid: at(3) }, { relativeZxid: at(3) }])
+    driver.receive(replyTo(-8, { at: at(8) }))
+    expect(driver.receive(replyTo(-8, { at: at(9) }))).toEqual([{ kind: 'WatchesRestored', zxid: at(9) }])
+    expect(reconnect(driver)).toMatchObject([{ relativeZxid: at(9) }, { relativeZxid: at(9) }])
   })
 })

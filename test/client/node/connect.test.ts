@@ -6,7 +6,6 @@ import { syncBuiltinESMExports } from 'node:module'
 import net from 'node:net'
 import tls from 'node:tls'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { AddressRotation } from '../../../src/client/shell/address-rotation.js'
 import { connect } from '../../../src/client/node/index.js'
 import { Authority } from '../../support/certificates.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
@@ -72,18 +71,44 @@ it.each([undefined, {}])('closes the socket of a cancelled handshake, tls: %j', 
   await untilTrue('all sockets are closed', () => sockets.every(({ destroyed }) => destroyed))
 })
 
-it('rotates through all addresses even if DNS reorders them, and skips none for a replaced attempt', async () => {
-  const answers = ['ab', 'ba']
-  const { lookup } = new AddressRotation(async () => [...(answers.shift() ?? 'abc')])
-  const first = () => lookup(NAME).then(([address]) => address)
-  expect([await first(), await first(), await first()]).toEqual(['a', 'b', 'c'])
-  void first()
-  expect([await first(), await first(), await first()]).toEqual(['a', 'b', 'c'])
+it('dials no server if the signal has already fired', async () => {
+  const resolve = vi.fn()
+  useResolver(resolve)
+  const call = connect(NAME, { signal: AbortSignal.abort('why'), connectTimeoutMs: Infinity })
+  await expect(call).rejects.toMatchObject({ code: 'ABORTED', outcome: 'unsent', cause: 'why' })
+  expect(resolve).not.toHaveBeenCalled()
+})
+
+it('starts with a random server, so that clients spread over the ensemble', async () => {
+  useResolver((respond) => respond(new Error('injected'), []))
+  const ranks = [0.5, 0.1, 0.9]
+  const random = vi.spyOn(Math, 'random').mockImplementation(() => ranks.shift() ?? 0)
+  onTestFinished(() => random.mockRestore())
+  await expect(connect('a.test,b.test,c.test', { connectTimeoutMs: 1 })).rejects.toMatchObject({
+    code: 'CONNECTIONLOSS',
+    message: expect.stringMatching(/b\.test.*a\.test.*c\.test/),
+  })
+})
+
+it('presents a client certificate that is given as bytes', async () => {
+  const authority = new Authority(temporaryDirectory())
+  const [ca, pem] = [readFileSync(authority.file), readFileSync(authority.issue({ subject: '/CN=bob' }))]
+  const [port, stop] = [await freePort(), new AbortController()]
+  const accept = (socket: tls.TLSSocket): void =>
+    stop.abort(socket.on('error', () => undefined).getPeerCertificate().subject.CN)
+  await listen(tls.createServer({ ca, cert: pem, key: pem, requestCert: true }, accept), port)
+  const secure = { ca: ca.toString(), cert: new Uint8Array(pem), key: new Uint8Array(pem) }
+  await expect(connect(`127.0.0.1:${port}`, { tls: secure, signal: stop.signal })).rejects.toMatchObject({
+    cause: 'bob',
+  })
+  for (const half of [{ cert: pem }, { key: pem }])
+    await expect(connect('a:1', { tls: half })).rejects.toMatchObject({ code: 'BADARGUMENTS' })
 })
 
 it.each([
   [undefined, {}],
   [['a:1'], {}],
+  ['a:0', {}],
   ['a:1', null],
   ['a:1', 5000],
   ['a:1', { connectTimeoutMs: NaN }],

@@ -1,0 +1,21 @@
+/** Tests the error of a failed operation. */
+import { expect, it } from 'vitest'
+import { isError, ZooKeeperError } from '../../src/client/error.js'
+import { messageWith } from '../support/messages.js'
+
+it('carries its details, and shows the code, the path and the reason', () => {
+  const error = new ZooKeeperError('NONODE', 'refused', { path: '/a', reason: 'why', index: 1, cause: 7 })
+  const message = messageWith('NONODE', '/a', 'why')
+  expect(error).toMatchObject({ name: 'ZooKeeperError', path: '/a', index: 1, cause: 7, message })
+})
+
+it('adds a warning to the code only if the operation may have been applied', () => {
+  expect(new ZooKeeperError('ABORTED', 'unsent')).toMatchObject({ name: 'AbortError', message: 'ABORTED' })
+  expect(new ZooKeeperError('ABORTED', 'unknown').message).toMatch(/^ABORTED./)
+})
+
+it('is recognised by any of its codes, unlike another error with the same code', () => {
+  const error = new ZooKeeperError('NONODE', 'refused')
+  expect([isError(error), isError(error, 'NOAUTH', 'NONODE'), isError(error, 'NOAUTH')]).toEqual([true, true, false])
+  expect(isError(Object.assign(new Error(), { code: 'NONODE' }), 'NONODE')).toBe(false)
+})
