@@ -347,6 +347,11 @@ describe.each([
       expect([states, getEventListeners(kept.signal, 'abort')]).toEqual([['closed'], []])
     }))
 
+  it('authenticates with the credentials of its options', () =>
+    withClient(async (client) => expect(await client.whoami()).toContainEqual({ scheme: 'digest', user: 'bob' }), {
+      credentials: [{ scheme: 'digest', auth: 'bob:secret' }],
+    }))
+
   it('ends the session when a credential is rejected', () =>
     withClient(async (client) => {
       expect(await outcomeOf(client.addAuth('unknown', ''))).toBe('AUTHFAILED refused')

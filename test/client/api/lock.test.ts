@@ -1,4 +1,4 @@
-/** Tests `Client.lock` on a simulated ensemble. test/interop/client.test.ts runs it on Apache ZooKeeper. */
+/** Tests `Client.lock`, mostly on a simulated ensemble. test/interop/client.test.ts runs it on Apache ZooKeeper. */
 import { getEventListeners, once } from 'node:events'
 import fc from 'fast-check'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
@@ -8,8 +8,14 @@ import type { Client, Lock, LockOptions } from '../../../src/client/api/index.js
 import { isError, OPEN, permission, READ_ONLY, ZooKeeperError } from '../../../src/client/api/index.js'
 import { predecessorOf } from '../../../src/client/api/lock.js'
 import { SessionClient } from '../../../src/client/api/session-client.js'
+import type { ErrorName } from '../../../src/service/error.js'
+import { errorCode } from '../../../src/service/error.js'
+import type { ResponseBody } from '../../../src/service/response.js'
 import { SEED, sized } from '../../support/campaign.js'
 import { cover } from '../../support/cover.js'
+import { messageWith } from '../../support/messages.js'
+import type { ScriptedSession } from './scripted-session.js'
+import { connected, DATA, STAT, track } from './scripted-session.js'
 
 const PATH = '/locks/job'
 
@@ -312,11 +318,149 @@ it('needs no permission to create a path that appears during the call', () =>
     expect(await client.lock('/locks/other').catch(codeOf)).toBe('NOAUTH')
   }))
 
+describe('with a scripted server', () => {
+  const OWN = '1234-1-lock-0000000007'
+  const children = (...names: readonly string[]): ResponseBody => ({ op: 'getChildren', children: names })
+  const failed = (...codes: readonly ErrorName[]): ResponseBody => ({
+    op: 'multi',
+    results: codes.map((code) => ({ op: 'error', error: errorCode[code] })),
+  })
+  const CREATED: ResponseBody = { op: 'multi', results: [{ op: 'create', path: `/app/a/${OWN}` }] }
+  const EXISTS: ResponseBody = { op: 'exists', stat: STAT }
+  const GRANT = [children(), CREATED, children(OWN), EXISTS]
+
+  type Responses = readonly (ErrorName | ResponseBody)[]
+
+  /** Calls `lock`, and responds to its requests one by one. */
+  const start = async (responses: Responses, options: LockOptions = {}) => {
+    const script = await connected()
+    const lock = script.client.lock('/a', options)
+    const call = track(lock)
+    for (const response of responses) await script.respond(response)
+    return { script, lock, call }
+  }
+
+  it.each<readonly [string, Responses, string, readonly string[]]>([
+    ['its node has vanished before the grant', [...GRANT.slice(0, -1), 'NONODE'], 'pending', ['getChildren']],
+    ['another client has created the path', ['NONODE', failed('NODEEXISTS', 'OK')], 'pending', ['getChildren']],
+    ['the path has vanished with its node', [children(), CREATED, 'NONODE'], 'pending', ['multi']],
+    ['a read is refused', ['NOAUTH'], 'NOAUTH refused', []],
+    ['the path may exist although it was refused', ['NONODE', failed('NOAUTH', 'OK')], 'pending', ['exists']],
+    [
+      'the node is refused in a new path',
+      ['NONODE', failed('OK', 'NOAUTH'), failed('NONODE'), 'NONODE'],
+      'NOAUTH refused',
+      [],
+    ],
+    [
+      'the node is refused in an existing path',
+      [children(), failed('NOAUTH'), failed('NOAUTH'), children()],
+      'NOAUTH refused',
+      [],
+    ],
+  ])('takes the right next step if %s', async (_, responses, status, ops) => {
+    const { script, call } = await start(responses)
+    expect([call.status, script.ops]).toEqual([status, ops])
+  })
+
+  it('gives its ACL to the path, the node and missing parents, and starts over if a parent vanishes', async () => {
+    const acl = [...READ_ONLY, ...OPEN]
+    const { script } = await start(['NONODE'], { acl })
+    expect(script.requests).toMatchObject([
+      {
+        operations: [
+          { op: 'createContainer', acl },
+          { flags: 3, acl },
+        ],
+      },
+    ])
+    await script.respond(failed('NONODE', 'OK'))
+    expect(script.requests).toMatchObject([{ op: 'create', path: '/app', acl }])
+    await script.respond('NONODE')
+    expect(script.ops).toEqual(['getChildren'])
+  })
+
+  it('sends a write before it looks for the node of a create without a response', async () => {
+    const { script } = await start([children()])
+    await script.disconnect()
+    await script.accept()
+    await script.elapse(100)
+    expect(script.requests).toMatchObject([{ op: 'multi', operations: [{ op: 'check' }] }])
+    for (const response of [failed('NOAUTH'), children(OWN), 'NONODE'] as const) await script.respond(response)
+    expect(script.ops).toEqual(['getChildren'])
+  })
+
+  it.each(['during', 'just before'])('ends the pause before a retry if it is cancelled %s it', async (moment) => {
+    const stop = new AbortController()
+    const { script, call } = await start([], { signal: stop.signal })
+    const delivered = script.respond('THROTTLEDOP')
+    if (moment === 'during') await delivered
+    stop.abort('why')
+    await delivered
+    await script.settle()
+    expect(call).toMatchObject({ status: 'ABORTED unsent', value: { path: '/a', cause: 'why' } })
+    expect([script.ops, script.timers.size]).toEqual([[], 0])
+  })
+
+  it('sends nothing if its signal has already fired', async () => {
+    const { script, call } = await start([], { signal: AbortSignal.abort() })
+    await script.settle()
+    expect([call.status, script.ops]).toEqual(['ABORTED unsent', []])
+  })
+
+  it('deletes its node if it is cancelled right after the create', async () => {
+    const stop = new AbortController()
+    const { script } = await start([children(), CREATED], { signal: stop.signal })
+    stop.abort()
+    await script.respond(children(OWN))
+    expect(script.requests).toMatchObject([{ op: 'delete', path: `/app/a/${OWN}` }])
+  })
+
+  it('returns no lock if the application closes the client before the last response', async () => {
+    const { script, call } = await start(GRANT.slice(0, -1))
+    void script.client.close()
+    await script.respond(EXISTS)
+    expect(call.status).toBe('SESSIONEXPIRED unsent')
+  })
+
+  it('names its path and its limit when it times out', async () => {
+    const { script, call } = await start([], { timeoutMs: 700 })
+    await script.elapse(700)
+    expect(call).toMatchObject({ status: 'REQUESTTIMEOUT unsent', value: { path: '/a', message: messageWith(700) } })
+  })
+
+  it.each<readonly [string, (script: ScriptedSession, lock: Lock) => unknown, string]>([
+    ['CONNECTIONLOSS', (script) => script.disconnect(), '/a'],
+    ['NONODE', (script) => script.respond('NONODE').then(() => script.respond('NONODE')), `/a/${OWN}`],
+    ['ABORTED', (_, lock) => void lock.release(), '/a'],
+  ])('names a path in the reason %s of its signal', async (code, act, path) => {
+    const { script, lock } = await start(GRANT)
+    await act(script, await lock)
+    expect((await lock).signal.reason).toMatchObject({ code, path })
+  })
+
+  it('deletes its node once, and leaves nothing in the session', async () => {
+    const { script, lock } = await start([...GRANT, DATA])
+    const held = await lock
+    const released = track(Promise.all([held.release(), held.release()]))
+    await script.settle()
+    expect(script.ops).toEqual(['removeWatches', 'delete'])
+    await script.respond('OK', 'OK')
+    const { disconnectListeners, endListeners, releasedPrefixes } = script.session
+    expect(released.status).toBe('done')
+    expect([script.timers, disconnectListeners, endListeners, releasedPrefixes].map(({ size }) => size)).toEqual([
+      0, 0, 0, 0,
+    ])
+  })
+})
+
 describe('the predecessor', () => {
   it('is the closest earlier contender, and never another child', () => {
-    const contenders = ['z-lock-0000000001', 'a-lock-0000000009', 'b-lock-0000000007']
-    const predecessors = contenders.map((own) => predecessorOf(own, [...contenders, 'config', '0000000000']))
-    expect(predecessors).toEqual([undefined, 'b-lock-0000000007', 'z-lock-0000000001'])
+    const contenders = ['b-lock-0000000007', 'z-lock-0000000001', 'a-lock-0000000009']
+    const predecessors = contenders.map((own) =>
+      predecessorOf(own, [...contenders, 'config', '0000000000', 'a-lock-00000000080']),
+    )
+    expect(predecessors).toEqual(['z-lock-0000000001', undefined, 'b-lock-0000000007'])
   })
 
   it.each(['2147483647', '-2147483648', '-000000001'])('is refused for the overflowed sequence number %s', (number) => {

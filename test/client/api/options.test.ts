@@ -24,3 +24,7 @@ describe.each([1, 1000])('with %i times the default timeouts', (scale) => {
     expect(timerOf(driver.wait())).toBe(afterSilence * scale)
   })
 })
+
+it('gives the first attempt a second, however short the requested session timeout is', () => {
+  expect(timerOf(new Driver({ ...protocolConfig(3, 30), servers: 3, reconnectDelayMs: 0 }).wait())).toBe(1000)
+})
