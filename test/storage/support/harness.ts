@@ -94,6 +94,9 @@ export const defaultOptions: StorageOptions = {
   log: () => undefined,
 }
 
+/** Returns the path of a file in the directory of `defaultOptions`. */
+export const at = (name: string): string => `/data/version-2/${name}`
+
 export type LoggedLine = Readonly<Parameters<StorageOptions['log']>>
 
 export interface Opened extends OpenedStorage {
@@ -148,7 +151,7 @@ export const watch = (): {
   }
 }
 
-const NO_LOCK: Lock = { check: () => Promise.resolve(), release: () => Promise.resolve() }
+export const NO_LOCK: Lock = { check: () => Promise.resolve(), release: () => Promise.resolve() }
 
 /** Opens storage without a lock. Rejects with a StorageFailure. */
 export const open = (
@@ -160,12 +163,24 @@ export const open = (
   return openOn({ ...nodeHost, limits, files: fileSystem, lock: () => Promise.resolve(NO_LOCK) }, options)
 }
 
+/** Opens storage with this lock. Rejects with a StorageFailure. */
+export const openWithLock = (files: FileSystem, lock: Lock, options: Partial<StorageOptions> = {}): Promise<Opened> =>
+  openOn({ ...nodeHost, files, lock: () => Promise.resolve(lock) }, options)
+
 /** Opens storage with the files and the lock of a host. Rejects with a StorageFailure. */
 export const openOn = async (host: StorageHost, options: Partial<StorageOptions>): Promise<Opened> => {
   const { on, bind } = watch()
   const opened = await openStorage(host, { ...defaultOptions, ...options }, on)
   if (isLeft(opened)) throw new StorageFailure(opened.left)
   return bind(opened.right)
+}
+
+/** Saves the empty tree as a snapshot, and waits until that has succeeded or failed. */
+export const saveSnapshot = async ({ append, storage }: Opened, zxid: Zxid): Promise<void> => {
+  const attempts = (): number => storage.statistics.snapshots + storage.statistics.failedSnapshots
+  const before = attempts()
+  storage.saveSnapshot(zxid, databaseAt(zxid))
+  while (attempts() === before) await append([])
 }
 
 /** Starts the transfer of a snapshot from the leader and delivers its whole body, but does not end it. */
