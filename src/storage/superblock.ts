@@ -176,7 +176,7 @@ export class SuperblockWriter {
 
   /** @param content includes every requested change. `isStored` is true if the file already has it. */
   constructor(
-    private readonly directory: DataDirectory & { readonly host?: Pick<Host, 'hasExpensiveAssertions'> },
+    private readonly directory: DataDirectory & { readonly host: Pick<Host, 'hasExpensiveAssertions'> },
     public content: Superblock,
     isStored: boolean,
   ) {
@@ -228,7 +228,7 @@ export class SuperblockWriter {
     const bytes = encodeSuperblock(content)
     assert(!this.isWriting, 'one write of the superblock runs at a time')
     if (this.written?.equals(bytes) === true) return
-    if (host?.hasExpensiveAssertions === true)
+    if (host.hasExpensiveAssertions === true)
       assert(decodeSuperblock(bytes) !== undefined, 'recovery can read the superblock')
     this.written = undefined
     this.isWriting = true

@@ -3,11 +3,13 @@ import { describe, expect, test } from 'vitest'
 import { keepAll, keepSome, loseUnsynced, makeDisk, type SimulatedDisk } from '../../simulation/host/disk.js'
 import type { Entry } from '../../src/core/message.js'
 import { type Zxid, ZERO, zxid as z } from '../../src/core/zxid.js'
+import { digestOf, empty } from '../../src/service/database.js'
 import type { Transaction } from '../../src/service/transaction.js'
 import { hostLimits } from '../support/limits.js'
 import { deliverCommitted } from '../../src/storage/recovery.js'
-import { BLANK, decodeSuperblock, encodeSuperblock } from '../../src/storage/superblock.js'
-import { configurationOf, databaseAt, entries, errorOf, open, type Opened } from './support/harness.js'
+import type { Storage } from '../../src/storage/storage.js'
+import { BLANK, decodeSuperblock, encodeSuperblock, type Superblock } from '../../src/storage/superblock.js'
+import { configurationOf, databaseAt, entries, entry, errorOf, open, type Opened } from './support/harness.js'
 
 const DIRECTORY = '/data/version-2'
 const configuration = configurationOf(z(1, 2), [1, 2, 3])
@@ -40,10 +42,32 @@ test('a superblock is invalid after any truncation or flipped bit', () => {
   expect([bytes, ...damaged].filter((each) => decodeSuperblock(each) !== undefined)).toEqual([bytes])
 })
 
+test.each<[string, (storage: Storage) => void, Partial<Superblock>]>([
+  ['that peers need an ensemble id', (storage) => storage.recordIdRequired(), { isIdRequired: true }],
+  [
+    'a committed state',
+    (storage) => storage.recordCommitted(databaseAt(z(1, 5)), [], 'ServiceEnd'),
+    { committed: z(1, 5), digest: digestOf(empty).toString(16) },
+  ],
+  [
+    "no commit for an epoch's start",
+    (storage) => storage.recordCommitted(databaseAt(z(2, 0)), [], 'ServiceEnd'),
+    { committed: z(1, 3) },
+  ],
+  ['a suspect history', (storage) => storage.markSuspect(), { standing: 'Suspect', committed: ZERO }],
+])('records %s', async (_, record, expected) => {
+  const disk = makeDisk()
+  const { storage } = await openWithHistory(disk)
+  record(storage)
+  await storage.close()
+  expect((await restart(disk)).superblock).toMatchObject(expected)
+})
+
 describe('the committed zxid', () => {
   test('is delivered after a restart, and cannot be truncated', async () => {
     const { persist, recovered } = await openWithHistory(makeDisk())
-    const start = { applied: 3, database: { lastProcessed: z(1, 3) }, durable: { delivered: 3 } }
+    const appliedBytes = 3 * entry(1, 1).transaction.bytes.length
+    const start = { applied: 3, appliedBytes, database: { lastProcessed: z(1, 3) }, durable: { delivered: 3 } }
     expect(await deliverCommitted(recovered, hostLimits)).toMatchObject(start)
     expect(await errorOf(persist({ kind: 'Truncate', zxid: z(1, 2) }))).toMatchObject({ kind: 'CannotTruncate' })
   })
@@ -69,6 +93,14 @@ describe('the committed zxid', () => {
     storage.noteCommitted(z(1, 1))
     await expect(append(entries(1, 2, 2))).resolves.toBeUndefined()
   })
+})
+
+test('lowers the end of the adopted history in a truncation, so that the shorter log is no damage', async () => {
+  const disk = makeDisk()
+  const { persist } = await openWithHistory(disk)
+  await persist({ kind: 'CurrentEpoch', epoch: 2 })
+  await persist({ kind: 'Truncate', zxid: z(1, 4) })
+  expect(await restart(disk)).toMatchObject({ label: 'intact', superblock: { adopted: z(1, 4) } })
 })
 
 describe('a history that a snapshot replaces', () => {
