@@ -1,6 +1,6 @@
-/** Tests the lock on file systems that cannot hold one, and on a directory that has two paths. */
-import { mkdirSync, readdirSync, symlinkSync } from 'node:fs'
-import { Server } from 'node:net'
+/** Tests the lock within one process: its loss, its release, unusual paths, and file systems that cannot hold one. */
+import { mkdirSync, readdirSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { Server, Socket } from 'node:net'
 import { join } from 'node:path'
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
 import { acquireLock, acquireLocks } from '../../../src/storage/node/lock.js'
@@ -8,6 +8,7 @@ import { probeSameDirectory } from '../../../src/storage/node/lock-directory.js'
 import type { LockDirectory } from '../../../src/storage/node/lock-generations.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 import { failFileCall } from '../../support/fail-file-call.js'
+import { errorOf } from '../support/harness.js'
 
 afterEach(() => void vi.restoreAllMocks())
 
@@ -16,7 +17,9 @@ const failNextBind = (code: string): void =>
     throw Object.assign(new Error(code), { code })
   })
 
-it.each(['EIO', 'ENOTSUP', 'EPERM', 'EINVAL'])('locks the other directory if a socket fails with %s', async (code) => {
+const UNSUPPORTED = ['EIO', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EPERM', 'EINVAL', 'EADDRNOTAVAIL']
+
+it.each(UNSUPPORTED)('locks the other directory if a socket fails with %s', async (code) => {
   const [shared, local] = [temporaryDirectory(), temporaryDirectory()]
   failNextBind(code)
   const lock = await acquireLocks([shared, local])
@@ -24,6 +27,14 @@ it.each(['EIO', 'ENOTSUP', 'EPERM', 'EINVAL'])('locks the other directory if a s
   expect(lock).toMatchObject({ isOneDirectory: false, unsupported: [expect.stringContaining(code)] })
   failNextBind(code)
   await expect(acquireLock(local)).rejects.toMatchObject({ error: { kind: 'Locked' } })
+})
+
+it.each(['EMLINK', 'EXDEV'])('runs without a lock if a hard link fails with %s', async (code) => {
+  const directory = temporaryDirectory()
+  failFileCall('link', code)
+  const lock = await acquireLock(directory)
+  await lock.check().then(lock.release)
+  expect([lock.unsupported, readdirSync(directory)]).toEqual([[expect.stringContaining(code)], []])
 })
 
 it.each(['ENOSPC', 'EDQUOT', 'EACCES', 'EROFS', 'EMFILE'])('fails if a socket fails with %s', async (code) => {
@@ -56,4 +67,66 @@ it('recognizes a directory under another path, and leaves no file in it', async 
     false,
   ])
   expect(readdirSync(data)).toEqual([])
+})
+
+it.each<[string, (directory: string) => void]>([
+  ['another host has created a newer lock', (directory) => writeFileSync(join(directory, 'zab.lock.2'), '')],
+  ['its file is deleted', (directory) => rmSync(join(directory, 'zab.lock.1'))],
+  [
+    'its file is replaced',
+    (directory) => {
+      writeFileSync(join(directory, 'other'), '')
+      renameSync(join(directory, 'other'), join(directory, 'zab.lock.1'))
+    },
+  ],
+  ['its directory is deleted', (directory) => rmSync(directory, { recursive: true })],
+])('is lost if %s', async (_, change) => {
+  const [first, second] = [temporaryDirectory(), temporaryDirectory()]
+  const lock = await acquireLocks([first, second])
+  await lock.check()
+  change(second)
+  expect(await errorOf(lock.check())).toMatchObject({ kind: 'LockLost', path: expect.stringContaining(second) })
+  await lock.release()
+})
+
+it.each([
+  ['a short path', 'data'],
+  ['a path that is too long for a socket', 'x'.repeat(120)],
+])('holds %s with a private socket, and leaves one empty file', async (_, name) => {
+  const directory = join(temporaryDirectory(), name)
+  mkdirSync(directory)
+  for (const file of ['zab.lock.1', 'zab.lock.2']) {
+    const lock = await acquireLock(directory)
+    const held = statSync(join(directory, file))
+    expect(await errorOf(acquireLock(directory))).toMatchObject({ kind: 'Locked' })
+    await lock.release()
+    const released = statSync(join(directory, file))
+    expect([readdirSync(directory), held.isSocket(), released.isFile(), released.size]).toEqual([[file], true, true, 0])
+    expect([held.mode & 0o777, released.mode & 0o777]).toEqual([0o600, 0o600])
+  }
+})
+
+it('locks no directory if one of them is taken', async () => {
+  const [free, taken] = [temporaryDirectory(), temporaryDirectory()]
+  onTestFinished((await acquireLock(taken)).release)
+  expect(await errorOf(acquireLocks([free, taken]))).toMatchObject({ kind: 'Locked' })
+  const lock = await acquireLocks([free, free])
+  await lock.release()
+  expect(lock).toMatchObject({ isOneDirectory: true, unsupported: [] })
+})
+
+it('fails if the lock file is a broken link', async () => {
+  const directory = temporaryDirectory()
+  symlinkSync('absent', join(directory, 'zab.lock.1'))
+  expect(await errorOf(acquireLock(directory))).toMatchObject({ kind: 'Io', code: 'ELOOP' })
+})
+
+it('treats the file of a released lock as free on a file system without sockets', async () => {
+  const directory = temporaryDirectory()
+  writeFileSync(join(directory, 'zab.lock.1'), '')
+  vi.spyOn(Socket.prototype, 'connect').mockImplementationOnce(function (this: Socket) {
+    return this.destroy(Object.assign(new Error('ENOTSUP'), { code: 'ENOTSUP' }))
+  })
+  onTestFinished((await acquireLock(directory)).release)
+  expect(readdirSync(directory)).toEqual(['zab.lock.2'])
 })

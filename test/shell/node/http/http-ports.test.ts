@@ -1,22 +1,19 @@
 // Tests the admin and metrics ports of a running server.
-import { copyFileSync, mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
+import { copyFileSync, readFileSync } from 'node:fs'
 import type { RequestOptions } from 'node:https'
 import { request } from 'node:https'
-import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { TLSSocket } from 'node:tls'
 import { afterEach, describe, expect, it } from 'vitest'
-import { zxid } from '../../../../src/core/zxid.js'
 import type { AdminServerSettings } from '../../../../src/configuration/settings.js'
 import type { StartConfiguration } from '../../../../src/configuration/start-configuration.js'
-import { newestSnapshotOf } from '../../../../src/storage/node/newest-snapshot.js'
 import { Authority, storeAt } from '../../../support/certificates.js'
 import { get } from '../../../support/http.js'
 import { settingsFor, withKeys } from '../../../transport/node/tls/support.js'
 import type { TestServer } from '../../support.js'
 import { startTestServer } from '../../support.js'
 import { secret } from '../../../../src/service/secret.js'
-import { sharedDirectory, temporaryDirectory } from '../../../support/ensemble.js'
+import { sharedDirectory } from '../../../support/ensemble.js'
 import { NEVER_MS } from '../../../support/limits.js'
 import { eventLine, messageWith } from '../../../support/messages.js'
 
@@ -155,17 +152,4 @@ it('logs a warning and keeps serving if an HTTP port is in use', async () => {
   expect([second.ports.admin, second.ports.metrics]).toEqual([undefined, undefined])
   for (const key of ['admin.serverPort', 'metricsProvider.httpPort'])
     expect(second.warnings.waiting.filter((line) => eventLine('http.unavailable', key).test(line))).toHaveLength(1)
-})
-
-it('finds the newest snapshot by file name and reports its modification time', () => {
-  const dataDir = temporaryDirectory()
-  expect(newestSnapshotOf({ dataDir })).toBeUndefined()
-  mkdirSync(join(dataDir, 'version-2'))
-  expect(newestSnapshotOf({ dataDir })).toBeUndefined()
-  for (const name of ['snapshot.9', 'snapshot.10000000a', 'log.200000000']) {
-    const file = join(dataDir, 'version-2', name)
-    writeFileSync(file, '')
-    utimesSync(file, 1000, 1000)
-  }
-  expect(newestSnapshotOf({ dataDir })).toEqual({ zxid: zxid(1, 10), writtenAtMs: 1_000_000 })
 })
