@@ -1,9 +1,6 @@
 /** Recovery truncates torn records, reports corrupt logs and never returns wrong data (RECV-11). */
 import { describe, expect, test } from 'vitest'
 import * as Zxids from '../../src/core/zxid.js'
-import { classifyTail } from '../../src/storage/tail.js'
-import { encodeLogRecord } from '../../src/wire/log.js'
-import { Writer } from '../../src/wire/jute.js'
 import { messageWith } from '../support/messages.js'
 import type { LoggedLine } from './support/harness.js'
 import { entries, entry, flipped, nameOf, open } from './support/harness.js'
@@ -193,28 +190,5 @@ describe('recovery from other damage', () => {
     await each.append([entry(1, 1, 3 * 1024 * 1024), entry(1, 2)])
     await each.storage.close()
     expect((await open(disk)).names()).toEqual(['1:1', '1:2'])
-  })
-})
-
-describe('classifyTail', () => {
-  const record = (payload: Uint8Array): Uint8Array => {
-    const writer = new Writer()
-    encodeLogRecord(writer, payload)
-    return writer.written()
-  }
-  const bytes = record(entry(1, 1, 700).transaction.bytes)
-  const classify = (tail: Uint8Array): string => classifyTail(tail, 16).kind
-
-  test('distinguishes empty, torn and damaged tails', () => {
-    expect(classify(new Uint8Array(0))).toBe('Empty')
-    expect(classify(bytes.subarray(0, 300))).toBe('Torn')
-    expect(classify(flipped(bytes, 8 * 100))).toBe('Damaged')
-    expect(classify(flipped(bytes, 8 * 11))).toBe('Damaged')
-    expect(classify(Uint8Array.from([...bytes.subarray(0, 300), ...bytes]))).toBe('Damaged')
-  })
-
-  test('reports a wrong length as damage even if a torn record follows', () => {
-    const withTornRecord = (first: Uint8Array) => classify(Uint8Array.from([...first, ...bytes.subarray(0, 300)]))
-    expect([8 * 11, 8 * 10 + 3].map((bit) => withTornRecord(flipped(bytes, bit)))).toEqual(['Damaged', 'Damaged'])
   })
 })

@@ -7,9 +7,8 @@ import { EPOCH_FILES } from '../../src/storage/epoch-files.js'
 import { ioFailure } from '../../src/storage/file-operations.js'
 import { DRAFT } from '../../src/storage/names.js'
 import { snapshotChunks } from '../../src/storage/snapshots.js'
-import { databaseAt, entries, errorOf, open, type Opened } from './support/harness.js'
+import { at, databaseAt, entries, errorOf, open, type Opened } from './support/harness.js'
 
-const at = (name: string): string => `/data/version-2/${name}`
 const epochsIn = (disk: SimulatedDisk) => EPOCH_FILES.map((name) => Number(Buffer.from(disk.read(at(name)))))
 const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 

@@ -1,11 +1,11 @@
 /** The first failed write or fsync is fatal, and nothing is reported as durable after it (RECV-14). */
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import * as Zxids from '../../src/core/zxid.js'
-import { remedyFor, showStorageError } from '../../src/storage/error.js'
+import { remedyFor, showStorageError, type StorageError, StorageFailure } from '../../src/storage/error.js'
 import { limits } from '../../src/configuration/limits.js'
 import { messageWith } from '../support/messages.js'
-import type { LoggedLine } from './support/harness.js'
-import { databaseAt, entries, errorOf, open } from './support/harness.js'
+import type { LoggedLine, Opened } from './support/harness.js'
+import { databaseAt, entries, errorOf, NO_LOCK, open, openWithLock, receive, saveSnapshot } from './support/harness.js'
 import { loseUnsynced, makeDisk } from '../../simulation/host/disk.js'
 
 describe('RECV-14: storage after an I/O error', () => {
@@ -34,6 +34,7 @@ describe('RECV-14: storage after an I/O error', () => {
     expect(failure).toMatchObject({ kind: 'Io', operation, code })
     expect(failure && showStorageError(failure)).toEqual(messageWith(code, remedyFor(code)))
     await each.storage.close()
+    expect([disk.operations(), each.storage.isIdle, each.storage.canReopen]).toEqual([before, false, false])
   })
 
   test.each([
@@ -142,6 +143,35 @@ describe('RECV-14: storage after an I/O error', () => {
     expect((await open(disk.nextProcess())).names()).toHaveLength(2 + 3 * limits.snapshotRetryRecords)
   })
 
+  test('reports the first snapshot that succeeds after a failure', async () => {
+    const disk = makeDisk()
+    const events: string[] = []
+    const each = await open(disk, { log: (...line) => void events.push(line[2]) })
+    await each.append(entries(1, 1, 3))
+    const endRefusal = disk.refuse('rename', 'saving-snapshot', 'EIO')
+    await saveSnapshot(each, Zxids.zxid(1, 1))
+    endRefusal()
+    for (const counter of [2, 3]) await saveSnapshot(each, Zxids.zxid(1, counter))
+    expect(events.slice(1)).toEqual(['snapshot.failed', 'snapshot.written'])
+    expect(each.storage.statistics).toMatchObject({ failedSnapshots: 1, failedSnapshotsInARow: 0, snapshots: 2 })
+    expect(disk.paths().join()).not.toContain('saving-snapshot')
+  })
+
+  test.each<[string, string, string, (opened: Opened) => unknown]>([
+    ['committed-zxid.unwritten', 'rename', 'superblock', ({ storage }) => storage.noteCommitted(Zxids.zxid(1, 1))],
+    ['snapshot.unfinished', 'list', 'version-2', (opened) => saveSnapshot(opened, Zxids.zxid(1, 1))],
+  ])('logs %s and continues if a %s of %s fails', async (event, operation, part, act) => {
+    const disk = makeDisk()
+    const lines: LoggedLine[] = []
+    const each = await open(disk, { log: (...line) => void lines.push(line) })
+    await each.append(entries(1, 1, 1))
+    disk.refuse(operation, part, 'EIO')
+    await act(each)
+    await each.append(entries(1, 2, 2))
+    await each.storage.close()
+    expect(lines.slice(1)).toEqual([[expect.any(String), messageWith('EIO'), event]])
+  })
+
   test('does not retry a snapshot of a history that a queued request replaces', async () => {
     const disk = makeDisk()
     const each = await open(disk)
@@ -158,11 +188,79 @@ describe('RECV-14: storage after an I/O error', () => {
     expect(disk.paths().filter((name) => name.includes('/snapshot.'))).toEqual(['/data/version-2/snapshot.200000001'])
   })
 
+  test.each<[string, (opened: Opened) => unknown]>([
+    ['a promise', ({ persist }) => persist({ kind: 'AcceptedEpoch', epoch: 2 })],
+    ['a recorded commit', ({ storage }) => storage.noteCommitted(Zxids.zxid(1, 3))],
+    ['a clean stop', ({ storage }) => storage.close()],
+  ])('syncs the log before %s even if forceSync is off', async (_, act) => {
+    const disk = makeDisk()
+    const each = await open(disk, { forceSync: false })
+    await each.append(entries(1, 1, 3))
+    await act(each)
+    while (!each.storage.isIdle && !each.storage.canReopen) await new Promise((resolve) => setImmediate(resolve))
+    expect((await open(disk.restart(loseUnsynced))).names()).toEqual(['1:1', '1:2', '1:3'])
+  })
+
   test('skips fsync when forceSync is off, so a crash can lose records', async () => {
     const disk = makeDisk()
     const each = await open(disk, { forceSync: false })
     await each.append(entries(1, 1, 3))
     expect(each.storage.statistics.fsyncTimes.count).toBe(0)
     expect((await open(disk.restart(loseUnsynced))).names()).toEqual([])
+  })
+})
+
+describe('the lock', () => {
+  const LOST: StorageError = { kind: 'LockLost', path: '/data', reason: 'taken' }
+  const TRANSIENT: StorageError = { kind: 'Io', operation: 'stat', path: '/data', code: 'EIO', reason: 'busy' }
+  const LAST = Zxids.zxid(1, 2)
+  const DATABASE = databaseAt(LAST)
+
+  const openWithCheck = async (error: StorageError) => {
+    const disk = makeDisk()
+    const lock = { check: vi.fn(() => Promise.reject(new StorageFailure(error))), release: vi.fn(NO_LOCK.release) }
+    const opened = await openWithLock(disk, lock)
+    await opened.append(entries(1, 1, 2))
+    return { ...opened, disk, lock }
+  }
+
+  test.each<[string, (opened: Opened) => unknown]>([
+    ['truncates', ({ persist }) => errorOf(persist({ kind: 'Truncate', zxid: Zxids.zxid(1, 1) }))],
+    ['installs a snapshot', ({ persist }) => errorOf(persist({ kind: 'Snapshot', zxid: LAST, entries: [] }, DATABASE))],
+    ['saves a snapshot', ({ storage }) => storage.saveSnapshot(LAST, DATABASE)],
+    ['receives a snapshot', (opened) => receive(opened, DATABASE)],
+  ])('is checked before storage %s', async (_, act) => {
+    const opened = await openWithCheck(LOST)
+    const operations = opened.disk.operations()
+    await act(opened)
+    expect([await errorOf(opened.append([])), opened.disk.operations()]).toEqual([LOST, operations])
+  })
+
+  test.each([
+    [LOST, LOST],
+    [TRANSIENT, undefined],
+  ])('is checked periodically until storage closes, and only its loss is fatal: $kind', async (error, expected) => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+    onTestFinished(() => void vi.useRealTimers())
+    const { failure, lock, storage } = await openWithCheck(error)
+    await vi.advanceTimersByTimeAsync(2 * limits.timeoutMs)
+    expect([failure(), lock.check.mock.calls.length]).toEqual([expected, 2])
+    await storage.close()
+    expect([vi.getTimerCount(), lock.release.mock.calls.length]).toEqual([0, 1])
+    expect(storage.canReopen).toBe(expected === undefined)
+  })
+
+  test('is released if recovery fails', async () => {
+    const disk = makeDisk()
+    const release = vi.fn(NO_LOCK.release)
+    disk.refuse('write', '/data', 'EROFS')
+    expect(await errorOf(openWithLock(disk, { ...NO_LOCK, release }))).toMatchObject({ code: 'EROFS' })
+    expect(release).toHaveBeenCalledOnce()
+  })
+
+  test('causes a warning if the file system cannot hold it', async () => {
+    const log = vi.fn()
+    await openWithLock(makeDisk(), { ...NO_LOCK, unsupported: ['no sockets'] }, { log })
+    expect(log).toHaveBeenCalledWith('warn', 'no sockets', 'storage.unlocked')
   })
 })

@@ -1,6 +1,6 @@
 /** Tests which log ranges may be sent instead of a snapshot, and that gaps are detected (SYNC-4). */
-import { describe, expect, test } from 'vitest'
-import type { FoundLog } from '../../src/core/log-range.js'
+import { describe, expect, test, vi } from 'vitest'
+import type { FoundLog, LogExtent } from '../../src/core/log-range.js'
 import { NOT_FOUND } from '../../src/core/log-range.js'
 import type { Entry } from '../../src/core/message.js'
 import type { Zxid } from '../../src/core/zxid.js'
@@ -12,7 +12,7 @@ import type { KnownLog, LoggedTransaction } from '../../src/storage/log-range.js
 import { readLogRange, seekLogRange } from '../../src/storage/log-range.js'
 import { fileName } from '../../src/storage/names.js'
 import { messageWith } from '../support/messages.js'
-import { databaseAt, defaultOptions, entries, entry, errorOf, open } from './support/harness.js'
+import { at, databaseAt, defaultOptions, entries, entry, errorOf, open } from './support/harness.js'
 import type { SimulatedDisk } from '../../simulation/host/disk.js'
 import { makeDisk } from '../../simulation/host/disk.js'
 
@@ -33,14 +33,16 @@ const leaveLog = async (disk: SimulatedDisk, list: readonly Entry<Transaction>[]
 
 const knownSince = (wholeSince: Zxid): KnownLog => ({ wholeSince, committed: Zxids.ZERO, onDamage: () => undefined })
 
+const directoriesOn = (disk: SimulatedDisk) => ({
+  host: nodeHost,
+  fileSystem: disk,
+  directory: DIRECTORY,
+  dataDirectory: DIRECTORY,
+  log: defaultOptions.log,
+})
+
 const read = async (disk: SimulatedDisk, after: Zxid, upTo: Zxid, wholeSince: Zxid): Promise<readonly string[]> => {
-  const directories = {
-    host: nodeHost,
-    fileSystem: disk,
-    directory: DIRECTORY,
-    dataDirectory: DIRECTORY,
-    log: defaultOptions.log,
-  }
+  const directories = directoriesOn(disk)
   const all: LoggedTransaction[] = []
   for await (const slice of readLogRange(directories, { after, upTo }, knownSince(wholeSince))) all.push(...slice)
   return all.map(({ zxid }) => Zxids.show(zxid))
@@ -101,17 +103,24 @@ describe('reading a log range', () => {
     await storage.close()
   })
 
+  test('measures a range against the newest snapshot, and reads on while it is exactly at a limit', async () => {
+    const disk = makeDisk()
+    // Each slice has one record.
+    const opened = await open(disk, {}, { transitBytes: 2 * entry(1, 1).transaction.bytes.length })
+    await opened.append(entries(1, 1, 5))
+    disk.put(at('snapshot.100000001'), new Uint8Array(1))
+    disk.put(at('snapshot.100000002'), new Uint8Array(4 * entry(1, 1).transaction.bytes.length))
+    const seek = (limit: LogExtent) => opened.storage.seekLog({ after: z(1, 1), upTo: z(1, 5) }, limit)
+    expect(await seek(ANY)).toEqual({ isWhole: true, transactions: 4, share: 1 })
+    for (const limit of [{ transactions: 2 }, { share: 0.5 }])
+      expect(await seek({ ...ANY, ...limit })).toEqual({ isWhole: true, transactions: 3, share: 0.75 })
+  })
+
   test('returns NOT_FOUND after the deadline', async () => {
     const disk = makeDisk()
     const { storage, append } = await open(disk)
     await append(entries(1, 1, 5))
-    const directories = {
-      host: nodeHost,
-      fileSystem: disk,
-      directory: DIRECTORY,
-      dataDirectory: DIRECTORY,
-      log: defaultOptions.log,
-    }
+    const directories = directoriesOn(disk)
     const range = { after: z(1, 1), upTo: z(1, 5) }
     expect(await seekLogRange(directories, range, ANY, knownSince(Zxids.ZERO), Infinity)).toMatchObject({
       isWhole: true,
@@ -144,15 +153,14 @@ describe('reading a log range', () => {
 })
 
 describe('damage under a running server', () => {
-  const at = (name: string): string => `${DIRECTORY}/${name}`
-  const [OLDER, NEWER] = [at('log.100000001'), at('log.200000001')]
+  const [OLDER, NEWER, NEWEST] = [at('log.100000001'), at('log.200000001'), at('log.300000001')]
   const [IN_SECOND_RECORD, IN_FOURTH_RECORD] = [1500, 3500]
   const shorten = (disk: SimulatedDisk) => disk.put(OLDER, disk.read(OLDER).slice(0, IN_FOURTH_RECORD))
-  const corrupt = (disk: SimulatedDisk) =>
+  const corrupt = (disk: SimulatedDisk, path = NEWER) =>
     disk.put(
-      NEWER,
+      path,
       disk
-        .read(NEWER)
+        .read(path)
         .slice()
         .fill(99, IN_SECOND_RECORD, IN_SECOND_RECORD + 1),
     )
@@ -186,6 +194,10 @@ describe('damage under a running server', () => {
       false,
     ],
     ['a purged log', (disk) => disk.remove(OLDER), false],
+    ['a log that is purged during the search', (disk) => disk.refuse('open', NEWER, 'ENOENT'), false],
+    ['a log that lacks permissions', (disk) => disk.refuse('open', NEWER, 'EACCES'), false],
+    ['a bad sector in the first log', (disk) => disk.spoil(OLDER), true],
+    ['a wrong byte after the recorded commit, where a write may be in flight', (disk) => corrupt(disk, NEWEST), false],
   ])('is never sent: %s', async (_, damage, isReported) => {
     const { events, storage } = await withDamage(damage)
     for (let count = 0; count < 2; count += 1)
@@ -224,6 +236,19 @@ describe('reading Apache ZooKeeper logs that span a SNAP', () => {
     await expect(read(disk, z(1, 3), z(1, 10), z(1, 8))).rejects.toMatchObject({
       error: { kind: 'BrokenHistory', previous: z(1, 5), zxid: z(1, 9) },
     })
+  })
+
+  test.each([
+    ['before', z(1, 8), 0],
+    ['after', z(1, 5), 1],
+  ])('reports a gap as damage only if no SNAP explains it: %s the snapshot', async (_, wholeSince, reports) => {
+    const disk = makeDisk()
+    await disk.makeDirectory(DIRECTORY)
+    for (const list of [entries(1, 1, 5), entries(1, 9, 12)]) await leaveLog(disk, list)
+    const known = { wholeSince, committed: z(1, 12), onDamage: vi.fn() }
+    const range = { after: z(1, 3), upTo: z(1, 10) }
+    expect(await seekLogRange(directoriesOn(disk), range, ANY, known, Infinity)).toEqual(NOT_FOUND)
+    expect(known.onDamage).toHaveBeenCalledTimes(reports)
   })
 
   test('skips duplicate records (ZOOKEEPER-4394)', async () => {

@@ -1,13 +1,14 @@
 /** Tests how recovery handles empty directories and the `initialize` file. */
 import * as fs from 'node:fs'
 import * as path from 'node:path'
-import { beforeEach, describe, expect, test } from 'vitest'
+import { beforeEach, describe, expect, test, vi } from 'vitest'
+import { loseUnsynced, makeDisk } from '../../simulation/host/disk.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { nodeHost } from '../../src/shell/node/host.js'
 import type { Storage, StorageOptions } from '../../src/storage/storage.js'
 import { messageWith } from '../support/messages.js'
 import type { LoggedLine, Opened } from './support/harness.js'
-import { databaseAt, entries, errorOf, listing, openOn } from './support/harness.js'
+import { databaseAt, entries, errorOf, listing, open, openOn } from './support/harness.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 
 let root: string
@@ -66,6 +67,17 @@ describe('an empty directory', () => {
     expect(fs.existsSync(file)).toBe(false)
     fs.writeFileSync(file, '')
     expect([await lossOf(false), fs.existsSync(file)]).toEqual([undefined, false])
+  })
+
+  test('withdraws a declaration on request', async () => {
+    const disk = makeDisk()
+    const log = vi.fn()
+    const { append, storage } = await open(disk, { log })
+    disk.put('/data/initialize', new Uint8Array())
+    storage.withdrawDeclaration()
+    await append([])
+    expect(disk.restart(loseUnsynced).paths()).not.toContain('/data/initialize')
+    expect(log).toHaveBeenLastCalledWith('info', messageWith('/data/initialize'), 'initialize.removed')
   })
 })
 

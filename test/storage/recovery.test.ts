@@ -1,18 +1,21 @@
 /** Recovery finds damage, records the loss until a repair is durable, and keeps the old files (RECV-15). */
 import { describe, expect, test } from 'vitest'
 import { crc32OfText } from '../../src/service/digest.js'
-import { RECOVERY_CASES, type RecoveryLabel } from '../../src/storage/recovery-cases.js'
+import { RECOVERY_CASES, type RecoveryLabel, refusesMembers } from '../../src/storage/recovery-cases.js'
 import { withConfigurationText } from '../../src/service/database.js'
 import { renderConfigurationText } from '../../src/service/configuration/text.js'
 import * as Zxids from '../../src/core/zxid.js'
+import { toStorageError } from '../../src/storage/error.js'
 import { ioFailure } from '../../src/storage/file-operations.js'
 import { fileName } from '../../src/storage/names.js'
 import { snapshotChunks } from '../../src/storage/snapshots.js'
 import type { StorageOptions } from '../../src/storage/storage.js'
-import type { Superblock } from '../../src/storage/superblock.js'
+import { BLANK, encodeSuperblock, type Superblock } from '../../src/storage/superblock.js'
 import { reconfigRecordOf } from '../../src/service/reconfigure.js'
 import { encodeTransaction } from '../../src/wire/transaction.js'
+import { messageWith } from '../support/messages.js'
 import {
+  at,
   changeSuperblock,
   configurationOf,
   databaseAt,
@@ -26,7 +29,6 @@ import {
 } from './support/harness.js'
 import { keepAll, keepSectors, keepSome, makeDisk, type SimulatedDisk } from '../../simulation/host/disk.js'
 
-const at = (name: string): string => `/data/version-2/${name}`
 const [OLDER, NEWER] = ['log.100000001', 'log.200000001']
 
 const adopt = async (opened: Opened, epoch: number): Promise<void> => {
@@ -35,7 +37,7 @@ const adopt = async (opened: Opened, epoch: number): Promise<void> => {
 }
 
 /** Creates one log with 1:1 to 1:3 and one with 2:1 to 2:3. The committed zxid is 2:1. Each record has over 1,000 bytes. */
-const makeDiskWithLogs = async (): Promise<SimulatedDisk> => {
+const writeLogs = async (): Promise<SimulatedDisk> => {
   const disk = makeDisk()
   for (const epoch of [1, 2]) {
     const each = await open(disk, { listed: listing() })
@@ -46,6 +48,9 @@ const makeDiskWithLogs = async (): Promise<SimulatedDisk> => {
   }
   return disk
 }
+
+let written: Promise<SimulatedDisk> | undefined
+const makeDiskWithLogs = async (): Promise<SimulatedDisk> => (await (written ??= writeLogs())).copy()
 
 type Damage = (disk: SimulatedDisk) => unknown
 const remove =
@@ -223,6 +228,100 @@ describe('the table of cases', () => {
     ['damaged', 'no superblock', [remove('superblock')], {}, '2:3', 'damaged'],
   ]
 
+  const blank = (change: Partial<Superblock> = {}): readonly Damage[] => [
+    remove(OLDER, NEWER, 'acceptedEpoch', 'currentEpoch'),
+    (disk) => disk.put(at('superblock'), encodeSuperblock({ ...BLANK, identity: { server: 1 }, ...change })),
+  ]
+  const ofOther = { identity: { ensemble: 'b', server: 1 } }
+  const restoredIn = (epoch: number) => ({
+    listed: listing(undefined, { ensembleId: `restored-${epoch}-00000000-00000000` }),
+  })
+  const threeAt = (version: Zxids.Zxid) => record({ configuration: configurationOf(version, [1, 2, 3]) })
+  const alone = record({ identity: {}, configuration: undefined })
+  const boundaries: readonly Row[] = [
+    ['empty', 'another id and nothing from a peer', blank(ofOther), named],
+    ['other-ensemble', 'another id and only its members', blank({ ...ofOther, configuration: five }), named],
+    ['other-ensemble', 'another id and data of epoch 0', blank({ ...ofOther, standing: 'Complete' }), named],
+    ['intact', 'data without an id from the epoch of the restore', [], restoredIn(2)],
+    ['intact', 'the same id', [record({ identity: { ensemble: 'a', server: 1 } })], named],
+    ['intact', 'an id and no zoo.cfg', [foreign], { listed: undefined }],
+    ['not-imported', 'a later epoch, an id and no zoo.cfg', [foreign, inEpochOne], { listed: undefined }],
+    ['intact', "another server's id at a standalone server", [peer], standalone],
+    ['intact', 'standalone data at a sole voter', [alone], voters(1)],
+    ['changed-voters', 'damaged standalone data in an ensemble', [alone, remove(NEWER)], dynamic()],
+    ['changed-voters', 'damage and other voters', [ranWith(1, 2, 4), remove(NEWER)], {}],
+    ['changed-voters', 'other voters before the first replicated ones', [ranWith(1, 2, 4)], dynamic()],
+    ['changed-voters', 'a later epoch at a member that lists only itself', [inEpochOne, ranWith(1, 2, 3)], voters(1)],
+    ['changed-voters', 'a later snapshot and other voters', [storedSnapshot(Zxids.zxid(2, 2)), ranWith(1, 4, 5)], {}],
+    ['damaged', 'damage and an edit with reconfiguration', [ranWith(1, 2, 4), remove(NEWER)], dynamic()],
+    ['empty', 'other voters before any epoch', blank({ configuration: five }), {}],
+    ['intact', 'the same voters in the tree and in a file', [ranWith(1, 2, 3, 4, 5), fiveInTree], dynamic()],
+    ['intact', 'other replicated voters in the superblock', [threeAt(Zxids.zxid(1, 1)), fiveInTree], dynamic()],
+    ['intact', 'replicated voters and none in the superblock', [fiveInTree], dynamic()],
+    [
+      'imported',
+      'the same voters in a file of Apache ZooKeeper',
+      fiveFromApache,
+      dynamic(listing([1, 2, 3, 4, 5]).ensemble),
+    ],
+    ['imported', 'a change that only the log of Apache ZooKeeper has', [fiveInLog, asApache], dynamic()],
+    ['other-server', "a later epoch in another server's directory", [peer, inEpochOne], {}],
+    ['other-server', "an idle Apache ZooKeeper in another server's directory", [peer, ...idleApache], {}],
+    ['other-server', "another server's interrupted join", [peer, record({ standing: 'Empty' })], {}],
+    ['damaged', 'an interrupted join with a missing log', [record({ standing: 'Empty' }), remove(NEWER)], {}],
+    ['damaged', 'an invalid superblock and no data', [...blank(), put('superblock', '')], {}],
+    ['damaged', 'only an adopted epoch', blank({ acceptedEpoch: 1, currentEpoch: 1 }), {}],
+    ['damaged', 'a recorded loss and higher epoch files', [record({ standing: 'Damaged' }), ...idleApache], {}],
+    ['empty', 'a wiped sole voter', [wipe], voters(1)],
+  ]
+
+  test.each(boundaries)('decides on %s after %s', async (label, _, damages, options) => {
+    const disk = await damagedBy(...damages)
+    const started = open(disk, { listed: listing(), ...options }).then(({ recovered }) => recovered)
+    expect(await started.catch(toStorageError)).toMatchObject({ label })
+  })
+
+  test.each<[string, readonly Damage[], Partial<StorageOptions>, readonly string[]]>([
+    ['both ids', [foreign], named, ['b', 'ensembleId=a']],
+    ['the id of the missed restore', [], restoredIn(9), ['restored-9-00000000-00000000']],
+    [
+      'the id of a later restore to adopt',
+      [record({ identity: { ensemble: 'restored-9-00000000-00000000' } })],
+      named,
+      ['ensembleId=restored-9-00000000-00000000'],
+    ],
+    ['the old and the new voters', [ranWith(1, 2, 4)], {}, ['1, 2, 4', '1, 2, 3', 'hand-written.md']],
+    [
+      'the command that changes generated voters',
+      [ranWith(1, 2, 4)],
+      { listed: listing(undefined, { isGenerated: true }) },
+      ['zab member'],
+    ],
+    ['the members to list', [fiveInLog], moved(1, 2, 3), ['1, 2, 3, 4, 5']],
+    ['the finding at a sole voter', [remove(NEWER)], standalone, ['2:1', 'lost-majority']],
+    ['the setting that forbids a first start', [wipe], { ...standalone, autocreate: false }, ['db.autocreate']],
+    [
+      'the restore of a generated ensemble',
+      [wipe],
+      { listed: listing([1], { isGenerated: true }), autocreate: false },
+      ['runbook.md#restore'],
+    ],
+    ['the migration with an id', [asApache], { listed: listing([1], { ensembleId: 'a' }) }, ['migrate.md']],
+  ])('names %s in a refusal', async (_, damages, options, values) => {
+    const error = await errorOf(start(await damagedBy(...damages), options))
+    expect(error).toMatchObject({ kind: 'Refused', reason: messageWith(...values) })
+  })
+
+  test('never advises the id of an older or foreign ensemble', async () => {
+    const error = await errorOf(start(await damagedBy(foreign), named))
+    expect(error).toMatchObject({ reason: expect.not.stringContaining('ensembleId=b') })
+  })
+
+  test('tells the refusals of members from the other cases', () => {
+    const labels = RECOVERY_CASES.map(({ label }) => label)
+    expect(labels.filter(refusesMembers)).toEqual(['changed-voters', 'outdated-voters', 'unlisted-members'])
+  })
+
   test('has an example of each case', () => {
     expect(new Set([...refusals, ...starts].map(([label]) => label))).toEqual(
       new Set(RECOVERY_CASES.map(({ label }) => label)),
@@ -280,6 +379,9 @@ describe('damage', () => {
       '0:0',
     ],
     ['a snapshot that no log leads to', [storedSnapshot(Zxids.zxid(2, 9))], '2:9'],
+    ["another server's snapshot", [storedSnapshot(Zxids.zxid(2, 2), Zxids.zxid(2, 2), true)], '2:3'],
+    ['another tree than the recorded one', [record({ digest: 'bad' })], '2:3'],
+    ['an unreadable snapshot beyond the log', [put('snapshot.200000009', '')], '2:3'],
   ])('is the same at every start with %s', async (_, damages, readable) => {
     const disk = await damagedBy(...damages)
     for (let count = 0; count < 2; count += 1) expect(await start(disk)).toEqual(['damaged', readable])
@@ -339,6 +441,22 @@ describe('damage', () => {
       }
     }
   })
+})
+
+test.each<[string, readonly Damage[], readonly string[]]>([
+  ['intact files', [], []],
+  ['an import', [asApache], []],
+  ['a new directory', [wipe], []],
+  ['an import without logs', [asApache, storedSnapshot(Zxids.zxid(2, 9))], ['log.incomplete']],
+  ['a lower epoch file', [put('currentEpoch', '1')], ['epoch.rewritten']],
+  ['an invalid epoch file', [put('currentEpoch', 'x')], ['epoch.rewritten', 'storage.set-aside']],
+  ['an idle Apache ZooKeeper', idleApache, ['epoch.unlogged']],
+  ['a missing log', [remove(NEWER)], ['storage.damaged']],
+  ['a log without records', [put('log.200000004', '')], ['log.removed']],
+])('logs only the findings that apply to %s', async (_, damages, expected) => {
+  const events: string[] = []
+  await start(await damagedBy(...damages), { log: (...line) => void events.push(line[2]) })
+  expect(events.filter((event) => event !== 'storage.recovered')).toEqual(expected)
 })
 
 describe('a tree that does not match the last digest', () => {
@@ -403,6 +521,17 @@ describe('the epochs', () => {
     await opened.append(entries(3, 1, 1))
     disk.put(at('superblock'), copy)
     expect((await open(disk)).recovered.durable).toMatchObject({ acceptedEpoch: 3, currentEpoch: 3 })
+  })
+
+  test.each([
+    ['participant', 3],
+    ['observer', 2],
+  ] as const)('include a promise that only a file shows unless no leader would exceed it: %s', async (role, epoch) => {
+    const { ensemble } = listing()
+    const members = ensemble.members.map((member) => (member.id === 1 ? { ...member, role } : member))
+    const listed = listing([], { ensemble: { ...ensemble, members } })
+    const { recovered } = await open(await damagedBy(put('acceptedEpoch', '3')), { listed })
+    expect(recovered.durable).toMatchObject({ acceptedEpoch: epoch, loss: { kind: 'Unknown' } })
   })
 
   test('keep a higher promise although all logs are missing', async () => {

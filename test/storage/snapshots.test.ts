@@ -1,15 +1,16 @@
 /** Snapshots are written and fsynced in batches, so that they do not stall a log on the same disk. */
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import { left, right } from 'fp-ts/lib/Either.js'
 import { expect, test } from 'vitest'
 import * as Zxids from '../../src/core/zxid.js'
 import { OPEN } from '../../src/service/acl.js'
-import { type Database, empty } from '../../src/service/database.js'
+import { type Database, digestOf, empty } from '../../src/service/database.js'
 import { prepare } from '../../src/service/prepare.js'
 import { limits } from '../../src/configuration/limits.js'
 import { nodeHost } from '../../src/shell/node/host.js'
 import { nodeFileSystem } from '../../src/storage/node/file-system.js'
 import type { File, FileSystem } from '../../src/host/file-system.js'
-import { snapshotChunks, writeSnapshot } from '../../src/storage/snapshots.js'
+import { exactPointOf, hasWrongDigest, snapshotChunks, writeSnapshot } from '../../src/storage/snapshots.js'
 import { contextAt } from '../service/histories.js'
 
 const NODE_BYTES = 500_000
@@ -125,4 +126,16 @@ test('closes a cancelled snapshot only after the write in flight has finished', 
   }
   await writeTo({ write, close }, largeDatabase(), () => events.length > 0)
   expect(events).toEqual(['started', 'finished', 'closed'])
+})
+
+test.each([
+  ['a matching digest', ZXID, { zxid: ZXID, digest: digestOf(empty) }, true, false],
+  ['a wrong digest', ZXID, { zxid: ZXID, digest: -1n }, false, true],
+  ['the digest of a later transaction', ZXID, { zxid: Zxids.next(ZXID), digest: -1n }, false, false],
+  ['a digest before the first transaction', Zxids.ZERO, { zxid: Zxids.ZERO, digest: -1n }, false, false],
+  ['no digest', ZXID, undefined, false, false],
+])('decides whether a snapshot with %s is exact, or known to be wrong', (_, label, digest, isExact, isWrong) => {
+  const decoded = { database: empty, digest, isMarked: false, lastZxid: undefined }
+  expect(exactPointOf(decoded)).toEqual(isExact ? right(ZXID) : left(expect.any(String)))
+  expect(hasWrongDigest(decoded, label)).toBe(isWrong)
 })

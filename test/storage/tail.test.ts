@@ -1,0 +1,66 @@
+/** Only bytes that a crash can leave count as torn, because recovery truncates them (RECV-11). */
+import { expect, test } from 'vitest'
+import { classifyTail } from '../../src/storage/tail.js'
+import { LOG_HEADER_SIZE } from '../../src/wire/log.js'
+import { logOf } from '../support/log-files.js'
+import { entry, flipped } from './support/harness.js'
+
+const recordOf = (payload: Uint8Array): Uint8Array => Uint8Array.from(logOf([payload]).subarray(LOG_HEADER_SIZE))
+const join = (...parts: readonly Uint8Array[]): Uint8Array => Uint8Array.from(Buffer.concat(parts))
+const zeroed = (bytes: Uint8Array, from: number, to: number): Uint8Array => bytes.slice().fill(0, from, to)
+const wrongAt = (bytes: Uint8Array, index: number): Uint8Array => flipped(bytes, 8 * index)
+
+/** A record has 4 zero bytes, the checksum at 4, the length at 8, the payload at 12, and an end marker. */
+const RECORD = recordOf(entry(1, 1, 1200).transaction.bytes)
+const MARKER = RECORD.length - 1
+const PREFIX = RECORD.subarray(0, 300)
+const SMALL = recordOf(entry(1, 1).transaction.bytes)
+/** Its payload contains the byte of the end marker. */
+const WITH_MARKERS = recordOf(new Uint8Array(100).fill(0x42))
+
+const TORN = { kind: 'Torn' }
+const DAMAGED = { kind: 'Damaged', hasLostSector: false }
+/** A torn batch can explain this damage. */
+const LOST_SECTOR = { kind: 'Damaged', hasLostSector: true }
+
+test.each<[string, Uint8Array, object]>([
+  ['no bytes', new Uint8Array(0), { kind: 'Empty' }],
+  ['a part of a header', RECORD.subarray(0, 8), TORN],
+  ['a prefix of a record', PREFIX, TORN],
+  ['a prefix that contains end markers', WITH_MARKERS.subarray(0, 50), TORN],
+  ['a record without its end marker', RECORD.subarray(0, MARKER), TORN],
+  ['a record with a lost sector', zeroed(RECORD, 512, 1024), TORN],
+  ['a record whose payload and end marker are both wrong', wrongAt(wrongAt(RECORD, 100), MARKER), TORN],
+  ['a wrong first byte', wrongAt(RECORD, 0), DAMAGED],
+  ['a wrong checksum', wrongAt(RECORD, 5), DAMAGED],
+  ['a wrong payload', wrongAt(RECORD, 100), DAMAGED],
+  ['a wrong end marker', wrongAt(RECORD, MARKER), DAMAGED],
+  ['zeros that fill no sector', zeroed(RECORD, 513, 1024), DAMAGED],
+  ['a wrong length', wrongAt(RECORD, 11), DAMAGED],
+  ['a negative length', flipped(RECORD, 8 * 8 + 7), DAMAGED],
+  ['a wrong length of a payload with end markers', wrongAt(WITH_MARKERS, 10), DAMAGED],
+  ['a wrong length before a torn record', join(wrongAt(RECORD, 11), PREFIX), DAMAGED],
+  ['a much larger length before a torn record', join(flipped(RECORD, 8 * 10 + 3), PREFIX), DAMAGED],
+  ['a wrong payload before a record with a lost sector', zeroed(join(wrongAt(SMALL, 50), RECORD), 512, 1024), DAMAGED],
+  ['a prefix before a valid record', join(PREFIX, RECORD), DAMAGED],
+  ['a prefix before a valid record and zeros', join(PREFIX, SMALL, new Uint8Array(1024), PREFIX), DAMAGED],
+  ['a lost sector before a valid record', join(zeroed(RECORD, 512, 1024), SMALL), LOST_SECTOR],
+  ['a lost header before a valid record', join(zeroed(RECORD, 0, 512), SMALL), LOST_SECTOR],
+])('classifies %s', (_, bytes, expected) => {
+  expect(classifyTail(bytes, 0)).toMatchObject(expected)
+})
+
+test.each<[string, Uint8Array, number, object]>([
+  ['zeros that are a sector of the file', zeroed(RECORD, 412, 924), 612, TORN],
+  ['zeros that span two sectors of the file', zeroed(RECORD, 512, 1024), 612, DAMAGED],
+  ['a sector with only the bytes that are always zero', wrongAt(RECORD, 100), 508, DAMAGED],
+  ['a lost sector with one byte of the checksum', zeroed(RECORD, 0, 5), 507, TORN],
+  [
+    'a lost sector directly after a wrong record',
+    join(wrongAt(SMALL, 50), zeroed(RECORD, 0, 512)),
+    512 - SMALL.length,
+    DAMAGED,
+  ],
+])('classifies %s by their position in the file', (_, bytes, offset, expected) => {
+  expect(classifyTail(bytes, offset)).toMatchObject(expected)
+})
