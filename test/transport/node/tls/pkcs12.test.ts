@@ -1,7 +1,8 @@
 /**
  * Reads recorded PKCS#12 stores. test/interop/key-stores.test.ts checks many more variants, but needs openssl and Java.
  *
- * Each store holds a throwaway key and its certificate. It was written by `openssl pkcs12 -export -iter 77` and:
+ * Each store holds a throwaway key and a certificate that is valid for 100 years. It was written by
+ * `openssl pkcs12 -export -iter 77` and:
  *
  * - aes.p12: `-nomac -certpbe AES-256-CBC`
  * - rc2.p12: `-nomac -legacy -certpbe PBE-SHA1-RC2-40 -keypbe PBE-SHA1-3DES`
