@@ -1,5 +1,5 @@
 // Tests which protocols each port speaks, and what the transports report about their certificates.
-import { appendFileSync, copyFileSync } from 'node:fs'
+import { appendFileSync, renameSync } from 'node:fs'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { limits } from '../../../../src/configuration/limits.js'
 import type { TlsSettings } from '../../../../src/configuration/tls-settings.js'
@@ -127,7 +127,8 @@ it('lists each certificate and revocation list once, and warns daily about those
 it('reports the renewed certificate after a reload', async () => {
   const keyStore = authority.issue({ subject: '/CN=server-3' })
   const quorumTls = await tlsWith(keyStore, { isReloaded: true })
-  copyFileSync(authority.issue({ subject: '/CN=renewed' }), keyStore)
+  // A copy could have the same size and, within one tick of the kernel's clock, the same modification time.
+  renameSync(authority.issue({ subject: '/CN=renewed' }), keyStore)
   const renewals = new Mailbox<string>()
   const { expiries, hasGeneratedCertificate } = start(
     { quorumTls },
