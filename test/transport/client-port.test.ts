@@ -388,14 +388,11 @@ it('dispatches the waiting requests of a client that has closed its side, and th
 
 it('drops the waiting session request of a client that has left', async () => {
   const backlog = new Backlog(1)
-  const { number, events, port } = await start(undefined, { backlog })
+  const { number, events } = await start(undefined, { backlog })
   backlog.add(1)
-  const socket = (await open(number)).resume().end(hello)
-  await until(() => port.connections.has(1) || socket.closed)
-  const client = port.connections.get(1)
-  await until(() => client === undefined || client.connection.socket.readableEnded)
+  const socket = await open(number)
+  await closed(socket.end(hello))
   backlog.remove(1)
-  await closed(socket)
   expect(events.waiting).toEqual([])
 })
 
@@ -591,14 +588,15 @@ it('disconnects only the client if a response cannot be encoded', async () => {
   await closed(socket)
 })
 
-/** Starts a client port on a simulated clock and without a network. */
+/** Starts a client port on a simulated clock, for clients with fake sockets. */
 const startWithFakes = async (options: Partial<ClientPortOptions> = {}) => {
   const seen: (string | number)[] = []
   const statistics = new StatisticsRecorder(0)
   const record = (event: ServerEvent): unknown =>
     seen.push(event.kind === 'ClientRequested' ? event.request.xid : event.kind)
-  const setup = await start(record, { statistics, ...options })
+  // The clock must outlive the port. Otherwise `stop` would leave real timers behind for later tests.
   useFakeClock()
+  const setup = await start(record, { statistics, ...options })
   /** Returns the kinds of the events, or the xids of their requests, since the last call. */
   const takeEvents = () => seen.splice(0)
   const connect = (address?: string, transport: Transport = plaintext): FakeSocket => {
