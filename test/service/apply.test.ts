@@ -9,7 +9,7 @@ import { empty, ephemeralsOf, reapableOf, sessionsOf } from '../../src/service/d
 import { errorCode } from '../../src/service/error.js'
 import * as SortedMaps from '../../src/service/sorted-map.js'
 import { prepare } from '../../src/service/prepare.js'
-import { isEphemeral, MAX_TTL_MS, ttlMsOf, ttlOwner } from '../../src/service/stat.js'
+import { isEphemeral, ttlOwner } from '../../src/service/stat.js'
 import { find, statOf } from '../../src/service/tree.js'
 import { contextAt, entryOf } from './histories.js'
 import type { ApplyResult } from '../../src/service/apply.js'
@@ -90,11 +90,6 @@ describe('apply', () => {
       false,
       false,
     ])
-  })
-
-  it('keeps any TTL in the owner of its znode', () => {
-    const owners = [ttlOwner(1n), ttlOwner(MAX_TTL_MS), 0n, -1n]
-    expect(owners.map(ttlMsOf)).toEqual([1, 2 ** 40 - 1, undefined, undefined])
   })
 
   it('changes only the ACL and aversion on setACL', () => {

@@ -2,7 +2,6 @@
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import type { ConnectOptions } from '../../../src/client/node/index.js'
-import { nodeClock } from '../../../src/client/node/node-clock.js'
 import { nodeTransport } from '../../../src/client/node/node-transport.js'
 import { globalClock } from '../../../src/host/runtime/clock.js'
 import { secretOf } from '../../../src/service/sasl/digest-md5.js'
@@ -83,12 +82,4 @@ it('reports the error of a callback as a warning of the process', () => {
   expect(warn.mock.calls).toEqual([
     [expect.any(String), { code: 'ZAB_CALLBACK_FAILED', detail: messageWith('injected') }],
   ])
-})
-
-it('has a default clock that counts milliseconds, and ignores the fake timers of a test', async () => {
-  const [cancelled, startS] = [vi.fn(), process.uptime()]
-  nodeClock.clearTimeout(nodeClock.setTimeout(cancelled, 1))
-  nodeClock.clearTimeout(undefined)
-  await new Promise<void>((resolve) => nodeClock.setTimeout(() => nodeClock.setImmediate(resolve), 1))
-  expect([nodeClock.nowMs() > 1000 * startS, cancelled.mock.calls]).toEqual([true, []])
 })

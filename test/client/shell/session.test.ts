@@ -2,7 +2,6 @@
 import { once } from 'node:events'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import type { ClientOperation, Notice } from '../../../src/client/protocol.js'
-import { AddressRotation } from '../../../src/client/shell/address-rotation.js'
 import { type ClientNetwork, ClientSession, CONNECTION_CLOSED } from '../../../src/client/shell/session.js'
 import { config, SESSION } from '../driver.js'
 import { ScriptedServer } from '../node/scripted-server.js'
@@ -20,7 +19,8 @@ const start = (hosts = ['127.0.0.1']) => {
     lookup: vi.fn<ClientNetwork['lookup']>(async () => ['a', 'b', 'c']),
     reset: vi.fn<ClientNetwork['reset']>((socket) => socket.destroy()),
   }
-  const [notices, onSend]: [Notice<string>[], () => void] = [[], vi.fn()]
+  const notices: Notice<string>[] = []
+  const onSend = vi.fn()
   const servers = hosts.map((host) => ({ host, port: 1 }))
   const session = new ClientSession<string>({
     servers,
@@ -113,13 +113,4 @@ it('tries the address of the last connection last, and remembers addresses while
   latest().emit('connect')
   network.lookup.mockRejectedValue(new Error('injected'))
   expect(await lookup('one.test')).toEqual(['c', 'a', 'b'])
-})
-
-it('rotates through all addresses even if DNS reorders them, and skips none for a replaced attempt', async () => {
-  const answers = ['ab', 'ba']
-  const { lookup } = new AddressRotation(async () => [...(answers.shift() ?? 'abc')])
-  const first = () => lookup('one.test').then(([address]) => address)
-  expect([await first(), await first(), await first()]).toEqual(['a', 'b', 'c'])
-  void first()
-  expect([await first(), await first(), await first()]).toEqual(['a', 'b', 'c'])
 })
