@@ -9,9 +9,13 @@ it('carries its details, and shows the code, the path and the reason', () => {
   expect(error).toMatchObject({ name: 'ZooKeeperError', path: '/a', index: 1, cause: 7, message })
 })
 
-it('adds a warning to the code only if the operation may have been applied', () => {
-  expect(new ZooKeeperError('ABORTED', 'unsent')).toMatchObject({ name: 'AbortError', message: 'ABORTED' })
-  expect(new ZooKeeperError('ABORTED', 'unknown').message).toMatch(/^ABORTED./)
+it('is named AbortError if a signal has cancelled the operation', () => {
+  expect(new ZooKeeperError('ABORTED', 'unsent').name).toBe('AbortError')
+})
+
+it('shows more than the code only if the operation may have been applied', () => {
+  const outcomes = ['unsent', 'refused', 'unknown'] as const
+  expect(outcomes.filter((outcome) => new ZooKeeperError('NONODE', outcome).message !== 'NONODE')).toEqual(['unknown'])
 })
 
 it('is recognised by any of its codes, unlike another error with the same code', () => {

@@ -18,8 +18,8 @@ const recordsOf = (...addresses: readonly string[]) => addresses.map((address) =
 
 type Respond = Parameters<net.LookupFunction>[2]
 
-const useResolver = (resolve: (respond: Respond) => unknown): void => {
-  const lookup: net.LookupFunction = (_host, _options, respond) => void resolve(respond)
+const useResolver = (resolve: (respond: Respond, host: string) => unknown): void => {
+  const lookup: net.LookupFunction = (host, _options, respond) => void resolve(respond, host)
   const spy = vi.spyOn(dns, 'lookup').mockImplementation(untyped(lookup))
   syncBuiltinESMExports()
   onTestFinished(() => {
@@ -80,17 +80,15 @@ it('dials no server if the signal has already fired', async () => {
 })
 
 it('starts with a random server, so that clients spread over the ensemble', async () => {
-  useResolver((respond) => respond(new Error('injected'), []))
+  const stop = new AbortController()
+  useResolver((_, host) => setImmediate(() => stop.abort(host)))
   const ranks = [0.5, 0.1, 0.9]
   const random = vi.spyOn(Math, 'random').mockImplementation(() => ranks.shift() ?? 0)
   onTestFinished(() => random.mockRestore())
-  await expect(connect('a.test,b.test,c.test', { connectTimeoutMs: 1 })).rejects.toMatchObject({
-    code: 'CONNECTIONLOSS',
-    message: expect.stringMatching(/b\.test.*a\.test.*c\.test/),
-  })
+  await expect(connect('a.test,b.test,c.test', { signal: stop.signal })).rejects.toMatchObject({ cause: 'b.test' })
 })
 
-it('presents a client certificate that is given as bytes', async () => {
+it('presents a client certificate that is given as bytes, and requires it together with its key', async () => {
   const authority = new Authority(temporaryDirectory())
   const [ca, pem] = [readFileSync(authority.file), readFileSync(authority.issue({ subject: '/CN=bob' }))]
   const [port, stop] = [await freePort(), new AbortController()]

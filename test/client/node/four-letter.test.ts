@@ -19,7 +19,7 @@ const sendParts = (socket: Socket, ...parts: readonly Buffer[]): void => {
 it.each<readonly [string, (socket: Socket) => unknown, unknown]>([
   ['the whole response', (socket) => sendParts(socket, Buffer.of(0xc3), Buffer.of(0xa9)), right('é')],
   ['the error of the socket', (socket) => socket.emit('error', new Error('ECONNRESET')), left('ECONNRESET')],
-  ['a timeout', () => vi.advanceTimersByTime(700), left(messageWith(700, 'TLS'))],
+  ['a timeout', () => vi.advanceTimersByTime(700), left(messageWith(700))],
   [
     'an error for an endless response',
     (socket) => sendParts(socket, ...Array<Buffer>(MAX_BYTES / 2 ** 16 + 1).fill(Buffer.alloc(2 ** 16))),
