@@ -294,14 +294,16 @@ describe('client with a faulty server', () => {
     ])
   })
 
+  const UNEXPECTED = [{ violation: 'unexpected-reply' }, { kind: 'Disconnect' }]
+
   it.each([replyTo(1), EVENT])('disconnects on a $kind before the ConnectResponse', (message) => {
     const driver = new Driver()
     driver.wait()
-    expect(driver.receive(message)).toMatchObject([{ violation: 'unexpected-reply' }, {}, {}, {}])
+    expect(driver.receive(message).slice(0, 2)).toMatchObject(UNEXPECTED)
   })
 
   it('disconnects on a reply while no request is in flight', () => {
-    expect(connected().receive(replyTo(1))).toMatchObject([{ violation: 'unexpected-reply' }, {}, {}, {}])
+    expect(connected().receive(replyTo(1)).slice(0, 2)).toMatchObject(UNEXPECTED)
   })
 
   it('disconnects if the server returns a different or zero session id', () => {
@@ -411,7 +413,7 @@ describe('expiry on the client side', () => {
     expect(driver.receive(connectResponse(SESSION)).at(-1)).toMatchObject({ kind: 'SessionEnded', reason: 'Expired' })
   })
 
-  it('is called off by a reconnect', () => {
+  it('is cancelled by a reconnect', () => {
     const driver = disconnected()
     driver.nowMs += 10_000
     driver.connect()

@@ -86,13 +86,22 @@ it.each<readonly [Request, Send, Response, unknown]>([
   [{ op: 'addWatch', path, mode: 0 }, (client) => client.addWatch('/a', vi.fn()), 'OK', undefined],
   [{ op: 'addWatch', path, mode: 1 }, (client) => client.addWatch('/a', vi.fn(), { recursive: true }), 'OK', undefined],
   [
-    { op: 'multi', operations: [{ op: 'check', path, version: -1 }] },
-    (client) => client.multi([operation.check('/a')]),
     {
       op: 'multi',
-      results: [{ op: 'create2', path, stat: STAT }, { op: 'delete' }, { op: 'check' }],
+      operations: [
+        { op: 'createContainer', path, data, acl: OPEN, flags: 4 },
+        { op: 'check', path, version: -1 },
+        { op: 'delete', path, version: -1 },
+      ],
     },
-    [{ op: 'create2', path: '/a', stat }, { op: 'delete' }, { op: 'check' }],
+    (client) =>
+      client.multi([
+        operation.create('/a', 'text', { container: true }),
+        operation.check('/a'),
+        operation.delete('/a'),
+      ]),
+    { op: 'multi', results: [{ op: 'create2', path, stat: STAT }, { op: 'check' }, { op: 'delete' }] },
+    [{ op: 'create2', path: '/a', stat }, { op: 'check' }, { op: 'delete' }],
   ],
 ])('sends %o and converts its response', async (request, send, response, value) => {
   const script = await connected()

@@ -30,8 +30,13 @@ describe('removeWatches', () => {
     await script.respond(DATA)
     track(script.client.get('/missing', vi.fn<Watcher>()))
     await script.respond('NONODE')
-    for (const path of ['/a', '/throttled', '/missing'])
-      await expect(script.client.removeWatches(path, 'children')).rejects.toMatchObject({ code: 'NOWATCHER', path })
+    const calls = [
+      script.client.removeWatches('/a', 'children'),
+      ...['/throttled', '/missing', '/a'].map((path) => script.client.removeWatches(path, 'data')),
+    ].map(track)
+    await script.settle()
+    const refused = ['/a', '/throttled', '/missing'].map((path) => ({ status: 'NOWATCHER unsent', value: { path } }))
+    expect([calls, script.ops]).toMatchObject([[...refused, { status: 'pending' }], ['removeWatches']])
   })
 })
 
