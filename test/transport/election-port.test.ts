@@ -380,7 +380,7 @@ describe('the election port closes only the offending connection and logs one wa
   })
 })
 
-/** Starts server 50 on a simulated clock and without a network. Servers 1 and 99 are the other members. */
+/** Starts server 50 on a simulated clock, with fake sockets. Servers 1 and 99 are the other members. */
 const startWithFakes = async (choices: Choices = {}) => {
   const { dialled, lastDialled, transport } = fakeTransport()
   const node = await start(50, { ...choices, transport })
@@ -555,12 +555,12 @@ it('refuses an excluded id, and watches the links of all others (EDGE-1)', async
   expect(watch.mock.calls).toEqual([[expect.anything(), 99]])
 })
 
-it('ends the limits on handshakes with the handshake, and does not log a health check', async () => {
+it('keeps a link beyond the handshake timeout, and does not log a health check', async () => {
   const { connect, log } = await startWithFakes({ handshakeTimeoutMs: 10 })
   const link = await connect(handshakeOf(99))
   await (await connect()).disconnect()
   vi.advanceTimersByTime(10)
-  expect([link.destroyed, log.codes]).toEqual([false, ['completed']])
+  expect([link.destroyed, log.codes, log.events]).toEqual([false, ['completed'], []])
 })
 
 it('closes every connection when it stops, and dials neither afterwards nor itself', async () => {

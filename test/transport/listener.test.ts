@@ -138,10 +138,8 @@ it('warns about a connection that it cannot accept, and closes its port only onc
   expect(close).toHaveBeenCalledOnce()
 })
 
-it('converts IPv4-mapped IPv6 addresses to IPv4', () => {
-  expect(
-    ['::ffff:10.1.2.3', '::FFFF:10.1.2.3', '10.1.2.3', '::1', 'fe80::ffff:1', '::ffff:1', '1::ffff:1.2.3.4'].map(
-      plainIp,
-    ),
-  ).toEqual(['10.1.2.3', '10.1.2.3', '10.1.2.3', '::1', 'fe80::ffff:1', '::ffff:1', '1::ffff:1.2.3.4'])
+it('converts only IPv4-mapped IPv6 addresses to IPv4', () => {
+  expect(['::ffff:10.1.2.3', '::FFFF:10.1.2.3'].map(plainIp)).toEqual(['10.1.2.3', '10.1.2.3'])
+  const others = ['10.1.2.3', '::1', 'fe80::ffff:1', '::ffff:1', '1::ffff:1.2.3.4']
+  expect(others.map(plainIp)).toEqual(others)
 })

@@ -19,15 +19,24 @@ type Port = (socket: FakeSocket, ready: () => void) => unknown
 
 const drops: Port = () => undefined
 const refuses: Port = (socket) => socket.disconnect('connect ECONNREFUSED')
-const failsTls: Port = (socket) => [socket.emit('connect'), socket.disconnect('bad certificate')]
+const failsTls: Port = (socket) => {
+  socket.emit('connect')
+  return socket.disconnect('bad certificate')
+}
 const accepts: Port = (socket, ready) => {
   socket.emit('connect')
   ready()
 }
-const closes: Port = (socket, ready) => [accepts(socket, ready), socket.disconnect()]
+const closes: Port = (socket, ready) => {
+  accepts(socket, ready)
+  return socket.disconnect()
+}
 const sends =
   (...chunks: readonly Uint8Array[]): Port =>
-  (socket, ready) => [accepts(socket, ready), chunks.map((chunk) => socket.push(chunk))]
+  (socket, ready) => {
+    accepts(socket, ready)
+    for (const chunk of chunks) socket.push(chunk)
+  }
 
 /** The response arrives in two reads. */
 const responds = (admission: PathResponse['admission'], id = 2): Port => {

@@ -343,7 +343,7 @@ const requestOf = (pathLength = 1): Packet => ({
   request: { sessionId: 1n, cxid: 1, request: { op: 'sync', path: '/'.padEnd(pathLength, 'a') }, ids: [] },
 })
 
-/** Starts server 2 on a simulated clock and without a network. */
+/** Starts server 2 on a simulated clock, with fake sockets. */
 const startWithFakes = async (choices: Partial<QuorumPortOptions> = {}) => {
   const { lastDialled, transport } = fakeTransport()
   const events: string[] = []
@@ -399,9 +399,9 @@ describe('a leader', () => {
   })
 
   it.each([
-    ['before UPTODATE', [], 'Disconnected'],
-    ['after UPTODATE', [UPTODATE], 'REQUEST'],
-  ])('treats a large packet %s as untrusted or as a request', async (_, sent, event) => {
+    ['refuses a large packet before UPTODATE', [], 'Disconnected'],
+    ['accepts a large packet after UPTODATE', [UPTODATE], 'REQUEST'],
+  ])('%s', async (_, sent, event) => {
     const { addLearner, port, takeEvents } = await startWithFakes()
     const socket = await addLearner()
     for (const packet of sent) port.send(1, 'learner', packet)
@@ -432,13 +432,13 @@ describe('a leader', () => {
 
   it('reports a learner whose receipts come late, and sends it the waiting packets before it stops', async () => {
     const paced = { ...hostLimits, unpacedBytes: 2, backlogBytes: 8 }
-    const { accept, addLearner, port, takeEvents } = await startWithFakes({ limits: paced })
+    const { accept, addLearner, port, takeEvents } = await startWithFakes({ limits: paced, queueMs: 100 })
     const [synced, registered, pending] = [await addLearner(1), await addLearner(4), await accept(hex('00'))]
     const confirm = () => endTurns().then(() => synced.receive(bytesOf([receiptOf(synced.bytesWritten, [])])))
     port.send(1, 'learner', UPTODATE)
     await confirm()
     for (const _ of [1, 2, 3]) port.send(1, 'learner', COMMIT)
-    vi.advanceTimersByTime(251)
+    vi.advanceTimersByTime(101)
     await confirm()
     expect(takeEvents()).toEqual(['Delayed'])
     port.send(1, 'learner', validate(1))
@@ -452,6 +452,7 @@ describe('a leader', () => {
     const { addLearner, port } = await startWithFakes({ turn: { ...makeLoopTurn(hostLimits), isLong: () => isLong } })
     const socket = await addLearner()
     port.send(1, 'learner', PING)
+    // The port reads the clock only once in 32 steps.
     for (let step = 0; step < 32; step++) port.onStep()
     const received = socket.receive(bytesOf([ack(1)]))
     expect([socket.writes.length > 0, port.isInputPaused()]).toEqual([isLong, isLong])

@@ -341,24 +341,39 @@ describe('with a scripted server', () => {
   }
 
   it.each<readonly [string, Responses, string, readonly string[]]>([
-    ['its node has vanished before the grant', [...GRANT.slice(0, -1), 'NONODE'], 'pending', ['getChildren']],
-    ['another client has created the path', ['NONODE', failed('NODEEXISTS', 'OK')], 'pending', ['getChildren']],
-    ['the path has vanished with its node', [children(), CREATED, 'NONODE'], 'pending', ['multi']],
-    ['a read is refused', ['NOAUTH'], 'NOAUTH refused', []],
-    ['the path may exist although it was refused', ['NONODE', failed('NOAUTH', 'OK')], 'pending', ['exists']],
     [
-      'the node is refused in a new path',
+      'reads the queue again if its node has vanished before the grant',
+      [...GRANT.slice(0, -1), 'NONODE'],
+      'pending',
+      ['getChildren'],
+    ],
+    [
+      'reads the queue again if another client has created the path',
+      ['NONODE', failed('NODEEXISTS', 'OK')],
+      'pending',
+      ['getChildren'],
+    ],
+    [
+      'creates both again if the path has vanished with its node',
+      [children(), CREATED, 'NONODE'],
+      'pending',
+      ['multi'],
+    ],
+    ['fails if a read is refused', ['NOAUTH'], 'NOAUTH refused', []],
+    ['looks for the path if its creation is refused', ['NONODE', failed('NOAUTH', 'OK')], 'pending', ['exists']],
+    [
+      'fails if its node is refused in a new path',
       ['NONODE', failed('OK', 'NOAUTH'), failed('NONODE'), 'NONODE'],
       'NOAUTH refused',
       [],
     ],
     [
-      'the node is refused in an existing path',
+      'fails if its node is refused in an existing path',
       [children(), failed('NOAUTH'), failed('NOAUTH'), children()],
       'NOAUTH refused',
       [],
     ],
-  ])('takes the right next step if %s', async (_, responses, status, ops) => {
+  ])('%s', async (_, responses, status, ops) => {
     const { script, call } = await start(responses)
     expect([call.status, script.ops]).toEqual([status, ops])
   })
