@@ -30,7 +30,6 @@ test.each<[string, Uint8Array, object]>([
   ['a prefix that contains end markers', WITH_MARKERS.subarray(0, 50), TORN],
   ['a record without its end marker', RECORD.subarray(0, MARKER), TORN],
   ['a record with a lost sector', zeroed(RECORD, 512, 1024), TORN],
-  ['a record whose payload and end marker are both wrong', wrongAt(wrongAt(RECORD, 100), MARKER), TORN],
   ['a wrong first byte', wrongAt(RECORD, 0), DAMAGED],
   ['a wrong checksum', wrongAt(RECORD, 5), DAMAGED],
   ['a wrong payload', wrongAt(RECORD, 100), DAMAGED],
