@@ -4,7 +4,7 @@ import { ZERO } from '../../src/core/zxid.js'
 import { memoryOf } from '../../src/server/requests.js'
 import type { Request } from '../../src/service/request.js'
 import { Ensemble } from './ensemble.js'
-import { create, createEphemeral, exists } from './requests.js'
+import { create, createContainer, createEphemeral, exists } from './requests.js'
 
 it.each([1, 2, 3])('returns the stat for a create2 inside a multi, on server %i', (id) => {
   const client = Ensemble.started({ participants: 3 }).connect(id)
@@ -24,7 +24,7 @@ it.each([1, 2, 3])('returns the stat for a create2 inside a multi, on server %i'
 it('closes the connection of a client that sends deleteContainer, and keeps the container', () => {
   const ensemble = Ensemble.started({ participants: 1 })
   const client = ensemble.connect(1)
-  client.request({ ...create('/c'), op: 'createContainer', flags: 4 })
+  client.request(createContainer('/c'))
   expect(client.request({ op: 'deleteContainer', path: '/c' })).toBeUndefined()
   expect(client.isClosed).toBe(true)
   expect(ensemble.connect(1).request(exists('/c'))?.error).toBe(0)

@@ -16,6 +16,8 @@ export const create = (path: string, text = ''): Request & { readonly op: 'creat
 
 export const createEphemeral = (path: string): Request & { readonly op: 'create' } => ({ ...create(path), flags: 1 })
 
+export const createContainer = (path: string): Request => ({ ...create(path), op: 'createContainer', flags: 4 })
+
 export const setData = (path: string, text: string, version = -1): Request & { readonly op: 'setData' } => ({
   op: 'setData',
   path,

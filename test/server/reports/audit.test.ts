@@ -4,7 +4,17 @@ import type { AuditEntry } from '../../../src/server/effect.js'
 import { READ_ONLY } from '../../../src/service/acl.js'
 import type { Request } from '../../../src/service/request.js'
 import { Ensemble } from '../ensemble.js'
-import { bytes, closeSession, create, createEphemeral, getData, reconfig, remove, setData } from '../requests.js'
+import {
+  bytes,
+  closeSession,
+  create,
+  createContainer,
+  createEphemeral,
+  getData,
+  reconfig,
+  remove,
+  setData,
+} from '../requests.js'
 
 const start = () => {
   const ensemble = Ensemble.started({ participants: 3, serving: { isAudited: true } })
@@ -39,7 +49,7 @@ it('names each kind of change, and the users of the client', () => {
   client.request({ op: 'auth', scheme: 'digest', auth: bytes('bob:secret') })
   const requests: readonly Request[] = [
     { ...create('/s-'), op: 'create2', flags: 2 },
-    { ...create('/c'), op: 'createContainer', flags: 4 },
+    createContainer('/c'),
     { ...create('/t'), op: 'createTTL', flags: 5, ttlMs: 1000n },
     { ...create('/bad'), flags: 99 },
     setData('/c', 'x'),

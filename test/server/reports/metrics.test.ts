@@ -2,13 +2,13 @@
 import { expect, it } from 'vitest'
 import { metricsOf } from '../../../src/server/reports/metrics.js'
 import { Ensemble } from '../ensemble.js'
-import { create, createEphemeral } from '../requests.js'
+import { createContainer, createEphemeral } from '../requests.js'
 
 it('counts ephemeral nodes only when ephemeralCount is read', () => {
   const ensemble = Ensemble.started({ participants: 1 })
   const client = ensemble.connect(1)
   client.request(createEphemeral('/a'))
-  client.request({ ...create('/container'), op: 'createContainer', flags: 4 })
+  client.request(createContainer('/container'))
   const server = ensemble.server(1)
   let reads = 0
   const database = {
