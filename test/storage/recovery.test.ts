@@ -312,12 +312,12 @@ describe('the table of cases', () => {
     expect(error).toMatchObject({ kind: 'Refused', reason: messageWith(...values) })
   })
 
-  test('never advises the id of an older or foreign ensemble', async () => {
+  test('never advises the id of a foreign ensemble', async () => {
     const error = await errorOf(start(await damagedBy(foreign), named))
-    expect(error).toMatchObject({ reason: expect.not.stringContaining('ensembleId=b') })
+    expect(error).toMatchObject({ kind: 'Refused', reason: expect.not.stringContaining('ensembleId=b') })
   })
 
-  test('tells the refusals of members from the other cases', () => {
+  test('marks exactly the cases that end with the event membership.refused', () => {
     const labels = RECOVERY_CASES.map(({ label }) => label)
     expect(labels.filter(refusesMembers)).toEqual(['changed-voters', 'outdated-voters', 'unlisted-members'])
   })

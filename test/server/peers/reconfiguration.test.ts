@@ -9,7 +9,9 @@ import { withConfigurationNode } from '../../../src/server/peers/reconfiguration
 import { configurationIn } from '../../../src/service/configuration/data.js'
 import { CONFIGURATION_PATH } from '../../../src/service/path.js'
 import { find } from '../../../src/service/tree.js'
-import { initial, step } from '../../../src/server/server.js'
+import type { Started } from '../../../src/server/event.js'
+import { emptyDisk } from '../../../simulation/refinement/disk.js'
+import { initial, type ServerConfig, step } from '../../../src/server/server.js'
 import { configOf, Ensemble } from '../ensemble.js'
 import { bytes, create, getData, reconfig } from '../requests.js'
 import { integersIn, lineWith } from '../../support/messages.js'
@@ -34,6 +36,17 @@ const votersAt = (ensemble: Ensemble, server: number): readonly number[] => {
 
 const refusalsAt = (ensemble: Ensemble, server: number): readonly string[] =>
   ensemble.logged(server, 'reconfig.refused')
+
+/** Returns the first step of a server whose disk is in epoch 1. */
+const restart = (config: ServerConfig, disk: Partial<Started['durable']>, database = initial(config).database) => {
+  const durable = { ...emptyDisk, acceptedEpoch: 1, currentEpoch: 1, ...disk }
+  return step(
+    config,
+    initial(config),
+    { kind: 'Started', durable, database, applied: 0 },
+    { monotonicMs: 0, wallMs: 0 },
+  )
+}
 
 /** Advances the clock by 30 seconds without client requests. */
 const settle = (ensemble: Ensemble): void => ensemble.advance(30_000)
@@ -148,47 +161,30 @@ describe('a server that receives a snapshot', () => {
     expect(ensemble.server(5).peer.history.entries.length).toBe(0)
     expect(votersAt(ensemble, 5)).toEqual([1, 2, 3, 4])
 
-    const [config, { database }] = [ensemble.configuration(5), ensemble.server(5)]
-    const durable = {
-      acceptedEpoch: 1,
-      currentEpoch: 1,
-      base: database.lastProcessed,
-      entries: Sequences.empty<never>(),
-    }
-    const restarted = step(
-      config,
-      initial(config),
-      { kind: 'Started', durable, database, applied: 0 },
-      { monotonicMs: 0, wallMs: 0 },
-    )
+    const { database } = ensemble.server(5)
+    const restarted = restart(ensemble.configuration(5), { base: database.lastProcessed }, database)
     expect(restarted.server.peer.configuration.committed.quorums).toMatchObject({ voters: [1, 2, 3, 4] })
   })
 })
 
 describe('an unparsable configuration', () => {
+  const record = { type: 'reconfig', path: CONFIG, data: bytes('server.1=somewhere else'), version: -1 } as const
+  const transaction = { sessionId: 1n, cxid: 1, timeMs: 0, record, digest: undefined, bytes: bytes('') }
+  const entry = { zxid: Zxids.zxid(1, 1), transaction }
+
   it('stops the server, which would otherwise use outdated quorums (RECFG-3)', () => {
     const ensemble = Ensemble.started({ participants: 3, joiners: 1 })
-    const { leader } = ensemble
-    const record = { type: 'reconfig', path: CONFIG, data: bytes('server.1=somewhere else'), version: -1 } as const
-    const transaction = { sessionId: 1n, cxid: 1, timeMs: 0, record, digest: undefined, bytes: bytes('') }
-    const packet = { type: 'PROPOSAL', entry: { zxid: Zxids.zxid(1, 1), transaction } } as const
-    ensemble.post(4, { kind: 'Received', from: leader, side: 'leader', packet })
+    ensemble.post(4, { kind: 'Received', from: ensemble.leader, side: 'leader', packet: { type: 'PROPOSAL', entry } })
     expect(() => ensemble.run()).toThrow(lineWith(4, '1:1'))
+  })
 
-    const durable = {
-      acceptedEpoch: 1,
-      currentEpoch: 1,
-      base: Zxids.ZERO,
-      entries: Sequences.fromArray([packet.entry]),
+  it('in the log stops the server at its start, but only if reconfiguration is enabled', () => {
+    const effectsWith = (joiners: number) => {
+      const { effects } = restart(configOf({ participants: 3, joiners }, 1), { entries: Sequences.fromArray([entry]) })
+      return effects.map(({ kind }) => kind)
     }
-    const stopsAtStart = (joiners: number): boolean => {
-      const config = configOf({ participants: 3, joiners }, 1)
-      const blank = initial(config)
-      const started = { kind: 'Started', durable, database: blank.database, applied: 0 } as const
-      return step(config, blank, started, { monotonicMs: 0, wallMs: 0 }).effects.every(({ kind }) => kind === 'Fatal')
-    }
-    // A server without reconfiguration never uses the entry.
-    expect([1, 0].map(stopsAtStart)).toEqual([true, false])
+    expect(effectsWith(1)).toEqual(['Fatal'])
+    expect(effectsWith(0)).not.toContain('Fatal')
   })
 })
 
