@@ -48,7 +48,7 @@ it.each<ClientMessage>([
   { kind: 'ConnectResponse', timeoutMs: 1, sessionId: 1n, password: new Uint8Array(16), readOnly: false },
   { kind: 'WatchNotification', type: 'NodeCreated', path, zxid: ZERO },
   ...BODIES.map((body) => ({ kind: 'Reply', xid: 1, zxid: ZERO, error: errorCode.OK, body }) as const),
-])('estimates at least the encoded size of a message, and not much more (case %#)', (message) => {
+])('estimates roughly the encoded size of a message (case %#)', (message) => {
   const writer = new Writer()
   encodeClientMessage(writer, message)
   // Only an ACL's count is missing from the estimate.
@@ -57,7 +57,10 @@ it.each<ClientMessage>([
 })
 
 const restoring = (count: number): Request => ({
-  ...{ op: 'setWatches', relativeZxid: ZERO, dataWatches: [], childWatches: [] },
+  op: 'setWatches',
+  relativeZxid: ZERO,
+  dataWatches: [],
+  childWatches: [],
   existWatches: Array.from({ length: count }, () => '/a'),
 })
 

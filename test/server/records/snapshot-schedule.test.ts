@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest'
 import { ZERO, zxid } from '../../../src/core/zxid.js'
 import { count, initial, isDue, recover } from '../../../src/server/records/snapshot-schedule.js'
-import { empty as noEntries } from '../../../src/core/sequence.js'
+import { emptyDisk } from '../../../simulation/refinement/disk.js'
 import { empty } from '../../../src/service/database.js'
 import { configOf } from '../ensemble.js'
 
@@ -31,7 +31,6 @@ it.each([
   [{ applied: 1, appliedBytes: 1e6 }, true],
 ])('after a replay of %j, is due with the next transaction: %s', (replayed, expected) => {
   const config = { ...configAt(1), snapSizeBytes: 1e6 }
-  const durable = { acceptedEpoch: 0, currentEpoch: 0, base: ZERO, entries: noEntries<never>() }
-  const recovered = recover(config, { kind: 'Started', durable, database: empty, ...replayed })
+  const recovered = recover(config, { kind: 'Started', durable: emptyDisk, database: empty, ...replayed })
   expect([isDue(recovered, recovered), isDue(recovered, count(config, recovered, 1, 10))]).toEqual([false, expected])
 })
