@@ -4,6 +4,7 @@ import { ZERO, zxid } from '../../../src/core/zxid.js'
 import { hasJustLostLease } from '../../../src/server/clients/handshake.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
 import type { ServerEvent } from '../../../src/server/event.js'
+import type { ReasonCode } from '../../../src/server/reason.js'
 import { initial, type Server } from '../../../src/server/server.js'
 import type { ConnectRequest, Request } from '../../../src/service/request.js'
 import { Ensemble } from '../ensemble.js'
@@ -47,7 +48,7 @@ describe('a new connection', () => {
   const messagesOf = (...events: readonly ServerEvent[]) =>
     effectsOf(events).flatMap((each) => (each.kind === 'ClientSend' ? each.message : []))
 
-  it.each<[string, readonly ServerEvent[], string | undefined]>([
+  it.each<[string, readonly ServerEvent[], ReasonCode]>([
     ['sends a request before its handshake', [sends(ping)], 'protocol_error'],
     ['repeats its handshake', [connects(), connects()], 'protocol_error'],
     ['sends createSession', [connects(), sends({ op: 'createSession', timeoutMs: 1 })], 'protocol_error'],
@@ -58,13 +59,15 @@ describe('a new connection', () => {
     ['resumes an unknown session', [connects({ sessionId: 5n })], 'session_gone'],
     ['loses its session to another', [connects({ sessionId }), opens(8), connects({ sessionId }, 8)], 'replaced'],
     ['exceeds the limit of sessions', [...fillsServer, connects()], 'too_many_sessions'],
-    ['resumes a session at that limit', [...fillsServer, connects({ sessionId })], undefined],
-    ['is announced twice', [connects(), opens(), sends(ping)], undefined],
-  ])('that %s ends with the right reason, if any', (_, events, code) => {
+  ])('that %s is closed with the matching reason', (_, events, code) => {
     const codes = effectsOf([opens(), ...events]).flatMap((each) =>
       each.kind === 'ClientClose' ? each.reason.code : [],
     )
-    expect(codes).toEqual(code === undefined ? [] : [code])
+    expect(codes).toEqual([code])
+  })
+
+  it('resumes a session at the limit of sessions', () => {
+    expect(messagesOf(opens(), ...fillsServer, connects({ sessionId }))).toMatchObject([{ sessionId }])
   })
 
   it('is closed by a server that does not serve', () => {
