@@ -118,7 +118,8 @@ it.each(['EMFILE', 'ENFILE'])('waits for a descriptor after %s, but fails before
 
 // Only root can give a file to another user, so these tests imitate the owners.
 describe('the owner', () => {
-  const [ROOT, USER, GROUP] = [0, 1234, 5678]
+  // These ids must differ from those of the user who runs the tests.
+  const [ROOT, USER, GROUP] = [0, 2_000_000_001, 2_000_000_003]
 
   const imitateStat = (path: string, changes: Partial<fs.Stats>): void => {
     vi.spyOn(fs.promises, 'stat').mockResolvedValue(Object.assign(fs.statSync(path), changes))
