@@ -23,7 +23,7 @@ const appendedBy = (effects: readonly ServerEffect[]): readonly Transaction[] =>
 const { OK, MARSHALLINGERROR, NOAUTH, NONODE } = errorCode
 
 describe('a leader with a non-member among its learners', () => {
-  const [MEMBER, LEADER, NON_MEMBER, STRANGER] = [1, 2, 3, 9]
+  const [MEMBER, LEADER, NON_MEMBER, UNSYNCHRONIZED] = [1, 2, 3, 9]
   const BOB: Id = { scheme: 'digest', id: 'bob:hash' }
   const checkingAcls: typeof step = (config, ...rest) => step({ ...config, skipAcl: false }, ...rest)
   const start = (): Ensemble => Ensemble.started({ participants: 2, joiners: 1, step: checkingAcls })
@@ -62,7 +62,7 @@ describe('a leader with a non-member among its learners', () => {
     ['rejects a forwarded read', MEMBER, forwarding(ofMember, exists('/')), { error: MARSHALLINGERROR }],
     [
       'ignores a server that is not synchronized',
-      STRANGER,
+      UNSYNCHRONIZED,
       forwarding(5n, { op: 'createSession', timeoutMs: 9000 }),
       undefined,
     ],
@@ -73,7 +73,7 @@ describe('a leader with a non-member among its learners', () => {
   const revalidating: Packet = { type: 'REVALIDATE', sessionId: ofMember, timeoutMs: 9000 }
 
   it('ignores packets that only a synchronized learner may send', () => {
-    expect(effectsOf(STRANGER, revalidating)).toEqual([])
+    expect(effectsOf(UNSYNCHRONIZED, revalidating)).toEqual([])
     for (const packet of [revalidating, forwarding(ofMember, write)])
       expect(effectsOf(MEMBER, packet, 'leader')).toEqual([])
   })
@@ -82,10 +82,11 @@ describe('a leader with a non-member among its learners', () => {
     expect(effectsOf(MEMBER, { type: 'PING', zxid: ZERO, touched: undefined })).toEqual([])
   })
 
-  it("neither moves nor renews a member's session for a non-member, which does not report it as expired", () => {
+  it("lets a non-member neither take over nor keep alive a member's session", () => {
     const own = start()
     const [victim, guest] = [own.connect(MEMBER), own.connect(NON_MEMBER)]
     const moved = own.connect(NON_MEMBER, { former: victim.session ?? expect.fail() })
+    // The session still exists, so the client must not learn that it has expired.
     expect([moved.transcript, own.closeReasonOf(moved)]).toEqual([[], 'not_a_member'])
     const touched = [idOf(victim), 5n].map((id) => ({ id, timeoutMs: 10_000 }))
     const packet: Packet = { type: 'PING', zxid: ZERO, touched }

@@ -125,6 +125,10 @@ describe('the writer of a running server', () => {
 
   const ZOO_CFG = '/conf/zoo.cfg'
   const GENERATED = `${GENERATED_HEADER}${HEAD}db.autocreate=false\n`
+  const KINDS = [
+    ['hand-written', HEAD],
+    ['from zab init', GENERATED],
+  ] as const
   const [TWO, THREE] = [committed(lines(1, 2), 1), committed(lines(1, 2, 3), 2)]
   const CURRENT = { isWriting: false, problem: undefined }
 
@@ -159,7 +163,7 @@ describe('the writer of a running server', () => {
     expect((await start(HEAD, {}, THREE)).events).toEqual(['configuration.outdated'])
   })
 
-  it.each([HEAD, GENERATED])('is writing until the file has the committed members (%#)', async (head) => {
+  it.each(KINDS)('is writing until the file has the committed members (%s)', async (_, head) => {
     const { events, read, writer } = await start(head)
     await writer.write(TWO)
     const written = writer.write(THREE)
@@ -173,7 +177,7 @@ describe('the writer of a running server', () => {
     ])
   })
 
-  it.each([HEAD, GENERATED])('reports a write that hangs (%#)', async (head) => {
+  it.each(KINDS)('reports a write that hangs (%s)', async (_, head) => {
     const { files, writer } = await start(head)
     vi.advanceTimersByTime(limits.diskStallMs)
     await new Promise((reading) => {
@@ -270,7 +274,7 @@ describe('the writer of a running server', () => {
     expect([read(), events]).toEqual([`${GENERATED}${lines(1, 2)}#\n#\n#\n`, ['configuration.unwritten']])
   })
 
-  it.each([HEAD, GENERATED])('records a member that has come and gone since the start (%#)', async (head) => {
+  it.each(KINDS)('records a member that has come and gone since the start (%s)', async (_, head) => {
     const { edit, read, writer } = await start(head)
     await writer.write(THREE)
     edit(head + lines(1, 2))

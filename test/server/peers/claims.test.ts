@@ -37,7 +37,7 @@ describe('EDGE-2: the promise in FOLLOWERINFO', () => {
     ['may enter the reserve by a small step', RESERVED_EPOCH - 1, RESERVED_EPOCH + 15, RESERVED_EPOCH + 16],
     ['may not enter the reserve by a larger step', RESERVED_EPOCH - 1, RESERVED_EPOCH + 16, RESERVED_EPOCH - 1],
     ['is accepted if it is -1', 5, -1, 6],
-    ['is refused if negative', 5, -7, 5],
+    ['is refused below -1', 5, -7, 5],
   ])('%s', (_, own, reported, expected) => {
     const leader = register(leaderAt(own), 2, reported)
     expect([leader.peer.acceptedEpoch, leader.closed()]).toEqual([expected, expected === own ? ['learner 2'] : []])

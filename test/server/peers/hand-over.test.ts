@@ -7,7 +7,7 @@ import { create } from '../requests.js'
 
 const LEADER = 3
 
-it('is worthwhile only for a leader of other voters', () => {
+it('hands over only if it leads other voters', () => {
   const [pair, alone] = [Ensemble.started({ participants: 2 }), Ensemble.started({ participants: 1, observers: 1 })]
   expect([pair.server(2), pair.server(1), alone.server(1)].map(canHandOver)).toEqual([true, false, false])
 })

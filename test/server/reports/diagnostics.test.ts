@@ -166,7 +166,7 @@ it('an observer that has promised a later epoch than its leader names the remedy
   expect(warnings(ensemble, 4)).toEqual([expect.stringContaining('#a-server-without-a-vote-is-ahead')])
 })
 
-describe('the reasons that a leader records', () => {
+describe('the reasons that a server records', () => {
   const ensemble = Ensemble.started({ participants: 3, observers: 1 })
   const { connection } = ensemble.connect(LEADER)
   const fires = (timer: 'liveness' | 'phase.limit' | 'leader.ping'): ServerEvent => ({ kind: 'TimerFired', timer })
@@ -218,24 +218,28 @@ describe('the reasons that a leader records', () => {
       'quorum_lost',
     ],
     ['its voters have long been silent', [...silence, fires('leader.ping')], { lease: Leases.initial }, 'quorum_lost'],
-  ])('explain that it steps down because %s', (_, events, start, code) => {
+  ])('explain that a leader steps down because %s', (_, events, start, code) => {
     const endings = effectsOf(events, start).filter((each) => each.kind === 'Ended')
     expect(endings).toMatchObject([{ subject: 'role', reason: { code }, isQuiet: false }])
   })
 
-  it('are not those of a follower, which closes a learner as not_leading', () => {
+  it('explain why a follower closes the connection of a learner', () => {
     expect(ensemble.preview(1, [{ kind: 'Connected', from: 2, side: 'learner' }])).toMatchObject([
       { kind: 'Disconnect', reason: { code: 'not_leading' } },
     ])
   })
 
-  it('come with a warning about an implausible claim, and a line for each synchronization', () => {
+  it('come with a warning about an implausible epoch', () => {
     expect(effectsOf(registers(1, 99_999))).toContainEqual({
       kind: 'Log',
       line: ['warn', messageWith(99_999), 'peer.implausible'],
     })
-    expect(ensemble.logged(LEADER, 'learner.synchronized').flatMap(integersIn).toSorted(ascending)).toEqual([1, 2, 4])
   })
+})
+
+it('logs the synchronization of each learner at the leader', () => {
+  const lines = Ensemble.started({ participants: 3, observers: 1 }).logged(LEADER, 'learner.synchronized')
+  expect(lines.flatMap(integersIn).toSorted(ascending)).toEqual([1, 2, 4])
 })
 
 it('records a reconfiguration as the reason why the removed leader and its followers leave their roles', () => {
@@ -258,6 +262,6 @@ it('logs an expiry at the leader, and at a follower only if it deletes nodes', (
   const reasonsAt = (id: ServerId) => ensemble.effects(id).flatMap((each) => (each.kind === 'Ended' ? each.reason : []))
   const expired = { code: 'session_expired', limit: [expect.any(String), 10_000, 'ms'] }
   expect(reasonsAt(2)).toMatchObject([expired, expired])
-  expect(reasonsAt(2)).toContainEqual({ ...expired, detail: messageWith('server 1', '/lock') })
+  expect(reasonsAt(2)).toContainEqual({ ...expired, detail: messageWith(1, '/lock') })
   expect(reasonsAt(1)).toEqual([{ code: 'expired_by_leader', detail: messageWith('/lock') }])
 })

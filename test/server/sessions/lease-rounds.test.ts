@@ -99,19 +99,19 @@ describe('a leader', () => {
     ['grants a gain of more than one tick at once', TICK_MS + 1, {}, [FOLLOWER]],
     ['sends no early grant before it serves', TICK_MS + 1, NOT_SERVING, []],
   ])('%s', (_, gainMs, changes, recipients) => {
-    const answer = receives(200 + gainMs, FOLLOWER, report(100 + gainMs), changes)
-    const { effects } = play(...renewed, pings(130, FOLLOWER), answer)
+    const response = receives(200 + gainMs, FOLLOWER, report(100 + gainMs), changes)
+    const { effects } = play(...renewed, pings(130, FOLLOWER), response)
     expect(effects).toMatchObject(recipients.map((to) => ({ kind: 'Send', to })))
   })
 
   it('sends an early grant only once, and only to a synchronized learner', () => {
-    const answer = (from: ServerId, changes?: Changes) => receives(2 * TICK_MS, from, report(2 * TICK_MS), changes)
+    const response = (from: ServerId, changes?: Changes) => receives(2 * TICK_MS, from, report(2 * TICK_MS), changes)
     const both = [synchronizes(0, FOLLOWER), synchronizes(0, OTHER)]
-    expect(play(...both, answer(OTHER, followerJoining)).effects).toMatchObject([{ to: OTHER }])
-    expect(play(...both, answer(OTHER), answer(OTHER)).effects).toEqual([])
+    expect(play(...both, response(OTHER, followerJoining)).effects).toMatchObject([{ to: OTHER }])
+    expect(play(...both, response(OTHER), response(OTHER)).effects).toEqual([])
   })
 
-  it('holds its lease for syncLimit after the question, and reports each end and renewal once (SESS-7.1)', () => {
+  it('holds its lease for syncLimit after its PING, and reports each end and renewal once (SESS-7.1)', () => {
     const endMs = 100 + LEASE_MS + 1
     const ended = [...renewed, checks(endMs)]
     expect(play(...renewed, checks(endMs - 1))).toMatchObject({ state: { endedAtMs: undefined }, effects: [] })
@@ -142,7 +142,7 @@ describe('a leader', () => {
     expect(Leases.hasRecentQuorum(at(130), { ...state, endedAtMs: 130 })).toBe(false)
   })
 
-  it('can do without a follower while the answer of another one covers its lease', () => {
+  it('can do without a follower while the report of another one covers its lease', () => {
     const { state } = play(...renewed)
     const canSpare = (id: ServerId, extraMs: number) => Leases.hasQuorumWithout(at(100 + LEASE_MS + extraMs), state, id)
     expect([canSpare(OTHER, 0), canSpare(OTHER, 1), canSpare(FOLLOWER, 0)]).toEqual([true, false, false])
@@ -159,24 +159,24 @@ describe('a leader', () => {
   /** The session was last reported at time 0. */
   const DEADLINE_MS = TIMEOUT_MS
   const first = synchronizes(0, FOLLOWER)
-  const answers = (ms: number): Move => receives(ms, FOLLOWER, report(ms))
-  const answersUntilDeadline = (fromMs: number): readonly Move[] =>
-    [0, 1, 2, 3].map((index) => answers(Math.min(fromMs + index * LEASE_MS, DEADLINE_MS)))
+  const reports = (ms: number): Move => receives(ms, FOLLOWER, report(ms))
+  const reportsUntilDeadline = (fromMs: number): readonly Move[] =>
+    [0, 1, 2, 3].map((index) => reports(Math.min(fromMs + index * LEASE_MS, DEADLINE_MS)))
 
   it.each<[string, ServerId, readonly Move[], number]>([
     ['the leader itself', LEADER, [], DEADLINE_MS],
-    ['a follower that answers once per syncLimit', FOLLOWER, [first, ...answersUntilDeadline(1000)], DEADLINE_MS],
-    ['a follower that is silent after 1 s', FOLLOWER, [first, answers(1000)], 1000 + TICK_MS + TIMEOUT_MS],
+    ['a follower that reports once per syncLimit', FOLLOWER, [first, ...reportsUntilDeadline(1000)], DEADLINE_MS],
+    ['a follower that is silent after 1 s', FOLLOWER, [first, reports(1000)], 1000 + TICK_MS + TIMEOUT_MS],
     [
       'a follower that is silent for a while after 1 s',
       FOLLOWER,
-      [first, answers(1000), ...answersUntilDeadline(1001 + LEASE_MS)],
+      [first, reports(1000), ...reportsUntilDeadline(1001 + LEASE_MS)],
       1000 + TICK_MS + TIMEOUT_MS,
     ],
     [
       'a follower that reconnects after 1 s',
       FOLLOWER,
-      [first, answers(1000), synchronizes(1500, FOLLOWER), ...answersUntilDeadline(2000)],
+      [first, reports(1000), synchronizes(1500, FOLLOWER), ...reportsUntilDeadline(2000)],
       1000 + TICK_MS + TIMEOUT_MS,
     ],
     ['a forgotten non-member', 9, [], (2 * TIMEOUT_MS) / 3 + TICK_MS + TIMEOUT_MS],
@@ -205,41 +205,41 @@ describe.each([
     (lease) =>
       outcome(Leases.start(viewOf(id, ms), lease))
   const PING = { type: 'PING', zxid: zxid(1, 0), touched: undefined } as const
-  const isGranted = (stamp: number, quorumAgeMs = 0): Move =>
+  const receivesGrant = (stamp: number, quorumAgeMs = 0): Move =>
     receives(900, { ...PING, grant: { stamp, quorumAgeMs, roundTripMs: 0, expired: [] } })
   const ackEpoch: Packet = { type: 'ACKEPOCH', currentEpoch: 1, lastZxid: zxid(1, 0) }
   const synchronized = sends(100, ack(0))
   const manyReports = Array.from({ length: MAX_PENDING_REPORTS + 1 }, (__, stamp) => sends(200 + stamp, report(stamp)))
 
   it.each<[string, readonly Move[], number]>([
-    ['its ACK of NEWLEADER, not from a later ACK', [synchronized, sends(200, ack(1)), isGranted(7)], 100],
-    ['its first ACK of NEWLEADER', [synchronized, isGranted(7), sends(200, ack(0)), isGranted(7)], 100],
-    ['the named report, minus the age', [sends(200, report(7)), sends(300, report(8)), isGranted(8, 30)], 270],
+    ['its ACK of NEWLEADER, not from a later ACK', [synchronized, sends(200, ack(1)), receivesGrant(7)], 100],
+    ['its first ACK of NEWLEADER', [synchronized, receivesGrant(7), sends(200, ack(0)), receivesGrant(7)], 100],
+    ['the named report, minus the age', [sends(200, report(7)), sends(300, report(8)), receivesGrant(8, 30)], 270],
     [
-      'the first of two reports with one stamp',
-      [sends(200, report(7)), sends(300, report(7)), isGranted(7), isGranted(7)],
+      'the first of two reports with one stamp, because the second may not have arrived',
+      [sends(200, report(7)), sends(300, report(7)), receivesGrant(7), receivesGrant(7)],
       200,
     ],
     [
       'a report that an earlier grant has not reached',
-      [sends(200, report(7)), sends(300, report(8)), isGranted(6), isGranted(7)],
+      [sends(200, report(7)), sends(300, report(8)), receivesGrant(6), receivesGrant(7)],
       200,
     ],
-    ['the best grant so far', [sends(200, report(7)), isGranted(7), isGranted(7, 50)], 200],
+    ['the best grant so far', [sends(200, report(7)), receivesGrant(7), receivesGrant(7, 50)], 200],
     [
       'no report to an earlier leader',
-      [sends(200, report(7)), sends(250, ackEpoch), sends(300, ack(0)), isGranted(7)],
+      [sends(200, report(7)), sends(250, ackEpoch), sends(300, ack(0)), receivesGrant(7)],
       300,
     ],
-    ['the oldest report that it keeps', [synchronized, ...manyReports, isGranted(1)], 201],
-    ['an earlier report if it has dropped the named one', [synchronized, ...manyReports, isGranted(0)], 100],
-    ['no other packet after a grant', [synchronized, isGranted(7), receives(950, PING)], 100],
+    ['the oldest report that it keeps', [synchronized, ...manyReports, receivesGrant(1)], 201],
+    ['an earlier report if it has dropped the named one', [synchronized, ...manyReports, receivesGrant(0)], 100],
+    ['no other packet after a grant', [synchronized, receivesGrant(7), receives(950, PING)], 100],
     ['the start of its service under Apache ZooKeeper', [synchronized, starts(200)], 200],
     ['any packet of Apache ZooKeeper', [starts(200), receives(300, PING)], 300],
-    ['no packet before it serves', [synchronized, receives(300, PING, NOT_SERVING), isGranted(7)], 100],
+    ['no packet before it serves', [synchronized, receives(300, PING, NOT_SERVING), receivesGrant(7)], 100],
     [
       'its start, if only an earlier leader sent a grant',
-      [synchronized, isGranted(7), sends(950, ackEpoch), starts(990)],
+      [synchronized, receivesGrant(7), sends(950, ackEpoch), starts(990)],
       990,
     ],
   ])('counts its lease from %s (SESS-7.3)', (__, moves, fromMs) => {
@@ -249,7 +249,7 @@ describe.each([
   })
 
   it('starts without a lease after a slow synchronization', () => {
-    const startsAfter = (ms: number) => play(synchronized, isGranted(7), starts(ms)).state.endedAtMs
+    const startsAfter = (ms: number) => play(synchronized, receivesGrant(7), starts(ms)).state.endedAtMs
     expect([LEASE_MS, 2 * LEASE_MS].map(startsAfter)).toEqual([undefined, 2 * LEASE_MS])
   })
 })
