@@ -75,8 +75,7 @@ const damageOfWholeRecord = (bytes: Uint8Array, offset: number): string | undefi
   const end = PAYLOAD_START + view.getUint32(8)
   // Missing bytes or a zeroed sector show an interrupted write, not damage.
   if (end > last || hasLostSector(bytes, offset, bytes.length)) return undefined
-  if (bytes[end] === END_MARK) return 'its checksum does not match'
-  return checksumFits(end) ? 'its end marker is wrong' : undefined
+  return checksumFits(end) ? 'its end marker is wrong' : 'its checksum does not match'
 }
 
 /** True if the first record overlaps a zeroed sector. The record ends where its length says, and before `limit`. */

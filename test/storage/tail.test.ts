@@ -34,6 +34,12 @@ test.each<[string, Uint8Array, object]>([
   ['a wrong checksum', wrongAt(RECORD, 5), DAMAGED],
   ['a wrong payload', wrongAt(RECORD, 100), DAMAGED],
   ['a wrong end marker', wrongAt(RECORD, MARKER), DAMAGED],
+  ['a wrong payload and end marker', wrongAt(wrongAt(RECORD, 100), MARKER), DAMAGED],
+  [
+    'zeros at the end of a record, before other bytes of their sector',
+    join(zeroed(RECORD, MARKER - 8, MARKER + 1), PREFIX),
+    DAMAGED,
+  ],
   ['zeros that fill no sector', zeroed(RECORD, 513, 1024), DAMAGED],
   ['a wrong length', wrongAt(RECORD, 11), DAMAGED],
   ['a negative length', flipped(RECORD, 8 * 8 + 7), DAMAGED],
