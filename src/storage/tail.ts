@@ -7,9 +7,9 @@
  * the file. Two patterns count as damage:
  * - A valid record follows the bad one. A crash explains this only if a sector of the bad record is zero.
  *   logs.ts then decides whether the last write can have included both.
- * - The record is complete, but some of its bytes are wrong.
+ * - The record has a wrong byte that is neither missing nor in a zeroed sector.
  */
-import { checksumsIn, LOG_RECORD_OVERHEAD, resynchronize, scanRecord } from '../wire/log.js'
+import { checksumsIn, LOG_HEADER_SIZE, LOG_RECORD_OVERHEAD, resynchronize, scanRecord } from '../wire/log.js'
 
 export type Tail =
   | { readonly kind: 'Empty' }
@@ -62,12 +62,13 @@ const describeBadRecord = (bytes: Uint8Array): string => {
 
 /** Describes the damage in a fully written last record. Returns undefined if the record was only partially written. */
 const damageOfWholeRecord = (bytes: Uint8Array, offset: number): string | undefined => {
-  if (bytes.length <= LOG_RECORD_OVERHEAD) return undefined
+  // No record is this short. The bytes may also be the torn header of the file.
+  if (bytes.length < LOG_HEADER_SIZE) return undefined
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   // The header is four zero bytes, the Adler-32 of the payload, and the payload length at offset 8.
+  if (view.getUint32(0) !== 0) return 'its header is invalid'
   const checksumOf = checksumsIn(bytes)
-  const checksumFits = (end: number): boolean =>
-    view.getUint32(0) === 0 && view.getUint32(4) === checksumOf(PAYLOAD_START, end)
+  const checksumFits = (end: number): boolean => view.getUint32(CHECKSUM_START) === checksumOf(PAYLOAD_START, end)
   const last = bytes.length - 1
   // The checksum matches the bytes up to some end marker, so the length field must be wrong. A torn record may follow.
   for (let at = bytes.indexOf(END_MARK, LOG_RECORD_OVERHEAD); at >= 0; at = bytes.indexOf(END_MARK, at + 1))

@@ -18,6 +18,9 @@ const SMALL = recordOf(entry(1, 1).transaction.bytes)
 /** Its payload contains the byte of the end marker. */
 const WITH_MARKERS = recordOf(new Uint8Array(100).fill(0x42))
 
+/** It links to the zxid 1:300. */
+const FILE_HEADER = Uint8Array.from(Buffer.from('5a4b4c4700000002000000010000012c', 'hex'))
+
 const TORN = { kind: 'Torn' }
 const DAMAGED = { kind: 'Damaged', hasLostSector: false }
 /** A torn batch can explain this damage. */
@@ -26,11 +29,13 @@ const LOST_SECTOR = { kind: 'Damaged', hasLostSector: true }
 test.each<[string, Uint8Array, object]>([
   ['no bytes', new Uint8Array(0), { kind: 'Empty' }],
   ['a part of a header', RECORD.subarray(0, 8), TORN],
+  ['a part of the header of a file', FILE_HEADER.subarray(0, LOG_HEADER_SIZE - 1), TORN],
   ['a prefix of a record', PREFIX, TORN],
   ['a prefix that contains end markers', WITH_MARKERS.subarray(0, 50), TORN],
   ['a record without its end marker', RECORD.subarray(0, MARKER), TORN],
   ['a record with a lost sector', zeroed(RECORD, 512, 1024), TORN],
   ['a wrong first byte', wrongAt(RECORD, 0), DAMAGED],
+  ['an overwritten record', new Uint8Array(SMALL.length).fill(0xee), DAMAGED],
   ['a wrong checksum', wrongAt(RECORD, 5), DAMAGED],
   ['a wrong payload', wrongAt(RECORD, 100), DAMAGED],
   ['a wrong end marker', wrongAt(RECORD, MARKER), DAMAGED],
