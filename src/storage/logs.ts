@@ -282,7 +282,6 @@ export const truncateLogs = async (logs: LogDirectory, plan: TruncationPlan): Pr
   const { file } = plan
   if (file === undefined) return
   await withFile(fileSystem, path.join(directory, file.name), async (opened) => {
-    if ((await opened.size()) <= file.end) return
     await opened.truncate(file.end)
     await opened.sync()
   })
