@@ -66,6 +66,14 @@ describe('reading a log range', () => {
     await storage.close()
   })
 
+  test('finds a range that starts with the first record of a file', async () => {
+    const disk = makeDisk()
+    await (await open(disk)).storage.close()
+    await leaveLog(disk, entries(1, 1, 3))
+    await leaveLog(disk, entries(1, 4, 5))
+    expect(await read(disk, z(1, 3), z(1, 5), Zxids.ZERO)).toEqual(['1:4', '1:5'])
+  })
+
   test('does not allocate a buffer per record', async () => {
     const { storage, append } = await open(makeDisk())
     await append(entries(1, 1, 1000, 100))

@@ -142,6 +142,11 @@ describe('the table of cases', () => {
   const tried = record({ identity: {}, committed: Zxids.ZERO, adopted: Zxids.ZERO })
   const inEpochOne = record({ acceptedEpoch: 1, currentEpoch: 1, committed: Zxids.zxid(1, 1) })
 
+  const earlierLoss: Damage = async (disk) => {
+    await start(disk)
+    record({ standing: 'Damaged' })(disk)
+  }
+
   type Row = readonly [RecoveryLabel, string, readonly Damage[], Partial<StorageOptions>]
   const refusals: readonly Row[] = [
     [
@@ -195,6 +200,15 @@ describe('the table of cases', () => {
       'intact',
     ],
     ['intact', 'a change that the superblock has missed', [fiveInLog, ranWith(1, 2, 3)], dynamic(), '2:4', 'intact'],
+    [
+      'intact',
+      'other voters in the tree than in an earlier replicated change',
+      [fiveInTree, record({ configuration: configurationOf(Zxids.zxid(0, 5), [1, 2, 3]) })],
+      dynamic(),
+      '2:3',
+      'intact',
+    ],
+    ['damaged', 'an earlier loss of all files', [wipe, earlierLoss], {}, '0:0', 'damaged'],
     ['imported', 'a change that only the dynamic file has', fiveFromApache, dynamicFile(9), '2:3', 'intact'],
     [
       'damaged',
