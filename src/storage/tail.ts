@@ -7,7 +7,7 @@
  * the file. Two patterns count as damage:
  * - A valid record follows the bad one. A crash explains this only if a sector of the bad record is zero.
  *   logs.ts then decides whether the last write can have included both.
- * - The record has a wrong byte that is neither missing nor in a zeroed sector.
+ * - The header is invalid, or the record is complete but some of its bytes are wrong.
  */
 import { checksumsIn, LOG_HEADER_SIZE, LOG_RECORD_OVERHEAD, resynchronize, scanRecord } from '../wire/log.js'
 
@@ -66,7 +66,8 @@ const damageOfWholeRecord = (bytes: Uint8Array, offset: number): string | undefi
   if (bytes.length < LOG_HEADER_SIZE) return undefined
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   // The header is four zero bytes, the Adler-32 of the payload, and the payload length at offset 8.
-  if (view.getUint32(0) !== 0) return 'its header is invalid'
+  // Missing bytes are zero, so they cannot make the length negative.
+  if (view.getUint32(0) !== 0 || view.getInt32(8) < 0) return 'its header is invalid'
   const checksumOf = checksumsIn(bytes)
   const checksumFits = (end: number): boolean => view.getUint32(CHECKSUM_START) === checksumOf(PAYLOAD_START, end)
   const last = bytes.length - 1

@@ -48,6 +48,7 @@ test.each<[string, Uint8Array, object]>([
   ['zeros that fill no sector', zeroed(RECORD, 513, 1024), DAMAGED],
   ['a wrong length', wrongAt(RECORD, 11), DAMAGED],
   ['a negative length', flipped(RECORD, 8 * 8 + 7), DAMAGED],
+  ['a wrong checksum and a negative length', RECORD.slice().fill(0xff, 4, 12), DAMAGED],
   ['a wrong length of a payload with end markers', wrongAt(WITH_MARKERS, 10), DAMAGED],
   ['a wrong length before a torn record', join(wrongAt(RECORD, 11), PREFIX), DAMAGED],
   ['a much larger length before a torn record', join(flipped(RECORD, 8 * 10 + 3), PREFIX), DAMAGED],
