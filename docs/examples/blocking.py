@@ -40,10 +40,18 @@ class Process:
             elif self.durable < self.written:
                 break
             elif outbox:
-                actions.append(outbox.popleft())
+                actions.extend(self.release(outbox.popleft()))
             else:
                 self.server.handle({**self.inbox.popleft(), "now": event["now"]})
         return actions
+
+    def release(self, action):
+        """Returns the action, unless it is lost. No message may cross from one connection to the next."""
+        if action["type"] == "close":
+            self.inbox = deque(e for e in self.inbox if e["type"] != "receive" or e["from"] != action["peer"])
+        if action["type"] == "send" and any(e["type"] == "reset" and e["peer"] == action["to"] for e in self.inbox):
+            return []  # The server wrote to a connection that has ended meanwhile.
+        return [action]
 
 
 def serve(make_server):

@@ -1,5 +1,5 @@
 /** Tests `zab fuzz --node` with real programs: the course, classic mistakes, and programs that misbehave. */
-import { spawnSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
@@ -100,6 +100,34 @@ class Disk:
   it('lets a Raft with blocking writes pass', async () => {
     const node = blockingRaft(readFileSync(join(ROOT, LOOP), 'utf8'))
     expect(await verdictOn(node, '--cases', String(sized(10, 200)))).toBe('0')
+  })
+
+  it('lets no waiting message cross from one connection to the next', () => {
+    const server = `
+from blocking import act, serve
+class Server:
+    def __init__(self, start): pass
+    def handle(self, event):
+        if event["type"] == "receive": act("deliver", value=event["message"])
+        if event["type"] == "start":
+            act("write", record=1)
+            for to in (2, 3): act("send", to=to, message="held")
+            act("close", peer=4)
+serve(Server)`
+    const events = [
+      { type: 'start', records: [] },
+      { type: 'reset', peer: 2 },
+      ...[3, 4].map((from) => ({ type: 'receive', from, message: from })),
+      { type: 'durable', count: 1 },
+    ]
+    const input = events.map((event) => `${JSON.stringify({ ...event, now: 0 })}\n`).join('')
+    const cwd = join(ROOT, 'docs/examples')
+    const output = execFileSync('python3', ['-B', '-c', server], { cwd, input, encoding: 'utf8' })
+    expect(JSON.parse(output.trimEnd().split('\n').at(-1) ?? '')).toMatchObject([
+      { type: 'send', to: 3 },
+      { type: 'close', peer: 4 },
+      { type: 'deliver', value: 3 },
+    ])
   })
 
   it('fails if it releases messages before the write is durable', async () => {
