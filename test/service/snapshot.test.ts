@@ -6,7 +6,7 @@ import { MAX_COUNTER } from '../../src/core/zxid.js'
 import { OPEN, READ_ONLY } from '../../src/service/acl.js'
 import { digestOf, empty } from '../../src/service/database.js'
 import { prepare } from '../../src/service/prepare.js'
-import { itemsOf } from '../../src/service/snapshot.js'
+import { databaseFold, itemsOf } from '../../src/service/snapshot.js'
 import { CONTAINER_OWNER, ZERO_STAT } from '../../src/service/stat.js'
 import { draftOf, find, finish, update } from '../../src/service/tree.js'
 import { cover } from '../support/cover.js'
@@ -139,4 +139,14 @@ describe('snapshot', () => {
     expect(find(built.right.tree, deepest)?.stat.version).toBe(0)
     expect(digestOf(changed)).not.toBe(digestOf(built.right))
   })
+})
+
+it('reports the footprint of the nodes that it has loaded so far', () => {
+  const builder = databaseFold.start()
+  const loadedBytes = (): number => databaseFold.footprintOf?.(builder).bytes ?? expect.fail()
+  expect(loadedBytes()).toBe(0)
+  databaseFold.add(builder, node(''))
+  const withRoot = loadedBytes()
+  databaseFold.add(builder, node('/a'))
+  expect(loadedBytes()).toBeGreaterThan(withRoot)
 })

@@ -50,6 +50,13 @@ it.each<[string, Partial<LockDirectory>]>([
   expect(lock.unsupported).toHaveLength(1)
 })
 
+it('deletes what a crashed contender has left, and no other file', async () => {
+  const directory = temporaryDirectory()
+  for (const name of ['lock-1234', 'myid']) writeFileSync(join(directory, name), '')
+  onTestFinished((await acquireLock(directory, 'lock')).release)
+  expect(readdirSync(directory).filter((name) => ['lock-1234', 'myid'].includes(name))).toEqual(['myid'])
+})
+
 it('locks a directory that forbids chmod', async () => {
   const directory = temporaryDirectory()
   failFileCall('chmod', 'EPERM')
