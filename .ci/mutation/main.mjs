@@ -1,7 +1,8 @@
 /** `npm run mutation`: selects mutants, lets Stryker test them one folder at a time, and prints the survivors. */
 import assert from 'node:assert/strict'
-import { spawnSync } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
+import { once } from 'node:events'
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { Command, InvalidArgumentError } from 'commander'
@@ -23,7 +24,7 @@ const command = new Command('npm run mutation --')
   .option('--survivors', "Test only the survivors of each folder's last run.")
   .addHelpText(
     'after',
-    '\nExit code 1 means that Stryker failed, that no mutant was tested, or that a survivor in src/core is not listed as equivalent.',
+    '\nExit code 1 means that Stryker failed, that the tests finished for no mutant, or that a survivor in src/core is not listed as equivalent.',
   )
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
   .parse()
@@ -74,16 +75,18 @@ const selectMutants = async (paths) => {
 }
 
 /** Tests the mutants of one folder. Returns the report and its `untested` mutants, or exits if Stryker fails. */
-const testMutants = (folder, mutants) => {
+const testMutants = async (folder, mutants) => {
   const directory = path.dirname(reportOf(folder))
   const keys = mutants.map(keyOf)
-  console.log(`Testing ${mutants.length} mutants of src/${folder} with test/${folder}`)
+  console.log(`Testing src/${folder} with test/${folder}. Mutants: ${mutants.length}`)
   mkdirSync(directory, { recursive: true })
   writeFileSync(`${directory}/selection.json`, JSON.stringify({ ranges: [...new Set(mutants.map(rangeOf))], keys }))
-  const { status } = spawnSync('node_modules/.bin/stryker', ['run', '.ci/mutation/stryker.config.mjs'], {
+  const stryker = spawn('node_modules/.bin/stryker', ['run', '.ci/mutation/stryker.config.mjs'], {
     env: { ...process.env, ZAB_MUTATED_FOLDER: folder },
     stdio: 'inherit',
   })
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => stryker.kill(signal))
+  const [status] = await once(stryker, 'exit')
   if (status !== 0) process.exit(1)
   const report = readReport(reportOf(folder))
   const untested = report.ignored.filter((mutant) => keys.includes(keyOf(mutant)))
@@ -92,22 +95,27 @@ const testMutants = (folder, mutants) => {
   return { ...report, untested }
 }
 
-/** Prints the result for one folder. Returns true if it passes. */
-const printResult = (folder, result) => {
-  const { killed, timedOut, survivors, untested } = result
-  const tested = killed.length + survivors.length
+const printResult = (folder, { killed, doubtful, survivors, untested }) => {
   if (folder !== 'core')
     for (const { file, location, code, becomes } of survivors)
       console.log(`${file}:${location.start.line + 1}: survived: ${shorten(code)}  →  ${shorten(becomes)}`)
-  console.log(`src/${folder}: the tests killed ${killed.length} of ${tested} mutants`)
-  if (timedOut.length > 0) console.log(`  ${timedOut.length} of the kills are timeouts, which a busy machine can cause`)
-  if (untested.length > 0)
-    console.log(`  ${untested.length} more were not tested, because they run only while a module loads`)
-  return tested > 0 && (folder !== 'core' || checkEquivalents(result))
+  console.log(`src/${folder}: the tests killed ${killed.length} of ${killed.length + survivors.length}`)
+  if (doubtful.length > 0) console.log(`  by a timeout or a crash, which a busy machine can cause: ${doubtful.length}`)
+  if (untested.length > 0) console.log(`  not tested, because they run only while a module loads: ${untested.length}`)
 }
 
 const mutants = await selectMutants(command.processedArgs[0])
+let verdicts = 0
 for (const folder of new Set(mutants.map(({ file }) => folderOf(file)).sort())) {
-  const inFolder = mutants.filter(({ file }) => folderOf(file) === folder)
-  if (!printResult(folder, testMutants(folder, inFolder))) process.exitCode = 1
+  const result = await testMutants(
+    folder,
+    mutants.filter(({ file }) => folderOf(file) === folder),
+  )
+  printResult(folder, result)
+  if (folder === 'core' && !checkEquivalents(result)) process.exitCode = 1
+  verdicts += result.killed.length - result.doubtful.length + result.survivors.length
+}
+if (verdicts === 0) {
+  console.error('error: the tests finished for no mutant. Test more mutants, on a quiet machine.')
+  process.exitCode = 1
 }

@@ -51,13 +51,17 @@ export const mutantsOfFile = async (file) => {
 const isKilled = ({ status }) => ['Killed', 'Timeout', 'RuntimeError'].includes(status)
 const isSurvivor = ({ status }) => ['Survived', 'NoCoverage'].includes(status)
 
-/** Stryker has a timeout per mutant, and Vitest one per test. Stryker also reports an endless loop as a timeout. */
-const hasTimedOut = ({ status, statusReason = '' }) =>
-  status === 'Timeout' ? statusReason === '' : /^(?:Test|Hook) timed out/.test(statusReason)
+/**
+ * True if the run crashed or timed out, which the machine can cause too. Stryker has a timeout per mutant, and Vitest
+ * one per test. Stryker also reports an endless loop as a timeout, but gives a reason.
+ */
+const isDoubtful = ({ status, statusReason = '' }) =>
+  status === 'RuntimeError' ||
+  (status === 'Timeout' ? statusReason === '' : /^(?:Test|Hook) timed out/.test(statusReason))
 
 const fromZero = ({ line, column }) => ({ line: line - 1, column: column - 1 })
 
-/** Returns the mutants of a report as `{ killed, timedOut, survivors, ignored }`. `killed` includes `timedOut`. */
+/** Returns the mutants of a report as `{ killed, doubtful, survivors, ignored }`. `killed` includes `doubtful`. */
 export const readReport = (reportFile) => {
   const files = Object.entries(JSON.parse(readFileSync(reportFile, 'utf8')).files)
   const mutantsThat = (matches) =>
@@ -70,7 +74,7 @@ export const readReport = (reportFile) => {
     )
   return {
     killed: mutantsThat(isKilled),
-    timedOut: mutantsThat(hasTimedOut),
+    doubtful: mutantsThat(isDoubtful),
     survivors: mutantsThat(isSurvivor),
     ignored: mutantsThat(({ status }) => status === 'Ignored'),
   }
