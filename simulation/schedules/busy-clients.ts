@@ -8,7 +8,7 @@ import { repeat, using, wait } from './episodes.js'
 const PARENT = '/a'
 const PATH = '/a/c'
 
-/** Every busy schedule creates, changes and deletes the node. */
+/** Every busy schedule can create, change and delete the node. */
 const WRITES: readonly ClientAction[] = [
   { op: 'create', path: PATH, value: 1 },
   { op: 'setData', path: PATH, value: 2 },
