@@ -11,8 +11,8 @@ beforeEach(() => {
 })
 afterEach(() => void vi.useRealTimers().unstubAllGlobals())
 
-const setup = () => {
-  const queue = new HandshakeQueue({ ...limits, handshakesPerAddress: 2 })
+const setup = (queueItems: number = limits.queueItems) => {
+  const queue = new HandshakeQueue({ ...limits, handshakesPerAddress: 2, queueItems })
   const started: string[] = []
   /** The first letter of a name is its address. */
   const add = (name: string, isUseful = () => true) => {
@@ -55,6 +55,17 @@ it('ends that wait during a long outage, so that clients can try another server'
   for (let code = 0; code < 50; code++) add(String.fromCodePoint(code), () => false)
   startedIn(limits.intervalMs + 2 * limits.longTurnMs)
   expect(queue.length).toBe(0)
+})
+
+it.each([
+  [2, ['a2', 'd']],
+  [10, ['d', 'a2']],
+])('remembers at most %d addresses of a round', (queueItems, order) => {
+  const { add, startedIn } = setup(queueItems)
+  for (const name of 'cba') add(name)
+  expect(startedIn(limits.sliceMs)).toEqual(['a', 'b', 'c'])
+  for (const name of ['d', 'a2']) add(name)
+  expect(startedIn(limits.sliceMs)).toEqual(order)
 })
 
 it('serves other addresses while one keeps replacing its connections', () => {
