@@ -112,7 +112,9 @@ for (const folder of new Set(mutants.map(({ file }) => folderOf(file)).sort())) 
     mutants.filter(({ file }) => folderOf(file) === folder),
   )
   printResult(folder, result)
-  if (folder === 'core' && !checkEquivalents(result)) process.exitCode = 1
+  // A shortened row can match several mutants, so only a complete run shows that the row is stale.
+  const killed = options.sample === undefined ? result.killed : []
+  if (folder === 'core' && !checkEquivalents({ ...result, killed })) process.exitCode = 1
   verdicts += result.killed.length - result.doubtful.length + result.survivors.length
 }
 if (verdicts === 0) {
