@@ -145,7 +145,9 @@ it('backs up a directory that has lost its superblock only on request', async ()
   expect(JSON.parse((await backUp(zooCfg, '--allow-incomplete')).stdout)).toMatchObject({ zxid: '1002:2' })
 })
 
-it('refuses a partially copied log file, but accepts a log whose last record was torn by a crash', async () => {
+it('refuses a partially copied log file, but accepts a log whose last record was torn by a crash', {
+  tags: 'gate',
+}, async () => {
   const { both, log } = makeFiles()
   fs.appendFileSync(log(3), fs.readFileSync(log(4)).subarray(16, -30))
   fs.rmSync(log(4))
@@ -160,16 +162,20 @@ it.each<[string, (file: string) => void]>([
   ['ends inside its first record', (file) => fs.truncateSync(file, 40)],
   ['contains only zeros', (file) => fs.writeFileSync(file, Buffer.alloc(4096))],
   ['has a suffix', (file) => fs.renameSync(file, `${file}.gz`)],
-])('refuses a directory whose newest log %s, unless the history continues past that log', async (_, damage) => {
-  const { both, log } = makeFiles()
-  damage(log(4))
-  expect(await backUp(both)).toMatchObject({ status: 1, stderr: expect.stringContaining(log(4)) })
-  expect((await backUp(both, '--allow-incomplete')).status).toBe(0)
-  const later = makeFiles()
-  later.snapshot(3)
-  damage(later.log(2))
-  expect((await backUp(later.both)).status).toBe(0)
-})
+])(
+  'refuses a directory whose newest log %s, unless the history continues past that log',
+  { tags: 'gate' },
+  async (_, damage) => {
+    const { both, log } = makeFiles()
+    damage(log(4))
+    expect(await backUp(both)).toMatchObject({ status: 1, stderr: expect.stringContaining(log(4)) })
+    expect((await backUp(both, '--allow-incomplete')).status).toBe(0)
+    const later = makeFiles()
+    later.snapshot(3)
+    damage(later.log(2))
+    expect((await backUp(later.both)).status).toBe(0)
+  },
+)
 
 it('zab backup, zab check data and the server each detect that dataDir lacks its logs', { tags: 'gate' }, async () => {
   const { data, logs, snapshot } = makeFiles()
