@@ -37,6 +37,7 @@ interface Flags {
   readonly kills: number
   readonly starts: number
   readonly nodes: number
+  readonly rate: number
   readonly rounds?: number
   readonly against?: Contender['command']
   readonly name: string
@@ -73,10 +74,11 @@ const defineCommand = (): Command =>
     .option('--starts <n>', 'number of cold starts per round', integerBetween(1, 100), 3)
     .option(
       '--nodes <n>',
-      'number of nodes for restart, catch-up and watch-failover (at most 2,000 there)',
+      'number of nodes for restart, catch-up, steady and watch-failover (at most 2,000 there)',
       integerBetween(1, 100_000_000),
       100_000,
     )
+    .option('--rate <n>', 'steady writes per second (reads: 4 times as many)', integerBetween(1, 50_000), 1000)
     .option('--rounds <n>', 'number of rounds (default: 3 with --against, otherwise 1)', integerBetween(1, 1000))
     .option('--against <command>', 'command that starts a comparison server ({cfg} becomes its zoo.cfg)', parseAgainst)
     .option('--name <text>', 'label for the --against server in the table', 'theirs')
@@ -130,6 +132,7 @@ const settingsOf = (flags: Flags) => ({
   kills: flags.kills,
   starts: flags.starts,
   nodes: flags.nodes,
+  rate: flags.rate,
   firstPort: flags.port,
   dataDir: path.resolve(flags.data),
   load: [fileURLToPath(new URL('load/main.js', import.meta.url))],

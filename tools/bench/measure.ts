@@ -11,6 +11,7 @@ import type { MetricName, Samples } from './metric.js'
 import type { BenchOptions, Contender, Phase } from './options.js'
 import { measureRecovery, recoverySettings } from './recovery.js'
 import { percentile } from './statistics.js'
+import { measureSteady } from './steady.js'
 import { type LoadResult, measureUnderLoad } from './under-load.js'
 import { largestMiB } from './usage.js'
 import { measureWatchFailover } from './watch-failover.js'
@@ -31,10 +32,12 @@ export interface Round extends BenchOptions {
 /** These phases share one running ensemble per contender. */
 const SERVING: readonly Phase[] = ['memory', 'writes', 'reads', 'latency', 'failover', 'pause']
 
-/** The phases in which many watchers read one node, with their metrics. They share one new ensemble per contender. */
-const HERDS = [
-  ['discovery', 'cpuUsPerListing'],
-  ['large-value', 'cpuUsPerLargeRead'],
+/** The phases with large requests or responses. They share one new ensemble per contender. */
+const LARGE = [
+  { phase: 'discovery', kind: 'discovery', operation: 'read', metric: 'cpuUsPerListing' },
+  { phase: 'large-value', kind: 'large-value', operation: 'read', metric: 'cpuUsPerLargeRead' },
+  { phase: 'multi-read', kind: 'latency', operation: 'multi-read', metric: 'cpuUsPerMultiRead' },
+  { phase: 'large-write', kind: 'latency', operation: 'large-write', metric: 'cpuUsPerLargeWrite' },
 ] as const
 
 /** Runs the selected phases and records their samples. Rejects if a phase fails or the run is aborted. */
@@ -45,8 +48,9 @@ export const measureRound = async (contenders: readonly Contender[], round: Roun
   if (SERVING.some((phase) => phases.has(phase)))
     await withServing(contenders, round, (ensembles) => measureServing(ensembles, round))
   if (phases.has('catch-up') || phases.has('restart')) await measureAlone(contenders, round, measureRecovery)
-  if (phases.has('discovery') || phases.has('large-value'))
-    await withServing(contenders, round, (ensembles) => measureHerds(ensembles, round), recoverySettings(round))
+  if (phases.has('steady')) await measureAlone(contenders, round, measureSteady)
+  if (LARGE.some(({ phase }) => phases.has(phase)))
+    await withServing(contenders, round, (ensembles) => measureLarge(ensembles, round), recoverySettings(round))
   if (phases.has('watch-failover')) await measureAlone(contenders, round, measureWatchFailover)
 }
 
@@ -127,10 +131,10 @@ const measureReads = async (ensembles: readonly Ensemble[], round: Round): Promi
     })
 }
 
-/** Records only the servers' CPU time, because the load client limits the rate of such large responses. */
-const measureHerds = async (ensembles: readonly Ensemble[], round: Round): Promise<void> => {
-  for (const [kind, metric] of HERDS.filter(([phase]) => round.phases.has(phase)))
-    for (const { acknowledged, ensemble, serverCpuUs } of await measureUnderLoad(ensembles, round, kind, 'read'))
+/** Records only the servers' CPU time, because the load client limits the rate of such large messages. */
+const measureLarge = async (ensembles: readonly Ensemble[], round: Round): Promise<void> => {
+  for (const { kind, metric, operation } of LARGE.filter(({ phase }) => round.phases.has(phase)))
+    for (const { acknowledged, ensemble, serverCpuUs } of await measureUnderLoad(ensembles, round, kind, operation))
       round.record(ensemble.contender, { [metric]: [serverCpuUs / acknowledged] })
 }
 

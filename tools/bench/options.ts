@@ -11,8 +11,11 @@ export const PHASES = [
   'pause',
   'catch-up',
   'restart',
+  'steady',
   'discovery',
   'large-value',
+  'multi-read',
+  'large-write',
   'watch-failover',
 ] as const
 
@@ -45,9 +48,14 @@ export interface BenchSize {
   /** The number of leader failures in each of the `failover` and `pause` phases. */
   readonly kills: number
   readonly starts: number
-  /** The number of nodes to create in the `restart` and `catch-up` phases. */
+  /** The number of nodes to create in the `restart`, `catch-up` and `steady` phases. */
   readonly nodes: number
+  /** The writes per second in the `steady` phase. */
+  readonly rate: number
 }
+
+/** Returns the duration of the `steady` phase. It is longer than the others, because it must include rare pauses. */
+export const steadySecondsOf = ({ seconds }: Pick<BenchSize, 'seconds'>): number => 6 * seconds
 
 const WATCHERS_PER_SESSION = 25
 const MAX_WATCHES_PER_CLIENT = 2000

@@ -3,7 +3,7 @@ import type { Ensemble } from './ensemble.js'
 import { awaitLeader, awaitZxid, pidsOf } from './ensemble.js'
 import { awaitFirstWrite } from './first-write.js'
 import { jobOf } from './under-load.js'
-import { startLoad } from './load-process.js'
+import { type Load, startLoad } from './load-process.js'
 import type { Samples } from './metric.js'
 import type { BenchOptions } from './options.js'
 import { cpuUsOf, largestMiB } from './usage.js'
@@ -32,7 +32,8 @@ export const measureRecovery = async (ensemble: Ensemble, options: BenchOptions)
   const absent = phases.has('catch-up') ? ensemble.servers.find((server) => server !== leader) : undefined
   const others = ensemble.servers.filter((server) => server !== absent)
   await absent?.kill()
-  await createNodes(ensemble, others, options)
+  const load = await startLoad(options, jobOf({ ...ensemble, servers: others }, options, 'pipeline'))
+  await createNodes(ensemble, load, options).finally(load.close)
   const catchUp = absent && (await measureCatchUp(ensemble, options, leader, absent))
   return { ...catchUp, ...(phases.has('restart') ? await measureRestart(ensemble, options) : {}) }
 }
@@ -80,17 +81,11 @@ const measureCatchUp = async (
   }
 }
 
-/** Creates the nodes through the given servers. Rejects unless every create succeeds. */
-const createNodes = async (
-  ensemble: Ensemble,
-  servers: readonly LaunchedServer[],
-  options: BenchOptions,
-): Promise<void> => {
+/** Lets the load client create the nodes. Rejects unless every create succeeds. */
+export const createNodes = async ({ contender }: Ensemble, load: Load, options: BenchOptions): Promise<void> => {
   const { nodes, progress } = options
-  progress.step(`${ensemble.contender.name}: ${showCount(nodes)} nodes`)
-  const load = await startLoad(options, jobOf({ ...ensemble, servers }, options, 'pipeline'))
-  const { acknowledged } = await load
-    .run({ operation: 'create', operations: nodes, seconds: Math.ceil(timeoutMs(options) / 1000) })
-    .finally(load.close)
+  progress.step(`${contender.name}: ${showCount(nodes)} nodes`)
+  const seconds = Math.ceil(timeoutMs(options) / 1000)
+  const { acknowledged } = await load.run({ operation: 'create', operations: nodes, seconds })
   if (acknowledged !== nodes) throw new Error(`only ${acknowledged} of ${nodes} nodes were created`)
 }

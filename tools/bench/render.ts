@@ -1,9 +1,10 @@
 /** Formats a benchmark report. */
+import { STEADY_READS_PER_WRITE } from './load/steady.js'
 import type { Machine } from './machine.js'
 import { showMachine } from './machine.js'
-import { summarize } from './metric.js'
+import { type Samples, summarize } from './metric.js'
 import type { Phase } from './options.js'
-import { watchersOf, watchesPerClientOf } from './options.js'
+import { steadySecondsOf, watchersOf, watchesPerClientOf } from './options.js'
 import type { BenchReport } from './run.js'
 import { renderMarkdown, renderText } from './table.js'
 import { pluralize, showCount } from '../../src/service/format.js'
@@ -20,6 +21,7 @@ export interface BenchSetting {
   readonly seconds: number
   readonly operations: number
   readonly nodes: number
+  readonly rate: number
   readonly markdown: boolean
 }
 
@@ -34,6 +36,8 @@ export const render = (report: BenchReport, machine: Machine, setting: BenchSett
     showMachine(machine),
     describe(setting),
     ...report.written.flatMap(writeCountWarnings),
+    ...delayWarnings('zab', report.ours),
+    ...(report.theirs ? delayWarnings(report.theirs.name, report.theirs.samples) : []),
     ...diskWarnings(report),
   ]
   const text = setting.markdown
@@ -44,17 +48,21 @@ export const render = (report: BenchReport, machine: Machine, setting: BenchSett
 
 /** Describes only the settings that apply to the selected phases. */
 const describe = (setting: BenchSetting): string => {
-  const { nodes, observers, outstanding, phases, servers, sessions, size, write } = setting
+  const { nodes, observers, outstanding, phases, rate, servers, sessions, size, write } = setting
   const creates = `${showCount(nodes)} creates`
   const details: readonly (readonly [about: readonly Phase[], text: string])[] = [
     [
       ['memory', 'writes', 'reads'],
       `${pluralize(sessions, 'session')} with ${pluralize(outstanding, 'outstanding request')} each`,
     ],
-    [['memory', 'writes', 'reads', 'latency', 'restart', 'catch-up'], `nodes of ${size} bytes`],
+    [['memory', 'writes', 'reads', 'latency', 'restart', 'catch-up', 'steady', 'multi-read'], `nodes of ${size} bytes`],
     [['memory', 'writes', 'latency'], `a write is a ${write === 'create' ? 'create' : 'setData'}`],
     [['restart'], `${creates} before all servers are killed`],
     [['catch-up'], `${creates} while a follower is down`],
+    [
+      ['steady'],
+      `${showCount(rate)} updates and ${showCount(rate * STEADY_READS_PER_WRITE)} reads per second on ${showCount(nodes)} nodes, for ${steadySecondsOf(setting)} s`,
+    ],
     [['discovery', 'large-value', 'watch-failover'], `${showCount(watchersOf(setting))} clients with watches`],
     [['watch-failover'], `${showCount(watchesPerClientOf(setting))} watches per client in the failover`],
   ]
@@ -69,6 +77,17 @@ const writeCountWarnings = ({ acknowledged, zxidGrowth }: BenchReport['written']
     ? []
     : [`Warning: ${acknowledged} writes were acknowledged, but the zxid increased by ${zxidGrowth}.`]
 
+/** The load client's timers are precise to about a millisecond, so a shorter delay is normal. */
+const MAX_DELAY_MS = 5
+
+/** Warns if the load client fell behind its schedule in any round, because the latencies then include its delay. */
+const delayWarnings = (name: string, { steadyDelayP99Ms = [] }: Samples): readonly string[] =>
+  steadyDelayP99Ms.some((delayMs) => delayMs > MAX_DELAY_MS)
+    ? [
+        `Warning: the load client of ${name} fell behind, and sent over 1 % of its requests ${MAX_DELAY_MS} ms late. Lower --rate.`,
+      ]
+    : []
+
 const diskWarnings = ({ isInMemory }: BenchReport): readonly string[] =>
   isInMemory ? ['Warning: the data was on an in-memory file system, where fsync has no effect.'] : []
 
@@ -76,11 +95,11 @@ const diskWarnings = ({ isInMemory }: BenchReport): readonly string[] =>
  * Returns the value that `--json` prints. `ours` is this implementation, and `theirs` is the one it is compared with.
  */
 const toJson = (report: BenchReport, machine: Machine, setting: BenchSetting) => {
-  const { nodes, observers, operations, outstanding, seconds, servers, sessions, size, write } = setting
+  const { nodes, observers, operations, outstanding, rate, seconds, servers, sessions, size, write } = setting
   const { floor, ours, theirs } = report
   return {
     machine,
-    setting: { servers, observers, sessions, outstanding, size, write, operations, seconds, nodes },
+    setting: { servers, observers, sessions, outstanding, size, write, operations, seconds, nodes, rate },
     isInMemory: report.isInMemory,
     ours: { medians: summarize(ours), samples: ours, written: report.written },
     theirs: theirs && { name: theirs.name, medians: summarize(theirs.samples), samples: theirs.samples },

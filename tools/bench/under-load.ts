@@ -11,8 +11,14 @@ import { watchersOf } from './options.js'
 import { cpuUsOf } from './usage.js'
 import { queryStatus } from '../../oracle/runners/launcher/readiness.js'
 
-/** Reads are much faster than writes, so a measurable run needs more of them. */
-const READS_PER_WRITE = 20
+/** The operation limit, relative to that of writes. Reads are much faster, and large writes would fill the disk. */
+const RELATIVE_LIMITS: Readonly<Record<LoadOperation, number>> = {
+  create: 1,
+  set: 1,
+  read: 20,
+  'multi-read': 1,
+  'large-write': 1 / 1000,
+}
 
 interface Style {
   readonly title: string
@@ -28,12 +34,13 @@ const STYLES: Readonly<Record<Job['kind'], Style>> = {
   pipeline: { title: 'pipelined', turnSeconds: 1, sessionsOf: ({ sessions }) => sessions },
   // One session per server gives every server an equal share of the single requests.
   latency: { title: 'one at a time', turnSeconds: 0.2, sessionsOf: (_, { servers }) => servers.length },
+  steady: { title: 'at a steady rate', turnSeconds: Infinity, sessionsOf: (_, { servers }) => 10 * servers.length },
   discovery: { title: 'of a watched list', turnSeconds: 1, sessionsOf: herdSessionsOf },
   'large-value': { title: 'of a large watched value', turnSeconds: 1, sessionsOf: herdSessionsOf },
 }
 
 /** The totals of one ensemble's measured turns. */
-export interface LoadResult extends Omit<LoadOutcome, 'errors'> {
+export interface LoadResult extends Omit<LoadOutcome, 'errors' | 'steady'> {
   readonly ensemble: Ensemble
   /** The CPU time includes the turns of the other ensembles, because a server may defer work. */
   readonly serverCpuUs: number
@@ -71,7 +78,7 @@ export const measureUnderLoad = async (
       participants.push({ ensemble, load: await startLoad(options, jobOf(ensemble, options, kind)), outcomes: [] })
     await warmUp(participants, options, kind, operation)
     const meters = await Promise.all(participants.map((each) => startMeter(each, options.stop)))
-    const operations = options.operations * (operation === 'read' ? READS_PER_WRITE : 1)
+    const operations = options.operations * RELATIVE_LIMITS[operation]
     await takeTurns(participants, options.seconds, kind, ({ load }, share) =>
       load.run({ operation, operations: Math.ceil(share * operations), seconds: share * options.seconds }),
     )
@@ -98,7 +105,7 @@ const takeTurns = async (
 
 /**
  * Generates load for the whole warm-up time. Creates continue as updates after the operation limit, so that a faster
- * server does not end up with a larger tree.
+ * server does not end up with a larger tree. Large writes stop at their limit.
  */
 const warmUp = (
   participants: readonly Participant[],
@@ -108,6 +115,8 @@ const warmUp = (
 ): Promise<void> =>
   takeTurns(participants, warmupSeconds, kind, ({ load, outcomes }, share) => {
     const seconds = share * warmupSeconds
+    if (operation === 'large-write')
+      return load.run({ operation, operations: Math.ceil(share * operations * RELATIVE_LIMITS[operation]), seconds })
     const createsLeft = operations - totalOf(outcomes, 'acknowledged')
     return operation === 'create' && createsLeft > 0
       ? load.run({ operation, operations: createsLeft, seconds })

@@ -35,7 +35,7 @@ describe('runBench', () => {
       expect(samples, name).toHaveLength(1)
       expect(samples[0], name).toBeGreaterThan(0)
     }
-    expect(Object.keys(ours)).toHaveLength(28)
+    expect(Object.keys(ours)).toHaveLength(37)
     expect(readdirSync(dataDir)).toEqual([])
   })
 

@@ -37,6 +37,7 @@ export const shortBench = (change: Pick<BenchOptions, 'ours' | 'dataDir'> & Part
   kills: 1,
   starts: 1,
   nodes: 300,
+  rate: 100,
   firstPort,
   load: [path.join(ROOT, 'dist/tools/bench/load/main.js')],
   progress: { step: () => undefined, tick: () => undefined, note: () => undefined, end: () => undefined },

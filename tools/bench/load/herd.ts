@@ -3,7 +3,7 @@ import type { ClientOperation } from '../../../src/client/protocol.js'
 import type { ResponseBody } from '../../../src/service/response.js'
 import { timed } from './drive.js'
 import type { HerdKind, LoadOutcome, Turn } from './job.js'
-import { createAll, creation, firstOf, syncAll, update } from './requests.js'
+import { createAll, creation, firstOf, LARGE_DATA, syncAll, update } from './requests.js'
 import type { Session } from './session.js'
 
 /** The node that a herd watches. Its changes are numbered from 1. */
@@ -33,15 +33,14 @@ const registry: Subject = {
 }
 
 const STATE = '/state.json'
-const STATE_DATA = new Uint8Array(1_000_000)
 
 /** Solr keeps the state of a whole collection in one node. */
 const state: Subject = {
-  create: (writer) => createAll(writer, [STATE], STATE_DATA),
-  change: () => update(STATE, STATE_DATA),
+  create: (writer) => createAll(writer, [STATE], LARGE_DATA),
+  change: () => update(STATE, LARGE_DATA),
   read: { op: 'getData', path: STATE, watch: true },
   isCurrent: (body, changes) =>
-    body?.op === 'getData' && body.stat.version === changes && body.data?.length === STATE_DATA.length,
+    body?.op === 'getData' && body.stat.version === changes && body.data?.length === LARGE_DATA.length,
 }
 
 const SUBJECTS: Readonly<Record<HerdKind, Subject>> = { discovery: registry, 'large-value': state }

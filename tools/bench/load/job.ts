@@ -1,9 +1,9 @@
 /** The JSON messages between the benchmark and the load process. */
 import * as t from 'io-ts'
 import type { Address } from '../../../src/service/configuration/host.js'
-import { oneOf, record, taggedUnion } from '../../../src/wire/json.js'
+import { oneOf, optional, record, taggedUnion } from '../../../src/wire/json.js'
 
-export type LoadOperation = 'create' | 'set' | 'read'
+export type LoadOperation = 'create' | 'set' | 'read' | 'multi-read' | 'large-write'
 
 /** The steps of watches.ts. The `operations` of their turns are the number of watched nodes. */
 type WatchStep = 'watch' | 'restore' | 'fire'
@@ -12,8 +12,8 @@ type WatchStep = 'watch' | 'restore' | 'fire'
 export type HerdKind = 'discovery' | 'large-value'
 
 export interface Job {
-  /** A `latency` job sends one request at a time and records each latency. */
-  readonly kind: 'pipeline' | 'latency' | HerdKind
+  /** A `latency` job sends one request at a time and records each latency. steady.ts runs a `steady` job. */
+  readonly kind: 'pipeline' | 'latency' | 'steady' | HerdKind
   /** Sessions are distributed evenly across these servers. */
   readonly addresses: readonly Address[]
   readonly sessions: number
@@ -28,6 +28,14 @@ export interface Turn {
   readonly seconds: number
 }
 
+/** The times of an open loop, from each request's scheduled time. */
+export interface SteadySamples {
+  readonly writesMs: readonly number[]
+  readonly readsMs: readonly number[]
+  /** The time until the load client sent the request. The latencies include it. */
+  readonly delaysMs: readonly number[]
+}
+
 export interface LoadOutcome {
   /** The number of successful responses. */
   readonly acknowledged: number
@@ -38,6 +46,7 @@ export interface LoadOutcome {
   readonly cpuUs: number
   /** The latency of each operation. Empty except in a `latency` job. */
   readonly latenciesMs: readonly number[]
+  readonly steady?: SteadySamples
 }
 
 export type LoadReport =
@@ -51,7 +60,7 @@ export type LoadReport =
 const address = record<Address>('an address', { host: t.string, port: t.number })
 
 export const loadJob = record<Job>('a load job', {
-  kind: oneOf('pipeline', 'latency', 'discovery', 'large-value'),
+  kind: oneOf('pipeline', 'latency', 'steady', 'discovery', 'large-value'),
   addresses: t.readonlyArray(address, 'a list of addresses'),
   sessions: t.number,
   outstanding: t.number,
@@ -59,10 +68,12 @@ export const loadJob = record<Job>('a load job', {
 })
 
 export const loadTurn = record<Turn>('a turn', {
-  operation: oneOf('create', 'set', 'read', 'watch', 'restore', 'fire'),
+  operation: oneOf('create', 'set', 'read', 'multi-read', 'large-write', 'watch', 'restore', 'fire'),
   operations: t.number,
   seconds: t.number,
 })
+
+const times = t.readonlyArray(t.number, 'a list of times')
 
 export const loadReport = taggedUnion<LoadReport, 'event'>('a load report', 'event', {
   ready: {},
@@ -73,7 +84,8 @@ export const loadReport = taggedUnion<LoadReport, 'event'>('a load report', 'eve
       errors: t.number,
       seconds: t.number,
       cpuUs: t.number,
-      latenciesMs: t.readonlyArray(t.number, 'a list of latencies'),
+      latenciesMs: times,
+      steady: optional(record<SteadySamples>('samples', { writesMs: times, readsMs: times, delaysMs: times })),
     }),
   },
   failed: { reason: t.string },

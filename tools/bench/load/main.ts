@@ -11,6 +11,7 @@ import { loadJob, loadTurn } from './job.js'
 import { makeRequests, prepareNodes } from './requests.js'
 import type { Session } from './session.js'
 import { openSession } from './session.js'
+import { prepareSteady } from './steady.js'
 import { awaitRestored, fireWatches, setWatches } from './watches.js'
 import { problemOf } from '../../../src/host/runtime/problem.js'
 
@@ -34,6 +35,7 @@ const openSessions = ({ addresses, sessions }: Job): Promise<readonly Session[]>
 /** Creates the nodes that the job needs. Returns a function that runs one turn. */
 const prepare = async (job: Job, sessions: readonly Session[]): Promise<(turn: Turn) => Promise<LoadOutcome>> => {
   if (job.kind === 'discovery' || job.kind === 'large-value') return prepareHerd(job.kind, sessions)
+  if (job.kind === 'steady') return prepareSteady(job, sessions, onProgress)
   const requests = makeRequests(job.sizeBytes, `node-${process.pid}`)
   await prepareNodes(sessions, job.sizeBytes)
   return (turn) => {
@@ -41,6 +43,8 @@ const prepare = async (job: Job, sessions: readonly Session[]): Promise<(turn: T
       case 'create':
       case 'set':
       case 'read':
+      case 'multi-read':
+      case 'large-write':
         return job.kind === 'pipeline'
           ? drivePipeline(sessions, job.outstanding, requests[turn.operation], turn, onProgress)
           : driveOneByOne(sessions, requests[turn.operation], turn)

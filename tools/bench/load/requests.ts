@@ -17,6 +17,12 @@ const PERSISTENT = 0
 /** Reads and updates are spread over this number of nodes to avoid a single hot node. */
 const SHARED_NODES = 1000
 
+/** With nodes of 100 bytes, the response exceeds 64 KiB, so Zab streams it. */
+const NODES_PER_MULTI_READ = 400
+
+/** This is about the largest value that ZooKeeper accepts by default. */
+export const LARGE_DATA = new Uint8Array(1_000_000)
+
 const sharedNode = (number: number): string => `${PARENT}/shared-${number % SHARED_NODES}`
 
 /** Returns a request that creates a persistent node. */
@@ -47,6 +53,11 @@ export const makeRequests = (
     create: () => creation(`${PARENT}/${name}-${number++}`, data),
     set: () => update(sharedNode(number++), data),
     read: () => ({ op: 'getData', path: sharedNode(number++), watch: false }),
+    'multi-read': () => ({
+      op: 'multiRead',
+      operations: Array.from({ length: NODES_PER_MULTI_READ }, () => ({ op: 'getData', path: sharedNode(number++) })),
+    }),
+    'large-write': () => update(PARENT, LARGE_DATA),
   }
 }
 

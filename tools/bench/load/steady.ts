@@ -1,0 +1,88 @@
+/**
+ * An open loop: requests arrive at random times, at a fixed average rate, however slowly the servers respond. A latency
+ * counts from the request's scheduled time, so a pause shows in every request that it delays.
+ */
+import type { ClientOperation } from '../../../src/client/protocol.js'
+import { drivePipeline, timed } from './drive.js'
+import type { Job, LoadOutcome, SteadySamples, Turn } from './job.js'
+import { createAll, creation, firstOf, syncAll, update } from './requests.js'
+import type { Session } from './session.js'
+
+export const STEADY_READS_PER_WRITE = 4
+
+const ROOT = '/steady'
+const FOLDERS = 500
+
+const folderOf = (node: number): string => `${ROOT}/${node % FOLDERS}`
+const pathOf = (node: number): string => `${folderOf(node)}/node-${node}`
+
+const randomBelow = (limit: number): number => Math.floor(Math.random() * limit)
+
+/** Returns a function that runs one turn. A `create` turn adds nodes, and any other reads and updates random ones. */
+export const prepareSteady = async (
+  { outstanding, sizeBytes }: Pick<Job, 'outstanding' | 'sizeBytes'>,
+  sessions: readonly Session[],
+  onProgress: (acknowledged: number) => void,
+): Promise<(turn: Turn) => Promise<LoadOutcome>> => {
+  const data = new Uint8Array(sizeBytes)
+  let nodes = 0
+  const requestOf = (isWrite: boolean): ClientOperation => {
+    const path = pathOf(randomBelow(nodes))
+    return isWrite ? update(path, data) : { op: 'getData', path, watch: false }
+  }
+  await createAll(firstOf(sessions), [ROOT, ...Array.from({ length: FOLDERS }, (_, node) => folderOf(node))])
+  return async (turn) => {
+    if (turn.operation === 'create')
+      return drivePipeline(sessions, outstanding, () => creation(pathOf(nodes++), data), turn, onProgress)
+    await syncAll(sessions)
+    const steady = { writesMs: [], readsMs: [], delaysMs: [] }
+    return { ...(await timed(() => driveOpenLoop(sessions, requestOf, turn, steady))), steady }
+  }
+}
+
+interface Sent {
+  readonly scheduledMs: number
+  readonly isWrite: boolean
+}
+
+/**
+ * Sends the turn's number of writes, and their share of reads, in about the turn's time. Appends to `samples`, and
+ * returns the number of requests. Rejects if a request fails or a connection is lost.
+ */
+const driveOpenLoop = (
+  sessions: readonly Session[],
+  requestOf: (isWrite: boolean) => ClientOperation,
+  { operations, seconds }: Turn,
+  { delaysMs, readsMs, writesMs }: Readonly<Record<keyof SteadySamples, number[]>>,
+): Promise<number> =>
+  new Promise((resolve, reject) => {
+    const total = operations * (1 + STEADY_READS_PER_WRITE)
+    const elapsedSince = (startMs: number): number => Number((performance.now() - startMs).toFixed(3))
+    const senders = sessions.map((session) => {
+      const inFlight: Sent[] = []
+      session.onClose = (reason) => reject(new Error(reason))
+      session.onReply = ({ error }) => {
+        const sent = inFlight.shift()
+        if (sent === undefined || error !== 0) return reject(new Error(`a request failed with error ${error}`))
+        const latenciesMs = sent.isWrite ? writesMs : readsMs
+        latenciesMs.push(elapsedSince(sent.scheduledMs))
+        if (writesMs.length + readsMs.length === total) resolve(total)
+      }
+      return (sent: Sent): void => {
+        inFlight.push(sent)
+        session.send(requestOf(sent.isWrite))
+      }
+    })
+    let scheduledMs = performance.now()
+    const sendDue = (): void => {
+      while (delaysMs.length < total && scheduledMs <= performance.now()) {
+        const isWrite = delaysMs.length % (1 + STEADY_READS_PER_WRITE) === 0
+        delaysMs.push(elapsedSince(scheduledMs))
+        senders[randomBelow(senders.length)]?.({ scheduledMs, isWrite })
+        // Exponential gaps imitate many independent clients.
+        scheduledMs -= ((seconds * 1000) / total) * Math.log(1 - Math.random())
+      }
+      if (delaysMs.length < total) setTimeout(sendDue, Math.max(1, scheduledMs - performance.now()))
+    }
+    sendDue()
+  })
