@@ -2,11 +2,12 @@
  * Streams replies that are too large to encode at once, such as 100,000 child names or a megabyte of data.
  *
  * Chunks are encoded on demand from immutable state, so a reply queued for a slow client holds only a reference. The
- * length prefix comes first, so one pass measures the reply and a second pass writes it. Neither pass copies large data,
- * or encodes names whose bytes are cached.
+ * length prefix comes first, so the encoder counts the bytes of the reply before it writes them. It does not copy large
+ * data, or encode names whose bytes are cached.
  */
 import { errorCode } from '../service/error.js'
 import type { ChildNames, ClientMessage, Reply, SharedNames } from '../service/response.js'
+import { utf8Length } from '../service/utf8.js'
 import { encodeClientMessage, writeReply } from './client.js'
 import { int, PAUSE, Writer } from './jute.js'
 import { NamePages } from './name-pages.js'
@@ -17,9 +18,11 @@ export const REPLY_CHUNK_BYTES = 1 << 16
 /** Shorter data is copied, and the elements of a list are encoded in parts of about this size. */
 const PART_BYTES = REPLY_CHUNK_BYTES / 8
 
-/** While measuring, the encoder yields to the event loop after this many bytes. An empty part costs time too. */
+/** While measuring, the encoder yields to the event loop after this many bytes of names. */
 const BYTES_PER_PAUSE = 4 * REPLY_CHUNK_BYTES
-const PART_OVERHEAD_BYTES = 1024
+
+const INT_BYTES = 4
+const LONG_BYTES = 8
 
 /** The length of a frame is a signed 32-bit integer. */
 const MAX_FRAME_BYTES = 0x7fffffff
@@ -58,16 +61,20 @@ export class ReplyEncoder {
 
   /** Returns the encoded length of a reply in bytes. Stops counting once it exceeds a frame. */
   private *measure(reply: Reply): Generator<Uint8Array, number> {
-    let length = 0
-    let bytesSincePause = 0
-    for (const part of partsOf(reply)) {
-      const partBytes = part instanceof Uint8Array ? part.length : yield* this.pages.measure(part)
-      length += partBytes
+    const writer = new CountingWriter(0)
+    writeReply(writer, reply)
+    let { length } = writer
+    let lengthAtPause = length
+    for (const names of writer.lists) {
       if (length > this.maxFrameBytes) break
-      bytesSincePause += PART_OVERHEAD_BYTES + partBytes
-      if (bytesSincePause < BYTES_PER_PAUSE) continue
-      bytesSincePause = 0
-      yield PAUSE
+      if (isShared(names)) length += yield* this.pages.measure(names)
+      else
+        for (const name of names) {
+          length += stringBytes(name)
+          if (length - lengthAtPause < BYTES_PER_PAUSE) continue
+          lengthAtPause = length
+          yield PAUSE
+        }
     }
     return length
   }
@@ -124,6 +131,51 @@ const partsOf = (reply: Reply): Iterable<Part> => {
 /** Yields views of at most one chunk, because the output budget counts all that a socket has not sent. */
 function* viewsOf(bytes: Uint8Array): Generator<Uint8Array, void> {
   for (let at = 0; at < bytes.length; at += REPLY_CHUNK_BYTES) yield bytes.subarray(at, at + REPLY_CHUNK_BYTES)
+}
+
+const stringBytes = (value: string | null): number => INT_BYTES + utf8Length(value ?? '')
+
+/** A writer that only counts bytes. It leaves the names in lists to the caller, because counting them can take long. */
+class CountingWriter extends Writer {
+  readonly lists: ChildNames[] = []
+  private counted = 0
+
+  override get length(): number {
+    return super.length + this.counted
+  }
+
+  override byte(): void {
+    this.counted += 1
+  }
+
+  override int(): void {
+    this.counted += INT_BYTES
+  }
+
+  override long(): void {
+    this.counted += LONG_BYTES
+  }
+
+  override longFromNumber(): void {
+    this.counted += LONG_BYTES
+  }
+
+  override zxid(): void {
+    this.counted += LONG_BYTES
+  }
+
+  override string(value: string | null): void {
+    this.counted += stringBytes(value)
+  }
+
+  override strings(names: ChildNames): void {
+    this.counted += INT_BYTES
+    this.lists.push(names)
+  }
+
+  override raw(bytes: Uint8Array): void {
+    this.counted += bytes.length
+  }
 }
 
 /** A writer that keeps references to large data, names and the results of a multi, instead of encoding them at once. */
