@@ -4,6 +4,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
 import { exitCode, limits } from '../../configuration/limits.js'
 import type { Log } from '../../host/runtime/log.js'
+import { tuneForServing } from './garbage-collection.js'
 import { serveHealth } from './health-socket.js'
 import { nodeHost } from './host.js'
 import { makeLog } from './process-log.js'
@@ -28,6 +29,7 @@ export const runServer = async (configuration: StartConfiguration, healthSocket?
   stopping.addEventListener('abort', manager.stopping, { once: true })
   const started = await startServer(nodeHost, configuration, log, stopping, manager.status)
   if (E.isLeft(started)) return started.left
+  tuneForServing()
   const server = started.right
   if (healthSocket !== undefined) serveHealth(healthSocket, server.view, log)
   manager.ready()

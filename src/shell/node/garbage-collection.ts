@@ -1,0 +1,38 @@
+/** Tunes V8's garbage collector for the two phases of a server: loading a snapshot, and serving. */
+import { setFlagsFromString } from 'node:v8'
+import type { Database } from '../../service/database.js'
+import { type DatabaseBuilder, databaseFold, type SnapshotFold } from '../../service/snapshot.js'
+
+/**
+ * Every znode survives a load. V8 should therefore *pretenure* them, which means to allocate them in the old generation.
+ * Copying the other survivors on several threads would cost more CPU time.
+ */
+const tuneForLoading = (): void => {
+  setFlagsFromString('--allocation-site-pretenuring')
+  setFlagsFromString('--no-parallel-scavenge')
+}
+
+/**
+ * After one burst of writes, V8 would pretenure the objects of all later writes. They would be garbage within
+ * milliseconds, but keep their version of the tree alive until the next full collection.
+ */
+export const tuneForServing = (): void => {
+  setFlagsFromString('--no-allocation-site-pretenuring')
+  setFlagsFromString('--parallel-scavenge')
+}
+
+/**
+ * Builds a database like `databaseFold`, from a file or from the leader's snapshot. After an abandoned load, the tuning
+ * stays in effect until the next load finishes, which only affects pauses.
+ */
+export const snapshotFold: SnapshotFold<Database, DatabaseBuilder> = {
+  ...databaseFold,
+  start: () => {
+    tuneForLoading()
+    return databaseFold.start()
+  },
+  finish: (builder, zxid) => {
+    tuneForServing()
+    return databaseFold.finish(builder, zxid)
+  },
+}
