@@ -1,7 +1,15 @@
-/** Tunes V8's garbage collector for the two phases of a server: loading a snapshot, and serving. */
+/** Tunes V8's garbage collector for a server. */
 import { setFlagsFromString } from 'node:v8'
 import type { Database } from '../../service/database.js'
 import { type DatabaseBuilder, databaseFold, type SnapshotFold } from '../../service/snapshot.js'
+
+/**
+ * Large values are outside the heap. V8 would mark the whole tree after every few writes of a megabyte, however large
+ * that tree is. Only these versions are known to have the flag, and V8 prints an error for an unknown one.
+ */
+export const tuneForLargeValues = (): void => {
+  if (/^v2[4-6]\./.test(process.version)) setFlagsFromString('--external-memory-accounted-in-global-limit')
+}
 
 /**
  * Every znode survives a load. V8 should therefore *pretenure* them, which means to allocate them in the old generation.
