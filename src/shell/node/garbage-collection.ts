@@ -3,17 +3,17 @@ import { setFlagsFromString } from 'node:v8'
 import type { Database } from '../../service/database.js'
 import { type DatabaseBuilder, databaseFold, type SnapshotFold } from '../../service/snapshot.js'
 
-/**
- * Large values are outside the heap. V8 would mark the whole tree after every few writes of a megabyte, however large
- * that tree is. Only these versions are known to have the flag, and V8 prints an error for an unknown one.
- */
-export const tuneForLargeValues = (): void => {
+/** Tunes the collector at the start of a server. */
+export const tuneGarbageCollector = (): void => {
+  // Large values are outside the heap. Without this flag, V8 marks the whole tree after every few writes of a megabyte.
+  // V8 prints an error for an unknown flag, so only the versions that are known to have it get it.
   if (/^v2[4-6]\./.test(process.version)) setFlagsFromString('--external-memory-accounted-in-global-limit')
+  tuneForServing()
 }
 
 /**
- * Every znode survives a load. V8 should therefore *pretenure* them, which means to allocate them in the old generation.
- * Copying the other survivors on several threads would cost more CPU time.
+ * Every znode survives a load, so V8 should *pretenure* it, which means to allocate it in the old generation. Parallel
+ * collection of the young generation costs more CPU time during a load.
  */
 const tuneForLoading = (): void => {
   setFlagsFromString('--allocation-site-pretenuring')
@@ -21,17 +21,17 @@ const tuneForLoading = (): void => {
 }
 
 /**
- * After one burst of writes, V8 would pretenure the objects of all later writes. They would be garbage within
- * milliseconds, but keep their version of the tree alive until the next full collection.
+ * By default, one burst makes V8 pretenure the objects of all later writes. They are garbage within milliseconds, but
+ * then keep their version of the tree alive until the next full collection.
  */
-export const tuneForServing = (): void => {
+const tuneForServing = (): void => {
   setFlagsFromString('--no-allocation-site-pretenuring')
   setFlagsFromString('--parallel-scavenge')
 }
 
 /**
  * Builds a database like `databaseFold`, from a file or from the leader's snapshot. After an abandoned load, the tuning
- * stays in effect until the next load finishes, which only affects pauses.
+ * stays in effect until the next load finishes, so the collector has more work meanwhile.
  */
 export const snapshotFold: SnapshotFold<Database, DatabaseBuilder> = {
   ...databaseFold,

@@ -4,7 +4,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
 import { exitCode, limits } from '../../configuration/limits.js'
 import type { Log } from '../../host/runtime/log.js'
-import { tuneForLargeValues, tuneForServing } from './garbage-collection.js'
+import { tuneGarbageCollector } from './garbage-collection.js'
 import { serveHealth } from './health-socket.js'
 import { nodeHost } from './host.js'
 import { makeLog } from './process-log.js'
@@ -18,7 +18,7 @@ import { surviveBrokenStreams } from './standard-streams.js'
  * With ZAB_EXIT_ON_STDIN_END=1, the server also stops when stdin closes, so that it never outlives a test.
  */
 export const runServer = async (configuration: StartConfiguration, healthSocket?: string): Promise<number> => {
-  tuneForLargeValues()
+  tuneGarbageCollector()
   surviveBrokenStreams()
   const log = makeLog()
   exitOnUncaughtError(log)
@@ -30,7 +30,6 @@ export const runServer = async (configuration: StartConfiguration, healthSocket?
   stopping.addEventListener('abort', manager.stopping, { once: true })
   const started = await startServer(nodeHost, configuration, log, stopping, manager.status)
   if (E.isLeft(started)) return started.left
-  tuneForServing()
   const server = started.right
   if (healthSocket !== undefined) serveHealth(healthSocket, server.view, log)
   manager.ready()
