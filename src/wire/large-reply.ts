@@ -59,7 +59,10 @@ export class ReplyEncoder {
     yield writer.subarray()
   }
 
-  /** Returns the encoded length of a reply in bytes. Stops counting once it exceeds a frame. */
+  /**
+   * Returns the encoded length of a reply in bytes. Omits further lists once it exceeds a frame. Only lists of names
+   * need pauses, because the size of the request bounds the number of all other fields.
+   */
   private *measure(reply: Reply): Generator<Uint8Array, number> {
     const writer = new CountingWriter(0)
     writeReply(writer, reply)
@@ -67,14 +70,12 @@ export class ReplyEncoder {
     let lengthAtPause = length
     for (const names of writer.lists) {
       if (length > this.maxFrameBytes) break
-      if (isShared(names)) length += yield* this.pages.measure(names)
-      else
-        for (const name of names) {
-          length += stringBytes(name)
-          if (length - lengthAtPause < BYTES_PER_PAUSE) continue
-          lengthAtPause = length
-          yield PAUSE
-        }
+      for (const each of isShared(names) ? [names] : names) {
+        length += typeof each === 'string' ? stringBytes(each) : yield* this.pages.measure(each)
+        if (length - lengthAtPause < BYTES_PER_PAUSE) continue
+        lengthAtPause = length
+        yield PAUSE
+      }
     }
     return length
   }
