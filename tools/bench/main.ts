@@ -64,17 +64,17 @@ const defineCommand = (): Command =>
     .option('--size <bytes>', 'data size per node', integerBetween(0, 1_000_000), 100)
     .option(
       '--operations <n>',
-      'maximum number of writes (reads: 20 times as many)',
+      'maximum number of writes (reads: 20 times as many; large writes: a thousandth)',
       integerBetween(1, 100_000_000),
       200_000,
     )
-    .addOption(durationOption('--budget', 'time limit per workload and ensemble', '10s'))
+    .addOption(durationOption('--budget', 'time limit per workload (steady: six times as long)', '10s'))
     .addOption(durationOption('--warmup', 'duration of the load before measuring', '3s'))
     .option('--kills <n>', 'number of leader kills and leader pauses per round', integerBetween(1, 100), 3)
     .option('--starts <n>', 'number of cold starts per round', integerBetween(1, 100), 3)
     .option(
       '--nodes <n>',
-      'number of nodes for restart, catch-up, steady and watch-failover (at most 2,000 there)',
+      'number of nodes for restart, catch-up, steady and watch-failover (the last: at most 2,000)',
       integerBetween(1, 100_000_000),
       100_000,
     )

@@ -133,8 +133,10 @@ const measureReads = async (ensembles: readonly Ensemble[], round: Round): Promi
 
 /** Records only the servers' CPU time, because the load client limits the rate of such large messages. */
 const measureLarge = async (ensembles: readonly Ensemble[], round: Round): Promise<void> => {
+  // A multiRead of larger nodes could exceed a server's limit.
+  const options = { ...round, sizeBytes: 100 }
   for (const { kind, metric, operation } of LARGE.filter(({ phase }) => round.phases.has(phase)))
-    for (const { acknowledged, ensemble, serverCpuUs } of await measureUnderLoad(ensembles, round, kind, operation))
+    for (const { acknowledged, ensemble, serverCpuUs } of await measureUnderLoad(ensembles, options, kind, operation))
       round.record(ensemble.contender, { [metric]: [serverCpuUs / acknowledged] })
 }
 

@@ -55,7 +55,11 @@ export interface BenchSize {
 }
 
 /** Returns the duration of the `steady` phase. It is longer than the others, because it must include rare pauses. */
-export const steadySecondsOf = ({ seconds }: Pick<BenchSize, 'seconds'>): number => 6 * seconds
+export const steadySecondsOf = ({
+  operations,
+  rate,
+  seconds,
+}: Pick<BenchSize, 'operations' | 'rate' | 'seconds'>): number => Math.min(6 * seconds, operations / rate)
 
 const WATCHERS_PER_SESSION = 25
 const MAX_WATCHES_PER_CLIENT = 2000

@@ -55,7 +55,7 @@ const describe = (setting: BenchSetting): string => {
       ['memory', 'writes', 'reads'],
       `${pluralize(sessions, 'session')} with ${pluralize(outstanding, 'outstanding request')} each`,
     ],
-    [['memory', 'writes', 'reads', 'latency', 'restart', 'catch-up', 'steady', 'multi-read'], `nodes of ${size} bytes`],
+    [['memory', 'writes', 'reads', 'latency', 'restart', 'catch-up', 'steady'], `nodes of ${size} bytes`],
     [['memory', 'writes', 'latency'], `a write is a ${write === 'create' ? 'create' : 'setData'}`],
     [['restart'], `${creates} before all servers are killed`],
     [['catch-up'], `${creates} while a follower is down`],
@@ -84,7 +84,7 @@ const MAX_DELAY_MS = 5
 const delayWarnings = (name: string, { steadyDelayP99Ms = [] }: Samples): readonly string[] =>
   steadyDelayP99Ms.some((delayMs) => delayMs > MAX_DELAY_MS)
     ? [
-        `Warning: the load client of ${name} fell behind, and sent over 1 % of its requests ${MAX_DELAY_MS} ms late. Lower --rate.`,
+        `Warning: the load client of ${name} fell behind, and sent 1 % of its requests more than ${MAX_DELAY_MS} ms late. Lower --rate.`,
       ]
     : []
 

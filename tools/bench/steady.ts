@@ -1,4 +1,4 @@
-/** Measures latency at a fixed rate of requests. The ensemble takes no turns, because a runtime collects while idle. */
+/** Measures latency at a fixed rate. Each ensemble runs alone, because breaks would change when it collects garbage. */
 import type { Ensemble } from './ensemble.js'
 import { awaitLeader, pidsOf } from './ensemble.js'
 import { startLoad } from './load-process.js'
@@ -22,6 +22,7 @@ export const measureSteady = async (ensemble: Ensemble, options: BenchOptions): 
     if (warmupSeconds > 0) await runFor(warmupSeconds)
     const cpuBeforeUs = cpuUsOf(pidsOf(ensemble))
     const { acknowledged, steady } = await runFor(steadySecondsOf(options))
+    const cpuUs = cpuUsOf(pidsOf(ensemble)) - cpuBeforeUs
     if (steady === undefined) throw new Error('the load client reported no latencies')
     return {
       steadyWriteP50Ms: sampleAt(steady.writesMs, 0.5),
@@ -30,7 +31,7 @@ export const measureSteady = async (ensemble: Ensemble, options: BenchOptions): 
       steadyReadP50Ms: sampleAt(steady.readsMs, 0.5),
       steadyReadP99Ms: sampleAt(steady.readsMs, 0.99),
       steadyDelayP99Ms: sampleAt(steady.delaysMs, 0.99),
-      cpuUsPerSteadyRequest: [(cpuUsOf(pidsOf(ensemble)) - cpuBeforeUs) / acknowledged],
+      cpuUsPerSteadyRequest: [cpuUs / acknowledged],
     }
   } finally {
     await load.close()

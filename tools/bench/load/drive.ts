@@ -1,6 +1,7 @@
 /** Load generation loops. Each loop stops at its operation limit or time limit, then waits for outstanding requests. */
 import { performance } from 'node:perf_hooks'
 import type { ClientOperation } from '../../../src/client/protocol.js'
+import type { Reply } from '../../../src/service/response.js'
 import type { LoadOutcome, Turn } from './job.js'
 import type { Session } from './session.js'
 
@@ -80,6 +81,10 @@ class Pipeline {
   }
 }
 
+/** The reads of a multiRead fail one by one, without an error in the header. */
+const isSuccess = ({ body, error }: Reply): boolean =>
+  error === 0 && (body?.op !== 'multiRead' || body.results.every(({ op }) => op !== 'error'))
+
 /** Sends one request at a time and returns the latencies. Each session sends an equal share of the requests. */
 export const driveOneByOne = async (
   sessions: readonly Session[],
@@ -96,8 +101,7 @@ export const driveOneByOne = async (
     while (latenciesMs.length < operations * share) {
       const before = performance.now()
       if (before - start >= seconds * 1000 * share) break
-      const { error } = await session.call(next())
-      if (error === 0) latenciesMs.push(Number((performance.now() - before).toFixed(4)))
+      if (isSuccess(await session.call(next()))) latenciesMs.push(Number((performance.now() - before).toFixed(4)))
       else errors += 1
     }
   }

@@ -12,7 +12,7 @@ type WatchStep = 'watch' | 'restore' | 'fire'
 export type HerdKind = 'discovery' | 'large-value'
 
 export interface Job {
-  /** A `latency` job sends one request at a time and records each latency. steady.ts runs a `steady` job. */
+  /** A `latency` job sends one request at a time and records each latency. A `steady` job has a fixed rate. */
   readonly kind: 'pipeline' | 'latency' | 'steady' | HerdKind
   /** Sessions are distributed evenly across these servers. */
   readonly addresses: readonly Address[]
@@ -28,7 +28,7 @@ export interface Turn {
   readonly seconds: number
 }
 
-/** The times of an open loop, from each request's scheduled time. */
+/** Latencies, measured from each request's scheduled time. */
 export interface SteadySamples {
   readonly writesMs: readonly number[]
   readonly readsMs: readonly number[]

@@ -18,7 +18,7 @@ const pathOf = (node: number): string => `${folderOf(node)}/node-${node}`
 
 const randomBelow = (limit: number): number => Math.floor(Math.random() * limit)
 
-/** Returns a function that runs one turn. A `create` turn adds nodes, and any other reads and updates random ones. */
+/** Returns a function that runs one turn. A `create` turn adds nodes. Any other turn reads and updates random nodes. */
 export const prepareSteady = async (
   { outstanding, sizeBytes }: Pick<Job, 'outstanding' | 'sizeBytes'>,
   sessions: readonly Session[],
