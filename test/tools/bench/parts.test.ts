@@ -1,9 +1,11 @@
-/** Tests command parsing, CPU accounting and usage errors. */
+/** Tests command parsing, CPU accounting, warnings and usage errors. */
 import { spawnSync } from 'node:child_process'
 import * as E from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { parseCommand } from '../../../tools/bench/parse-command.js'
 import { leaderAmong } from '../../../tools/bench/ensemble.js'
+import { describeMachine } from '../../../tools/bench/machine.js'
+import { type BenchSetting, render } from '../../../tools/bench/render.js'
 import { parseProcStat, usageOf } from '../../../tools/bench/usage.js'
 import { ROOT } from '../../support/server-process.js'
 
@@ -58,6 +60,22 @@ describe('leaderAmong', () => {
   ])('returns %s', (_, responses, leader) => {
     const servers = responses.map((_one, index) => index + 1)
     expect(leaderAmong(servers, responses)).toBe(leader)
+  })
+})
+
+describe('the report of a steady load', () => {
+  const setting: BenchSetting = {
+    ...{ phases: new Set(['steady'] as const), servers: 3, observers: 0, sessions: 8, outstanding: 64, size: 100 },
+    ...{ seconds: 1, operations: 1000, nodes: 10, rate: 10, markdown: false },
+    write: 'create',
+  }
+
+  it.each([
+    [[1.8, 4.9], false],
+    [[1.8, 5.1], true],
+  ])('with delays of %j ms in its rounds advises a lower rate: %s', (steadyDelayP99Ms, hasWarning) => {
+    const report = { ours: { steadyDelayP99Ms }, theirs: undefined, floor: {}, written: [], isInMemory: false }
+    expect(render(report, describeMachine(), setting).text.includes('--rate')).toBe(hasWarning)
   })
 })
 
