@@ -43,3 +43,16 @@ it('fails if a request fails', () =>
     await session.callAll([{ op: 'delete', path: '/steady/0/node-0', version: -1 }])
     await expect(run(TURN)).rejects.toThrow('-101')
   }))
+
+it('gives up before the requests in flight exhaust its memory', () =>
+  withLoad(async (run, session) => {
+    // The server gets the `sync` that begins a turn, and nothing else.
+    const send = session.send.bind(session)
+    let dropped = 0
+    session.send = (request) => {
+      if (request.op === 'sync') send(request)
+      else dropped += 1
+    }
+    await expect(run({ ...TURN, operations: 100_000 })).rejects.toThrow('--rate')
+    expect(dropped).toBeLessThan(250_000)
+  }))

@@ -13,6 +13,11 @@ export const STEADY_READS_PER_WRITE = 4
 const ROOT = '/steady'
 const FOLDERS = 500
 
+/** An open loop has no back-pressure, so this limit on the requests in flight bounds the load client's memory. */
+const MAX_BACKLOG_BYTES = 256 * 1024 * 1024
+/** The estimated memory of a request in flight, without its data. */
+const REQUEST_BYTES = 1000
+
 const folderOf = (node: number): string => `${ROOT}/${node % FOLDERS}`
 const pathOf = (node: number): string => `${folderOf(node)}/node-${node}`
 
@@ -25,6 +30,7 @@ export const prepareSteady = async (
   onProgress: (acknowledged: number) => void,
 ): Promise<(turn: Turn) => Promise<LoadOutcome>> => {
   const data = new Uint8Array(sizeBytes)
+  const maxInFlight = MAX_BACKLOG_BYTES / (REQUEST_BYTES + sizeBytes)
   let nodes = 0
   const requestOf = (isWrite: boolean): ClientOperation => {
     const path = pathOf(randomBelow(nodes))
@@ -36,7 +42,7 @@ export const prepareSteady = async (
       return drivePipeline(sessions, outstanding, () => creation(pathOf(nodes++), data), turn, onProgress)
     await syncAll(sessions)
     const steady = { writesMs: [], readsMs: [], delaysMs: [] }
-    return { ...(await timed(() => driveOpenLoop(sessions, requestOf, turn, steady))), steady }
+    return { ...(await timed(() => driveOpenLoop(sessions, requestOf, maxInFlight, turn, steady))), steady }
   }
 }
 
@@ -47,11 +53,12 @@ interface Sent {
 
 /**
  * Sends the turn's number of writes, and their share of reads, in about the turn's time. Appends to `samples`, and
- * returns the number of requests. Rejects if a request fails or a connection is lost.
+ * returns the number of requests. Rejects if a request fails, a connection is lost or too many requests are in flight.
  */
 const driveOpenLoop = (
   sessions: readonly Session[],
   requestOf: (isWrite: boolean) => ClientOperation,
+  maxInFlight: number,
   { operations, seconds }: Turn,
   { delaysMs, readsMs, writesMs }: Readonly<Record<keyof SteadySamples, number[]>>,
 ): Promise<number> =>
@@ -76,6 +83,8 @@ const driveOpenLoop = (
     let scheduledMs = performance.now()
     const sendDue = (): void => {
       while (delaysMs.length < total && scheduledMs <= performance.now()) {
+        if (delaysMs.length - writesMs.length - readsMs.length > maxInFlight)
+          return reject(new Error('the servers cannot keep up with the steady load. Lower --rate or --size'))
         const isWrite = delaysMs.length % (1 + STEADY_READS_PER_WRITE) === 0
         delaysMs.push(elapsedSince(scheduledMs))
         senders[randomBelow(senders.length)]?.({ scheduledMs, isWrite })
