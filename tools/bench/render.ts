@@ -61,7 +61,7 @@ const describe = (setting: BenchSetting): string => {
     [['catch-up'], `${creates} while a follower is down`],
     [
       ['steady'],
-      `${showCount(rate)} updates and ${showCount(rate * STEADY_READS_PER_WRITE)} reads per second on ${showCount(nodes)} nodes, for ${steadySecondsOf(setting)} s`,
+      `${showCount(rate)} updates and ${showCount(rate * STEADY_READS_PER_WRITE)} reads per second on ${showCount(nodes)} nodes, for ${Number(steadySecondsOf(setting).toFixed(1))} s`,
     ],
     [['discovery', 'large-value', 'watch-failover'], `${showCount(watchersOf(setting))} clients with watches`],
     [['watch-failover'], `${showCount(watchesPerClientOf(setting))} watches per client in the failover`],
