@@ -84,7 +84,7 @@ const driveOpenLoop = (
     const sendDue = (): void => {
       while (delaysMs.length < total && scheduledMs <= performance.now()) {
         if (delaysMs.length - writesMs.length - readsMs.length > maxInFlight)
-          return reject(new Error('the servers cannot keep up with the steady load. Lower --rate or --size'))
+          return reject(new Error('the servers or the load client cannot keep up. Lower --rate or --size'))
         const isWrite = delaysMs.length % (1 + STEADY_READS_PER_WRITE) === 0
         delaysMs.push(elapsedSince(scheduledMs))
         senders[randomBelow(senders.length)]?.({ scheduledMs, isWrite })
