@@ -79,7 +79,7 @@ export const measureUnderLoad = async (
     await warmUp(participants, options, kind, operation)
     const meters = await Promise.all(participants.map((each) => startMeter(each, options.stop)))
     const operations = options.operations * RELATIVE_LIMITS[operation]
-    await takeTurns(participants, options.seconds, kind, ({ load }, share) =>
+    await takeTurns(participants, countTurns(options.seconds, options, kind, operation), ({ load }, share) =>
       load.run({ operation, operations: Math.ceil(share * operations), seconds: share * options.seconds }),
     )
     return await Promise.all(meters.map((finish) => finish()))
@@ -88,14 +88,21 @@ export const measureUnderLoad = async (
   }
 }
 
-/** Divides `seconds` per participant into turns. The order rotates. `share` is one turn's part of the total. */
+/** Returns the number of turns in `seconds`. Each turn must get a request per server from the operation limit. */
+const countTurns = (
+  seconds: number,
+  { operations, servers }: BenchOptions,
+  kind: Job['kind'],
+  operation: LoadOperation,
+): number =>
+  Math.ceil(Math.min(seconds / STYLES[kind].turnSeconds, (operations * RELATIVE_LIMITS[operation]) / servers))
+
+/** Gives each participant `count` turns. The order rotates. `share` is one turn's part of the total. */
 const takeTurns = async (
   participants: readonly Participant[],
-  seconds: number,
-  kind: Job['kind'],
+  count: number,
   runTurn: (participant: Participant, share: number) => Promise<LoadOutcome>,
 ): Promise<void> => {
-  const count = Math.ceil(seconds / STYLES[kind].turnSeconds)
   for (let turn = 0; turn < count; turn += 1) {
     const first = turn % participants.length
     for (const participant of [...participants.slice(first), ...participants.slice(0, first)])
@@ -109,11 +116,12 @@ const takeTurns = async (
  */
 const warmUp = (
   participants: readonly Participant[],
-  { operations, warmupSeconds }: BenchOptions,
+  options: BenchOptions,
   kind: Job['kind'],
   operation: LoadOperation,
 ): Promise<void> =>
-  takeTurns(participants, warmupSeconds, kind, ({ load, outcomes }, share) => {
+  takeTurns(participants, countTurns(options.warmupSeconds, options, kind, operation), ({ load, outcomes }, share) => {
+    const { operations, warmupSeconds } = options
     const seconds = share * warmupSeconds
     if (operation === 'large-write')
       return load.run({ operation, operations: Math.ceil(share * operations * RELATIVE_LIMITS[operation]), seconds })
