@@ -68,8 +68,11 @@ describe('zab start', () => {
     expect(dataLines.size).toBe(2)
     expect([...keptLines]).toEqual([expect.stringMatching(/=\w{64}$/), expect.stringMatching(/=\w{16}$/)])
     const logs = [1, 2, 3].map((id) => readFileSync(join(data, `server.${id}`, 'server.log'), 'utf8'))
-    // The last number of the line is the epoch.
-    for (const log of logs) expect(log).toMatch(/\b2[^\d\n]*\[election\.(?:leads|follows)\]/)
+    for (const log of logs) {
+      // The last number of the line is the epoch. An election during the shutdown may use up an epoch.
+      const roles = [...log.matchAll(/(\d+)[^\d\n]*\[election\.(?:leads|follows)\]/g)]
+      expect(Number(roles.at(-1)?.[1])).toBeGreaterThan(Number(roles[0]?.[1]))
+    }
     expect(alarmsIn(logs)).toEqual([])
   })
 
