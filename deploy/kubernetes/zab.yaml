@@ -14,7 +14,7 @@ metadata:
   labels:
     app.kubernetes.io/name: zab
     app.kubernetes.io/instance: zab
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   podSelector:
     matchLabels:
@@ -61,7 +61,7 @@ metadata:
   labels:
     app.kubernetes.io/name: zab
     app.kubernetes.io/instance: zab
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   maxUnavailable: 1
   selector:
@@ -78,7 +78,7 @@ metadata:
   labels:
     app.kubernetes.io/name: zab
     app.kubernetes.io/instance: zab
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 automountServiceAccountToken: false
 
 ---
@@ -91,7 +91,7 @@ metadata:
   labels:
     app.kubernetes.io/name: zab
     app.kubernetes.io/instance: zab
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   type: ClusterIP
   selector:
@@ -111,7 +111,7 @@ metadata:
   labels:
     app.kubernetes.io/name: zab
     app.kubernetes.io/instance: zab
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -135,7 +135,7 @@ metadata:
   labels:
     app.kubernetes.io/name: zab
     app.kubernetes.io/instance: zab
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   serviceName: zab-servers
   replicas: 3
@@ -152,7 +152,7 @@ spec:
       labels:
         app.kubernetes.io/instance: zab
         app.kubernetes.io/name: zab
-        app.kubernetes.io/version: 0.1.0
+        app.kubernetes.io/version: 0.2.0
     spec:
       # On SIGTERM, a leader finishes its writes and steps down within one second. It then closes its files.
       terminationGracePeriodSeconds: 30
@@ -175,7 +175,7 @@ spec:
               app.kubernetes.io/instance: zab
       containers:
         - name: zab
-          image: "zab:0.1.0"
+          image: "zab:0.2.0"
           imagePullPolicy: IfNotPresent
           env:
             # The server id is the pod's ordinal plus one. The server refuses the volume of another pod.

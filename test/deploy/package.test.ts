@@ -95,7 +95,7 @@ describe('the package', () => {
 
   it('prints its version', () => {
     const { stdout } = spawnSync(join(project, 'node_modules/.bin/zab'), ['--version'], { encoding: 'utf8' })
-    expect(stdout).toBe('0.1.0\n')
+    expect(stdout).toBe(`${manifest.version}\n`)
   })
 })
 

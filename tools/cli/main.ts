@@ -34,7 +34,7 @@ guardStandardStreams()
 
 const program = new Command('zab')
   .description('ZooKeeper Atomic Broadcast: a compatible server and verification tools')
-  .version('0.1.0')
+  .version('0.2.0')
   .addHelpText('after', helpFooter)
   .showHelpAfterError('Add --help for usage.')
 
