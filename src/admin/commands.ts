@@ -127,7 +127,7 @@ const servingText = (view: AdminView): string =>
   headerText(view) + statisticsText(view) + reasonLine(divergenceOf(view))
 
 const notServingText = ({ obstacle, state }: AdminView): string =>
-  `${NOT_SERVING}\n${reasonLine(obstacle() ?? state.warnings.leaderRefusal)}`
+  `${NOT_SERVING}\n${reasonLine(obstacle() ?? state.leaderRefusal)}`
 
 /** Converts a numeric string to a JSON number, and leaves other values unchanged. */
 const numberOrText = (value: string | number): Json =>

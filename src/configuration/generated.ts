@@ -14,8 +14,8 @@ export const isGeneratedZooCfg = (text: string): boolean =>
   text.split(/[\r\n]/).some((line) => line.startsWith(GENERATED_MARK))
 
 /**
- * The timeouts that `zab start` and `zab init` write to zoo.cfg. A follower abandons a silent
- * leader after 1.5 s, and a leader waits 5 s for a follower. The shortest session is the shortest safe one (SESS-7).
+ * The timeouts that `zab start` and `zab init` write to zoo.cfg. A follower abandons a silent leader after 1.5 s, and a
+ * leader waits 5 s for a follower. The minimum keeps one holder per lock even under a leader of 0.1.0 (SESS-7).
  */
 export const GENERATED_TIMING = {
   tickTime: 500,

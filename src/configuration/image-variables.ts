@@ -5,7 +5,7 @@
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { getOrElseW, left, right } from 'fp-ts/lib/Either.js'
-import { safeSessionTimeoutMs } from '../server/sessions/lease.js'
+import { longSessionTimeoutMs } from '../server/sessions/lease.js'
 import type { ConfigurationError } from '../service/configuration/error.js'
 import { type Entry, parseProperties, type Property, renderProperties } from '../service/configuration/properties.js'
 import { MAX_INT } from './codecs.js'
@@ -115,7 +115,7 @@ export const zooCfgOf = (
   )
   // No other server can expire the sessions of a standalone server. A sole voter differs, because it can gain peers.
   if (settings.standalone && start === 'now') return right(text)
-  return right(renderProperties(safeSessionLimitsOf(settings, userKeys)) + text)
+  return right(renderProperties(longSessionLimitsOf(settings, userKeys)) + text)
 }
 
 /** Returns the zoo.cfg lines, each with the name of its variable. An error's line number then identifies the variable. */
@@ -161,13 +161,16 @@ interface Line {
   readonly value: string
 }
 
-/** Returns the session limits that keep locks safe (SESS-7), unless they would contradict a line of the user. */
-const safeSessionLimitsOf = (settings: Settings, userKeys: readonly string[]): readonly Entry[] => {
+/**
+ * Returns limits that rule out short session timeouts, unless they would contradict a line of the user. During an
+ * upgrade or a rollback, a leader of 0.1.0 would expire a short session before its client notices (SESS-7).
+ */
+const longSessionLimitsOf = (settings: Settings, userKeys: readonly string[]): readonly Entry[] => {
   if (userKeys.includes('minSessionTimeout')) return []
-  const safeMs = Math.min(safeSessionTimeoutMs(settings), MAX_INT)
-  const minimum: Entry = ['minSessionTimeout', safeMs]
-  if (safeMs <= settings.maxSessionTimeoutMs) return [minimum]
-  return userKeys.includes('maxSessionTimeout') ? [] : [minimum, ['maxSessionTimeout', safeMs]]
+  const longMs = Math.min(longSessionTimeoutMs(settings), MAX_INT)
+  const minimum: Entry = ['minSessionTimeout', longMs]
+  if (longMs <= settings.maxSessionTimeoutMs) return [minimum]
+  return userKeys.includes('maxSessionTimeout') ? [] : [minimum, ['maxSessionTimeout', longMs]]
 }
 
 /** Splits a variable into whitespace-separated `key=value` entries. */

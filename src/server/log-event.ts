@@ -76,11 +76,6 @@ export const LOG_EVENTS = {
       'Check the servers for pauses, then the network and the disks. See docs/troubleshooting.md#servers-time-out.',
   },
   'lease.renewed': { level: 'info', means: 'The server has contact with a quorum again, and accepts clients.' },
-  'session.unsafe': {
-    level: 'warn',
-    means: 'The server granted a session timeout that is too short to keep locks safe.',
-    remedy: 'Raise minSessionTimeout, or lower the other timeouts. See docs/operate.md#timeouts.',
-  },
   'leader.silent': {
     level: 'warn',
     means: 'The leader did not respond within syncLimit, or synchronization stalled.',

@@ -6,14 +6,13 @@ import type { Log } from '../host/runtime/log.js'
 
 interface WaitingServer {
   readonly peer: WaitingPeer
-  readonly warnings: { readonly leaderRefusal: string | undefined }
+  readonly leaderRefusal: string | undefined
   readonly deferred?: { readonly length: number }
 }
 
 /** Describes what the server waits for, and why it last refused a leader. Undefined while it serves. */
-export const describeWait = ({ deferred, peer, warnings }: WaitingServer): string | undefined => {
+export const describeWait = ({ deferred, leaderRefusal, peer }: WaitingServer): string | undefined => {
   if (deferred !== undefined && deferred.length > 0) return `applying committed transactions, ${deferred.length} remain`
-  const { leaderRefusal } = warnings
   const wait = waitingFor(peer)
   if (wait === undefined) return undefined
   if (leaderRefusal !== undefined) return `${wait}; earlier: ${leaderRefusal}`

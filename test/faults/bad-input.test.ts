@@ -145,7 +145,7 @@ const portsOf = (server: ServerProcess): { readonly [port in 'client' | 'quorum'
   return { client: server.clientPort, quorum: Number(quorum), election: Number(election) }
 }
 
-/** Returns the warnings about closed connections. Others, such as `session.unsafe`, do not concern the input. */
+/** Returns the warnings about closed connections. Others do not concern the input. */
 const warningsOf = (server: ServerProcess): readonly string[] =>
   matchingLines(server.recentLog(), / WARN .*\[[a-z-]+\.closed\]$/)
 

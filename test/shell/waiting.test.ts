@@ -17,7 +17,7 @@ describe('log messages while waiting for a quorum', () => {
     vi.useFakeTimers()
     onTestFinished(() => void vi.useRealTimers())
     const waiting = makeWaitReporter(
-      () => describeWait({ peer: peer(looking([1])), warnings: { leaderRefusal } }),
+      () => describeWait({ peer: peer(looking([1])), leaderRefusal }),
       { info: record, warn: record, error: record },
       (text) => void statuses.push(text),
       limitsFor(2 ** 30),

@@ -25,7 +25,6 @@ import type { Reason } from '../reason.js'
 import type { TrackedSession } from '../sessions/tracker.js'
 import type { FullView } from '../state.js'
 import { waitingFor } from './waiting.js'
-import { recordRefusal, type Warnings } from './warnings.js'
 import { pluralize } from '../../service/format.js'
 
 /** One step of the core. The core states no reasons, so they are derived from its input and its clauses. */
@@ -35,24 +34,24 @@ interface Transition {
   readonly step: CheckedStep<Transaction>
 }
 
-/** Reports why the server has left its role, if it had one. */
-export const reportRoleEnd = (view: FullView, transition: Transition): Outcome<Warnings> => {
+/** Reports why the server has left its role, if it had one. The state is the server's next `leaderRefusal`. */
+export const reportRoleEnd = (view: FullView, transition: Transition): Outcome<string | undefined> => {
   const { before, step } = transition
-  const { handOver, warnings } = view.server
-  if (step.state.role.kind === 'Stopped') return outcome(warnings)
+  const { handOver, leaderRefusal } = view.server
+  if (step.state.role.kind === 'Stopped') return outcome(leaderRefusal)
   // The followers of a leader that finishes its last writes may be stopping too.
   if (isLeading(before))
-    return outcome(warnings, [
+    return outcome(leaderRefusal, [
       roleEnd('leading', stepDownReason(view, transition, before.role), handOver !== 'NotBegun'),
     ])
-  if (!isLearning(before)) return outcome(warnings)
+  if (!isLearning(before)) return outcome(leaderRefusal)
   const name = `${before.role.kind.toLowerCase()} server ${before.role.leader}`
   const reason = leaderLossReason(view, transition, before)
   if (reason.code !== 'leader_refused' && reason.code !== 'history_gap')
-    return outcome(warnings, [roleEnd(name, reason, false)])
+    return outcome(leaderRefusal, [roleEnd(name, reason, false)])
   // Do not log the same refusal again, because retries usually fail in the same way.
-  const isQuiet = [warnings.leaderRefusal, objectionOf(step)].includes(reason.detail)
-  return outcome(recordRefusal(warnings, reason.detail), [roleEnd(name, reason, isQuiet)])
+  const isQuiet = [leaderRefusal, objectionOf(step)].includes(reason.detail)
+  return outcome(reason.detail, [roleEnd(name, reason, isQuiet)])
 }
 
 const roleEnd = (name: string, reason: Reason, isQuiet: boolean): ServerEffect => ({

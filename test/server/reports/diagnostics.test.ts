@@ -68,7 +68,7 @@ describe.each([
       for (const counter of [2, 9]) receive({ type, entry: entryAt(counter) })
       const facts = [LEADER, '1:2', '1:9', 'docs/migrate.md']
       expect(warnings()).toEqual([expect.stringMatching(eventLine('history.gap', ...facts))])
-      expect(ensemble.server(id).warnings.leaderRefusal).toMatch(mentioning(...facts))
+      expect(ensemble.server(id).leaderRefusal).toMatch(mentioning(...facts))
     },
   )
 
@@ -80,10 +80,10 @@ describe.each([
     const { ensemble, receive, warnings } = withPausedLeader(id)
     receive(packet)
     expect(warnings()).toEqual([expect.stringMatching(eventLine('leader.refused', LEADER, packet.type))])
-    expect(ensemble.server(id).warnings.leaderRefusal).toMatch(mentioning(packet.type))
+    expect(ensemble.server(id).leaderRefusal).toMatch(mentioning(packet.type))
     ensemble.resume(LEADER)
     ensemble.advance(5000)
-    expect(ensemble.server(id).warnings.leaderRefusal).toBeUndefined()
+    expect(ensemble.server(id).leaderRefusal).toBeUndefined()
   })
 })
 

@@ -11,7 +11,7 @@ import { hostFaultNames } from '../../../simulation/world/faults.js'
 import { systemError } from '../../../simulation/host/tcp-socket.js'
 import { GENERATED_TIMING } from '../../../src/configuration/generated.js'
 import { limits } from '../../../src/configuration/limits.js'
-import { safeSessionTimeoutMs } from '../../../src/server/sessions/lease.js'
+import { longSessionTimeoutMs } from '../../../src/server/sessions/lease.js'
 import { inFullRun } from '../../support/campaign.js'
 import { check, start, stop, wait, write } from './commands.js'
 import { rewriteInput, rewriteOutput, withFiles } from './tampering.js'
@@ -164,7 +164,7 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
     const commands = [wait(500), { kind: 'isolate', server: 1 }, wait(25_000)] as const
     const withSession = (ms: number) =>
       verdictOf(scheduleOf(commands, { settings: [`syncLimit=10 minSessionTimeout=${ms}`], hasLocks: true }))
-    const safeMs = safeSessionTimeoutMs({ syncLimit: 10, tickTimeMs: GENERATED_TIMING.tickTime })
+    const safeMs = longSessionTimeoutMs({ syncLimit: 10, tickTimeMs: GENERATED_TIMING.tickTime })
     expect([await withSession(1000), await withSession(safeMs)]).toEqual(['TWO-HOLDERS', 'held'])
   })
 
