@@ -192,7 +192,7 @@ const ON_A_LEADER = {
     ({ syncedNonVotingFollowers }) => syncedNonVotingFollowers,
   ),
   synced_observers: gauge('Synchronized observers.', ({ syncedObservers }) => syncedObservers),
-  pending_syncs: gauge('`sync` requests waiting for a commit.', ({ metrics }) => metrics.pendingSyncs),
+  pending_syncs: gauge('`sync` requests waiting for a commit or a quorum.', ({ metrics }) => metrics.pendingSyncs),
   leader_uptime: gauge('Milliseconds since this server became the leader.', ({ now, protocol }) =>
     Math.round(now.monotonicMs - (protocol.leadingSinceMs ?? now.monotonicMs)),
   ),
