@@ -28,9 +28,9 @@ export const GENERATED_TIMING = {
 
 /** The rows of docs/operate.md, from local SSDs to network disks. */
 export const RECOMMENDED_TIMINGS = [
-  { tickTime: 500, syncLimit: 3, leaderSyncLimit: 10, initLimit: 40, minSessionTimeout: 6000 },
-  { tickTime: 1000, syncLimit: 5, leaderSyncLimit: 10, initLimit: 60, minSessionTimeout: 18_000 },
-  { tickTime: 1000, syncLimit: 5, leaderSyncLimit: 20, initLimit: 60, minSessionTimeout: 18_000 },
+  { tickTime: 500, syncLimit: 3, leaderSyncLimit: 10, initLimit: 40 },
+  { tickTime: 1000, syncLimit: 5, leaderSyncLimit: 10, initLimit: 60 },
+  { tickTime: 1000, syncLimit: 5, leaderSyncLimit: 20, initLimit: 60 },
 ] as const
 
 /**

@@ -10,6 +10,7 @@ import * as t from 'io-ts'
 import { describe, expect, it } from 'vitest'
 import { parseAllDocuments } from 'yaml'
 import { RECOMMENDED_TIMINGS } from '../../src/configuration/generated.js'
+import { longSessionTimeoutMs } from '../../src/server/sessions/lease.js'
 import { zooCfgOf } from '../../src/configuration/image-variables.js'
 import { resolveSettings } from '../../src/configuration/start-configuration.js'
 import { parse } from '../../src/configuration/zoo-cfg.js'
@@ -265,7 +266,10 @@ describe('the manifests', () => {
 
   it('use the timeouts for network disks', () => {
     const lines = server?.env.find(({ name }) => name === 'ZOO_CFG_EXTRA')?.value?.split(' ')
-    for (const pair of Object.entries(RECOMMENDED_TIMINGS[2])) expect(lines).toContain(pair.join('='))
+    const timing = RECOMMENDED_TIMINGS[2]
+    // A leader of 0.1.0 would expire a shorter session early.
+    const minSessionTimeout = longSessionTimeoutMs({ ...timing, tickTimeMs: timing.tickTime })
+    for (const pair of Object.entries({ ...timing, minSessionTimeout })) expect(lines).toContain(pair.join('='))
   })
 
   it('give each pod the server id that zoo.cfg lists for it, so that it refuses the volume of another pod', () => {

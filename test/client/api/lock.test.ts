@@ -484,9 +484,9 @@ describe('the predecessor', () => {
 })
 
 describe('under random faults', { tags: 'gate' }, () => {
-  /** 3 × (syncLimit + 1) × tickTime, as docs/guarantees.md requires. */
-  const SAFE: EnsembleOptions = { tickTimeMs: 500, syncLimit: 3, sessionTimeoutMs: 6000 }
-  const UNSAFE: EnsembleOptions = { tickTimeMs: 2000, syncLimit: 5, sessionTimeoutMs: 4000 }
+  /** These servers expire a session as early as Apache ZooKeeper if their lease outlasts a third of its timeout. */
+  const LONG: EnsembleOptions = { tickTimeMs: 500, syncLimit: 3, sessionTimeoutMs: 6000 }
+  const SHORT: EnsembleOptions = { tickTimeMs: 2000, syncLimit: 5, sessionTimeoutMs: 4000 }
 
   type Acquire = (client: Client, options: LockOptions) => Promise<Lock>
   const acquire: Acquire = (client, options) => client.lock(PATH, options)
@@ -553,17 +553,17 @@ describe('under random faults', { tags: 'gate' }, () => {
     if (hasOverlap) throw new Error('EXCLUSION')
   }
 
-  it("fires a holder's signal before the next grant if the session timeout is safe", () => {
+  it("fires a holder's signal before the next grant if no session expires early", () => {
     const classify = cover(situations)
     const check = (seen: Awaited<ReturnType<typeof contend>>): void => {
       classify(seen)
       requireExclusion(seen)
     }
-    return fc.assert(property(SAFE, check), runs)
+    return fc.assert(property(LONG, check), runs)
   })
 
-  it('grants rising tokens and leaves no node, even if holders overlap because the timeout is unsafe', () =>
-    fc.assert(property(UNSAFE, cover({ ...situations, hasOverlap: 1 })), runs))
+  it('grants rising tokens and leaves no node, even if holders overlap because a session expires early', () =>
+    fc.assert(property(SHORT, cover({ ...situations, hasOverlap: 1 })), runs))
 
   const changed =
     (change: (lock: Lock) => Partial<Lock>): Acquire =>
@@ -577,7 +577,7 @@ describe('under random faults', { tags: 'gate' }, () => {
     ['EXCLUSION', changed(() => ({ signal: new AbortController().signal }))],
     ['LEFTOVER', (client, options) => acquire(client, options).finally(() => client.mkdirp(`${PATH}/x`).catch(codeOf))],
   ])('detects an injected fault that violates %s', async (name, take) => {
-    const { errorInstance } = await fc.check(property(SAFE, requireExclusion, take), { seed: 1, endOnFailure: true })
+    const { errorInstance } = await fc.check(property(LONG, requireExclusion, take), { seed: 1, endOnFailure: true })
     expect(String(errorInstance)).toContain(name)
   })
 })
