@@ -64,7 +64,7 @@ const defineCommand = (): Command =>
     .option('--size <bytes>', 'data size per node', integerBetween(0, 1_000_000), 100)
     .option(
       '--operations <n>',
-      'maximum number of writes (reads: 20 times as many; large writes: a thousandth)',
+      'maximum number of writes (reads and syncs: 20 times as many; large writes: a thousandth)',
       integerBetween(1, 100_000_000),
       200_000,
     )

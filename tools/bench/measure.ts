@@ -30,7 +30,7 @@ export interface Round extends BenchOptions {
 }
 
 /** These phases share one running ensemble per contender. */
-const SERVING: readonly Phase[] = ['memory', 'writes', 'reads', 'latency', 'failover', 'pause']
+const SERVING: readonly Phase[] = ['memory', 'writes', 'reads', 'latency', 'sync', 'failover', 'pause']
 
 /** The phases with large requests or responses. They share one new ensemble per contender. */
 const LARGE = [
@@ -101,6 +101,7 @@ const measureServing = async (ensembles: readonly Ensemble[], round: Round): Pro
   recordMemory('loadedMiB')
   if (phases.has('reads')) await measureReads(ensembles, round)
   if (phases.has('latency')) await measureLatency(ensembles, round)
+  if (phases.has('sync')) await measureSyncs(ensembles, round)
   for (const ensemble of ensembles) {
     const failoverMs = phases.has('failover') ? await measureFailover(ensemble, round, 'SIGKILL') : []
     const pauseMs = phases.has('pause') ? await measureFailover(ensemble, round, 'SIGSTOP') : []
@@ -149,6 +150,14 @@ const measureLatency = async (ensembles: readonly Ensemble[], round: Round): Pro
   })
   const reads = await measureUnderLoad(ensembles, round, 'latency', 'read')
   recordLatencies(round, reads, ['readLatencyP50Ms', 'readLatencyP99Ms', 'cpuUsPerLoneRead'])
+}
+
+/** Measures pipelined syncs, and then single ones. */
+const measureSyncs = async (ensembles: readonly Ensemble[], round: Round): Promise<void> => {
+  for (const { acknowledged, ensemble, seconds } of await measureUnderLoad(ensembles, round, 'pipeline', 'sync'))
+    round.record(ensemble.contender, { syncsPerSecond: [acknowledged / seconds] })
+  const syncs = await measureUnderLoad(ensembles, round, 'latency', 'sync')
+  recordLatencies(round, syncs, ['syncLatencyP50Ms', 'syncLatencyP99Ms', 'cpuUsPerLoneSync'])
 }
 
 /** Records the median latency, the 99th percentile and the servers' CPU time per request under the given names. */

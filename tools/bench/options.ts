@@ -7,6 +7,7 @@ export const PHASES = [
   'writes',
   'reads',
   'latency',
+  'sync',
   'failover',
   'pause',
   'catch-up',

@@ -52,7 +52,7 @@ const describe = (setting: BenchSetting): string => {
   const creates = `${showCount(nodes)} creates`
   const details: readonly (readonly [about: readonly Phase[], text: string])[] = [
     [
-      ['memory', 'writes', 'reads'],
+      ['memory', 'writes', 'reads', 'sync'],
       `${pluralize(sessions, 'session')} with ${pluralize(outstanding, 'outstanding request')} each`,
     ],
     [['memory', 'writes', 'reads', 'latency', 'restart', 'catch-up', 'steady'], `nodes of ${size} bytes`],

@@ -11,11 +11,12 @@ import { watchersOf } from './options.js'
 import { cpuUsOf } from './usage.js'
 import { queryStatus } from '../../oracle/runners/launcher/readiness.js'
 
-/** The operation limit, relative to that of writes. Reads are much faster, and large writes would fill the disk. */
+/** The operation limit, relative to that of writes. Reads and syncs are faster, and large writes fill the disk. */
 const RELATIVE_LIMITS: Readonly<Record<LoadOperation, number>> = {
   create: 1,
   set: 1,
   read: 20,
+  sync: 20,
   'multi-read': 1,
   'large-write': 1 / 1000,
 }
@@ -74,8 +75,10 @@ export const measureUnderLoad = async (
   options.progress.step(`${operation} requests, ${STYLES[kind].title}`)
   const participants: Participant[] = []
   try {
-    for (const ensemble of ensembles)
-      participants.push({ ensemble, load: await startLoad(options, jobOf(ensemble, options, kind)), outcomes: [] })
+    for (const ensemble of ensembles) {
+      const loaded = operation === 'sync' ? await withoutLeader(ensemble, options.stop) : ensemble
+      participants.push({ ensemble, load: await startLoad(options, jobOf(loaded, options, kind)), outcomes: [] })
+    }
     await warmUp(participants, options, kind, operation)
     const meters = await Promise.all(participants.map((each) => startMeter(each, options.stop)))
     const operations = options.operations * RELATIVE_LIMITS[operation]
@@ -86,6 +89,13 @@ export const measureUnderLoad = async (
   } finally {
     await Promise.all(participants.map(({ load }) => load.close()))
   }
+}
+
+/** A sync at the leader takes a shorter path, which would distort the percentiles. A single server stays. */
+const withoutLeader = async (ensemble: Ensemble, stop: AbortSignal): Promise<Ensemble> => {
+  const leader = await awaitLeader(ensemble, stop)
+  const servers = ensemble.servers.filter((server) => server !== leader)
+  return servers.length === 0 ? ensemble : { ...ensemble, servers }
 }
 
 /** Returns the number of turns in `seconds`. Each turn must get a request per server from the operation limit. */

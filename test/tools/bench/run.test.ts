@@ -35,7 +35,7 @@ describe('runBench', () => {
       expect(samples, name).toHaveLength(1)
       expect(samples[0], name).toBeGreaterThan(0)
     }
-    expect(Object.keys(ours)).toHaveLength(37)
+    expect(Object.keys(ours)).toHaveLength(41)
     expect(readdirSync(dataDir)).toEqual([])
   })
 
@@ -77,6 +77,12 @@ describe('runBench', () => {
     expect(Object.keys(floor)).toEqual(['latencyP50Ms', 'latencyP99Ms', 'cpuUsPerLoneWrite'])
     expect(Object.keys(ours)).toHaveLength(6)
     expect(readdirSync(dataDir)).toEqual([])
+  })
+
+  it('measures syncs, even on a single server', async () => {
+    const { ours } = await run({ phases: new Set(['sync']), servers: 1, seconds: 0.2 })
+    expect(Object.keys(ours)).toEqual(['syncsPerSecond', 'syncLatencyP50Ms', 'syncLatencyP99Ms', 'cpuUsPerLoneSync'])
+    expect(ours.syncsPerSecond?.[0]).toBeGreaterThan(0)
   })
 
   it('fails with the last log lines of a server that exits', async () => {

@@ -1,7 +1,9 @@
-/** Checks that dividing a measurement into turns does not raise its operation limit. */
+/** Checks how many requests a measurement sends, and which servers receive them. */
 import { expect, it } from 'vitest'
+import { fourLetter } from '../../../src/client/node/four-letter.js'
 import { awaitLeader, withEnsemble } from '../../../tools/bench/ensemble.js'
 import { measureUnderLoad } from '../../../tools/bench/under-load.js'
+import { value } from '../../support/decoded.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 import { shortBench, zabContender } from './support.js'
 
@@ -13,4 +15,19 @@ it('stops at the limit of large writes, even if the budget has room for more tur
     return measureUnderLoad([ensemble], options, 'latency', 'large-write')
   })
   expect(results.map(({ acknowledged }) => acknowledged)).toEqual([2])
+})
+
+it('sends syncs only to followers', async () => {
+  const ours = zabContender('zab', () => undefined)
+  const options = shortBench({ ours, dataDir: temporaryDirectory(), operations: 5, seconds: 10 })
+  await withEnsemble(ours, options, options.dataDir, async (ensemble) => {
+    const leader = await awaitLeader(ensemble, options.stop)
+    const [result] = await measureUnderLoad([ensemble], options, 'pipeline', 'sync')
+    expect(result).toMatchObject({ acknowledged: 100, zxidGrowth: 0 })
+    for (const server of ensemble.servers) {
+      const metrics = value(await fourLetter(server.location.client, 'mntr', 20_000))
+      const sessions = Number(/^zk_connection_request_count\t(\d+)$/m.exec(metrics)?.[1])
+      expect(sessions).toBe(server === leader ? 0 : options.sessions / 2)
+    }
+  })
 })

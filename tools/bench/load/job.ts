@@ -3,7 +3,7 @@ import * as t from 'io-ts'
 import type { Address } from '../../../src/service/configuration/host.js'
 import { oneOf, optional, record, taggedUnion } from '../../../src/wire/json.js'
 
-export type LoadOperation = 'create' | 'set' | 'read' | 'multi-read' | 'large-write'
+export type LoadOperation = 'create' | 'set' | 'read' | 'sync' | 'multi-read' | 'large-write'
 
 /** The steps of watches.ts. The `operations` of their turns are the number of watched nodes. */
 type WatchStep = 'watch' | 'restore' | 'fire'
@@ -68,7 +68,7 @@ export const loadJob = record<Job>('a load job', {
 })
 
 export const loadTurn = record<Turn>('a turn', {
-  operation: oneOf('create', 'set', 'read', 'multi-read', 'large-write', 'watch', 'restore', 'fire'),
+  operation: oneOf('create', 'set', 'read', 'sync', 'multi-read', 'large-write', 'watch', 'restore', 'fire'),
   operations: t.number,
   seconds: t.number,
 })

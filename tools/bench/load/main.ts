@@ -43,6 +43,7 @@ const prepare = async (job: Job, sessions: readonly Session[]): Promise<(turn: T
       case 'create':
       case 'set':
       case 'read':
+      case 'sync':
       case 'multi-read':
       case 'large-write':
         return job.kind === 'pipeline'

@@ -23,6 +23,8 @@ const NODES_PER_MULTI_READ = 400
 /** This is about the largest value that ZooKeeper accepts by default. */
 export const LARGE_DATA = new Uint8Array(1_000_000)
 
+const SYNC: ClientOperation = { op: 'sync', path: '/' }
+
 const sharedNode = (number: number): string => `${PARENT}/shared-${number % SHARED_NODES}`
 
 /** Returns a request that creates a persistent node. */
@@ -53,6 +55,7 @@ export const makeRequests = (
     create: () => creation(`${PARENT}/${name}-${number++}`, data),
     set: () => update(sharedNode(number++), data),
     read: () => ({ op: 'getData', path: sharedNode(number++), watch: false }),
+    sync: () => SYNC,
     'multi-read': () => ({
       op: 'multiRead',
       operations: Array.from({ length: NODES_PER_MULTI_READ }, () => ({ op: 'getData', path: sharedNode(number++) })),
@@ -84,5 +87,5 @@ export const createAll = (session: Session, paths: readonly string[], data?: Uin
 
 /** Waits until every session can read all writes that have been acknowledged. */
 export const syncAll = async (sessions: readonly Session[]): Promise<void> => {
-  await Promise.all(sessions.map((session) => session.callAll([{ op: 'sync', path: '/' }])))
+  await Promise.all(sessions.map((session) => session.callAll([SYNC])))
 }
