@@ -16,6 +16,8 @@ import { until, untilTrue } from './wait.js'
 export interface Options {
   /** The implementation of each server, in id order. The default is three servers of this implementation. */
   readonly kinds?: readonly Kind[]
+  /** The built checkout of each server, in id order. The default is this one. */
+  readonly checkouts?: readonly string[]
   /** The number of observers. They get the highest ids. */
   readonly observers?: number
   /** The ids of servers that are not members yet. Each appears only in its own zoo.cfg. */
@@ -34,6 +36,9 @@ export interface Options {
 
 /** These timeouts keep tests fast but tolerate a busy machine. */
 const SETTINGS = { tickTime: 500, initLimit: 20, syncLimit: 10, preAllocSize: 64 }
+
+/** The timeouts of Apache ZooKeeper's sample zoo.cfg. They allow sessions from 4 s to 40 s, and a lease lasts 12 s. */
+export const SAMPLE_TIMING = { tickTime: 2000, initLimit: 10, syncLimit: 5 } as const
 
 /** Creates a directory that is removed when the current test ends. Call it in a test or in `beforeEach`. */
 export const temporaryDirectory = (): string => makeDirectory(onTestFinished)
@@ -146,7 +151,8 @@ export const makeEnsemble = async (options: Options = {}): Promise<Ensemble> => 
     host: options.hasDistinctAddresses === true ? `127.0.0.${spec.id}` : host,
   }))
   const servers = zip(kinds, specs).map(([kind, { id, role, client }]) => {
-    const server = new ServerProcess(id, kind, join(directory, `server.${id}`), client, options.wrapper)
+    const checkout = options.checkouts?.[id - 1]
+    const server = new ServerProcess(id, kind, join(directory, `server.${id}`), client, options.wrapper, checkout)
     const members = specs.length > 1 ? specs.filter((other) => other.id === id || !joiners.includes(other.id)) : []
     const peerType = role === 'observer' ? role : undefined
     prepareDirectory(planServer(server.location, ensembleOf(members), { ...SETTINGS, peerType, ...settings }))

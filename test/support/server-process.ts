@@ -58,7 +58,7 @@ export class ServerProcess extends LaunchedServer {
     readonly directory: string,
     readonly clientPort: number,
     wrapper: readonly string[] = [],
-    checkout = ROOT,
+    readonly checkout = ROOT,
   ) {
     const command = (zooCfg: string): readonly string[] =>
       kind === 'zab'

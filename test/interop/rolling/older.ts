@@ -1,13 +1,14 @@
 /** Builds an older version from this repository's Git history. */
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs'
+import { existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import { getOrElseW, left, right } from 'fp-ts/lib/Either.js'
+import { withLock } from '../../../tools/build/bootstrap.mjs'
 import { ROOT } from '../../support/server-process.js'
 
-/** The version that upgrades are tested from. Replace it with a tag after the first release. */
-export const OLDER = '2ef5253'
+/** The previous release, 0.1.0. */
+export const OLDER = 'a9353fb0'
 
 const git = (...args: readonly string[]) => spawnSync('git', args, { cwd: ROOT, encoding: 'utf8', maxBuffer: 2 ** 28 })
 
@@ -22,23 +23,30 @@ export const buildOlder = (version: string): Either<string, string> => {
     )
   const commit = found.stdout.trim()
   const checkout = join(ROOT, 'dist/older', commit)
-  if (!existsSync(join(checkout, 'package.json'))) extract(commit, checkout)
-  // Reuse node_modules if the lock files match. Otherwise the old bootstrap script installs its own packages.
-  const isSame = readFileSync(join(checkout, 'package-lock.json')).equals(readFileSync(join(ROOT, 'package-lock.json')))
-  if (isSame && !existsSync(join(checkout, 'node_modules')))
-    symlinkSync(join(ROOT, 'node_modules'), join(checkout, 'node_modules'))
+  // Several test files may need the same version at once.
+  withLock(`${checkout}.lock`, () => existsSync(checkout) || extract(commit, checkout))
+  // That version's own script installs its packages, and does nothing if its build is up to date.
   const built = spawnSync('npm', ['run', '-s', 'build'], { cwd: checkout, encoding: 'utf8' })
   return built.status === 0 ? right(checkout) : left(`version ${version} cannot be built: ${built.stderr}`)
 }
 
+/** Returns the built checkout of the previous release. Throws if there is none, for example in a shallow clone. */
+export const previousRelease = (): string =>
+  getOrElseW((problem: string) => {
+    throw new Error(problem)
+  })(buildOlder(OLDER))
+
+/** The checkout gets its name only when it is complete, so an interrupted run leaves no partial one. */
 const extract = (commit: string, checkout: string): void => {
-  mkdirSync(checkout, { recursive: true })
-  const archive = join(ROOT, 'dist/older', `${commit}.tar`)
+  const partial = mkdtempSync(`${checkout}.`)
+  const archive = `${partial}.tar`
   for (const [program, ...args] of [
     ['git', 'archive', '--output', archive, commit],
-    ['tar', '-xf', archive, '-C', checkout],
+    ['tar', '-xf', archive, '-C', partial],
   ]) {
     const { status, stderr } = spawnSync(program ?? '', args, { cwd: ROOT, encoding: 'utf8' })
     if (status !== 0) throw new Error(`${program ?? ''}: ${stderr}`)
   }
+  rmSync(archive)
+  renameSync(partial, checkout)
 }

@@ -18,18 +18,21 @@ export type Successor = (server: ServerProcess) => ServerProcess
 /**
  * Performs one rolling restart for each `Successor`. Restarting a server can interrupt a client's writes twice: when
  * the client's server stops, and when the server that it moves to loses the leader. Rejects if a write fails for
- * another reason or an acknowledged write is lost.
+ * another reason, or if an acknowledged write or a writer's session is lost.
+ * @param afterRestart runs whenever all servers serve again. `restarts` counts from 1.
  * @returns The number of acknowledged writes and the number of writes with an unknown outcome.
  */
 export const roll = async (
   first: Ensemble,
   successors: readonly Successor[],
+  afterRestart?: (ensemble: Ensemble, restarts: number) => Promise<void>,
 ): Promise<{ readonly acknowledged: number; readonly unknown: number }> => {
   await first.start()
   const clients = await Promise.all(Array.from({ length: CLIENTS }, () => connect(first.connectString)))
   const writers = await Promise.all(
     clients.map(async (client, index) => {
       await client.create(`/load-${index}`)
+      await client.create(`/session-${index}`, '', 'EPHEMERAL')
       return startWriting(client, `/load-${index}`, PIPELINED)
     }),
   )
@@ -45,12 +48,14 @@ export const roll = async (
       ensemble.server(id).start()
       await ensemble.waitUntilServing()
       restarts += 1
+      await afterRestart?.(ensemble, restarts)
     }
   await Promise.all(writers.map((writer) => writer.stop()))
   const unknown = writers.reduce((sum, writer) => sum + writer.unknown(), 0)
   expect(unknown).toBeLessThanOrEqual(2 * restarts * CLIENTS * PIPELINED)
   const tree = await expectEqualTrees(ensemble)
   expect(writers.flatMap((writer) => writer.acknowledged()).filter((path) => !tree.has(path))).toEqual([])
+  expect(clients.map((_, index) => tree.has(`/session-${index}`))).not.toContain(false)
   await expectNoMismatch(ensemble)
   return { acknowledged: count(), unknown }
 }
