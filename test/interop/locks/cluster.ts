@@ -1,4 +1,4 @@
-/** Three real servers with the generated timeouts, whose links and disks a test can disturb. */
+/** Three real servers whose links and disks a test can disturb. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { onTestFinished } from 'vitest'
 import type { LinkFault } from '../../../oracle/runners/peer/gate.js'
@@ -6,10 +6,9 @@ import type { Relay } from '../../../oracle/runners/peer/relay.js'
 import { openRelay } from '../../../oracle/runners/peer/relay.js'
 import { zooCfgFile } from '../../../oracle/runners/launcher/directory.js'
 import { HOST } from '../../../oracle/runners/launcher/ports.js'
-import { GENERATED_TIMING } from '../../../src/configuration/generated.js'
 import { hangDisk, ONE_DISK_THREAD } from '../../hostile/processes/support/hang-disk.js'
 import { connect } from '../../support/client.js'
-import type { Ensemble } from '../../support/ensemble.js'
+import type { Ensemble, Options } from '../../support/ensemble.js'
 import { makeEnsemble } from '../../support/ensemble.js'
 import { get, withHttp } from '../../support/http.js'
 import { freePort } from '../../support/ports.js'
@@ -44,8 +43,9 @@ export interface Cluster {
   readonly stallDisks: (servers: readonly ServerProcess[]) => Promise<() => void>
 }
 
-export const startCluster = async (): Promise<Cluster> => {
-  const ensemble = await makeEnsemble({ settings: GENERATED_TIMING, wrapper: ONE_DISK_THREAD })
+/** Starts the servers so that server 3 leads. */
+export const startCluster = async (options: Pick<Options, 'checkouts' | 'kinds' | 'settings'>): Promise<Cluster> => {
+  const ensemble = await makeEnsemble({ ...options, wrapper: ONE_DISK_THREAD })
   const http = await withHttp(ensemble.servers)
   const links: (Link & { readonly from: number; readonly to: number })[] = []
   for (const { id: from, location } of ensemble.servers) {
@@ -58,7 +58,7 @@ export const startCluster = async (): Promise<Cluster> => {
       }
     writeFileSync(zooCfgFile(location), text)
   }
-  await ensemble.start()
+  await ensemble.startLedByThird()
 
   const partition: Cluster['partition'] = ({ id }, blocked) => {
     const affected = links.filter(({ from, to }) => from === id || to === id)

@@ -6,7 +6,6 @@ import { spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { onTestFinished } from 'vitest'
-import { GENERATED_TIMING } from '../../../src/configuration/generated.js'
 import { PYTHON } from '../../support/kazoo.js'
 import { until } from '../../support/wait.js'
 import { curatorProgram } from '../clients/libraries.js'
@@ -27,10 +26,13 @@ export interface Contender {
   readonly waitFor: (kind: Kind, count?: number) => Promise<Event>
 }
 
-/** Connects a client for the lock at `path`, with the shortest session timeout that a generated zoo.cfg grants. */
-type Connect = (path: string, hosts: readonly string[]) => Promise<Contender>
+/** Connects a client for the lock at `path`. It asks for a session timeout of `timeoutMs`. */
+type Connect = (path: string, hosts: readonly string[], timeoutMs: number) => Promise<Contender>
 
 export type Libraries = readonly (readonly [name: string, connect: Connect])[]
+
+/** After a silent leader, the lock of a session of 40 s needs about 55 s to pass on. */
+const EVENT_LIMIT_MS = 120_000
 
 /** Starts both libraries, and stops them when the test ends. */
 export const startLibraries = (): Libraries => [
@@ -47,17 +49,18 @@ const start = ([program = '', ...args]: readonly string[]): Connect => {
     log.push({ name, kind, atNs: BigInt(atNs) })
   })
   let clients = 0
-  return async (path, hosts) => {
+  return async (path, hosts, timeoutMs) => {
     clients += 1
     const name = `${path}#${clients}`
     const send = (command: string): void =>
-      void child.stdin.write(`${name} ${command} ${path} ${hosts.join()} ${GENERATED_TIMING.minSessionTimeout}\n`)
+      void child.stdin.write(`${name} ${command} ${path} ${hosts.join()} ${timeoutMs}\n`)
     const events = (): readonly Event[] => log.filter((event) => event.name === name)
+    const eventOf = (kind: Kind, count: number): Event | undefined => {
+      if (events().some((event) => event.kind === 'FAILED')) throw new Error(`the library failed for ${name}`)
+      return events().filter((event) => event.kind === kind)[count - 1]
+    }
     const waitFor = (kind: Kind, count = 1): Promise<Event> =>
-      until(`${name} reports ${kind}`, () => {
-        if (events().some((event) => event.kind === 'FAILED')) throw new Error(`the library failed for ${name}`)
-        return events().filter((event) => event.kind === kind)[count - 1]
-      })
+      until(`${name} reports ${kind}`, () => eventOf(kind, count), EVENT_LIMIT_MS)
     send('connect')
     await waitFor('CONNECTED')
     return { path, send, events, waitFor }

@@ -1,129 +1,72 @@
 /** Runs the unmodified locks of kazoo and Curator on real servers. No lock has two holders, and no lock deadlocks. */
-import { setTimeout as delay } from 'node:timers/promises'
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { GENERATED_TIMING } from '../../../src/configuration/generated.js'
 import { connect } from '../../support/client.js'
-import type { ServerProcess } from '../../support/server-process.js'
+import { SAMPLE_TIMING } from '../../support/ensemble.js'
+import { ROOT } from '../../support/server-process.js'
 import { untilTrue } from '../../support/wait.js'
-import type { Cluster } from './cluster.js'
+import { previousRelease } from '../rolling/older.js'
 import { openLink, startCluster } from './cluster.js'
-import type { Contender, Libraries } from './contender.js'
 import { startLibraries } from './contender.js'
+import type { Lane } from './scenarios.js'
+import { findOverlaps, hasAcquired, nodesOf, serversByRole } from './scenarios.js'
 
-type Heal = () => void
+const GENERATED = { settings: GENERATED_TIMING, timeoutsMs: [GENERATED_TIMING.minSessionTimeout] }
 
-interface Scenario {
-  readonly name: string
-  /** The role of the holder's server. The holder knows no other server. */
-  readonly role: 'leader' | 'follower'
-  readonly inject: (cluster: Cluster, server: ServerProcess) => Heal | Promise<Heal>
-  /** The duration of a fault that need not end the holder's session. Other faults last until the waiter acquires. */
-  readonly durationMs?: number
-}
-
-const freeze: Scenario['inject'] = (_, server) => server.pause().then(() => () => server.signal('SIGCONT'))
-const kill: Scenario['inject'] = (_, server) => server.kill().then(() => () => server.start())
-
-/** Each list has its own ensemble. The lists run concurrently, because every scenario waits for a session timeout. */
-const SCENARIOS: readonly (readonly Scenario[])[] = [
-  [
-    { name: 'isolated-leader', role: 'leader', inject: ({ partition }, server) => partition(server, 'both') },
-    { name: 'frozen-leader', role: 'leader', inject: freeze },
-    { name: 'killed-leader', role: 'leader', inject: kill },
-    { name: 'killed-follower', role: 'follower', inject: kill },
-  ],
-  [
-    { name: 'isolated-follower', role: 'follower', inject: ({ partition }, server) => partition(server, 'both') },
-    { name: 'no-sending', role: 'follower', inject: ({ partition }, server) => partition(server, 'sending') },
-    { name: 'no-receiving', role: 'follower', inject: ({ partition }, server) => partition(server, 'receiving') },
-    {
-      name: 'stalled-disks',
-      role: 'leader',
-      inject: ({ ensemble, stallDisks }) => stallDisks(ensemble.servers),
-      durationMs: GENERATED_TIMING.minSessionTimeout + 1000,
-    },
-  ],
-]
-
-/** Returns the three servers, the leader first. */
-const serversByRole = async ({ ensemble }: Cluster) => {
-  await ensemble.waitUntilServing()
-  const leader = await ensemble.leader()
-  const [follower = leader, other = leader] = ensemble.servers.filter((server) => server !== leader)
-  return { leader, follower, other }
-}
-
-/** Lists the nodes of a lock. The new session's creation is a write, so the list includes all earlier commits. */
-const nodesOf = async ({ ensemble }: Cluster, path: string): Promise<readonly string[]> => {
-  const client = await connect(ensemble.connectString)
-  return client.children(path).finally(() => client.disconnect())
-}
-
-const hasAcquired = (contender: Contender): boolean => contender.events().some(({ kind }) => kind === 'ACQUIRED')
-
-const isConnected = (contender: Contender): boolean =>
-  contender.events().findLast(({ kind }) => /CONNECTED|SUSPENDED|LOST/.test(kind))?.kind === 'CONNECTED'
-
-/** The holder releases and queues behind the waiter, which then passes the lock back. */
-const expectHandOver = async (cluster: Cluster, holder: Contender, waiter: Contender): Promise<void> => {
-  await untilTrue(`the holder of ${holder.path} is connected`, () => isConnected(holder))
-  holder.send('release')
-  const { atNs } = await waiter.waitFor('ACQUIRED')
-  await holder.waitFor('RELEASED')
-  // A holder assumes that it has the lock whenever it is connected, until it releases or its session is lost.
-  const events = holder.events()
-  const held = events.slice(events.findIndex(({ kind }) => kind === 'ACQUIRED'))
-  const end = held.findIndex(({ kind }) => kind === 'LOST' || kind === 'RELEASING')
-  const overlaps = held
-    .slice(0, end)
-    .filter(({ kind }, index) => kind !== 'SUSPENDED' && (held[index + 1]?.atNs ?? atNs) >= atNs)
-  const history = held.map((event) => `${event.kind} at ${(event.atNs - atNs) / 1_000_000n} ms`).join(', ')
-  expect.soft(overlaps, `${holder.path} has two holders from 0 ms. First holder: ${history}`).toEqual([])
-
-  holder.send('acquire')
-  await untilTrue(`${holder.path} has a queue`, async () => (await nodesOf(cluster, holder.path)).length > 1)
-  waiter.send('release')
-  const [released, acquired] = [await waiter.waitFor('RELEASING'), await holder.waitFor('ACQUIRED', 2)]
-  expect.soft(acquired.atNs, `${holder.path} passes back after the release`).toBeGreaterThan(released.atNs)
-  expect.soft(await nodesOf(cluster, holder.path), `nodes of ${holder.path}`).toHaveLength(1)
-  for (const contender of [holder, waiter]) contender.send('close')
-}
-
-const runScenario = async (cluster: Cluster, libraries: Libraries, scenario: Scenario): Promise<void> => {
-  const server = (await serversByRole(cluster))[scenario.role]
-  const others = cluster.ensemble.servers.filter((each) => each !== server).map(({ address }) => address)
-  const pairs = await Promise.all(
-    libraries.map(async ([library, open]) => {
-      const path = `/${library}-${scenario.name}`
-      const [holder, waiter] = await Promise.all([open(path, [server.address]), open(path, others)])
-      holder.send('acquire')
-      await holder.waitFor('ACQUIRED')
-      return { holder, waiter }
-    }),
-  )
-  const heal = await scenario.inject(cluster, server)
-  for (const { waiter } of pairs) waiter.send('acquire')
-  if (scenario.durationMs === undefined) for (const { waiter } of pairs) await waiter.waitFor('ACQUIRED')
-  else await delay(scenario.durationMs)
-  heal()
-  await cluster.ensemble.waitUntilServing()
-  await Promise.all(pairs.map(({ holder, waiter }) => expectHandOver(cluster, holder, waiter)))
-}
+/** The holders have the shortest session that the sample's timeouts allow. */
+const SHORTEST = { settings: SAMPLE_TIMING, timeoutsMs: [4000] }
 
 it('passes each lock on without overlap through partitions, kills, a frozen leader and a disk stall', async () => {
-  const libraries = startLibraries()
-  const lanes = []
-  for (const scenarios of SCENARIOS) lanes.push({ scenarios, cluster: await startCluster() })
-  await Promise.all(
-    lanes.map(async ({ cluster, scenarios }) => {
-      for (const scenario of scenarios) await runScenario(cluster, libraries, scenario)
-    }),
-  )
+  const lanes: readonly Lane[] = [
+    { ...GENERATED, scenarios: ['isolated-leader', 'frozen-leader', 'killed-leader', 'killed-follower'] },
+    { ...GENERATED, scenarios: ['isolated-follower', 'no-sending', 'no-receiving', 'stalled-disks'] },
+    { ...SHORTEST, scenarios: ['isolated-follower'] },
+  ]
+  expect(await findOverlaps(lanes)).toEqual([])
+})
+
+describe("with the timeouts of Apache ZooKeeper's sample zoo.cfg", { tags: 'full' }, () => {
+  it('passes each lock on without overlap, with short and default session timeouts', async () => {
+    // kazoo asks for 10 s by default. Curator asks for 60 s, and gets 40 s.
+    const sample = { settings: SAMPLE_TIMING, timeoutsMs: [4000, 10_000, 60_000] }
+    const lanes: readonly Lane[] = [
+      { ...sample, scenarios: ['isolated-leader', 'frozen-leader', 'killed-leader'] },
+      { ...sample, scenarios: ['isolated-follower', 'isolated-frozen-follower', 'killed-follower'] },
+      { ...sample, scenarios: ['no-sending', 'no-receiving', 'stalled-disks'] },
+    ]
+    expect(await findOverlaps(lanes)).toEqual([])
+  })
+
+  it('keeps one holder beside 0.1.0 and its minimum, whichever release leads', async () => {
+    const older = previousRelease()
+    const lanes = [
+      [ROOT, ROOT, older],
+      [older, older, ROOT],
+    ].map(
+      (checkouts): Lane => ({
+        ...SHORTEST,
+        settings: { ...SAMPLE_TIMING, minSessionTimeout: 36_000 },
+        checkouts,
+        scenarios: ['isolated-frozen-follower', 'isolated-leader'],
+      }),
+    )
+    expect(await findOverlaps(lanes)).toEqual([])
+  })
+
+  // This is the reason for the changelog's steps. It also shows that the scenarios can find two holders.
+  it('finds two holders under a leader of 0.1.0 without that minimum, whichever release follows', async () => {
+    const older = previousRelease()
+    const lanes = [older, ROOT].map(
+      (follower): Lane => ({ ...SHORTEST, checkouts: [follower, follower, older], scenarios: ['isolated-follower'] }),
+    )
+    const locks = lanes.flatMap(() => ['/curator-isolated-follower-4000', '/kazoo-isolated-follower-4000'])
+    expect((await findOverlaps(lanes)).map(({ path }) => path).toSorted()).toEqual(locks.toSorted())
+  })
 })
 
 it('creates one lock node if the client reconnects to any server while its create is in flight', async () => {
   const libraries = startLibraries()
-  const cluster = await startCluster()
+  const cluster = await startCluster({ settings: GENERATED_TIMING })
   const { leader, follower, other } = await serversByRole(cluster)
   const admin = await connect(leader.address)
   const races = []
@@ -133,7 +76,12 @@ it('creates one lock node if the client reconnects to any server while its creat
       const link = await openLink(follower.clientPort)
       // The Java client sleeps for a second after it has tried every address.
       const address = `127.0.0.1:${link.port}`
-      races.push({ path, link, next, contender: await open(path, [address, address]) })
+      races.push({
+        path,
+        link,
+        next,
+        contender: await open(path, [address, address], GENERATED_TIMING.minSessionTimeout),
+      })
     }
 
   const resumeDisks = await cluster.stallDisks([follower, other])
