@@ -1,4 +1,5 @@
 /** Storage errors and their remedies. */
+import * as path from 'node:path'
 import type { Zxid } from '../core/zxid.js'
 import * as Zxids from '../core/zxid.js'
 
@@ -63,6 +64,23 @@ export class StorageFailure extends Error {
     super(showStorageError(error))
   }
 }
+
+/** Describes a file that is intact, but that this release cannot decode. */
+export const describeUnknownLayout = (name: string): string =>
+  `The file ${name} has a valid checksum, but this release does not know its layout.`
+
+/** The remedy for such a file. */
+export const USE_ITS_RELEASE =
+  'Remedy: change no file, and use the release that wrote it, or a later one. See docs/data-directory.md#upgrades'
+
+/** Refuses such a file. Treating it as damage would replace intact data, possibly on every server at once. */
+export const unknownLayout = (location: string): StorageFailure =>
+  new StorageFailure({
+    kind: 'Refused',
+    label: 'newer-format',
+    path: path.dirname(location),
+    reason: `${describeUnknownLayout(path.basename(location))} ${USE_ITS_RELEASE}`,
+  })
 
 /** Converts a thrown value to a StorageError. Anything other than a StorageFailure is reported as an internal error. */
 export const toStorageError = (thrown: unknown): StorageError =>

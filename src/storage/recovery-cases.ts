@@ -16,6 +16,8 @@ import * as Zxids from '../core/zxid.js'
 import { epochInId, isRestored } from '../server/peers/identity.js'
 import { AFTER_RESTORE, IF_NEW } from '../server/reports/waiting.js'
 import { configurationIn, configurationOf } from '../service/configuration/data.js'
+import { describeUnknownLayout, USE_ITS_RELEASE } from './error.js'
+import { SUPERBLOCK } from './names.js'
 import type { Facts } from './recovery-facts.js'
 import type { Superblock } from './superblock.js'
 
@@ -188,10 +190,11 @@ const NOT_IMPORTED = "Apache ZooKeeper's files verify, but zoo.cfg has an ensemb
 export const SUPERBLOCK_CASES = [
   {
     label: 'newer-format',
-    situation: 'A newer release has written the superblock.',
-    applies: ({ superblock }) => superblock.state === 'newer',
+    situation: 'A file has a valid checksum and an unknown layout, for example after a downgrade.',
+    describe: () => describeUnknownLayout(SUPERBLOCK),
+    applies: ({ superblock }) => superblock.state === 'unknown',
     outcome: 'Refused',
-    explain: () => 'Remedy: start that release again. The data is unchanged',
+    explain: () => USE_ITS_RELEASE,
   },
   {
     // RECV-16.1

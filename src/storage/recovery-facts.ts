@@ -8,7 +8,7 @@ import { digestOf } from '../service/database.js'
 import { type Directories, discardUnfinished, finishInstall } from './cleaning.js'
 import { type FoundEpochs, hasAdoptedLaterEpoch, readEpochs } from './epoch-files.js'
 import { StorageFailure } from './error.js'
-import { filesOf, INITIALIZE, SUPERBLOCK } from './names.js'
+import { filesOf, INCOMPLETE, INITIALIZE, SUPERBLOCK } from './names.js'
 import { isSnapshotName, listSnapshots } from './snapshots.js'
 import type { FoundSuperblock, Superblock } from './superblock.js'
 import {
@@ -76,7 +76,8 @@ export const readFacts = async (
   await discardUnfinished(directories)
   await finishInstall(directories, content.standing === 'Complete' ? 'KeepLatest' : 'Keep', compression)
   const logs = filesOf('log', await fileSystem.list(directory))
-  const files = [...listSnapshots(await fileSystem.list(dataDirectory)), ...logs]
+  const names = await fileSystem.list(dataDirectory)
+  const files = [...listSnapshots(names), ...logs]
   const isEmpty = files.length === 0
   // RECV-10.2
   const found = await newestSnapshot(directories)
@@ -114,7 +115,7 @@ export const readFacts = async (
     mismatch,
     epochs,
     namedEpoch: files.reduce((highest, { zxid }) => Math.max(highest, zxid.epoch), 0),
-    damage: [...history.damage, ...located(findLostSuperblock(superblock, found), epochs.damage)],
+    damage: [...history.damage, ...located(findLostSuperblock(superblock, found, names), epochs.damage)],
   }
 }
 
@@ -222,9 +223,16 @@ const findMissingEnd = (
   return `${witness} shows that the server reached ${Zxids.show(known)}, but the history ends at ${Zxids.show(last)}`
 }
 
-const findLostSuperblock = ({ state }: FoundSuperblock, { snapshot }: FoundSnapshot): string | undefined => {
+/** Without a valid superblock, finds the evidence that the files must not be imported as a complete history. */
+const findLostSuperblock = (
+  { state }: FoundSuperblock,
+  { snapshot }: FoundSnapshot,
+  names: readonly string[],
+): string | undefined => {
   if (state === 'invalid') return `the ${SUPERBLOCK} is corrupt`
-  return state === 'missing' && snapshot?.isMarked === true ? `the ${SUPERBLOCK} is missing` : undefined
+  if (state !== 'missing') return undefined
+  if (snapshot?.isMarked === true) return `the ${SUPERBLOCK} is missing`
+  return names.includes(INCOMPLETE) ? `an earlier release has recorded a loss in the file ${INCOMPLETE}` : undefined
 }
 
 /** Describes a snapshot that no log reaches. Either the logs are elsewhere, or nothing was logged after a SNAP. */

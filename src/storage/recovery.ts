@@ -11,7 +11,7 @@ import * as Zxids from '../core/zxid.js'
 import { type Directories, purge, setAside } from './cleaning.js'
 import { EPOCH_FILES, writeEpoch } from './epoch-files.js'
 import { StorageFailure, toStorageError } from './error.js'
-import { removeDurably } from './file-operations.js'
+import { type DataDirectory, removeDurably } from './file-operations.js'
 import { repairTails } from './logs.js'
 import { fileName, INITIALIZE } from './names.js'
 import { canBeNew, describeCase, mayHaveBeenIdle, SUPERBLOCK_CASES } from './recovery-cases.js'
@@ -44,7 +44,7 @@ export const recover = async (
   if (isLeft(plan)) throw new StorageFailure(plan.left)
   const [recovered, writes] = plan.right
   logRecovery(directories, facts, recovered)
-  const writer = new SuperblockWriter(directories, found.content, found.state === 'valid')
+  const writer = new SuperblockWriter(directories, found.content, found.state === 'valid' && found.isMigrated !== true)
   const perform = async (write: Write): Promise<void> => {
     switch (write.kind) {
       case 'Purge':
@@ -118,19 +118,21 @@ export const removeDeclaration = async (directories: Directories): Promise<void>
 }
 
 /** Reads the superblock. Rejects with a StorageFailure if it forbids any use of the directory. */
-export const openSuperblock = async (directories: Directories, options: RecoveryOptions): Promise<FoundSuperblock> =>
-  checkSuperblock(directories, await recoverSuperblock(directories), options)
+export const openSuperblock = async (
+  directory: DataDirectory,
+  options: Pick<RecoveryOptions, 'listed'>,
+): Promise<FoundSuperblock> => checkSuperblock(directory, await recoverSuperblock(directory), options)
 
 const checkSuperblock = (
-  directories: Directories,
+  { dataDirectory }: DataDirectory,
   superblock: FoundSuperblock,
-  { listed }: RecoveryOptions,
+  { listed }: Pick<RecoveryOptions, 'listed'>,
 ): FoundSuperblock => {
   const facts = { listed, superblock }
   const refusal = SUPERBLOCK_CASES.find(({ applies }) => applies(facts))
   if (refusal === undefined) return facts.superblock
   const reason = `${describeCase(refusal, facts)} ${refusal.explain(facts)}`
-  throw new StorageFailure({ kind: 'Refused', label: refusal.label, path: directories.dataDirectory, reason })
+  throw new StorageFailure({ kind: 'Refused', label: refusal.label, path: dataDirectory, reason })
 }
 
 /** A write under Apache ZooKeeper would also end the wait, but a server that has lost its log would vote there. */

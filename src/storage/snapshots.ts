@@ -1,23 +1,24 @@
 /** Lists, reads and writes snapshot files. */
 import * as path from 'node:path'
-import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
+import { type Either, isLeft, isRight, left, right } from 'fp-ts/lib/Either.js'
 import type { Zxid } from '../core/zxid.js'
 import * as Zxids from '../core/zxid.js'
 import { compareDigest, type Database, digestOf } from '../service/database.js'
 import { databaseFold, itemsOf } from '../service/snapshot.js'
-import { showWireError } from '../wire/error.js'
+import { showWireError, type WireError } from '../wire/error.js'
 import { Writer } from '../wire/jute.js'
 import {
   type DecodedSnapshotFile,
   encodeSnapshotFile,
   isCompleteSnapshotFile,
+  isSealed,
   SnapshotFileDecoder,
 } from '../wire/snapshot-file.js'
 import type { Limits } from '../configuration/limits.js'
 import type { Host } from '../host/host.js'
 import { assert } from '../host/runtime/assert.js'
 import { type Compression, compressionOf, detectCompression, withoutSuffix, withSuffix } from './compression.js'
-import { isDamage, StorageFailure } from './error.js'
+import { isDamage, StorageFailure, unknownLayout } from './error.js'
 import type { File } from '../host/file-system.js'
 import { type DataDirectory, withFile } from './file-operations.js'
 import { fileName, filesOf, type NamedFile } from './names.js'
@@ -170,7 +171,10 @@ const ifDamaged =
  */
 const FIRST_READ_BYTES = 4096
 
-/** Reads a snapshot. Returns a Left with the reason if the file is invalid, and rejects on I/O errors. */
+/**
+ * Reads a snapshot. Returns a Left with the reason if the file is invalid. Rejects on I/O errors, and if the file has a
+ * valid checksum and an unknown layout.
+ */
 export const readSnapshot = (
   directory: SnapshotDirectory,
   name: string,
@@ -182,21 +186,34 @@ export const readSnapshot = (
     if (!(await isComplete(file, size, compression))) return left(INCOMPLETE[compression])
     const { compressors, extras, limits } = directory.host
     const fold = extras?.snapshotFold ?? databaseFold
-    const content = contentOf(file, size, compression, limits)
+    const chunks = (): AsyncIterable<Uint8Array> => {
+      const content = contentOf(file, size, compression, limits)
+      return compression === 'none' ? content : compressors[compression].decompress(content)
+    }
     // The size of a compressed file gives no bound on the length of a field.
     const decoder = new SnapshotFileDecoder(fold, compression === 'none' ? size : limits.fieldBytes)
     try {
-      for await (const chunk of compression === 'none' ? content : compressors[compression].decompress(content)) {
-        const fed = decoder.feed(chunk)
-        if (isLeft(fed)) return left(showWireError(fed.left))
-      }
+      const decoded = await decodeChunks(decoder, chunks(), zxid)
+      if (isRight(decoded)) return decoded
+      if (!decoder.isLayoutKnown && (await isSealed(chunks()))) throw unknownLayout(file.path)
+      return left(showWireError(decoded.left))
     } catch (thrown) {
       if (thrown instanceof StorageFailure || !(thrown instanceof Error)) throw thrown
       return left(`decompression failed: ${thrown.message}`)
     }
-    const decoded = decoder.finish(zxid)
-    return isLeft(decoded) ? left(showWireError(decoded.left)) : right(decoded.right)
   })
+
+const decodeChunks = async (
+  decoder: SnapshotFileDecoder<Database>,
+  chunks: AsyncIterable<Uint8Array>,
+  zxid: Zxid,
+): Promise<Either<WireError, DecodedSnapshotFile<Database>>> => {
+  for await (const chunk of chunks) {
+    const fed = decoder.feed(chunk)
+    if (isLeft(fed)) return fed
+  }
+  return decoder.finish(zxid)
+}
 
 /** Yields the file's raw bytes in chunks of growing size. A chunk of an uncompressed file is valid until the next. */
 async function* contentOf(

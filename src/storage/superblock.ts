@@ -13,6 +13,7 @@ import { configurationFrom, MAX_TEXT_LENGTH, renderConfigurationText } from '../
 import { crc32OfText } from '../service/digest.js'
 import type { Host } from '../host/host.js'
 import { assert } from '../host/runtime/assert.js'
+import { readJson } from '../wire/json.js'
 import { Draft } from './draft.js'
 import { isDamage } from './error.js'
 import { type DataDirectory, replaceFile, withFile } from './file-operations.js'
@@ -64,30 +65,70 @@ export const isDamaged = ({ standing }: Superblock): boolean => standing === 'Da
 
 // --- Format: a line with a CRC-32, followed by JSON
 
-/** Raise this with any change that an older release must not ignore. Every format keeps the checksum and this field. */
+/**
+ * Raise this with any change that release 0.1.0 must not ignore, because that release drops unknown fields. Every format
+ * keeps the checksum and this field.
+ */
 const FORMAT = 1
-
-const versioned = t.type({ format: t.number })
 
 const zxid = t.strict({ epoch: t.number, counter: t.number })
 
-const fields = t.intersection([
-  t.type({
-    identity: t.partial({ ensemble: t.string, server: t.number }),
-    standing: t.keyof({ Empty: null, Complete: null, Damaged: null, Suspect: null }),
-    acceptedEpoch: t.number,
-    currentEpoch: t.number,
-    committed: zxid,
-  }),
-  t.partial({
-    configuration: t.array(t.string),
-    adopted: zxid,
-    differsAt: zxid,
-    digest: t.string,
-    isIdRequired: t.boolean,
-    snapshotLimit: zxid,
-  }),
-])
+const position = { acceptedEpoch: t.number, currentEpoch: t.number, committed: zxid }
+const evidence = { configuration: t.array(t.string), differsAt: zxid, digest: t.string, snapshotLimit: zxid }
+
+/** The layout that this release writes. Any change needs a new recording in test/formats. */
+export const currentLayout = t.exact(
+  t.intersection([
+    t.type({
+      format: t.literal(FORMAT),
+      identity: t.exact(t.partial({ ensemble: t.string, server: t.number })),
+      standing: t.keyof({ Empty: null, Complete: null, Damaged: null, Suspect: null }),
+      ...position,
+    }),
+    t.partial({ adopted: zxid, isIdRequired: t.boolean, ...evidence }),
+  ]),
+)
+
+/** The layout before format 1. */
+const unnumberedLayout = t.exact(
+  t.intersection([
+    t.type({
+      identity: t.union([
+        t.strict({ kind: t.keyof({ Imported: null, Unnamed: null }) }),
+        t.exact(
+          t.intersection([t.type({ kind: t.literal('Named'), id: t.string }), t.partial({ isSettled: t.boolean })]),
+        ),
+      ]),
+      isAlone: t.boolean,
+      isSuspect: t.boolean,
+      ...position,
+    }),
+    t.partial({
+      server: t.number,
+      loss: t.union([t.strict({ kind: t.literal('Unknown') }), t.strict({ kind: t.literal('Bounded'), upTo: zxid })]),
+      ...evidence,
+    }),
+  ]),
+)
+
+/**
+ * Converts the unnumbered layout to format 1.
+ *
+ * - The ensemble's id is dropped. A leader drew it, so zoo.cfg lacks it, and the server would refuse its own data.
+ * - A server that ran alone has neither an id nor members, as a standalone server has in format 1.
+ * - A bounded loss becomes a loss of unknown size, so the server waits for a repair.
+ */
+const migrate = (old: t.TypeOf<typeof unnumberedLayout>): t.TypeOf<typeof currentLayout> => {
+  const { configuration, identity: _identity, isAlone, isSuspect, loss, server, ...unchanged } = old
+  const withoutLoss = old.currentEpoch === 0 ? 'Empty' : 'Complete'
+  return {
+    format: FORMAT,
+    identity: isAlone || server === undefined ? {} : { server },
+    standing: isSuspect ? 'Suspect' : loss === undefined ? withoutLoss : 'Damaged',
+    ...unchanged,
+    ...(!isAlone && configuration !== undefined && { configuration }),
+  }
+}
 
 const withChecksum = (text: string): string => `#${crc32OfText(text).toString(16)}\n${text}\n`
 
@@ -103,22 +144,46 @@ export const encodeSuperblock = ({ configuration, ...rest }: Superblock): Buffer
   return Buffer.from(withChecksum(JSON.stringify({ format: FORMAT, ...rest, configuration: lines }, undefined, 2)))
 }
 
+export interface FoundSuperblock {
+  /** An `unknown` file has a valid checksum, so it is not damaged. Nothing may replace it. */
+  readonly state: 'valid' | 'invalid' | 'missing' | 'unknown'
+  /** `BLANK`, unless the file is valid. */
+  readonly content: Superblock
+  /** True if the file has an earlier layout. */
+  readonly isMigrated?: boolean
+}
+
+/** Classifies and decodes the content of the file. */
+export const parseSuperblock = (bytes: Uint8Array): FoundSuperblock => {
+  const text = withoutChecksum(Buffer.from(bytes).toString())
+  if (text === undefined) return { state: 'invalid', content: BLANK }
+  const old = readExactly(unnumberedLayout, text)
+  const stored = old === undefined ? readExactly(currentLayout, text) : migrate(old)
+  const content = stored && contentOf(stored)
+  return content === undefined
+    ? { state: 'unknown', content: BLANK }
+    : { state: 'valid', content, isMigrated: old !== undefined }
+}
+
 /** Returns undefined if the bytes are not a valid superblock. */
 export const decodeSuperblock = (bytes: Uint8Array): Superblock | undefined => {
-  const decoded = t.exact(fields).decode(parseJson(bytes))
+  const { content, state } = parseSuperblock(bytes)
+  return state === 'valid' ? content : undefined
+}
+
+/** Returns undefined if the text has another layout. That includes an unknown field, which the next write would lose. */
+const readExactly = <A>(layout: t.Decoder<unknown, A>, text: string): A | undefined => {
+  const decoded = readJson(layout, text)
   if (isLeft(decoded)) return undefined
-  const { configuration: lines, ...rest } = decoded.right
+  // Decoding removes unknown fields, and may reorder the others.
+  return JSON.stringify(decoded.right).length === JSON.stringify(JSON.parse(text)).length ? decoded.right : undefined
+}
+
+const contentOf = (stored: t.TypeOf<typeof currentLayout>): Superblock | undefined => {
+  const { configuration: lines, format: _format, ...rest } = stored
   if (lines === undefined) return rest
   const configuration = configurationFrom(lines.join('\n'))
   return configuration && { ...rest, configuration }
-}
-
-const parseJson = (bytes: Uint8Array): unknown => {
-  try {
-    return JSON.parse(withoutChecksum(Buffer.from(bytes).toString()) ?? '')
-  } catch {
-    return undefined
-  }
 }
 
 // --- Reading
@@ -145,20 +210,10 @@ export const recoverFile = async (directory: DataDirectory, name: string): Promi
   })
 }
 
-export interface FoundSuperblock {
-  readonly state: 'valid' | 'invalid' | 'missing' | 'newer'
-  /** `BLANK`, unless the file is valid. */
-  readonly content: Superblock
-}
-
 /** Reads the superblock of a directory. Rejects only on an I/O error that needs an operator. */
 export const recoverSuperblock = async (directory: DataDirectory): Promise<FoundSuperblock> => {
   const bytes = await recoverFile(directory, SUPERBLOCK)
-  if (bytes === undefined) return { state: 'missing', content: BLANK }
-  const json = parseJson(bytes)
-  if (versioned.is(json) && json.format > FORMAT) return { state: 'newer', content: BLANK }
-  const content = decodeSuperblock(bytes)
-  return content === undefined ? { state: 'invalid', content: BLANK } : { state: 'valid', content }
+  return bytes === undefined ? { state: 'missing', content: BLANK } : parseSuperblock(bytes)
 }
 
 // --- Writing

@@ -14,12 +14,11 @@ import { apply } from '../service/apply.js'
 import type { Database } from '../service/database.js'
 import * as Databases from '../service/database.js'
 import type { Transaction } from '../service/transaction.js'
-import { showWireError } from '../wire/error.js'
 import { copyOf } from '../wire/jute.js'
 import type { DecodedSnapshotFile } from '../wire/snapshot-file.js'
 import { decodeTransaction } from '../wire/transaction.js'
 import type { Directories } from './cleaning.js'
-import { isDamage, showDamage, StorageFailure } from './error.js'
+import { isDamage, showDamage, unknownLayout } from './error.js'
 import type { ScannedRecord } from './log-reader.js'
 import { type ReplayedLogs, replayLogs, type Tear } from './logs.js'
 import type { NamedFile } from './names.js'
@@ -135,13 +134,12 @@ export const replayHistory = async (
   }
 }
 
-/** Returns a decoder for the records that follow a snapshot. It throws if a record is corrupt. */
+/** Returns a decoder for the records that follow a snapshot. Their checksums are valid, so it refuses any that it cannot decode. */
 const decoderOf =
   (snapshot: Snapshot) =>
-  ({ offset, path: location, payload, zxid }: ScannedRecord): Entry<Transaction> => {
+  ({ path: location, payload, zxid }: ScannedRecord): Entry<Transaction> => {
     const decoded = decodeTransaction(copyOf(payload))
-    if (isLeft(decoded))
-      throw new StorageFailure({ kind: 'CorruptLog', path: location, offset, reason: showWireError(decoded.left) })
+    if (isLeft(decoded)) throw unknownLayout(location)
     const { transaction } = decoded.right
     // A fuzzy snapshot may already contain these transactions, so their digests do not match the tree during replay.
     return {

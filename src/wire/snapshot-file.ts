@@ -130,6 +130,25 @@ export const isCompleteSnapshotFile = (size: number, lastBytes: Uint8Array): boo
   return size >= 10 && reader.string() === SEAL_END && reader.error === undefined
 }
 
+/** The size of a seal: a checksum of 8 bytes, and the end marker. */
+const SEAL_SIZE = 13
+
+/** Returns true if a file ends with the checksum of all its preceding bytes, whatever their layout is. */
+export const isSealed = async (chunks: AsyncIterable<Uint8Array>): Promise<boolean> => {
+  let checksum = 1
+  let last: Uint8Array = NO_BYTES
+  for await (const chunk of chunks) {
+    const bytes = new Uint8Array(last.length + chunk.length)
+    bytes.set(last)
+    bytes.set(chunk, last.length)
+    const end = Math.max(0, bytes.length - SEAL_SIZE)
+    checksum = adler32(bytes, checksum, 0, end)
+    last = bytes.subarray(end)
+  }
+  const stored = seal.decode(last)
+  return !isLeft(stored) && stored.right.seal === checksum
+}
+
 export interface DecodedSnapshotFile<D> {
   readonly database: D
   /** Undefined if the file has no digest trailer or uses an old digest version. */
@@ -141,6 +160,8 @@ export interface DecodedSnapshotFile<D> {
 
 /** Decodes a snapshot file chunk by chunk. The decoder cannot be used after an error. */
 export class SnapshotFileDecoder<D> {
+  /** True once the whole file has been decoded. `finish` may still find that its nodes form no tree. */
+  isLayoutKnown = false
   private readonly snapshot: SnapshotDecoder<D>
   private readonly stream = new RecordStream({
     readRecord: (reader) => this.readRecord(reader),
@@ -175,6 +196,7 @@ export class SnapshotFileDecoder<D> {
     if (!this.snapshot.isDone()) return left(this.errorAt('Truncated', 'snapshot', rest.length))
     const trailers = readTrailers(new Reader(rest), this.checksum)
     if (isLeft(trailers)) return left(this.errorAt(trailers.left.kind, trailers.left.what, trailers.left.offset))
+    this.isLayoutKnown = true
     const database = this.fold.finish(this.snapshot.gathered, zxid)
     if (isLeft(database)) return left(this.errorAt('BadValue', database.left, 0))
     return right({ database: database.right, isMarked: this.isMarked, ...trailers.right })

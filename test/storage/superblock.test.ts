@@ -3,13 +3,23 @@ import { describe, expect, test } from 'vitest'
 import { keepAll, keepSome, loseUnsynced, makeDisk, type SimulatedDisk } from '../../simulation/host/disk.js'
 import type { Entry } from '../../src/core/message.js'
 import { type Zxid, ZERO, zxid as z } from '../../src/core/zxid.js'
+import { renderConfigurationText } from '../../src/service/configuration/text.js'
 import { digestOf, empty } from '../../src/service/database.js'
 import type { Transaction } from '../../src/service/transaction.js'
 import { hostLimits } from '../support/limits.js'
 import { deliverCommitted } from '../../src/storage/recovery.js'
 import type { Storage } from '../../src/storage/storage.js'
-import { BLANK, decodeSuperblock, encodeSuperblock, type Superblock } from '../../src/storage/superblock.js'
-import { configurationOf, databaseAt, entries, entry, errorOf, open, type Opened } from './support/harness.js'
+import { BLANK, encodeSuperblock, parseSuperblock, type Superblock } from '../../src/storage/superblock.js'
+import {
+  configurationOf,
+  databaseAt,
+  entries,
+  entry,
+  errorOf,
+  open,
+  type Opened,
+  withChecksum,
+} from './support/harness.js'
 
 const DIRECTORY = '/data/version-2'
 const configuration = configurationOf(z(1, 2), [1, 2, 3])
@@ -39,7 +49,58 @@ test('a superblock is invalid after any truncation or flipped bit', () => {
     bytes.subarray(0, at),
     bytes.map((byte, index) => byte ^ Number(index === at)),
   ])
-  expect([bytes, ...damaged].filter((each) => decodeSuperblock(each) !== undefined)).toEqual([bytes])
+  expect([bytes, ...damaged].filter((each) => parseSuperblock(each).state !== 'invalid')).toEqual([bytes])
+})
+
+const UNCHANGED = { acceptedEpoch: 3, currentEpoch: 2, committed: z(2, 5), digest: 'ab', snapshotLimit: z(1, 9) }
+const UNNUMBERED = {
+  ...UNCHANGED,
+  identity: { kind: 'Named', id: 'drawn', isSettled: true },
+  server: 2,
+  configuration: renderConfigurationText(configuration).split('\n'),
+  isAlone: false,
+  isSuspect: false,
+}
+
+describe('the unnumbered format', () => {
+  const MIGRATED: Superblock = { ...UNCHANGED, identity: { server: 2 }, standing: 'Complete', configuration }
+  const unknown = { kind: 'Unknown' }
+
+  test.each<[string, object, Partial<Superblock>]>([
+    ['a member, without the id that its leader drew', {}, {}],
+    ['an id from before ids were settled', { identity: { kind: 'Named', id: 'drawn' } }, {}],
+    ['a member without an id', { identity: { kind: 'Unnamed' } }, {}],
+    ['imported data', { identity: { kind: 'Imported' } }, {}],
+    ['a server that ran alone', { isAlone: true }, { identity: {}, configuration: undefined }],
+    ['a loss', { loss: unknown }, { standing: 'Damaged' }],
+    ['a bounded loss', { loss: { kind: 'Bounded', upTo: z(2, 5) } }, { standing: 'Damaged' }],
+    ['a suspicion', { loss: unknown, isSuspect: true }, { standing: 'Suspect' }],
+    ['a tolerated difference', { differsAt: z(2, 4) }, { differsAt: z(2, 4) }],
+    ['a server that has only promised', { currentEpoch: 0 }, { standing: 'Empty', currentEpoch: 0 }],
+    ['a loss before the first epoch', { currentEpoch: 0, loss: unknown }, { standing: 'Damaged', currentEpoch: 0 }],
+  ])('migrates %s', (_, old, expected) => {
+    const found = parseSuperblock(withChecksum(JSON.stringify({ ...UNNUMBERED, ...old })))
+    const content = { ...MIGRATED, ...expected }
+    expect(found).toEqual({ state: 'valid', content, isMigrated: true })
+    expect(parseSuperblock(encodeSuperblock(found.content))).toEqual({ state: 'valid', content, isMigrated: false })
+  })
+})
+
+test.each<[string, object | string]>([
+  ['a later format', { ...BLANK, format: 1000 }],
+  ['no format', BLANK],
+  ['an unknown field', { ...BLANK, format: 1, secret: 'a' }],
+  ['an unknown field in the identity', { ...BLANK, format: 1, identity: { rack: 1 } }],
+  ['an unknown field in a zxid', { ...BLANK, format: 1, adopted: { ...ZERO, term: 1 } }],
+  ['an unknown standing', { ...BLANK, format: 1, standing: 'Retired' }],
+  ['a field of another type', { ...BLANK, format: 1, digest: 7 }],
+  ['unreadable members', { ...BLANK, format: 1, configuration: ['server.1=host:1:2:witness'] }],
+  ['an unknown field in the unnumbered format', { ...UNNUMBERED, secret: 'a' }],
+  ['an unknown loss in the unnumbered format', { ...UNNUMBERED, loss: { kind: 'Partial' } }],
+  ['no JSON', 'format: 1'],
+])('a superblock with a valid checksum and %s is unknown, not damaged', (_, content) => {
+  const text = typeof content === 'string' ? content : JSON.stringify(content)
+  expect(parseSuperblock(withChecksum(text))).toEqual({ state: 'unknown', content: BLANK })
 })
 
 test.each<[string, (storage: Storage) => void, Partial<Superblock>]>([

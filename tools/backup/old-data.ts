@@ -10,7 +10,8 @@ import { attempt, inheritOwner, nodeFileSystem } from '../../src/storage/node/fi
 import { readOnlyFiles } from '../../oracle/runners/read-only.js'
 import { removeDurably, replaceFile, withFile } from '../../src/storage/file-operations.js'
 import { INITIALIZE, SUPERBLOCK, VERSION_DIRECTORY } from '../../src/storage/names.js'
-import { BLANK, encodeSuperblock, recoverSuperblock, type Superblock } from '../../src/storage/superblock.js'
+import { openSuperblock } from '../../src/storage/recovery.js'
+import { BLANK, encodeSuperblock, type Superblock } from '../../src/storage/superblock.js'
 import { membersIn, salvageFacts, UNFINISHED_RESTORE } from './read-directory.js'
 
 /** A server to restore, and a summary of its present files. */
@@ -26,7 +27,7 @@ export interface OldData {
   readonly isUnused: boolean
 }
 
-/** Summarizes a server's files, which may be damaged or absent. Changes nothing. */
+/** Summarizes a server's files, which may be damaged or absent. Changes nothing. Rejects if a layout is unknown. */
 export const readOldData = async (server: StartConfiguration): Promise<OldData> => {
   const directories = {
     host: nodeHost,
@@ -35,7 +36,7 @@ export const readOldData = async (server: StartConfiguration): Promise<OldData> 
     directory: await fs.realpath(server.dataLogDir).then(versionIn),
     log: () => undefined,
   }
-  const facts = await salvageFacts(directories, await recoverSuperblock(directories))
+  const facts = await salvageFacts(directories, await openSuperblock(directories, { listed: undefined }))
   const { damage, epochs, hasLogs, history, namedEpoch } = facts
   const { committed, identity, standing } = facts.superblock.content
   const last = max(history.last, committed)

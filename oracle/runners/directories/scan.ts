@@ -9,7 +9,7 @@ import type { Transaction } from '../../../src/service/transaction.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
 import { recoverSuperblock } from '../../../src/storage/superblock.js'
 import type { Epochs } from '../../../src/storage/epoch-files.js'
-import { showStorageError, StorageFailure } from '../../../src/storage/error.js'
+import { showStorageError, StorageFailure, unknownLayout } from '../../../src/storage/error.js'
 import { discardUnfinished, finishInstall } from '../../../src/storage/cleaning.js'
 import type { FileSystem } from '../../../src/host/file-system.js'
 import type { DataDirectory } from '../../../src/storage/file-operations.js'
@@ -105,7 +105,7 @@ interface Metadata extends Pick<ServerFiles, 'configuration' | 'committed'> {
 
 /**
  * Reads the last committed zxid and the newer of two configurations: the one that the caller `configured`, and the one
- * that the server last stored. A corrupt superblock adds a message to `problems`.
+ * that the server last stored. A corrupt or unknown superblock adds a message to `problems`.
  */
 const readMetadata = async (
   directory: DataDirectory,
@@ -115,6 +115,7 @@ const readMetadata = async (
   const { state, content } = await recoverSuperblock(directory)
   const file = path.join(directory.dataDirectory, SUPERBLOCK)
   if (state === 'invalid') problems.push(`${file}: the file is corrupt (RECV-15)`)
+  if (state === 'unknown') problems.push(unknownLayout(file).message)
   return {
     committed: Zxids.equals(content.committed, Zxids.ZERO) ? undefined : { zxid: content.committed, file },
     configuration: newer(configured, content.configuration),

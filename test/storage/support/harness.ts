@@ -8,6 +8,7 @@ import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Database } from '../../../src/service/database.js'
 import * as Databases from '../../../src/service/database.js'
+import { crc32OfText } from '../../../src/service/digest.js'
 import { itemsOf } from '../../../src/service/snapshot.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import type { Limits } from '../../../src/configuration/limits.js'
@@ -62,6 +63,9 @@ export const configurationOf = (version: Zxid, ids: readonly ServerId[]): Config
   })),
   quorums: { kind: 'Majority', voters: ids },
 })
+
+/** Returns a superblock with a valid checksum and any content. */
+export const withChecksum = (text: string): Buffer => Buffer.from(`#${crc32OfText(text).toString(16)}\n${text}\n`)
 
 /** Returns a valid superblock with other values. */
 export const changeSuperblock = (bytes: Uint8Array, change: Partial<Superblock>): Buffer =>

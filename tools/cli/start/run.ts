@@ -6,6 +6,8 @@ import { fromNullable, isLeft, isRight, left, right } from 'fp-ts/lib/Either.js'
 import { DIRECTORY_MODE } from '../../../src/storage/node/file-system.js'
 import { showStorageError, toStorageError } from '../../../src/storage/error.js'
 import { acquireLock } from '../../../src/storage/node/lock.js'
+import { openSuperblock } from '../../../src/storage/recovery.js'
+import { readOnlyFiles } from '../../../oracle/runners/read-only.js'
 import { makeDirectorySync } from '../../../oracle/runners/make-directory.js'
 import type { Settings } from '../../../src/configuration/settings.js'
 import { parse } from '../../../src/configuration/zoo-cfg.js'
@@ -44,6 +46,8 @@ const runLocked = async (options: EnsembleOptions): Promise<Either<string, numbe
   if (isLeft(lock)) return lock
   const unlock = lock.right
   try {
+    const refusal = await findUnknownData(options.dataDir)
+    if (refusal !== undefined) return left(refusal)
     const onDisk = settingsOnDisk(options.dataDir)?.ensemble.members.filter(({ role }) => role === 'participant').length
     const voters = options.voters ?? onDisk ?? 3
     // Additional voters would start without data. They could form a quorum without the existing servers and lose
@@ -64,6 +68,20 @@ const withData = (dataDir: string): readonly string[] =>
   (existsSync(dataDir) ? readdirSync(dataDir) : []).filter(
     (name) => /^server\.\d+$/.test(name) && existsSync(path.join(dataDir, name, 'version-2')),
   )
+
+/**
+ * Returns the refusal of a newer release's data, if there is any. Its servers would refuse it too, but only after this
+ * command has replaced their zoo.cfg, whose ensemble id and secrets it may be unable to read.
+ */
+const findUnknownData = async (dataDir: string): Promise<string | undefined> => {
+  for (const name of withData(dataDir)) {
+    const directory = { fileSystem: readOnlyFiles(), dataDirectory: path.join(dataDir, name, 'version-2') }
+    const error = await openSuperblock(directory, { listed: undefined }).then(() => undefined, toStorageError)
+    // Any other error concerns only one server, which reports it.
+    if (error?.kind === 'Refused') return showStorageError(error)
+  }
+  return undefined
+}
 
 /** Returns the settings of the first server in `dataDir` that has data and a valid zoo.cfg, if there is one. */
 const settingsOnDisk = (dataDir: string): Settings | undefined =>
