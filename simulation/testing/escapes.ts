@@ -42,8 +42,7 @@ export const explainingEscapes = async <A>(
   try {
     return await work()
   } catch (error) {
-    // Clearing a timeout removes its callback.
-    const [real] = [...escapes].find(([, resource]) => Reflect.get(resource, '_onTimeout') !== null) ?? []
+    const [real] = [...escapes].find(([, resource]) => !isClearedTimeout(resource)) ?? []
     // The fake timers of Vitest, Jest and Sinon have a `clock`.
     const hasFakes = setTimeout !== simulated || 'clock' in setTimeout
     const explanation = real ?? (hasFakes && error instanceof Overdue ? FAKE_TIMERS : undefined)
@@ -53,6 +52,13 @@ export const explainingEscapes = async <A>(
     hook.disable()
   }
 }
+
+/**
+ * Clearing a timeout or an interval replaces its callback with null or undefined, depending on the version of Node. An
+ * immediate also loses its callback when it runs, so the same test would be wrong for it.
+ */
+const isClearedTimeout = (resource: object): boolean =>
+  '_onTimeout' in resource && typeof resource._onTimeout !== 'function'
 
 /** Enough frames to get past Node's own. */
 const STACK_FRAMES = 30
@@ -79,7 +85,8 @@ const adopt = (time: Time, timer: object): boolean => {
   if (typeof task !== 'function' || typeof unref !== 'function') return false
   const afterMs = Number(field('_idleTimeout') ?? 1)
   const fire = (): void => {
-    if (field(taskName) === null) return
+    // An aborted immediate may fire, because its promise is already rejected.
+    if (isClearedTimeout(timer)) return
     if (typeof repeat === 'number') time.setTimer(afterMs, fire)
     Reflect.apply(task, timer, [args].flat())
   }

@@ -2,7 +2,10 @@
 import { readFile } from 'node:fs/promises'
 import promises from 'node:timers/promises'
 import { afterEach, expect, it, vi } from 'vitest'
+import { withSimulatedTime } from '../../../simulation/host/simulated-time.js'
+import { explainingEscapes } from '../../../simulation/testing/escapes.js'
 import { createEnsemble } from '../../../simulation/testing/index.js'
+import { makeRandom } from '../../../simulation/world/random.js'
 
 const LIMIT_MS = 5000
 const WAIT_MS = 1000
@@ -62,4 +65,35 @@ it('simulates the functions of node:timers/promises, even if they were copied be
   })
   // An immediate takes 1 ms.
   expect(seen).toEqual([['slept'], WAIT_MS, 'next', 3 * WAIT_MS + 1])
+})
+
+/** Runs `work` on a clock that stands still, and returns the tasks that it has scheduled. */
+const tasksOf = async (work: () => unknown): Promise<(() => void)[]> => {
+  const tasks: (() => void)[] = []
+  const setTimer = (_afterMs: number, task: () => void) => {
+    tasks.push(task)
+    return () => undefined
+  }
+  const time = { nowMs: () => 0, random: makeRandom(1), setTimer }
+  await withSimulatedTime(time, () => explainingEscapes(time, async () => void work(), expect.unreachable))
+  return tasks
+}
+
+it('stops a simulated interval of node:timers/promises when its loop ends', async () => {
+  const ticks = promises.setInterval(WAIT_MS)[Symbol.asyncIterator]()
+  const tasks = await tasksOf(() => ticks.next())
+  tasks[0]?.()
+  await ticks.return?.()
+  tasks[1]?.()
+  expect(tasks).toHaveLength(2)
+})
+
+it('resolves a simulated immediate of node:timers/promises after real time has overtaken it', async () => {
+  const values: string[] = []
+  const [task] = await tasksOf(() => copied.immediate('next').then((value) => values.push(value)))
+  await copied.immediate()
+  expect(values).toEqual([])
+  task?.()
+  await copied.immediate()
+  expect(values).toEqual(['next'])
 })
