@@ -1,15 +1,7 @@
-/** Tunes V8's garbage collector for a server. */
+/** Tunes V8's garbage collector for the two phases of a server: loading a snapshot, and serving. */
 import { setFlagsFromString } from 'node:v8'
 import type { Database } from '../../service/database.js'
 import { type DatabaseBuilder, databaseFold, type SnapshotFold } from '../../service/snapshot.js'
-
-/** Tunes the collector at the start of a server. */
-export const tuneGarbageCollector = (): void => {
-  // Large values are outside the heap. Without this flag, V8 marks the whole tree after every few writes of a megabyte.
-  // V8 prints an error for an unknown flag, so only the versions that are known to have it get it.
-  if (/^v2[4-6]\./.test(process.version)) setFlagsFromString('--external-memory-accounted-in-global-limit')
-  tuneForServing()
-}
 
 /**
  * Every znode survives a load, so V8 should *pretenure* it, which means to allocate it in the old generation. Parallel
@@ -24,7 +16,7 @@ const tuneForLoading = (): void => {
  * By default, one burst makes V8 pretenure the objects of all later writes. They are garbage within milliseconds, but
  * then keep their version of the tree alive until the next full collection.
  */
-const tuneForServing = (): void => {
+export const tuneForServing = (): void => {
   setFlagsFromString('--no-allocation-site-pretenuring')
   setFlagsFromString('--parallel-scavenge')
 }

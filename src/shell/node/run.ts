@@ -4,7 +4,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
 import { exitCode, limits } from '../../configuration/limits.js'
 import type { Log } from '../../host/runtime/log.js'
-import { tuneGarbageCollector } from './garbage-collection.js'
+import { tuneForServing } from './garbage-collection.js'
 import { serveHealth } from './health-socket.js'
 import { nodeHost } from './host.js'
 import { makeLog } from './process-log.js'
@@ -18,7 +18,7 @@ import { surviveBrokenStreams } from './standard-streams.js'
  * With ZAB_EXIT_ON_STDIN_END=1, the server also stops when stdin closes, so that it never outlives a test.
  */
 export const runServer = async (configuration: StartConfiguration, healthSocket?: string): Promise<number> => {
-  tuneGarbageCollector()
+  tuneForServing()
   surviveBrokenStreams()
   const log = makeLog()
   exitOnUncaughtError(log)
