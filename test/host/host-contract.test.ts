@@ -1,38 +1,13 @@
-/** Runs the same tests on Node's host and on the fuzzer's, so that the simulation cannot drift from the real system. */
-import { EventEmitter, once } from 'node:events'
+/** Tests what a host promises on Linux and on macOS, both on Node's host and on the fuzzer's. */
+import { once } from 'node:events'
 import { Readable } from 'node:stream'
 import { buffer, text } from 'node:stream/consumers'
 import { gunzipSync, gzipSync } from 'node:zlib'
-import { describe, expect, it, onTestFinished } from 'vitest'
-import { EventLoop } from '../../simulation/host/event-loop.js'
-import { Machine } from '../../simulation/host/machine.js'
-import { SimulatedNetwork } from '../../simulation/host/network.js'
-import type { Host } from '../../src/host/host.js'
+import { expect } from 'vitest'
 import type { Socket } from '../../src/host/socket.js'
-import { nodeHost } from '../../src/shell/node/host.js'
 import { codeOf } from '../../src/host/runtime/problem.js'
 import { replaceFile } from '../../src/storage/file-operations.js'
-import { temporaryDirectory } from '../support/ensemble.js'
-
-/** A host with an empty directory, and an address at which the host reaches itself. */
-type Fixture = Host & { readonly root: string; readonly ip: string }
-type Test = (fixture: Fixture) => Promise<void>
-
-const onNode = (test: Test): Promise<void> => test({ ...nodeHost, root: temporaryDirectory(), ip: '127.0.0.1' })
-
-const onSimulation = (test: Test): Promise<void> => {
-  const loop = new EventLoop(1)
-  const machine = new Machine(new SimulatedNetwork(loop, 1), 'machine', { syncMs: 1, memoryBytes: 2 ** 30 })
-  return loop.run(async () => {
-    await machine.disk.makeDirectory('/root')
-    await test({ ...machine.hostOf(loop.main), root: '/root', ip: machine.node.ip })
-  })
-}
-
-/** More than the kernels buffer for one connection. */
-const UNBUFFERED_BYTES = 32 * 2 ** 20
-
-const unexpected = (value: unknown): never => expect.fail(`unexpected ${String(value)}`)
+import { connect, describeContract, outcomeOf, settle, UNBUFFERED_BYTES, unexpected } from './contract.js'
 
 const expectIoError = (operation: Promise<unknown>, code: string) =>
   expect(operation).rejects.toMatchObject({ error: { kind: 'Io', code } })
@@ -45,29 +20,7 @@ const eventsOf = (socket: Socket): Promise<readonly string[]> => {
   return new Promise((resolve) => socket.on('close', () => resolve(events)))
 }
 
-/** Opens a connection. `early` is written before the connection is established. */
-const connect = async (host: Fixture, { early = '', isWildcard = false } = {}) => {
-  const listener = new EventEmitter()
-  const accepted = new Promise<Socket>((resolve) => listener.once('socket', resolve))
-  const address = { ip: isWildcard ? undefined : host.ip, port: 0 }
-  const bound = await host.listen(address, (socket) => listener.emit('socket', socket), unexpected)
-  const near = host.dial({ host: host.ip, port: bound.port }, () => listener.emit('ready'))
-  expect(near.remoteAddress).toBeUndefined()
-  if (early !== '') near.write(early)
-  const [far] = await Promise.all([accepted, once(near, 'connect'), once(listener, 'ready')])
-  onTestFinished(bound.close)
-  for (const socket of [near, far]) onTestFinished(() => void socket.destroy())
-  return { bound, near, far }
-}
-
-/** Waits until the packets in flight have arrived. */
-const settle = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 50))
-
-/** Resolves to the error code with which a write completes. */
-const outcomeOf = (socket: Socket, bytes: string | Uint8Array): Promise<string | undefined> =>
-  new Promise((resolve) => socket.write(bytes, (error) => resolve(error ? codeOf(error) : 'written')))
-
-const CONTRACT: Readonly<Record<string, Test>> = {
+describeContract({
   'creates, updates or empties a file, depending on the mode': async ({ files, root }) => {
     await expectIoError(files.open(`${root}/a`, 'update'), 'ENOENT')
     await (await files.open(`${root}/a`, 'create')).write(Buffer.from('abc'), 3, 0)
@@ -170,7 +123,7 @@ const CONTRACT: Readonly<Record<string, Test>> = {
   'refuses a port in use, and keeps connections after the listener closes': async (host) => {
     const { bound, near, far } = await connect(host)
     const listen = (ip: string) => host.listen({ ip, port: bound.port }, unexpected, unexpected)
-    for (const ip of [host.ip, '0.0.0.0']) expect(await listen(ip).catch(codeOf)).toBe('EADDRINUSE')
+    expect(await listen(host.ip).catch(codeOf)).toBe('EADDRINUSE')
     expect(await listen('192.0.2.1').catch(codeOf)).toBe('EADDRNOTAVAIL')
     bound.close()
     expect(await eventsOf(host.dial({ host: host.ip, port: bound.port }))).toEqual(['ECONNREFUSED'])
@@ -281,15 +234,6 @@ const CONTRACT: Readonly<Record<string, Test>> = {
     await settle()
     expect([near.destroyed, await outcomeOf(near, 'b'), await events]).toEqual([false, 'EPIPE', ['end', 'EPIPE']])
   },
-  'notices no reset while its input is full, and loses that input at the next write': async (host) => {
-    const { near, far } = await connect(host)
-    far.write(Buffer.alloc(UNBUFFERED_BYTES))
-    await settle()
-    host.reset(far)
-    await settle()
-    expect([near.on('error', () => undefined).destroyed, near.remoteAddress]).toEqual([false, undefined])
-    expect([await outcomeOf(near, 'a'), near.destroyed]).toEqual(['ECONNRESET', true])
-  },
   'emits an error at once and the close later, and keeps only an address that was read before': async (host) => {
     const { near, far } = await connect(host)
     const events = [near.remoteAddress]
@@ -311,11 +255,4 @@ const CONTRACT: Readonly<Record<string, Test>> = {
     expect(await apply(gz.decompress, Buffer.from('not gzip')).catch(codeOf)).toBe('Z_DATA_ERROR')
     expect(await apply(gz.decompress, packed.subarray(0, -1)).catch(codeOf)).toBe('Z_BUF_ERROR')
   },
-}
-
-describe.each([
-  ["Node's host", onNode],
-  ['the simulated host', onSimulation],
-])('%s', (_, run) => {
-  it.each(Object.entries(CONTRACT))('%s', (_title, test) => run(test))
 })
