@@ -38,11 +38,11 @@ jobs:
       SEED: ${{ inputs.seed || github.run_number }}
       SHARD: ${{ matrix.shard }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           repository: ${{ vars.ZAB_REPOSITORY || github.repository }}
           ref: ${{ vars.ZAB_REF }}
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
           node-version: 24
           cache: npm
@@ -52,7 +52,7 @@ jobs:
         run: >-
           npm run -s zab -- fuzz --budget "$BUDGET" --seed "$SEED" --shard "$SHARD/4"
           --junit fuzz.xml --html fuzz.html --json > fuzz.json
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: zab-fuzz-${{ matrix.shard }}
