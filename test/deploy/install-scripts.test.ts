@@ -1,5 +1,5 @@
 // Installing packages must not run third-party code, so every install command must disable install scripts. This
-// includes the commands in the docs.
+// includes the commands in the docs, except for the README's installation from Git, in which a script builds the package.
 import { readdirSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -35,11 +35,11 @@ const unsafeInstallsIn = (text: string): readonly string[] =>
     .filter((line) => /\bnpm (ci|i|install|clean-install)\b|\['(ci|i|install|clean-install)'/.test(line))
     .filter((line) => !line.includes('--ignore-scripts'))
 
-it('disables scripts in every install command', () => {
+it("disables scripts in every install command but the README's installation from Git", () => {
   const found = LOCATIONS.flatMap(filesIn).flatMap((file) =>
     unsafeInstallsIn(readFileSync(path.join(root, file), 'utf8')).map((line) => `${file}: ${line.trim()}`),
   )
-  expect(found).toEqual([])
+  expect(found).toEqual(['README.md: npm install --global "git+file://$PWD"'])
 })
 
 it.each(['RUN npm ci && x', '- run: npm install', "const args = ['ci', '--no-audit']"])(

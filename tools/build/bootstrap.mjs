@@ -16,6 +16,7 @@ import {
   renameSync,
   rmSync,
   statSync,
+  unlinkSync,
   writeFileSync,
 } from 'node:fs'
 import path from 'node:path'
@@ -159,14 +160,33 @@ const isAlive = (pid) => {
 
 const pause = (ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
 
+/** The options of npm that say where packages come from, how to reach that place, and how much to print. */
+const SHARED_OPTIONS = [
+  /^(userconfig|globalconfig|loglevel)$/,
+  /^(cache|offline|prefer.offline|prefer.online)$/,
+  /^(registry|replace.registry.host|[@/_].*)$/,
+  /^(proxy|https.proxy|noproxy|local.address|maxsockets|fetch.*)$/,
+  /^(ca|cafile|cert|key|strict.ssl)$/,
+]
+
+/**
+ * Returns true if a nested npm may inherit this variable. npm passes all its options to scripts as variables, but those
+ * such as `--global`, `--force` and `--dry-run` concern only the outer command.
+ */
+const isInherited = (variable) => {
+  const option = /^npm_config_(.*)/.exec(variable.toLowerCase())?.[1]
+  return option === undefined || SHARED_OPTIONS.some((pattern) => pattern.test(option))
+}
+
 /** Installs the locked dependencies if they are missing or stale. */
-const install = (root) => {
+export const install = (root) => {
   const reason = installReason(root)
   if (reason === undefined) return
   log(`npm ci --ignore-scripts: ${reason}`)
   const npm = process.env.npm_execpath
-  // Install scripts are a security risk, and no dependency needs one.
-  const args = ['ci', '--ignore-scripts', '--include=dev', '--no-audit', '--no-fund']
+  // Install scripts are a security risk, and no dependency needs one. The compilers' binaries are optional packages.
+  const included = ['dev', 'optional', 'peer'].map((kind) => `--include=${kind}`)
+  const args = ['ci', '--ignore-scripts', ...included, '--no-audit', '--no-fund']
   runSetup(npm === undefined ? 'npm' : process.execPath, npm === undefined ? args : [npm, ...args], root)
 }
 
@@ -210,7 +230,8 @@ const prepare = (root, needsBuild) => {
 
 /** Runs a setup command with its output redirected to stderr. Throws if the command fails. */
 const runSetup = (command, args, cwd) => {
-  const { status, error } = spawnSync(command, args, { cwd, stdio: ['ignore', 2, 2] })
+  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => isInherited(name)))
+  const { status, error } = spawnSync(command, args, { cwd, env, stdio: ['ignore', 2, 2] })
   if (status === 0) return
   throw new Error(`${[command, ...args].join(' ')} failed${error === undefined ? '' : `: ${error.message}`}`)
 }
@@ -263,6 +284,27 @@ const buildSite = (root, args) => {
   return child('vitepress/bin/vitepress.js', 'build')(site, args)
 }
 
+/**
+ * Repairs a global installation from Git (https://github.com/npm/cli/issues/6984). npm clones the repository into its
+ * cache, and runs itself there to install the dependencies. That process inherits `--global`, so it instead replaces the
+ * package's new directory with a link to the clone. npm would then unpack through the link, and delete the clone.
+ */
+const unlinkTemporaryClone = (root) => {
+  if (!root.includes('/_cacache/tmp/')) return
+  const installed = path.join(process.env.npm_config_global_prefix, 'lib/node_modules/zab')
+  if (!existsSync(installed) || realpathSync(installed) !== realpathSync(root)) return
+  unlinkSync(installed)
+  mkdirSync(installed)
+}
+
+/**
+ * npm runs `prepare`, and no other script, before it installs this package from Git or from a folder. It then names the
+ * source in `npm_package_resolved`. It also runs `prepare` after it has installed a checkout's own dependencies, which
+ * needs no build.
+ */
+const isInstallingDependencies =
+  /^(ci|install)$/.test(process.env.npm_command) && process.env.npm_package_resolved === undefined
+
 const MAIN = 'dist/bundle/main.js'
 const BIOME = ['@biomejs/biome/bin/biome', 'format']
 
@@ -271,6 +313,7 @@ const TASKS = {
   zab: { needsBuild: true, run: inProcess(MAIN) },
   bench: { needsBuild: true, run: inProcess('dist/tools/bench/main.js') },
   build: { needsBuild: true, run: () => undefined },
+  prepare: { needsBuild: true, isSkipped: isInstallingDependencies, run: unlinkTemporaryClone },
   'build:site': { needsBuild: true, run: buildSite },
   test: { needsBuild: true, run: child('vitest/vitest.mjs', 'run', '--mode', 'quick') },
   'test:all': { needsBuild: true, run: child('tsx/dist/cli.mjs', 'test/groups/main.ts') },
@@ -299,6 +342,7 @@ const main = async ([name, ...args]) => {
   const task = Object.hasOwn(TASKS, name ?? '') ? TASKS[name] : undefined
   if (task === undefined)
     return fail(`unknown task "${name ?? ''}". Choose from ${Object.keys(TASKS).join(', ')}`, EXIT_USAGE)
+  if (task.isSkipped) return
   const root = fileURLToPath(new URL('../..', import.meta.url))
   try {
     prepare(root, task.needsBuild)

@@ -13,7 +13,8 @@ import {
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import manifest from '../../../package.json' with { type: 'json' }
 
 interface LockFile {
   readonly packages: Readonly<Record<string, Readonly<Record<string, unknown>>>>
@@ -24,6 +25,7 @@ interface Bootstrap {
   readonly missingPackages: (lockFile: LockFile, installed: LockFile) => readonly string[]
   readonly sourceDigest: (root: string) => string
   readonly installReason: (root: string) => string | undefined
+  readonly install: (root: string) => void
   readonly buildReason: (root: string) => string | undefined
   readonly withLock: <A>(file: string, work: () => A) => A
   readonly removeOrphans: (root: string, dist: string) => void
@@ -69,6 +71,35 @@ describe('package installation', () => {
     }
     expect(bootstrap.missingPackages(withOptional, lock)).toEqual([])
     expect(bootstrap.missingPackages(withOptional, { packages: {} })).toEqual(['a', 'b'])
+  })
+})
+
+describe('a checkout with real npm', { tags: 'gate' }, () => {
+  // The checkout has this project's scripts, but no compiler, so a build would fail.
+  beforeEach(() => {
+    const dependencies = { optionalDependencies: { tool: 'file:tool' } }
+    const tool = { name: 'tool', version: '1.0.0' }
+    const packages = { '': dependencies, tool, 'node_modules/tool': { resolved: 'tool', link: true } }
+    write('package.json', JSON.stringify({ scripts: manifest.scripts, ...dependencies }))
+    write('package-lock.json', JSON.stringify({ lockfileVersion: 3, packages }))
+    write('tool/package.json', JSON.stringify(tool))
+    write('tools/build/bootstrap.mjs', readFileSync(script, 'utf8'))
+    vi.stubEnv('npm_config_offline', 'true')
+    onTestFinished(() => void vi.unstubAllEnvs())
+  })
+
+  it.each(['ci', 'install'])('does not build during npm %s', (command) => {
+    const { status, stderr } = spawnSync('npm', [command, '--no-audit'], { cwd: root, encoding: 'utf8' })
+    expect(status, stderr).toBe(0)
+    expect(['node_modules/tool', 'dist'].map((name) => existsSync(path.join(root, name)))).toEqual([true, false])
+  })
+
+  it('installs its packages with the cache of the outer npm command, but without its other options', () => {
+    const options = { global: 'true', location: 'global', dry_run: 'true', omit: 'optional', allow_scripts: 'zab' }
+    for (const [name, value] of Object.entries({ ...options, cache: path.join(root, 'cache') }))
+      vi.stubEnv(`npm_config_${name}`, value)
+    bootstrap.install(root)
+    expect(['node_modules/tool', 'cache'].map((name) => existsSync(path.join(root, name)))).toEqual([true, true])
   })
 })
 
