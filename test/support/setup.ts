@@ -1,5 +1,5 @@
 /** Vitest's global setup. */
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execFileSync } from 'node:child_process'
@@ -15,6 +15,8 @@ declare module 'vitest' {
 /** Updates dist/, which most tests import or run. This file imports no sources, because dist/ may not exist yet. */
 export const setup = (project: TestProject): (() => void) => {
   execFileSync(process.execPath, [join(project.config.root, 'tools/build/bootstrap.mjs'), 'build'])
+  // On macOS, this path contains a symbolic link. The product reports resolved paths, which tests compare with their own.
+  process.env['TMPDIR'] = realpathSync(tmpdir())
   const directory = mkdtempSync(join(tmpdir(), 'zab-run-'))
   project.provide('runDirectory', directory)
   return () => rmSync(directory, { recursive: true })
