@@ -57,7 +57,7 @@ const WAYS: Readonly<Record<string, () => Installation>> = {
   'from Git, in a project': () => {
     const project = temporaryDirectory()
     writeFileSync(join(project, 'package.json'), '{}')
-    run('npm install "$URL"', project, { URL: `git+file://${repository}` })
+    run('npm install --allow-git=root "$URL"', project, { URL: `git+file://${repository}` })
     return inProject(project)
   },
   'from the packed file, globally': () => globally(install(packed())),
