@@ -41,8 +41,10 @@ const dependsOn = (files: Files, module: string, file: string): boolean => {
 }
 
 /** Returns the prefixes that a file may omit from a name. Both src/core and spec have a `History`. */
-const namespacesOpenIn = (file: string): readonly string[] =>
-  file.startsWith('Spec/') ? ['', 'Spec.'] : ['', 'Core.', 'Service.']
+const namespacesOpenIn = (file: string): readonly string[] => {
+  if (file.startsWith('Lease/')) return ['', 'Server.SessionsLease.']
+  return file.startsWith('Spec/') ? ['', 'Spec.'] : ['', 'Core.', 'Service.']
+}
 
 /** Returns the origins of the translated functions that a text mentions, in the order of their first mention. */
 const functionsIn = (

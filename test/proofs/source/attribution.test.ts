@@ -46,6 +46,14 @@ it('tells a function of the specification from one of the core with the same nam
   expect(['Ensemble/A.lean', 'Spec/A.lean'].flatMap(functionsAt)).toEqual([origins.Core, origins.Spec])
 })
 
+it('names a function of the lease, which its proofs mention without a namespace', () => {
+  const origin = 'src/server/sessions/lease.ts:1 mayExpire'
+  const lease = [{ name: 'Server.SessionsLease.mayExpire', origin, code: '', sort: arrow([V], V) }]
+  const project = new Map([['Lease/Theorem.lean', 'theorem a :=\n  by simp [mayExpire]']])
+  const error = { file: 'Lease/Theorem.lean', line: 2, message: 'failed' }
+  expect(attribute(project, lease, error)).toMatchObject({ theorems: ['Lease.isSafe'], functions: [origin] })
+})
+
 it("prefers the functions in Lean's message", () => {
   expect(rejected('in Core.Broadcast.tryCommit')).toMatchObject({ functions: [COMMIT] })
 })

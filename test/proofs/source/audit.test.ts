@@ -22,7 +22,8 @@ it('proves the theorems from the standard axioms', async () => {
   const build = await buildProofs(projectAfter([]), { jobs: 2, targets: ['Audit'] })
   const { theorems, problems } = verdictOf([...THEOREMS.keys()], build, () => expect.unreachable(build.output))
   expect(problems.map(showProblem)).toEqual([])
-  expect(theorems.map(({ name }) => name)).toContain('Ensemble.isSafe')
+  const main = ['Ensemble.isSafe', 'Lease.isSafe', 'Replay.isExact', 'Spec.isSafe']
+  expect(theorems.map(({ name }) => name)).toEqual(expect.arrayContaining(main))
 })
 
 const STATEMENTS = `def Source.Honest : Prop := 1 = 1

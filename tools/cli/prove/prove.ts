@@ -99,10 +99,12 @@ const reportUnavailable = (why: string): number =>
 /** Lists the problems if there are any. Otherwise lists the proved theorems with their axioms. */
 const render = ({ proved, lean, seconds, theorems, problems }: Result): string => {
   if (!proved) return [...problems.map(showProblem), '', `NOT proved. ${REMEDY}`].join('\n')
+  // Each library has one main theorem. The other results are its corollaries and its witness.
+  const libraries = [...new Set(theorems.map(({ name }) => name.replace(/\..*/, '')))]
   return [
     ...theorems.map(
       ({ name, statement, axioms }) => `${statement}\n'${name}' depends on axioms: [${axioms.join(', ')}]`,
     ),
-    `proved: ${theorems.length} theorems in ${seconds} s, with Lean ${lean}`,
+    `proved: ${libraries.length} theorems (${libraries.join(', ')}) in ${seconds} s, with Lean ${lean}`,
   ].join('\n\n')
 }
