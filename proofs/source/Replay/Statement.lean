@@ -11,9 +11,9 @@ snapshot began, so it applies "set `/b`" a second time. **It still ends with exa
 the whole time in which the snapshot was written (`IsFuzzySnapshot`).
 
 **The rules for one znode are translated** from src/service/znode.ts. Their names begin with `Znode`.
-**The tree and `apply` are a model, written by hand,** of tree.ts and apply.ts in src/service. Only tests compare the
-model with those files, and check that a leader's log is `Prepared`. proofs/README.md lists what the model omits,
-such as old creates that do not name the parent's cversion.
+**The tree and `apply` are a model** of tree.ts and apply.ts in src/service, and are not translated from the source.
+Only tests compare the model with those files, and check that a leader's log is `Prepared`. proofs/README.md lists what
+the model omits, such as old creates that do not name the parent's cversion.
 
 Ensemble/Statement.lean explains how to read Lean, and defines `Zxid`. For the claim alone, read `IsExact` at the end.
 -/

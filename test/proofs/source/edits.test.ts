@@ -1,7 +1,7 @@
 /**
  * Tests that Lean rejects a core that breaks the rules for lost disks, reconfiguration or tokens, or that does nothing.
  * It must also reject a wrong rule for a znode, and a weakened guard of the specification. museum.test.ts has more bugs
- * of the core, and repair.test.ts has its harmless changes.
+ * of the core, and repair.test.ts has its harmless changes. lease.test.ts has the weakened rules of the lease.
  */
 import { beforeAll, expect, it } from 'vitest'
 import { checkSource } from '../../../proofs/source/check.js'

@@ -1,11 +1,15 @@
 /** Edits of src/core: bugs that must break a theorem about the source, and refactorings that must not. */
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, relative } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { isLeft } from 'fp-ts/lib/Either.js'
+import { build } from 'rolldown'
 import { expect } from 'vitest'
 import type { Files } from '../../../proofs/source/lake.js'
 import { filesOf, ROOTS } from '../../../proofs/source/project.js'
+import type { Definition } from '../../../proofs/source/translator/translate.js'
 import { loadCore, translate } from '../../../proofs/source/translator/translate.js'
+import { temporaryDirectory } from '../../support/ensemble.js'
 import { ROOT } from '../../support/server-process.js'
 
 /** Replaces a text that occurs exactly once. `file` is relative to src/core, unless `applied` gets another folder. */
@@ -24,12 +28,28 @@ export const applied = (edits: readonly Edit[], folder = 'src/core'): ReadonlyMa
     return files.set(path, parts.join(to))
   }, new Map<string, string>())
 
-/** Returns the Lean project for the edited core. */
-export const projectAfter = (edits: readonly Edit[]): Files => {
-  const translation = translate(loadCore(ROOT, applied(edits)), ROOTS)
-  if (isLeft(translation)) throw new Error(translation.left.reason)
-  return filesOf(ROOT, translation.right)
+/** Loads a module of the checkout, and with it the simulator and the server, on top of the edited files. */
+export const loadEdited = async <Module>(module: string, files: ReadonlyMap<string, string>): Promise<Module> => {
+  const file = join(temporaryDirectory(), 'edited.mjs')
+  await build({
+    input: join(ROOT, module),
+    platform: 'node',
+    plugins: [{ name: 'edits', load: (id) => files.get(relative(ROOT, id)) }],
+    output: { file },
+  })
+  // The bundle has the exports of its input.
+  return (await import(pathToFileURL(file).href)) as Module
 }
+
+/** Returns the translation of the source, on top of the edited files. */
+export const translationOf = (files: ReadonlyMap<string, string>): readonly Definition[] => {
+  const translation = translate(loadCore(ROOT, files), ROOTS)
+  if (isLeft(translation)) throw new Error(translation.left.reason)
+  return translation.right
+}
+
+/** Returns the Lean project for the edited core. */
+export const projectAfter = (edits: readonly Edit[]): Files => filesOf(ROOT, translationOf(applied(edits)))
 
 export interface Bug extends Edit {
   readonly title: string

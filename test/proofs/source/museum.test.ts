@@ -2,9 +2,6 @@
  * Tests that Lean rejects bugs of the museum that are written into src/core. A proof can also fail after a harmless
  * edit, so the fuzzer must show that the same edit causes conflicting histories.
  */
-import { join, relative } from 'node:path'
-import { pathToFileURL } from 'node:url'
-import { build } from 'rolldown'
 import { beforeAll, expect, it } from 'vitest'
 import { checkSource } from '../../../proofs/source/check.js'
 import { showProblem } from '../../../proofs/source/verdict.js'
@@ -12,11 +9,10 @@ import type { Variation } from '../../../simulation/museum/bug.js'
 import type { CatalogueId } from '../../../simulation/museum/catalogue.js'
 import { addLeanToPath } from '../../groups/lean.js'
 import { sized } from '../../support/campaign.js'
-import { temporaryDirectory } from '../../support/ensemble.js'
 import { ROOT } from '../../support/server-process.js'
 import * as Conflict from './conflict.js'
 import type { Edit } from './edits.js'
-import { applied } from './edits.js'
+import { applied, loadEdited } from './edits.js'
 
 beforeAll(addLeanToPath)
 
@@ -104,22 +100,8 @@ const BUGS: readonly MuseumEdit[] = [
 
 const SEEDS = Array.from({ length: 500 }, (_, index) => index + 1)
 
-/** Loads conflict.ts, and with it the simulator and the server, on top of the edited core. */
-const loadWith = async (edits: readonly Edit[]): Promise<typeof Conflict> => {
-  const files = applied(edits)
-  const file = join(temporaryDirectory(), 'conflict.mjs')
-  await build({
-    input: join(ROOT, 'test/proofs/source/conflict.ts'),
-    platform: 'node',
-    plugins: [{ name: 'edits', load: (id) => files.get(relative(ROOT, id)) }],
-    output: { file },
-  })
-  // The bundle has the exports of its input.
-  return (await import(pathToFileURL(file).href)) as typeof Conflict
-}
-
 it.each(BUGS)('finds a conflict that only $id causes', async ({ edits, variation }) => {
-  const edited = await loadWith(edits)
+  const edited = await loadEdited<typeof Conflict>('test/proofs/source/conflict.ts', applied(edits))
   const seed = SEEDS.find((each) => edited.hasConflict(variation, each))
   expect(seed).toBeDefined()
   expect(Conflict.hasConflict(variation, seed ?? 0), `the unedited core, with seed ${seed}`).toBe(false)

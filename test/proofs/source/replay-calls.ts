@@ -1,4 +1,4 @@
-/** Records what apply.ts does to fuzzy snapshots, as calls of the hand-written model in Replay/Statement.lean. */
+/** Records what apply.ts does to fuzzy snapshots, as calls of the model in Replay/Statement.lean. */
 import type { Database } from '../../../src/service/database.js'
 import { find } from '../../../src/service/tree.js'
 import { allLogs, allSnapshots, applyCorrectly, PATHS, type Part, partsOf } from '../../service/fuzzy-snapshots.js'
