@@ -89,7 +89,7 @@ interface State {
   readonly sessions: Set<SessionId>
 }
 
-/** Executes any operation. Every write except createSession requires an open session. */
+/** Executes any operation. Every write of a client except createSession requires an open session. */
 const execute = (state: State, context: Context, operation: Operation): Result => {
   const { tree, sessions } = state
   const { session } = context
@@ -111,8 +111,11 @@ const execute = (state: State, context: Context, operation: Operation): Result =
       if (!sessions.has(session)) tree.log.push(() => sessions.delete(session))
       sessions.add(session)
       return { error: 'OK' }
-    default:
-      return sessions.has(session) ? executeWrite(state, context, operation) : failed('SESSIONEXPIRED')
+    default: {
+      // The leader deletes expired containers and TTL nodes with the session id 0.
+      const isLeadersOwn = session === 0n && operation.op === 'deleteContainer'
+      return isLeadersOwn || sessions.has(session) ? executeWrite(state, context, operation) : failed('SESSIONEXPIRED')
+    }
   }
 }
 

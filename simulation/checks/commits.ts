@@ -19,7 +19,7 @@ export const commitsOf = (entries: readonly Entry<Transaction>[], excluded: read
 
 /**
  * Converts one entry to at most one commit. A transaction with xid 0 answers no client request, so it is omitted unless
- * it creates or closes a session.
+ * it creates or closes a session, or deletes an expired container or TTL node.
  */
 export const commitOf = ({ zxid, transaction }: Entry<Transaction>): readonly Commit[] => {
   const { sessionId: session, cxid: xid, record } = transaction
@@ -29,6 +29,7 @@ export const commitOf = ({ zxid, transaction }: Entry<Transaction>): readonly Co
   const isClientRequest = xid !== 0
   // The sequential model skips a refused commit, because it does not track which server owns a session.
   if (isClientRequest) return [isMoved(record) ? { ...commit, isRefused: true } : commit]
+  if (record.type === 'deleteContainer') return [{ ...commit, internal: { op: 'deleteContainer', path: record.path } }]
   // A close without a client request is a session expiry. `internal` supplies the operation that no client recorded.
   return record.type === 'closeSession' ? [{ ...commit, internal: { op: 'closeSession' } }] : []
 }
