@@ -6,6 +6,7 @@ import * as Databases from '../../src/service/database.js'
 import type { Commit, History } from '../../model/consistency/history/history.js'
 import { makeBudgetMonitor } from './budgets/monitor.js'
 import { checkFuzzyReplay } from './fuzzy-replay.js'
+import { checkHolders } from './holders.js'
 import type { Checks } from './invariants/checks.js'
 import { makeChecks } from './invariants/checks.js'
 import { checkRestoration } from './restoration.js'
@@ -55,6 +56,7 @@ export const makeCheckedWorld = (options: WorldOptions, program: Program = serve
     options.profile && checkService(view.report),
     invariantHooks(checks),
     checkRestoration(view.report),
+    checkHolders(checks.committed, view.report),
     ...(options.checkers ?? []).map((checker) => checker(options, view.report)),
     budgets,
   ]

@@ -6,10 +6,10 @@ import type { ServerId } from '../../src/core/configuration.js'
 import type { Epoch } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import type { Server } from '../../src/server/state.js'
-import { budgets } from './budgets/budgets.js'
+import { budgetsOf } from './budgets/budgets.js'
 import { isQuorum } from './budgets/context.js'
 import type { WorldOptions } from '../world/options.js'
-import { LIVENESS_MS } from './progress.js'
+import { livenessMsOf } from './progress.js'
 import type { CheckedWorld } from './checked-world.js'
 
 /** An upper bound on the number of transactions that a run commits. */
@@ -21,10 +21,11 @@ const SPARE_COUNTERS = 1_000_000
  */
 export const checkFailover = (world: CheckedWorld, options: WorldOptions): void => {
   if (options.hasBudgets !== true || options.failover !== true) return
-  waitForRecovery(world)
+  const budgets = budgetsOf(options)
+  waitForRecovery(world, options)
   const plan = planFailover(world, options)
   if (plan === undefined) return
-  writeWithSlowDisk(world, plan.leader)
+  writeWithSlowDisk(world, options, plan.leader)
   // Wait for less than a round trip, so that the seed selects the stage of the write at which the leader crashes.
   writeAndWait(world, Math.abs(options.seed) % budgets.roundTripMs)
   if (hasSeenReconfiguration(world, plan)) return
@@ -34,9 +35,10 @@ export const checkFailover = (world: CheckedWorld, options: WorldOptions): void 
   expectServing(world, plan, plan.members, budgets.joinMs, 'the crashed servers restarted')
 }
 
-/** Advances the time until no fault has effects any more, but for at most `LIVENESS_MS`. */
-const waitForRecovery = (world: CheckedWorld): void => {
-  for (let waitedMs = 0; waitedMs < LIVENESS_MS && world.isRecovering(); waitedMs += budgets.heartbeatMs)
+/** Advances the time until no fault has effects any more, but at most until the deadline of liveness. */
+const waitForRecovery = (world: CheckedWorld, options: WorldOptions): void => {
+  const budgets = budgetsOf(options)
+  for (let waitedMs = 0; waitedMs < livenessMsOf(options) && world.isRecovering(); waitedMs += budgets.heartbeatMs)
     world.run({ kind: 'advance', ms: budgets.heartbeatMs })
 }
 
@@ -96,7 +98,8 @@ const writeAndWait = (world: CheckedWorld, ms: number): void => {
  * The followers form a quorum without the leader, so a write must commit in time even while the leader's fsync is
  * pending (BCAST-4).
  */
-const writeWithSlowDisk = (world: CheckedWorld, server: ServerId): void => {
+const writeWithSlowDisk = (world: CheckedWorld, options: WorldOptions, server: ServerId): void => {
+  const budgets = budgetsOf(options)
   // A healthy fsync takes at least 1 ms, so this factor makes it last at least two round trips.
   world.run({ kind: 'slowDisk', server, factor: 2 * budgets.roundTripMs })
   writeAndWait(world, budgets.joinMs)

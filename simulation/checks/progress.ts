@@ -6,50 +6,54 @@ import { configurationOf } from '../../src/service/configuration/data.js'
 import type { PersistentFault, WorldOptions } from '../world/options.js'
 import { isReconfigurable, votersOf } from '../world/options.js'
 import { quorumPredicateOf } from '../world/quorums.js'
+import { budgetsOf } from './budgets/budgets.js'
 import { votersIn } from './budgets/context.js'
 import type { CheckedWorld } from './checked-world.js'
 import { canElect } from './electability.js'
 
-/** The deadline for a write to commit once no new faults are injected (LIVE-1…4). */
+/** With the default timeouts, the deadline for a write to commit once no new faults are injected (LIVE-1…4). */
 export const LIVENESS_MS = 60_000
+
+/** Returns that deadline for a world. It grows with initLimit, because each failed election may last so long. */
+export const livenessMsOf = (options: Pick<WorldOptions, 'timeouts'>): number =>
+  LIVENESS_MS * Math.max(1, budgetsOf(options).initMs / budgetsOf({}).initMs)
 
 const STEP_MS = 2_000
 
 /**
- * Ends all faults and restarts all stopped servers. A write must then commit within `LIVENESS_MS`, or a LIVENESS
+ * Ends all faults and restarts all stopped servers. A write must then commit in time, or a LIVENESS
  * violation is reported.
  */
-export const settle = (world: CheckedWorld): void => {
+export const settle = (world: CheckedWorld, options: Pick<WorldOptions, 'timeouts'> = {}): void => {
+  const limitMs = livenessMsOf(options)
   world.run({ kind: 'heal' })
   for (const server of world.servers) {
     world.run({ kind: 'repair', server })
     world.run({ kind: 'restart', server })
   }
-  if (!awaitCommit(world, world.servers))
-    world.report(
-      'LIVENESS',
-      `no write commits within ${LIVENESS_MS} ms after the last fault; ${world.fatals().join('; ')}`,
-    )
+  if (!awaitCommit(world, world.servers, limitMs))
+    world.report('LIVENESS', `no write commits within ${limitMs} ms after the last fault; ${world.fatals().join('; ')}`)
 }
 
-/** Checks that every incomplete voter becomes complete within `LIVENESS_MS` (ELEC-10). Call this after `settle`. */
+/** Checks that every incomplete voter becomes complete in time (ELEC-10). Call this after `settle`. */
 export const checkRepairs = (world: CheckedWorld, options: WorldOptions): void => {
+  const limitMs = livenessMsOf(options)
   const incomplete = (): readonly ServerId[] =>
     votersOf(options).filter((voter) => world.stateOf(voter)?.peer.incomplete !== undefined)
-  for (let waitedMs = 0; waitedMs < LIVENESS_MS && incomplete().length > 0; waitedMs += STEP_MS)
+  for (let waitedMs = 0; waitedMs < limitMs && incomplete().length > 0; waitedMs += STEP_MS)
     world.run({ kind: 'advance', ms: STEP_MS })
   for (const voter of incomplete())
-    world.report('LIVE-1', `server ${voter} is still incomplete ${LIVENESS_MS} ms after the last fault`)
+    world.report('LIVE-1', `server ${voter} is still incomplete ${limitMs} ms after the last fault`)
 }
 
 /**
  * Retries a write while keeping the given servers running. Returns true if the write commits before the deadline, or if
  * a violation ends the run.
  */
-const awaitCommit = (world: CheckedWorld, servers: readonly ServerId[]): boolean => {
+const awaitCommit = (world: CheckedWorld, servers: readonly ServerId[], limitMs: number): boolean => {
   // Only writes that are sent from now on count.
   const lastInvokedAt = world.history().calls.reduce((latest, call) => Math.max(latest, call.invoked), 0)
-  for (let waitedMs = 0; waitedMs < LIVENESS_MS; waitedMs += STEP_MS) {
+  for (let waitedMs = 0; waitedMs < limitMs; waitedMs += STEP_MS) {
     for (const server of servers) if (!world.isUp(server)) world.run({ kind: 'restart', server })
     // Send a new request each time, because the session may have expired.
     world.run({ kind: 'request', client: 0, action: { op: 'createSequential', path: '/settled', value: 0 } })
@@ -71,11 +75,8 @@ const hasCommitted = (world: CheckedWorld, after: number): boolean =>
         call.outcome.result.error === 'OK',
     )
 
-/**
- * The time for which the leader must stay stable. This is longer than `initLimit`, the interval at which the leader
- * runs its admission check.
- */
-const STABLE_MS = 6_000
+/** The leader must stay stable for this time beyond `initLimit`, the interval at which it runs its admission check. */
+const STABLE_MARGIN_MS = 1_000
 const POLL_MS = 250
 
 /**
@@ -97,15 +98,22 @@ export const checkMinorityFault = (world: CheckedWorld, options: WorldOptions): 
   const keptRunning = fault === 'crash' ? healthy : world.servers
   // A server with a slow disk still communicates. The other faults disconnect it.
   const connected = fault === 'slowDisk' ? world.servers : healthy
-  if (awaitCommit(world, keptRunning)) checkLeaderIsStable(world, connected, why)
+  const limitMs = livenessMsOf(options)
+  if (awaitCommit(world, keptRunning, limitMs)) checkLeaderIsStable(world, options, connected, why)
   else if (!isReconfigurable(options) || !connected.every(world.isUp) || canElect(peersOf(world, connected)))
-    world.report('LIVE-4', `no write commits within ${LIVENESS_MS} ms ${why}`)
+    world.report('LIVE-4', `no write commits within ${limitMs} ms ${why}`)
 }
 
-/** Checks for `STABLE_MS` that the `connected` servers keep their leader. `why` ends the violation's message. */
-const checkLeaderIsStable = (world: CheckedWorld, connected: readonly ServerId[], why: string): void => {
+/** Checks that the `connected` servers keep their leader. `why` ends the violation's message. */
+const checkLeaderIsStable = (
+  world: CheckedWorld,
+  options: WorldOptions,
+  connected: readonly ServerId[],
+  why: string,
+): void => {
+  const stableMs = budgetsOf(options).initMs + STABLE_MARGIN_MS
   let last = sampleEpochs(world, connected)
-  for (let watchedMs = 0; watchedMs < STABLE_MS && world.violation() === undefined; watchedMs += POLL_MS) {
+  for (let watchedMs = 0; watchedMs < stableMs && world.violation() === undefined; watchedMs += POLL_MS) {
     world.run({ kind: 'advance', ms: POLL_MS })
     const now = sampleEpochs(world, connected)
     // A voter that has promised a higher epoch cannot follow this leader, which justifies a new election.

@@ -221,5 +221,7 @@ const constraintsOf = (
     servicePercent: bug === undefined ? 33 : 0,
     // Busy clients expose bugs in watches. They nearly double the cost of a run, so most runs do without them.
     busyPercent: bug === undefined ? 25 : 0,
+    // The workloads of injected bugs aim at the usual timeouts.
+    timeoutsPercent: bug === undefined ? 40 : 0,
   }
 }

@@ -1,4 +1,5 @@
 /** The production client on a machine of its own, which reaches every server. */
+import { isLeft } from 'fp-ts/lib/Either.js'
 import { protocolConfig } from '../../src/client/api/options.js'
 import type { ClientOperation, Notice } from '../../src/client/protocol.js'
 import type { Configuration } from '../../src/core/configuration.js'
@@ -9,6 +10,8 @@ import type { Reply } from '../../src/service/response.js'
 import type { SessionId } from '../../src/service/session.js'
 import { ClientSession } from '../../src/client/shell/session.js'
 import type { Network } from '../../src/host/host.js'
+import { decodeConnectRequest, encodeConnectRequest } from '../../src/wire/client.js'
+import { Writer } from '../../src/wire/jute.js'
 import type { ClientLog } from '../world/clients/client-log.js'
 import { PORTS } from './installation.js'
 import type { Server } from './server.js'
@@ -31,6 +34,8 @@ export const RECONNECT_DELAY_MS = 200
 export class Client {
   state: 'connecting' | 'connected' | 'ended' = 'connecting'
   sessionId: SessionId = 0n
+  /** The session timeout that the latest connection has got. */
+  timeoutMs = 0
   /** Called at each watch event and each change of state. */
   onChange: () => void = () => undefined
   private readonly session: ClientSession<Receive>
@@ -86,6 +91,7 @@ export class Client {
       case 'SessionConnected':
         this.state = 'connected'
         this.sessionId = notice.sessionId
+        this.timeoutMs = notice.timeoutMs
         break
       case 'ConnectionLost':
         this.state = 'connecting'
@@ -100,6 +106,29 @@ export class Client {
     this.onChange()
   }
 }
+
+/**
+ * Returns a network on which each handshake asks for the next timeout. The production client always resumes a session
+ * with the timeout that it has, but a program that passes a session id to another library need not.
+ */
+export const askingFor = (network: Network, nextTimeoutMs: () => number): Network => ({
+  ...network,
+  dial: (...target) => {
+    const socket = network.dial(...target)
+    const write = socket.write.bind(socket)
+    socket.write = (frame: Uint8Array) => {
+      socket.write = write
+      const request = decodeConnectRequest(frame.subarray(LENGTH_BYTES))
+      if (isLeft(request)) throw new Error('the first frame of a client is no handshake')
+      const writer = new Writer()
+      encodeConnectRequest(writer, { ...request.right, timeoutMs: nextTimeoutMs() })
+      return write(writer.written())
+    }
+    return socket
+  },
+})
+
+const LENGTH_BYTES = 4
 
 /** The flag of a node that ends with its session. */
 export const EPHEMERAL = 1

@@ -11,10 +11,10 @@ import { isError } from '../../src/client/error.js'
 import { ClientSession } from '../../src/client/shell/session.js'
 import type { Network } from '../../src/host/host.js'
 import { showAddress } from '../../src/transport/address.js'
-import { pick, shuffle } from '../world/random.js'
-import { RECONNECT_DELAY_MS } from './clients.js'
+import { inTurn, pick, shuffle } from '../world/random.js'
+import { askingFor, RECONNECT_DELAY_MS } from './clients.js'
 import type { Ensemble } from './ensemble.js'
-import { PORTS, zooCfgOf } from './installation.js'
+import { lockTimeoutsMsOf, minSessionTimeoutMsOf, PORTS } from './installation.js'
 import { recoveryLimitMs } from './promises.js'
 
 const PATH = '/locks/job'
@@ -46,11 +46,18 @@ export class Contenders {
   private isStopped = false
   /** The latest grant. */
   private holder: Lock | undefined
+  private readonly network: Network
+  /** The longest session timeout that a contender can get. */
+  private readonly sessionTimeoutMs: number
 
   constructor(
     private readonly ensemble: Ensemble,
-    private readonly network: Network,
-  ) {}
+    network: Network,
+  ) {
+    const timeoutsMs = lockTimeoutsMsOf(ensemble.schedule)
+    this.network = askingFor(network, inTurn(timeoutsMs))
+    this.sessionTimeoutMs = Math.max(minSessionTimeoutMsOf(ensemble.schedule), ...timeoutsMs)
+  }
 
   start(): void {
     for (; this.running < CONTENDERS; this.running += 1) void this.compete().then(() => (this.running -= 1))
@@ -150,10 +157,6 @@ export class Contenders {
   private drawMs(): number {
     const { random } = this.ensemble.loop
     return random.between(1, pick(random, [20, 1000, 4000]))
-  }
-
-  private get sessionTimeoutMs(): number {
-    return Number(zooCfgOf(this.ensemble.schedule)['minSessionTimeout'])
   }
 
   private connect(): Application {

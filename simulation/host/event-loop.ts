@@ -14,6 +14,8 @@ export interface Process {
   isDead: boolean
   /** Events wait until this time. */
   pausedUntilMs: number
+  /** True if the latest pause began while the process was reading its input, so that its timers run last. */
+  isPausedInTurn?: boolean
   /** Receives an exception that the process has not caught. */
   readonly onUncaught: (error: unknown) => void
 }
@@ -127,8 +129,9 @@ export class EventLoop {
       if (event === undefined) return this.end({ error: new Error('the program waits, but no event is pending') })
       const { atMs, owner, task } = event
       if (task === undefined || owner.isDead) continue
-      // After a pause, Node runs the timers that have expired before it reads any input.
-      const resumeMs = owner.pausedUntilMs + (event.isTimer || owner.pausedUntilMs === 0 ? 0 : IMMEDIATE_MS / 2)
+      // After a pause, Node runs the timers that have expired before it reads any input, unless it was reading.
+      const isFirst = event.isTimer !== (owner.isPausedInTurn === true)
+      const resumeMs = owner.pausedUntilMs + (isFirst || owner.pausedUntilMs === 0 ? 0 : IMMEDIATE_MS / 2)
       if (resumeMs > atMs) {
         this.queue.push(Object.assign(event, { atMs: resumeMs, order: this.order++ }))
         continue

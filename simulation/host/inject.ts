@@ -10,7 +10,7 @@ import type { Server } from './server.js'
 
 type NetworkKind = 'cut' | 'isolate' | 'partition' | 'slowLink' | 'heal' | 'slowDns' | 'failDns' | 'reset'
 type LinkKind = 'relocate' | 'narrowLinks' | 'firewall'
-type MachineKind = 'pause' | 'pauseUntilTimer' | 'slowDisk' | 'failDisk' | 'failFile' | 'repair'
+type MachineKind = 'pause' | 'pauseUntilTimer' | 'pauseInTurn' | 'slowDisk' | 'failDisk' | 'failFile' | 'repair'
 type MachineCommand = Extract<HostCommand, { readonly kind: MachineKind }>
 
 /** A pause that ends just after a timer keeps the order of all timers that have expired. */
@@ -84,14 +84,14 @@ const impairMachine = (machine: Machine, command: MachineCommand, loop: EventLoo
     case 'pauseUntilTimer': {
       const { process } = machine
       if (process === undefined) return
-      machine.pausedAtMs = loop.nowMs
       const endMs = loop.nowMs + command.ms
       const expiries = command.kind === 'pause' ? [] : loop.expiriesOf(process)
       const nextMs = Math.min(...expiries.filter((atMs) => atMs >= endMs && atMs < endMs + command.ms))
-      // A second pause never shortens the first, because new input would then overtake the input that has waited.
-      process.pausedUntilMs = Math.max(process.pausedUntilMs, nextMs < Infinity ? nextMs + AFTER_TIMER_MS : endMs)
-      return
+      return machine.pause(nextMs < Infinity ? nextMs + AFTER_TIMER_MS : endMs)
     }
+    case 'pauseInTurn':
+      machine.pauseAfterStepMs = command.ms
+      return
     case 'slowDisk':
       machine.diskSlowdown = command.factor
       return
@@ -104,6 +104,7 @@ const impairMachine = (machine: Machine, command: MachineCommand, loop: EventLoo
       machine.failingPart = command.part
       return
     case 'repair':
+      machine.pauseAfterStepMs = undefined
       machine.diskSlowdown = 1
       machine.diskError = undefined
   }

@@ -64,7 +64,7 @@ export const serverLinesOf = (
       return lineOf(memberAt(id, role, hosts[id - 1] ?? hostNameOf(id, domain)))
     })
 
-/** Returns the values of zoo.cfg by key, without the server lines. */
+/** Returns the values of zoo.cfg by key, without the server lines. A setting with an empty value removes its key. */
 export const zooCfgOf = ({ settings }: Pick<HostSchedule, 'settings'>): Readonly<Record<string, string>> => {
   const base = {
     ...ensembleSettings(HOME, ADMIN_DIGEST, SESSION_SECRET),
@@ -77,8 +77,19 @@ export const zooCfgOf = ({ settings }: Pick<HostSchedule, 'settings'>): Readonly
     preAllocSize: 8,
   }
   const overrides = settings.flatMap((pairs) => pairs.split(' ')).map((pair) => pair.split('=', 2))
-  return Object.fromEntries([...Object.entries(base), ...overrides].map(([key, value]) => [key, String(value)]))
+  const values = new Map([...Object.entries(base), ...overrides].map(([key, value]) => [key, String(value)]))
+  return Object.fromEntries([...values].filter(([, value]) => value !== ''))
 }
+
+/** Returns the shortest session timeout that the servers grant. */
+export const minSessionTimeoutMsOf = (schedule: Pick<HostSchedule, 'settings'>): number => {
+  const { minSessionTimeout, tickTime } = zooCfgOf(schedule)
+  return Number(minSessionTimeout ?? 2 * Number(tickTime))
+}
+
+/** Returns the session timeouts that the clients with locks ask for. */
+export const lockTimeoutsMsOf = (schedule: HostSchedule): readonly number[] =>
+  schedule.sessionTimeoutsMs ?? [minSessionTimeoutMsOf(schedule)]
 
 /** The content of a server's configuration files. */
 export interface Installation extends Pick<HostSchedule, 'settings' | 'hasDynamicFile' | 'isGenerated'> {

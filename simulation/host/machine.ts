@@ -37,6 +37,8 @@ export class Machine {
   diskError: 'EIO' | 'ENOSPC' | undefined
   /** `diskError` affects only the paths that contain this text. */
   failingPart = ''
+  /** The length of a pause that begins with the server's next step, within that turn of the event loop. */
+  pauseAfterStepMs: number | undefined
   /** Called after each disk operation, before the process learns its result. */
   readonly onOperation = new Set<() => void>()
   /** Called after each operation that changes a file or a directory. `operation` is a verb, such as "removes". */
@@ -68,10 +70,21 @@ export class Machine {
     this.loop.schedule(process, 0, () => void main(this.hostOf(process)).catch(onUncaught))
   }
 
+  /** Pauses the running process. */
+  pause(untilMs: number, isInTurn = false): void {
+    const { loop, process } = this
+    if (process === undefined) return
+    this.pausedAtMs = loop.nowMs
+    // A second pause never shortens or reorders the first, because new input would overtake the input that has waited.
+    if (process.pausedUntilMs < loop.nowMs) process.isPausedInTurn = isInTurn
+    process.pausedUntilMs = Math.max(process.pausedUntilMs, untilMs)
+  }
+
   /** Ends the process at once. The kernel closes its connections, and keeps its unsynced writes in memory. */
   kill(): void {
     if (this.process !== undefined) this.process.isDead = true
     this.process = undefined
+    this.pauseAfterStepMs = undefined
     this.node.closeAll()
   }
 

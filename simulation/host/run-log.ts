@@ -3,6 +3,7 @@ import type { Refusal } from '../../src/admin/members/refusal.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { LogEvent } from '../../src/server/log-event.js'
 import { RECOVERY_CASES } from '../../src/storage/recovery-cases.js'
+import { syncSituations } from '../checks/sync-situations.js'
 import type { JournalItem, Weight } from '../world/reports/journal.js'
 import type { Violation } from '../world/state.js'
 import type { EventLoop } from './event-loop.js'
@@ -39,6 +40,7 @@ const CHECKER_PROBES = [
   'a contender tries a busy lock',
   'a contender leaves the queue while disconnected',
   'a holder loses its lock',
+  ...Object.values(syncSituations),
   'a new host takes the name of a dead one',
   'zab member names a member that has missed a change',
 ] as const

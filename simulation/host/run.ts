@@ -7,7 +7,10 @@ import { changeMembers } from '../../src/admin/members/change-members.js'
 import type { Network } from '../../src/host/host.js'
 import type { RunReport } from '../checks/report.js'
 import { checkWithZxids } from '../../model/consistency/check.js'
+import { checkFreshness } from '../../model/consistency/checkers/freshness.js'
 import { showCall } from '../../model/consistency/history/history.js'
+import { all } from '../../model/consistency/verdict.js'
+import { syncSituations, watchSyncs } from '../checks/sync-situations.js'
 import { diagram } from '../world/reports/diagram.js'
 import { hashOf } from '../world/reports/fingerprint.js'
 import { renderNarrative } from '../world/reports/narrative.js'
@@ -72,6 +75,7 @@ export const runHostSchedule = async (
     log.note('helpful', `a firewall drops a packet from ${from.name} to ${to.name} on an old connection (port ${port})`)
   const clients = network.addNode('client')
   if (view === 'inside') ensemble.hooks.push(checkContract(ensemble))
+  ensemble.hooks.push({ beforeEffects: watchSyncs((situation) => log.reach(syncSituations[situation])) })
   const operator = schedule.isGenerated && new MemberOperator(ensemble, procedure)
   const runner = new Runner(ensemble, network.viewOf(clients, loop.main), operator)
   await loop
@@ -81,7 +85,8 @@ export const runHostSchedule = async (
       else log.report('TOTAL', error instanceof Error ? (error.stack ?? '') : String(error))
     })
   if (log.violation === undefined) {
-    const verdict = checkWithZxids(runner.workload.history())
+    const history = runner.workload.history()
+    const verdict = all([checkWithZxids(history), checkFreshness(history)])
     if (verdict.kind === 'Violation')
       log.report(verdict.clause, [verdict.what, ...verdict.calls.map(showCall)].join('\n'))
     if (verdict.kind === 'Inconclusive') log.report('UNKNOWN', verdict.why)
@@ -115,7 +120,7 @@ const BACKGROUND_SESSIONS = 3
 
 /** Commands that the summary omits. Their results have lines of their own. */
 const OMITTED_FROM_SUMMARY: readonly HostCommand['kind'][] = [
-  ...(['advance', 'awaitJoin', 'awaitMoment', 'write', 'check', 'repair'] as const),
+  ...(['advance', 'awaitJoin', 'awaitMoment', 'write', 'sync', 'check', 'repair'] as const),
   ...(['settle', 'killLeader'] as const),
 ]
 
@@ -166,8 +171,8 @@ class Runner {
     for (const server of ensemble.servers) await ensemble.install(server)
     const { firstCut: operations, hasEarlyJoiners, isDeclared, voters } = ensemble.schedule
     if (isDeclared) for (const { machine } of ensemble.deployed()) machine.disk.put(INITIALIZE, new Uint8Array(0))
-    const all = hasEarlyJoiners ? ensemble.deployed() : ensemble.members()
-    const first = isDeclared && ensemble.isStatic ? ensemble.voters().slice((voters - 1) >> 1) : all
+    const installed = hasEarlyJoiners ? ensemble.deployed() : ensemble.members()
+    const first = isDeclared && ensemble.isStatic ? ensemble.voters().slice((voters - 1) >> 1) : installed
     for (const server of first) server.start()
     if (operations !== undefined) {
       const group = first.map(({ id }) => id).filter((id) => id === voters || ensemble.loop.random.below(2) === 0)
@@ -222,6 +227,11 @@ class Runner {
         return readSlowly(ensemble, this.network, command.ms)
       case 'isolateLeader':
         return this.isolateLeader(command.count)
+      case 'sync':
+        for (const server of ensemble.servers) if (server.isRunning) void this.workload.sync(server, command.count)
+        return
+      case 'deposeLeader':
+        return this.deposeLeader()
       case 'awaitJoin':
         return awaitJoin(ensemble, command)
       case 'awaitMoment':
@@ -322,6 +332,20 @@ class Runner {
     if (leader === undefined) return
     ensemble.log.note('essential', 'is the leader', leader.id)
     await this.workload.writeAfter(leader, count, () => inject(ensemble, { kind: 'isolate', server: leader.id }))
+  }
+
+  private async deposeLeader(): Promise<void> {
+    const { ensemble } = this
+    const leader = this.leader()
+    const followers = ensemble.voters().filter((each) => each !== leader)
+    const follower = followers.find(({ isServing }) => isServing)
+    if (leader === undefined || follower === undefined) return
+    ensemble.log.note('essential', 'is the leader', leader.id)
+    await this.workload.returnToDeposed(leader, follower, () => {
+      inject(ensemble, { kind: 'partition', group: followers.map(({ id }) => id) })
+      for (const socket of followers.flatMap(({ machine }) => [...machine.node.sockets]))
+        if (socket.peer?.node === leader.machine.node) socket.abort()
+    })
   }
 
   /** Lets the server diverge during a write, unless that exceeds the promise. */

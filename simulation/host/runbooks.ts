@@ -26,7 +26,7 @@ import {
 } from './directories.js'
 import { Ensemble } from './ensemble.js'
 import type { Membership } from './installation.js'
-import { isDataFile, membersOf, zooCfgOf } from './installation.js'
+import { isDataFile, lockTimeoutsMsOf, membersOf, minSessionTimeoutMsOf } from './installation.js'
 import { intervene, stop } from './operator.js'
 import { recoveryLimitMs } from './promises.js'
 import { SILENT } from './run-log.js'
@@ -98,7 +98,8 @@ const restart = async (task: Task, server: Server, membership: Membership): Prom
 }
 
 /** Waits until no client relies on a lock from before the servers stopped. */
-const outlastLocks = ({ loop, schedule }: Ensemble) => loop.sleep(Number(zooCfgOf(schedule)['minSessionTimeout']))
+const outlastLocks = ({ loop, schedule }: Ensemble): Promise<void> =>
+  loop.sleep(Math.max(minSessionTimeoutMsOf(schedule), ...lockTimeoutsMsOf(schedule)))
 
 const connect = ({ ensemble, network }: Task): Client =>
   new Client(network, { servers: ensemble.members(), sessionTimeoutMs: 40_000 })

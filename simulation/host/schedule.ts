@@ -7,7 +7,7 @@ import type { Command } from '../world/command.js'
 import { showCommand } from '../world/command.js'
 import type { AnyFault } from '../world/faults.js'
 import { faultOf, hostFaultGroups } from '../world/faults.js'
-import { MAX_NUMBER, serverFaultFields } from '../world/scenario/command-codec.js'
+import { MAX_NUMBER, serverFaultFields, sessionTimeouts } from '../world/scenario/command-codec.js'
 import { type SmallLimits, smallLimits } from './small-limits.js'
 
 /** The largest value that a schedule writes. */
@@ -22,7 +22,7 @@ export interface HostSchedule {
   readonly joiners?: number
   /** With reconfiguration, these machines start together with the founders. */
   readonly hasEarlyJoiners?: true
-  /** Overrides of the generated zoo.cfg. Each has one or more `key=value` pairs, separated by spaces. */
+  /** Overrides of the generated zoo.cfg. Each has one or more `key=value` pairs, separated by spaces. `key=` removes a key. */
   readonly settings: readonly string[]
   /** The files are those of `zab init`, which only `zab member` changes. A joiner stays off until it gets a folder. */
   readonly isGenerated?: true
@@ -30,8 +30,13 @@ export interface HostSchedule {
   readonly lacksId?: true
   /** Moves the server lines to a `dynamicConfigFile`. */
   readonly hasDynamicFile?: true
-  /** Adds the clients of lock.ts and contenders.ts, which take locks. They ask for the shortest session timeout. */
+  /** Adds the clients of lock.ts and contenders.ts, which take locks. */
   readonly hasLocks?: true
+  /**
+   * The session timeouts that those clients ask for. Each handshake takes the next one, even if it resumes a session.
+   * By default, they ask for the shortest one that the servers grant.
+   */
+  readonly sessionTimeoutsMs?: readonly number[]
   /** The typical delay of a packet. */
   readonly networkMicros?: number
   /** The typical duration of an fsync. */
@@ -108,10 +113,19 @@ export type HostCommand =
   | { readonly kind: 'flood'; readonly server: ServerId }
   /** Isolates the leader until `heal`. Its client then sends `count` writes, which it must truncate later. */
   | { readonly kind: 'isolateLeader'; readonly count: number }
+  /** A new client of each running server sends `count` syncs, each followed by a read. The next command starts. */
+  | { readonly kind: 'sync'; readonly count: number }
+  /**
+   * Cuts the leader and its non-voters off until `heal`. Only the other voters notice, so they elect a successor while
+   * the leader has its lease. A client then interrupts a write at the successor, and returns to the deposed leader.
+   */
+  | { readonly kind: 'deposeLeader' }
   /** Aims the next fault at the synchronization of a server that has just started. */
   | { readonly kind: 'awaitJoin'; readonly server: ServerId; readonly count: number; readonly unit: JoinUnit }
   /** Pauses a server for at least `ms`, until one of its timers expires. The timer then races with the waiting input. */
   | { readonly kind: 'pauseUntilTimer'; readonly server: ServerId; readonly ms: number }
+  /** Pauses a server after its next step. It then reads the waiting input in the same turn, before any timer fires. */
+  | { readonly kind: 'pauseInTurn'; readonly server: ServerId; readonly ms: number }
   /** Like a full disk, but only for the files whose path contains `part`. It lasts until `repair`. */
   | { readonly kind: 'failFile'; readonly server: ServerId; readonly part: string }
   /** Changes the tree in a learner's memory, just before it applies a transaction. A client writes meanwhile. */
@@ -223,6 +237,7 @@ export const faultsOf = (command: HostCommand): readonly AnyFault[] => {
     case 'start':
     case 'write':
     case 'check':
+    case 'sync':
     case 'readSlowly':
     case 'awaitJoin':
     case 'awaitMoment':
@@ -234,9 +249,12 @@ export const faultsOf = (command: HostCommand): readonly AnyFault[] => {
       return ['kill']
     case 'isolateLeader':
       return ['isolation']
+    case 'deposeLeader':
+      return ['partition']
     case 'flood':
       return ['flood']
     case 'pauseUntilTimer':
+    case 'pauseInTurn':
       return ['pause']
     case 'failFile':
       return ['full']
@@ -325,6 +343,12 @@ export const showHostCommand = (command: HostCommand): string => {
       return `a client leaves large responses unread for ${command.ms} ms`
     case 'isolateLeader':
       return `isolate the leader, whose client then sends ${pluralize(command.count, 'write')}`
+    case 'sync':
+      return `a client of each server sends ${pluralize(command.count, 'sync')} in the background`
+    case 'deposeLeader':
+      return 'cut the leader off, so that only its followers notice'
+    case 'pauseInTurn':
+      return `pause server ${command.server} for ${command.ms} ms within its next turn`
     case 'awaitJoin':
       return `let the join of server ${command.server} advance by ${pluralize(command.count, command.unit)}`
     case 'pauseUntilTimer':
@@ -391,13 +415,15 @@ const showMemberCommand = (command: MemberCommand): string => {
 export const describeHostSettings = (schedule: HostSchedule): readonly string[] => {
   const { settings, joiners, hasDynamicFile, hasLocks, networkMicros, syncMicros, memoryKiB, final } = schedule
   return [
-    ...settings.map((pairs) => `zoo.cfg has ${pairs}`),
+    ...settings.map((pairs) => `zoo.cfg has ${pairs.replaceAll(/\b(\w+)=(?= |$)/g, '(no $1)')}`),
     joiners && `${pluralize(joiners, 'server')} outside the initial configuration`,
     schedule.hasEarlyJoiners && 'the joiners start together with the founders',
     schedule.isGenerated && 'the files are those of zab init',
     schedule.lacksId && 'zoo.cfg has no ensembleId',
     hasDynamicFile && 'the server lines are in a dynamicConfigFile',
-    hasLocks && 'clients hold and compete for locks, with the shortest session timeout',
+    hasLocks && 'clients hold and compete for locks',
+    schedule.sessionTimeoutsMs &&
+      `those clients ask for session timeouts of ${schedule.sessionTimeoutsMs.join(', ')} ms`,
     networkMicros && `a packet takes about ${networkMicros / 1000} ms`,
     syncMicros && `an fsync takes about ${syncMicros / 1000} ms`,
     schedule.slowDiskOf && `an fsync of server ${schedule.slowDiskOf} takes about ${STEADY_SLOW_SYNC_MS} ms`,
@@ -445,6 +471,9 @@ export const hostCommand = taggedUnion<HostCommand, 'kind'>('a command', 'kind',
   // The time limits of the checks allow for a pause of this length.
   pause: { server, ms: wholeNumber(0, 60_000) },
   pauseUntilTimer: { server, ms: wholeNumber(0, 30_000) },
+  pauseInTurn: { server, ms: wholeNumber(0, 30_000) },
+  sync: { count: wholeNumber(1, 200) },
+  deposeLeader: {},
   readSlowly: { ms: wholeNumber(0, 1000) },
   isolateLeader: { count: wholeNumber(1, 200) },
   awaitJoin: { server, count: wholeNumber(1, MAX_NUMBER), unit: oneOf('disk operation', 'byte') },
@@ -508,6 +537,7 @@ export const hostSchedule = record<HostSchedule>('a schedule', {
   lacksId: flag,
   hasDynamicFile: flag,
   hasLocks: flag,
+  sessionTimeoutsMs: optional(sessionTimeouts),
   networkMicros: optional(wholeNumber(1, 50_000)),
   syncMicros: optional(wholeNumber(1, 50_000)),
   slowDiskOf: optional(server),

@@ -182,8 +182,11 @@ export class Server implements HostHooks {
     this.startedAtMs = this.loop.nowMs
   }
 
-  /** Records the changes of the history on which excuses depend. */
+  /** Begins a pause that waits for a step, and records the changes of the history on which excuses depend. */
   beforeEffects({ after, effects, event }: HostStep): void {
+    const { loop, machine } = this
+    if (machine.pauseAfterStepMs !== undefined) machine.pause(loop.nowMs + machine.pauseAfterStepMs, true)
+    machine.pauseAfterStepMs = undefined
     const end = lastZxid(after.peer.history)
     if (event.kind === 'Started' || Zxids.isBefore(end, this.keptZxid)) this.keptZxid = end
     if (event.kind === 'Started' || (event.kind === 'Persisted' && event.token >= (this.truncation ?? 0)))

@@ -9,7 +9,7 @@ import type { Network } from '../../src/host/host.js'
 import type { Call, History } from '../../model/consistency/history/history.js'
 import { historyOf, ClientLog } from '../world/clients/client-log.js'
 import { pick } from '../world/random.js'
-import { askConfiguration, Client, create } from './clients.js'
+import { askConfiguration, Client, create, RECONNECT_DELAY_MS } from './clients.js'
 import type { Ensemble } from './ensemble.js'
 import { isListed } from './installation.js'
 import { recoveryLimitMs } from './promises.js'
@@ -33,7 +33,7 @@ const showWrite = ([name, zxid]: readonly [string, Zxid]): string => `${PARENT}/
 export class Workload {
   /** The children of `PARENT` whose creation was acknowledged, with the zxids of the replies. */
   readonly acknowledged = new Map<string, Zxid>()
-  /** The number of calls of `write` in progress. */
+  /** The number of writes and syncs in progress, counted by command. */
   writers = 0
   /** The children of `PARENT` that a read has returned although their creation was not acknowledged. */
   private readonly seen = new Map<string, 'listed' | 'located'>()
@@ -81,6 +81,53 @@ export class Workload {
     injectFault()
     this.writers += 1
     void this.send(client, this.newNames(count), 1).then(() => (this.writers -= 1))
+  }
+
+  /** Sends syncs to one server without waiting for their responses. A read of the latest write follows each. */
+  async sync(server: Server, count: number): Promise<void> {
+    const { loop } = this.ensemble
+    const client = this.connect([server])
+    this.writers += 1
+    await loop.waitFor(() => client.state !== 'connecting', WRITE_LIMIT_MS)
+    for (let sent = 0; sent < count && client.state === 'connected'; sent += 1) {
+      void client.request({ op: 'sync', path: '/' })
+      void client.request({ op: 'exists', path: `${PARENT}/n${this.names}`, watch: false })
+      await loop.sleep(pick(loop.random, [1, 5, 50, 200]))
+    }
+    client.close()
+    this.writers -= 1
+  }
+
+  /**
+   * Opens a session on the leader, and deposes it. In the background, the client then interrupts a write at a server of
+   * the next epoch, resumes its session at the deposed leader, and looks for that write (SESS-8).
+   */
+  async returnToDeposed(leader: Server, follower: Server, depose: () => void): Promise<void> {
+    const { loop } = this.ensemble
+    const client = this.connect([leader, follower], 0)
+    await loop.waitFor(() => client.state !== 'connecting', WRITE_LIMIT_MS)
+    const service = follower.state?.service
+    depose()
+    const reconnect = (): Promise<void> =>
+      new Promise((resolve) => {
+        client.onChange = () => (client.state === 'connecting' ? undefined : resolve())
+        client.dropConnection()
+      })
+    const interrupt = async ([name = '']: readonly string[]): Promise<void> => {
+      if (!(await loop.waitFor(() => follower.isServing && follower.state?.service !== service, WRITE_LIMIT_MS))) return
+      await reconnect()
+      void client.request(create(`${PARENT}/${name}`)).then((reply) => {
+        if (reply?.error === errorCode.OK) this.acknowledge(name, reply.zxid)
+      })
+      await loop.sleep(1)
+      await reconnect()
+      await client.request({ op: 'exists', path: `${PARENT}/${name}`, watch: false })
+    }
+    this.writers += 1
+    void Promise.race([interrupt(this.newNames(1)), loop.sleep(WRITE_LIMIT_MS)]).then(() => {
+      client.close()
+      this.writers -= 1
+    })
   }
 
   private newNames(count: number): string[] {
@@ -218,10 +265,10 @@ export class Workload {
     return isDone
   }
 
-  private connect(servers: readonly Server[]): Client {
+  private connect(servers: readonly Server[], reconnectDelayMs = RECONNECT_DELAY_MS): Client {
     const log = new ClientLog(() => (this.clock += 1))
     this.logs.push({ log })
-    return new Client(this.network, { servers, sessionTimeoutMs: SESSION_TIMEOUT_MS, log })
+    return new Client(this.network, { servers, sessionTimeoutMs: SESSION_TIMEOUT_MS, reconnectDelayMs, log })
   }
 
   /** Returns a request that creates a node. One in six is a multi that also overwrites `SHARED`. */

@@ -17,7 +17,7 @@ export const faultGroups = {
  * - `distantServer` and `steadySlowDisk` slow one server's links or disk for the whole run. Every promise still holds.
  * - `busyLink` narrows links, and fills them with a burst of writes. In the final phase, no server may lose its lease.
  * - `tornSectors` lets a power cut keep any sectors of an unfinished write, and not only a prefix.
- * - `shortSession` adds clients that take locks with the shortest session timeout, and sometimes reconnect.
+ * - `shortSession` adds clients that take locks with any session timeouts, and sometimes reconnect.
  * - `memberCommand` runs `zab member` in an ensemble from `zab init`. Such a schedule edits no line by hand.
  * - `foreignDisk` gives a server the data of another ensemble, or a copy of a peer's data.
  * - `divergence` changes the digest of a learner's tree in memory, so the learner must discard its history.

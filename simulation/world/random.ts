@@ -36,3 +36,9 @@ export const shuffle = <A>(random: Random, elements: readonly A[]): A[] => {
 
 /** Returns the seed of a search's n-th case. The multiplier is odd, so the cases of a search have distinct seeds. */
 export const seedOfCase = (seed: number, n: number): number => (seed + Math.imul(n, 0x9e3779b1)) >>> 0
+
+/** Returns a function that returns the numbers one after another, and then starts again. The list must not be empty. */
+export const inTurn = (numbers: readonly number[]): (() => number) => {
+  let calls = 0
+  return () => numbers[calls++ % numbers.length] ?? NaN
+}

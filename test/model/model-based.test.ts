@@ -4,7 +4,8 @@
  * 1. fast-check generates commands: requests of concurrent clients, crashes, restarts and partitions.
  * 2. The real servers execute them in a simulated world, whose network, disks and clocks depend only on a seed.
  * 3. The sequential model must give the same responses in some legal order (model/definition.ts). As in ZooKeeper, a
- *    read may miss recent writes of other clients, unless it follows a `sync`.
+ *    read may miss recent writes of other clients, unless it follows a `sync`. Unlike in ZooKeeper, that holds even
+ *    beside a deposed leader.
  *
  * After a failure, fast-check removes commands while the test still fails, and prints the rest with its seed. To replay
  * seed 7, run `ZAB_SEED=7 npx vitest run model-based.test`. `zab fuzz` is the long-running form of these commands.
@@ -12,7 +13,9 @@
 import fc from 'fast-check'
 import { it } from 'vitest'
 import { checkWithZxids } from '../../model/consistency/check.js'
+import { checkFreshness } from '../../model/consistency/checkers/freshness.js'
 import { type History, isCompleted, showCall } from '../../model/consistency/history/history.js'
+import { all } from '../../model/consistency/verdict.js'
 import { command, PATHS } from '../../simulation/schedules/commands.js'
 import { request } from '../../simulation/schedules/episodes.js'
 import { Shrinkable, withoutChunks } from '../../simulation/schedules/shrink.js'
@@ -35,7 +38,15 @@ const single = command({ servers: 4, clients: 4 }, { faults, faultPercent: 25, p
 
 /** Short sequences that chance rarely produces, such as "isolate a server, send writes, crash it, restart it". */
 const episodes = (
-  ['bursts', 'uncommittedTails', 'frequentElections', 'crashesDuringSync', 'crashesInNewEpoch', 'cornerCases'] as const
+  [
+    'bursts',
+    'uncommittedTails',
+    'frequentElections',
+    'crashesDuringSync',
+    'crashesInNewEpoch',
+    'cornerCases',
+    'deposedLeader',
+  ] as const
 ).map((name) => new Shrinkable(workloads[name](ENSEMBLE, 1), { simpler: withoutChunks, keyOf: JSON.stringify }))
 
 /** Concurrent requests have no known order yet, so `run` needs no model. The world records them for step 3. */
@@ -73,7 +84,7 @@ const readEveryReplica = (world: CheckedWorld): void => {
 const assertLinearizable = (world: CheckedWorld): void => {
   const history = world.history()
   if (!history.calls.some(isCompleted)) throw new Error('LIVENESS: no request has completed')
-  const verdict = checkWithZxids(history)
+  const verdict = all([checkWithZxids(history), checkFreshness(history)])
   if (verdict.kind === 'Inconclusive') throw new Error(`UNKNOWN: ${verdict.why}`)
   if (verdict.kind === 'Violation')
     throw new Error([`${verdict.clause}: ${verdict.what}`, ...verdict.calls.map(showCall)].join('\n  '))

@@ -43,7 +43,7 @@ const checkSyncZxids = (history: History, syncs: readonly Sync[]): Verdict => {
     if (last !== undefined && Zxids.isAfter(last.zxid, sync.zxid))
       return violated(
         'READ-2',
-        `${show(sync)} misses the previously acknowledged write ${Zxids.show(last.zxid)}`,
+        `${showSync(sync)} misses the previously acknowledged write ${Zxids.show(last.zxid)}`,
         last.call,
       )
   }
@@ -60,10 +60,15 @@ const checkReadsAfterSync = ({ calls }: History, syncs: readonly Sync[]): Verdic
     const own = answered.get(sync.session) ?? []
     const following = own[firstIndex(own, ({ xid }) => xid > sync.xid)]
     if (following !== undefined && Zxids.isBefore(following.outcome.zxid, sync.zxid))
-      return violated('READ-2', `a request after ${show(sync)} observed an older state than the sync did`, following)
+      return violated(
+        'READ-2',
+        `a request after ${showSync(sync)} observed an older state than the sync did`,
+        following,
+      )
   }
   return consistent
 }
 
-const show = ({ session, xid, zxid }: Sync): string =>
+/** Formats the session, request and zxid of a sync. */
+export const showSync = ({ session, xid, zxid }: Sync): string =>
   `sync #${xid} of session ${showSessionId(session)} at ${Zxids.show(zxid)}`

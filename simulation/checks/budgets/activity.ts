@@ -13,7 +13,7 @@ import type { Packet } from '../../../src/server/packet.js'
 import type { Server } from '../../../src/server/state.js'
 import { firstIndex } from '../../../model/consistency/lists.js'
 import { isCorePacket } from '../../world/machines/node.js'
-import { budgets } from './budgets.js'
+import type { Budgets } from './budgets.js'
 
 /** A zxid with the time of its proposal or commit. */
 export interface TimedZxid {
@@ -89,7 +89,7 @@ export const hasChangedRole = ({ before, after }: ObservedStep): boolean =>
   before.peer.incarnation !== after.peer.incarnation || before.peer.role.kind !== after.peer.role.kind
 
 /** Updates the server's record from the event of a step: connections, receive times and timer counts. */
-export const recordEvent = ({ own, nowMs, event }: ObservedStep): void => {
+export const recordEvent = (budgets: Budgets, { own, nowMs, event }: ObservedStep): void => {
   switch (event.kind) {
     case 'Started':
       own.snapshot = event.database.lastProcessed
@@ -117,14 +117,14 @@ export const recordEvent = ({ own, nowMs, event }: ObservedStep): void => {
       return
     case 'TimerFired':
       if (event.timer === 'learner.reconnect') own.connectRetries += 1
-      if (event.timer === 'liveness') countLateAcks(own, nowMs)
+      if (event.timer === 'liveness') countLateAcks(budgets, own, nowMs)
       return
     default:
   }
 }
 
 /** Counts, for each learner of a leader, the consecutive liveness checks at which its ACK was late. */
-const countLateAcks = ({ learners, proposals }: Activity, nowMs: number): void => {
+const countLateAcks = (budgets: Budgets, { learners, proposals }: Activity, nowMs: number): void => {
   const checkIntervalMs = budgets.syncMs / 2
   for (const learner of learners.values()) {
     const unacknowledgedForMs = nowMs - firstAfterMs(proposals, learner.acknowledged)

@@ -6,6 +6,7 @@ import type { Checks } from '../invariants/checks.js'
 import type { WorldOptions } from '../../world/options.js'
 import { quorumPredicateOf } from '../../world/quorums.js'
 import type { Activity } from './activity.js'
+import type { Budgets } from './budgets.js'
 import type { Health } from './health.js'
 
 /** The parts of the world that the checks read. */
@@ -16,6 +17,7 @@ export interface BudgetHost extends WorldView {
 
 /** The world, its faults, and the records of the running processes. */
 export interface Context extends BudgetHost {
+  readonly budgets: Budgets
   readonly health: Health
   readonly activities: ReadonlyMap<ServerId, Activity>
 }

@@ -9,7 +9,6 @@
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Activity, LearnerConnection } from './activity.js'
 import { firstAfterMs } from './activity.js'
-import { budgets } from './budgets.js'
 import type { Context } from './context.js'
 import { hasSyncedQuorum, isQuorum, isVoter, votersIn } from './context.js'
 
@@ -18,6 +17,7 @@ type Deadline = (clause: string, budgetMs: number, sinceMs: number, what: string
 
 /** Checks whether the server has missed a deadline, based on its state after the previous step. */
 export const checkDeadlines = (context: Context, own: Activity): void => {
+  const { budgets } = context
   const nowMs = context.nowMs()
   const startMs = Math.max(context.health.process(own.id), own.roleAtMs, own.serviceAtMs, own.configuredAtMs)
   /** Reports an overdue wait. Time before the server's latest fault or change of role or configuration is free. */
@@ -42,6 +42,7 @@ export const checkDeadlines = (context: Context, own: Activity): void => {
 
 /** Checks that a leader steps down without a quorum, commits with one, and serves its learners and clients in time. */
 const checkLeader = (context: Context, own: Activity, deadline: Deadline): void => {
+  const { budgets } = context
   if (hasSyncedQuorum(context, own)) own.quorumAtMs = context.nowMs()
   // The leader checks its quorum at each heartbeat, so it must step down within one heartbeat.
   deadline('BCAST-8', budgets.heartbeatMs, own.quorumAtMs, 'has led without a quorum')
@@ -65,6 +66,7 @@ const checkConnection = (
   learner: LearnerConnection,
   deadline: Deadline,
 ): void => {
+  const { budgets } = context
   const { syncedAtMs, receivedAtMs, pingedAtMs } = learner
   if (syncedAtMs === Infinity) {
     // The learner has not acknowledged NEWLEADER. Allow two periods and the handshake's round trips. A period is
@@ -95,7 +97,7 @@ const checkLearner = (context: Context, own: Activity, leader: Activity, deadlin
   const committedAtMs = firstAfterMs(leader.commits, own.server.database.lastProcessed)
   deadline(
     'LIVE-4',
-    budgets.roundTripMs,
+    context.budgets.roundTripMs,
     Math.max(connectedMs, committedAtMs),
     'has not applied a transaction committed by leader',
     leader.id,
@@ -110,6 +112,7 @@ const checkLearner = (context: Context, own: Activity, leader: Activity, deadlin
  * Checks that the server responds to pending client requests in time, provided that its leader has a healthy quorum.
  */
 const checkClients = (context: Context, own: Activity, leader: Activity, deadline: Deadline): void => {
+  const { budgets } = context
   for (const [connection, { pending, atMs }] of own.clients) {
     if (pending <= 0) continue
     const sinceMs = Math.max(atMs, connectedSinceMs(context, leader, own.id))

@@ -11,7 +11,6 @@ import { showEvent } from '../../world/reports/show.js'
 import { hasDataOrDamage } from '../elections.js'
 import type { ObservedStep } from './activity.js'
 import { hasChangedRole } from './activity.js'
-import { budgets } from './budgets.js'
 import type { Context } from './context.js'
 import { hasSyncedQuorum, isVoter, votersIn } from './context.js'
 
@@ -41,7 +40,7 @@ export const checkDepartures = (context: Context, step: ObservedStep): void => {
  * Checks that state left over from a server's previous role cannot delay its current role. Call this after the step is
  * recorded.
  */
-export const checkLeftovers = ({ report }: Context, { own, before, after }: ObservedStep): void => {
+export const checkLeftovers = ({ budgets, report }: Context, { own, before, after }: ObservedStep): void => {
   const { role, failedLeaders } = after.peer
   const isLearner = 'leader' in role
   if (isLearner && own.learners.size > 0)
@@ -93,13 +92,13 @@ const canLeave = (context: Context, step: ObservedStep): boolean => {
   // initLimit bounds the time to join the leader. After that, syncLimit bounds the leader's silence.
   if (event.kind === 'TimerFired')
     return before.service.kind === 'NotServing'
-      ? hasTimedOut(context, step, own.roleAtMs, budgets.initMs)
-      : hasTimedOut(context, step, own.receivedAtMs, budgets.syncMs)
+      ? hasTimedOut(context, step, own.roleAtMs, context.budgets.initMs)
+      : hasTimedOut(context, step, own.receivedAtMs, context.budgets.syncMs)
   return context.options.reconfiguration === true && isDisplacedByConfiguration(step)
 }
 
 /** Returns whether a learner must reconnect instead of leaving, because its leader has offered no epoch (DISC-1). */
-const mustRetryConnection = ({ health }: Context, { own, before, nowMs }: ObservedStep): boolean => {
+const mustRetryConnection = ({ budgets, health }: Context, { own, before, nowMs }: ObservedStep): boolean => {
   const { role } = before.peer
   const awaitsEpoch = 'leader' in role && !('epoch' in role.phase)
   // A process fault since the role began may have used up the retries.
@@ -129,7 +128,7 @@ const canStepDown = (context: Context, step: ObservedStep): boolean => {
     if (info?.role === 'participant' && info.acceptedEpoch > acceptedEpoch && isVoter(before, id)) return true
   if (before.service.kind === 'Leader') return !hasSyncedQuorum(context, own) || isCounterExhausted(step)
   // From here on, the leader is not established yet.
-  if (event.kind !== 'Received') return hasTimedOut(context, step, own.roleAtMs, budgets.initMs)
+  if (event.kind !== 'Received') return hasTimedOut(context, step, own.roleAtMs, context.budgets.initMs)
   return isVoter(before, event.from) && reportsLaterHistory(step)
 }
 
@@ -144,13 +143,13 @@ const canDrop = (context: Context, step: ObservedStep, id: ServerId): boolean =>
   const { info } = learner
   if (learner.syncedAtMs < Infinity)
     return (
-      hasTimedOut(context, step, learner.receivedAtMs, budgets.syncMs) ||
+      hasTimedOut(context, step, learner.receivedAtMs, context.budgets.syncMs) ||
       (info.role === 'participant' && learner.lateChecks >= 2)
     )
   const { acceptedEpoch } = step.before.peer
   // The learner exceeds initLimit (LIVE-2), or has a later epoch (EDGE-2) or history.
   return (
-    hasTimedOut(context, step, learner.openedAtMs, budgets.initMs) ||
+    hasTimedOut(context, step, learner.openedAtMs, context.budgets.initMs) ||
     info.acceptedEpoch > acceptedEpoch ||
     reportsLaterHistory(step)
   )

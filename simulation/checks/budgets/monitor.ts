@@ -11,7 +11,7 @@ import type { Command } from '../../world/command.js'
 import type { WorldHooks } from '../../world/world-hooks.js'
 import type { Activity, ObservedStep } from './activity.js'
 import { hasChangedRole, makeActivity, recordEvent, recordOutcome } from './activity.js'
-import { budgets } from './budgets.js'
+import { budgetsOf } from './budgets.js'
 import type { BudgetHost, Context } from './context.js'
 import { checkDeadlines } from './deadlines.js'
 import { checkDepartures, checkLeftovers, isCounterExhausted } from './departures.js'
@@ -38,7 +38,8 @@ interface MonitorState extends Context {
 /** Creates the budget monitor for one run. */
 export const makeBudgetMonitor = (host: BudgetHost): BudgetMonitor => {
   const health = makeHealth(host)
-  const state: MonitorState = { ...host, health, activities: new Map(), epochsAtMs: [], disturbedAtMs: 0 }
+  const budgets = budgetsOf(host.options)
+  const state: MonitorState = { ...host, budgets, health, activities: new Map(), epochsAtMs: [], disturbedAtMs: 0 }
   return {
     beforeCommand: (command) => beforeCommand(state, command),
     beforeEffect: (id, effect) => {
@@ -71,7 +72,7 @@ const checkStep = (state: MonitorState, step: ObservedStep, config: ServerConfig
   const { own, event, before, after, nowMs } = step
   checkDeadlines(state, own)
   // The next five checks need a record that includes the step's event but not yet its outcome.
-  recordEvent(step)
+  recordEvent(state.budgets, step)
   checkDepartures(state, step)
   checkTimeouts(state, step)
   checkVoting(state, step)
@@ -88,6 +89,6 @@ const checkStep = (state: MonitorState, step: ObservedStep, config: ServerConfig
 /** Returns whether a recent fault may still cause a timeout, or a healthy member does not serve yet. */
 const isRecovering = (context: Context): boolean => {
   const healthySinceMs = context.health.all()
-  if (healthySinceMs > context.nowMs() - budgets.leaveMs) return true
+  if (healthySinceMs > context.nowMs() - context.budgets.leaveMs) return true
   return (healthyGroup(context)?.waiting.length ?? 0) > 0
 }

@@ -1,6 +1,5 @@
 /** Checks that all members of a healthy quorum start serving within a bounded time and number of epochs (LIVE-1). */
 import type { Activity, ObservedStep } from './activity.js'
-import { budgets } from './budgets.js'
 import type { Context } from './context.js'
 import { isQuorum, isVoter, votersIn } from './context.js'
 import { cutsBetween } from '../../world/network/links.js'
@@ -70,6 +69,7 @@ const canJoin = ({ id, server }: Activity, { server: leader }: Activity): boolea
  * `epochsAtMs` lists the times at which leaders were established.
  */
 export const checkRecovery = (context: Context, disturbedAtMs: number, epochsAtMs: readonly number[]): void => {
+  const { budgets } = context
   const isOverBudget = (sinceMs: number): { readonly time: boolean; readonly epochs: boolean } => ({
     time: context.nowMs() - sinceMs > budgets.recoveryMs,
     // More than N epochs began after `sinceMs` if the (N + 1)-th latest one did.

@@ -8,13 +8,13 @@ import { timerNames } from '../../../src/core/timer.js'
 import { worldTiming } from '../../world/options.js'
 import type { ObservedStep } from './activity.js'
 import { hasChangedRole } from './activity.js'
-import { budgets } from './budgets.js'
+import type { Budgets } from './budgets.js'
 import type { Context } from './context.js'
 
 interface Timeout {
   readonly clause: string
   /** The expected duration of the timer. Absent if the duration varies. */
-  readonly ms?: number
+  readonly ms?: (budgets: Budgets) => number
   readonly isNeeded: (role: Role<unknown>, step: ObservedStep) => boolean
 }
 
@@ -24,23 +24,23 @@ const timeouts: Readonly<Record<TimerName, Timeout>> = {
   'election.resend': { clause: 'ELEC-11', isNeeded: (role) => role.kind === 'Looking' },
   'election.finalize': {
     clause: 'ELEC-5',
-    ms: worldTiming.finalizeWaitMs,
+    ms: () => worldTiming.finalizeWaitMs,
     isNeeded: (role) => role.kind === 'Looking' && role.finalizing,
   },
   'phase.limit': {
     clause: 'LIVE-2',
-    ms: budgets.initMs,
+    ms: ({ initMs }) => initMs,
     isNeeded: (role) => role.kind === 'Leading' || ('leader' in role && !isBroadcasting(role)),
   },
   'leader.ping': {
     clause: 'LIVE-3',
-    ms: budgets.heartbeatMs,
+    ms: ({ heartbeatMs }) => heartbeatMs,
     isNeeded: (role) => role.kind === 'Leading' && isBroadcasting(role),
   },
   liveness: { clause: 'LIVE-3', isNeeded: isBroadcasting },
   'learner.reconnect': {
     clause: 'DISC-1',
-    ms: worldTiming.reconnectDelayMs,
+    ms: () => worldTiming.reconnectDelayMs,
     isNeeded: (role, { event }) =>
       'leader' in role && event.kind === 'Disconnected' && event.side === 'leader' && event.from === role.leader,
   },
@@ -50,14 +50,15 @@ const timeouts: Readonly<Record<TimerName, Timeout>> = {
  * Checks that every timer that the server's role needs is running after a step, and is set to the right duration. Skips
  * steps that cannot have changed which timers are needed.
  */
-export const checkTimeouts = ({ nodeOf, report }: Context, step: ObservedStep): void => {
+export const checkTimeouts = ({ budgets, nodeOf, report }: Context, step: ObservedStep): void => {
   const { own, event, before, after, effects } = step
   const timerEffects = effects.filter((effect) => 'timer' in effect)
   const isRoutine = event.kind !== 'TimerFired' && event.kind !== 'Disconnected' && before.service === after.service
   if (isRoutine && timerEffects.length === 0 && !hasChangedRole(step)) return
   const running = nodeOf(own.id)?.timers.running() ?? []
   for (const name of timerNames) {
-    const { clause, ms, isNeeded } = timeouts[name]
+    const { clause, isNeeded } = timeouts[name]
+    const ms = timeouts[name].ms?.(budgets)
     if (isNeeded(after.peer.role, step) && !running.some(({ timer }) => timer === name))
       report(clause, `server ${own.id} is waiting but has not set the timer ${name}`)
     for (const change of timerEffects)

@@ -18,6 +18,7 @@ import type { ServerEvent } from '../../../src/server/event.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import { isReplicated } from '../../../src/core/configuration.js'
 import { isReconfiguring } from '../../../src/core/membership.js'
+import { watchSyncs } from '../../checks/sync-situations.js'
 import type { Step, WorldHooks } from '../../world/world-hooks.js'
 import { monitorClients } from './client-monitor.js'
 import { monitorReconfigurations } from './reconfiguration-monitor.js'
@@ -29,7 +30,7 @@ type State = Peer<Transaction>
 /** Returns hooks for one run that call `hit` for each probe hit. */
 export const makeCoverageMonitor = (hit: Hit): WorldHooks => {
   const run = freshRun()
-  const monitors = [monitorClients(hit), monitorReconfigurations(hit), monitorRareStates(hit)]
+  const monitors = [monitorClients(hit), monitorReconfigurations(hit), monitorRareStates(hit), watchSyncs(hit)]
   return {
     ...monitorDisks(hit, run),
     beforeEffects: (step) => {

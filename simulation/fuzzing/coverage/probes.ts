@@ -1,6 +1,7 @@
 /**
  * Coverage probes: situations in which bugs are known to occur. The fuzzer reports the probes that it never reached.
  */
+import { syncSituations } from '../../checks/sync-situations.js'
 
 export const probes = {
   // broadcast
@@ -75,6 +76,7 @@ export const probes = {
   refusedWrite: 'a rejected write commits as an error transaction',
   syncAnswered: 'a sync is answered',
   syncBehind: 'a lagging server receives a sync request',
+  ...syncSituations,
   watchFired: 'a watch fires',
   watchesRestored: 'watches are restored on a new connection',
   missedChangeReported: 'a watch fires for a change made while its client was disconnected',

@@ -14,8 +14,10 @@ const change = (client: number, members: Partial<Reconfiguration>): Command => (
   ...{ kind: 'reconfigure', client, voters: [], observers: [], leaving: [] },
   ...members,
 })
-const addVoter = (client: number, server: ServerId): Command => change(client, { voters: [server] })
-const removeServer = (client: number, server: ServerId): Command => change(client, { leaving: [server] })
+/** Requests the addition of a voter. */
+export const addVoter = (client: number, server: ServerId): Command => change(client, { voters: [server] })
+/** Requests the removal of a member. */
+export const removeServer = (client: number, server: ServerId): Command => change(client, { leaving: [server] })
 
 /** A new voter joins and an old server then leaves, with requests in between. */
 const replaceVoter: Episode = ({ server, joiner, client, ownRequest }) => [

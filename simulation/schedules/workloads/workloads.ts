@@ -5,6 +5,7 @@ import { sample } from '../combinators.js'
 import type { Workload } from '../episodes.js'
 import { episodes, everyEpisode, randomCommands, withKnownLeader } from '../episodes.js'
 import * as Elections from './elections.js'
+import { deposedLeader, lostContact } from './lost-contact.js'
 import {
   pipelinedReconfigurations,
   reconfigurations,
@@ -28,6 +29,8 @@ export const workloads = {
   damagedRounds: Recovery.damagedRounds,
   churn: Recovery.churn,
   watchers: Sessions.watchers,
+  deposedLeader,
+  lostContact,
   reconfigurations,
   pipelinedReconfigurations,
   staggeredJoiners,

@@ -7,13 +7,14 @@ import type { Request } from '../../../src/service/request.js'
 import type { Call } from '../../../model/consistency/history/history.js'
 import type { WorldHooks } from '../world-hooks.js'
 import { ClientLog } from './client-log.js'
-import type { SessionHost } from './session.js'
+import type { SessionHost, SessionOptions } from './session.js'
 import { SimulatedSession } from './session.js'
 
 /** The environment that all simulated clients share. */
 export interface ClientHost extends SessionHost {
   /** The logical clock of the client history. It increases on every call. */
   readonly stamp: () => number
+  readonly nextTimeoutMs: SessionOptions<unknown>['nextTimeoutMs']
   readonly attachedHooks: () => readonly WorldHooks[]
   readonly onResponse: (client: string, call: Call) => void
   /** Called with the result of a reconfiguration, which the client history excludes. */
@@ -53,7 +54,7 @@ export class Client {
   /** Creates a session that starts connecting to `firstServer` after `afterMs`. */
   private openSession(firstServer: ServerId, afterMs: number): SimulatedSession<ClientOperation> {
     const options = { timeoutMs: SESSION_TIMEOUT_MS, firstServer, sending: this.sending, onNotice: this.onNotice }
-    return new SimulatedSession(this.host, options, afterMs)
+    return new SimulatedSession(this.host, { ...options, nextTimeoutMs: this.host.nextTimeoutMs }, afterMs)
   }
 
   private readonly sending = (xid: number, request: Request): void => {

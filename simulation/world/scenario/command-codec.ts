@@ -165,3 +165,10 @@ export const command = taggedUnion<Command, 'kind'>('a command', 'kind', {
   },
   ...serverFaultFields,
 })
+
+/** The session timeouts that the clients of a schedule ask for, in milliseconds. */
+export const sessionTimeouts = t.refinement(
+  t.readonlyArray(wholeNumber(1, 600_000)),
+  ({ length }) => length > 0,
+  'a list of one or more session timeouts',
+)

@@ -13,7 +13,15 @@ import { sized } from '../../support/campaign.js'
 const optionsWith = (changed: Partial<CampaignOptions> = {}): CampaignOptions => ({
   seed: 1,
   // The defaults of `zab fuzz`.
-  constraints: { voters: 3, observers: 1, clients: 3, faults: faultNames, servicePercent: 33, busyPercent: 25 },
+  constraints: {
+    voters: 3,
+    observers: 1,
+    clients: 3,
+    faults: faultNames,
+    servicePercent: 33,
+    busyPercent: 25,
+    timeoutsPercent: 40,
+  },
   subject: {},
   ...changed,
 })

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { subjectOf } from '../../../../simulation/fuzzing/subject.js'
 import type { FuzzTarget } from '../../../../simulation/fuzzing/execute.js'
 import { makeExecutor } from '../../../../simulation/fuzzing/execute.js'
-import { budgets } from '../../../../simulation/checks/budgets/budgets.js'
+import { budgetsOf } from '../../../../simulation/checks/budgets/budgets.js'
 import type { Command } from '../../../../simulation/world/command.js'
 import type { WorldOptions } from '../../../../simulation/world/options.js'
 import {
@@ -123,7 +123,7 @@ describe('the limits that detect a lack of progress', () => {
 
   it('are not exceeded by an idle leader whose epoch starts at a high zxid counter', () => {
     const aged = { ...options, epochsUsed: 5, countersUsed: 2 ** 31 }
-    const commands: readonly Command[] = [wait(500), { kind: 'crash', server: LEADER }, wait(2 * budgets.dropMs)]
+    const commands: readonly Command[] = [wait(500), { kind: 'crash', server: LEADER }, wait(2 * budgetsOf({}).dropMs)]
     expect(makeExecutor({ hasBudgets: true })(aged, commands).violation).toBeUndefined()
   })
 

@@ -1,0 +1,96 @@
+/** Generated schedules vary the timeouts, and reach the situations in which locks and syncs are at risk. */
+import fc from 'fast-check'
+import { right } from 'fp-ts/lib/Either.js'
+import { describe, expect, it } from 'vitest'
+import { runSchedule } from '../../../simulation/checks/schedule.js'
+import { syncSituations, watchSyncs } from '../../../simulation/checks/sync-situations.js'
+import { lockTimeoutsMsOf, minSessionTimeoutMsOf, zooCfgOf } from '../../../simulation/host/installation.js'
+import { runHostSchedule } from '../../../simulation/host/run.js'
+import { hostSchedule } from '../../../simulation/host/schedule.js'
+import { hostSchedules } from '../../../simulation/schedules/host.js'
+import { schedules } from '../../../simulation/schedules/schedules.js'
+import { faultNames, faultOf } from '../../../simulation/world/faults.js'
+import type { Checker } from '../../../simulation/world/options.js'
+import { parseScenario, renderScenario } from '../../../simulation/world/scenario/scenario.js'
+import { sized } from '../../support/campaign.js'
+import { cover } from '../../support/cover.js'
+
+const samples = <A>(arbitrary: fc.Arbitrary<A>, numRuns: number): readonly A[] =>
+  fc.sample(arbitrary, { seed: 1, numRuns, unbiased: true })
+
+describe('the schedules of the world with other timeouts', () => {
+  const constraints = { voters: 3, observers: 1, clients: 3, faults: faultNames, timeoutsPercent: 100 }
+
+  it('round-trip through replay tokens', () => {
+    for (const {
+      options: { faults: _faults, ...options },
+      commands,
+    } of samples(schedules(constraints), 5))
+      expect(parseScenario(renderScenario({ options, commands }))).toEqual(right({ options, commands }))
+  })
+
+  it('inject only the enabled faults', () => {
+    const commands = samples(schedules({ ...constraints, faults: ['pause'] }), 10).flatMap((each) => each.commands)
+    expect(new Set(commands.flatMap((command) => faultOf(command) ?? []))).toEqual(new Set(['pause']))
+  })
+
+  it('reach deposed leaders, reconfigurations and changing session timeouts without a violation', {
+    tags: 'gate',
+  }, () => {
+    const classify = cover({
+      ...{ syncAtDeposed: 10, resumeAtDeposed: 5, syncDuringReconfiguration: 10 },
+      ...{ hasSampleTimeouts: 25, resumesWithOtherTimeout: 30 },
+    })
+    const reconfiguring = schedules(constraints).filter(({ options }) => options.reconfiguration === true)
+    for (const { options, commands } of samples(fc.oneof(schedules(constraints), reconfiguring), sized(24, 100))) {
+      const reached = { syncAtDeposed: false, resumeAtDeposed: false, syncDuringReconfiguration: false }
+      const resumptions = new Map<bigint, Set<number>>()
+      const monitor: Checker = () => ({
+        beforeEffects: watchSyncs((situation) => (reached[situation] = true)),
+        stepped: ({ event }) => {
+          if (event.kind !== 'ClientConnect' || event.request.sessionId === 0n) return
+          const { sessionId, timeoutMs } = event.request
+          resumptions.set(sessionId, new Set(resumptions.get(sessionId)).add(timeoutMs))
+        },
+      })
+      expect(runSchedule({ ...options, checkers: [monitor] }, commands).violation).toBeUndefined()
+      const { tickTimeMs, initLimit, syncLimit } = options.timeouts ?? expect.fail()
+      classify({
+        ...reached,
+        hasSampleTimeouts: tickTimeMs === 2000 && initLimit === 10 && syncLimit === 5,
+        resumesWithOtherTimeout: [...resumptions.values()].some(({ size }) => size > 1),
+      })
+    }
+  })
+})
+
+describe('the schedules of whole servers', () => {
+  it("have the sample's timeouts, and short and long sessions", { tags: 'gate' }, () => {
+    const classify = cover({ hasSampleTimeouts: 10, hasShortSession: 40, hasLongSession: 25 })
+    for (const schedule of samples(hostSchedules({ voters: 3, observers: 0, faults: ['shortSession'] }), 60)) {
+      expect(hostSchedule.is(schedule)).toBe(true)
+      const { tickTime, initLimit, syncLimit, minSessionTimeout } = zooCfgOf(schedule)
+      const longMs = 3 * (Number(syncLimit) + 1) * Number(tickTime)
+      const grantedMs = lockTimeoutsMsOf(schedule).map((ms) => Math.max(ms, minSessionTimeoutMsOf(schedule)))
+      classify({
+        hasSampleTimeouts: [tickTime, initLimit, syncLimit, minSessionTimeout].join() === '2000,10,5,',
+        hasShortSession: grantedMs.some((ms) => ms < longMs),
+        hasLongSession: grantedMs.some((ms) => ms >= longMs),
+      })
+    }
+  })
+
+  it('reach deposed leaders and reconfigurations with syncs, without a violation', { tags: 'gate' }, async () => {
+    const classify = cover({ syncAtDeposed: 25, resumeAtDeposed: 25, syncDuringReconfiguration: 10 })
+    const arbitrary = hostSchedules({ voters: 3, observers: 0, faults: ['partition', 'reconfigure'] })
+    for (const { final: _final, ...schedule } of samples(arbitrary, sized(4, 20))) {
+      const { reached, violation } = await runHostSchedule(schedule)
+      expect(violation).toBeUndefined()
+      classify({
+        syncAtDeposed: reached.has(syncSituations.syncAtDeposed),
+        resumeAtDeposed: reached.has(syncSituations.resumeAtDeposed),
+        syncDuringReconfiguration: reached.has(syncSituations.syncDuringReconfiguration),
+      })
+    }
+  })
+})
