@@ -10,6 +10,7 @@ import * as Core from './core-patches.js'
 import type { Fault } from './fault.js'
 import { patchCore, patchServer, withPremises } from './fault.js'
 import * as Server from './server-patches.js'
+import * as Sessions from './session-patches.js'
 import * as Order from './write-order.js'
 
 const premises = (changed: Partial<Premises>): Fault => ({ rules: withPremises(changed) })
@@ -161,6 +162,14 @@ export const faults = {
   'non-voter sends no notifications': patchCore(Core.dropsLowestVotes),
   'truncation keeps the pending configuration': patchCore(Core.keepsTruncatedLastSeen),
   'restart loses the pending configuration': patchCore(Core.forgetsLastSeen),
+
+  // --- sessions and syncs
+  'leader expires a short session within the lease of its server': patchServer(Sessions.assumesLongTimeouts),
+  'new leader does not wait for former leases': patchServer(Sessions.ignoresFormerLeases),
+  'leader forgets the lease of a non-member': patchServer(Sessions.forgetsLeaseOfNonMember),
+  'leader waits for the lease of a healthy learner': patchServer(Sessions.distrustsReports),
+  'leader answers a sync without confirmation': patchServer(Sessions.syncsUnconfirmed),
+  'leader resumes a session without confirmation': patchServer(Sessions.resumesUnconfirmed),
 
   // --- whole servers
   'lease lasts one tick too long': patchServer(Server.extendsLease),

@@ -1,5 +1,6 @@
 /** The injected faults of the shell, as patches of its `Host`. Unlike catalogue.ts, this file cannot run in a browser. */
 import { isLeft } from 'fp-ts/lib/Either.js'
+import type { Now } from '../../src/server/event.js'
 import { databaseFold } from '../../src/service/snapshot.js'
 import { Writer } from '../../src/wire/jute.js'
 import { encodePacket, QuorumDecoder } from '../../src/wire/quorum.js'
@@ -67,7 +68,23 @@ const overlooksMissingId: HostPatch = (host) => ({
   },
 })
 
+/** Violates SESS-7.2: after a pause within a turn, a report seems to have arrived when that turn began. */
+const keepsTimeOfTurn: HostPatch = (host) => ({
+  ...host,
+  wrapDriver: (plain) => {
+    const driver = host.wrapDriver?.(plain) ?? plain
+    let timeOfTurn: Now | undefined
+    const step: typeof driver.step = (config, server, event, now) => {
+      if (timeOfTurn === undefined) setImmediate(() => (timeOfTurn = undefined))
+      timeOfTurn ??= now
+      return driver.step(config, server, event, timeOfTurn)
+    }
+    return { ...driver, step }
+  },
+})
+
 export const shellFaults = {
+  'clock stands still within a turn': keepsTimeOfTurn,
   'server without an id joins a restored ensemble': overlooksMissingId,
   'heartbeats wait behind writes on a busy link': omitsPacing,
   'server never replaces a silent election link': keepsSilentLinks,

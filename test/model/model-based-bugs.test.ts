@@ -10,7 +10,8 @@ import { expect, it } from 'vitest'
 import type { CheckedWorld } from '../../simulation/checks/checked-world.js'
 import { makeCheckedWorld } from '../../simulation/checks/checked-world.js'
 import type { WorldOptions } from '../../simulation/world/options.js'
-import type { Bug } from '../../simulation/museum/bug.js'
+import { faults } from '../../simulation/bugs/catalogue.js'
+import type { Fault } from '../../simulation/bugs/fault.js'
 import type { CatalogueId } from '../../simulation/museum/catalogue.js'
 import { catalogue, catalogueIds } from '../../simulation/museum/catalogue.js'
 import { inFullRun } from '../support/campaign.js'
@@ -53,13 +54,13 @@ const FOUND_WITH_CHECKERS: readonly CatalogueId[] = [
 
 /** Injects only the bug. The options and the workload that the museum chooses for it are not used. */
 const withBug =
-  ({ variation: { rules, program } }: Bug) =>
+  ({ rules, program }: Partial<Fault>) =>
   (options: WorldOptions): CheckedWorld =>
     makeCheckedWorld({ ...options, ...(rules && { rules }) }, program)
 
 /** Like `withBug`, but ignores the checkers and hides the servers' commit log. Unavailability still counts. */
 const asClientsSeeIt =
-  (bug: Bug) =>
+  (bug: Partial<Fault>) =>
   (options: WorldOptions): CheckedWorld => {
     const world = withBug(bug)({ ...options, isUnchecked: true })
     return {
@@ -74,25 +75,37 @@ const asClientsSeeIt =
     }
   }
 
-/** Expects a failure that names a violated check. An undecided search or an exception in the test is not a finding. */
-const expectFinding = (makeWorld: (options: WorldOptions) => CheckedWorld, numRuns = BUDGET.numRuns): void => {
+/** Returns the violated check that a failure must name. An undecided search or an exception in the test is not a finding. */
+const expectFinding = (
+  makeWorld: (options: WorldOptions) => CheckedWorld,
+  numRuns = BUDGET.numRuns,
+): string | undefined => {
   const parameters = { ...BUDGET, numRuns, seed: 1, endOnFailure: true }
   const { errorInstance } = fc.check(behavesLikeTheModel(makeWorld), parameters)
   const check = errorInstance instanceof Error ? /^([A-Z\d-]+): /.exec(errorInstance.message)?.[1] : undefined
   expect(check).toBeDefined()
   expect(check).not.toBe('UNKNOWN')
+  return check
 }
 
 it.each(sampleBugs(FOUND_BY_CLIENTS))('finds %s from wrong or missing responses alone', (id) => {
-  expectFinding(asClientsSeeIt(catalogue[id]))
+  expectFinding(asClientsSeeIt(catalogue[id].variation))
 })
 
 it.each(inFullRun(...RARELY_SEEN_BY_CLIENTS))('finds %s from the responses alone in a longer search', (id) => {
-  expectFinding(asClientsSeeIt(catalogue[id]), LONG_SEARCH_RUNS)
+  expectFinding(asClientsSeeIt(catalogue[id].variation), LONG_SEARCH_RUNS)
 })
 
 it.each(sampleBugs(FOUND_WITH_CHECKERS))('finds %s with the checkers', (id) => {
-  expectFinding(withBug(catalogue[id]))
+  expectFinding(withBug(catalogue[id].variation))
+})
+
+it('finds a sync without confirmation from the responses alone (READ-2)', () => {
+  expect(expectFinding(asClientsSeeIt(faults['leader answers a sync without confirmation']))).toBe('READ-2')
+})
+
+it('finds a resumed session that misses its interrupted write (SESS-8)', () => {
+  expect(expectFinding(withBug(faults['leader resumes a session without confirmation']))).toBe('SESS-8')
 })
 
 it('lists most bugs of the museum', () => {

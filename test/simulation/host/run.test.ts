@@ -1,20 +1,19 @@
 /** Shows each checker of whole servers a fault that it must report, and a harmless variation that it must accept. */
 import { describe, expect, it } from 'vitest'
+import { assumesLongTimeouts } from '../../../simulation/bugs/session-patches.js'
 import { PORTS } from '../../../simulation/host/installation.js'
 import { runHostSchedule } from '../../../simulation/host/run.js'
 import type { Damage, HostCommand, HostSchedule } from '../../../simulation/host/schedule.js'
 import { faultsIn } from '../../../simulation/host/schedule.js'
 import type { HostPatch } from '../../../simulation/host/server.js'
 import { sample } from '../../../simulation/schedules/combinators.js'
-import { hostSchedules } from '../../../simulation/schedules/host.js'
+import { hostSchedules, SAMPLE_TIMING } from '../../../simulation/schedules/host.js'
 import { hostFaultNames } from '../../../simulation/world/faults.js'
 import { systemError } from '../../../simulation/host/tcp-socket.js'
-import { GENERATED_TIMING } from '../../../src/configuration/generated.js'
 import { limits } from '../../../src/configuration/limits.js'
-import { longSessionTimeoutMs } from '../../../src/server/sessions/lease.js'
 import { inFullRun } from '../../support/campaign.js'
 import { check, start, stop, wait, write } from './commands.js'
-import { rewriteInput, rewriteOutput, withFiles } from './tampering.js'
+import { below, onEvents, rewriteInput, rewriteOutput, withFiles } from './tampering.js'
 
 const scheduleOf = (commands: readonly HostCommand[], setup: Partial<HostSchedule> = {}): HostSchedule => ({
   level: 'host',
@@ -160,12 +159,30 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
     expect([await verdictOf(schedule, patch), await verdictOf(schedule)]).toEqual([clause, 'held'])
   })
 
-  it('report TWO-HOLDERS only if a session is too short for the lease of a server', async () => {
-    const commands = [wait(500), { kind: 'isolate', server: 1 }, wait(25_000)] as const
-    const withSession = (ms: number) =>
-      verdictOf(scheduleOf(commands, { settings: [`syncLimit=10 minSessionTimeout=${ms}`], hasLocks: true }))
-    const safeMs = longSessionTimeoutMs({ syncLimit: 10, tickTimeMs: GENERATED_TIMING.tickTime })
-    expect([await withSession(1000), await withSession(safeMs)]).toEqual(['TWO-HOLDERS', 'held'])
+  it.each([1, 10_000])(
+    "report TWO-HOLDERS only if a leader ignores a lease, with the sample's timeouts and sessions of %i ms",
+    async (timeoutMs) => {
+      const commands = [wait(500), { kind: 'isolate', server: 1 }, wait(25_000)] as const
+      const schedule = scheduleOf(commands, {
+        settings: [SAMPLE_TIMING],
+        hasLocks: true,
+        sessionTimeoutsMs: [timeoutMs],
+      })
+      const patch = below(() => assumesLongTimeouts)
+      expect([await verdictOf(schedule, patch), await verdictOf(schedule)]).toEqual(['TWO-HOLDERS', 'held'])
+    },
+  )
+
+  it('see a client ask for each session timeout in turn, also when it resumes a session', async () => {
+    const asked = new Set<number>()
+    const patch = onEvents((event) => {
+      if (event.kind === 'ClientConnect' && event.request.sessionId !== 0n) asked.add(event.request.timeoutMs)
+      return event
+    })
+    const sessionTimeoutsMs = [7001, 9002]
+    const commands = [wait(500), stop(3), wait(1000), start(3), wait(1000), stop(2), wait(1000)]
+    expect(await verdictOf(scheduleOf(commands, { hasLocks: true, sessionTimeoutsMs }), patch)).toBe('held')
+    expect([...asked]).toEqual(expect.arrayContaining(sessionTimeoutsMs))
   })
 
   it.each<HostCommand>([
