@@ -103,8 +103,13 @@ const resumeLate = (setting: Setting): Steps => {
 const forgetNonMember = (setting: Setting): Steps => {
   const { joiner, other, server, syncLimitMs, tickMs } = setting
   return [
-    [lock(setting, joiner), isolate(joiner), wait(syncLimitMs - tickMs, syncLimitMs)],
-    [reset(joiner, server), reset(other, server), wait(150), heal, outlast(setting)],
+    // The other direction stays open, so that the leader sees the reset.
+    [
+      lock(setting, joiner),
+      { kind: 'isolate', server: joiner, direction: 'in' },
+      wait(syncLimitMs - tickMs, syncLimitMs),
+    ],
+    [reset(joiner, server), wait(10), reset(other, server), wait(150), heal, outlast(setting)],
   ]
 }
 
