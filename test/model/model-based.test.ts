@@ -17,7 +17,7 @@ import { checkFreshness } from '../../model/consistency/checkers/freshness.js'
 import { type History, isCompleted, showCall } from '../../model/consistency/history/history.js'
 import { all } from '../../model/consistency/verdict.js'
 import { command, PATHS } from '../../simulation/schedules/commands.js'
-import { request } from '../../simulation/schedules/episodes.js'
+import { heal, request, restart, sequence } from '../../simulation/schedules/episodes.js'
 import { Shrinkable, withoutChunks } from '../../simulation/schedules/shrink.js'
 import { workloads } from '../../simulation/schedules/workloads/workloads.js'
 import { type CheckedWorld, makeCheckedWorld } from '../../simulation/checks/checked-world.js'
@@ -38,16 +38,14 @@ const single = command({ servers: 4, clients: 4 }, { faults, faultPercent: 25, p
 
 /** Short sequences that chance rarely produces, such as "isolate a server, send writes, crash it, restart it". */
 const episodes = (
-  [
-    'bursts',
-    'uncommittedTails',
-    'frequentElections',
-    'crashesDuringSync',
-    'crashesInNewEpoch',
-    'cornerCases',
-    'deposedLeader',
-  ] as const
+  ['bursts', 'uncommittedTails', 'frequentElections', 'crashesDuringSync', 'crashesInNewEpoch', 'cornerCases'] as const
 ).map((name) => new Shrinkable(workloads[name](ENSEMBLE, 1), { simpler: withoutChunks, keyOf: JSON.stringify }))
+
+/** A deposed leader keeps its clients only if the earlier faults have ended. */
+const besideDeposedLeader = new Shrinkable(sequence([heal, restart(4), workloads.deposedLeader(ENSEMBLE, 1)]), {
+  simpler: withoutChunks,
+  keyOf: JSON.stringify,
+})
 
 /** Concurrent requests have no known order yet, so `run` needs no model. The world records them for step 3. */
 const toStep = (commands: readonly Command[]): fc.Command<object, CheckedWorld> => ({
@@ -57,7 +55,7 @@ const toStep = (commands: readonly Command[]): fc.Command<object, CheckedWorld> 
 })
 
 const steps = fc.commands(
-  [single, single, single, ...episodes].map((arbitrary) => arbitrary.map(toStep)),
+  [single, single, single, ...episodes, besideDeposedLeader].map((arbitrary) => arbitrary.map(toStep)),
   { maxCommands: 24, size: 'max' },
 )
 
