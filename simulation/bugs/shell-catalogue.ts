@@ -4,6 +4,7 @@ import type { Now } from '../../src/server/event.js'
 import { databaseFold } from '../../src/service/snapshot.js'
 import { Writer } from '../../src/wire/jute.js'
 import { encodePacket, QuorumDecoder } from '../../src/wire/quorum.js'
+import { afterTurn } from '../host/event-loop.js'
 import { PORTS } from '../host/installation.js'
 import type { HostPatch } from '../host/server.js'
 import { TcpSocket } from '../host/tcp-socket.js'
@@ -75,7 +76,7 @@ const keepsTimeOfTurn: HostPatch = (host) => ({
     const driver = host.wrapDriver?.(plain) ?? plain
     let timeOfTurn: Now | undefined
     const step: typeof driver.step = (config, server, event, now) => {
-      if (timeOfTurn === undefined) setImmediate(() => (timeOfTurn = undefined))
+      if (timeOfTurn === undefined) afterTurn(() => (timeOfTurn = undefined))
       timeOfTurn ??= now
       return driver.step(config, server, event, timeOfTurn)
     }

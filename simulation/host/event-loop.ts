@@ -42,6 +42,9 @@ const MAX_STEPS = 5_000_000
 /** The interval at which `waitFor` tests its condition. */
 export const POLL_MS = 20
 
+/** Runs a task when the calling process has finished this iteration of its event loop. */
+export const afterTurn = (task: () => void): void => void setImmediate(task)
+
 /** The error of a run that exceeds a limit of the simulator. */
 export class TooLong extends Error {}
 
