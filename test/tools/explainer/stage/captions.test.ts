@@ -57,7 +57,7 @@ it('shows what each caption says, in every frame', () => {
 })
 
 it.each([
-  { title: 'confirmed', byMs: -2, contradicted: ['confirmed'] },
+  { title: 'confirmed', byMs: -4, contradicted: ['confirmed'] },
   { title: 'cut off', byMs: 1, contradicted: ['confirmed'] },
   { title: 'crash', byMs: -2, contradicted: ['crash'] },
   { title: 'crash', byMs: -1, contradicted: [] },
