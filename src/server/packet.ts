@@ -54,7 +54,9 @@ export type Packet =
       readonly type: 'REVALIDATED'
       readonly sessionId: SessionId
       readonly valid: boolean
-      /** Set if the leader lacks a recent quorum, so that another leader may have replaced it. SESS-7. */
+      /** True if the leader lacks a recent quorum, so that another leader may have replaced it. SESS-7. */
       readonly mayBeStale?: boolean | undefined
+      /** The timeout that the learner must grant (SESS-7.4). A packet with this field also has `mayBeStale`. */
+      readonly firstTimeoutMs?: number | undefined
     }
   | { readonly type: 'SYNC' }

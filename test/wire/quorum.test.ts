@@ -297,6 +297,11 @@ describe('quorum packet byte layout', () => {
       '0100000000001234 00001770',
     ],
     ['valid', { type: 'REVALIDATED', sessionId: 0x0100000000001234n, valid: true }, '0100000000001234 01'],
+    [
+      'valid, with a first timeout',
+      { type: 'REVALIDATED', sessionId: 999n, valid: true, mayBeStale: false, firstTimeoutMs: 6000 },
+      '00000000000003e7 01 00 00001770',
+    ],
     ['invalid', { type: 'REVALIDATED', sessionId: 999n, valid: false }, '00000000000003e7 00'],
     [
       'a PING from a learner',

@@ -77,8 +77,8 @@ const openSessions = ({ servers }: Ensemble): Promise<readonly IdleSession[]> =>
   )
 
 /**
- * Asserts that the session still owns its node, and has at least its server's minimum. A session that began with a short
- * timeout must get that minimum when it resumes, because it would otherwise be unsafe under 0.1.0.
+ * Asserts that the session still owns its node. It keeps its first timeout, unless its server or the leader runs 0.1.0.
+ * It must then get the minimum, because it would otherwise be unsafe.
  */
 const expectSession = async (
   ensemble: Ensemble,
@@ -90,7 +90,8 @@ const expectSession = async (
     `${path} has resumed`,
     async () => connection.exec((await server.fourLetter('cons')) ?? '')?.[1],
   )
-  expect(Number(grantedMs), path).toBe(hasMinimum(server) ? MINIMUM_MS : firstTimeoutMs)
+  const isUpgraded = [server, await ensemble.leader()].every(({ checkout }) => checkout === ROOT)
+  expect(Number(grantedMs), path).toBe(isUpgraded ? firstTimeoutMs : MINIMUM_MS)
   expect([client.sessionId, (await client.exists(path))?.ephemeralOwner], path).toEqual([sessionId, sessionId])
 }
 
