@@ -18,9 +18,6 @@ export const SUPERBLOCK = 'superblock'
 /** The expected next content of the superblock (draft.ts). */
 export const DRAFT = 'draft.tmp'
 
-/** The record of a loss in a directory from before the superblock. */
-export const INCOMPLETE = 'incomplete'
-
 /** The operator's declaration that the ensemble is new (ELEC-10.3). */
 export const INITIALIZE = 'initialize'
 

@@ -6,9 +6,10 @@ import type { Epoch, Zxid } from '../core/zxid.js'
 import * as Zxids from '../core/zxid.js'
 import { digestOf } from '../service/database.js'
 import { type Directories, discardUnfinished, finishInstall } from './cleaning.js'
+import { findEarlierLoss } from './earlier-files.js'
 import { type FoundEpochs, hasAdoptedLaterEpoch, readEpochs } from './epoch-files.js'
 import { StorageFailure } from './error.js'
-import { filesOf, INCOMPLETE, INITIALIZE, SUPERBLOCK } from './names.js'
+import { filesOf, INITIALIZE, SUPERBLOCK } from './names.js'
 import { isSnapshotName, listSnapshots } from './snapshots.js'
 import type { FoundSuperblock, Superblock } from './superblock.js'
 import {
@@ -97,6 +98,8 @@ export const readFacts = async (
     // A later leader may have truncated the history that this server had adopted.
     findMissingEnd(hasZooKeeperRun ? { ...content, adopted: undefined } : content, found, readable.last) ??
     (isEmpty && epochs.currentEpoch > 0 ? 'the server has adopted an epoch, but has no snapshot or log' : undefined)
+  const earlierLoss =
+    superblock.state === 'missing' ? await findEarlierLoss(directories, names, readable.last) : undefined
   const located = (...reasons: readonly (string | undefined)[]): readonly string[] =>
     reasons.flatMap((reason) => (reason === undefined ? [] : `${dataDirectory}: ${reason}`))
   const history = { ...readable, damage: [...readable.damage, ...located(wrong, missing)] }
@@ -115,7 +118,7 @@ export const readFacts = async (
     mismatch,
     epochs,
     namedEpoch: files.reduce((highest, { zxid }) => Math.max(highest, zxid.epoch), 0),
-    damage: [...history.damage, ...located(findLostSuperblock(superblock, found, names), epochs.damage)],
+    damage: [...history.damage, ...located(findLostSuperblock(superblock, found), earlierLoss, epochs.damage)],
   }
 }
 
@@ -223,16 +226,9 @@ const findMissingEnd = (
   return `${witness} shows that the server reached ${Zxids.show(known)}, but the history ends at ${Zxids.show(last)}`
 }
 
-/** Without a valid superblock, finds the evidence that the files must not be imported as a complete history. */
-const findLostSuperblock = (
-  { state }: FoundSuperblock,
-  { snapshot }: FoundSnapshot,
-  names: readonly string[],
-): string | undefined => {
+const findLostSuperblock = ({ state }: FoundSuperblock, { snapshot }: FoundSnapshot): string | undefined => {
   if (state === 'invalid') return `the ${SUPERBLOCK} is corrupt`
-  if (state !== 'missing') return undefined
-  if (snapshot?.isMarked === true) return `the ${SUPERBLOCK} is missing`
-  return names.includes(INCOMPLETE) ? `an earlier release has recorded a loss in the file ${INCOMPLETE}` : undefined
+  return state === 'missing' && snapshot?.isMarked === true ? `the ${SUPERBLOCK} is missing` : undefined
 }
 
 /** Describes a snapshot that no log reaches. Either the logs are elsewhere, or nothing was logged after a SNAP. */

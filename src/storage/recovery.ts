@@ -33,7 +33,7 @@ export const recover = async (
   const { fileSystem, dataDirectory, directory } = directories
   for (const each of [dataDirectory, directory]) await fileSystem.makeDirectory(each)
   await syncEntries(directories)
-  const stored = await recoverSuperblock(directories)
+  const stored = await recoverSuperblock(directories, options.listed)
   const found = (await isTrial(directories, stored, options)) ? await forgetTrial(directories) : stored
   checkSuperblock(directories, found, options)
   if (found.state === 'missing') await syncAncestors(directories)
@@ -121,7 +121,7 @@ export const removeDeclaration = async (directories: Directories): Promise<void>
 export const openSuperblock = async (
   directory: DataDirectory,
   options: Pick<RecoveryOptions, 'listed'>,
-): Promise<FoundSuperblock> => checkSuperblock(directory, await recoverSuperblock(directory), options)
+): Promise<FoundSuperblock> => checkSuperblock(directory, await recoverSuperblock(directory, options.listed), options)
 
 const checkSuperblock = (
   { dataDirectory }: DataDirectory,

@@ -13,6 +13,7 @@ import { configurationFrom, MAX_TEXT_LENGTH, renderConfigurationText } from '../
 import { crc32OfText } from '../service/digest.js'
 import type { Host } from '../host/host.js'
 import { assert } from '../host/runtime/assert.js'
+import type { Listed } from '../configuration/membership.js'
 import { readJson } from '../wire/json.js'
 import { Draft } from './draft.js'
 import { isDamage } from './error.js'
@@ -116,10 +117,14 @@ const unnumberedLayout = t.exact(
  *
  * - The ensemble's id is dropped. A leader drew it, so zoo.cfg lacks it, and the server would refuse its own data.
  * - A server that ran alone has neither an id nor members, as a standalone server has in format 1.
+ * - Restored data named no server until its first start, so it belongs to `self`, the server that opens it.
  * - A bounded loss becomes a loss of unknown size, so the server waits for a repair.
  */
-const migrate = (old: t.TypeOf<typeof unnumberedLayout>): t.TypeOf<typeof currentLayout> => {
-  const { configuration, identity: _identity, isAlone, isSuspect, loss, server, ...unchanged } = old
+const migrate = (
+  old: t.TypeOf<typeof unnumberedLayout>,
+  self: ServerId | undefined,
+): t.TypeOf<typeof currentLayout> => {
+  const { configuration, identity: _identity, isAlone, isSuspect, loss, server = self, ...unchanged } = old
   const withoutLoss = old.currentEpoch === 0 ? 'Empty' : 'Complete'
   return {
     format: FORMAT,
@@ -153,12 +158,12 @@ export interface FoundSuperblock {
   readonly isMigrated?: boolean
 }
 
-/** Classifies and decodes the content of the file. */
-export const parseSuperblock = (bytes: Uint8Array): FoundSuperblock => {
+/** Classifies and decodes the content of the file. `self` is the member that opens it, if there is one. */
+export const parseSuperblock = (bytes: Uint8Array, self?: ServerId): FoundSuperblock => {
   const text = withoutChecksum(Buffer.from(bytes).toString())
   if (text === undefined) return { state: 'invalid', content: BLANK }
   const old = readExactly(unnumberedLayout, text)
-  const stored = old === undefined ? readExactly(currentLayout, text) : migrate(old)
+  const stored = old === undefined ? readExactly(currentLayout, text) : migrate(old, self)
   const content = stored && contentOf(stored)
   return content === undefined
     ? { state: 'unknown', content: BLANK }
@@ -211,9 +216,10 @@ export const recoverFile = async (directory: DataDirectory, name: string): Promi
 }
 
 /** Reads the superblock of a directory. Rejects only on an I/O error that needs an operator. */
-export const recoverSuperblock = async (directory: DataDirectory): Promise<FoundSuperblock> => {
+export const recoverSuperblock = async (directory: DataDirectory, listed?: Listed): Promise<FoundSuperblock> => {
   const bytes = await recoverFile(directory, SUPERBLOCK)
-  return bytes === undefined ? { state: 'missing', content: BLANK } : parseSuperblock(bytes)
+  if (bytes === undefined) return { state: 'missing', content: BLANK }
+  return parseSuperblock(bytes, listed?.standalone === false ? listed.self : undefined)
 }
 
 // --- Writing

@@ -1,5 +1,5 @@
 /** The data directories and backups of earlier builds open whole, and a change of their format needs a new recording. */
-import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as t from 'io-ts'
 import { describe, expect, it, onTestFinished } from 'vitest'
@@ -16,7 +16,7 @@ import { encodeTransaction } from '../../src/wire/transaction.js'
 import { readBackup } from '../../tools/backup/backup-file.js'
 import { addBackup } from '../../tools/cli/commands/backup.js'
 import { addRestore } from '../../tools/cli/commands/restore.js'
-import { listing, open } from '../storage/support/harness.js'
+import { errorOf, listing, open } from '../storage/support/harness.js'
 import { value } from '../support/decoded.js'
 import { makeEnsemble, temporaryDirectory } from '../support/ensemble.js'
 import { freePort } from '../support/ports.js'
@@ -144,6 +144,25 @@ describe.each(COMMITS)('the files of %s', (commit) => {
     for (const [version, client] of clients.entries())
       expect(await client.set('/log/item-0000000003', 'upgraded')).toMatchObject({ version: version + 1 })
   })
+})
+
+it.each([
+  ['efb28a50', 'committedZxid'],
+  ['15b19f4a', 'superblock'],
+])('notices that the files of %s have lost a commit that their %s records', async (commit) => {
+  const dataDir = copyOf(commit, 'servers', 'standalone')
+  for (const name of filesBelow(dataDir)) if (name.includes('/log.')) rmSync(join(dataDir, name))
+  const opening = recover(dataDir, listedFor(commit, 'standalone', 1))
+  expect(await errorOf(opening)).toMatchObject({ kind: 'Refused', reason: expect.stringMatching(/reached \d+:\d+/) })
+})
+
+it.each(commitsWith('restored'))('opens a voter that %s has restored, but never started', async (commit) => {
+  const dataDir = copyOf(commit, 'restored')
+  for (const start of [1, 2]) {
+    const { state, ...recovered } = await recover(dataDir, listedFor(commit, 'ensemble', 2))
+    expect(recovered, `start ${start}`).toMatchObject({ label: 'intact', superblock: { identity: { server: 2 } } })
+    expect(withoutListedMembers(state)).toEqual(withoutListedMembers(recordedState(commit, 'ensemble')))
+  }
 })
 
 describe('the current format', () => {

@@ -2,8 +2,10 @@
 import { cpSync, existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
+import { zooCfgFile } from '../../../oracle/runners/launcher/directory.js'
+import { VERSION_DIRECTORY } from '../../../src/storage/names.js'
 import { buildOlder } from '../../interop/rolling/older.js'
-import { type Build, runZab, WORK } from './build.js'
+import { type Build, makeServers, runZab, WORK } from './build.js'
 import { recordServers } from './servers.js'
 import { recordTools } from './tools.js'
 
@@ -14,8 +16,18 @@ const recordInit = (build: Build, out: string): void => {
   cpSync(ensemble, out, { recursive: true })
 }
 
+/** Restores the commit's recorded backup into a voter, which never starts. */
+const recordRestored = async (build: Build, out: string): Promise<void> => {
+  const servers = await makeServers(build, 'restored', 3, {})
+  const backup = join(import.meta.dirname, '../recorded', build.commit, 'servers/backup.snapshot')
+  runZab(build, ['restore', backup, '--config', ...servers.map(({ location }) => zooCfgFile(location))])
+  for (const { dataDirectory } of servers.slice(1, 2))
+    cpSync(join(dataDirectory, VERSION_DIRECTORY), join(out, VERSION_DIRECTORY), { recursive: true })
+}
+
 const PARTS = new Map<string, (build: Build, out: string) => void | Promise<void>>([
   ['servers', recordServers],
+  ['restored', recordRestored],
   ['init', recordInit],
   ['tools', recordTools],
 ])
