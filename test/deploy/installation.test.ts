@@ -49,7 +49,7 @@ const packed = (): Packed => {
 
 const WAYS: Readonly<Record<string, () => Installation>> = {
   "from Git, globally, with the README's command": () => {
-    const line = samplesIn('README.md', 'sh').find(({ code }) => code.startsWith('npm install')) ?? expect.unreachable()
+    const line = samplesIn('README.md', 'sh').find(({ code }) => code.includes('npm install')) ?? expect.unreachable()
     const prefix = temporaryDirectory()
     run(line.code, repository, { npm_config_prefix: prefix, NPM_CONFIG_PREFIX: prefix })
     return globally(join(prefix, 'bin/zab'))
