@@ -22,7 +22,7 @@ const isConfirmed = (write: PlacedWrite): write is CompletedWrite => isCompleted
 
 /**
  * Checks that a sync covers every write that returned before the sync was invoked. This applies only to writes in the
- * sync's own epoch. A sync may miss writes of later epochs, because READ-2 allows a deposed leader to respond.
+ * sync's own epoch. A sync may miss writes of later epochs, because other servers' deposed leaders respond.
  */
 const checkSyncZxids = (history: History, syncs: readonly Sync[]): Verdict => {
   const writes = writesInOrder(history)

@@ -16,8 +16,8 @@ import type { Constraint, Prefix } from '../search/constraint.js'
 import { canReach } from '../search/zxid-order.js'
 
 /**
- * The writes that a sync must cover. READ-2 lets a deposed leader respond to a sync. Missing a write is therefore a
- * definite violation only if the write and the sync are in the same epoch.
+ * The writes that a sync must cover. READ-2 lets a deposed leader of another implementation respond to a sync. Missing
+ * a write is therefore a definite violation only if the write and the sync are in the same epoch.
  */
 export type SyncScope = 'every epoch' | 'same epoch'
 
