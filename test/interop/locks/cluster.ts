@@ -39,7 +39,7 @@ export interface Cluster {
   readonly links: readonly Link[]
   /** Blocks the traffic between a server and its peers. Its clients still reach it. Returns a function that heals. */
   readonly partition: (server: ServerProcess, blocked: 'both' | 'sending' | 'receiving') => () => void
-  /** Resolves once the disks are blocked. Returns a function that ends the stall. */
+  /** Resolves once at least two of the disks are blocked. Returns a function that ends the stall. */
   readonly stallDisks: (servers: readonly ServerProcess[]) => Promise<() => void>
 }
 
@@ -76,11 +76,15 @@ export const startCluster = async (options: Pick<Options, 'checkouts' | 'kinds' 
     const releases = await Promise.all(servers.map(hangDisk))
     // A disk blocks after the next commit. If it is already blocked, this write completes after the stall.
     client.create('/commit-', '', 'PERSISTENT_SEQUENTIAL').catch(() => undefined)
-    for (const server of servers)
-      await untilTrue(`the disk of server ${server.id} is blocked`, async () => {
-        const { text } = await get(http.get(server)?.metrics ?? 0, '/metrics')
-        return Number(/^zab_disk_operation_age_seconds (.*)$/m.exec(text)?.[1]) > 0.5
-      })
+    const isBlocked = async (server: ServerProcess): Promise<boolean> => {
+      const { text } = await get(http.get(server)?.metrics ?? 0, '/metrics')
+      return Number(/^zab_disk_operation_age_seconds (.*)$/m.exec(text)?.[1]) > 0.5
+    }
+    // If two disks were already blocked, that write cannot commit, so the third server has nothing to record.
+    await untilTrue('two disks are blocked', async () => {
+      const blocked = await Promise.all(servers.map(isBlocked))
+      return blocked.filter(Boolean).length >= 2
+    })
     return () => {
       for (const release of releases) release()
     }
