@@ -71,7 +71,9 @@ export class Contenders {
   /** Reports a contender that does not finish. Call it after `stop`, when all members serve. */
   async check(): Promise<void> {
     const { ensemble } = this
-    if (!(await ensemble.loop.waitFor(() => this.running === 0, recoveryLimitMs(ensemble))))
+    // Each contender may still take one turn, and hold the lock for long.
+    const limitMs = recoveryLimitMs(ensemble) + CONTENDERS * this.longHoldMs
+    if (!(await ensemble.loop.waitFor(() => this.running === 0, limitMs)))
       ensemble.log.report('STUCK-LOCK', `all servers serve, but a contender for ${PATH} does not finish`)
   }
 
@@ -105,8 +107,7 @@ export class Contenders {
     try {
       const lock = await client.lock(PATH, options[kind]()).finally(() => ended.abort())
       this.checkGrant(lock)
-      // A long hold outlasts the session of an isolated holder.
-      await loop.sleep(loop.random.below(10) === 0 ? 2 * this.sessionTimeoutMs : this.drawMs())
+      await loop.sleep(loop.random.below(10) === 0 ? this.longHoldMs : this.drawMs())
       if (lock.signal.aborted) log.reach('a holder loses its lock')
       await lock.release()
     } catch (error) {
@@ -157,6 +158,11 @@ export class Contenders {
   private drawMs(): number {
     const { random } = this.ensemble.loop
     return random.between(1, pick(random, [20, 1000, 4000]))
+  }
+
+  /** A long hold outlasts the session of an isolated holder. */
+  private get longHoldMs(): number {
+    return 2 * this.sessionTimeoutMs
   }
 
   private connect(): Application {
