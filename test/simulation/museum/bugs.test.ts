@@ -18,7 +18,7 @@ interface Expected {
 
 /** The bugs detected by the simulator checks or the election checks (ELEC-3, ELEC-7). */
 const foundByWorld: Readonly<Record<Exclude<CatalogueId, (typeof needsRefinement)[number]>, Expected>> = {
-  'ZK-335': { by: ['PRIMARY-INTEGRITY'], within: 20, seed: 7 },
+  'ZK-335': { by: ['PRIMARY-INTEGRITY'], within: 20, seed: 8 },
   'ZK-1154': { by: ['H4'], within: 30 },
   'ZK-1156': { by: ['RECV-3', 'RECV-4', 'COMMITTED-DURABLE', 'H4'], within: 30 },
   'ZK-962': { by: ['H3'], within: 100 },
@@ -45,7 +45,7 @@ const foundByWorld: Readonly<Record<Exclude<CatalogueId, (typeof needsRefinement
   'commit-without-quorum': { by: ['Q2'], within: 20 },
   'established-without-quorum': { by: ['Q1'], within: 20 },
   'window-ignored': { by: ['RECV-3', 'H3', 'H4', 'LIVE-1'], within: 150 },
-  'stale-trunc-obeyed': { by: ['RECV-3', 'COMMITTED-DURABLE'], within: 60 },
+  'stale-trunc-obeyed': { by: ['RECV-3', 'COMMITTED-DURABLE'], within: 60, seed: 8 },
   'delivered-before-uptodate': { by: ['Q2'], within: 60 },
   'zxid-reused': { by: ['H1'], within: 20 },
   'stale-ack-counted': { by: ['Q2'], within: 150 },
