@@ -35,6 +35,8 @@ export const TRANSACTION_HEADER_SIZE = 32
 
 /** The version of the digest algorithm, stored next to each digest. */
 export const DIGEST_VERSION = 2
+/** The size of a digest with its version, in bytes. */
+const DIGEST_SIZE = 12
 
 const path = string
 const acl = orElse(nullableAcl, [])
@@ -122,7 +124,7 @@ const layout = struct<Layout>({
   zxid,
   timeMs: safeLong,
   record: tagged(record),
-  digest: trailing(struct<Digest>({ version: int, value: long }), 12, undefined),
+  digest: trailing(struct<Digest>({ version: int, value: long }), DIGEST_SIZE, undefined),
 })
 
 /** All calls share one scratch buffer, which is replaced after a transaction larger than this many bytes. */
@@ -154,4 +156,27 @@ export const decodeTransaction = (bytes: Uint8Array, budget?: ListBudget): Eithe
   const { sessionId, cxid, zxid, timeMs, record, digest: stored } = layout.read(reader, 'transaction')
   const digest = stored?.version === DIGEST_VERSION ? stored.value : undefined
   return reader.result({ zxid, transaction: { sessionId, cxid, timeMs, record, digest, bytes } })
+}
+
+/** The size of an encoded transaction, according to its own fields. */
+export type TransactionExtent =
+  /** The bytes may also be a prefix if `isAmbiguous`, because a truncated list of paths decodes as no list. */
+  | { readonly kind: 'Whole'; readonly length: number; readonly isAmbiguous: boolean }
+  | { readonly kind: 'Prefix'; readonly minimumLength: number }
+  | { readonly kind: 'Malformed' }
+
+/**
+ * Measures the transaction at the start of `bytes`. Other bytes may follow it. The digest is optional, so it counts
+ * only if it is complete and starts with a zero byte, as a small version number does.
+ */
+export const measureTransaction = (bytes: Uint8Array): TransactionExtent => {
+  const reader = new Reader(bytes)
+  const { record, digest } = layout.read(reader, 'transaction')
+  if (reader.hasFailed())
+    return reader.needed > bytes.length ? { kind: 'Prefix', minimumLength: reader.needed } : { kind: 'Malformed' }
+  return {
+    kind: 'Whole',
+    length: reader.offset - (digest === undefined || digest.version >>> 24 === 0 ? 0 : DIGEST_SIZE),
+    isAmbiguous: record.type === 'closeSession' && record.paths === undefined,
+  }
 }
