@@ -41,10 +41,17 @@ export type FourLetterResponse = string | Iterable<string>
 /** Responds to a four-letter word. Only `stmk` has an argument. */
 type Respond = (server: AdminTarget, argument: bigint) => FourLetterResponse
 
+/**
+ * The callers to which the admin server responds. A command needs `Superuser` if it shows a znode's path, a session or
+ * anything else that an ACL hides. Counts and total sizes do not need it.
+ */
+type Audience = 'Anyone' | 'Superuser'
+
 export interface AdminCommand {
   /** The command's name and aliases. The response contains the first name. */
   readonly names: readonly [primary: string, ...others: readonly string[]]
   readonly description: string
+  readonly audience: Audience
   /** The JSON form also works while the server is not serving clients. */
   readonly isAlwaysAvailable?: true
   /** The command changes state, so cross-site requests are rejected. */
@@ -137,23 +144,27 @@ export const COMMANDS: readonly AdminCommand[] = [
   {
     names: ['configuration', 'conf', 'config'],
     description: 'Show the startup configuration. The text form also shows the current membership.',
+    audience: 'Anyone',
     json: configurationJson,
     word: ['conf', whileServing(configurationText)],
   },
   {
     names: ['connection_stat_reset', 'crst'],
     description: 'Reset the statistics of all connections.',
+    audience: 'Anyone',
     ...resetCommand('crst', 'resetConnections', 'Connection stats reset.\n'),
   },
   {
     names: ['connections', 'cons'],
     description: 'List connections with their session, last request and latency.',
+    audience: 'Superuser',
     json: (view) => connectionsJson(view, 'sessions'),
     word: ['cons', whileServing((view) => listing(connectionLines(view, 'sessions'), '\n'))],
   },
   {
     names: ['dirs'],
     description: 'Show the size of snapshots and transaction logs in bytes.',
+    audience: 'Anyone',
     json: ({ disk }) => ({ datadir_size: disk.dataDirBytes, logdir_size: disk.dataLogDirBytes }),
     word: [
       'dirs',
@@ -163,18 +174,21 @@ export const COMMANDS: readonly AdminCommand[] = [
   {
     names: ['dump'],
     description: 'List ephemeral nodes and, on the leader, session expiry times. The text form also lists connections.',
+    audience: 'Superuser',
     json: dumpJson,
     word: ['dump', whileServing((view) => listing(dumpLines(view)))],
   },
   {
     names: ['environment', 'env', 'envi'],
     description: 'Describe the process and the host. Java-specific values are `<NA>`.',
+    audience: 'Anyone',
     json: (view) => Object.fromEntries(view.environment()),
     word: ['envi', (server) => plainLines(`Environment:\n${propertyLines(server.view().environment())}`)],
   },
   {
     names: ['get_trace_mask', 'gtmk'],
     description: 'Show the trace mask, which is stored but unused.',
+    audience: 'Anyone',
     isAlwaysAvailable: true,
     json: (_view, { traceMask }) => ({ tracemask: traceMask.current }),
     word: ['gtmk', ({ traceMask }) => String(traceMask.current)],
@@ -182,18 +196,22 @@ export const COMMANDS: readonly AdminCommand[] = [
   {
     names: ['hash'],
     description: 'List data tree digests, recorded every 128 transactions since startup.',
+    // The difference between two digests can confirm a guess of a znode's path and data.
+    audience: 'Superuser',
     json: (view) => ({ digests: digestsOf(view) }),
     word: ['hash', whileServing(digestsText, () => NOT_SERVING)],
   },
   {
     names: ['initial_configuration', 'icfg'],
     description: 'Show all settings in `zoo.cfg` format, with secrets redacted.',
+    audience: 'Anyone',
     json: ({ own }) => ({ initial_configuration: own.initialConfiguration() }),
   },
   {
     names: ['is_read_only', 'isro'],
     description:
       'Show whether the server is in read-only mode. The text is `rw`, `ro`, or `null` if it is not serving.',
+    audience: 'Anyone',
     json: ({ metrics }) => ({ read_only: metrics.mode === 'read-only' }),
     word: [
       'isro',
@@ -206,45 +224,57 @@ export const COMMANDS: readonly AdminCommand[] = [
   {
     names: ['last_snapshot', 'lsnp'],
     description: 'Show the zxid and Unix time of the latest snapshot.',
+    audience: 'Anyone',
     json: ({ newestSnapshot }) => {
       const newest = newestSnapshot()
       if (newest === undefined) return 'there is no snapshot yet'
       return { zxid: toBigInt(newest.zxid).toString(16), timestamp: Math.floor(newest.writtenAtMs / 1000) }
     },
   },
-  { names: ['leader', 'lead'], description: 'Show the current leader.', json: leaderJson },
+  {
+    names: ['leader', 'lead'],
+    description: 'Show the current leader.',
+    audience: 'Anyone',
+    json: leaderJson,
+  },
   {
     names: ['monitor', 'mntr'],
     description: 'Show the monitoring metrics. Only the text form has the `zk_` prefix.',
+    audience: 'Anyone',
     json: (view) => Object.fromEntries(monitorValuesOf(view).map(([name, value]) => [name, numberOrText(value)])),
     word: ['mntr', whileServing(monitorText)],
   },
   {
     names: ['observer_connection_stat_reset', 'orst'],
     description: 'Do nothing. This implementation does not reset observer statistics.',
+    audience: 'Anyone',
     isMutating: true,
     json: () => ({}),
   },
   {
     names: ['observers', 'obsr'],
     description: 'List the synchronized observers connected to this server.',
+    audience: 'Anyone',
     json: observersJson,
   },
   {
     names: ['ruok'],
     description: 'Check the server. The text is always `imok`, but the JSON has an error if the server is not serving.',
+    audience: 'Anyone',
     json: () => ({}),
     word: ['ruok', () => 'imok'],
   },
   {
     names: ['server_stats', 'srvr'],
     description: 'Show version, latency, packets, last zxid, role and node count.',
+    audience: 'Anyone',
     json: statisticsJson,
     word: ['srvr', whileServing(servingText, notServingText)],
   },
   {
     names: ['set_trace_mask', 'stmk'],
     description: 'Set the trace mask to the `traceMask` parameter, or to the eight bytes after `stmk`.',
+    audience: 'Anyone',
     isAlwaysAvailable: true,
     isMutating: true,
     json: (_view, { traceMask }, query) => {
@@ -265,11 +295,13 @@ export const COMMANDS: readonly AdminCommand[] = [
   {
     names: ['stat_reset', 'srst'],
     description: 'Reset the server statistics.',
+    audience: 'Anyone',
     ...resetCommand('srst', 'resetStatistics', 'Server stats reset.\n'),
   },
   {
     names: ['stats', 'stat'],
     description: 'Show the output of `srvr` and list the connections.',
+    audience: 'Anyone',
     json: (view) => ({ ...statisticsJson(view), ...connectionsJson(view, 'traffic') }),
     word: [
       'stat',
@@ -281,13 +313,20 @@ export const COMMANDS: readonly AdminCommand[] = [
   {
     names: ['system_properties', 'sysp'],
     description: 'Show the output of `environment`, sorted by name.',
+    audience: 'Anyone',
     isAlwaysAvailable: true,
     json: (view) => Object.fromEntries(view.environment().toSorted(([one], [other]) => (one < other ? -1 : 1))),
   },
-  { names: ['voting_view'], description: 'List the voters and their addresses.', json: votersJson },
+  {
+    names: ['voting_view'],
+    description: 'List the voters and their addresses.',
+    audience: 'Anyone',
+    json: votersJson,
+  },
   {
     names: ['watch_summary', 'wchs'],
     description: 'Count data watches, watched nodes and connections with watches.',
+    audience: 'Anyone',
     json: ({ state }) => {
       const { connections, paths, watches } = dataWatchCounts(state.watches)
       return { num_connections: connections, num_paths: paths, num_total_watches: watches }
@@ -297,28 +336,33 @@ export const COMMANDS: readonly AdminCommand[] = [
   {
     names: ['watches', 'wchc'],
     description: 'List data watches by session.',
+    audience: 'Superuser',
     json: (view) => ({ session_id_to_watched_paths: watchesJson(watchesBySession(view)) }),
     word: ['wchc', whileServing((view) => listing(watchLines(watchesBySession(view)), '\n'))],
   },
   {
     names: ['watches_by_path', 'wchp'],
     description: 'List data watches by path.',
+    audience: 'Superuser',
     json: (view) => ({ path_to_session_ids: watchesJson(watchesByPath(view)) }),
     word: ['wchp', whileServing((view) => listing(watchLines(watchesByPath(view)), '\n'))],
   },
   {
     names: ['zabstate'],
     description: 'Show the protocol phase, epoch, last zxid and voting status.',
+    audience: 'Anyone',
     isAlwaysAvailable: true,
     json: zabStateJson,
   },
 ]
 
-type NamedCommand = Pick<AdminCommand, 'names' | 'description' | 'word'>
+/** The fields that `snapshot` shares with the JSON commands. */
+type NamedCommand = Pick<AdminCommand, 'names' | 'description' | 'audience' | 'word'>
 
-export const SNAPSHOT: NamedCommand = {
+const SNAPSHOT: NamedCommand = {
   names: ['snapshot', 'snap'],
-  description: 'Download a snapshot. Only the superuser may do so.',
+  description: 'Download a snapshot.',
+  audience: 'Superuser',
 }
 
 /** The JSON commands and `snapshot`, sorted by name. */
@@ -328,3 +372,14 @@ export const ALL_COMMANDS: readonly NamedCommand[] = [...COMMANDS, SNAPSHOT].toS
 
 /** Returns the command with this name or alias, if there is one. */
 export const commandOf = (name: string): AdminCommand | undefined => COMMANDS.find(({ names }) => names.includes(name))
+
+/** The value of `4lw.commands.whitelist`. */
+export type Whitelist = 'all' | readonly string[]
+
+/** Returns whether the client port responds to a word. ZooKeeper's own scripts depend on `srvr`. */
+export const isWhitelisted = (whitelist: Whitelist, word: string): boolean =>
+  whitelist === 'all' || word === 'srvr' || whitelist.includes(word)
+
+/** Returns whether the admin server requires the superuser. A whitelisted word already shows the same to any client. */
+export const needsSuperuser = ({ audience, word }: NamedCommand, whitelist: Whitelist): boolean =>
+  audience === 'Superuser' && (word === undefined || !isWhitelisted(whitelist, word[0]))

@@ -2,8 +2,8 @@
  * The four-letter words. An administrator sends a word as the first four bytes of a connection to the client port. The
  * server responds with text and closes the connection. The responses are defined in commands.ts.
  */
-import type { AdminTarget, FourLetterResponse } from './commands.js'
-import { COMMANDS } from './commands.js'
+import type { AdminTarget, FourLetterResponse, Whitelist } from './commands.js'
+import { COMMANDS, isWhitelisted } from './commands.js'
 import { REPORT_WORD, reportOf } from './report.js'
 
 /** A key of `FOUR_LETTER_WORDS`, or `REPORT_WORD`. */
@@ -30,11 +30,9 @@ export const wordOf = (code: number): FourLetterWord | undefined => BY_CODE.get(
 
 /** Returns a handler for four-letter words. The handler calls `server.view` only if the command needs it. */
 export const makeFourLetterHandler =
-  (whitelist: 'all' | readonly string[], server: AdminTarget) =>
+  (whitelist: Whitelist, server: AdminTarget) =>
   (word: FourLetterWord, argument = 0n): FourLetterResponse => {
     if (word === REPORT_WORD) return `${JSON.stringify(reportOf(server.view()))}\n`
-    // ZooKeeper's own scripts depend on srvr.
-    const isAllowed = whitelist === 'all' || word === 'srvr' || whitelist.includes(word)
-    const respond = isAllowed ? FOUR_LETTER_WORDS.get(word) : undefined
+    const respond = isWhitelisted(whitelist, word) ? FOUR_LETTER_WORDS.get(word) : undefined
     return respond?.(server, argument) ?? `${word} is not executed because it is not in the whitelist.\n`
   }

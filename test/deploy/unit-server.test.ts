@@ -206,7 +206,8 @@ it('truncates its log, sets a damaged log aside, and receives a snapshot', async
 })
 
 it('reports on its process and machine, sends a snapshot, and rotates the audit log', async () => {
-  const { server } = await install({ ...ALONE, settings: { 'audit.enable': 'true', skipACL: 'yes' } })
+  const superuser = { 'DigestAuthenticationProvider.superDigest': 'super:xQJmxLMiHGwaqBvst5y6rkB6HQs=' }
+  const { server } = await install({ ...ALONE, settings: { 'audit.enable': 'true', ...superuser } })
   const { admin, metrics } = (await withHttp([server])).get(server) ?? expect.fail()
   const audit = join(server.dataDirectory, 'audit.log')
   fs.writeFileSync(audit, Buffer.alloc(limits.auditFileBytes))
@@ -217,7 +218,7 @@ it('reports on its process and machine, sends a snapshot, and rotates the audit 
   for (const name of ['zk_open_file_descriptor_count', 'zk_max_file_descriptor_count'])
     expect(Number(await server.metric(name)), name).toBeGreaterThan(0)
   expect((await get(metrics, '/metrics')).text).toMatch(/^process_resident_memory_bytes [1-9]/m)
-  const snapshot = await get(admin, '/commands/snapshot', { Authorization: 'digest any:one' })
+  const snapshot = await get(admin, '/commands/snapshot', { Authorization: 'digest super:admin' })
   expect([snapshot.status, snapshot.text.slice(0, 4)]).toEqual([200, 'ZKSN'])
 
   expect(await server.stop()).toBe(0)

@@ -59,8 +59,12 @@ export const recoveryTables = (): Tables => ({
 export const metricTables = (): Tables => ({
   words: showNames(ALL_COMMANDS.flatMap(({ word }) => (word === undefined ? [] : [word[0]]))),
   commands: markdownTable(
-    ['Command and aliases', 'Description'],
-    ALL_COMMANDS.map(({ description, names }) => [showNames(names), description]),
+    ['Command and aliases', 'Description', 'Login'],
+    ALL_COMMANDS.map(({ audience, description, names }) => [
+      showNames(names),
+      description,
+      audience === 'Superuser' ? 'Superuser' : '',
+    ]),
   ),
   figures: renderScalars(),
   summaries: markdownTable(

@@ -1,6 +1,6 @@
 /** Routes of the admin server: JSON commands, health probes and the status page. src/admin implements them. */
-import type { AdminTarget } from '../../../admin/commands.js'
-import { ALL_COMMANDS, commandOf, NOT_SERVING, SNAPSHOT } from '../../../admin/commands.js'
+import type { AdminTarget, Whitelist } from '../../../admin/commands.js'
+import { ALL_COMMANDS, commandOf, needsSuperuser, NOT_SERVING } from '../../../admin/commands.js'
 import { readinessOf, showReadiness } from '../../../admin/ensemble.js'
 import type { JsonObject } from '../../../admin/json.js'
 import { jsonChunks } from '../../../admin/json.js'
@@ -9,14 +9,17 @@ import { statusPage } from '../../../admin/status-page.js'
 import { isCrossSite } from './guard.js'
 import type { HttpResponse, HttpRequest } from './http-port.js'
 import { text } from './http-port.js'
+import { type Authenticate, checkSuperuser } from './superuser.js'
 import { pluralize } from '../../../service/format.js'
 
 export interface AdminServerHost {
   readonly server: AdminTarget
   readonly commandUrl: string
   readonly rates: () => readonly Rates[]
-  /** Handles the `snapshot` command, which sends the whole database to an authorized client. */
-  readonly snapshot: (request: HttpRequest) => HttpResponse | Promise<HttpResponse>
+  readonly whitelist: Whitelist
+  readonly authenticate: Authenticate
+  /** Handles the `snapshot` command, which sends the whole database. */
+  readonly snapshot: () => HttpResponse | Promise<HttpResponse>
 }
 
 /** Returns the request handler of the admin server. Unknown paths get status 404. */
@@ -66,13 +69,17 @@ const handleCommand = (
   request: HttpRequest,
   name: string,
 ): HttpResponse | Promise<HttpResponse> => {
-  if (SNAPSHOT.names.includes(name)) return host.snapshot(request)
   if (name === 'restore' || name === 'rest') return failure('restore', RESTORE_UNSUPPORTED, 501)
+  const named = ALL_COMMANDS.find(({ names }) => names.includes(name))
+  if (named === undefined) return failure(name, `Unknown command: ${name}`)
+  const [primary] = named.names
+  const refusal = needsSuperuser(named, host.whitelist) ? checkSuperuser(host.authenticate, request) : undefined
+  if (refusal !== undefined) return failure(primary, refusal.reason, refusal.status)
+  // Only `snapshot` has no JSON form.
   const command = commandOf(name)
-  if (command?.isMutating === true && isCrossSite(request.headers))
+  if (command === undefined) return host.snapshot()
+  if (command.isMutating === true && isCrossSite(request.headers))
     return failure(name, 'cross-site requests may not run commands that change state', 403)
-  if (command === undefined) return failure(name, `Unknown command: ${name}`)
-  const [primary] = command.names
   const view = host.server.view()
   if (view.metrics.mode === 'not serving' && command.isAlwaysAvailable !== true) return failure(primary, NOT_SERVING)
   const result = command.json(view, host.server, request.query)

@@ -54,16 +54,21 @@ const openAdmin = (context: HttpPortsContext, settings: AdminServerSettings): Pr
   const snapshot = makeSnapshotCommand({
     settings,
     database: () => (server().service.kind === 'NotServing' ? undefined : server().database),
-    authenticate: ({ remoteAddress, subject }, scheme, proof) =>
-      scheme === 'x509' && subject !== undefined
-        ? withSuper(config.service, { scheme, id: subject })
-        : authenticate(config.service, remoteAddress, scheme, proof),
-    skipsAcl: configuration.skipAcl,
     turn,
     nowMs: () => performance.now(),
     onRateLimited: () => void (context.statistics.throttledSnapshots += 1),
   })
-  const handle = makeAdminHandler({ server: administered, commandUrl, rates: recent.rates, snapshot })
+  const handle = makeAdminHandler({
+    server: administered,
+    commandUrl,
+    rates: recent.rates,
+    whitelist: configuration.fourLetterWords,
+    authenticate: ({ remoteAddress, subject }, scheme, proof) =>
+      scheme === 'x509' && subject !== undefined
+        ? withSuper(config.service, { scheme, id: subject })
+        : authenticate(config.service, remoteAddress, scheme, proof),
+    snapshot,
+  })
   return open(
     context,
     'the admin server',

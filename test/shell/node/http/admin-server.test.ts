@@ -1,14 +1,21 @@
 // Tests the admin server's routes and error responses.
 import { describe, expect, it } from 'vitest'
-import { COMMANDS } from '../../../../src/admin/commands.js'
+import { ALL_COMMANDS, COMMANDS, type Whitelist } from '../../../../src/admin/commands.js'
 import type { AdminView } from '../../../../src/admin/view.js'
+import { SUPER } from '../../../../src/service/acl.js'
 import { makeAdminHandler } from '../../../../src/shell/node/http/admin-server.js'
 import { text } from '../../../../src/shell/node/http/http-port.js'
 import { view } from '../../../admin/view.js'
+import { messageWith } from '../../../support/messages.js'
 
 const resets: string[] = []
 
-const request = async (path: string, headers: Readonly<Record<string, string>> = {}, seen: AdminView = view) => {
+const request = async (
+  path: string,
+  headers: Readonly<Record<string, string>> = {},
+  seen: AdminView = view,
+  whitelist: Whitelist = ['srvr'],
+) => {
   const response = await makeAdminHandler({
     server: {
       view: () => seen,
@@ -18,10 +25,14 @@ const request = async (path: string, headers: Readonly<Record<string, string>> =
     },
     commandUrl: '/commands',
     rates: () => [],
+    whitelist,
+    authenticate: (_request, scheme) => (scheme === 'super' ? [SUPER] : []),
     snapshot: () => text(200, 'all of it'),
   })({ path, query: new URLSearchParams(), headers, remoteAddress: '127.0.0.1' })
   return { ...response, body: Array.from(response.body, String).join('') }
 }
+
+const AS_SUPERUSER = { authorization: 'super' }
 
 const notServing: AdminView = { ...view, metrics: { ...view.metrics, mode: 'not serving' } }
 
@@ -29,8 +40,30 @@ describe('the admin server', () => {
   it('responds to every command and alias', async () => {
     for (const { names } of COMMANDS)
       for (const name of names)
-        expect(JSON.parse((await request(`/commands/${name}`)).body)).toMatchObject({ command: names[0] })
-    expect((await request('/commands/snap')).body).toBe('all of it')
+        expect(JSON.parse((await request(`/commands/${name}`, AS_SUPERUSER)).body)).toMatchObject({ command: names[0] })
+    expect((await request('/commands/snap', AS_SUPERUSER)).body).toBe('all of it')
+  })
+
+  it.each<[Whitelist, string]>([
+    [['srvr'], 'connections cons dump hash snapshot snap watches wchc watches_by_path wchp'],
+    [['cons', 'wchp', 'watches', 'snap'], 'dump hash snapshot snap watches wchc'],
+    ['all', 'snapshot snap'],
+  ])('with the whitelist %j, requires the superuser for %s', async (whitelist, expected) => {
+    for (const [status, headers] of [
+      [401, {}],
+      [403, { authorization: 'other' }],
+    ] as const) {
+      const refused: string[] = []
+      for (const name of ALL_COMMANDS.flatMap(({ names }) => names))
+        if ((await request(`/commands/${name}`, headers, view, whitelist)).status === status) refused.push(name)
+      expect(refused).toEqual(expected.split(' '))
+    }
+  })
+
+  it("advises the superuser's login, and not the whitelist", async () => {
+    const { body } = await request('/commands/dump')
+    expect(body).toEqual(messageWith('Authorization: digest', 'superDigest'))
+    expect(body).not.toContain('whitelist')
   })
 
   it('lists the commands', async () => {

@@ -5,9 +5,11 @@ import { request } from 'node:https'
 import { text } from 'node:stream/consumers'
 import { TLSSocket } from 'node:tls'
 import { afterEach, describe, expect, it } from 'vitest'
+import { ALL_COMMANDS } from '../../../../src/admin/commands.js'
 import type { AdminServerSettings } from '../../../../src/configuration/settings.js'
 import type { StartConfiguration } from '../../../../src/configuration/start-configuration.js'
 import { Authority, storeAt } from '../../../support/certificates.js'
+import { connect } from '../../../support/client.js'
 import { get } from '../../../support/http.js'
 import { settingsFor, withKeys } from '../../../transport/node/tls/support.js'
 import type { TestServer } from '../../support.js'
@@ -28,6 +30,7 @@ const start = async (
     maySpeakPlaintext: true,
     tls: undefined,
   },
+  changes: Partial<StartConfiguration> = {},
 ): Promise<TestServer> => {
   const settings: Partial<StartConfiguration> = {
     adminServer: {
@@ -46,7 +49,7 @@ const start = async (
     superDigest: secret('super:xQJmxLMiHGwaqBvst5y6rkB6HQs='),
     metricsAddress: { host: '127.0.0.1', port: metrics },
   }
-  const server = await startTestServer(settings)
+  const server = await startTestServer({ ...settings, ...changes })
   started.push(server)
   return server
 }
@@ -60,8 +63,43 @@ it('serves the status page, admin commands, health probes and metrics', async ()
   expect((await get(metrics, '/')).status).toBe(404)
 })
 
-it('serves snapshots only to the superuser', async () => {
-  const { admin = 0 } = (await start(0, 0)).ports
+it('shows a path or a session to the superuser only', { tags: 'gate' }, async () => {
+  const { admin = 0, client: port = 0, metrics = 0 } = (await start(0, 0)).ports
+  const client = await connect(`127.0.0.1:${port}`)
+  await client.create('/hidden-name', 'hidden-data', 'EPHEMERAL')
+  const { stat } = await client.get('/hidden-name', () => undefined)
+  const session = BigInt(`0x${stat.ephemeralOwner}`)
+  const secrets = new RegExp(`hidden-|${session}|${session.toString(16)}`)
+  const paths = [
+    '/',
+    '/livez',
+    '/readyz',
+    '/zk',
+    ...ALL_COMMANDS.flatMap(({ names }) => names.map((name) => `/zk/${name}`)),
+  ]
+  const revealing = async (headers: Readonly<Record<string, string>>): Promise<readonly string[]> => {
+    const found: string[] = []
+    for (const path of paths) if (secrets.test((await get(admin, path, headers)).text)) found.push(path)
+    return found
+  }
+  expect(await revealing({})).toEqual([])
+  expect(await revealing({ authorization: 'digest super:other' })).toEqual([])
+  expect(await revealing({ authorization: 'digest super:admin' })).toEqual(
+    ['connections', 'cons', 'dump', 'snapshot', 'snap', 'watches', 'wchc', 'watches_by_path', 'wchp'].map(
+      (name) => `/zk/${name}`,
+    ),
+  )
+  expect((await get(metrics, '/metrics')).text).not.toMatch(secrets)
+  await client.close()
+})
+
+it('needs no login for a command whose word is whitelisted', async () => {
+  const { admin = 0 } = (await start(0, 0, undefined, { fourLetterWords: ['dump'] })).ports
+  expect([(await get(admin, '/zk/dump')).status, (await get(admin, '/zk/cons')).status]).toEqual([200, 401])
+})
+
+it.each([false, true])('serves snapshots only to the superuser if skipACL is %s', async (skipAcl) => {
+  const { admin = 0 } = (await start(0, 0, undefined, { skipAcl })).ports
   const whole = await get(admin, '/zk/snapshot', { authorization: 'digest super:admin' })
   expect([whole.status, whole.headers.get('last_zxid')]).toEqual([200, '0x0'])
   expect(whole.text).toMatch(/^ZKSN[^]*\/zookeeper\/quota/)

@@ -7,10 +7,13 @@ import { permission, SUPER } from '../../../../src/service/acl.js'
 import { databaseFold } from '../../../../src/service/snapshot.js'
 import { empty } from '../../../../src/service/database.js'
 import { ofRoot } from '../../../../src/service/tree.js'
+import { makeAdminHandler } from '../../../../src/shell/node/http/admin-server.js'
 import type { HttpResponse, HttpRequest } from '../../../../src/shell/node/http/http-port.js'
 import type { SnapshotHost } from '../../../../src/shell/node/http/snapshot-command.js'
 import { makeSnapshotCommand } from '../../../../src/shell/node/http/snapshot-command.js'
+import type { Authenticate } from '../../../../src/shell/node/http/superuser.js'
 import { SnapshotFileDecoder } from '../../../../src/wire/snapshot-file.js'
+import { view } from '../../../admin/view.js'
 import { messageWith } from '../../../support/messages.js'
 
 const ZOOKEEPER_NOT_AUTHORIZED = 'Not authorized'
@@ -23,19 +26,28 @@ const OTHER = { scheme: 'digest', id: 'other:hash' }
 /** Any client can give itself this ACL on a root that is still open. */
 const ROOT_ACL: readonly Acl[] = [{ permissions: permission.ALL, id: OTHER }]
 
-const make = (changes: Partial<SnapshotHost> = {}) => {
+const byPassword: Authenticate = (_request, _scheme, proof) =>
+  proof === null ? undefined : new TextDecoder().decode(proof) === 'admin:secret' ? [SUPER] : [OTHER]
+
+const make = (changes: Partial<SnapshotHost> = {}, authenticate = byPassword) => {
   const time = { nowMs: 0 }
   const onRateLimited = vi.fn<() => void>()
-  const command = makeSnapshotCommand({
+  const snapshot = makeSnapshotCommand({
     settings: SETTINGS,
     database: () => ({ ...empty, tree: ofRoot({ ...empty.tree.root, acl: ROOT_ACL }) }),
-    authenticate: (_address, _scheme, proof) =>
-      proof === null ? undefined : new TextDecoder().decode(proof) === 'admin:secret' ? [SUPER] : [OTHER],
-    skipsAcl: false,
     turn: { later: (slice) => void setImmediate(slice) },
     nowMs: () => time.nowMs,
     onRateLimited,
     ...changes,
+  })
+  const server = { view: () => view, resetStatistics: vi.fn(), resetConnections: vi.fn(), traceMask: { current: 0n } }
+  const command = makeAdminHandler({
+    server,
+    commandUrl: '/commands',
+    rates: () => [],
+    whitelist: 'all',
+    authenticate,
+    snapshot,
   })
   const ask = async (authorization?: string, others: Readonly<Record<string, string>> = {}): Promise<HttpResponse> =>
     command(requestOf(authorization, others))
@@ -80,7 +92,7 @@ describe('the snapshot command', () => {
   })
 
   it('ignores client addresses in proxy headers', async () => {
-    const { ask } = make({ authenticate: ({ remoteAddress }) => (remoteAddress === '10.0.0.1' ? [SUPER] : [OTHER]) })
+    const { ask } = make({}, ({ remoteAddress }) => (remoteAddress === '10.0.0.1' ? [SUPER] : [OTHER]))
     const headers = { 'x-forwarded-for': '10.0.0.1', 'x-real-ip': '10.0.0.1', forwarded: 'for=10.0.0.1' }
     expect((await ask('ip 10.0.0.1', headers)).status).toBe(403)
   })
