@@ -40,6 +40,7 @@ const create = (tree: Tree, context: Context, request: CreateOperation): Result 
   // A sequential name ends with the parent's count of child creations, as ten digits.
   const path = Modes.isSequential(request) ? request.path + String(parent.created).padStart(10, '0') : request.path
   if (!isValid(path) || path === Quotas.ROOT_LIMITS) return failed('BADARGUMENTS')
+  if (Quotas.isForbiddenLimit(tree, context, path)) return failed('NOAUTH')
   if (tree.get(path) !== undefined) return failed('NODEEXISTS')
   if (parent.ephemeralOwner !== NO_OWNER) return failed('NOCHILDRENFOREPHEMERALS')
   if (Modes.isEphemeral(request) && !Quotas.canOwn(tree, context, path)) return failed('QUOTAEXCEEDED')
@@ -71,6 +72,7 @@ const setData = (tree: Tree, context: Context, { path, data, version }: Write<'s
   const node = tree.get(path)
   if (node === undefined) return failed('NONODE')
   if (!hasPermission(context.ids, node.acl, 'write')) return failed('NOAUTH')
+  if (Quotas.isForbiddenLimit(tree, context, path)) return failed('NOAUTH')
   const growth = { count: 0, bytes: lengthOf(data) - lengthOf(node.data) }
   if (Quotas.exceedsHardLimit(tree, context, path, growth)) return failed('QUOTAEXCEEDED')
   if (!hasVersion(node.version, version)) return failed('BADVERSION')
@@ -114,13 +116,14 @@ export const remove = (tree: Tree, path: string, zxid: Zxid): void => {
 type Read = Pick<Extract<ReadRequest, { readonly watch: boolean }>, 'op' | 'path'>
 
 /** Returns the stat, the data or the children of a node. */
-export const read = (tree: Tree, { ids }: Context, request: Read): Result => {
+export const read = (tree: Tree, context: Context, request: Read): Result => {
   // In ZooKeeper, only `exists` rejects a NUL character. Other reads do not find the node.
   if (request.op === 'exists' && request.path.includes('\0')) return failed('BADARGUMENTS')
   const path = orRoot(request.path)
   const node = tree.get(path)
   if (node === undefined) return failed('NONODE')
-  if (!hasPermission(ids, node.acl, 'read')) return failed('NOAUTH')
+  if (!hasPermission(context.ids, node.acl, 'read')) return failed('NOAUTH')
+  if (Quotas.isHiddenUsage(tree, context, path)) return failed('NOAUTH')
   const visible = Quotas.withUsage(tree, path, node)
   const stat = statOf(tree, path, visible)
   switch (request.op) {

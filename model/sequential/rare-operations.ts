@@ -3,7 +3,7 @@ import type { SetAclRequest } from '../../src/service/request.js'
 import { hasPermission, normalizeAcl, withoutDigests } from './access.js'
 import type { Context } from './context.js'
 import { ANY_VERSION, deleteError, hasVersion, orRoot, read, remove } from './operations.js'
-import { withUsage } from './quotas.js'
+import { isHiddenUsage, withUsage } from './quotas.js'
 import type { Result } from './result.js'
 import { failed } from './result.js'
 import type { Tree } from './tree.js'
@@ -17,7 +17,7 @@ export const setAcl = (tree: Tree, context: Context, { path, acl, version }: Set
   if (list === undefined) return failed('INVALIDACL')
   const node = tree.get(path)
   if (node === undefined) return failed('NONODE')
-  if (!hasPermission(ids, node.acl, 'admin')) return failed('NOAUTH')
+  if (!hasPermission(ids, node.acl, 'admin') || isHiddenUsage(tree, context, path)) return failed('NOAUTH')
   if (!hasVersion(node.aversion, version)) return failed('BADVERSION')
   const changed = { ...node, acl: list, aversion: (node.aversion + 1) | 0 }
   tree.set(path, changed)
@@ -25,11 +25,13 @@ export const setAcl = (tree: Tree, context: Context, { path, acl, version }: Set
 }
 
 /** Returns a node's ACL. Requires the read or the admin permission, and only the latter reveals password digests. */
-export const getAcl = (tree: Tree, { ids }: Context, path: string): Result => {
+export const getAcl = (tree: Tree, context: Context, path: string): Result => {
+  const { ids } = context
   const node = tree.get(orRoot(path))
   if (node === undefined) return failed('NONODE')
   const isAdmin = hasPermission(ids, node.acl, 'admin')
   if (!isAdmin && !hasPermission(ids, node.acl, 'read')) return failed('NOAUTH')
+  if (isHiddenUsage(tree, context, path)) return failed('NOAUTH')
   const stat = statOf(tree, orRoot(path), withUsage(tree, path, node))
   return { error: 'OK', acl: isAdmin ? node.acl : withoutDigests(node.acl), stat }
 }

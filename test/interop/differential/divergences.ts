@@ -8,8 +8,8 @@ import type { Pair } from './compare.js'
 import { withRoot } from './step.js'
 import type { Side } from './side.js'
 import { aclOf } from './tables/access.js'
-import { setQuota, statsOf } from './tables/quotas.js'
-import { create, NODE as path, setData } from './tables/requests.js'
+import { limitsOf, setQuota, statsOf } from './tables/quotas.js'
+import { create, getData, NODE as path, setData } from './tables/requests.js'
 
 interface Divergence {
   readonly reason: string
@@ -23,6 +23,8 @@ interface Divergence {
 const quota = (limits: string): readonly Request[] => [create(path), ...setQuota(path, limits)]
 
 const child = (name: string): CreateOperation => create(`${path}/${name}`)
+
+const WITHOUT_READ: Request = { op: 'setACL', path, acl: aclOf('world', 'anyone', 30), version: -1 }
 
 /** The value of `ours` or `theirs` if the server closes the connection without a response. */
 const CLOSED = NaN
@@ -75,6 +77,18 @@ export const divergences: readonly Divergence[] = [
       'small operations can exceed any limit. The same applies to pipelined writes.',
     requests: [...quota('count=-1,bytes=-1=;countHardLimit=2'), { op: 'multi', operations: [child('x'), child('y')] }],
     ours: -125,
+    theirs: 0,
+  },
+  {
+    reason: "A quota's usage reveals the size of its node, so zab requires the READ permission on that node.",
+    requests: [...quota('count=9,bytes=-1'), WITHOUT_READ, getData(statsOf(path))],
+    ours: -102,
+    theirs: 0,
+  },
+  {
+    reason: 'A client that varies an enforced limit can find the usage, so zab requires the same permission for that.',
+    requests: [...quota('count=9,bytes=-1'), WITHOUT_READ, setData(limitsOf(path), 'count=8,bytes=-1')],
+    ours: -102,
     theirs: 0,
   },
   {

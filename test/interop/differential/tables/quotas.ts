@@ -7,7 +7,7 @@ import { ROOT, type Step } from '../step.js'
 import { create, getData, multi, NODE, remove, send, setData, text } from './requests.js'
 
 const quotaOf = (top: string): string => `/zookeeper/quota${top}`
-const limitsOf = (top: string): string => `${quotaOf(top)}/zookeeper_limits`
+export const limitsOf = (top: string): string => `${quotaOf(top)}/zookeeper_limits`
 export const statsOf = (top: string): string => `${quotaOf(top)}/zookeeper_stats`
 
 /** Returns the same requests as `setquota` sends. */
