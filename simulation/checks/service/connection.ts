@@ -155,7 +155,13 @@ export class ConnectionCheck {
   private read({ config }: ObservedStep, replica: ModelReplica, request: ReadRequest): Result {
     // Estimate the size of a multiRead's response from the data and child names that it returns.
     const bytes = sumOf(request.op === 'multiRead' ? request.operations : [], ({ op, path }) => {
-      const { dataLength = 0, childCount = 0 } = replica.read('getData', path).stat ?? {}
+      const { stat } = replica.service.execute(
+        this.session,
+        { op: 'getData', path, watch: false },
+        Zxids.ZERO,
+        this.ids,
+      )
+      const { dataLength = 0, childCount = 0 } = stat ?? {}
       return op === 'getData' ? dataLength : BYTES_PER_NAME * childCount
     })
     if (bytes > config.limits.multiReadBytes) return { error: 'MARSHALLINGERROR' }

@@ -121,9 +121,31 @@ const watches = [
 /** Reads queue up behind a write. The server then answers them in several batches. */
 const pipeline = repeat(2, send(['setData'], ['/a'], [0]), repeat(7, send(READS, ['/a'], [0])))
 
+/** Clients try each way to a quota's usage while its node is missing, readable and unreadable. */
+const quotaOfRestrictedNode = (path: string): Steps => {
+  const quota = `/zookeeper/quota${path}`
+  const [limits, stats] = [`${quota}/zookeeper_limits`, `${quota}/zookeeper_stats`]
+  const attempts: readonly RawRequest[] = [
+    ...([...READS, 'getACL', 'setACL'] as const).map((op) => ({ op, path: stats })),
+    { op: 'multiRead', operations: [stats, path].map((each) => ({ op: 'getData', path: each })) },
+    { op: 'setData', path: limits },
+    { op: 'create', path: limits },
+  ]
+  const changes: readonly RawRequest[] = [
+    { op: 'multi', operations: [quota, limits, stats].map((each) => ({ op: 'create', path: each })) },
+    { op: 'create', path, data: 'x'.repeat(50) },
+    { op: 'setACL', path, acl: [{ permissions: permission.ALL - permission.READ, id: ANYONE }] },
+  ]
+  return changes.map((change) => [
+    [{ kind: 'rawSend', slot: 0, request: change }, wait(20)],
+    attempts.map((attempt, index) => ({ kind: 'rawSend', slot: index % RAW_CLIENTS, request: attempt }) as const),
+  ])
+}
+
 const quotas = [
   using(between(1, 3), (count) => RAW_PATHS.slice(0, count).map((path) => send(['quota'], [path], [0]))),
   mix(['setData', ...WRITES], RAW_PATHS),
+  quotaOfRestrictedNode('/q'),
 ]
 
 /** A node gets many children. A restart then loads them from a snapshot, if one was taken. */

@@ -22,6 +22,7 @@ import type { ServerTimer } from '../../../src/server/event.js'
 import { initial, step } from '../../../src/server/server.js'
 import type { Server } from '../../../src/server/state.js'
 import { errorCode } from '../../../src/service/error.js'
+import * as Quotas from '../../../src/service/quota.js'
 import * as SortedMaps from '../../../src/service/sorted-map.js'
 import { sampled } from '../../support/campaign.js'
 
@@ -196,6 +197,15 @@ describe('simulations of service features', () => {
     injectIntoClient(fault)
     const failing = cases.find(({ options, commands }) => runSchedule(options, commands).violation !== undefined)
     expect(failing && runSchedule(failing.options, failing.commands).violation?.clause).toBe('CLIENT')
+  })
+
+  it.each(['isHiddenUsage', 'isLimitOfHiddenUsage'] as const)('detect a server that omits the check %s', (name) => {
+    const withQuota = cases.filter(({ commands }) => JSON.stringify(commands).includes('/zookeeper/quota/q/'))
+    const spy = vi.spyOn(Quotas, name).mockReturnValue(false)
+    const failing = withQuota.find(({ options, commands }) => runSchedule(options, commands).violation !== undefined)
+    spy.mockRestore()
+    const { options, commands } = failing ?? expect.fail('no schedule detects the fault')
+    expect(runSchedule(options, commands).violation).toBeUndefined()
   })
 
   it.each(sampled(2, faults))('detect a server that %s', (_name, clause, program) => {
