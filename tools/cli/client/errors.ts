@@ -3,6 +3,7 @@
  * fix follows.
  */
 import { isError } from '../../../src/client/node/index.js'
+import { QUOTA_PATH } from '../../../src/service/path.js'
 import { EXIT } from '../exit-code.js'
 import { UsageError } from './shell-command.js'
 import { showName } from './show.js'
@@ -76,6 +77,8 @@ const messageFor = (code: string, { command, path, words = [] }: FailedCommand):
     case 'NOAUTH':
       if (command === 'reconfig')
         return 'Insufficient permission : /zookeeper/config; reconfig requires the superuser or write permission on this node. Authenticate with --auth or addauth'
+      if (path.startsWith(`${QUOTA_PATH}/`))
+        return `Insufficient permission : ${path}; besides its own ACL, a quota requires the READ permission on the node that it limits. Authenticate with addauth or --auth`
       if (command === 'load')
         return `Insufficient permission : ${path}; the ACL of this node or its parent rejects the write. Pass --auth for a permitted user or the superuser`
       return `Insufficient permission : ${path}; check the ACL with getAcl, and authenticate with addauth or --auth`
