@@ -1,6 +1,8 @@
 /** Shell commands for subtree quotas. */
+import { isError } from '../../../src/client/api/index.js'
 import { QUOTA_PATH } from '../../../src/service/path.js'
 import { LIMITS, STATS } from '../../../src/service/quota.js'
+import { failureOf } from './errors.js'
 import type { Quota } from './quota-nodes.js'
 import { createQuota, deleteQuota, limitsOf, NO_QUOTA, parseQuota, updateQuota } from './quota-nodes.js'
 import type { CommandArguments } from './flags.js'
@@ -52,9 +54,18 @@ const listquota: ShellCommand = {
     const note = `absolute path is ${QUOTA_PATH}${path}/${LIMITS}`
     const limits = await limitsOf(client, path, options)
     if (limits === undefined) return { note: `${note}\nquota for ${showName(path)} does not exist.`, json: { path } }
-    const stats = showData(await client.get(`${QUOTA_PATH}${path}/${STATS}`, options))
-    const out = `Output quota for ${path} ${showData(limits)}\nOutput stat for ${path} ${stats}`
-    return { note, out, json: { path, quota: parseQuota(limits.data), stat: stats } }
+    const out = `Output quota for ${path} ${showData(limits)}`
+    const json = { path, quota: parseQuota(limits.data) }
+    const statsPath = `${QUOTA_PATH}${path}/${STATS}`
+    try {
+      const stat = showData(await client.get(statsPath, options))
+      return { note, out: `${out}\nOutput stat for ${path} ${stat}`, json: { ...json, stat } }
+    } catch (error) {
+      if (!isError(error, 'NOAUTH')) throw error
+      // A client that may only write still needs the limits that reject its writes.
+      const errors = [failureOf(error, { command: 'listquota', path }).text]
+      return { note, out, errors, json: { ...json, refused: [statsPath] } }
+    }
   },
 }
 
