@@ -117,7 +117,7 @@ it.each([
     const directory = temporaryDirectory()
     const file = join(directory, 'zoo.cfg')
     const keys = 'tickTime=500\ninitLimit=20\nsyncLimit=10\nreconfigEnabled=true\nadmin.enableServer=false\n'
-    writeFileSync(file, `dataDir=${directory}\n${keys}${linesOf(index + 1)}`)
+    writeFileSync(file, `dataDir=${directory}\nplaintextBeyondLoopback=yes\n${keys}${linesOf(index + 1)}`)
     writeFileSync(join(directory, 'myid'), String(index + 1))
     if (stored !== undefined) {
       mkdirSync(join(directory, 'version-2'))
