@@ -53,6 +53,9 @@ export type Key = <A, Default extends A | undefined>(
 ) => A | Default
 
 export const DYNAMIC_FILE_KEY = 'dynamicConfigFile'
+export const PLAINTEXT_KEY = 'plaintextBeyondLoopback'
+/** The image's variable for that key. It is no row's `image`, because it must also apply to an existing zoo.cfg. */
+export const PLAINTEXT_VARIABLE = 'ZOO_PLAINTEXT_BEYOND_LOOPBACK'
 /** The provider that enables `/metrics`. ZooKeeper's default provider only collects metrics for `mntr`. */
 export const PROMETHEUS = 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider'
 export const TLS_VERSIONS: readonly TlsVersion[] = ['TLSv1.2', 'TLSv1.3']
@@ -371,11 +374,17 @@ const accessKeys = (key: Key) => ({
 
 /** Defines the keys that select plaintext or TLS for each port. */
 const transportKeys = (key: Key) => ({
-  plaintextBeyondLoopback: key('plaintextBeyondLoopback', choice({ yes: 'yes', no: 'no', metrics: 'metrics' }), 'yes', {
-    description:
-      'Allow plaintext ports on non-loopback addresses, with a warning. With `no`, such a port prevents startup. ' +
-      'With `metrics`, only the metrics port is allowed. Not in Apache ZooKeeper.',
-  }),
+  plaintextBeyondLoopback: key(
+    PLAINTEXT_KEY,
+    choice({ yes: 'yes', clients: 'clients', metrics: 'metrics', no: 'no' }),
+    'clients',
+    {
+      description:
+        'The ports that may use plaintext on non-loopback addresses: all (`yes`), all but the ' +
+        '[quorum and election ports](#open-peer-ports) (`clients`), only the metrics port (`metrics`), or none (`no`). ' +
+        'Any other such port prevents startup. Not in Apache ZooKeeper.',
+    },
+  ),
   secureClientAddress: {
     port: key('secureClientPort', decimal({ ...PORTS, example: 2281 }), 0, {
       description: 'Port for TLS client connections. 0 disables the port.',

@@ -11,7 +11,9 @@ import type { Users } from '../service/sasl/server.js'
 import { decodeMyId } from '../wire/number-file.js'
 import type { KeyFiles, TlsSettings } from './tls-settings.js'
 import { quote } from './codecs.js'
+import { PLAINTEXT_KEY } from './keys.js'
 import { listenHostsOf } from './listen-hosts.js'
+import { whyPeersAreUnverified } from './open-peer-ports.js'
 import type { AdminServerSettings, Settings } from './settings.js'
 import { shellQuote } from './shell-quote.js'
 
@@ -120,22 +122,16 @@ export const warningsOf = (
       PLAINTEXT_KEY,
       `plaintext traffic for ${open} can be read and modified in transit; see docs/configuration.md to enable TLS`,
     )
-  const weakKey = whyPeersAreUnverified(resolved)
-  if (weakKey !== undefined)
+  const [weakKey] = whyPeersAreUnverified(resolved) ?? []
+  const isLocal = peerListenAddresses(resolved).every(({ host }) => isLoopbackHost(host))
+  // With any other value, such ports prevent the start.
+  if (weakKey !== undefined && !isLocal && resolved.plaintextBeyondLoopback === 'yes')
     warn(
       weakKey,
       'a host that reaches the quorum and election ports can impersonate a member and destroy acknowledged writes; ' +
         'use a firewall, or require mutual TLS (sslQuorum=true, portUnification=false, ssl.quorum.clientAuth=need), see SECURITY.md',
     )
   return warnings
-}
-
-/** Returns the key that lets another host connect to the quorum and election ports without a certificate, if any. */
-const whyPeersAreUnverified = (settings: ResolvedSettings): string | undefined => {
-  if (peerListenAddresses(settings).every(({ host }) => isLoopbackHost(host))) return undefined
-  if (!settings.serversSpeakTls) return 'sslQuorum'
-  if (settings.serversMaySpeakEither) return 'portUnification'
-  return settings.quorumTls?.clientAuth === 'need' ? undefined : 'ssl.quorum.clientAuth'
 }
 
 /**
@@ -235,8 +231,6 @@ export const wildcardConflict = (settings: Settings, self: ServerId, file: strin
   )
 }
 
-const PLAINTEXT_KEY = 'plaintextBeyondLoopback'
-
 /** Returns the exposed plaintext ports grouped by purpose, such as `clients (0.0.0.0:2181)`. */
 export const plaintextPorts = (configuration: ResolvedSettings): readonly string[] =>
   Object.entries({
@@ -253,10 +247,13 @@ export const plaintextPorts = (configuration: ResolvedSettings): readonly string
     return open.length === 0 ? [] : `${purpose} (${open.join(', ')})`
   })
 
-/** Returns the plaintext ports that `plaintextBeyondLoopback` does not allow. */
+/**
+ * Returns the plaintext ports that `no` and `metrics` forbid. The default depends on the bound addresses, so only a
+ * starting server applies it, with `openPortsRefusal`.
+ */
 const forbiddenPorts = (configuration: ResolvedSettings): readonly string[] => {
   const allowed = configuration.plaintextBeyondLoopback
-  if (allowed === 'yes') return []
+  if (allowed === 'yes' || allowed === 'clients') return []
   return plaintextPorts(allowed === 'metrics' ? { ...configuration, metricsAddress: undefined } : configuration)
 }
 
@@ -275,5 +272,5 @@ const plaintextError = (open: readonly string[], file: string): ConfigurationErr
   line: 0,
   key: PLAINTEXT_KEY,
   reason: `plaintext is not allowed for ${open.join(', ')}`,
-  remedy: 'enable TLS, listen on 127.0.0.1, or set plaintextBeyondLoopback=yes (all ports) or =metrics (metrics only)',
+  remedy: `enable TLS, listen on 127.0.0.1, or set ${PLAINTEXT_KEY} to metrics, clients (all but the peers' ports) or yes (all ports)`,
 })

@@ -5,6 +5,7 @@
  */
 import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { exitCode } from '../configuration/limits.js'
+import { openPortsRefusal } from '../configuration/open-peer-ports.js'
 import { peerListenAddresses, type StartConfiguration } from '../configuration/start-configuration.js'
 import type { Host } from '../host/host.js'
 import type { Log } from '../host/runtime/log.js'
@@ -28,7 +29,10 @@ const PEER_REMEDY =
   'because two servers with one id lose acknowledged writes. Otherwise, if the host leads to this machine through NAT ' +
   'or a virtual IP address, set quorumListenOnAllIPs=true. See docs/operate.md#listen-addresses'
 
-/** Binds all configured ports or none. On failure, logs the reason and returns the exit code as a Left. */
+/**
+ * Binds all configured ports or none. On failure, logs the reason and returns the exit code as a Left. It also fails if
+ * the bound addresses would let other hosts connect as peers, and zoo.cfg does not allow that (EDGE-1).
+ */
 export const bindPorts = async (
   host: Host,
   configuration: StartConfiguration,
@@ -43,7 +47,8 @@ export const bindPorts = async (
   for (const { name, address, treatmentOf } of endpointsOf(configuration)) {
     if (address === undefined) continue
     const early = new EarlyConnections(host.limits, treatmentOf)
-    const { network, remedy } = name === 'quorum' || name === 'election' ? forPeers : forClients
+    const isForPeers = name === 'quorum' || name === 'election'
+    const { network, remedy } = isForPeers ? forPeers : forClients
     const open = () => listen(network, address, early.accept, log)
     const opened = await listenWithRetry(open, remedy, stopping, log, host.limits)
     if (opened === undefined || isLeft(opened)) {
@@ -52,6 +57,13 @@ export const bindPorts = async (
       return left(opened === undefined ? exitCode.stopped : exitCode.cannotListen)
     }
     listeners.set(name, { ...opened.right, early })
+    // The port has admitted no peer yet, because `early` passes no connection on before `startAccepting`.
+    const refusal = isForPeers ? openPortsRefusal(configuration, opened.right.hosts) : undefined
+    if (refusal !== undefined) {
+      log.error(`refusing to start: ${refusal}`, 'port.refused')
+      closePorts(listeners)
+      return left(exitCode.misconfigured)
+    }
   }
   return right(listeners)
 }

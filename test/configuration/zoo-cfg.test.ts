@@ -24,7 +24,7 @@ const DEFAULTS: Settings = {
   secureClientAddress: undefined,
   clientsMaySpeakTls: false,
   auditFile: undefined,
-  plaintextBeyondLoopback: 'yes',
+  plaintextBeyondLoopback: 'clients',
   clientTls: undefined,
   serversSpeakTls: false,
   serversMaySpeakEither: false,

@@ -91,7 +91,7 @@ describe('files written on Windows', () => {
     write('zoo.cfg', ['# made by hand', `dataDir=${folder}`, ...CLIENTS, ...THREE].join('\r\n'))
     const read = await readStartConfiguration(nodeHost, join(folder, 'zoo.cfg'))
     expect(read).toMatchObject({
-      right: { configuration: { self: 2 }, warnings: [{ key: 'plaintextBeyondLoopback' }, { key: 'sslQuorum' }] },
+      right: { configuration: { self: 2 }, warnings: [{ key: 'plaintextBeyondLoopback' }] },
     })
   })
 })

@@ -4,8 +4,10 @@
  * @module-tag gate
  */
 import { describe, expect, it } from 'vitest'
+import { ADMIN } from '../../../simulation/host/installation.js'
 import type { HostPatch } from '../../../simulation/host/server.js'
 import { exitCode, limits } from '../../../src/configuration/limits.js'
+import { UNTRUSTED } from '../../../src/core/zxid.js'
 import { nodesOf, simulate } from './scenario.js'
 
 describe.each([1, 5000, 10_000])('with lookups of %i ms', (delayMs) => {
@@ -128,6 +130,34 @@ describe('a server whose own name resolves to 127.0.1.1', () => {
       await zab.logs(1, 'quorum.awaited', '127.0.1.1')
       expect(await zab.send(1, 'srvr')).toContain('127.0.1.1')
     }))
+
+  it.each([
+    ['zab2.example', true],
+    ['zab1.example', false],
+  ])(
+    'without a decision, keeps serving after a member on %s is added, and warns of a refusal: %s',
+    (host, isRemote) => {
+      const settings = 'plaintextBeyondLoopback= reconfigEnabled=true standaloneEnabled=false'
+      return simulate({ voters: 2, patch: mapToLoopback(/^zab1/), settings }, async (zab) => {
+        zab.configure(1, [1])
+        await zab.serve(1)
+        const client = zab.connect(1)
+        void client.request({ op: 'auth', scheme: 'digest', auth: Buffer.from(ADMIN) })
+        const change = { joining: `server.2=${host}:2999:3999:observer;2182`, leaving: null, newMembers: null }
+        expect((await client.request({ op: 'reconfig', ...change, fromConfig: UNTRUSTED }))?.error).toBe(0)
+        client.close()
+        await zab.loop.sleep(2000)
+        await zab.write(1, ['after'])
+        expect(zab.find(1, 'port.loopback', 'plaintextBeyondLoopback=yes')).toHaveLength(isRemote ? 1 : 0)
+        await zab.stop(1)
+        if (isRemote) {
+          const before = zab.dataOf(1)
+          zab.start(1)
+          expect([await zab.exitCodeOf(1), zab.dataOf(1)]).toEqual([exitCode.misconfigured, before])
+        } else expect(await zab.read(1)).toEqual(nodesOf(['after']))
+      })
+    },
+  )
 
   it.each([
     ['it listens on all addresses', /^zab1/, 'quorumListenOnAllIPs=true'],

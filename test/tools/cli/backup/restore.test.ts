@@ -226,6 +226,13 @@ it('restores containers from their variables, and prints a command for the next 
   }
 })
 
+it('restores and backs up a server that would refuse to start with its open peer ports', async () => {
+  const host = await makeHost(1, 'quorumListenOnAllIPs=true\n')
+  const { ensembleId } = await restore(await makeBackup(), host)
+  expect(superblockOf(host).identity.ensemble).toBe(ensembleId)
+  expect(await runCommand(addBackup, ['backup', host, '--out', `${host}.snapshot`])).toMatchObject({ status: 0 })
+})
+
 it('backs up a server with a dynamic file, and warns that only a restore has raised its zxid', async () => {
   const host = await makeHost(1)
   const lines = /^server\..*\n/gm
