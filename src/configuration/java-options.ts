@@ -1,7 +1,7 @@
 /** Reads settings from the environment variables that pass options to Apache ZooKeeper's JVM. Performs no I/O. */
 import type { ConfigurationError, ConfigurationWarning } from '../service/configuration/error.js'
 import type { Property } from '../service/configuration/properties.js'
-import { DYNAMIC_FILE_KEY, plainKey } from './keys.js'
+import { DYNAMIC_FILE_KEY, PLAINTEXT_KEY, PLAINTEXT_VARIABLE, plainKey } from './keys.js'
 import { isUnknownKey } from './unsupported-keys.js'
 
 export type Variables = Readonly<Record<string, string | undefined>>
@@ -14,6 +14,9 @@ export const JAVA_VARIABLES: readonly string[] = [
   'JVMFLAGS',
   '_JAVA_OPTIONS',
 ]
+
+/** All variables that add settings to any zoo.cfg. The first acts as one `-D` option. */
+export const SETTING_VARIABLES: readonly string[] = [PLAINTEXT_VARIABLE, ...JAVA_VARIABLES]
 
 /** A line of zoo.cfg, or a system property from `variable`. */
 export interface Setting extends Property {
@@ -53,8 +56,9 @@ const ONLY_IN_ZOO_CFG = ['dataDir', 'dataLogDir', DYNAMIC_FILE_KEY, 'clientPort'
 export const javaOptionsOf = (variables: Variables, lines: readonly Property[]): JavaOptions => {
   const options: JavaOptions = { settings: [], errors: [], warnings: [] }
   const inZooCfg = new Map(lines.map(({ key, value }) => [plainKey(key), value]))
-  for (const variable of JAVA_VARIABLES) {
-    const words = wordsOf(variable, variables[variable] ?? '')
+  for (const variable of SETTING_VARIABLES) {
+    const text = variables[variable] ?? ''
+    const words = variable === PLAINTEXT_VARIABLE ? plaintextOptionsOf(text.trim()) : wordsOf(variable, text)
     const unclear = words.findIndex((word, index) => canHideSetting(word, words[index - 1] ?? ''))
     if (unclear >= 0) options.errors.push({ ...UNCLEAR_WORD, file: variable, key: `word ${unclear + 1}` })
     for (const property of words.flatMap((word) => propertyOf(word) ?? [])) {
@@ -81,6 +85,9 @@ const wordsOf = (variable: string, text: string): readonly string[] =>
   variable.endsWith('JVMFLAGS')
     ? (text.match(/\S+/g) ?? [])
     : (text.match(/(?:"[^"]*"|'[^']*'|[^\s"'])+/g) ?? []).map((word) => word.replaceAll(/"([^"]*)"|'([^']*)'/g, '$1$2'))
+
+const plaintextOptionsOf = (value: string): readonly string[] =>
+  value === '' ? [] : [`-Dzookeeper.${PLAINTEXT_KEY}=${value}`]
 
 /** Parses a word of the form `-Dkey=value`. */
 const propertyOf = (word: string): Property | undefined => {

@@ -1,6 +1,6 @@
 /** Tests that a plaintext port on a non-loopback address causes a warning or prevents startup. */
 import { describe, expect, it } from 'vitest'
-import { PROMETHEUS } from '../../src/configuration/keys.js'
+import { PLAINTEXT_VARIABLE, PROMETHEUS } from '../../src/configuration/keys.js'
 import { plaintextPorts, resolveSettings, warningsOf } from '../../src/configuration/start-configuration.js'
 import { parse } from '../../src/configuration/zoo-cfg.js'
 import { messageWith } from '../support/messages.js'
@@ -44,6 +44,8 @@ describe('the plaintext check', () => {
     ['metrics', 'metricsProvider.httpHost=0.0.0.0', 'Right'],
     ['metrics', 'admin.serverAddress=0.0.0.0', 'Left'],
     ['metrics', 'clientPort=2181', 'Left'],
+    ['clients', 'clientPort=2181', 'Right'],
+    ['clients', 'admin.serverAddress=0.0.0.0', 'Right'],
   ])('plaintextBeyondLoopback=%s with the line %s returns %s', (value, line, tag) => {
     const lines = [`plaintextBeyondLoopback=${value}`, `metricsProvider.className=${PROMETHEUS}`, line]
     expect(configurationOf(lines)._tag).toBe(tag)
@@ -68,8 +70,31 @@ it.each<[lines: readonly string[], keys: readonly string[]]>([
   [[...ENSEMBLE, 'multiAddress.enabled=true', 'server.1=localhost:1:2|a:1:2'], ['sslQuorum']],
   [['server.1=a:1:2'], []],
 ])('warns that %j admits peers without a certificate because of %j', (lines, keys) => {
-  const resolved = configurationOf([...lines, 'clientPort=2181', 'clientPortAddress=localhost'])
+  const resolved = configurationOf([...lines, 'plaintextBeyondLoopback=yes', 'clientPort=2181'])
   if (resolved._tag === 'Left') throw new Error(JSON.stringify(resolved.left))
   const warnings = warningsOf(resolved.right, 'zoo.cfg', { path: 'myid', text: '1' }, resolved.right)
   expect(warnings.map(({ key }) => key).filter((key) => key !== 'plaintextBeyondLoopback')).toEqual(keys)
+})
+
+describe('the variable for plaintextBeyondLoopback', () => {
+  const read = (text: string, line = '') =>
+    parse(`dataDir=/data\n${line}`, 'zoo.cfg', undefined, { [PLAINTEXT_VARIABLE]: text })
+
+  it.each([
+    ['yes', 'yes'],
+    [' no ', 'no'],
+    ['', 'clients'],
+  ])('with the value "%s", gives %s to a zoo.cfg without the key', (text, plaintextBeyondLoopback) => {
+    expect(read(text)).toMatchObject({ right: { settings: { plaintextBeyondLoopback }, warnings: [] } })
+  })
+
+  it('yields to a line in zoo.cfg, with a warning', () => {
+    expect(read('yes', 'plaintextBeyondLoopback=no')).toMatchObject({
+      right: { settings: { plaintextBeyondLoopback: 'no' }, warnings: [{ file: PLAINTEXT_VARIABLE }] },
+    })
+  })
+
+  it.each(['true', 'yes no', 'yes -Dzookeeper.skipACL=yes'])('is named in the error for the value "%s"', (text) => {
+    expect(read(text)).toMatchObject({ left: [{ file: PLAINTEXT_VARIABLE }] })
+  })
 })

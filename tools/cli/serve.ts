@@ -3,7 +3,7 @@ import { stat } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { type ConfigurationError, showError, showWarning } from '../../src/service/configuration/error.js'
 import { readStartConfiguration } from '../../src/shell/read-configuration.js'
-import { JAVA_VARIABLES } from '../../src/configuration/java-options.js'
+import { SETTING_VARIABLES } from '../../src/configuration/java-options.js'
 import { exitCode } from '../../src/configuration/limits.js'
 import { environmentScriptsIn } from './environment-scripts.js'
 import { healthSocketOf } from '../../src/shell/node/health-socket.js'
@@ -47,7 +47,7 @@ const serve = async (file: string, healthSocket?: string): Promise<number> => {
     // An error in zoo.cfg or a variable is permanent. Other errors may be temporary, such as an unmounted volume, a
     // missing secret or a wrong clock.
     const canRecover = read.left.some(
-      (error) => error.kind === 'Unreadable' || ![file, ...JAVA_VARIABLES].includes(error.file),
+      (error) => error.kind === 'Unreadable' || ![file, ...SETTING_VARIABLES].includes(error.file),
     )
     return canRecover ? exitCode.unavailable : exitCode.misconfigured
   }
