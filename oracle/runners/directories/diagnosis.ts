@@ -1,8 +1,12 @@
 /**
  * Describes one data directory: its contents, the outcome of a restart, and transactions that may have no other copy.
  */
+import { isRight } from 'fp-ts/lib/Either.js'
+import { PLAINTEXT_KEY } from '../../../src/configuration/keys.js'
 import type { Epoch, Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
+import { showError } from '../../../src/service/configuration/error.js'
+import { predictOpenPorts } from '../../../src/shell/listen-addresses.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
 import { StorageFailure, showStorageError } from '../../../src/storage/error.js'
 import { recover } from '../../../src/storage/recovery.js'
@@ -44,7 +48,8 @@ export type Start =
       readonly changes: readonly Change[]
       readonly warnings: readonly string[]
     }
-  | { readonly kind: 'Refuses'; readonly reason: string }
+  /** If the server would refuse before it opens the directory, `afterwards` is the outcome with a corrected zoo.cfg. */
+  | { readonly kind: 'Refuses'; readonly reason: string; readonly afterwards?: Start }
 
 /** Diagnoses a directory without modifying it. Rejects with a StorageFailure if the directory is unreadable. */
 export const diagnose = async (
@@ -66,8 +71,21 @@ export const diagnose = async (
     committed: files.committed?.zxid,
     isUnused: problems.length === 0 && hasNoEpoch && Zxids.equals(files.committed?.zxid ?? Zxids.ZERO, Zxids.ZERO),
     problems,
-    start: await tryStart(disk, location),
+    start: await predictStart(disk, location),
   }
+}
+
+const predictStart = async (disk: Disk, location: Location): Promise<Start> => {
+  const [reason, start] = [await whyPortsAreRefused(location), await tryStart(disk, location)]
+  return reason === undefined ? start : { kind: 'Refuses', reason, afterwards: start }
+}
+
+/** Returns why `plaintextBeyondLoopback` would prevent a start. Host names have the addresses that this machine finds. */
+const whyPortsAreRefused = async ({ settings }: Location): Promise<string | undefined> => {
+  if (settings === undefined) return undefined
+  if (isRight(settings)) return predictOpenPorts(nodeHost, settings.right)
+  const error = settings.left.find(({ key }) => key === PLAINTEXT_KEY)
+  return error && showError(error)
 }
 
 /** Runs the real recovery code on an overlay that keeps all changes in memory. */

@@ -72,10 +72,25 @@ it.each(['.', 'missing'])('check data --explain labels the unused dataDir %j of 
   const zooCfg = join(parent, 'zoo.cfg')
   const lines = [1, 2, 3].map((id) => `server.${id}=host${id}:2888:3888;2181`)
   const settings = ['serverId=1', 'initLimit=5', 'syncLimit=2', 'db.autocreate=false', `dataDir=${join(parent, name)}`]
-  writeFileSync(zooCfg, [...settings, ...lines].join('\n'))
+  writeFileSync(zooCfg, [...settings, 'plaintextBeyondLoopback=yes', ...lines].join('\n'))
   const { status, stdout } = await runCommand(addCheckData, ['data', '--explain', '--json', zooCfg])
   expect([status, JSON.parse(stdout)]).toMatchObject([0, [{ isUnused: true, start: { label: 'empty' } }]])
   expect(readdirSync(parent)).toEqual(['zoo.cfg'])
+})
+
+it.each([
+  ['192.0.2.1', '', 'Refuses'],
+  ['192.0.2.1', 'plaintextBeyondLoopback=no', 'Refuses'],
+  ['192.0.2.1', 'plaintextBeyondLoopback=yes', 'Starts'],
+  ['127.0.0.1', '', 'Starts'],
+])('check data --explain predicts that a member on %s with "%s" %s', async (host, line, kind) => {
+  const zooCfg = join(temporaryDirectory(), 'zoo.cfg')
+  const settings = ['serverId=1', 'initLimit=5', 'syncLimit=2', `dataDir=${await directory()}`, line]
+  writeFileSync(zooCfg, [...settings, `server.1=${host}:2888:3888`, 'standaloneEnabled=false'].join('\n'))
+  const { status, stdout } = await runCommand(addCheckData, ['data', '--explain', '--json', zooCfg])
+  const refusal = { kind, reason: expect.stringContaining(host), afterwards: { kind: 'Starts' } }
+  const [code, start] = kind === 'Starts' ? [0, { kind }] : [1, refusal]
+  expect([status, JSON.parse(stdout)]).toMatchObject([code, [{ end: '1:10', start }]])
 })
 
 it('does not call a directory unused from which a server has served, even without its epoch file', async () => {

@@ -2,7 +2,7 @@
  * `zab check data` checks the data directories of the members of one ensemble.
  *
  * Exit codes: 0 consistent, 1 violation, 2 usage error or unreadable directory, 4 inconclusive.
- * With `--explain`: 0 a server can start from each directory, 1 a directory is damaged or recovery rejects it.
+ * With `--explain`: 0 a server can start from each directory, 1 a directory is damaged or a server would refuse to start.
  */
 import { InvalidArgumentError, Option } from 'commander'
 import type { Zxid } from '../../../src/core/zxid.js'

@@ -59,7 +59,11 @@ const showLog = ({ path, bytes, records, first, last, end }: LogFile): string =>
 
 /** Returns the lines that say whether a restart would succeed, and which files its recovery would change. */
 const showStart = (start: Start): readonly string[] => {
-  if (start.kind === 'Refuses') return [`  restart    would fail: ${start.reason}`]
+  if (start.kind === 'Refuses')
+    return [
+      `  restart    would fail: ${start.reason}`,
+      ...(start.afterwards === undefined ? [] : ['  once zoo.cfg is corrected:', ...showStart(start.afterwards)]),
+    ]
   const outcome =
     start.kind === 'Starts'
       ? showChanges(start.changes)
