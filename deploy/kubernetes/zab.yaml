@@ -7,6 +7,7 @@
 ---
 # Source: zab/templates/network-policy.yaml
 # Peers are not authenticated, so only the ensemble's pods may reach the quorum and election ports.
+# The StatefulSet's ZOO_PLAINTEXT_BEYOND_LOOPBACK relies on this policy, so no value disables it.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -199,6 +200,9 @@ spec:
               value: "1"
             - name: ZOO_STANDALONE_ENABLED
               value: "false"
+            # Peers have no certificates. The NetworkPolicy is their only protection, so the cluster must enforce it.
+            - name: ZOO_PLAINTEXT_BEYOND_LOOPBACK
+              value: "yes"
             - name: ZOO_SESSION_SECRETS
               valueFrom:
                 secretKeyRef:

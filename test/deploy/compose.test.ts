@@ -7,7 +7,7 @@ import * as t from 'io-ts'
 import { beforeAll, expect, it, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
 import { zooCfgOf } from '../../src/configuration/image-variables.js'
-import { ROWS } from '../../src/configuration/keys.js'
+import { PLAINTEXT_VARIABLE, ROWS } from '../../src/configuration/keys.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { ROOT } from '../support/server-process.js'
 import { until } from '../support/wait.js'
@@ -93,6 +93,11 @@ it("refuses a variable and a volume of Confluent's image, and writes no file", a
     /^error: ZOOKEEPER_SERVERS: ensemble: .*\nerror: \/var\/lib\/zookeeper\/data: data: /m,
   )
   expect(readdirSync(data)).toEqual([])
+})
+
+it('refuses an ensemble without a decision about its peer ports, and names the variable', async () => {
+  const started = runOnce('--env=ZOO_SERVERS=server.1=0.0.0.0:2888:3888 server.2=localhost:2889:3889', zoo1.image)
+  await expect(started).rejects.toMatchObject({ code: 2, stderr: expect.stringContaining(`${PLAINTEXT_VARIABLE}=yes`) })
 })
 
 it('runs a compose file of the official image, and survives a stop of the leader', { timeout: 300_000 }, async () => {

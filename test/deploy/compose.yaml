@@ -1,4 +1,5 @@
-# A typical file for ZooKeeper's official image, in which only `image:` has changed. Each server has another usual check.
+# A typical file for ZooKeeper's official image, in which only `image:` and the decision about plaintext have changed.
+# Only these services are on their network. Each server has another usual check.
 services:
   zoo1:
     image: localhost/zab-checked
@@ -6,6 +7,7 @@ services:
     environment:
       ZOO_MY_ID: 1
       ZOO_SERVERS: server.1=zoo1:2888:3888;2181 server.2=zoo2:2888:3888;2181 server.3=zoo3:2888:3888;2181
+      ZOO_PLAINTEXT_BEYOND_LOOPBACK: 'yes'
       ZOO_4LW_COMMANDS_WHITELIST: ruok, mntr
       JVMFLAGS: -Xmx512m -Dzookeeper.extendedTypesEnabled=true
     volumes:
@@ -19,6 +21,7 @@ services:
     environment:
       ZOO_MY_ID: 2
       ZOO_SERVERS: server.1=zoo1:2888:3888;2181 server.2=zoo2:2888:3888;2181 server.3=zoo3:2888:3888;2181
+      ZOO_PLAINTEXT_BEYOND_LOOPBACK: 'yes'
       ZOO_4LW_COMMANDS_WHITELIST: ruok, mntr
       JVMFLAGS: -Xmx512m -Dzookeeper.extendedTypesEnabled=true
     volumes:
@@ -32,6 +35,7 @@ services:
     environment:
       ZOO_MY_ID: 3
       ZOO_SERVERS: server.1=zoo1:2888:3888;2181 server.2=zoo2:2888:3888;2181 server.3=zoo3:2888:3888;2181
+      ZOO_PLAINTEXT_BEYOND_LOOPBACK: 'yes'
       ZOO_4LW_COMMANDS_WHITELIST: ruok, mntr
       JVMFLAGS: -Xmx512m -Dzookeeper.extendedTypesEnabled=true
     volumes:

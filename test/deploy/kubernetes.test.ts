@@ -89,6 +89,8 @@ describe('the Helm chart', () => {
     ['jvmFlags=-Dzookeeper.sessionRequireClientSASLAuth=true', 'configuration'],
     ['extraEnvVars[0].name=JVMFLAGS', 'extraEnv'],
     ['networkPolicy.client=a', 'client'],
+    ['networkPolicy.enabled=false', 'enabled'],
+    ['networkPolicy=null', 'networkPolicy'],
     ['auth.client.enabled=true', 'auth'],
   ])('rejects %s instead of ignoring it', (value, key) => {
     const { status, stderr } = helm('template', 'zab', CHART, '--set', value)
@@ -286,12 +288,12 @@ describe('the manifests', () => {
         const myId = { path: 'myid', text: `${owner}\n` }
         return pipe(
           zooCfgOf(pod, myId),
-          flatMap((zooCfg) => parse(zooCfg, 'zoo.cfg')),
+          flatMap((zooCfg) => parse(zooCfg, 'zoo.cfg', undefined, pod)),
           flatMap(({ settings }) => resolveSettings(settings, 'zoo.cfg', myId)),
         )
       }
       const [own, other] = [ordinal + 1, ((ordinal + 1) % spec.replicas) + 1]
-      expect(startOn(own)).toMatchObject({ right: { self: own } })
+      expect(startOn(own)).toMatchObject({ right: { self: own, plaintextBeyondLoopback: 'yes' } })
       expect(startOn(other)).toMatchObject({ left: [{ kind: 'Conflict', file: 'myid' }] })
       expect(pod['ZOO_SERVERS']).toContain(`server.${own}=zab-${ordinal}.${spec.serviceName}:2888:3888;2181`)
     }

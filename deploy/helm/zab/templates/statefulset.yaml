@@ -71,6 +71,9 @@ spec:
               value: "1"
             - name: ZOO_STANDALONE_ENABLED
               value: "false"
+            # Peers have no certificates. The NetworkPolicy is their only protection, so the cluster must enforce it.
+            - name: ZOO_PLAINTEXT_BEYOND_LOOPBACK
+              value: "yes"
             - name: ZOO_SESSION_SECRETS
               valueFrom:
                 secretKeyRef:
