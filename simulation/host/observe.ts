@@ -6,8 +6,8 @@ import * as Core from '../../src/core/peer.js'
 import { checkedStep } from '../../src/server/peers/claims.js'
 import type { ServerConfig, StepCore } from '../../src/server/config.js'
 import type { ServerEffect } from '../../src/server/effect.js'
+import { explainForeign } from '../../src/server/peers/foreign.js'
 import { isWithheld } from '../../src/server/peers/hand-over.js'
-import { isForeign } from '../../src/server/peers/identity.js'
 import type { Transaction } from '../../src/service/transaction.js'
 import type { Driver, Host } from '../../src/host/host.js'
 import type { Socket } from '../../src/host/socket.js'
@@ -76,7 +76,8 @@ const observedDriver = (driver: Driver, id: ServerId, hooks: () => readonly Host
       const result = driver.step(configs.recording, state, event, now)
       const { server: after, effects, clauses } = result
       const before = ignored?.after === state ? ignored.before : state
-      const isIgnored = isWithheld(state, event) || (event.kind === 'Notified' && isForeign(config, state, event))
+      const isForeign = event.kind === 'Notified' && explainForeign(config, state, event) !== undefined
+      const isIgnored = isWithheld(state, event) || isForeign
       ignored = isIgnored && core.length === 0 ? { before, after } : undefined
       if (ignored !== undefined) return result
       const step = { id, config, event, now, before, after, effects, clauses, core }

@@ -6,7 +6,9 @@ import { newLeaderZxid, type Zxid, ZERO } from '../core/zxid.js'
 import { applyToDraft } from '../service/apply.js'
 import { renderConfigurationText } from '../service/configuration/text.js'
 import { type Database, draftOf, finish, withConfigurationText, withLastProcessed } from '../service/database.js'
+import { ID_PATH } from '../service/path.js'
 import { keys } from '../service/sorted-map.js'
+import { find } from '../service/tree.js'
 import { writeEpoch } from './epoch-files.js'
 import { ACCEPTED_EPOCH, CURRENT_EPOCH, fileName } from './names.js'
 import { renameToSnapshot, type SnapshotDirectory, writeSnapshot } from './snapshots.js'
@@ -14,7 +16,7 @@ import { BLANK, type Superblock, SuperblockWriter } from './superblock.js'
 
 /**
  * Returns the state of the new ensemble. It has no sessions and no ephemeral znodes, because a client may have released
- * its lock after the backup.
+ * its lock after the backup. It lacks the id of the old history, so its first leader draws another one (RECV-16.7).
  * @param first the first configuration (RECFG-9). Without one, the members come from zoo.cfg.
  */
 export const restoredDatabase = (backup: Database, zxid: Zxid, first?: Configuration): Database => {
@@ -22,6 +24,8 @@ export const restoredDatabase = (backup: Database, zxid: Zxid, first?: Configura
   const draft = draftOf(withConfigurationText(backup, text, first?.version ?? ZERO))
   for (const sessionId of new Set([...keys(backup.sessions), ...keys(backup.ephemerals)]))
     applyToDraft(draft, { zxid, timeMs: 0, sessionId }, { type: 'closeSession', paths: [] })
+  if (find(backup.tree, ID_PATH) !== undefined)
+    applyToDraft(draft, { zxid, timeMs: 0, sessionId: 0n }, { type: 'delete', path: ID_PATH })
   return withLastProcessed(finish(draft), zxid)
 }
 
