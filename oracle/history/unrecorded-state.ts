@@ -7,7 +7,7 @@ import { isCompleted, isWrite } from '../../model/consistency/history/history.js
 import { namedPathsOf } from '../../model/consistency/history/touches.js'
 import { failureOf } from '../../model/sequential/result.js'
 import { isAfter, ZERO } from '../../src/core/zxid.js'
-import { CONFIGURATION_PATH, isLocal, watchedParentOf } from '../../src/service/path.js'
+import { CONFIGURATION_PATH, ID_PATH, isLocal, watchedParentOf } from '../../src/service/path.js'
 import { isStatsPath } from '../../src/service/quota.js'
 import type { ParsedHistory } from './reader.js'
 
@@ -42,14 +42,15 @@ const unknownParent = (call: CompletedCall, requested: ReadonlySet<string>): str
 }
 
 /**
- * Describes a call that reveals the configuration node's data or a chroot. The real root has czxid 0 and cannot be
- * created.
+ * Describes a call that reveals the configuration node's data, the id below it, or a chroot. The real root has czxid 0
+ * and cannot be created.
  */
 const unknownRoot = ({ operation, outcome: { result } }: CompletedCall): string | undefined => {
   if (!('path' in operation)) return undefined
   const { czxid = ZERO, dataLength = result.data?.length ?? 0 } = result.stat ?? {}
-  if (operation.path === CONFIGURATION_PATH && dataLength > 0)
-    return `${CONFIGURATION_PATH} is not modelled. Remove the requests for it.`
+  const hasContent = dataLength > 0 || (result.children?.length ?? 0) > 0
+  if (operation.path === ID_PATH || (operation.path === CONFIGURATION_PATH && hasContent))
+    return `${operation.path} is not modelled. Remove the requests for it.`
   // Only a create has `flags`, and 0 means a plain persistent node.
   return operation.path === '/' && (isAfter(czxid, ZERO) || ('flags' in operation && operation.flags === 0))
     ? 'the client uses a chroot. Record full paths, and the creation of the chroot.'

@@ -17,6 +17,8 @@ describe.each(['1:2', undefined])('with zxid %s', (zxid) => {
     [{ path: '/a/run' }, root, {}, 'Inconclusive'],
     [{ path: '/a/run' }, get, { error: 'NONODE' }, VIOLATION],
     [{}, { ...get, path: '/zookeeper/config' }, { data: 'version=1' }, 'Inconclusive'],
+    [{}, { ...get, path: '/zookeeper/config/id' }, { data: 'drawn' }, 'Inconclusive'],
+    [{}, { op: 'getChildren', path: '/zookeeper/config' }, { children: ['id'] }, 'Inconclusive'],
     [{}, { ...get, path: '/zookeeper/quota/a/zookeeper_stats' }, { data: 'count=7' }, 'Inconclusive'],
     [{}, { ...get, path: '/zookeeper/quota/a/zookeeper_limits' }, { data: 'count=7' }, VIOLATION],
     [{ mode: 'EPHEMERAL' }, get, { stat: { ephemeralOwner: '0x100' } }, 'Inconclusive'],
