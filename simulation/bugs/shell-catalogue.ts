@@ -1,6 +1,7 @@
 /** The injected faults of the shell, as patches of its `Host`. Unlike catalogue.ts, this file cannot run in a browser. */
 import { isLeft } from 'fp-ts/lib/Either.js'
-import type { Now } from '../../src/server/event.js'
+import type { ServerConfig } from '../../src/server/config.js'
+import type { Notified, Now } from '../../src/server/event.js'
 import { databaseFold } from '../../src/service/snapshot.js'
 import { Writer } from '../../src/wire/jute.js'
 import { encodePacket, QuorumDecoder } from '../../src/wire/quorum.js'
@@ -38,7 +39,7 @@ const leaksFiles: HostPatch = (host) => {
 }
 
 /** Encodes a learner's first packet again, as Apache ZooKeeper would send it. */
-const withoutEnsembleId = (bytes: Uint8Array): Uint8Array => {
+const withoutIds = (bytes: Uint8Array): Uint8Array => {
   const decoded = new QuorumDecoder({ sender: 'learner', maximumLength: bytes.length, fold: databaseFold }).feed(bytes)
   const first = isLeft(decoded) ? undefined : decoded.right[0]
   if (first?.learner === undefined) return bytes
@@ -47,27 +48,35 @@ const withoutEnsembleId = (bytes: Uint8Array): Uint8Array => {
   return writer.written()
 }
 
+/** Changes each notification that a server receives, and lets its learner send no id. */
+const overlooksIds =
+  (change: (event: Notified, config: ServerConfig) => Notified): HostPatch =>
+  (host) => ({
+    ...host,
+    wrapDriver: (driver) => {
+      const step: typeof driver.step = (config, server, event, now) =>
+        driver.step(config, server, event.kind === 'Notified' ? change(event, config) : event, now)
+      return host.wrapDriver?.({ ...driver, step }) ?? { ...driver, step }
+    },
+    dial: (address, ready) => {
+      const socket = host.dial(address, ready)
+      const write = socket.write.bind(socket)
+      if (address.port === PORTS.quorum)
+        socket.write = (first: Uint8Array) => {
+          socket.write = write
+          return write(withoutIds(first))
+        }
+      return socket
+    },
+  })
+
 /** Violates RECV-16.3 and RECV-16.5: at both ports, a server with another id, or none, passes for Apache ZooKeeper. */
-const overlooksMissingId: HostPatch = (host) => ({
-  ...host,
-  wrapDriver: (driver) => {
-    const step: typeof driver.step = (config, server, event, now) => {
-      const differs = event.kind === 'Notified' && event.ensembleId !== config.ensembleId
-      return driver.step(config, server, differs ? { ...event, isOtherImplementation: true } : event, now)
-    }
-    return host.wrapDriver?.({ ...driver, step }) ?? { ...driver, step }
-  },
-  dial: (address, ready) => {
-    const socket = host.dial(address, ready)
-    const write = socket.write.bind(socket)
-    if (address.port === PORTS.quorum)
-      socket.write = (first: Uint8Array) => {
-        socket.write = write
-        return write(withoutEnsembleId(first))
-      }
-    return socket
-  },
-})
+const overlooksMissingId = overlooksIds((event, { ensembleId }) =>
+  event.ensembleId === ensembleId ? event : { ...event, history: undefined, isOtherImplementation: true },
+)
+
+/** Violates RECV-16.10 and RECV-16.11. */
+const overlooksHistoryId = overlooksIds((event) => ({ ...event, history: undefined }))
 
 /** Violates SESS-7.2: after a pause within a turn, a report seems to have arrived when that turn began. */
 const keepsTimeOfTurn: HostPatch = (host) => ({
@@ -87,6 +96,7 @@ const keepsTimeOfTurn: HostPatch = (host) => ({
 export const shellFaults = {
   'clock stands still within a turn': keepsTimeOfTurn,
   'server without an id joins a restored ensemble': overlooksMissingId,
+  'server ignores the id of a history': overlooksHistoryId,
   'heartbeats wait behind writes on a busy link': omitsPacing,
   'server never replaces a silent election link': keepsSilentLinks,
   'client port keeps counting a closed socket': miscountsSocket,

@@ -34,6 +34,10 @@ export const excuses = {
     page: 'docs/data-directory.md',
     sentence: 'No server can detect a disk that was rolled back',
   },
+  noHistoryId: {
+    page: 'docs/data-directory.md',
+    sentence: 'A server that has not stored the id yet accepts the data of any ensemble.',
+  },
   changedConfiguration: {
     page: 'docs/data-directory.md',
     sentence:

@@ -18,7 +18,7 @@ import type { Violation } from '../world/state.js'
 import { Contenders } from './contenders.js'
 import { checkContract } from './contract/contract.js'
 import { checkCounters } from './counters.js'
-import { damageFiles, excuseForReplacement, excuseForServer, replaceData } from './damage.js'
+import { damageFiles, excuseForForeignData, excuseForReplacement, excuseForServer, replaceData } from './damage.js'
 import { Ensemble } from './ensemble.js'
 import { EventLoop, TooLong } from './event-loop.js'
 import type { Excuse } from './excuses.js'
@@ -30,6 +30,7 @@ import { INITIALIZE } from './installation.js'
 import { MemberOperator, type Procedure } from './member-operator.js'
 import { SimulatedNetwork } from './network.js'
 import { awaitJoin, canReconfigure, intervene, reconfigure, stop } from './operator.js'
+import { checkNewPasswords, checkOldPasswords } from './passwords.js'
 import { completeMembers, findWrongFiles, recoveryLimitMs, serversThatMustServe } from './promises.js'
 import { Roaming } from './roaming.js'
 import { reportUnless, RunLog, SILENT } from './run-log.js'
@@ -75,6 +76,7 @@ export const runHostSchedule = async (
     log.note('helpful', `a firewall drops a packet from ${from.name} to ${to.name} on an old connection (port ${port})`)
   const clients = network.addNode('client')
   if (view === 'inside') ensemble.hooks.push(checkContract(ensemble))
+  ensemble.hooks.push(checkOldPasswords(ensemble))
   ensemble.hooks.push({ beforeEffects: watchSyncs((situation) => log.reach(syncSituations[situation])) })
   const operator = schedule.isGenerated && new MemberOperator(ensemble, procedure)
   const runner = new Runner(ensemble, network.viewOf(clients, loop.main), operator)
@@ -161,6 +163,7 @@ class Runner {
     await this.settle()
     await contenders.check()
     await this.roaming.check()
+    await checkNewPasswords(ensemble, this.network)
     await checkCounters(ensemble, this.network, ensemble.members())
     await this.checkDisks()
   }
@@ -300,7 +303,10 @@ class Runner {
       if (command.peer !== undefined && (peer === undefined || peer === server)) return undefined
       if (command.isReinstalled && ensemble.requested.length > 0) return undefined
       if (this.isExcused(excuseForReplacement(server, peer))) return undefined
-      const foreign = command.foreignEpoch === undefined ? undefined : await this.runOtherEnsemble(command.foreignEpoch)
+      const { foreignEpoch } = command
+      const [firstWrite] = this.workload.acknowledged.values()
+      if (foreignEpoch !== undefined && this.isExcused(excuseForForeignData(ensemble, firstWrite))) return undefined
+      const foreign = foreignEpoch === undefined ? undefined : await this.runOtherEnsemble(foreignEpoch, server)
       server.stop('kill')
       server.hasForeignData = foreign !== undefined || peer?.hasForeignData === true
       server.noteDamage()
@@ -360,12 +366,16 @@ class Runner {
     return excuse !== undefined && this.ensemble.log.excuse(excuse)
   }
 
-  /** Runs an ensemble of two servers until it reaches an epoch, and returns the machine of its first server. */
-  private async runOtherEnsemble(epoch: number): Promise<Machine | undefined> {
-    const { network, schedule } = this.ensemble
+  /**
+   * Runs another ensemble until it reaches an epoch, and returns the machine whose data the victim gets. Without an
+   * `ensembleId`, that data must name the victim and enough voters, or the victim would notice the mistake at its start.
+   */
+  private async runOtherEnsemble(epoch: number, victim: Server): Promise<Machine | undefined> {
+    const { membership, network, schedule } = this.ensemble
+    const [voters, source] = schedule.lacksId ? [Math.max(membership.voters.length, victim.id), victim.id] : [2, 1]
     const other = new Ensemble(
       network,
-      { ...schedule, voters: 2, observers: 0, joiners: 0 },
+      { ...schedule, voters, observers: 0, joiners: 0 },
       SILENT,
       `other${this.descriptions.length}`,
     )
@@ -373,10 +383,11 @@ class Runner {
     for (const server of other.servers) await other.install(server)
     for (let count = 0; count < epoch; count += 1) {
       for (const server of other.servers) server.start()
-      await workload.prepare(ATTEMPT_MS)
-      await stop(other, { group: [1, 2] })
+      await workload.prepare(recoveryLimitMs(other))
+      await workload.expectService(other.select([source]))
+      await stop(other, { group: other.membership.voters })
     }
-    return other.servers[0]?.machine
+    return other.servers[source - 1]?.machine
   }
 
   /** Reads from every running server, and reports those of `required` that do not serve. Returns whether any serves. */
