@@ -12,7 +12,8 @@ import type { Server } from './server.js'
 export const checkNewPasswords = async (ensemble: Ensemble, network: Network): Promise<void> => {
   const check = async (server: Server): Promise<void> => {
     const received: Uint8Array[] = []
-    const dial: Network['dial'] = (...target) => network.dial(...target).on('data', (chunk) => received.push(chunk))
+    const dial: Network['dial'] = (...target) =>
+      network.dial(...target).on('data', (chunk: Buffer) => received.push(chunk))
     const client = new Client({ ...network, dial }, { servers: [server], sessionTimeoutMs: 10_000 })
     if (!(await ensemble.loop.waitFor(() => client.state === 'connected', recoveryLimitMs(ensemble))))
       ensemble.log.report('NO-RECOVERY', `server ${server.id} opens no session`)
