@@ -20,6 +20,19 @@ import { untilTrue } from '../support/wait.js'
 import { startWriting } from '../support/writer.js'
 import { inFullRun } from '../support/campaign.js'
 
+/**
+ * Lets servers 1 and 2 give the history its id, and stops the ensemble. A later leader then logs nothing of its own, which
+ * would make it send SNAP instead of TRUNC (SYNC-4).
+ */
+const drawIdOfHistory = async (ensemble: Ensemble): Promise<void> => {
+  for (const id of [1, 2]) ensemble.server(id).start()
+  await ensemble.waitUntilServing()
+  await (await connect(ensemble.server(1).address)).create('/first')
+  await ensemble.start()
+  await ensemble.waitForSync()
+  await Promise.all(ensemble.servers.map((server) => server.stop()))
+}
+
 describe('a mixed ensemble of zab and Apache ZooKeeper servers', () => {
   it('lets a wiped voter pass the fence with the ACKs of an Apache ZooKeeper follower', async () => {
     const ensemble = await makeEnsemble({ kinds: ['zab', 'apache', 'zab'] })
@@ -81,6 +94,7 @@ describe('a mixed ensemble of zab and Apache ZooKeeper servers', () => {
     { leader: 'Apache ZooKeeper', tail: 'zab', kinds: ['zab', 'apache', 'zab'], by: 2 },
   ] as const)('truncates an uncommitted tail (leader: $leader, follower: $tail)', async ({ leader, kinds, by }) => {
     const ensemble = await makeEnsemble({ kinds, settings: SLOW })
+    if (leader === 'zab') await drawIdOfHistory(ensemble)
     await ensemble.startLedByThird()
     await (await connect(ensemble.connectString)).create('/kept')
     const former = ensemble.server(3)
