@@ -17,7 +17,7 @@ const commands = [1, 2, 3].flatMap(
   (server) => [wait(10_000), { kind: 'isolate', server }, wait(8000), { kind: 'heal' }] as const,
 )
 const run = () =>
-  runHostSchedule({ level: 'host', seed: 1, voters: 3, observers: 0, settings: [], hasLocks: true, commands })
+  runHostSchedule({ level: 'host', seed: 2, voters: 3, observers: 0, settings: [], hasLocks: true, commands })
 
 it('accepts the real lock, and reaches every situation of a contender', async () => {
   const { violation, reached } = await run()
