@@ -234,12 +234,13 @@ const secretCodec = (isValid: (text: string) => boolean): t.Type<Secret, string,
 export const password: Syntax<Secret> = { codec: secretCodec(() => true) }
 
 /** Any client can test guesses of a secret offline against its own session password, so a secret must be long. */
-const SESSION_SECRET = /^(?:public|\S{32,})$/
+const SESSION_SECRET = /^(?:automatic|public|\S{32,})$/
 
-/** A comma-separated list of secrets, in which `public` stands for ZooKeeper's derivation of session passwords. */
+/** A comma-separated list of secrets. `automatic` stands for the ensemble's own, and `public` for ZooKeeper's derivation. */
 export const secretList: Syntax<Secret> = {
   codec: secretCodec((text) => text.split(',').every((entry) => SESSION_SECRET.test(entry.trim()))),
-  remedy: () => 'use `public` or at least 32 random characters for each entry, such as from `openssl rand -hex 32`',
+  remedy: () =>
+    'use `automatic`, `public` or at least 32 random characters for each entry, such as from `openssl rand -hex 32`',
 }
 
 /** A user name and a password digest. A malformed value matches no login, so it only causes a warning. */

@@ -337,7 +337,7 @@ const accessKeys = (key: Key) => ({
   sessionSecrets: key('sessionSecrets', secretList, undefined, {
     description:
       'Comma-separated secrets that keep clients from taking over other sessions. The first issues session ' +
-      'passwords, and all are accepted. Not in Apache ZooKeeper.',
+      'passwords, and all are accepted. The default is `automatic`, a secret that the ensemble draws. Not in Apache ZooKeeper.',
     image: ['ZOO_SESSION_SECRETS', ''],
   }),
   superUser: key('superUser', anyText, undefined, {

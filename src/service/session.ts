@@ -15,7 +15,7 @@ const MASK = (1n << 48n) - 1n
 
 /**
  * Returns ZooKeeper's password for a session: the first 16 bytes from `java.util.Random`, seeded with the salted
- * session id. Any client can compute it. A server with `sessionSecrets` uses session-key.ts instead.
+ * session id. Any client can compute it. A protected session gets its password from session-key.ts instead.
  */
 export const passwordOf = (sessionId: SessionId): Uint8Array => {
   const password = new Uint8Array(16)

@@ -203,7 +203,7 @@ describe('the current format', () => {
   })
 
   it.each([
-    ['.secret: string', t.intersection([currentLayout, t.partial({ secret: t.string })])],
+    ['.extra: string', t.intersection([currentLayout, t.partial({ extra: t.string })])],
     ['.digest: number', t.union([currentLayout, t.type({ digest: t.number })])],
     ['.standing: "Retired"', t.union([currentLayout, t.type({ standing: t.keyof({ Retired: null }) })])],
     ['.format: 1000', t.type({ format: t.literal(1000) })],

@@ -90,7 +90,7 @@ const PING: Packet = { type: 'PING', zxid: zxid(1, 1), touched: undefined }
 
 const grantWith = (roundTripMs: number): Packet => ({
   ...PING,
-  grant: { stamp: 0, quorumAgeMs: 0, roundTripMs, expired: [] },
+  grant: { stamp: 0, quorumAgeMs: 0, roundTripMs, expired: [], isSecretInUse: false },
 })
 
 describe('a sender with a long queue', () => {

@@ -333,7 +333,11 @@ const grant: fc.Arbitrary<Grant> = fc.record({
   stamp: fc.nat(2 ** 32 - 1),
   quorumAgeMs: fc.nat(),
   roundTripMs: fc.nat(),
-  expired: fc.array(long, { maxLength: 3 }),
+  expired: fc.array(
+    long.filter((id) => id !== 0n),
+    { maxLength: 3 },
+  ),
+  isSecretInUse: fc.boolean(),
 })
 
 export const leaderPacket: fc.Arbitrary<Packet> = fc.oneof(

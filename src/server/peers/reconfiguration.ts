@@ -66,7 +66,10 @@ export const snapMessage = (config: ServerConfig, zxid: Zxid, snapshot: Database
 }
 
 /** Adds the configuration that is committed by UPTODATE, because an Apache ZooKeeper learner activates it then. */
-export const newLeaderPacket = ({ config, server: { peer } }: View, message: MessageOf<'NEWLEADER'>): Packet => {
+export const newLeaderPacket = (
+  { config, server: { peer } }: View,
+  message: MessageOf<'NEWLEADER'>,
+): Extract<Packet, { readonly type: 'NEWLEADER' }> => {
   const { committed, lastSeen } = peer.configuration
   return isEnabled(config)
     ? { ...message, configuration: peer.service.kind === 'Leader' ? committed : lastSeen }

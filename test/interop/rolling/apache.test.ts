@@ -2,6 +2,8 @@
 import { appendFileSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { type Client, connect as connectClient } from '../../../src/client/node/index.js'
+import { hasMark } from '../../../src/service/session-key.js'
 import { connect } from '../../support/client.js'
 import { makeEnsemble, memberLine } from '../../support/ensemble.js'
 import { reconfigure } from '../../support/kazoo.js'
@@ -15,10 +17,17 @@ const replaceWith =
   ({ clientPort, directory, id }) =>
     new ServerProcess(id, kind, directory, clientPort)
 
-const addId: Successor = (server) => {
-  appendFileSync(join(server.directory, 'zoo.cfg'), '\nensembleId=migrated\n')
-  return server
-}
+const add =
+  (line: string): Successor =>
+  (server) => {
+    appendFileSync(join(server.directory, 'zoo.cfg'), `\n${line}\n`)
+    return server
+  }
+
+const addId = add('ensembleId=migrated')
+
+/** Apache ZooKeeper knows only public session passwords. */
+const usePublicPasswords = add('sessionSecrets=public')
 
 const rollBack: Successor = (server) => {
   expect(readFileSync(join(server.dataDirectory, 'version-2/superblock'), 'utf8')).toContain('"migrated"')
@@ -28,7 +37,14 @@ const rollBack: Successor = (server) => {
 
 it('migrates, rolls back and migrates again without losing an acknowledged write', { tags: 'full' }, async () => {
   const ensemble = await makeEnsemble({ kinds: ['apache', 'apache', 'apache'] })
-  const { acknowledged, unknown } = await roll(ensemble, [replaceWith('zab'), addId, rollBack, replaceWith('zab')])
+  const steps = [replaceWith('zab'), addId, usePublicPasswords, rollBack, replaceWith('zab')]
+  const holders: Client[] = []
+  const { acknowledged, unknown } = await roll(ensemble, steps, async ({ connectString, servers }, restarts) => {
+    if (restarts === servers.length) holders.push(await connectClient(connectString, { sessionTimeoutMs: 30_000 }))
+    for (const holder of holders) await holder.sync('/')
+  })
+  await Promise.all(holders.map((holder) => holder.close()))
+  expect(holders.map(({ sessionId }) => hasMark(sessionId))).toEqual([true])
   process.stdout.write(`${acknowledged} writes, ${unknown} with connection loss\n`)
   expect(acknowledged).toBeGreaterThan(100)
   for (const server of ensemble.servers) expect(server.log()).toContain('not-imported: ')
@@ -60,7 +76,7 @@ describe('with reconfiguration', { tags: 'full' }, () => {
     await ensemble.start()
     const text = await reconfigure(ensemble.server(1).address, { joining })
     expect(text).toContain(joining)
-    await roll(ensemble, [replaceWith(to), replaceWith(from)])
+    await roll(ensemble, [...(from === 'zab' ? [usePublicPasswords] : []), replaceWith(to), replaceWith(from)])
     for (const { address } of ensemble.servers)
       expect(await (await connect(address)).text('/zookeeper/config')).toBe(text)
   })

@@ -6,6 +6,7 @@ import { zooCfgFile } from '../../../oracle/runners/launcher/directory.js'
 import type { Client } from '../../../src/client/node/index.js'
 import { connect } from '../../../src/client/node/index.js'
 import type { SessionId } from '../../../src/service/session.js'
+import { hasMark } from '../../../src/service/session-key.js'
 import type { Verdict } from '../../../tools/cli/status/verdict.js'
 import type { Ensemble } from '../../support/ensemble.js'
 import { makeEnsemble, SAMPLE_TIMING } from '../../support/ensemble.js'
@@ -26,6 +27,9 @@ const REQUESTED_MS = 20_000
 const zooCfgOf = ({ location }: ServerProcess): string => readFileSync(zooCfgFile(location), 'utf8')
 
 const hasMinimum = (server: ServerProcess): boolean => zooCfgOf(server).includes(MINIMUM_LINE)
+
+const drawsSecret = (server: ServerProcess): boolean =>
+  server.checkout === ROOT && !zooCfgOf(server).includes('sessionSecrets')
 
 const install =
   (checkout: string): Successor =>
@@ -53,6 +57,7 @@ const expectStatus = async ({ connectString, servers }: Ensemble): Promise<void>
   const verdict: Verdict = JSON.parse(output)
   expect(verdict.servers).toMatchObject(servers.map(({ checkout, id }) => ({ id, version: versionOf(checkout) })))
   expect(verdict.mayStop).toEqual(servers.map(({ id }) => id))
+  expect(verdict.protectsNewSessions).toBe(servers.every(drawsSecret) ? 'yes' : 'no')
 }
 
 interface IdleSession {
@@ -71,6 +76,7 @@ const openSessions = ({ servers }: Ensemble): Promise<readonly IdleSession[]> =>
       const client = await connect(server.address, { sessionTimeoutMs: REQUESTED_MS })
       onTestFinished(() => client.close())
       const path = await client.create('/idle-', '', { ephemeral: true, sequential: true })
+      expect(hasMark(client.sessionId)).toBe(servers.every(drawsSecret))
       const firstTimeoutMs = hasMinimum(server) ? MINIMUM_MS : REQUESTED_MS
       return { client, sessionId: client.sessionId, serverId: server.id, path, firstTimeoutMs }
     }),
@@ -104,7 +110,7 @@ it('upgrades and goes back without losing an acknowledged write or a session', {
   const steps = [
     install(ROOT),
     edit((zooCfg) => zooCfg.replace(MINIMUM_LINE, '')),
-    edit((zooCfg) => zooCfg + MINIMUM_LINE),
+    edit((zooCfg) => `${zooCfg}${MINIMUM_LINE}sessionSecrets=public\n`),
     install(older),
   ]
   const sessions = [...(await openSessions(first))]

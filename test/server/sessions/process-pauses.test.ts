@@ -22,7 +22,7 @@ it.each([
   const at = (ms: number): View => ({
     config,
     now: { monotonicMs: 1e6 + ms, wallMs: 0 },
-    server: { peer, service: SERVICES[role] },
+    server: { peer, service: SERVICES[role], sessionSecret: { current: undefined } },
   })
   const pauses = [0, ...timersMs].reduce((earlier, ms) => onTimerFired(at(ms), earlier), initial)
   expect(canExpireSessions(at(nowMs), pauses)).toBe(canExpire)

@@ -4,6 +4,7 @@
  */
 import { basename, dirname } from 'node:path'
 import { text } from 'node:stream/consumers'
+import { isRight } from 'fp-ts/lib/Either.js'
 import { expect } from 'vitest'
 import { Client, create } from '../../../simulation/host/clients.js'
 import { bestBackupOf, restoreBackup } from '../../../simulation/host/directories.js'
@@ -22,11 +23,13 @@ import {
 import { SimulatedNetwork } from '../../../simulation/host/network.js'
 import type { HostPatch, Server } from '../../../simulation/host/server.js'
 import type { ClientLog } from '../../../simulation/world/clients/client-log.js'
-import { zxid } from '../../../src/core/zxid.js'
+import { ZERO, zxid } from '../../../src/core/zxid.js'
 import { LOG_EVENTS, type LogEvent } from '../../../src/server/log-event.js'
 import { renderProperties } from '../../../src/service/configuration/properties.js'
-import type { WatchNotification } from '../../../src/service/response.js'
+import type { ConnectResponse, WatchNotification } from '../../../src/service/response.js'
 import type { Network } from '../../../src/host/host.js'
+import { decodeConnectResponse, encodeConnectRequest } from '../../../src/wire/client.js'
+import { Writer } from '../../../src/wire/jute.js'
 import { eventLine, integersIn, tagged, type Value } from '../../support/messages.js'
 
 export const DATA = `${HOME}/version-2`
@@ -39,6 +42,11 @@ export type DataFiles = Map<string, Buffer>
 /** Returns the names `a0`, `a1` and so on for the prefix `a`. */
 export const namesOf = (prefix: string, count: number): string[] =>
   Array.from({ length: count }, (_, n) => `${prefix}${n}`)
+
+/** What a client needs to resume a session. */
+export type Credentials = Pick<ConnectResponse, 'password' | 'sessionId'>
+
+const NEW_SESSION: Credentials = { sessionId: 0n, password: new Uint8Array(16) }
 
 export type Script = (scenario: Scenario) => Promise<void>
 
@@ -230,6 +238,23 @@ export class Scenario {
       },
     }
     return new Client(this.network, { servers: ids.map((id) => this.server(id)), sessionTimeoutMs: 40_000, log })
+  }
+
+  /** Opens a session, or resumes one, and disconnects. Returns undefined unless the server grants the session. */
+  async handshake(id: number, { sessionId, password }: Credentials = NEW_SESSION): Promise<Credentials | undefined> {
+    const socket = this.network.dial({ host: this.server(id).machine.node.ip, port: PORTS.client })
+    const writer = new Writer()
+    const request = { protocolVersion: 0, lastZxidSeen: ZERO, timeoutMs: 600_000, readOnly: false }
+    encodeConnectRequest(writer, { ...request, sessionId, password })
+    socket.write(writer.written())
+    let received = Buffer.alloc(0)
+    for await (const chunk of socket as AsyncIterable<Uint8Array>) {
+      received = Buffer.concat([received, chunk])
+      if (received.length < 4 || received.length < 4 + received.readInt32BE()) continue
+      const response = decodeConnectResponse(received.subarray(4))
+      return isRight(response) && response.right.timeoutMs > 0 ? response.right : undefined
+    }
+    return undefined
   }
 
   /** Sends a four-letter word, and returns the response. */

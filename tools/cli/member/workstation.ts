@@ -10,7 +10,7 @@ import type { Member } from '../../../src/core/configuration.js'
 import { toBigInt } from '../../../src/core/zxid.js'
 import { codeOf } from '../../../src/host/runtime/problem.js'
 import type { Address } from '../../../src/service/configuration/host.js'
-import { sessionKeysOf } from '../../../src/service/session-key.js'
+import { reportedIdOf, sessionKeysOf } from '../../../src/service/session-key.js'
 import { connectStringOf } from '../../provision/client-files.js'
 import {
   type ExistingEnsemble,
@@ -73,7 +73,7 @@ const issue = async (
   const id = highestOf([existing.lastId, ...used]) + 1
   const spec: ServerSpec = { id, role: 'observer', ...withFreePorts(host, staying) }
   const specs = [...staying, spec]
-  const keyIds = sessionKeysOf(shared.right.sessionSecrets).map((key) => key.id)
+  const keyIds = sessionKeysOf(shared.right.sessionSecrets).map(reportedIdOf)
   const problem =
     checkAuthorityFiles(existing.out) ??
     checkSharedHosts(specs, existing) ??

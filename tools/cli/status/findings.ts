@@ -141,11 +141,16 @@ const disagreement = (
   return values.length > 1 ? [violated(check, values.flatMap(holdersOf), `the servers disagree: ${text}${remedy}`)] : []
 }
 
+const keyIdsOf = ({ report }: Identified): readonly string[] => report?.keys.map(({ id }) => id) ?? [PUBLIC_KEY.id]
+
+/** Returns whether a stranger can resume a new session on this server. SESS-10. */
+export const acceptsPublicPasswords = (server: Identified): boolean =>
+  server.report?.protectsNewSessions !== true && keyIdsOf(server).includes(PUBLIC_KEY.id)
+
 /** Checks that each server accepts the passwords of all others, which also holds during a rotation, and their logins. */
 export const compareSecrets = (servers: readonly Identified[]): readonly Finding[] => {
   const unreported = servers.filter((server) => server.report === undefined && isZab(server))
   if (unreported.length > 0) return unreported.map(({ id }) => unknown('secrets', [id], 'the server sends no report'))
-  const keyIdsOf = ({ report }: Identified) => report?.keys.map(({ id }) => id) ?? [PUBLIC_KEY.id]
   const issuing = servers.flatMap((server) => keyIdsOf(server).slice(0, 1))
   if (!servers.every((server) => issuing.every((key) => keyIdsOf(server).includes(key))))
     return disagreement('secrets', servers, (server) => `sessionSecrets with key ids ${keyIdsOf(server).join()}`)

@@ -7,12 +7,16 @@ import { alignColumns } from '../../../src/service/format.js'
 
 const COLUMNS = ['id', 'address', 'role', 'ready', 'zxid', 'version'] as const
 
-/** Returns a table of the servers, the findings, the two answers and the next step. */
+const WHY_UNPROTECTED =
+  ', until all members have joined with Zab 0.2.0 or later, and none has `public` in sessionSecrets'
+
+/** Returns a table of the servers, the findings, the three answers and the next step. */
 export const showVerdict = ({
   findings,
   mayStop,
   nextStep,
   overloadedByStop,
+  protectsNewSessions,
   servers,
   survivesLeaderLoss,
 }: Verdict): string =>
@@ -20,6 +24,7 @@ export const showVerdict = ({
     ...tableOf(servers),
     '',
     ...showFindings(findings),
+    `Protects new sessions: ${protectsNewSessions}${protectsNewSessions === 'no' ? WHY_UNPROTECTED : ''}`,
     `Survives the loss of its leader: ${survivesLeaderLoss}`,
     `May be stopped now: ${showStops(mayStop, overloadedByStop)}`,
     ...(nextStep === null ? [] : ['', `Next step: ${nextStep.text}`]),

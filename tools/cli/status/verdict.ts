@@ -7,6 +7,7 @@ import { showAddress } from '../../../src/service/configuration/host.js'
 import { EXIT } from '../exit-code.js'
 import { type Finding, type Identified, isOverload, isWorse } from './findings.js'
 import {
+  acceptsPublicPasswords,
   checkLines,
   compareIdentities,
   compareLoads,
@@ -45,6 +46,8 @@ export interface Verdict {
   readonly mayStop: readonly ServerId[]
   /** The servers that would lack room for their share of the clients if another server stopped. */
   readonly overloadedByStop: readonly ServerId[]
+  /** Whether only its owner can resume a session that opens now. */
+  readonly protectsNewSessions: Answer
   readonly findings: readonly Finding[]
   /** Null if there are no findings. */
   readonly nextStep: NextStep | null
@@ -84,7 +87,18 @@ export const verdictOf = (sightings: readonly Sighting[]): Verdict => {
   const worst = findings.find(({ result }) => result === 'violated') ?? findings[0]
   const overloadedByStop = idsOf(servers.filter((server) => misfitsOn(server, servers).some(isOverload)))
   const nextStep = nextStepOf({ sightings, servers, leader, findings })
-  return { exitCode: EXIT[worst?.result ?? 'held'], servers: rows, ...outlook, overloadedByStop, findings, nextStep }
+  const exitCode = EXIT[worst?.result ?? 'held']
+  const protectsNewSessions = protectionOf(servers, rows)
+  return { exitCode, servers: rows, ...outlook, overloadedByStop, protectsNewSessions, findings, nextStep }
+}
+
+/** A server that is not ready may not have learned the ensemble's secret yet, or may return with other settings. */
+const protectionOf = (servers: readonly Identified[], rows: readonly Row[]): Answer => {
+  const known = servers.filter(
+    (server) => server.problem === undefined && (server.report !== undefined || !isZab(server)),
+  )
+  if (known.some(acceptsPublicPasswords)) return 'no'
+  return rows.length > 0 && known.length === rows.length ? 'yes' : 'unknown'
 }
 
 // --- The members

@@ -50,6 +50,19 @@ it.each([
   }),
 )
 
+it.each([
+  ['sessionSecrets=', 'yes'],
+  [`sessionSecrets=${OLD}`, 'yes'],
+  [`sessionSecrets=${OLD},public`, 'no'],
+])('says whether %s protects new sessions, and is unsure while a server is down', (settings, answer) =>
+  simulate({ settings }, async (zab) => {
+    await zab.serve(1, 2, 3)
+    expect(await statusFrom(zab, 3)).toMatchObject({ exitCode: 0, protectsNewSessions: answer })
+    await zab.stop(1)
+    expect(await statusFrom(zab, 3)).toMatchObject({ protectsNewSessions: answer === 'yes' ? 'unknown' : 'no' })
+  }),
+)
+
 it('publishes nothing that depends on a password unless a secret protects it', () =>
   simulate({ settings: 'sessionSecrets=public' }, async (zab) => {
     for (const id of [1, 2]) zab.configure(id, [1, 2, 3], `${SUPER}:${id}`)
