@@ -3,7 +3,7 @@ import { bytesToHex } from '@noble/hashes/utils.js'
 import { expect, it } from 'vitest'
 import { secret } from '../../src/service/secret.js'
 import { passwordOf } from '../../src/service/session.js'
-import { isAcceptedPassword, missingKeyIdOf, sessionKeysOf } from '../../src/service/session-key.js'
+import { isAcceptedPassword, missingKeyIdOf, sessionKeysOf, withAutomaticSecret } from '../../src/service/session-key.js'
 
 const ID = 0x010000106d0f0000n
 const keys = sessionKeysOf(secret('one'))
@@ -19,13 +19,30 @@ it.each([
   ['two, one', true, false],
   ['public,one', true, true],
   ['two', false, false],
-  [undefined, false, true],
+  ['public', false, true],
 ])('accepts only the passwords of the keys in %s', (list, acceptsOne, acceptsPublic) => {
-  const listed = sessionKeysOf(list === undefined ? undefined : secret(list))
+  const listed = sessionKeysOf(secret(list))
   expect(isAcceptedPassword(listed, ID, password)).toBe(acceptsOne)
   expect(missingKeyIdOf(listed, ID, password)).toBe(acceptsOne ? undefined : keys[0].id)
   expect(isAcceptedPassword(listed, ID, passwordOf(ID))).toBe(acceptsPublic)
   expect(missingKeyIdOf(listed, ID, passwordOf(ID))).toBe(acceptsPublic ? undefined : 'public')
+})
+
+/** Stored sessions have this mark, so it must stay. */
+const MARKED_ID = 0x017000106d0f0000n
+
+it.each([
+  [undefined, { drawn: true, publicIfMarked: false, publicIfUnmarked: true }],
+  ['two,automatic', { drawn: true, publicIfMarked: false, publicIfUnmarked: true }],
+  ['public', { drawn: true, publicIfMarked: true, publicIfUnmarked: true }],
+  ['two', { drawn: false, publicIfMarked: false, publicIfUnmarked: false }],
+])('combines the keys in %s with the secret that the ensemble has drawn (SESS-10)', (list, accepted) => {
+  const listed = withAutomaticSecret(sessionKeysOf(list === undefined ? undefined : secret(list)), secret('one'))
+  expect({
+    drawn: isAcceptedPassword(listed, MARKED_ID, keys[0].passwordOf(MARKED_ID)),
+    publicIfMarked: isAcceptedPassword(listed, MARKED_ID, passwordOf(MARKED_ID)),
+    publicIfUnmarked: isAcceptedPassword(listed, ID, passwordOf(ID)),
+  }).toEqual(accepted)
 })
 
 it("rejects altered passwords and another session's password, and blames no missing key", () => {
