@@ -112,11 +112,13 @@ it('moves to a secret in zoo.cfg without exposing a session, and then refuses th
     for (const session of first) expect(await serversAccepting(zab, session, ALL)).toEqual([])
   }))
 
-it('gives every session the password of Apache ZooKeeper in one rolling restart with the entry public', () =>
+it('gives every session the password of Apache ZooKeeper with the entry public, and can undo that', () =>
   simulate({ settings }, async (zab) => {
     await zab.serve(...ALL)
-    const sessions = [...(await rollTo(zab, 'public', await openOn(zab, ALL))), await open(zab, 2)]
+    const exposed = await rollTo(zab, 'public', await openOn(zab, ALL))
+    const sessions = [...exposed, await open(zab, 2)]
     expect(sessions).toMatchObject(sessions.map(asStranger))
+    await expectProtected(zab, await rollTo(zab, 'automatic', await rollTo(zab, 'automatic,public', exposed)))
   }))
 
 it('shows the secret only in the superblock, and draws another after a restore', () =>
