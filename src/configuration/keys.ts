@@ -100,8 +100,8 @@ const basicKeys = (key: Key) => ({
   }),
   ensembleId: key('ensembleId', ensembleId, undefined, {
     description:
-      'The name that all servers of this ensemble share. A server refuses data with another id, and ignores peers ' +
-      'with another id. Not in Apache ZooKeeper.',
+      'A name that all servers of this ensemble share, besides the id that they draw themselves. A server refuses ' +
+      'data and peers with another name, even if their history is a copy of its own. Not in Apache ZooKeeper.',
     image: ['ZOO_ENSEMBLE_ID', ''],
   }),
   dataDir: key('dataDir', anyText, '', {

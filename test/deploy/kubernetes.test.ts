@@ -105,12 +105,12 @@ describe('the Helm chart', () => {
     expect(readFileSync(MANIFESTS, 'utf8')).toBe(rendered)
   })
 
-  it('generates a random session secret, and keeps public passwords valid only for existing servers', () => {
+  it('generates a random session secret, and keeps the passwords of existing servers valid', () => {
     const secretOf = (text = render()) => atob(/^ {2}sessionSecrets: "(.*)"/m.exec(text)?.[1] ?? '')
     expect(secretOf()).toMatch(/^\w{43}$/)
     expect(secretOf()).not.toBe(secretOf())
     expect(secretOf(upgrade('database').stdout)).toMatch(/^\w{43}$/)
-    expect(secretOf(upgrade('shop-zab').stdout)).toMatch(/^public,\w{43}$/)
+    expect(secretOf(upgrade('shop-zab').stdout)).toMatch(/^automatic,\w{43}$/)
   })
 
   it.each([

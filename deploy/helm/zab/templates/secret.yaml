@@ -1,9 +1,9 @@
 {{- if not .Values.existingSessionSecret }}
 {{- $name := include "zab.sessionSecret" . }}
 {{- $present := lookup "v1" "Secret" .Release.Namespace $name | dig "data" "sessionSecrets" "" }}
-{{- /* Servers that ran without a secret have issued public passwords, which must stay valid during the rollout. */}}
+{{- /* Servers that ran without a secret have issued passwords that must stay valid during the rollout. */}}
 {{- $isNew := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "zab.fullname" .) | empty }}
-{{- $generated := print (ternary "" "public," $isNew) (randAlphaNum 43) }}
+{{- $generated := print (ternary "" "automatic," $isNew) (randAlphaNum 43) }}
 # The secret for session passwords. An upgrade keeps the value that is in the cluster.
 apiVersion: v1
 kind: Secret
