@@ -156,6 +156,14 @@ it.each([
   expect(await errorOf(opening)).toMatchObject({ kind: 'Refused', reason: expect.stringMatching(/reached \d+:\d+/) })
 })
 
+it('keeps the session secret that bdbcf4cf has stored', async () => {
+  const dataDir = copyOf('bdbcf4cf', 'servers', 'server.2')
+  const { superblock } = await recover(dataDir, listedFor('bdbcf4cf', 'ensemble', 2))
+  expect(superblockIn(recorded('bdbcf4cf', 'servers', 'server.2'))).toMatchObject({
+    sessionSecret: { text: superblock.sessionSecret?.value.reveal(), isInUse: superblock.sessionSecret?.isInUse },
+  })
+})
+
 it.each(commitsWith('restored'))('opens a voter that %s has restored, but never started', async (commit) => {
   const dataDir = copyOf(commit, 'restored')
   for (const start of [1, 2]) {
