@@ -18,7 +18,7 @@ export const excuses = {
   unrecordedEnd: {
     page: 'docs/data-directory.md',
     sentence:
-      'After the recorded commit, a log that is truncated, or a bad record with a zeroed sector, looks like the result of a power cut.',
+      'After the recorded commit, the server reports a bad record only if a byte is wrong that a power cut cannot have lost.',
   },
   // The previous case, on a copy of a disk. Copies are so frequent that they would hide the other counts.
   unrecordedEndOfCopy: {

@@ -8,6 +8,7 @@ import type { Listed } from '../../src/configuration/membership.js'
 import { toArray } from '../../src/core/sequence.js'
 import { MAX_COUNTER, MAX_EPOCH, zxid } from '../../src/core/zxid.js'
 import { configurationFrom } from '../../src/service/configuration/text.js'
+import { ID_PATH } from '../../src/service/path.js'
 import { nodeFileSystem } from '../../src/storage/node/file-system.js'
 import { snapshotChunks } from '../../src/storage/snapshots.js'
 import { currentLayout } from '../../src/storage/superblock.js'
@@ -108,7 +109,7 @@ describe.each(COMMITS)('the files of %s', (commit) => {
       )
   })
 
-  it('restore from their backup, without sessions and ephemeral nodes', async () => {
+  it('restore from their backup, without sessions, ephemeral nodes and the id of the history', async () => {
     const dataDir = temporaryDirectory()
     const zooCfg = join(dataDir, 'zoo.cfg')
     writeFileSync(zooCfg, `dataDir=${dataDir}\nclientPortAddress=127.0.0.1\nclientPort=${await freePort()}\n`)
@@ -122,7 +123,8 @@ describe.each(COMMITS)('the files of %s', (commit) => {
         const { childCount: _count, cversion: _cversion, pzxid: _pzxid, ...rest } = stat
         return [path, { ...node, stat: ['/log', '/snapshot'].includes(path) ? rest : stat }] as const
       })
-    const expected = lasting(recordedState(commit, 'ensemble').nodes).filter(([path]) => !path.includes('/lock-'))
+    const isKept = (path: string): boolean => !path.includes('/lock-') && path !== ID_PATH
+    const expected = lasting(recordedState(commit, 'ensemble').nodes).filter(([path]) => isKept(path))
     expect(Object.fromEntries(lasting(state.nodes))).toEqual(Object.fromEntries(expected))
     expect(state.sessions).toEqual({})
   })
