@@ -46,6 +46,7 @@ const GENERATORS = '^(simulation/(schedules|testing)/|oracle/api/programs\\.ts$)
 
 /** Packages that pure code may import. They do no I/O, and they also run in a browser. */
 const PURE_PACKAGES = [
+  '@exodus/bytes',
   '@noble/hashes',
   '@scure/base',
   'adler-32',

@@ -44,7 +44,7 @@ export interface Driver {
 
 /** The additional operations reject with an error that carries Node's `code`, such as ENOENT. */
 export interface Files extends FileSystem {
-  /** Returns the content of a file, which may be read-only. */
+  /** Returns the content of a file, which may be read-only. Rejects with EFBIG above `MAX_FILE_BYTES`. */
   readonly readFile: (path: string) => Promise<Uint8Array>
   /** Returns false for a file. Rejects if the path does not exist. */
   readonly isDirectory: (path: string) => Promise<boolean>

@@ -8,6 +8,7 @@ export interface FileLocation {
 
 export interface ConfigurationError extends FileLocation {
   readonly kind: 'Unreadable' | 'Unsupported' | 'Malformed' | 'Missing' | 'Invalid' | 'Conflict'
+  /** The setting, or the empty string if the error concerns none. */
   readonly key: string
   readonly reason: string
   readonly remedy: string
@@ -23,7 +24,7 @@ const showLocation = ({ file, line }: FileLocation): string => (line === 0 ? fil
 
 /** Formats an error as `file:line: key: reason; remedy`. */
 export const showError = (error: ConfigurationError): string =>
-  `${showLocation(error)}: ${error.key}: ${error.reason}; ${error.remedy}`
+  `${showLocation(error)}: ${error.key && `${error.key}: `}${error.reason}; ${error.remedy}`
 
 /** Formats a warning as `file:line: key: reason`. */
 export const showWarning = (warning: ConfigurationWarning): string =>
