@@ -1,9 +1,9 @@
 /** Reads a small file, such as a configuration or a key, through a host. Commands use node/small-file.ts. */
 import type { Either } from 'fp-ts/lib/Either.js'
-import { left, map, right } from 'fp-ts/lib/Either.js'
+import { isLeft, left, map, right } from 'fp-ts/lib/Either.js'
 import { MAX_FILE_BYTES } from '../configuration/limits.js'
 import { decodeText } from '../configuration/text-file.js'
-import type { ConfigurationError } from '../service/configuration/error.js'
+import { type ConfigurationError, showError } from '../service/configuration/error.js'
 import type { Files } from './host.js'
 import { codeOf } from './runtime/problem.js'
 
@@ -20,6 +20,15 @@ export const readBytes = (files: Pick<Files, 'readFile'>, file: string): Promise
 /** Returns the text of a file, as `decodeText` describes it. Never rejects. */
 export const readText = async (files: Pick<Files, 'readFile'>, file: string): Promise<Either<FileError, string>> =>
   map(decodeText)(await readBytes(files, file))
+
+/** A file that the user has supplied is unreadable or invalid. The message has the place, the reason and the remedy. */
+export class InputError extends Error {}
+
+/** Returns the result of a read, or throws an InputError. It is for commands that cannot continue without the file. */
+export const orThrow = <A>(read: Either<ConfigurationError, A>): A => {
+  if (isLeft(read)) throw new InputError(showError(read.left))
+  return read.right
+}
 
 /** Explains an error that was thrown while `file` was opened or read. */
 export const fileErrorOf = (file: string, error: unknown): FileError => {

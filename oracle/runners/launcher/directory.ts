@@ -26,10 +26,10 @@ export const markAsNew = ({ dataDirectory }: ServerLocation): void =>
   writeFileSync(path.join(dataDirectory, 'initialize'), '')
 
 /** Replaces a file atomically, because a server may be reading it. Only the owner can read the new file. */
-export const replaceFile = (file: string, text: string): void => {
+export const replaceFile = (file: string, content: string | Uint8Array): void => {
   makeDirectorySync(path.dirname(file), DIRECTORY_MODE)
   // A leftover file could have looser permissions or be a symbolic link.
   rmSync(`${file}.new`, { force: true })
-  writeFileSync(`${file}.new`, text, { mode: FILE_MODE, flag: 'wx' })
+  writeFileSync(`${file}.new`, content, { mode: FILE_MODE, flag: 'wx' })
   renameSync(`${file}.new`, file)
 }
