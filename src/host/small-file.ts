@@ -34,7 +34,8 @@ export const orThrow = <A>(read: Either<ConfigurationError, A>): A => {
 export const fileErrorOf = (file: string, error: unknown): FileError => {
   const code = codeOf(error)
   const [reason, remedy] = CAUSES.get(code) ?? [`cannot read the file (${code})`, 'check the path and its disk']
-  return { kind: 'Unreadable', file, line: 0, key: '', reason, remedy, code }
+  // A service manager retries a start after an unreadable file, but a large file stays large.
+  return { kind: code === 'EFBIG' ? 'Invalid' : 'Unreadable', file, line: 0, key: '', reason, remedy, code }
 }
 
 const CAUSES: ReadonlyMap<string, readonly [reason: string, remedy: string]> = new Map([
