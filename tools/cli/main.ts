@@ -7,6 +7,7 @@ import { zabCommand } from './invocation.js'
 import { checkNpmOptions } from './npm-options.js'
 import { guardStandardStreams, reportError, reportUsageError } from './output.js'
 import { problemOf } from '../../src/host/runtime/problem.js'
+import { InputError } from '../../src/host/small-file.js'
 
 const FIRST_STEPS = [
   ['start', 'Start three local servers'],
@@ -74,6 +75,7 @@ const reportUnhandled = (error: unknown): number => {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.held : EXIT.usage
   // The cause may be temporary, and systemd never restarts a server after exit code 2.
   if (commandName === 'server') return reportError(problemOf(error), EXIT.violated)
+  if (error instanceof InputError) return reportUsageError(error.message)
   const call = error instanceof Error && 'syscall' in error ? error.syscall : undefined
   // An unusable directory must not look like a violation.
   if (call === 'mkdtemp') return reportUsageError(`${problemOf(error)}. Set TMPDIR to a writable directory`)
