@@ -1,10 +1,19 @@
 /** Encodes and decodes client history lines. A test checks that this matches docs/schemas/history.schema.json. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
-import { BASE64 } from '../../src/service/base64.js'
+import { isBase64 } from '../../src/service/base64.js'
 import { errorCode } from '../../src/service/error.js'
 import type { ErrorName } from '../../src/service/error.js'
-import { oneOf, optional, readJson, record, taggedUnion, textUpTo, wholeNumber } from '../../src/wire/json.js'
+import {
+  fromGuard,
+  oneOf,
+  optional,
+  readJson,
+  record,
+  taggedUnion,
+  textUpTo,
+  wholeNumber,
+} from '../../src/wire/json.js'
 import type {
   HistoryMultiOperation,
   HistoryOperation,
@@ -59,7 +68,7 @@ const integer = optional(wholeNumber(-MAX_SIGNED - 1, MAX_SIGNED))
 const flag = optional(oneOf(true, false))
 
 const base64 = record<{ readonly base64: string }>('bytes', {
-  base64: matching('bytes in base64', BASE64),
+  base64: fromGuard('bytes in base64', (value): value is string => typeof value === 'string' && isBase64(value)),
 })
 const data = optional<Data>(t.union([t.string, base64, t.null], 'a string, {"base64": …} or null'))
 

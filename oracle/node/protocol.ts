@@ -55,8 +55,6 @@ export const MAX_EPOCH = 2 ** 52
 const MAX_TIMER_MS = 86_400_000
 /** The maximum number of characters that a report quotes from a line. */
 const MAX_QUOTED = 200
-/** Printing JSON with more levels than this could overflow the stack. */
-const MAX_DEPTH = 1000
 
 /** Shortens and sanitizes a node's text for a report. */
 export const quote = (text: string): string =>
@@ -83,21 +81,12 @@ export const makeResponseReader = (size: number): ((line: string) => Either<stri
         (why) => `wrote an invalid response (${why}). Print only actions to standard output, and log to standard error`,
       ),
       filterOrElse(
-        (response) => line.length < MAX_DEPTH || !isDeeperThan(MAX_DEPTH, response),
-        () => `wrote JSON with more than ${MAX_DEPTH} levels. Use flat lists`,
-      ),
-      filterOrElse(
         () => !hasUnsafeInteger(line),
         () => 'wrote an integer of more than 53 bits. Send it as a string',
       ),
       mapLeft((why) => `${why}\nresponse: ${quote(line)}`),
     )
 }
-
-const isDeeperThan = (levels: number, json: unknown): boolean =>
-  typeof json === 'object' &&
-  json !== null &&
-  (levels === 0 || Object.values(json).some((each) => isDeeperThan(levels - 1, each)))
 
 /** Parsing rounds such an integer, which would silently change a message or a record. */
 const hasUnsafeInteger = (json: string): boolean => {

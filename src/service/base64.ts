@@ -1,10 +1,10 @@
 /** Base64 encoding and decoding. */
 import { base64 } from '@scure/base'
 
-/** Matches padded base64 text. */
-export const BASE64 = /^(?:[A-Za-z\d+/]{4})*(?:[A-Za-z\d+/]{2}==|[A-Za-z\d+/]{3}=)?$/
+/** True for padded base64. A pattern that repeats groups of four would overflow the stack on a long text. */
+export const isBase64 = (text: string): boolean => text.length % 4 === 0 && /^[A-Za-z\d+/]*={0,2}$/.test(text)
 
-/** Decodes text that matches `BASE64`. Never throws: any other character counts as zero. */
+/** Decodes text that satisfies `isBase64`. Never throws: any other character counts as zero. */
 export const fromBase64 = (text: string): Uint8Array => {
   // The library throws if unused bits before the padding are set, as in `QR==`. Decode the padding as zeros instead.
   const [digits = ''] = text.split('=', 1)

@@ -10,13 +10,36 @@ import * as t from 'io-ts'
 
 /** Parses and validates JSON text. Returns the value, or a one-line error message. */
 export const readJson = <A>(codec: t.Decoder<unknown, A>, text: string): Either<string, A> => {
+  const excess = text.length > MAX_JSON_LEVELS ? excessIn(text) : undefined
+  if (excess !== undefined) return left(excess)
   let value: unknown
   try {
     value = JSON.parse(text)
   } catch {
-    return left('the input is not JSON')
+    return left(text.trim() === '' ? 'the input is empty' : 'the input is not JSON')
   }
   return mapLeft(showErrors)(codec.decode(value))
+}
+
+/** Deeper values could overflow the stack when they are printed. */
+export const MAX_JSON_LEVELS = 1000
+/** A value can take a hundred times more memory than its text, so the length of the text is no useful bound. */
+export const MAX_JSON_VALUES = 1_000_000
+
+/** Says which limit a text exceeds, without building its value. */
+const excessIn = (text: string): string | undefined => {
+  let [levels, values, isInString] = [0, 0, false]
+  for (let index = 0; index < text.length; index++) {
+    const character = text[index]
+    if (character === '"') isInString = !isInString
+    else if (isInString) index += character === '\\' ? 1 : 0
+    else if (character === '[' || character === '{') [levels, values] = [levels + 1, values + 1]
+    else if (character === ']' || character === '}') levels -= 1
+    else if (character === ',') values += 1
+    if (levels > MAX_JSON_LEVELS) return `the JSON is nested more than ${MAX_JSON_LEVELS} levels deep`
+    if (values > MAX_JSON_VALUES) return `the JSON has more than ${MAX_JSON_VALUES} values`
+  }
+  return undefined
 }
 
 /** The maximum number of errors listed in one message. Further errors are only counted. */

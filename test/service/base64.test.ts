@@ -1,7 +1,11 @@
 import { expect, it } from 'vitest'
-import { BASE64, fromBase64 } from '../../src/service/base64.js'
+import { fromBase64, isBase64 } from '../../src/service/base64.js'
 
 it.each(['', 'QQ==', 'QR==', 'QUI=', 'QUJ=', 'QUJD'])('decodes "%s" and ignores its Base64 padding bits', (text) => {
-  expect(text).toMatch(BASE64)
+  expect(isBase64(text)).toBe(true)
   expect(fromBase64(text)).toEqual(Uint8Array.from(Buffer.from(text, 'base64')))
+})
+
+it.each(['Q', 'QQ', 'QQ=', 'Q===', '====', 'QQ==QUJD', 'QU D', 'QUJD\n'])('rejects %j', (text) => {
+  expect(isBase64(text)).toBe(false)
 })

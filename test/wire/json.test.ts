@@ -3,7 +3,16 @@ import fc from 'fast-check'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { describe, expect, it } from 'vitest'
-import { oneOf, optional, readJson, record, taggedUnion, textUpTo, wholeNumber } from '../../src/wire/json.js'
+import {
+  MAX_JSON_LEVELS,
+  oneOf,
+  optional,
+  readJson,
+  record,
+  taggedUnion,
+  textUpTo,
+  wholeNumber,
+} from '../../src/wire/json.js'
 import { messageWith } from '../support/messages.js'
 
 type Shape =
@@ -64,4 +73,15 @@ describe('readJson', () => {
     )
     expect(readJson(drawing, '{')).toMatchObject({ left: messageWith('JSON') })
   })
+})
+
+it('limits the nesting, and ignores the brackets in strings', () => {
+  const text = fc.string({ unit: fc.constantFrom('[', ']', '{', '"', '\\'), maxLength: 6 })
+  fc.assert(
+    fc.property(text, fc.constantFrom(0, 1), (first, excess) => {
+      const inner = MAX_JSON_LEVELS - 1 + excess
+      const json = `[${JSON.stringify(first)},${'['.repeat(inner)}${']'.repeat(inner)},[]]`
+      expect(isLeft(readJson(t.unknown, json))).toBe(excess > 0)
+    }),
+  )
 })

@@ -12,7 +12,7 @@ import * as t from 'io-ts'
 import { findMaskedDigest, parseAcl, showAcl } from '../../src/client/acl-text.js'
 import type { Acl } from '../../src/service/acl.js'
 import { isAnyone, permission } from '../../src/service/acl.js'
-import { BASE64, fromBase64, toBase64 } from '../../src/service/base64.js'
+import { fromBase64, isBase64, toBase64 } from '../../src/service/base64.js'
 import { MAX_TTL_MS, ttlMsOf } from '../../src/service/stat.js'
 import type { Stat } from '../../src/service/stat.js'
 import { oneOf, optional, readJson, record, wholeNumber } from '../../src/wire/json.js'
@@ -58,6 +58,12 @@ const nodeLine: t.Type<NodeLine> = record<NodeLine>('a node', {
   count: optional(wholeNumber(1, Number.MAX_SAFE_INTEGER)),
 })
 
+/** The longest line of a dump. It has room for the largest value that `jute.maxbuffer` allows, in base64. */
+export const MAX_NODE_LINE_BYTES = 192 * 1024 * 1024
+
+/** A dump has larger values in base64, because JSON needs up to six bytes per byte of text. */
+const MAX_TEXT_BYTES = 16 * 1024 * 1024
+
 /** Node data in JSON output. */
 export type DataJson = { readonly data: string | null } | { readonly base64: string }
 
@@ -81,7 +87,7 @@ export const showNodeLine = (
 ): string => {
   const line: NodeLine = {
     path,
-    ...dataJson(data),
+    ...(data !== null && data.length > MAX_TEXT_BYTES ? { base64: toBase64(data) } : dataJson(data)),
     acl: isOpen(acl) ? undefined : acl.map(showAcl),
     ttlMs: ttlMsOf(stat.ephemeralOwner),
     ...markers,
@@ -89,7 +95,7 @@ export const showNodeLine = (
   return plainLines(JSON.stringify(line)).replaceAll(REPLACEMENT_CHARACTER, '\\ufffd')
 }
 
-/** Decoding puts this character in place of invalid UTF-8. A dump escapes it, so a literal one indicates damage. */
+/** A dump escapes this character, so that it does not look like a decoding error. */
 const REPLACEMENT_CHARACTER = '\ufffd'
 const LONE_SURROGATE = /\p{Surrogate}/u
 
@@ -99,15 +105,13 @@ const isOpen = (acl: readonly Acl[]): boolean =>
 
 /** Parses one line of a dump. Returns Left with an error message if the line is invalid. */
 export const readNodeLine = (text: string): Either<string, StoredNode> => {
-  if (text.includes(REPLACEMENT_CHARACTER))
-    return left('invalid UTF-8. Convert the file to UTF-8, use base64 for binary data, and write U+FFFD as \\ufffd')
   const line = readJson(nodeLine, text)
   if (isLeft(line)) return line
   const { path, data, base64, acl: texts, kind, ttlMs, begin, count } = line.right
   if ((data === undefined) === (base64 === undefined)) return left('a node must have exactly one of data and base64')
   if (LONE_SURROGATE.test(data ?? ''))
     return left('data: UTF-8 cannot encode a lone surrogate. Use base64 for binary data')
-  if (base64 !== undefined && !BASE64.test(base64)) return left('base64: invalid encoding')
+  if (base64 !== undefined && !isBase64(base64)) return left('base64: invalid encoding')
   if (kind !== undefined && ttlMs !== undefined) return left('a container node cannot have a TTL')
   const acls = texts === undefined ? right(undefined) : aclsOf(texts)
   if (isLeft(acls)) return left(`acl: ${acls.left}`)

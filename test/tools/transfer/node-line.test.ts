@@ -1,7 +1,8 @@
 /** Tests the line format of `zab cli dump` and `zab cli load`. */
 import { isRight, left } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
-import { readNodeLine, showNodeLine } from '../../../tools/transfer/node-line.js'
+import { MAX_NODE_LINE_BYTES, readNodeLine, showNodeLine } from '../../../tools/transfer/node-line.js'
+import { LARGEST_MAX_BUFFER_BYTES } from '../../../src/configuration/limits.js'
 import type { Acl } from '../../../src/service/acl.js'
 import { OPEN } from '../../../src/service/acl.js'
 import { clientStat, ttlOwner, ZERO_STAT } from '../../../src/service/stat.js'
@@ -20,6 +21,16 @@ it.each([
   expect(isRight(node) && node.right).toMatchObject({ path, data, acl: acl === OPEN ? undefined : acl })
 })
 
+it('accepts U+FFFD, which tools such as jq write without an escape', () => {
+  expect(readNodeLine('{"path":"/a","data":"\ufffd"}')).toEqual(readNodeLine('{"path":"/a","data":"\\ufffd"}'))
+})
+
+it('fits the largest value into a line, even if JSON would escape each of its bytes', { tags: 'gate' }, () => {
+  const share = 7
+  const line = showNodeLine('/a', new Uint8Array(Math.ceil(LARGEST_MAX_BUFFER_BYTES / share)), OPEN, stat)
+  expect(share * line.length).toBeLessThan(MAX_NODE_LINE_BYTES)
+})
+
 it('writes and reads an empty ACL as the open ACL, which servers accept', () => {
   expect(showNodeLine('/a', null, [], stat)).toBe(showNodeLine('/a', null, OPEN, stat))
   expect(readNodeLine('{"path":"/a","data":null,"acl":[]}')).toEqual(readNodeLine('{"path":"/a","data":null}'))
@@ -33,7 +44,6 @@ it.each([
   ['{"path":"/a"', /JSON/],
   ['{"path":"/a"}', /data.*base64/],
   ['{"path":"/a","data":"","base64":""}', /data.*base64/],
-  [Buffer.from('{"path":"/a","data":"é"}', 'latin1').toString(), /UTF-8/],
   ['{"path":"/a","data":"\\ud800"}', /^data:/],
   ['{"path":"/a","base64":"a_=="}', /^base64:/],
   ['{"path":"/a","data":"","acl":["x"]}', /^acl:.*\bx\b.*scheme:id:perm/],
