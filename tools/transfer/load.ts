@@ -5,12 +5,13 @@
 import { isLeft } from 'fp-ts/lib/Either.js'
 import type { Client, RequestOptions } from '../../src/client/node/index.js'
 import { isError, OPEN, ZooKeeperError } from '../../src/client/node/index.js'
+import { InputError } from '../../src/host/small-file.js'
 import type { StoredNode } from './node-line.js'
 import { readNodeLine } from './node-line.js'
 import { pluralize } from '../../src/service/format.js'
 
 /** The input is malformed or incomplete. */
-export class InvalidDump extends Error {}
+export class InvalidDump extends InputError {}
 
 /** A node and the length of its line. */
 export interface InputNode {

@@ -2,8 +2,9 @@
 import type { Interface } from 'node:readline'
 import { clearLine, createInterface, cursorTo } from 'node:readline'
 import { STANDARD_INPUT } from '../../../oracle/runners/lines.js'
+import { InputError } from '../../../src/host/small-file.js'
 import { EXIT } from '../exit-code.js'
-import { printText } from '../output.js'
+import { printText, reportUsageError } from '../output.js'
 import { complete } from './complete.js'
 import { historyFileName, MAX_HISTORY_LINES, openHistory } from './history-file.js'
 import { linesUntil } from './input.js'
@@ -18,15 +19,23 @@ export const runOnce = (settings: ShellSettings, words: readonly string[], stop:
   withShell(settings, stop, (shell) => shell.run(words, stop))
 
 /**
- * Runs all commands on standard input, even after a failure. Returns the exit code of the first failed command, or 0.
+ * Runs all commands on standard input, even after a failure, but none from an unreadable line on. Returns the exit code
+ * of the first failure, or 0.
  */
 export const runScript = (settings: ShellSettings, stop: AbortSignal): Promise<number> =>
   withShell(settings, stop, async (shell) => {
     let exitCode: number = EXIT.held
-    for await (const line of linesUntil(stop, STANDARD_INPUT)) {
-      const code = await shell.runLine(line, stop)
+    const record = (code: number): void => {
       if (exitCode === EXIT.held) exitCode = code
-      if (shell.hasQuit || stop.aborted) break
+    }
+    try {
+      for await (const line of linesUntil(stop, STANDARD_INPUT)) {
+        record(await shell.runLine(line, stop))
+        if (shell.hasQuit || stop.aborted) break
+      }
+    } catch (error) {
+      if (!(error instanceof InputError)) throw error
+      record(reportUsageError(`${error.message}. The script has stopped before this line`))
     }
     // An interrupted script has failed, even if every command so far succeeded.
     return stop.aborted && exitCode === EXIT.held ? EXIT.violated : exitCode

@@ -11,6 +11,7 @@ import { EXIT } from '../exit-code.js'
 import { reportUsageError, printText, STANDARD_OUTPUT, checkReadable } from '../output.js'
 import type { LoadCounts } from '../../transfer/load.js'
 import { load, readNodes } from '../../transfer/load.js'
+import { MAX_NODE_LINE_BYTES } from '../../transfer/node-line.js'
 import type { AddTransfer, Target } from './transfer.js'
 import { transfer } from './transfer.js'
 import { linesUntil } from './input.js'
@@ -64,7 +65,7 @@ const loadDump = async (target: Target, file: string, flags: LoadFlags): Promise
   // The first path that looks like a sequential node, for the warning below.
   let sequentialPath: string | undefined
   const errorExitCode = await transfer('load', target, done, async ({ client, signal, tick }) => {
-    const read = () => readNodes(linesUntil(signal, file), flags.allowIncomplete === true)
+    const read = () => readNodes(linesUntil(signal, file, MAX_NODE_LINE_BYTES), flags.allowIncomplete === true)
     // Validate a regular file before the first write. This is impossible for a pipe, which can be read only once.
     if (file !== STANDARD_OUTPUT && statSync(file).isFile()) await validate(read(), signal)
     await load(client, read(), onExisting, counts, { signal }, ({ path }) => {

@@ -8,7 +8,7 @@ import { makeProgressLine } from '../progress-line.js'
 import { stopOnSignal } from '../command.js'
 import { reportError } from '../output.js'
 import { DumpFailure } from '../../transfer/dump.js'
-import { InvalidDump } from '../../transfer/load.js'
+import { InputError } from '../../../src/host/small-file.js'
 import { pluralize } from '../../../src/service/format.js'
 
 /** The ensemble to connect to, and the settings of the session. */
@@ -58,7 +58,7 @@ export const transfer = async (
   } catch (error) {
     line.end()
     if (error instanceof DumpFailure) return reportError(error.message, EXIT.violated)
-    if (error instanceof InvalidDump) return reportError(error.message, EXIT.usage)
+    if (error instanceof InputError) return reportError(error.message, EXIT.usage)
     const { text, exitCode } = failureOf(error, { command, path: '/' })
     return reportError(text, exitCode)
   } finally {
