@@ -52,7 +52,7 @@ export const rewriteOf = (
   // The start has already warned about an edit.
   if (isRecorded && dynamic === undefined && !isGenerated) return right({ files: undefined, warning: undefined })
   const listed = membersIn((dynamic ?? files).text)
-  if (listed === undefined) return left('the server lines are invalid, or the file is in UTF-16')
+  if (listed === undefined) return left('the server lines are invalid')
   const own = memberOf(committed, settings.self)
   // A joining or removed server keeps its files, because it cannot start without its own line.
   if (own === undefined) return right({ files: undefined, warning: undefined })

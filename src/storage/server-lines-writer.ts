@@ -8,17 +8,20 @@ import * as path from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import type { LinesStatus } from '../admin/view.js'
 import { dynamicFileIn } from '../configuration/dynamic-file.js'
+import { editableOf } from '../configuration/editable-file.js'
 import { isGeneratedZooCfg } from '../configuration/generated.js'
 import type { Limits } from '../configuration/limits.js'
 import { isReconfigurable, showConfiguration } from '../configuration/membership.js'
 import { describeDifference, isOutdated, rewriteOf } from '../configuration/rewrite.js'
 import { memberOf, membersIn, removedMembersIn } from '../configuration/server-lines.js'
 import type { StartConfiguration } from '../configuration/start-configuration.js'
+import { decodeText } from '../configuration/text-file.js'
 import { type Configuration, isReplicated, type Member, type ServerId } from '../core/configuration.js'
 import * as Zxids from '../core/zxid.js'
 import type { Files, Host } from '../host/host.js'
 import type { Log } from '../host/runtime/log.js'
 import { problemOf } from '../host/runtime/problem.js'
+import { orThrow, readBytes } from '../host/small-file.js'
 import { removeDurably, replaceFile, temporaryOf, writeSynced } from './file-operations.js'
 
 /** A process has one writer, even if its server restarts, so that two writes never overlap. */
@@ -133,6 +136,9 @@ export class ServerLinesWriter {
   ): Promise<void> {
     // Read the files again, because the operator may have edited them for the next start.
     const { dynamic, main } = await this.readFiles(zooCfg)
+    // The operator learns of a file that cannot be edited before the members change.
+    if (isReconfigurable(this.settings))
+      for (const file of [main, dynamic ?? main]) orThrow(editableOf(file.bytes, file.path))
     const { isGenerated } = this.content
     if (isGenerated && membersIn((dynamic ?? main).text) === undefined) throw new Error('its server lines are invalid')
     const rewrite = rewriteOf(this.settings, { ...main, dynamic }, previous, committed, [...this.known.values()])
@@ -160,14 +166,14 @@ export class ServerLinesWriter {
    * Rejects if the next rewrite would fail. Only a trial shows a lack of space or of the right to set the owner, but it
    * costs several fsyncs. So it runs only at first and after a failure.
    */
-  private async checkWritable(zooCfg: string, { encoding, text }: TextFile): Promise<void> {
+  private async checkWritable(zooCfg: string, { bytes }: TextFile): Promise<void> {
     const { files, last } = this
     const target = await files.resolveWritable(zooCfg)
     await files.resolveWritable(path.dirname(target))
     if (last !== undefined && last.failure === undefined) return
     const draft = this.draftOf(target)
     try {
-      await writeSynced(files, draft, Buffer.from(text, encoding))
+      await writeSynced(files, draft, bytes)
       await files.copyAccess(target, draft)
     } finally {
       await removeDurably(files, path.dirname(draft), path.basename(draft))
@@ -190,24 +196,23 @@ export class ServerLinesWriter {
   }
 
   private async read(file: string): Promise<TextFile> {
-    const bytes = Buffer.from(await this.files.readFile(file))
-    // Latin-1 preserves the bytes of a comment that is not valid UTF-8.
-    const encoding = Buffer.from(bytes.toString()).equals(bytes) ? 'utf8' : 'latin1'
-    return { path: file, text: bytes.toString(encoding), encoding }
+    const bytes = orThrow(await readBytes(this.files, file))
+    return { path: file, text: decodeText(bytes), bytes }
   }
 
   /** Writes the edited text of `source` to `target`, with the owner and mode of `zooCfg`. */
   private async replace(target: string, text: string, source: TextFile, zooCfg: string): Promise<void> {
     const { files } = this
+    const bytes = orThrow(editableOf(source.bytes, source.path)).encode(text)
     const draft = this.draftOf(target)
     const beforeRename = async (): Promise<void> => {
       await files.copyAccess(zooCfg, draft)
-      if ((await this.read(source.path)).text !== source.text)
+      if (Buffer.compare((await this.read(source.path)).bytes, source.bytes) !== 0)
         throw new ConcurrentChange(`another program has changed ${source.path}`)
     }
     const options = { temporary: path.basename(draft), beforeRename }
     try {
-      await replaceFile(files, path.dirname(target), path.basename(target), Buffer.from(text, source.encoding), options)
+      await replaceFile(files, path.dirname(target), path.basename(target), bytes, options)
     } catch (error) {
       await files.remove(draft)
       throw error
@@ -259,5 +264,5 @@ class ConcurrentChange extends Error {}
 interface TextFile {
   readonly path: string
   readonly text: string
-  readonly encoding: 'utf8' | 'latin1'
+  readonly bytes: Uint8Array
 }

@@ -254,6 +254,28 @@ describe('the writer of a running server', () => {
     expect(events).toEqual(['configuration.outdated', 'configuration.written'])
   })
 
+  it.each(KINDS)('keeps a byte-order mark, mixed line ends and a Latin-1 comment (%s)', async (_, head) => {
+    const { disk, events, writer } = await start(head)
+    const contentWith = (added: string) =>
+      Buffer.concat([Buffer.from(`\ufeff${head}${lines(1, 2)}${added}`), Buffer.from('# Zürich\r\n#', 'latin1')])
+    disk.put(ZOO_CFG, contentWith(''))
+    await writer.write(THREE)
+    expect([Buffer.from(disk.read(ZOO_CFG)), events]).toEqual([
+      contentWith(line(3).replace('\n', '\r\n')),
+      ['configuration.written'],
+    ])
+  })
+
+  it.each(KINDS)('warns about a file in UTF-16 before any change is due, and never edits it (%s)', async (_, head) => {
+    const { disk, events, writer } = await start(head)
+    const bytes = Buffer.from(`\ufeff${head}${lines(1, 2)}`, 'utf16le')
+    disk.put(ZOO_CFG, bytes)
+    await writer.write(TWO)
+    expect(events).toEqual(['configuration.unwritten'])
+    await writer.write(THREE)
+    expect([Buffer.from(disk.read(ZOO_CFG)), writer.statusOf(THREE).problem]).toEqual([bytes, messageWith('zoo.cfg')])
+  })
+
   it('warns once for each configuration that it cannot write, and then catches up', async () => {
     const { disk, events, pollAfter, read, writer } = await start(GENERATED)
     const endRefusal = disk.refuse('write', '/conf', 'ENOSPC')

@@ -4,7 +4,7 @@
  * A running Apache ZooKeeper server writes fuzzy snapshots, which contain parts of later transactions. They are not
  * backups, because they are consistent only together with the log.
  */
-import { lstatSync } from 'node:fs'
+import { lstatSync, statSync } from 'node:fs'
 import * as path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
@@ -15,6 +15,8 @@ import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import type { Database } from '../../src/service/database.js'
 import type { FileSystem } from '../../src/host/file-system.js'
+import { readStart } from '../../src/host/node/small-file.js'
+import { compressionOf } from '../../src/storage/compression.js'
 import { exactPointOf, readSnapshot } from '../../src/storage/snapshots.js'
 
 export interface Backup {
@@ -26,15 +28,33 @@ export interface Backup {
 /**
  * Reads a backup and verifies its checksums and tree digest. Returns Left if the file is damaged or fuzzy. Rejects on a
  * storage error.
+ * @param explain returns the cause and the remedy if the file cannot be decoded
  */
-export const readBackup = async (file: string): Promise<Either<string, Backup>> => {
+export const readBackup = async (file: string, explain = explainUnreadable): Promise<Either<string, Backup>> => {
+  if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true)
+    return left(`${file}: not a regular file. Save the backup to a file, and pass its name`)
   const directory = { host: nodeHost, fileSystem: readOnlyFiles(), dataDirectory: path.dirname(file) }
   const read = await readSnapshot(directory, path.basename(file), Zxids.ZERO)
-  if (isLeft(read)) return left(`${file}: not a complete snapshot: ${read.left}. Use another backup`)
+  if (isLeft(read)) return left(`${file}: ${explain(file, read.left)}`)
   const exact = exactPointOf(read.right)
   return isLeft(exact)
     ? left(`${file}: ${exact.left}. Use another backup, or back up the whole data directory with its log`)
     : right({ database: read.right.database, zxid: exact.right })
+}
+
+/** The first bytes of every uncompressed snapshot. */
+const MAGIC = 'ZKSN'
+
+/** Calls a file damaged only if it is a plain snapshot, because the operator may then discard the newest backup. */
+const explainUnreadable = (file: string, reason: string): string => {
+  if (!MAGIC.startsWith(readStart(file, MAGIC.length).toString('latin1')))
+    return (
+      'cannot be read as it is. If it is compressed, encrypted or an archive, unpack it, and pass the file that zab backup ' +
+      'wrote. For a copy of a data directory, run zab backup on that directory first'
+    )
+  return compressionOf(file) === 'none'
+    ? `not a complete snapshot: ${reason}. Copy it again from its source, or use another backup`
+    : `${reason}. It is already unpacked, so remove the extension`
 }
 
 /** Returns the temporary name of a backup in progress. A killed process leaves this file behind. */
@@ -59,7 +79,7 @@ export const writeBackup = async (
   await (await privateFileSystem.open(temporary, 'create')).close()
   try {
     await write(temporary, privateFileSystem)
-    const backup = await readBackup(temporary)
+    const backup = await readBackup(temporary, (_, reason) => `not a complete snapshot: ${reason}. Repeat the backup`)
     if (isLeft(backup)) return backup
     if (!isReplaceable(file)) return left(`${file} was created during the backup. Choose another name`)
     await privateFileSystem.rename(temporary, file)

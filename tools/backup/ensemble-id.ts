@@ -6,6 +6,9 @@ import { createHash, randomBytes } from 'node:crypto'
 import * as fs from 'node:fs/promises'
 import * as path from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
+import { valueIn, withValue } from '../../src/configuration/server-lines.js'
+import { readEditableSync } from '../../src/host/node/small-file.js'
+import { orThrow } from '../../src/host/small-file.js'
 import type { Configuration } from '../../src/core/configuration.js'
 import { votersOf } from '../../src/core/quorum.js'
 import { type Epoch, show } from '../../src/core/zxid.js'
@@ -37,12 +40,13 @@ const withChecksum = (prefix: string, { database, zxid }: Backup, { quorums }: C
 export const writeId = async (zooCfg: string, id: string): Promise<void> => {
   const file = await fs.realpath(zooCfg)
   await fs.access(file, fs.constants.W_OK)
-  // Latin-1 maps each byte to one character, so it preserves any encoding that extends ASCII.
-  const bytes = Buffer.from(withIdLine(await fs.readFile(file, 'latin1'), id), 'latin1')
+  const { encode, text } = orThrow(readEditableSync(file))
+  const bytes = encode(withIdLine(text, id))
   const edited = `${file}.${id}`
   const beforeRename = async (): Promise<void> => {
     const read = await readStartConfiguration(nodeHost, edited, process.env)
-    if (isLeft(read) || read.right.configuration.ensembleId !== id) throw new Error('unsupported encoding or syntax')
+    if (isLeft(read) || read.right.configuration.ensembleId !== id)
+      throw new Error('the edited file would not have the id')
     await copyAccess(file, edited)
   }
   const temporary = path.basename(edited)
@@ -53,8 +57,8 @@ export const writeId = async (zooCfg: string, id: string): Promise<void> => {
   }
 }
 
+/** Sets the id under each spelling of the key that the file has, because the last one counts. */
 const withIdLine = (text: string, id: string): string => {
-  const line = `ensembleId=${id}`
-  const replaced = text.replaceAll(/^[ \t]*(?:zookeeper\.)?ensembleId[ \t=:].*/gm, line)
-  return replaced.includes(line) ? replaced : `${text}${text.endsWith('\n') ? '' : '\n'}${line}\n`
+  const keys = ['ensembleId', 'zookeeper.ensembleId'].filter((key) => valueIn(text, key) !== undefined)
+  return (keys.length > 0 ? keys : ['ensembleId']).reduce((edited, key) => withValue(edited, key, id), text)
 }

@@ -11,6 +11,7 @@ import { readStartConfiguration } from '../../../src/shell/read-configuration.js
 import type { StartConfiguration } from '../../../src/configuration/start-configuration.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
 import { dataOwnerOf, isRoot } from '../image-user.js'
+import { readEditableSync } from '../../../src/host/node/small-file.js'
 import { problemOf } from '../../../src/host/runtime/problem.js'
 import { readBackup } from '../../backup/backup-file.js'
 import { writeId } from '../../backup/ensemble-id.js'
@@ -69,6 +70,9 @@ const restoreBackup = async (file: string, flags: Flags): Promise<number> => {
   for (const zooCfg of zooCfgs) {
     const read = await readStartConfiguration(nodeHost, zooCfg, process.env)
     if (isLeft(read)) return reportUsageError(read.left.map(showError).join('\n'))
+    // The new id is written last, so refuse a file that cannot take it before any data changes.
+    const editable = readEditableSync(zooCfg)
+    if (isLeft(editable)) return reportUsageError(showError(editable.left))
     configurations.push(read.right.configuration)
   }
   const directories = configurations.map(({ dataDir }) => dataDir).join(', ')

@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import * as fs from 'node:fs'
 import { createServer, Socket } from 'node:net'
 import { dirname, join } from 'node:path'
+import { brotliCompressSync, gzipSync } from 'node:zlib'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { type Zxid, zxid } from '../../../../src/core/zxid.js'
 import { RESERVED_EPOCH } from '../../../../src/server/peers/claims.js'
@@ -18,7 +19,7 @@ import { addBackup } from '../../../../tools/cli/commands/backup.js'
 import { addRestore } from '../../../../tools/cli/commands/restore.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
 import { failFileCall } from '../../../support/fail-file-call.js'
-import { lastLine } from '../../../support/messages.js'
+import { lastLine, mentioning, messageWith } from '../../../support/messages.js'
 import { freePorts } from '../../../support/ports.js'
 import { runCommand } from '../../../support/run-command.js'
 
@@ -316,11 +317,50 @@ it.each([
   expect(fs.statSync(host).mode & 0o777).toBe(0o640)
 })
 
-it('reports a zoo.cfg that it cannot edit, and leaves it unchanged', async () => {
+it('changes no byte of zoo.cfg outside the line of the id', async () => {
+  const host = await makeHost(1, '#\r\n\n# no line end')
+  const rest = Buffer.from(textOf(host), 'latin1')
+  const contentWith = (id: string) => Buffer.concat([Buffer.from(`\uFEFFzookeeper.ensembleId=${id}\r\n`), rest])
+  fs.writeFileSync(host, contentWith('old'))
+  const { ensembleId } = await restore(await makeBackup(), host)
+  expect(fs.readFileSync(host)).toEqual(contentWith(ensembleId))
+})
+
+it('refuses a zoo.cfg in UTF-16 before it changes any data', async () => {
   const host = await makeHost(1)
   const bytes = Buffer.from(`\uFEFF${textOf(host)}`, 'utf16le')
   fs.writeFileSync(host, bytes)
+  expect(await run(await makeBackup(), host)).toMatchObject({ status: 2, stderr: messageWith(host, 'UTF-16') })
+  expect([fs.readFileSync(host), fs.readdirSync(dirname(host))]).toEqual([bytes, ['zoo.cfg']])
+})
+
+it('reports a zoo.cfg that it cannot edit, and leaves it unchanged', async () => {
+  // The backslash would continue this line with the id.
+  const host = await makeHost(1, 'tickTime=500\\')
+  const text = textOf(host)
   expect(await restore(await makeBackup(), host)).toMatchObject({ unedited: [host] })
-  expect(fs.readFileSync(host)).toEqual(bytes)
+  expect(textOf(host)).toBe(text)
   expect(fs.readdirSync(dirname(host)).filter((name) => name.startsWith('zoo.cfg'))).toEqual(['zoo.cfg'])
+})
+
+const inArchive = (bytes: Buffer): Buffer => Buffer.concat([Buffer.alloc(512, 'header'), bytes, Buffer.alloc(1024)])
+
+it.each<[string, (bytes: Buffer) => Buffer, string]>([
+  ['download', gzipSync, 'unpack'],
+  ['backup.br', brotliCompressSync, 'unpack'],
+  ['backup.tar', inArchive, 'unpack'],
+  ['backup.tar.gz', (bytes) => gzipSync(inArchive(bytes)), 'unpack'],
+  ['unpacked.gz', (bytes) => bytes, 'extension'],
+  ['truncated', (bytes) => bytes.subarray(0, -1), 'another'],
+  ['empty', () => Buffer.alloc(0), 'another'],
+])('gives the one remedy that helps with the backup %s', async (name, change, remedy) => {
+  const file = join(temporaryDirectory(), name)
+  fs.writeFileSync(file, change(fs.readFileSync(await makeBackup())))
+  const { status, stderr } = await run(file, await makeHost(1))
+  const remedies = ['unpack', 'extension', 'another'].filter((word) => mentioning(word).test(stderr))
+  expect([status, remedies]).toEqual([1, [remedy]])
+})
+
+it('does not call a backup damaged because it comes from a pipe or a device', async () => {
+  expect(await run('/dev/null', await makeHost(1))).toMatchObject({ status: 1, stderr: messageWith('regular') })
 })
