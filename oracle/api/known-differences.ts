@@ -9,6 +9,8 @@
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
+import { encodingErrorIn } from '../../src/configuration/text-file.js'
+import { showError } from '../../src/service/configuration/error.js'
 import { plainLine } from '../../src/wire/plain-text.js'
 import type { Difference } from './result.js'
 import { GENERATED } from './result.js'
@@ -104,10 +106,11 @@ export const renderKnownDifferences = (differences: readonly Difference[]): stri
 export const parseKnownDifferences = (source: string, text: string): Either<string, KnownDifferences> => {
   const known = new Map<string, readonly string[]>()
   let scenarios: string[] | undefined
-  const lines = text.replace(/^\uFEFF/, '').split('\n')
-  for (const [index, line] of lines.entries()) {
+  for (const [index, line] of text.split(/\r\n?|\n/).entries()) {
     const content = line.trim()
     if (content === '' || content.startsWith('#')) continue
+    const misread = encodingErrorIn(content.replace(/#.*/, ''), { file: source, line: index + 1 })
+    if (misread !== undefined) return left(showError(misread))
     const fail = (problem: string) => left(`${source}:${index + 1}: "${plainLine(content, MAX_QUOTE)}" ${problem}`)
     if (/^\s/.test(line)) {
       if (scenarios === undefined) return fail('is indented like a scenario, but follows no id. Remove the indentation')

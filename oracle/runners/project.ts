@@ -1,11 +1,11 @@
 /** Locates the files of this project, in a checkout or in an installed package. */
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { isLeft } from 'fp-ts/lib/Either.js'
+import { isLeft, isRight } from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { readJson } from '../../src/wire/json.js'
-import { codeOf } from '../../src/host/runtime/problem.js'
+import { readTextSync } from '../../src/host/node/small-file.js'
 
 /** Searches upward for the project root, because the sources and dist/ are at different depths. */
 const rootAbove = (directory: string): string =>
@@ -21,12 +21,10 @@ export const isCheckout = (root: string): boolean => existsSync(join(root, 'pack
 
 /** Reads a file of this project. The package has it only if `files` in package.json lists it. Throws on failure. */
 export const readProjectFile = (name: string, root = checkout()): string => {
-  try {
-    return readFileSync(join(root, name), 'utf8')
-  } catch (cause) {
-    const remedy = isCheckout(root) ? 'Restore it with git, or delete dist/ to rebuild it' : 'Install the package again'
-    throw new Error(`cannot read ${join(root, name)}, which is part of zab (${codeOf(cause)}). ${remedy}`, { cause })
-  }
+  const text = readTextSync(join(root, name))
+  if (isRight(text)) return text.right
+  const remedy = isCheckout(root) ? 'Restore it with git, or delete dist/ to rebuild it' : 'Install the package again'
+  throw new Error(`cannot read ${join(root, name)}, which is part of zab (${text.left.code}). ${remedy}`)
 }
 
 /** Returns the version in package.json. Throws if there is none. */

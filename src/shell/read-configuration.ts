@@ -8,6 +8,7 @@ import type { Users } from '../service/sasl/server.js'
 import type { KeyFiles, TlsSettings } from '../configuration/tls-settings.js'
 import type { Host } from '../host/host.js'
 import { codeOf } from '../host/runtime/problem.js'
+import { readText } from '../host/small-file.js'
 import { dynamicFileIn } from '../configuration/dynamic-file.js'
 import { isGeneratedZooCfg } from '../configuration/generated.js'
 import type { Variables } from '../configuration/java-options.js'
@@ -32,8 +33,8 @@ export const readStartConfiguration = async (
   file: string,
   variables: Variables = {},
 ): Promise<Either<readonly ConfigurationError[], LoadedConfiguration>> => {
-  const text = await readText(host, file)
-  if (isLeft(text)) return left([unreadable(file, text.left)])
+  const text = await readText(host.files, file)
+  if (isLeft(text)) return left([text.left])
   // As in Apache ZooKeeper, a relative path is resolved against the working directory. `parse` reports an empty path.
   const dynamic = await readFileWith(host, dynamicFileIn(text.right) || undefined, (text, path) =>
     right({ path, text }),
@@ -94,10 +95,10 @@ const loadTls = async (host: Host, settings: Settings): Promise<Either<readonly 
  */
 const readMyId = async (host: Host, { dataDir, serverId }: Settings): Promise<Either<ConfigurationError, MyId>> => {
   const file = path.join(dataDir, 'myid')
-  const text = await readText(host, file)
+  const text = await readText(host.files, file)
   if (isRight(text)) return right({ path: file, text: text.right })
-  const isMissing = text.left === 'ENOENT' || serverId !== undefined
-  return isMissing ? right({ path: file, text: undefined }) : left(unreadable(file, text.left))
+  const isMissing = text.left.code === 'ENOENT' || serverId !== undefined
+  return isMissing ? right({ path: file, text: undefined }) : text
 }
 
 /** Loads the key files for the TLS settings. Returns undefined if TLS is disabled. */
@@ -208,27 +209,6 @@ const readFileWith = async <A>(
   read: (text: string, file: string) => Either<ConfigurationError, A>,
 ): Promise<Either<ConfigurationError, A | undefined>> => {
   if (file === undefined) return right(undefined)
-  const text = await readText(host, file)
-  return text._tag === 'Left' ? left(unreadable(file, text.left)) : read(text.right, file)
+  const text = await readText(host.files, file)
+  return isLeft(text) ? text : read(text.right, file)
 }
-
-/** Returns a file's text or an error code. Accepts UTF-16 with a byte order mark, which Windows tools often write. */
-const readText = async (host: Host, file: string): Promise<Either<string, string>> => {
-  try {
-    const bytes = await host.files.readFile(file)
-    const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8'
-    return right(new TextDecoder(encoding).decode(bytes))
-  } catch (error) {
-    return left(codeOf(error))
-  }
-}
-
-/** Returns the error for a file that cannot be read. `code` is Node's error code. */
-const unreadable = (file: string, code: string): ConfigurationError => ({
-  kind: 'Unreadable',
-  file,
-  line: 0,
-  key: 'file',
-  reason: code === 'ENOENT' ? 'the file does not exist' : `cannot read the file (${code})`,
-  remedy: 'check the path and its permissions',
-})

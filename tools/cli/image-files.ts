@@ -1,10 +1,10 @@
 /** Writes zoo.cfg and myid from the environment variables of the container image. */
 import { existsSync, readdirSync, statSync } from 'node:fs'
-import { readFile } from 'node:fs/promises'
 import path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import { getOrElseW, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { ConfigurationError } from '../../src/service/configuration/error.js'
+import { parseProperties } from '../../src/service/configuration/properties.js'
 import type { Variables } from '../../src/configuration/java-options.js'
 import {
   myIdOf,
@@ -17,6 +17,8 @@ import {
 import { otherImageErrors } from '../../src/configuration/other-images.js'
 import type { Data } from '../../src/configuration/other-volumes.js'
 import { mountPoints } from '../../src/host/node/procfs.js'
+import { readTextSync } from '../../src/host/node/small-file.js'
+import { orThrow } from '../../src/host/small-file.js'
 import { showStorageError, toStorageError } from '../../src/storage/error.js'
 import { replaceFile } from '../../src/storage/file-operations.js'
 import { SUPERBLOCK, VERSION_DIRECTORY } from '../../src/storage/names.js'
@@ -30,11 +32,12 @@ export const writeImageFiles = async (
 ): Promise<Either<readonly ConfigurationError[], string>> => {
   const { configuration } = imageDirectoriesOf(variables)
   const zooCfg = named ?? path.join(configuration, 'zoo.cfg')
-  const existing = await readIfPossible(zooCfg)
-  // The server reports an unreadable zoo.cfg.
+  const existing = readIfPossible(zooCfg)
+  // The server reports an unreadable or malformed zoo.cfg.
   if (existing === undefined && (named !== undefined || existsSync(zooCfg))) return right(zooCfg)
+  if (existing !== undefined && isLeft(parseProperties(existing, zooCfg))) return right(zooCfg)
   const myIdInEffect = myIdFileOf(variables, existing)
-  const myIdText = await readIfPossible(myIdInEffect)
+  const myIdText = readIfPossible(myIdInEffect)
   const myId = myIdText === undefined ? undefined : { path: myIdInEffect, text: myIdText }
   // Refuse before writing, because the corrected variables would not change the files.
   const refusals = otherImageErrors({
@@ -48,7 +51,7 @@ export const writeImageFiles = async (
   const zooCfgErrors = await writeIfMissing('ZOO_CONF_DIR', zooCfg, () => zooCfgOf(variables, myId, start))
   // Without its zoo.cfg, the server's id is unknown, and a wrong myid would be kept on every later start.
   if (zooCfgErrors.length > 0) return left(zooCfgErrors)
-  const text = existing ?? (await readFile(zooCfg, 'utf8'))
+  const text = existing ?? orThrow(readTextSync(zooCfg))
   const lost = lostProtectionsOf(variables, text)
   if (lost.length > 0) return left(lost)
   // As in the official image, only the variables decide where to write. A mounted zoo.cfg may name an unmounted volume.
@@ -71,7 +74,7 @@ const dataIn = (directory: string): Data | undefined => {
   }
 }
 
-const readIfPossible = (file: string): Promise<string | undefined> => readFile(file, 'utf8').catch(() => undefined)
+const readIfPossible = (file: string): string | undefined => getOrElseW(() => undefined)(readTextSync(file))
 
 /**
  * Creates a file unless it exists. The write must be atomic, because a partial file would be kept on every later start.

@@ -1,8 +1,8 @@
 /** Reads back an ensemble that `zab init` generated. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
-import { left, map, right, traverseArray, tryCatch } from 'fp-ts/lib/Either.js'
+import { left, map, right, traverseArray } from 'fp-ts/lib/Either.js'
 import { isNonEmpty, rights } from 'fp-ts/lib/ReadonlyArray.js'
 import type { ReadonlyNonEmptyArray } from 'fp-ts/lib/ReadonlyNonEmptyArray.js'
 import { isEnsembleKey } from '../../src/service/configuration/ensemble.js'
@@ -10,22 +10,23 @@ import { parseProperties } from '../../src/service/configuration/properties.js'
 import { showError } from '../../src/service/configuration/error.js'
 import { parseId } from '../../src/service/configuration/server-line.js'
 import type { Secret } from '../../src/service/secret.js'
+import type { EditableFile } from '../../src/configuration/editable-file.js'
 import type { GENERATED_TIMING } from '../../src/configuration/generated.js'
 import type { Member, ServerId } from '../../src/core/configuration.js'
 import { memberOf, removedMembersIn, valueIn } from '../../src/configuration/server-lines.js'
 import type { Settings } from '../../src/configuration/settings.js'
 import { parse } from '../../src/configuration/zoo-cfg.js'
-import { problemOf } from '../../src/host/runtime/problem.js'
+import { readEditableSync, readStrictTextSync } from '../../src/host/node/small-file.js'
 import { revocationListsIn } from '../../src/transport/node/tls/pem.js'
 import type { ServerSpec, ZooCfgValues } from '../../oracle/runners/launcher/plan.js'
 import { folderOf, type Layout, SYSTEMD_PATHS, FILES, SERVER_FILES } from './layout.js'
+import { readPemFile } from './pem-file.js'
 
-/** One server's folder. */
-export interface Folder {
+/** One server's folder, with the text of its zoo.cfg. */
+export interface Folder extends EditableFile {
   readonly spec: ServerSpec
   /** The path of its zoo.cfg. */
   readonly file: string
-  readonly text: string
   readonly settings: Settings
   readonly superDigest: Secret
 }
@@ -74,7 +75,9 @@ export const readExistingEnsemble = (out: string): Either<string, ExistingEnsemb
   if (!isNonEmpty(folders)) return left(`${out} has no server folders. Use the directory that zab init wrote`)
   const isForSystemd = path.dirname(folders[0].settings.clientTls?.keyStore?.path ?? '') === SYSTEMD_PATHS.configuration
   const mentioned = folders.flatMap(serversIn).map(({ id }) => id)
-  return right({ out, isForSystemd, folders, lastId: highestOf([readLastId(out), ...ids, ...mentioned]) })
+  const recorded = readLastId(out)
+  if (recorded._tag === 'Left') return recorded
+  return right({ out, isForSystemd, folders, lastId: highestOf([recorded.right, ...ids, ...mentioned]) })
 }
 
 /** Returns the highest id, or 0 if there is none. */
@@ -118,12 +121,10 @@ const commonValuesOf = ([first, ...others]: ExistingEnsemble['folders']): ZooCfg
 const readRevocationLists = (folders: ExistingEnsemble['folders']): Either<string, string> => {
   const { clientTls, quorumTls } = folders[0].settings
   const files = folders.map(({ file }) => path.join(path.dirname(file), SERVER_FILES.authority))
-  const read = (file: string): string => revocationListsIn(readFileSync(file, 'utf8')).toSorted().join('')
-  const lists = tryCatch(() => files.map(read), problemOf)
-  if (lists._tag === 'Left') return lists
-  const [first = ''] = lists.right
+  const lists = files.map((file) => revocationListsIn(readPemFile(file)).toSorted().join(''))
+  const [first = ''] = lists
   const remedy = 'Put the current lists in all folders, as in docs/operate.md#revoke-a-certificate'
-  const other = files.find((_, index) => lists.right[index] !== first)
+  const other = files.find((_, index) => lists[index] !== first)
   if (other !== undefined) return left(`the revocation lists in ${other} differ from those in ${files[0]}. ${remedy}`)
   return first === '' && [clientTls, quorumTls].some((tls) => tls?.usesRevocationLists === true)
     ? left(`zoo.cfg enables revocation lists, but ${files[0]} has none. ${remedy}`)
@@ -131,9 +132,12 @@ const readRevocationLists = (folders: ExistingEnsemble['folders']): Either<strin
 }
 
 /** Returns the highest server id for which a certificate was issued, or 0 if `out` does not record it. */
-const readLastId = (out: string): number => {
+const readLastId = (out: string): Either<string, ServerId> => {
   const file = path.join(out, FILES.lastId)
-  return existsSync(file) ? (parseId(readFileSync(file, 'utf8').trim()) ?? 0) : 0
+  const text = readStrictTextSync(file)
+  if (text._tag === 'Left') return existsSync(file) ? left(showError(text.left)) : right(0)
+  const id = parseId(text.right.trim())
+  return id === undefined ? left(`${file} has no server id. Write the highest id that any server has had`) : right(id)
 }
 
 /** Returns the first key that must be equal on all servers and is not. */
@@ -147,9 +151,9 @@ const zooCfgOf = (out: string, id: ServerId): string => path.join(folderOf(out, 
 
 const readFolder = (out: string, id: ServerId): Either<string, Folder> => {
   const file = zooCfgOf(out, id)
-  const text = tryCatch(() => readFileSync(file, 'utf8'), problemOf)
-  if (text._tag === 'Left') return text
-  const parsed = parse(text.right, file)
+  const read = readEditableSync(file)
+  if (read._tag === 'Left') return left(showError(read.left))
+  const parsed = parse(read.right.text, file)
   if (parsed._tag === 'Left') return left(parsed.left.map(showError).join('\n'))
   const { settings } = parsed.right
   const { adminServer, ensemble, metricsAddress, secureClientAddress, superDigest } = settings
@@ -161,5 +165,5 @@ const readFolder = (out: string, id: ServerId): Either<string, Folder> => {
   const { electionPort: election, host, quorumPort: quorum, role } = own
   const [admin, metrics] = [adminServer?.address.port, metricsAddress?.port]
   const spec = { id, role, host, client: secureClientAddress.port, quorum, election, admin, metrics }
-  return right({ file, settings, spec, superDigest, text: text.right })
+  return right({ ...read.right, file, settings, spec, superDigest })
 }

@@ -1,5 +1,5 @@
 /** Writes the output of `zab init`: one folder per server, one for clients and one for the CA. */
-import { existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { existsSync, mkdirSync } from 'node:fs'
 import path from 'node:path'
 import { replaceFile } from '../../oracle/runners/launcher/directory.js'
 import type { ServerPlan, ServerSpec } from '../../oracle/runners/launcher/plan.js'
@@ -13,6 +13,7 @@ import { freeRankAmong, issue, makeAuthority, reissue } from './certificates.js'
 import { writeClientFiles } from './client-files.js'
 import { folderIdsIn, type SharedSettings } from './existing-ensemble.js'
 import { folderOf, hostPathsOf, type Layout, locationOf, writeZooCfg, FILES, SERVER_FILES } from './layout.js'
+import { readPemFile } from './pem-file.js'
 import { ADMIN, secureZooCfg } from './zoo-cfg.js'
 
 /** Writes the files of a new TLS ensemble, and returns one plan per server. */
@@ -62,7 +63,7 @@ const writeServer = async (
 ): Promise<ServerPlan> => {
   const { out } = layout
   const authority = readAuthority(out)
-  const rank = freeRankAmong(serverStoresIn(out).map((file) => readFileSync(file, 'utf8')))
+  const rank = freeRankAmong(serverStoresIn(out).map(readPemFile))
   const own = await issue(authority, rank, serverSubjectOf(spec.id), spec.host)
   const plan = {
     ...locationOf(spec, layout),
@@ -78,7 +79,7 @@ const writeServer = async (
 }
 
 const readAuthority = (out: string): Identity => {
-  const read = (name: string): string => readFileSync(path.join(out, name), 'utf8')
+  const read = (name: string): string => readPemFile(path.join(out, name))
   return { certificate: read(FILES.authority), key: read(FILES.authorityKey) }
 }
 
@@ -92,8 +93,7 @@ export const renewCertificates = async (out: string): Promise<readonly string[]>
   const authority = readAuthority(out)
   const clients = [FILES.admin, FILES.program].map((name) => path.join(out, name)).filter(existsSync)
   const stores = [...serverStoresIn(out), ...clients]
-  for (const [rank, file] of stores.entries())
-    writeStore(file, await reissue(authority, rank, readFileSync(file, 'utf8')))
+  for (const [rank, file] of stores.entries()) writeStore(file, await reissue(authority, rank, readPemFile(file)))
   return stores
 }
 

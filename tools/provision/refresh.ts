@@ -24,7 +24,7 @@ export const updateFolders = (
   refreshClientFiles(out, ensemble)
   for (const folder of folders.filter(({ spec }) => memberOf(ensemble, spec.id) !== undefined)) {
     const text = refreshedText(folder, ensemble, ensembleId, removed)
-    if (text !== folder.text) replaceFile(folder.file, text)
+    if (text !== folder.text) replaceFile(folder.file, folder.encode(text))
   }
 }
 

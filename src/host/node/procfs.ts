@@ -1,5 +1,7 @@
 /** The server's only access to Linux's /proc. Each function has a result for systems without it, such as macOS. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
+import { getOrElse } from 'fp-ts/lib/Either.js'
+import { readTextSync } from './small-file.js'
 
 /** Returns a short path that reaches an open file or directory, or undefined if /proc is unavailable. */
 export const descriptorPath = (descriptor: number): string | undefined => {
@@ -17,21 +19,14 @@ export const openFileDescriptors = (): number => {
 }
 
 /** Returns the soft limit on file descriptors, or -1 if it is unknown. */
-export const maxFileDescriptors = (): number => {
-  try {
-    return Number(/^Max open files\s+(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1] ?? -1)
-  } catch {
-    return -1
-  }
-}
+export const maxFileDescriptors = (): number =>
+  Number(/^Max open files\s+(\d+)/m.exec(readProcFile('self/limits'))?.[1] ?? -1)
 
 /** Returns the paths at which file systems are mounted, or none if they are unknown. Whitespace remains escaped. */
-export const mountPoints = (): readonly string[] => {
-  try {
-    return readFileSync('/proc/self/mounts', 'utf8')
-      .split('\n')
-      .flatMap((line) => line.split(' ')[1] ?? [])
-  } catch {
-    return []
-  }
-}
+export const mountPoints = (): readonly string[] =>
+  readProcFile('self/mounts')
+    .split('\n')
+    .flatMap((line) => line.split(' ')[1] ?? [])
+
+/** Returns the text of a file below /proc, or the empty string if it is unreadable. */
+export const readProcFile = (name: string): string => getOrElse(() => '')(readTextSync(`/proc/${name}`))

@@ -1,6 +1,8 @@
 /** Saves the shell's command history between sessions, except for commands that contain passwords. */
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
+import { appendFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { getOrElse } from 'fp-ts/lib/Either.js'
+import { readTextSync } from '../../../src/host/node/small-file.js'
 import { homeDirectory } from '../../../src/shell/node/environment.js'
 
 /** The shell trims the history file to this number of lines at startup. */
@@ -36,16 +38,15 @@ export const openHistory = (file: string): HistoryFile => {
 export const canSave = (line: string): boolean => line.trim() !== '' && !/^\s*addauth\b/.test(line)
 
 /** Returns the non-empty lines of the history file, or none if the file is disabled or unreadable. */
-const linesOf = (file: string): readonly string[] => {
-  const text = ignoreErrors(() => readFileSync(file, 'utf8')) ?? ''
-  return text.split('\n').filter((line) => line !== '')
-}
+const linesOf = (file: string): readonly string[] =>
+  getOrElse(() => '')(readTextSync(file))
+    .split(/\r?\n/)
+    .filter((line) => line !== '')
 
-const ignoreErrors = <A>(access: () => A): A | undefined => {
+const ignoreErrors = (write: () => void): void => {
   try {
-    return access()
+    write()
   } catch {
     // The shell works without a history file.
-    return undefined
   }
 }

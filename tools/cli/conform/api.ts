@@ -1,9 +1,10 @@
 /** The command line of the API test, `zab conform <hosts>`. */
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
-import { isLeft, left, right } from 'fp-ts/lib/Either.js'
+import { isLeft, isRight, left, right } from 'fp-ts/lib/Either.js'
+import { readTextSync } from '../../../src/host/node/small-file.js'
 import type { ApiRun } from '../../../oracle/api/assessment.js'
 import { assess, beyondReach, CLIENTS, withHabitsAsViolations } from '../../../oracle/api/assessment.js'
 import type { KnownDifferences } from '../../../oracle/api/known-differences.js'
@@ -19,6 +20,7 @@ import { parseConnectString } from '../../../src/client/connect-string.js'
 import type { Address } from '../../../src/service/configuration/host.js'
 import { parsePort, showAddress } from '../../../src/service/configuration/host.js'
 import { plaintext } from '../../../src/transport/node/network.js'
+import { showError } from '../../../src/service/configuration/error.js'
 import { problemOf } from '../../../src/host/runtime/problem.js'
 import { makeDirectorySync } from '../../../oracle/runners/make-directory.js'
 import type { ReportFlags } from '../check/publish.js'
@@ -123,11 +125,11 @@ const parseServers = (hosts: string): Either<string, readonly Address[]> => {
 
 const readKnownDifferences = (file: string | undefined): Either<string, KnownDifferences> => {
   if (file === undefined) return right(new Map())
-  try {
-    return parseKnownDifferences(file, readFileSync(file, 'utf8'))
-  } catch (error) {
-    return left(`--expect ${file}: ${problemOf(error)}. To create the file, run with --write-expect`)
-  }
+  const text = readTextSync(file)
+  if (isRight(text)) return parseKnownDifferences(file, text.right)
+  return left(
+    `--expect ${showError(text.left)}${text.left.code === 'ENOENT' ? ', or create it with --write-expect' : ''}`,
+  )
 }
 
 /** Returns an error message if the directory cannot be created. */

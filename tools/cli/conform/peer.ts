@@ -4,11 +4,12 @@
  * The command tests a live server (the *subject*) against simulated peers. A *scenario* is a short sequence of faults.
  * The *walk* is a long random run, whose *moves* are saved as a *script* for `--replay`.
  */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readdirSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
-import { flatten, isLeft, left, mapLeft, right, traverseArray, tryCatch } from 'fp-ts/lib/Either.js'
+import { isLeft, left, mapLeft, right, traverseArray } from 'fp-ts/lib/Either.js'
+import { readStrictTextSync } from '../../../src/host/node/small-file.js'
 import { makeDirectorySync } from '../../../oracle/runners/make-directory.js'
 import type { PeerTestOutcome, PeerTestOptions } from '../../../oracle/runners/peer/options.js'
 import { TRAFFIC_FILE } from '../../../oracle/runners/peer/recorder.js'
@@ -28,7 +29,7 @@ import { SERVER_ARGUMENTS } from '../executable.js'
 import { shellQuote } from '../../../src/configuration/shell-quote.js'
 import { zabCommand } from '../invocation.js'
 import { makeProgressLine, type ProgressLine } from '../progress-line.js'
-import { problemOf } from '../../../src/host/runtime/problem.js'
+import { showError } from '../../../src/service/configuration/error.js'
 import { reservePorts } from '../../../oracle/runners/launcher/ports.js'
 import { pluralize } from '../../../src/service/format.js'
 
@@ -51,10 +52,6 @@ export interface PeerTestFlags extends ReportFlags {
 /** The default time limit for shrinking a generated scenario. */
 const SHRINK_MS = 180_000
 
-/** Reads the seed and the moves that an earlier run saved. Returns Left if the file is unreadable or invalid. */
-const loadScript = (file: string): ReturnType<typeof readScript> =>
-  flatten(tryCatch(() => readScript(readFileSync(file, 'utf8')), problemOf))
-
 /** Returns the command line that starts a server of this implementation. */
 const ownCommand = (zooCfg: string): readonly string[] => [process.execPath, ...SERVER_ARGUMENTS, zooCfg]
 
@@ -75,7 +72,9 @@ const planOf = ({ replay, scenario, generate, cases, seed }: PeerTestFlags): Eit
   if (cases !== undefined && (replay ?? scenario) !== undefined)
     return left('--cases counts generated scenarios, so it cannot be used with --scenario or --replay')
   if (replay !== undefined) {
-    const saved = loadScript(replay)
+    const text = readStrictTextSync(replay)
+    if (isLeft(text)) return left(`--replay ${showError(text.left)}`)
+    const saved = readScript(text.right)
     if (isLeft(saved)) return left(`--replay ${replay}: ${saved.left}`)
     return right({ plan: { kind: 'Replay', script: saved.right.moves }, seed: saved.right.seed })
   }

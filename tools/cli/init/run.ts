@@ -1,11 +1,12 @@
 /** Implements `zab init`. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, map, right } from 'fp-ts/lib/Either.js'
 import { isLoopbackHost } from '../../../src/service/configuration/host.js'
 import { advertisedEnsembleOf, type ServerSpec } from '../../../oracle/runners/launcher/plan.js'
 import { planLocalServer } from '../../local/layout.js'
+import { readPemFile } from '../../provision/pem-file.js'
 import { makeEnsembleId, makeSessionSecret } from '../../local/superuser.js'
 import { writeClientFile } from '../../provision/client-files.js'
 import {
@@ -93,7 +94,7 @@ const writeSecure = async (specs: readonly ServerSpec[], layout: Layout): Promis
   const { expiryDateOf } = await import('../../provision/certificates.js')
   const plans = await writeSecureEnsemble(specs, layout)
   const firstToExpire = path.join(plans[0]?.directory ?? '', SERVER_FILES.own)
-  return right(reportOf(plans, layout, expiryDateOf(readFileSync(firstToExpire, 'utf8'))))
+  return right(reportOf(plans, layout, expiryDateOf(readPemFile(firstToExpire))))
 }
 
 /** Renews the certificates of the ensemble in `out`. Returns Left if the CA's files are missing. */
@@ -103,7 +104,7 @@ const renew = async (out: string): Promise<Either<string, InitReport>> => {
   if (missing !== undefined) return left(missing)
   const { expiryDateOf } = await import('../../provision/certificates.js')
   const files = await renewCertificates(out)
-  const report = reportRenewed(files, expiryDateOf(readFileSync(files[0] ?? '', 'utf8')))
+  const report = reportRenewed(files, expiryDateOf(readPemFile(files[0] ?? '')))
   const read = readExistingEnsemble(out)
   const listed = read._tag === 'Left' ? [] : currentMembersIn(read.right)
   const skipped = listed.find(({ id }) => !existsSync(folderOf(out, id)))

@@ -1,10 +1,9 @@
 /** Implements `zab prove`, which builds the proofs about the source in a temporary directory. */
 import { spawnSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
 import path from 'node:path'
 import type { Verdict } from '../../../proofs/source/verdict.js'
 import { showProblem } from '../../../proofs/source/verdict.js'
-import { checkout, isCheckout } from '../../../oracle/runners/project.js'
+import { readProjectFile, checkout, isCheckout } from '../../../oracle/runners/project.js'
 import { stopOnSignal } from '../command.js'
 import { EXIT } from '../exit-code.js'
 import { zabCommand } from '../invocation.js'
@@ -82,7 +81,7 @@ const proveWith = async (lean: string, flags: Flags): Promise<number> => {
 const findVersions = (): { readonly lean: string | undefined; readonly pinned: string } => {
   const project = path.join(checkout(), 'proofs/source')
   // The toolchain file holds a name of the form `leanprover/lean4:vVERSION`.
-  const pinned = readFileSync(path.join(project, 'lean-toolchain'), 'utf8').trim().replace(/^.*:v/, '')
+  const pinned = readProjectFile('proofs/source/lean-toolchain').trim().replace(/^.*:v/, '')
   // If Lean was installed with elan, the file lean-toolchain in this directory selects the version.
   const { stdout, status } = spawnSync('lake', ['--version'], { cwd: project })
   return { lean: status === 0 ? /Lean version ([\w.-]+)/.exec(String(stdout))?.[1] : undefined, pinned }

@@ -1,8 +1,10 @@
 /** Runs an ensemble on this machine: locks its directory, chooses ports, writes the files and supervises the servers. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { fromNullable, isLeft, isRight, left, right } from 'fp-ts/lib/Either.js'
+import { readTextSync } from '../../../src/host/node/small-file.js'
+import { orThrow } from '../../../src/host/small-file.js'
 import { DIRECTORY_MODE } from '../../../src/storage/node/file-system.js'
 import { showStorageError, toStorageError } from '../../../src/storage/error.js'
 import { acquireLock } from '../../../src/storage/node/lock.js'
@@ -88,7 +90,7 @@ const settingsOnDisk = (dataDir: string): Settings | undefined =>
   withData(dataDir)
     .map((name) => path.join(dataDir, name, 'zoo.cfg'))
     .filter((file) => existsSync(file))
-    .map((file) => parse(readFileSync(file, 'utf8'), file))
+    .map((file) => parse(orThrow(readTextSync(file)), file))
     .find(isRight)?.right.settings
 
 /** Reserves ports, writes the servers' files and supervises the servers. Returns Left if too few ports are free. */

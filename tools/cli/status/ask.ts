@@ -1,5 +1,5 @@
 /** Collects the reports of an ensemble's servers for `zab member` and `zab init --for-restore`. */
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import path from 'node:path'
 import type { Report } from '../../../src/admin/report.js'
 import { fourLetter } from '../../../src/client/node/four-letter.js'
@@ -7,6 +7,7 @@ import type { ServerId } from '../../../src/core/configuration.js'
 import type { Address } from '../../../src/service/configuration/host.js'
 import type { ExistingEnsemble } from '../../provision/existing-ensemble.js'
 import { FILES } from '../../provision/layout.js'
+import { readPemFile } from '../../provision/pem-file.js'
 import { dialOf, type TlsFlags } from '../client/credentials.js'
 import { survey } from './survey.js'
 
@@ -32,8 +33,8 @@ export const findServing = async (existing: ExistingEnsemble): Promise<ServerId 
   const [trusted, own] = [path.join(existing.out, FILES.trusted), path.join(existing.out, FILES.admin)]
   if (![trusted, own].every(existsSync)) return undefined
   const reports = await askForReports(addressesIn(existing), {
-    tlsCa: readFileSync(trusted),
-    tlsKey: readFileSync(own),
+    tlsCa: Buffer.from(readPemFile(trusted)),
+    tlsKey: Buffer.from(readPemFile(own)),
   })
   return reports.find(({ problem }) => problem === undefined)?.id
 }

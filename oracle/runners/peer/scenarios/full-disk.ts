@@ -3,7 +3,8 @@
  * acknowledgement of that write is premature, regardless of timing. This needs Linux.
  */
 import { spawnSync } from 'node:child_process'
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
+import { readProcFile } from '../../../../src/host/node/procfs.js'
 
 /** File size limits in bytes. The first blocks all writes, and the second allows only small state files. */
 export const NO_SPACE = 0
@@ -27,12 +28,9 @@ const membersOf = (group: number): readonly number[] =>
 
 /**
  * Reads the process group, field 5 of /proc/PID/stat. Field 2 may contain spaces, so parsing starts after the last `)`.
+ * Returns NaN if the process has ended.
  */
-const groupOf = (pid: string): number | undefined => {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
-    return Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[2])
-  } catch {
-    return undefined
-  }
+const groupOf = (pid: string): number => {
+  const stat = readProcFile(`${pid}/stat`)
+  return Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[2])
 }
