@@ -1,0 +1,53 @@
+/** Gives commands endless, huge and deeply nested inputs. Each must name the limit, with little memory and time. */
+import { spawnSync } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { MAX_LINE_BYTES } from '../../oracle/runners/lines.js'
+import { MAX_FILE_BYTES } from '../../src/configuration/limits.js'
+import { MAX_JSON_LEVELS, MAX_JSON_VALUES } from '../../src/wire/json.js'
+import { temporaryDirectory } from '../support/ensemble.js'
+import { messageWith, type Value } from '../support/messages.js'
+import { zabProgram } from '../support/zab-process.js'
+
+const MIB = 2 ** 20
+
+/** The kernel ends the command at these limits. Unlike the limit of the heap, that of the data also covers buffers. */
+const CAPS = [`--data=${400 * MIB}`, '--cpu=5']
+
+const run = (words: readonly string[]) =>
+  spawnSync('prlimit', [...CAPS, process.execPath, zabProgram(), ...words], { encoding: 'utf8' })
+
+const fileWith = (content: string): string => {
+  const file = join(temporaryDirectory(), 'input')
+  writeFileSync(file, content)
+  return file
+}
+
+it.each<[string, ...string[]]>([
+  ['server'],
+  ['check', 'data'],
+  ['fuzz', '--replay'],
+  ['conform', '--server', '{cfg}', '--replay'],
+])('zab %s refuses an endless file', (...words) => {
+  expect(run([...words, '/dev/zero'])).toMatchObject({ status: 2, stderr: messageWith(MAX_FILE_BYTES / MIB, 'MiB') })
+})
+
+it.each<[string, () => string, Value]>([
+  ['too many bytes', () => 'x'.repeat(MAX_LINE_BYTES + 1), MAX_LINE_BYTES / MIB],
+  ['millions of brackets', () => '['.repeat(16_000_000), MAX_JSON_LEVELS],
+  ['millions of values', () => `[${'{},'.repeat(8_000_000)}0]`, MAX_JSON_VALUES],
+])('zab check refuses a line with %s', (_, line, limit) => {
+  const file = fileWith(line())
+  expect(run(['check', file])).toMatchObject({ status: 2, stderr: messageWith(`${file}:1`, limit) })
+})
+
+it('zab check reads 12 MB of base64', () => {
+  const operation = { op: 'create', path: '/a', data: { base64: 'AAAA'.repeat(3_000_000) } }
+  const events = [
+    { event: 'history', version: 1 },
+    { event: 'invoke', session: 'a', xid: 1, operation },
+    { event: 'return', session: 'a', xid: 1, zxid: '1:1', result: { path: '/a' } },
+  ]
+  expect(run(['check', fileWith(events.map((event) => JSON.stringify(event)).join('\n'))]).status).toBe(0)
+})

@@ -1,0 +1,265 @@
+/** Gives every kind of input file to its command in each ordinary form, and demands the clean result or a named cause. */
+import { createReadStream, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { isLeft } from 'fp-ts/lib/Either.js'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { connect } from '../../../../src/client/node/index.js'
+import type { StartConfiguration } from '../../../../src/configuration/start-configuration.js'
+import { ZERO } from '../../../../src/core/zxid.js'
+import { showError } from '../../../../src/service/configuration/error.js'
+import { empty } from '../../../../src/service/database.js'
+import { nodeHost } from '../../../../src/shell/node/host.js'
+import { readStartConfiguration } from '../../../../src/shell/read-configuration.js'
+import { snapshotChunks } from '../../../../src/storage/snapshots.js'
+import { withKind } from '../../../../tools/cli/check/kind.js'
+import { openHistory } from '../../../../tools/cli/client/history-file.js'
+import type { AddCommand } from '../../../../tools/cli/command.js'
+import { addBackup } from '../../../../tools/cli/commands/backup.js'
+import { addCheck } from '../../../../tools/cli/commands/check.js'
+import { addCli } from '../../../../tools/cli/commands/cli.js'
+import { addConform } from '../../../../tools/cli/commands/conform.js'
+import { addFuzz } from '../../../../tools/cli/commands/fuzz.js'
+import { addInit } from '../../../../tools/cli/commands/init.js'
+import { addRestore } from '../../../../tools/cli/commands/restore.js'
+import { packToken, unpackToken } from '../../../../tools/cli/fuzz/token.js'
+import { writeImageFiles } from '../../../../tools/cli/image-files.js'
+import { readExistingEnsemble } from '../../../../tools/provision/existing-ensemble.js'
+import { startTestServer } from '../../../shell/support.js'
+import { value } from '../../../support/decoded.js'
+import { temporaryDirectory } from '../../../support/ensemble.js'
+import { freePort } from '../../../support/ports.js'
+import { runCommand } from '../../../support/run-command.js'
+import { type Causes, checkForms, type InputFile } from './forms.js'
+
+/** Runs a command, and returns its standard output. Rejects with all its output if it fails. */
+const zab = async (add: AddCommand, ...args: readonly string[]): Promise<string> => {
+  const { status, stderr, stdout } = await runCommand(add, args)
+  if (status !== 0) throw new Error(stderr + stdout)
+  return stdout
+}
+
+const json = async (add: AddCommand, ...args: readonly string[]): Promise<unknown> =>
+  JSON.parse(await zab(add, ...args, '--json'))
+
+/** Reads what `zab server` starts with. */
+const startOf = async (zooCfg: string): Promise<StartConfiguration> => {
+  const read = await readStartConfiguration(nodeHost, zooCfg)
+  if (isLeft(read)) throw new Error(read.left.map(showError).join('\n'))
+  return read.right.configuration
+}
+
+const save = (file: string, content: string | Uint8Array): string => {
+  writeFileSync(file, content)
+  return file
+}
+
+const startServer = async () => {
+  const server = await startTestServer()
+  onTestFinished(server.dispose)
+  const address = `127.0.0.1:${server.ports.client ?? 0}`
+  const client = await connect(address)
+  onTestFinished(() => client.close())
+  /** Returns the data of a node, and deletes it for the next form. */
+  const take = async (path: string): Promise<string> => {
+    const { text } = await client.get(path)
+    await client.delete(path)
+    return text
+  }
+  return { address, take }
+}
+
+const restoreInto = (zooCfg: string): Promise<unknown> => {
+  const backup = save(join(temporaryDirectory(), 'backup'), Buffer.concat([...snapshotChunks(ZERO, empty)]))
+  return json(addRestore, 'restore', backup, '--config', zooCfg)
+}
+
+const init = async (out: string): Promise<void> =>
+  void (await zab(addInit, 'init', '--hosts', 'localhost', '--out-dir', out))
+
+const SERVERS = 'server.1=127.0.0.1:1:2;3\nserver.2=127.0.0.1:4:5;6\n'
+const LIMITS = 'initLimit=5\nsyncLimit=2\n'
+const SCHEDULE = '{"seed":7,"voters":1,"observers":0,"clients":1,\n"commands":[{"kind":"advance","ms":5}]}\n'
+const TRACE = `{"event":"trace","version":1,"voters":[1]}
+{"server":1,"seq":1,"event":"start"}
+{"server":1,"seq":2,"event":"install","zxid":"0:0"}
+{"server":1,"seq":3,"event":"apply","zxid":"1:1","content":"Köln"}
+{"server":1,"seq":4,"event":"stop"}
+`
+const HISTORY = `{"event":"history","version":1}
+{"event":"invoke","session":"a","xid":1,"operation":{"op":"create","path":"/a","data":"Köln"}}
+{"event":"return","session":"a","xid":1,"zxid":"1:1","result":{"path":"/a"}}
+`
+
+const EDITED: Causes = { utf16: ['UTF-16'], utf16BigEndian: ['UTF-16'] }
+const UNMARKED: Causes = { utf16WithoutMark: ['UTF-8'] }
+const STREAM: Causes = { ...EDITED, ...UNMARKED, latin1: ['UTF-8'] }
+const ZOO_CFG: Causes = { utf16WithoutMark: [], empty: ['dataDir'] }
+
+/** Each row gets an empty directory, and a path in it. */
+const KINDS: Readonly<
+  Record<string, (file: string, directory: string) => Promise<Partial<InputFile> & Omit<InputFile, 'file'>>>
+> = {
+  'zoo.cfg of a server': async (file, directory) => ({
+    text: `tickTime=123\ndataDir=${directory}\nclientPort=2181\n`,
+    comment: '#',
+    read: async () => (await startOf(file)).tickTimeMs,
+    result: 123,
+    causes: ZOO_CFG,
+  }),
+  'dynamic file': async (file, directory) => {
+    const zooCfg = save(`${file}.cfg`, `dataDir=${directory}\nserverId=1\n${LIMITS}dynamicConfigFile=${file}\n`)
+    const read = async () => (await startOf(zooCfg)).ensemble.members.map(({ id }) => id)
+    return { text: SERVERS, comment: '#', read, result: [1, 2], causes: { ...ZOO_CFG, empty: ['server.1'] } }
+  },
+  myid: async (zooCfg, directory) => ({
+    file: join(directory, 'myid'),
+    text: '2\n',
+    read: async () => (await startOf(save(zooCfg, `dataDir=${directory}\n${LIMITS}${SERVERS}`))).self,
+    result: 2,
+    // As in Apache ZooKeeper, only the first line counts.
+    causes: { blankLines: ['""'], empty: ['""'], utf16WithoutMark: ['u0000'] },
+  }),
+  'zoo.cfg of check data and backup': async (file, directory) => {
+    const text = `dataDir=${directory}\nclientPort=${await freePort()}\n`
+    await restoreInto(save(file, text))
+    const read = async () => {
+      await zab(addCheck, 'check', 'data', file, '--explain')
+      return json(addBackup, 'backup', file, '--out', join(temporaryDirectory(), 'backup'))
+    }
+    return { text, comment: '#', read, result: expect.objectContaining({ zxid: '1000:0' }), causes: ZOO_CFG }
+  },
+  'zoo.cfg of restore': async (file, directory) => ({
+    text: `ensembleId=old\ndataDir=${directory}\nclientPort=${await freePort()}\n`,
+    comment: '#',
+    read: async () => {
+      rmSync(join(directory, 'version-2'), { recursive: true, force: true })
+      await restoreInto(file)
+      return (await startOf(file)).ensembleId
+    },
+    result: expect.stringMatching(/^restored-/),
+    causes: { ...ZOO_CFG, ...EDITED },
+  }),
+  'zoo.cfg of the image': async (file, directory) => ({
+    text: `serverId=2\ndataDir=${directory}\n${LIMITS}${SERVERS}`,
+    comment: '#',
+    read: async () => {
+      rmSync(join(directory, 'myid'), { force: true })
+      value(await writeImageFiles({ ZOO_DATA_DIR: directory }, file, 'later'))
+      return [(await startOf(file)).self, readFileSync(join(directory, 'myid'), 'utf8')]
+    },
+    result: [2, '2\n'],
+    causes: ZOO_CFG,
+  }),
+  'zoo.cfg in a folder of init': async (_, out) => {
+    await init(out)
+    const file = join(out, 'server.1/zoo.cfg')
+    const read = async () => {
+      const existing = readExistingEnsemble(out)
+      if (isLeft(existing)) throw new Error(existing.left)
+      return existing.right.folders[0].spec.host
+    }
+    const causes = { ...ZOO_CFG, ...EDITED }
+    return { file, text: readFileSync(file, 'utf8'), comment: '#', read, result: 'localhost', causes }
+  },
+  'last server id of init': async (_, out) => {
+    await init(out)
+    const read = async () => value(readExistingEnsemble(out)).lastId
+    return {
+      file: join(out, 'last-server-id'),
+      text: '7\n',
+      read,
+      result: 7,
+      causes: { ...UNMARKED, empty: ['last-server-id'] },
+    }
+  },
+  'certificate of the CA': async (_, out) => {
+    await init(out)
+    const file = join(out, 'authority/certificate.pem')
+    const read = () => json(addInit, 'init', '--renew', '--out-dir', out)
+    const causes = { utf16WithoutMark: [file], empty: [file] }
+    return { file, text: readFileSync(file, 'utf8'), comment: '#', read, result: await read(), causes }
+  },
+  'key of the CA': async (_, out) => {
+    await init(out)
+    const file = join(out, 'authority/key.pem')
+    const read = () => json(addInit, 'init', '--renew', '--out-dir', out)
+    const causes = { utf16WithoutMark: [file], empty: [file] }
+    return { file, text: readFileSync(file, 'utf8'), comment: '#', read, result: await read(), causes }
+  },
+  'client history': async (file) => ({
+    text: HISTORY,
+    read: () => zab(addCheck, 'check', ...withKind([file])),
+    result: await zab(addCheck, 'check', 'history', save(file, HISTORY)),
+    causes: { ...STREAM, empty: ['inconclusive'] },
+  }),
+  trace: async (file) => ({
+    text: TRACE,
+    read: () => zab(addCheck, 'check', ...withKind([file])),
+    result: await zab(addCheck, 'check', 'trace', save(file, TRACE)),
+    causes: { ...STREAM, empty: ['inconclusive'] },
+  }),
+  dump: async (file) => {
+    const { address, take } = await startServer()
+    return {
+      text: '{"path":"/a","data":"x","begin":true}\n{"path":"/b","data":"Köln","count":2}\n',
+      read: () => zab(addCli, 'cli', address, 'load', file).then(() => Promise.all(['/a', '/b'].map(take))),
+      result: ['x', 'Köln'],
+      causes: { ...STREAM, empty: ['empty'] },
+    }
+  },
+  'script on standard input': async (file) => {
+    const { address, take } = await startServer()
+    const stdin = vi.spyOn(process, 'stdin', 'get')
+    onTestFinished(() => stdin.mockRestore())
+    const read = async () => {
+      stdin.mockReturnValue(Object.assign(Object.create(createReadStream(file)), { isTTY: false }))
+      await zab(addCli, 'cli', address)
+      return Promise.all(['/a', '/b'].map((path) => take(path).catch(() => undefined)))
+    }
+    const text = 'create /a Köln\ncreate /b x\n'
+    return { text, read, result: ['Köln', 'x'], resultIfEmpty: [undefined, undefined], causes: STREAM }
+  },
+  'history of the shell': async (file) => ({
+    text: 'ls /\nget /a\n',
+    read: async () => openHistory(file).lines.map((line) => line.trim()),
+    result: ['get /a', 'ls /'],
+    resultIfEmpty: [],
+    causes: {},
+  }),
+  'schedule of the fuzzer': async (file) => ({
+    text: SCHEDULE,
+    read: () => json(addFuzz, 'fuzz', '--replay', file),
+    result: await json(addFuzz, 'fuzz', '--replay', SCHEDULE),
+    causes: { ...UNMARKED, empty: ['empty'] },
+  }),
+  'replay token': async (file) => ({
+    text: `${packToken(value(unpackToken(SCHEDULE)))}\n`,
+    read: () => json(addFuzz, 'fuzz', '--replay', file),
+    result: await json(addFuzz, 'fuzz', '--replay', SCHEDULE),
+    causes: { ...UNMARKED, empty: ['empty'] },
+  }),
+  'schedule of conform': async (file, directory) => ({
+    text: '{"seed":7,\n"moves":[]}\n',
+    // A replay starts three servers. The check of --out-dir follows that of the schedule, and prevents that.
+    read: () => zab(addConform, 'conform', '--server', '{cfg}', '--replay', file, '--out-dir', directory),
+    result: { error: expect.stringContaining('--out-dir') },
+    causes: { ...UNMARKED, empty: ['empty'] },
+  }),
+  'known differences': async (file) => {
+    const { address } = await startServer()
+    return {
+      text: 'Köln\n  sync\nother\n  sync\n',
+      comment: '#',
+      read: () => json(addConform, 'conform', address, '--scenario', 'sync', '--expect', file),
+      result: expect.objectContaining({ absent: ['Köln', 'other'] }),
+      resultIfEmpty: expect.objectContaining({ absent: [] }),
+      causes: { ...UNMARKED, latin1: ['UTF-8', `${file}:1`], indented: ['indented'] },
+    }
+  },
+}
+
+it.each(Object.entries(KINDS))('reads a %s in every form, or names the cause', { tags: 'gate' }, async (_, prepare) => {
+  const directory = temporaryDirectory()
+  const file = join(directory, 'input')
+  await checkForms({ file, ...(await prepare(file, directory)) })
+})
