@@ -123,7 +123,8 @@ const parseServers = (hosts: string): Either<string, readonly Address[]> => {
     : left(`${hosts}: remove the chroot ${chroot}. The test creates and deletes its own top-level nodes`)
 }
 
-const readKnownDifferences = (file: string | undefined): Either<string, KnownDifferences> => {
+/** Reads the file of `--expect`, if there is one. */
+export const readKnownDifferences = (file: string | undefined): Either<string, KnownDifferences> => {
   if (file === undefined) return right(new Map())
   const text = readTextSync(file)
   if (isRight(text)) return parseKnownDifferences(file, text.right)

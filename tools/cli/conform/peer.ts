@@ -68,7 +68,7 @@ const parseSelection = (text: string): Either<string, Selection> => {
 type SeededPlan = Pick<PeerTestOptions, 'plan' | 'seed'>
 
 /** Returns the plan and the seed that the flags select, or a usage error. */
-const planOf = ({ replay, scenario, generate, cases, seed }: PeerTestFlags): Either<string, SeededPlan> => {
+export const planOf = ({ replay, scenario, generate, cases, seed }: PeerTestFlags): Either<string, SeededPlan> => {
   if (cases !== undefined && (replay ?? scenario) !== undefined)
     return left('--cases counts generated scenarios, so it cannot be used with --scenario or --replay')
   if (replay !== undefined) {

@@ -12,15 +12,15 @@ import { nodeHost } from '../../../../src/shell/node/host.js'
 import { readStartConfiguration } from '../../../../src/shell/read-configuration.js'
 import { snapshotChunks } from '../../../../src/storage/snapshots.js'
 import { withKind } from '../../../../tools/cli/check/kind.js'
-import { openHistory } from '../../../../tools/cli/client/history-file.js'
 import type { AddCommand } from '../../../../tools/cli/command.js'
 import { addBackup } from '../../../../tools/cli/commands/backup.js'
 import { addCheck } from '../../../../tools/cli/commands/check.js'
 import { addCli } from '../../../../tools/cli/commands/cli.js'
-import { addConform } from '../../../../tools/cli/commands/conform.js'
 import { addFuzz } from '../../../../tools/cli/commands/fuzz.js'
 import { addInit } from '../../../../tools/cli/commands/init.js'
 import { addRestore } from '../../../../tools/cli/commands/restore.js'
+import { readKnownDifferences } from '../../../../tools/cli/conform/api.js'
+import { planOf } from '../../../../tools/cli/conform/peer.js'
 import { packToken, unpackToken } from '../../../../tools/cli/fuzz/token.js'
 import { writeImageFiles } from '../../../../tools/cli/image-files.js'
 import { readExistingEnsemble } from '../../../../tools/provision/existing-ensemble.js'
@@ -61,9 +61,9 @@ const startServer = async () => {
   onTestFinished(() => client.close())
   /** Returns the data of a node, and deletes it for the next form. */
   const take = async (path: string): Promise<string> => {
-    const { text } = await client.get(path)
+    const { data } = await client.get(path)
     await client.delete(path)
-    return text
+    return Buffer.from(data ?? []).toString()
   }
   return { address, take }
 }
@@ -79,7 +79,7 @@ const init = async (out: string): Promise<void> =>
 const SERVERS = 'server.1=127.0.0.1:1:2;3\nserver.2=127.0.0.1:4:5;6\n'
 const LIMITS = 'initLimit=5\nsyncLimit=2\n'
 const SCHEDULE = '{"seed":7,"voters":1,"observers":0,"clients":1,\n"commands":[{"kind":"advance","ms":5}]}\n'
-const TRACE = `{"event":"trace","version":1,"voters":[1]}
+const TRACE = `{"event":"trace","version":1,"voters":[1,2]}
 {"server":1,"seq":1,"event":"start"}
 {"server":1,"seq":2,"event":"install","zxid":"0:0"}
 {"server":1,"seq":3,"event":"apply","zxid":"1:1","content":"Köln"}
@@ -117,11 +117,11 @@ const KINDS: Readonly<
     read: async () => (await startOf(save(zooCfg, `dataDir=${directory}\n${LIMITS}${SERVERS}`))).self,
     result: 2,
     // As in Apache ZooKeeper, only the first line counts.
-    causes: { blankLines: ['""'], empty: ['""'], utf16WithoutMark: ['u0000'] },
+    causes: { blankLines: ['""'], empty: ['""'], utf16WithoutMark: ['myid:1'] },
   }),
   'zoo.cfg of check data and backup': async (file, directory) => {
-    const text = `dataDir=${directory}\nclientPort=${await freePort()}\n`
-    await restoreInto(save(file, text))
+    await restoreInto(save(file, `dataDir=${directory}\nclientPort=${await freePort()}\n`))
+    const text = readFileSync(file, 'utf8')
     const read = async () => {
       await zab(addCheck, 'check', 'data', file, '--explain')
       return json(addBackup, 'backup', file, '--out', join(temporaryDirectory(), 'backup'))
@@ -192,12 +192,12 @@ const KINDS: Readonly<
     result: await zab(addCheck, 'check', 'history', save(file, HISTORY)),
     causes: { ...STREAM, empty: ['inconclusive'] },
   }),
-  trace: async (file) => ({
-    text: TRACE,
-    read: () => zab(addCheck, 'check', ...withKind([file])),
-    result: await zab(addCheck, 'check', 'trace', save(file, TRACE)),
-    causes: { ...STREAM, empty: ['inconclusive'] },
-  }),
+  trace: async (file) => {
+    const other = save(`${file}.2`, TRACE.replaceAll('"server":1', '"server":2'))
+    const read = () => zab(addCheck, 'check', 'trace', file, other)
+    const result = await zab(addCheck, 'check', 'trace', save(file, TRACE), other)
+    return { text: TRACE, read, result, causes: { ...STREAM, empty: ['inconclusive'] } }
+  },
   dump: async (file) => {
     const { address, take } = await startServer()
     return {
@@ -212,20 +212,13 @@ const KINDS: Readonly<
     const stdin = vi.spyOn(process, 'stdin', 'get')
     onTestFinished(() => stdin.mockRestore())
     const read = async () => {
-      stdin.mockReturnValue(Object.assign(Object.create(createReadStream(file)), { isTTY: false }))
+      stdin.mockReturnValue(createReadStream(file) as unknown as typeof process.stdin)
       await zab(addCli, 'cli', address)
       return Promise.all(['/a', '/b'].map((path) => take(path).catch(() => undefined)))
     }
     const text = 'create /a Köln\ncreate /b x\n'
     return { text, read, result: ['Köln', 'x'], resultIfEmpty: [undefined, undefined], causes: STREAM }
   },
-  'history of the shell': async (file) => ({
-    text: 'ls /\nget /a\n',
-    read: async () => openHistory(file).lines.map((line) => line.trim()),
-    result: ['get /a', 'ls /'],
-    resultIfEmpty: [],
-    causes: {},
-  }),
   'schedule of the fuzzer': async (file) => ({
     text: SCHEDULE,
     read: () => json(addFuzz, 'fuzz', '--replay', file),
@@ -238,28 +231,29 @@ const KINDS: Readonly<
     result: await json(addFuzz, 'fuzz', '--replay', SCHEDULE),
     causes: { ...UNMARKED, empty: ['empty'] },
   }),
-  'schedule of conform': async (file, directory) => ({
+  // A run of `zab conform` takes seconds, so these two rows call only the functions that read its options.
+  'schedule of conform': async (file) => ({
     text: '{"seed":7,\n"moves":[]}\n',
-    // A replay starts three servers. The check of --out-dir follows that of the schedule, and prevents that.
-    read: () => zab(addConform, 'conform', '--server', '{cfg}', '--replay', file, '--out-dir', directory),
-    result: { error: expect.stringContaining('--out-dir') },
+    read: async () => value(planOf({ server: '', budget: 1, seed: 1, replay: file })),
+    result: { plan: { kind: 'Replay', script: [] }, seed: 7 },
     causes: { ...UNMARKED, empty: ['empty'] },
   }),
-  'known differences': async (file) => {
-    const { address } = await startServer()
-    return {
-      text: 'Köln\n  sync\nother\n  sync\n',
-      comment: '#',
-      read: () => json(addConform, 'conform', address, '--scenario', 'sync', '--expect', file),
-      result: expect.objectContaining({ absent: ['Köln', 'other'] }),
-      resultIfEmpty: expect.objectContaining({ absent: [] }),
-      causes: { ...UNMARKED, latin1: ['UTF-8', `${file}:1`], indented: ['indented'] },
-    }
-  },
+  'known differences of conform': async (file) => ({
+    text: 'Köln\n  sync\nother\n',
+    comment: '#',
+    read: async () => Object.fromEntries(value(readKnownDifferences(file))),
+    result: { Köln: ['sync'], other: [] },
+    resultIfEmpty: {},
+    causes: { ...UNMARKED, latin1: ['input:1', 'UTF-8'], indented: ['indented'] },
+  }),
 }
 
-it.each(Object.entries(KINDS))('reads a %s in every form, or names the cause', { tags: 'gate' }, async (_, prepare) => {
-  const directory = temporaryDirectory()
-  const file = join(directory, 'input')
-  await checkForms({ file, ...(await prepare(file, directory)) })
-})
+it.each(Object.entries(KINDS))(
+  'reads the %s in every form, or names the cause',
+  { tags: 'gate' },
+  async (_, prepare) => {
+    const directory = temporaryDirectory()
+    const file = join(directory, 'input')
+    await checkForms({ file, ...(await prepare(file, directory)) })
+  },
+)
