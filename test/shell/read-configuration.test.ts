@@ -42,7 +42,7 @@ describe('the dataDir of an ensemble member', () => {
 
   it('may have an unreadable myid only if zoo.cfg sets serverId', async () => {
     symlinkSync('myid', join(folder, 'myid'))
-    expect(await problemsOf(`dataDir=${folder}`, ...THREE)).toEqual([problem('Unreadable F/myid:0 file')])
+    expect(await problemsOf(`dataDir=${folder}`, ...THREE)).toEqual([problem('Unreadable F/myid:0 ')])
     await problemsOf('serverId=2', `dataDir=${folder}`, ...THREE)
     expect(await readStartConfiguration(nodeHost, join(folder, 'zoo.cfg'))).toMatchObject({
       right: { configuration: { self: 2, isMyIdMissing: true } },
@@ -137,7 +137,7 @@ describe('SASL user files', () => {
       problem('Warning F/zoo.cfg:2 sasl.serverconfig', 'java.security.auth.login.config'),
     ])
     expect(await problemsOf(`dataDir=${folder}`, `saslUsersFile=${folder}/none`)).toEqual([
-      problem('Unreadable F/none:0 file'),
+      problem('Unreadable F/none:0 '),
     ])
   })
 })

@@ -13,7 +13,7 @@ const read = async (bytes: Buffer, chunkBytes: number, maxBytes?: number): Promi
   const chunks = Array.from({ length: Math.ceil(bytes.length / chunkBytes) }, (_, index) =>
     bytes.subarray(index * chunkBytes, (index + 1) * chunkBytes),
   )
-  vi.spyOn(process, 'stdin', 'get').mockReturnValue(Readable.from(chunks) as typeof process.stdin)
+  vi.spyOn(process, 'stdin', 'get').mockReturnValue(Readable.from(chunks) as unknown as typeof process.stdin)
   const results: unknown[] = []
   try {
     for await (const line of linesOf(STANDARD_INPUT, maxBytes)) results.push(line)

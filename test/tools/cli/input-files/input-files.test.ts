@@ -73,8 +73,7 @@ const restoreInto = (zooCfg: string): Promise<unknown> => {
   return json(addRestore, 'restore', backup, '--config', zooCfg)
 }
 
-const init = async (out: string): Promise<void> =>
-  void (await zab(addInit, 'init', '--hosts', 'localhost', '--out-dir', out))
+const init = (out: string): Promise<string> => zab(addInit, 'init', '--hosts', 'localhost', '--out-dir', out)
 
 const SERVERS = 'server.1=127.0.0.1:1:2;3\nserver.2=127.0.0.1:4:5;6\n'
 const LIMITS = 'initLimit=5\nsyncLimit=2\n'
