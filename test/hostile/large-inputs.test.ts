@@ -27,6 +27,9 @@ const fileWith = (content: string): string => {
 it.each<[string, ...string[]]>([
   ['server'],
   ['check', 'data'],
+  ['cli', '--client'],
+  ['cli', '--password-file'],
+  ['cli', '--tls-ca'],
   ['fuzz', '--replay'],
   ['conform', '--server', '{cfg}', '--replay'],
 ])('zab %s refuses an endless file', (...words) => {

@@ -1,4 +1,5 @@
 /** Gives every kind of input file to its command in each ordinary form, and demands the clean result or a named cause. */
+import { createPrivateKey } from 'node:crypto'
 import { createReadStream, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
@@ -8,6 +9,7 @@ import type { StartConfiguration } from '../../../../src/configuration/start-con
 import { ZERO } from '../../../../src/core/zxid.js'
 import { showError } from '../../../../src/service/configuration/error.js'
 import { empty } from '../../../../src/service/database.js'
+import { secretOf } from '../../../../src/service/sasl/digest-md5.js'
 import { nodeHost } from '../../../../src/shell/node/host.js'
 import { readStartConfiguration } from '../../../../src/shell/read-configuration.js'
 import { snapshotChunks } from '../../../../src/storage/snapshots.js'
@@ -27,7 +29,8 @@ import { readExistingEnsemble } from '../../../../tools/provision/existing-ensem
 import { startTestServer } from '../../../shell/support.js'
 import { value } from '../../../support/decoded.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
-import { freePort } from '../../../support/ports.js'
+import { messageWith } from '../../../support/messages.js'
+import { freePort, freePorts } from '../../../support/ports.js'
 import { runCommand } from '../../../support/run-command.js'
 import { type Causes, checkForms, type InputFile } from './forms.js'
 
@@ -73,7 +76,37 @@ const restoreInto = (zooCfg: string): Promise<unknown> => {
   return json(addRestore, 'restore', backup, '--config', zooCfg)
 }
 
-const init = (out: string): Promise<string> => zab(addInit, 'init', '--hosts', 'localhost', '--out-dir', out)
+const init = (out: string): Promise<string> => zab(addInit, 'init', '--hosts', '127.0.0.1', '--out-dir', out)
+
+/** Starts a server with the TLS files of `zab init`. Returns its secure address. */
+const startWithTls = async (out: string): Promise<string> => {
+  await init(out)
+  const { clientTls } = await startOf(join(out, 'server.1/zoo.cfg'))
+  const server = await startTestServer({ clientTls, secureClientAddress: { host: '127.0.0.1', port: 0 } })
+  onTestFinished(server.dispose)
+  return `127.0.0.1:${server.ports.secureClient ?? 0}`
+}
+
+/** A PEM file of `zab init`, which the server or the shell needs for their connection. */
+const pemFile = (name: string) => async (_: string, out: string) => {
+  const [file, address] = [join(out, name), await startWithTls(out)]
+  const flags = ['--tls-ca', join(out, 'clients/authority.pem'), '--tls-key', join(out, 'clients/program.pem')]
+  const read = async () =>
+    name.startsWith('server')
+      ? (await startOf(join(out, 'server.1/zoo.cfg'))).clientTls !== undefined
+      : zab(addCli, 'cli', ...flags, address, 'ls', '/')
+  const causes = { utf16WithoutMark: [name], empty: [name] }
+  return { file, text: readFileSync(file, 'utf8'), comment: '#', read, result: await read(), causes }
+}
+
+/** A file with the password of the SASL user bob. */
+const usersFile = (key: string, text: string, comment: string) => async (file: string, directory: string) => {
+  const zooCfg = save(`${file}.cfg`, `dataDir=${directory}\nclientPort=2181\n${key}=${file}\n`)
+  const read = async () =>
+    [...((await startOf(zooCfg)).saslUsers ?? [])].map(([user, secret]) => [user, secret.reveal()])
+  const result = [['bob', secretOf('bob', 'Köln').reveal()]]
+  return { text, comment, read, result, resultIfEmpty: [], causes: { ...UNMARKED, latin1: ['UTF-8'] } }
+}
 
 const SERVERS = 'server.1=127.0.0.1:1:2;3\nserver.2=127.0.0.1:4:5;6\n'
 const LIMITS = 'initLimit=5\nsyncLimit=2\n'
@@ -92,18 +125,18 @@ const HISTORY = `{"event":"history","version":1}
 const EDITED: Causes = { utf16: ['UTF-16'], utf16BigEndian: ['UTF-16'] }
 const UNMARKED: Causes = { utf16WithoutMark: ['UTF-8'] }
 const STREAM: Causes = { ...EDITED, ...UNMARKED, latin1: ['UTF-8'] }
-const ZOO_CFG: Causes = { utf16WithoutMark: [], empty: ['dataDir'] }
+const ZOO_CFG: Causes = { ...UNMARKED, empty: ['dataDir'] }
 
 /** Each row gets an empty directory, and a path in it. */
 const KINDS: Readonly<
   Record<string, (file: string, directory: string) => Promise<Partial<InputFile> & Omit<InputFile, 'file'>>>
 > = {
   'zoo.cfg of a server': async (file, directory) => ({
-    text: `tickTime=123\ndataDir=${directory}\nclientPort=2181\n`,
+    text: `tickTime=123\ndataDir=${directory}\ndataLogDir=${directory}/Köln\nclientPort=2181\n`,
     comment: '#',
     read: async () => (await startOf(file)).tickTimeMs,
     result: 123,
-    causes: ZOO_CFG,
+    causes: { ...ZOO_CFG, latin1: ['input:3', 'UTF-8'] },
   }),
   'dynamic file': async (file, directory) => {
     const zooCfg = save(`${file}.cfg`, `dataDir=${directory}\nserverId=1\n${LIMITS}dynamicConfigFile=${file}\n`)
@@ -158,7 +191,7 @@ const KINDS: Readonly<
       return existing.right.folders[0].spec.host
     }
     const causes = { ...ZOO_CFG, ...EDITED }
-    return { file, text: readFileSync(file, 'utf8'), comment: '#', read, result: 'localhost', causes }
+    return { file, text: readFileSync(file, 'utf8'), comment: '#', read, result: '127.0.0.1', causes }
   },
   'last server id of init': async (_, out) => {
     await init(out)
@@ -184,6 +217,74 @@ const KINDS: Readonly<
     const read = () => json(addInit, 'init', '--renew', '--out-dir', out)
     const causes = { utf16WithoutMark: [file], empty: [file] }
     return { file, text: readFileSync(file, 'utf8'), comment: '#', read, result: await read(), causes }
+  },
+  'key store of a server': pemFile('server.1/server.pem'),
+  'trust store of a server': pemFile('server.1/authority.pem'),
+  'key store of a client': pemFile('clients/program.pem'),
+  'trust store of a client': pemFile('clients/authority.pem'),
+  'password of a key store': async (file, out) => {
+    await init(out)
+    const [zooCfg, store] = [join(out, 'server.1/zoo.cfg'), join(out, 'server.1/server.pem')]
+    const pem = readFileSync(store, 'utf8')
+    const key = createPrivateKey(pem).export({
+      type: 'pkcs8',
+      format: 'pem',
+      cipher: 'aes-128-cbc',
+      passphrase: 'Köln',
+    })
+    save(store, pem.replace(/-----BEGIN PRIVATE[^]*/, String(key)))
+    const keys = ['ssl', 'ssl.quorum'].map((prefix) => `${prefix}.keyStore.passwordPath=${file}\n`)
+    save(zooCfg, readFileSync(zooCfg, 'utf8') + keys.join(''))
+    // As in Apache ZooKeeper, all but the final line end belongs to the password.
+    const wrong = { indented: ['password'], blankLines: ['password'], empty: ['password'] }
+    const causes = { ...wrong, latin1: [file, 'UTF-8'], utf16WithoutMark: [file, 'UTF-16'] }
+    return { text: 'Köln\n', read: async () => (await startOf(zooCfg)).self, result: 1, causes }
+  },
+  'JAAS file': usersFile(
+    'java.security.auth.login.config',
+    'Server {\norg.apache.zookeeper.server.auth.DigestLoginModule required\nuser_bob="Köln";\n};\n',
+    '//',
+  ),
+  'file of SASL users': usersFile('saslUsersFile', 'bob:Köln\n', '#'),
+  'client file': async (file, out) => {
+    const stores = `zookeeper.ssl.trustStore.location=${out}/clients/authority.pem\nzookeeper.ssl.keyStore.location=${out}/clients/program.pem\n`
+    return {
+      text: `zookeeper.client.secure=true\n${stores}zab.servers=${await startWithTls(out)}\nzab.auth=digest:Köln:a\n`,
+      comment: '#',
+      read: () => zab(addCli, 'cli', '--client', file, 'whoami'),
+      result: messageWith('x509', 'Köln'),
+      causes: { ...UNMARKED, latin1: ['input:5', 'UTF-8'], empty: ['empty'] },
+    }
+  },
+  'password file of a client': async (file) => {
+    const { address } = await startServer()
+    await zab(addCli, 'cli', '--auth', 'digest:bob:Köln', address, 'create', '/a', 'x', 'auth::r')
+    return {
+      text: 'Köln\n',
+      read: () => zab(addCli, 'cli', '--auth', 'digest:bob', '--password-file', file, address, 'get', '/a'),
+      result: 'x\n',
+      // A password may begin with a space, so an indented one is another password.
+      causes: { ...UNMARKED, latin1: ['UTF-8'], empty: ['empty'], indented: ['permission'] },
+    }
+  },
+  'file of reconfig': async (file, directory) => {
+    const lineOf = async (id: number, role: string) => {
+      const [quorum, election, client] = await freePorts(3)
+      return `server.${id}=127.0.0.1:${quorum}:${election}:${role};127.0.0.1:${client}\n`
+    }
+    const [own, observer] = [await lineOf(1, 'participant'), await lineOf(2, 'observer')]
+    const settings =
+      'serverId=1\nstandaloneEnabled=false\nreconfigEnabled=true\nskipACL=yes\nadmin.enableServer=false\n'
+    const configuration = await startOf(save(`${file}.cfg`, `dataDir=${directory}\n${LIMITS}${settings}${own}`))
+    const server = await startTestServer(configuration)
+    onTestFinished(server.dispose)
+    return {
+      text: observer + own,
+      comment: '#',
+      read: () => zab(addCli, 'cli', `127.0.0.1:${server.ports.client ?? 0}`, 'reconfig', '-file', file),
+      result: messageWith(own.trim(), observer.trim()),
+      causes: { ...UNMARKED, empty: ['server.1'] },
+    }
   },
   'client history': async (file) => ({
     text: HISTORY,
