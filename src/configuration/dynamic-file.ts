@@ -9,9 +9,9 @@ import type { Zxid } from '../core/zxid.js'
 import { fromBigInt, toBigInt, ZERO } from '../core/zxid.js'
 import { isEnsembleKey } from '../service/configuration/ensemble.js'
 import type { ConfigurationError } from '../service/configuration/error.js'
-import { parseProperties } from '../service/configuration/properties.js'
 import type { Property } from '../service/configuration/properties.js'
 import { DYNAMIC_FILE_KEY } from './keys.js'
+import { parsePropertiesFile } from './properties-file.js'
 
 /** The path and content of the dynamic configuration file. */
 export interface DynamicFile {
@@ -24,7 +24,7 @@ export interface DynamicFile {
  * malformed.
  */
 export const dynamicFileIn = (zooCfg: string): string | undefined => {
-  const properties = parseProperties(zooCfg, '')
+  const properties = parsePropertiesFile(zooCfg, '', (key) => key === DYNAMIC_FILE_KEY)
   return properties._tag === 'Left'
     ? undefined
     : properties.right.findLast(({ key }) => key === DYNAMIC_FILE_KEY)?.value

@@ -9,7 +9,7 @@ import { ZERO } from '../core/zxid.js'
 import { ensembleProperties, parseEnsemble } from '../service/configuration/ensemble.js'
 import type { ConfigurationError, ConfigurationWarning, FileLocation } from '../service/configuration/error.js'
 import type { Entry, Property } from '../service/configuration/properties.js'
-import { parseProperties, renderProperties } from '../service/configuration/properties.js'
+import { renderProperties } from '../service/configuration/properties.js'
 import { HIDDEN } from '../service/secret.js'
 import { parseWholeNumber } from '../service/whole-number.js'
 import { showErrors } from '../wire/json.js'
@@ -20,6 +20,7 @@ import { duplicateKeys, sharedAddresses, suspiciousValues, unknownKeys } from '.
 import { javaOptionsOf, type Setting, type Variables } from './java-options.js'
 import type { Values } from './keys.js'
 import { DYNAMIC_FILE_KEY, isSecretKey, plainKey, readKeys } from './keys.js'
+import { parsePropertiesFile } from './properties-file.js'
 import type { Report, Settings } from './settings.js'
 import { checkSettings, checkValues, NO_ENSEMBLE, REQUIRED, settingsOf, whyUnused } from './settings.js'
 import type { Objection } from './unsupported-keys.js'
@@ -52,9 +53,9 @@ export const parse = (
   variables: Variables = {},
   check = objectionTo,
 ): Result<Parsed> => {
-  const lines = parseProperties(text, file)
+  const lines = parsePropertiesFile(text, file, isSupportedKey)
   if (isLeft(lines)) return lines
-  const servers = dynamic === undefined ? lines : parseProperties(dynamic.text, dynamic.path)
+  const servers = dynamic === undefined ? lines : parsePropertiesFile(dynamic.text, dynamic.path)
   if (isLeft(servers)) return servers
   const { ensemble, errors: ensembleErrors } = readEnsemble(lines.right, servers.right, file, dynamic)
   const java = javaOptionsOf(variables, lines.right)

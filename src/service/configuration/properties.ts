@@ -15,6 +15,12 @@ export interface Property {
   readonly line: number
 }
 
+/** A property from a file. */
+export interface WrittenProperty extends Property {
+  /** The key and the value as the file has them, with their escapes. */
+  readonly source: string
+}
+
 /** Java rejects a `\u` without four hexadecimal digits. The library would read `C:\users` as `C:users`. */
 const MALFORMED_ESCAPE = /(?<!\\)(?:\\\\)*\\u(?![0-9a-fA-F]{4})/
 
@@ -22,8 +28,8 @@ const MALFORMED_ESCAPE = /(?<!\\)(?:\\\\)*\\u(?![0-9a-fA-F]{4})/
 export const parseProperties = (
   text: string,
   file: string,
-): Either<readonly ConfigurationError[], readonly Property[]> => {
-  const properties: Property[] = []
+): Either<readonly ConfigurationError[], readonly WrittenProperty[]> => {
+  const properties: WrittenProperty[] = []
   const errors: ConfigurationError[] = []
   // The library handles line continuations correctly only before LF.
   const source = text.replaceAll(/\r\n?/g, '\n')
@@ -37,7 +43,7 @@ export const parseProperties = (
     // A line that consists only of continuations is blank.
     if (node.key === '' && node.value === '' && !/[=:]/.test(raw)) continue
     if (MALFORMED_ESCAPE.test(raw)) errors.push(malformedEscapeError(file, line, source.slice(start, keyEnd)))
-    else properties.push({ key: node.key.trim(), value: node.value.trim(), line })
+    else properties.push({ key: node.key.trim(), value: node.value.trim(), line, source: raw })
   }
   return errors.length === 0 ? right(properties) : left(errors)
 }
@@ -52,9 +58,12 @@ const malformedEscapeError = (file: string, line: number, key: string): Configur
   remedy: 'write a plain backslash as \\\\',
 })
 
-/** Formats a property as one line, with the necessary escapes. */
+/** Formats a property as one line of ASCII, because Java reads other bytes as ISO 8859-1, and we read them as UTF-8. */
 export const renderProperty = (key: string, value: string): string =>
-  dotProperties.stringify([[key, value]], { keySep: '=', latin1: false, lineWidth: null })
+  dotProperties
+    .stringify([[key, value]], { keySep: '=', lineWidth: null })
+    // The library escapes only what ISO 8859-1 cannot print.
+    .replaceAll(/[\xa1-\xff]/g, (character) => `\\u00${character.charCodeAt(0).toString(16)}`)
 
 /** A key and its value. */
 export type Entry = readonly [key: string, value: string | number | boolean | undefined]

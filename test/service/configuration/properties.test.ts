@@ -9,11 +9,12 @@ const read = (text: string): unknown => {
 }
 
 describe('properties', () => {
-  it('round-trip if they have no surrounding whitespace', () => {
+  it('round-trip through ASCII if they have no surrounding whitespace', () => {
     const key = fc.string({ minLength: 1, unit: 'binary' }).filter((text) => text.trim() === text)
     const value = fc.string({ unit: 'binary' }).filter((text) => text.trim() === text)
     fc.assert(
       fc.property(key, value, (k, v) => {
+        expect(renderProperty(k, v)).toMatch(/^[ -~]+$/)
         expect(parseProperties(renderProperty(k, v), 'x')).toMatchObject({ right: [{ key: k, value: v, line: 1 }] })
       }),
       { numRuns: 500 },

@@ -1,0 +1,41 @@
+/** Tests the properties files that users write, in each spelling and with wrongly encoded bytes. */
+import fc from 'fast-check'
+import { expect, it } from 'vitest'
+import { dynamicFileIn } from '../../src/configuration/dynamic-file.js'
+import { parsePropertiesFile } from '../../src/configuration/properties-file.js'
+import { decodeText } from '../../src/configuration/text-file.js'
+import { parse } from '../../src/configuration/zoo-cfg.js'
+import { cover } from '../support/cover.js'
+import { value } from '../support/decoded.js'
+import { errorsIn, problem } from './problems.js'
+import { propertiesFiles } from './written-files.js'
+
+it('reads every spelling of keys and values', () => {
+  const classify = cover({ isContinued: 30, hasEscape: 30 })
+  fc.assert(
+    fc.property(propertiesFiles, ({ meaning, text }) => {
+      classify({ isContinued: /\\[\r\n]/.test(text), hasEscape: text.includes('\\u') })
+      const found = value(parsePropertiesFile(text, 'file')).map((each) => [each.key, each.value])
+      expect(Object.fromEntries(found)).toEqual(meaning)
+    }),
+  )
+})
+
+const inLatin1 = (text: string): string => decodeText(Buffer.from(text, 'latin1'))
+const ZOO_CFG = 'dataDir=/data\nclientPort=2181\n'
+
+it.each([
+  ['dataLogDir=/données', 'Malformed zoo.cfg:3 dataLogDir'],
+  ['ssl.keyStore.password=a\\\n  hidden-é', 'Malformed zoo.cfg:4 ssl.keyStore.password'],
+  ['\xa0server.1=a:1:2', 'Malformed zoo.cfg:3 '],
+  ['dynamicConfigFile=/é', 'Malformed zoo.cfg:3 dynamicConfigFile'],
+] as const)('refuses %j in a zoo.cfg in ISO 8859-1', (line, id) => {
+  const text = inLatin1(ZOO_CFG + line)
+  expect(errorsIn(parse(text, 'zoo.cfg'))).toEqual([problem(id, 'UTF-8')])
+  expect(JSON.stringify(parse(text, 'zoo.cfg'))).not.toContain('hidden')
+  expect(dynamicFileIn(text)).toBeUndefined()
+})
+
+it.each(['# données', 'owner=José', 'dataLogDir=/donn\\ufffdes'])('accepts %j in a zoo.cfg in ISO 8859-1', (line) => {
+  expect(errorsIn(parse(inLatin1(ZOO_CFG + line), 'zoo.cfg'))).toEqual([])
+})
