@@ -1,7 +1,11 @@
 /** Shell commands for ACLs, authentication and ensemble membership. */
-import { readFileSync } from 'node:fs'
+import { isLeft, left } from 'fp-ts/lib/Either.js'
 import type { EnsembleConfiguration } from '../../../src/client/node/index.js'
 import { isError } from '../../../src/client/node/index.js'
+import { parseMembersFile } from '../../../src/configuration/members-file.js'
+import { readTextSync } from '../../../src/host/node/small-file.js'
+import { ensembleProperties } from '../../../src/service/configuration/ensemble.js'
+import { showError } from '../../../src/service/configuration/error.js'
 import { plainLines } from '../../../src/wire/plain-text.js'
 import type { CommandArguments } from './flags.js'
 import { readAcls, versionOf } from './nodes.js'
@@ -9,7 +13,6 @@ import type { CommandResult, ShellCommand } from './shell-command.js'
 import { UsageError } from './shell-command.js'
 import { aclJson, showAcls, showName, showStat, statJson, withStat } from './show.js'
 import { walk } from '../../transfer/subtree.js'
-import { problemOf } from '../../../src/host/runtime/problem.js'
 
 const getAcl: ShellCommand = {
   usage: '[-s] path',
@@ -114,6 +117,7 @@ const reconfig: ShellCommand = {
   run: async ({ client, options }, args) => {
     const { flags } = args
     const file = flags.get('file')
+    if (file !== undefined && flags.has('members')) throw new UsageError('Specify either -file or -members')
     // A change gives either the full membership (`members`) or a difference (`joining` and `leaving`).
     const members = file === undefined ? flags.get('members')?.split(',') : membersIn(file)
     const [joining, leaving] = [flags.get('add')?.split(','), flags.get('remove')?.split(',')]
@@ -139,17 +143,12 @@ const zxidOf = (text: string | undefined) => {
   return BigInt.asIntN(64, BigInt(`0x${text}`))
 }
 
-/** Returns the `server.` lines of a zoo.cfg or a dynamic configuration file. */
+/** Returns the servers, groups and weights of a zoo.cfg or a dynamic configuration file. */
 const membersIn = (file: string): readonly string[] => {
-  try {
-    const members = readFileSync(file, 'utf8')
-      .split('\n')
-      .filter((line) => line.startsWith('server.'))
-    if (members.length > 0) return members.map((line) => line.trim())
-  } catch (error) {
-    throw new UsageError(`-file ${file}: ${problemOf(error)}. Specify a readable file`)
-  }
-  throw new UsageError(`-file ${file}: no line starts with "server."`)
+  const text = readTextSync(file)
+  const members = isLeft(text) ? left([text.left]) : parseMembersFile(text.right, file)
+  if (isLeft(members)) throw new UsageError(`-file ${members.left.map(showError).join('\n')}`)
+  return ensembleProperties(members.right).map((entry) => entry.join('='))
 }
 
 export const accessCommands = { getAcl, setAcl, addauth, whoami, config, reconfig } as const
