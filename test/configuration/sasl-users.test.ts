@@ -1,10 +1,13 @@
 /** Tests both formats of SASL user files. Errors must include the line number and never a password. */
+import fc from 'fast-check'
 import { isLeft, right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { secretOf } from '../../src/service/sasl/digest-md5.js'
 import { usersOfJaas, usersOfLines } from '../../src/configuration/sasl-users.js'
+import { cover } from '../support/cover.js'
 import '../support/secrets.js'
 import { problem, summarize } from './problems.js'
+import { jaasFiles } from './written-files.js'
 
 const usersOf = (passwords: Readonly<Record<string, string>>) =>
   right(new Map(Object.entries(passwords).map(([user, password]) => [user, secretOf(user, password)])))
@@ -31,13 +34,38 @@ describe('the JAAS parser', () => {
     },
   )
 
+  it('reads every spelling of names and passwords', () => {
+    const classify = cover({ hasQuotedName: 30, hasEscape: 30 })
+    fc.assert(
+      fc.property(jaasFiles, ({ meaning, text }) => {
+        classify({ hasQuotedName: text.includes('"user_'), hasEscape: text.includes('\\') })
+        expect(usersOfJaas(text, 'jaas.conf', 'Server')).toEqual(usersOf(meaning))
+      }),
+    )
+  })
+
   it.each([
-    ['\nServer { x required user_a="hidden";', problem('Invalid jaas.conf:2 users', 'Server', '};')],
-    ['Server { x required\nuser_a="hidden; };', problem('Invalid jaas.conf:2 users')],
-    ['Server { x required\nuser_a="hidden\\', problem('Invalid jaas.conf:2 users')],
-    ['Server { x required user_a="hidden"; }; /*', problem('Invalid jaas.conf:1 users')],
-    ['Server { x required user_a="${hidden}"; };', problem('Invalid jaas.conf:1 users')],
-    ['Server { x required\n\nuser_a=; };', problem('Invalid jaas.conf:3 users')],
+    'Server { x required user_a@b="1" }',
+    'Server { x required debug="true", user_a@b=1; };',
+    'Server { x required; user_a@b="1";\n# user_old="2"\n}; // \ufffd',
+  ])('accepts %j, which Java refuses, but which has one meaning', (text) => {
+    expect(usersOfJaas(text, 'jaas.conf', 'Server')).toEqual(usersOf({ 'a@b': '1' }))
+  })
+
+  it.each([
+    ['\nServer { x required user_a="hidden";', problem('Malformed jaas.conf:2 ', 'Server', '};')],
+    ['Server { x required;\nClient { x required user_a="hidden"; };', problem('Malformed jaas.conf:1 ', 'Server')],
+    ['Server { };\nServer { x required user_a="hidden"; };', problem('Malformed jaas.conf:2 ', 'Server')],
+    ['Server { };\nuser_a="hidden";', problem('Malformed jaas.conf:2 ')],
+    ['Server { x required\nuser_a="hidden; };', problem('Malformed jaas.conf:2 ')],
+    ['Server { x required\ruser_a="hidden\\', problem('Malformed jaas.conf:2 ')],
+    ['Server { x required user_a="hidden"; }; /*', problem('Malformed jaas.conf:1 ')],
+    ["Server { x required user_a='hidden'; };", problem('Malformed jaas.conf:1 ')],
+    ['Server { x required user_a=a/hidden\n; };', problem('Malformed jaas.conf:1 ')],
+    ['Server { x required user_a=a hidden; };', problem('Malformed jaas.conf:1 ')],
+    ['Server { x required\nuser_a="hidden\ufffd"; };', problem('Malformed jaas.conf:2 ', 'UTF-8')],
+    ['Server { x required\n\nuser_a=; };', problem('Malformed jaas.conf:3 ')],
+    ['Server { x required\nuser_a="${hidden}"; };', problem('Invalid jaas.conf:2 users', 'saslUsersFile')],
     [
       'Server { Krb5LoginModule required useKeyTab=true; };',
       problem('Invalid jaas.conf:1 users', 'Server', 'DigestLoginModule'),
@@ -51,12 +79,16 @@ describe('the JAAS parser', () => {
 
 describe('the user:password parser', () => {
   it('reads one user per line and allows special characters in passwords', () => {
-    expect(usersOfLines('# people\n\nbob:a:b #c \r\nann:\n', 'users')).toEqual(usersOf({ bob: 'a:b #c ', ann: '' }))
+    expect(usersOfLines(' # people \ufffd\n\n  bob:a:b #c \r\nann:\r', 'users')).toEqual(
+      usersOf({ bob: 'a:b #c ', ann: '' }),
+    )
   })
 
   it.each([
     ['bob:hidden\nhidden', problem('Invalid users:2 users')],
     [':hidden', problem('Invalid users:1 users')],
+    ['bob : hidden', problem('Invalid users:1 users')],
+    ['bob:hidden\ufffd', problem('Malformed users:1 users', 'UTF-8')],
   ])('reports the error in %j', (text, expected) => {
     const users = usersOfLines(text, 'users')
     expect(isLeft(users) && summarize(users.left)).toEqual(expected)
