@@ -19,6 +19,7 @@ import type { MyId, StartConfiguration, TlsWithKeys } from '../configuration/sta
 import { resolveSettings, warningsOf } from '../configuration/start-configuration.js'
 import type { Parsed } from '../configuration/zoo-cfg.js'
 import { parse, withCauses } from '../configuration/zoo-cfg.js'
+import { misreadDirectories } from './misread-directories.js'
 
 export interface LoadedConfiguration {
   readonly configuration: StartConfiguration
@@ -57,6 +58,8 @@ const loadReferencedFiles = async (
   file: string,
 ): Promise<Either<readonly ConfigurationError[], LoadedConfiguration>> => {
   const { notes, settings } = parsed
+  const misread = await misreadDirectories(host.files, parsed, file)
+  if (misread.length > 0) return left(misread)
   const tls = await loadTls(host, settings)
   const directoryErrors = await unusableDirectories(host, parsed, file)
   if (isLeft(tls)) return left([...directoryErrors, ...tls.left])
