@@ -1,7 +1,7 @@
 /** The options of `connect`. */
 import type { SessionOptions } from '../api/options.js'
 import { sessionRules } from '../api/options.js'
-import { abortSignal, limit, optionsOf, text, textOrBytes } from '../validation.js'
+import { abortSignal, arrayOf, flag, limit, oneOf, optionsOf, text, textOrBytes } from '../validation.js'
 
 /** Certificates and keys in PEM. */
 export interface ClientTls {
@@ -13,6 +13,16 @@ export interface ClientTls {
   readonly key?: string | Uint8Array | undefined
   /** Decrypts `key`, if it is encrypted. */
   readonly passphrase?: string | undefined
+  /** Revocation lists, one for each CA in `ca`. */
+  readonly crl?: readonly string[] | undefined
+  /** The oldest allowed version of TLS. Default: TLSv1.2. */
+  readonly minVersion?: 'TLSv1.2' | 'TLSv1.3' | undefined
+  /** The newest allowed version of TLS. Default: TLSv1.3. */
+  readonly maxVersion?: 'TLSv1.2' | 'TLSv1.3' | undefined
+  /** The allowed cipher suites, as OpenSSL's names with colons between them. Defaults to those of Node. */
+  readonly ciphers?: string | undefined
+  /** If false, any certificate from a trusted CA passes for any server. Default: true. */
+  readonly verifiesHost?: boolean | undefined
 }
 
 /** The options of {@link connect}. An option set to undefined has its default. */
@@ -27,10 +37,22 @@ export interface ConnectOptions extends SessionOptions {
   readonly signal?: AbortSignal | undefined
 }
 
+const tlsVersion = oneOf(['TLSv1.2', 'TLSv1.3'])
+
 /** Validation of {@link ConnectOptions}. */
 export const connectOptions = optionsOf<ConnectOptions>({
   ...sessionRules,
-  tls: optionsOf<ClientTls>({ ca: textOrBytes, cert: textOrBytes, key: textOrBytes, passphrase: text }),
+  tls: optionsOf<ClientTls>({
+    ca: textOrBytes,
+    cert: textOrBytes,
+    key: textOrBytes,
+    passphrase: text,
+    crl: arrayOf(text),
+    minVersion: tlsVersion,
+    maxVersion: tlsVersion,
+    ciphers: text,
+    verifiesHost: flag,
+  }),
   connectTimeoutMs: limit,
   signal: abortSignal,
 })

@@ -18,9 +18,10 @@ export const dialByTls = (tls: ClientTls): Transport['dial'] => {
       ca: forNode(tls.ca),
       cert: forNode(tls.cert),
       key: forNode(tls.key),
-      minVersion: 'TLSv1.2',
+      crl: tls.crl && [...tls.crl],
+      minVersion: tls.minVersion ?? 'TLSv1.2',
     })
-    return secureDial(() => context)
+    return secureDial(() => context, tls.verifiesHost)
   } catch (cause) {
     throw new ZooKeeperError('BADARGUMENTS', 'unsent', { reason: 'cannot load a TLS certificate or key', cause })
   }
