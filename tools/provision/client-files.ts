@@ -2,24 +2,17 @@
  * Writes the client files: ZooKeeper's client properties, and keys that begin with `zab.`, which its client ignores.
  * tools/cli/client/client-file.ts reads them.
  */
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import path from 'node:path'
 import { replaceFile } from '../../oracle/runners/launcher/directory.js'
+import { CLIENT_KEYS } from '../../src/configuration/client-tls.js'
 import { valueIn, withValue } from '../../src/configuration/server-lines.js'
 import type { Configuration } from '../../src/core/configuration.js'
+import { readEditableSync, readTextSync } from '../../src/host/node/small-file.js'
+import { orThrow } from '../../src/host/small-file.js'
 import { showAddress } from '../../src/service/configuration/host.js'
 import { type Entry, renderProperties } from '../../src/service/configuration/properties.js'
 import { FILES } from './layout.js'
-
-/** The keys of a client file that `zab` reads. */
-export const CLIENT_KEYS = {
-  servers: 'zab.servers',
-  secure: 'zookeeper.client.secure',
-  keyStore: 'zookeeper.ssl.keyStore.location',
-  trustStore: 'zookeeper.ssl.trustStore.location',
-  auth: 'zab.auth',
-  passwordFile: 'zab.passwordFile',
-} as const
 
 const HEADER = '# Pass this file to zab as ZAB_CLIENT or --client, and to zkCli.sh as -client-configuration.\n'
 
@@ -48,10 +41,11 @@ export const writeClientFile = (file: string, ensemble: Configuration, entries: 
 export const refreshClientFiles = (out: string, ensemble: Configuration): void => {
   const folder = path.dirname(path.join(out, FILES.adminClient))
   for (const name of existsSync(folder) ? readdirSync(folder).filter((each) => each.endsWith('.properties')) : []) {
-    const text = readFileSync(path.join(folder, name), 'utf8')
+    const file = path.join(folder, name)
+    const text = orThrow(readTextSync(file))
     const edited = withValue(text, CLIENT_KEYS.servers, connectStringOf(ensemble))
     if (valueIn(text, CLIENT_KEYS.servers) !== undefined && edited !== text)
-      replaceFile(path.join(folder, name), edited)
+      replaceFile(file, orThrow(readEditableSync(file)).encode(edited))
   }
 }
 

@@ -36,11 +36,12 @@ it('gives each remaining folder the members, the removed servers and the id, and
 
 it('updates every client file that has addresses, and no other file', async () => {
   const { out, read, refresh } = await prepare()
-  writeFileSync(join(out, 'clients/own.properties'), 'zab.servers=h1:2281\n')
+  writeFileSync(join(out, 'clients/own.properties'), '# José\nzab.servers=h1:2281\n', 'latin1')
   writeFileSync(join(out, 'clients/other.properties'), 'a=b\n')
   refresh([2, 4, 5])
   for (const name of ['admin', 'program', 'own'])
     expect(valueIn(read(`clients/${name}.properties`), 'zab.servers')).toBe('h2:2281,h4:2281,h5:2281')
+  expect(readFileSync(join(out, 'clients/own.properties'), 'latin1')).toContain('# José')
   expect(read('clients/other.properties')).toBe('a=b\n')
 })
 

@@ -1,17 +1,20 @@
 /** Command-line options for authentication and TLS. */
-import { readFileSync } from 'node:fs'
 import type { Command } from 'commander'
 import { InvalidArgumentError, Option } from 'commander'
-import { getOrElseW } from 'fp-ts/lib/Either.js'
+import { type Either, getOrElseW, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { ClientCredential, ClientTls, ConnectOptions } from '../../../src/client/node/index.js'
 import { dialByTls } from '../../../src/client/node/tls.js'
 import type { Transport } from '../../../src/host/transport.js'
-import { problemOf } from '../../../src/host/runtime/problem.js'
+import type { TlsSettings } from '../../../src/configuration/tls-settings.js'
+import { readStrictTextSync, readTextSync } from '../../../src/host/node/small-file.js'
+import { type ConfigurationError, showError } from '../../../src/service/configuration/error.js'
 import { type ClientFile, readClientFile } from './client-file.js'
 
 export interface TlsFlags {
-  readonly tlsCa?: Buffer
-  readonly tlsKey?: Buffer
+  readonly tlsCa?: string | Buffer
+  readonly tlsKey?: string | Buffer
+  /** The other TLS settings of a client file. They enable TLS even without a store. */
+  readonly tlsOptions?: ClientTls
   /** The names of the two files, for a command that repeats this one. */
   readonly tlsCaFile?: string
   readonly tlsKeyFile?: string
@@ -42,30 +45,51 @@ export interface ClientFileFlags {
  * @param isNeeded false if the other flags make the command ignore the file
  */
 export const withClientFile = (command: Command, isNeeded: () => boolean = () => true): Command =>
-  command.option('--client <file>', 'connect as this client file says (default: $ZAB_CLIENT)').hook('preAction', () => {
-    const flags = command.opts<AccessFlags & ClientFileFlags>()
-    const name = flags.client ?? process.env['ZAB_CLIENT'] ?? ''
-    if (name === '' || flags.clientFile !== undefined || !isNeeded()) return
-    const fail = (problem: string): never =>
-      command.error(`error: ${flags.client === undefined ? 'ZAB_CLIENT' : '--client'}: ${problem}`)
-    const file = getOrElseW(fail)(readClientFile(name))
-    const hasOwnIdentity = [flags.auth, flags.passwordFile, flags.tlsCa, flags.tlsKey].some(
-      (flag) => flag !== undefined,
-    )
-    const set = (flag: keyof AccessFlags, value: string | undefined, parse: (text: string) => unknown): void => {
-      if (value === undefined || flags[flag] !== undefined) return
-      try {
-        command.setOptionValue(flag, parse(value))
-      } catch (error) {
-        fail(`${name} names ${flag === 'auth' ? 'invalid credentials' : value}. ${problemOf(error)}`)
+  command
+    .option('--client <file>', 'connect as this client file says (default: $ZAB_CLIENT)')
+    .hook('preAction', async () => {
+      const flags = command.opts<AccessFlags & ClientFileFlags>()
+      const name = flags.client ?? process.env['ZAB_CLIENT'] ?? ''
+      if (name === '' || flags.clientFile !== undefined || !isNeeded()) return
+      const orFail = getOrElseW((errors: ConfigurationError | readonly ConfigurationError[]): never => {
+        const origin = flags.client === undefined ? 'ZAB_CLIENT' : '--client'
+        return command.error(`error: ${origin}: ${[errors].flat().map(showError).join('\n')}`)
+      })
+      const file = orFail(readClientFile(name))
+      const hasOwnIdentity = [flags.auth, flags.passwordFile, flags.tlsCa, flags.tlsKey].some(
+        (flag) => flag !== undefined,
+      )
+      const { auth, passwordFile } = hasOwnIdentity ? { auth: undefined, passwordFile: undefined } : file
+      const supplied = {
+        ...(file.tls && orFail(await loadTls(file.tls, flags))),
+        ...(auth !== undefined && { auth: collectCredential(auth, []) }),
+        ...(passwordFile !== undefined && { passwordFile: orFail(readPassword(passwordFile)) }),
+        clientFile: file,
       }
-    }
-    set('tlsCa', file.trustStore, readTrustStore)
-    set('tlsKey', file.keyStore, readKeyStore)
-    set('auth', hasOwnIdentity ? undefined : file.auth, (text) => collectCredential(text, []))
-    set('passwordFile', hasOwnIdentity ? undefined : file.passwordFile, readPassword)
-    command.setOptionValue('clientFile', file)
+      for (const [flag, value] of Object.entries(supplied)) command.setOptionValue(flag, value)
+    })
+
+/** Reads the stores of a client file as a server reads its own. Skips a store that a flag replaces. */
+const loadTls = async (
+  tls: TlsSettings,
+  { tlsCa, tlsKey }: TlsFlags,
+): Promise<Either<ConfigurationError, TlsFlags>> => {
+  const { readCredentials } = await import('../../../src/transport/node/tls/credentials.js')
+  const keyStore = tlsKey === undefined ? tls.keyStore : undefined
+  const trustStore = tlsCa === undefined ? tls.trustStore : undefined
+  const read = await readCredentials({ ...tls, keyStore, trustStore })
+  if (isLeft(read)) {
+    const key = `zookeeper.${read.left.key}`
+    const remedy = read.left.code === 'NoPassword' ? `set ${key.replace('location', 'password')}` : read.left.remedy
+    return left({ ...read.left, key, remedy })
+  }
+  const { ca = [], cert = '', ciphers, crl, key = '', maxVersion, minVersion } = read.right
+  return right({
+    ...(trustStore && { tlsCa: ca.join('') }),
+    ...(keyStore && { tlsKey: cert + key }),
+    tlsOptions: { crl, minVersion, maxVersion, ciphers: ciphers || undefined, verifiesHost: tls.verifiesHost },
   })
+}
 
 /**
  * Adds `--auth` and `--password-file`. A password file is safer, because all local users can read command-line
@@ -78,7 +102,9 @@ export const withAuth = (command: Command, examples: string): Command =>
       if (problem !== undefined) command.error(`error: ${problem}`)
     })
     .addOption(new Option('--auth <scheme:auth>', `authenticate as ${examples}`).argParser(collectCredential))
-    .option('--password-file <file>', 'read the password for --auth scheme:user from this file', readPassword)
+    .option('--password-file <file>', 'read the password for --auth scheme:user from this file', (file) =>
+      orUsageError(readPassword(file)),
+    )
 
 /**
  * Returns an error message if a user name is given without a password, or a password file without a user name. Servers
@@ -127,8 +153,8 @@ export const accessOf = (flags: AccessFlags): Pick<ConnectOptions, 'credentials'
 })
 
 /** Returns the TLS settings, or undefined for plaintext. */
-const tlsOf = ({ tlsCa, tlsKey }: TlsFlags): ClientTls | undefined =>
-  (tlsCa ?? tlsKey) && { ca: tlsCa, cert: tlsKey, key: tlsKey }
+const tlsOf = ({ tlsCa, tlsKey, tlsOptions }: TlsFlags): ClientTls | undefined =>
+  (tlsCa ?? tlsKey ?? tlsOptions) === undefined ? undefined : { ...tlsOptions, ca: tlsCa, cert: tlsKey, key: tlsKey }
 
 /** Returns a TLS dial function for commands that need no session, or undefined for plaintext. */
 export const dialOf = (flags: TlsFlags): Transport['dial'] | undefined => {
@@ -143,30 +169,40 @@ const collectCredential = (text: string, before: readonly TextCredential[] | und
   return [...(before ?? []), { scheme: text.slice(0, colon), auth: text.slice(colon + 1) }]
 }
 
-const readPassword = (file: string): string =>
-  contentOf(file)
-    .toString()
-    .replace(/\r?\n$/, '')
-
-/** Reads a file that an option names. A failure becomes a usage error. */
-const contentOf = (file: string): Buffer => {
-  try {
-    return readFileSync(file)
-  } catch (error) {
-    throw new InvalidArgumentError(problemOf(error))
-  }
+/** Reads a password. The line breaks around it are not part of it, but spaces are. */
+const readPassword = (file: string): Either<ConfigurationError, string> => {
+  const text = readStrictTextSync(file)
+  if (isLeft(text)) return text
+  const password = /[^\r\n](?:[^]*[^\r\n])?/.exec(text.right)?.[0]
+  return password === undefined ? left({ ...NO_PASSWORD, file }) : right(password)
 }
 
+/** A server accepts any digest password, so an empty one would select another identity without an error. */
+const NO_PASSWORD = {
+  kind: 'Missing',
+  line: 0,
+  key: '',
+  reason: 'the file is empty',
+  remedy: 'write the password in it',
+} as const
+
+/** Turns the failure to read a file that an option names into a usage error. */
+const orUsageError = getOrElseW((error: ConfigurationError): never => {
+  throw new InvalidArgumentError(showError(error))
+})
+
 /** Reads a PEM file. Creating a dial function validates the data and opens no connection. */
-const readStore = (file: string, flag: 'tlsCa' | 'tlsKey', expected: string): Buffer => {
-  const store = contentOf(file)
+const readStore = (file: string, flag: 'tlsCa' | 'tlsKey', expected: string): string => {
+  const store = orUsageError(readTextSync(file))
   try {
     dialOf({ [flag]: store })
     return store
   } catch {
-    throw new InvalidArgumentError(`Expected a PEM file with ${expected}.`)
+    throw new InvalidArgumentError(
+      `Expected a PEM file with ${expected}. For PKCS#12 or an encrypted key, use a client file (docs/client.md).`,
+    )
   }
 }
 
-const readTrustStore = (file: string): Buffer => readStore(file, 'tlsCa', 'CA certificates')
-const readKeyStore = (file: string): Buffer => readStore(file, 'tlsKey', 'a certificate and its private key')
+const readTrustStore = (file: string): string => readStore(file, 'tlsCa', 'CA certificates')
+const readKeyStore = (file: string): string => readStore(file, 'tlsKey', 'a certificate and its private key')

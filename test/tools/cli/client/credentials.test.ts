@@ -42,3 +42,17 @@ it.each([[[]], [['--auth', 'digest:user:other']]])(
 it('rejects a digest user without a password', () => {
   expect(() => credentials('--auth', 'digest:admin')).toThrow(/digest:admin.*--password-file/)
 })
+
+it.each([
+  ['a mark and CRLF', Buffer.from('\ufeff sé \r\n')],
+  ['UTF-16', Buffer.from('\ufeff sé \r\n', 'utf16le')],
+  ['blank lines', Buffer.from('\n sé \n\n')],
+])('reads a password file with %s, and keeps its spaces', (_, bytes) => {
+  writeFileSync(file, bytes)
+  expect(credentials('--auth', 'digest:one', '--password-file', file)).toEqual([{ scheme: 'digest', auth: 'one: sé ' }])
+})
+
+it.each(['\n', 'sé'])('rejects the password file %j in ISO 8859-1', (text) => {
+  writeFileSync(file, text, 'latin1')
+  expect(() => credentials('--auth', 'digest:one', '--password-file', file)).toThrow(file)
+})
