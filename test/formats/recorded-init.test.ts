@@ -93,8 +93,10 @@ it.each(commitsWith('init/clients/admin.properties'))(
     for (const name of ['admin', 'program'])
       expect(value(readClientFile(join(out, `clients/${name}.properties`)))).toMatchObject({
         servers: hosts.map((host) => host.split(':', 2).join(':')).join(','),
-        trustStore: join(out, 'clients/authority.pem'),
-        keyStore: join(out, `clients/${name}.pem`),
+        tls: {
+          trustStore: { path: join(out, 'clients/authority.pem') },
+          keyStore: { path: join(out, `clients/${name}.pem`) },
+        },
       })
   },
 )

@@ -58,7 +58,8 @@ export const addStatus: AddCommand = (program, finish) => {
     .option('--send <word>', 'print the response to this four-letter word, such as mntr', readWord)
     .option('--json', 'print the results as JSON')
     .action(async (given: readonly Address[] | undefined, flags: Flags) => {
-      const servers = given ?? (flags.clientFile === undefined ? [LOCAL_SERVER] : readServers(flags.clientFile.servers))
+      const servers =
+        given ?? (flags.clientFile?.servers === undefined ? [LOCAL_SERVER] : readServers(flags.clientFile.servers))
       if (flags.fromEnv && (command.args.length > 0 || flags.send !== undefined))
         return finish(reportUsageError('--from-env cannot be combined with hosts or --send. Pass only one of them'))
       if (flags.fromEnv) return finish(await printHealth(flags))
