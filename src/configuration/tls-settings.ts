@@ -40,6 +40,7 @@ export interface TlsCredentials {
   readonly key?: string
   readonly cert?: string
   readonly ca?: string[]
+  readonly allowPartialTrustChain?: boolean
   readonly crl?: string[]
   readonly minVersion?: TlsVersion
   readonly maxVersion?: TlsVersion

@@ -169,6 +169,31 @@ describe('a trust store from keytool', () => {
     expect(await credentialsOf({ trustStore })).toEqual(await credentialsOf({}))
   })
 
+  it("ends chains at an imported issuing CA, but not at the issuer of the store's own key", async () => {
+    const [ours, imported] = [
+      new Authority(directory, 'ours', authority),
+      new Authority(directory, 'imported', authority),
+    ]
+    const trustStore = { ...storeAt(at('both.p12')), password }
+    run('openssl', 'pkcs12', '-export', '-in', ours.issue(), '-passout', 'pass:secret', '-out', trustStore.path)
+    expect(await credentialsOf({ trustStore })).not.toHaveProperty('allowPartialTrustChain')
+    run(
+      'keytool',
+      '-importcert',
+      '-noprompt',
+      '-file',
+      imported.file,
+      '-storepass',
+      'secret',
+      '-keystore',
+      trustStore.path,
+    )
+    expect(await credentialsOf({ trustStore })).toMatchObject({
+      allowPartialTrustChain: true,
+      ca: [readFileSync(imported.file, 'utf8')],
+    })
+  })
+
   it('can be read with the encryption of Java 8', { tags: 'full' }, async () => {
     const trustStore = { ...importAuthority('java8.p12', 'PKCS12', '-J-Dkeystore.pkcs12.legacy'), password }
     expect(await credentialsOf({ trustStore })).toEqual(await credentialsOf({}))

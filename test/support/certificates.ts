@@ -27,14 +27,16 @@ export class Authority {
   private readonly revoked = new Set<number>()
   private serial = 0
 
+  /** With a `parent`, this is an intermediate CA, and its key stores include its certificate. */
   constructor(
     private readonly directory: string,
     private readonly name = 'authority',
+    private readonly parent?: Authority,
+    kind: keyof typeof ISSUER_KINDS = 'authority',
   ) {
     this.file = join(directory, `${name}.pem`)
     this.subject = distinguishedName(`/CN=${name}`)
-    const isAuthority = sequence(oid(BASIC_CONSTRAINTS), TRUE, octets(sequence(TRUE)))
-    writeFileSync(this.file, this.certify(this.subject, this.keys.publicKey, 2, isAuthority))
+    writeFileSync(this.file, (parent ?? this).certify(this.subject, this.keys.publicKey, 2, ISSUER_KINDS[kind]))
   }
 
   /** Returns the path of a PEM key store with a certificate and its key. A `.key` file beside it holds only the key. */
@@ -45,7 +47,7 @@ export class Authority {
     const key = privateKey.export({ type: 'pkcs8', format: 'pem' }).toString()
     const file = join(this.directory, `${this.name}-${this.serial}`)
     writeFileSync(`${file}.key`, key)
-    writeFileSync(`${file}.pem`, certificate + key)
+    writeFileSync(`${file}.pem`, certificate + (this.parent ? readFileSync(this.file, 'utf8') : '') + key)
     return `${file}.pem`
   }
 
@@ -86,11 +88,11 @@ const generateKeys = () => generateKeyPairSync('ec', { namedCurve: 'P-256' })
 const CONTEXT_SPECIFIC = 3
 const DAY_MS = 86_400_000
 
-const encode = (value: asn1.Sequence): Buffer => Buffer.from(value.toBER())
+const encode = (value: asn1.AsnType): Buffer => Buffer.from(value.toBER())
 const sequence = (...value: asn1.AsnType[]) => new asn1.Sequence({ value })
 const integer = (value: number) => new asn1.Integer({ value })
 const oid = (value: string) => new asn1.ObjectIdentifier({ value })
-const octets = (value: asn1.Sequence) => new asn1.OctetString({ valueHex: encode(value) })
+const octets = (value: asn1.AsnType) => new asn1.OctetString({ valueHex: encode(value) })
 const inDays = (days: number) => new asn1.UTCTime({ valueDate: new Date(Date.now() + days * DAY_MS) })
 const explicit = (tagNumber: number, value: asn1.AsnType) =>
   new asn1.Constructed({ idBlock: { tagClass: CONTEXT_SPECIFIC, tagNumber }, value: [value] })
@@ -101,7 +103,17 @@ const TRUE = new asn1.Boolean({ value: true })
 const VERSION_3 = integer(2)
 const ECDSA_WITH_SHA256 = sequence(oid('1.2.840.10045.4.3.2'))
 const BASIC_CONSTRAINTS = '2.5.29.19'
+const KEY_USAGE = '2.5.29.15'
 const SUBJECT_ALTERNATIVE_NAME = '2.5.29.17'
+
+const KEY_CERT_SIGN = new asn1.BitString({ unusedBits: 2, valueHex: Uint8Array.of(0x04) })
+
+/** The extension of an issuer's own certificate. Only the first kind has the right to issue. */
+const ISSUER_KINDS = {
+  authority: sequence(oid(BASIC_CONSTRAINTS), TRUE, octets(sequence(TRUE))),
+  leaf: undefined,
+  'leaf with keyCertSign': sequence(oid(KEY_USAGE), TRUE, octets(KEY_CERT_SIGN)),
+}
 
 /** Each attribute has the string type that OpenSSL gives it. */
 const ATTRIBUTES = [

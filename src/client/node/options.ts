@@ -5,7 +5,7 @@ import { abortSignal, arrayOf, flag, limit, oneOf, optionsOf, text, textOrBytes 
 
 /** Certificates and keys in PEM. */
 export interface ClientTls {
-  /** The trusted CA certificates. Defaults to Node's built-in CAs. */
+  /** The trusted certificates: roots, issuing CAs or those of the servers themselves. Defaults to Node's built-in CAs. */
   readonly ca?: string | Uint8Array | undefined
   /** The client certificate, for servers that require one. */
   readonly cert?: string | Uint8Array | undefined

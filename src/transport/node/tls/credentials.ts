@@ -1,17 +1,20 @@
 /** Reads and validates a key store and a trust store. */
 import { constants, type KeyObject, type X509Certificate } from 'node:crypto'
-import { readFile } from 'node:fs/promises'
 import { createSecureContext } from 'node:tls'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { chain, isLeft, left, right, tryCatch } from 'fp-ts/lib/Either.js'
 import type { ConfigurationError } from '../../../service/configuration/error.js'
 import { problemOf } from '../../../host/runtime/problem.js'
+import { smallFiles } from '../../../host/node/small-file.js'
+import { readBytes, readText } from '../../../host/small-file.js'
+import { checkEncoding, decodeText } from '../../../configuration/text-file.js'
 import { opensslNames } from '../../../configuration/cipher-suites.js'
 import { loadSubjectParser, showSubject } from './names.js'
 import { BEGIN, readPem } from './pem.js'
 import { readPkcs12 } from './pkcs12.js'
 import type { StoreFile, TlsCredentials, TlsSettings } from '../../../configuration/tls-settings.js'
 import type { Store, StoreProblem } from './store.js'
+import { isRoot, partialChainsTo } from './trust.js'
 
 /** Returns Node's TLS options, or Left if a store is unusable. Rejects only if asn1js is not installed. */
 export const readCredentials = async (
@@ -84,20 +87,30 @@ const checkValidity = (certificate: X509Certificate): StoreProblem | undefined =
 }
 
 /** Extracts the trusted CA certificates from a trust store, and the revocation lists if they are enabled. */
-const authoritiesIn = ({ certificates, revocationLists }: Store, usesRevocationLists: boolean): Part => {
+const authoritiesIn = ({ certificates, revocationLists, trusted }: Store, usesRevocationLists: boolean): Part => {
   if (certificates.length === 0)
     return left({
       code: 'NoCertificate',
       reason: 'the file contains no certificate',
       remedy: 'add the certificates of the trusted authorities',
     })
-  if (usesRevocationLists && revocationLists.length === 0)
+  const ca = certificates.map(String)
+  if (!usesRevocationLists) return right({ ca, ...partialChainsTo(trusted) })
+  if (revocationLists.length === 0)
     return left({
       code: 'NoRevocationList',
       reason: 'the crl setting is enabled, but the file contains no revocation list',
       remedy: 'add a PEM revocation list for each authority, or disable crl',
     })
-  return right({ ca: certificates.map(String), ...(usesRevocationLists && { crl: [...revocationLists] }) })
+  // Node checks every certificate of a chain against its issuer's list, so no partial chain could pass.
+  if (!certificates.some(isRoot))
+    return left({
+      code: 'NoRoot',
+      reason: 'the crl setting requires whole chains, but the file contains no root CA',
+      remedy:
+        'disable crl, or add each CA up to the root with its revocation list, which trusts all that the root issues',
+    })
+  return right({ ca, crl: [...revocationLists] })
 }
 
 /**
@@ -131,34 +144,33 @@ const read = async (
   return part
 }
 
-/** Reads and decrypts a store. A password file overrides the configured password, and its final newline is ignored. */
-const readStore = async ({ password, passwordPath, path }: StoreFile): Promise<Either<StoreProblem, Store>> => {
-  const bytes = await readBytes(path)
-  if (isLeft(bytes)) return bytes
-  const secret =
-    passwordPath === undefined ? right(Buffer.from(password?.reveal() ?? '')) : await readBytes(passwordPath)
-  if (isLeft(secret)) return secret
-  return storeIn(bytes.right, secret.right.toString().replace(/\r?\n$/, ''), path)
+/** Reads and decrypts a store. */
+const readStore = async (file: StoreFile): Promise<Either<StoreProblem, Store>> => {
+  const bytes = await readBytes(smallFiles, file.path)
+  if (isLeft(bytes)) return left({ code: 'Unreadable', reason: bytes.left.reason, remedy: bytes.left.remedy })
+  const password = await passwordOf(file)
+  if (!isLeft(password)) return storeIn(Buffer.from(bytes.right), password.right, file.path)
+  const { reason, remedy } = password.left
+  return left({ code: 'Unreadable', reason: `its password file ${password.left.file}: ${reason}`, remedy })
 }
 
-const readBytes = async (path: string): Promise<Either<StoreProblem, Buffer>> => {
-  try {
-    return right(await readFile(path))
-  } catch (error) {
-    const reason = `cannot read the file: ${problemOf(error)}`
-    return left({ code: 'Unreadable', reason, remedy: 'check the path and the file permissions' })
-  }
+/** A password file overrides the configured password, and its final newline is ignored. */
+const passwordOf = async ({ password, passwordPath }: StoreFile): Promise<Either<ConfigurationError, string>> => {
+  if (passwordPath === undefined) return right(password?.reveal() ?? '')
+  const text = await readText(smallFiles, passwordPath)
+  return isLeft(text) ? text : checkEncoding(text.right.replace(/\r?\n$/, ''), passwordPath)
 }
 
 /** Detects the format from the contents, because most `.jks` files now contain PKCS#12. */
 const storeIn = async (bytes: Buffer, password: string, path: string): Promise<Either<StoreProblem, Store>> => {
   if (JAVA_MAGIC_NUMBERS.includes(bytes.subarray(0, 4).toString('hex'))) return left(javaStoreProblem(path))
   if (bytes[0] === SEQUENCE) return readPkcs12(bytes, password)
-  if (bytes.includes(BEGIN)) return readPem(bytes.toString('latin1'), password)
+  const text = decodeText(bytes)
+  if (text.includes(BEGIN)) return readPem(text, password)
   return left({
     code: 'UnsupportedFormat',
-    reason: 'the file is neither PEM nor PKCS#12',
-    remedy: 'convert it to one of these formats',
+    reason: text.trim() === '' ? 'the file is empty' : 'the file is neither PKCS#12 nor PEM in a known encoding',
+    remedy: 'check the path, or save the store as PKCS#12, or as PEM in UTF-8',
   })
 }
 

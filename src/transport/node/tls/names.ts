@@ -6,6 +6,7 @@ import type * as Asn1 from 'asn1js'
 import { getOrElseW } from 'fp-ts/lib/Either.js'
 import { certifiedIdOf } from '../../../configuration/generated.js'
 import type { ServerCertificate } from '../../../server/peers/admission.js'
+import { canonicalHost } from '../../../service/configuration/host.js'
 import { subjectOf } from '../../../wire/certificate.js'
 import type { Socket } from '../../../host/socket.js'
 import type { TlsPeer } from '../../../host/transport.js'
@@ -81,7 +82,10 @@ export const hasHost = (certificate: X509Certificate | undefined): boolean =>
 export const isValidForHost = (certificate: X509Certificate, host: string): boolean => {
   try {
     if (isIP(host) !== 0) return certificate.checkIP(host) !== undefined
-    return certificate.checkHost(host, { subject: 'never', partialWildcards: false }) !== undefined
+    // A trailing dot only tells the resolver that the name is complete, so certificates usually omit it.
+    return [canonicalHost(host), host].some(
+      (name) => certificate.checkHost(name, { subject: 'never', partialWildcards: false }) !== undefined,
+    )
   } catch {
     // OpenSSL rejects names that contain NUL, and IPv6 addresses with a zone.
     return false

@@ -6,20 +6,24 @@ import { passwordProblem, type Store, type StoreProblem } from './store.js'
 
 /** Parses a PEM file. Returns Left if a certificate is corrupt or a key cannot be decrypted. */
 export const readPem = (text: string, password: string): Either<StoreProblem, Store> => {
-  const blocks = blocksOf(text)
-  const ending = (label: string): readonly string[] =>
-    blocks.flatMap((block) => (block.label.endsWith(label) ? [block.text] : []))
   try {
-    const certificates = ending('CERTIFICATE').map((block) => new X509Certificate(block))
-    return readKeys(ending('PRIVATE KEY'), password, { certificates, revocationLists: revocationListsIn(text) })
+    const certificates = certificatesIn(text)
+    const others = { certificates, trusted: certificates, revocationLists: revocationListsIn(text) }
+    return readKeys(blocksEndingIn('PRIVATE KEY', text), password, others)
   } catch {
     return left({ code: 'Damaged', reason: 'the file contains a corrupt certificate', remedy: 'regenerate the file' })
   }
 }
 
+/** Returns the certificates of a PEM file. Throws if one is corrupt. */
+export const certificatesIn = (text: string): readonly X509Certificate[] =>
+  blocksEndingIn('CERTIFICATE', text).map((block) => new X509Certificate(block))
+
 /** Returns the revocation lists of a PEM file, each in PEM format. */
-export const revocationListsIn = (text: string): readonly string[] =>
-  blocksOf(text).flatMap((block) => (block.label.endsWith('X509 CRL') ? [block.text] : []))
+export const revocationListsIn = (text: string): readonly string[] => blocksEndingIn('X509 CRL', text)
+
+/** Returns the blocks of a PEM file in the only layout that OpenSSL reads. */
+export const plainPem = (text: string): string => blocksEndingIn('', text).join('')
 
 /** Decrypts the private keys and completes the store with them. Any failure is reported as a password problem. */
 const readKeys = (
@@ -34,20 +38,19 @@ const readKeys = (
   }
 }
 
-interface Block {
-  readonly label: string
-  readonly text: string
-}
-
-/** Extracts each block from `-----BEGIN X-----` to `-----END X-----`, ignoring text between blocks. */
-const blocksOf = (text: string): readonly Block[] =>
+/**
+ * Extracts each block from `-----BEGIN X-----` to `-----END X-----` whose label X has this ending. Ignores the text
+ * between blocks, and the white space around lines.
+ */
+const blocksEndingIn = (ending: string, text: string): readonly string[] =>
   text
     .split(BEGIN)
     .slice(1)
-    .map((part) => {
+    .flatMap((part) => {
       const label = part.slice(0, part.indexOf('-----'))
       const end = `-----END ${label}-----`
-      return { label, text: `${BEGIN}${part.slice(0, part.indexOf(end))}${end}\n` }
+      const lines = part.slice(0, part.indexOf(end)).split(/\r\n?|\n/)
+      return label.endsWith(ending) ? `${BEGIN}${lines.map((line) => line.trim()).join('\n')}${end}\n` : []
     })
 
 export const BEGIN = '-----BEGIN '

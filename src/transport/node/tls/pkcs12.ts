@@ -24,6 +24,8 @@ interface Libraries {
 }
 
 const PBES2 = '1.2.840.113549.1.5.13'
+/** The attribute that `keytool -importcert` gives a certificate. The chain of a key lacks it. */
+const TRUSTED_KEY_USAGE = '2.16.840.1.113894.746875.1.1'
 
 class PasswordError extends Error {}
 
@@ -36,7 +38,9 @@ export const readPkcs12 = async (bytes: Uint8Array, password: string): Promise<E
     return left({
       code: 'Damaged',
       reason: `the file is corrupt or unsupported: ${problemOf(error)}`,
-      remedy: 'convert it to PEM with openssl pkcs12 -legacy -nodes -in FILE -out FILE.pem, and use that file',
+      remedy:
+        'convert it to PEM with openssl pkcs12 -legacy -nodes -in FILE -out FILE.pem, and use that file. ' +
+        'For a single certificate in DER, use openssl x509 -inform DER -in FILE -out FILE.pem',
     })
   }
 }
@@ -51,10 +55,14 @@ const readStore = async (libraries: Libraries, bytes: Uint8Array, passphrase: st
   if (macData !== undefined && passphrase !== '') await verifyMac(libraries, macData, safe, password)
   const keys: KeyObject[] = []
   const certificates: X509Certificate[] = []
+  const trusted: X509Certificate[] = []
   for (const content of new pki.AuthenticatedSafe(decode(libraries, safe)).safeContents) {
-    for (const { bagValue: bag } of await readBags(libraries, content, password)) {
-      if (bag instanceof pki.CertBag)
-        certificates.push(new X509Certificate(Buffer.from(octetsOf(libraries, bag.certValue))))
+    for (const { bagValue: bag, bagAttributes = [] } of await readBags(libraries, content, password)) {
+      if (bag instanceof pki.CertBag) {
+        const certificate = new X509Certificate(Buffer.from(octetsOf(libraries, bag.certValue)))
+        certificates.push(certificate)
+        if (bagAttributes.some(({ type }) => type === TRUSTED_KEY_USAGE)) trusted.push(certificate)
+      }
       if (bag instanceof pki.PKCS8ShroudedKeyBag) checkIterations(iterationsOf(libraries, bag.encryptionAlgorithm))
       if (bag instanceof pki.PKCS8ShroudedKeyBag || bag instanceof pki.PrivateKeyInfo) {
         const key = Buffer.from(bag.toSchema().toBER())
@@ -62,7 +70,7 @@ const readStore = async (libraries: Libraries, bytes: Uint8Array, passphrase: st
       }
     }
   }
-  return { keys, certificates, revocationLists: [] }
+  return { keys, certificates, trusted, revocationLists: [] }
 }
 
 /**

@@ -3,6 +3,7 @@ import { X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { connect, type SecureContext } from 'node:tls'
 import type { Transport } from '../../../host/transport.js'
+import { canonicalHost } from '../../../service/configuration/host.js'
 import { dialOptions } from '../network.js'
 import { isValidForHost } from './names.js'
 
@@ -14,11 +15,13 @@ export const secureDial =
     const socket = connect({
       ...dialOptions(address, lookup),
       secureContext: context(),
-      // Server Name Indication allows only host names, not IP addresses.
-      ...(isIP(host) === 0 && { servername: host }),
+      // Server Name Indication allows only host names without a trailing dot (RFC 6066, section 3).
+      ...(isIP(host) === 0 && { servername: canonicalHost(host) }),
       checkServerIdentity: (_, { raw }) =>
         verifiesHost && !isValidForHost(new X509Certificate(raw), host)
-          ? new Error(`the server's certificate is not valid for ${host} (subjectAltName); reissue it with that name`)
+          ? new Error(
+              `the server's certificate is not valid for ${host} (subjectAltName); use a name that it lists, or reissue it with this one`,
+            )
           : undefined,
     })
     return socket.once('connect', () => socket.setNoDelay()).once('secureConnect', ready)

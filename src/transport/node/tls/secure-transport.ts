@@ -3,7 +3,14 @@
  *
  * During a rolling migration to TLS, a port can also accept plaintext. The first byte identifies the protocol.
  */
-import { createSecureContext, createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls'
+import {
+  createSecureContext,
+  createServer,
+  type SecureContext,
+  type SecureContextOptions,
+  type Server,
+  type TLSSocket,
+} from 'node:tls'
 import { limits } from '../../../configuration/limits.js'
 import type { Socket } from '../../../host/socket.js'
 import { HandshakeQueue, type QueuedHandshake } from '../../handshake-queue.js'
@@ -37,15 +44,14 @@ export interface SecureTransport extends Transport {
 /** Creates a TLS transport. Throws if OpenSSL rejects the credentials. */
 export const makeSecureTransport = (options: SecureTransportOptions): SecureTransport => {
   const handshakes = new Handshakes(options)
-  let context = createSecureContext(options.credentials)
+  let context = handshakes.use(options.credentials)
   return {
     accept: (accepted, ready, isUseful) => handshakes.expect(accepted, ready, false, isUseful),
     acceptEither: (accepted, ready, isUseful) => handshakes.expect(accepted, ready, true, isUseful),
     dial: secureDial(() => context, options.settings.verifiesHost),
     tlsPeerOf,
     renew: (credentials) => {
-      context = createSecureContext(credentials)
-      handshakes.server.setSecureContext(credentials)
+      context = handshakes.use(credentials)
     },
     stop: () => handshakes.stop(),
   }
@@ -66,7 +72,7 @@ interface PendingHandshake extends QueuedHandshake {
 }
 
 class Handshakes {
-  readonly server: Server
+  private readonly server: Server
   /** Keyed by both endpoints, because Node does not expose the TCP socket underneath a TLS socket. */
   private readonly handshakes = new Map<string, PendingHandshake>()
   private readonly pending = makePendingConnections<string>(limits, (endpoints, reason) =>
@@ -77,11 +83,21 @@ class Handshakes {
   constructor(private readonly options: SecureTransportOptions) {
     const requestCert = options.settings.clientAuth !== 'none'
     // Node would reject invalid certificates silently. `problemWith` checks them instead, so that the reason is logged.
-    this.server = createServer({ ...options.credentials, requestCert, rejectUnauthorized: false })
+    this.server = createServer({ ca: [], requestCert, rejectUnauthorized: false })
     this.server.on('secureConnection', (socket) => this.handleSecureConnection(socket))
     this.server.on('tlsClientError', (error, socket) =>
       this.refuse(endpointsOf(socket), { code: 'tls_failed', detail: problemOf(error).trim() }),
     )
+  }
+
+  /** Makes new handshakes use these credentials. Returns their context, which also serves outgoing connections. */
+  use(credentials: SecureContextOptions): SecureContext {
+    // OpenSSL requires a session id context of a server that verifies clients.
+    const context = createSecureContext({ ...credentials, sessionIdContext: 'zab' })
+    // In Node 20 to 26, `setSecureContext` drops `allowPartialTrustChain`, so this sets the field that it would set.
+    // If Node renamed the field, the server would have no certificate, and every handshake would fail.
+    Object.assign(this.server, { _sharedCreds: context })
+    return context
   }
 
   /**

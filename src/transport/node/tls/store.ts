@@ -4,6 +4,8 @@ import type { KeyObject, X509Certificate } from 'node:crypto'
 export interface Store {
   readonly keys: readonly KeyObject[]
   readonly certificates: readonly X509Certificate[]
+  /** The certificates that Java trusts if this is a trust store: all of a PEM file, or those that PKCS#12 marks. */
+  readonly trusted: readonly X509Certificate[]
   /** Revocation lists in PEM format. */
   readonly revocationLists: readonly string[]
 }
@@ -19,6 +21,7 @@ export interface StoreProblem {
     | 'NoKey'
     | 'NoCertificate'
     | 'NoRevocationList'
+    | 'NoRoot'
     | 'Expired'
     | 'NotYetValid'
     | 'RejectedByOpenSsl'

@@ -4,6 +4,7 @@ import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { beforeAll, describe, expect, it } from 'vitest'
+import { dialByTls } from '../../../../src/client/node/tls.js'
 import { readCredentials } from '../../../../src/transport/node/tls/credentials.js'
 import type { TlsSettings } from '../../../../src/configuration/tls-settings.js'
 import { secret } from '../../../../src/service/secret.js'
@@ -79,6 +80,40 @@ describe('readCredentials', () => {
     expect([minVersion, maxVersion]).toEqual([protocols[0], protocols.at(-1)])
   })
 
+  it.each([
+    ['a byte-order mark', (text: string) => Buffer.from(`\ufeff${text}`)],
+    ['UTF-16', (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le')],
+    ['UTF-16 in big-endian order', (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
+    ['CRLF', (text: string) => Buffer.from(text.replaceAll('\n', '\r\n'))],
+    ['indented blocks', (text: string) => Buffer.from(text.includes('-----') ? text.replaceAll(/^/gm, ' \t') : text)],
+    ['no final newline', (text: string) => Buffer.from(text.trimEnd())],
+  ])('reads stores, revocation lists and password files with %s, and so does the client', async (_, save) => {
+    const encryption = { type: 'sec1', format: 'pem', cipher: 'aes-256-cbc', passphrase: 'sécret' } as const
+    const key = createPrivateKey(readFileSync(own)).export(encryption).toString()
+    const store = readFileSync(own, 'utf8').replace(/-----BEGIN PRIVATE[^]*/, key)
+    const trust = readFileSync(authority.file, 'utf8') + authority.revoke()
+    const read = async (encode: (text: string) => Buffer) => {
+      for (const [name, text] of Object.entries({ store, trust, word: 'sécret\n' }))
+        writeFileSync(at(name), encode(text))
+      const keyStore = { ...storeAt(at('store')), passwordPath: at('word') }
+      return value(
+        await readCredentials(settingsWith({ keyStore, trustStore: storeAt(at('trust')), usesRevocationLists: true })),
+      )
+    }
+    expect(await read(save)).toEqual(await read((text) => Buffer.from(text)))
+    expect(() =>
+      dialByTls({ ca: save(trust), cert: save(store), key: save(store), passphrase: 'sécret' }),
+    ).not.toThrow()
+  })
+
+  it('names a password file in another encoding, instead of calling the password wrong', async () => {
+    writeFileSync(at('latin'), 'sécret', 'latin1')
+    expect(await problemWith({ keyStore: { ...storeAt(own), passwordPath: at('latin') } })).toMatchObject({
+      code: 'Unreadable',
+      reason: expect.stringMatching(lineWith(at('latin'), 'UTF-8')),
+    })
+  })
+
   it('reports why a store is unusable', async () => {
     const key = readFileSync(own.replace('.pem', '.key'))
     writeFileSync(at('key-only.pem'), key)
@@ -89,7 +124,7 @@ describe('readCredentials', () => {
     writeFileSync(at('old.jks'), Buffer.from('feedfeed00000002', 'hex'))
     const expired = authority.issue({ subject: '/O=example/CN=late', days: -1 })
     for (const [file, code, ...values] of [
-      [at('missing'), 'Unreadable', 'ENOENT'],
+      [at('missing'), 'Unreadable'],
       [at('key-only.pem'), 'NoCertificate'],
       [at('others-key.pem'), 'NoCertificate'],
       [authority.file, 'NoKey'],

@@ -1,16 +1,19 @@
 // Tests TLS handshakes, certificate checks and plaintext detection over loopback.
+import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect, TLSSocket } from 'node:tls'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { dialByTls } from '../../../../src/client/node/tls.js'
 import { listen } from '../../../../src/transport/listener.js'
 import type { Socket } from '../../../../src/host/socket.js'
 import type { Transport } from '../../../../src/host/transport.js'
 import { nodeHost } from '../../../../src/shell/node/host.js'
 import { readCredentials } from '../../../../src/transport/node/tls/credentials.js'
 import { provenSubject } from '../../../../src/transport/node/tls/names.js'
+import { revocationListsIn } from '../../../../src/transport/node/tls/pem.js'
 import { makeSecureTransport, type SecureTransport } from '../../../../src/transport/node/tls/secure-transport.js'
 import type { TlsSettings } from '../../../../src/configuration/tls-settings.js'
 import { limits } from '../../../../src/configuration/limits.js'
@@ -350,4 +353,72 @@ describe('TLS', () => {
     expect(await log.lines.next()).toMatch(eventLine('tls.refused', 'SSL routines'))
     expect(await readFrom(transport, port)).toBe('hello')
   })
+})
+
+describe('a trust store without a root', () => {
+  const root = new Authority(directory, 'root')
+  const [issuing, sibling] = [new Authority(directory, 'issuing', root), new Authority(directory, 'sibling', root)]
+  const leaf = new Authority(directory, 'leaf', root, 'leaf')
+  const pretender = new Authority(directory, 'pretender', root, 'leaf with keyCertSign')
+  const impostor = new Authority(mkdtempSync(join(directory, 'impostor')), 'issuing', root)
+  const [peer, revoked] = [issuing.issue(), issuing.issue()]
+  const firstIn = (file: string): string => String(new X509Certificate(readFileSync(file)))
+
+  /** Returns whether a server, a dialling server and zab/client admit the peer. The server gets its store by a renewal. */
+  const admissions = async (trusted: string, store: string, usesRevocationLists = false): Promise<boolean[]> => {
+    const file = join(directory, 'anchors.pem')
+    writeFileSync(file, trusted)
+    const choices = { trustStore: storeAt(file), usesRevocationLists }
+    const [fresh, renewed] = [await endWith(choices), await endWith()]
+    renewed.transport.renew(await credentialsOf(settingsWith(choices)))
+    const other = (await endWith({ keyStore: storeAt(store) })).transport
+    const client = dialByTls({
+      ca: trusted,
+      crl: revocationListsIn(trusted),
+      cert: readFileSync(own),
+      key: readFileSync(own),
+    })
+    const pairs = [
+      [other, fresh.transport],
+      [other, renewed.transport],
+      [fresh.transport, other],
+      [{ dial: client }, other],
+    ] as const
+    return Promise.all(
+      pairs.map(async ([from, to]) => (await readFrom(from, (await openPort(to.accept)).port)) === 'hello'),
+    )
+  }
+
+  it.each([
+    ['the issuing CA admits its certificate', issuing.file, peer, true],
+    ['a pinned certificate admits its holder', peer, peer, true],
+    ["the issuing CA refuses a sibling's certificate", issuing.file, sibling.issue(), false],
+    ["the issuing CA refuses the root's certificate", issuing.file, root.issue(), false],
+    ['the issuing CA refuses another CA with its name', issuing.file, impostor.issue(), false],
+    ['a pinned certificate refuses another with its subject and issuer', peer, revoked, false],
+    ['a pinned certificate refuses what it has signed', leaf.file, leaf.issue(), false],
+    ['a pinned certificate with keyCertSign refuses what it has signed', pretender.file, pretender.issue(), false],
+  ])('with %s, in both directions and in the client', async (_, trusted, store, isAdmitted) => {
+    expect(await admissions(firstIn(trusted), store)).toEqual([isAdmitted, isAdmitted, isAdmitted, isAdmitted])
+  })
+
+  it('is refused with revocation lists, which apply once the root and its list are added', async () => {
+    const partial = firstIn(issuing.file) + issuing.revoke(revoked)
+    writeFileSync(join(directory, 'partial.pem'), partial)
+    const settings = settingsWith({ trustStore: storeAt(join(directory, 'partial.pem')), usesRevocationLists: true })
+    expect(await readCredentials(settings)).toMatchObject({ left: { code: 'NoRoot' } })
+    const verdicts = async (list: string, store: string) =>
+      new Set(await admissions(partial + firstIn(root.file) + list, store, true))
+    expect(await verdicts(root.revoke(), peer)).toEqual(new Set([true]))
+    expect(await verdicts(root.revoke(), revoked)).toEqual(new Set([false]))
+    expect(await verdicts(root.revoke(issuing.file), peer)).toEqual(new Set([false]))
+  })
+})
+
+it('verifies a name with a trailing dot, and omits the dot from the server name', async () => {
+  const { accepted, port } = await openPort((await endWith()).transport.accept)
+  const name = accepted.next().then((socket) => Reflect.get(socket, 'servername') as unknown)
+  const { dial } = (await endWith()).transport
+  const read = (host: string) => closed(dial({ host, port }, undefined, () => Promise.resolve(['127.0.0.1'])))
+  expect([await read('LocalHost.'), await name, await read('other.')]).toEqual(['hello', 'localhost', ''])
 })

@@ -1,5 +1,5 @@
 // Tests which protocols each port speaks, and what the transports report about their certificates.
-import { appendFileSync, renameSync } from 'node:fs'
+import { appendFileSync, readFileSync, renameSync } from 'node:fs'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { limits } from '../../../../src/configuration/limits.js'
 import type { TlsSettings } from '../../../../src/configuration/tls-settings.js'
@@ -97,7 +97,7 @@ it('evicts pending handshakes only on the peer ports, and closes all others when
 
 it('lists each certificate and revocation list once, and warns daily about those that expire soon', async () => {
   const trustStore = authority.issue({ subject: '/CN=trusted', days: 31 })
-  appendFileSync(trustStore, authority.revoke())
+  appendFileSync(trustStore, readFileSync(authority.file, 'utf8') + authority.revoke())
   const clientTls = await tlsWith(authority.issue({ subject: '/CN=own', days: 100 }), {
     prefix: 'ssl.',
     trustStore: storeAt(trustStore),
@@ -115,13 +115,14 @@ it('lists each certificate and revocation list once, and warns daily about those
     'ssl.keyStore CN=own 100',
     'ssl.quorum.keyStore CN=server-3 100',
     `ssl.quorum.trustStore CN=${AUTHORITY} 2`,
+    `ssl.trustStore CN=${AUTHORITY} 2`,
     'ssl.trustStore CN=trusted 31',
     'ssl.trustStore CRL 2',
   ])
-  expect(log.events.splice(0)).toEqual(['tls.expires', 'tls.expires'])
+  expect(log.events.splice(0)).toEqual(['tls.expires', 'tls.expires', 'tls.expires'])
   vi.advanceTimersByTime(DAY_MS)
   stop()
-  expect([log.events, vi.getTimerCount()]).toEqual([['tls.expires', 'tls.expires'], 0])
+  expect([log.events, vi.getTimerCount()]).toEqual([['tls.expires', 'tls.expires', 'tls.expires'], 0])
 })
 
 it('reports the renewed certificate after a reload', async () => {
