@@ -7,16 +7,19 @@ import 'reflect-metadata'
 import { createPrivateKey, KeyObject, webcrypto, X509Certificate as OwnCertificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import {
+  AuthorityKeyIdentifierExtension,
   BasicConstraintsExtension,
   ExtendedKeyUsage,
   ExtendedKeyUsageExtension,
   KeyUsageFlags,
   KeyUsagesExtension,
   SubjectAlternativeNameExtension,
+  SubjectKeyIdentifierExtension,
   X509Certificate,
   X509CertificateGenerator,
 } from '@peculiar/x509'
 import { authoritySubjectOf } from '../../src/configuration/generated.js'
+import { canonicalHost } from '../../src/service/configuration/host.js'
 
 const KEYS = { name: 'ECDSA', namedCurve: 'P-256' } as const
 const SIGNING = { name: 'ECDSA', hash: 'SHA-256' } as const
@@ -50,6 +53,7 @@ export const makeAuthority = async (): Promise<Identity> => {
     extensions: [
       new BasicConstraintsExtension(true, 0, true),
       new KeyUsagesExtension(KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign, true),
+      await SubjectKeyIdentifierExtension.create(keys.publicKey),
     ],
   })
   return { certificate: pemOf(certificate), key: keyPem(keys.privateKey) }
@@ -64,6 +68,8 @@ export const makeAuthority = async (): Promise<Identity> => {
 export const issue = async (authority: Identity, rank: number, subject: string, host?: string): Promise<Identity> => {
   const keys = await webcrypto.subtle.generateKey(KEYS, true, ['sign', 'verify'])
   const issuer = new X509Certificate(authority.certificate)
+  // RFC 5280 requires key identifiers, and Python 3.13 checks for them. A CA from release 0.1.0 has none to refer to.
+  const issuerKeyId = issuer.getExtension(SubjectKeyIdentifierExtension)?.keyId
   const certificate = await X509CertificateGenerator.create({
     subject,
     issuer: issuer.subjectName,
@@ -76,13 +82,19 @@ export const issue = async (authority: Identity, rank: number, subject: string, 
       new ExtendedKeyUsageExtension(
         host === undefined ? [ExtendedKeyUsage.clientAuth] : [ExtendedKeyUsage.serverAuth, ExtendedKeyUsage.clientAuth],
       ),
-      ...(host === undefined
-        ? []
-        : [new SubjectAlternativeNameExtension([{ type: isIP(host) === 0 ? 'dns' : 'ip', value: host }])]),
+      await SubjectKeyIdentifierExtension.create(keys.publicKey),
+      ...(issuerKeyId === undefined ? [] : [new AuthorityKeyIdentifierExtension(issuerKeyId)]),
+      ...(host === undefined ? [] : [alternativeNameOf(host)]),
     ],
   })
   return { certificate: pemOf(certificate), key: keyPem(keys.privateKey) }
 }
+
+/** A name in a certificate has no trailing dot (RFC 5280, section 4.2.1.6). */
+const alternativeNameOf = (host: string): SubjectAlternativeNameExtension =>
+  new SubjectAlternativeNameExtension([
+    isIP(host) === 0 ? { type: 'dns', value: canonicalHost(host) } : { type: 'ip', value: host },
+  ])
 
 /** Returns a validity period that starts an hour ago to tolerate clock skew. It ends no later than `latest`. */
 const validFor = (days: number, latest?: Date) => ({
