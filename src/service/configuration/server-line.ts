@@ -27,7 +27,8 @@ export interface ParseProblem {
 /** Maximum addresses per server. Each needs a listener on that server and a connection attempt from every peer. */
 export const MAX_ADDRESSES = 16
 
-const REMEDY = 'write host:quorumPort:electionPort[:participant|:observer][;[clientHost:]clientPort]'
+const REMEDY =
+  'write host:quorumPort:electionPort[:participant|:observer][;[clientHost:]clientPort], with an IPv6 host in brackets'
 
 const fail = (reason: string): Either<ParseProblem, never> => left({ reason, remedy: REMEDY })
 
@@ -47,7 +48,11 @@ export const parseMemberLine = (line: string): Either<ParseProblem, Member> => {
 /** Parses the value of a `server.N` line. Returns the member or the first error. */
 export const parseServerLine = (id: ServerId, value: string): Either<ParseProblem, Member> => {
   const [server = '', client = '', ...rest] = partsOf(value, ';')
-  if (rest.length > 0) return fail(`"${value}" is not a server line`)
+  if (rest.length > 0)
+    return left({
+      reason: `"${value}" has a third field, for a secure client address, which ZooKeeper 3.9 and Zab do not support`,
+      remedy: 'remove the second semicolon and the rest, and set secureClientPort in the zoo.cfg of that server',
+    })
   const texts = partsOf(server, '|')
   if (texts.length > MAX_ADDRESSES) return fail(`the server has more than ${MAX_ADDRESSES} addresses`)
   const parsed = (texts.length === 0 ? [''] : texts).map((text) => parseMemberAddress(text))

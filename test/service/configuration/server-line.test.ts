@@ -28,6 +28,10 @@ describe('a server line', () => {
     })
   })
 
+  it.each(['h:1:2;3;4', 'h:1:2;;h:4'])('names secureClientPort for the third field of %s', (line) => {
+    expect(parseServerLine(1, line)).toMatchObject({ left: { remedy: messageWith('secureClientPort') } })
+  })
+
   it.each([
     ['server=h:1:2', ['server=h:1:2']],
     ['server.x=h:1:2', ['server.x']],
