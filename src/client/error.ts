@@ -36,6 +36,8 @@ export class ZooKeeperError extends Error {
   readonly path: string | undefined
   /** The zero-based index of the operation that made the server reject a multi. */
   readonly index: number | undefined
+  /** The explanation in the message, if the code alone is not enough. Its wording may change. */
+  readonly reason: string | undefined
 
   /** Builds the message from the arguments. An application needs this only in a test double. */
   constructor(
@@ -51,6 +53,7 @@ export class ZooKeeperError extends Error {
     this.name = code === 'ABORTED' ? 'AbortError' : 'ZooKeeperError'
     this.path = path
     this.index = index
+    this.reason = reason
   }
 }
 

@@ -1,6 +1,8 @@
 /** Wraps requests in promises. When a request fails, its error shows whether it may still have been applied. */
 import type { MultiOperation } from '../../service/request.js'
 import type { Reply } from '../../service/response.js'
+import { encodeClientRequest } from '../../wire/client.js'
+import { Writer } from '../../wire/jute.js'
 import type { ClientOperation, OperationOutcome } from '../protocol.js'
 import type { ErrorDetails } from '../error.js'
 import { ZooKeeperError } from '../error.js'
@@ -56,7 +58,7 @@ export class Requests {
         this.pendingCount -= 1
         this.pendingBytes -= bytes
       }
-      const caller = { path, signal, timeoutMs, complete, resolve, reject, onOutcome }
+      const caller = { operation, path, signal, timeoutMs, complete, resolve, reject, onOutcome }
       const request = new CancellableRequest(this.context, caller)
       this.pendingCount += 1
       this.pendingBytes += bytes
@@ -80,6 +82,7 @@ export class Requests {
 
 /** The options of one request, and the callbacks that report its result. */
 interface Caller {
+  readonly operation: ClientOperation
   readonly path: string | undefined
   readonly signal: AbortSignal | undefined
   readonly timeoutMs: number
@@ -117,12 +120,12 @@ class CancellableRequest implements PendingRequest {
 
   /** Passes the outcome to the caller. The promise of a cancelled request is already rejected. */
   deliver(outcome: OperationOutcome): void {
-    const { complete, path, reject, resolve } = this.caller
+    const { complete, operation, path, reject, resolve } = this.caller
     complete?.(outcome.kind === 'Answered' ? outcome.reply : undefined, this.isCancelled)
     if (outcome.kind === 'Answered') return resolve(outcome.reply)
     if (this.isCancelled) return
-    const isLost = outcome.kind === 'Unknown'
-    reject(isLost ? new ZooKeeperError('CONNECTIONLOSS', 'unknown', { path }) : this.context.endError(path))
+    if (outcome.kind !== 'Unknown') return reject(this.context.endError(path))
+    reject(new ZooKeeperError('CONNECTIONLOSS', 'unknown', { path, reason: sizeAsCause(operation) }))
   }
 
   private readonly abort = (): void => this.cancel('ABORTED', { cause: this.caller.signal?.reason })
@@ -140,6 +143,25 @@ class CancellableRequest implements PendingRequest {
     this.cancelTimer()
     this.context.abortListeners.remove(this.caller.signal, this.abort)
   }
+}
+
+/** The default of `jute.maxbuffer`. A client cannot ask a server for its value. */
+const DEFAULT_MAX_REQUEST_BYTES = 1_048_575
+/** The size of a smaller request is an unlikely cause, so mentioning it would mislead. */
+const NOTABLE_REQUEST_BYTES = 1024
+
+/** A server closes the connection after a request above its limit, and does not say why. */
+const sizeAsCause = (request: ClientOperation): string | undefined => {
+  const writer = new Writer()
+  encodeClientRequest(writer, { xid: 0, request })
+  // The limit does not count the frame's length field.
+  const bytes = writer.length - 4
+  const remedy = 'send less data, or raise that limit on all servers'
+  if (bytes > DEFAULT_MAX_REQUEST_BYTES)
+    return `the likely cause is that the request has ${bytes} bytes, and jute.maxbuffer allows ${DEFAULT_MAX_REQUEST_BYTES} by default; ${remedy}`
+  return bytes > NOTABLE_REQUEST_BYTES
+    ? `if this repeats, check whether the server's jute.maxbuffer is below the request's ${bytes} bytes`
+    : undefined
 }
 
 /** The approximate size of a request without its path and data. */

@@ -2,6 +2,7 @@
 import { getEventListeners } from 'node:events'
 import { describe, expect, it } from 'vitest'
 import { operation } from '../../../src/client/api/operation.js'
+import { messageWith } from '../../support/messages.js'
 import { connected, ScriptedSession, track } from './scripted-session.js'
 
 it.each([
@@ -55,6 +56,26 @@ it('reports a lost request as unknown, and a request after the expiry as unsent'
   expect([lost, late]).toMatchObject([
     { status: 'CONNECTIONLOSS unknown', value: { path: '/a' } },
     { status: 'SESSIONEXPIRED unsent', value: { path: '/b' } },
+  ])
+})
+
+it('names the size of a lost request only if jute.maxbuffer may be the cause', async () => {
+  const script = await connected()
+  // The header, the path with its chroot, the length of the data and the version take 26 bytes.
+  const calls = [1024, 5000, 1_048_575, 1_048_576].map((bytes) =>
+    track(script.client.set('/a', new Uint8Array(bytes - 26))),
+  )
+  await script.expire()
+  await script.settle()
+  const naming = (...sizes: readonly number[]) => ({
+    status: 'CONNECTIONLOSS unknown',
+    value: { message: messageWith('jute.maxbuffer', ...sizes) },
+  })
+  expect(calls).toMatchObject([
+    { value: { reason: undefined } },
+    naming(5000),
+    naming(1_048_575),
+    naming(1_048_576, 1_048_575),
   ])
 })
 

@@ -2,8 +2,10 @@
  * Shell error messages. Each starts with the same text as in zkCli.sh, because scripts may match that text. A suggested
  * fix follows.
  */
+import { lefts } from 'fp-ts/lib/ReadonlyArray.js'
 import { isError } from '../../../src/client/node/index.js'
 import { QUOTA_PATH } from '../../../src/service/path.js'
+import { parseMemberLine } from '../../../src/service/configuration/server-line.js'
 import { EXIT } from '../exit-code.js'
 import { UsageError } from './shell-command.js'
 import { showName } from './show.js'
@@ -26,7 +28,7 @@ export const failureOf = (error: unknown, failed: FailedCommand): Failure => {
   if (error instanceof UsageError)
     return { text: error.message, exitCode: EXIT.usage, json: { error: 'USAGE', message: error.message } }
   if (!isError(error)) throw error
-  const { code, outcome, message } = error
+  const { code, outcome, message, reason } = error
   // If the client refused to send the request, its own message gives the reason, which the zkCli.sh text would hide.
   const isRefusedByClient = outcome === 'unsent' && CLIENT_SIDE_CODES.some((each) => each === code)
   const shellMessage = isRefusedByClient
@@ -35,7 +37,9 @@ export const failureOf = (error: unknown, failed: FailedCommand): Failure => {
   return {
     text:
       // An `unknown` outcome means that the request was sent, but no response arrived.
-      outcome === 'unknown' ? `${shellMessage ?? code}${UNKNOWN_OUTCOME_HINT}` : (shellMessage ?? showName(message)),
+      outcome === 'unknown'
+        ? [shellMessage ?? code, reason ?? [], UNKNOWN_OUTCOME_HINT].flat().join('; ')
+        : (shellMessage ?? showName(message)),
     exitCode: outcome === 'unknown' ? EXIT.unknown : EXIT.violated,
     json: { error: code, outcome, path: error.path, message },
   }
@@ -44,7 +48,7 @@ export const failureOf = (error: unknown, failed: FailedCommand): Failure => {
 /** For these codes, the client's own message explains why a request was not sent. */
 const CLIENT_SIDE_CODES = ['CONNECTIONLOSS', 'SESSIONEXPIRED', 'AUTHFAILED', 'THROTTLEDOP', 'BADARGUMENTS'] as const
 
-const UNKNOWN_OUTCOME_HINT = '; the request may have been applied, so check before you retry'
+const UNKNOWN_OUTCOME_HINT = 'the request may have been applied, so check before you retry'
 
 /** Returns true if the argument contains an ACL entry with the `auth` scheme. */
 const hasAuthScheme = (word: string): boolean => /(?:^|,)\s*auth:/.test(word)
@@ -60,6 +64,15 @@ const RECONFIG_HINT =
   '; add or remove at most one voter per request, and keep at least one. ' +
   "Write each server in quotes and with its client port, as in 'server.4=host:2888:3888;2181'. A replacement host " +
   "needs a new id. For other causes, search the leader's log for reconfig.refused"
+
+/** Returns the problem of the first malformed server line among the arguments, if there is one. */
+const serverLineHint = (words: readonly string[]): string | undefined => {
+  const lines = words
+    .flatMap((word) => word.split(','))
+    .filter((line) => line.trim().startsWith('server.') && line.includes('='))
+  const [problem] = lefts(lines.map(parseMemberLine))
+  return problem && `; ${showName(problem.reason)}; ${problem.remedy}`
+}
 
 /** Returns the zkCli.sh text and a suggested fix for an error code, or undefined if the code has no such text. */
 const messageFor = (code: string, { command, path, words = [] }: FailedCommand): string | undefined => {
@@ -83,7 +96,7 @@ const messageFor = (code: string, { command, path, words = [] }: FailedCommand):
         return `Insufficient permission : ${path}; the ACL of this node or its parent rejects the write. Pass --auth for a permitted user or the superuser`
       return `Insufficient permission : ${path}; check the ACL with getAcl, and authenticate with addauth or --auth`
     case 'BADARGUMENTS':
-      return `Arguments are not valid : ${path}${command === 'reconfig' ? RECONFIG_HINT : ''}`
+      return `Arguments are not valid : ${path}${command === 'reconfig' ? (serverLineHint(words) ?? RECONFIG_HINT) : ''}`
     case 'NOCHILDRENFOREPHEMERALS':
       return `Ephemerals cannot have children: ${path}`
     case 'INVALIDACL':

@@ -19,6 +19,9 @@ it('points to zab status when a new voter is not synchronized', () => {
 
 it('shows the server syntax when reconfig has invalid arguments', () => {
   expect(refusalOf('BADARGUMENTS', 'reconfig')).toContain("'server.4=host:2888:3888;2181'")
+  expect(refusalOf('BADARGUMENTS', 'reconfig', '-add', 'server.4=a:1:2;3,server.5=b:1:2;3;4')).toContain(
+    'secureClientPort',
+  )
   expect(refusalOf('BADARGUMENTS', 'set')).toBe(`${ZKCLI_BAD_ARGUMENTS} : /m`)
 })
 
@@ -39,4 +42,12 @@ it('shows the --auth syntax when authentication fails', async () => {
     Promise.resolve(reportConnectError(new ZooKeeperError('AUTHFAILED', 'refused', { reason: 'as bob' }))),
   )
   expect([status, stderr]).toEqual([1, expect.stringMatching(/as bob.*--auth.*digest:user:password/)])
+})
+
+it("shows the client's explanation of a lost request", () => {
+  const error = new ZooKeeperError('CONNECTIONLOSS', 'unknown', { reason: 'jute.maxbuffer' })
+  expect(failureOf(error, { command: 'set', path: '/m' })).toMatchObject({
+    exitCode: 4,
+    text: expect.stringContaining('jute.maxbuffer'),
+  })
 })
