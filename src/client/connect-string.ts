@@ -1,8 +1,9 @@
 /** Parses ZooKeeper connect strings, such as `host:port,host:port/app`. */
 import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import { isLeft, left, map, right, traverseArray } from 'fp-ts/lib/Either.js'
 import type { Address } from '../service/configuration/host.js'
-import { parseHostAndPort, splitHost } from '../service/configuration/host.js'
+import { isSameHost, parsePort, showAddress } from '../service/configuration/host.js'
+import { isUrl, parseTypedAddress, type TypedAddress } from '../service/configuration/typed-address.js'
 import { isValid } from '../service/path.js'
 
 export interface ConnectString {
@@ -12,31 +13,46 @@ export interface ConnectString {
   readonly chroot: string
 }
 
-/** ZooKeeper's default client port. */
-const CLIENT_PORT = 2181
+/** ZooKeeper's default client port on this machine. */
+export const LOCAL_SERVER: Address = { host: '127.0.0.1', port: 2181 }
 
-/** Returns the servers and the chroot, or Left with a message that shows the expected syntax. */
-export const parseConnectString = (text: string): Either<string, ConnectString> => {
-  const slash = text.indexOf('/')
-  const hosts = slash < 0 ? text : text.slice(0, slash)
+const SYNTAX = 'host:port, with commas between servers'
+
+/**
+ * Returns the servers and the chroot, or Left with a message that shows the expected syntax. As in ZooKeeper, spaces
+ * around commas and empty entries do not count. Ports without any host are on this machine.
+ *
+ * @param known the servers of a client file. A host without a port gets its port there, or else that of the first.
+ */
+export const parseConnectString = (text: string, known: readonly Address[] = []): Either<string, ConnectString> => {
+  // The slashes of a URL start no chroot.
+  const slash = text.split(',').some(isUrl) ? -1 : text.indexOf('/')
   const chroot = slash < 0 || slash === text.length - 1 ? '' : text.slice(slash)
   if (chroot !== '' && !isValid(chroot)) return left(`invalid chroot ${chroot}. Use the form host:port/app`)
-  const servers: Address[] = []
-  for (const host of hosts.split(',')) {
-    const server = addressOf(host)
-    if (server === undefined)
-      return left(`invalid server address "${host}". Use host:port, with commas between servers`)
-    servers.push(server)
-  }
-  return right({ servers, chroot })
+  // ZooKeeper would silently use only the first server of `a:2181/app,b:2181/app`, with the rest as the chroot.
+  if (chroot.split(',').slice(1).some(hasPort))
+    return left(`the chroot ${chroot} contains a server. Write the chroot once, at the end, as in a:2181,b:2181/app`)
+  const entries = (slash < 0 ? text : text.slice(0, slash)).split(',').filter((entry) => entry.trim() !== '')
+  if (entries.length === 0) return left(`"${text}" names no server. Use ${SYNTAX}`)
+  const ports = entries.flatMap((entry) => parsePort(entry) ?? [])
+  if (ports.length === entries.length)
+    return right({ servers: ports.map((port) => ({ ...LOCAL_SERVER, port })), chroot })
+  if (ports.length > 0) return left(`the port ${ports[0]} has no host. Use ${SYNTAX}`)
+  const servers = traverseArray((entry: string) => serverIn(entry, known))(entries)
+  return isLeft(servers) ? servers : right({ servers: servers.right, chroot })
 }
 
-/** Parses `host:port`, or a bare host with the default port. Returns undefined for other text. */
-const addressOf = (text: string): Address | undefined => {
-  if (text.trim() === '') return undefined
-  const split = splitHost(text)
-  return split?.rest.length === 0 ? { host: split.host, port: CLIENT_PORT } : parseHostAndPort(text)
-}
+/** Formats a connect string, with every port. */
+export const showConnectString = ({ chroot, servers }: ConnectString): string =>
+  servers.map(showAddress).join(',') + chroot
+
+const hasPort = (text: string): boolean => /^[^/]+:\d+(?:\/|$)/.test(text)
+
+const serverIn = (entry: string, known: readonly Address[]): Either<string, Address> =>
+  map(({ host, ports: [port] }: TypedAddress) => ({
+    host,
+    port: port ?? (known.find((server) => isSameHost(server.host, host)) ?? known[0] ?? LOCAL_SERVER).port,
+  }))(parseTypedAddress(entry, 1, SYNTAX))
 
 /** Converts a client path to a server path by adding the chroot. */
 export const toServer = (chroot: string, path: string): string =>

@@ -52,6 +52,8 @@ get -w /cmp
 set /cmp world
 set -s /cmp world2
 set -v 77 /cmp x
+set -v77 /cmp x
+set -sv 77 /cmp x
 stat /cmp
 delete /cmp
 delete /cmp/new

@@ -11,7 +11,7 @@ import { Command, InvalidArgumentError, Option } from 'commander'
 import { parseCommand } from './parse-command.js'
 import type { Contender, Phase } from './options.js'
 import { PHASES } from './options.js'
-import { integerBetween, stopOnSignal } from '../cli/command.js'
+import { integerBetween, refuseRepeatedOptions, stopOnSignal } from '../cli/command.js'
 import { durationOption } from '../cli/duration.js'
 import { EXIT } from '../cli/exit-code.js'
 import { checkNpmOptions } from '../cli/npm-options.js'
@@ -157,7 +157,7 @@ const bench = async (flags: Flags): Promise<number> => {
   }
 }
 
-const command = defineCommand()
+const command = refuseRepeatedOptions(defineCommand())
 const problem = checkNpmOptions('bench', command.options, process.env)
 if (problem !== undefined) command.error(`error: ${problem}`)
 process.exit(await bench(command.parse().opts<Flags>()))

@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 /** The entry point of `zab`. It parses the arguments and runs one command of command-groups.ts. */
 import { Command, CommanderError } from 'commander'
+import { refuseRepeatedOptions } from './command.js'
 import { commandGroups } from './command-groups.js'
 import { EXIT } from './exit-code.js'
 import { zabCommand } from './invocation.js'
@@ -59,6 +60,8 @@ for (const [heading, loaders] of Object.entries(commandGroups)) {
   for (const [name, load] of Object.entries(loaders))
     if (!isNamed || name === commandName) (await load())(program, finish)
 }
+
+refuseRepeatedOptions(program)
 
 program.hook('preSubcommand', (_program, command) => {
   const options = [command, ...command.commands].flatMap((each) => each.options)

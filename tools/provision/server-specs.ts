@@ -1,14 +1,8 @@
 /** Parses the host lists of `zab init` and `zab member`, and assigns server ids and ports. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
-import {
-  canonicalHost,
-  isSameHost,
-  isWildcardHost,
-  parsePort,
-  splitHost,
-  withBrackets,
-} from '../../src/service/configuration/host.js'
+import { canonicalHost, isSameHost, isWildcardHost, withBrackets } from '../../src/service/configuration/host.js'
+import { parseTypedAddress } from '../../src/service/configuration/typed-address.js'
 import { parseIpAddress } from '../../src/service/access/address.js'
 import type { ServerSpec } from '../../oracle/runners/launcher/plan.js'
 import type { Layout } from './layout.js'
@@ -35,6 +29,9 @@ export const parseServerSpecs = (
   const specs: ServerSpec[] = []
   for (const [role, list] of [['participant', voters] as const, ['observer', observers] as const])
     for (const text of list === '' ? [] : list.split(',')) {
+      // An unset shell variable must not make the ensemble smaller.
+      if (text.trim() === '')
+        return left(`"${list}" has an empty entry. Add the missing host, or remove the extra comma`)
       const parsed = parseHostEntry(text)
       if (parsed._tag === 'Left') return parsed
       const entry = parsed.right
@@ -58,14 +55,13 @@ export interface HostEntry {
 
 /** Parses one entry of a host list. */
 export const parseHostEntry = (text: string): Either<string, HostEntry> => {
-  const split = splitHost(text)
-  if (split === undefined || isWildcardHost(split.host) || !isValidHost(text, split.host))
+  const parsed = parseTypedAddress(text, 3, 'a host such as one.example.org, host:2281 or host:2281:2888:3888')
+  if (parsed._tag === 'Left') return parsed
+  const { host, ports } = parsed.right
+  if (isWildcardHost(host) || !isValidHost(host))
     return left(`"${text}" is not a valid server host. Use a DNS name or IP address, such as one.example.org`)
-  const ports = split.rest.map(parsePort)
-  if (ports.length > 3 || ports.includes(undefined))
-    return left(`"${text}" has invalid ports. Use host, host:2281 or host:2281:2888:3888`)
   const [client, quorum, election] = ports
-  return right({ host: split.host, client, quorum, election })
+  return right({ host, client, quorum, election })
 }
 
 const isAt = (spec: ServerSpec, entry: HostEntry): boolean =>
@@ -81,11 +77,12 @@ export const withFreePorts = (entry: HostEntry & { readonly client: number }, kn
   return { ...entry, quorum, election, admin: free('admin'), metrics: free('metrics') }
 }
 
-/** Returns true for an IP address or a DNS name. Both are valid in a certificate and safe in a shell command. */
-const isValidHost = (text: string, host: string): boolean =>
-  text.trim() !== '' &&
-  (parseIpAddress(host) !== undefined ||
-    (/[^\d.]/.test(host) && host.split('.').every((label) => label.length <= MAX_LABEL_LENGTH && LABEL.test(label))))
+/** Returns true for a DNS name, or an IP address without a zone. Both fit a certificate and are safe in a shell command. */
+const isValidHost = (host: string): boolean => {
+  if (parseIpAddress(host) !== undefined) return !host.includes('%')
+  const labels = host.replace(/\.$/, '').split('.')
+  return /[^\d.]/.test(host) && labels.every((label) => label.length <= MAX_LABEL_LENGTH && LABEL.test(label))
+}
 
 const MAX_LABEL_LENGTH = 63
 const LABEL = /^[a-z\d](?:[a-z\d-]*[a-z\d])?$/i

@@ -24,6 +24,10 @@ export const connect = async (hosts: string, options: ConnectOptions = {}): Prom
   const { tls, signal, connectTimeoutMs, credentials = [] } = options
   const parsed = parseConnectString(hosts)
   if (isLeft(parsed)) throw new ZooKeeperError('BADARGUMENTS', 'unsent', { reason: parsed.left })
+  if (new Set(credentials.filter(({ scheme }) => scheme === 'sasl').map(({ auth }) => auth)).size > 1)
+    throw new ZooKeeperError('BADARGUMENTS', 'unsent', {
+      reason: 'a session has one SASL login. Pass one sasl credential',
+    })
   if (signal?.aborted === true) throw new ZooKeeperError('ABORTED', 'unsent', { cause: signal.reason })
   const { servers, chroot } = parsed.right
   const network = clientNetwork(tls === undefined ? plaintext.dial : dialByTls(tls))

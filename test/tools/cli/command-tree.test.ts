@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { Command, Option } from 'commander'
 import { describe, expect, it } from 'vitest'
+import { isCollecting, refuseRepeatedOptions } from '../../../tools/cli/command.js'
 import { commandGroups } from '../../../tools/cli/command-groups.js'
 import { durationOption, millisecondsOf } from '../../../tools/cli/duration.js'
 
@@ -88,5 +89,43 @@ describe("the maintainers' options", () => {
         expect(documentation).toContain(option)
       }
     }
+  })
+})
+
+describe('a repeated option', () => {
+  const SAMPLES: Readonly<Record<string, readonly [string, string]>> = {
+    '--auth': ['digest:a:1', 'digest:b:2'],
+    '--committed': ['1:1', '1:2'],
+    '--except': ['SYNC-2', 'SYNC-10'],
+    '--without': ['cutClient', 'crashLeader'],
+  }
+  const options = optionsOf(program).filter(({ optional, required }) => optional || required)
+
+  /** Parses two values for the option, in a subcommand. */
+  const parse = (option: Option, values: readonly string[]): unknown => {
+    const root = new Command().exitOverride().configureOutput({ writeErr: () => undefined })
+    const inner = root.command('inner').addOption(option)
+    const args = values.flatMap((value) => [option.long ?? '', value])
+    refuseRepeatedOptions(root).parse(['inner', ...args], { from: 'user' })
+    return inner.getOptionValue(option.attributeName())
+  }
+
+  it.each(options.filter(isCollecting))('$flags keeps both values', (option) => {
+    const [first, second] = SAMPLES[option.long ?? ''] ?? ['a', 'b']
+    const alone = [parse(option, [first]), parse(option, [second])].flat()
+    expect([alone.length, parse(option, [first, second])]).toEqual([2, alone])
+  })
+
+  it('is otherwise refused, unless it has the same value', () => {
+    const { flags } = new Option('--hosts <hosts>')
+    expect(() => parse(new Option(flags), ['a', 'b'])).toThrow(flags)
+    expect(() =>
+      parse(
+        new Option(flags).argParser((text) => text.length),
+        ['a', 'b'],
+      ),
+    ).toThrow(flags)
+    expect(() => parse(new Option(flags).choices(['a', 'b']), ['a', 'b'])).toThrow(flags)
+    expect(parse(new Option(flags), ['a', 'a'])).toBe('a')
   })
 })

@@ -34,6 +34,7 @@ describe('zab', () => {
     [['server', '/dev/null'], /\/dev\/null.*dataDir/],
     [['start', '--servers', '0'], /--servers.*\b1\b.*\b31\b/],
     [['start', '--port', 'x'], /--port.*\b1\b.*\b65535\b/],
+    [['status', '--send', 'srvr', '--send', 'mntr', 'nowhere:x'], /--send/],
     [['status', '--send', 'hello'], /hello.*srvr/],
     [['status', 'nowhere:x', '--send', 'srvr'], /nowhere:x/],
     [[], /Usage: zab/],

@@ -53,11 +53,22 @@ describe('host list parsing', () => {
     expect(parseServerSpecs('a,a:2281', undefined, 2281, [present])).toEqual(left(expect.stringContaining('a:2281')))
   })
 
+  it('accepts spaces after commas, and keeps a trailing dot for the resolver', () => {
+    expect(parseServerSpecs('a.example.org., b')).toMatchObject({ right: [{ host: 'a.example.org.' }, { host: 'b' }] })
+  })
+
   // The example of valid input that each kind of error must show.
   const EXAMPLES = { host: 'one.example.org', ports: 'host:2281:2888:3888', duplicate: 'host:2282:2889:3889' }
 
   it.each([
-    ['a,,b', '""', EXAMPLES.host],
+    ['a,b,', 'a,b,', 'comma'],
+    ['a..', 'a..', EXAMPLES.host],
+    ['10.0.0.1.', '10.0.0.1.', EXAMPLES.host],
+    ['[fe80::1%eth0]', 'fe80::1%eth0', EXAMPLES.host],
+    ['fd00::1', 'fd00::1', '[::1]'],
+    ['https://a', 'https://', 'host:port'],
+    ['server.1=a:2888:3888', 'server.1=a', 'server.N='],
+    ['a.:2281,A:2281', 'a:2281', EXAMPLES.duplicate],
     ['0.0.0.0', '0.0.0.0', EXAMPLES.host],
     ['$(id)', '$(id)', EXAMPLES.host],
     ['-oProxyCommand=x', '-oProxyCommand=x', EXAMPLES.host],

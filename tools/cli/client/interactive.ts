@@ -12,7 +12,7 @@ import { reportConnectError } from './open.js'
 import { Shell, type ShellOptions } from './shell.js'
 import type { Target } from './transfer.js'
 
-export type ShellSettings = Target & Pick<ShellOptions, 'isJson'>
+export type ShellSettings = Target & Pick<ShellOptions, 'isJson' | 'listedHosts'>
 
 /** Runs one command and returns its exit code. */
 export const runOnce = (settings: ShellSettings, words: readonly string[], stop: AbortSignal): Promise<number> =>
@@ -65,12 +65,12 @@ const withShell = async (
 /**
  * Runs the interactive shell and returns its exit code. Ctrl-C cancels the current command or line, and Ctrl-D exits.
  */
-export const runInteractive = async ({ hosts, isJson, connection }: ShellSettings): Promise<number> => {
+export const runInteractive = async ({ hosts, connection, ...settings }: ShellSettings): Promise<number> => {
   const terminal = new Terminal()
   const print = (text: string): void => terminal.writeAbove(`${text}\n`)
   const shell: Shell = new Shell({
+    ...settings,
     hosts,
-    isJson,
     connection: { ...connection, onStateChange: () => terminal.updatePrompt(promptOf(shell)) },
     print,
     note: print,

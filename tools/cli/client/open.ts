@@ -1,7 +1,10 @@
 /** Opens a client session for a command, and fails fast if no server is running. */
+import { type Either, isRight } from 'fp-ts/lib/Either.js'
+import { type ConnectString, LOCAL_SERVER, parseConnectString } from '../../../src/client/connect-string.js'
 import type { Client, ConnectOptions } from '../../../src/client/node/index.js'
 import { connect, isError, ZooKeeperError } from '../../../src/client/node/index.js'
 import { CONNECTION_CLOSED } from '../../../src/client/shell/session.js'
+import { showAddress } from '../../../src/service/configuration/host.js'
 import { EXIT } from '../exit-code.js'
 import { zabCommand } from '../invocation.js'
 import { reportUsageError } from '../output.js'
@@ -10,13 +13,25 @@ import { reportUsageError } from '../output.js'
 const CONNECT_TIMEOUT_MS = 10_000
 
 /**
+ * Parses the connect string of a command. The client file supplies the ports that it omits, or the whole string.
+ *
+ * @param listed the connect string of the client file, if there is one
+ */
+export const resolveHosts = (given: string | undefined, listed: string | undefined): Either<string, ConnectString> => {
+  const known = parseConnectString(listed ?? showAddress(LOCAL_SERVER))
+  return given !== undefined && isRight(known) ? parseConnectString(given, known.right.servers) : known
+}
+
+/**
  * Calls `connect`, but rejects with CONNECTIONLOSS as soon as every host has refused the connection or failed to
  * resolve.
  */
 export const open = async (hosts: string, options: ConnectOptions = {}): Promise<Client> => {
   const allRefused = new AbortController()
   const refusing = new Map<string, string>()
-  const count = hosts.split(',').length
+  const parsed = parseConnectString(hosts)
+  // `connect` reports an invalid string.
+  const count = new Set(isRight(parsed) ? parsed.right.servers.map(showAddress) : []).size
   /** Records the servers that are certainly not running, and aborts once that covers all of them. */
   const onConnectionLost = (server: string, reason: string): void => {
     options.onConnectionLost?.(server, reason)
@@ -38,7 +53,7 @@ export const open = async (hosts: string, options: ConnectOptions = {}): Promise
 /** Prints a connection error with advice, and returns the exit code. Rethrows anything but a ZooKeeperError. */
 export const reportConnectError = (error: unknown): number => {
   if (!isError(error)) throw error
-  if (error.code === 'BADARGUMENTS') return reportUsageError(error.message.replace(`${error.code}: `, ''))
+  if (error.code === 'BADARGUMENTS') return reportUsageError(error.reason ?? error.message)
   process.stderr.write(`error: ${error.message}${remedyOf(error)}\n`)
   return error.code === 'CONNECTIONLOSS' ? EXIT.unknown : EXIT.violated
 }

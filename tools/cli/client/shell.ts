@@ -1,22 +1,24 @@
 /** The command interpreter of `zab cli`. It runs one command at a time and does not depend on a terminal. */
 import { isLeft } from 'fp-ts/lib/Either.js'
+import { showConnectString } from '../../../src/client/connect-string.js'
 import type { Client, ConnectOptions, WatchedEvent } from '../../../src/client/node/index.js'
 import { EXIT } from '../exit-code.js'
 import { zabCommand } from '../invocation.js'
 import { projectVersion } from '../../../oracle/runners/project.js'
 import { accessCommands } from './access.js'
 import { failureOf } from './errors.js'
-import { argumentsOf } from './flags.js'
+import { argumentsOf, type CommandArguments, splitArguments } from './flags.js'
 import { nodeCommands } from './nodes.js'
-import { open } from './open.js'
+import { open, resolveHosts } from './open.js'
 import { quotaCommands } from './quota.js'
 import type { CommandResult, ShellCommand } from './shell-command.js'
 import { UsageError } from './shell-command.js'
 import { showJson, showName } from './show.js'
-import { splitArguments } from './flags.js'
 
 export interface ShellOptions {
   readonly hosts: string
+  /** The connect string of the client file, which has the ports for `connect HOST`. */
+  readonly listedHosts?: string | undefined
   /** Prints one JSON object per result, event and error. */
   readonly isJson: boolean
   readonly connection: Pick<ConnectOptions, 'credentials' | 'onStateChange' | 'sessionTimeoutMs'>
@@ -119,24 +121,25 @@ export class Shell {
     const command = Object.hasOwn(commands, name) ? commands[name] : undefined
     if (command === undefined)
       throw new UsageError(`Command not found: ${showName(name)}; ${HINTS.get(name) ?? 'type help to list commands'}`)
-    const args = argumentsOf(command.flags ?? {}, rest)
-    if (isLeft(args)) throw new UsageError(`${args.left}\n${name} ${command.usage}`)
+    const parsed = argumentsOf(command.flags ?? {}, rest)
+    if (isLeft(parsed)) throw new UsageError(`${parsed.left}\n${name} ${command.usage}`)
+    const args = withOldWatch(name, parsed.right)
     const [min, max] = command.arity
-    const { length } = args.right.words
-    if (length < min) throw new UsageError(`${name} ${command.usage}`)
-    if (length > max)
+    const extra = args.words[max]
+    if (args.words.length < min) throw new UsageError(`${name} ${command.usage}`)
+    if (extra !== undefined)
       throw new UsageError(
-        `${name} ${command.usage}\nUnexpected argument: ${showName(args.right.words[max] ?? '')}. Put quotes around an argument that contains spaces`,
+        `${name} ${command.usage}\nUnexpected argument: ${showName(extra)}. ${adviceFor(command, extra)}`,
       )
-    checkPath(command, args.right.words[0])
+    checkPath(command, args.words[0])
     if (this.client === undefined) throw new UsageError('Not connected; use connect host:port')
-    return command.run({ client: this.client, options: { signal }, watch: this.onWatchEvent }, args.right)
+    return command.run({ client: this.client, options: { signal }, watch: this.onWatchEvent }, args)
   }
 
   /** Runs a command from `BUILTINS`. Returns its result, or only an exit code if there is nothing left to print. */
   private async runBuiltin(
     name: string,
-    [argument]: readonly string[],
+    [argument, extra]: readonly string[],
     isJson: boolean,
     signal?: AbortSignal,
   ): Promise<CommandResult | number> {
@@ -145,8 +148,9 @@ export class Shell {
         await this.close()
         return { json: { closed: true } }
       case 'connect':
+        if (extra !== undefined) throw new UsageError('connect host:port; separate servers with commas and no spaces')
+        if (argument !== undefined) this.setHosts(argument)
         await this.close()
-        if (argument !== undefined) this.options = { ...this.options, hosts: argument }
         await this.connect(signal)
         return { note: `connected to ${this.client?.server ?? ''}`, json: { connected: this.client?.server } }
       case 'help':
@@ -166,6 +170,13 @@ export class Shell {
         // The only remaining built-in command is `version`.
         return { out: `ZooKeeper CLI version: zab ${projectVersion()}`, json: { version: projectVersion() } }
     }
+  }
+
+  /** Sets the servers for the next connection. Throws a UsageError for an invalid connect string. */
+  private setHosts(text: string): void {
+    const resolved = resolveHosts(text, this.options.listedHosts)
+    if (isLeft(resolved)) throw new UsageError(showName(resolved.left))
+    this.options = { ...this.options, hosts: showConnectString(resolved.right) }
   }
 
   /** Turns the printing of watch events on or off. Without an argument, shows the current setting. */
@@ -225,6 +236,24 @@ const commandIn = (words: readonly string[]) => {
   const hasJsonFlag = jsonIndex >= 0 && (endOfFlags < 0 || jsonIndex < endOfFlags)
   const [name = '', ...rest] = hasJsonFlag ? words.toSpliced(jsonIndex, 1) : words
   return { name, rest, hasJsonFlag }
+}
+
+/** Reads the old form `ls PATH true` as `ls -w PATH`. As in zkCli.sh, even `false` sets the watch. */
+const withOldWatch = (name: string, args: CommandArguments): CommandArguments => {
+  const [path = '', ...others] = args.words
+  return ['get', 'ls', 'stat'].includes(name) && ['true', 'false', 'watch'].includes(others.join(' '))
+    ? { words: [path], flags: new Map([...args.flags, ['w', '']]) }
+    : args
+}
+
+/**
+ * Returns advice for a surplus argument. In the old forms `set PATH DATA 3` and `delete PATH 3`, zkCli.sh ignores the
+ * version, and writes without the check that the script asks for.
+ */
+const adviceFor = ({ flags = {} }: ShellCommand, extra: string): string => {
+  const quotes = 'Put quotes around an argument that contains spaces'
+  if ('v' in flags && /^-?\d+$/.test(extra)) return `For a version, use -v ${extra}. ${quotes}`
+  return 'w' in flags ? `For a watch, use -w. ${quotes}` : quotes
 }
 
 const isRedo = (line: string): boolean => {

@@ -4,8 +4,11 @@
  * Exit codes: 0 written and verified, 1 failed, 2 usage error, 4 interrupted.
  */
 import { existsSync, rmSync } from 'node:fs'
-import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
+import { type Either, isLeft, left, map, right } from 'fp-ts/lib/Either.js'
 import { locateArgument } from '../../../oracle/runners/directories/location.js'
+import { LOCAL_SERVER } from '../../../src/client/connect-string.js'
+import { parsePort } from '../../../src/service/configuration/host.js'
+import { isUrl, parseTypedAddress } from '../../../src/service/configuration/typed-address.js'
 import { plaintext } from '../../../src/transport/node/network.js'
 import type { DirectorySource } from '../../backup/read-directory.js'
 import { isReplaceable, partOf, writeBackup } from '../../backup/backup-file.js'
@@ -16,7 +19,7 @@ import { compressionOf } from '../../../src/storage/compression.js'
 import type { AccessFlags } from '../client/credentials.js'
 import { credentialsOf, dialOf, withAuth, withTls } from '../client/credentials.js'
 import type { AddCommand } from '../command.js'
-import { addressIn, withExample } from '../command.js'
+import { withExample } from '../command.js'
 import { EXIT } from '../exit-code.js'
 import {
   reportError,
@@ -92,18 +95,25 @@ const checkOutput = (out: string): string | undefined => {
 
 /**
  * Interprets the argument as local files if it exists or has the form `dataDir:dataLogDir`. Otherwise it is the address
- * of an admin server, which receives the last `--auth` credential. Returns Left for a usage error.
+ * of an admin server. Returns Left for a usage error.
  */
 const chooseSource = (source: string, flags: Flags): Either<string, DirectorySource | AdminSource> => {
-  const address = addressIn(source)
-  const isPath = existsSync(source) || (address === undefined && source.includes(':'))
-  const located = isPath ? locateArgument(source) : undefined
-  if (located !== undefined && isLeft(located)) return located
-  const dial = dialOf(flags) ?? plaintext.dial
-  if (located !== undefined)
-    return right({ location: located.right, allowsIncomplete: flags.allowIncomplete === true, warn })
-  if (address !== undefined) return right({ address, credential: credentialsOf(flags).at(-1), dial })
-  return left(`${source}: not found. Specify a dataDir, a zoo.cfg, or the host:port of an admin server`)
+  const typed = parseTypedAddress(parsePort(source) ? `${LOCAL_SERVER.host}:${source}` : source, 1, 'host:port')
+  const [port] = isLeft(typed) ? [] : typed.right.ports
+  const isPair = port === undefined && source.split(':').length === 2 && !isUrl(source)
+  if (existsSync(source) || isPair)
+    return map((location: DirectorySource['location']) => ({
+      location,
+      allowsIncomplete: flags.allowIncomplete === true,
+      warn,
+    }))(locateArgument(source))
+  if (isLeft(typed) && source.includes(':')) return typed
+  if (isLeft(typed) || port === undefined)
+    return left(`${source}: not found. Specify a dataDir, a zoo.cfg, or the host:port of an admin server`)
+  const [credential, ...others] = credentialsOf(flags)
+  if (others.length > 0)
+    return left("--auth is given twice, but an admin server takes one credential. Give only the superuser's")
+  return right({ address: { host: typed.right.host, port }, credential, dial: dialOf(flags) ?? plaintext.dial })
 }
 
 const warn = (text: string): void => void process.stderr.write(`warning: ${text}\n`)

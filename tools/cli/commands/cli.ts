@@ -5,6 +5,9 @@
  * Exit codes: 0 success, 1 request rejected, 2 usage error, 4 no response or unknown outcome.
  */
 import type { Command } from 'commander'
+import { isRight } from 'fp-ts/lib/Either.js'
+import { LOCAL_SERVER, showConnectString } from '../../../src/client/connect-string.js'
+import { showAddress } from '../../../src/service/configuration/host.js'
 import type { AddCommand } from '../command.js'
 import { stopOnSignal, withExample } from '../command.js'
 import { durationOption } from '../duration.js'
@@ -14,6 +17,7 @@ import type { AccessFlags, ClientFileFlags } from '../client/credentials.js'
 import { accessOf, withAccess } from '../client/credentials.js'
 import { addDump } from '../client/dump.js'
 import { addLoad } from '../client/load.js'
+import { resolveHosts } from '../client/open.js'
 import type { Target } from '../client/transfer.js'
 
 interface CliFlags extends AccessFlags, ClientFileFlags {
@@ -22,7 +26,6 @@ interface CliFlags extends AccessFlags, ClientFileFlags {
   readonly sessionTimeout?: number
 }
 
-const DEFAULT_HOSTS = '127.0.0.1:2181'
 const MIN_SESSION_TIMEOUT_MS = 1000
 
 /** Registers `zab cli`. */
@@ -35,7 +38,7 @@ export const addCli: AddCommand = (program, finish) => {
     .usage('[options] [hosts] [command...]')
     .argument(
       '[hosts]',
-      `connect string with an optional chroot path (default: from the client file, or ${DEFAULT_HOSTS})`,
+      `connect string with an optional chroot path (default: from the client file, or ${showAddress(LOCAL_SERVER)})`,
     )
     .argument('[command...]', 'command to run (default: start an interactive shell)')
     .option('--json', 'print each result as a JSON object')
@@ -43,10 +46,7 @@ export const addCli: AddCommand = (program, finish) => {
     .passThroughOptions()
   acceptZkCliFlags(command)
   let hosts: string | undefined
-  const targetOf = (): Target => {
-    const flags = command.opts<CliFlags>()
-    return { hosts: hosts ?? defaultHostsOf(flags), connection: connectionOf(flags) }
-  }
+  const targetOf = (): Target => targetFor(hosts, command.opts<CliFlags>())
   for (const add of [addDump, addLoad]) add(command, targetOf, finish)
   command.action(async (first: string | undefined, words: readonly string[], flags: CliFlags) => {
     if ((flags.sessionTimeout ?? Infinity) < MIN_SESSION_TIMEOUT_MS)
@@ -66,24 +66,35 @@ const acceptZkCliFlags = (command: Command): void => {
   const parseOptions = command.parseOptions.bind(command)
   command.parseOptions = (args) => {
     const parsed = parseOptions(args)
-    return parsed.operands.length === 0 && parsed.unknown.length > 0
-      ? parseOptions(fromZkCli(parsed.unknown, []))
-      : parsed
+    if (parsed.operands.length > 0 || parsed.unknown.length === 0) return parsed
+    const { options, hosts, rest } = fromZkCli(parsed.unknown)
+    if (new Set(hosts).size > 1)
+      command.error("error: option '-server' is given twice. Give it once, and separate the servers with commas")
+    return parseOptions([...options, ...new Set(hosts), ...rest])
   }
 }
 
-/** Translates the leading options of zkCli.sh, and puts the connect string after them. */
-const fromZkCli = (args: readonly string[], hosts: readonly string[]): string[] => {
-  const [flag, value, ...rest] = args
+/** Translates the leading options of zkCli.sh. `hosts` has the value of each `-server`. */
+const fromZkCli = (args: readonly string[]): Readonly<Record<'options' | 'hosts' | 'rest', readonly string[]>> => {
+  const [flag = '', value] = args
   // The shell always waits for its connection.
-  if (flag === '-waitforconnection') return fromZkCli(args.slice(1), hosts)
-  if (flag === '-server' && value !== undefined) return fromZkCli(rest, [value])
-  if (flag === '-client-configuration' && value !== undefined) return ['--client', value, ...fromZkCli(rest, hosts)]
-  if (flag === '-timeout' && value !== undefined) return ['--session-timeout', `${value}ms`, ...fromZkCli(rest, hosts)]
-  return [...hosts, ...args]
+  if (flag === '-waitforconnection') return fromZkCli(args.slice(1))
+  if (!['-server', '-client-configuration', '-timeout'].includes(flag) || value === undefined)
+    return { options: [], hosts: [], rest: args }
+  const later = fromZkCli(args.slice(2))
+  if (flag === '-server') return { ...later, hosts: [value, ...later.hosts] }
+  const option = flag === '-timeout' ? ['--session-timeout', `${value}ms`] : ['--client', value]
+  return { ...later, options: [...option, ...later.options] }
 }
 
-const defaultHostsOf = ({ clientFile }: CliFlags): string => clientFile?.servers ?? DEFAULT_HOSTS
+/** Completes the connect string. An invalid one stays as it is, so that the attempt to connect reports it. */
+const targetFor = (hosts: string | undefined, flags: CliFlags): Target => {
+  const resolved = resolveHosts(hosts, flags.clientFile?.servers)
+  return {
+    hosts: isRight(resolved) ? showConnectString(resolved.right) : (hosts ?? ''),
+    connection: connectionOf(flags),
+  }
+}
 
 const connectionOf = (flags: CliFlags): Target['connection'] => ({
   ...accessOf(flags),
@@ -104,9 +115,9 @@ const runShell = async (first: string | undefined, rest: readonly string[], flag
   if (words[0]?.startsWith('--') === true)
     return reportUsageError(`${words[0]} is not a command. Put options before the connect string`)
   const settings: ShellSettings = {
-    hosts: isCommand || first === undefined ? defaultHostsOf(flags) : first,
+    ...targetFor(isCommand ? undefined : first, flags),
+    listedHosts: flags.clientFile?.servers,
     isJson: flags.json === true,
-    connection: connectionOf(flags),
   }
   const { runInteractive, runOnce, runScript } = await import('../client/interactive.js')
   if (words.length === 0 && process.stdin.isTTY) return runInteractive(settings)

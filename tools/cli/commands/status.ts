@@ -9,15 +9,14 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { InvalidArgumentError } from 'commander'
-import { parseConnectString } from '../../../src/client/connect-string.js'
 import { limits } from '../../../src/configuration/limits.js'
 import { showAddress } from '../../../src/service/configuration/host.js'
 import type { Address } from '../../../src/service/configuration/host.js'
 import type { ClientFileFlags, TlsFlags } from '../client/credentials.js'
 import { accessOf, dialOf, withClientFile, withTls } from '../client/credentials.js'
-import { open } from '../client/open.js'
+import { open, resolveHosts } from '../client/open.js'
 import type { AddCommand } from '../command.js'
-import { addressIn, LOCAL_SERVER, withExample } from '../command.js'
+import { withExample } from '../command.js'
 import { EXIT } from '../exit-code.js'
 import type { JsonFlag } from '../output.js'
 import { printResult, printText, reportError, reportUsageError } from '../output.js'
@@ -48,18 +47,15 @@ export const addStatus: AddCommand = (program, finish) => {
     .description(
       'Check every member of an ensemble, and show which servers may be stopped. Exit codes: 0 all checks pass, 1 a check fails, 4 a result is unknown.',
     )
-    .argument(
-      '[hosts]',
-      'comma-separated client addresses (default: from the client file, or 127.0.0.1:2181)',
-      readServers,
-    )
+    .argument('[hosts]', 'comma-separated client addresses (default: from the client file, or 127.0.0.1:2181)')
     .option('--alone', 'check only whether the given servers are serving')
     .option('--from-env', 'check only the server in this container')
     .option('--send <word>', 'print the response to this four-letter word, such as mntr', readWord)
     .option('--json', 'print the results as JSON')
-    .action(async (given: readonly Address[] | undefined, flags: Flags) => {
-      const servers =
-        given ?? (flags.clientFile?.servers === undefined ? [LOCAL_SERVER] : readServers(flags.clientFile.servers))
+    .action(async (hosts: string | undefined, flags: Flags) => {
+      const target = resolveHosts(hosts, flags.clientFile?.servers)
+      if (target._tag === 'Left') return finish(reportUsageError(target.left))
+      const { servers } = target.right
       if (flags.fromEnv && (command.args.length > 0 || flags.send !== undefined))
         return finish(reportUsageError('--from-env cannot be combined with hosts or --send. Pass only one of them'))
       if (flags.fromEnv) return finish(await printHealth(flags))
@@ -164,15 +160,6 @@ const interpretResponse = (word: string, response: Either<string, string>): Serv
 const readWord = (text: string): string => {
   if (/^[a-z]{4}$/.test(text)) return text
   throw new InvalidArgumentError('Expected four lowercase letters, such as srvr.')
-}
-
-/** Parses a connect string or a local port number. Ignores a chroot path. */
-const readServers = (text: string): readonly Address[] => {
-  const one = addressIn(text)
-  if (one !== undefined) return [one]
-  const several = parseConnectString(text)
-  if (several._tag === 'Right') return several.right.servers
-  throw new InvalidArgumentError(`${several.left}.`)
 }
 
 /** Returns the exit code and status text for a `srvr` response, or for a connection error (Left). */

@@ -18,7 +18,7 @@ import { testApi } from '../../../oracle/runners/api/run.js'
 import { inconclusive } from '../../../oracle/verdict.js'
 import { parseConnectString } from '../../../src/client/connect-string.js'
 import type { Address } from '../../../src/service/configuration/host.js'
-import { parsePort, showAddress } from '../../../src/service/configuration/host.js'
+import { showAddress } from '../../../src/service/configuration/host.js'
 import { plaintext } from '../../../src/transport/node/network.js'
 import { showError } from '../../../src/service/configuration/error.js'
 import { problemOf } from '../../../src/host/runtime/problem.js'
@@ -27,7 +27,7 @@ import type { ReportFlags } from '../check/publish.js'
 import { publish } from '../check/publish.js'
 import type { TlsFlags } from '../client/credentials.js'
 import { dialOf } from '../client/credentials.js'
-import { LOCAL_SERVER, stopOnSignal } from '../command.js'
+import { stopOnSignal } from '../command.js'
 import { zabCommand } from '../invocation.js'
 import { EXIT } from '../exit-code.js'
 import { checkWritable, reportUsageError, STANDARD_OUTPUT, writeOut } from '../output.js'
@@ -110,11 +110,8 @@ const prepare = (hosts: string, flags: ApiTestFlags): Either<string, Prepared> =
   return right({ servers: servers.right, ...selection.right, known: known.right })
 }
 
-/** Parses a connect string without a chroot, or a bare port on this machine. */
+/** Parses a connect string without a chroot. */
 const parseServers = (hosts: string): Either<string, readonly Address[]> => {
-  const port = parsePort(hosts)
-  if (port !== undefined) return right([{ ...LOCAL_SERVER, port }])
-  if (hosts.includes('://')) return left(`${hosts} is a URL. Pass host:port, such as 127.0.0.1:2181`)
   const parsed = parseConnectString(hosts)
   if (isLeft(parsed)) return parsed
   const { servers, chroot } = parsed.right

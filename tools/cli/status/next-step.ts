@@ -6,7 +6,7 @@ import { COMPARE_FIRST } from '../../../src/server/log-event.js'
 import { serversOf } from '../../../src/server/reason.js'
 import { NO_LEADER } from '../../../src/server/reports/waiting.js'
 import { showAddress } from '../../../src/service/configuration/host.js'
-import { LOCAL_SERVER } from '../command.js'
+import { LOCAL_SERVER } from '../../../src/client/connect-string.js'
 import { type Finding, type Identified, idsOf, splitRemedy } from './findings.js'
 import type { Sighting, Silence } from './survey.js'
 
