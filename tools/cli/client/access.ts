@@ -112,7 +112,7 @@ const connectLine = (text: string): string => {
 const reconfig: ShellCommand = {
   usage:
     '[-s] [-v version] [[-file path] | [-members server.id=host:port1:port2;port3[,...]*]] | [-add server.id=host:port1:port2;port3[,...]]* [-remove id[,...]*]',
-  flags: { s: 'boolean', v: 'value', file: 'value', members: 'value', add: 'value', remove: 'value' },
+  flags: { s: 'boolean', v: 'value', file: 'value', members: 'list', add: 'list', remove: 'list' },
   arity: [0, 0],
   run: async ({ client, options }, args) => {
     const { flags } = args
