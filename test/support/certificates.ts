@@ -104,15 +104,17 @@ const VERSION_3 = integer(2)
 const ECDSA_WITH_SHA256 = sequence(oid('1.2.840.10045.4.3.2'))
 const BASIC_CONSTRAINTS = '2.5.29.19'
 const KEY_USAGE = '2.5.29.15'
+const NETSCAPE_TYPE = '2.16.840.1.113730.1.1'
 const SUBJECT_ALTERNATIVE_NAME = '2.5.29.17'
 
-const KEY_CERT_SIGN = new asn1.BitString({ unusedBits: 2, valueHex: Uint8Array.of(0x04) })
+const SIXTH_BIT = new asn1.BitString({ unusedBits: 2, valueHex: Uint8Array.of(0x04) })
 
 /** The extension of an issuer's own certificate. Only the first kind has the right to issue. */
 const ISSUER_KINDS = {
   authority: sequence(oid(BASIC_CONSTRAINTS), TRUE, octets(sequence(TRUE))),
   leaf: undefined,
-  'leaf with keyCertSign': sequence(oid(KEY_USAGE), TRUE, octets(KEY_CERT_SIGN)),
+  'leaf with keyCertSign': sequence(oid(KEY_USAGE), TRUE, octets(SIXTH_BIT)),
+  'leaf with sslCA': sequence(oid(NETSCAPE_TYPE), octets(SIXTH_BIT)),
 }
 
 /** Each attribute has the string type that OpenSSL gives it. */

@@ -360,6 +360,7 @@ describe('a trust store without a root', () => {
   const [issuing, sibling] = [new Authority(directory, 'issuing', root), new Authority(directory, 'sibling', root)]
   const leaf = new Authority(directory, 'leaf', root, 'leaf')
   const pretender = new Authority(directory, 'pretender', root, 'leaf with keyCertSign')
+  const netscape = new Authority(directory, 'netscape', root, 'leaf with sslCA')
   const impostor = new Authority(mkdtempSync(join(directory, 'impostor')), 'issuing', root)
   const [peer, revoked] = [issuing.issue(), issuing.issue()]
   const firstIn = (file: string): string => String(new X509Certificate(readFileSync(file)))
@@ -398,6 +399,7 @@ describe('a trust store without a root', () => {
     ['a pinned certificate refuses another with its subject and issuer', peer, revoked, false],
     ['a pinned certificate refuses what it has signed', leaf.file, leaf.issue(), false],
     ['a pinned certificate with keyCertSign refuses what it has signed', pretender.file, pretender.issue(), false],
+    ['a pinned certificate with sslCA refuses what it has signed', netscape.file, netscape.issue(), false],
   ])('with %s, in both directions and in the client', async (_, trusted, store, isAdmitted) => {
     expect(await admissions(firstIn(trusted), store)).toEqual([isAdmitted, isAdmitted, isAdmitted, isAdmitted])
   })
