@@ -5,7 +5,7 @@
  */
 import { hostname } from 'node:os'
 import { isIP } from 'node:net'
-import { isLoopbackHost, splitHost } from '../../../service/configuration/host.js'
+import { isLoopbackHost, isSameHost, splitHost } from '../../../service/configuration/host.js'
 import { plainIp } from '../../../transport/listener.js'
 
 /**
@@ -15,8 +15,8 @@ import { plainIp } from '../../../transport/listener.js'
  */
 export const isAllowedHost = (host: string | undefined, localAddress: string): boolean => {
   if (!isLoopbackHost(plainIp(localAddress)) || host === undefined) return true
-  const name = splitHost(host)?.host.toLowerCase()
-  return name !== undefined && (isIP(name) !== 0 || name === 'localhost' || name === hostname().toLowerCase())
+  const name = splitHost(host)?.host
+  return name !== undefined && (isIP(name) !== 0 || ['localhost', hostname()].some((own) => isSameHost(own, name)))
 }
 
 /**

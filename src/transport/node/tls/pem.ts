@@ -50,7 +50,10 @@ const blocksEndingIn = (ending: string, text: string): readonly string[] =>
       const label = part.slice(0, part.indexOf('-----'))
       const end = `-----END ${label}-----`
       const lines = part.slice(0, part.indexOf(end)).split(/\r\n?|\n/)
-      return label.endsWith(ending) ? `${BEGIN}${lines.map((line) => line.trim()).join('\n')}${end}\n` : []
+      // OpenSSL takes a blank line for the end of the headers, which only an encrypted key in the old format has.
+      const body = lines.map((line) => line.trim()).join('\n')
+      const plain = body.includes('Proc-Type:') ? body : body.replaceAll(/\n+/g, '\n')
+      return label.endsWith(ending) ? `${BEGIN}${plain}${end}\n` : []
     })
 
 export const BEGIN = '-----BEGIN '
