@@ -1,4 +1,5 @@
 /** Command-line options for authentication and TLS. */
+import { X509Certificate } from 'node:crypto'
 import type { Command } from 'commander'
 import { InvalidArgumentError, Option } from 'commander'
 import { type Either, getOrElseW, isLeft, left, right } from 'fp-ts/lib/Either.js'
@@ -8,6 +9,7 @@ import type { Transport } from '../../../src/host/transport.js'
 import type { TlsSettings } from '../../../src/configuration/tls-settings.js'
 import { readStrictTextSync, readTextSync } from '../../../src/host/node/small-file.js'
 import { type ConfigurationError, showError } from '../../../src/service/configuration/error.js'
+import { isRoot } from '../../../src/transport/node/tls/trust.js'
 import { type ClientFile, readClientFile } from './client-file.js'
 
 export interface TlsFlags {
@@ -83,9 +85,11 @@ const loadTls = async (
     const remedy = read.left.code === 'NoPassword' ? `set ${key.replace('location', 'password')}` : read.left.remedy
     return left({ ...read.left, key, remedy })
   }
-  const { ca = [], cert = '', ciphers, crl, key = '', maxVersion, minVersion } = read.right
+  const { allowPartialTrustChain, ca = [], cert = '', ciphers, crl, key = '', maxVersion, minVersion } = read.right
+  // The client trusts every certificate that it gets, but PKCS#12 may also hold the untrusted chain of a key.
+  const trusted = (allowPartialTrustChain ?? crl) ? ca : ca.filter((pem) => isRoot(new X509Certificate(pem)))
   return right({
-    ...(trustStore && { tlsCa: ca.join('') }),
+    ...(trustStore && { tlsCa: trusted.join('') }),
     ...(keyStore && { tlsKey: cert + key }),
     tlsOptions: { crl, minVersion, maxVersion, ciphers: ciphers || undefined, verifiesHost: tls.verifiesHost },
   })

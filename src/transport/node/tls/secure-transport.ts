@@ -94,8 +94,9 @@ class Handshakes {
   use(credentials: SecureContextOptions): SecureContext {
     // OpenSSL requires a session id context of a server that verifies clients.
     const context = createSecureContext({ ...credentials, sessionIdContext: 'zab' })
-    // In Node 20 to 26, `setSecureContext` drops `allowPartialTrustChain`, so this sets the field that it would set.
-    // If Node renamed the field, the server would have no certificate, and every handshake would fail.
+    this.server.setSecureContext(credentials)
+    // In Node 20 to 26, that call drops `allowPartialTrustChain`, so this replaces its result. If Node renamed the
+    // field, the server would refuse the chains that end before a root, and admit no others than now.
     Object.assign(this.server, { _sharedCreds: context })
     return context
   }
