@@ -3,7 +3,12 @@ import { bytesToHex } from '@noble/hashes/utils.js'
 import { expect, it } from 'vitest'
 import { secret } from '../../src/service/secret.js'
 import { passwordOf } from '../../src/service/session.js'
-import { isAcceptedPassword, missingKeyIdOf, sessionKeysOf, withAutomaticSecret } from '../../src/service/session-key.js'
+import {
+  isAcceptedPassword,
+  missingKeyIdOf,
+  sessionKeysOf,
+  withAutomaticSecret,
+} from '../../src/service/session-key.js'
 
 const ID = 0x010000106d0f0000n
 const keys = sessionKeysOf(secret('one'))
