@@ -5,6 +5,17 @@ import type { ConfigurationError } from '../service/configuration/error.js'
 import { parseProperties, type WrittenProperty } from '../service/configuration/properties.js'
 import { encodingErrorIn } from './text-file.js'
 
+/** A line takes a hundred times its size in memory, so the limit on a file's size is not enough. */
+export const MAX_LINES = 100_000
+
+const TOO_MANY_LINES = {
+  kind: 'Invalid',
+  line: 0,
+  key: '',
+  reason: `the file has more than ${MAX_LINES} lines`,
+  remedy: 'check that it is the right file',
+} as const
+
 /**
  * Returns all properties of a decoded file in their order. A wrongly encoded setting is an error, but a comment is not.
  *
@@ -15,6 +26,7 @@ export const parsePropertiesFile = (
   file: string,
   isRead: (key: string) => boolean = () => true,
 ): Either<readonly ConfigurationError[], readonly WrittenProperty[]> => {
+  if (text.split(/\r\n?|\n/, MAX_LINES + 1).length > MAX_LINES) return left([{ ...TOO_MANY_LINES, file }])
   const parsed = parseProperties(text, file)
   if (isLeft(parsed)) return parsed
   for (const { key, line, source } of parsed.right) {

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { MAX_LINE_BYTES } from '../../oracle/runners/lines.js'
 import { MAX_FILE_BYTES } from '../../src/configuration/limits.js'
+import { MAX_LINES } from '../../src/configuration/properties-file.js'
 import { MAX_JSON_LEVELS, MAX_JSON_VALUES } from '../../src/wire/json.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { messageWith, type Value } from '../support/messages.js'
@@ -43,6 +44,11 @@ it.each<[string, () => string, Value]>([
 ])('zab check refuses a line with %s', (_, line, limit) => {
   const file = fileWith(line())
   expect(run(['check', file])).toMatchObject({ status: 2, stderr: messageWith(`${file}:1`, limit) })
+})
+
+it('zab server refuses millions of short lines', () => {
+  const file = fileWith('a=b\n'.repeat(4_000_000))
+  expect(run(['server', file])).toMatchObject({ status: 2, stderr: messageWith(file, MAX_LINES) })
 })
 
 it('zab check reads 12 MB of base64', () => {
