@@ -41,9 +41,20 @@ const SUSPICIOUS_PATTERNS: readonly (readonly [sign: RegExp, reason: string])[] 
 /** Returns one warning per suspicious value, for the first pattern that matches. */
 export const suspiciousValues = (properties: readonly Setting[], file: string): readonly ConfigurationWarning[] =>
   properties.flatMap(({ key, value, line, variable }) => {
-    const reason = SUSPICIOUS_PATTERNS.find(([pattern]) => pattern.test(value))?.[1]
+    const reason = suspicionAbout(value)
     return reason === undefined ? [] : [{ file: variable ?? file, line, key, reason }]
   })
+
+/** Returns the probable mistake in a value, with its remedy. */
+export const suspicionAbout = (value: string): string | undefined =>
+  SUSPICIOUS_PATTERNS.find(([pattern]) => pattern.test(value))?.[1]
+
+/** Returns a value as its author has probably meant it: without a trailing comment, quotes and invisible characters. */
+export const intendedValueOf = (value: string): string =>
+  (value.split(/[ \t][#!]/, 1)[0] ?? '')
+    .replaceAll(/[\p{Cc}\p{Cf}]/gu, '')
+    .trim()
+    .replace(/^["'](.*)["']$/s, '$1')
 
 const SERVER = 'server.'
 

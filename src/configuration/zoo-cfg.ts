@@ -16,7 +16,7 @@ import { showErrors } from '../wire/json.js'
 import type { Syntax } from './codecs.js'
 import type { DynamicFile } from './dynamic-file.js'
 import { misplacedKeyErrors, noServersError, versionOfName } from './dynamic-file.js'
-import { duplicateKeys, sharedAddresses, suspiciousValues, unknownKeys } from './hints.js'
+import { duplicateKeys, intendedValueOf, sharedAddresses, suspiciousValues, unknownKeys } from './hints.js'
 import { javaOptionsOf, type Setting, type Variables } from './java-options.js'
 import type { Values } from './keys.js'
 import { DYNAMIC_FILE_KEY, isSecretKey, plainKey, readKeys } from './keys.js'
@@ -256,10 +256,23 @@ export const readValue = <A>(
   if (isRight(decoded)) return decoded.right
   const line = { key, byDefault: byDefault === undefined ? '' : codec.encode(byDefault) }
   const replacement = fallback?.(text, line)
-  if (replacement === undefined)
-    report.error('Invalid', key, showErrors(decoded.left), remedy?.(line) ?? `set ${key}=${line.byDefault}`)
-  else report.warn(key, replacement.warning)
-  return replacement?.value
+  const intended = codec.decode(intendedValueOf(text))
+  // Apache ZooKeeper takes `true # why` for false. The server must not run with the opposite of what the line says.
+  const meant = isRight(intended) && intendedValueOf(text) !== '' ? codec.encode(intended.right) : undefined
+  const replaced = replacement?.value === undefined ? line.byDefault : codec.encode(replacement.value)
+  if (replacement !== undefined && (meant ?? replaced) === replaced) {
+    report.warn(key, replacement.warning)
+    return replacement.value
+  }
+  const isRepairable = meant !== undefined && !isSecretKey(key)
+  const advice = isRepairable ? `write ${key}=${intendedValueOf(text)}` : remedy?.(line)
+  report.error(
+    'Invalid',
+    key,
+    showErrors(decoded.left),
+    advice ?? `set ${key}=${isSecretKey(key) ? 'VALUE' : line.byDefault}`,
+  )
+  return undefined
 }
 
 /** Returns one note per ZooKeeper key that has no effect in this implementation. */

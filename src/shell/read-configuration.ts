@@ -11,6 +11,7 @@ import { codeOf } from '../host/runtime/problem.js'
 import { readText } from '../host/small-file.js'
 import { dynamicFileIn } from '../configuration/dynamic-file.js'
 import { isGeneratedZooCfg } from '../configuration/generated.js'
+import { suspicionAbout } from '../configuration/hints.js'
 import type { Variables } from '../configuration/java-options.js'
 import { usersOfJaas, usersOfLines } from '../configuration/sasl-users.js'
 import { removedMembersIn } from '../configuration/server-lines.js'
@@ -164,7 +165,14 @@ const directoryProblem = async (
       return undefined
     case 'file':
       return { reason: `${directory} is not a directory`, remedy: 'specify a directory' }
-    case 'ENOENT':
+    case 'ENOENT': {
+      // The server would create a directory with this odd name, and start empty beside its data or outside its volume.
+      const suspicion = suspicionAbout(directory)
+      if (suspicion !== undefined)
+        return {
+          reason: `the directory ${directory} does not exist, and ${suspicion}`,
+          remedy: 'only if you mean this very name, create the directory',
+        }
       return isRequired
         ? {
             reason: `the directory ${directory} does not exist`,
@@ -172,6 +180,7 @@ const directoryProblem = async (
               "mount its volume, or correct the path. Only on a new host, create the directory for the server's user",
           }
         : undefined
+    }
     case 'ENOTDIR':
       return { reason: `a parent of ${directory} is not a directory`, remedy: 'correct the path' }
     default:

@@ -30,6 +30,24 @@ describe('the check for suspicious values', () => {
     expect(problemsOf(`dataDir=${value}`)).toEqual([])
   })
 
+  it.each([
+    ['enforceQuota', 'true # why', 'true'],
+    ['readonlymode.enabled', '"true"', 'true'],
+    ['forceSync', "'no' # why", 'no'],
+    ['snapCount', '5000\u200b', '5000'],
+  ])('refuses %s=%j, which Apache ZooKeeper would replace with another value', (key, typed, meant) => {
+    expect(problemsOf('dataDir=/data', `${key}=${typed}`)[0]).toEqual(
+      problem(`Invalid zoo.cfg:2 ${key}`, `${key}=${meant}`),
+    )
+  })
+
+  it.each(['enforceQuota=false # why', 'forceSync="yes"'])(
+    'starts with %s, because the slip changes nothing',
+    (line) => {
+      expect(parse(`dataDir=/data\n${line}`, 'zoo.cfg')._tag).toBe('Right')
+    },
+  )
+
   it('reports a trailing comment together with the error that it causes', () => {
     expect(problemsOf('dataDir=/data', 'clientPort=2181 # for all')).toEqual([
       problem('Invalid zoo.cfg:2 clientPort', '2181 # for all', 0, 65535, 'clientPort=2181'),

@@ -45,3 +45,15 @@ describe.each([
       expect(errorsIn(await setUp({ ours: stored, other: stored }).start())).toEqual([])
   })
 })
+
+it.each(['data # of this server', '$HOME', '{{ dataDir }}'])(
+  'uses the directory %j only if it exists',
+  async (name) => {
+    const folder = temporaryDirectory()
+    const file = join(folder, 'zoo.cfg')
+    writeFileSync(file, `clientPort=2181\ndataDir=${folder}/${name}\n`)
+    expect(errorsIn(await readStartConfiguration(nodeHost, file))[0]).toEqual(problem(`Unreadable ${file}:2 dataDir`))
+    mkdirSync(join(folder, name))
+    expect(errorsIn(await readStartConfiguration(nodeHost, file))).toEqual([])
+  },
+)
