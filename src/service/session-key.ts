@@ -84,7 +84,7 @@ export const withAutomaticSecret = (keys: SessionKeys, value: Secret): SessionKe
 const MARK_BITS = 0xfn << 52n
 const MARK = 0x7n << 52n
 
-/** Returns whether the id says that the session's password comes from the ensemble's secret. SESS-10.4. */
+/** Returns whether the id says that the session's password comes from a secret. SESS-10.4. */
 export const hasMark = (id: SessionId): boolean => (id & MARK_BITS) === MARK
 
 /** Sets or removes the mark. */

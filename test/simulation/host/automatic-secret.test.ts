@@ -42,6 +42,7 @@ const rollTo = async (
   zab: Scenario,
   secrets: string,
   first: readonly Credentials[],
+  afterRestart?: (id: number) => Promise<void>,
 ): Promise<readonly Credentials[]> => {
   let sessions = first
   for (const id of ALL) {
@@ -50,6 +51,7 @@ const rollTo = async (
     await zab.serve(...ALL)
     const resumed = sessions.map(async (session) => (await zab.handshake(id, session)) ?? expect.fail('session lost'))
     sessions = await Promise.all(resumed)
+    await afterRestart?.(id)
   }
   return sessions
 }
@@ -106,7 +108,8 @@ it('moves to a secret in zoo.cfg without exposing a session, and then refuses th
     const first = await openOn(zab, ALL)
     let sessions: readonly Credentials[] = first
     for (const secrets of [`automatic,${NEW}`, `${NEW},automatic`, NEW]) {
-      sessions = [...(await rollTo(zab, secrets, sessions)), await open(zab, 1)]
+      const checkNew = async (id: number) => expectProtected(zab, [await open(zab, id)])
+      sessions = [...(await rollTo(zab, secrets, sessions, checkNew)), await open(zab, 1)]
       await expectProtected(zab, sessions)
     }
     for (const session of first) expect(await serversAccepting(zab, session, ALL)).toEqual([])
@@ -121,7 +124,7 @@ it('gives every session the password of Apache ZooKeeper with the entry public, 
     await expectProtected(zab, await rollTo(zab, 'automatic', await rollTo(zab, 'automatic,public', exposed)))
   }))
 
-it('shows the secret only in the superblock, and draws another after a restore', () =>
+it('shows the secret only in the superblock, and uses another at once after a restore', () =>
   simulate({ settings: `${settings} snapCount=2` }, async (zab) => {
     await zab.serve(...ALL)
     await zab.write(1, ['a', 'b', 'c', 'd'])
@@ -133,7 +136,7 @@ it('shows the secret only in the superblock, and draws another after a restore',
       'superblock',
     ])
     await zab.restore(ALL)
-    await zab.serve(...ALL)
+    await zab.serve(1, 2)
     expect(secretOf(zab, 1)).not.toBe(secret)
-    await expectProtected(zab, await openOn(zab, ALL))
+    await expectProtected(zab, await openOn(zab, [1, 2]), [1, 2])
   }))
