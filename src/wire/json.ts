@@ -16,7 +16,7 @@ export const readJson = <A>(codec: t.Decoder<unknown, A>, text: string): Either<
   try {
     value = JSON.parse(text)
   } catch {
-    return left(text.trim() === '' ? 'the input is empty' : 'the input is not JSON')
+    return left(text.trim() === '' ? 'the input is empty, which is not JSON' : 'the input is not JSON')
   }
   return mapLeft(showErrors)(codec.decode(value))
 }

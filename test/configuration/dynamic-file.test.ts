@@ -134,7 +134,6 @@ describe('dynamic configuration on disk', () => {
         'a\\=b=c:d',
         `dynamicConfigFile=${path.join(directory, name)}`,
         'clientPort=2181',
-        '',
       ].join('\n'),
     )
     expect(await readStartConfiguration(nodeHost, file)).toMatchObject({

@@ -41,6 +41,8 @@ const TABLE: Readonly<Record<string, Entry>> = {
   'src/transport/connection.ts': { makers: 2, listens: [/socket\.on\('error'/, /= new Connection\(socket/] },
   // `execFile` adds its own listener and passes the error to its callback.
   'src/shell/node/service-manager.ts': { makers: 1, listens: [/execFile\([^)]*\}, \(error\) =>/] },
+  // `for await` rejects on an error of its stream.
+  'src/host/node/small-file.ts': { makers: 1, listens: [/for await \(const chunk of createReadStream\(/] },
   // `text` rejects on an error of its stream.
   'src/shell/node/health-socket.ts': {
     makers: 2,

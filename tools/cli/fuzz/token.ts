@@ -33,7 +33,7 @@ const notAToken = (why: string): string => `invalid replay token: ${why}. ${TOKE
 
 /** Returns the JSON text inside a token, or Left if the version prefix is wrong or the data is damaged. */
 const inflate = (text: string): Either<string, string> => {
-  if (text === '') return left('it is empty')
+  if (text === '') return left(`it is empty, and so lacks the prefix "${PREFIX}"`)
   if (!text.startsWith(PREFIX))
     return left(
       /^zab\d+\./.test(text)
