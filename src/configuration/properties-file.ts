@@ -4,6 +4,7 @@ import { isLeft, left } from 'fp-ts/lib/Either.js'
 import type { ConfigurationError } from '../service/configuration/error.js'
 import { parseProperties, type WrittenProperty } from '../service/configuration/properties.js'
 import { encodingErrorIn } from './text-file.js'
+import { isSupportedKey } from './unsupported-keys.js'
 
 /** A line takes a hundred times its size in memory, so the limit on a file's size is not enough. */
 export const MAX_LINES = 100_000
@@ -15,6 +16,26 @@ const TOO_MANY_LINES = {
   reason: `the file has more than ${MAX_LINES} lines`,
   remedy: 'check that it is the right file',
 } as const
+
+/** Messages quote a key, so a wrong file of one long line must not get that far. */
+const MAX_KEY_LENGTH = 1000
+
+const NOT_A_KEY = {
+  ...TOO_MANY_LINES,
+  reason: `the line starts with a word of over ${MAX_KEY_LENGTH} characters`,
+} as const
+
+/** A path such as `C:\zk\` ends in a backslash, which makes the next line a part of its value. */
+const swallowedSettingIn = (
+  source: string,
+  place: Pick<ConfigurationError, 'file' | 'line' | 'key'>,
+): ConfigurationError | undefined => {
+  const keys = source.split('\n').flatMap((line, index) => (index > 0 && /^\s*([\w.]+)\s*=/.exec(line)?.[1]) || [])
+  const swallowed = keys.find(isSupportedKey)
+  if (swallowed === undefined) return undefined
+  const reason = `a line ends in a backslash, so the setting ${swallowed} below it becomes part of this value`
+  return { kind: 'Malformed', ...place, reason, remedy: 'remove that backslash, or write it twice' }
+}
 
 /**
  * Returns all properties of a decoded file in their order. A wrongly encoded setting is an error, but a comment is not.
@@ -30,8 +51,11 @@ export const parsePropertiesFile = (
   const parsed = parseProperties(text, file)
   if (isLeft(parsed)) return parsed
   for (const { key, line, source } of parsed.right) {
+    if (key.length > MAX_KEY_LENGTH) return left([{ ...NOT_A_KEY, file, line }])
     const error =
-      encodingErrorIn(key, { file, line }) ?? (isRead(key) ? encodingErrorIn(source, { file, line, key }) : undefined)
+      encodingErrorIn(key, { file, line }) ??
+      (isRead(key) ? encodingErrorIn(source, { file, line, key }) : undefined) ??
+      swallowedSettingIn(source, { file, line, key })
     if (error !== undefined) return left([error])
   }
   return parsed

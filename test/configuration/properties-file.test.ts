@@ -39,3 +39,13 @@ it.each([
 it.each(['# données', 'owner=José', 'dataLogDir=/donn\\ufffdes'])('accepts %j in a zoo.cfg in ISO 8859-1', (line) => {
   expect(errorsIn(parse(inLatin1(ZOO_CFG + line), 'zoo.cfg'))).toEqual([])
 })
+
+it('refuses a backslash that swallows the next setting, but not one that continues a value', () => {
+  const errorsFor = (next: string) => errorsIn(parsePropertiesFile(`dataDir=C:\\zk\\\n${next}\n`, 'file'))
+  expect(errorsFor('server.3=c:1:2')).toEqual([problem('Malformed file:1 dataDir', 'server.3')])
+  expect(errorsFor('  OU=data')).toEqual([])
+})
+
+it('quotes no key from a file of one long line', () => {
+  expect(errorsIn(parsePropertiesFile('x'.repeat(2000), 'file'))).toEqual([problem('Invalid file:1 ', 1000)])
+})
