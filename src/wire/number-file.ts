@@ -20,11 +20,11 @@ export const decodeEpoch = (bytes: Uint8Array): Either<WireError, Epoch> => {
 }
 
 /**
- * Parses the first line of `myid`, ignoring surrounding whitespace. Accepts `+1` and `007`, like Java's Long.parseLong.
+ * Parses the first line of `myid` that is not blank, ignoring surrounding whitespace. Accepts `+1` and `007`, like Java's Long.parseLong.
  * Returns Left for an invalid id.
  */
 export const decodeMyId = (text: string): Either<WireError, ServerId> => {
-  const id = parseNatural((text.split('\n', 1)[0] ?? '').trim())
+  const id = parseNatural((text.trimStart().split('\n', 1)[0] ?? '').trim())
   return id === undefined ? left(wireError('BadValue', 'myid', 0)) : right(id)
 }
 

@@ -35,6 +35,7 @@ describe('parseConnectString', () => {
     ['a:1,fd00::1:2181', 'fd00::1:2181', '[::1]:2181'],
     ['0:0:0:0:0:0:0:1:2181', '0:0:0:0:0:0:0:1:2181', '[::1]:2181'],
     ['zk://a:1/app', 'zk://', 'host:port'],
+    ['a:1;b:2', 'a:1;b:2', 'several'],
     ['a:1, http://b:2', 'http://', 'host:port'],
     ['a:1/app,b:2/app', '/app,b:2/app', 'a:2181,b:2181/app'],
     ['a:0', 'a:0', 'host:port'],

@@ -48,9 +48,10 @@ describe('myid', () => {
       ['\u0661', 1],
       ['1\r\n', 1],
       [' 1 ', 1],
+      ['\n3', 3],
     ] as const)
       expect(decodeMyId(text), text).toEqual(right(id))
-    for (const text of ['', '0x1', '1 # one', '+', '\n3', 'three', '-1', '1.5'])
+    for (const text of ['', '0x1', '1 # one', '+', 'three', '-1', '1.5'])
       expect(isLeft(decodeMyId(text)), text).toBe(true)
   })
 })

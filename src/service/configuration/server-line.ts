@@ -48,6 +48,8 @@ export const parseMemberLine = (line: string): Either<ParseProblem, Member> => {
 /** Parses the value of a `server.N` line. Returns the member or the first error. */
 export const parseServerLine = (id: ServerId, value: string): Either<ParseProblem, Member> => {
   const [server = '', client = '', ...rest] = partsOf(value, ';')
+  if (/server\.\d+=/.test(value))
+    return left({ reason: `"${value}" contains another server`, remedy: 'give each server a line of its own' })
   if (rest.length > 0)
     return left({
       reason: `"${value}" has a third field, for a secure client address, which ZooKeeper 3.9 and Zab do not support`,

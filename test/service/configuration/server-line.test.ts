@@ -28,6 +28,11 @@ describe('a server line', () => {
     })
   })
 
+  it.each([' ', ','])('does not take a second server after %j for a third field', (separator) => {
+    const parsed = parseServerLine(1, `a:1:2;3${separator}server.2=b:1:2;3`)
+    expect(parsed).toMatchObject({ left: { remedy: expect.not.stringContaining('secureClientPort') } })
+  })
+
   it.each(['h:1:2;3;4', 'h:1:2;;h:4'])('names secureClientPort for the third field of %s', (line) => {
     expect(parseServerLine(1, line)).toMatchObject({ left: { remedy: messageWith('secureClientPort') } })
   })

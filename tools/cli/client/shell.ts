@@ -143,6 +143,8 @@ export class Shell {
     isJson: boolean,
     signal?: AbortSignal,
   ): Promise<CommandResult | number> {
+    if (extra !== undefined && name !== 'connect')
+      throw new UsageError(`Unexpected argument: ${showName(extra)}; remove it`)
     switch (name) {
       case 'close':
         await this.close()

@@ -114,6 +114,9 @@ const runShell = async (first: string | undefined, rest: readonly string[], flag
   const words = isCommand ? [first, ...rest] : rest
   if (words[0]?.startsWith('--') === true)
     return reportUsageError(`${words[0]} is not a command. Put options before the connect string`)
+  // Node replaces the invalid bytes of an argument in silence.
+  if (words.some((word) => word.includes('\ufffd')))
+    return reportUsageError('an argument is not valid UTF-8. Use a UTF-8 locale, or pass the command on standard input')
   const settings: ShellSettings = {
     ...targetFor(isCommand ? undefined : first, flags),
     listedHosts: flags.clientFile?.servers,

@@ -11,7 +11,11 @@ export const readPem = (text: string, password: string): Either<StoreProblem, St
     const others = { certificates, trusted: certificates, revocationLists: revocationListsIn(text) }
     return readKeys(blocksEndingIn('PRIVATE KEY', text), password, others)
   } catch {
-    return left({ code: 'Damaged', reason: 'the file contains a corrupt certificate', remedy: 'regenerate the file' })
+    return left({
+      code: 'Damaged',
+      reason: 'the file contains a corrupt certificate',
+      remedy: 'check that it has kept its line breaks, or copy it again',
+    })
   }
 }
 
@@ -40,10 +44,11 @@ const readKeys = (
 
 /**
  * Extracts each block from `-----BEGIN X-----` to `-----END X-----` whose label X has this ending. Ignores the text
- * between blocks, and the white space around lines.
+ * between blocks, lines that are commented out, and the white space around lines.
  */
 const blocksEndingIn = (ending: string, text: string): readonly string[] =>
   text
+    .replaceAll(/^[ \t]*[#;].*/gm, '')
     .split(BEGIN)
     .slice(1)
     .flatMap((part) => {

@@ -31,7 +31,7 @@ it.each(['set /a x 5', 'delete /a 5'])('refuses the old form %s, and names -v', 
   expect(await run('create /a', line, 'get /a')).toEqual({ codes: [0, 2, 0], output: expect.stringContaining('-v 5') })
 })
 
-it.each(['connect 127.0.0.1:1, 127.0.0.1:2', 'connect zk://127.0.0.1:1'])(
+it.each(['connect 127.0.0.1:1, 127.0.0.1:2', 'connect zk://127.0.0.1:1', 'printwatches on off'])(
   'keeps its session after %s',
   async (line) => {
     expect((await run(line, 'ls /')).codes).toEqual([2, 0])
