@@ -85,7 +85,7 @@ const MARKS = ['{', '}', '=', ';'] as const
  * would shorten a password, and one at the end of a line, which would hide the next line.
  */
 const LEXEME =
-  /(?<ignored>\s+|\/\*[^]*?\*\/|(?:#|\/\/|(?<![^\s;{}"])\/[^*\r\n])[^\r\n]*)|"(?<string>(?:[^"\\\r\n]|\\[^])*)",?|[{}=;]|[^\s{}=;"'/,]+|(?<stray>[^])/gy
+  /(?<ignored>\s+|\/\*[^]*?\*\/|(?:#|\/\/|(?<![^\s;{}"])\/[^*\r\n])[^\r\n]*)|"(?<string>(?:[^"\\\r\n]|\\[^])*)",?|[{}=;]|[^\s{}=;"'/,“”„‘’]+|(?<stray>[^])/gy
 
 /** Splits a file into tokens, without comments and whitespace. */
 const tokenize = (text: string, file: string): Either<ConfigurationError, readonly Token[]> => {
@@ -116,7 +116,7 @@ const strayError = (character: string, file: string, line: number): Configuratio
     : syntaxError(
         file,
         line,
-        "the line has a /, a ' or a comma outside a string, or a comment that is not closed",
+        'the line has a /, a comma or a quotation mark other than " outside a string, or a comment that is not closed',
         'put each value in double quotes, separate options by spaces, and close the comment with */',
       )
 

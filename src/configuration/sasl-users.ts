@@ -24,7 +24,13 @@ export const usersOfLines = (text: string, file: string): Either<ConfigurationEr
     if (misread !== undefined) return left(misread)
     const user = line.slice(0, Math.max(0, line.indexOf(':')))
     if (user === '' || user !== user.trimEnd()) return left(usersError(file, index + 1, NOT_A_USER))
-    users.set(user, secretOf(user, line.slice(user.length + 1)))
+    const password = line.slice(user.length + 1)
+    if (password !== password.trim() || /\s#/.test(password))
+      return left(usersError(file, index + 1, AMBIGUOUS_PASSWORD))
+    const derived = secretOf(user, password)
+    if (users.has(user) && users.get(user)?.reveal() !== derived.reveal())
+      return left(usersError(file, index + 1, REPEATED_USER))
+    users.set(user, derived)
   }
   return right(users)
 }
@@ -50,6 +56,13 @@ const NOT_A_USER: Problem = {
   reason: 'the line is not in user:password format',
   remedy: 'use a line such as bob:secret, without spaces around the colon',
 }
+
+const AMBIGUOUS_PASSWORD: Problem = {
+  reason: 'the password has spaces around it, or a comment after it',
+  remedy: 'remove them. If they belong to the password, move the user to a JAAS file',
+}
+
+const REPEATED_USER: Problem = { reason: 'an earlier line gives this user another password', remedy: 'remove one line' }
 
 /** Java replaces a placeholder with a system property. Taken literally, it would be a password that is no secret. */
 const PLACEHOLDER: Problem = {

@@ -32,6 +32,10 @@ export const checkEncoding = (text: string, file: string): Either<ConfigurationE
   return error === undefined ? right(text) : left(error)
 }
 
+/** Returns the lines that are not blank, without their ends. */
+export const linesWithText = (text: string): readonly string[] =>
+  text.split(/\r\n?|\n/).filter((line) => line.trim() !== '')
+
 const NOT_UTF8 = {
   reason: 'the line has a character that is not valid UTF-8',
   remedy: 'check its characters outside ASCII, and save the file as UTF-8',

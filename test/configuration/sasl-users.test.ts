@@ -61,6 +61,7 @@ describe('the JAAS parser', () => {
     ['Server { x required\ruser_a="hidden\\', problem('Malformed jaas.conf:2 ')],
     ['Server { x required user_a="hidden"; }; /*', problem('Malformed jaas.conf:1 ')],
     ["Server { x required user_a='hidden'; };", problem('Malformed jaas.conf:1 ')],
+    ['Server { x required user_a=“hidden”; };', problem('Malformed jaas.conf:1 ')],
     ['Server { x required user_a=a/hidden\n; };', problem('Malformed jaas.conf:1 ')],
     ['Server { x required user_a=a hidden; };', problem('Malformed jaas.conf:1 ')],
     ['Server { x required\nuser_a="hidden\ufffd"; };', problem('Malformed jaas.conf:2 ', 'UTF-8')],
@@ -79,14 +80,17 @@ describe('the JAAS parser', () => {
 
 describe('the user:password parser', () => {
   it('reads one user per line and allows special characters in passwords', () => {
-    expect(usersOfLines(' # people \ufffd\n\n  bob:a:b #c \r\nann:\r', 'users')).toEqual(
-      usersOf({ bob: 'a:b #c ', ann: '' }),
+    expect(usersOfLines(' # people \ufffd\n\n  bob:a:b c#\r\nann:\r', 'users')).toEqual(
+      usersOf({ bob: 'a:b c#', ann: '' }),
     )
   })
 
   it.each([
     ['bob:hidden\nhidden', problem('Invalid users:2 users')],
     [':hidden', problem('Invalid users:1 users')],
+    ['bob: hidden', problem('Invalid users:1 users')],
+    ['bob:hidden # Bob', problem('Invalid users:1 users')],
+    ['bob:hidden\nbob:hidden2', problem('Invalid users:2 users')],
     ['bob : hidden', problem('Invalid users:1 users')],
     ['bob:hidden\ufffd', problem('Malformed users:1 users', 'UTF-8')],
   ])('reports the error in %j', (text, expected) => {

@@ -6,6 +6,7 @@ import { type Either, getOrElseW, isLeft, left, right } from 'fp-ts/lib/Either.j
 import type { ClientCredential, ClientTls, ConnectOptions } from '../../../src/client/node/index.js'
 import { dialByTls } from '../../../src/client/node/tls.js'
 import type { Transport } from '../../../src/host/transport.js'
+import { linesWithText } from '../../../src/configuration/text-file.js'
 import type { TlsSettings } from '../../../src/configuration/tls-settings.js'
 import { readStrictTextSync, readTextSync } from '../../../src/host/node/small-file.js'
 import { type ConfigurationError, showError } from '../../../src/service/configuration/error.js'
@@ -173,21 +174,29 @@ const collectCredential = (text: string, before: readonly TextCredential[] | und
   return [...(before ?? []), { scheme: text.slice(0, colon), auth: text.slice(colon + 1) }]
 }
 
-/** Reads a password. The line breaks around it are not part of it, but spaces are. */
+/** Reads a password, which is the only line that is not blank. */
 const readPassword = (file: string): Either<ConfigurationError, string> => {
   const text = readStrictTextSync(file)
   if (isLeft(text)) return text
-  const password = /[^\r\n](?:[^]*[^\r\n])?/.exec(text.right)?.[0]
-  return password === undefined ? left({ ...NO_PASSWORD, file }) : right(password)
+  const [password, ...others] = linesWithText(text.right)
+  if (password === undefined) return left({ ...NO_PASSWORD, file })
+  return others.length > 0 || password !== password.trim() ? left({ ...AMBIGUOUS_PASSWORD, file }) : right(password)
 }
 
-/** A server accepts any digest password, so an empty one would select another identity without an error. */
+/** A server accepts any digest password, so a misread one would select another identity without an error. */
 const NO_PASSWORD = {
   kind: 'Missing',
   line: 0,
   key: '',
   reason: 'the file is empty',
   remedy: 'write the password in it',
+} as const
+
+const AMBIGUOUS_PASSWORD = {
+  ...NO_PASSWORD,
+  kind: 'Invalid',
+  reason: 'the file has a second line, or spaces around the password',
+  remedy: 'remove them. If they belong to the password, pass it as --auth scheme:user:password',
 } as const
 
 /** Turns the failure to read a file that an option names into a usage error. */

@@ -7,7 +7,7 @@ import type { ConfigurationError } from '../../../service/configuration/error.js
 import { problemOf } from '../../../host/runtime/problem.js'
 import { smallFiles } from '../../../host/node/small-file.js'
 import { readBytes, readText } from '../../../host/small-file.js'
-import { checkEncoding, decodeText } from '../../../configuration/text-file.js'
+import { checkEncoding, decodeText, linesWithText } from '../../../configuration/text-file.js'
 import { opensslNames } from '../../../configuration/cipher-suites.js'
 import { loadSubjectParser, showSubject } from './names.js'
 import { BEGIN, readPem } from './pem.js'
@@ -94,6 +94,12 @@ const authoritiesIn = ({ certificates, revocationLists, trusted }: Store, usesRe
       reason: 'the file contains no certificate',
       remedy: 'add the certificates of the trusted authorities',
     })
+  if (trusted.length === 0 && !certificates.some(isRoot))
+    return left({
+      code: 'NoCertificate',
+      reason: 'the PKCS#12 file has no root CA, and marks none of its certificates as trusted',
+      remedy: 'add the trusted certificates with keytool -importcert, or use a PEM file',
+    })
   const ca = certificates.map(String)
   if (!usesRevocationLists) return right({ ca, ...partialChainsTo(trusted) })
   if (revocationLists.length === 0)
@@ -154,11 +160,11 @@ const readStore = async (file: StoreFile): Promise<Either<StoreProblem, Store>> 
   return left({ code: 'Unreadable', reason: `its password file ${password.left.file}: ${reason}`, remedy })
 }
 
-/** A password file overrides the configured password, and its final newline is ignored. */
+/** A password file overrides the configured password, and its blank lines are ignored. */
 const passwordOf = async ({ password, passwordPath }: StoreFile): Promise<Either<ConfigurationError, string>> => {
   if (passwordPath === undefined) return right(password?.reveal() ?? '')
   const text = await readText(smallFiles, passwordPath)
-  return isLeft(text) ? text : checkEncoding(text.right.replace(/\r?\n$/, ''), passwordPath)
+  return isLeft(text) ? text : checkEncoding(linesWithText(text.right).join('\n'), passwordPath)
 }
 
 /** Detects the format from the contents, because most `.jks` files now contain PKCS#12. */

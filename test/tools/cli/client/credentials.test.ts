@@ -44,15 +44,15 @@ it('rejects a digest user without a password', () => {
 })
 
 it.each([
-  ['a mark and CRLF', Buffer.from('\ufeff sé \r\n')],
-  ['UTF-16', Buffer.from('\ufeff sé \r\n', 'utf16le')],
-  ['blank lines', Buffer.from('\n sé \n\n')],
-])('reads a password file with %s, and keeps its spaces', (_, bytes) => {
+  ['a mark and CRLF', Buffer.from('\ufeffs é\r\n')],
+  ['UTF-16', Buffer.from('\ufeffs é\r\n', 'utf16le')],
+  ['blank lines', Buffer.from('\ns é\n\n')],
+])('reads a password file with %s, and keeps its inner space', (_, bytes) => {
   writeFileSync(file, bytes)
-  expect(credentials('--auth', 'digest:one', '--password-file', file)).toEqual([{ scheme: 'digest', auth: 'one: sé ' }])
+  expect(credentials('--auth', 'digest:one', '--password-file', file)).toEqual([{ scheme: 'digest', auth: 'one:s é' }])
 })
 
-it.each(['\n', 'sé'])('rejects the password file %j in ISO 8859-1', (text) => {
+it.each(['\n', 'sé', 'a \r\n', 'a\n# note\n'])('rejects the password file %j in ISO 8859-1', (text) => {
   writeFileSync(file, text, 'latin1')
   expect(() => credentials('--auth', 'digest:one', '--password-file', file)).toThrow(file)
 })

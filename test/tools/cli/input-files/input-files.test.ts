@@ -148,8 +148,7 @@ const KINDS: Readonly<
     text: '2\n',
     read: async () => (await startOf(save(zooCfg, `dataDir=${directory}\n${LIMITS}${SERVERS}`))).self,
     result: 2,
-    // As in Apache ZooKeeper, only the first line counts.
-    causes: { blankLines: ['""'], empty: ['""'], utf16WithoutMark: ['myid:1'] },
+    causes: { empty: ['""'], utf16WithoutMark: ['myid:1'] },
   }),
   'zoo.cfg of check data and backup': async (file, directory) => {
     await restoreInto(save(file, `dataDir=${directory}\nclientPort=${await freePort()}\n`))
@@ -235,8 +234,8 @@ const KINDS: Readonly<
     save(store, pem.replace(/-----BEGIN PRIVATE[^]*/, String(key)))
     const keys = ['ssl', 'ssl.quorum'].map((prefix) => `${prefix}.keyStore.passwordPath=${file}\n`)
     save(zooCfg, readFileSync(zooCfg, 'utf8') + keys.join(''))
-    // As in Apache ZooKeeper, all but the final line end belongs to the password.
-    const wrong = { indented: ['password'], blankLines: ['password'], empty: ['password'] }
+    // As in Apache ZooKeeper, spaces belong to the password.
+    const wrong = { indented: ['password'], empty: ['password'] }
     const causes = { ...wrong, latin1: [file, 'UTF-8'], utf16WithoutMark: [file, 'UTF-16'] }
     return { text: 'Köln\n', read: async () => (await startOf(zooCfg)).self, result: 1, causes }
   },
@@ -263,8 +262,8 @@ const KINDS: Readonly<
       text: 'Köln\n',
       read: () => zab(addCli, 'cli', '--auth', 'digest:bob', '--password-file', file, address, 'get', '/a'),
       result: 'x\n',
-      // A password may begin with a space, so an indented one is another password.
-      causes: { ...UNMARKED, latin1: ['UTF-8'], empty: ['empty'], indented: ['permission'] },
+      // A password may begin with a space, so an indented one is ambiguous.
+      causes: { ...UNMARKED, latin1: ['UTF-8'], empty: ['empty'], indented: ['spaces'] },
     }
   },
   'file of reconfig': async (file, directory) => {

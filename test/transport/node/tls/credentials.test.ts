@@ -1,4 +1,5 @@
 // PEM key stores, and errors for unusable ones. pkcs12.test.ts covers PKCS#12.
+import { execFileSync } from 'node:child_process'
 import { createPrivateKey } from 'node:crypto'
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -49,6 +50,20 @@ describe('readCredentials', () => {
       key: 'ssl.trustStore.location',
       reason: expect.stringContaining('CRL'),
     })
+  })
+
+  it('ignores a certificate that is commented out', async () => {
+    const [root, other] = [readFileSync(authority.file, 'utf8'), readFileSync(own, 'utf8')]
+    writeFileSync(at('commented.pem'), root + other.replaceAll(/^/gm, '# '))
+    const read = await readCredentials(settingsWith({ trustStore: storeAt(at('commented.pem')) }))
+    expect(value(read).ca).toEqual([root])
+  })
+
+  it('refuses a PKCS#12 trust store that trusts none of its certificates', { tags: 'gate' }, async () => {
+    const path = at('unmarked.p12')
+    execFileSync('openssl', ['pkcs12', '-export', '-nokeys', '-in', own, '-passout', 'pass:a', '-out', path])
+    const trustStore = { ...storeAt(path), password: secret('a') }
+    expect(await problemWith({ trustStore })).toMatchObject({ code: 'NoCertificate' })
   })
 
   it('sends the issuers from the key store, but trusts only the trust store', async () => {
