@@ -107,6 +107,7 @@ export class MeteredServer {
       protocol,
       lines: () => ({ isWriting: false, problem: undefined }),
       obstacle: () => describeStandstill(state.peer),
+      historyId: () => undefined,
       failoverPaths: testedMembers(state).map((member) => testPath(world, config.core.self, member)),
       metrics: metricsOf(config, state),
       tickTimeMs: config.tickTimeMs,

@@ -1,6 +1,7 @@
 /** Collects the data for four-letter words and admin commands. */
 import * as path from 'node:path'
 import type { Configuration, Member } from '../core/configuration.js'
+import { confirmedIdOf } from '../server/peers/history-id.js'
 import { metricsOf } from '../server/reports/metrics.js'
 import type { Server, ServerConfig } from '../server/server.js'
 import { renderConfigurationText } from '../service/configuration/text.js'
@@ -55,6 +56,7 @@ export const adminViewOf = (sources: AdminSources): AdminView => {
     connections: () => clients.views(),
     clientQueues: clients.buffered(),
     state: server,
+    historyId: () => confirmedIdOf(server),
     environment: () => extras?.environment() ?? [],
     openFileDescriptors: () => extras?.openFileDescriptors() ?? -1,
     maxFileDescriptors: () => machine.descriptors,

@@ -7,6 +7,7 @@ import { existsSync, rmSync } from 'node:fs'
 import { type Either, isLeft, left, map, right } from 'fp-ts/lib/Either.js'
 import { locateArgument } from '../../../oracle/runners/directories/location.js'
 import { LOCAL_SERVER } from '../../../src/client/connect-string.js'
+import { historyIdIn } from '../../../src/server/peers/history-id.js'
 import { parsePort } from '../../../src/service/configuration/host.js'
 import { isUrl, parseTypedAddress } from '../../../src/service/configuration/typed-address.js'
 import { plaintext } from '../../../src/transport/node/network.js'
@@ -74,8 +75,10 @@ const backUp = async (source: string, flags: Flags): Promise<number> => {
     const written = task.right
     if (isLeft(written)) return reportFailure(written.left)
     const { database, zxid } = written.right
-    const summary = { file: out, zxid: Zxids.show(zxid), nodes: nodeCount(database) }
-    await printResult(flags, summary, `${out}: saved ${summary.nodes} nodes, up to zxid ${Zxids.show(zxid)}`)
+    const historyId = historyIdIn(database)
+    const summary = { file: out, zxid: Zxids.show(zxid), nodes: nodeCount(database), historyId }
+    const origin = historyId === undefined ? '' : `\nThe data has the id ${historyId}`
+    await printResult(flags, summary, `${out}: saved ${summary.nodes} nodes, up to zxid ${Zxids.show(zxid)}${origin}`)
     return EXIT.held
   } catch (thrown) {
     return reportFailure(problemOf(thrown))

@@ -52,6 +52,7 @@ export const idsOf = (servers: readonly { readonly id: ServerId }[]): readonly S
 export const compareIdentities = (servers: readonly Identified[]): readonly Finding[] => [
   ...disagreement('members', servers, ({ configurations: [committed] = [] }) => committed && showMembers(committed)),
   ...disagreement('ensemble-id', servers, ({ report }) => report && `ensembleId ${report.ensembleId ?? 'unset'}`),
+  ...disagreement('ensemble-id', servers, ({ report }) => report?.historyId && `data with the id ${report.historyId}`),
   ...servers.flatMap(({ id, configurations: [committed, pending] = [] }) => {
     if (committed === undefined) return [unknown('members', [id], 'the server does not report its members')]
     return pending === undefined

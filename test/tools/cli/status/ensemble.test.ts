@@ -6,7 +6,8 @@ import { PORTS } from '../../../../simulation/host/installation.js'
 import { REPORT_WORD } from '../../../../src/admin/report.js'
 import { type Access, survey } from '../../../../tools/cli/status/survey.js'
 import { verdictOf } from '../../../../tools/cli/status/verdict.js'
-import { namesOf, type Scenario, simulate } from '../../../simulation/host/scenario.js'
+import { type DataFiles, namesOf, type Scenario, simulate } from '../../../simulation/host/scenario.js'
+import { drawing } from '../../../simulation/host/tampering.js'
 
 /** Lets the servers test their paths, and asks one of them under a name that no server line has. */
 const statusFrom = async (zab: Scenario, id: number) => {
@@ -62,6 +63,26 @@ it.each([
     expect(await statusFrom(zab, 3)).toMatchObject({ protectsNewSessions: answer === 'yes' ? 'unknown' : 'no' })
   }),
 )
+
+it("names the ids of the histories if a server has another ensemble's volume", async () => {
+  let foreign: DataFiles = new Map()
+  await simulate({ patch: drawing('foreign') }, async (zab) => {
+    await zab.serve(1, 2, 3)
+    await zab.write(3, ['a'])
+    await zab.stop(1, 2, 3)
+    foreign = zab.dataOf(3)
+  })
+  await simulate({ patch: drawing('own') }, async (zab) => {
+    await zab.serve(1, 2, 3)
+    await zab.write(3, ['a'])
+    await zab.stop(1, 2, 3)
+    await zab.setData(3, foreign)
+    zab.start(1, 2, 3)
+    const { checks, nextStep } = await statusFrom(zab, 1)
+    expect(checks).toContain('ensemble-id')
+    expect(nextStep?.text).toContain('#data-of-another-ensemble')
+  })
+})
 
 it('publishes nothing that depends on a password unless a secret protects it', () =>
   simulate({ settings: 'sessionSecrets=public' }, async (zab) => {
