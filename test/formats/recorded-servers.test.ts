@@ -141,7 +141,12 @@ describe.each(COMMITS)('the files of %s', (commit) => {
     )
     for (const client of clients) {
       onTestFinished(() => client.close())
-      expect(withoutMembers(await readNodes(client))).toEqual(withoutMembers(recordedState(commit, 'ensemble').nodes))
+      const nodes = withoutMembers(await readNodes(client))
+      // The leader adds an id to a history that has none.
+      expect(nodes).toEqual({
+        [ID_PATH]: expect.anything(),
+        ...withoutMembers(recordedState(commit, 'ensemble').nodes),
+      })
     }
     for (const [version, client] of clients.entries())
       expect(await client.set('/log/item-0000000003', 'upgraded')).toMatchObject({ version: version + 1 })

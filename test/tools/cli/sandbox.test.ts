@@ -20,7 +20,7 @@ const announcement = t.type({ connectString: t.string, control: t.string, seed: 
 /** Starts a sandbox in an empty directory, and waits until it prints its addresses. */
 const start = async (...flags: readonly string[]) => {
   const cwd = temporaryDirectory()
-  const args = [zabProgram(), 'sandbox', '--json', '--seed', '1', ...flags]
+  const args = [zabProgram(), 'sandbox', '--json', ...(flags.includes('--seed') ? [] : ['--seed', '1']), ...flags]
   const child = spawn(process.execPath, args, { cwd, stdio: ['ignore', 'pipe', 'inherit'] })
   onTestFinished(() => void child.kill('SIGKILL'))
   const [line]: unknown[] = await within('the addresses', once(createInterface(child.stdout), 'line'))
