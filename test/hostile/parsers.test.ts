@@ -24,6 +24,14 @@ import { draftOf, find, remove } from '../../src/service/tree.js'
 import { decodeHandshake, decodeNotification } from '../../src/wire/election.js'
 import { decodeEpoch } from '../../src/wire/number-file.js'
 import { Writer } from '../../src/wire/jute.js'
+import { isWhitelisted } from '../../src/admin/commands.js'
+import { parsePropertiesFile } from '../../src/configuration/properties-file.js'
+import { isForeignLearner } from '../../src/server/peers/identity.js'
+import { initial } from '../../src/server/server.js'
+import { parseTypedAddress } from '../../src/service/configuration/typed-address.js'
+import { QUOTA_PATH } from '../../src/service/path.js'
+import { isHiddenUsage, isLimitOfHiddenUsage, LIMITS, STATS } from '../../src/service/quota.js'
+import { configOf } from '../server/ensemble.js'
 import { sampled } from '../support/campaign.js'
 
 const LENGTH = 1 << 17
@@ -115,6 +123,8 @@ const framed = (write: (writer: Writer) => void): Uint8Array => {
   return writer.written()
 }
 
+const SERVER_CONFIG = configOf({ participants: 3 }, 1)
+
 const EMPTY_CONFIGURATION: Configuration = { version: ZERO, members: [], quorums: { kind: 'Majority', voters: [] } }
 
 const proposal = (wanted: Partial<ReconfigRequest>): unknown =>
@@ -141,6 +151,12 @@ const others: readonly (readonly [string, (text: string) => unknown])[] = [
   ['parse, a dynamic file', (text) => parse('dynamicConfigFile=a', 'zoo.cfg', { path: 'a', text })],
   ['parse, Java options', (text) => parse('', 'zoo.cfg', undefined, { JVMFLAGS: text, JAVA_TOOL_OPTIONS: text })],
   ['parseForInspection', (text) => parseForInspection(text, 'zoo.cfg')],
+  ['parsePropertiesFile', (text) => parsePropertiesFile(text, 'file')],
+  ['parseTypedAddress', (text) => parseTypedAddress(text, 3, 'host:port')],
+  ['isWhitelisted', (text) => isWhitelisted([text], text)],
+  ['isHiddenUsage', (text) => isHiddenUsage(empty.tree, `${QUOTA_PATH}/${text}/${STATS}`, [])],
+  ['isLimitOfHiddenUsage', (text) => isLimitOfHiddenUsage(empty.tree, `${QUOTA_PATH}/${text}/${LIMITS}`, [])],
+  ['isForeignLearner', (text) => isForeignLearner(SERVER_CONFIG, initial(SERVER_CONFIG), 2, text)],
   ['decodeEpoch', (text) => decodeEpoch(bytesOf(text))],
   ['isValidForHost', (text) => isValidForHost(new X509Certificate(rootCertificates[0] ?? ''), text)],
   ['find', (text) => find(empty.tree, text)],

@@ -86,6 +86,13 @@ const isSameExceptExtraEvents = (ours: readonly Observation[], theirs: readonly 
   return matched === ours.length
 }
 
+/** Removes the one child from a stat of /zookeeper/config, which alone has the czxid 0 and the version −1. */
+const withoutHistoryId = (text: string): string =>
+  text.replace(
+    /(czxid=0 \S+) pzxid=-\d+ (\S+ \S+) versions=-1\/1\/(\S+ \S+ \S+) children=1/,
+    '$1 pzxid=0 $2 versions=-1/0/$3 children=0',
+  )
+
 export const knownDifferences: readonly KnownDifference[] = [
   {
     name: 'setWatches reports no missed event for a node that the client may not read',
@@ -157,13 +164,24 @@ export const knownDifferences: readonly KnownDifference[] = [
       isSameExceptError(-8, -13, ours, theirs),
   },
   {
+    name: 'the configuration node of an ensemble has one child',
+    reason: 'Apache ZooKeeper draws no id for its history (RECV-16.7).',
+    applies: (_, ours, theirs) =>
+      isSameText(
+        ours.map(({ text }) => withoutHistoryId(text)),
+        theirs,
+      ),
+  },
+  {
     name: 'the initial configuration node has the zxid and the time of the first entry',
     reason:
       'Apache ZooKeeper does not log its first voters (RECFG-9), and each of its servers uses its own start time.',
     applies: (_, ours, theirs) =>
       isSameText(
         ours.map(({ text }) =>
-          text.replace(/version=-\d+"/, 'version=0"').replace(/ mzxid=-\d+ (.*) mtime=its/, ' mzxid=0 $1 mtime=local'),
+          withoutHistoryId(text)
+            .replace(/version=-\d+"/, 'version=0"')
+            .replace(/ mzxid=-\d+ (.*) mtime=its/, ' mzxid=0 $1 mtime=local'),
         ),
         theirs,
       ),

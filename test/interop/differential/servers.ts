@@ -19,6 +19,8 @@ const LINES = [
   `minSessionTimeout=${MINIMUM_TIMEOUT_MS}`,
   `maxSessionTimeout=${MAXIMUM_TIMEOUT_MS}`,
   SUPERUSER.digest,
+  // The comparison includes session passwords. Apache ZooKeeper ignores this line.
+  'sessionSecrets=public',
 ]
 
 const USERS = `java.security.auth.login.config=${fileURLToPath(new URL('jaas.conf', import.meta.url))}`
