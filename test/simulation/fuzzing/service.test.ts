@@ -21,8 +21,9 @@ import type { ServerConfig } from '../../../src/server/config.js'
 import type { ServerTimer } from '../../../src/server/event.js'
 import { initial, step } from '../../../src/server/server.js'
 import type { Server } from '../../../src/server/state.js'
+import { SUPER } from '../../../src/service/acl.js'
 import { errorCode } from '../../../src/service/error.js'
-import * as Quotas from '../../../src/service/quota.js'
+import { LIMITS, STATS } from '../../../src/service/quota.js'
 import * as SortedMaps from '../../../src/service/sorted-map.js'
 import { sampled } from '../../support/campaign.js'
 
@@ -58,6 +59,28 @@ const skewed = (timer: ServerTimer, ms: number): Program => ({
     const monotonicMs = now.monotonicMs + ms
     const result = step(config, withTimerFiredAt(before, monotonicMs), event, { ...now, monotonicMs })
     return { ...result, server: withTimerFiredAt(result.server, now.monotonicMs) }
+  },
+})
+
+/** Builds a server that treats each request for this node of a quota as the superuser's. */
+const openingQuotas = (name: string): Program => ({
+  initial,
+  step: (config, before, event, now) => {
+    if (event.kind !== 'ClientRequested') return step(config, before, event, now)
+    const { request } = event.request
+    const ids = SortedMaps.get(before.connections, event.connection)?.ids
+    if (ids === undefined || !('path' in request) || request.path !== `/zookeeper/quota/q/${name}`)
+      return step(config, before, event, now)
+    const withIds = (server: Server, changed: typeof ids): Server => {
+      const connection = SortedMaps.get(server.connections, event.connection)
+      if (connection === undefined) return server
+      return {
+        ...server,
+        connections: SortedMaps.set(server.connections, connection.id, { ...connection, ids: changed }),
+      }
+    }
+    const result = step(config, withIds(before, [...ids, SUPER]), event, now)
+    return { ...result, server: withIds(result.server, ids) }
   },
 })
 
@@ -199,13 +222,9 @@ describe('simulations of service features', () => {
     expect(failing && runSchedule(failing.options, failing.commands).violation?.clause).toBe('CLIENT')
   })
 
-  it.each(['isHiddenUsage', 'isLimitOfHiddenUsage'] as const)('detect a server that omits the check %s', (name) => {
+  it.each([STATS, LIMITS])("detect a server that lets any client use a quota's %s", (name) => {
     const withQuota = cases.filter(({ commands }) => JSON.stringify(commands).includes('/zookeeper/quota/q/'))
-    const spy = vi.spyOn(Quotas, name).mockReturnValue(false)
-    const failing = withQuota.find(({ options, commands }) => runSchedule(options, commands).violation !== undefined)
-    spy.mockRestore()
-    const { options, commands } = failing ?? expect.fail('no schedule detects the fault')
-    expect(runSchedule(options, commands).violation).toBeUndefined()
+    expect(firstViolation(openingQuotas(name), withQuota)).toEqual(expect.any(String))
   })
 
   it.each(sampled(2, faults))('detect a server that %s', (_name, clause, program) => {
