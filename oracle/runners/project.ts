@@ -6,6 +6,7 @@ import { isLeft, isRight } from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { readJson } from '../../src/wire/json.js'
 import { readTextSync } from '../../src/host/node/small-file.js'
+import { InputError } from '../../src/host/small-file.js'
 
 /** Searches upward for the project root, because the sources and dist/ are at different depths. */
 const rootAbove = (directory: string): string =>
@@ -24,7 +25,7 @@ export const readProjectFile = (name: string, root = checkout()): string => {
   const text = readTextSync(join(root, name))
   if (isRight(text)) return text.right
   const remedy = isCheckout(root) ? 'Restore it with git, or delete dist/ to rebuild it' : 'Install the package again'
-  throw new Error(`cannot read ${join(root, name)}, which is part of zab (${text.left.code}). ${remedy}`)
+  throw new InputError(`cannot read ${join(root, name)}, which is part of zab (${text.left.code}). ${remedy}`)
 }
 
 /** Returns the version in package.json. Throws if there is none. */
