@@ -4,6 +4,7 @@
  * fail, so a deadline depends only on their speed and on the settings.
  */
 import type { ClientOperation } from '../../src/client/protocol.js'
+import { defaultTiming } from '../../src/core/config.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { errorCode } from '../../src/service/error.js'
 import { pluralize } from '../../src/service/format.js'
@@ -87,7 +88,8 @@ export class FinalPhase {
     restoreNetwork(ensemble)
     // All disks get the same speed, because a leader may drop a follower that lags behind the others (BCAST-8).
     const usualMs = Math.min(...ensemble.servers.map(({ machine }) => machine.syncMs))
-    const share = isThrottled(ensemble) ? THROTTLED_SYNC_SHARE : SLOW_SYNC_SHARE
+    const needsRoom = isThrottled(ensemble) || (conditions.hasNarrowLinks === true && wouldLag(ensemble))
+    const share = needsRoom ? THROTTLED_SYNC_SHARE : SLOW_SYNC_SHARE
     for (const { machine } of ensemble.servers)
       machine.syncMs = conditions.hasSlowDisks ? share * ensemble.syncLimitMs : usualMs
     if (conditions.hasSlowLinks) for (const link of ensemble.linksOf()) link.distanceMs = SLOW_LINK_MS
@@ -292,6 +294,14 @@ interface Session {
 
 const isThrottled = ({ schedule }: Ensemble): boolean =>
   zooCfgOf(schedule)['globalOutstandingLimit'] !== undefined || schedule.limits !== undefined
+
+/**
+ * Returns whether a slow disk could not keep up with the writes that fill a narrow link, because every few of them start a
+ * new log. Its follower would then exceed the timeout for an ACK, and BCAST-8.1 makes the leader disconnect it. With a
+ * short syncLimit, that timeout spans many fsyncs.
+ */
+const wouldLag = (ensemble: Ensemble): boolean =>
+  batchesOf(ensemble, LARGE_WRITES) > 2 && ensemble.syncLimitMs >= defaultTiming.minAckTimeoutMs
 
 /** Returns the number of batches into which the settings may split a burst. Each snapshot starts a new log. */
 const batchesOf = (ensemble: Ensemble, count: number): number => {
