@@ -176,7 +176,7 @@ describe('a trust store from keytool', () => {
     ]
     const trustStore = { ...storeAt(at('both.p12')), password }
     run('openssl', 'pkcs12', '-export', '-in', ours.issue(), '-passout', 'pass:secret', '-out', trustStore.path)
-    expect(await credentialsOf({ trustStore })).not.toHaveProperty('allowPartialTrustChain')
+    await expect(credentialsOf({ trustStore })).rejects.toThrow('NoCertificate')
     run(
       'keytool',
       '-importcert',
