@@ -13,6 +13,7 @@ const read = async (bytes: Buffer, chunkBytes: number, maxBytes?: number): Promi
   const chunks = Array.from({ length: Math.ceil(bytes.length / chunkBytes) }, (_, index) =>
     bytes.subarray(index * chunkBytes, (index + 1) * chunkBytes),
   )
+  // The type of stdin is that of a terminal, but the reader only needs a stream.
   vi.spyOn(process, 'stdin', 'get').mockReturnValue(Readable.from(chunks) as unknown as typeof process.stdin)
   const results: unknown[] = []
   try {

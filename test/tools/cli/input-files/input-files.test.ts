@@ -311,6 +311,7 @@ const KINDS: Readonly<
     const stdin = vi.spyOn(process, 'stdin', 'get')
     onTestFinished(() => stdin.mockRestore())
     const read = async () => {
+      // The type of stdin is that of a terminal, but the reader only needs a stream.
       stdin.mockReturnValue(createReadStream(file) as unknown as typeof process.stdin)
       await zab(addCli, 'cli', address)
       return Promise.all(['/a', '/b'].map((path) => take(path).catch(() => undefined)))
