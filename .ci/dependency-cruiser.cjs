@@ -27,7 +27,7 @@ const TESTING_EDGE = '^simulation/testing/(bridge|escapes|simulated-connect|unca
 const SIMULATED_HOST = '^simulation/host/'
 
 /** The simulated clock, which replaces Node's timers. */
-const SIMULATED_TIME = '^simulation/host/simulated-time\\.ts$'
+const SIMULATED_TIME = '^simulation/host/system/simulated-time\\.ts$'
 
 /** The folders of src that have side effects. All others are pure. */
 const EFFECTFUL = '^src/(host|storage|transport|shell|client/(shell|node))/'

@@ -5,10 +5,10 @@ import type { Notified, Now } from '../../src/server/event.js'
 import { databaseFold } from '../../src/service/snapshot.js'
 import { Writer } from '../../src/wire/jute.js'
 import { encodePacket, QuorumDecoder } from '../../src/wire/quorum.js'
-import { afterTurn } from '../host/event-loop.js'
-import { PORTS } from '../host/installation.js'
-import type { HostPatch } from '../host/server.js'
-import { TcpSocket } from '../host/tcp-socket.js'
+import { afterTurn } from '../host/system/event-loop.js'
+import { PORTS } from '../host/ensemble/installation.js'
+import type { HostPatch } from '../host/ensemble/server.js'
+import { TcpSocket } from '../host/system/tcp-socket.js'
 
 /** Violates SESS-7.8: heartbeats wait behind all writes on a busy link. */
 const omitsPacing: HostPatch = (host) => ({ ...host, limits: { ...host.limits, unpacedBytes: 2 ** 30 } })

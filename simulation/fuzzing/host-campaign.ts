@@ -1,8 +1,8 @@
 /** A fuzzing campaign for whole servers (simulation/host). */
-import { excuses } from '../host/excuses.js'
+import { excuses } from '../host/ensemble/excuses.js'
 import type { HostRun } from '../host/run.js'
 import { runHostSchedule } from '../host/run.js'
-import { hostProbes } from '../host/run-log.js'
+import { hostProbes } from '../host/ensemble/run-log.js'
 import { sample } from '../schedules/combinators.js'
 import type { HostConstraints } from '../schedules/host.js'
 import { hostSchedules } from '../schedules/host.js'

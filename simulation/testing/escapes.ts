@@ -4,8 +4,8 @@
  */
 import { createHook } from 'node:async_hooks'
 import { Overdue } from './scheduler.js'
-import type { Time } from '../host/simulated-time.js'
-import { currentTime } from '../host/simulated-time.js'
+import type { Time } from '../host/system/simulated-time.js'
+import { currentTime } from '../host/system/simulated-time.js'
 
 /** Node's types of asynchronous resources for files, DNS, child processes and threads. */
 const IO = /^(?:FSREQ|GETADDRINFO|GETNAMEINFO|QUERYWRAP|PROCESSWRAP|WORKER)/

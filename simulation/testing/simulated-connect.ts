@@ -8,7 +8,7 @@ import type { ServerId } from '../../src/core/configuration.js'
 import { serve } from './bridge.js'
 import type { Scheduler } from './scheduler.js'
 import type { Simulation } from './simulation.js'
-import { systemError, TcpSocket } from '../host/tcp-socket.js'
+import { systemError, TcpSocket } from '../host/system/tcp-socket.js'
 
 const PORT = 2181
 const HANDSHAKE_MS = 1

@@ -11,7 +11,7 @@ export const faultGroups = {
 } as const
 
 /**
- * The faults that only whole servers can meet. ../host/schedule.ts describes their commands, and ../host/runbooks.ts
+ * The faults that only whole servers can meet. ../host/schedule/schedule.ts describes their commands, and ../host/operator/runbooks.ts
  * the runbooks. These names need an explanation:
  *
  * - `distantServer` and `steadySlowDisk` slow one server's links or disk for the whole run. Every promise still holds.

@@ -2,7 +2,7 @@
  * The operating system, as a server or a client sees it. src/shell/node assembles it for production, and
  * simulation/host for the fuzzer. The files beside this one hold the interfaces of its parts.
  *
- * Timers and clocks stay global, because simulation/host/simulated-time.ts replaces them.
+ * Timers and clocks stay global, because simulation/host/system/simulated-time.ts replaces them.
  */
 import type { Limits } from '../configuration/limits.js'
 import type { ServerEffect } from '../server/effect.js'

@@ -17,7 +17,7 @@ const CLEAN: Readonly<Record<string, string>> = {
   'src/wire/jute.ts': "import { c } from '../server/server.js'\nexport const d = c\n",
   'src/client/client.ts': "import { d } from '../wire/jute.js'\nexport const e = d\n",
   'src/shell/node/host.ts': "import 'node:fs'\nimport '../run.js'\n",
-  'simulation/host/disk.ts': "import 'node:path'\nimport '../../src/shell/run.js'\n",
+  'simulation/host/system/disk.ts': "import 'node:path'\nimport '../../../src/shell/run.js'\n",
   'src/shell/run.ts': "import 'node:stream'\nimport { d } from '../wire/jute.js'\nexport const f = d\n",
   'oracle/verdict.ts': "import { l } from '../simulation/museum.js'\nexport const n = l\n",
   'oracle/runners/probe.ts': "import { f } from '../../src/shell/run.js'\nexport const o = f\n",
@@ -36,8 +36,8 @@ const CLEAN: Readonly<Record<string, string>> = {
   'simulation/world/clock.ts': 'export {}\n',
   'proofs/proof.ts': "import '../src/core/zxid.js'\nexport {}\n",
   'simulation/museum.ts': "import '../proofs/proof.js'\nimport { k } from './world/net.js'\nexport const l = k\n",
-  'simulation/host/simulated-time.ts': "import 'node:timers'\nexport {}\n",
-  'simulation/testing/index.ts': "import '../host/simulated-time.js'\nexport {}\n",
+  'simulation/host/system/simulated-time.ts': "import 'node:timers'\nexport {}\n",
+  'simulation/testing/index.ts': "import '../host/system/simulated-time.js'\nexport {}\n",
   'test/x.test.ts': "import 'vitest'\nimport { g } from '../tools/cli/main.js'\nexport const m = g\n",
 }
 

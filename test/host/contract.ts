@@ -1,9 +1,9 @@
 /** Runs the same tests on Node's host and on the fuzzer's, so that the simulation cannot drift from the real system. */
 import { EventEmitter, once } from 'node:events'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { EventLoop } from '../../simulation/host/event-loop.js'
-import { Machine } from '../../simulation/host/machine.js'
-import { SimulatedNetwork } from '../../simulation/host/network.js'
+import { EventLoop } from '../../simulation/host/system/event-loop.js'
+import { Machine } from '../../simulation/host/system/machine.js'
+import { SimulatedNetwork } from '../../simulation/host/system/network.js'
 import type { Host } from '../../src/host/host.js'
 import { codeOf } from '../../src/host/runtime/problem.js'
 import type { Socket } from '../../src/host/socket.js'

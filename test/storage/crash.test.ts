@@ -12,8 +12,8 @@ import type { Transaction } from '../../src/service/transaction.js'
 import { showStorageError } from '../../src/storage/error.js'
 import type { Opened } from './support/harness.js'
 import { databaseAt, entries, errorOf, nameOf, open, receive } from './support/harness.js'
-import type { SimulatedDisk, Survival } from '../../simulation/host/disk.js'
-import { keepAll, keepSome, loseUnsynced, makeDisk } from '../../simulation/host/disk.js'
+import type { SimulatedDisk, Survival } from '../../simulation/host/system/disk.js'
+import { keepAll, keepSome, loseUnsynced, makeDisk } from '../../simulation/host/system/disk.js'
 import { inFullRun, sized } from '../support/campaign.js'
 
 interface Step {

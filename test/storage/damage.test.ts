@@ -4,8 +4,8 @@ import * as Zxids from '../../src/core/zxid.js'
 import { messageWith } from '../support/messages.js'
 import type { LoggedLine } from './support/harness.js'
 import { entries, entry, flipped, nameOf, open } from './support/harness.js'
-import type { SimulatedDisk } from '../../simulation/host/disk.js'
-import { keepAll, makeDisk } from '../../simulation/host/disk.js'
+import type { SimulatedDisk } from '../../simulation/host/system/disk.js'
+import { keepAll, makeDisk } from '../../simulation/host/system/disk.js'
 
 const LOG = '/data/version-2/log.100000001'
 const RECORDS = 4

@@ -7,7 +7,7 @@ import { limits } from '../../src/configuration/limits.js'
 import { nodeHost } from '../../src/shell/node/host.js'
 import type { FileSystem } from '../../src/host/file-system.js'
 import { databaseAt, entries, errorOf, open } from './support/harness.js'
-import { makeDisk } from '../../simulation/host/disk.js'
+import { makeDisk } from '../../simulation/host/system/disk.js'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())

@@ -1,6 +1,6 @@
 /** An epoch is durable once the superblock has it. ZooKeeper's files follow in the background (RECV-10). */
 import { expect, test } from 'vitest'
-import { keepAll, keepSome, makeDisk, type SimulatedDisk } from '../../simulation/host/disk.js'
+import { keepAll, keepSome, makeDisk, type SimulatedDisk } from '../../simulation/host/system/disk.js'
 import { ZERO } from '../../src/core/zxid.js'
 import type { FileSystem } from '../../src/host/file-system.js'
 import { EPOCH_FILES } from '../../src/storage/epoch-files.js'

@@ -6,7 +6,7 @@ import { limits } from '../../src/configuration/limits.js'
 import { messageWith } from '../support/messages.js'
 import type { LoggedLine, Opened } from './support/harness.js'
 import { databaseAt, entries, errorOf, NO_LOCK, open, openWithLock, receive, saveSnapshot } from './support/harness.js'
-import { loseUnsynced, makeDisk } from '../../simulation/host/disk.js'
+import { loseUnsynced, makeDisk } from '../../simulation/host/system/disk.js'
 
 describe('RECV-14: storage after an I/O error', () => {
   test.each([

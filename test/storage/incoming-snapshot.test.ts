@@ -4,7 +4,7 @@ import { zxid } from '../../src/core/zxid.js'
 import { limits } from '../../src/configuration/limits.js'
 import { snapshotChunks } from '../../src/storage/snapshots.js'
 import { databaseAt, entries, errorOf, open, receive } from './support/harness.js'
-import { makeDisk, type SimulatedDisk } from '../../simulation/host/disk.js'
+import { makeDisk, type SimulatedDisk } from '../../simulation/host/system/disk.js'
 
 const AT = zxid(2, 7)
 const DATABASE = databaseAt(AT)

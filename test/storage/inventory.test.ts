@@ -1,6 +1,6 @@
 /** Storage notices files that another program has deleted, replaced or shortened, and saves them again (RECV-14). */
 import { describe, expect, test } from 'vitest'
-import { loseUnsynced, makeDisk, type SimulatedDisk } from '../../simulation/host/disk.js'
+import { loseUnsynced, makeDisk, type SimulatedDisk } from '../../simulation/host/system/disk.js'
 import type { Entry } from '../../src/core/message.js'
 import { zxid } from '../../src/core/zxid.js'
 import type { FileSystem } from '../../src/host/file-system.js'

@@ -13,8 +13,8 @@ import { readLogRange, seekLogRange } from '../../src/storage/log-range.js'
 import { fileName } from '../../src/storage/names.js'
 import { messageWith } from '../support/messages.js'
 import { at, databaseAt, defaultOptions, entries, entry, errorOf, open } from './support/harness.js'
-import type { SimulatedDisk } from '../../simulation/host/disk.js'
-import { makeDisk } from '../../simulation/host/disk.js'
+import type { SimulatedDisk } from '../../simulation/host/system/disk.js'
+import { makeDisk } from '../../simulation/host/system/disk.js'
 
 const z = Zxids.zxid
 const ANY = { transactions: 1_000_000, share: Infinity }

@@ -1,6 +1,6 @@
 /** Tests how a sequence of log files is replayed, repaired and truncated (RECV-11, RECV-12, RECV-15). */
 import { describe, expect, test } from 'vitest'
-import { loseUnsynced, makeDisk } from '../../simulation/host/disk.js'
+import { loseUnsynced, makeDisk } from '../../simulation/host/system/disk.js'
 import { show, type Zxid, ZERO, zxid } from '../../src/core/zxid.js'
 import { withFile } from '../../src/storage/file-operations.js'
 import { logsAfter, planTruncation, repairTails, replayLogs, type Tear, truncateLogs } from '../../src/storage/logs.js'

@@ -2,7 +2,7 @@
 import * as fs from 'node:fs'
 import * as path from 'node:path'
 import { beforeEach, describe, expect, test, vi } from 'vitest'
-import { loseUnsynced, makeDisk } from '../../simulation/host/disk.js'
+import { loseUnsynced, makeDisk } from '../../simulation/host/system/disk.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { nodeHost } from '../../src/shell/node/host.js'
 import type { Storage, StorageOptions } from '../../src/storage/storage.js'

@@ -1,6 +1,6 @@
 /** Tests when a server writes the file `myid`. */
 import { expect, test } from 'vitest'
-import { loseUnsynced, makeDisk } from '../../simulation/host/disk.js'
+import { loseUnsynced, makeDisk } from '../../simulation/host/system/disk.js'
 import { writeMissingMyId } from '../../src/storage/my-id-writer.js'
 import { lines, settingsOf } from '../configuration/server-lines-fixtures.js'
 

@@ -6,8 +6,8 @@ import { ioFailure } from '../../src/storage/file-operations.js'
 import { openStorage } from '../../src/storage/storage.js'
 import type { LoggedLine, Opened } from './support/harness.js'
 import { databaseAt, defaultOptions, entries, errorOf, open, watch } from './support/harness.js'
-import type { SimulatedDisk } from '../../simulation/host/disk.js'
-import { makeDisk } from '../../simulation/host/disk.js'
+import type { SimulatedDisk } from '../../simulation/host/system/disk.js'
+import { makeDisk } from '../../simulation/host/system/disk.js'
 
 const HOUR_MS = 3_600_000
 

@@ -27,7 +27,7 @@ import {
   type Opened,
   withDigest,
 } from './support/harness.js'
-import { keepAll, keepSectors, keepSome, makeDisk, type SimulatedDisk } from '../../simulation/host/disk.js'
+import { keepAll, keepSectors, keepSome, makeDisk, type SimulatedDisk } from '../../simulation/host/system/disk.js'
 
 const [OLDER, NEWER] = ['log.100000001', 'log.200000001']
 

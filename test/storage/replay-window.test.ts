@@ -13,7 +13,7 @@ import { view } from '../service/histories.js'
 import { hostLimits } from '../support/limits.js'
 import { decodeTransaction } from '../../src/wire/transaction.js'
 import { entries, entry, open } from './support/harness.js'
-import { makeDisk } from '../../simulation/host/disk.js'
+import { makeDisk } from '../../simulation/host/system/disk.js'
 import { value } from '../support/decoded.js'
 
 /** Converts an entry to the form that the log reader returns. */

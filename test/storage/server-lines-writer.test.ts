@@ -2,7 +2,7 @@
 import * as fs from 'node:fs'
 import path from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { loseUnsynced, makeDisk } from '../../simulation/host/disk.js'
+import { loseUnsynced, makeDisk } from '../../simulation/host/system/disk.js'
 import { GENERATED_HEADER } from '../../src/configuration/generated.js'
 import { limits } from '../../src/configuration/limits.js'
 import type { StartConfiguration } from '../../src/configuration/start-configuration.js'

@@ -10,8 +10,8 @@ import { messageWith } from '../support/messages.js'
 import type { Opened } from './support/harness.js'
 import type { LoggedLine } from './support/harness.js'
 import { databaseAt, open } from './support/harness.js'
-import type { SimulatedDisk } from '../../simulation/host/disk.js'
-import { makeDisk } from '../../simulation/host/disk.js'
+import type { SimulatedDisk } from '../../simulation/host/system/disk.js'
+import { makeDisk } from '../../simulation/host/system/disk.js'
 
 const DIRECTORY = '/data/version-2'
 

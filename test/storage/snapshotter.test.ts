@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import * as Zxids from '../../src/core/zxid.js'
 import { databaseAt, entries, open } from './support/harness.js'
-import { makeDisk } from '../../simulation/host/disk.js'
+import { makeDisk } from '../../simulation/host/system/disk.js'
 
 const snapshot = Zxids.zxid(2, 7)
 

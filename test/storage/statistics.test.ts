@@ -1,6 +1,6 @@
 /** Tests the sizes and counts that storage reports. Appends wait while it measures its files, so that must be cheap. */
 import { expect, test } from 'vitest'
-import { makeDisk } from '../../simulation/host/disk.js'
+import { makeDisk } from '../../simulation/host/system/disk.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { at, entries, open, saveSnapshot } from './support/harness.js'
 

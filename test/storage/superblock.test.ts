@@ -1,6 +1,6 @@
 /** The superblock is authoritative, reveals its own damage, and protects committed history (RECV-10, RECV-15, SYNC-9). */
 import { describe, expect, test } from 'vitest'
-import { keepAll, keepSome, loseUnsynced, makeDisk, type SimulatedDisk } from '../../simulation/host/disk.js'
+import { keepAll, keepSome, loseUnsynced, makeDisk, type SimulatedDisk } from '../../simulation/host/system/disk.js'
 import type { Entry } from '../../src/core/message.js'
 import { type Zxid, ZERO, zxid as z } from '../../src/core/zxid.js'
 import { renderConfigurationText } from '../../src/service/configuration/text.js'

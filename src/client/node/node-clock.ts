@@ -36,7 +36,7 @@ const realTimers = (): Timers => {
   return found
 }
 
-/** simulation/host/simulated-time.ts sets this global. An import would miss it after a test has reset its modules. */
+/** simulation/host/system/simulated-time.ts sets this global. An import would miss it after a test has reset its modules. */
 const SIMULATED = Symbol.for('zab/testing timers')
 const globals: typeof globalThis & { readonly [SIMULATED]?: () => Timers | undefined } = globalThis
 

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { expect, it } from 'vitest'
 import { runHostSchedule } from '../../../simulation/host/run.js'
-import type { HostPatch } from '../../../simulation/host/server.js'
+import type { HostPatch } from '../../../simulation/host/ensemble/server.js'
 import { assert } from '../../../src/host/runtime/assert.js'
 import { ROOT } from '../../support/server-process.js'
 

@@ -14,8 +14,8 @@ import * as Zxids from '../../../src/core/zxid.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import { encodeTransaction } from '../../../src/wire/transaction.js'
 import { open } from '../../storage/support/harness.js'
-import type { SimulatedDisk } from '../../../simulation/host/disk.js'
-import { makeDisk } from '../../../simulation/host/disk.js'
+import type { SimulatedDisk } from '../../../simulation/host/system/disk.js'
+import { makeDisk } from '../../../simulation/host/system/disk.js'
 
 /** Builds an entry from a zxid such as `1:3`. `1:3=x` gives a different transaction with the same zxid. */
 const entry = (text: string): Entry<Transaction> => {

@@ -4,8 +4,8 @@
  * @module-tag gate
  */
 import { expect, it } from 'vitest'
-import { create } from '../../../simulation/host/clients.js'
-import type { HostPatch } from '../../../simulation/host/server.js'
+import { create } from '../../../simulation/host/clients/clients.js'
+import type { HostPatch } from '../../../simulation/host/ensemble/server.js'
 import { ENTRY_BYTES } from '../../../src/server/limits.js'
 import { addWatchMode } from '../../../src/service/watcher-type.js'
 import { limitsFor } from '../../../src/configuration/limits.js'

@@ -4,9 +4,9 @@
  * @module-tag gate
  */
 import { describe, expect, it } from 'vitest'
-import { PORTS } from '../../../simulation/host/installation.js'
-import type { Node } from '../../../simulation/host/network.js'
-import { systemError } from '../../../simulation/host/tcp-socket.js'
+import { PORTS } from '../../../simulation/host/ensemble/installation.js'
+import type { Node } from '../../../simulation/host/system/network.js'
+import { systemError } from '../../../simulation/host/system/tcp-socket.js'
 import { ApplicationSession } from '../../../src/client/api/application-session.js'
 import { SessionClient } from '../../../src/client/api/session-client.js'
 import { limits } from '../../../src/configuration/limits.js'

@@ -1,5 +1,5 @@
 /** Short names for the most common commands of a schedule. */
-import type { HostCommand } from '../../../simulation/host/schedule.js'
+import type { HostCommand } from '../../../simulation/host/schedule/schedule.js'
 
 export const write = { kind: 'write', count: 8, bytes: 600 } as const
 export const check = { kind: 'check' } as const

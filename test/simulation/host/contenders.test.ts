@@ -5,7 +5,7 @@
  */
 import { afterEach, expect, it, vi } from 'vitest'
 import { runHostSchedule } from '../../../simulation/host/run.js'
-import { hostProbes } from '../../../simulation/host/run-log.js'
+import { hostProbes } from '../../../simulation/host/ensemble/run-log.js'
 import type { Lock } from '../../../src/client/api/client.js'
 import { SessionClient } from '../../../src/client/api/session-client.js'
 import { isError } from '../../../src/client/error.js'

@@ -5,7 +5,7 @@
  * @module-tag gate
  */
 import { beforeAll, describe, expect, it } from 'vitest'
-import { serverLinesOf, ZOO_CFG } from '../../../simulation/host/installation.js'
+import { serverLinesOf, ZOO_CFG } from '../../../simulation/host/ensemble/installation.js'
 import { exitCode } from '../../../src/configuration/limits.js'
 import { filesOf } from '../../../src/storage/names.js'
 import { decodeSuperblock } from '../../../src/storage/superblock.js'

@@ -1,6 +1,6 @@
 /** Tests that a durable write on the simulated disk promises no more than O_DSYNC does. */
 import { expect, it } from 'vitest'
-import { keepAll, keepSectors, keepSome, loseUnsynced, makeDisk } from '../../../simulation/host/disk.js'
+import { keepAll, keepSectors, keepSome, loseUnsynced, makeDisk } from '../../../simulation/host/system/disk.js'
 
 /** Returns a disk with a file whose name is durable, and whose preallocation of six bytes is not. */
 const preallocated = async () => {

@@ -1,7 +1,7 @@
 /** Tests failovers over connections that have died unnoticed, and the tests of the paths that a failover needs. */
 import { describe, expect, it } from 'vitest'
-import { PORTS } from '../../../simulation/host/installation.js'
-import type { HostPatch } from '../../../simulation/host/server.js'
+import { PORTS } from '../../../simulation/host/ensemble/installation.js'
+import type { HostPatch } from '../../../simulation/host/ensemble/server.js'
 import { REPORT_WORD } from '../../../src/admin/report.js'
 import { limits } from '../../../src/configuration/limits.js'
 import { alarmsIn, type Scenario, simulate } from './scenario.js'

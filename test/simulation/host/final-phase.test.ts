@@ -6,11 +6,11 @@
  */
 import { expect, it } from 'vitest'
 import { shellFaults } from '../../../simulation/bugs/shell-catalogue.js'
-import { FIREWALL_IDLE_MS } from '../../../simulation/host/final-phase.js'
-import { PORTS } from '../../../simulation/host/installation.js'
+import { FIREWALL_IDLE_MS } from '../../../simulation/host/checks/final-phase.js'
+import { PORTS } from '../../../simulation/host/ensemble/installation.js'
 import { runHostSchedule } from '../../../simulation/host/run.js'
-import type { HostCommand, HostSchedule } from '../../../simulation/host/schedule.js'
-import type { HostPatch } from '../../../simulation/host/server.js'
+import type { HostCommand, HostSchedule } from '../../../simulation/host/schedule/schedule.js'
+import type { HostPatch } from '../../../simulation/host/ensemble/server.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
 import { below, onEvents, withLimits, withSockets } from './tampering.js'
 

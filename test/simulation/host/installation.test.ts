@@ -1,7 +1,7 @@
 /** Checks that the fuzzer runs the settings that `zab init` generates and that the docs recommend. */
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { HOME, PORTS, zooCfgOf } from '../../../simulation/host/installation.js'
+import { HOME, PORTS, zooCfgOf } from '../../../simulation/host/ensemble/installation.js'
 import { ensembleOf } from '../../../oracle/runners/launcher/plan.js'
 import { RECOMMENDED_TIMINGS } from '../../../src/configuration/generated.js'
 import { secret } from '../../../src/service/secret.js'

@@ -4,7 +4,7 @@
  * @module-tag gate
  */
 import { describe, expect, it } from 'vitest'
-import { create } from '../../../simulation/host/clients.js'
+import { create } from '../../../simulation/host/clients/clients.js'
 import { alarmsIn, simulate } from './scenario.js'
 
 const [EPHEMERAL, EPHEMERAL_SEQUENTIAL] = [1, 3]

@@ -1,7 +1,7 @@
 /** Takes files away from running servers, and checks that they lose no acknowledged write (RECV-14). */
 import { describe, expect, it, vi } from 'vitest'
-import type { SimulatedDisk } from '../../../simulation/host/disk.js'
-import type { HostPatch } from '../../../simulation/host/server.js'
+import type { SimulatedDisk } from '../../../simulation/host/system/disk.js'
+import type { HostPatch } from '../../../simulation/host/ensemble/server.js'
 import { ioFailure, withFile } from '../../../src/storage/file-operations.js'
 import { filesOf } from '../../../src/storage/names.js'
 import { alarmsIn, DATA, namesOf, nodesOf, simulate } from './scenario.js'

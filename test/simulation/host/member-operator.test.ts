@@ -5,10 +5,10 @@
  */
 import { isLeft, right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
-import type { Procedure } from '../../../simulation/host/member-operator.js'
+import type { Procedure } from '../../../simulation/host/operator/member-operator.js'
 import { runHostSchedule } from '../../../simulation/host/run.js'
-import type { HostCommand, HostSchedule, MemberCommand } from '../../../simulation/host/schedule.js'
-import { MOMENTS } from '../../../simulation/host/schedule.js'
+import type { HostCommand, HostSchedule, MemberCommand } from '../../../simulation/host/schedule/schedule.js'
+import { MOMENTS } from '../../../simulation/host/schedule/schedule.js'
 import { changeMembers, type Workstation } from '../../../src/admin/members/change-members.js'
 import { liveEnsembleOf } from '../../../src/admin/members/live-ensemble.js'
 import { newcomerOf } from '../../../src/admin/members/next-step.js'

@@ -4,8 +4,8 @@
  * @module-tag gate
  */
 import { describe, expect, it } from 'vitest'
-import { ADMIN } from '../../../simulation/host/installation.js'
-import type { HostPatch } from '../../../simulation/host/server.js'
+import { ADMIN } from '../../../simulation/host/ensemble/installation.js'
+import type { HostPatch } from '../../../simulation/host/ensemble/server.js'
 import { exitCode, limits } from '../../../src/configuration/limits.js'
 import { UNTRUSTED } from '../../../src/core/zxid.js'
 import { nodesOf, simulate } from './scenario.js'

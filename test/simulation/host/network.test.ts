@@ -2,8 +2,8 @@
 import { once } from 'node:events'
 import { buffer } from 'node:stream/consumers'
 import { describe, expect, it } from 'vitest'
-import { EventLoop } from '../../../simulation/host/event-loop.js'
-import { SimulatedNetwork } from '../../../simulation/host/network.js'
+import { EventLoop } from '../../../simulation/host/system/event-loop.js'
+import { SimulatedNetwork } from '../../../simulation/host/system/network.js'
 import type { Socket } from '../../../src/host/socket.js'
 import { codeOf } from '../../../src/host/runtime/problem.js'
 

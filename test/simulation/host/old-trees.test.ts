@@ -1,6 +1,6 @@
 /** A server releases a tree that it has replaced, because its memory limits leave room for only two trees. */
 import { expect, it } from 'vitest'
-import type { HostPatch } from '../../../simulation/host/server.js'
+import type { HostPatch } from '../../../simulation/host/ensemble/server.js'
 import type { Driver } from '../../../src/host/host.js'
 import type { ServerEvent } from '../../../src/server/event.js'
 import { empty } from '../../../src/service/database.js'

@@ -4,9 +4,14 @@
  * @module-tag gate
  */
 import { describe, expect, it } from 'vitest'
-import { create, EPHEMERAL } from '../../../simulation/host/clients.js'
-import { convertToApache, emptySuperblock, idleUnderApache, raiseFormat } from '../../../simulation/host/directories.js'
-import { ZOO_CFG } from '../../../simulation/host/installation.js'
+import { create, EPHEMERAL } from '../../../simulation/host/clients/clients.js'
+import {
+  convertToApache,
+  emptySuperblock,
+  idleUnderApache,
+  raiseFormat,
+} from '../../../simulation/host/operator/directories.js'
+import { ZOO_CFG } from '../../../simulation/host/ensemble/installation.js'
 import { isAfter } from '../../../src/core/zxid.js'
 import type { LogEvent } from '../../../src/server/log-event.js'
 import type { Standstill } from '../../../src/server/reports/waiting.js'

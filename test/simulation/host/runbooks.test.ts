@@ -4,11 +4,11 @@
  * @module-tag gate
  */
 import { expect, it } from 'vitest'
-import { HOME, INITIALIZE } from '../../../simulation/host/installation.js'
+import { HOME, INITIALIZE } from '../../../simulation/host/ensemble/installation.js'
 import { runHostSchedule } from '../../../simulation/host/run.js'
-import type { HostSchedule, Operation } from '../../../simulation/host/schedule.js'
-import { OMISSIONS, showHostCommand } from '../../../simulation/host/schedule.js'
-import type { HostPatch } from '../../../simulation/host/server.js'
+import type { HostSchedule, Operation } from '../../../simulation/host/schedule/schedule.js'
+import { OMISSIONS, showHostCommand } from '../../../simulation/host/schedule/schedule.js'
+import type { HostPatch } from '../../../simulation/host/ensemble/server.js'
 import { hostFaultGroups } from '../../../simulation/world/faults.js'
 import { type Database, empty } from '../../../src/service/database.js'
 import { sampled, sized } from '../../support/campaign.js'

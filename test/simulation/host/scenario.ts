@@ -6,11 +6,11 @@ import { basename, dirname } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { isRight } from 'fp-ts/lib/Either.js'
 import { expect } from 'vitest'
-import { Client, create } from '../../../simulation/host/clients.js'
-import { bestBackupOf, restoreBackup } from '../../../simulation/host/directories.js'
-import { makeDisk } from '../../../simulation/host/disk.js'
-import { Ensemble } from '../../../simulation/host/ensemble.js'
-import { EventLoop } from '../../../simulation/host/event-loop.js'
+import { Client, create } from '../../../simulation/host/clients/clients.js'
+import { bestBackupOf, restoreBackup } from '../../../simulation/host/operator/directories.js'
+import { makeDisk } from '../../../simulation/host/system/disk.js'
+import { Ensemble } from '../../../simulation/host/ensemble/ensemble.js'
+import { EventLoop } from '../../../simulation/host/system/event-loop.js'
 import {
   HOME,
   INITIALIZE,
@@ -19,9 +19,9 @@ import {
   serverLinesOf,
   ZOO_CFG,
   zooCfgOf,
-} from '../../../simulation/host/installation.js'
-import { SimulatedNetwork } from '../../../simulation/host/network.js'
-import type { HostPatch, Server } from '../../../simulation/host/server.js'
+} from '../../../simulation/host/ensemble/installation.js'
+import { SimulatedNetwork } from '../../../simulation/host/system/network.js'
+import type { HostPatch, Server } from '../../../simulation/host/ensemble/server.js'
 import type { ClientLog } from '../../../simulation/world/clients/client-log.js'
 import { ZERO, zxid } from '../../../src/core/zxid.js'
 import { LOG_EVENTS, type LogEvent } from '../../../src/server/log-event.js'

@@ -5,7 +5,7 @@
  */
 import { isRight } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
-import { ADMIN, serverLinesOf, ZOO_CFG } from '../../../simulation/host/installation.js'
+import { ADMIN, serverLinesOf, ZOO_CFG } from '../../../simulation/host/ensemble/installation.js'
 import { type Report, REPORT_WORD, reportCodec } from '../../../src/admin/report.js'
 import { GENERATED_HEADER } from '../../../src/configuration/generated.js'
 import { membersIn, removedMembersIn } from '../../../src/configuration/server-lines.js'

@@ -1,7 +1,7 @@
 /** Checks that whole servers elect a leader and keep up with writes although every fsync is slow (LIVE-2). */
 import { expect, test } from 'vitest'
-import { create } from '../../../simulation/host/clients.js'
-import { superblockOf } from '../../../simulation/host/damage.js'
+import { create } from '../../../simulation/host/clients/clients.js'
+import { superblockOf } from '../../../simulation/host/ensemble/damage.js'
 import { namesOf, type Scenario, simulate } from './scenario.js'
 
 /** Kills the leader, and waits for the others to serve. Their fsyncs take these times. Returns the epochs that it took. */

@@ -4,7 +4,7 @@
  * @module-tag gate
  */
 import { describe, expect, it } from 'vitest'
-import { PORTS } from '../../../simulation/host/installation.js'
+import { PORTS } from '../../../simulation/host/ensemble/installation.js'
 import { namesOf, type Scenario, type Script, simulate } from './scenario.js'
 
 const FOREVER_MS = 3_600_000

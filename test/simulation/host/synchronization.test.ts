@@ -4,8 +4,8 @@
  * @module-tag gate
  */
 import { describe, expect, it } from 'vitest'
-import { create } from '../../../simulation/host/clients.js'
-import { PORTS } from '../../../simulation/host/installation.js'
+import { create } from '../../../simulation/host/clients/clients.js'
+import { PORTS } from '../../../simulation/host/ensemble/installation.js'
 import { namesOf, nodesOf, type Script, simulate } from './scenario.js'
 
 const WINDOW = 20

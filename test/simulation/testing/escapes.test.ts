@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises'
 import promises from 'node:timers/promises'
 import { afterEach, expect, it, vi } from 'vitest'
-import { withSimulatedTime } from '../../../simulation/host/simulated-time.js'
+import { withSimulatedTime } from '../../../simulation/host/system/simulated-time.js'
 import { explainingEscapes } from '../../../simulation/testing/escapes.js'
 import { createEnsemble } from '../../../simulation/testing/index.js'
 import { makeRandom } from '../../../simulation/world/random.js'

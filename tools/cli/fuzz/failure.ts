@@ -5,8 +5,8 @@
  * A *clause* is a numbered rule of the specification. The `account` of a failure is the simulator's report of the run.
  */
 import type { Stage } from '../../../simulation/schedules/stages.js'
-import type { HostSchedule } from '../../../simulation/host/schedule.js'
-import { describeHostSettings, faultsIn } from '../../../simulation/host/schedule.js'
+import type { HostSchedule } from '../../../simulation/host/schedule/schedule.js'
+import { describeHostSettings, faultsIn } from '../../../simulation/host/schedule/schedule.js'
 import type { Remark } from '../../../simulation/reports/columns.js'
 import { inColumns, wrapIndented, wrapNumbered } from '../../../simulation/reports/columns.js'
 import type { PlainOptions } from '../../../simulation/world/options.js'

@@ -1,8 +1,8 @@
 /** A report of a wrong state machine names the znode, the field and both values, wherever the contract checks it. */
 import { expect, it } from 'vitest'
 import { runHostSchedule } from '../../../../simulation/host/run.js'
-import type { HostSchedule } from '../../../../simulation/host/schedule.js'
-import type { HostPatch } from '../../../../simulation/host/server.js'
+import type { HostSchedule } from '../../../../simulation/host/schedule/schedule.js'
+import type { HostPatch } from '../../../../simulation/host/ensemble/server.js'
 import { zxid } from '../../../../src/core/zxid.js'
 import type { ServerEffect } from '../../../../src/server/effect.js'
 import type { ServerEvent } from '../../../../src/server/event.js'

@@ -1,8 +1,8 @@
 /** Runs the survey and the verdict of `zab status` against whole servers on the simulated host. */
 import { left, right } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
-import { create } from '../../../../simulation/host/clients.js'
-import { PORTS } from '../../../../simulation/host/installation.js'
+import { create } from '../../../../simulation/host/clients/clients.js'
+import { PORTS } from '../../../../simulation/host/ensemble/installation.js'
 import { REPORT_WORD } from '../../../../src/admin/report.js'
 import { type Access, survey } from '../../../../tools/cli/status/survey.js'
 import { verdictOf } from '../../../../tools/cli/status/verdict.js'

@@ -1,0 +1,107 @@
+/**
+ * Checks the client connections of one process by counting their bytes. The clients themselves check the content, but
+ * they recover from a lost or closed connection without complaint.
+ */
+import type { ServerEffect } from '../../../../src/server/effect.js'
+import type { ConnectionId } from '../../../../src/server/event.js'
+import { encodeClientMessage, encodeConnectRequest } from '../../../../src/wire/client.js'
+import { Writer } from '../../../../src/wire/jute.js'
+import { PORTS, zooCfgOf } from '../../ensemble/installation.js'
+import type { HostHooks, HostStep } from '../../ensemble/observe.js'
+import type { TcpSocket } from '../../system/tcp-socket.js'
+import type { Context } from './context.js'
+
+const LENGTH_BYTES = 4
+const DEFAULT_MAX_CLIENTS = 60
+
+/** A connection as the pure server sees it. */
+interface Client {
+  readonly socket: TcpSocket
+  state: 'unknown' | 'reading' | 'paused' | 'closed'
+  /** The size of the requests that the server has received, and of the messages that it has sent. */
+  receivedBytes: number
+  sentBytes: number
+}
+
+export class ClientCheck implements HostHooks {
+  /** The port numbers its connections in the order in which it accepts them. */
+  private readonly clients = new Map<ConnectionId, Client>()
+  private accepted = 0
+  private open = 0
+  private readonly writer = new Writer()
+
+  constructor(private readonly context: Context) {}
+
+  opened(_: number, socket: TcpSocket): void {
+    if (socket.port !== PORTS.client) return
+    this.checkLimit(socket.destroyed)
+    if (socket.destroyed) return
+    const id = (this.accepted += 1)
+    const client: Client = { socket, state: 'unknown', receivedBytes: 0, sentBytes: 0 }
+    this.clients.set(id, client)
+    this.open += 1
+    socket.once('close', () => {
+      this.open -= 1
+      this.checkOutput(id, client)
+    })
+  }
+
+  /** A server must refuse a client exactly when its open sockets have reached a limit. All clients share an address. */
+  private checkLimit(isRefused: boolean): void {
+    const { ensemble, report } = this.context
+    const { maxClientCnxns = DEFAULT_MAX_CLIENTS, maxCnxns } = zooCfgOf(ensemble.schedule)
+    const limit = Math.min(Number(maxClientCnxns) || Infinity, Number(maxCnxns) || Infinity)
+    const isFull = this.open >= limit
+    if (isRefused !== isFull)
+      report(
+        'COUNTERS',
+        `${isRefused ? 'refuses' : 'accepts'} a client while ${this.open} of ${limit} sockets are open`,
+      )
+  }
+
+  beforeEffects({ event }: HostStep): void {
+    if (!('connection' in event)) return
+    const client = this.clients.get(event.connection)
+    const fail = (what: string): void =>
+      this.context.report('CLIENT-PORT', `${what} client connection ${event.connection}`)
+    if (client === undefined || (client.state === 'unknown') !== (event.kind === 'ClientOpened'))
+      return fail(`reports ${event.kind} for the unknown`)
+    if (event.kind === 'ClientOpened') client.state = 'reading'
+    if (event.kind === 'ClientConnect') client.receivedBytes += this.sizeOf(encodeConnectRequest, event.request)
+    if (event.kind === 'ClientRequested') {
+      client.receivedBytes += LENGTH_BYTES + event.bytes
+      const isAllowed = client.state === 'reading' || (client.state === 'paused' && event.request.request.op === 'ping')
+      if (!isAllowed) fail(`reads from the ${client.state}`)
+      if (client.receivedBytes > client.socket.bytesRead) fail('invents a request on')
+    }
+    if (event.kind === 'ClientClosed') {
+      if (!client.socket.hasEnded) fail('needlessly closes')
+      client.state = 'closed'
+    }
+  }
+
+  beforeEffect(_: number, effect: ServerEffect): void {
+    const client = 'connection' in effect ? this.clients.get(effect.connection) : undefined
+    if (client === undefined || client.state === 'closed') return
+    if (effect.kind === 'ClientSend') client.sentBytes += this.sizeOf(encodeClientMessage, effect.message)
+    if (effect.kind === 'ClientPause') client.state = 'paused'
+    if (effect.kind === 'ClientResume') client.state = 'reading'
+    if (effect.kind === 'ClientClose') client.state = 'closed'
+  }
+
+  /** A server must write all messages before it closes a connection, unless the client has left or does not read. */
+  private checkOutput(id: ConnectionId, { sentBytes, socket, state }: Client): void {
+    const isUndisturbed = state !== 'unknown' && !socket.hasEnded && socket.peer?.bytesRead === socket.bytesWritten
+    if (isUndisturbed && socket.bytesWritten !== sentBytes)
+      this.context.report(
+        'CLIENT-PORT',
+        `writes ${socket.bytesWritten} of ${sentBytes} bytes to client connection ${id}`,
+      )
+  }
+
+  private sizeOf<A>(encode: (writer: Writer, message: A) => void, message: A): number {
+    this.writer.reset()
+    encode(this.writer, message)
+    return this.writer.length
+  }
+}

@@ -1,0 +1,75 @@
+/**
+ * Checks that each whole server is a host of the theorem. proofs/source/Ensemble/Statement.lean assumes eight rules.
+ * HOST-1 to HOST-8 check each of them at the moment when a server could break it. Further checks cover elections, leases,
+ * the fence, timers and clients. spec/clauses/invariants.md describes all checks of this folder.
+ */
+import type { ServerId } from '../../../../src/core/configuration.js'
+import { checkElections, checkVotes } from '../../../checks/elections.js'
+import type { Ensemble } from '../../ensemble/ensemble.js'
+import type { HostHooks } from '../../ensemble/observe.js'
+import type { Server } from '../../ensemble/server.js'
+import { ClientCheck } from './clients.js'
+import type { InFlight } from './connections.js'
+import { ConnectionCheck } from './connections.js'
+import type { Context } from './context.js'
+import { Copies } from './copies.js'
+import { FenceCheck } from './fence.js'
+import { type Grants, LeaseCheck } from './leases.js'
+import { Logs } from './logs.js'
+import { NotificationCheck } from './notifications.js'
+import { newDisk } from './promised-disk.js'
+import { StepCheck } from './steps.js'
+import { StorageCheck } from './storage.js'
+import { SurvivorCheck } from './survivors.js'
+import { TimerCheck } from './timers.js'
+
+/** Returns the hooks that check all servers of an ensemble. */
+export const checkContract = (ensemble: Ensemble): HostHooks => {
+  const logs = new Logs()
+  const copies = new Copies(ensemble.schedule.seed)
+  const inFlight: InFlight = new WeakMap()
+  const grants: Grants = new Map()
+  const notifications = new NotificationCheck(ensemble)
+  const contextOf = (server: Server): Context => {
+    const report = (clause: string, what: string): void => ensemble.log.report(clause, `server ${server.id} ${what}`)
+    const context = { ensemble, logs, server, report, promised: newDisk(logs), knownDamages: 0 }
+    server.machine.onChange = (operation, path) => copies.afterChange(context, operation, path)
+    return context
+  }
+  const contexts = new Map(ensemble.servers.map((server) => [server.id, contextOf(server)]))
+  const survivors = new SurvivorCheck(ensemble, contexts)
+  const elections = [checkElections, checkVotes].map((check) =>
+    check(ensemble.schedule, (clause, what) => ensemble.log.report(clause, what)),
+  )
+  const checkersOf = (context: Context): readonly HostHooks[] => [
+    new TimerCheck(context),
+    new ClientCheck(context),
+    new LeaseCheck(context, grants),
+    new FenceCheck(context),
+    // The history of another ensemble is not among the logs of this run.
+    ...(context.server.hasForeignData
+      ? []
+      : [new StorageCheck(context, copies), new StepCheck(context), new ConnectionCheck(context, inFlight)]),
+    // It reads the disk that `StorageCheck` has recorded at a start.
+    survivors,
+    notifications,
+    ...elections,
+  ]
+  /** The checkers of each running process. */
+  const processes = new Map<ServerId, readonly HostHooks[]>()
+  const of = (id: ServerId): readonly HostHooks[] => {
+    const context = contexts.get(id)
+    if (!processes.has(id) && context !== undefined) processes.set(id, checkersOf(context))
+    return processes.get(id) ?? []
+  }
+  return {
+    opened: (id, socket) => of(id).forEach((each) => each.opened?.(id, socket)),
+    beforeEffects: (step) => of(step.id).forEach((each) => each.beforeEffects?.(step)),
+    beforeEffect: (id, effect) => of(id).forEach((each) => each.beforeEffect?.(id, effect)),
+    afterEffect: (id, effect) => of(id).forEach((each) => each.afterEffect?.(id, effect)),
+    stopped: (id) => {
+      processes.delete(id)
+      notifications.stopped(id)
+    },
+  }
+}

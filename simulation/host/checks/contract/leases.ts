@@ -1,0 +1,88 @@
+/**
+ * Checks at each step that a server with a lease has had contact with a quorum within that lease, directly or through its
+ * leader (SESS-7.1 to SESS-7.3). Clients would notice a wrong lease only if two locks happened to overlap.
+ */
+import type { Configuration, ServerId } from '../../../../src/core/configuration.js'
+import { votersOf } from '../../../../src/core/quorum.js'
+import type { Packet } from '../../../../src/server/packet.js'
+import type { HostHooks, HostStep } from '../../ensemble/observe.js'
+import type { Context } from './context.js'
+
+/** For each PING with a grant, the latest start of a lease that the grant allows. The key names the PING. */
+export type Grants = Map<string, number>
+
+/** The leader's clock is in the counter of a PING. */
+const keyOf = (leader: ServerId, learner: ServerId, stamp: number): string => `${leader} ${learner} ${stamp}`
+
+/** Covers the rounding of floating-point times. */
+const TOLERANCE_MS = 0.001
+
+export class LeaseCheck implements HostHooks {
+  /** The latest time at which, as far as this process can know, a quorum followed it or its leader. */
+  private contactMs = -Infinity
+  /** The time at which this server last sent NEWLEADER to each learner. */
+  private readonly offeredAtMs = new Map<ServerId, number>()
+  /** The last complete round trip with each learner. */
+  private readonly roundTrips = new Map<ServerId, { readonly startMs: number; readonly endMs: number }>()
+
+  constructor(
+    private readonly context: Context,
+    private readonly grants: Grants,
+  ) {}
+
+  beforeEffects(step: HostStep): void {
+    const { after, before, effects, event } = step
+    const nowMs = step.now.monotonicMs
+    if (event.kind === 'Received' && event.side === 'leader') this.receiveGrant(event.from, event.packet)
+    if (event.kind === 'Received' && event.side === 'learner') this.receiveReport(event.from, event.packet, nowMs)
+    for (const { peer } of [before, after])
+      if (peer.role.kind === 'Leading') this.countQuorum(peer.configuration.lastSeen, nowMs)
+    for (const effect of effects) if (effect.kind === 'Send') this.send(effect.to, effect.packet, nowMs)
+    const isServing = after.service.kind !== 'NotServing' && after.handOver !== 'Voting'
+    if (isServing && after.lease.endedAtMs === undefined) this.checkLease(step)
+  }
+
+  private send(to: ServerId, packet: Packet, nowMs: number): void {
+    if (packet.type === 'NEWLEADER') this.offeredAtMs.set(to, nowMs)
+    if (packet.type !== 'PING' || packet.grant === undefined) return
+    const fromMs = Math.min(this.contactMs, this.roundTrips.get(to)?.endMs ?? -Infinity)
+    this.grants.set(keyOf(this.context.server.id, to, packet.zxid.counter), fromMs)
+  }
+
+  private receiveGrant(leader: ServerId, packet: Packet): void {
+    if (packet.type !== 'PING') return
+    const fromMs = this.grants.get(keyOf(leader, this.context.server.id, packet.zxid.counter))
+    this.contactMs = Math.max(this.contactMs, fromMs ?? -Infinity)
+  }
+
+  /** A report repeats the leader's clock, with its epoch or a round (READ-2). The epoch 0 is unprompted (LIVE-3). */
+  private receiveReport(learner: ServerId, packet: Packet, endMs: number): void {
+    if (packet.type === 'PING' && (packet.zxid.epoch > 0 || packet.zxid.epoch < -1))
+      this.roundTrips.set(learner, { startMs: packet.zxid.counter, endMs })
+    if (packet.type === 'ACK' && packet.zxid.counter === 0) {
+      const startMs = Math.max(this.offeredAtMs.get(learner) ?? 0, this.roundTrips.get(learner)?.startMs ?? 0)
+      this.roundTrips.set(learner, { startMs, endMs })
+    }
+  }
+
+  private countQuorum({ quorums }: Configuration, nowMs: number): void {
+    const newestFirst = votersOf(quorums)
+      .map((id) => (id === this.context.server.id ? nowMs : (this.roundTrips.get(id)?.startMs ?? -Infinity)))
+      .sort((one, other) => other - one)
+    this.contactMs = Math.max(this.contactMs, newestFirst[newestFirst.length >> 1] ?? -Infinity)
+  }
+
+  private checkLease({ after, now }: HostStep): void {
+    const { ensemble, report } = this.context
+    const leaseMs = ensemble.syncLimitMs + (after.service.kind === 'Leader' ? 0 : ensemble.tickMs)
+    const reportAt = (what: string, atMs: number): void =>
+      report(
+        'SESS-7',
+        `${what} ${atMs.toFixed(1)} ms, but its last contact with a quorum was at ${this.contactMs.toFixed(1)} ms`,
+      )
+    if (after.lease.renewedAtMs > this.contactMs + TOLERANCE_MS)
+      reportAt('counts its lease from', after.lease.renewedAtMs)
+    if (now.monotonicMs > this.contactMs + leaseMs + TOLERANCE_MS)
+      reportAt(`holds a lease of ${leaseMs} ms at`, now.monotonicMs)
+  }
+}

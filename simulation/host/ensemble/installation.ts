@@ -1,0 +1,125 @@
+/** The files that an operator puts on a simulated machine: those of `zab init`, without TLS and HTTP. */
+import { dirname } from 'node:path'
+import { ensembleSettings, GENERATED_HEADER } from '../../../src/configuration/generated.js'
+import { lineOf, removalOf } from '../../../src/configuration/server-lines.js'
+import type { Configuration, Member, ServerId } from '../../../src/core/configuration.js'
+import { renderProperties } from '../../../src/service/configuration/properties.js'
+import { secret } from '../../../src/service/secret.js'
+import { VERSION_DIRECTORY } from '../../../src/storage/names.js'
+import type { Machine } from '../system/machine.js'
+import type { HostSchedule } from '../schedule/schedule.js'
+
+/** The server's dataDir. */
+export const HOME = '/zab'
+export const ZOO_CFG = '/etc/zab/zoo.cfg'
+/** The operator creates this file to declare the ensemble new. */
+export const INITIALIZE = `${HOME}/initialize`
+export const PORTS = { client: 2181, quorum: 2888, election: 3888 } as const
+
+/** The superuser's credential, and its digest. */
+export const ADMIN = 'admin:admin'
+const ADMIN_DIGEST = secret('admin:x1nq8J5GOJVPY6zgzhtTtA9izLc=')
+const SESSION_SECRET = secret('the-session-secret-of-simulated-servers')
+
+export interface Membership {
+  readonly voters: readonly ServerId[]
+  readonly observers: readonly ServerId[]
+}
+
+export const membersOf = ({ voters, observers }: Membership): readonly ServerId[] => [...voters, ...observers]
+
+export const membershipOf = (members: readonly Member[]): Membership => ({
+  voters: members.filter(({ role }) => role === 'participant').map(({ id }) => id),
+  observers: members.filter(({ role }) => role === 'observer').map(({ id }) => id),
+})
+
+/** Returns whether a configuration has exactly these voters and observers. */
+export const isListed = (membership: Membership, configuration: Pick<Configuration, 'members'> | undefined): boolean =>
+  configuration?.members.length === membersOf(membership).length &&
+  configuration.members.every(({ id, role }) => membership[role === 'observer' ? 'observers' : 'voters'].includes(id))
+
+/** Returns the host name of a server. `domain` distinguishes ensembles. */
+export const hostNameOf = (id: ServerId, domain: string): string => `zab${id}.${domain}`
+
+/** Returns a member with the usual ports. */
+export const memberAt = (id: ServerId, role: Member['role'], host: string): Member => ({
+  id,
+  role,
+  host,
+  quorumPort: PORTS.quorum,
+  electionPort: PORTS.election,
+  clientAddress: { host: '0.0.0.0', port: PORTS.client },
+})
+
+/** Returns the `server.N=…` lines of a membership, in the order of the ids. `hosts` overrides the usual names. */
+export const serverLinesOf = (
+  membership: Membership,
+  domain: string,
+  hosts: readonly string[] = [],
+): readonly string[] =>
+  membersOf(membership)
+    .toSorted((one, other) => one - other)
+    .map((id) => {
+      const role = membership.voters.includes(id) ? 'participant' : 'observer'
+      return lineOf(memberAt(id, role, hosts[id - 1] ?? hostNameOf(id, domain)))
+    })
+
+/** Returns the values of zoo.cfg by key, without the server lines. A setting with an empty value removes its key. */
+export const zooCfgOf = ({ settings }: Pick<HostSchedule, 'settings'>): Readonly<Record<string, string>> => {
+  const base = {
+    ...ensembleSettings(HOME, ADMIN_DIGEST, SESSION_SECRET),
+    // Schedules that need no reconfiguration mostly turn it off.
+    reconfigEnabled: true,
+    // The simulated host has no TLS.
+    plaintextBeyondLoopback: 'yes',
+    // Four-letter words replace the admin server.
+    'admin.enableServer': false,
+    '4lw.commands.whitelist': 'srvr,conf',
+    // The simulated disk copies a file on every write.
+    preAllocSize: 8,
+  }
+  const overrides = settings.flatMap((pairs) => pairs.split(' ')).map((pair) => pair.split('=', 2))
+  const values = new Map([...Object.entries(base), ...overrides].map(([key, value]) => [key, String(value)]))
+  return Object.fromEntries([...values].filter(([, value]) => value !== ''))
+}
+
+/** Returns the shortest session timeout that the servers grant. */
+export const minSessionTimeoutMsOf = (schedule: Pick<HostSchedule, 'settings'>): number => {
+  const { minSessionTimeout, tickTime } = zooCfgOf(schedule)
+  return Number(minSessionTimeout ?? 2 * Number(tickTime))
+}
+
+/** Returns the session timeouts that the clients with locks ask for. */
+export const lockTimeoutsMsOf = (schedule: HostSchedule): readonly number[] =>
+  schedule.sessionTimeoutsMs ?? [minSessionTimeoutMsOf(schedule)]
+
+/** The content of a server's configuration files. */
+export interface Installation extends Pick<HostSchedule, 'settings' | 'hasDynamicFile' | 'isGenerated'> {
+  readonly id: ServerId
+  readonly ensembleId: string | undefined
+  readonly domain: string
+  readonly hosts: readonly string[]
+  readonly membership: Membership
+  /** The servers that get a `# removed:` comment. */
+  readonly removed?: readonly Member[]
+}
+
+/** Creates a server's configuration and its empty dataDir. A joining server lists the members and itself. */
+export const install = async ({ disk }: Machine, installation: Installation): Promise<void> => {
+  const { domain, ensembleId, hasDynamicFile, hosts, id, isGenerated, membership, removed = [] } = installation
+  const listed = membersOf(membership).includes(id) ? membership : { ...membership, voters: [...membership.voters, id] }
+  const lines = `${[...removed.map(removalOf), ...serverLinesOf(listed, domain, hosts)].join('\n')}\n`
+  const ids = { serverId: id, ...(ensembleId !== undefined && { ensembleId }) }
+  const values = renderProperties(Object.entries({ ...ids, ...zooCfgOf(installation) }))
+  const header = isGenerated ? GENERATED_HEADER : ''
+  const dynamicFile = `${ZOO_CFG}.dynamic`
+  const files = {
+    ...(hasDynamicFile && { [dynamicFile]: lines }),
+    [ZOO_CFG]: header + values + (hasDynamicFile ? `dynamicConfigFile=${dynamicFile}\n` : lines),
+  }
+  for (const directory of [HOME, dirname(ZOO_CFG)]) await disk.makeDirectory(directory)
+  for (const [path, text] of Object.entries(files)) disk.put(path, new TextEncoder().encode(text))
+}
+
+/** Returns whether the file is one of the server's data files, as opposed to its configuration. */
+export const isDataFile = (path: string): boolean => dirname(path).endsWith(`/${VERSION_DIRECTORY}`)
