@@ -6,7 +6,8 @@
  */
 import type { Stage } from '../../../simulation/schedules/stages.js'
 import type { HostSchedule } from '../../../simulation/host/schedule/schedule.js'
-import { describeHostSettings, faultsIn } from '../../../simulation/host/schedule/schedule.js'
+import { describeHostSettings } from '../../../simulation/host/schedule/show.js'
+import { faultsIn } from '../../../simulation/host/schedule/faults.js'
 import type { Remark } from '../../../simulation/reports/columns.js'
 import { inColumns, wrapIndented, wrapNumbered } from '../../../simulation/reports/columns.js'
 import type { PlainOptions } from '../../../simulation/world/options.js'

@@ -1,0 +1,123 @@
+/** Validates the schedules in replay tokens, and the variants that shrinking tries. */
+import * as t from 'io-ts'
+import { oneOf, optional, record, taggedUnion, textUpTo, wholeNumber } from '../../../src/wire/json.js'
+import { hostFaultGroups } from '../../world/faults.js'
+import { MAX_NUMBER, serverFaultFields, sessionTimeouts } from '../../world/scenario/command-codec.js'
+import { smallLimits } from '../system/small-limits.js'
+import {
+  type Damage,
+  type FinalConditions,
+  type HostCommand,
+  type HostSchedule,
+  type Interruption,
+  MAX_WRITE_BYTES,
+  MOMENTS,
+  RUNBOOK_STEPS,
+} from './schedule.js'
+
+const { cut, isolate, partition, slowLink, heal, reset, pause, slowDisk, failDisk, repair } = serverFaultFields
+export const sharedFields = { cut, isolate, partition, slowLink, heal, reset, pause, slowDisk, failDisk, repair }
+
+const MAX_SERVERS = 31
+export const number = wholeNumber(0, MAX_NUMBER)
+const positive = optional(wholeNumber(1, MAX_NUMBER))
+const flag = optional(oneOf(true))
+export const server = wholeNumber(1, MAX_SERVERS)
+const servers = t.readonlyArray(server, 'a list of servers')
+const listOf = <A>(codec: t.Type<A>, name: string) =>
+  t.refinement(t.readonlyArray(codec), ({ length }) => length > 0, `a list of one or more ${name}`)
+
+export const damage = record<Damage>('a damaged file', {
+  how: oneOf('zero', 'shorten', 'empty', 'delete', 'flip', 'spoil'),
+  family: optional(t.union([textUpTo(100), number], 'a name or a number')),
+  age: positive,
+  permille: optional(wholeNumber(0, 999)),
+  isConfiguration: flag,
+})
+
+const interruption = record<Interruption>('an interruption', { after: oneOf(...MOMENTS), ms: positive })
+
+export const hostCommand = taggedUnion<HostCommand, 'kind'>('a command', 'kind', {
+  ...sharedFields,
+  // The time limits of the checks allow for a pause of this length.
+  pause: { server, ms: wholeNumber(0, 60_000) },
+  pauseUntilTimer: { server, ms: wholeNumber(0, 30_000) },
+  pauseInTurn: { server, ms: wholeNumber(0, 30_000) },
+  sync: { count: wholeNumber(1, 200) },
+  deposeLeader: {},
+  readSlowly: { ms: wholeNumber(0, 1000) },
+  isolateLeader: { count: wholeNumber(1, 200) },
+  awaitJoin: { server, count: wholeNumber(1, MAX_NUMBER), unit: oneOf('disk operation', 'byte') },
+  failFile: { server, part: textUpTo(100) },
+  operate: {
+    runbook: oneOf(...hostFaultGroups.runbooks),
+    server,
+    hasSlip: flag,
+    omits: optional(oneOf(...RUNBOOK_STEPS)),
+    operations: positive,
+  },
+  member: {
+    action: oneOf('add', 'addObserver', 'remove'),
+    old: optional(server),
+    host: optional(server),
+    lost: optional(listOf(server, 'servers')),
+    // The time limit of the check that the command finishes allows for this delay.
+    installMs: optional(wholeNumber(1, 30_000)),
+    interruptions: optional(listOf(interruption, 'interruptions')),
+    keepsOld: flag,
+  },
+  awaitMoment: { moment: oneOf(...MOMENTS) },
+  settle: {},
+  killLeader: {},
+  diverge: { server },
+  flood: { server },
+  advance: { ms: number },
+  start: { group: listOf(server, 'servers') },
+  stop: { group: listOf(server, 'servers'), how: optional(oneOf('kill', 'powerCut')), operations: positive },
+  write: { count: wholeNumber(1, 200), bytes: wholeNumber(1, MAX_WRITE_BYTES), isBackground: flag },
+  roam: { count: wholeNumber(1, 200) },
+  check: { orStartAll: flag },
+  slowDns: { ms: wholeNumber(1, 10_000) },
+  failDns: {},
+  // These bounds keep the links sufficient, and the heartbeats more frequent than the firewall's limit.
+  relocate: { server, ms: wholeNumber(0, 20), bytesPerSecond: optional(wholeNumber(1_000_000, MAX_NUMBER)) },
+  firewall: { idleMs: wholeNumber(10_000, MAX_NUMBER) },
+  narrowLinks: { server, bytesPerSecond: optional(wholeNumber(100, MAX_NUMBER)) },
+  setMembers: { voters: servers, observers: servers },
+  damage: { server, files: listOf(damage, 'files'), isLive: flag },
+  replaceData: { server, foreignEpoch: optional(wholeNumber(1, 100)), peer: optional(server), isReinstalled: flag },
+})
+
+const finalConditions = record<FinalConditions>('the conditions of the final phase', {
+  hasSlowDisks: flag,
+  hasSlowLinks: flag,
+  hasNarrowLinks: flag,
+  lacksDns: flag,
+  stop: optional(oneOf('signal', 'powerCut')),
+})
+
+export const hostSchedule = record<HostSchedule>('a schedule', {
+  level: oneOf('host'),
+  seed: number,
+  voters: wholeNumber(1, 9),
+  observers: wholeNumber(0, 9),
+  joiners: optional(wholeNumber(1, 9)),
+  settings: t.readonlyArray(textUpTo(1000), 'a list of settings'),
+  hasEarlyJoiners: flag,
+  isGenerated: flag,
+  lacksId: flag,
+  hasDynamicFile: flag,
+  hasLocks: flag,
+  sessionTimeoutsMs: optional(sessionTimeouts),
+  networkMicros: optional(wholeNumber(1, 50_000)),
+  syncMicros: optional(wholeNumber(1, 50_000)),
+  slowDiskOf: optional(server),
+  firstCut: positive,
+  isDeclared: flag,
+  tearsSectors: flag,
+  memoryKiB: optional(wholeNumber(1024, MAX_NUMBER)),
+  limits: optional(smallLimits),
+  commands: t.readonlyArray(hostCommand, 'a list of commands'),
+  final: optional(finalConditions),
+  fingerprint: optional(number),
+})

@@ -1,0 +1,52 @@
+/** Draws one round, and the conditions that outlast all rounds. */
+import fc from 'fast-check'
+import type { ServerId } from '../../../src/core/configuration.js'
+import { FIREWALL_IDLE_MS } from '../../host/checks/final-phase.js'
+import type { HostCommand } from '../../host/schedule/schedule.js'
+import { between, merged, objects, weighted } from '../combinators.js'
+import type { Setup } from './setups.js'
+import type { Cast } from './cast.js'
+import { all, damage, either, type HostSteps, load, roam, slowRead, sometimes, stop, wait, write } from './steps.js'
+import { EARLY_RUNBOOKS, runbook } from './runbook.js'
+import { disturbance } from './live-faults.js'
+import { drill, troubledJoin } from './drills.js'
+
+/** The conditions that last for the whole run. Every promise still applies. */
+export const lasting = ({ voters, observers }: Setup): HostSteps => [
+  merged(
+    objects({ kind: 'relocate' }, { server: between(1, voters + observers), ms: fc.constantFrom(0, 5, 20) }),
+    fc.constantFrom({}, { bytesPerSecond: 1_000_000 }),
+  ),
+  { kind: 'firewall', idleMs: FIREWALL_IDLE_MS },
+]
+
+/** Stops the absent servers and perhaps more, starts the others, checks them and writes. */
+export const round = (cast: Cast, absent: readonly ServerId[]): HostSteps => {
+  const { enabled, servers, victims } = cast
+  const present = servers.filter((id) => !absent.includes(id))
+  const start: HostCommand = { kind: 'start', group: present }
+  const someOf = (group: readonly ServerId[]) => fc.oneof(fc.subarray([...group]), fc.constant(group))
+  const stopSome = (isTimed: boolean) => someOf(present).chain((group) => all(stop(cast, group, isTimed)))
+  /** Stops the absent servers, and perhaps some of the `others`. */
+  const leave = (others: readonly ServerId[]) =>
+    weighted<readonly ServerId[]>([1, fc.constant([])], [2, someOf(others)])
+      .map((also) => servers.filter((id) => absent.includes(id) || also.includes(id)))
+      .chain((group) => all(stop(cast, group)))
+  const damageStopped = [leave(present), sometimes(90, damage(cast, false))]
+  const damageRunning = [leave(present.filter((id) => !victims.includes(id))), damage(cast, true)]
+  return [
+    sometimes(20, load, wait(1, 5, 20)),
+    either(damageStopped, enabled.has('liveDamage') ? damageRunning : damageStopped),
+    // Recovery, the election or synchronization is interrupted.
+    sometimes(15, start, sometimes(50, wait(200, 220, 250)), stopSome(true)),
+    [start, { kind: 'check', orStartAll: true }, write],
+    // The absent servers miss more than one epoch.
+    sometimes(35, stopSome(false), start, write),
+    [sometimes(30, roam, wait(100)), sometimes(10, slowRead)],
+    [sometimes(80, disturbance(cast)), sometimes(65, troubledJoin(cast)), drill(cast), sometimes(25, drill(cast))],
+    victims.map((server) => sometimes(80, { kind: 'repair', server })),
+    sometimes(40, runbook(cast, EARLY_RUNBOOKS)),
+    // A server records its progress every second.
+    sometimes(60, wait(1200)),
+  ]
+}
