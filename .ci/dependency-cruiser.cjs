@@ -30,10 +30,10 @@ const SIMULATED_HOST = '^simulation/host/'
 const SIMULATED_TIME = '^simulation/host/system/simulated-time\\.ts$'
 
 /** The folders of src that have side effects. All others are pure. */
-const EFFECTFUL = '^src/(host|storage|transport|shell|client/(shell|node))/'
+const EFFECTFUL = '^src/(host|storage|transport|shell|operator|client/(shell|node))/'
 
 /** Of those, only the folders named `node` reach the operating system. */
-const NODE = '^src/(host|storage|transport|shell|client)/node/'
+const NODE = '^src/(host|storage|transport|shell|operator|client)/node/'
 
 /** The pure layers of the server. */
 const PURE_SERVER = '^src/(core|service|server|wire|configuration|admin)/'
@@ -121,6 +121,12 @@ module.exports = {
       '^src/client/',
       [PURE_SERVER, '^src/(host|transport)/'],
       'src/client may not import src/storage or src/shell.',
+    ),
+    only(
+      'operator-without-the-shell',
+      '^src/operator/',
+      [PURE_SERVER, '^src/(host|storage|transport|client)/'],
+      'src/operator may not import src/shell. It meets a server only through its ports and its files.',
     ),
     only('src-imports-src', '^src/', ['^src/'], 'src is the deployed code and may not import other top-level folders.'),
     {

@@ -117,6 +117,7 @@ describe('import rules', () => {
       ['proofs-on-pure-code', 'proofs/p25.ts', "import '../model/service.js'"],
       ['shell-is-the-edge', 'src/server/p12.ts', "import '../shell/run.js'"],
       ['shell-is-the-edge', 'src/client/p41.ts', "import '../transport/port.js'"],
+      ['operator-without-the-shell', 'src/operator/p50.ts', "import '../shell/run.js'"],
       ['host-on-pure-code', 'src/host/host.ts', "import '../storage/log.js'"],
       ['storage-on-host', 'src/storage/log.ts', "import '../transport/port.js'"],
       ['transport-on-host', 'src/transport/port.ts', "import '../shell/run.js'"],
