@@ -2,7 +2,7 @@
  * Runs a schedule against whole production servers, and reports the result. runner.ts checks what their users can see.
  * Replication hides one server's mistakes from its users, so checks/contract also checks every step inside each server.
  */
-import { changeMembers } from '../../src/admin/members/change-members.js'
+import { changeMembers } from '../../src/operator/members/change-members.js'
 import type { RunReport } from '../checks/report.js'
 import { checkWithZxids } from '../../model/consistency/check.js'
 import { checkFreshness } from '../../model/consistency/checkers/freshness.js'

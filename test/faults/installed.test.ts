@@ -8,7 +8,7 @@ import { chmodSync, chownSync, mkdirSync, mkdtempSync, readdirSync, rmSync, stat
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { fourLetter } from '../../src/client/node/four-letter.js'
+import { fourLetter } from '../../src/client/shell/four-letter.js'
 import { freePorts } from '../support/ports.js'
 import { install, pack } from '../support/packed.js'
 import { until, untilTrue, within } from '../support/wait.js'

@@ -2,7 +2,7 @@
 import { isRight } from 'fp-ts/lib/Either.js'
 import { makeRandom } from '../../../simulation/world/random.js'
 import { errorCode, errorNameOf } from '../../../src/service/error.js'
-import { fourLetter } from '../../../src/client/node/four-letter.js'
+import { fourLetter } from '../../../src/client/shell/four-letter.js'
 import type { Address } from '../../../src/transport/address.js'
 import type { Transport } from '../../../src/host/transport.js'
 import type { RoundPlan } from '../../api/round-plans.js'

@@ -1,6 +1,6 @@
 /** Waits for launched servers to serve clients. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { fourLetter } from '../../../src/client/node/four-letter.js'
+import { fourLetter } from '../../../src/client/shell/four-letter.js'
 import type { LaunchedServer } from './launched-server.js'
 import { showExit } from './launched-server.js'
 

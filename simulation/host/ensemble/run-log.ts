@@ -1,5 +1,5 @@
 /** The record of one run: its journal, the situations that it has reached and its first violation. */
-import type { Refusal } from '../../../src/admin/members/refusal.js'
+import type { Refusal } from '../../../src/operator/members/refusal.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { LogEvent } from '../../../src/server/log-event.js'
 import { RECOVERY_CASES } from '../../../src/storage/recovery-cases.js'

@@ -1,7 +1,7 @@
 /** Checks the promises of `zab member`. The checks use none of the command's own decisions. */
-import type { Changed, MemberRequest } from '../../../src/admin/members/change-members.js'
-import type { LiveEnsemble } from '../../../src/admin/members/live-ensemble.js'
-import type { Change } from '../../../src/admin/members/next-step.js'
+import type { Changed, MemberRequest } from '../../../src/operator/members/change-members.js'
+import type { LiveEnsemble } from '../../../src/operator/members/live-ensemble.js'
+import type { Change } from '../../../src/operator/members/next-step.js'
 import { membersIn } from '../../../src/configuration/server-lines.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import * as Zxids from '../../../src/core/zxid.js'

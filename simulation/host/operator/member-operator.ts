@@ -1,12 +1,12 @@
 /**
  * An operator who runs the production loop of `zab member` while the schedule continues. The operator interrupts and
- * repeats the command, installs the new host, and follows each remedy of src/admin/members/refusal.ts literally. No
+ * repeats the command, installs the new host, and follows each remedy of src/operator/members/refusal.ts literally. No
  * remedy restarts a running server or edits a line.
  */
 import { type Either, isLeft } from 'fp-ts/lib/Either.js'
-import type { Changed, changeMembers, Workstation } from '../../../src/admin/members/change-members.js'
-import type { Addition, Change } from '../../../src/admin/members/next-step.js'
-import { isTransient, type Refusal, showRefusal } from '../../../src/admin/members/refusal.js'
+import type { Changed, changeMembers, Workstation } from '../../../src/operator/members/change-members.js'
+import type { Addition, Change } from '../../../src/operator/members/next-step.js'
+import { isTransient, type Refusal, showRefusal } from '../../../src/operator/members/refusal.js'
 import type { Member, ServerId } from '../../../src/core/configuration.js'
 import { pick } from '../../world/random.js'
 import { isMinority } from '../ensemble/damage.js'

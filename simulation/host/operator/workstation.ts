@@ -1,8 +1,8 @@
 /** The operator's machine in an ensemble from `zab init`. Its folders are values, and it uses the simulated network. */
 import { type Either, left, right } from 'fp-ts/lib/Either.js'
 import { rights } from 'fp-ts/lib/ReadonlyArray.js'
-import type { MemberRequest } from '../../../src/admin/members/change-members.js'
-import type { LiveEnsemble } from '../../../src/admin/members/live-ensemble.js'
+import type { MemberRequest } from '../../../src/operator/members/change-members.js'
+import type { LiveEnsemble } from '../../../src/operator/members/live-ensemble.js'
 import { REPORT_WORD, type Report, reportCodec } from '../../../src/admin/report.js'
 import { lineOf } from '../../../src/configuration/server-lines.js'
 import type { Member, ServerId } from '../../../src/core/configuration.js'

@@ -9,9 +9,9 @@ import type { Procedure } from '../../../simulation/host/operator/member-operato
 import { runHostSchedule } from '../../../simulation/host/run.js'
 import type { HostCommand, HostSchedule, MemberCommand } from '../../../simulation/host/schedule/schedule.js'
 import { MOMENTS } from '../../../simulation/host/schedule/schedule.js'
-import { changeMembers, type Workstation } from '../../../src/admin/members/change-members.js'
-import { liveEnsembleOf } from '../../../src/admin/members/live-ensemble.js'
-import { newcomerOf } from '../../../src/admin/members/next-step.js'
+import { changeMembers, type Workstation } from '../../../src/operator/members/change-members.js'
+import { liveEnsembleOf } from '../../../src/operator/members/live-ensemble.js'
+import { newcomerOf } from '../../../src/operator/members/next-step.js'
 import { check, start, stop, wait, write } from './commands.js'
 
 const settle = { kind: 'settle' } as const

@@ -9,9 +9,9 @@ import { forgetsEpochs } from '../../../simulation/bugs/server-patches.js'
 import { ARGUMENT_BYTES, FOUR_LETTER_WORDS } from '../../../src/admin/four-letter-words.js'
 import { showSessionId } from '../../../src/service/session.js'
 import { connect, permission } from '../../../src/client/node/index.js'
-import { fourLetter } from '../../../src/client/node/four-letter.js'
-import { type Access, survey } from '../../../tools/cli/status/survey.js'
-import { verdictOf } from '../../../tools/cli/status/verdict.js'
+import { fourLetter } from '../../../src/client/shell/four-letter.js'
+import { type Access, survey } from '../../../src/operator/survey/survey.js'
+import { verdictOf } from '../../../src/operator/survey/verdict.js'
 
 const listen = async () => {
   const ensemble = createEnsemble()

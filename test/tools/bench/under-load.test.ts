@@ -1,6 +1,6 @@
 /** Checks how many requests a measurement sends, and which servers receive them. */
 import { expect, it } from 'vitest'
-import { fourLetter } from '../../../src/client/node/four-letter.js'
+import { fourLetter } from '../../../src/client/shell/four-letter.js'
 import { awaitLeader, withEnsemble } from '../../../tools/bench/ensemble.js'
 import { measureUnderLoad } from '../../../tools/bench/under-load.js'
 import { value } from '../../support/decoded.js'

@@ -1,11 +1,11 @@
 /**
- * `zab member` changes the servers of a running ensemble from `zab init`. src/admin/members decides the steps.
+ * `zab member` changes the servers of a running ensemble from `zab init`. src/operator/members decides the steps.
  *
  * Exit codes: 0 success, 1 refused, 2 usage error, 4 interrupted or no leader.
  */
 import { type Command, InvalidArgumentError } from 'commander'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import type { Change } from '../../../src/admin/members/next-step.js'
+import type { Change } from '../../../src/operator/members/next-step.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import { parseId } from '../../../src/service/configuration/server-line.js'
 import { parseHostEntry, TLS_CLIENT_PORT } from '../../provision/server-specs.js'

@@ -21,9 +21,9 @@ import { EXIT } from '../exit-code.js'
 import type { JsonFlag } from '../output.js'
 import { printResult, printText, reportError, reportUsageError } from '../output.js'
 import { showLines, showVerdict } from '../status/show.js'
-import { type Access, type Membership, readSummary, survey } from '../status/survey.js'
-import { type Verdict, verdictOf } from '../status/verdict.js'
-import { fourLetter, isNotOnWhitelist, CLOSED_WITHOUT_RESPONSE } from '../../../src/client/node/four-letter.js'
+import { type Access, type Membership, readSummary, survey } from '../../../src/operator/survey/survey.js'
+import { type Verdict, verdictOf } from '../../../src/operator/survey/verdict.js'
+import { fourLetter, isNotOnWhitelist, CLOSED_WITHOUT_RESPONSE } from '../../../src/client/shell/four-letter.js'
 
 interface Flags extends TlsFlags, ClientFileFlags, JsonFlag {
   readonly alone?: true

@@ -1,7 +1,7 @@
 /** Describes the progress and the result of `zab member`. */
-import type { Changed } from '../../../src/admin/members/change-members.js'
-import type { Change, Step } from '../../../src/admin/members/next-step.js'
-import { newcomerOf } from '../../../src/admin/members/next-step.js'
+import type { Changed } from '../../../src/operator/members/change-members.js'
+import type { Change, Step } from '../../../src/operator/members/next-step.js'
+import { newcomerOf } from '../../../src/operator/members/next-step.js'
 import type { Member, ServerId } from '../../../src/core/configuration.js'
 import { type ExistingEnsemble, serversIn } from '../../provision/existing-ensemble.js'
 import { locationOf } from '../../provision/layout.js'

@@ -1,7 +1,7 @@
 /** Starts, monitors and stops the servers of a local ensemble. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { showAddress } from '../../../src/service/configuration/host.js'
-import { fourLetter } from '../../../src/client/node/four-letter.js'
+import { fourLetter } from '../../../src/client/shell/four-letter.js'
 import { LaunchedServer, showExit } from '../../../oracle/runners/launcher/launched-server.js'
 import { connectString, type ServerPlan } from '../../../oracle/runners/launcher/plan.js'
 import type { Sample, Status } from './status.js'

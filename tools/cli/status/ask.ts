@@ -2,14 +2,14 @@
 import { existsSync } from 'node:fs'
 import path from 'node:path'
 import type { Report } from '../../../src/admin/report.js'
-import { fourLetter } from '../../../src/client/node/four-letter.js'
+import { fourLetter } from '../../../src/client/shell/four-letter.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Address } from '../../../src/service/configuration/host.js'
 import type { ExistingEnsemble } from '../../provision/existing-ensemble.js'
 import { FILES } from '../../provision/layout.js'
 import { readPemFile } from '../../provision/pem-file.js'
 import { dialOf, type TlsFlags } from '../client/credentials.js'
-import { survey } from './survey.js'
+import { survey } from '../../../src/operator/survey/survey.js'
 
 /** Each survey waits this long for a host that is down. */
 export const TIMEOUT_MS = 2000

@@ -1,8 +1,8 @@
 /** Formats the verdict of `zab status` for people. */
 import { serversOf } from '../../../src/server/reason.js'
 import { plainLine } from '../../../src/wire/plain-text.js'
-import { type Finding, splitRemedy } from './findings.js'
-import type { Row, Verdict } from './verdict.js'
+import { type Finding, splitRemedy } from '../../../src/operator/survey/findings.js'
+import type { Row, Verdict } from '../../../src/operator/survey/verdict.js'
 import { alignColumns } from '../../../src/service/format.js'
 
 const COLUMNS = ['id', 'address', 'role', 'ready', 'zxid', 'version'] as const

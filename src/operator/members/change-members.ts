@@ -2,7 +2,7 @@
 import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { Member, ServerId } from '../../core/configuration.js'
 import * as Zxids from '../../core/zxid.js'
-import type { Report } from '../report.js'
+import type { Report } from '../../admin/report.js'
 import { type LiveEnsemble, liveEnsembleOf } from './live-ensemble.js'
 import { type Change, newcomerOf, nextStep, type Step } from './next-step.js'
 import { isTransient, type Refusal } from './refusal.js'

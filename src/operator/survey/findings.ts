@@ -1,13 +1,13 @@
 /** Compares what the servers of an ensemble say about members, ids, secrets and limits. */
-import { checkFit, type Misfit } from '../../../src/admin/misfits.js'
-import type { Load } from '../../../src/admin/report.js'
-import { type Configuration, isReplicated, type ServerId } from '../../../src/core/configuration.js'
-import { isVoter, votersOf } from '../../../src/core/quorum.js'
-import { isAfter } from '../../../src/core/zxid.js'
-import { serversOf } from '../../../src/server/reason.js'
-import { ensembleProperties } from '../../../src/service/configuration/ensemble.js'
-import { showAddress } from '../../../src/service/configuration/host.js'
-import { PUBLIC_KEY } from '../../../src/service/session-key.js'
+import { checkFit, type Misfit } from '../../admin/misfits.js'
+import type { Load } from '../../admin/report.js'
+import { type Configuration, isReplicated, type ServerId } from '../../core/configuration.js'
+import { isVoter, votersOf } from '../../core/quorum.js'
+import { isAfter } from '../../core/zxid.js'
+import { serversOf } from '../../server/reason.js'
+import { ensembleProperties } from '../../service/configuration/ensemble.js'
+import { showAddress } from '../../service/configuration/host.js'
+import { PUBLIC_KEY } from '../../service/session-key.js'
 import { isZab, type Sighting } from './survey.js'
 
 /** A server that has stated its id. */

@@ -1,14 +1,14 @@
 /** Tests the verdict of `zab status` on scripted responses. Server 1 leads, and no server line has a client address. */
 import { left, right } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
-import { checkFit } from '../../../../src/admin/misfits.js'
-import { type Report, REPORT_WORD, reportOf } from '../../../../src/admin/report.js'
-import { COMPARE_FIRST } from '../../../../src/server/log-event.js'
-import { LOCAL_SERVER } from '../../../../src/client/connect-string.js'
-import { showVerdict } from '../../../../tools/cli/status/show.js'
-import { type Access, survey } from '../../../../tools/cli/status/survey.js'
-import { verdictOf } from '../../../../tools/cli/status/verdict.js'
-import { view } from '../../../admin/view.js'
+import { checkFit } from '../../../src/admin/misfits.js'
+import { type Report, REPORT_WORD, reportOf } from '../../../src/admin/report.js'
+import { COMPARE_FIRST } from '../../../src/server/log-event.js'
+import { LOCAL_SERVER } from '../../../src/client/connect-string.js'
+import { showVerdict } from '../../../tools/cli/status/show.js'
+import { type Access, survey } from '../../../src/operator/survey/survey.js'
+import { verdictOf } from '../../../src/operator/survey/verdict.js'
+import { view } from '../../admin/view.js'
 
 const linesOf = (...ids: readonly number[]): string => ids.map((id) => `server.${id}=h${id}:2888:3888\n`).join('')
 

@@ -1,7 +1,7 @@
 /** Tests the step that `zab member` derives from the live members. */
 import { expect, it } from 'vitest'
-import { liveEnsembleOf } from '../../../src/admin/members/live-ensemble.js'
-import { type Change, nextStep, type Step } from '../../../src/admin/members/next-step.js'
+import { liveEnsembleOf } from '../../../src/operator/members/live-ensemble.js'
+import { type Change, nextStep, type Step } from '../../../src/operator/members/next-step.js'
 import { reportsIn, type Situation, textOf } from './reports.js'
 
 const add = (host: string, replaces?: number, role: 'participant' | 'observer' = 'participant'): Change => ({

@@ -1,8 +1,8 @@
 /** Tests the loop of `zab member` on scripted reports. The fuzzer runs it against whole servers. */
 import { left, right } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
-import { changeMembers, type Workstation } from '../../../src/admin/members/change-members.js'
-import type { Change } from '../../../src/admin/members/next-step.js'
+import { changeMembers, type Workstation } from '../../../src/operator/members/change-members.js'
+import type { Change } from '../../../src/operator/members/next-step.js'
 import { reportsIn, type Situation } from './reports.js'
 
 const ADD: Change = { kind: 'Add', address: { host: 'h4', port: 2281 }, role: 'participant', replaces: undefined }

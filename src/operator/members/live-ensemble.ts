@@ -3,7 +3,7 @@ import { memberOf } from '../../configuration/server-lines.js'
 import type { Configuration, Member, ServerId } from '../../core/configuration.js'
 import { isAfter } from '../../core/zxid.js'
 import { configurationFrom } from '../../service/configuration/text.js'
-import type { Report } from '../report.js'
+import type { Report } from '../../admin/report.js'
 
 /** An ensemble with one ready leader and no pending change. */
 export interface LiveEnsemble {

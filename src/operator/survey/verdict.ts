@@ -1,10 +1,10 @@
 /** Decides whether an ensemble is healthy, whether it would survive the loss of its leader, and what may be stopped. */
-import type { Configuration, ServerId } from '../../../src/core/configuration.js'
-import { isQuorum, isVoter, type QuorumSystem, weightOf } from '../../../src/core/quorum.js'
-import * as Zxids from '../../../src/core/zxid.js'
-import { serversOf } from '../../../src/server/reason.js'
-import { showAddress } from '../../../src/service/configuration/host.js'
-import { EXIT } from '../exit-code.js'
+import type { Configuration, ServerId } from '../../core/configuration.js'
+import { isQuorum, isVoter, type QuorumSystem, weightOf } from '../../core/quorum.js'
+import * as Zxids from '../../core/zxid.js'
+import { serversOf } from '../../server/reason.js'
+import { showAddress } from '../../service/configuration/host.js'
+import { EXIT } from '../../../tools/cli/exit-code.js'
 import { type Finding, type Identified, isOverload, isWorse } from './findings.js'
 import {
   acceptsPublicPasswords,

@@ -2,7 +2,7 @@
 import { Socket } from 'node:net'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { fourLetter, isNotOnWhitelist } from '../../../src/client/node/four-letter.js'
+import { fourLetter, isNotOnWhitelist } from '../../../src/client/shell/four-letter.js'
 import { limits } from '../../../src/configuration/limits.js'
 import { messageWith } from '../../support/messages.js'
 

@@ -1,6 +1,6 @@
 /** Builds the reports of an ensemble whose server N runs on the host hN. */
 import { type Report, reportOf } from '../../../src/admin/report.js'
-import { view } from '../view.js'
+import { view } from '../../admin/view.js'
 
 export interface Situation {
   readonly voters?: readonly number[]

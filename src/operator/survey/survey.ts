@@ -1,14 +1,14 @@
 /** Finds the members of an ensemble from any of its addresses, and asks each one about itself. */
 import { type Either, getOrElse, isLeft, isRight } from 'fp-ts/lib/Either.js'
-import { NOT_SERVING } from '../../../src/admin/commands.js'
-import { type Load, type Report, REPORT_WORD, reportCodec } from '../../../src/admin/report.js'
-import { type Configuration, type Member, type ServerId, staticConfiguration } from '../../../src/core/configuration.js'
-import { type Address, isLoopbackHost, isWildcardHost, showAddress } from '../../../src/service/configuration/host.js'
-import { configurationFrom } from '../../../src/service/configuration/text.js'
-import { NODE_BYTES } from '../../../src/service/footprint.js'
-import { costOf } from '../../../src/service/watch.js'
-import { CLOSED_WITHOUT_RESPONSE } from '../../../src/client/node/four-letter.js'
-import { readJson } from '../../../src/wire/json.js'
+import { NOT_SERVING } from '../../admin/commands.js'
+import { type Load, type Report, REPORT_WORD, reportCodec } from '../../admin/report.js'
+import { type Configuration, type Member, type ServerId, staticConfiguration } from '../../core/configuration.js'
+import { type Address, isLoopbackHost, isWildcardHost, showAddress } from '../../service/configuration/host.js'
+import { configurationFrom } from '../../service/configuration/text.js'
+import { NODE_BYTES } from '../../service/footprint.js'
+import { costOf } from '../../service/watch.js'
+import { CLOSED_WITHOUT_RESPONSE } from '../../client/shell/four-letter.js'
+import { readJson } from '../../wire/json.js'
 
 /** Why an address has given no response. `Untrusted` means that this command has refused the server's certificate. */
 export type Silence = 'Down' | 'Expired' | 'Untrusted' | 'Closed'

@@ -1,13 +1,13 @@
 /** Runs the survey and the verdict of `zab status` against whole servers on the simulated host. */
 import { left, right } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
-import { create } from '../../../../simulation/host/clients/clients.js'
-import { PORTS } from '../../../../simulation/host/ensemble/installation.js'
-import { REPORT_WORD } from '../../../../src/admin/report.js'
-import { type Access, survey } from '../../../../tools/cli/status/survey.js'
-import { verdictOf } from '../../../../tools/cli/status/verdict.js'
-import { type DataFiles, namesOf, type Scenario, simulate } from '../../../simulation/host/scenario.js'
-import { drawing } from '../../../simulation/host/tampering.js'
+import { create } from '../../../simulation/host/clients/clients.js'
+import { PORTS } from '../../../simulation/host/ensemble/installation.js'
+import { REPORT_WORD } from '../../../src/admin/report.js'
+import { type Access, survey } from '../../../src/operator/survey/survey.js'
+import { verdictOf } from '../../../src/operator/survey/verdict.js'
+import { type DataFiles, namesOf, type Scenario, simulate } from '../../simulation/host/scenario.js'
+import { drawing } from '../../simulation/host/tampering.js'
 
 /** Lets the servers test their paths, and asks one of them under a name that no server line has. */
 const statusFrom = async (zab: Scenario, id: number) => {
