@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { fourLetter } from '../../src/client/shell/four-letter.js'
+import { plaintext } from '../../src/transport/node/network.js'
 import { freePorts } from '../support/ports.js'
 import { install, pack } from '../support/packed.js'
 import { until, untilTrue, within } from '../support/wait.js'
@@ -64,7 +65,7 @@ it('starts from the installed package and notifies systemd of readiness and shut
   onTestFinished(() => void server.kill('SIGKILL'))
   const ended = once(server, 'exit')
   const response = await until('the server is serving', async () => {
-    const result = await fourLetter({ host: '127.0.0.1', port }, 'srvr', 1000)
+    const result = await fourLetter({ host: '127.0.0.1', port }, 'srvr', 1000, plaintext.dial)
     return result._tag === 'Right' && result.right.includes('Mode:') ? result.right : undefined
   })
   expect(response).toContain('Mode: standalone')

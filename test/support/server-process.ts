@@ -5,6 +5,7 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { fourLetter } from '../../src/client/shell/four-letter.js'
+import { plaintext } from '../../src/transport/node/network.js'
 import type { Exit } from '../../oracle/runners/launcher/launched-server.js'
 import { LaunchedServer } from '../../oracle/runners/launcher/launched-server.js'
 import { HOST } from '../../oracle/runners/launcher/ports.js'
@@ -126,7 +127,7 @@ export class ServerProcess extends LaunchedServer {
   /** Sends a four-letter command. Returns the response, or undefined if the server does not respond. */
   async fourLetter(word: string, timeoutMs = FOUR_LETTER_TIMEOUT_MS): Promise<string | undefined> {
     if (!this.isRunning()) return undefined
-    const response = await fourLetter(this.location.client, word, timeoutMs)
+    const response = await fourLetter(this.location.client, word, timeoutMs, plaintext.dial)
     return response._tag === 'Right' ? response.right : undefined
   }
 

@@ -1,6 +1,7 @@
 /** Waits for launched servers to serve clients. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fourLetter } from '../../../src/client/shell/four-letter.js'
+import { plaintext } from '../../../src/transport/node/network.js'
 import type { LaunchedServer } from './launched-server.js'
 import { showExit } from './launched-server.js'
 
@@ -17,7 +18,7 @@ export interface ServerStatus {
 /** Returns the server's mode and last applied zxid, or undefined if it is unreachable, read-only or not serving. */
 export const queryStatus = async (server: LaunchedServer): Promise<ServerStatus | undefined> => {
   if (!server.isRunning()) return undefined
-  const response = await fourLetter(server.location.client, 'srvr', STATUS_TIMEOUT_MS)
+  const response = await fourLetter(server.location.client, 'srvr', STATUS_TIMEOUT_MS, plaintext.dial)
   if (response._tag === 'Left') return undefined
   const mode = /^Mode: (\w+)$/m.exec(response.right)?.[1]
   const zxid = /^Zxid: (0x[0-9a-f]+)/im.exec(response.right)?.[1]

@@ -1,10 +1,9 @@
 /** Creates a client over TCP or TLS. */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import type { Client } from '../api/client.js'
-import { ApplicationSession } from '../api/application-session.js'
-import { SessionClient } from '../api/session-client.js'
 import { parseConnectString } from '../connect-string.js'
 import { ZooKeeperError } from '../error.js'
+import { establish } from '../shell/transport.js'
 import { checkArguments, text } from '../validation.js'
 import { clientNetwork, plaintext } from '../../transport/node/network.js'
 import { nodeTransport } from './node-transport.js'
@@ -21,7 +20,7 @@ import { dialByTls } from './tls.js'
  */
 export const connect = async (hosts: string, options: ConnectOptions = {}): Promise<Client> => {
   checkArguments('connect', { hosts: text, options: connectOptions }, [hosts, options])
-  const { tls, signal, connectTimeoutMs, credentials = [] } = options
+  const { tls, signal, credentials = [] } = options
   const parsed = parseConnectString(hosts)
   if (isLeft(parsed)) throw new ZooKeeperError('BADARGUMENTS', 'unsent', { reason: parsed.left })
   if (new Set(credentials.filter(({ scheme }) => scheme === 'sasl').map(({ auth }) => auth)).size > 1)
@@ -32,12 +31,7 @@ export const connect = async (hosts: string, options: ConnectOptions = {}): Prom
   const { servers, chroot } = parsed.right
   const network = clientNetwork(tls === undefined ? plaintext.dial : dialByTls(tls))
   // A random order spreads clients over the servers.
-  const transport = nodeTransport(shuffled(servers), options, network)
-  // The transport performs the SASL login.
-  const others = credentials.filter(({ scheme }) => scheme !== 'sasl')
-  const session = new ApplicationSession(transport, chroot, options, others)
-  await session.establish(connectTimeoutMs, signal)
-  return new SessionClient(session)
+  return establish(nodeTransport(shuffled(servers), options, network), chroot, options)
 }
 
 const shuffled = <A>(items: readonly A[]): readonly A[] =>

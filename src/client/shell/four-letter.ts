@@ -3,9 +3,8 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import type { Address } from '../../service/configuration/host.js'
 import { problemOf } from '../../host/runtime/problem.js'
-import type { Transport } from '../../host/transport.js'
+import type { Dial } from '../../host/socket.js'
 import { limits } from '../../configuration/limits.js'
-import { plaintext } from '../../transport/node/network.js'
 
 /** The maximum response size. It is large enough for a server's longest listing, even with multi-byte characters. */
 const MAX_RESPONSE_BYTES = 4 * limits.listingCharacters
@@ -23,12 +22,12 @@ export const fourLetter = (
   { host, port }: Address,
   word: string,
   timeoutMs: number,
-  connect: Transport['dial'] = plaintext.dial,
+  dial: Dial,
 ): Promise<Either<string, string>> =>
   new Promise((resolve) => {
     const parts: Buffer[] = []
     let bytes = 0
-    const socket = connect({ host, port })
+    const socket = dial({ host, port })
     /** Releases the timer and the socket, and reports the result. */
     const end = (result: Either<string, string>): void => {
       clearTimeout(timer)
@@ -36,7 +35,7 @@ export const fourLetter = (
       resolve(result)
     }
     // A plaintext server may ignore a TLS handshake, which causes a timeout.
-    const remedy = connect === plaintext.dial ? '' : '. If the port does not use TLS, connect without it'
+    const remedy = 'encrypted' in socket ? '. If the port does not use TLS, connect without it' : ''
     let cause = ''
     const timer = setTimeout(() => end(left(`timed out after ${timeoutMs} ms${cause}`)), timeoutMs)
     socket

@@ -1,4 +1,4 @@
-/** A wait with a time limit, which leaves no timer behind. */
+/** Waits with a time limit, which leave no timer behind. */
 import { globalClock } from './clock.js'
 
 /** Calls `begin`, and resolves when it calls `done` or after `ms`, whichever comes first. */
@@ -10,3 +10,6 @@ export const waitAtMost = (ms: number, begin: (done: () => void) => void, clock 
       resolve()
     })
   })
+
+/** Resolves after `ms`. Unlike `node:timers/promises`, it follows simulated time. */
+export const sleep = (ms: number): Promise<void> => waitAtMost(ms, () => undefined)

@@ -4,7 +4,6 @@ import { isQuorum, isVoter, type QuorumSystem, weightOf } from '../../core/quoru
 import * as Zxids from '../../core/zxid.js'
 import { serversOf } from '../../server/reason.js'
 import { showAddress } from '../../service/configuration/host.js'
-import { EXIT } from '../../../tools/cli/exit-code.js'
 import { type Finding, type Identified, isOverload, isWorse } from './findings.js'
 import {
   acceptsPublicPasswords,
@@ -38,8 +37,8 @@ export interface Row {
 }
 
 export interface Verdict {
-  /** 0 without findings, 1 if any is violated, and otherwise 4. */
-  readonly exitCode: number
+  /** `held` without findings, and otherwise the worst result of a finding. */
+  readonly result: Finding['result'] | 'held'
   readonly servers: readonly Row[]
   readonly survivesLeaderLoss: Answer
   /** Any one of these servers may be stopped, but not several. */
@@ -84,12 +83,12 @@ export const verdictOf = (sightings: readonly Sighting[]): Verdict => {
     ...ofFailover,
     ...(leaders.length === 0 ? findMissedAdditions(servers, sightings) : []),
   ]
-  const worst = findings.find(({ result }) => result === 'violated') ?? findings[0]
+  const worst = findings.find((finding) => finding.result === 'violated') ?? findings[0]
   const overloadedByStop = idsOf(servers.filter((server) => misfitsOn(server, servers).some(isOverload)))
   const nextStep = nextStepOf({ sightings, servers, leader, findings })
-  const exitCode = EXIT[worst?.result ?? 'held']
+  const result = worst?.result ?? 'held'
   const protectsNewSessions = protectionOf(servers, rows)
-  return { exitCode, servers: rows, ...outlook, overloadedByStop, protectsNewSessions, findings, nextStep }
+  return { result, servers: rows, ...outlook, overloadedByStop, protectsNewSessions, findings, nextStep }
 }
 
 /** A server that is not ready may not have learned the ensemble's secret yet, or may return with other settings. */

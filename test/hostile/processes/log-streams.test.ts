@@ -10,6 +10,7 @@ import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { EXIT } from '../../../tools/cli/exit-code.js'
 import { fourLetter } from '../../../src/client/shell/four-letter.js'
+import { plaintext } from '../../../src/transport/node/network.js'
 import { connect } from '../../support/client.js'
 import { makeEnsemble, temporaryDirectory } from '../../support/ensemble.js'
 import { freePorts } from '../../support/ports.js'
@@ -46,7 +47,7 @@ const standalone = async (): Promise<{ readonly file: string; readonly port: num
 
 const waitUntilServing = (port: number): Promise<void> =>
   untilTrue('the server is serving', async () => {
-    const response = await fourLetter({ host: '127.0.0.1', port }, 'srvr', 2000)
+    const response = await fourLetter({ host: '127.0.0.1', port }, 'srvr', 2000, plaintext.dial)
     return response._tag === 'Right' && response.right.includes('Mode:')
   })
 

@@ -25,12 +25,16 @@ it('lists every member from any address, and allows only the stops that keep a q
     const ids = [1, 2, 3, 4, 5]
     await zab.serve(...ids)
     for (const id of ids)
-      expect(await statusFrom(zab, id)).toMatchObject({ exitCode: 0, survivesLeaderLoss: 'yes', mayStop: ids })
+      expect(await statusFrom(zab, id)).toMatchObject({ result: 'held', survivesLeaderLoss: 'yes', mayStop: ids })
     await zab.stop(1)
-    expect(await statusFrom(zab, 2)).toMatchObject({ exitCode: 1, checks: ['ready', 'failover'], mayStop: [5] })
+    expect(await statusFrom(zab, 2)).toMatchObject({ result: 'violated', checks: ['ready', 'failover'], mayStop: [5] })
     await zab.stop(2)
     await zab.loop.sleep(10_000)
-    expect(await statusFrom(zab, 3)).toMatchObject({ exitCode: 1, servers: ids.map((id) => ({ id })), mayStop: [] })
+    expect(await statusFrom(zab, 3)).toMatchObject({
+      result: 'violated',
+      servers: ids.map((id) => ({ id })),
+      mayStop: [],
+    })
   }))
 
 const [OLD, NEW] = ['a'.repeat(32), 'b'.repeat(32)]
@@ -58,7 +62,7 @@ it.each([
 ])('says whether %s protects new sessions, and is unsure while a server is down', (settings, answer) =>
   simulate({ settings }, async (zab) => {
     await zab.serve(1, 2, 3)
-    expect(await statusFrom(zab, 3)).toMatchObject({ exitCode: 0, protectsNewSessions: answer })
+    expect(await statusFrom(zab, 3)).toMatchObject({ result: 'held', protectsNewSessions: answer })
     await zab.stop(1)
     expect(await statusFrom(zab, 3)).toMatchObject({ protectsNewSessions: answer === 'yes' ? 'unknown' : 'no' })
   }),
@@ -100,7 +104,7 @@ it('warns about data that arrives from the leader and does not fit, and again at
     await client.request(create('/huge', new Uint8Array(1_200_000)))
     for (const name of namesOf('/e', 3)) await client.request(create(name, undefined, 1))
     await zab.logs(1, 'data.misfit', 21, 20)
-    expect(await statusFrom(zab, 2)).toMatchObject({ exitCode: 1, checks: ['fit', 'failover'], mayStop: [1, 2] })
+    expect(await statusFrom(zab, 2)).toMatchObject({ result: 'violated', checks: ['fit', 'failover'], mayStop: [1, 2] })
     await zab.stop(1)
     await zab.serve(1)
     expect(zab.find(1, 'data.misfit', 1_200_000, 1_100_000)).toHaveLength(1)

@@ -5,6 +5,7 @@ import { checkFit } from '../../../src/admin/misfits.js'
 import { type Report, REPORT_WORD, reportOf } from '../../../src/admin/report.js'
 import { COMPARE_FIRST } from '../../../src/server/log-event.js'
 import { LOCAL_SERVER } from '../../../src/client/connect-string.js'
+import { EXIT } from '../../../tools/cli/exit-code.js'
 import { showVerdict } from '../../../tools/cli/status/show.js'
 import { type Access, survey } from '../../../src/operator/survey/survey.js'
 import { verdictOf } from '../../../src/operator/survey/verdict.js'
@@ -111,7 +112,7 @@ it.each<[string, Setup, exitCode: number, survives: string, mayStop: readonly nu
     ),
   )
   expect([...new Set(verdict.findings.map(({ check }) => check))].join(' ')).toBe(checks)
-  expect(verdict).toMatchObject({ exitCode, survivesLeaderLoss, mayStop })
+  expect({ ...verdict, exitCode: EXIT[verdict.result] }).toMatchObject({ exitCode, survivesLeaderLoss, mayStop })
 })
 
 it.each([
@@ -137,7 +138,7 @@ it.each([
   [[1, 2], 'no'],
 ])('counts a serving non-member for no quorum of %j', async (ids, survivesLeaderLoss) => {
   const verdict = verdictOf(await survey([{ host: 'h4', port: 2181 }], accessTo({ ids, 4: brokenTo(1) })))
-  expect(verdict).toMatchObject({ exitCode: 0, survivesLeaderLoss })
+  expect(verdict).toMatchObject({ result: 'held', survivesLeaderLoss })
   expect(verdict.servers.at(-1)).toMatchObject({ id: 4, role: 'non-member', ready: 'yes' })
 })
 

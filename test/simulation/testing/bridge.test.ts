@@ -9,9 +9,10 @@ import { forgetsEpochs } from '../../../simulation/bugs/server-patches.js'
 import { ARGUMENT_BYTES, FOUR_LETTER_WORDS } from '../../../src/admin/four-letter-words.js'
 import { showSessionId } from '../../../src/service/session.js'
 import { connect, permission } from '../../../src/client/node/index.js'
-import { fourLetter } from '../../../src/client/shell/four-letter.js'
-import { type Access, survey } from '../../../src/operator/survey/survey.js'
+import { accessFrom } from '../../../src/operator/survey/access.js'
+import { survey } from '../../../src/operator/survey/survey.js'
 import { verdictOf } from '../../../src/operator/survey/verdict.js'
+import { networkOf } from '../../../tools/cli/client/network.js'
 
 const listen = async () => {
   const ensemble = createEnsemble()
@@ -84,11 +85,11 @@ it('answers every four-letter word from the state of the server', async () => {
 it('passes zab status from one address, until a fault separates the followers', async () => {
   const { ensemble, client } = await listen()
   const given = [{ host: '127.0.0.1', port: Number(client.server.split(':')[1]) }]
-  const access: Access = { send: (to, word) => fourLetter(to, word, 5000), readMembership: async () => undefined }
-  expect(verdictOf(await survey(given, access))).toMatchObject({ exitCode: 0, mayStop: [1, 2, 3] })
+  const access = accessFrom(networkOf({}), 5000)
+  expect(verdictOf(await survey(given, access))).toMatchObject({ result: 'held', mayStop: [1, 2, 3] })
   const [from = 0, to = 0] = ensemble.servers.filter((id) => id !== ensemble.leader())
   await ensemble.inject({ kind: 'cut', from, to })
-  expect(verdictOf(await survey(given, access))).toMatchObject({ exitCode: 1, survivesLeaderLoss: 'no' })
+  expect(verdictOf(await survey(given, access))).toMatchObject({ result: 'violated', survivesLeaderLoss: 'no' })
 })
 
 it('limits a run in real time', async () => {

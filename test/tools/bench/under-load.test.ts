@@ -1,6 +1,7 @@
 /** Checks how many requests a measurement sends, and which servers receive them. */
 import { expect, it } from 'vitest'
 import { fourLetter } from '../../../src/client/shell/four-letter.js'
+import { plaintext } from '../../../src/transport/node/network.js'
 import { awaitLeader, withEnsemble } from '../../../tools/bench/ensemble.js'
 import { measureUnderLoad } from '../../../tools/bench/under-load.js'
 import { value } from '../../support/decoded.js'
@@ -25,7 +26,7 @@ it('sends syncs only to followers', async () => {
     const [result] = await measureUnderLoad([ensemble], options, 'pipeline', 'sync')
     expect(result).toMatchObject({ acknowledged: 100, zxidGrowth: 0 })
     for (const server of ensemble.servers) {
-      const metrics = value(await fourLetter(server.location.client, 'mntr', 20_000))
+      const metrics = value(await fourLetter(server.location.client, 'mntr', 20_000, plaintext.dial))
       const sessions = Number(/^zk_connection_request_count\t(\d+)$/m.exec(metrics)?.[1])
       expect(sessions).toBe(server === leader ? 0 : options.sessions / 2)
     }

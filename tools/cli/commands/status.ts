@@ -6,26 +6,25 @@
  *
  * `--send` sends any four-letter word instead, like `echo mntr | nc host port`, and prints the response.
  */
-import { setTimeout as sleep } from 'node:timers/promises'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { InvalidArgumentError } from 'commander'
-import { limits } from '../../../src/configuration/limits.js'
 import { showAddress } from '../../../src/service/configuration/host.js'
 import type { Address } from '../../../src/service/configuration/host.js'
-import type { ClientFileFlags, TlsFlags } from '../client/credentials.js'
-import { accessOf, dialOf, withClientFile, withTls } from '../client/credentials.js'
-import { open, resolveHosts } from '../client/open.js'
+import type { AccessFlags, ClientFileFlags, TlsFlags } from '../client/credentials.js'
+import { credentialsOf, withClientFile, withTls } from '../client/credentials.js'
+import { networkOf } from '../client/network.js'
+import { resolveHosts } from '../client/open.js'
 import type { AddCommand } from '../command.js'
 import { withExample } from '../command.js'
 import { EXIT } from '../exit-code.js'
 import type { JsonFlag } from '../output.js'
 import { printResult, printText, reportError, reportUsageError } from '../output.js'
 import { showLines, showVerdict } from '../status/show.js'
-import { type Access, type Membership, readSummary, survey } from '../../../src/operator/survey/survey.js'
-import { type Verdict, verdictOf } from '../../../src/operator/survey/verdict.js'
+import { checkEnsemble, STATUS_TIMEOUT_MS } from '../../../src/operator/survey/check-ensemble.js'
+import { readSummary } from '../../../src/operator/survey/survey.js'
 import { fourLetter, isNotOnWhitelist, CLOSED_WITHOUT_RESPONSE } from '../../../src/client/shell/four-letter.js'
 
-interface Flags extends TlsFlags, ClientFileFlags, JsonFlag {
+interface Flags extends AccessFlags, ClientFileFlags, JsonFlag {
   readonly alone?: true
   readonly fromEnv?: true
   readonly send?: string
@@ -35,9 +34,6 @@ interface ServerResult {
   readonly exitCode: number
   readonly text: string
 }
-
-const TIMEOUT_MS = 5000
-const RETRIES = 3
 
 /** Registers `zab status`. */
 export const addStatus: AddCommand = (program, finish) => {
@@ -61,9 +57,10 @@ export const addStatus: AddCommand = (program, finish) => {
       if (flags.fromEnv) return finish(await printHealth(flags))
       if (flags.send !== undefined) return finish(highest(await printResponses(flags.send, servers, flags)))
       if (flags.alone === true) return finish(highest(await printStatus(servers, flags)))
-      const verdict = await checkEnsemble(servers, accessFor(flags), RETRIES)
-      await printResult(flags, verdict, showVerdict(verdict))
-      finish(verdict.exitCode)
+      const verdict = await checkEnsemble(networkOf(flags), servers, credentialsOf(flags))
+      const { result, ...facts } = verdict
+      await printResult(flags, { exitCode: EXIT[result], ...facts }, showVerdict(verdict))
+      finish(EXIT[result])
     })
   withClientFile(command, () => command.opts<Flags>().fromEnv === undefined)
   withExample(withTls(command), 'zab status 127.0.0.1:2181')
@@ -72,7 +69,7 @@ export const addStatus: AddCommand = (program, finish) => {
 /** Prints the readiness of this container's server. Docker allows only the exit codes 0 and 1. */
 const printHealth = async (flags: Flags): Promise<number> => {
   const { checkHealth, healthSocketOf } = await import('../../../src/shell/node/health-socket.js')
-  const health = await checkHealth(healthSocketOf(process.env), TIMEOUT_MS)
+  const health = await checkHealth(healthSocketOf(process.env), STATUS_TIMEOUT_MS)
   const result: ServerResult =
     health._tag === 'Right'
       ? { exitCode: EXIT.held, text: health.right }
@@ -81,43 +78,15 @@ const printHealth = async (flags: Flags): Promise<number> => {
   return result.exitCode
 }
 
-/** Asks again if only paths are in doubt, because the servers need a moment to test them after a start. */
-const checkEnsemble = async (servers: readonly Address[], access: Access, retries: number): Promise<Verdict> => {
-  const verdict = verdictOf(await survey(servers, access))
-  const isAboutPaths = verdict.findings.every(({ check }) => check === 'path' || check === 'failover')
-  if (verdict.exitCode === EXIT.held || !isAboutPaths || retries === 0) return verdict
-  await sleep(limits.intervalMs)
-  return checkEnsemble(servers, access, retries - 1)
-}
-
 const highest = (exitCodes: readonly number[]): number =>
   exitCodes.reduce((worst, exitCode) => Math.max(worst, exitCode), EXIT.held)
-
-const accessFor = (flags: TlsFlags): Access => {
-  const dial = dialOf(flags)
-  return {
-    send: (address, word) => fourLetter(address, word, TIMEOUT_MS, dial),
-    readMembership: (address) => readMembership(address, flags).catch(() => undefined),
-  }
-}
-
-/** The top byte of a session id is the id of the server that has issued it. */
-const readMembership = async (address: Address, flags: TlsFlags): Promise<Membership> => {
-  const timeouts = { connectTimeoutMs: TIMEOUT_MS, requestTimeoutMs: TIMEOUT_MS }
-  const client = await open(showAddress(address), { ...accessOf(flags), ...timeouts })
-  try {
-    return { id: Number(BigInt.asUintN(8, client.sessionId >> 56n)), text: (await client.config()).text }
-  } finally {
-    await client.close()
-  }
-}
 
 /** Sends a word to all servers at once. A response is Left after a connection error. */
 const askAll = (word: string, servers: readonly Address[], flags: TlsFlags) =>
   Promise.all(
     servers.map(async (server) => ({
       address: showAddress(server),
-      response: await fourLetter(server, word, TIMEOUT_MS, dialOf(flags)),
+      response: await fourLetter(server, word, STATUS_TIMEOUT_MS, networkOf(flags).dial),
     })),
   )
 

@@ -23,7 +23,9 @@ import { refreshFolders } from '../../provision/refresh.js'
 import { checkAddresses, checkSharedHosts, type HostEntry, withFreePorts } from '../../provision/server-specs.js'
 import { type AccessFlags, accessOf } from '../client/credentials.js'
 import { open } from '../client/open.js'
-import { addressesIn, askForReports, TIMEOUT_MS } from '../status/ask.js'
+import { networkOf } from '../client/network.js'
+import { addressesIn } from '../status/ask.js'
+import { askForReports, REPORT_TIMEOUT_MS } from '../../../src/operator/survey/access.js'
 
 /** The host that `zab member add` names. */
 export type NewHost = HostEntry & { readonly client: number }
@@ -40,7 +42,7 @@ export interface WorkstationOptions {
 
 /** Returns the real workstation. It reads the folders anew for each step, and rejects if they have become unusable. */
 export const makeWorkstation = ({ access, addresses, newHost, out, show }: WorkstationOptions): Workstation => ({
-  survey: () => askForReports([...addresses, ...addressesIn(mustRead(out))], access),
+  survey: () => askForReports(networkOf(access), [...addresses, ...addressesIn(mustRead(out))]),
   issue: async (live, leaving) =>
     newHost === undefined ? left('no host given') : issue(mustRead(out), newHost, live, leaving),
   refresh: ({ configuration, leader }) => {
@@ -108,7 +110,7 @@ const send = async (
 ): Promise<Either<string, void>> => {
   const ready = live.configuration.members.filter((member) => standingOf(live, member) === 'Ready')
   const leaders = ready.filter(({ id }) => id === live.leader.id)
-  const options = { ...accessOf(access), connectTimeoutMs: TIMEOUT_MS, requestTimeoutMs: REQUEST_TIMEOUT_MS }
+  const options = { ...accessOf(access), connectTimeoutMs: REPORT_TIMEOUT_MS, requestTimeoutMs: REQUEST_TIMEOUT_MS }
   const openAt = (members: readonly Member[]) => open(connectStringOf({ members }), options)
   try {
     // With `leaderServes=no`, the leader accepts no client.

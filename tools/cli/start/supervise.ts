@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { showAddress } from '../../../src/service/configuration/host.js'
 import { fourLetter } from '../../../src/client/shell/four-letter.js'
+import { plaintext } from '../../../src/transport/node/network.js'
 import { LaunchedServer, showExit } from '../../../oracle/runners/launcher/launched-server.js'
 import { connectString, type ServerPlan } from '../../../oracle/runners/launcher/plan.js'
 import type { Sample, Status } from './status.js'
@@ -124,7 +125,7 @@ export class Supervisor {
 
 /** Sends `mntr` to a server, stores the new sample and returns its status. */
 const poll = async (server: Server): Promise<Status> => {
-  const response = await fourLetter(server.child.location.client, 'mntr', POLL_TIMEOUT_MS)
+  const response = await fourLetter(server.child.location.client, 'mntr', POLL_TIMEOUT_MS, plaintext.dial)
   server.sample = nextSample(server.sample, response, server.child.isRunning(), performance.now())
   return server.sample.status
 }

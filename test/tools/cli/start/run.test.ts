@@ -6,6 +6,7 @@ import path from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { fourLetter } from '../../../../src/client/shell/four-letter.js'
+import { plaintext } from '../../../../src/transport/node/network.js'
 import { runEnsemble } from '../../../../tools/cli/start/run.js'
 import type { Screen } from '../../../../tools/cli/start/screen.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
@@ -107,12 +108,12 @@ describe('zab start', () => {
       'stopping',
       'stopped',
     ])
-    expect((await fourLetter(addressIn(serving), 'mntr', 1000))._tag).toBe('Left')
+    expect((await fourLetter(addressIn(serving), 'mntr', 1000, plaintext.dial))._tag).toBe('Left')
   })
 
   it('reports a crashed server with a restart command, and keeps running', async () => {
     const { ended, event } = start()
-    await fourLetter(addressIn(await event('serving')), 'die!', 1000)
+    await fourLetter(addressIn(await event('serving')), 'die!', 1000, plaintext.dial)
     const { text, facts } = await event('ended')
     const logged = `fake server 1 on port ${addressIn(await event('serving')).port}`
     expect(facts).toMatchObject({ server: 1, how: expect.stringMatching(/\b7\b/), log: [logged] })
@@ -127,7 +128,7 @@ describe('zab start', () => {
     await event('up')
     for (const [index, address] of String(facts['connectString']).split(',').entries()) {
       const [host = '', port] = address.split(':')
-      await fourLetter({ host, port: Number(port) }, 'die!', 1000)
+      await fourLetter({ host, port: Number(port) }, 'die!', 1000, plaintext.dial)
       await event('ended', index + 1)
     }
     expect(numbersIn((await event('no-quorum')).text)).toEqual([1, 3])
@@ -138,7 +139,7 @@ describe('zab start', () => {
   it('restarts a crashed server with --restart', async () => {
     const { ended, event } = start({ voters: 1, restart: true })
     const address = addressIn(await event('serving'))
-    await fourLetter(address, 'die!', 1000)
+    await fourLetter(address, 'die!', 1000, plaintext.dial)
     const { text, facts } = await event('ended')
     expect(facts).toMatchObject({ isRestarted: true })
     expect(text).not.toContain(facts['again'])
