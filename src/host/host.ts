@@ -48,10 +48,17 @@ export interface Files extends FileSystem {
   readonly readFile: (path: string) => Promise<Uint8Array>
   /** Returns false for a file. Rejects if the path does not exist. */
   readonly isDirectory: (path: string) => Promise<boolean>
-  /** Returns the path of a file without symbolic links. Rejects if the file is read-only. */
+  /** Returns the absolute path of a file or a directory without symbolic links. Rejects if it does not exist. */
+  readonly realPath: (path: string) => Promise<string>
+  /** Like `realPath`, but also rejects if the file is read-only. */
   readonly resolveWritable: (path: string) => Promise<string>
   /** Durably gives the file `to` the owner and mode of the file `from`. */
   readonly copyAccess: (from: string, to: string) => Promise<void>
+  /**
+   * Gives the file `from` the further name `to`, which must be new. Without hard links, it writes and syncs a copy.
+   * The name is durable after `syncDirectory`. Rejects with a StorageFailure.
+   */
+  readonly link: (from: string, to: string) => Promise<void>
 }
 
 /** Errors carry Node's `code`, such as ECONNREFUSED, EADDRINUSE or ENOTFOUND. */

@@ -83,9 +83,21 @@ describeContract({
     await expectIoError(files.makeDirectory(`${root}/a/f`), 'EEXIST')
     await expectIoError(files.makeDirectory(`${root}/a/f/below`), 'ENOTDIR')
   },
+  'links a file into a directory, and renames that directory': async ({ files, root }) => {
+    await files.makeDirectory(`${root}/a/b`)
+    await replaceFile(files, root, 'f', Buffer.of(1))
+    await files.link(`${root}/f`, `${root}/a/b/g`)
+    await expectIoError(files.link(`${root}/f`, `${root}/a/b/g`), 'EEXIST')
+    await files.remove(`${root}/f`)
+    await files.rename(`${root}/a`, `${root}/c`)
+    expect([await files.list(root), ...(await files.readFile(await files.realPath(`${root}/c/b/g`)))]).toEqual([
+      ['c'],
+      1,
+    ])
+  },
   'reports a missing path or a path of the wrong type by its code': async ({ files, root }) => {
     for (const operation of [files.list, files.syncDirectory]) await expectIoError(operation(`${root}/a`), 'ENOENT')
-    for (const operation of [files.readFile, files.isDirectory])
+    for (const operation of [files.readFile, files.isDirectory, files.realPath])
       expect(await operation(`${root}/a`).catch(codeOf)).toBe('ENOENT')
     expect(await files.readFile(root).catch(codeOf)).toBe('EISDIR')
   },

@@ -75,6 +75,8 @@ export interface SimulatedFile extends File {
 
 export interface SimulatedDisk extends FileSystem {
   readonly open: (path: string, mode: OpenMode) => Promise<SimulatedFile>
+  /** Creates a hard link. */
+  readonly link: (from: string, to: string) => Promise<void>
   /** Like `beginSync`, for a directory. */
   readonly beginSyncDirectory: (directory: string) => () => Promise<void>
   /** Returns the path and size of each file. */
@@ -269,6 +271,15 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
     if (directories.has(location)) throw ioFailure(operation, location, { code, message: 'is a directory' })
   }
 
+  /** Like the creation of a directory, this is durable at once. */
+  const renameDirectory = (from: string, to: string): void => {
+    refuseDirectory('rename', to, 'ENOTEMPTY')
+    for (const [name, directory] of [...directories].filter(([each]) => `${each}/`.startsWith(`${from}/`))) {
+      directories.delete(name)
+      directories.set(to + name.slice(from.length), directory)
+    }
+  }
+
   return {
     listing: () => paths().map((location) => `${location} ${inodeAt(location)?.current.length ?? 0}`),
     paths,
@@ -390,6 +401,7 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
     },
     rename: (from, to) =>
       perform('rename', from, () => {
+        if (directories.has(from)) return renameDirectory(from, to)
         const inode = inodeAt(from)
         if (inode === undefined) throw ioFailure('rename', from, { code: 'ENOENT', message: 'no such file' })
         refuseDirectory('rename', to)
@@ -398,6 +410,13 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
         if (source === target) return change(target, [path.basename(from), undefined], [path.basename(to), inode])
         change(source, [path.basename(from), undefined])
         change(target, [path.basename(to), inode])
+      }),
+    link: (from, to) =>
+      perform('link', to, () => {
+        const inode = inodeAt(from)
+        if (inode === undefined) throw ioFailure('link', from, { code: 'ENOENT', message: 'no such file' })
+        if (inodeAt(to) !== undefined) throw ioFailure('link', to, { code: 'EEXIST', message: 'the file exists' })
+        change(directoryOf(path.dirname(to)), [path.basename(to), inode])
       }),
     remove: (location) =>
       perform('remove', location, () => {

@@ -102,7 +102,16 @@ export class ProcessFiles implements Files {
 
   readonly isDirectory: Files['isDirectory'] = (path) => this.perform(async () => (await this.stat(path)) !== 'file')
 
-  /** The simulated disk has no links, owners or modes. */
+  readonly link: Files['link'] = (from, to) =>
+    this.perform(async () => {
+      this.prepareEntry('link', to)
+      await this.disk.link(from, to)
+      this.device.onChange('links a file to', to)
+    })
+
+  /** The simulated disk has no symbolic links, owners or modes. */
+  readonly realPath: Files['realPath'] = (path) => this.perform(() => this.stat(path)).then(() => path)
+
   readonly resolveWritable: Files['resolveWritable'] = (path) => Promise.resolve(path)
 
   readonly copyAccess: Files['copyAccess'] = () => Promise.resolve()

@@ -7,7 +7,7 @@ import { promisify } from 'node:util'
 import { limits } from '../../configuration/limits.js'
 import { codeOf, problemOf } from '../../host/runtime/problem.js'
 import type { File, FileStatus, FileSystem, OpenMode } from '../../host/file-system.js'
-import { ioFailure, withDurableWrites } from '../file-operations.js'
+import { ioFailure, withDurableWrites, withFile } from '../file-operations.js'
 
 /**
  * New files are private to the server's user. Snapshots and logs contain ACL-protected data and session ids, from which
@@ -57,6 +57,14 @@ export const nodeFileSystem: FileSystem = {
     return file
   },
 }
+
+/** Creates a hard link. A shared folder may lack those, and then gets a copy. */
+export const link = (from: string, to: string): Promise<void> =>
+  fsp.link(from, to).catch(async () => {
+    await attempt('copy', to, () => fsp.copyFile(from, to, fs.constants.COPYFILE_EXCL))
+    await inheritOwner(to)
+    await withFile(nodeFileSystem, to, (file) => file.sync())
+  })
 
 const WRITE_BITS = 0o222
 

@@ -241,6 +241,7 @@ const hostWith = (disk: SimulatedDisk, host: Host): Host => {
       ...disk,
       readFile,
       copyAccess: done,
+      realPath: (path) => Promise.resolve(path),
       resolveWritable: (path) => Promise.resolve(path),
       isDirectory: (path) => Promise.resolve(!isFile(path)),
     },
