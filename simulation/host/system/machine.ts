@@ -1,4 +1,4 @@
-/** A simulated machine: a disk, a network interface and at most one process, which sees them as a `Host`. */
+/** A simulated machine: a disk, a network interface and processes, which see them as a `Host`. One can be a server. */
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { limitsFor } from '../../../src/configuration/limits.js'
 import type { Compressor, Host } from '../../../src/host/host.js'
@@ -21,8 +21,12 @@ export interface Hardware {
 
 export class Machine {
   disk = makeDisk()
-  /** Undefined while no process runs. */
+  /** The server's process. Undefined while it does not run. */
   process: Process | undefined
+  /** For each running command (command.ts), the function that ends it at once. */
+  readonly commands = new Set<() => void>()
+  /** The last process that has locked each directory. Its death releases the lock. */
+  readonly locks = new Map<string, Process>()
   /** The files as the current or latest process sees them. */
   files: ProcessFiles | undefined
   /** The start of the latest pause of a process. */
@@ -50,7 +54,7 @@ export class Machine {
   /** The paths that processes have written, the most recent one last. */
   readonly written = new Set<string>()
   readonly node: Node
-  private readonly loop: EventLoop
+  readonly loop: EventLoop
 
   constructor(
     private readonly network: SimulatedNetwork,
@@ -88,19 +92,19 @@ export class Machine {
     this.node.closeAll()
   }
 
-  /** Ends the process without notifying its peers. Each unsynced write is kept, lost or torn. */
+  /** Ends all processes without notifying their peers. Each unsynced write is kept, lost or torn. */
   cutPower(): void {
     this.node.isOn = false
     this.kill()
+    for (const end of this.commands) end()
     if (this.skipsSync) for (const path of this.disk.paths()) if (path.includes('/log.')) this.disk.mergeAppends(path)
     const keep = this.hardware.tearsSectors === true || this.skipsSync ? keepSectors : keepSome
     this.disk = this.disk.restart(keep(this.loop.random.below(2 ** 32)))
   }
 
   /** Returns the operating system of a process on this machine. */
-  hostOf(process: Process): Host {
+  hostOf(process: Process, files = new ProcessFiles(this, this.loop, process)): Host {
     const { memoryBytes } = this.hardware
-    const files = new ProcessFiles(this, this.loop, process)
     if (process === this.process) this.files = files
     return {
       ...this.network.viewOf(this.node, process),

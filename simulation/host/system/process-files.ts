@@ -18,6 +18,7 @@ interface Device {
   diskError: 'EIO' | 'ENOSPC' | undefined
   readonly failingPart: string
   readonly written: Set<string>
+  readonly locks: Map<string, Process>
   readonly onOperation: ReadonlySet<() => void>
   readonly onChange: (operation: string, path: string) => void
   readonly onMisuse: (what: string) => void
@@ -40,7 +41,8 @@ export class ProcessFiles implements Files {
   readonly faults = new Set<'error' | 'stall' | 'hang'>()
   /** The files that the process has not closed, with the modes in which it opened them. */
   readonly descriptors = new Map<File, OpenMode>()
-  private readonly locked = new Set<string>()
+  /** The number of operations that have changed or synced a file or a directory. */
+  effects = 0
   private readonly disk: SimulatedDisk
 
   constructor(
@@ -61,7 +63,7 @@ export class ProcessFiles implements Files {
       if (this.descriptors.size >= DESCRIPTORS) throw ioFailure('open', path, systemError('EMFILE', path))
       if (mode !== 'update') this.prepareEntry('open', path)
       const opened = await this.disk.open(path, mode === 'createDurable' ? 'create' : mode)
-      if (mode !== 'update') this.device.onChange('creates', path)
+      if (mode !== 'update') this.noteChange('creates', path)
       return opened
     })
     this.descriptors.set(file, mode)
@@ -76,14 +78,14 @@ export class ProcessFiles implements Files {
       this.prepareEntry('rename', from)
       await this.disk.rename(from, to)
       this.touch(to)
-      this.device.onChange('renames a file to', to)
+      this.noteChange('renames a file to', to)
     })
 
   readonly remove: Files['remove'] = (path) =>
     this.perform(async () => {
       this.checkLock('remove', path)
       await this.disk.remove(path)
-      this.device.onChange('removes', path)
+      this.noteChange('removes', path)
     })
 
   readonly syncDirectory: Files['syncDirectory'] = (directory) => {
@@ -106,7 +108,7 @@ export class ProcessFiles implements Files {
     this.perform(async () => {
       this.prepareEntry('link', to)
       await this.disk.link(from, to)
-      this.device.onChange('links a file to', to)
+      this.noteChange('links a file to', to)
     })
 
   /** The simulated disk has no symbolic links, owners or modes. */
@@ -119,10 +121,11 @@ export class ProcessFiles implements Files {
   /** The lock's own files are not simulated, but it takes time, and a missing directory fails. */
   readonly lock: Host['lock'] = async (directories) => {
     for (const directory of directories) await this.list(directory)
-    const held = directories.find((directory) => this.locked.has(directory))
+    const { locks } = this.device
+    const held = directories.find((directory) => locks.get(directory)?.isDead === false)
     if (held !== undefined) throw new StorageFailure({ kind: 'Locked', path: held })
-    for (const directory of directories) this.locked.add(directory)
-    const release = () => this.perform(async () => directories.forEach((directory) => this.locked.delete(directory)))
+    for (const directory of directories) locks.set(directory, this.process)
+    const release = () => this.perform(async () => directories.forEach((directory) => locks.delete(directory)))
     return { check: () => Promise.resolve(), release }
   }
 
@@ -209,19 +212,20 @@ export class ProcessFiles implements Files {
     await this.prepareSize(file.path, position + length)
     const isFull = this.errorOn(file.path) === 'ENOSPC'
     await file.write(within(source, length), isFull ? this.loop.random.below(length) : length, position)
-    this.device.onChange('writes to', file.path)
+    this.noteChange('writes to', file.path)
     if (isFull) throw this.noSpace('write', file.path)
   }
 
   private async truncate(file: File, size: number): Promise<void> {
     await this.prepareSize(file.path, size)
     await file.truncate(size)
-    this.device.onChange('resizes', file.path)
+    this.noteChange('resizes', file.path)
   }
 
   /** Runs an fsync. It can fail on a full disk too, because a file system may allocate blocks only then. */
   private async flush(operation: 'sync' | 'syncDirectory', path: string, sync: () => Promise<void>): Promise<void> {
     const diskError = this.errorOn(path)
+    this.effects += 1
     if (diskError === undefined || (diskError === 'ENOSPC' && !this.lacksSpace(path))) return sync()
     if (diskError === 'EIO') this.device.diskError = undefined
     this.faults.add('error')
@@ -245,7 +249,7 @@ export class ProcessFiles implements Files {
   /** Without the lock, a second server could be using the data files. */
   private checkLock(operation: string, path: string): void {
     const [directory = '', name] = path.split(`/${VERSION_DIRECTORY}/`)
-    if (name !== undefined && !this.locked.has(directory))
+    if (name !== undefined && this.device.locks.get(directory) !== this.process)
       this.device.onMisuse(`calls ${operation} on ${path} without the lock of ${directory}`)
   }
 
@@ -261,6 +265,11 @@ export class ProcessFiles implements Files {
   private noSpace(operation: string, path: string): StorageFailure {
     this.faults.add('error')
     return ioFailure(operation, path, { code: 'ENOSPC', message: 'no space left on device' })
+  }
+
+  private noteChange(operation: string, path: string): void {
+    this.effects += 1
+    this.device.onChange(operation, path)
   }
 
   private touch(path: string): void {
