@@ -10,9 +10,18 @@ import type { ClientOperation } from './protocol.js'
 
 /** A notification that a watched node has changed. It carries no data, so read the node again. */
 export interface WatchedEvent {
-  /** `SessionEnded` means that the session expired or was closed, so no further events follow. */
-  readonly type: WatchEventType | 'SessionEnded'
-  /** The node that changed, without the chroot. For `NodeChildrenChanged`, it is the parent. */
+  /**
+   * The client adds two types to those of the server:
+   *
+   * - `Reconnected` goes to the watchers of `addWatch` after each reconnect, because the server does not report the
+   *   changes that they have missed. The watch is active again, so a read that follows the event misses no change.
+   * - `SessionEnded` means that the session expired or was closed, so no further events follow.
+   */
+  readonly type: WatchEventType | 'Reconnected' | 'SessionEnded'
+  /**
+   * The node that changed, without the chroot. For `NodeChildrenChanged`, it is the parent. For the client's own types,
+   * it is the watched path.
+   */
   readonly path: string
 }
 
@@ -26,12 +35,16 @@ export type Watcher = (event: WatchedEvent) => void
 export const ALL = ['data', 'exist', 'child', 'persistent', 'recursive'] as const
 export type WatcherKind = (typeof ALL)[number]
 
+/** The kinds that `addWatch` sets. A server restores them without reporting the changes that they have missed. */
+export const PERSISTENT: readonly WatcherKind[] = ['persistent', 'recursive']
+
 /** The kinds of watchers to remove after each type of event. */
 const ended: Readonly<Record<WatchedEvent['type'], readonly WatcherKind[]>> = {
   NodeCreated: ['data', 'exist'],
   NodeDataChanged: ['data', 'exist'],
   NodeDeleted: ['data', 'exist', 'child'],
   NodeChildrenChanged: ['child'],
+  Reconnected: [],
   SessionEnded: ALL,
 }
 
@@ -99,6 +112,7 @@ export class WatchTable<A> {
   take({ type, path }: WatchedEvent): readonly A[] {
     const once = this.remove(ended[type], path)
     if (type === 'SessionEnded') return [...new Set(once)]
+    if (type === 'Reconnected') return [...new Set(PERSISTENT.flatMap((kind) => this.at(kind, path)))]
     // Recursive watchers receive events for each child instead of NodeChildrenChanged.
     const above = type === 'NodeChildrenChanged' || this.watchers.recursive.size === 0 ? [] : withAncestors(path)
     const persistent = [...this.at('persistent', path), ...above.flatMap((each) => this.at('recursive', each))]

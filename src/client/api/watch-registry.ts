@@ -81,8 +81,8 @@ export class WatchRegistry {
     }
   }
 
-  paths(): readonly string[] {
-    return this.watchers.paths()
+  paths(kinds: readonly WatcherKind[] = ALL): readonly string[] {
+    return this.watchers.paths(kinds)
   }
 
   private subscriberOf(watcher: Watcher, signal: AbortSignal | undefined): Subscriber {

@@ -6,6 +6,27 @@ import { connected, DATA, track } from './scripted-session.js'
 
 const REMOVAL = { op: 'removeWatches', path: '/app/a', watcherType: 3 }
 
+describe('a watcher of addWatch', () => {
+  it.each([false, true])(
+    'gets one event per reconnect, once its watch is restored (recursive: %s)',
+    async (recursive) => {
+      const [script, persistent, ordinary] = [await connected(), vi.fn<Watcher>(), vi.fn<Watcher>()]
+      track(Promise.all([script.client.addWatch('/a', persistent, { recursive }), script.client.get('/a', ordinary)]))
+      track(script.client.addWatch('/a/b', vi.fn<Watcher>()))
+      await script.respond('OK', DATA, 'OK')
+      for (const count of [0, 1]) {
+        await script.disconnect()
+        await script.accept()
+        expect(script.ops).toEqual(['setWatches2'])
+        expect(persistent).toHaveBeenCalledTimes(count)
+        await script.respond('OK')
+      }
+      const event = { type: 'Reconnected', path: '/a' }
+      expect([persistent.mock.calls, ordinary.mock.calls]).toEqual([[[event], [event]], []])
+    },
+  )
+})
+
 describe('removeWatches', () => {
   it.each([
     ['OK', 0],

@@ -223,10 +223,12 @@ export class Shell {
   /** All commands share this watcher, so an event that matches several watches is printed once. */
   private readonly onWatchEvent = ({ type, path }: WatchedEvent): void => {
     if (!this.printsWatches || type === 'SessionEnded') return
+    // zkCli.sh shows a reconnect as an event without a type or a path.
+    const event = type === 'Reconnected' ? 'type:None path:null' : `type:${type} path:${showName(path)}`
     void this.options.print(
       this.options.isJson
         ? showJson({ event: type, path })
-        : `\nWATCHER::\n\nWatchedEvent state:SyncConnected type:${type} path:${showName(path)}`,
+        : `\nWATCHER::\n\nWatchedEvent state:SyncConnected ${event}`,
     )
   }
 }
