@@ -4,6 +4,7 @@ import type { Client, NodeContent, ReadOptions } from './client.js'
 import type { RequestOptions } from './options.js'
 import type { ApplicationSession } from './application-session.js'
 import { validate } from './signatures.js'
+import { stoppable } from './stoppable.js'
 
 type Nodes = ReturnType<Client['follow']>
 
@@ -21,17 +22,7 @@ export const follow = (client: Client, session: ApplicationSession, values: Para
     loop = new FollowLoop(client, session, path, options)
     yield* loop.run()
   })()
-  // Make `return` and `throw` stop the loop first. Otherwise a pending `next` would block them until the node changes.
-  const [finish, fail] = [nodes.return.bind(nodes), nodes.throw.bind(nodes)]
-  nodes.return = (value) => {
-    loop?.stop()
-    return finish(value)
-  }
-  nodes.throw = (error: unknown) => {
-    loop?.stop()
-    return fail(error)
-  }
-  return nodes
+  return stoppable(nodes, () => loop?.stop())
 }
 
 class FollowLoop {
