@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import * as Trees from '../../src/service/tree.js'
-import { readBackup } from '../../tools/backup/backup-file.js'
+import { readBackup } from '../../src/operator/backup/backup-file.js'
 import { connect } from '../support/client.js'
 import { value } from '../support/decoded.js'
 import { temporaryDirectory } from '../support/ensemble.js'

@@ -87,7 +87,7 @@ const TABLE: Readonly<Record<string, Entry>> = {
   'oracle/runners/launcher/ports.ts': { makers: 2, listens: [/server\.once\('error'/, /socket\.on\('error'/] },
   'tools/backup/old-servers.ts': { makers: 1, listens: [/\.on\('error'/] },
   // The HTTP request receives the errors of its socket.
-  'tools/backup/sources.ts': { makers: 1, listens: [/outgoing\.on\('response', resolve\)\.on\('error'/] },
+  'src/operator/node/admin-snapshot.ts': { makers: 1, listens: [/outgoing\.on\('response', resolve\)\.on\('error'/] },
   // These two use the standard streams, which the entry point guards for all commands.
   'tools/cli/serve.ts': { makers: 1, listens: [] },
   'tools/cli/commands/start.ts': { makers: 1, listens: [] },

@@ -17,7 +17,7 @@ import { readStartConfiguration } from '../../src/shell/read-configuration.js'
 import { nodeHost } from '../../src/shell/node/host.js'
 import { copyAccess, privateFileSystem } from '../../src/storage/node/file-system.js'
 import { replaceFile } from '../../src/storage/file-operations.js'
-import type { Backup } from './backup-file.js'
+import type { Backup } from '../../src/operator/backup/backup-file.js'
 
 /** Returns a new id for an ensemble that starts from `backup` in `epoch`. */
 export const drawId = (epoch: Epoch, backup: Backup, ensemble: Configuration): string =>

@@ -7,12 +7,12 @@ import { type Epoch, max, type Zxid } from '../../src/core/zxid.js'
 import { epochLimits, RESERVED_EPOCH } from '../../src/server/peers/claims.js'
 import { nodeHost } from '../../src/shell/node/host.js'
 import { attempt, inheritOwner, nodeFileSystem } from '../../src/storage/node/file-system.js'
-import { readOnlyFiles } from '../../oracle/runners/read-only.js'
+import { readOnlyFiles } from '../../src/storage/inspection/read-only.js'
 import { removeDurably, replaceFile, withFile } from '../../src/storage/file-operations.js'
 import { INITIALIZE, SUPERBLOCK, VERSION_DIRECTORY } from '../../src/storage/names.js'
 import { openSuperblock } from '../../src/storage/recovery.js'
 import { BLANK, encodeSuperblock, type Superblock } from '../../src/storage/superblock.js'
-import { membersIn, salvageFacts, UNFINISHED_RESTORE } from './read-directory.js'
+import { membersIn, salvageFacts, UNFINISHED_RESTORE } from '../../src/operator/backup/read-directory.js'
 
 /** A server to restore, and a summary of its present files. */
 export interface OldData {

@@ -25,11 +25,11 @@ import { nodeFileSystem } from '../../src/storage/node/file-system.js'
 import { showDamage, StorageFailure } from '../../src/storage/error.js'
 import { acquireLocks } from '../../src/storage/node/lock.js'
 import { restoredDatabase, restoreDirectory } from '../../src/storage/restore.js'
-import type { Backup } from './backup-file.js'
+import type { Backup } from '../../src/operator/backup/backup-file.js'
 import { drawId, isIdOf } from './ensemble-id.js'
 import { keepAside, type OldData, readOldData, versionIn } from './old-data.js'
 import { findRunning, isLeftOut, newMembersOf, oldVotersOf } from './old-servers.js'
-import { UNFINISHED_RESTORE } from './read-directory.js'
+import { UNFINISHED_RESTORE } from '../../src/operator/backup/read-directory.js'
 
 export interface RestoreOptions {
   /** The id that the first restore drew, or `new` to draw one. By default, only the lowest server id may draw one. */

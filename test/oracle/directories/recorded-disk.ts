@@ -1,6 +1,6 @@
 /** Records every state of a server's files, and replays these states to a reader in any interleaving. */
 import * as path from 'node:path'
-import type { Disk } from '../../../oracle/runners/disk.js'
+import type { Disk } from '../../../src/storage/inspection/disk.js'
 import type { File, FileSystem } from '../../../src/host/file-system.js'
 import { ioFailure } from '../../../src/storage/file-operations.js'
 

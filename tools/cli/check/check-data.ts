@@ -5,7 +5,7 @@ import type { Diagnosis } from '../../../oracle/runners/directories/diagnosis.js
 import { diagnose } from '../../../oracle/runners/directories/diagnosis.js'
 import type { DirectoryOptions } from '../../../oracle/runners/directories/check.js'
 import { checkDirectories } from '../../../oracle/runners/directories/check.js'
-import { withFrozenFiles } from '../../../oracle/runners/directories/frozen-disk.js'
+import { withFrozenFiles } from '../../../src/storage/inspection/frozen-disk.js'
 import type { Location } from '../../../oracle/runners/directories/location.js'
 import {
   expandParent,
@@ -15,8 +15,8 @@ import {
 } from '../../../oracle/runners/directories/location.js'
 import type { Verdict } from '../../../oracle/verdict.js'
 import { all, unchecked } from '../../../oracle/verdict.js'
-import { realDisk } from '../../../oracle/runners/disk.js'
-import { readOnlyFiles } from '../../../oracle/runners/read-only.js'
+import { realDisk } from '../../../src/storage/inspection/disk.js'
+import { readOnlyFiles } from '../../../src/storage/inspection/read-only.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import { showStorageError, StorageFailure } from '../../../src/storage/error.js'

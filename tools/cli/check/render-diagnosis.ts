@@ -5,7 +5,7 @@
  */
 import type { Diagnosis, Start } from '../../../oracle/runners/directories/diagnosis.js'
 import { rangeAtRisk } from '../../../oracle/runners/directories/diagnosis.js'
-import type { Change } from '../../../oracle/runners/read-only.js'
+import type { Change } from '../../../src/storage/inspection/read-only.js'
 import type { LogFile } from '../../../oracle/runners/directories/scan.js'
 import { show } from '../../../src/core/zxid.js'
 import type { Zxid } from '../../../src/core/zxid.js'

@@ -11,16 +11,16 @@
  */
 import * as path from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import { EPOCH_FILES } from '../../../src/storage/epoch-files.js'
-import { isDamage, StorageFailure } from '../../../src/storage/error.js'
-import type { ReadableFile } from '../../../src/storage/log-reader.js'
-import { filesOf, type NamedFile, SUPERBLOCK } from '../../../src/storage/names.js'
-import { listSnapshots } from '../../../src/storage/snapshots.js'
-import { recoverFile, recoverSuperblock } from '../../../src/storage/superblock.js'
-import type { Disk } from '../disk.js'
-import { readOnlyFiles } from '../read-only.js'
+import { EPOCH_FILES } from '../epoch-files.js'
+import { isDamage, StorageFailure } from '../error.js'
+import type { ReadableFile } from '../log-reader.js'
+import { filesOf, type NamedFile, SUPERBLOCK } from '../names.js'
+import { listSnapshots } from '../snapshots.js'
+import { recoverFile, recoverSuperblock } from '../superblock.js'
+import type { Disk } from './disk.js'
+import { readOnlyFiles } from './read-only.js'
 import { FrozenFile } from './frozen-file.js'
-import type { Location } from './location.js'
+import type { Location } from '../../../oracle/runners/directories/location.js'
 
 type Directories = Pick<Location, 'dataDirectory' | 'directory'>
 

@@ -5,8 +5,8 @@
  * It never opens a file for writing and takes no locks. If a server may be running, build it on frozen-disk.ts.
  */
 import * as path from 'node:path'
-import type { File, FileSystem } from '../../src/host/file-system.js'
-import { ioFailure } from '../../src/storage/file-operations.js'
+import type { File, FileSystem } from '../../host/file-system.js'
+import { ioFailure } from '../file-operations.js'
 import { type Disk, realDisk } from './disk.js'
 
 /** A change that the overlay recorded instead of applying it to the disk. */

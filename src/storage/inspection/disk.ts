@@ -1,9 +1,9 @@
 /** Read access to files that another process may be changing. */
 import * as fs from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ioFailure } from '../../src/storage/file-operations.js'
-import type { ReadableFile } from '../../src/storage/log-reader.js'
-import { attempt, transfer } from '../../src/storage/node/file-system.js'
+import { ioFailure } from '../file-operations.js'
+import type { ReadableFile } from '../log-reader.js'
+import { attempt, transfer } from '../node/file-system.js'
 
 /** Operations reject with a StorageFailure of kind Io. */
 export interface Disk {

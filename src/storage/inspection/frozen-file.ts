@@ -4,11 +4,11 @@
  * A server writes each log from front to back, and overwrites only zeros. All bytes before the last non-zero byte are
  * therefore final, unless the server truncates its history.
  */
-import { nodeHost } from '../../../src/shell/node/host.js'
-import { isDamage } from '../../../src/storage/error.js'
-import { endOfContent, type ReadableFile, scanLog } from '../../../src/storage/log-reader.js'
-import { LOG_HEADER_SIZE, LOG_RECORD_OVERHEAD, type LogScan, scanRecord } from '../../../src/wire/log.js'
-import type { Disk } from '../disk.js'
+import { nodeHost } from '../../shell/node/host.js'
+import { isDamage } from '../error.js'
+import { endOfContent, type ReadableFile, scanLog } from '../log-reader.js'
+import { LOG_HEADER_SIZE, LOG_RECORD_OVERHEAD, type LogScan, scanRecord } from '../../wire/log.js'
+import type { Disk } from './disk.js'
 
 /** The time that a server gets to finish a write. An invalid record that lasts longer is torn or damaged. */
 const WRITE_TIMEOUT_MS = 2000
