@@ -45,3 +45,5 @@ export interface File {
   readonly sync: () => Promise<void>
   readonly close: () => Promise<void>
 }
+
+export type ReadableFile = Pick<File, 'path' | 'size' | 'read' | 'close'>

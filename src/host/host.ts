@@ -9,7 +9,7 @@ import type { ServerEffect } from '../server/effect.js'
 import type { step } from '../server/server.js'
 import type { Extras } from './extras.js'
 import type { Dial, Lookup, Socket } from './socket.js'
-import type { FileSystem } from './file-system.js'
+import type { FileSystem, ReadableFile } from './file-system.js'
 import type { Lock } from './lock.js'
 
 /** The facilities that a server needs. */
@@ -59,6 +59,18 @@ export interface Files extends FileSystem {
    * The name is durable after `syncDirectory`. Rejects with a StorageFailure.
    */
   readonly link: (from: string, to: string) => Promise<void>
+  /** Opens a regular file, which may be read-only. It never waits for a pipe. Rejects as a `FileSystem` does. */
+  readonly openForReading: (path: string) => Promise<ReadableFile>
+  /** Returns the type of an entry, without following a link, or undefined if it is absent. Rejects as `status` does. */
+  readonly typeOf: (path: string) => Promise<'file' | 'directory' | 'other' | undefined>
+  /** Returns the space of the file system that holds a directory. Rejects as a `FileSystem` does. */
+  readonly spaceOf: (directory: string) => Promise<Space>
+}
+
+export interface Space {
+  readonly totalBytes: number
+  /** Excludes the blocks that are reserved for root. */
+  readonly freeBytes: number
 }
 
 /** Errors carry Node's `code`, such as ECONNREFUSED, EADDRINUSE or ENOTFOUND. */

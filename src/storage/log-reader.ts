@@ -18,7 +18,7 @@ import {
 import { intAt } from '../wire/jute.js'
 import type { Limits } from '../configuration/limits.js'
 import { StorageFailure } from './error.js'
-import type { File } from '../host/file-system.js'
+import type { ReadableFile } from '../host/file-system.js'
 import { classifyTail } from './tail.js'
 
 /** The initial read size, as in snapshots.ts. It grows to `transitBytes`. A larger record is still read whole. */
@@ -31,8 +31,6 @@ const FIRST_WINDOW_BYTES = 4096
 const maxTailBytes = ({ fieldBytes, syncBytes }: Limits): number => fieldBytes + 4 * syncBytes
 
 /** The operations on a file that a reader needs. */
-export type ReadableFile = Pick<File, 'path' | 'size' | 'read' | 'close'>
-
 export interface ScannedRecord {
   readonly zxid: Zxid
   /** The record occupies the file from `offset` up to, but not including, `end`. */

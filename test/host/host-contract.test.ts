@@ -30,6 +30,22 @@ describeContract({
     await expectIoError(files.open(`${root}/missing/a`, 'replace'), 'ENOENT')
     await expectIoError(files.open(root, 'update'), 'EISDIR')
   },
+  'opens only a file for reading, and tells the type of an entry': async ({ files, root }) => {
+    await replaceFile(files, root, 'a', Buffer.of(1, 2))
+    const [file, target] = [await files.openForReading(`${root}/a`), Buffer.alloc(2)]
+    await files.remove(file.path)
+    expect([await file.size(), await file.read(target, 2, 1), ...target]).toEqual([2, 1, 2, 0])
+    await expectIoError(files.openForReading(file.path), 'ENOENT')
+    await expectIoError(files.openForReading(root), 'EINVAL')
+    await files.open(`${root}/b`, 'create')
+    const types = await Promise.all(['', '/a', '/b', '/b/below'].map((name) => files.typeOf(root + name)))
+    expect(types).toEqual(['directory', undefined, 'file', undefined])
+  },
+  'reports the space of an existing directory': async ({ files, root }) => {
+    const { freeBytes, totalBytes } = await files.spaceOf(root)
+    expect([freeBytes > 0, freeBytes <= totalBytes]).toEqual([true, true])
+    await expectIoError(files.spaceOf(`${root}/missing`), 'ENOENT')
+  },
   'reads and writes at positions, and fills holes with zeros': async ({ files, root }) => {
     const file = await files.open(`${root}/a`, 'create')
     const [source, target] = [Buffer.of(1, 2, 3, 4), Buffer.alloc(5, 9)]

@@ -31,6 +31,8 @@ const OPERATION_MS = 0.1
 export const DESCRIPTORS = 1024
 /** The simulated disk keeps several copies of each file in memory. */
 const MAX_FILE_BYTES = 16 << 20
+/** The size that a disk reports. Only a fault fills it. */
+const DISK_BYTES = 2 ** 40
 /** The shortest stall after which a server may exit is 10 s, and the server measures it in whole seconds. */
 const HANG_MS = 9000
 /** A server must stop after a stall of 30 s. */
@@ -117,6 +119,19 @@ export class ProcessFiles implements Files {
   readonly resolveWritable: Files['resolveWritable'] = (path) => Promise.resolve(path)
 
   readonly copyAccess: Files['copyAccess'] = () => Promise.resolve()
+
+  /** For the checks of descriptors, the file counts as one that was opened with `update`. */
+  readonly openForReading: Files['openForReading'] = async (path) => {
+    if ((await this.typeOf(path)) !== 'directory') return this.open(path, 'update')
+    throw ioFailure('open', path, { code: 'EINVAL', message: 'not a regular file' })
+  }
+
+  readonly typeOf: Files['typeOf'] = (path) => this.perform(() => this.stat(path).catch(() => undefined))
+
+  readonly spaceOf: Files['spaceOf'] = async (directory) => {
+    await this.list(directory)
+    return { totalBytes: DISK_BYTES, freeBytes: this.errorOn(directory) === 'ENOSPC' ? 0 : DISK_BYTES }
+  }
 
   /** The lock's own files are not simulated, but it takes time, and a missing directory fails. */
   readonly lock: Host['lock'] = async (directories) => {

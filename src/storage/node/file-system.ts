@@ -6,7 +6,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { limits } from '../../configuration/limits.js'
 import { codeOf, problemOf } from '../../host/runtime/problem.js'
-import type { File, FileStatus, FileSystem, OpenMode } from '../../host/file-system.js'
+import type { File, FileStatus, FileSystem, OpenMode, ReadableFile } from '../../host/file-system.js'
+import type { Files } from '../../host/host.js'
 import { ioFailure, withDurableWrites, withFile } from '../file-operations.js'
 
 /**
@@ -16,7 +17,7 @@ import { ioFailure, withDurableWrites, withFile } from '../file-operations.js'
 export const FILE_MODE = 0o600
 export const DIRECTORY_MODE = 0o700
 
-const { O_CREAT, O_DSYNC, O_EXCL, O_RDWR } = fs.constants
+const { O_CREAT, O_DSYNC, O_EXCL, O_NONBLOCK, O_RDONLY, O_RDWR } = fs.constants
 
 const FLAGS: Readonly<Record<OpenMode, string | number>> = {
   create: 'wx+',
@@ -101,14 +102,27 @@ export const copyAccess = async (from: string, to: string): Promise<void> => {
 /** Returns whether the members of a file's group have other rights than the remaining users. */
 const hasGroupRights = (mode: number): boolean => ((mode >> 3) & 0o7) !== (mode & 0o7)
 
-const statusOf = async (location: string): Promise<FileStatus | undefined> => {
-  try {
-    const { dev, ino, size } = await fsp.stat(location, { bigint: true })
-    return { id: `${dev}:${ino}`, size: Number(size) }
-  } catch (error) {
-    if (['ENOENT', 'ENOTDIR'].includes(codeOf(error))) return undefined
-    throw error
-  }
+const statusOf = (location: string): Promise<FileStatus | undefined> =>
+  fsp
+    .stat(location, { bigint: true })
+    .then(({ dev, ino, size }) => ({ id: `${dev}:${ino}`, size: Number(size) }), ignoreAbsence)
+
+const ignoreAbsence = (error: unknown): undefined => {
+  if (!['ENOENT', 'ENOTDIR'].includes(codeOf(error))) throw error
+  return undefined
+}
+
+/** Returns the type of a directory entry, without following a link. */
+export const typeOf: Files['typeOf'] = async (location) => {
+  const found = await attempt('stat', location, () => fsp.lstat(location).catch(ignoreAbsence))
+  if (found === undefined) return undefined
+  return found.isFile() ? 'file' : found.isDirectory() ? 'directory' : 'other'
+}
+
+/** Returns the space of the file system that holds a directory. */
+export const spaceOf: Files['spaceOf'] = async (directory) => {
+  const { bavail, blocks, bsize } = await attempt('statfs', directory, () => fsp.statfs(directory))
+  return { totalBytes: blocks * bsize, freeBytes: bavail * bsize }
 }
 
 // Files use descriptors instead of FileHandles, because a log that has failed is deliberately never closed.
@@ -118,6 +132,16 @@ const fdatasync = promisify(fs.fdatasync)
 
 const openFile = async (path: string, mode: OpenMode): Promise<File> =>
   nodeFile(path, await attempt('open', path, () => open(path, FLAGS[mode], FILE_MODE)))
+
+/** Opens a regular file without the right to write. */
+export const openForReading = async (path: string): Promise<ReadableFile> => {
+  // Without O_NONBLOCK, opening a pipe blocks until a writer opens it too.
+  const descriptor = await attempt('open', path, () => open(path, O_RDONLY | O_NONBLOCK))
+  const file = nodeFile(path, descriptor)
+  if ((await attempt('stat', path, () => promisify(fs.fstat)(descriptor))).isFile()) return file
+  await file.close()
+  throw ioFailure('open', path, { code: 'EINVAL', message: 'not a regular file' })
+}
 
 /**
  * Wraps an open file descriptor as a `File`. `path` is used in errors. A partial read or write continues from offset

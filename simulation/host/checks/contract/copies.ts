@@ -239,6 +239,9 @@ const hostWith = (disk: SimulatedDisk, host: Host): Host => {
     lock: () => Promise.resolve({ check: done, release: done }),
     files: {
       ...disk,
+      openForReading: (path) => disk.open(path, 'update'),
+      typeOf: (path) => Promise.resolve(isFile(path) ? 'file' : undefined),
+      spaceOf: () => Promise.resolve({ totalBytes: Infinity, freeBytes: Infinity }),
       readFile,
       copyAccess: done,
       realPath: (path) => Promise.resolve(path),
