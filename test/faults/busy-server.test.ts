@@ -2,6 +2,7 @@
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import * as Trees from '../../src/service/tree.js'
+import { nodeHost } from '../../src/shell/node/host.js'
 import { readBackup } from '../../src/operator/backup/backup-file.js'
 import { connect } from '../support/client.js'
 import { value } from '../support/decoded.js'
@@ -23,7 +24,7 @@ it('backs up and explains the files of a busy server', async () => {
     const [out, acknowledged] = [join(directory, `${round}.snapshot`), [...writer.acknowledged()]]
     const backup = await startZab(['backup', server.dataDirectory, '--out', out]).waitForExit()
     expect(backup).toEqual({ code: 0, output: expect.not.stringContaining('warning') })
-    const { tree } = value(await readBackup(out)).database
+    const { tree } = value(await readBackup(nodeHost, out)).database
     expect(acknowledged.filter((path) => Trees.find(tree, path) === undefined)).toEqual([])
 
     const explained = await startZab(['check', 'data', '--explain', '--json', server.dataDirectory]).waitForExit()

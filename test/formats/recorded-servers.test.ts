@@ -14,6 +14,7 @@ import { snapshotChunks } from '../../src/storage/snapshots.js'
 import { currentLayout } from '../../src/storage/superblock.js'
 import { treeAt } from '../../src/storage/verified-history.js'
 import { encodeTransaction } from '../../src/wire/transaction.js'
+import { nodeHost } from '../../src/shell/node/host.js'
 import { readBackup } from '../../src/operator/backup/backup-file.js'
 import { addBackup } from '../../tools/cli/commands/backup.js'
 import { addRestore } from '../../tools/cli/commands/restore.js'
@@ -104,7 +105,7 @@ describe.each(COMMITS)('the files of %s', (commit) => {
     const source = copyOf(commit, 'servers', 'server.3')
     expect(await runCommand(addBackup, ['backup', source, '--out', fresh])).toMatchObject({ status: 0 })
     for (const file of [recorded(commit, 'servers', 'backup.snapshot'), fresh])
-      expect(withoutListedMembers(stateOf(value(await readBackup(file)).database))).toEqual(
+      expect(withoutListedMembers(stateOf(value(await readBackup(nodeHost, file)).database))).toEqual(
         withoutListedMembers(recordedState(commit, 'ensemble')),
       )
   })
@@ -229,7 +230,7 @@ describe('the current format', () => {
   it('writes the same snapshot and log records as one of the recorded builds', async () => {
     const isSame = async (commit: string): Promise<boolean> => {
       const file = recorded(commit, 'servers', 'backup.snapshot')
-      const backup = value(await readBackup(file))
+      const backup = value(await readBackup(nodeHost, file))
       const snapshot = Array.from(snapshotChunks(backup.zxid, backup.database), (chunk) => chunk.slice())
       const { entries } = await recover(copyOf(commit, 'servers', 'server.3'), listedFor(commit, 'ensemble', 3))
       expect(entries.length).toBeGreaterThan(10)

@@ -4,6 +4,8 @@ import * as E from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { checkDirectories } from '../../oracle/runners/directories/check.js'
 import { locate } from '../../oracle/runners/directories/location.js'
+import { nodeHost } from '../../src/shell/node/host.js'
+import { diskOf } from '../../src/storage/inspection/disk.js'
 import { readOnlyFiles } from '../../src/storage/inspection/read-only.js'
 import { connect } from '../support/client.js'
 import type { Ensemble } from '../support/ensemble.js'
@@ -21,7 +23,7 @@ const checkEnsembleData = async ({ servers }: Ensemble) => {
   const located = servers.map(({ directory }) => locate(join(directory, 'zoo.cfg')))
   expect(located.filter(E.isLeft)).toEqual([])
   return checkDirectories(
-    readOnlyFiles(),
+    readOnlyFiles(diskOf(nodeHost)),
     located.flatMap((each) => (E.isRight(each) ? [each.right] : [])),
   )
 }

@@ -7,6 +7,7 @@ import { type Epoch, max, type Zxid } from '../../src/core/zxid.js'
 import { epochLimits, RESERVED_EPOCH } from '../../src/server/peers/claims.js'
 import { nodeHost } from '../../src/shell/node/host.js'
 import { attempt, inheritOwner, nodeFileSystem } from '../../src/storage/node/file-system.js'
+import { diskOf } from '../../src/storage/inspection/disk.js'
 import { readOnlyFiles } from '../../src/storage/inspection/read-only.js'
 import { removeDurably, replaceFile, withFile } from '../../src/storage/file-operations.js'
 import { INITIALIZE, SUPERBLOCK, VERSION_DIRECTORY } from '../../src/storage/names.js'
@@ -31,7 +32,7 @@ export interface OldData {
 export const readOldData = async (server: StartConfiguration): Promise<OldData> => {
   const directories = {
     host: nodeHost,
-    fileSystem: readOnlyFiles(),
+    fileSystem: readOnlyFiles(diskOf(nodeHost)),
     dataDirectory: await fs.realpath(server.dataDir).then(versionIn),
     directory: await fs.realpath(server.dataLogDir).then(versionIn),
     log: () => undefined,

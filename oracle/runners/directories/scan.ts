@@ -27,7 +27,7 @@ import type { Lineage } from '../../directories/lineage.js'
 import { endOf, readLineage } from '../../directories/lineage.js'
 import type { EpochFile, ServerFiles } from '../../directories/server-files.js'
 import type { Location } from './location.js'
-import { NAME_BOTH_DIRECTORIES } from './location.js'
+import { NAME_BOTH_DIRECTORIES } from '../../../src/storage/inspection/disk.js'
 
 export interface LogFile {
   /** The full path. */

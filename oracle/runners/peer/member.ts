@@ -5,7 +5,8 @@ import { isLeft } from 'fp-ts/lib/Either.js'
 import { separate } from 'fp-ts/lib/ReadonlyArray.js'
 import type { Configuration } from '../../../src/core/configuration.js'
 import { locate } from '../directories/location.js'
-import { realDisk } from '../../../src/storage/inspection/disk.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
+import { diskOf } from '../../../src/storage/inspection/disk.js'
 import { readOnlyFiles } from '../../../src/storage/inspection/read-only.js'
 import { markAsNew, prepareDirectory } from '../launcher/directory.js'
 import type { LaunchOptions } from '../launcher/launched-server.js'
@@ -38,7 +39,10 @@ export const inShell = (command: string): readonly string[] => [
 /** Compares the data directories of stopped servers. */
 export const checkDisks = async (directories: readonly string[], countsQuorums: boolean): Promise<Verdict> => {
   const { left: missing, right: locations } = separate(directories.map((each) => locate(each)))
-  const verdict = await checkDirectories(readOnlyFiles(), locations, { timing: 'Stopped', countsQuorums })
+  const verdict = await checkDirectories(readOnlyFiles(diskOf(nodeHost)), locations, {
+    timing: 'Stopped',
+    countsQuorums,
+  })
   return all([verdict, ...missing.map(inconclusive)])
 }
 
@@ -97,7 +101,11 @@ export class Member extends LaunchedServer {
       recorder.recordProblem(`the disk of server ${server} was not checked: ${location.left}`)
       return
     }
-    const { acceptedEpoch, currentEpoch, end, problems } = await diagnose(realDisk, location.right, () => undefined)
+    const { acceptedEpoch, currentEpoch, end, problems } = await diagnose(
+      diskOf(nodeHost),
+      location.right,
+      () => undefined,
+    )
     const found = {
       ...(acceptedEpoch === undefined ? {} : { acceptedEpoch }),
       ...(currentEpoch === undefined ? {} : { currentEpoch }),

@@ -1,23 +1,21 @@
 /**
- * Reads and writes backups. A backup is one snapshot file that holds the exact state at a known zxid.
+ * Reads and verifies backups. A backup is one snapshot file that holds the exact state at a known zxid.
  *
  * A running Apache ZooKeeper server writes fuzzy snapshots, which contain parts of later transactions. They are not
  * backups, because they are consistent only together with the log.
  */
-import { lstatSync, statSync } from 'node:fs'
 import * as path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
-import { nodeHost } from '../../shell/node/host.js'
-import { privateFileSystem } from '../../storage/node/file-system.js'
-import { readOnlyFiles } from '../../storage/inspection/read-only.js'
 import type { Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
 import type { Database } from '../../service/database.js'
-import type { FileSystem } from '../../host/file-system.js'
-import { readStart } from '../../host/node/small-file.js'
 import { compressionOf } from '../../storage/compression.js'
-import { exactPointOf, readSnapshot } from '../../storage/snapshots.js'
+import { StorageFailure } from '../../storage/error.js'
+import { withFile } from '../../storage/file-operations.js'
+import { diskOf, type ReadingHost } from '../../storage/inspection/disk.js'
+import { readOnlyFiles } from '../../storage/inspection/read-only.js'
+import { exactPointOf, readSnapshot, type SnapshotDirectory } from '../../storage/snapshots.js'
 
 export interface Backup {
   readonly database: Database
@@ -25,29 +23,54 @@ export interface Backup {
   readonly zxid: Zxid
 }
 
+/** The parts of a `Host` that reading a snapshot needs. */
+export type SnapshotHost = ReadingHost & SnapshotDirectory['host']
+
 /**
- * Reads a backup and verifies its checksums and tree digest. Returns Left if the file is damaged or fuzzy. Rejects on a
- * storage error.
+ * Reads a backup that the operator has named, and verifies its checksums and tree digest. Returns Left if the file is
+ * damaged or fuzzy. Rejects on a storage error.
+ */
+export const readBackup = (host: SnapshotHost, file: string): Promise<Either<string, Backup>> =>
+  verifyBackup(host, file, async (reason) => explainUnreadable(file, await readStart(host, file), reason)).then(
+    (read) => (isLeft(read) ? left(`${file}: ${read.left}`) : read),
+    (thrown: unknown) => {
+      if (!(thrown instanceof StorageFailure && thrown.error.kind === 'Io' && thrown.error.code === 'EINVAL'))
+        throw thrown
+      return left(`${file}: not a regular file. Save the backup to a file, and pass its name`)
+    },
+  )
+
+/**
+ * Like {@link readBackup}, but a Left does not name the file.
  * @param explain returns the cause and the remedy if the file cannot be decoded
  */
-export const readBackup = async (file: string, explain = explainUnreadable): Promise<Either<string, Backup>> => {
-  if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true)
-    return left(`${file}: not a regular file. Save the backup to a file, and pass its name`)
-  const directory = { host: nodeHost, fileSystem: readOnlyFiles(), dataDirectory: path.dirname(file) }
+export const verifyBackup = async (
+  host: SnapshotHost,
+  file: string,
+  explain: (reason: string) => string | Promise<string>,
+): Promise<Either<string, Backup>> => {
+  const directory = { host, fileSystem: readOnlyFiles(diskOf(host)), dataDirectory: path.dirname(file) }
   const read = await readSnapshot(directory, path.basename(file), Zxids.ZERO)
-  if (isLeft(read)) return left(`${file}: ${explain(file, read.left)}`)
+  if (isLeft(read)) return left(await explain(read.left))
   const exact = exactPointOf(read.right)
   return isLeft(exact)
-    ? left(`${file}: ${exact.left}. Use another backup, or back up the whole data directory with its log`)
+    ? left(`${exact.left}. Use another backup, or back up the whole data directory with its log`)
     : right({ database: read.right.database, zxid: exact.right })
 }
 
 /** The first bytes of every uncompressed snapshot. */
 const MAGIC = 'ZKSN'
 
+/** Returns as much of a file as `MAGIC` would occupy. */
+const readStart = (host: ReadingHost, file: string): Promise<string> =>
+  withFile(readOnlyFiles(diskOf(host)), file, async ({ read }) => {
+    const bytes = new Uint8Array(MAGIC.length)
+    return String.fromCharCode(...bytes.subarray(0, await read(bytes, bytes.length, 0)))
+  })
+
 /** Calls a file damaged only if it is a plain snapshot, because the operator may then discard the newest backup. */
-const explainUnreadable = (file: string, reason: string): string => {
-  if (!MAGIC.startsWith(readStart(file, MAGIC.length).toString('latin1')))
+const explainUnreadable = (file: string, start: string, reason: string): string => {
+  if (!MAGIC.startsWith(start))
     return (
       'cannot be read as it is. If it is compressed, encrypted or an archive, unpack it, and pass the file that zab backup ' +
       'wrote. For a copy of a data directory, run zab backup on that directory first'
@@ -55,37 +78,4 @@ const explainUnreadable = (file: string, reason: string): string => {
   return compressionOf(file) === 'none'
     ? `not a complete snapshot: ${reason}. Copy it again from its source, or use another backup`
     : `${reason}. It is already unpacked, so remove the extension`
-}
-
-/** Returns the temporary name of a backup in progress. A killed process leaves this file behind. */
-export const partOf = (file: string): string => `${file}.part`
-
-/** Returns true if `file` is absent or an empty regular file. A backup never replaces a device, pipe or link. */
-export const isReplaceable = (file: string): boolean => {
-  const found = lstatSync(file, { throwIfNoEntry: false })
-  return found === undefined || (found.isFile() && found.size === 0)
-}
-
-/**
- * Calls `write` on a temporary file, verifies the result and renames it to `file`. Returns Left if verification fails
- * or `file` was created in the meantime.
- */
-export const writeBackup = async (
-  file: string,
-  write: (temporary: string, fileSystem: FileSystem) => Promise<void>,
-): Promise<Either<string, Backup>> => {
-  const temporary = partOf(file)
-  // Exclusive creation keeps two backups with the same name from writing to one file.
-  await (await privateFileSystem.open(temporary, 'create')).close()
-  try {
-    await write(temporary, privateFileSystem)
-    const backup = await readBackup(temporary, (_, reason) => `not a complete snapshot: ${reason}. Repeat the backup`)
-    if (isLeft(backup)) return backup
-    if (!isReplaceable(file)) return left(`${file} was created during the backup. Choose another name`)
-    await privateFileSystem.rename(temporary, file)
-    await privateFileSystem.syncDirectory(path.dirname(path.resolve(file)))
-    return backup
-  } finally {
-    await privateFileSystem.remove(temporary)
-  }
 }

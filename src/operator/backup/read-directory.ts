@@ -1,11 +1,5 @@
 /** Rebuilds a server's state from its files, and collects evidence that the files are incomplete. */
 import * as path from 'node:path'
-import { withFrozenFiles } from '../../storage/inspection/frozen-disk.js'
-import type { Location } from '../../../oracle/runners/directories/location.js'
-import { NAME_BOTH_DIRECTORIES } from '../../../oracle/runners/directories/location.js'
-import { type Disk, realDisk } from '../../storage/inspection/disk.js'
-import { nodeHost } from '../../shell/node/host.js'
-import { type ReadOnlyFiles, readOnlyFiles } from '../../storage/inspection/read-only.js'
 import type { Configuration } from '../../core/configuration.js'
 import type { Zxid } from '../../core/zxid.js'
 import { equals, isAfter, show, ZERO } from '../../core/zxid.js'
@@ -17,6 +11,9 @@ import { type Database, withConfigurationText } from '../../service/database.js'
 import type { FileSystem } from '../../host/file-system.js'
 import type { Directories } from '../../storage/cleaning.js'
 import { withFile } from '../../storage/file-operations.js'
+import { type Disk, diskOf, NAME_BOTH_DIRECTORIES, type ServerDirectories } from '../../storage/inspection/disk.js'
+import { withFrozenFiles } from '../../storage/inspection/frozen-disk.js'
+import { type ReadOnlyFiles, readOnlyFiles } from '../../storage/inspection/read-only.js'
 import type { FileEnd } from '../../storage/logs.js'
 import { filesOf, SUPERBLOCK } from '../../storage/names.js'
 import { openSuperblock } from '../../storage/recovery.js'
@@ -24,10 +21,14 @@ import { type Facts, findAbsentLog, readFacts } from '../../storage/recovery-fac
 import { type FoundSuperblock, isDamaged } from '../../storage/superblock.js'
 import { findDigestMismatch, NO_SNAPSHOT, replayHistory, treeAt } from '../../storage/verified-history.js'
 import { LOG_RECORD_OVERHEAD } from '../../wire/log.js'
+import type { SnapshotHost } from './backup-file.js'
 
 /** A server's directories as the source of a backup. */
 export interface DirectorySource {
-  readonly location: Location
+  readonly location: ServerDirectories & {
+    /** The members that the server's zoo.cfg lists, if it is known. */
+    readonly configuration?: Configuration | undefined
+  }
   /** If true, evidence of missing writes causes a warning instead of an error. */
   readonly allowsIncomplete: boolean
   readonly warn: (text: string) => void
@@ -42,10 +43,14 @@ const OPTIONS = { listed: undefined, isBackup: true, autocreate: true, decidesAl
  * Returns the state at the end of the log, which may include uncommitted transactions. Does not modify the files.
  * Rejects if recovery fails or writes may be missing. The server may be running.
  */
-export const readDirectory = (source: DirectorySource, disk: Disk = realDisk): Promise<Database> =>
-  withFrozenFiles(disk, [source.location], (frozen) => readState(source, readOnlyFiles(frozen)))
+export const readDirectory = (
+  host: SnapshotHost,
+  source: DirectorySource,
+  disk: Disk = diskOf(host),
+): Promise<Database> =>
+  withFrozenFiles(disk, [source.location], (frozen) => readState(host, source, readOnlyFiles(frozen)))
 
-const readState = async (source: DirectorySource, fileSystem: ReadOnlyFiles): Promise<Database> => {
+const readState = async (host: SnapshotHost, source: DirectorySource, fileSystem: ReadOnlyFiles): Promise<Database> => {
   const { location, warn } = source
   const { dataDirectory, directory } = location
   const reported: string[] = []
@@ -54,7 +59,7 @@ const readState = async (source: DirectorySource, fileSystem: ReadOnlyFiles): Pr
     if (event === 'snapshot.differs') reported.push(text)
     else if (level !== 'info') warn(text)
   }
-  const directories = { host: nodeHost, fileSystem, dataDirectory, directory, log }
+  const directories = { host, fileSystem, dataDirectory, directory, log }
   const facts = await salvageFacts(directories, await openSuperblock(directories, OPTIONS))
   if (facts.superblock.content.identity.ensemble === UNFINISHED_RESTORE)
     throw new Error(`${dataDirectory}: a restore was interrupted. Repeat that command, with the same backup`)
@@ -129,7 +134,7 @@ const reportProblems = (
  * Describes the evidence that a transaction log is missing. Returns undefined if there is none, or if the log is absent
  * for a harmless reason: the committed zxid matches the snapshot, and the user named the log directory.
  */
-const findMissingLog = ({ directory, isLogDirectoryAssumed }: Location, facts: Facts): string | undefined => {
+const findMissingLog = ({ directory, isLogDirectoryAssumed }: ServerDirectories, facts: Facts): string | undefined => {
   const { committed } = facts.superblock.content
   const isNoted = isAfter(committed, ZERO) && equals(committed, facts.snapshot?.base ?? ZERO)
   // The committed zxid can be a few seconds old. Newer transactions may therefore exist in another log directory.

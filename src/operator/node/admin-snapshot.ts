@@ -1,4 +1,4 @@
-/** Backup sources: a running server, or a server's files. */
+/** Downloads a snapshot from the admin server of a running server. */
 import type { IncomingMessage } from 'node:http'
 import { request } from 'node:http'
 import { text } from 'node:stream/consumers'
@@ -7,36 +7,25 @@ import * as t from 'io-ts'
 import { showAddress } from '../../service/configuration/host.js'
 import type { ClientCredential } from '../../client/node/index.js'
 import type { Address } from '../../transport/address.js'
-import { nodeHost } from '../../shell/node/host.js'
 import { problemOf } from '../../host/runtime/problem.js'
 import type { Transport } from '../../host/transport.js'
-import type { FileSystem } from '../../host/file-system.js'
-import { writeSnapshot } from '../../storage/snapshots.js'
 import { readJson } from '../../wire/json.js'
 import { plainLine } from '../../wire/plain-text.js'
-import type { DirectorySource } from '../backup/read-directory.js'
-import { readDirectory } from '../backup/read-directory.js'
+import type { Source } from '../backup/back-up.js'
 
 /** The address of an admin server and the credential to send to it. */
-export interface AdminSource {
+export interface AdminServer {
   readonly address: Address
   readonly credential: ClientCredential | undefined
   /** Opens a TLS or plaintext connection. */
   readonly dial: Transport['dial']
 }
 
-/**
- * Returns a function that saves the source's state to a snapshot file. That function rejects if the source cannot be
- * read.
- */
-export const writeSource =
-  (source: AdminSource | DirectorySource) =>
-  async (file: string, fileSystem: FileSystem): Promise<void> => {
-    if ('address' in source) return save(fileSystem, file, await requestSnapshot(source))
-    const database = await readDirectory(source)
-    const directory = { host: nodeHost, fileSystem, dataDirectory: source.location.dataDirectory, isBackup: true }
-    await writeSnapshot(directory, file, database.lastProcessed, database)
-  }
+/** Returns the source of a backup that asks an admin server. */
+export const adminSource =
+  (server: AdminServer): Source =>
+  () =>
+    requestSnapshot(server)
 
 const MAX_REASON_LENGTH = 500
 
@@ -51,7 +40,7 @@ const REMEDIES: Readonly<Record<number, string>> = {
 }
 
 /** Requests a snapshot from an admin server and returns its content. Rejects with advice if the server sends none. */
-const requestSnapshot = async ({ address, credential, dial }: AdminSource): Promise<AsyncIterable<Uint8Array>> => {
+const requestSnapshot = async ({ address, credential, dial }: AdminServer): Promise<AsyncIterable<Uint8Array>> => {
   const name = showAddress(address)
   const headers = credential === undefined ? {} : { Authorization: `${credential.scheme} ${textOf(credential.auth)}` }
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
@@ -89,18 +78,3 @@ const reasonIn = (response: string): string => {
 }
 
 const textOf = (auth: string | Uint8Array): string => (typeof auth === 'string' ? auth : new TextDecoder().decode(auth))
-
-/** Writes `chunks` to a file and fsyncs it. */
-const save = async (fileSystem: FileSystem, location: string, chunks: AsyncIterable<Uint8Array>): Promise<void> => {
-  const file = await fileSystem.open(location, 'replace')
-  try {
-    let position = 0
-    for await (const chunk of chunks) {
-      await file.write(chunk, chunk.length, position)
-      position += chunk.length
-    }
-    await file.sync()
-  } finally {
-    await file.close()
-  }
-}

@@ -1,13 +1,13 @@
-/** Read access to files that another process may be changing. */
-import * as fs from 'node:fs'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { ioFailure } from '../file-operations.js'
-import type { ReadableFile } from '../log-reader.js'
-import { attempt, transfer } from '../node/file-system.js'
+/** Read access to the files of a server, which may be running and changing them. */
+import type { Limits } from '../../configuration/limits.js'
+import type { ReadableFile } from '../../host/file-system.js'
+import type { Files } from '../../host/host.js'
+import { StorageFailure } from '../error.js'
 
 /** Operations reject with a StorageFailure of kind Io. */
 export interface Disk {
-  readonly has: (location: string) => boolean
+  readonly limits: Limits
+  readonly has: (location: string) => Promise<boolean>
   /** Returns the names in a directory, or none if it does not exist. */
   readonly list: (directory: string) => Promise<readonly string[]>
   /** Opens a regular file. It stays readable after a rename or deletion. */
@@ -16,34 +16,35 @@ export interface Disk {
   readonly wait: (durationMs: number) => Promise<void>
 }
 
-/** The real file system. It rejects pipes and sockets instead of blocking on them. */
-export const realDisk: Disk = {
-  has: (location) => fs.existsSync(location),
-  list: async (directory) =>
-    fs.existsSync(directory) ? attempt('list', directory, () => fs.promises.readdir(directory)) : [],
-  open: (location) => openForReading(location),
-  wait: (durationMs) => sleep(durationMs),
+/** The parts of a `Host` that reading needs. */
+export interface ReadingHost {
+  readonly files: Pick<Files, 'list' | 'openForReading' | 'status'>
+  readonly limits: Limits
 }
 
-const openForReading = async (location: string): Promise<ReadableFile> => {
-  // Without O_NONBLOCK, opening a pipe blocks until a writer opens it too.
-  const flags = fs.constants.O_RDONLY | fs.constants.O_NONBLOCK
-  const handle = await attempt('open', location, () => fs.promises.open(location, flags))
-  const status = (): Promise<fs.Stats> => attempt('stat', location, () => handle.stat())
-  if (!(await status()).isFile()) {
-    await handle.close()
-    throw ioFailure('open', location, { code: 'EINVAL', message: 'not a regular file' })
-  }
-  return {
-    path: location,
-    size: async () => (await status()).size,
-    read: (target, length, position) =>
-      transfer(
-        'read',
-        location,
-        length,
-        async (at) => (await handle.read(target, at, length - at, position + at)).bytesRead,
-      ),
-    close: () => attempt('close', location, () => handle.close()),
-  }
+/** Returns the disk of a host. A file whose status cannot be read counts as lost, which recovery treats as damage. */
+export const diskOf = ({ files, limits }: ReadingHost): Disk => ({
+  limits,
+  has: async (location) => (await files.status(location).catch(() => undefined)) !== undefined,
+  list: (directory) => files.list(directory).catch(noneIfAbsent),
+  open: (location) => files.openForReading(location),
+  wait: (durationMs) => new Promise((resolve) => setTimeout(resolve, durationMs)),
+})
+
+const noneIfAbsent = (thrown: unknown): readonly string[] => {
+  if (thrown instanceof StorageFailure && thrown.error.kind === 'Io' && thrown.error.code === 'ENOENT') return []
+  throw thrown
 }
+
+/** The directories that hold a server's files. Both are named `version-2`. */
+export interface ServerDirectories {
+  /** The directory that holds the snapshots and epoch files. */
+  readonly dataDirectory: string
+  /** The directory that holds the transaction logs. */
+  readonly directory: string
+  /** The user named only the dataDir, so the logs may be elsewhere. */
+  readonly isLogDirectoryAssumed?: boolean
+}
+
+/** The advice to show if the transaction logs may be in another directory. */
+export const NAME_BOTH_DIRECTORIES = "Pass the server's zoo.cfg, or both directories as dataDir:dataLogDir"

@@ -10,19 +10,16 @@
  * of records that a reader still needs.
  */
 import * as path from 'node:path'
-import { isDeepStrictEqual } from 'node:util'
+import type { Limits } from '../../configuration/limits.js'
+import type { ReadableFile } from '../../host/file-system.js'
 import { EPOCH_FILES } from '../epoch-files.js'
 import { isDamage, StorageFailure } from '../error.js'
-import type { ReadableFile } from '../log-reader.js'
 import { filesOf, type NamedFile, SUPERBLOCK } from '../names.js'
 import { listSnapshots } from '../snapshots.js'
 import { recoverFile, recoverSuperblock } from '../superblock.js'
-import type { Disk } from './disk.js'
+import type { Disk, ServerDirectories } from './disk.js'
 import { readOnlyFiles } from './read-only.js'
 import { FrozenFile } from './frozen-file.js'
-import type { Location } from '../../../oracle/runners/directories/location.js'
-
-type Directories = Pick<Location, 'dataDirectory' | 'directory'>
 
 const MAX_ATTEMPTS = 200
 const RETRY_MS = 20
@@ -34,7 +31,7 @@ const RETRY_MS = 20
  */
 export const withFrozenFiles = async <A>(
   disk: Disk,
-  [server, ...others]: readonly Directories[],
+  [server, ...others]: readonly ServerDirectories[],
   read: (frozen: Disk) => Promise<A>,
 ): Promise<A> => {
   if (server === undefined) return read(disk)
@@ -62,11 +59,15 @@ class FrozenDisk implements Disk {
 
   constructor(
     private readonly disk: Disk,
-    private readonly directories: Directories,
+    private readonly directories: ServerDirectories,
   ) {}
 
-  has(location: string): boolean {
-    return this.isFrozen(path.dirname(location)) ? this.paths.has(location) : this.disk.has(location)
+  get limits(): Limits {
+    return this.disk.limits
+  }
+
+  has(location: string): Promise<boolean> {
+    return this.isFrozen(path.dirname(location)) ? Promise.resolve(this.paths.has(location)) : this.disk.has(location)
   }
 
   list(directory: string): Promise<readonly string[]> {
@@ -94,8 +95,8 @@ class FrozenDisk implements Disk {
     const now = [...(await listLogs(disk, directories)), ...(await listData(disk, directories))]
     if (!hasOnlyGrown(namesOf([...this.paths]), namesOf(now))) return false
     const log = this.newestOf(logs)
-    await log?.hideAppends().catch(ignoreDamage)
-    if (!isDeepStrictEqual(epochs, await readEpochState(disk, directories))) return false
+    await log?.hideAppends(disk.limits).catch(ignoreDamage)
+    if (epochs !== (await readEpochState(disk, directories))) return false
     await log?.completeLastRecord(disk).catch(ignoreDamage)
     return true
   }
@@ -142,7 +143,7 @@ const ignoreDamage = (thrown: unknown): void => {
   if (!isDamage(thrown)) throw thrown
 }
 
-const keepsChanging = ({ dataDirectory }: Directories): StorageFailure =>
+const keepsChanging = ({ dataDirectory }: ServerDirectories): StorageFailure =>
   new StorageFailure({
     kind: 'Refused',
     label: 'changing-files',
@@ -168,13 +169,13 @@ const isRecovered = (name: string): boolean =>
     0
 
 /** Returns the paths in the log directory. If that is also the data directory, returns only the logs. */
-const listLogs = async (disk: Disk, { dataDirectory, directory }: Directories): Promise<readonly string[]> =>
+const listLogs = async (disk: Disk, { dataDirectory, directory }: ServerDirectories): Promise<readonly string[]> =>
   (await disk.list(directory))
     .filter((name) => directory !== dataDirectory || isLog(name))
     .map((name) => path.join(directory, name))
 
 /** Returns the paths that `listLogs` leaves out. */
-const listData = async (disk: Disk, { dataDirectory, directory }: Directories): Promise<readonly string[]> =>
+const listData = async (disk: Disk, { dataDirectory, directory }: ServerDirectories): Promise<readonly string[]> =>
   (await disk.list(dataDirectory))
     .filter((name) => directory !== dataDirectory || !isLog(name))
     .map((name) => path.join(dataDirectory, name))
@@ -193,16 +194,16 @@ const hasOnlyGrown = (before: readonly string[], now: readonly string[]): boolea
             .map(({ name }) => name)
     }),
   )
-  const recovered = (names: readonly string[]): readonly string[] => names.filter(isRecovered).toSorted()
-  return isDeepStrictEqual(recovered(before), recovered(now.filter((name) => !later.has(name))))
+  const recovered = (names: readonly string[]): string => names.filter(isRecovered).toSorted().join('/')
+  return recovered(before) === recovered(now.filter((name) => !later.has(name)))
 }
 
-/** Reads the values that an election or a synchronization changes. The logs must match them exactly. */
-const readEpochState = async (disk: Disk, { dataDirectory }: Directories): Promise<readonly unknown[]> => {
+/** Returns the values that an election or a synchronization changes, as text. The logs must match them exactly. */
+const readEpochState = async (disk: Disk, { dataDirectory }: ServerDirectories): Promise<string> => {
   const directory = { fileSystem: readOnlyFiles(disk), dataDirectory }
   const { acceptedEpoch, adopted, currentEpoch, standing } = (await recoverSuperblock(directory)).content
   const state: unknown[] = [acceptedEpoch, adopted, currentEpoch, standing]
   // Apache ZooKeeper has only these files.
   for (const name of EPOCH_FILES) state.push(await recoverFile(directory, name))
-  return state
+  return JSON.stringify(state)
 }

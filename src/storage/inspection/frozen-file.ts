@@ -4,9 +4,10 @@
  * A server writes each log from front to back, and overwrites only zeros. All bytes before the last non-zero byte are
  * therefore final, unless the server truncates its history.
  */
-import { nodeHost } from '../../shell/node/host.js'
+import type { Limits } from '../../configuration/limits.js'
+import type { ReadableFile } from '../../host/file-system.js'
 import { isDamage } from '../error.js'
-import { endOfContent, type ReadableFile, scanLog } from '../log-reader.js'
+import { endOfContent, scanLog } from '../log-reader.js'
 import { LOG_HEADER_SIZE, LOG_RECORD_OVERHEAD, type LogScan, scanRecord } from '../../wire/log.js'
 import type { Disk } from './disk.js'
 
@@ -47,8 +48,8 @@ export class FrozenFile implements ReadableFile {
   }
 
   /** Hides all later appends to a log. Call it before the first read. */
-  async hideAppends(): Promise<void> {
-    this.contentEnd = await endOfContent(this.file, nodeHost.limits, 0, this.length)
+  async hideAppends(limits: Limits): Promise<void> {
+    this.contentEnd = await endOfContent(this.file, limits, 0, this.length)
     // Meanwhile, the server may have preallocated more space, or trimmed it.
     this.length = Math.max(this.contentEnd, await this.file.size())
   }
@@ -58,7 +59,7 @@ export class FrozenFile implements ReadableFile {
    * a record becomes valid later, so a torn or damaged record stays as it is.
    */
   async completeLastRecord(disk: Disk): Promise<void> {
-    const offset = await findInvalidRecord(this)
+    const offset = await findInvalidRecord(this, disk.limits)
     if (offset === undefined) return
     for (let waitedMs = 0; waitedMs < WRITE_TIMEOUT_MS; waitedMs += POLL_MS) {
       const end = await endOfRecord(this.file, offset)
@@ -73,9 +74,9 @@ export class FrozenFile implements ReadableFile {
 }
 
 /** Returns the offset of the first invalid record. A log is created for its first record, so that one must exist. */
-const findInvalidRecord = async (log: ReadableFile): Promise<number | undefined> => {
+const findInvalidRecord = async (log: ReadableFile, limits: Limits): Promise<number | undefined> => {
   try {
-    const { kind, offset } = await scanLog(log, nodeHost.limits, () => true)
+    const { kind, offset } = await scanLog(log, limits, () => true)
     return kind === 'Clean' && offset > LOG_HEADER_SIZE ? undefined : Math.max(offset, LOG_HEADER_SIZE)
   } catch (thrown) {
     if (!isDamage(thrown) || thrown.error.kind !== 'CorruptLog') throw thrown

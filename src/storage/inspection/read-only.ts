@@ -7,7 +7,7 @@
 import * as path from 'node:path'
 import type { File, FileSystem } from '../../host/file-system.js'
 import { ioFailure } from '../file-operations.js'
-import { type Disk, realDisk } from './disk.js'
+import type { Disk } from './disk.js'
 
 /** A change that the overlay recorded instead of applying it to the disk. */
 export type Change =
@@ -33,7 +33,7 @@ interface Overlay {
 }
 
 /** Creates an empty overlay over a disk. Its `changes` method lists the recorded changes in order. */
-export const readOnlyFiles = (disk: Disk = realDisk): ReadOnlyFiles => {
+export const readOnlyFiles = (disk: Disk): ReadOnlyFiles => {
   const overlay: Overlay = { disk, entries: new Map(), changes: [] }
   return {
     changes: () => overlay.changes,
@@ -48,8 +48,8 @@ export const readOnlyFiles = (disk: Disk = realDisk): ReadOnlyFiles => {
   }
 }
 
-const entryOf = ({ disk, entries }: Overlay, location: string): Entry =>
-  entries.get(location) ?? (disk.has(location) ? { kind: 'OnDisk', path: location } : { kind: 'Gone' })
+const entryOf = async ({ disk, entries }: Overlay, location: string): Promise<Entry> =>
+  entries.get(location) ?? ((await disk.has(location)) ? { kind: 'OnDisk', path: location } : { kind: 'Gone' })
 
 /** Lists the names on the disk, with the overlay's deletions and additions applied. */
 const list = async ({ disk, entries }: Overlay, directory: string): Promise<string[]> => {
@@ -63,19 +63,17 @@ const list = async ({ disk, entries }: Overlay, directory: string): Promise<stri
 }
 
 /** Renames a file in the overlay only. */
-const rename = (overlay: Overlay, from: string, to: string): Promise<void> => {
-  overlay.entries.set(to, entryOf(overlay, from))
+const rename = async (overlay: Overlay, from: string, to: string): Promise<void> => {
+  overlay.entries.set(to, await entryOf(overlay, from))
   overlay.entries.set(from, { kind: 'Gone' })
   overlay.changes.push({ kind: 'Renamed', path: from, to })
-  return Promise.resolve()
 }
 
 /** Hides a file in the overlay, if the file exists. */
-const remove = (overlay: Overlay, location: string): Promise<void> => {
-  if (entryOf(overlay, location).kind === 'Gone') return Promise.resolve()
+const remove = async (overlay: Overlay, location: string): Promise<void> => {
+  if ((await entryOf(overlay, location)).kind === 'Gone') return
   overlay.entries.set(location, { kind: 'Gone' })
   overlay.changes.push({ kind: 'Removed', path: location })
-  return Promise.resolve()
 }
 
 /** Creates an empty file in memory. It hides any file with the same path. */
@@ -88,7 +86,7 @@ const create = (overlay: Overlay, location: string): File => {
 
 /** Opens a file on the disk or in memory. Rejects if it does not exist. */
 const openExisting = async (overlay: Overlay, location: string): Promise<File> => {
-  const entry = entryOf(overlay, location)
+  const entry = await entryOf(overlay, location)
   if (entry.kind === 'Gone') throw ioFailure('open', location, { code: 'ENOENT', message: 'no such file' })
   return entry.kind === 'OnDisk' ? openOnDisk(overlay, location, entry) : openInMemory(location, entry)
 }

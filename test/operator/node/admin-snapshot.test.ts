@@ -1,10 +1,13 @@
 /** Tests backups from an admin server that requires TLS and a client certificate. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { type Either, isLeft } from 'fp-ts/lib/Either.js'
 import { expect, it, onTestFinished } from 'vitest'
 import { plaintext } from '../../../src/transport/node/network.js'
-import { writeBackup } from '../../../src/operator/backup/backup-file.js'
-import { writeSource } from '../../../src/operator/node/admin-snapshot.js'
+import { backUp } from '../../../src/operator/backup/back-up.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
+import type { BackupFailure } from '../../../src/operator/backup/failure.js'
+import { adminSource } from '../../../src/operator/node/admin-snapshot.js'
 import { dialByTls } from '../../../src/client/node/tls.js'
 import { defaultSettings } from '../../../src/configuration/settings.js'
 import { settingsFor, withKeys } from '../../transport/node/tls/support.js'
@@ -26,18 +29,20 @@ it('allows only the superuser to download a backup', async () => {
   onTestFinished(server.dispose)
   const address = { host: '127.0.0.1', port: server.ports.admin ?? 0 }
   const save = (name: string, dial = plaintext.dial) =>
-    writeBackup(join(directory, name), writeSource({ address, credential: { scheme: 'x509', auth: '' }, dial }))
+    backUp(nodeHost, adminSource({ address, credential: { scheme: 'x509', auth: '' }, dial }), join(directory, name))
+  const refusalOf = (saved: Either<BackupFailure, unknown>) =>
+    isLeft(saved) && saved.left.side === 'source' ? saved.left.text : expect.fail('the server has not refused')
   const as = (subject: string) => {
     const store = readFileSync(authority.issue({ subject }))
     return dialByTls({ ca: readFileSync(authority.file), cert: store, key: store })
   }
-  expect(await save('plain').catch(String)).toContain('--tls-ca')
-  const forbidden = await save('other', as('/CN=other')).catch(String)
+  expect(await save('plain').then(refusalOf)).toContain('--tls-ca')
+  const forbidden = await save('other', as('/CN=other')).then(refusalOf)
   for (const value of ['superDigest', '--auth']) expect(forbidden).toContain(value)
   expect(forbidden).not.toContain('}')
   expect(await save('own', as('/CN=admin'))).toMatchObject({ _tag: 'Right' })
   // The repeated request fails on the rate limit, so the error must not suggest different credentials.
-  const limited = await save('again', as('/CN=admin')).catch(String)
+  const limited = await save('again', as('/CN=admin')).then(refusalOf)
   expect(limited).toContain(`${address.host}:${address.port}`)
   expect(limited).not.toMatch(/--auth|--tls-ca/)
 })

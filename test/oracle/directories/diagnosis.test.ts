@@ -9,7 +9,8 @@ import { addCheckData } from '../../../tools/cli/check/data.js'
 import type { Diagnosis } from '../../../oracle/runners/directories/diagnosis.js'
 import { rangeAtRisk, diagnose } from '../../../oracle/runners/directories/diagnosis.js'
 import { locate } from '../../../oracle/runners/directories/location.js'
-import { realDisk } from '../../../src/storage/inspection/disk.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
+import { diskOf } from '../../../src/storage/inspection/disk.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { runCommand } from '../../support/run-command.js'
 import { entries, open } from '../../storage/support/harness.js'
@@ -30,7 +31,7 @@ const directory = async (): Promise<string> => {
 }
 
 const diagnosisOf = async (dataDir: string): Promise<Diagnosis> =>
-  diagnose(realDisk, value(locate(dataDir)), () => undefined)
+  diagnose(diskOf(nodeHost), value(locate(dataDir)), () => undefined)
 
 const digest = (dataDir: string): string => {
   const hash = createHash('sha256')

@@ -145,7 +145,7 @@ type Tool = (disk: Disk, location: Location) => Promise<Reading>
 const backUp: Tool = async (disk, location) => {
   const findings: string[] = []
   const warn = (text: string): void => void findings.push(text)
-  const { lastProcessed } = await readDirectory({ location, allowsIncomplete: true, warn }, disk)
+  const { lastProcessed } = await readDirectory(nodeHost, { location, allowsIncomplete: true, warn }, disk)
   // A crash can also leave ZooKeeper's epoch files behind the superblock.
   return { end: lastProcessed, findings: findings.filter((text) => !text.includes('acceptedEpoch')) }
 }

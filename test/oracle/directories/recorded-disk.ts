@@ -2,6 +2,7 @@
 import * as path from 'node:path'
 import type { Disk } from '../../../src/storage/inspection/disk.js'
 import type { File, FileSystem } from '../../../src/host/file-system.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
 import { ioFailure } from '../../../src/storage/file-operations.js'
 
 /** The files at one moment. A file keeps its id, and its content outlives its name. */
@@ -98,7 +99,8 @@ export const replayedDisk = (stateAt: (call: number, waits: number) => DiskState
   return {
     calls: () => calls,
     openFiles: () => openFiles,
-    has: (location) => next().ids.has(location),
+    limits: nodeHost.limits,
+    has: (location) => Promise.resolve(next().ids.has(location)),
     list: (directory) => Promise.resolve(namesIn(next(), directory)),
     wait: () => Promise.resolve(void (waits += 1)),
     open: (location) => {

@@ -7,15 +7,11 @@ import type { DirectoryOptions } from '../../../oracle/runners/directories/check
 import { checkDirectories } from '../../../oracle/runners/directories/check.js'
 import { withFrozenFiles } from '../../../src/storage/inspection/frozen-disk.js'
 import type { Location } from '../../../oracle/runners/directories/location.js'
-import {
-  expandParent,
-  locateArgument,
-  locateForStart,
-  NAME_BOTH_DIRECTORIES,
-} from '../../../oracle/runners/directories/location.js'
+import { expandParent, locateArgument, locateForStart } from '../../../oracle/runners/directories/location.js'
 import type { Verdict } from '../../../oracle/verdict.js'
 import { all, unchecked } from '../../../oracle/verdict.js'
-import { realDisk } from '../../../src/storage/inspection/disk.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
+import { diskOf, NAME_BOTH_DIRECTORIES } from '../../../src/storage/inspection/disk.js'
 import { readOnlyFiles } from '../../../src/storage/inspection/read-only.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Zxid } from '../../../src/core/zxid.js'
@@ -53,7 +49,7 @@ export const checkData = async (args: readonly string[], flags: DataFlags): Prom
     if (flags.explain === true) return await explainEach(locations, flags)
     const { confirmed, guesses } = await confirmLayout(locations)
     const task = await runTask(NOTHING_READ, (setStatus) =>
-      withFrozenFiles(realDisk, confirmed, (disk) =>
+      withFrozenFiles(diskOf(nodeHost), confirmed, (disk) =>
         checkDirectories(readOnlyFiles(disk), confirmed, optionsOf(flags, setStatus)),
       ),
     )
@@ -71,7 +67,7 @@ const explainEach = async (locations: readonly Location[], flags: DataFlags): Pr
     const diagnoses: Diagnosis[] = []
     for (const location of locations) {
       const onBytes = (bytes: number): void => progress(bytes, location.name)
-      diagnoses.push(await withFrozenFiles(realDisk, [location], (disk) => diagnose(disk, location, onBytes)))
+      diagnoses.push(await withFrozenFiles(diskOf(nodeHost), [location], (disk) => diagnose(disk, location, onBytes)))
     }
     return diagnoses
   })
@@ -108,7 +104,7 @@ const confirmLayout = async (
   const assumed = locations.filter(({ isLogDirectoryAssumed }) => isLogDirectoryAssumed === true)
   const withoutLogs: string[] = []
   for (const { directory, name } of assumed)
-    if (filesOf('log', await realDisk.list(directory)).length === 0) withoutLogs.push(name)
+    if (filesOf('log', await diskOf(nodeHost).list(directory)).length === 0) withoutLogs.push(name)
   // If no member has logs in its dataDir, the layout remains unconfirmed.
   if (withoutLogs.length === assumed.length) return { confirmed: locations, guesses: [] }
   return {

@@ -59,8 +59,8 @@ export const addRestore: AddCommand = (program, finish) => {
 const restoreBackup = async (file: string, flags: Flags): Promise<number> => {
   const unreadable = checkReadable([file])
   // A backup is private to the user that has taken it, so read it before `--from-env` drops root.
-  const early = flags.fromEnv && isRoot() && unreadable === undefined ? await readBackup(file) : undefined
-  const backup = async () => early ?? readBackup(file)
+  const early = flags.fromEnv && isRoot() && unreadable === undefined ? await readBackup(nodeHost, file) : undefined
+  const backup = async () => early ?? readBackup(nodeHost, file)
   const found = await findZooCfgs(flags)
   if (isLeft(found)) return reportUsageError(found.left)
   const zooCfgs = found.right

@@ -9,6 +9,8 @@ import { DIRECTORY_MODE } from '../../../src/storage/node/file-system.js'
 import { showStorageError, toStorageError } from '../../../src/storage/error.js'
 import { acquireLock } from '../../../src/storage/node/lock.js'
 import { openSuperblock } from '../../../src/storage/recovery.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
+import { diskOf } from '../../../src/storage/inspection/disk.js'
 import { readOnlyFiles } from '../../../src/storage/inspection/read-only.js'
 import { makeDirectorySync } from '../../../oracle/runners/make-directory.js'
 import type { Settings } from '../../../src/configuration/settings.js'
@@ -77,7 +79,10 @@ const withData = (dataDir: string): readonly string[] =>
  */
 const findUnknownData = async (dataDir: string): Promise<string | undefined> => {
   for (const name of withData(dataDir)) {
-    const directory = { fileSystem: readOnlyFiles(), dataDirectory: path.join(dataDir, name, 'version-2') }
+    const directory = {
+      fileSystem: readOnlyFiles(diskOf(nodeHost)),
+      dataDirectory: path.join(dataDir, name, 'version-2'),
+    }
     const error = await openSuperblock(directory, { listed: undefined }).then(() => undefined, toStorageError)
     // Any other error concerns only one server, which reports it.
     if (error?.kind === 'Refused') return showStorageError(error)

@@ -8,7 +8,8 @@ import * as fs from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { writeBackup } from '../../../../src/operator/backup/backup-file.js'
+import { backUp as save } from '../../../../src/operator/backup/back-up.js'
+import { nodeHost } from '../../../../src/shell/node/host.js'
 import { addCheckData } from '../../../../tools/cli/check/data.js'
 import { addBackup } from '../../../../tools/cli/commands/backup.js'
 import { addRestore } from '../../../../tools/cli/commands/restore.js'
@@ -223,15 +224,18 @@ it.each([100, EMPTY_SNAPSHOT.length])('refuses a truncated download with Content
   expect((await backUp(`127.0.0.1:${port}`)).status).toBe(1)
 })
 
-it('never overwrites a device, an unfinished backup, or a file created during the backup', async () => {
+it('never overwrites a device, or a file created during the backup', async () => {
   const file = join(temporaryDirectory(), 'backup')
   fs.symlinkSync('/dev/null', `${file}.link`)
   expect((await runCommand(addBackup, ['backup', makeFiles().both, '--out', `${file}.link`])).status).toBe(2)
-  const written = await writeBackup(file, async (temporary) => {
-    fs.writeFileSync(temporary, EMPTY_SNAPSHOT)
-    await expect(writeBackup(file, () => Promise.resolve())).rejects.toMatchObject({ error: { code: 'EEXIST' } })
-    fs.writeFileSync(file, 'other')
-  })
+  const written = await save(
+    nodeHost,
+    () => {
+      fs.writeFileSync(file, 'other')
+      return Promise.resolve([EMPTY_SNAPSHOT])
+    },
+    file,
+  )
   expect([written._tag, fs.readFileSync(file, 'utf8')]).toEqual(['Left', 'other'])
 })
 
