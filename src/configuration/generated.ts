@@ -53,11 +53,14 @@ export const ensembleSettings = (dataDir: string, superDigest: Secret, sessionSe
 /** Returns the subject of a CA from `zab init`. The time lets operators distinguish the CAs of different ensembles. */
 export const authoritySubjectOf = (createdAt: Date): string => `CN=authority ${createdAt.toISOString().slice(0, 19)}`
 
+/** Returns whether this is the subject of a CA from `zab init`. */
+export const isGeneratedAuthority = (subject = ''): boolean => /^CN=authority [\d:T-]{19}$/.test(subject)
+
 /** Returns the subject of a server certificate from `zab init`. */
 export const serverSubjectOf = (id: ServerId): string => `CN=server-${id}`
 
 /** Returns the id in a server certificate from `zab init`. Other CAs may use such subjects with another meaning. */
 export const certifiedIdOf = (subject = '', issuer = ''): ServerId | undefined => {
   const id = /^CN=server-(\d+)$/.exec(subject)?.[1]
-  return id !== undefined && /^CN=authority [\d:T-]{19}$/.test(issuer) ? Number(id) : undefined
+  return id !== undefined && isGeneratedAuthority(issuer) ? Number(id) : undefined
 }

@@ -6,10 +6,10 @@ import { isQuorum } from '../core/quorum.js'
 import type { ConfigurationError, ConfigurationWarning } from '../service/configuration/error.js'
 import type { Address } from '../service/configuration/host.js'
 import { isLoopbackHost, isSameHost, isWildcardHost, showAddress } from '../service/configuration/host.js'
-import { hasWildcardHost } from '../service/configuration/server-line.js'
+import { allAddressesOf, hasWildcardHost } from '../service/configuration/server-line.js'
 import type { Users } from '../service/sasl/server.js'
 import { decodeMyId } from '../wire/number-file.js'
-import type { KeyFiles, TlsSettings } from './tls-settings.js'
+import type { KeyFiles, Owner, TlsSettings } from './tls-settings.js'
 import { quote } from './codecs.js'
 import { PLAINTEXT_KEY } from './keys.js'
 import { listenHostsOf } from './listen-hosts.js'
@@ -91,6 +91,13 @@ const unlistedIdError = (id: ServerId, settings: Settings, file: string, myId: M
     reason: `${file} has no server.${id} line`,
     remedy: `set ${source.key} to one of ${listed}, or add the missing line`,
   }
+}
+
+/** Returns whom this server's certificates must name, or undefined if it has no peers. */
+export const ownerOf = ({ ensemble, self, standalone }: ResolvedSettings): Owner | undefined => {
+  const addresses = ensemble.members.filter(({ id }) => id === self).flatMap(allAddressesOf)
+  const hosts = addresses.map(({ host }) => host).filter((host) => !isWildcardHost(host))
+  return standalone ? undefined : { id: self, hosts }
 }
 
 /** Returns warnings about an ignored server line, a missing client port, plaintext ports and unverified peers. */

@@ -1,4 +1,5 @@
 /** TLS settings from zoo.cfg, for either client connections (`ssl.*`) or peer connections (`ssl.quorum.*`). */
+import type { ServerId } from '../core/configuration.js'
 import type { Secret } from '../service/secret.js'
 
 export interface TlsSettings {
@@ -24,6 +25,15 @@ export interface TlsSettings {
   readonly isReloaded: boolean
   /** The time within which an incoming connection must complete its handshake. */
   readonly handshakeTimeoutMs: number
+  /** Undefined for a client or a standalone server. */
+  readonly owner?: Owner | undefined
+}
+
+/** The member of an ensemble that presents the certificate in a key store. */
+export interface Owner {
+  readonly id: ServerId
+  /** The hosts in its server line, without wildcards. */
+  readonly hosts: readonly string[]
 }
 
 export type TlsVersion = 'TLSv1.2' | 'TLSv1.3'

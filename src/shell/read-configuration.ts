@@ -5,7 +5,7 @@ import { isLeft, isRight, left, map, right } from 'fp-ts/lib/Either.js'
 import { lefts } from 'fp-ts/lib/ReadonlyArray.js'
 import type { ConfigurationError, ConfigurationWarning } from '../service/configuration/error.js'
 import type { Users } from '../service/sasl/server.js'
-import type { KeyFiles, TlsSettings } from '../configuration/tls-settings.js'
+import type { KeyFiles, Owner, TlsSettings } from '../configuration/tls-settings.js'
 import type { Host } from '../host/host.js'
 import { codeOf } from '../host/runtime/problem.js'
 import { readText } from '../host/small-file.js'
@@ -17,7 +17,7 @@ import { usersOfJaas, usersOfLines } from '../configuration/sasl-users.js'
 import { removedMembersIn } from '../configuration/server-lines.js'
 import type { Settings } from '../configuration/settings.js'
 import type { MyId, StartConfiguration, TlsWithKeys } from '../configuration/start-configuration.js'
-import { resolveSettings, warningsOf } from '../configuration/start-configuration.js'
+import { ownerOf, resolveSettings, warningsOf } from '../configuration/start-configuration.js'
 import type { Parsed } from '../configuration/zoo-cfg.js'
 import { parse, withCauses } from '../configuration/zoo-cfg.js'
 import { misreadDirectories } from './misread-directories.js'
@@ -61,15 +61,15 @@ const loadReferencedFiles = async (
   const { notes, settings } = parsed
   const misread = await misreadDirectories(host.files, parsed, file)
   if (misread.length > 0) return left(misread)
-  const tls = await loadTls(host, settings)
+  const myId = await readMyId(host, settings)
+  const resolved = isLeft(myId) ? left([myId.left]) : resolveSettings(settings, file, myId.right)
+  const tls = await loadTls(host, settings, isLeft(resolved) ? undefined : ownerOf(resolved.right))
   const directoryErrors = await unusableDirectories(host, parsed, file)
   if (isLeft(tls)) return left([...directoryErrors, ...tls.left])
   if (directoryErrors.length > 0) return left(directoryErrors)
   const saslUsers = await readSaslUsers(host, parsed)
   if (isLeft(saslUsers)) return left([saslUsers.left])
-  const myId = await readMyId(host, settings)
   if (isLeft(myId)) return left([myId.left])
-  const resolved = resolveSettings(settings, file, myId.right)
   if (isLeft(resolved)) return left(withCauses(resolved.left, parsed.warnings))
   const sasl = saslUsers.right === undefined ? {} : { saslUsers: saslUsers.right }
   const warnings = [
@@ -84,10 +84,15 @@ const loadReferencedFiles = async (
 type LoadedTls = Pick<StartConfiguration, 'adminServer' | 'clientTls' | 'quorumTls'>
 
 /** Loads all keys and certificates, so that errors appear at startup instead of on the first connection. */
-const loadTls = async (host: Host, settings: Settings): Promise<Either<readonly ConfigurationError[], LoadedTls>> => {
-  const client = await withKeys(host, settings.clientTls)
-  const quorum = await withKeys(host, settings.quorumTls)
-  const admin = await withKeys(host, settings.adminServer?.tls)
+const loadTls = async (
+  host: Host,
+  settings: Settings,
+  owner: Owner | undefined,
+): Promise<Either<readonly ConfigurationError[], LoadedTls>> => {
+  const load = (tls: TlsSettings | undefined) => withKeys(host, tls && { ...tls, owner })
+  const client = await load(settings.clientTls)
+  const quorum = await load(settings.quorumTls)
+  const admin = await load(settings.adminServer?.tls)
   if (isLeft(client) || isLeft(quorum) || isLeft(admin)) return left(lefts([client, quorum, admin]))
   const adminServer = settings.adminServer && { ...settings.adminServer, tls: admin.right }
   return right({ clientTls: client.right, quorumTls: quorum.right, adminServer })

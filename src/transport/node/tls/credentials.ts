@@ -10,6 +10,7 @@ import { readBytes, readText } from '../../../host/small-file.js'
 import { checkEncoding, decodeText, linesWithText } from '../../../configuration/text-file.js'
 import { opensslNames } from '../../../configuration/cipher-suites.js'
 import { loadSubjectParser, showSubject } from './names.js'
+import { checkOwnCertificate } from './own-certificate.js'
 import { BEGIN, readPem } from './pem.js'
 import { readPkcs12 } from './pkcs12.js'
 import type { StoreFile, TlsCredentials, TlsSettings } from '../../../configuration/tls-settings.js'
@@ -25,7 +26,9 @@ export const readCredentials = async (
   if (isLeft(own)) return own
   const trusted = await read(settings, 'trustStore', (store) => authoritiesIn(store, settings.usesRevocationLists))
   if (isLeft(trusted)) return trusted
-  return right({ ...protocolOf(settings), ...EMPTY_TRUST_STORE, ...own.right, ...trusted.right })
+  const credentials = { ...protocolOf(settings), ...EMPTY_TRUST_STORE, ...own.right, ...trusted.right }
+  const problem = settings.owner && checkOwnCertificate(credentials, settings.owner)
+  return problem === undefined ? right(credentials) : left(errorIn(settings, 'keyStore', problem))
 }
 
 /** Without an explicit `ca`, Node would load and trust all public certificate authorities. */
@@ -139,16 +142,24 @@ const checkWithOpenSsl = (part: TlsCredentials): Part =>
 /** Reads one store and returns its TLS options. The options are empty if the store is not configured. */
 const read = async (
   settings: TlsSettings,
-  name: 'keyStore' | 'trustStore',
+  name: StoreName,
   partIn: (store: Store) => Part,
 ): Promise<Either<ConfigurationError & StoreProblem, TlsCredentials>> => {
   const file = settings[name]
   if (file === undefined) return right({})
   const part = chain(checkWithOpenSsl)(chain(partIn)(await readStore(file)))
-  if (isLeft(part))
-    return left({ kind: 'Invalid', file: file.path, line: 0, key: `${settings.prefix}${name}.location`, ...part.left })
-  return part
+  return isLeft(part) ? left(errorIn(settings, name, part.left)) : part
 }
+
+type StoreName = 'keyStore' | 'trustStore'
+
+const errorIn = (settings: TlsSettings, name: StoreName, problem: StoreProblem): ConfigurationError & StoreProblem => ({
+  kind: 'Invalid',
+  file: settings[name]?.path ?? '',
+  line: 0,
+  key: `${settings.prefix}${name}.location`,
+  ...problem,
+})
 
 /** Reads and decrypts a store. */
 const readStore = async (file: StoreFile): Promise<Either<StoreProblem, Store>> => {

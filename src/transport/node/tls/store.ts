@@ -24,6 +24,9 @@ export interface StoreProblem {
     | 'NoRoot'
     | 'Expired'
     | 'NotYetValid'
+    | 'OtherOwner'
+    | 'OtherHost'
+    | 'OtherAuthority'
     | 'RejectedByOpenSsl'
   readonly reason: string
   readonly remedy: string
