@@ -27,6 +27,14 @@ describe('the server log', () => {
       await zab.logs(2, 'quorum.missing')
       expect(alarmsIn(zab.log).map(({ event }) => event)).toContain('quorum.missing')
     }))
+
+  it('has the remedy for a removed server, because a server that was down can miss its removal', () =>
+    simulate({ settings: ['reconfigEnabled=true'] }, async (zab) => {
+      await zab.serve(1, 2, 3)
+      await zab.stop(1, 2, 3)
+      zab.start(3)
+      await zab.logs(3, 'quorum.awaited', 3, '#add-or-remove-a-server')
+    }))
 })
 
 it('keeps a session and its ephemeral node after the leader crashes', () =>
