@@ -70,6 +70,7 @@ const install = async () => {
     await machine(id).run(setUp.replaceAll('server.1', `server.${id}`))
   }
   await untilHealthy()
+  await machine(1).run(commandsIn('monitoring.md', 'Check one server')[0] ?? expect.fail())
   for (const line of commandsIn('install.md', 'Connect clients').join().split('\n').slice(1)) await run(line)
   return { copy, desk, machine, machines, run, start, untilHealthy }
 }
