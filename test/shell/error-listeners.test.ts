@@ -85,7 +85,7 @@ const TABLE: Readonly<Record<string, Entry>> = {
     listens: [/child\.on\('error'/, /child\.stdin\?\.on\('error'/, /log\.on\('error'/],
   },
   'oracle/runners/launcher/ports.ts': { makers: 2, listens: [/server\.once\('error'/, /socket\.on\('error'/] },
-  'tools/backup/old-servers.ts': { makers: 1, listens: [/\.on\('error'/] },
+  'src/operator/restore/old-servers.ts': { makers: 1, listens: [/\.on\('error'/] },
   // The HTTP request receives the errors of its socket.
   'src/operator/node/admin-snapshot.ts': { makers: 1, listens: [/outgoing\.on\('response', resolve\)\.on\('error'/] },
   // These two use the standard streams, which the entry point guards for all commands.

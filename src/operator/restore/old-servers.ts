@@ -2,12 +2,12 @@
  * Finds the servers that must not run during a restore. A running old ensemble would keep acknowledging writes, which
  * the restored one lacks. A running new one may rely on writes that the restored server had.
  */
-import type { Configuration, Member, ServerId } from '../../src/core/configuration.js'
-import { codeOf } from '../../src/host/runtime/problem.js'
-import { isWildcardHost, showAddress } from '../../src/service/configuration/host.js'
-import { addressesOf } from '../../src/service/configuration/server-line.js'
-import type { Address } from '../../src/transport/address.js'
-import { plaintext } from '../../src/transport/node/network.js'
+import type { Configuration, Member, ServerId } from '../../core/configuration.js'
+import { codeOf } from '../../host/runtime/problem.js'
+import { isWildcardHost, showAddress } from '../../service/configuration/host.js'
+import { addressesOf } from '../../service/configuration/server-line.js'
+import type { Address } from '../../transport/address.js'
+import { plaintext } from '../../transport/node/network.js'
 import type { OldData } from './old-data.js'
 
 /**
