@@ -12,8 +12,8 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 /** The source code of the server and of `zab start`. */
 const SOURCE_PATHS = [
   ...['host', 'storage', 'transport', 'shell', 'client/shell', 'client/node'].map((folder) => `src/${folder}`),
+  'src/operator',
   'oracle/runners/launcher',
-  'tools/backup',
   'tools/local',
   'tools/cli/start',
   'tools/cli/commands/start.ts',

@@ -136,7 +136,7 @@ describe('a server that loads', () => {
       } as const
       // These connections reach the limit.
       await Promise.all([open(server[name]), open(server[name])])
-      expect(await findRunning([], [voter])).toContain(server[name])
+      expect(await findRunning(nodeHost, [], [voter])).toContain(server[name])
       await server.stop()
     },
   )

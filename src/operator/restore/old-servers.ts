@@ -3,11 +3,11 @@
  * the restored one lacks. A running new one may rely on writes that the restored server had.
  */
 import type { Configuration, Member, ServerId } from '../../core/configuration.js'
+import type { Network } from '../../host/host.js'
 import { codeOf } from '../../host/runtime/problem.js'
 import { isWildcardHost, showAddress } from '../../service/configuration/host.js'
 import { addressesOf } from '../../service/configuration/server-line.js'
 import type { Address } from '../../transport/address.js'
-import { plaintext } from '../../transport/node/network.js'
 import type { OldData } from './old-data.js'
 
 /**
@@ -48,12 +48,13 @@ export const isLeftOut = (local: readonly OldData[], old: Member): boolean =>
  * client connection counts as stopped only with other evidence of a proxy.
  */
 export const findRunning = async (
+  network: Pick<Network, 'dial'>,
   local: readonly OldData[],
   oldVoters: readonly Member[],
 ): Promise<string | undefined> => {
   const outcomes = new Map<string, Outcome>()
   const outcomeAt = async (address: Address): Promise<Outcome> => {
-    const outcome = outcomes.get(showAddress(address)) ?? (await probe(address))
+    const outcome = outcomes.get(showAddress(address)) ?? (await probe(network, address))
     outcomes.set(showAddress(address), outcome)
     return outcome
   }
@@ -99,10 +100,10 @@ const CONNECT_TIMEOUT_MS = 2500
 const OPEN_AFTER_MS = 500
 
 /** Sends nothing, because a running server may close a connection after its first byte. */
-const probe = (address: Address): Promise<Outcome> =>
+const probe = (network: Pick<Network, 'dial'>, address: Address): Promise<Outcome> =>
   new Promise((resolve) => {
     if (address.port === 0) return resolve('Unreachable')
-    const socket = plaintext.dial(address)
+    const socket = network.dial(address)
     const end = (outcome: Outcome): void => {
       clearTimeout(timer)
       socket.destroy()

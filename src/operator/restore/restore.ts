@@ -8,39 +8,51 @@
  * - Clients that have seen writes newer than the backup can connect, and learn that their sessions have ended (SESS-3).
  * - An old Apache ZooKeeper server is not ignored, but elections prefer every restored server to it (ELEC-1).
  */
-import { statSync } from 'node:fs'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
-import { epochLimits, RESERVED_EPOCH } from '../../server/peers/claims.js'
-import { epochInId } from '../../server/peers/identity.js'
-import type { Member, ServerId } from '../../core/configuration.js'
-import type { Epoch, Zxid } from '../../core/zxid.js'
-import * as Zxids from '../../core/zxid.js'
-import { configurationIn } from '../../service/configuration/data.js'
-import { nodeCount } from '../../service/database.js'
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
-import { writeMissingMyId } from '../../storage/my-id-writer.js'
-import { nodeHost } from '../../shell/node/host.js'
-import { nodeFileSystem } from '../../storage/node/file-system.js'
+import type { Member, ServerId } from '../../core/configuration.js'
+import type { Zxid } from '../../core/zxid.js'
+import * as Zxids from '../../core/zxid.js'
+import type { Host } from '../../host/host.js'
+import { problemOf } from '../../host/runtime/problem.js'
+import { historyIdIn } from '../../server/peers/history-id.js'
+import { epochInId } from '../../server/peers/identity.js'
+import { configurationIn } from '../../service/configuration/data.js'
+import { showError } from '../../service/configuration/error.js'
+import { nodeCount } from '../../service/database.js'
 import { showDamage, StorageFailure } from '../../storage/error.js'
-import { acquireLocks } from '../../storage/node/lock.js'
+import { writeMissingMyId } from '../../storage/my-id-writer.js'
 import { restoredDatabase, restoreDirectory } from '../../storage/restore.js'
-import type { Backup } from '../backup/backup-file.js'
-import { drawId, isIdOf } from './ensemble-id.js'
-import { keepAside, type OldData, readOldData, versionIn } from './old-data.js'
+import type { Backup, SnapshotHost } from '../backup/backup-file.js'
+import { chooseId, type IdOptions } from './choose-id.js'
+import { ID_RANDOM_BYTES } from './ensemble-id.js'
+import { keepAside } from './keep-aside.js'
+import { type OldData, readOldData, versionIn } from './old-data.js'
 import { findRunning, isLeftOut, newMembersOf, oldVotersOf } from './old-servers.js'
-import { UNFINISHED_RESTORE } from '../backup/read-directory.js'
+import { type RestoreFailure, stillRunning } from './failure.js'
+import { type ReadConfiguration, readTarget, type Target, writeId } from './zoo-cfg.js'
 
-export interface RestoreOptions {
-  /** The id that the first restore drew, or `new` to draw one. By default, only the lowest server id may draw one. */
-  readonly ensembleId?: string
-  /** The highest epoch that the old ensemble is known to have reached. */
-  readonly reached: Epoch
+/** The parts of a `Host` that a restore needs. */
+export type RestoreHost = SnapshotHost & Pick<Host, 'dial' | 'files' | 'lock' | 'randomBytes'>
+
+export interface RestoreOptions extends IdOptions {
   /** The new ensemble is a separate copy, so the backup's servers may keep running. */
   readonly clone?: true
 }
 
+export interface RestoreRequest extends RestoreOptions {
+  /** The zoo.cfg of each server on this host. */
+  readonly zooCfgs: readonly string[]
+  readonly readConfiguration: ReadConfiguration
+  /** A function, because a container must read the backup before it drops root. */
+  readonly readBackup: () => Promise<Either<string, Backup>>
+  readonly warn: (text: string) => Promise<void>
+}
+
 export interface Restored {
+  /** The restored servers, as they were configured before. */
+  readonly servers: readonly StartConfiguration[]
   readonly ensembleId: string
   readonly nodes: number
   readonly backupZxid: Zxid
@@ -51,146 +63,120 @@ export interface Restored {
   readonly leftOut: readonly Member[]
   /** The last transaction of the replaced data. */
   readonly replacedZxid: Zxid
+  /** The ids of the replaced histories that differ from the backup's (RECV-16.7). */
+  readonly otherHistories: readonly string[]
   /** The folders with the replaced files. */
   readonly kept: readonly string[]
+  /** The zoo.cfg files that lack the new id. Their servers refuse to start until the operator has set it. */
+  readonly unedited: readonly string[]
 }
 
-const RUNBOOK = 'docs/runbook.md#restore'
-const STOP_PROXY = 'Stop that server first, and then any proxy that still accepts connections for it'
-const TO_REJOIN = 'To bring one server back into an ensemble that serves, see docs/troubleshooting.md#lost-disk'
-
 /**
- * Replaces the data of the given servers with the backup. They refuse to start until zoo.cfg has the new id.
- * Returns Left if the backup or the id is invalid, a server is running, or storage fails.
+ * Replaces the data of the given servers with the backup, and sets the new id in each zoo.cfg. A Right means that all
+ * files are durable. After an interruption, each server has its old data, refuses to start, or is fully restored.
  */
 export const restore = async (
-  readBackup: () => Promise<Either<string, Backup>>,
-  servers: readonly StartConfiguration[],
-  options: RestoreOptions,
-  warn: (text: string) => Promise<void>,
-): Promise<Either<string, Restored>> => {
+  host: RestoreHost,
+  request: RestoreRequest,
+): Promise<Either<RestoreFailure, Restored>> => {
+  const targets: Target[] = []
+  for (const zooCfg of request.zooCfgs) {
+    const target = await readTarget(host.files, zooCfg, request.readConfiguration)
+    if (isLeft(target)) return left({ code: 'configuration', text: target.left.map(showError).join('\n') })
+    targets.push(target.right)
+  }
   try {
-    const directories = servers.flatMap(({ dataDir, dataLogDir }) => [dataDir, dataLogDir])
-    for (const directory of directories) await nodeFileSystem.makeDirectory(directory)
-    const lock = await acquireLocks(directories)
-    for (const text of lock.unsupported ?? []) await warn(text)
-    return await restoreLocked(readBackup, servers, options).finally(lock.release)
+    const directories = targets.flatMap(({ server }) => [server.dataDir, server.dataLogDir])
+    for (const directory of directories) await host.files.makeDirectory(directory)
+    const lock = await host.lock(directories)
+    for (const text of lock.unsupported ?? []) await request.warn(text)
+    return await restoreLocked(host, targets, request).finally(lock.release)
   } catch (thrown) {
     if (!(thrown instanceof StorageFailure)) throw thrown
     const { error, message } = thrown
-    if (error.kind === 'Locked') return left(explainRunning(`another process holds ${error.path}`))
-    return left(error.kind === 'Io' ? `${showDamage(error)}. Fix the cause, and repeat this command` : message)
+    if (error.kind === 'Locked') return left(stillRunning(`another process holds ${error.path}`))
+    const text = error.kind === 'Io' ? `${showDamage(error)}. Fix the cause, and repeat this command` : message
+    return left({ code: 'storage', text })
   }
 }
 
+const STOP_PROXY = 'Stop that server first, and then any proxy that still accepts connections for it'
+
 /** All checks precede the first write, so a refusal changes no data. */
 const restoreLocked = async (
-  readBackup: () => Promise<Either<string, Backup>>,
-  servers: readonly StartConfiguration[],
-  options: RestoreOptions,
-): Promise<Either<string, Restored>> => {
+  host: RestoreHost,
+  targets: readonly Target[],
+  request: RestoreRequest,
+): Promise<Either<RestoreFailure, Restored>> => {
   // The old data comes first, so that only one tree is in memory at a time.
   const local: OldData[] = []
-  for (const server of servers) local.push(await readOldData(server))
-  const read = await readBackup()
-  if (isLeft(read)) return read
+  for (const { server } of targets) local.push(await readOldData(host, server))
+  const read = await request.readBackup()
+  if (isLeft(read)) return left({ code: 'backup', text: read.left })
   const backup = read.right
-  const oldVoters = oldVotersOf(local, configurationIn(backup.database), options.clone === true)
-  const running = await findRunning(local, oldVoters)
-  if (running !== undefined) return left(explainRunning(`${running}. ${STOP_PROXY}`))
-  const chosen = chooseId(backup, local, options)
+  const oldVoters = oldVotersOf(local, configurationIn(backup.database), request.clone === true)
+  const running = await findRunning(host, local, oldVoters)
+  if (running !== undefined) return left(stillRunning(`${running}. ${STOP_PROXY}`))
+  const chosen = chooseId(backup, local, request, host.randomBytes(ID_RANDOM_BYTES))
   if (isLeft(chosen)) return chosen
-  const ensembleId = chosen.right
-  const problem = local.map((old) => checkId(ensembleId, backup, old)).find((each) => each !== undefined)
-  if (problem !== undefined) return left(problem)
+  const outcome = outcomeOf(backup, local, oldVoters, chosen.right)
+  // This comes first, because a repeated command would no longer find the old data.
+  for (const id of outcome.otherHistories) await request.warn(explainOtherHistory(id, backup))
 
-  const zxid = Zxids.zxid(epochInId(ensembleId), backup.zxid.counter)
-  const kept: (readonly string[])[] = []
-  for (const old of local) kept.push(await keepAside(old))
-  for (const server of servers) await restoreInto(server, backup, zxid, ensembleId)
+  const kept: string[] = []
+  for (const old of local) kept.push(...(await keepAside(host.files, old)))
+  for (const { server } of local) await restoreInto(host, server, backup, outcome)
+  const unedited: string[] = []
+  for (const { zooCfg } of targets)
+    await writeId(host.files, zooCfg, outcome.ensembleId, request.readConfiguration).catch((thrown: unknown) => {
+      unedited.push(zooCfg)
+      const remedy = `The server refuses to start until you set ensembleId=${outcome.ensembleId}`
+      return request.warn(`cannot edit ${zooCfg}: ${problemOf(thrown)}. ${remedy}`)
+    })
+  return right({ ...outcome, kept, unedited })
+}
+
+/** Returns the part of the result that is known before the first write. */
+const outcomeOf = (
+  { database, zxid: backupZxid }: Backup,
+  local: readonly OldData[],
+  oldVoters: readonly Member[],
+  ensembleId: string,
+): Omit<Restored, 'kept' | 'unedited'> => {
+  const zxid = Zxids.zxid(epochInId(ensembleId), backupZxid.counter)
+  const servers = local.map(({ server }) => server)
   const ids = new Set(newMembersOf(local).map(({ id }) => id))
-  return right({
+  // The data of 0.1.0 and of Apache ZooKeeper has no id, so a missing one shows nothing.
+  const backupId = historyIdIn(database)
+  const histories = new Set(local.flatMap(({ historyId }) => historyId ?? []))
+  return {
+    servers,
     ensembleId,
-    nodes: nodeCount(restoredDatabase(backup.database, zxid)),
-    backupZxid: backup.zxid,
+    nodes: nodeCount(restoredDatabase(database, zxid)),
+    backupZxid,
     zxid,
     otherServers: [...ids].filter((id) => servers.every(({ self }) => self !== id)),
     leftOut: oldVoters.filter((voter) => isLeftOut(local, voter)),
     replacedZxid: local.map(({ last }) => last).reduce(Zxids.max, Zxids.ZERO),
-    kept: kept.flat(),
-  })
+    otherHistories: backupId === undefined ? [] : [...histories].filter((id) => id !== backupId),
+  }
 }
 
-/** Does not mention --clone, with which an operator in a hurry could start a second leader for the same clients. */
-const explainRunning = (evidence: string): string =>
-  `${evidence}. A restore replaces a whole ensemble, so all old and new servers must be stopped: see ${RUNBOOK}. ${TO_REJOIN}`
-
-/**
- * Returns the given id, or draws one. Its epoch is one step (EDGE-2) above the backup, `reached` and the local servers.
- * Only one server draws by default, so the same command on every host cannot create several ensembles.
- */
-const chooseId = (
-  backup: Backup,
-  local: readonly OldData[],
-  { ensembleId, reached }: RestoreOptions,
-): Either<string, string> => {
-  if (ensembleId !== undefined && ensembleId !== 'new')
-    return reached > 0
-      ? left('--reached applies only to the first restore. Omit it, or restore all servers again with a new id')
-      : right(ensembleId)
-  const lowest = newMembersOf(local).reduce((least, { id }) => Math.min(least, id), Infinity)
-  const first = local.find(({ server }) => ensembleId === 'new' || server.self === lowest)
-  if (first === undefined)
-    return left(
-      `--ensemble-id is missing. Restore server ${lowest} first, and run the command that it prints. ` +
-        'If that server is unavailable, see docs/hand-written.md#if-a-host-is-unavailable',
-    )
-  const known = local.reduce((highest, old) => Math.max(highest, reachedBy(old)), reached)
-  const epoch = Math.max(backup.zxid.epoch, known) + epochLimits.step
-  return epoch < RESERVED_EPOCH
-    ? right(drawId(epoch, backup, first.server.ensemble))
-    : left(
-        `epoch ${epoch} is too close to the maximum. Check --reached, and see docs/troubleshooting.md#exhausted-epochs`,
-      )
-}
-
-const reachedBy = ({ epoch, server }: OldData): Epoch => Math.max(epoch, epochInId(server.ensembleId))
-
-/** Returns an error message if the server would differ from the first restored one, has used the id, or is beyond it. */
-const checkId = (id: string, backup: Backup, old: OldData): string | undefined => {
-  const { epoch, identity, isUnused, server } = old
-  if (!isIdOf(id, backup, server.ensemble))
-    return (
-      `the id ${id} does not match this backup and the voters that server ${server.self} lists. ` +
-      'Use the same backup and server lines for every server, and the id that the first restore printed'
-    )
-  const isRepeated = identity.ensemble === UNFINISHED_RESTORE || (identity.ensemble === id && isUnused)
-  if (isRepeated && reachedBy(old) <= epochInId(id)) return undefined
-  if (identity.ensemble === id || server.ensembleId === id)
-    return (
-      `server ${server.self} already has the id ${id}, so it may have acknowledged writes that the backup lacks. ` +
-      `${TO_REJOIN}. To restore all servers again, see ${RUNBOOK}`
-    )
-  return epoch >= epochInId(id) || epochInId(server.ensembleId) + epochLimits.step > epochInId(id)
-    ? `server ${server.self} has reached epoch ${reachedBy(old)}, so zxids could fall. If this is the id of a restore in ` +
-        `progress, repeat its first command with --reached ${reachedBy(old)}, and use the new id on all other servers`
-    : undefined
-}
+const explainOtherHistory = (id: string, { database }: Backup): string =>
+  `the data that this command replaces has the id ${id}, but the backup has the id ${historyIdIn(database) ?? 'none'}. ` +
+  'The backup is from another ensemble, or older than the last restore. If you have chosen the wrong backup or host, ' +
+  'start no server, and keep the old files that this command sets aside'
 
 /** Writes the files of one server. Rejects on a storage error. */
 const restoreInto = async (
+  host: RestoreHost,
   configuration: StartConfiguration,
   { database }: Backup,
-  zxid: Zxid,
-  ensemble: string,
+  { ensembleId: ensemble, zxid }: Pick<Restored, 'ensembleId' | 'zxid'>,
 ): Promise<void> => {
   const { dataDir, self } = configuration
-  const directory = { host: nodeHost, fileSystem: nodeFileSystem, dataDirectory: versionIn(dataDir) }
-  await writeMissingMyId(nodeFileSystem, configuration)
+  const directory = { host, fileSystem: host.files, dataDirectory: versionIn(dataDir) }
+  await writeMissingMyId(host.files, configuration)
   if (configuration.standalone) await restoreDirectory(directory, database, zxid, { ensemble })
   else await restoreDirectory(directory, database, zxid, { ensemble, server: self }, configuration)
 }
-
-/** Returns the restored directories that belong to root. A server running as another user cannot use them. */
-export const ownedByRoot = ({ dataDir, dataLogDir }: StartConfiguration): readonly string[] =>
-  [...new Set([dataDir, dataLogDir])].filter((directory) => statSync(versionIn(directory)).uid === 0)

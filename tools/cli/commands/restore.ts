@@ -3,7 +3,7 @@
  *
  * Exit codes: 0 success, 1 invalid backup or id, running server or storage error, 2 usage error, 4 interrupted.
  */
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { showError } from '../../../src/service/configuration/error.js'
@@ -11,11 +11,9 @@ import { readStartConfiguration } from '../../../src/shell/read-configuration.js
 import type { StartConfiguration } from '../../../src/configuration/start-configuration.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
 import { dataOwnerOf, isRoot } from '../image-user.js'
-import { readEditableSync } from '../../../src/host/node/small-file.js'
-import { problemOf } from '../../../src/host/runtime/problem.js'
 import { readBackup } from '../../../src/operator/backup/backup-file.js'
-import { writeId } from '../../../src/operator/restore/ensemble-id.js'
-import { ownedByRoot, restore, type Restored, type RestoreOptions } from '../../../src/operator/restore/restore.js'
+import { versionIn } from '../../../src/operator/restore/old-data.js'
+import { restore, type Restored, type RestoreOptions } from '../../../src/operator/restore/restore.js'
 import type { AddCommand } from '../command.js'
 import { integerBetween, withExample } from '../command.js'
 import { enterImage } from '../enter-image.js'
@@ -66,36 +64,30 @@ const restoreBackup = async (file: string, flags: Flags): Promise<number> => {
   const zooCfgs = found.right
   const problem = unreadable ?? checkReadable(zooCfgs)
   if (problem !== undefined) return reportUsageError(problem)
-  const configurations: StartConfiguration[] = []
-  for (const zooCfg of zooCfgs) {
-    const read = await readStartConfiguration(nodeHost, zooCfg, process.env)
-    if (isLeft(read)) return reportUsageError(read.left.map(showError).join('\n'))
-    // The new id is written last, so refuse a file that cannot take it before any data changes.
-    const editable = readEditableSync(zooCfg)
-    if (isLeft(editable)) return reportUsageError(showError(editable.left))
-    configurations.push(read.right.configuration)
-  }
-  const directories = configurations.map(({ dataDir }) => dataDir).join(', ')
-  const warn = (text: string) => printText(`warning: ${text}\n`, process.stderr)
-  const task = await runTask(`${directories}: not yet fully restored`, () =>
-    restore(backup, configurations, flags, warn),
+  const readConfiguration = (zooCfg: string) => readStartConfiguration(nodeHost, zooCfg, process.env)
+  const task = await runTask(`${zooCfgs.join(', ')}: not yet fully restored`, () =>
+    restore(nodeHost, { ...flags, zooCfgs, readConfiguration, readBackup: backup, warn }),
   )
   if (isLeft(task)) return reportInterruption(flags, `${task.left}. Repeat this command`)
-  const restored = task.right
-  if (isLeft(restored)) return reportError(`restore failed: ${restored.left}`, EXIT.violated)
-  const unedited = await writeIds(zooCfgs, restored.right.ensembleId)
-  const isGenerated = configurations.some((each) => each.isGenerated === true)
-  const steps = showNextSteps(file, zooCfgs, flags, restored.right, isGenerated)
-  const lines = [...showOutcome(directories, restored.right), ...steps]
-  await printResult(flags, { ...summaryOf(restored.right), unedited }, lines.join('\n'))
-  for (const directory of configurations.flatMap(ownedByRoot))
-    await printText(
-      'warning: the restored files belong to root. ' +
-        `If the server runs as another user, run: chown -R USER: ${shellQuote(directory)}\n`,
-      process.stderr,
+  if (isLeft(task.right)) {
+    const { code, text } = task.right.left
+    return code === 'configuration' ? reportUsageError(text) : reportError(`restore failed: ${text}`, EXIT.violated)
+  }
+  const restored = task.right.right
+  const lines = [...showOutcome(restored), ...showNextSteps(file, zooCfgs, flags, restored)]
+  await printResult(flags, summaryOf(restored), lines.join('\n'))
+  for (const directory of restored.servers.flatMap(ownedByRoot))
+    await warn(
+      `the restored files belong to root. If the server runs as another user, run: chown -R USER: ${shellQuote(directory)}`,
     )
   return EXIT.held
 }
+
+const warn = (text: string): Promise<void> => printText(`warning: ${text}\n`, process.stderr)
+
+/** Returns the restored directories that belong to root. A server running as another user cannot use them. */
+const ownedByRoot = ({ dataDir, dataLogDir }: StartConfiguration): readonly string[] =>
+  [...new Set([dataDir, dataLogDir])].filter((directory) => statSync(versionIn(directory)).uid === 0)
 
 /** Returns the zoo.cfg files that the flags select, or a usage error. */
 const findZooCfgs = async ({ config, fromEnv }: Flags): Promise<Either<string, readonly string[]>> => {
@@ -105,19 +97,7 @@ const findZooCfgs = async ({ config, fromEnv }: Flags): Promise<Either<string, r
   return isLeft(written) ? left(written.left.map(showError).join('\n')) : right([written.right])
 }
 
-/** Sets the id in each zoo.cfg. Warns about the files that it cannot edit, and returns them. */
-const writeIds = async (zooCfgs: readonly string[], id: string): Promise<readonly string[]> => {
-  const unedited: string[] = []
-  for (const zooCfg of zooCfgs)
-    await writeId(zooCfg, id).catch((thrown: unknown) => {
-      unedited.push(zooCfg)
-      const remedy = `The server refuses to start until you set ensembleId=${id}`
-      return printText(`warning: cannot edit ${zooCfg}: ${problemOf(thrown)}. ${remedy}\n`, process.stderr)
-    })
-  return unedited
-}
-
-const summaryOf = ({ backupZxid, leftOut, replacedZxid, zxid, ...rest }: Restored): object => ({
+const summaryOf = ({ backupZxid, leftOut, replacedZxid, servers: _servers, zxid, ...rest }: Restored): object => ({
   ...rest,
   backupZxid: Zxids.show(backupZxid),
   replacedZxid: Zxids.show(replacedZxid),
@@ -125,8 +105,9 @@ const summaryOf = ({ backupZxid, leftOut, replacedZxid, zxid, ...rest }: Restore
   leftOut: leftOut.map(({ id }) => id),
 })
 
-const showOutcome = (directories: string, restored: Restored): readonly string[] => {
-  const { backupZxid, kept, leftOut, nodes, replacedZxid, zxid } = restored
+const showOutcome = (restored: Restored): readonly string[] => {
+  const { backupZxid, kept, leftOut, nodes, replacedZxid, servers, zxid } = restored
+  const directories = servers.map(({ dataDir }) => dataDir).join(', ')
   const lines = [
     `${directories}: restored ${nodes} nodes. The new zxid is ${Zxids.show(zxid)}.`,
     `In the new ensemble, all writes after zxid ${Zxids.show(backupZxid)} are lost, and all sessions have ended.`,
@@ -147,12 +128,11 @@ const showNextSteps = (
   file: string,
   [zooCfg = '']: readonly string[],
   { clone, fromEnv }: Flags,
-  { ensembleId, otherServers }: Restored,
-  isGenerated: boolean,
+  { ensembleId, otherServers, servers }: Restored,
 ): readonly string[] => {
   const start =
     `The new ensemble has ensembleId=${ensembleId}. ` +
-    (isGenerated
+    (servers.some(({ isGenerated }) => isGenerated)
       ? 'When all servers are restored, start them. Then "zab member refresh" copies this id to the folders on your workstation.'
       : "When all servers are restored, set this id wherever zoo.cfg comes from, such as ZOO_ENSEMBLE_ID or the chart's ensembleId, and start them.")
   const warnings = clone

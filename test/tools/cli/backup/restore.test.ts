@@ -7,13 +7,15 @@ import { brotliCompressSync, gzipSync } from 'node:zlib'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { type Zxid, zxid } from '../../../../src/core/zxid.js'
 import { RESERVED_EPOCH } from '../../../../src/server/peers/claims.js'
-import { empty, withLastProcessed } from '../../../../src/service/database.js'
+import { OPEN } from '../../../../src/service/acl.js'
+import { applyRecord } from '../../../../src/service/apply.js'
+import { ID_PATH } from '../../../../src/service/path.js'
+import { type Database, empty, withLastProcessed } from '../../../../src/service/database.js'
 import { nodeHost } from '../../../../src/shell/node/host.js'
 import { nodeFileSystem } from '../../../../src/storage/node/file-system.js'
 import { ioFailure } from '../../../../src/storage/file-operations.js'
 import { writeSnapshot } from '../../../../src/storage/snapshots.js'
 import { decodeSuperblock, encodeSuperblock } from '../../../../src/storage/superblock.js'
-import { plaintext } from '../../../../src/transport/node/network.js'
 import { UNFINISHED_RESTORE } from '../../../../src/operator/backup/read-directory.js'
 import { addBackup } from '../../../../tools/cli/commands/backup.js'
 import { addRestore } from '../../../../tools/cli/commands/restore.js'
@@ -23,11 +25,17 @@ import { lastLine, mentioning, messageWith } from '../../../support/messages.js'
 import { freePorts } from '../../../support/ports.js'
 import { runCommand } from '../../../support/run-command.js'
 
-const makeBackup = async (last: Zxid = zxid(3, 7)): Promise<string> => {
+const makeBackup = async (last: Zxid = zxid(3, 7), database = empty): Promise<string> => {
   const directory = { host: nodeHost, fileSystem: nodeFileSystem, dataDirectory: temporaryDirectory() }
   const file = join(directory.dataDirectory, 'backup')
-  await writeSnapshot(directory, file, last, withLastProcessed(empty, last))
+  await writeSnapshot(directory, file, last, withLastProcessed(database, last))
   return file
+}
+
+const withHistoryId = (id: string | undefined): Database => {
+  if (id === undefined) return empty
+  const node = { path: ID_PATH, data: Buffer.from(id), acl: OPEN, ephemeral: false, parentCversion: -1 }
+  return applyRecord(empty, { zxid: zxid(1, 1), timeMs: 0, sessionId: 0n }, { type: 'create', ...node }).database
 }
 
 /** Returns the zoo.cfg of a server with an empty directory. */
@@ -172,6 +180,20 @@ it('refuses even a clone while a voter that only the old files name responds', {
   expect(await restore(backup, host)).toMatchObject({ leftOut: [2, 3] })
 })
 
+it.each([
+  ['theirs', 'ours', ['ours']],
+  ['ours', 'ours', []],
+  [undefined, 'ours', []],
+  ['ours', undefined, []],
+])('compares the id %s of a backup with the id %s of the old data', async (backupId, oldId, otherHistories) => {
+  const host = await makeHost(1)
+  fs.mkdirSync(dataOf(host))
+  fs.copyFileSync(await makeBackup(zxid(3, 9), withHistoryId(oldId)), join(dataOf(host), 'snapshot.300000009'))
+  const { stderr, stdout } = await run(await makeBackup(zxid(3, 7), withHistoryId(backupId)), host, '--json')
+  expect(JSON.parse(stdout)).toMatchObject({ otherHistories })
+  expect(mentioning('ours').test(stderr)).toBe(otherHistories.length > 0)
+})
+
 it('keeps a linked version-2 in place, and removes the file initialize', async () => {
   const [host, disk] = [await makeUsedHost(1), join(temporaryDirectory(), 'disk')]
   const initialize = join(dirname(host), 'initialize')
@@ -185,13 +207,13 @@ it('keeps a linked version-2 in place, and removes the file initialize', async (
 it.each(['remove', 'rename'] as const)('completes a restore that was interrupted at any %s', async (operation) => {
   const backup = await makeBackup()
   const { ensembleId } = await restore(backup, await makeHost(1), '--reached', '2000')
-  const original = nodeFileSystem[operation]
+  const original = nodeHost.files[operation]
   for (let allowed = 0; ; allowed += 1) {
     const host = await makeUsedHost(2)
     const before = filesIn(dataOf(host))
     let calls = 0
     const spy = vi
-      .spyOn(nodeFileSystem, operation)
+      .spyOn(nodeHost.files, operation)
       .mockImplementation((from: string, to = '') =>
         calls++ < allowed ? original(from, to) : Promise.reject(ioFailure(operation, from, { message: 'injected' })),
       )
@@ -294,7 +316,7 @@ const errorOf = (code: string): Error => Object.assign(new Error(code), { code }
 it.each([errorOf('EPIPE'), new AggregateError(['ECONNREFUSED', 'ECONNRESET'].map(errorOf))])(
   'refuses if its own client port resets the attempt to connect with %s',
   async (error) => {
-    const dial = vi.spyOn(plaintext, 'dial').mockImplementation(() => new Socket().destroy(error))
+    const dial = vi.spyOn(nodeHost, 'dial').mockImplementation(() => new Socket().destroy(error))
     onTestFinished(() => dial.mockRestore())
     await expectRefusal(await makeBackup(), await makeHost(1, 'clientPort=2181', []))
   },

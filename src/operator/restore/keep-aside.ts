@@ -1,0 +1,73 @@
+/** Retires the data that a restore replaces. The caller must hold the lock on the directories. */
+import * as path from 'node:path'
+import type { Files } from '../../host/host.js'
+import { removeDurably, replaceFile } from '../../storage/file-operations.js'
+import { INITIALIZE, SUPERBLOCK } from '../../storage/names.js'
+import { BLANK, encodeSuperblock } from '../../storage/superblock.js'
+import { UNFINISHED_RESTORE } from '../backup/read-directory.js'
+import { type OldData, versionIn } from './old-data.js'
+
+const KEPT_PREFIX = 'before-restore-'
+/** The name of such a folder until it has all files. */
+const PARTIAL = 'before-restore.part'
+
+/**
+ * Moves the files to `version-2/before-restore-TIME`, which has the layout of a dataDir. It is inside `version-2`,
+ * because that may be a mount point or a link. Returns all such folders, including those of earlier attempts.
+ *
+ * After an interruption, either the old files are unchanged, or the server refuses to start. The first folder of all
+ * attempts has every old file.
+ */
+export const keepAside = async (files: Files, old: OldData): Promise<readonly string[]> => {
+  const parents = new Set([await files.realPath(old.server.dataDir), await files.realPath(old.server.dataLogDir)])
+  const folder = KEPT_PREFIX + new Date().toISOString().replaceAll(/[-:]/g, '')
+  for (const parent of parents) {
+    await files.makeDirectory(versionIn(parent))
+    await removeDurably(files, parent, INITIALIZE)
+    await linkFiles(files, versionIn(parent), folder)
+  }
+  await markUnfinished(files, old)
+  const kept: string[] = []
+  for (const directory of [...parents].map(versionIn)) {
+    for (const name of await filesIn(files, directory))
+      if (name !== SUPERBLOCK) await files.remove(path.join(directory, name))
+    await files.syncDirectory(directory)
+    for (const name of await files.list(directory))
+      if (name.startsWith(KEPT_PREFIX)) kept.push(path.join(directory, name))
+  }
+  return kept.toSorted()
+}
+
+/** Links the files of a directory into a new folder in it. Unlike renames, links never split a history between two places. */
+const linkFiles = async (files: Files, directory: string, folder: string): Promise<void> => {
+  const names = await filesIn(files, directory)
+  if (names.length === 0) return
+  const partial = path.join(directory, PARTIAL)
+  const target = versionIn(partial)
+  await files.makeDirectory(target)
+  for (const name of await files.list(target)) await files.remove(path.join(target, name))
+  for (const name of names) await files.link(path.join(directory, name), path.join(target, name))
+  for (const each of [target, partial]) await files.syncDirectory(each)
+  await files.rename(partial, path.join(directory, folder))
+  await files.syncDirectory(directory)
+}
+
+const filesIn = async (files: Files, directory: string): Promise<readonly string[]> => {
+  const names: string[] = []
+  for (const name of await files.list(directory))
+    if ((await files.typeOf(path.join(directory, name))) !== 'directory') names.push(name)
+  return names
+}
+
+/** Writes a superblock that no server accepts. It preserves the summary for a repeated restore. */
+const markUnfinished = (files: Files, { epoch, identity, last, members, server }: OldData): Promise<void> => {
+  const bytes = encodeSuperblock({
+    ...BLANK,
+    identity: { ...identity, ensemble: UNFINISHED_RESTORE },
+    standing: 'Damaged',
+    acceptedEpoch: epoch,
+    committed: last,
+    configuration: members,
+  })
+  return replaceFile(files, versionIn(server.dataDir), SUPERBLOCK, bytes)
+}
