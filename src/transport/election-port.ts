@@ -324,8 +324,8 @@ export class ElectionPort {
    * a minute (ELEC-11), so this server keeps dialling for a limited time.
    */
   private redialIfRequested(peer: Peer): void {
-    const { addressWaitMs, intervalMs } = this.options.limits
-    if (peer.requestedAtMs !== undefined && performance.now() - peer.requestedAtMs < addressWaitMs)
+    const { intervalMs, redialMs } = this.options.limits
+    if (peer.requestedAtMs !== undefined && performance.now() - peer.requestedAtMs < redialMs)
       peer.redialTimer = setTimeout(() => this.dial(peer), intervalMs)
   }
 }

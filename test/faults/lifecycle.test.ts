@@ -1,9 +1,10 @@
 /** Tests graceful shutdown, `zab start` and a new observer with real processes. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { appendFileSync, readFileSync, statSync } from 'node:fs'
+import { appendFileSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { exitCode } from '../../src/configuration/limits.js'
 import { connect } from '../support/client.js'
 import { makeEnsemble, memberLine, temporaryDirectory } from '../support/ensemble.js'
 import { get } from '../support/http.js'
@@ -11,8 +12,8 @@ import { freePorts } from '../support/ports.js'
 import { ROOT } from '../support/server-process.js'
 import { expectEqualTrees } from '../support/trees.js'
 import { untilTrue, within } from '../support/wait.js'
-import { lineWith } from '../support/messages.js'
-import { runZab } from '../support/zab-process.js'
+import { eventLine, lineWith } from '../support/messages.js'
+import { runZab, startZab } from '../support/zab-process.js'
 
 describe('SIGTERM', () => {
   it('stops each server with exit code 0 and preserves its data', async () => {
@@ -179,3 +180,14 @@ const startEnsemble = (data: string, port: number) => {
     },
   }
 }
+
+it('exits within seconds under systemd if this machine lacks its address', async () => {
+  const home = temporaryDirectory()
+  const file = join(home, 'zoo.cfg')
+  // RFC 5737 reserves this address for documentation, so no machine can bind it.
+  writeFileSync(file, `dataDir=${home}\nclientPort=2181\nclientPortAddress=192.0.2.1\nadmin.enableServer=false\n`)
+  const server = startZab(['server', file], ['env', `NOTIFY_SOCKET=${join(home, 'notify')}`])
+  const { code, output } = await server.waitForExit()
+  expect(code).toBe(exitCode.cannotListen)
+  expect(output).toMatch(eventLine('port.refused', '192.0.2.1:2181', 3))
+})

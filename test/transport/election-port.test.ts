@@ -492,9 +492,9 @@ describe('a request for a link', () => {
       vi.advanceTimersByTime(limits.intervalMs)
       return dialled.length
     }
-    vi.advanceTimersByTime(limits.addressWaitMs)
+    vi.advanceTimersByTime(limits.redialMs)
     await connect(handshakeOf(1))
-    expect(await attemptsAfterFailure(limits.addressWaitMs - limits.intervalMs - 1)).toBe(2)
+    expect(await attemptsAfterFailure(limits.redialMs - limits.intervalMs - 1)).toBe(2)
     expect(await attemptsAfterFailure(1)).toBe(2)
   })
 })

@@ -3,6 +3,7 @@ import { isatty } from 'node:tty'
 import * as E from 'fp-ts/lib/Either.js'
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
 import { exitCode, limits } from '../../configuration/limits.js'
+import type { Host } from '../../host/host.js'
 import type { Log } from '../../host/runtime/log.js'
 import { tuneForServing } from './garbage-collection.js'
 import { serveHealth } from './health-socket.js'
@@ -28,7 +29,8 @@ export const runServer = async (configuration: StartConfiguration, healthSocket?
   const stopping = makeShutdownSignal(log)
   const manager = makeServiceManager(log)
   stopping.addEventListener('abort', manager.stopping, { once: true })
-  const started = await startServer(nodeHost, configuration, log, stopping, manager.status)
+  const host = manager.isPresent ? supervisedHost : nodeHost
+  const started = await startServer(host, configuration, log, stopping, manager.status)
   if (E.isLeft(started)) return started.left
   const server = started.right
   if (healthSocket !== undefined) serveHealth(healthSocket, server.view, log)
@@ -41,6 +43,12 @@ export const runServer = async (configuration: StartConfiguration, healthSocket?
   await manager.sent()
   return code
 }
+
+/**
+ * `systemctl start` prints nothing until the server is ready or has exited, and systemd starts it again after an exit. So
+ * the server waits only briefly for its address, which may be mistyped.
+ */
+const supervisedHost: Host = { ...nodeHost, limits: { ...nodeHost.limits, addressWaitMs: 3 * limits.intervalMs } }
 
 /** Ends the process while a disk operation hangs. A normal exit would wait for the thread that runs the operation. */
 const killProcess = (log: Log): void => {

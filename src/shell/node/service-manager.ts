@@ -9,6 +9,8 @@ import { limits } from '../../configuration/limits.js'
 import type { Log } from '../../host/runtime/log.js'
 
 export interface ServiceManager {
+  /** Whether systemd has started this process, and waits for `ready`. */
+  readonly isPresent: boolean
   /**
    * Reports that the data is loaded and the ports are open. Readiness does not require a quorum, because peers may
    * start later.
@@ -29,13 +31,14 @@ export const makeServiceManager = (
   variables: Readonly<Record<string, string | undefined>> = process.env,
   program = PROGRAM,
 ): ServiceManager => {
-  const isEnabled = (variables['NOTIFY_SOCKET'] ?? '') !== ''
+  const isPresent = (variables['NOTIFY_SOCKET'] ?? '') !== ''
   let queue: Promise<void> = Promise.resolve()
   /** Sends notifications sequentially, so that the latest status arrives last. */
   const notify = (...args: readonly string[]): void => {
-    if (isEnabled) queue = queue.then(() => run(program, args, log))
+    if (isPresent) queue = queue.then(() => run(program, args, log))
   }
   return {
+    isPresent,
     ready: () => notify('--ready'),
     status: (text) => notify(`--status=${text}`),
     stopping: () => notify('STOPPING=1', '--status=stopping'),
