@@ -46,7 +46,7 @@ class FollowLoop {
   async *run(): Nodes {
     const { session, path } = this
     const { signal, timeoutMs = Infinity } = this.options
-    session.watches.followers.add(this.invalidate)
+    session.watches.removalListeners.set(this.invalidate, this.invalidate)
     session.abortListeners.add(signal, this.stop)
     session.endListeners.add(this.stop)
     try {

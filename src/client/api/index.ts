@@ -10,6 +10,11 @@ export type { CreateOperation, MultiOperation } from '../../service/request.js'
 export type { ClientInfo, WatchEventType } from '../../service/response.js'
 export type { SessionId } from '../../service/session.js'
 export type {
+  Cache,
+  CachedNode,
+  CacheEvent,
+  CacheOptions,
+  CacheState,
   Client,
   CreateNodeOptions,
   EnsembleConfiguration,
@@ -25,4 +30,4 @@ export type {
 export type { JsonWritable } from './json.js'
 export { operation } from './operation.js'
 export type { ClientCredential, ClientState, RequestOptions, SessionOptions, StateListener } from './options.js'
-export type { Stat } from './stat.js'
+export type { CachedStat, Stat } from './stat.js'

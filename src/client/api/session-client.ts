@@ -15,7 +15,9 @@ import type { ClientOperation } from '../protocol.js'
 import { createRequest, isSequential } from '../requests.js'
 import type { Watcher } from '../watches.js'
 import { kindsRemovedBy } from '../watches.js'
-import type { Client, EnsembleConfiguration, MultiResult, NodeBuffer, NodeContent, ReadOptions } from './client.js'
+import type { Client, EnsembleConfiguration, MultiResult, NodeContent, ReadOptions } from './client.js'
+import { openCache } from './cache/subtree-cache.js'
+import { bufferOf } from './content.js'
 import { follow } from './follow.js'
 import { Contender } from './lock.js'
 import { operation } from './operation.js'
@@ -92,6 +94,11 @@ export class SessionClient implements Client {
 
   follow(...values: Parameters<Client['follow']>): ReturnType<Client['follow']> {
     return follow(this, this.session, values)
+  }
+
+  async cache(...values: Parameters<Client['cache']>): ReturnType<Client['cache']> {
+    const [path, options] = validate('cache', values)
+    return openCache(new SessionClient(this.session, this.session.lockRequests), this.session, path, options)
   }
 
   async multi(...values: Parameters<Client['multi']>): ReturnType<Client['multi']> {
@@ -298,14 +305,10 @@ const MISSING_PARENT = 'the parent does not exist. Create it first, or pass { re
 const UNUSABLE_ACL =
   'new parents would get this ACL, which does not grant CREATE. Create the parent with mkdirp and another ACL, and then call create without recursive'
 
-/** Pure code otherwise avoids Node's `Buffer`. Applications expect one, and creating it has no side effect. */
-declare const Buffer: { readonly from: (memory: ArrayBuffer) => NodeBuffer }
-
 type StoredContent = Pick<Variant<ResponseBody, 'op', 'getData'>, 'data' | 'stat'>
 
-/** Copies the data, because the caller may modify it. */
 const contentOf = ({ data, stat }: StoredContent): NodeContent => ({
-  data: Buffer.from(new Uint8Array(data ?? []).buffer),
+  data: bufferOf(data),
   isNull: data === null,
   stat: statOf(stat),
 })

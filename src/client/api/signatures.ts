@@ -94,6 +94,7 @@ const signatures: Readonly<Record<Method, Signature>> = {
   exists: { path, options: read },
   children: { path, options: read },
   follow: { path, options },
+  cache: { path, options },
   getAcl: { path, options },
   setAcl: { path, acl, options: write },
   addAuth: { scheme: text, auth: textOrBytes, options },

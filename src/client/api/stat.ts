@@ -22,5 +22,15 @@ export interface Stat extends Omit<ServerStat, 'czxid' | 'mzxid' | 'pzxid'>, Jso
 export const statOf = (stat: ServerStat): Stat =>
   withJson({ ...stat, czxid: signed(stat.czxid), mzxid: signed(stat.mzxid), pzxid: signed(stat.pzxid) })
 
+/** A stat without the fields that change without a watch event for the node, which a cache cannot keep current. */
+export type CachedStat = Omit<Stat, 'pzxid' | 'cversion' | 'childCount' | 'aversion'>
+
+/** Converts the stat in a response for a cache. */
+export const cachedStatOf = (stat: ServerStat): CachedStat => {
+  const { ctimeMs, mtimeMs, version, ephemeralOwner, dataLength } = stat
+  const [czxid, mzxid] = [signed(stat.czxid), signed(stat.mzxid)]
+  return withJson({ czxid, mzxid, ctimeMs, mtimeMs, version, ephemeralOwner, dataLength })
+}
+
 /** `toBigInt` is unsigned, but the other clients read a zxid as a signed long. */
 const signed = (zxid: Zxid): bigint => BigInt.asIntN(64, toBigInt(zxid))

@@ -21,8 +21,10 @@ interface Subscriber {
 const NO_SIGNAL = {}
 
 export class WatchRegistry {
-  /** The watchers of `follow` loops. When such a watcher is removed, its loop wakes up and sets the watch again. */
-  readonly followers = new WeakSet<Watcher>()
+  /** The callbacks of recipes, by watcher. If `removeWatches` removes such a watcher, the recipe sets its watch again. */
+  readonly removalListeners = new WeakMap<Watcher, () => void>()
+  /** Called with the path of each new watch that replaces a recursive one on servers before ZooKeeper 3.9. */
+  readonly overlapListeners = new Set<(path: string) => void>()
   private readonly watchers = new WatchTable<Subscriber>()
   /** One subscriber per signal and watcher, so that repeating a call, as polling does, takes no memory. */
   private readonly subscribers = new WeakMap<object, WeakMap<Watcher, Subscriber>>()
@@ -43,6 +45,8 @@ export class WatchRegistry {
     return (reply, isCancelled) => {
       this.countPending(path, -1)
       const kind = reply && watchSetBy(request, reply)?.kind
+      if (kind === 'data' || kind === 'exist' || kind === 'persistent')
+        for (const listener of this.overlapListeners) listener(path)
       // A cancelled request may still have set a watch. That watch is an orphan, which `sweep` removes from the server.
       if (kind !== undefined && (isCancelled || signal?.aborted === true)) this.orphans.add(path)
       else if (kind !== undefined) this.add(kind, path, this.subscriberOf(watcher, signal))
@@ -56,7 +60,7 @@ export class WatchRegistry {
       if (reply?.error !== errorCode.OK && reply?.error !== errorCode.NOWATCHER) return
       for (const subscriber of this.watchers.remove(kinds, path)) {
         this.forget(subscriber, path)
-        if (this.followers.has(subscriber.watcher)) subscriber.watcher({ type: 'NodeDataChanged', path })
+        this.removalListeners.get(subscriber.watcher)?.()
       }
       this.sweep(path)
     }

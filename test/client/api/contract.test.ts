@@ -57,6 +57,7 @@ const calls: { readonly [M in Method]: Required<Parameters<Client[M]>> } = {
   exists: ['/a', read],
   children: ['/a', read],
   follow: ['/a', request],
+  cache: ['/a', request],
   getAcl: ['/a', request],
   setAcl: ['/a', OPEN, write],
   addAuth: ['digest', 'bob:secret', request],

@@ -1,0 +1,114 @@
+/** Tests the requests of a cache, against scripted responses that no simulated server gives on demand. */
+import { expect, it } from 'vitest'
+import { BATCH_READS, MAX_IN_FLIGHT } from '../../../../src/client/api/cache/batch-reader.js'
+import { AUDIT_MS, AUDIT_NODES, Replica } from '../../../../src/client/api/cache/replica.js'
+import { RETRY_MS } from '../../../../src/client/api/follow.js'
+import type { Request } from '../../../../src/service/request.js'
+import type { ResponseBody } from '../../../../src/service/response.js'
+import type { ScriptedSession } from '../scripted-session.js'
+import { connected, DATA, STAT, track } from '../scripted-session.js'
+
+const LEAF = { op: 'getData', data: null, stat: STAT } as const
+
+/** Starts a replica of `/r`, and responds until it asks for the data of that node's children. */
+const start = async (childCount: number): Promise<readonly [ScriptedSession, Replica]> => {
+  const script = await connected()
+  const replica = new Replica(script.client, script.session, '/r')
+  await script.respond('OK')
+  await script.respond({ ...LEAF, stat: { ...STAT, childCount } })
+  const children = Array.from({ length: childCount }, (_, index) => `${index}`)
+  if (childCount > 0) await script.respond({ op: 'getChildren', children })
+  return [script, replica]
+}
+
+const leavesFor = (request: Request): ResponseBody =>
+  request.op === 'multiRead' ? { op: 'multiRead', results: request.operations.map(() => LEAF) } : LEAF
+
+/** Responds as if every node were a leaf. Returns the paths that were read, and the most requests in flight. */
+const drain = async (script: ScriptedSession) => {
+  const paths: unknown[] = []
+  let mostInFlight = 0
+  while (script.requests.length > 0) {
+    const { requests } = script
+    mostInFlight = Math.max(mostInFlight, requests.length)
+    for (const request of requests)
+      for (const read of request.op === 'multiRead' ? request.operations : [request])
+        paths.push('path' in read && read.path)
+    await script.respond(...requests.map(leavesFor))
+  }
+  return { paths, mostInFlight }
+}
+
+it('loads 100,000 nodes with one read each, and bounded requests in flight', { tags: 'gate' }, async () => {
+  const [script, replica] = await start(100_000)
+  expect(script.requests[0]).toHaveProperty('operations.length', BATCH_READS)
+  const { paths, mostInFlight } = await drain(script)
+  expect([paths.length, mostInFlight]).toEqual([100_000, MAX_IN_FLIGHT])
+  expect([replica.state, replica.view.size]).toEqual(['current', 100_001])
+})
+
+it('audits a bounded number of nodes per interval, and all of them in turn', async () => {
+  const [script, replica] = await start(AUDIT_NODES + 1)
+  await drain(script)
+  await script.elapse(AUDIT_MS)
+  const first = await drain(script)
+  await script.elapse(AUDIT_MS)
+  const second = await drain(script)
+  expect([first.paths.length, new Set([...first.paths, ...second.paths]).size]).toEqual([
+    AUDIT_NODES,
+    replica.view.size,
+  ])
+})
+
+it.each(['UNIMPLEMENTED', 'MARSHALLINGERROR', 'THROTTLEDOP'] as const)(
+  'reads the nodes singly if a multiRead fails with %s',
+  async (error) => {
+    const [script, replica] = await start(2)
+    await script.respond(error)
+    expect([await drain(script), replica.state]).toEqual([
+      { paths: ['/app/r/0', '/app/r/1'], mostInFlight: 1 },
+      'current',
+    ])
+  },
+)
+
+it('reads the nodes singly if the response to a multiRead costs the connection', async () => {
+  const [script] = await start(2)
+  await script.disconnect()
+  await script.accept()
+  expect(script.ops).toEqual(['setWatches2', 'getData'])
+})
+
+it('repeats a throttled read, and stops at any other error', async () => {
+  const [script, replica] = await start(1)
+  await script.respond('THROTTLEDOP')
+  await script.elapse(RETRY_MS)
+  expect([script.ops, replica.state]).toEqual([['getData'], 'stale'])
+  await script.respond('SYSTEMERROR')
+  expect([replica.state, replica.signal.reason]).toMatchObject(['closed', { code: 'SYSTEMERROR', path: '/r/0' }])
+  expect([script.ops, script.timers.size]).toEqual([['removeWatches'], 0])
+})
+
+it('keeps a node after NodeDeleted until a read confirms that, because the next server may still have it', async () => {
+  const [script, replica] = await start(0)
+  await script.fire('NodeDeleted', '/app/r')
+  expect(replica.view.size).toBe(1)
+  await script.respond('NONODE')
+  expect(replica.view.size).toBe(0)
+})
+
+it('fails on a server that lacks addWatch', async () => {
+  const script = await connected()
+  const call = track(script.client.cache('/r'))
+  await script.respond('UNIMPLEMENTED')
+  expect([call.status, script.ops, script.timers.size]).toEqual(['UNIMPLEMENTED refused', [], 0])
+})
+
+it('stops if another watch on its root has replaced its own, as on ZooKeeper 3.8', async () => {
+  const [script, replica] = await start(0)
+  track(script.client.get('/r', () => undefined))
+  await script.respond(DATA)
+  expect(script.requests).toEqual([{ op: 'checkWatches', path: '/app/r', watcherType: 5 }])
+  await script.respond('MARSHALLINGERROR')
+  expect(replica.signal.reason).toMatchObject({ code: 'UNIMPLEMENTED', path: '/r' })
+})
