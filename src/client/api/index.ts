@@ -25,6 +25,7 @@ export type {
   NodeContent,
   ReadOptions,
   Reconfiguration,
+  UpdateOptions,
   WriteOptions,
 } from './client.js'
 export type { JsonWritable } from './json.js'

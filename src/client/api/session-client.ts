@@ -12,10 +12,11 @@ import type { Variant } from '../../wire/jute.js'
 import { fromServer, toServer } from '../connect-string.js'
 import { isError, ZooKeeperError } from '../error.js'
 import type { ClientOperation } from '../protocol.js'
+import type { Data } from '../requests.js'
 import { createRequest, isSequential } from '../requests.js'
 import type { Watcher } from '../watches.js'
 import { kindsRemovedBy } from '../watches.js'
-import type { Client, EnsembleConfiguration, MultiResult, NodeContent, ReadOptions } from './client.js'
+import type { Client, EnsembleConfiguration, MultiResult, NodeContent, ReadOptions, UpdateOptions } from './client.js'
 import { openCache } from './cache/subtree-cache.js'
 import { bufferOf } from './content.js'
 import { follow } from './follow.js'
@@ -27,6 +28,7 @@ import { authRequest } from './application-session.js'
 import type { Completion } from './requests.js'
 import { validate } from './signatures.js'
 import { statOf } from './stat.js'
+import { Update } from './update.js'
 
 export class SessionClient implements Client {
   private contenderCount = 0
@@ -74,6 +76,13 @@ export class SessionClient implements Client {
     const [path, data, options] = validate('set', values)
     const body = await this.send(this.prepare(operation.set(path, data, options?.version)), options)
     return statOf(bodyOf(body, 'setData').stat)
+  }
+
+  async update<D extends Data>(
+    ...values: [path: string, change: (node: NodeContent | undefined) => D, options?: UpdateOptions]
+  ): Promise<D> {
+    const [path, change, options = {}] = validate('update', values)
+    return new Update(this, this.session, path, change, options).run()
   }
 
   async delete(...values: Parameters<Client['delete']>): ReturnType<Client['delete']> {

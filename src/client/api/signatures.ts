@@ -24,7 +24,7 @@ import {
   text,
   textOrBytes,
 } from '../validation.js'
-import type { Client, LockOptions, ReadOptions, Reconfiguration, WriteOptions } from './client.js'
+import type { Client, LockOptions, ReadOptions, Reconfiguration, UpdateOptions, WriteOptions } from './client.js'
 import type { RequestOptions } from './options.js'
 
 /** The methods that take arguments. */
@@ -41,7 +41,8 @@ const prefix: Rule = (value, name) => path(typeof value === 'string' ? `${value}
 
 const { acl } = createRules
 const bytes = rule('a Uint8Array or null', (value) => value === null || isBytes(value))
-const data = rule(
+/** Validates the data of a node. */
+export const data = rule(
   'a string, a Uint8Array or null',
   (value) => value === null || typeof value === 'string' || isBytes(value),
 )
@@ -107,6 +108,7 @@ const signatures: Readonly<Record<Method, Signature>> = {
   reconfig: { change, options },
   addWatch: { path, watcher: callback, options: optionsOf({ recursive: flag, ...requestRules }) },
   lock: { path, options: optionsOf<LockOptions>({ acl, ...requestRules, timeoutMs: limitOrZero }) },
+  update: { path, change: callback, options: optionsOf<UpdateOptions>({ acl, ...requestRules }) },
   onStateChange: { listener: callback, options: optionsOf({ signal: abortSignal }) },
   removeWatches: { path, kind: optional(oneOf(Object.keys(watcherType))), options },
 }
@@ -117,4 +119,10 @@ export const validate = <A extends readonly unknown[]>(method: Method, values: A
   const isPrefix = method === 'create' && isRecord(values[2]) && values[2]['sequential'] === true
   checkArguments(method, isPrefix ? { ...signatures.create, path: prefix } : signatures[method], values)
   return values
+}
+
+/** Returns the result of the function of `update` if it is data, and throws BADARGUMENTS otherwise. */
+export const validateChanged = <D>(nodePath: string, result: D): D => {
+  checkArguments('update', { path, change: (value) => data(value, 'the result of change') }, [nodePath, result])
+  return result
 }

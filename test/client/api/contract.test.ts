@@ -54,6 +54,7 @@ const calls: { readonly [M in Method]: Required<Parameters<Client[M]>> } = {
   mkdirp: ['/a', { ...request, acl: undefined }],
   get: ['/a', read],
   set: ['/a', '', write],
+  update: ['/a', () => '', { ...request, acl: undefined }],
   exists: ['/a', read],
   children: ['/a', read],
   follow: ['/a', request],
