@@ -1,0 +1,126 @@
+/**
+ * A registration keeps an ephemeral node in existence across sessions.
+ *
+ * ZooKeeper has no request that deletes a node only if the caller owns it, and a new owner's node has version 0 again.
+ * So a registration never sends a delete or a set. It has sessions of its own, and removes its node by closing one.
+ */
+import { parentOf } from '../../service/path.js'
+import type { Client } from '../api/client.js'
+import { RETRY_MS } from '../api/follow.js'
+import { ignoring, retry } from '../api/retry.js'
+import { data as dataRule, path as pathRule } from '../api/signatures.js'
+import { isError, ZooKeeperError } from '../error.js'
+import type { CreateOptions, Data } from '../requests.js'
+import { createRules } from '../requests.js'
+import { abortSignal, callback, checkArguments, optionsOf } from '../validation.js'
+import { nodeClock } from './node-clock.js'
+import type { OpenSession } from './sessions.js'
+import { runInSessions } from './sessions.js'
+
+/** The options of {@link register}. */
+export interface RegisterOptions {
+  /** Cancels the wait with ABORTED. It has no effect on a registration that the call has returned. */
+  readonly signal?: AbortSignal | undefined
+  /** The ACL of the node, and of missing parents. The registration needs READ on the node. */
+  readonly acl?: CreateOptions['acl']
+}
+
+/** An ephemeral node that returns after the end of its session, and after a deletion. Always release it. */
+export interface Registration {
+  /**
+   * Fires when the node will no longer return. Its `reason` is ABORTED after `release`, and otherwise an error that
+   * {@link register} can throw. A lost connection or an expiry does not fire it.
+   */
+  readonly signal: AbortSignal
+  /**
+   * Closes the registration's session, which deletes the node. Like {@link Client.close}, it does not wait for a
+   * reconnect: without a connection, the node stays until the session times out.
+   *
+   * @throws the error that has ended the registration earlier, if there is one
+   */
+  release(): Promise<void>
+  /** Calls {@link Registration.release} at the end of an `await using` block. */
+  [Symbol.asyncDispose](): Promise<void>
+}
+
+const SIGNATURE = {
+  open: callback,
+  path: pathRule,
+  data: dataRule,
+  options: optionsOf<RegisterOptions>({ signal: abortSignal, acl: createRules.acl }),
+}
+
+/**
+ * Creates an ephemeral node and its missing parents, and creates them again whenever the node is gone. Resolves once
+ * the registration's own session owns the node. While any other session owns it, even the registration's former one,
+ * the registration waits. It also waits through outages of any length.
+ *
+ * @param open must return a new client, because the registration closes it
+ * @throws ZooKeeperError ABORTED, AUTHFAILED, NODEEXISTS if the path holds a node that is not ephemeral, or another
+ * code of {@link Client.create}
+ */
+export const register = async (
+  open: OpenSession,
+  path: string,
+  data: Data,
+  options: RegisterOptions = {},
+): Promise<Registration> => {
+  checkArguments('register', SIGNATURE, [open, path, data, options])
+  const { signal, acl } = options
+  // Later sessions must not see the caller's changes to its bytes.
+  const node = { path, data: data === null || typeof data === 'string' ? data : new Uint8Array(data), acl }
+  const ended = new AbortController()
+  const cancel = (): void => ended.abort(new ZooKeeperError('ABORTED', 'unsent', { path, cause: signal?.reason }))
+  signal?.addEventListener('abort', cancel)
+  if (signal?.aborted === true) cancel()
+  let onOwned = (): void => undefined
+  const owned = new Promise<void>((resolve) => (onOwned = resolve))
+  const running = runInSessions(open, (client, stop) => keep(client, node, stop, onOwned), { signal: ended.signal })
+  await Promise.race([owned, running.catch((error: unknown) => ended.abort(error))])
+  signal?.removeEventListener('abort', cancel)
+  if (ended.signal.aborted) {
+    await running
+    throw ended.signal.reason
+  }
+  const release = (): Promise<void> => {
+    ended.abort(new ZooKeeperError('ABORTED', 'unsent', { path, reason: 'the registration was released' }))
+    return running
+  }
+  return { signal: ended.signal, release, [Symbol.asyncDispose]: release }
+}
+
+interface RegisteredNode extends Pick<CreateOptions, 'acl'> {
+  readonly path: string
+  readonly data: Data
+}
+
+/** Creates the node whenever it is missing, until the session ends or the signal aborts. */
+const keep = async (client: Client, node: RegisteredNode, signal: AbortSignal, onOwned: () => void): Promise<void> => {
+  const { path } = node
+  const pause = (): Promise<void> => new Promise((resolve) => nodeClock.setTimeout(resolve, RETRY_MS))
+  // A lagging server could still show a persistent node that was deleted before the call.
+  await retry(() => client.sync(path, { signal }), pause)
+  for await (const found of client.follow(path, { signal })) {
+    // Only the owner that a read shows counts, so a create is safe to repeat, and its response does not matter.
+    if (found === undefined) await retry(() => create(client, node, signal), pause)
+    else if (found.stat.ephemeralOwner === client.sessionId) onOwned()
+    else if (found.stat.ephemeralOwner === 0n)
+      throw new ZooKeeperError('NODEEXISTS', 'refused', { path, reason: NOT_EPHEMERAL })
+  }
+}
+
+const NOT_EPHEMERAL = 'the node is not ephemeral, so no expiry will remove it. Delete it, or register another path'
+
+/** Resolves once the node has existed, with any owner. The watch of `follow` has then fired. */
+const create = async (client: Client, { path, data, acl }: RegisteredNode, signal: AbortSignal): Promise<void> => {
+  const options = { acl, signal, timeoutMs: Infinity }
+  for (;;) {
+    try {
+      return void (await client.create(path, data, { ...options, ephemeral: true }))
+    } catch (error) {
+      if (isError(error, 'NODEEXISTS')) return
+      if (!isError(error, 'NONODE')) throw error
+    }
+    await client.mkdirp(parentOf(path) || '/', options).catch(ignoring('NONODE'))
+  }
+}

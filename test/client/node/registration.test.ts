@@ -1,0 +1,134 @@
+/** Tests `register` on a simulated ensemble. test/interop/recipes.test.ts runs its workload on Apache ZooKeeper. */
+import { getEventListeners, once } from 'node:events'
+import { describe, expect, it } from 'vitest'
+import type { Ensemble } from '../../../simulation/testing/index.js'
+import { createEnsemble } from '../../../simulation/testing/index.js'
+import type { Client, OpenSession } from '../../../src/client/node/index.js'
+import { connect, isError, operation, READ_ONLY, register } from '../../../src/client/node/index.js'
+import { untyped } from '../../support/untyped.js'
+import { fuzzWorkload } from '../workloads/harness.js'
+import { registrationWorkload } from '../workloads/registration.js'
+
+const PATH = '/members/a'
+
+const codeOf = (error: unknown): unknown => (isError(error) ? error.code : error)
+
+interface Setting {
+  readonly ensemble: Ensemble
+  readonly open: OpenSession
+  /** The clients that `open` has returned. */
+  readonly clients: readonly Client[]
+  /** Returns the index in `clients` of the node's owner, or -1. */
+  readonly owner: () => number
+}
+
+const scenario = (program: (setting: Setting) => Promise<void>): Promise<void> => {
+  const ensemble = createEnsemble()
+  const clients: Client[] = []
+  const open = (): Client => {
+    const client = ensemble.client()
+    clients.push(client)
+    return client
+  }
+  const owner = (): number => clients.findIndex(({ sessionId }) => sessionId === ensemble.tree()[PATH]?.owner)
+  return ensemble.run(() => program({ ensemble, open, clients, owner }))
+}
+
+it('owns its node until the end of the block, whatever the signal does later', () =>
+  scenario(async ({ ensemble, open, clients, owner }) => {
+    const stop = new AbortController()
+    {
+      await using registration = await register(open, PATH, 'address', { signal: stop.signal })
+      expect(getEventListeners(stop.signal, 'abort')).toEqual([])
+      stop.abort()
+      await ensemble.sleep(1000)
+      expect([owner(), ensemble.tree()[PATH]?.data, registration.signal.aborted]).toEqual([0, 'address', false])
+    }
+    expect([ensemble.tree()[PATH], clients.map(({ state }) => state)]).toEqual([undefined, ['closed']])
+  }))
+
+it.each(['loseResponse', 'loseRequest', 'delayRequest'] as const)('keeps its session despite %s', (kind) =>
+  scenario(async ({ ensemble, open, owner }) => {
+    await ensemble.client().create('/members')
+    await ensemble.inject({ kind, path: PATH })
+    await using _ = await register(open, PATH, '')
+    expect(owner()).toBe(0)
+  }),
+)
+
+it('creates its node again after an expiry, and after a deletion with the parent, with the original bytes', () =>
+  scenario(async ({ ensemble, open, owner }) => {
+    const bytes = Buffer.from('a')
+    await using _ = await register(open, PATH, bytes)
+    bytes.fill('b')
+    await ensemble.inject({ kind: 'expireSession', client: 0 })
+    await ensemble.sleep(3000)
+    expect(owner()).toBe(1)
+    await ensemble.client().multi([operation.delete(PATH), operation.delete('/members')])
+    await ensemble.sleep(1000)
+    expect([owner(), ensemble.tree()[PATH]?.data]).toEqual([1, 'a'])
+  }))
+
+it("replaces its former session's node, which outlives an outage of the ensemble", () =>
+  scenario(async ({ ensemble }) => {
+    const clients: Client[] = []
+    const open: OpenSession = async (signal) => {
+      const client = await connect(ensemble.connectString, { signal, sessionTimeoutMs: 10_000 })
+      clients.push(client)
+      return client
+    }
+    await using _ = await register(open, PATH, '')
+    await ensemble.inject({ kind: 'crashEnsemble', ms: 40_000 })
+    while (clients.length < 2) await ensemble.sleep(500)
+    expect(ensemble.tree()[PATH]?.owner).toBe(clients[0]?.sessionId)
+    await ensemble.sleep(15_000)
+    expect(ensemble.tree()[PATH]?.owner).toBe(clients[1]?.sessionId)
+  }))
+
+it('leaves no node when it is cancelled, at whatever moment', { tags: 'gate' }, () =>
+  scenario(async ({ ensemble, open }) => {
+    await ensemble.client().create('/members')
+    const results = new Set<unknown>()
+    for (let ms = 1; ms <= 90; ms += 2) {
+      const call = register(open, PATH, '', { signal: AbortSignal.timeout(ms) })
+      results.add(await call.then((registration) => registration.release(), codeOf))
+      expect(ensemble.tree()[PATH]).toBeUndefined()
+    }
+    expect(results).toEqual(new Set(['ABORTED', undefined]))
+  }),
+)
+
+it("waits for another owner, and leaves that owner's node when it gives up", () =>
+  scenario(async ({ open, owner }) => {
+    await using _ = await register(open, PATH, 'same')
+    for (const signal of [AbortSignal.abort(), AbortSignal.timeout(10_000)])
+      expect(await register(open, PATH, 'same', { signal }).catch(codeOf)).toBe('ABORTED')
+    expect(owner()).toBe(0)
+  }))
+
+it('rejects a persistent node, a closed parent and invalid arguments, and closes its sessions', () =>
+  scenario(async ({ ensemble, open, clients }) => {
+    await ensemble.client().create('/members', '', { acl: READ_ONLY })
+    const calls = [
+      register(open, '/members', ''),
+      register(open, PATH, ''),
+      register(open, 'a', ''),
+      register(open, PATH, untyped(1)),
+      register(untyped('127.0.0.1:1'), PATH, ''),
+    ]
+    const codes = await Promise.all(calls.map((call) => call.catch(codeOf)))
+    expect(codes).toEqual(['NODEEXISTS', 'NOAUTH', 'BADARGUMENTS', 'BADARGUMENTS', 'BADARGUMENTS'])
+    expect(clients.map(({ state }) => state)).toEqual(['closed', 'closed'])
+  }))
+
+it('reports a later error through its signal and its release', () =>
+  scenario(async ({ ensemble, open }) => {
+    const registration = await register(open, PATH, '')
+    const ended = once(registration.signal, 'abort')
+    await ensemble.client().multi([operation.delete(PATH), operation.create(PATH)])
+    await ended
+    const codes = [codeOf(registration.signal.reason), await registration.release().catch(codeOf)]
+    expect(codes).toEqual(['NODEEXISTS', 'NODEEXISTS'])
+  }))
+
+describe('the workload', () => fuzzWorkload(registrationWorkload))

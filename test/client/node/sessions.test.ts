@@ -1,0 +1,122 @@
+/** Tests `runInSessions` on a simulated ensemble. */
+import { getEventListeners, once } from 'node:events'
+import { setTimeout } from 'node:timers/promises'
+import { expect, it } from 'vitest'
+import type { Ensemble } from '../../../simulation/testing/index.js'
+import { createEnsemble } from '../../../simulation/testing/index.js'
+import type { Client } from '../../../src/client/node/index.js'
+import { connect, runInSessions, ZooKeeperError } from '../../../src/client/node/index.js'
+
+type Work = Parameters<typeof runInSessions>[1]
+
+/** Runs `first` in the first session, and shuts down in the second. Returns the clients and their start times. */
+const runTwice = (first: (ensemble: Ensemble, ...run: Parameters<Work>) => Promise<unknown>) => {
+  const ensemble = createEnsemble({ sessionTimeoutMs: 20_000 })
+  const shutdown = new AbortController()
+  const runs: { readonly client: Client; readonly startMs: number; readonly paths: readonly string[] }[] = []
+  const work: Work = async (client, signal) => {
+    runs.push({ client, startMs: ensemble.nowMs(), paths: Object.keys(ensemble.tree()) })
+    if (runs.length > 1) return shutdown.abort()
+    await client.create('/own', '', { ephemeral: true })
+    return first(ensemble, client, signal)
+  }
+  return ensemble.run(async () => {
+    const error = await runInSessions(() => ensemble.client(), work, { signal: shutdown.signal }).catch(
+      (thrown: unknown) => thrown,
+    )
+    expect([getEventListeners(shutdown.signal, 'abort'), ensemble.tree()['/own']]).toEqual([[], undefined])
+    return { runs, error }
+  })
+}
+
+const lost = new ZooKeeperError('CONNECTIONLOSS', 'unknown')
+const cyclic = new Error('cyclic')
+cyclic.cause = cyclic
+
+it('starts work that returns again after a second, in a new session', async () => {
+  const { runs } = await runTwice(() => Promise.resolve())
+  expect(runs).toMatchObject([{ startMs: 0 }, { startMs: 1000, paths: [], client: { state: 'closed' } }])
+})
+
+it.each([
+  lost,
+  new ZooKeeperError('SESSIONMOVED', 'refused'),
+  new ZooKeeperError('REQUESTTIMEOUT', 'unsent'),
+  new Error('wrapped', { cause: new Error('twice', { cause: lost }) }),
+  new DOMException('without a cause', 'AbortError'),
+])('starts again after %s', async (thrown) => {
+  expect(await runTwice(() => Promise.reject(thrown))).toMatchObject({ error: undefined, runs: { length: 2 } })
+})
+
+it.each([
+  new TypeError('a bug'),
+  new ZooKeeperError('NONODE', 'refused'),
+  new ZooKeeperError('AUTHFAILED', 'refused'),
+  new ZooKeeperError('ABORTED', 'unsent', { cause: new DOMException('too slow', 'TimeoutError') }),
+  cyclic,
+  'text',
+])('closes the session and rejects after %s', async (thrown) => {
+  const { error, runs } = await runTwice(() => Promise.reject(thrown))
+  expect(error).toBe(thrown)
+  expect(runs).toMatchObject([{ client: { state: 'closed' } }])
+})
+
+it('fires the signal at an expiry, but not at a lost connection', async () => {
+  const { error, runs } = await runTwice(async (ensemble, _, signal) => {
+    await ensemble.inject({ kind: 'dropClient' })
+    await ensemble.sleep(5000)
+    expect(signal.aborted).toBe(false)
+    await ensemble.inject({ kind: 'expireSession' })
+    await setTimeout(1e6, undefined, { signal })
+  })
+  expect([error, runs.map(({ client }) => client.state)]).toEqual([undefined, ['expired', 'closed']])
+})
+
+it.each(['connection', 'node'])("leaves nothing in the next run's way after a leader has lost its %s", async (loss) => {
+  const { error, runs } = await runTwice(async (ensemble, client) => {
+    await using lock = await client.lock('/')
+    const ended = once(lock.signal, 'abort')
+    await Promise.all([ended, loss === 'node' ? client.delete(lock.path) : ensemble.inject({ kind: 'dropClient' })])
+    lock.signal.throwIfAborted()
+  })
+  expect([error, runs[1]?.paths]).toEqual([undefined, []])
+})
+
+it('does not wait for a reconnect after a bug or at the shutdown, and hides no bug behind the shutdown', () => {
+  const ensemble = createEnsemble({ sessionTimeoutMs: 20_000 })
+  const bug = new TypeError('a bug')
+  const endWith = async (isShutdown: boolean, thrown: Error): Promise<unknown> => {
+    const shutdown = new AbortController()
+    let endMs = 0
+    const work: Work = async (client) => {
+      await client.sync()
+      await ensemble.inject({ kind: 'crashEnsemble', ms: 10_000 })
+      await client.sync('/', { timeoutMs: 500 }).catch(() => undefined)
+      if (isShutdown) shutdown.abort()
+      endMs = ensemble.nowMs()
+      throw thrown
+    }
+    const call = runInSessions(() => ensemble.client(), work, { signal: shutdown.signal })
+    const error = await call.catch((each: unknown) => each)
+    expect(ensemble.nowMs() - endMs).toBeLessThan(100)
+    return error
+  }
+  return ensemble.run(async () => {
+    const errors = [await endWith(false, bug), await endWith(true, bug), await endWith(true, lost)]
+    expect(errors).toEqual([bug, bug, undefined])
+  })
+})
+
+it('keeps connecting through an outage, and cancels a connect at the shutdown', () => {
+  const ensemble = createEnsemble()
+  return ensemble.run(async () => {
+    await ensemble.inject(ensemble.servers.map((server) => ({ kind: 'crash', server })))
+    let attempts = 0
+    const open = (signal: AbortSignal): Promise<Client> => {
+      attempts += 1
+      return connect(ensemble.connectString, { signal })
+    }
+    await runInSessions(open, () => expect.unreachable(), { signal: AbortSignal.timeout(40_000) })
+    expect([attempts, Math.floor(ensemble.nowMs() / 1000)]).toEqual([3, 40])
+  })
+})
