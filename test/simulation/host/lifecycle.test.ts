@@ -29,7 +29,7 @@ describe('the server log', () => {
     }))
 
   it('has the remedy for a removed server, because a server that was down can miss its removal', () =>
-    simulate({ settings: ['reconfigEnabled=true'] }, async (zab) => {
+    simulate({ settings: 'reconfigEnabled=true' }, async (zab) => {
       await zab.serve(1, 2, 3)
       await zab.stop(1, 2, 3)
       zab.start(3)
