@@ -59,6 +59,8 @@ export interface Files extends FileSystem {
    * The name is durable after `syncDirectory`. Rejects with a StorageFailure.
    */
   readonly link: (from: string, to: string) => Promise<void>
+  /** Like `rename`, but rejects with EEXIST if `to` exists. A crash may leave both names. Only hard links make it exclusive. */
+  readonly renameToNew: (from: string, to: string) => Promise<void>
   /** Opens a regular file, which may be read-only. It never waits for a pipe. Rejects as a `FileSystem` does. */
   readonly openForReading: (path: string) => Promise<ReadableFile>
   /** Returns the type of an entry, without following a link, or undefined if it is absent. Rejects as `status` does. */

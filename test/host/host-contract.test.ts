@@ -41,6 +41,12 @@ describeContract({
     const types = await Promise.all(['', '/a', '/b', '/b/below'].map((name) => files.typeOf(root + name)))
     expect(types).toEqual(['directory', undefined, 'file', undefined])
   },
+  'renames a file to a new name, but not over another file': async ({ files, root }) => {
+    for (const name of ['a', 'b']) await replaceFile(files, root, name, Buffer.from(name))
+    await expectIoError(files.renameToNew(`${root}/a`, `${root}/b`), 'EEXIST')
+    await files.renameToNew(`${root}/b`, `${root}/c`)
+    expect([(await files.list(root)).toSorted(), ...(await files.readFile(`${root}/c`))]).toEqual([['a', 'c'], 0x62])
+  },
   'reports the space of an existing directory': async ({ files, root }) => {
     const { freeBytes, totalBytes } = await files.spaceOf(root)
     expect([freeBytes > 0, freeBytes <= totalBytes]).toEqual([true, true])

@@ -120,6 +120,8 @@ export class ProcessFiles implements Files {
 
   readonly copyAccess: Files['copyAccess'] = () => Promise.resolve()
 
+  readonly renameToNew: Files['renameToNew'] = (from, to) => this.link(from, to).then(() => this.remove(from))
+
   /** For the checks of descriptors, the file counts as one that was opened with `update`. */
   readonly openForReading: Files['openForReading'] = async (path) => {
     if ((await this.typeOf(path)) !== 'directory') return this.open(path, 'update')

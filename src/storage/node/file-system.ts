@@ -67,6 +67,18 @@ export const link = (from: string, to: string): Promise<void> =>
     await withFile(nodeFileSystem, to, (file) => file.sync())
   })
 
+/** Renames a file unless `to` exists. Without hard links, as on a FAT drive, it is a plain rename. */
+export const renameToNew: Files['renameToNew'] = (from, to) =>
+  attempt('rename', from, () =>
+    fsp.link(from, to).then(
+      () => fsp.rm(from, { force: true }),
+      (error: unknown) => {
+        if (codeOf(error) === 'EEXIST') throw error
+        return fsp.rename(from, to)
+      },
+    ),
+  )
+
 const WRITE_BITS = 0o222
 
 /** Returns the path of a file without symbolic links. Rejects if it is read-only, although root could replace it. */

@@ -239,6 +239,7 @@ const hostWith = (disk: SimulatedDisk, host: Host): Host => {
     lock: () => Promise.resolve({ check: done, release: done }),
     files: {
       ...disk,
+      renameToNew: disk.rename,
       openForReading: (path) => disk.open(path, 'update'),
       typeOf: (path) => Promise.resolve(isFile(path) ? 'file' : undefined),
       spaceOf: () => Promise.resolve({ totalBytes: Infinity, freeBytes: Infinity }),
