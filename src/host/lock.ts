@@ -8,3 +8,11 @@ export interface Lock {
   readonly check: () => Promise<void>
   readonly release: () => Promise<void>
 }
+
+/** The process that holds a lock, as another process sees it. */
+export type LockOwner =
+  | { readonly kind: 'None' }
+  | { readonly kind: 'Ready' }
+  | { readonly kind: 'NotReady'; readonly reason: string }
+  /** The lock cannot be examined, or its owner does not say whether it is ready. */
+  | { readonly kind: 'Unknown'; readonly reason: string }

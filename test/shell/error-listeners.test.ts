@@ -72,8 +72,9 @@ const TABLE: Readonly<Record<string, Entry>> = {
   },
   'src/shell/node/run.ts': { makers: 1, listens: [/process\.stdin\.once\('error'/, /surviveBrokenStreams\(\)/] },
   'src/storage/node/lock-directory.ts': {
-    makers: 2,
+    makers: 3,
     listens: [
+      /text\(\s*net\.connect\(/,
       /server\.on\('error'/,
       /net\.connect\(socketPath\)\.on\('error'/,
       /pauseOnConnect[\s\S]{0,40}socket\.on\('error'/,

@@ -1,6 +1,7 @@
 /** The lifecycle of a server process. The exit codes are defined in src/configuration/limits.ts. */
 import { isatty } from 'node:tty'
 import * as E from 'fp-ts/lib/Either.js'
+import { readinessOf } from '../../admin/ensemble.js'
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
 import { exitCode, limits } from '../../configuration/limits.js'
 import type { Host } from '../../host/host.js'
@@ -11,6 +12,7 @@ import { nodeHost } from './host.js'
 import { makeLog } from './process-log.js'
 import { makeServiceManager } from './service-manager.js'
 import { sessionKeysOf, showKeyIds } from '../../service/session-key.js'
+import { acquireLocks, type Unreadiness } from '../../storage/node/lock.js'
 import { startServer } from '../running-server.js'
 import { surviveBrokenStreams } from './standard-streams.js'
 
@@ -29,10 +31,13 @@ export const runServer = async (configuration: StartConfiguration, healthSocket?
   const stopping = makeShutdownSignal(log)
   const manager = makeServiceManager(log)
   stopping.addEventListener('abort', manager.stopping, { once: true })
-  const host = manager.isPresent ? supervisedHost : nodeHost
+  let unreadiness: Unreadiness = () => 'it is starting'
+  const lock: Host['lock'] = (directories) => acquireLocks(directories, () => unreadiness())
+  const host = { ...(manager.isPresent ? supervisedHost : nodeHost), lock }
   const started = await startServer(host, configuration, log, stopping, manager.status)
   if (E.isLeft(started)) return started.left
   const server = started.right
+  unreadiness = () => readinessOf(server.view()).find(({ holds }) => !holds)?.why
   if (healthSocket !== undefined) serveHealth(healthSocket, server.view, log)
   manager.ready()
   if (stopping.aborted) void server.stop()

@@ -10,6 +10,7 @@ import * as fs from 'node:fs/promises'
 import * as net from 'node:net'
 import * as os from 'node:os'
 import * as path from 'node:path'
+import { text } from 'node:stream/consumers'
 import { StorageFailure } from '../error.js'
 import { ioFailure } from '../file-operations.js'
 import { FILE_MODE, inheritOwner } from './file-system.js'
@@ -22,6 +23,8 @@ import { descriptorPath } from '../../host/node/procfs.js'
 export interface SocketDirectory extends LockDirectory {
   /** Returns the file's device and inode numbers, or undefined if it does not exist. */
   readonly identity: (name: string) => Promise<string | undefined>
+  /** Returns the greeting of a live socket. Rejects with Node's error, which is ABORT_ERR after a timeout. */
+  readonly readGreeting: (name: string) => Promise<string>
   /** Releases the short alias for the directory's path (see `openShortPath`). The socket keeps listening. */
   readonly close: () => Promise<void>
 }
@@ -35,8 +38,14 @@ const MAXIMUM_SOCKET_PATH_BYTES = 103
  * `announce` listens on a socket with a unique name, and `withdraw` closes that socket. `leave` releases a lock by
  * replacing its socket with an empty file. Sockets are reached through `shortPath`, because their paths have a length
  * limit.
+ *
+ * @param greet returns the text that the socket sends to each connection
  */
-export const openSocketDirectory = async (directory: string, base: string): Promise<SocketDirectory> => {
+export const openSocketDirectory = async (
+  directory: string,
+  base: string,
+  greet = (): string => '',
+): Promise<SocketDirectory> => {
   const shortPath = await openShortPath(directory, base)
   let server: net.Server | undefined
   const attempt = <A>(operation: string, name: string, work: () => Promise<A>): Promise<A> =>
@@ -49,7 +58,7 @@ export const openSocketDirectory = async (directory: string, base: string): Prom
     probe: (name) => attempt('connect', name, () => probeLockFile(shortPath.socketPath(name), locate(name))),
     announce: async () => {
       const name = uniqueName(base)
-      server = await attempt('bind a socket', name, () => listen(shortPath.socketPath(name)))
+      server = await attempt('bind a socket', name, () => listen(shortPath.socketPath(name), greet))
       await attempt('change the mode', name, () => restrictMode(locate(name)))
       await inheritOwner(locate(name))
       return name
@@ -57,12 +66,14 @@ export const openSocketDirectory = async (directory: string, base: string): Prom
     link: (from, to) => attempt('link', to, () => hardLink(locate(from), locate(to))),
     remove: (name) => attempt('remove', name, () => fs.rm(locate(name), { force: true })),
     withdraw: async () => {
-      // There are no connections to wait for, because each is closed on accept.
+      // There are no connections to wait for, because each is closed after its greeting.
       server?.close()
       server = undefined
     },
     leave: (name) => attempt('rename', name, () => replaceWithEmptyFile(locate(name), locate(uniqueName(base)))),
     identity: (name) => attempt('stat', name, () => identityOf(locate(name))),
+    readGreeting: (name) =>
+      text(net.connect({ path: shortPath.socketPath(name), signal: AbortSignal.timeout(limits.timeoutMs) })),
     close: shortPath.close,
   }
 }
@@ -184,11 +195,13 @@ const openThroughSymlink = async (directory: string, parent: string): Promise<Sh
 }
 
 /**
- * Listens on the lock socket, without keeping the process running. Each connection is closed immediately, because a
+ * Listens on the lock socket, without keeping the process running. Each connection gets the greeting and is closed. A
  * successful connect already proves that the owner is alive.
  */
-const listen = async (socketPath: string): Promise<net.Server> => {
-  const server = net.createServer({ pauseOnConnect: true }, (socket) => socket.on('error', () => undefined).destroy())
+const listen = async (socketPath: string, greet: () => string): Promise<net.Server> => {
+  const server = net.createServer({ pauseOnConnect: true }, (socket) =>
+    socket.on('error', () => undefined).end(greet(), () => socket.destroy()),
+  )
   await once(server.listen({ path: socketPath, exclusive: true }), 'listening')
   // Accepting can fail when descriptors run out. Probes then wait in the kernel's backlog and still see a live owner.
   return server.on('error', () => undefined).unref()

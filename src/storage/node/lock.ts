@@ -5,11 +5,16 @@
  * Hosts that share a file system cannot reach each other's sockets, so a second host can take the lock. The owner
  * therefore rechecks the lock periodically and before it modifies old files. Its lock file must be unchanged and must
  * still have the highest generation.
+ *
+ * The lock's socket also tells other processes whether its owner is a ready server. Unlike a port, it needs no setting and
+ * no certificate, and it cannot belong to the server of another directory.
  */
 import * as fs from 'node:fs/promises'
 import * as path from 'node:path'
 import { StorageFailure } from '../error.js'
-import type { Lock } from '../../host/lock.js'
+import type { Lock, LockOwner } from '../../host/lock.js'
+import { codeOf, problemOf } from '../../host/runtime/problem.js'
+import { plainLine } from '../../wire/plain-text.js'
 import { attempt } from './file-system.js'
 import { probeSameDirectory, openSocketDirectory, type SocketDirectory } from './lock-directory.js'
 import {
@@ -21,6 +26,15 @@ import {
 } from './lock-generations.js'
 import { LOCK } from '../names.js'
 
+/** Returns why the owner of a lock is not a ready server, or undefined if it is one. */
+export type Unreadiness = () => string | undefined
+
+const NO_SERVER: Unreadiness = () => 'a command, such as zab restore, is using the directory'
+
+/** The greeting of a ready server. Any other greeting is a reason, and release 0.1.0 sends none. */
+const READY = 'ready'
+const MAX_REASON_LENGTH = 500
+
 /**
  * Locks an existing directory. Rejects with a StorageFailure of kind Locked if another live process holds the lock.
  * Where the file system cannot hold a lock, the result protects nothing, and says so in `unsupported`.
@@ -31,9 +45,10 @@ export const acquireLock = async (
   directory: string,
   base: string = LOCK,
   between: (steps: LockDirectory) => LockDirectory = (steps) => steps,
+  unreadiness = NO_SERVER,
 ): Promise<Lock> => {
   const location = await realPath(directory)
-  const sockets = await openSocketDirectory(location, base)
+  const sockets = await openSocketDirectory(location, base, () => unreadiness() ?? READY)
   try {
     const taken = await takeOwnership(between(sockets), base)
     if (taken.kind === 'Held') throw new StorageFailure({ kind: 'Locked', path: path.join(location, taken.name) })
@@ -56,14 +71,14 @@ export const acquireLock = async (
 }
 
 /** Locks all the directories or none. Paths that lead to the same directory share one lock. */
-export const acquireLocks = async (directories: readonly string[]): Promise<Lock> => {
+export const acquireLocks = async (directories: readonly string[], unreadiness?: Unreadiness): Promise<Lock> => {
   const locations = await withoutAliases(directories)
   const locks: Lock[] = []
   const release = async (): Promise<void> => {
     for (const lock of locks) await lock.release()
   }
   try {
-    for (const location of locations) locks.push(await acquireLock(location))
+    for (const location of locations) locks.push(await acquireLock(location, LOCK, undefined, unreadiness))
   } catch (error) {
     await release()
     throw error
@@ -76,6 +91,26 @@ export const acquireLocks = async (directories: readonly string[]): Promise<Lock
     },
     release,
   }
+}
+
+/** Asks the process that has locked a directory whether it is ready. Changes no file, and never rejects. */
+export const askLockOwner = async (directory: string): Promise<LockOwner> => {
+  try {
+    const sockets = await openSocketDirectory(await realPath(directory), LOCK)
+    return await askOwner(sockets).finally(sockets.close)
+  } catch (thrown) {
+    const isIo = thrown instanceof StorageFailure && thrown.error.kind === 'Io'
+    return { kind: 'Unknown', reason: `cannot reach the lock: ${isIo ? thrown.error.code : problemOf(thrown)}` }
+  }
+}
+
+const askOwner = async (sockets: SocketDirectory): Promise<LockOwner> => {
+  const generation = highestGeneration(LOCK, await sockets.list())
+  const name = generationName(LOCK, generation)
+  if (generation === 0 || (await sockets.probe(name)) !== 'live') return { kind: 'None' }
+  const greeting = await sockets.readGreeting(name).catch((error: unknown) => `it does not respond: ${codeOf(error)}`)
+  if (greeting === '') return { kind: 'Unknown', reason: 'it does not answer, as in release 0.1.0' }
+  return greeting === READY ? { kind: 'Ready' } : { kind: 'NotReady', reason: plainLine(greeting, MAX_REASON_LENGTH) }
 }
 
 /** Returns one path per directory. A volume that is mounted twice would otherwise seem locked by another process. */

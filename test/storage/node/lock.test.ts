@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, renameSync, rmSync, statSync, symlinkSync, writ
 import { Server, Socket } from 'node:net'
 import { join } from 'node:path'
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
-import { acquireLock, acquireLocks } from '../../../src/storage/node/lock.js'
+import { acquireLock, acquireLocks, askLockOwner } from '../../../src/storage/node/lock.js'
 import { probeSameDirectory } from '../../../src/storage/node/lock-directory.js'
 import type { LockDirectory } from '../../../src/storage/node/lock-generations.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
@@ -136,4 +136,18 @@ it('treats the file of a released lock as free on a file system without sockets'
   })
   onTestFinished((await acquireLock(directory)).release)
   expect(readdirSync(directory)).toEqual(['zab.lock.2'])
+})
+
+it('tells another process whether its owner is ready', async () => {
+  const directory = temporaryDirectory()
+  const answers = [await askLockOwner(directory)]
+  // Release 0.1.0 sends no greeting.
+  for (const reason of [undefined, 'no quorum', '']) {
+    const lock = await acquireLocks([directory], () => reason)
+    answers.push(await askLockOwner(directory))
+    await lock.release()
+  }
+  answers.push(await askLockOwner(directory), await askLockOwner(join(directory, 'missing')))
+  expect(answers.map(({ kind }) => kind)).toEqual(['None', 'Ready', 'NotReady', 'Unknown', 'None', 'Unknown'])
+  expect(answers[2]).toMatchObject({ reason: 'no quorum' })
 })
