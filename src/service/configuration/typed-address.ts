@@ -37,6 +37,7 @@ const mistakeIn = (entry: string): string | undefined => {
   if (isUrl(entry)) return `is a URL. Remove ${entry.slice(0, entry.indexOf('//') + 2)}, and keep host:port`
   if (entry.startsWith('server.') && entry.includes('=')) return 'is a line of zoo.cfg. Name the host without server.N='
   if (/:\d+[\s;]+[^\s;]/.test(entry)) return 'has several addresses. Put commas between them'
+  if (/:\d+\//.test(entry)) return `has a path. Remove ${entry.slice(entry.indexOf('/'))}, and keep host:port`
   // The last group of `fd00::1:2181` could be a port or a part of the address.
   const withoutPort = entry.slice(0, Math.max(0, entry.lastIndexOf(':')))
   return !entry.startsWith('[') && [entry, withoutPort].some((host) => parseHost(host)?.includes(':'))
