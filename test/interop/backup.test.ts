@@ -193,12 +193,9 @@ describe('a backup of a data directory', () => {
       status: 2,
       stderr: expect.stringMatching(mentioning('--out', file)),
     })
-    // An existing .part file may belong to a concurrent backup or to the user.
+    // An existing .part file may belong to the user, and must not block a backup.
     writeFileSync(`${file}.second.part`, 'mine')
-    expect(runZab('backup', server.dataDirectory, '--out', `${file}.second`)).toMatchObject({
-      status: 2,
-      stderr: expect.stringContaining(`${file}.second.part`),
-    })
+    expect(runZab('backup', server.dataDirectory, '--out', `${file}.second`).status).toBe(0)
     expect(readFileSync(`${file}.second.part`, 'utf8')).toBe('mine')
     await server.stop()
     moveAside(server)

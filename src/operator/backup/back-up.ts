@@ -1,12 +1,13 @@
 /** Saves the state of a source to a new file, which gets its name only when it is durable and verified. */
 import * as path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
-import { isLeft, left } from 'fp-ts/lib/Either.js'
-import type { Host } from '../../host/host.js'
+import { isLeft, left, right } from 'fp-ts/lib/Either.js'
+import type { Files, Host } from '../../host/host.js'
 import { snapshotChunks, writeSnapshotBytes } from '../../storage/snapshots.js'
 import { type Backup, type SnapshotHost, verifyBackup } from './backup-file.js'
-import { blame, type BackupFailure, failureOf } from './failure.js'
+import { BackupError, type BackupFailure, failureOf } from './failure.js'
 import { type DirectorySource, readDirectory } from './read-directory.js'
+import { type AskOwner, checkOwner } from './readiness.js'
 
 /** The parts of a `Host` that a backup needs. */
 export type BackupHost = SnapshotHost & Pick<Host, 'files' | 'randomBytes'>
@@ -14,16 +15,23 @@ export type BackupHost = SnapshotHost & Pick<Host, 'files' | 'randomBytes'>
 /** Obtains a state, and returns the bytes of its snapshot. A rejection, also while iterating, says what to do. */
 export type Source = () => Promise<Iterable<Uint8Array> | AsyncIterable<Uint8Array>>
 
-/** Returns the source that reads a server's files. The server may be running. */
+/** Receives the temporary file of a backup, so that the caller can delete it after an interruption. */
+export type OnPart = (part: string) => void
+
+/**
+ * Returns the source that reads a server's files. The server may be running.
+ * @param askOwner if given, a running server must be ready, unless the source may be incomplete
+ */
 export const directorySource =
-  (host: SnapshotHost, source: DirectorySource): Source =>
+  (host: SnapshotHost, source: DirectorySource, askOwner?: AskOwner): Source =>
   async () => {
+    const dataDir = path.dirname(source.location.dataDirectory)
+    const { failure, warning } = askOwner ? checkOwner(dataDir, await askOwner(), source.allowsIncomplete) : {}
+    if (failure !== undefined) throw new BackupError(failure)
+    if (warning !== undefined) source.warn(warning)
     const database = await readDirectory(host, source)
     return snapshotChunks(database.lastProcessed, database, false, host.limits.sliceBytes)
   }
-
-/** Returns the temporary name of a backup in progress. A killed process leaves this file behind. */
-export const partOf = (file: string): string => `${file}.part`
 
 /** Returns true if `file` is absent or an empty regular file. A backup never replaces a device, pipe or link. */
 export const isReplaceable = async ({ files }: Pick<Host, 'files'>, file: string): Promise<boolean> => {
@@ -31,34 +39,88 @@ export const isReplaceable = async ({ files }: Pick<Host, 'files'>, file: string
   return type === undefined || (type === 'file' && (await files.status(file))?.size === 0)
 }
 
-/** Saves the source's state as `file`, whose directory must exist. Never rejects, and never replaces data. */
-export const backUp = (host: BackupHost, source: Source, file: string): Promise<Either<BackupFailure, Backup>> =>
-  save(host, source, file).catch((thrown: unknown) => left(failureOf('target', thrown)))
-
-const save = async (host: BackupHost, source: Source, file: string): Promise<Either<BackupFailure, Backup>> => {
+/**
+ * Saves the source's state as `file`, whose directory must exist. Never rejects, and never replaces data. Of two
+ * concurrent backups with one name, the first to finish succeeds.
+ */
+export const backUp = async (
+  host: BackupHost,
+  source: Source,
+  file: string,
+  onPart?: OnPart,
+): Promise<Either<BackupFailure, Backup>> => {
   const { files } = host
-  const [dataDirectory, part] = [path.dirname(file), partOf(file)]
-  // Exclusive creation keeps two backups with the same name from writing to one file.
-  await (await files.open(part, 'create')).close()
-  try {
-    await writeSnapshotBytes({ host, fileSystem: files, dataDirectory }, part, chunksOf(source))
-    const backup = await verifyBackup(host, part, (reason) => `${reason}. Repeat the backup`)
-    // The check reads the kernel's copy of what was just written, so the disk cannot have changed it.
-    if (isLeft(backup)) return left({ side: 'source', text: `the source gave no usable snapshot: ${backup.left}` })
-    if (!(await isReplaceable(host, file)))
-      return left({ side: 'target', text: `${file} was created during the backup. Choose another name` })
-    await files.rename(part, file)
-    await files.syncDirectory(dataDirectory)
+  const publish = async (part: string, backup: Backup): Promise<Backup> => {
+    if ((await files.typeOf(file)) === undefined) await files.renameToNew(part, file)
+    else if (await isReplaceable(host, file)) await files.rename(part, file)
+    else throw new BackupError(taken(file))
+    await files.syncDirectory(path.dirname(file))
+    // No other backup can get this name any more. A leftover that cannot be deleted does not spoil this backup.
+    await removeParts(files, file).catch(() => undefined)
     return backup
-  } finally {
-    await files.remove(part)
   }
+  try {
+    return right(await withVerifiedPart(host, source, file, publish, onPart))
+  } catch (thrown) {
+    const failure = failureOf('target', thrown)
+    // The backup that has won has also deleted the temporary file of this one.
+    const hasLost = ['EEXIST', 'ENOENT'].includes(failure.code) && !(await isReplaceable(host, file).catch(() => true))
+    return left(hasLost ? taken(file) : failure)
+  }
+}
+
+const taken = (file: string): BackupFailure => ({
+  side: 'target',
+  code: 'taken',
+  text: `${file} was created during the backup. Choose another name`,
+})
+
+/**
+ * Writes the source's state to a temporary file beside `file`, verifies it, and lets `publish` rename it. Each backup has
+ * its own temporary file, so it depends neither on a concurrent backup nor on a killed one.
+ */
+export const withVerifiedPart = async <A>(
+  host: BackupHost,
+  source: Source,
+  file: string,
+  publish: (part: string, backup: Backup) => Promise<A>,
+  onPart?: OnPart,
+): Promise<A> => {
+  const part = `${file}.${Buffer.from(host.randomBytes(PART_ID_BYTES)).toString('hex')}.part`
+  onPart?.(part)
+  try {
+    const directory = { host, fileSystem: host.files, dataDirectory: path.dirname(file) }
+    await writeSnapshotBytes(directory, part, chunksOf(source))
+    const backup = await verifyBackup(host, part, (reason) => `${reason}. Repeat the backup`)
+    // The check reads the kernel's copy of what was just written, so the target's disk cannot have changed it.
+    if (isLeft(backup))
+      throw new BackupError({
+        side: 'source',
+        code: 'invalid',
+        text: `the source gave no usable snapshot: ${backup.left}`,
+      })
+    return await publish(part, backup.right)
+  } catch (thrown) {
+    await host.files.remove(part).catch(() => undefined)
+    throw thrown
+  }
+}
+
+const PART_ID_BYTES = 4
+const PART_SUFFIX = /^\.[0-9a-f]{8}\.part$/
+
+/** Deletes the temporary files of all backups to `file`. */
+export const removeParts = async (files: Files, file: string): Promise<void> => {
+  const [directory, base] = [path.dirname(file), path.basename(file)]
+  for (const name of await files.list(directory))
+    if (name.startsWith(base) && PART_SUFFIX.test(name.slice(base.length)))
+      await files.remove(path.join(directory, name))
 }
 
 async function* chunksOf(source: Source): AsyncGenerator<Uint8Array, void> {
   try {
     yield* await source()
   } catch (thrown) {
-    blame('source')(thrown)
+    throw new BackupError(failureOf('source', thrown))
   }
 }

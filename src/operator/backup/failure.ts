@@ -5,6 +5,8 @@ import { showDamage, StorageFailure } from '../../storage/error.js'
 export interface BackupFailure {
   /** The source is the server or its files, and the target is the place of the backup. */
   readonly side: 'source' | 'target'
+  /** The name of a system error, such as ENOSPC, or of a refusal, such as `not-ready`. */
+  readonly code: string
   /** The place, the reason and the remedy. */
   readonly text: string
 }
@@ -19,18 +21,13 @@ export class BackupError extends Error {
 /** Explains an error of an operation on `side`. A BackupError keeps its own side. */
 export const failureOf = (side: BackupFailure['side'], thrown: unknown): BackupFailure => {
   if (thrown instanceof BackupError) return thrown.failure
-  if (!(thrown instanceof StorageFailure) || thrown.error.kind !== 'Io') return { side, text: problemOf(thrown) }
+  if (!(thrown instanceof StorageFailure) || thrown.error.kind !== 'Io')
+    return { side, code: 'failed', text: problemOf(thrown) }
   // The remedies of storage are for a server, which a backup must never be the reason to restart.
   const explain = side === 'source' ? explainSource : explainTarget
-  return { side, text: explain(showDamage(thrown.error), thrown.error.code) }
+  const { code } = thrown.error
+  return { side, code, text: explain(showDamage(thrown.error), code) }
 }
-
-/** Returns a handler that rejects with a BackupError for `side`. */
-export const blame =
-  (side: BackupFailure['side']) =>
-  (thrown: unknown): never => {
-    throw new BackupError(failureOf(side, thrown))
-  }
 
 const DENIED: readonly string[] = ['EACCES', 'EPERM']
 const FULL: readonly string[] = ['ENOSPC', 'EDQUOT', 'EFBIG']
@@ -42,7 +39,7 @@ const explainSource = (problem: string, code: string): string =>
     : "Check the disk of the server's data, or back up another server")
 
 const explainTarget = (problem: string, code: string): string =>
-  `cannot write the backup: ${problem}. ${remedyForTarget(code)}, or choose another --out`
+  `cannot write the backup: ${problem}. ${remedyForTarget(code)}`
 
 const remedyForTarget = (code: string): string => {
   if (FULL.includes(code)) return "Make room on the backup's disk"

@@ -1,28 +1,37 @@
 /**
- * `zab backup <source> --out <file>` saves a consistent snapshot from a running server or from its files.
+ * `zab backup <source> --out <file>` saves a consistent snapshot from a running server or from its files. With `--keep`
+ * instead, it maintains the server's daily backups.
  *
  * Exit codes: 0 written and verified, 1 failed, 2 usage error, 4 interrupted.
  */
 import { existsSync, rmSync } from 'node:fs'
-import { type Either, isLeft, left, map, right } from 'fp-ts/lib/Either.js'
+import { dirname } from 'node:path'
+import { Option } from 'commander'
+import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { locateArgument, type Location } from '../../../oracle/runners/directories/location.js'
 import { LOCAL_SERVER } from '../../../src/client/connect-string.js'
+import * as Zxids from '../../../src/core/zxid.js'
+import type { Host } from '../../../src/host/host.js'
+import { backUp, directorySource, isReplaceable, type OnPart } from '../../../src/operator/backup/back-up.js'
+import { backUpDaily, type DailyResult } from '../../../src/operator/backup/back-up-daily.js'
+import type { Backup } from '../../../src/operator/backup/backup-file.js'
+import type { BackupFailure } from '../../../src/operator/backup/failure.js'
+import type { AskOwner } from '../../../src/operator/backup/readiness.js'
+import { type AdminServer, adminSource } from '../../../src/operator/node/admin-snapshot.js'
 import { historyIdIn } from '../../../src/server/peers/history-id.js'
 import { parsePort } from '../../../src/service/configuration/host.js'
 import { isUrl, parseTypedAddress } from '../../../src/service/configuration/typed-address.js'
-import { plaintext } from '../../../src/transport/node/network.js'
-import { backUp, directorySource, isReplaceable, partOf, type Source } from '../../../src/operator/backup/back-up.js'
-import { adminSource } from '../../../src/operator/node/admin-snapshot.js'
-import type { Host } from '../../../src/host/host.js'
-import { nodeHost } from '../../../src/shell/node/host.js'
-import { privateFileSystem } from '../../../src/storage/node/file-system.js'
-import * as Zxids from '../../../src/core/zxid.js'
 import { nodeCount } from '../../../src/service/database.js'
+import { pluralize } from '../../../src/service/format.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
 import { compressionOf } from '../../../src/storage/compression.js'
+import { privateFileSystem } from '../../../src/storage/node/file-system.js'
+import { askLockOwner } from '../../../src/storage/node/lock.js'
+import { plaintext } from '../../../src/transport/node/network.js'
 import type { AccessFlags } from '../client/credentials.js'
 import { credentialsOf, dialOf, withAuth, withTls } from '../client/credentials.js'
 import type { AddCommand } from '../command.js'
-import { withExample } from '../command.js'
+import { integerBetween, withExample } from '../command.js'
 import { EXIT } from '../exit-code.js'
 import {
   reportError,
@@ -35,25 +44,27 @@ import {
 import { reportInterruption, runTask } from '../task.js'
 
 interface Flags extends AccessFlags {
-  readonly out: string
+  readonly out?: string
+  readonly keep?: number
   readonly allowIncomplete?: true
   readonly json?: true
 }
 
-/** A backup belongs to the user who takes it, and not to the owner of its directory. */
-const host: Host = { ...nodeHost, files: { ...nodeHost.files, ...privateFileSystem } }
+const MAX_KEPT = 10_000
 
 /** Registers `zab backup`. */
 export const addBackup: AddCommand = (program, finish) => {
+  const keep = new Option('--keep <number>', 'save daily to DATADIR-backups, and keep this many')
   const command = program
     .command('backup')
     .description('Save the state of an ensemble to a file')
     .argument('<source>', 'host:port of an admin server, or a zoo.cfg, dataDir or dataDir:dataLogDir')
-    .requiredOption('--out <file>', 'write the backup to this new file')
-    .option('--allow-incomplete', 'save the readable state of damaged or incomplete files')
+    .option('--out <file>', 'write the backup to this new file')
+    .addOption(keep.argParser(integerBetween(1, MAX_KEPT)).conflicts(['out', 'allowIncomplete']))
+    .option('--allow-incomplete', 'save damaged or incomplete files, or an unready server')
     .option('--json', 'print the summary as JSON')
   withTls(withAuth(command, 'digest:user:password of the superuser')).action(async (source: string, flags: Flags) =>
-    finish(await runBackup(source, flags)),
+    finish(await (flags.keep === undefined ? saveOne(source, flags) : saveDaily(source, flags.keep, flags))),
   )
   withExample(
     command,
@@ -61,35 +72,96 @@ export const addBackup: AddCommand = (program, finish) => {
   )
 }
 
-/** Validates the arguments, writes the backup and returns the exit code. */
-const runBackup = async (source: string, flags: Flags): Promise<number> => {
+/** A single backup belongs to the user who takes it, and not to the owner of its directory. */
+const privateHost: Host = { ...nodeHost, files: { ...nodeHost.files, ...privateFileSystem } }
+
+/** Validates the arguments, writes one backup and returns the exit code. */
+const saveOne = async (argument: string, flags: Flags): Promise<number> => {
   const { out } = flags
+  if (out === undefined) return reportUsageError('--out is missing. Name a new file, as in --out monday.snapshot')
   const problem = await checkOutput(out)
   if (problem !== undefined) return reportUsageError(problem)
-  const from = chooseSource(source, flags)
-  if (isLeft(from)) return reportUsageError(from.left)
-  const task = await runTask(`${out} is not yet written and verified`, () => backUp(host, from.right, out))
+  const chosen = chooseSource(argument, flags)
+  if (isLeft(chosen)) return reportUsageError(chosen.left)
+  const from = chosen.right
+  const allowsIncomplete = flags.allowIncomplete === true
+  const source =
+    'address' in from
+      ? adminSource(from)
+      : directorySource(nodeHost, { location: from, allowsIncomplete, warn }, askOwnerOf(from))
+  const work = (onPart: OnPart) => backUp(privateHost, source, out, onPart)
+  return run(flags, out, work, (backup) => describeSaved(out, backup))
+}
+
+/** Saves the backup of the day, if it is due, and returns the exit code. */
+const saveDaily = async (argument: string, count: number, flags: Flags): Promise<number> => {
+  const chosen = chooseSource(argument, flags)
+  if (isLeft(chosen)) return reportUsageError(chosen.left)
+  const location = chosen.right
+  if ('address' in location)
+    return reportUsageError(`--keep needs the server's files, but ${argument} is an address. Pass its zoo.cfg`)
+  const work = (onPart: OnPart) =>
+    backUpDaily(nodeHost, { location, count, askOwner: askOwnerOf(location), onPart, warn })
+  return run(flags, 'the backup', work, describeDaily)
+}
+
+const askOwnerOf =
+  ({ dataDirectory }: Location): AskOwner =>
+  () =>
+    askLockOwner(dirname(dataDirectory))
+
+interface Summary {
+  readonly facts: object
+  readonly lines: readonly string[]
+}
+
+/** Runs a backup, prints its outcome and returns the exit code. */
+const run = async <Result>(
+  flags: Flags,
+  name: string,
+  work: (onPart: OnPart) => Promise<Either<BackupFailure, Result>>,
+  describe: (result: Result) => Summary,
+): Promise<number> => {
+  const parts: string[] = []
+  const task = await runTask(`${name} is not yet written and verified`, () => work((part) => parts.push(part)))
   if (isLeft(task)) {
-    rmSync(partOf(out), { force: true })
-    return await reportInterruption(flags, task.left)
+    for (const part of parts) rmSync(part, { force: true })
+    return reportInterruption(flags, task.left)
   }
-  const written = task.right
-  if (isLeft(written)) return reportFailure(written.left.text)
-  const { database, zxid } = written.right
-  const historyId = historyIdIn(database)
-  const summary = { file: out, zxid: Zxids.show(zxid), nodes: nodeCount(database), historyId }
-  const origin = historyId === undefined ? '' : `\nThe data has the id ${historyId}`
-  await printResult(flags, summary, `${out}: saved ${summary.nodes} nodes, up to zxid ${Zxids.show(zxid)}${origin}`)
+  const outcome = task.right
+  if (isLeft(outcome)) return reportError(`backup failed: ${outcome.left.text}`, EXIT.violated)
+  const { facts, lines } = describe(outcome.right)
+  await printResult(flags, facts, lines.join('\n'))
   return EXIT.held
+}
+
+const describeSaved = (file: string, backup: Backup): Summary => {
+  const [zxid, nodes, historyId] = [Zxids.show(backup.zxid), nodeCount(backup.database), historyIdIn(backup.database)]
+  const origin = historyId === undefined ? [] : [`The data has the id ${historyId}`]
+  return {
+    facts: { file, zxid, nodes, historyId },
+    lines: [`${file}: saved ${nodes} nodes, up to zxid ${zxid}`, ...origin],
+  }
+}
+
+const describeDaily = ({ deleted, earlier, file, saved }: DailyResult): Summary => {
+  const { facts, lines } = saved
+    ? describeSaved(file, saved)
+    : { facts: { file }, lines: [`${file}: the backup of this day already exists`] }
+  const advice =
+    `${dirname(file)} has ${pluralize(earlier.length, 'backup')} from before the data was restored or replaced. ` +
+    'Delete the files earlier-* when you no longer need them'
+  return {
+    facts: { ...facts, deleted, earlier },
+    lines: [...lines, ...deleted.map((each) => `Deleted ${each}`), ...(earlier.length > 0 ? [advice] : [])],
+  }
 }
 
 /** Returns a usage error unless `out` names a new, uncompressed regular file. */
 const checkOutput = async (out: string): Promise<string | undefined> => {
-  // The backup is first written to the temporary file `partOf(out)`, which must not be overwritten either.
-  const problem =
-    checkWritable('--out', out) ?? checkNoOverwrite('--out', out) ?? checkNoOverwrite('--out', partOf(out))
+  const problem = checkWritable('--out', out) ?? checkNoOverwrite('--out', out)
   if (problem !== undefined) return problem
-  if (out === STANDARD_OUTPUT || !(await isReplaceable(host, out)))
+  if (out === STANDARD_OUTPUT || !(await isReplaceable(nodeHost, out)))
     return `--out ${out}: not a regular file. Specify a new file`
   if (compressionOf(out) === 'none') return undefined
   return `--out ${out}: compressed output is not supported. Remove the extension, and compress the file afterwards`
@@ -99,29 +171,24 @@ const checkOutput = async (out: string): Promise<string | undefined> => {
  * Interprets the argument as local files if it exists or has the form `dataDir:dataLogDir`. Otherwise it is the address
  * of an admin server. Returns Left for a usage error.
  */
-const chooseSource = (source: string, flags: Flags): Either<string, Source> => {
+const chooseSource = (source: string, flags: Flags): Either<string, Location | AdminServer> => {
   const typed = parseTypedAddress(parsePort(source) ? `${LOCAL_SERVER.host}:${source}` : source, 1, 'host:port')
   const [port] = isLeft(typed) ? [] : typed.right.ports
-  const isPair = port === undefined && source.split(':').length === 2 && !isUrl(source)
-  if (existsSync(source) || isPair)
-    return map((location: Location) =>
-      directorySource(host, {
-        location,
-        allowsIncomplete: flags.allowIncomplete === true,
-        warn,
-      }),
-    )(locateArgument(source))
+  if (existsSync(source) || (port === undefined && isPair(source))) return locateArgument(source)
   if (isLeft(typed) && source.includes(':')) return typed
   if (isLeft(typed) || port === undefined)
     return left(`${source}: not found. Specify a dataDir, a zoo.cfg, or the host:port of an admin server`)
   const [credential, ...others] = credentialsOf(flags)
   if (others.length > 0)
     return left("--auth is given twice, but an admin server takes one credential. Give only the superuser's")
-  return right(
-    adminSource({ address: { host: typed.right.host, port }, credential, dial: dialOf(flags) ?? plaintext.dial }),
-  )
+  return right({ address: { host: typed.right.host, port }, credential, dial: dialOf(flags) ?? plaintext.dial })
+}
+
+/** Tells `dataDir:dataLogDir` from a mistyped address, such as `host:8080/`. */
+const isPair = (source: string): boolean => {
+  const [first = '', second = '', ...rest] = source.split(':')
+  const isAddress = isUrl(source) || (/^\d+\//.test(second) && !existsSync(first))
+  return source.includes(':') && rest.length === 0 && !isAddress
 }
 
 const warn = (text: string): void => void process.stderr.write(`warning: ${text}\n`)
-
-const reportFailure = (why: string): number => reportError(`backup failed: ${why}`, EXIT.violated)

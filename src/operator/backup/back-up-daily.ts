@@ -1,0 +1,102 @@
+/** Saves a server's backup of the day, and deletes the surplus. The timer calls it each hour. retention.ts has the rules. */
+import * as path from 'node:path'
+import { type Either, left, right } from 'fp-ts/lib/Either.js'
+import { backupDirectoryOf, type DailyBackup, dailyBackupsIn, idInName, nameOf } from '../../admin/daily-backups.js'
+import type { Host } from '../../host/host.js'
+import { historyIdIn } from '../../server/peers/history-id.js'
+import { StorageFailure } from '../../storage/error.js'
+import { type BackupHost, directorySource, type OnPart, removeParts, withVerifiedPart } from './back-up.js'
+import type { Backup } from './backup-file.js'
+import { BackupError, type BackupFailure, failureOf } from './failure.js'
+import type { DirectorySource } from './read-directory.js'
+import { type AskOwner, requireReady } from './readiness.js'
+import { withReserve } from './reserve.js'
+import { endedBy, surplusOf, todaysBackup } from './retention.js'
+
+export interface DailyTask extends Omit<DirectorySource, 'allowsIncomplete'> {
+  readonly askOwner: AskOwner
+  /** The number of backups to keep, which is at least 1. */
+  readonly count: number
+  readonly onPart?: OnPart
+}
+
+export interface DailyResult {
+  /** The backup of this day. */
+  readonly file: string
+  /** Its content, unless an earlier run has saved it. */
+  readonly saved: Backup | undefined
+  readonly deleted: readonly string[]
+  /** The backups of earlier histories, which stay until the operator deletes them. */
+  readonly earlier: readonly string[]
+}
+
+/** The temporary files are named after this one. */
+const UNFINISHED = 'unfinished'
+
+/** Never rejects. It changes no backup unless the server is ready, both before and after the copy. */
+export const backUpDaily = async (
+  host: BackupHost & Pick<Host, 'lock'>,
+  task: DailyTask,
+): Promise<Either<BackupFailure, DailyResult>> => {
+  const directory = backupDirectoryOf(dataDirOf(task))
+  try {
+    // The directory tells the server that backups are expected, so it must exist even if none ever succeeds.
+    await host.files.makeDirectory(directory)
+    await expectReady(task)
+    const lock = await host.lock([directory])
+    const guarded = { ...host, files: withReserve(host.files, directory) }
+    return right(await update(guarded, task, directory).finally(lock.release))
+  } catch (thrown) {
+    if (!(thrown instanceof StorageFailure) || thrown.error.kind !== 'Locked') return left(failureOf('target', thrown))
+    return left({ side: 'target', code: 'busy', text: `${directory}: another backup is running. Wait until it ends` })
+  }
+}
+
+const dataDirOf = ({ location }: DailyTask): string => path.dirname(location.dataDirectory)
+
+const expectReady = async (task: DailyTask): Promise<void> => {
+  const failure = requireReady(dataDirOf(task), await task.askOwner())
+  if (failure !== undefined) throw new BackupError(failure)
+}
+
+/** Needs the lock of the directory. It also completes the deletions of a killed run. */
+const update = async (host: BackupHost, task: DailyTask, directory: string): Promise<DailyResult> => {
+  const { files } = host
+  const locate = (backup: DailyBackup): string => path.join(directory, nameOf(backup))
+  await removeParts(files, path.join(directory, UNFINISHED))
+  const before = dailyBackupsIn(await files.list(directory))
+  const today = todaysBackup(before, Date.now())
+  const { entry, saved } = today ? { entry: today, saved: undefined } : await add(host, task, directory, before)
+  // The newest name must be durable before an old one goes, even if a killed run has given it.
+  await files.syncDirectory(directory)
+  const backups = dailyBackupsIn(await files.list(directory))
+  const deleted = surplusOf(backups, task.count).map(locate)
+  for (const file of deleted) await files.remove(file)
+  return { file: locate(entry), saved, deleted, earlier: backups.filter(({ isEarlier }) => isEarlier).map(locate) }
+}
+
+/** Saves and verifies a backup. If it begins another history, first marks the existing ones as earlier. */
+const add = (
+  host: BackupHost,
+  task: DailyTask,
+  directory: string,
+  backups: readonly DailyBackup[],
+): Promise<{ readonly entry: DailyBackup; readonly saved: Backup }> => {
+  const { files } = host
+  const locate = (backup: DailyBackup): string => path.join(directory, nameOf(backup))
+  const start = { number: (backups.at(-1)?.number ?? 0) + 1, atMs: Date.now(), isEarlier: false }
+  const publish = async (part: string, saved: Backup) => {
+    await expectReady(task)
+    const historyId = historyIdIn(saved.database)
+    const entry = { ...start, zxid: saved.zxid, id: historyId && idInName(historyId) }
+    // The newest goes last, so that the next run continues after a crash.
+    for (const ended of endedBy(entry, backups)) {
+      await files.rename(locate(ended), locate({ ...ended, isEarlier: true }))
+      await files.syncDirectory(directory)
+    }
+    await files.rename(part, locate(entry))
+    return { entry, saved }
+  }
+  const source = directorySource(host, { ...task, allowsIncomplete: false })
+  return withVerifiedPart(host, source, path.join(directory, UNFINISHED), publish, task.onPart)
+}

@@ -1,0 +1,42 @@
+/**
+ * Decides when to save a daily backup, and which ones to give up. The rules keep good backups from being pushed out:
+ *
+ * - Each day, in UTC, has one backup, so repeated runs change nothing.
+ * - A backup is deleted only in exchange for a newer one, and never for its age, so a clock that jumps costs one
+ *   backup. A clock that alternates between two days costs two.
+ * - Only backups of the same history count against each other, so an empty or restored ensemble deletes nothing.
+ */
+import type { DailyBackup } from '../../admin/daily-backups.js'
+import { isAfter } from '../../core/zxid.js'
+
+const DAY_MS = 86_400_000
+
+const dayOf = (timeMs: number): number => Math.floor(timeMs / DAY_MS)
+
+const currentOf = (backups: readonly DailyBackup[]): readonly DailyBackup[] =>
+  backups.filter(({ isEarlier }) => !isEarlier)
+
+/** Returns the newest backup if it is of this day. All lists in this file begin with the oldest backup. */
+export const todaysBackup = (backups: readonly DailyBackup[], nowMs: number): DailyBackup | undefined => {
+  const newest = currentOf(backups).at(-1)
+  return newest !== undefined && dayOf(newest.atMs) === dayOf(nowMs) ? newest : undefined
+}
+
+/** Returns the backups that `next` makes earlier ones: all, if its id differs or its zxid has fallen, and otherwise none. */
+export const endedBy = (next: DailyBackup, backups: readonly DailyBackup[]): readonly DailyBackup[] => {
+  const current = currentOf(backups)
+  const newest = current.at(-1)
+  if (newest === undefined) return []
+  // A history gets its id only from its first leader of 0.2.0 or later.
+  const isContinued = (newest.id === undefined || newest.id === next.id) && !isAfter(newest.zxid, next.zxid)
+  return isContinued ? [] : current
+}
+
+/** Returns the backups to delete so that `count` remain. Those go first whose day also has a later backup. */
+export const surplusOf = (backups: readonly DailyBackup[], count: number): readonly DailyBackup[] => {
+  const current = currentOf(backups)
+  const lastOfDay = new Map(current.map((backup) => [dayOf(backup.atMs), backup]))
+  const isRepeated = (backup: DailyBackup): boolean => lastOfDay.get(dayOf(backup.atMs)) !== backup
+  const ranked = [...current.filter(isRepeated), ...current.filter((backup) => !isRepeated(backup))]
+  return ranked.slice(0, Math.max(0, current.length - count))
+}
