@@ -63,6 +63,15 @@ groups:
           summary: '{{ $labels.instance }} cannot write snapshots, so its transaction log and its startup time keep growing'
           remedy: Check for a full disk. The snapshot.failed log line contains the error.
 
+      - alert: ZabBackupOld
+        # The timer saves one backup per day, and tries again each hour. A server without the timer lacks the metric.
+        expr: zab_backup_age_seconds > 26 * 3600
+        for: 2h
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has no backup of the last 26 hours'
+          remedy: Read journalctl -u zab-backup on that host. See "Daily backups" in docs/monitoring.md.
+
       - alert: ZabFollowerBehind
         expr: zab_lag_transactions > 10000
         for: 1m

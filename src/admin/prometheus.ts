@@ -17,6 +17,8 @@ import { version } from './view.js'
 export interface ScrapeData {
   readonly view: AdminView
   readonly pauses: Pauses
+  /** The age of the newest daily backup. It is Infinity if there is none, and undefined if none is expected. */
+  readonly backupAgeMs: number | undefined
   readonly process: {
     readonly residentBytes: number
     readonly heapUsedBytes: number
@@ -181,6 +183,11 @@ export const ADDITIONAL_METRICS: readonly Family[] = [
     'zab_certificate_expiry_timestamp_seconds',
     'Expiry of each certificate, CA and revocation list in use, as Unix time.',
     ({ view }) => view.expiries().map(({ atMs, ...labels }) => ({ labels, value: atMs / MS_PER_SECOND })),
+  ),
+  gauge(
+    'zab_backup_age_seconds',
+    'Age of the newest daily backup, or +Inf if there is none. Absent without a directory for daily backups.',
+    ({ backupAgeMs }) => (backupAgeMs === undefined ? [] : [{ value: backupAgeMs / MS_PER_SECOND }]),
   ),
   gauge('process_start_time_seconds', 'Unix time at which the process started.', ({ process }) => [
     { value: process.startedAtMs / MS_PER_SECOND },

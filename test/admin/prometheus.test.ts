@@ -15,6 +15,7 @@ const scraped: ScrapeData = {
     statistics: { ...view.statistics, operations: new Map([['GETD', delays]]) },
   },
   pauses: { loopDelays: delays, collections: new Histogram([10, 100]) },
+  backupAgeMs: 1500,
   process: {
     residentBytes: 4,
     heapUsedBytes: 1,
@@ -38,6 +39,13 @@ describe('metrics', () => {
       ...['readlatency{quantile="0.99"} 99', 'readlatency_sum 5050', 'readlatency_count 100'],
     ])
     expect(linesOf('fsynctime').slice(1)).toEqual(['fsynctime_sum 3.6', 'fsynctime_count 3'])
+  })
+
+  it('report the age of the newest backup, which is infinite before the first, and absent without a timer', () => {
+    const samples = [1500, Infinity, undefined].map(
+      (backupAgeMs) => linesOf('zab_backup_age_seconds', { ...scraped, backupAgeMs })[1],
+    )
+    expect(samples).toEqual(['zab_backup_age_seconds 1.5', 'zab_backup_age_seconds +Inf', undefined])
   })
 
   it('report the process start and certificate expiry as Unix time', () => {

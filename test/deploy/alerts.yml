@@ -64,6 +64,21 @@ tests:
         eval_time: 15m
         exp_samples: []
 
+  # Server a misses a day, b has never had a backup, c fails only its first attempt, and d saves one per day.
+  - name: daily backups
+    interval: 5m
+    input_series:
+      - { series: 'zab_backup_age_seconds{job="zab",instance="a"}', values: '90000+300x40' }
+      - { series: 'zab_backup_age_seconds{job="zab",instance="b"}', values: 'Inf+0x40' }
+      - { series: 'zab_backup_age_seconds{job="zab",instance="c"}', values: 'Inf+0x13 0+300x26' }
+      - { series: 'zab_backup_age_seconds{job="zab",instance="d"}', values: '78000+300x30 0+300x9' }
+    promql_expr_test:
+      - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[200m]))
+        eval_time: 200m
+        exp_samples:
+          - { labels: '{alertname="ZabBackupOld",instance="a"}', value: 1 }
+          - { labels: '{alertname="ZabBackupOld",instance="b"}', value: 1 }
+
   - name: a disk that hangs until the server exits
     interval: 15s
     input_series:

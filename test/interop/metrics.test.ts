@@ -3,11 +3,12 @@
  * return data.
  */
 import { spawnSync } from 'node:child_process'
-import { appendFileSync, readFileSync } from 'node:fs'
+import { appendFileSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { METRICS } from '../../src/admin/metrics.js'
 import { startPrometheus } from '../deploy/prometheus.js'
+import { backupDirectoryOf } from '../../src/admin/daily-backups.js'
 import { connect } from '../support/client.js'
 import { Authority } from '../support/certificates.js'
 import { makeEnsemble, temporaryDirectory } from '../support/ensemble.js'
@@ -57,6 +58,7 @@ describe('metrics', () => {
       join(ensemble.server(1).directory, 'zoo.cfg'),
       `\nadmin.portUnification=true\nssl.quorum.keyStore.location=${keyStore}\n`,
     )
+    mkdirSync(backupDirectoryOf(ensemble.server(1).dataDirectory))
     await ensemble.start()
     const metrics = [...ports.values()].map((each) => each.metrics)
     const client = await connect((await ensemble.leader()).address)

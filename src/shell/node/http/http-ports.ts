@@ -20,6 +20,7 @@ import { plaintext } from '../../../transport/node/network.js'
 import { makeAdminHandler } from './admin-server.js'
 import { type HttpPort, type HttpPortOptions, openHttpPort, text } from './http-port.js'
 import { makeSnapshotCommand } from './snapshot-command.js'
+import { watchBackupAge } from '../backup-age.js'
 import { measurePauses } from '../pauses.js'
 
 /** Opens the configured HTTP ports. The result omits any port that could not be opened. */
@@ -102,12 +103,18 @@ const METRICS_IDLE_MS = 30_000
 /** Opens the Prometheus endpoint `/metrics`, and measures pauses while it is open. Returns undefined on failure. */
 const openMetrics = (context: HttpPortsContext, address: Address): Promise<HttpPort | undefined> => {
   const pauses = measurePauses()
+  const backupAge = watchBackupAge(context.configuration.dataDir)
   const handle: HttpPortOptions['handle'] = ({ path }) =>
     path === '/metrics'
       ? {
           status: 200,
           type: 'text/plain; version=0.0.4; charset=utf-8',
-          body: metricsText({ view: context.administered.view(), pauses, process: processFigures() }),
+          body: metricsText({
+            view: context.administered.view(),
+            pauses,
+            backupAgeMs: backupAge(),
+            process: processFigures(),
+          }),
         }
       : text(404, 'metrics are at /metrics\n')
   return open(
