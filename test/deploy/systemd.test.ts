@@ -1,12 +1,15 @@
-/** Checks the syntax and the hardening of the systemd unit with systemd-analyze. */
+/** Checks the syntax and the hardening of the systemd units with systemd-analyze. */
 import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
+import { backupDirectoryOf } from '../../src/admin/daily-backups.js'
 import { ROOT } from '../support/server-process.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 
 const UNIT = join(ROOT, 'deploy/systemd/zab.service')
+const BACKUP = join(ROOT, 'deploy/systemd/zab-backup.service')
+const TIMER = join(ROOT, 'deploy/systemd/zab-backup.timer')
 
 /** The highest acceptable exposure score, on a scale from 0 (fully sandboxed) to 100 (unrestricted). */
 const MAX_EXPOSURE = 15
@@ -29,16 +32,26 @@ const writeModifiedUnit = (from: string, to: string): string => {
   return file
 }
 
-it('the systemd unit passes systemd-analyze verify', () => {
-  expect(analyze('verify', UNIT)).toEqual({ status: 0, output: '' })
-})
-
-it('the systemd unit does not start while the volume of its data is unmounted', () => {
-  const { stdout } = spawnSync('systemd-analyze', ['verify', UNIT], {
+/** Returns the dependencies and settings that systemd derives for a unit. */
+const dump = (unit: string): string =>
+  spawnSync('systemd-analyze', ['verify', unit], {
     env: { ...process.env, SYSTEMD_LOG_LEVEL: 'debug' },
     encoding: 'utf8',
-  })
-  expect(stdout).toContain('RequiresMountsFor: /var/lib/zab ')
+  }).stdout
+
+it('the systemd units pass systemd-analyze verify', () => {
+  expect(analyze('verify', UNIT, BACKUP, TIMER)).toEqual({ status: 0, output: '' })
+})
+
+it('neither the server nor a backup starts while its volume is unmounted', () => {
+  expect(dump(UNIT)).toContain('RequiresMountsFor: /var/lib/zab ')
+  expect(dump(BACKUP)).toContain(`RequiresMountsFor: ${backupDirectoryOf('/var/lib/zab')} `)
+})
+
+it('the timer starts and stops with the server, and triggers the backup', () => {
+  const server = dump(UNIT)
+  for (const dependency of ['Wants', 'ConsistsOf']) expect(server).toContain(`${dependency}: zab-backup.timer `)
+  expect(dump(TIMER)).toContain('Triggers: zab-backup.service ')
 })
 
 it('the override in the migration guide makes the Apache ZooKeeper data directory writable', () => {
@@ -56,7 +69,7 @@ it('the systemd unit fails verification if a key is misspelt', () => {
   )
 })
 
-it('the systemd unit passes the security check, unless it sets User=root', () => {
-  expect(security(UNIT).status).toBe(0)
+it('the services pass the security check, unless they set User=root', () => {
+  for (const unit of [UNIT, BACKUP]) expect(security(unit).status).toBe(0)
   expect(security(writeModifiedUnit('User=zab', 'User=root')).status).not.toBe(0)
 })

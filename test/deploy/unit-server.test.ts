@@ -6,6 +6,7 @@ import { execFileSync } from 'node:child_process'
 import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { dailyBackupsIn, nameOf } from '../../src/admin/daily-backups.js'
 import { connect } from '../../src/client/node/index.js'
 import { limits } from '../../src/configuration/limits.js'
 import { Authority } from '../support/certificates.js'
@@ -14,10 +15,10 @@ import { get, withHttp } from '../support/http.js'
 import { logsContain, newestLog, recordsOf } from '../support/log-files.js'
 import { eventLine } from '../support/messages.js'
 import { freePorts } from '../support/ports.js'
-import { ServerProcess } from '../support/server-process.js'
+import { ROOT, ServerProcess } from '../support/server-process.js'
 import { giveToUnitUser, UNIT_USER, underUnit, type UnitOptions } from '../support/unit.js'
 import { untilTrue, WAIT_TIMEOUT_MS } from '../support/wait.js'
-import { startInstallation, zabProgram } from '../support/zab-process.js'
+import { startInstallation, startZab, zabProgram } from '../support/zab-process.js'
 
 interface Installation extends Options {
   readonly unit?: Partial<UnitOptions>
@@ -224,6 +225,25 @@ it('reports on its process and machine, sends a snapshot, and rotates the audit 
   expect(await server.stop()).toBe(0)
   expect(fs.statSync(`${audit}.1`).size).toBe(limits.auditFileBytes)
   expect(fs.readFileSync(audit, 'utf8')).toContain('operation=serverStop')
+})
+
+it("answers the timer's service, which saves a private backup under its own restrictions", async () => {
+  const { server } = await install(ALONE)
+  await start(server)
+  await (await clientOf(server)).create('/kept')
+  const backups = temporaryDirectory()
+  const service = fs.readFileSync(join(ROOT, 'deploy/systemd/zab-backup.service'), 'utf8')
+  const [, command = ''] = /^ExecStart=\S+ zab (.*)/m.exec(service) ?? []
+  const directories = {
+    configuration: server.directory,
+    data: server.dataDirectory,
+    mounts: { '/var/lib/zab-backups': backups },
+  }
+  const unit = underUnit({ ...directories, name: 'zab-backup', isStrict: true })
+  const { code, output } = await startZab(command.split(' '), unit).waitForExit()
+  expect(code, output).toBe(0)
+  const saved = dailyBackupsIn(fs.readdirSync(backups)).map((each) => fs.statSync(join(backups, nameOf(each))))
+  expect(saved).toMatchObject([{ uid: UNIT_USER, mode: 0o100600 }])
 })
 
 it('notifies systemd that it is ready', async () => {

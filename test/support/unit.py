@@ -22,12 +22,12 @@ USER = options['user']
 IGNORED = '''
     Type NotifyAccess ExecStart TimeoutStartSec TimeoutStopSec Restart RestartSec RestartPreventExitStatus
     ProtectClock ProtectControlGroups ProtectHostname ProtectKernelLogs ProtectKernelModules ProtectKernelTunables
-    LockPersonality RemoveIPC RestrictRealtime RestrictSUIDSGID OOMScoreAdjust
+    LockPersonality RemoveIPC RestrictRealtime RestrictSUIDSGID OOMScoreAdjust Nice
 '''.split()
 
 # This program reads the values of these settings.
 VARIABLE = '''
-    StateDirectoryMode ReadWritePaths ProtectProc ProcSubset LimitNOFILE UMask
+    StateDirectory StateDirectoryMode ReadWritePaths ProtectProc ProcSubset LimitNOFILE UMask
     RestrictAddressFamilies SystemCallFilter SystemCallErrorNumber
 '''.split()
 
@@ -35,7 +35,7 @@ VARIABLE = '''
 FIXED = '''
     User=zab Group=zab ProtectSystem=strict ProtectHome=yes PrivateTmp=yes PrivateDevices=yes PrivateUsers=yes
     PrivateMounts=yes NoNewPrivileges=yes CapabilityBoundingSet= AmbientCapabilities= RestrictNamespaces=yes
-    SystemCallArchitectures=native StateDirectory=zab
+    SystemCallArchitectures=native PrivateNetwork=yes
 '''.split()
 
 
@@ -61,7 +61,7 @@ def last(key):
 
 
 def words(key):
-    return ' '.join(settings[key]).split()
+    return ' '.join(settings.get(key, [])).split()
 
 
 def allowed_calls():
@@ -87,7 +87,7 @@ def allowed_calls():
 # --- The file system
 
 libc = ctypes.CDLL(None, use_errno=True)
-CLONE_NEWNS, CLONE_NEWUSER = 0x20000, 0x10000000
+CLONE_NEWNS, CLONE_NEWUSER, CLONE_NEWNET = 0x20000, 0x10000000, 0x40000000
 MS_BIND, MS_REC, MS_SLAVE = 0x1000, 0x4000, 0x80000
 SYS_MOUNT_SETATTR, AT_FDCWD, AT_RECURSIVE, MOUNT_ATTR_RDONLY = 442, -100, 0x8000, 1
 
@@ -168,7 +168,7 @@ def restrict_files():
     for target in sorted(sources):
         bind(sources[target], target)
 
-    state = '/var/lib/zab'
+    state = '/var/lib/' + last('StateDirectory')
     prepare_state_directory(state)
     # A leading hyphen marks a path that may be absent.
     writable = [state] + [
@@ -269,6 +269,8 @@ def restrict_calls(allowed):
 
 calls = allowed_calls()
 restrict_files()
+if 'PrivateNetwork' in settings:
+    check(libc.unshare(CLONE_NEWNET), 'create a network namespace')
 drop_privileges()
 # Python ignores these signals, and the program would inherit that.
 for ignored in [signal.SIGPIPE, signal.SIGXFSZ]:

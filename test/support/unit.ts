@@ -1,5 +1,5 @@
 /**
- * Runs a program under the restrictions of deploy/systemd/zab.service, without a running systemd. It needs root,
+ * Runs a program under the restrictions of a service in deploy/systemd, without a running systemd. It needs root,
  * Linux 5.12 and Debian's systemd package. unit.py lists the settings that it knows, and refuses a unit with any other.
  */
 import { execFileSync } from 'node:child_process'
@@ -11,6 +11,8 @@ import { ROOT } from './server-process.js'
 export const UNIT_USER = 65_123
 
 export interface UnitOptions {
+  /** The unit, which is the server's by default. That of the backup needs a mount for /var/lib/zab-backups. */
+  readonly name?: 'zab' | 'zab-backup'
   /** The directory that appears as /etc/zab, which is otherwise absent. See {@link giveToUnitUser}. */
   readonly configuration?: string
   /** The directory that appears as /var/lib/zab. As under systemd, every start gives it to the user. */
@@ -33,9 +35,9 @@ export const giveToUnitUser = (directory: string): void =>
  * ZAB_, so append `env NAME=VALUE` for others.
  */
 export const underUnit = (options: UnitOptions): readonly string[] => {
-  const { configuration = null, data, mounts, override = '', isStrict = false } = options
+  const { name = 'zab', configuration = null, data, mounts, override = '', isStrict = false } = options
   const description = {
-    unit: `${readFileSync(join(ROOT, 'deploy/systemd/zab.service'), 'utf8')}\n[Service]\n${override}`,
+    unit: `${readFileSync(join(ROOT, `deploy/systemd/${name}.service`), 'utf8')}\n[Service]\n${override}`,
     user: UNIT_USER,
     mounts: { '/etc/zab': configuration, '/var/lib/zab': data, ...mounts },
     programs: [ROOT, join(process.execPath, '../..')],

@@ -60,7 +60,7 @@ export const showInstallation = (location: ServerLocation, layout: Layout, maySt
     `id zab || useradd --system --home-dir ${dataDir} --shell /usr/sbin/nologin zab`,
     `install -d -o zab -g zab -m 0700 ${place} ${dataDir}`,
     `install -o zab -g zab -m 0600 server.${id}/* ${place} && rm -r server.${id}`,
-    'install -D -m 0644 "$(npm root --global)/zab/deploy/systemd/zab.service" /etc/systemd/system/zab.service',
+    'install -D -m 0644 -t /etc/systemd/system "$(npm root --global)"/zab/deploy/systemd/*',
   ]
   return [
     `Server ${id}: copy ${folder} to ${host}. There, install the package, mount any volume for ${dataDir}, and run as root:`,
