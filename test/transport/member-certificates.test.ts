@@ -1,7 +1,7 @@
 /** A server certificate from `zab init` connects only while that server is a member. */
 import { PassThrough } from 'node:stream'
 import { expect, it } from 'vitest'
-import { ensembleOf } from '../../oracle/runners/launcher/plan.js'
+import { ensembleOf } from '../../src/operator/folders/server-specs.js'
 import type { MembershipView } from '../../src/server/peers/admission.js'
 import type { Socket } from '../../src/host/socket.js'
 import { plaintextTransports } from '../../src/host/transport.js'

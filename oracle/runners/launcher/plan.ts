@@ -1,25 +1,11 @@
 /** Computes the ids, addresses and zoo.cfg files of an ensemble's servers. */
-import type { Configuration, Member, ServerId } from '../../../src/core/configuration.js'
-import { ZERO } from '../../../src/core/zxid.js'
+import type { Configuration, ServerId } from '../../../src/core/configuration.js'
+import type { ServerSpec } from '../../../src/operator/folders/server-specs.js'
 import { ensembleProperties } from '../../../src/service/configuration/ensemble.js'
 import type { Address } from '../../../src/service/configuration/host.js'
 import type { Entry } from '../../../src/service/configuration/properties.js'
 import { renderProperties } from '../../../src/service/configuration/properties.js'
 import { HOST } from './ports.js'
-
-/** The id, role, host and ports of one server. */
-export interface ServerSpec {
-  readonly id: ServerId
-  readonly role: Member['role']
-  readonly host: string
-  readonly client: number
-  readonly quorum: number
-  readonly election: number
-  /** The admin server's port. Omitting it disables the admin server. */
-  readonly admin?: number | undefined
-  /** The metrics port. Omitting it disables the metrics endpoint. */
-  readonly metrics?: number | undefined
-}
 
 /** The directories and the client address of one server. */
 export interface ServerLocation {
@@ -59,33 +45,6 @@ export const loopbackSpecs = (
       throw new Error(`${count} servers need ${PORTS_PER_SERVER * count} ports, but got ${ports.length}`)
     return { id, role: isVoter(id) ? 'participant' : 'observer', host: HOST, client, quorum, election }
   })
-
-const memberOf = ({ id, role, host, quorum, election }: ServerSpec): Member => ({
-  id,
-  role,
-  host,
-  quorumPort: quorum,
-  electionPort: election,
-})
-
-/** Returns the initial configuration for these servers, with majority quorums. */
-export const ensembleOf = (specs: readonly ServerSpec[]): Configuration => {
-  const members = specs.map(memberOf)
-  const voters = members.flatMap(({ role, id }) => (role === 'participant' ? [id] : []))
-  return { version: ZERO, members, quorums: { kind: 'Majority', voters } }
-}
-
-/** Like `ensembleOf`, but with the client addresses, by which Curator and `zab status` find the members. */
-export const advertisedEnsembleOf = (specs: readonly ServerSpec[]): Configuration => ({
-  ...ensembleOf(specs),
-  members: specs.map(advertisedMemberOf),
-})
-
-/** Returns the member with its client address. */
-export const advertisedMemberOf = (spec: ServerSpec): Member => ({
-  ...memberOf(spec),
-  clientAddress: { host: spec.host, port: spec.client },
-})
 
 /** Plans a server without TLS whose zoo.cfg lists the members of `ensemble`. `settings` override the defaults. */
 export const planServer = (location: ServerLocation, ensemble: Configuration, settings: ZooCfgValues): ServerPlan => {

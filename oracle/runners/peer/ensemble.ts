@@ -1,8 +1,9 @@
 /** A loopback ensemble that includes the server under test. Relays record and check all traffic between servers. */
 import { join } from 'node:path'
 import type { ServerId } from '../../../src/core/configuration.js'
-import type { ServerSpec } from '../launcher/plan.js'
-import { ensembleOf, loopbackSpecs, PORTS_PER_SERVER } from '../launcher/plan.js'
+import type { ServerSpec } from '../../../src/operator/folders/server-specs.js'
+import { loopbackSpecs, PORTS_PER_SERVER } from '../launcher/plan.js'
+import { ensembleOf } from '../../../src/operator/folders/server-specs.js'
 import type { EventDetail } from '../../protocol/event.js'
 import type { Verdict } from '../../verdict.js'
 import { openRelays, relayedConfiguration } from './routing.js'

@@ -4,12 +4,12 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { prepareDirectory } from '../../../oracle/runners/launcher/directory.js'
 import {
-  ensembleOf,
   loopbackSpecs,
   planServer,
   PORTS_PER_SERVER,
   type ZooCfgValues,
 } from '../../../oracle/runners/launcher/plan.js'
+import { ensembleOf } from '../../../src/operator/folders/server-specs.js'
 import { freePorts } from '../../support/ports.js'
 import { ServerProcess } from '../../support/server-process.js'
 import { SETTINGS } from '../state.js'

@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { HOME, PORTS, zooCfgOf } from '../../../simulation/host/ensemble/installation.js'
-import { ensembleOf } from '../../../oracle/runners/launcher/plan.js'
+import { ensembleOf } from '../../../src/operator/folders/server-specs.js'
 import { RECOMMENDED_TIMINGS } from '../../../src/configuration/generated.js'
 import { secret } from '../../../src/service/secret.js'
-import { secureZooCfg } from '../../../tools/provision/zoo-cfg.js'
+import { secureZooCfg } from '../../../src/operator/folders/zoo-cfg.js'
 
 /** The lines that each schedule chooses, and the keys of TLS, administration and preallocation. */
 const OMITTED =

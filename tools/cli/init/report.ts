@@ -2,10 +2,11 @@
 import path from 'node:path'
 import { isLoopbackHost, isSameHost, showAddress } from '../../../src/service/configuration/host.js'
 import { pluralize } from '../../../src/service/format.js'
-import type { ServerLocation, ServerSpec } from '../../../oracle/runners/launcher/plan.js'
+import type { ServerLocation } from '../../../oracle/runners/launcher/plan.js'
+import type { ServerSpec } from '../../../src/operator/folders/server-specs.js'
 import { shellQuote } from '../../../src/configuration/shell-quote.js'
 import { zabCommand } from '../invocation.js'
-import { hostPathsOf, type Layout, locationOf, FILES } from '../../provision/layout.js'
+import { hostPathsOf, type Layout, locationOf, FILES } from '../../../src/operator/folders/layout.js'
 
 export interface InitReport {
   readonly text: string

@@ -4,17 +4,17 @@ import path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, map, right } from 'fp-ts/lib/Either.js'
 import { isLoopbackHost } from '../../../src/service/configuration/host.js'
-import { advertisedEnsembleOf, type ServerSpec } from '../../../oracle/runners/launcher/plan.js'
+import { advertisedEnsembleOf, type ServerSpec } from '../../../src/operator/folders/server-specs.js'
 import { planLocalServer } from '../../local/layout.js'
-import { readPemFile } from '../../provision/pem-file.js'
-import { makeEnsembleId, makeSessionSecret } from '../../local/superuser.js'
-import { writeClientFile } from '../../provision/client-files.js'
+import { readPemFile } from '../../../src/operator/folders/pem-file.js'
+import { makeEnsembleId, makeSessionSecret } from '../../../src/operator/folders/secrets.js'
+import { writeClientFile } from '../../../src/operator/folders/client-files.js'
 import {
   currentMembersIn,
   type ExistingEnsemble,
   readExistingEnsemble,
   readSharedSettings,
-} from '../../provision/existing-ensemble.js'
+} from '../../../src/operator/folders/existing-ensemble.js'
 import {
   checkAuthorityFiles,
   folderOf,
@@ -23,9 +23,9 @@ import {
   writeZooCfg,
   FILES,
   SERVER_FILES,
-} from '../../provision/layout.js'
-import { updateFolders } from '../../provision/refresh.js'
-import { checkSharedHosts, parseServerSpecs, TLS_CLIENT_PORT } from '../../provision/server-specs.js'
+} from '../../../src/operator/folders/layout.js'
+import { updateFolders } from '../../../src/operator/folders/refresh.js'
+import { checkSharedHosts, parseServerSpecs, TLS_CLIENT_PORT } from '../../../src/operator/folders/server-specs.js'
 import { zabCommand } from '../invocation.js'
 import { findServing } from '../status/ask.js'
 import type { InitReport } from './report.js'
@@ -90,8 +90,8 @@ const writePlaintext = (specs: readonly ServerSpec[], layout: Layout): Either<st
 
 /** Writes the server folders and certificates of a TLS ensemble, and returns the instructions for starting it. */
 const writeSecure = async (specs: readonly ServerSpec[], layout: Layout): Promise<Either<string, InitReport>> => {
-  const { writeSecureEnsemble } = await import('../../provision/folders.js')
-  const { expiryDateOf } = await import('../../provision/certificates.js')
+  const { writeSecureEnsemble } = await import('../../../src/operator/folders/folders.js')
+  const { expiryDateOf } = await import('../../../src/operator/node/x509.js')
   const plans = await writeSecureEnsemble(specs, layout)
   const firstToExpire = path.join(plans[0]?.directory ?? '', SERVER_FILES.own)
   return right(reportOf(plans, layout, expiryDateOf(readPemFile(firstToExpire))))
@@ -99,10 +99,10 @@ const writeSecure = async (specs: readonly ServerSpec[], layout: Layout): Promis
 
 /** Renews the certificates of the ensemble in `out`. Returns Left if the CA's files are missing. */
 const renew = async (out: string): Promise<Either<string, InitReport>> => {
-  const { renewCertificates } = await import('../../provision/folders.js')
+  const { renewCertificates } = await import('../../../src/operator/folders/folders.js')
   const missing = checkAuthorityFiles(out)
   if (missing !== undefined) return left(missing)
-  const { expiryDateOf } = await import('../../provision/certificates.js')
+  const { expiryDateOf } = await import('../../../src/operator/node/x509.js')
   const files = await renewCertificates(out)
   const report = reportRenewed(files, expiryDateOf(readPemFile(files[0] ?? '')))
   const read = readExistingEnsemble(out)
@@ -127,7 +127,7 @@ const prepareRestore = async (hosts: string, options: InitOptions): Promise<Eith
   if (shared._tag === 'Left') return shared
   const problem = checkSharedHosts(specs, existing) ?? (await checkStopped(existing))
   if (problem !== undefined) return left(problem)
-  const { writeAddedServer } = await import('../../provision/folders.js')
+  const { writeAddedServer } = await import('../../../src/operator/folders/folders.js')
   const [ensemble, { ensembleId }] = [advertisedEnsembleOf(specs), existing.folders[0].settings]
   for (const spec of specs.filter(({ id }) => id > existing.lastId))
     await writeAddedServer(spec, ensemble, ensembleId, shared.right, existing)

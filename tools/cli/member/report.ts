@@ -3,8 +3,8 @@ import type { Changed } from '../../../src/operator/members/change-members.js'
 import type { Change, Step } from '../../../src/operator/members/next-step.js'
 import { newcomerOf } from '../../../src/operator/members/next-step.js'
 import type { Member, ServerId } from '../../../src/core/configuration.js'
-import { type ExistingEnsemble, serversIn } from '../../provision/existing-ensemble.js'
-import { locationOf } from '../../provision/layout.js'
+import { type ExistingEnsemble, serversIn } from '../../../src/operator/folders/existing-ensemble.js'
+import { locationOf } from '../../../src/operator/folders/layout.js'
 import {
   checkTolerance,
   describeMissingFolder,

@@ -1,7 +1,11 @@
 /** The I/O of `zab member`: the servers' client ports, and the folders of `zab init`. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Either, getOrElse, isLeft, left, right } from 'fp-ts/lib/Either.js'
-import { advertisedEnsembleOf, advertisedMemberOf, type ServerSpec } from '../../../oracle/runners/launcher/plan.js'
+import {
+  advertisedEnsembleOf,
+  advertisedMemberOf,
+  type ServerSpec,
+} from '../../../src/operator/folders/server-specs.js'
 import type { MemberRequest, Workstation } from '../../../src/operator/members/change-members.js'
 import { type LiveEnsemble, standingOf } from '../../../src/operator/members/live-ensemble.js'
 import { isError } from '../../../src/client/node/index.js'
@@ -11,16 +15,21 @@ import { toBigInt } from '../../../src/core/zxid.js'
 import { codeOf } from '../../../src/host/runtime/problem.js'
 import type { Address } from '../../../src/service/configuration/host.js'
 import { reportedIdOf, sessionKeysOf } from '../../../src/service/session-key.js'
-import { connectStringOf } from '../../provision/client-files.js'
+import { connectStringOf } from '../../../src/operator/folders/client-files.js'
 import {
   type ExistingEnsemble,
   highestOf,
   readExistingEnsemble,
   readSharedSettings,
-} from '../../provision/existing-ensemble.js'
-import { checkAuthorityFiles } from '../../provision/layout.js'
-import { refreshFolders } from '../../provision/refresh.js'
-import { checkAddresses, checkSharedHosts, type HostEntry, withFreePorts } from '../../provision/server-specs.js'
+} from '../../../src/operator/folders/existing-ensemble.js'
+import { checkAuthorityFiles } from '../../../src/operator/folders/layout.js'
+import { refreshFolders } from '../../../src/operator/folders/refresh.js'
+import {
+  checkAddresses,
+  checkSharedHosts,
+  type HostEntry,
+  withFreePorts,
+} from '../../../src/operator/folders/server-specs.js'
 import { type AccessFlags, accessOf } from '../client/credentials.js'
 import { open } from '../client/open.js'
 import { networkOf } from '../client/network.js'
@@ -84,7 +93,7 @@ const issue = async (
       ? undefined
       : `sessionSecrets in ${existing.folders[0].file} is not the leader's. Set the current value in all folders`)
   if (problem !== undefined) return left(problem)
-  const { writeAddedServer } = await import('../../provision/folders.js')
+  const { writeAddedServer } = await import('../../../src/operator/folders/folders.js')
   try {
     await writeAddedServer(spec, advertisedEnsembleOf(specs), leader.ensembleId, shared.right, existing)
     return right(advertisedMemberOf(spec))

@@ -4,9 +4,9 @@ import path from 'node:path'
 import type { ServerId } from '../../../src/core/configuration.js'
 import { askForReports } from '../../../src/operator/survey/access.js'
 import type { Address } from '../../../src/service/configuration/host.js'
-import type { ExistingEnsemble } from '../../provision/existing-ensemble.js'
-import { FILES } from '../../provision/layout.js'
-import { readPemFile } from '../../provision/pem-file.js'
+import type { ExistingEnsemble } from '../../../src/operator/folders/existing-ensemble.js'
+import { FILES } from '../../../src/operator/folders/layout.js'
+import { readPemFile } from '../../../src/operator/folders/pem-file.js'
 import { networkOf } from '../client/network.js'
 
 /** Returns the client address of each folder's server. */

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest'
 import { addInit } from '../../../../tools/cli/commands/init.js'
 import { checkTolerance } from '../../../../tools/cli/init/report.js'
-import { parseServerSpecs } from '../../../../tools/provision/server-specs.js'
+import { parseServerSpecs } from '../../../../src/operator/folders/server-specs.js'
 import { value } from '../../../support/decoded.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
 import { messageWith } from '../../../support/messages.js'

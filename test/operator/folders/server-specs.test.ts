@@ -1,7 +1,7 @@
 /** Tests the parsing of `zab init --hosts`. */
 import { left, right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
-import { parseServerSpecs } from '../../../tools/provision/server-specs.js'
+import { parseServerSpecs } from '../../../src/operator/folders/server-specs.js'
 
 const voter = { role: 'participant' } as const
 

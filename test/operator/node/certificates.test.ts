@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { AuthorityKeyIdentifierExtension, SubjectKeyIdentifierExtension, X509Certificate } from '@peculiar/x509'
 import { expect, it } from 'vitest'
-import { issue, makeAuthority, reissue } from '../../../tools/provision/certificates.js'
+import { issue, makeAuthority, reissue } from '../../../src/operator/node/x509.js'
 import { recorded } from '../../formats/recordings.js'
 
 const idsOf = (pem: string) => ({

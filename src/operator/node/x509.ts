@@ -18,8 +18,8 @@ import {
   X509Certificate,
   X509CertificateGenerator,
 } from '@peculiar/x509'
-import { authoritySubjectOf } from '../../src/configuration/generated.js'
-import { canonicalHost } from '../../src/service/configuration/host.js'
+import { authoritySubjectOf } from '../../configuration/generated.js'
+import { canonicalHost } from '../../service/configuration/host.js'
 
 const KEYS = { name: 'ECDSA', namedCurve: 'P-256' } as const
 const SIGNING = { name: 'ECDSA', hash: 'SHA-256' } as const

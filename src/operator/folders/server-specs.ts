@@ -1,11 +1,53 @@
 /** Parses the host lists of `zab init` and `zab member`, and assigns server ids and ports. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
-import { canonicalHost, isSameHost, isWildcardHost, withBrackets } from '../../src/service/configuration/host.js'
-import { parseTypedAddress } from '../../src/service/configuration/typed-address.js'
-import { parseIpAddress } from '../../src/service/access/address.js'
-import type { ServerSpec } from '../../oracle/runners/launcher/plan.js'
+import type { Configuration, Member, ServerId } from '../../core/configuration.js'
+import { ZERO } from '../../core/zxid.js'
+import { canonicalHost, isSameHost, isWildcardHost, withBrackets } from '../../service/configuration/host.js'
+import { parseTypedAddress } from '../../service/configuration/typed-address.js'
+import { parseIpAddress } from '../../service/access/address.js'
 import type { Layout } from './layout.js'
+
+/** The id, role, host and ports of one server. */
+export interface ServerSpec {
+  readonly id: ServerId
+  readonly role: Member['role']
+  readonly host: string
+  readonly client: number
+  readonly quorum: number
+  readonly election: number
+  /** The admin server's port. Omitting it disables the admin server. */
+  readonly admin?: number | undefined
+  /** The metrics port. Omitting it disables the metrics endpoint. */
+  readonly metrics?: number | undefined
+}
+
+const memberOf = ({ id, role, host, quorum, election }: ServerSpec): Member => ({
+  id,
+  role,
+  host,
+  quorumPort: quorum,
+  electionPort: election,
+})
+
+/** Returns the initial configuration for these servers, with majority quorums. */
+export const ensembleOf = (specs: readonly ServerSpec[]): Configuration => {
+  const members = specs.map(memberOf)
+  const voters = members.flatMap(({ role, id }) => (role === 'participant' ? [id] : []))
+  return { version: ZERO, members, quorums: { kind: 'Majority', voters } }
+}
+
+/** Like `ensembleOf`, but with the client addresses, by which Curator and `zab status` find the members. */
+export const advertisedEnsembleOf = (specs: readonly ServerSpec[]): Configuration => ({
+  ...ensembleOf(specs),
+  members: specs.map(advertisedMemberOf),
+})
+
+/** Returns the member with its client address. */
+export const advertisedMemberOf = (spec: ServerSpec): Member => ({
+  ...memberOf(spec),
+  clientAddress: { host: spec.host, port: spec.client },
+})
 
 /** The ports of the first server on a host. Additional servers on that host use the next free ones. */
 const FIRST_PORTS = { quorum: 2888, election: 3888, admin: 8080, metrics: 7000 } as const

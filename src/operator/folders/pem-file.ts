@@ -1,6 +1,6 @@
 /** Reads the keys and certificates in the directory of `zab init`. */
-import { readTextSync } from '../../src/host/node/small-file.js'
-import { InputError, orThrow } from '../../src/host/small-file.js'
+import { readTextSync } from '../../host/node/small-file.js'
+import { InputError, orThrow } from '../../host/small-file.js'
 
 /** Returns the trimmed lines of a PEM file, so that callers can compare and concatenate files. Throws an InputError. */
 export const readPemFile = (file: string): string => {

@@ -1,11 +1,12 @@
 /** Decides where a server of `zab init` keeps its files. The configuration is never inside dataDir. */
 import { existsSync } from 'node:fs'
 import path from 'node:path'
-import { replaceFile, zooCfgFile } from '../../oracle/runners/launcher/directory.js'
-import type { ServerLocation, ServerPlan, ServerSpec } from '../../oracle/runners/launcher/plan.js'
-import type { ServerId } from '../../src/core/configuration.js'
-import { DIRECTORY_MODE } from '../../src/storage/node/file-system.js'
-import { makeDirectorySync } from '../../oracle/runners/make-directory.js'
+import { replaceFile, zooCfgFile } from '../../../oracle/runners/launcher/directory.js'
+import type { ServerLocation, ServerPlan } from '../../../oracle/runners/launcher/plan.js'
+import type { ServerSpec } from './server-specs.js'
+import type { ServerId } from '../../core/configuration.js'
+import { DIRECTORY_MODE } from '../../storage/node/file-system.js'
+import { makeDirectorySync } from '../../../oracle/runners/make-directory.js'
 
 /** The paths of the CA and client files, relative to the output directory. */
 export const FILES = {

@@ -1,7 +1,7 @@
 /** Generates the superuser credentials, the session secret and the id of a new ensemble. */
 import { createHash, randomBytes } from 'node:crypto'
-import type { Secret } from '../../src/service/secret.js'
-import { secret } from '../../src/service/secret.js'
+import type { Secret } from '../../service/secret.js'
+import { secret } from '../../service/secret.js'
 
 const NAME = 'admin'
 const PASSWORD_BYTES = 24
