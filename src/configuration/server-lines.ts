@@ -83,8 +83,19 @@ export const withValue = (text: string, key: string, value: string): string => {
   return joinLike(text, present === undefined ? [...lines, setting] : lines)
 }
 
+/** Appends lines, with the line ends of the text. */
+export const withLines = (text: string, added: readonly string[]): string =>
+  added.length === 0 ? text : joinLike(text, [...linesIn(text).map(({ source }) => source), ...added])
+
+/** Deletes the properties, comments and blank lines for which `isDeleted` holds. */
+export const withoutLines = (text: string, isDeleted: (line: Line) => boolean): string => {
+  const lines = linesIn(text)
+  const kept = lines.filter((line) => !isDeleted(line)).map(({ source }) => source)
+  return kept.length === lines.length ? text : joinLike(text, kept)
+}
+
 /** A property with its continuation lines. A comment or a blank line has no key. */
-interface Line {
+export interface Line {
   readonly key: string | undefined
   readonly source: string
 }

@@ -61,6 +61,11 @@ export interface Files extends FileSystem {
   readonly link: (from: string, to: string) => Promise<void>
   /** Like `rename`, but rejects with EEXIST if `to` exists. A crash may leave both names. Only hard links make it exclusive. */
   readonly renameToNew: (from: string, to: string) => Promise<void>
+  /**
+   * Deletes a directory with all that it holds. Succeeds if it does not exist. The deletion is durable after
+   * `syncDirectory` of the parent. Rejects as a `FileSystem` does.
+   */
+  readonly removeDirectory: (directory: string) => Promise<void>
   /** Opens a regular file, which may be read-only. It never waits for a pipe. Rejects as a `FileSystem` does. */
   readonly openForReading: (path: string) => Promise<ReadableFile>
   /** Returns the type of an entry, without following a link, or undefined if it is absent. Rejects as `status` does. */

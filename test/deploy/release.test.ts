@@ -34,6 +34,7 @@ it.each([
   ['deploy/helm/zab/Chart.yaml', `appVersion: ${version}\n`],
   ['README.md', `Version ${version} `],
   ['docs/install.md', `zab-${version}.tgz`],
+  ['tools/cli/init/report.ts', `zab-${version}.tgz`],
   ['docs/testing.md', `zab-${version}.tgz`],
 ])('%s has the version of the package', (file, text) => {
   expect(readFileSync(join(ROOT, file), 'utf8')).toContain(text)

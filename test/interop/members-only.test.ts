@@ -49,7 +49,7 @@ const makeFolders = async () => {
   /** Gives a server a certificate from the same authority, with a subject that `zab init` does not use. */
   const issueByHand = async (id: number): Promise<void> => {
     const authority = { certificate: read(FILES.authority), key: read(FILES.authorityKey) }
-    const { certificate, key } = await issue(authority, 0, `CN=hand-made-${id}`, HOST)
+    const { certificate, key } = await issue(authority, { subject: `CN=hand-made-${id}`, host: HOST, days: 1 })
     writeFileSync(join(out, `server.${id}`, SERVER_FILES.own), certificate + key)
   }
 

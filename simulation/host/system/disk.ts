@@ -77,6 +77,8 @@ export interface SimulatedDisk extends FileSystem {
   readonly open: (path: string, mode: OpenMode) => Promise<SimulatedFile>
   /** Creates a hard link. */
   readonly link: (from: string, to: string) => Promise<void>
+  /** Deletes a directory and its files, but no subdirectory. Like its creation, that is durable at once. */
+  readonly removeDirectory: (directory: string) => Promise<void>
   /** Like `beginSync`, for a directory. */
   readonly beginSyncDirectory: (directory: string) => () => Promise<void>
   /** Returns the path and size of each file. */
@@ -425,6 +427,7 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
         if (directory === undefined || inodeAt(location) === undefined) return
         change(directory, [path.basename(location), undefined])
       }),
+    removeDirectory: (directory) => perform('remove', directory, () => void directories.delete(directory)),
     syncDirectory: (directory) => beginSyncDirectory(directory)(),
     beginSyncDirectory,
   }

@@ -90,6 +90,13 @@ export class ProcessFiles implements Files {
       this.noteChange('removes', path)
     })
 
+  /** It takes one operation per entry, so that a crash can leave any part of them. */
+  readonly removeDirectory: Files['removeDirectory'] = async (directory) => {
+    if ((await this.typeOf(directory)) !== 'directory') return this.remove(directory)
+    for (const name of await this.list(directory)) await this.removeDirectory(`${directory}/${name}`)
+    await this.perform(() => this.disk.removeDirectory(directory))
+  }
+
   readonly syncDirectory: Files['syncDirectory'] = (directory) => {
     const sync = this.disk.beginSyncDirectory(directory)
     return this.durably(directory, () => this.flush('syncDirectory', directory, sync))

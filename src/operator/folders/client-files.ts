@@ -1,53 +1,54 @@
 /**
- * Writes the client files: ZooKeeper's client properties, and keys that begin with `zab.`, which its client ignores.
- * tools/cli/client/client-file.ts reads them.
+ * Derives the client files: ZooKeeper's client properties, and keys that begin with `zab.`, which its client ignores.
+ * tools/cli/client/client-file.ts reads them. Pure.
  */
-import { existsSync, readdirSync } from 'node:fs'
 import path from 'node:path'
-import { replaceFile } from '../../../oracle/runners/launcher/directory.js'
 import { CLIENT_KEYS } from '../../configuration/client-tls.js'
 import { valueIn, withValue } from '../../configuration/server-lines.js'
 import type { Configuration } from '../../core/configuration.js'
-import { readEditableSync, readTextSync } from '../../host/node/small-file.js'
-import { orThrow } from '../../host/small-file.js'
 import { showAddress } from '../../service/configuration/host.js'
 import { type Entry, renderProperties } from '../../service/configuration/properties.js'
-import { FILES } from './layout.js'
+import { type Contents, textIn } from './contents.js'
+import { CLIENTS, clientFilesOf, FILES } from './layout.js'
+import { serversWith } from './roster.js'
+import type { Source } from './source.js'
 
 const HEADER = '# Pass this file to zab as ZAB_CLIENT or --client, and to zkCli.sh as -client-configuration.\n'
 
-/** Writes the files of the admin and of applications. Paths are absolute, because Java resolves others by its working directory. */
-export const writeClientFiles = (out: string, ensemble: Configuration): void => {
-  const tls = (keyStore: string): readonly Entry[] => [
-    [CLIENT_KEYS.secure, true],
-    ['zookeeper.clientCnxnSocket', 'org.apache.zookeeper.ClientCnxnSocketNetty'],
-    [CLIENT_KEYS.keyStore, path.join(out, keyStore)],
-    [CLIENT_KEYS.trustStore, path.join(out, FILES.trusted)],
-  ]
-  writeClientFile(path.join(out, FILES.programClient), ensemble, tls(FILES.program))
+/** Returns the names of all clients that have a certificate. */
+export const clientsOf = ({ applications }: Source): readonly string[] => ['admin', 'program', ...applications]
+
+/** Returns the text of every client file by its path. An existing one, even the operator's own, gets only the addresses. */
+export const clientFilesFor = (source: Source, contents: Contents): ReadonlyMap<string, string> => {
+  const proven = serversWith(source.ensemble, 'member').filter(({ isProven }) => isProven)
+  const servers = connectStringOf({ members: proven.map(({ member }) => member) })
+  const fresh = clientsOf(source).map(
+    (name) => [clientFilesOf(name).properties, renderClientFile(servers, entriesOf(name, contents.out))] as const,
+  )
+  const existing = [...contents.files.keys()]
+    .filter((name) => path.dirname(name) === CLIENTS && name.endsWith('.properties'))
+    .map((name) => {
+      const text = textIn(contents, name) ?? ''
+      const hasServers = valueIn(text, CLIENT_KEYS.servers) !== undefined
+      return [name, hasServers ? withValue(text, CLIENT_KEYS.servers, servers) : text] as const
+    })
+  return new Map([...fresh, ...existing])
+}
+
+/** Paths are absolute, because Java resolves others by its working directory. */
+const entriesOf = (name: string, out: string): readonly Entry[] => [
+  [CLIENT_KEYS.secure, true],
+  ['zookeeper.clientCnxnSocket', 'org.apache.zookeeper.ClientCnxnSocketNetty'],
+  [CLIENT_KEYS.keyStore, path.join(out, clientFilesOf(name).store)],
+  [CLIENT_KEYS.trustStore, path.join(out, FILES.trusted)],
   // The certificate makes the admin a superuser only on the leader (EDGE-3).
-  writeClientFile(path.join(out, FILES.adminClient), ensemble, [
-    ...tls(FILES.admin),
-    [CLIENT_KEYS.auth, 'digest:admin'],
-    [CLIENT_KEYS.passwordFile, path.join(out, FILES.adminPassword)],
-  ])
-}
+  [CLIENT_KEYS.auth, name === 'admin' ? 'digest:admin' : undefined],
+  [CLIENT_KEYS.passwordFile, name === 'admin' ? path.join(out, FILES.adminPassword) : undefined],
+]
 
-/** Writes a client file with the members' addresses and the given entries. */
-export const writeClientFile = (file: string, ensemble: Configuration, entries: readonly Entry[] = []): void =>
-  replaceFile(file, HEADER + renderProperties([[CLIENT_KEYS.servers, connectStringOf(ensemble)], ...entries]))
-
-/** Sets the members' addresses in every client file, including those that the operator has added. */
-export const refreshClientFiles = (out: string, ensemble: Configuration): void => {
-  const folder = path.dirname(path.join(out, FILES.adminClient))
-  for (const name of existsSync(folder) ? readdirSync(folder).filter((each) => each.endsWith('.properties')) : []) {
-    const file = path.join(folder, name)
-    const text = orThrow(readTextSync(file))
-    const edited = withValue(text, CLIENT_KEYS.servers, connectStringOf(ensemble))
-    if (valueIn(text, CLIENT_KEYS.servers) !== undefined && edited !== text)
-      replaceFile(file, orThrow(readEditableSync(file)).encode(edited))
-  }
-}
+/** Returns a client file with this connect string and the given entries. */
+export const renderClientFile = (servers: string, entries: readonly Entry[] = []): string =>
+  HEADER + renderProperties([[CLIENT_KEYS.servers, servers], ...entries])
 
 /** Returns the client addresses of the members. It names each host as its certificate does. */
 export const connectStringOf = ({ members }: Pick<Configuration, 'members'>): string =>

@@ -1,19 +1,20 @@
-/** Decides where a server of `zab init` keeps its files. The configuration is never inside dataDir. */
-import { existsSync } from 'node:fs'
+/** Names the files in the directory of `zab init`, and decides where a server keeps its files on its host. */
 import path from 'node:path'
-import { replaceFile, zooCfgFile } from '../../../oracle/runners/launcher/directory.js'
-import type { ServerLocation, ServerPlan } from '../../../oracle/runners/launcher/plan.js'
-import type { ServerSpec } from './server-specs.js'
 import type { ServerId } from '../../core/configuration.js'
-import { DIRECTORY_MODE } from '../../storage/node/file-system.js'
-import { makeDirectorySync } from '../../../oracle/runners/make-directory.js'
+import type { Address } from '../../service/configuration/host.js'
 
-/** The paths of the CA and client files, relative to the output directory. */
+/** The paths relative to the directory. Only those in `authority` and `source` cannot be written again. */
 export const FILES = {
   authorityKey: 'authority/key.pem',
   authority: 'authority/certificate.pem',
-  /** The highest server id for which a certificate was issued. */
+  // These are not in `authority`, because the operator overwrites that folder to replace the CA, or keeps it offline.
+  settings: 'source/settings.cfg',
+  trustStore: 'source/trusted.pem',
+  roster: 'source/roster.json',
+  /** The highest server id that was issued, for release 0.1.0. */
   lastId: 'last-server-id',
+  /** Exists until the first `zab init` has written everything else. */
+  unfinished: 'zab-init-unfinished',
   trusted: 'clients/authority.pem',
   admin: 'clients/admin.pem',
   adminPassword: 'clients/admin.password',
@@ -22,19 +23,18 @@ export const FILES = {
   programClient: 'clients/program.properties',
 } as const
 
-/** Returns an error message if the CA's certificate or key is missing. */
-export const checkAuthorityFiles = (out: string): string | undefined => {
-  const missing = [FILES.authority, FILES.authorityKey]
-    .map((name) => path.join(out, name))
-    .find((file) => !existsSync(file))
-  return missing && `${missing} is missing. Use the directory that zab init wrote, including its authority folder`
-}
+export const CLIENTS = 'clients'
 
-/** The PEM files in each server's folder: the server's certificate with its key, and the CA certificate. */
-export const SERVER_FILES = {
-  own: 'server.pem',
-  authority: 'authority.pem',
-} as const
+/** Returns the relative paths of a client's certificate with its key, and of its client file. */
+export const clientFilesOf = (name: string) =>
+  ({ store: `${CLIENTS}/${name}.pem`, properties: `${CLIENTS}/${name}.properties` }) as const
+
+/** The files in each server's folder: its configuration, its certificate with its key, and its trust store. */
+export const SERVER_FILES = { zooCfg: 'zoo.cfg', own: 'server.pem', authority: 'authority.pem' } as const
+
+/** Returns the relative path of a file in a server's folder. */
+export const serverFileOf = (id: ServerId, file: keyof typeof SERVER_FILES): string =>
+  path.join(folderOf('', id), SERVER_FILES[file])
 
 export interface Layout {
   /** The output directory of `zab init`. */
@@ -43,7 +43,7 @@ export interface Layout {
   readonly isForSystemd: boolean
 }
 
-/** The directories of a server on its host. */
+/** The directories of a server on its host. The configuration is never inside dataDir. */
 export interface HostPaths {
   /** Holds zoo.cfg, the key and the certificates. */
   readonly configuration: string
@@ -62,15 +62,12 @@ export const hostPathsOf = ({ isForSystemd, out }: Layout, id: ServerId): HostPa
   isForSystemd ? SYSTEMD_PATHS : { configuration: folderOf(out, id), dataDir: path.join(out, `data.${id}`) }
 
 /** Returns a server's folder in the output directory, its dataDir on its host, and its client address. */
-export const locationOf = ({ client, host, id }: ServerSpec, layout: Layout): ServerLocation => ({
+export const locationOf = (
+  { client, host, id }: { readonly id: ServerId; readonly host: string; readonly client: number },
+  layout: Layout,
+): { readonly id: ServerId; readonly directory: string; readonly dataDirectory: string; readonly client: Address } => ({
   id,
   directory: folderOf(layout.out, id),
   dataDirectory: hostPathsOf(layout, id).dataDir,
   client: { host, port: client },
 })
-
-/** Writes a server's zoo.cfg. Also creates its empty dataDir, unless systemd does that on the host. */
-export const writeZooCfg = (plan: ServerPlan, { isForSystemd }: Layout): void => {
-  if (!isForSystemd) makeDirectorySync(plan.dataDirectory, DIRECTORY_MODE)
-  replaceFile(zooCfgFile(plan), plan.zooCfg)
-}

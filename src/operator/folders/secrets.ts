@@ -1,7 +1,12 @@
 /** Generates the superuser credentials, the session secret and the id of a new ensemble. */
-import { createHash, randomBytes } from 'node:crypto'
-import type { Secret } from '../../service/secret.js'
-import { secret } from '../../service/secret.js'
+import { sha1 } from '@noble/hashes/legacy.js'
+import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
+import { base64urlnopad } from '@scure/base'
+import type { Host } from '../../host/host.js'
+import { toBase64 } from '../../service/base64.js'
+import { type Secret, secret } from '../../service/secret.js'
+
+type RandomBytes = Host['randomBytes']
 
 const NAME = 'admin'
 const PASSWORD_BYTES = 24
@@ -14,14 +19,14 @@ export interface Superuser {
 }
 
 /** Returns a random password for the user `admin`, and its ZooKeeper digest. */
-export const makeSuperuser = (): Superuser => {
-  const password = randomBytes(PASSWORD_BYTES).toString('base64url')
-  const digest = createHash('sha1').update(`${NAME}:${password}`).digest('base64')
+export const makeSuperuser = (randomBytes: RandomBytes): Superuser => {
+  const password = base64urlnopad.encode(randomBytes(PASSWORD_BYTES))
+  const digest = toBase64(sha1(utf8ToBytes(`${NAME}:${password}`)))
   return { password, superDigest: secret(`${NAME}:${digest}`) }
 }
 
 /** Returns a value for `sessionSecrets` with one secret of 256 random bits. */
-export const makeSessionSecret = (): Secret => secret(randomBytes(32).toString('hex'))
+export const makeSessionSecret = (randomBytes: RandomBytes): Secret => secret(bytesToHex(randomBytes(32)))
 
 /** Returns a random value for `ensembleId`. */
-export const makeEnsembleId = (): string => randomBytes(8).toString('hex')
+export const makeEnsembleId = (randomBytes: RandomBytes): string => bytesToHex(randomBytes(8))

@@ -95,6 +95,9 @@ export interface HostEntry {
   readonly election: number | undefined
 }
 
+/** The host that `zab member add` names. */
+export type NewHost = HostEntry & { readonly client: number }
+
 /** Parses one entry of a host list. */
 export const parseHostEntry = (text: string): Either<string, HostEntry> => {
   const parsed = parseTypedAddress(text, 3, 'a host such as one.example.org, host:2281 or host:2281:2888:3888')
@@ -111,7 +114,7 @@ const isAt = (spec: ServerSpec, entry: HostEntry): boolean =>
   (['client', 'quorum', 'election'] as const).every((port) => [undefined, spec[port]].includes(entry[port]))
 
 /** Gives the entry the first ports that no known server on its host has, unless it names its own. */
-export const withFreePorts = (entry: HostEntry & { readonly client: number }, known: readonly ServerSpec[]) => {
+export const withFreePorts = (entry: NewHost, known: readonly ServerSpec[]) => {
   const neighbours = known.filter(({ host }) => isSameHost(host, entry.host))
   const free = (kind: keyof typeof FIRST_PORTS, port: number = FIRST_PORTS[kind]): number =>
     neighbours.some((spec) => spec[kind] === port) ? free(kind, port + 1) : port

@@ -1,51 +1,78 @@
-/** Generates the zoo.cfg of a server that requires TLS from clients and peers. */
-import path from 'node:path'
-import type { Configuration } from '../../core/configuration.js'
-import { ensembleProperties } from '../../service/configuration/ensemble.js'
-import { ANY_HOST, isLoopbackHost } from '../../service/configuration/host.js'
-import { renderProperties } from '../../service/configuration/properties.js'
-import { ensembleSettings, GENERATED_HEADER } from '../../configuration/generated.js'
-import { PROMETHEUS } from '../../configuration/keys.js'
-import type { ServerSpec } from './server-specs.js'
-import type { SharedSettings } from './existing-ensemble.js'
-import { type HostPaths, SERVER_FILES } from './layout.js'
+/**
+ * Derives a server's zoo.cfg from the source. Its last line is a *stamp*: a comment with checksums of what was derived.
+ * So the next command can tell an edit, which it must keep, from an outdated file, which it must overwrite. Pure.
+ */
+import { GENERATED_HEADER } from '../../configuration/generated.js'
+import { lineOf, removalOf, removedMembersIn, withLines, withoutLines } from '../../configuration/server-lines.js'
+import type { Member } from '../../core/configuration.js'
+import { type KnownServer, overlaps, type Roster, serversWith } from './roster.js'
+import { isRosterKey, serverValuesOf, type Values, valuesIn, withValues } from './settings.js'
+import { checksumOf, type Source } from './source.js'
 
-/** The subject of the admin's certificate. */
-export const ADMIN = 'CN=admin'
+export const STAMP = '# Checksums, by which zab finds your edits:'
 
-/** Returns the text of one server's zoo.cfg. */
-export const secureZooCfg = (
-  { admin, client, host, id, metrics }: ServerSpec,
-  ensemble: Configuration,
-  { sessionSecrets, values, superDigest }: SharedSettings,
-  { configuration, dataDir }: HostPaths,
-): string => {
-  const join = (name: string): string => path.join(configuration, name)
-  const own = {
-    serverId: id,
-    dataDir,
-    secureClientPort: client,
-    secureClientPortAddress: isLoopbackHost(host) ? host : ANY_HOST,
-    'ssl.keyStore.location': join(SERVER_FILES.own),
-    'ssl.trustStore.location': join(SERVER_FILES.authority),
-    'ssl.quorum.keyStore.location': join(SERVER_FILES.own),
-    'ssl.quorum.trustStore.location': join(SERVER_FILES.authority),
-    'admin.serverPort': admin ?? 0,
-    'metricsProvider.httpPort': metrics ?? 0,
-  }
-  const defaults = {
-    ...ensembleSettings(dataDir, superDigest, sessionSecrets),
-    reconfigEnabled: true,
-    'client.certReload': true,
-    sslQuorum: true,
-    sslQuorumReloadCertFiles: true,
-    'X509AuthenticationProvider.superUser': ADMIN,
-    'admin.serverAddress': '127.0.0.1',
-    // The metrics port has no TLS. It stays on loopback until the operator changes metricsProvider.httpHost.
-    plaintextBeyondLoopback: 'metrics',
-    'metricsProvider.className': PROMETHEUS,
-    'metricsProvider.httpHost': '127.0.0.1',
-  }
-  const common = Object.entries({ ...defaults, ...values }).filter(([key]) => !(key in own))
-  return GENERATED_HEADER + renderProperties([...Object.entries(own), ...common, ...ensembleProperties(ensemble)])
+/** The checksums of a zoo.cfg's two parts. */
+export interface Stamp {
+  readonly settings: string
+  /** Covers the keys of the roster, and the comments about removed servers. */
+  readonly roster: string
+}
+
+/** Returns the stamp that the text carries, if any. */
+export const stampIn = (text: string): Stamp | undefined => {
+  const line = text.split(/[\r\n]/).findLast((each) => each.startsWith(STAMP))
+  const [settings, roster] = line?.slice(STAMP.length).trim().split(' ') ?? []
+  return settings === undefined || roster === undefined ? undefined : { settings, roster }
+}
+
+/** Returns the stamp that matches the text. */
+export const stampOf = (text: string): Stamp => {
+  const listed = [...valuesIn(text)].filter(([key]) => isRosterKey(key))
+  const removed = removedMembersIn(text).map((member) => [removalOf(member), ''] as const)
+  return { settings: checksumOfValues(settingsIn(text)), roster: checksumOfValues(new Map([...listed, ...removed])) }
+}
+
+/** Returns a checksum that does not depend on the order of the values. */
+export const checksumOfValues = (values: Values): string =>
+  checksumOf(
+    [...values]
+      .map((entry) => JSON.stringify(entry))
+      .toSorted()
+      .join(),
+  )
+
+/** Returns the values of a zoo.cfg that the operator may edit. */
+export const settingsIn = (text: string): Values => new Map([...valuesIn(text)].filter(([key]) => !isRosterKey(key)))
+
+/**
+ * Returns a server's zoo.cfg.
+ * @param present the text in its folder, whose comments and order remain
+ * @param isFounding true while `zab init` creates the ensemble
+ */
+export const zooCfgOf = (source: Source, server: KnownServer, present?: string, isFounding = false): string => {
+  const { ensemble, settings } = source
+  const values = new Map(serverValuesOf(settings, server, ensemble))
+  if (ensemble.ensembleId !== undefined) values.set('ensembleId', ensemble.ensembleId)
+  // Only a founder's original file allows a first start. One that is written again may replace a lost disk.
+  const isOriginal = isFounding || (present !== undefined && !ensemble.hasStarted)
+  const autocreate = isOriginal ? valuesIn(present ?? '').get('db.autocreate') : 'false'
+  if (autocreate !== undefined) values.set('db.autocreate', autocreate)
+  const isDerived = (comment: string): boolean => comment.startsWith(STAMP) || removedMembersIn(comment).length > 0
+  const body = withValues(
+    withoutLines(present ?? GENERATED_HEADER, ({ source: line }) => isDerived(line)),
+    values,
+  )
+  const removed = serversWith(ensemble, 'dropped', 'removed').filter((other) => other !== server)
+  const lines = [...membersFor(server, ensemble).map(lineOf), ...ensemble.groups]
+  const text = withLines(body, [...lines, ...removed.map(({ member }) => removalOf(member))])
+  const stamp = stampOf(text)
+  return withLines(text, [`${STAMP} ${stamp.settings} ${stamp.roster}`])
+}
+
+/** A server that is no member lists itself as an observer, as it does when it joins. */
+const membersFor = (server: KnownServer, roster: Roster): readonly Member[] => {
+  const members = serversWith(roster, 'member')
+  if (server.standing === 'member') return members.map(({ member }) => member)
+  const staying = members.filter((other) => other.member.id !== server.replaces && !overlaps(server, other))
+  return [...staying.map(({ member }) => member), { ...server.member, role: 'observer' }]
 }

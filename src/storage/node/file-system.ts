@@ -124,6 +124,10 @@ const ignoreAbsence = (error: unknown): undefined => {
   return undefined
 }
 
+/** Deletes a directory with all that it holds, without following a link. */
+export const removeDirectory: Files['removeDirectory'] = (directory) =>
+  attempt('remove', directory, () => fsp.rm(directory, { recursive: true, force: true }))
+
 /** Returns the type of a directory entry, without following a link. */
 export const typeOf: Files['typeOf'] = async (location) => {
   const found = await attempt('stat', location, () => fsp.lstat(location).catch(ignoreAbsence))

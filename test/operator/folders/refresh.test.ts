@@ -1,82 +1,115 @@
 /** Tests how the folders of `zab init` follow the members. */
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { membersIn, removedMembersIn, valueIn } from '../../../src/configuration/server-lines.js'
-import { init } from '../../../tools/cli/init/run.js'
-import { folderIdsIn, readExistingEnsemble } from '../../../src/operator/folders/existing-ensemble.js'
-import { refreshFolders } from '../../../src/operator/folders/refresh.js'
+import { valueIn } from '../../../src/configuration/server-lines.js'
+import { refreshFolders, renewCertificates } from '../../../src/operator/folders/commands.js'
+import { serverIn } from '../../../src/operator/folders/roster.js'
 import { value } from '../../support/decoded.js'
-import { temporaryDirectory } from '../../support/ensemble.js'
+import { messageWith } from '../../support/messages.js'
+import { created, OUT } from './workstation.js'
 
-const prepare = async () => {
-  const out = temporaryDirectory()
-  const flags = { isForSystemd: true, insecureLoopback: false, renew: false, forRestore: false }
-  value(await init({ ...flags, out, hosts: 'h1,h2,h3', observerHosts: 'h4' }))
-  const read = (name: string): string => readFileSync(join(out, name), 'utf8')
-  const refresh = (ids: readonly number[], hostOf = (id: number) => `h${id}`): void => {
-    const lines = ids.map((id) => `server.${id}=${hostOf(id)}:2888:3888:participant;${hostOf(id)}:2281\n`).join('')
-    refreshFolders(value(readExistingEnsemble(out)), membersIn(lines) ?? expect.fail(), 'new-id')
-  }
-  return { out, read, refresh }
-}
+it('gives each member the live lines, the removed servers and the id, and forbids a first start', async () => {
+  const mine = await created()
+  expect(mine.valuesOf('db.autocreate')).toEqual([undefined, undefined, undefined])
+  await mine.refresh([1, 2])
+  expect(mine.folderIds()).toEqual([1, 2])
+  for (const id of [1, 2]) expect(mine.linesOf(id)).toEqual({ members: '1@h1,2@h2', removed: '3@h3' })
+  expect([mine.valuesOf('ensembleId'), mine.valuesOf('db.autocreate')].flat()).toEqual([
+    'live-id',
+    'live-id',
+    'false',
+    'false',
+  ])
+})
 
-it('gives each remaining folder the members, the removed servers and the id, and forbids a first start', async () => {
-  const { out, read, refresh } = await prepare()
-  writeFileSync(join(out, 'server.1/zoo.cfg'), 'snapCount=7\n', { flag: 'a' })
-  refresh([1, 2, 4])
-  expect(folderIdsIn(out)).toEqual([1, 2, 4])
-  for (const text of [1, 2, 4].map((id) => read(`server.${id}/zoo.cfg`))) {
-    expect(membersIn(text)?.quorums).toMatchObject({ voters: [1, 2, 4] })
-    expect(removedMembersIn(text)).toMatchObject([{ id: 3, host: 'h3' }])
-    expect(['ensembleId', 'db.autocreate'].map((key) => valueIn(text, key))).toEqual(['new-id', 'false'])
-  }
-  expect(valueIn(read('server.1/zoo.cfg'), 'snapCount')).toBe('7')
+it("gives a colleague's server a folder that cannot found an ensemble, and renews its certificate", async () => {
+  const mine = await created()
+  const { ensemble } = await mine.refresh([1, 2, 3, 4])
+  expect(ensemble.servers.map(({ isAdopted }) => isAdopted)).toEqual([false, false, false, true])
+  expect(mine.read('server.4/server.pem')).toContain('CN=server-4,h4,')
+  expect([new Set(mine.valuesOf('sessionSecrets')).size, mine.valuesOf('db.autocreate')[3]]).toEqual([1, 'false'])
+  expect(value(await renewCertificates(mine.host, OUT)).issued).toContain(`${OUT}/server.4/server.pem`)
+})
+
+it('replaces the folder of an id that a colleague has given to another host', async () => {
+  const mine = await created()
+  value(await mine.issue('mine'))
+  const { ensemble } = await mine.refresh([1, 2, 3, 4], { 4: 'theirs' })
+  expect(mine.linesOf(4).members).toBe('1@h1,2@h2,3@h3,4@theirs')
+  expect(mine.read('server.4/server.pem')).toContain('CN=server-4,theirs,')
+  expect(serverIn(ensemble, 4)?.isAdopted).toBe(true)
+})
+
+it('writes everything again from the authority and the source, and no such folder allows a first start', async () => {
+  const mine = await created()
+  const kept = ['clients/admin.password', 'clients/admin.properties', 'clients/authority.pem', 'server.2/authority.pem']
+  const state = () => [...kept.map((name) => mine.read(name)), mine.valuesOf('sessionSecrets'), mine.linesOf(2)]
+  const [before, paths] = [state(), mine.disk.paths().toSorted()]
+  await mine.remove('server.1', 'server.2', 'server.3', 'clients')
+  value(await renewCertificates(mine.host, OUT))
+  expect([state(), mine.disk.paths().toSorted()]).toEqual([before, paths])
+  expect(mine.valuesOf('db.autocreate')).toEqual(['false', 'false', 'false'])
+})
+
+it('refreshes while the authority is elsewhere, and names the certificate that it cannot issue', async () => {
+  const mine = await created()
+  await mine.remove('authority')
+  const { notes } = await mine.refresh([1, 2, 4])
+  expect(mine.linesOf(1).members).toBe('1@h1,2@h2,4@h4')
+  expect(notes).toContainEqual(messageWith('server.4/server.pem'))
 })
 
 it('updates every client file that has addresses, and no other file', async () => {
-  const { out, read, refresh } = await prepare()
-  writeFileSync(join(out, 'clients/own.properties'), '# José\nzab.servers=h1:2281\n', 'latin1')
-  writeFileSync(join(out, 'clients/other.properties'), 'a=b\n')
-  refresh([2, 4, 5])
+  const mine = await created()
+  mine.write('clients/own.properties', Buffer.from('# José\nzab.servers=h1:2281\n', 'latin1'))
+  mine.write('clients/other.properties', 'a=b\n')
+  await mine.refresh([2, 4, 5])
   for (const name of ['admin', 'program', 'own'])
-    expect(valueIn(read(`clients/${name}.properties`), 'zab.servers')).toBe('h2:2281,h4:2281,h5:2281')
-  expect(readFileSync(join(out, 'clients/own.properties'), 'latin1')).toContain('# José')
-  expect(read('clients/other.properties')).toBe('a=b\n')
+    expect(valueIn(mine.read(`clients/${name}.properties`), 'zab.servers')).toBe('h2:2281,h4:2281,h5:2281')
+  expect(Buffer.from(mine.disk.read(`${OUT}/clients/own.properties`)).toString('latin1')).toContain('# José')
+  expect(mine.read('clients/other.properties')).toBe('a=b\n')
 })
 
-it('remembers the highest id after its removal, even without last-server-id', async () => {
-  const { out, read, refresh } = await prepare()
-  refresh([1, 2, 3])
-  expect(read('last-server-id')).toBe('4\n')
-  rmSync(join(out, 'last-server-id'))
-  expect(value(readExistingEnsemble(out)).lastId).toBe(4)
+it('changes nothing if it cannot edit a client file', async () => {
+  const mine = await created()
+  mine.write('clients/own.properties', Buffer.from('\ufeffzab.servers=h1:2281\n', 'utf16le'))
+  expect(await refreshFolders(mine.host, OUT, mine.live([1, 2]))).toMatchObject({ left: { code: 'unusable' } })
+  expect(mine.linesOf(1).members).toBe('1@h1,2@h2,3@h3')
 })
 
-it('completes an interrupted refresh, and deletes an incomplete folder', async () => {
-  const { out, read, refresh } = await prepare()
-  const before = read('server.2/zoo.cfg')
-  refresh([1, 2, 4])
-  const after = read('server.2/zoo.cfg')
-  writeFileSync(join(out, 'server.2/zoo.cfg'), before)
-  mkdirSync(join(out, 'server.3'))
-  refresh([1, 2, 4])
-  expect([read('server.2/zoo.cfg'), folderIdsIn(out)]).toEqual([after, [1, 2, 4]])
+it('gives clients the address of a server only once it has served', async () => {
+  const mine = await created()
+  const addresses = async (unproven: readonly number[]) => {
+    value(await refreshFolders(mine.host, OUT, { ...mine.live([1, 4]), unproven }))
+    value(await renewCertificates(mine.host, OUT))
+    return valueIn(mine.read('clients/program.properties'), 'zab.servers')
+  }
+  expect([await addresses([4]), await addresses([]), await addresses([4])]).toEqual([
+    'h1:2281',
+    'h1:2281,h4:2281',
+    'h1:2281,h4:2281',
+  ])
 })
 
-it('leaves the folder of a server that may be about to join, until a later id has its address', async () => {
-  const { out, read, refresh } = await prepare()
-  cpSync(join(out, 'server.4'), join(out, 'server.5'), { recursive: true })
-  const pending = `${read('server.4/zoo.cfg')}serverId=5\nserver.5=h5:2888:3888:observer;h5:2281\n`
-  writeFileSync(join(out, 'server.5/zoo.cfg'), pending)
-  refresh([1, 2, 3, 4, 6])
-  expect([read('server.5/zoo.cfg'), removedMembersIn(read('server.1/zoo.cfg'))]).toEqual([pending, []])
-  refresh([1, 2, 3, 4, 6, 7], (id) => (id === 7 ? 'h5' : `h${id}`))
-  expect(folderIdsIn(out)).toEqual([1, 2, 3, 4])
+it('never issues an id that was removed, or that only the servers know', async () => {
+  const mine = await created()
+  await mine.refresh([1, 2])
+  await mine.disk.remove(`${OUT}/last-server-id`)
+  expect(value(await mine.issue('a', mine.live([1, 2]))).member.id).toBe(4)
+  expect(value(await mine.issue('b', { ...mine.live([1, 2]), lastId: 8 })).member.id).toBe(9)
 })
 
-it('keeps the last folders, which hold the secrets', async () => {
-  const { out, refresh } = await prepare()
-  refresh([5, 6, 7])
-  expect(readdirSync(join(out, 'server.1'))).toContain('zoo.cfg')
+it('keeps the folder of a server that may be about to join, until a member has its address', async () => {
+  const mine = await created()
+  value(await mine.issue('h3', mine.live([1, 2, 3]), 3))
+  await mine.refresh([1, 2, 3])
+  expect([mine.linesOf(4).members, mine.linesOf(1).members]).toEqual(['1@h1,2@h2,4@h3', '1@h1,2@h2,3@h3'])
+  await mine.refresh([1, 2, 5], { 5: 'h3' })
+  expect(mine.folderIds()).toEqual([1, 2, 5])
+})
+
+it('ignores members that are older than those of another command', async () => {
+  const mine = await created()
+  await mine.refresh([1, 2, 4], {}, 7)
+  await mine.refresh([1, 2, 3], {}, 6)
+  expect(mine.folderIds()).toEqual([1, 2, 4])
 })

@@ -5,13 +5,16 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { AuthorityKeyIdentifierExtension, SubjectKeyIdentifierExtension, X509Certificate } from '@peculiar/x509'
 import { expect, it } from 'vitest'
-import { issue, makeAuthority, reissue } from '../../../src/operator/node/x509.js'
+import { nodeCertificates } from '../../../src/operator/node/certificates.js'
+import { issue, makeAuthority } from '../../../src/operator/node/x509.js'
 import { recorded } from '../../formats/recordings.js'
 
 const idsOf = (pem: string) => ({
   own: new X509Certificate(pem).getExtension(SubjectKeyIdentifierExtension)?.keyId,
   issuer: new X509Certificate(pem).getExtension(AuthorityKeyIdentifierExtension)?.keyId,
 })
+
+const REQUEST = { subject: 'CN=a', days: 1 }
 
 const KEY_ID: unknown = expect.stringMatching(/^[\da-f]{40}$/)
 
@@ -20,18 +23,28 @@ it("gives each certificate a key identifier, and that of its CA's key", async ()
   const { own } = idsOf(authority.certificate)
   expect(own).toEqual(KEY_ID)
   for (const host of ['one.example.org', undefined])
-    expect(idsOf((await issue(authority, 0, 'CN=a', host)).certificate)).toEqual({ own: KEY_ID, issuer: own })
+    expect(idsOf((await issue(authority, { ...REQUEST, host })).certificate)).toEqual({ own: KEY_ID, issuer: own })
 })
 
 it('renews under a CA of release 0.1.0, which has no key identifier to refer to', async () => {
   const read = (file: string): string => readFileSync(join(recorded('a9353fb0', 'init'), file), 'utf8')
   const authority = { certificate: read('authority/certificate.pem'), key: read('authority/key.pem') }
-  const { certificate } = await reissue(authority, 0, read('server.1/server.pem'))
+  const { certificate } = await issue(authority, REQUEST)
   expect(idsOf(certificate)).toEqual({ own: KEY_ID, issuer: undefined })
   expect(new NodeCertificate(certificate).checkIssued(new NodeCertificate(authority.certificate))).toBe(true)
 })
 
 it('omits the trailing dot of a host', async () => {
-  const { certificate } = await issue(await makeAuthority(), 0, 'CN=a', 'One.example.org.')
+  const { certificate } = await issue(await makeAuthority(), { ...REQUEST, host: 'One.example.org.' })
   expect(new NodeCertificate(certificate).subjectAltName).toBe('DNS:one.example.org')
 })
+
+it.each(['One.example.org.', '192.0.2.1', '2001:DB8:0::1'])(
+  'recognizes the host %s in its own certificate',
+  async (host) => {
+    const { certificate, key } = await issue(await makeAuthority(), { ...REQUEST, host })
+    const facts = nodeCertificates.inspect(certificate + key)
+    expect([host, 'two.example.org', '192.0.2.2'].map((each) => facts?.hasHost(each))).toEqual([true, false, false])
+    expect(nodeCertificates.inspect(key)).toBeUndefined()
+  },
+)

@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { HOME, PORTS, zooCfgOf } from '../../../simulation/host/ensemble/installation.js'
-import { ensembleOf } from '../../../src/operator/folders/server-specs.js'
 import { RECOMMENDED_TIMINGS } from '../../../src/configuration/generated.js'
+import { emptyEnsemble, issuedServerOf } from '../../../src/operator/folders/roster.js'
+import { initialSettings, serverValuesOf } from '../../../src/operator/folders/settings.js'
 import { secret } from '../../../src/service/secret.js'
-import { secureZooCfg } from '../../../src/operator/folders/zoo-cfg.js'
 
 /** The lines that each schedule chooses, and the keys of TLS, administration and preallocation. */
 const OMITTED =
@@ -15,10 +15,10 @@ it('installs the zoo.cfg of zab init, apart from TLS, administration and preallo
   const installed = zooCfgOf({ settings: [] })
   const spec = { id: 1, role: 'participant', host: 'zab1.example', ...PORTS } as const
   const superDigest = secret(installed['DigestAuthenticationProvider.superDigest'] ?? '')
-  const secrets = { superDigest, sessionSecrets: secret(installed['sessionSecrets'] ?? '') }
-  const paths = { configuration: '/etc/zab', dataDir: HOME }
-  const shared = { ...secrets, values: { ensembleId: 'example' }, revocationLists: '' }
-  const generated = secureZooCfg(spec, ensembleOf([spec]), shared, paths).match(/^\w.*/gm) ?? []
+  const settings = initialSettings(superDigest, secret(installed['sessionSecrets'] ?? ''))
+  const layout = { out: '/ensemble', isForSystemd: true }
+  const values = serverValuesOf(settings, issuedServerOf(spec, layout), emptyEnsemble(layout))
+  const generated = [...new Map([...values, ['dataDir', HOME]])].map((pair) => pair.join('='))
   const lines = Object.entries({ serverId: 1, ...installed }).map((pair) => pair.join('='))
   expect(lines.filter((line) => !OMITTED.test(line))).toEqual(generated.filter((line) => !OMITTED.test(line)))
 })

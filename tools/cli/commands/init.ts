@@ -22,6 +22,8 @@ export const addInit: AddCommand = (program, finish) => {
     .option('--out-dir <directory>', 'write the files to this empty directory', 'ensemble')
     .option('--systemd', 'use /etc/zab and /var/lib/zab on the hosts, not --out-dir', false)
     .option('--renew', 'renew the certificates in --out-dir', false)
+    .option('--application <name>', 'give an application its own certificate and client file')
+    .option('--upgrade', 'upgrade an --out-dir from a build before 0.1.0', false)
     .option('--for-restore', 'rewrite --out-dir for these hosts, to restore a backup there', false)
     .option('--insecure-loopback', 'disable TLS and listen only on loopback addresses', false)
     .option('--json', 'print the result as JSON', false)
@@ -33,9 +35,10 @@ export const addInit: AddCommand = (program, finish) => {
 const runInit = async (flags: Flags): Promise<number> => {
   const { init } = await import('../init/run.js')
   const done = await init({ ...flags, out: path.resolve(flags.outDir), isForSystemd: flags.systemd })
-  if (done._tag === 'Left') return reportUsageError(done.left)
-  const { facts, text, warning } = done.right
+  if (done._tag === 'Left') return reportUsageError(done.left.message)
+  const { facts, notes = [], text, warning } = done.right
   await printText(`${flags.json ? JSON.stringify(facts) : text}\n`)
+  for (const note of notes) await printText(`note: ${note}\n`, process.stderr)
   if (warning !== undefined) await printText(`warning: ${warning}\n`, process.stderr)
   return EXIT.held
 }

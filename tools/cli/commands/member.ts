@@ -8,11 +8,10 @@ import { isLeft } from 'fp-ts/lib/Either.js'
 import type { Change } from '../../../src/operator/members/next-step.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import { parseId } from '../../../src/service/configuration/server-line.js'
-import { parseHostEntry, TLS_CLIENT_PORT } from '../../../src/operator/folders/server-specs.js'
+import { type NewHost, parseHostEntry, TLS_CLIENT_PORT } from '../../../src/operator/folders/server-specs.js'
 import { withClientFile } from '../client/credentials.js'
 import { type AddCommand, withExample } from '../command.js'
 import type { MemberFlags } from '../member/run.js'
-import type { NewHost } from '../member/workstation.js'
 
 interface AddFlags extends MemberFlags {
   readonly observer?: true

@@ -6,21 +6,34 @@ import type { ServerLocation } from '../../../oracle/runners/launcher/plan.js'
 import type { ServerSpec } from '../../../src/operator/folders/server-specs.js'
 import { shellQuote } from '../../../src/configuration/shell-quote.js'
 import { zabCommand } from '../invocation.js'
-import { hostPathsOf, type Layout, locationOf, FILES } from '../../../src/operator/folders/layout.js'
+import { showDate } from '../../../src/operator/folders/certificates.js'
+import {
+  clientFilesOf,
+  FILES,
+  hostPathsOf,
+  type Layout,
+  locationOf,
+  SYSTEMD_PATHS,
+} from '../../../src/operator/folders/layout.js'
+import { serversWith, specOf } from '../../../src/operator/folders/roster.js'
+import type { Written } from '../../../src/operator/folders/write.js'
 
 export interface InitReport {
   readonly text: string
   readonly facts: Readonly<Record<string, unknown>>
   readonly warning?: string | undefined
+  readonly notes?: readonly string[]
 }
 
 /**
  * Returns the instructions for starting a new ensemble.
  *
- * @param expiryDate the earliest certificate expiry date, or undefined without TLS
+ * @param expiresAtMs when the first certificate expires, or undefined without TLS
  */
-export const reportOf = (plans: readonly ServerLocation[], layout: Layout, expiryDate?: string): InitReport => {
+export const reportCreated = (specs: readonly ServerSpec[], layout: Layout, expiresAtMs?: number): InitReport => {
   const { out } = layout
+  const plans = specs.map((spec) => locationOf(spec, layout))
+  const expiryDate = expiresAtMs === undefined ? undefined : showDate(expiresAtMs)
   const clientFile = path.join(out, expiryDate === undefined ? FILES.programClient : FILES.adminClient)
   const text = [
     `Created ${pluralize(plans.length, 'server')} in ${out}.`,
@@ -40,7 +53,7 @@ export const reportOf = (plans: readonly ServerLocation[], layout: Layout, expir
     client: zabCommand('cli', '--client', clientFile, 'ls', '/'),
     ...(expiryDate !== undefined && { certificatesEnd: expiryDate, authority: `${out}/authority` }),
   }
-  return { text, facts }
+  return { text, facts, warning: checkTolerance(specs) }
 }
 
 /** Returns a server's address, its `folder`, the `place` to copy that folder to, its `dataDir` and its start command. */
@@ -50,6 +63,10 @@ export const describeServer = ({ client, directory, id }: ServerLocation, layout
   return { id, address: showAddress(client), host: client.host, folder: directory, place, dataDir, start }
 }
 
+/** Under a stricter umask, npm would install files that the server's user cannot read. */
+const INSTALL_PACKAGE = '(umask 022 && npm install --global --offline --ignore-scripts zab-0.2.0.tgz)'
+const INSTALL_UNITS = 'install -D -m 0644 -t /etc/systemd/system "$(npm root --global)"/zab/deploy/systemd/*'
+
 /** Returns the lines that explain how to install a server's folder, and how to start the server unless it must wait. */
 export const showInstallation = (location: ServerLocation, layout: Layout, mayStart = true): readonly string[] => {
   const { dataDir, folder, host, id, place, start } = describeServer(location, layout)
@@ -58,24 +75,23 @@ export const showInstallation = (location: ServerLocation, layout: Layout, maySt
     return [`Server ${id}: copy ${folder} to the same path on ${host}, and create ${dataDir} there.`, ...starting]
   // These commands also work on a host that has an older folder.
   const commands = [
+    INSTALL_PACKAGE,
     `id zab || useradd --system --home-dir ${dataDir} --shell /usr/sbin/nologin zab`,
     `install -d -o zab -g zab -m 0700 ${place} ${dataDir}`,
     `install -o zab -g zab -m 0600 server.${id}/* ${place} && rm -r server.${id}`,
-    'install -D -m 0644 -t /etc/systemd/system "$(npm root --global)"/zab/deploy/systemd/*',
+    INSTALL_UNITS,
   ]
   return [
-    `Server ${id}: copy ${folder} to ${host}. There, install the package, mount any volume for ${dataDir}, and run as root:`,
+    `Server ${id}: copy ${folder} and the package's file to ${host}. There, mount any volume for ${dataDir}, and run as root:`,
     ...commands.map(indent),
     ...starting,
   ]
 }
 
 /** Returns the instructions for installing rewritten folders before a restore. */
-export const reportForRestore = (
-  specs: readonly ServerSpec[],
-  dropped: readonly ServerSpec[],
-  layout: Layout,
-): InitReport => {
+export const reportForRestore = ({ ensemble: layout }: Written): InitReport => {
+  const specs = serversWith(layout, 'member').map(specOf)
+  const dropped = serversWith(layout, 'dropped', 'candidate').map(specOf)
   const locations = specs.map((spec) => locationOf(spec, layout))
   const servers = locations.map((location) => describeServer(location, layout))
   const text = [
@@ -90,7 +106,7 @@ export const reportForRestore = (
         indent(zabCommand('restore', 'last.snapshot', '--config', `${place}/zoo.cfg`)),
       ]),
   ].join('\n')
-  return { text, facts: { servers, removed: dropped.map(({ id }) => id) } }
+  return { text, facts: { servers, removed: dropped.map(({ id }) => id) }, warning: checkTolerance(specs) }
 }
 
 const indent = (line: string): string => `  ${line}`
@@ -102,10 +118,6 @@ const secretsAdvice = (out: string, expiryDate: string): readonly string[] => [
   `Applications connect as ${out}/${FILES.programClient} says.`,
   `The earliest certificate expiry is on ${expiryDate}. Servers warn a month in advance. To renew, run: ${zabCommand('init', '--renew', '--out-dir', out)}`,
 ]
-
-/** Returns the warning about a member whose folder is missing. */
-export const describeMissingFolder = ({ host, id }: Pick<ServerSpec, 'host' | 'id'>): string =>
-  `server ${id} (${host}) has no folder here, so its certificate cannot be renewed. Put the folder back, or replace that host`
 
 /** Returns a warning if the ensemble tolerates fewer failures than its size suggests. */
 export const checkTolerance = (servers: readonly Pick<ServerSpec, 'host' | 'role'>[]): string | undefined => {
@@ -123,12 +135,61 @@ export const checkTolerance = (servers: readonly Pick<ServerSpec, 'host' | 'role
     : undefined
 }
 
-/** Returns the instructions for deploying renewed certificates. `expiryDate` is the earliest expiry date. */
-export const reportRenewed = (files: readonly string[], expiryDate: string): InitReport => ({
+/** Returns the instructions for deploying renewed certificates. */
+export const reportRenewed = ({ expiresAtMs, issued }: Written): InitReport => ({
   text: [
-    `Renewed these certificates (earliest expiry: ${expiryDate}):`,
-    ...files.map((file) => `  ${file}`),
-    'Copy each server.pem to its host. Running servers reload it within seconds. Give only program.pem to applications.',
+    `Renewed these certificates (earliest expiry: ${showDate(expiresAtMs)}):`,
+    ...issued.map(indent),
+    'Copy each server.pem to its host. Running servers reload it within seconds.',
+    'Give each application its own file or program.pem, and never admin.pem.',
   ].join('\n'),
-  facts: { files, certificatesEnd: expiryDate },
+  facts: { files: issued, certificatesEnd: showDate(expiresAtMs) },
 })
+
+/** Returns the files that an application needs, and its identity in an ACL. */
+export const reportApplication = (out: string, name: string): InitReport => {
+  const { properties, store } = clientFilesOf(name)
+  const files = [properties, store, FILES.trusted].map((file) => path.join(out, file))
+  const identity = `x509:CN=${name}`
+  const text = [
+    `Give ${name} these files, and correct the paths in the first one:`,
+    ...files.map(indent),
+    `An ACL names this application as ${identity}.`,
+  ].join('\n')
+  return { text, facts: { files, identity } }
+}
+
+/**
+ * Returns the rolling restart that brings the hosts up to date. It edits each host's own zoo.cfg, because the folder
+ * may lack a change that was made there.
+ */
+export const reportUpgraded = ({ ensemble }: Written): InitReport => {
+  const servers = serversWith(ensemble, 'member').map((server) =>
+    describeServer(locationOf(specOf(server), ensemble), ensemble),
+  )
+  const clientFile = path.join(ensemble.out, FILES.adminClient)
+  const commands = [
+    'systemctl stop zab',
+    INSTALL_PACKAGE,
+    `sed -i 's/^reconfigEnabled=false/reconfigEnabled=true/' ${SYSTEMD_PATHS.configuration}/zoo.cfg`,
+    `chown -R zab:zab ${SYSTEMD_PATHS.configuration}`,
+    INSTALL_UNITS,
+    'systemctl daemon-reload',
+    'systemctl start zab',
+  ]
+  const text = [
+    `${ensemble.out} is up to date. From now on, name this client file:`,
+    indent(`export ZAB_CLIENT=${shellQuote(clientFile)}`),
+    '',
+    `Now restart ${servers.map(({ host, id }) => `server ${id} (${host})`).join(', ')}.`,
+    `Take one at a time and the leader last. Before each, wait until ${zabCommand('status')} shows every server as ready.`,
+    ...(ensemble.isForSystemd
+      ? ["Copy this release's package to the host, and run as root:", ...commands.map(indent)]
+      : ['Stop the server, set reconfigEnabled=true in its zoo.cfg, and start it with this release.']),
+    '',
+    'Change no member until all have restarted. Then make one write, and let the folders follow the leader:',
+    indent(zabCommand('cli', 'ls', '/')),
+    indent(zabCommand('member', 'refresh')),
+  ].join('\n')
+  return { text, facts: { servers, clientFile } }
+}

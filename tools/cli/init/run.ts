@@ -1,37 +1,36 @@
-/** Implements `zab init`. */
-import { existsSync, readdirSync } from 'node:fs'
+/** Chooses the task of `zab init` from its options. src/operator/folders performs it. */
 import path from 'node:path'
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, map, right } from 'fp-ts/lib/Either.js'
-import { isLoopbackHost } from '../../../src/service/configuration/host.js'
-import { advertisedEnsembleOf, type ServerSpec } from '../../../src/operator/folders/server-specs.js'
-import { planLocalServer } from '../../local/layout.js'
-import { readPemFile } from '../../../src/operator/folders/pem-file.js'
+import { isLeft, map } from 'fp-ts/lib/Either.js'
+import type { ServerId } from '../../../src/core/configuration.js'
+import { readTextSync } from '../../../src/host/node/small-file.js'
+import {
+  issueApplication,
+  prepareRestore,
+  renewCertificates,
+  upgradeDirectory,
+} from '../../../src/operator/folders/commands.js'
+import { createEnsemble, createPlaintextEnsemble } from '../../../src/operator/folders/create.js'
+import { FILES, type Layout, locationOf } from '../../../src/operator/folders/layout.js'
+import { type Outcome, refuse } from '../../../src/operator/folders/refusal.js'
+import { addressesIn, type ExistingEnsemble } from '../../../src/operator/folders/roster.js'
 import { makeEnsembleId, makeSessionSecret } from '../../../src/operator/folders/secrets.js'
-import { writeClientFile } from '../../../src/operator/folders/client-files.js'
-import {
-  currentMembersIn,
-  type ExistingEnsemble,
-  readExistingEnsemble,
-  readSharedSettings,
-} from '../../../src/operator/folders/existing-ensemble.js'
-import {
-  checkAuthorityFiles,
-  folderOf,
-  type Layout,
-  locationOf,
-  writeZooCfg,
-  FILES,
-  SERVER_FILES,
-} from '../../../src/operator/folders/layout.js'
-import { updateFolders } from '../../../src/operator/folders/refresh.js'
-import { checkSharedHosts, parseServerSpecs, TLS_CLIENT_PORT } from '../../../src/operator/folders/server-specs.js'
+import { parseServerSpecs, type ServerSpec, TLS_CLIENT_PORT } from '../../../src/operator/folders/server-specs.js'
+import type { Written } from '../../../src/operator/folders/write.js'
+import { askForReports } from '../../../src/operator/survey/access.js'
+import { isLoopbackHost } from '../../../src/service/configuration/host.js'
+import { plainPem } from '../../../src/transport/node/tls/pem.js'
+import { DEFAULT_CLIENT_PORT, planLocalServer } from '../../local/layout.js'
+import { networkOf } from '../client/network.js'
 import { zabCommand } from '../invocation.js'
-import { findServing } from '../status/ask.js'
-import type { InitReport } from './report.js'
-import { checkTolerance, describeMissingFolder, reportForRestore, reportOf, reportRenewed } from './report.js'
-
-const CLIENT_PORT = 2181
+import { folderHost } from './host.js'
+import {
+  type InitReport,
+  reportApplication,
+  reportCreated,
+  reportForRestore,
+  reportRenewed,
+  reportUpgraded,
+} from './report.js'
 
 export interface InitOptions extends Layout {
   readonly hosts: string | undefined
@@ -40,109 +39,66 @@ export interface InitOptions extends Layout {
   readonly renew: boolean
   /** If true, the given hosts replace the members in the folders of a stopped ensemble. */
   readonly forRestore: boolean
+  readonly upgrade?: boolean | undefined
+  /** The name of an application that needs its own certificate. */
+  readonly application?: string | undefined
 }
 
-/**
- * Creates an ensemble, prepares its restore or renews its certificates. If the options are invalid, returns Left and
- * writes no files.
- */
-export const init = async (options: InitOptions): Promise<Either<string, InitReport>> => {
-  const { out, hosts = '' } = options
-  if (options.renew)
-    return hosts === '' && options.observerHosts === undefined && !options.forRestore
-      ? renew(out)
-      : left(
-          `--renew applies to all existing servers and takes no hosts. To add a server, run ${zabCommand('member', 'add', 'HOST')}`,
-        )
-  if (hosts === '') return left('no servers given. List their hosts, as in --hosts a,b,c')
-  if (options.forRestore)
-    return options.insecureLoopback
-      ? left('--for-restore requires an ensemble with TLS')
-      : prepareRestore(hosts, options)
-  const specs = parseServerSpecs(hosts, options.observerHosts, options.insecureLoopback ? CLIENT_PORT : TLS_CLIENT_PORT)
-  if (specs._tag === 'Left') return specs
-  const shared = checkSharedHosts(specs.right, options)
-  if (shared !== undefined) return left(shared)
-  if (existsSync(out) && readdirSync(out).length > 0)
-    return left(
-      `${out} is not empty. Use --out-dir to choose another directory, --renew to renew certificates, or zab member to change the servers`,
+/** Performs the task that the options name. */
+export const init = async (options: InitOptions): Promise<Outcome<InitReport>> => {
+  const { application, forRestore, hosts = '', insecureLoopback, observerHosts, out, renew, upgrade } = options
+  const [task, other] = [
+    renew && '--renew',
+    upgrade && '--upgrade',
+    application !== undefined && '--application',
+  ].filter(Boolean)
+  if (task && (other || hosts !== '' || observerHosts !== undefined || forRestore))
+    return refuse(
+      'bad-request',
+      `${task} takes no hosts and no other task. To add a server, run ${zabCommand('member', 'add', 'HOST')}`,
     )
-  const written = options.insecureLoopback
-    ? writePlaintext(specs.right, options)
-    : await writeSecure(specs.right, options)
-  return map((report: InitReport) => ({ ...report, warning: checkTolerance(specs.right) }))(written)
+  if (renew) return reported(renewCertificates(folderHost, out), reportRenewed)
+  if (upgrade) return reported(upgradeDirectory(folderHost, out), reportUpgraded)
+  if (application !== undefined)
+    return reported(issueApplication(folderHost, out, application), () => reportApplication(out, application))
+  if (hosts === '') return refuse('bad-request', 'no servers given. List their hosts, as in --hosts a,b,c')
+  if (forRestore)
+    return insecureLoopback
+      ? refuse('bad-request', '--for-restore requires an ensemble with TLS')
+      : reported(prepareRestore(folderHost, out, { hosts, observerHosts }, findServing), reportForRestore)
+  const specs = parseServerSpecs(hosts, observerHosts, insecureLoopback ? DEFAULT_CLIENT_PORT : TLS_CLIENT_PORT)
+  if (isLeft(specs)) return refuse('bad-request', specs.left)
+  return insecureLoopback
+    ? createPlaintext(specs.right, options)
+    : reported(createEnsemble(folderHost, options, specs.right), (written) =>
+        reportCreated(specs.right, options, written.expiresAtMs),
+      )
 }
 
-/** Writes the server folders of an ensemble without TLS. Returns Left unless every host is a loopback address. */
-const writePlaintext = (specs: readonly ServerSpec[], layout: Layout): Either<string, InitReport> => {
+const reported = async (task: Promise<Outcome<Written>>, report: (written: Written) => InitReport) =>
+  map((written: Written): InitReport => ({ ...report(written), notes: written.notes }))(await task)
+
+/** The servers get the settings of `zab start`. */
+const createPlaintext = async (specs: readonly ServerSpec[], layout: Layout): Promise<Outcome<InitReport>> => {
   const remote = specs.find(({ host }) => !isLoopbackHost(host))
   if (remote !== undefined)
-    return left(`${remote.host} is not a loopback address. Use 127.0.0.1, or remove --insecure-loopback`)
-  const shared = { ensembleId: makeEnsembleId(), sessionSecrets: makeSessionSecret().reveal() }
-  const plans = specs.map((spec) => {
-    const location = locationOf(spec, layout)
-    return planLocalServer(spec, specs, location, { serverId: spec.id, ...shared })
-  })
-  for (const plan of plans) writeZooCfg(plan, layout)
-  writeClientFile(path.join(layout.out, FILES.programClient), advertisedEnsembleOf(specs))
-  return right(reportOf(plans, layout))
+    return refuse(
+      'bad-request',
+      `${remote.host} is not a loopback address. Use 127.0.0.1, or remove --insecure-loopback`,
+    )
+  const { randomBytes } = folderHost
+  const shared = { ensembleId: makeEnsembleId(randomBytes), sessionSecrets: makeSessionSecret(randomBytes).reveal() }
+  const zooCfgOf = (spec: ServerSpec): string =>
+    planLocalServer(spec, specs, locationOf(spec, layout), { serverId: spec.id, ...shared }).zooCfg
+  return map(() => reportCreated(specs, layout))(await createPlaintextEnsemble(folderHost, layout, specs, zooCfgOf))
 }
 
-/** Writes the server folders and certificates of a TLS ensemble, and returns the instructions for starting it. */
-const writeSecure = async (specs: readonly ServerSpec[], layout: Layout): Promise<Either<string, InitReport>> => {
-  const { writeSecureEnsemble } = await import('../../../src/operator/folders/folders.js')
-  const { expiryDateOf } = await import('../../../src/operator/node/x509.js')
-  const plans = await writeSecureEnsemble(specs, layout)
-  const firstToExpire = path.join(plans[0]?.directory ?? '', SERVER_FILES.own)
-  return right(reportOf(plans, layout, expiryDateOf(readPemFile(firstToExpire))))
-}
-
-/** Renews the certificates of the ensemble in `out`. Returns Left if the CA's files are missing. */
-const renew = async (out: string): Promise<Either<string, InitReport>> => {
-  const { renewCertificates } = await import('../../../src/operator/folders/folders.js')
-  const missing = checkAuthorityFiles(out)
-  if (missing !== undefined) return left(missing)
-  const { expiryDateOf } = await import('../../../src/operator/node/x509.js')
-  const files = await renewCertificates(out)
-  const report = reportRenewed(files, expiryDateOf(readPemFile(files[0] ?? '')))
-  const read = readExistingEnsemble(out)
-  const listed = read._tag === 'Left' ? [] : currentMembersIn(read.right)
-  const skipped = listed.find(({ id }) => !existsSync(folderOf(out, id)))
-  return right({ ...report, warning: skipped && describeMissingFolder(skipped) })
-}
-
-/** Rewrites the folders in `out` for the given members. A host that has a folder keeps its id and its certificate. */
-const prepareRestore = async (hosts: string, options: InitOptions): Promise<Either<string, InitReport>> => {
-  const { observerHosts, out } = options
-  const missing = checkAuthorityFiles(out)
-  if (missing !== undefined) return left(missing)
-  const read = readExistingEnsemble(out)
-  if (read._tag === 'Left') return read
-  const existing = read.right
-  const present = existing.folders.map(({ spec }) => spec)
-  const parsed = parseServerSpecs(hosts, observerHosts, TLS_CLIENT_PORT, present, existing.lastId)
-  if (parsed._tag === 'Left') return parsed
-  const specs = parsed.right.toSorted((one, other) => one.id - other.id)
-  const shared = readSharedSettings(existing)
-  if (shared._tag === 'Left') return shared
-  const problem = checkSharedHosts(specs, existing) ?? (await checkStopped(existing))
-  if (problem !== undefined) return left(problem)
-  const { writeAddedServer } = await import('../../../src/operator/folders/folders.js')
-  const [ensemble, { ensembleId }] = [advertisedEnsembleOf(specs), existing.folders[0].settings]
-  for (const spec of specs.filter(({ id }) => id > existing.lastId))
-    await writeAddedServer(spec, ensemble, ensembleId, shared.right, existing)
-  const written = readExistingEnsemble(out)
-  if (written._tag === 'Left') return written
-  // The old folders stay until the restored ensemble serves, so that a corrected command finds their ids again.
-  updateFolders(written.right, ensemble, ensembleId)
-  const dropped = present.filter(({ id }) => specs.every((spec) => spec.id !== id))
-  return right({ ...reportForRestore(specs, dropped, existing), warning: checkTolerance(specs) })
-}
-
-/** Returns an error message if the ensemble serves, because its members would lose their folders. */
-const checkStopped = async (existing: ExistingEnsemble): Promise<string | undefined> => {
-  const serving = await findServing(existing)
-  return serving === undefined
-    ? undefined
-    : `server ${serving} still serves. To change a running ensemble, use zab member. To restore it, stop all servers first`
+/** Returns a server of this ensemble that serves clients, if one responds to the admin's certificate. */
+const findServing = async (ensemble: ExistingEnsemble): Promise<ServerId | undefined> => {
+  const read = (name: string) => readTextSync(path.join(ensemble.out, name))
+  const [tlsCa, tlsKey] = [read(FILES.trusted), read(FILES.admin)]
+  if (isLeft(tlsCa) || isLeft(tlsKey)) return undefined
+  const network = networkOf({ tlsCa: plainPem(tlsCa.right), tlsKey: plainPem(tlsKey.right) })
+  const reports = await askForReports(network, addressesIn(ensemble))
+  return reports.find(({ problem }) => problem === undefined)?.id
 }

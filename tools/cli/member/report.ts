@@ -3,15 +3,9 @@ import type { Changed } from '../../../src/operator/members/change-members.js'
 import type { Change, Step } from '../../../src/operator/members/next-step.js'
 import { newcomerOf } from '../../../src/operator/members/next-step.js'
 import type { Member, ServerId } from '../../../src/core/configuration.js'
-import { type ExistingEnsemble, serversIn } from '../../../src/operator/folders/existing-ensemble.js'
+import { type ExistingEnsemble, serverIn, specOf } from '../../../src/operator/folders/roster.js'
 import { locationOf } from '../../../src/operator/folders/layout.js'
-import {
-  checkTolerance,
-  describeMissingFolder,
-  describeServer,
-  type InitReport,
-  showInstallation,
-} from '../init/report.js'
+import { checkTolerance, describeServer, type InitReport, showInstallation } from '../init/report.js'
 import { zabCommand } from '../invocation.js'
 
 const nameOf = ({ id, host }: Member): string => `server ${id} (${host})`
@@ -43,16 +37,16 @@ export const describeSameName = (old: Member): string =>
   `warning: the new host has the name of ${nameOf(old)}, which must therefore leave first. The ensemble then lacks a voter ` +
   'until you have installed the new host. To avoid that, press Ctrl-C now, and choose a new name'
 
-/** Returns how to install the new server. A second folder is never issued, because its id may already have run. */
+/** Returns how to install the new server. It never tells the operator to install an id that may already have run. */
 export const showInstructions = (newcomer: Member, existing: ExistingEnsemble): string => {
   const { id } = newcomer
-  const folder = existing.folders.find(({ spec }) => spec.id === id)
-  if (folder === undefined)
-    return `${existing.out} has no folder for ${nameOf(newcomer)}. Unless you have installed it, press Ctrl-C, run ${zabCommand('member', 'remove', String(id))}, and repeat this command.`
+  const folder = serverIn(existing, id)
+  if (folder === undefined || folder.isAdopted)
+    return `Another copy of ${existing.out} has issued the folder of ${nameOf(newcomer)}. Unless you have installed it, press Ctrl-C, run ${zabCommand('member', 'remove', String(id))}, and repeat this command.`
   return [
     '',
     `Now install server ${id}, on exactly one machine with an empty data directory. If you have already installed it, start it.`,
-    ...showInstallation(locationOf(folder.spec, existing), existing),
+    ...showInstallation(locationOf(specOf(folder), existing), existing),
     '',
     'This command continues by itself. You may also press Ctrl-C, and repeat it later.',
     '',
@@ -64,9 +58,8 @@ export const reportChanged = (change: Change, { live, missed }: Changed, existin
   const { members } = live.configuration
   const idsOf = (role: Member['role']) => members.filter((member) => member.role === role).map(({ id }) => id)
   const [voters, observers] = [idsOf('participant'), idsOf('observer')]
-  const added = existing.folders.find(({ spec }) => spec.id === newcomerOf(change, live)?.id)?.spec
-  const removed = existing.folders.flatMap(serversIn).find(({ id }) => id === removedBy(change))
-  const unfiled = members.filter(({ id }) => existing.folders.every(({ spec }) => spec.id !== id))
+  const added = serverIn(existing, newcomerOf(change, live)?.id)
+  const removed = serverIn(existing, removedBy(change))?.member
   const text = [
     `Voters: ${voters.join(', ')}.${observers.length === 0 ? '' : ` Observers: ${observers.join(', ')}.`}`,
     `The folders and client files in ${existing.out} list these members.`,
@@ -79,17 +72,15 @@ export const reportChanged = (change: Change, { live, missed }: Changed, existin
         `warning: ${nameOf(member)} is not ready, and may have missed this change. If it does not become ready although it runs, ` +
         'reinstall it from its folder, as in docs/runbook.md#replace-a-disk',
     ),
-    ...unfiled.map((member) => `warning: ${describeMissingFolder(member)}`),
   ].join('\n')
   const facts = {
     outcome: 'done',
     voters,
     observers,
     ensembleId: live.leader.ensembleId,
-    added: added && describeServer(locationOf(added, existing), existing),
+    added: added && describeServer(locationOf(specOf(added), existing), existing),
     removed: removedBy(change),
     missed: missed.map(({ id }) => id),
-    withoutFolder: unfiled.map(({ id }) => id),
   }
   return { text, facts, warning: change.kind === 'Refresh' ? undefined : checkTolerance(members) }
 }

@@ -1,43 +1,30 @@
 /** The I/O of `zab member`: the servers' client ports, and the folders of `zab init`. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type Either, getOrElse, isLeft, left, right } from 'fp-ts/lib/Either.js'
-import {
-  advertisedEnsembleOf,
-  advertisedMemberOf,
-  type ServerSpec,
-} from '../../../src/operator/folders/server-specs.js'
+import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { MemberRequest, Workstation } from '../../../src/operator/members/change-members.js'
 import { type LiveEnsemble, standingOf } from '../../../src/operator/members/live-ensemble.js'
 import { isError } from '../../../src/client/node/index.js'
 import { lineOf } from '../../../src/configuration/server-lines.js'
 import type { Member } from '../../../src/core/configuration.js'
 import { toBigInt } from '../../../src/core/zxid.js'
-import { codeOf } from '../../../src/host/runtime/problem.js'
 import type { Address } from '../../../src/service/configuration/host.js'
-import { reportedIdOf, sessionKeysOf } from '../../../src/service/session-key.js'
 import { connectStringOf } from '../../../src/operator/folders/client-files.js'
+import { issueServer, refreshFolders } from '../../../src/operator/folders/commands.js'
+import { readEnsemble } from '../../../src/operator/folders/read.js'
+import type { Outcome } from '../../../src/operator/folders/refusal.js'
 import {
+  addressesIn,
   type ExistingEnsemble,
   highestOf,
-  readExistingEnsemble,
-  readSharedSettings,
-} from '../../../src/operator/folders/existing-ensemble.js'
-import { checkAuthorityFiles } from '../../../src/operator/folders/layout.js'
-import { refreshFolders } from '../../../src/operator/folders/refresh.js'
-import {
-  checkAddresses,
-  checkSharedHosts,
-  type HostEntry,
-  withFreePorts,
-} from '../../../src/operator/folders/server-specs.js'
+  type LiveMembers,
+} from '../../../src/operator/folders/roster.js'
+import type { NewHost } from '../../../src/operator/folders/server-specs.js'
+import type { Written } from '../../../src/operator/folders/write.js'
+import { folderHost } from '../init/host.js'
 import { type AccessFlags, accessOf } from '../client/credentials.js'
 import { open } from '../client/open.js'
 import { networkOf } from '../client/network.js'
-import { addressesIn } from '../status/ask.js'
 import { askForReports, REPORT_TIMEOUT_MS } from '../../../src/operator/survey/access.js'
-
-/** The host that `zab member add` names. */
-export type NewHost = HostEntry & { readonly client: number }
 
 export interface WorkstationOptions {
   /** The directory that `zab init` wrote. */
@@ -47,17 +34,28 @@ export interface WorkstationOptions {
   readonly access: AccessFlags
   readonly newHost: NewHost | undefined
   readonly show: Workstation['show']
+  /** Receives the directory after each change, with what the operator must know about it. */
+  readonly onWritten: (written: Written) => void
 }
 
 /** Returns the real workstation. It reads the folders anew for each step, and rejects if they have become unusable. */
-export const makeWorkstation = ({ access, addresses, newHost, out, show }: WorkstationOptions): Workstation => ({
-  survey: () => askForReports(networkOf(access), [...addresses, ...addressesIn(mustRead(out))]),
-  issue: async (live, leaving) =>
-    newHost === undefined ? left('no host given') : issue(mustRead(out), newHost, live, leaving),
-  refresh: ({ configuration, leader }) => {
-    refreshFolders(mustRead(out), configuration, leader.ensembleId)
-    return Promise.resolve()
+export const makeWorkstation = ({
+  access,
+  addresses,
+  newHost,
+  onWritten,
+  out,
+  show,
+}: WorkstationOptions): Workstation => ({
+  survey: async () => askForReports(networkOf(access), [...addresses, ...addressesIn(await mustRead(out))]),
+  issue: async (live, leaving) => {
+    if (newHost === undefined) return left('no host given')
+    const issued = await issueServer(folderHost, out, newHost, liveMembersOf(live), leaving?.id)
+    if (isLeft(issued)) return left(issued.left.message)
+    onWritten(issued.right)
+    return right(issued.right.member)
   },
+  refresh: async (live) => onWritten(orThrow(await refreshFolders(folderHost, out, liveMembersOf(live)))),
   request: (live, request) => send(live, request, access),
   show,
   sleep: (ms) => sleep(ms),
@@ -65,49 +63,20 @@ export const makeWorkstation = ({ access, addresses, newHost, out, show }: Works
 })
 
 /** Reads the folders, and throws if they are unusable. */
-export const mustRead = (out: string): ExistingEnsemble =>
-  getOrElse((problem: string): ExistingEnsemble => {
-    throw new Error(problem)
-  })(readExistingEnsemble(out))
+const mustRead = async (out: string): Promise<ExistingEnsemble> => orThrow(await readEnsemble(folderHost, out))
 
-const issue = async (
-  existing: ExistingEnsemble,
-  host: NewHost,
-  { configuration, leader, reports }: LiveEnsemble,
-  leaving: Member | undefined,
-): Promise<Either<string, Member>> => {
-  const shared = readSharedSettings(existing)
-  if (isLeft(shared)) return shared
-  const staying = configuration.members.filter(({ id }) => id !== leaving?.id).map((member) => specOf(member, existing))
-  // The servers know later ids if the folders are an old copy.
-  const used = [...configuration.members.map((member) => member.id), ...reports.flatMap(({ lastId }) => lastId ?? [])]
-  const id = highestOf([existing.lastId, ...used]) + 1
-  const spec: ServerSpec = { id, role: 'observer', ...withFreePorts(host, staying) }
-  const specs = [...staying, spec]
-  const keyIds = sessionKeysOf(shared.right.sessionSecrets).map(reportedIdOf)
-  const problem =
-    checkAuthorityFiles(existing.out) ??
-    checkSharedHosts(specs, existing) ??
-    checkAddresses(specs) ??
-    (keyIds.join() === leader.keys.map((key) => key.id).join()
-      ? undefined
-      : `sessionSecrets in ${existing.folders[0].file} is not the leader's. Set the current value in all folders`)
-  if (problem !== undefined) return left(problem)
-  const { writeAddedServer } = await import('../../../src/operator/folders/folders.js')
-  try {
-    await writeAddedServer(spec, advertisedEnsembleOf(specs), leader.ensembleId, shared.right, existing)
-    return right(advertisedMemberOf(spec))
-  } catch (error) {
-    if (codeOf(error) !== 'EEXIST') throw error
-    return left(`another command has just taken the id ${id}. Wait until it has finished, and then repeat this command`)
-  }
+const orThrow = <A>(outcome: Outcome<A>): A => {
+  if (isLeft(outcome)) throw new Error(outcome.left.message)
+  return outcome.right
 }
 
-/** Only a server's folder has its HTTP ports. */
-const specOf = ({ clientAddress, electionPort, host, id, quorumPort, role }: Member, { folders }: ExistingEnsemble) => {
-  const own = folders.find(({ spec }) => spec.id === id)?.spec
-  return { ...own, id, role, host, client: clientAddress?.port ?? 0, quorum: quorumPort, election: electionPort }
-}
+const liveMembersOf = ({ configuration, leader, reports }: LiveEnsemble): LiveMembers => ({
+  configuration,
+  ensembleId: leader.ensembleId,
+  lastId: highestOf(reports.flatMap(({ lastId }) => lastId ?? [])),
+  sessionKeyIds: leader.keys.map(({ id }) => id),
+  unproven: [],
+})
 
 const REQUEST_TIMEOUT_MS = 10_000
 

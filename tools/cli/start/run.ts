@@ -1,4 +1,5 @@
 /** Runs an ensemble on this machine: locks its directory, chooses ports, writes the files and supervises the servers. */
+import { randomBytes } from 'node:crypto'
 import { existsSync, readdirSync } from 'node:fs'
 import path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
@@ -136,14 +137,14 @@ const claimClientPorts = async (first: number | undefined, count: number): Promi
 
 /** Writes each server's files and the superuser's password. The password is new, in case the old one leaked. */
 const writeFiles = (dataDir: string, specs: readonly ServerSpec[]) => {
-  const { password, superDigest } = makeSuperuser()
+  const { password, superDigest } = makeSuperuser(randomBytes)
   const onDisk = settingsOnDisk(dataDir)
   const plans = planEnsemble(specs, dataDir, {
     // The servers refuse data with another id.
-    ensembleId: withData(dataDir).length === 0 ? makeEnsembleId() : onDisk?.ensembleId,
+    ensembleId: withData(dataDir).length === 0 ? makeEnsembleId(randomBytes) : onDisk?.ensembleId,
     'DigestAuthenticationProvider.superDigest': superDigest.reveal(),
     // Sessions survive a restart, so their passwords must stay valid.
-    sessionSecrets: (onDisk?.sessionSecrets ?? makeSessionSecret()).reveal(),
+    sessionSecrets: (onDisk?.sessionSecrets ?? makeSessionSecret(randomBytes)).reveal(),
   })
   for (const plan of plans) prepareDirectory(plan)
   const passwordFile = path.join(dataDir, 'admin.password')

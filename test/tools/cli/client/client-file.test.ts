@@ -14,7 +14,7 @@ import {
   withAccess,
 } from '../../../../tools/cli/client/credentials.js'
 import { addInit } from '../../../../tools/cli/commands/init.js'
-import { ADMIN } from '../../../../src/operator/folders/zoo-cfg.js'
+import { ADMIN } from '../../../../src/operator/folders/settings.js'
 import { Authority, storeAt } from '../../../support/certificates.js'
 import { value } from '../../../support/decoded.js'
 import { sharedDirectory, temporaryDirectory } from '../../../support/ensemble.js'

@@ -1,10 +1,11 @@
 /** Tests the files that `zab init` generates. */
 import { X509Certificate } from 'node:crypto'
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isRight, left, mapLeft } from 'fp-ts/lib/Either.js'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { removedMembersIn, valueIn } from '../../../../src/configuration/server-lines.js'
+import type { FolderRefusal } from '../../../../src/operator/folders/refusal.js'
 import { nodeHost } from '../../../../src/shell/node/host.js'
 import { init, type InitOptions } from '../../../../tools/cli/init/run.js'
 import { readStartConfiguration } from '../../../../src/shell/read-configuration.js'
@@ -15,17 +16,19 @@ import { optionsIn } from '../../../support/messages.js'
 const directory = sharedDirectory()
 
 const out = join(directory, 'ensemble')
-const run = (options: Partial<InitOptions> = {}) =>
-  init({
-    hosts: 'one.example.org,[::1]',
-    observerHosts: undefined,
-    out,
-    isForSystemd: false,
-    insecureLoopback: false,
-    renew: false,
-    forRestore: false,
-    ...options,
-  })
+const run = async (options: Partial<InitOptions> = {}) =>
+  mapLeft(({ message }: FolderRefusal) => message)(
+    await init({
+      hosts: 'one.example.org,[::1]',
+      observerHosts: undefined,
+      out,
+      isForSystemd: false,
+      insecureLoopback: false,
+      renew: false,
+      forRestore: false,
+      ...options,
+    }),
+  )
 
 /** Runs `zab init` for the loopback addresses 127.0.9.N, at which no server responds. */
 const runFor = (folder: string, voters: readonly number[], options: Partial<InitOptions> = {}) =>
@@ -122,7 +125,7 @@ describe('zab init', () => {
     expect(keys.map((key) => valueIn(readFileSync(fileOf(3), 'utf8'), key))).toEqual(['500', undefined, '2282', '8081'])
   })
 
-  it('gives an added server the revocation lists, and refuses while a folder lacks them', async () => {
+  it('gives an added server the revocation lists, and refuses while there are none', async () => {
     const revoking = join(directory, 'revoking')
     const crl = ['old', 'new'].map((name) => new Authority(directory, name).revoke()).toSorted()
     const append = (file: string, text: string) => writeFileSync(join(revoking, file), text, { flag: 'a' })
@@ -133,10 +136,8 @@ describe('zab init', () => {
       expect(await add()).toEqual(left(expect.stringContaining(key)))
       append('server.2/zoo.cfg', `${key}=true\n`)
     }
-    for (const file of ['server.1/authority.pem', 'server.2/authority.pem']) {
-      expect(await add()).toEqual(left(expect.stringContaining(file)))
-      append(file, crl.join(''))
-    }
+    expect(await add()).toEqual(left(expect.stringContaining('source/trusted.pem')))
+    append('server.2/authority.pem', crl.join(''))
     await add()
     const tls = { keys: { credentials: { crl } } }
     expect(await readStartConfiguration(nodeHost, join(revoking, 'server.3/zoo.cfg'))).toMatchObject({
@@ -145,7 +146,7 @@ describe('zab init', () => {
   })
 
   it('refuses a non-empty directory, but replaces certificates with --renew', async () => {
-    expect(await run()).toEqual(left(expect.stringContaining(out)))
+    expect(await run({ hosts: 'other.example.org' })).toEqual(left(expect.stringContaining(out)))
     const before = certificate('server.1/server.pem')
     const authority = readFileSync(join(out, 'authority/certificate.pem'))
     expect(isRight(await run({ hosts: undefined, renew: true }))).toBe(true)
@@ -221,8 +222,11 @@ describe('zab init', () => {
     const suggested = mapLeft(optionsIn)
     expect(suggested(await run({ hosts: undefined }))).toEqual(left(['--hosts']))
     expect(suggested(await run({ renew: true }))).toEqual(left(['--renew']))
-    const noAuthority = left(expect.stringContaining(join(directory, 'authority/certificate.pem')))
-    expect(await run({ out: directory, ...RESTORE })).toEqual(noAuthority)
-    expect(await run({ out: directory, hosts: undefined, renew: true })).toEqual(noAuthority)
+    const keyless = join(directory, 'keyless')
+    await runFor(keyless, [1])
+    rmSync(join(keyless, 'authority'), { recursive: true })
+    const noAuthority = left(expect.stringContaining(join(keyless, 'authority/certificate.pem')))
+    expect(await runFor(keyless, [1], RESTORE)).toEqual(noAuthority)
+    expect(await run({ out: keyless, hosts: undefined, renew: true })).toEqual(noAuthority)
   })
 })

@@ -5,7 +5,6 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { addInit } from '../../../../tools/cli/commands/init.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
-import { messageWith } from '../../../support/messages.js'
 import { runCommand } from '../../../support/run-command.js'
 
 it('renews all certificates after the certificate authority is replaced', { tags: 'gate' }, async () => {
@@ -16,15 +15,6 @@ it('renews all certificates after the certificate authority is replaced', { tags
   const { publicKey } = new X509Certificate(readFileSync(join(next, 'authority/certificate.pem')))
   for (const file of ['server.1/server.pem', 'clients/admin.pem', 'clients/program.pem'])
     expect(new X509Certificate(readFileSync(join(ensemble, file))).verify(publicKey), file).toBe(true)
-})
-
-it('names a member whose folder is missing, because its certificate is not renewed', async () => {
-  const out = temporaryDirectory()
-  await runCommand(addInit, ['init', '--hosts', 'a,b,c', '--out-dir', out])
-  rmSync(join(out, 'server.2'), { recursive: true })
-  expect(await runCommand(addInit, ['init', '--renew', '--out-dir', out])).toMatchObject({
-    stderr: messageWith(2, 'b'),
-  })
 })
 
 it('staggers expiry dates so that server certificates expire first, and reports the earliest date', async () => {
@@ -41,5 +31,5 @@ it('staggers expiry dates so that server certificates expire first, and reports 
   }
   rmSync(join(out, 'server.1'), { recursive: true })
   await runCommand(addInit, ['init', '--for-restore', '--hosts', '127.0.9.4,127.0.9.5', '--out-dir', out])
-  expect(shortestGapDays([4, 2, 3, 5].map((id) => `server.${id}/server.pem`))).toBeGreaterThan(13)
+  expect(shortestGapDays([1, 2, 3, 4, 5].map((id) => `server.${id}/server.pem`))).toBeGreaterThan(13)
 })

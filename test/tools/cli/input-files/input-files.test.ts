@@ -25,7 +25,8 @@ import { readKnownDifferences } from '../../../../tools/cli/conform/api.js'
 import { planOf } from '../../../../tools/cli/conform/peer.js'
 import { packToken, unpackToken } from '../../../../tools/cli/fuzz/token.js'
 import { writeImageFiles } from '../../../../tools/cli/image-files.js'
-import { readExistingEnsemble } from '../../../../src/operator/folders/existing-ensemble.js'
+import { readEnsemble } from '../../../../src/operator/folders/read.js'
+import { folderHost } from '../../../../tools/cli/init/host.js'
 import { startTestServer } from '../../../shell/support.js'
 import { value } from '../../../support/decoded.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
@@ -74,6 +75,12 @@ const startServer = async () => {
 const restoreInto = (zooCfg: string): Promise<unknown> => {
   const backup = save(join(temporaryDirectory(), 'backup'), Buffer.concat([...snapshotChunks(ZERO, empty)]))
   return json(addRestore, 'restore', backup, '--config', zooCfg)
+}
+
+const ensembleIn = async (out: string) => {
+  const read = await readEnsemble(folderHost, out)
+  if (isLeft(read)) throw new Error(read.left.message)
+  return read.right
 }
 
 const init = (out: string): Promise<string> => zab(addInit, 'init', '--hosts', '127.0.0.1', '--out-dir', out)
@@ -184,17 +191,13 @@ const KINDS: Readonly<
   'zoo.cfg in a folder of init': async (_, out) => {
     await init(out)
     const file = join(out, 'server.1/zoo.cfg')
-    const read = async () => {
-      const existing = readExistingEnsemble(out)
-      if (isLeft(existing)) throw new Error(existing.left)
-      return existing.right.folders[0].spec.host
-    }
+    const read = async () => (await ensembleIn(out)).servers[0]?.member.host
     const causes = { ...ZOO_CFG, ...EDITED }
     return { file, text: readFileSync(file, 'utf8'), comment: '#', read, result: '127.0.0.1', causes }
   },
   'last server id of init': async (_, out) => {
     await init(out)
-    const read = async () => value(readExistingEnsemble(out)).lastId
+    const read = async () => (await ensembleIn(out)).lastId
     return {
       file: join(out, 'last-server-id'),
       text: '7\n',

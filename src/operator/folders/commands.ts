@@ -1,0 +1,155 @@
+/** The commands that change an existing directory. Each one only decides about the source, and `writePlan` does the rest. */
+import path from 'node:path'
+import { isLeft, map, right } from 'fp-ts/lib/Either.js'
+import type { Member, ServerId } from '../../core/configuration.js'
+import { type Contents, readContents } from './contents.js'
+import type { FolderHost } from './host.js'
+import { clientFilesOf, FILES } from './layout.js'
+import { checkNewServer } from './new-server.js'
+import { sourceIn } from './read.js'
+import { type Outcome, refuse } from './refusal.js'
+import {
+  type ExistingEnsemble,
+  filedServersIn,
+  isOutdated,
+  type LiveMembers,
+  serversWith,
+  specOf,
+  withCandidate,
+  withListedMembers,
+  withLiveMembers,
+} from './roster.js'
+import {
+  advertisedMemberOf,
+  checkAddresses,
+  checkSharedHosts,
+  type NewHost,
+  parseServerSpecs,
+  type ServerSpec,
+  TLS_CLIENT_PORT,
+  withFreePorts,
+} from './server-specs.js'
+import { APPLICATION_NAME, type Source } from './source.js'
+import { type Plan, refuseFailure, whileLocked, writePlan, type Written } from './write.js'
+
+/** Reads the source under the lock, and writes what `decide` makes of it. Also returns the plan. */
+const update = <P extends Plan>(
+  host: FolderHost,
+  out: string,
+  decide: (source: Source, contents: Contents) => Outcome<P> | Promise<Outcome<P>>,
+): Promise<Outcome<Written & { readonly plan: P }>> => {
+  const run = async () => {
+    // The lock would leave a file in a directory that is not ours.
+    const first = await readContents(host.files, out)
+    if (isLeft(first)) return first
+    const checked = first.right.files.has(FILES.roster) ? first : sourceIn(first.right)
+    return isLeft<unknown>(checked) ? checked : whileLocked(host, out, readAndWrite)
+  }
+  const readAndWrite = async () => {
+    const contents = await readContents(host.files, out)
+    if (isLeft(contents)) return contents
+    const source = sourceIn(contents.right)
+    const plan = isLeft(source) ? source : await decide(source.right, contents.right)
+    if (isLeft(plan)) return plan
+    return map((written: Written) => ({ ...written, plan: plan.right }))(
+      await writePlan(host, contents.right, plan.right),
+    )
+  }
+  return run().catch(refuseFailure)
+}
+
+/** Gives every live member a folder with the live lines and ensemble id, and deletes the folders of removed servers. */
+export const refreshFolders = async (host: FolderHost, out: string, live: LiveMembers): Promise<Outcome<Written>> => {
+  const written = await update(host, out, (source) =>
+    right({ source: { ...source, ensemble: withLiveMembers(source.ensemble, live) }, purpose: 'refresh' } as const),
+  )
+  if (isLeft(written) || !isOutdated(live, written.right.ensemble)) return written
+  const note = `${out} keeps its members, because another command has recorded later ones than the leader has reported`
+  return right({ ...written.right, notes: [...written.right.notes, note] })
+}
+
+/**
+ * Refreshes the folders, and writes that of a new observer. Its id is always new, so no id can get two folders.
+ * @param leaving the member that leaves as the new server joins
+ */
+export const issueServer = async (
+  host: FolderHost,
+  out: string,
+  entry: NewHost,
+  live: LiveMembers,
+  leaving: ServerId | undefined,
+): Promise<Outcome<Written & { readonly member: Member }>> => {
+  const written = await update(host, out, (before): Outcome<Plan & { readonly member: Member }> => {
+    const current = withLiveMembers(before.ensemble, live)
+    const staying = serversWith(current, 'member')
+      .map(specOf)
+      .filter(({ id }) => id !== leaving)
+    const spec: ServerSpec = { id: current.lastId + 1, role: 'observer', ...withFreePorts(entry, staying) }
+    const problem = checkSharedHosts([...staying, spec], current) ?? checkAddresses([...staying, spec])
+    if (problem !== undefined) return refuse('bad-request', problem)
+    const source = { ...before, ensemble: withCandidate(current, spec, leaving) }
+    const plan = { source, purpose: 'issue', newIds: [spec.id], member: advertisedMemberOf(spec) } as const
+    return map(() => plan)(checkNewServer(source, spec.id, current, live.sessionKeyIds))
+  })
+  return isLeft(written) ? written : right({ ...written.right, member: written.right.plan.member })
+}
+
+/** Replaces the certificates of the last known servers and of all clients. */
+export const renewCertificates = (host: FolderHost, out: string): Promise<Outcome<Written>> =>
+  update(host, out, (source) => right({ source, purpose: 'renew' } as const))
+
+/**
+ * Makes the given hosts the members, before a restore. A host that has a folder keeps its id and its certificate.
+ * @param findServing returns a server that still serves clients, if it reaches one
+ */
+export const prepareRestore = (
+  host: FolderHost,
+  out: string,
+  { hosts, observerHosts }: { readonly hosts: string; readonly observerHosts?: string | undefined },
+  findServing: (ensemble: ExistingEnsemble) => Promise<ServerId | undefined>,
+): Promise<Outcome<Written>> =>
+  update(host, out, async (before): Promise<Outcome<Plan>> => {
+    const { ensemble } = before
+    const present = filedServersIn(ensemble).map(specOf)
+    const specs = parseServerSpecs(hosts, observerHosts, TLS_CLIENT_PORT, present, ensemble.lastId)
+    if (isLeft(specs)) return refuse('bad-request', specs.left)
+    const shared = checkSharedHosts(specs.right, ensemble)
+    if (shared !== undefined) return refuse('bad-request', shared)
+    const source = { ...before, ensemble: { ...withListedMembers(ensemble, specs.right), hasStarted: true } }
+    const newIds = specs.right.map(({ id }) => id).filter((id) => id > ensemble.lastId)
+    const unsettled = newIds.map((id) => checkNewServer(source, id, ensemble)).find(isLeft)
+    if (unsettled !== undefined) return unsettled
+    const serving = await findServing(ensemble)
+    const remedy = 'To change a running ensemble, use zab member. To restore it, stop all servers first'
+    return serving === undefined
+      ? right({ source, purpose: 'issue', newIds })
+      : refuse('still-serves', `server ${serving} still serves. ${remedy}`)
+  })
+
+/** The admin and the servers have more rights than an application, and `authority.pem` is the clients' trust store. */
+const RESERVED_NAME = /^(admin|program|authority|server-\d+)$/
+
+/** Gives an application a client file, and a certificate with the subject `CN=name`. A repetition keeps both. */
+export const issueApplication = (host: FolderHost, out: string, name: string): Promise<Outcome<Written>> =>
+  update(host, out, (source, { files }): Outcome<Plan> => {
+    if (source.applications.includes(name)) return right({ source, purpose: 'issue' })
+    if (!APPLICATION_NAME.test(name) || RESERVED_NAME.test(name)) {
+      const rule = 'Use at most 64 lower-case letters, digits and hyphens, begin with a letter'
+      return refuse(
+        'bad-request',
+        `"${name}" cannot name an application. ${rule}, and avoid admin, program, authority and server-N`,
+      )
+    }
+    const taken = Object.values(clientFilesOf(name)).find((file) => files.has(file))
+    return taken === undefined
+      ? right({ source: { ...source, applications: [...source.applications, name] }, purpose: 'issue' })
+      : refuse('bad-request', `${path.join(out, taken)} is not from zab init. Move it away, or choose another name`)
+  })
+
+/** Enables reconfiguration for all servers, which builds before release 0.1.0 did not. Any command migrates the rest. */
+export const upgradeDirectory = (host: FolderHost, out: string): Promise<Outcome<Written>> =>
+  update(host, out, (source) => {
+    const others = [...source.settings].filter(([key]) => !key.endsWith('.reconfigEnabled'))
+    const settings = new Map([...others, ['reconfigEnabled', 'true'] as const])
+    return right({ source: { ...source, settings }, purpose: 'refresh' } as const)
+  })

@@ -1,0 +1,150 @@
+/** Creates the directory of a new ensemble. The next attempt replaces whatever an interrupted one has left. */
+import path from 'node:path'
+import { isLeft, map, right } from 'fp-ts/lib/Either.js'
+import { lineOf } from '../../configuration/server-lines.js'
+import type { Files } from '../../host/host.js'
+import { removeDurably } from '../../storage/file-operations.js'
+import { LOCK } from '../../storage/names.js'
+import { connectStringOf, renderClientFile } from './client-files.js'
+import { blocksIn, type Contents, folderIdsIn, readContents, textIn } from './contents.js'
+import type { FolderHost } from './host.js'
+import { CLIENTS, FILES, folderOf, hostPathsOf, type Layout, serverFileOf } from './layout.js'
+import { sourceIn } from './read.js'
+import { type Outcome, refuse } from './refusal.js'
+import { emptyEnsemble, withListedMembers } from './roster.js'
+import { makeEnsembleId, makeSessionSecret, makeSuperuser } from './secrets.js'
+import { advertisedEnsembleOf, advertisedMemberOf, checkSharedHosts, type ServerSpec } from './server-specs.js'
+import { initialSettings } from './settings.js'
+import type { Source } from './source.js'
+import { refuseFailure, whileLocked, writeFile, writePlan, type Written } from './write.js'
+
+/** Writes the authority, the source and the folders. A repetition succeeds until the ensemble is known to have started. */
+export const createEnsemble = (
+  host: FolderHost,
+  layout: Layout,
+  specs: readonly ServerSpec[],
+): Promise<Outcome<Written>> =>
+  create(host, layout, specs, {
+    write: () => found(host, layout, specs),
+    repeat: (contents) => {
+      const source = contents.files.has(FILES.roster) ? sourceIn(contents) : undefined
+      if (source === undefined || isLeft(source) || !isUnchangedSince(source.right, layout, specs)) return undefined
+      const note = `${layout.out} already had these servers, which keep their keys and their ensemble id`
+      const withNote = map((written: Written) => ({ ...written, notes: [note, ...written.notes] }))
+      return async () => withNote(await writePlan(host, contents, { source: source.right, purpose: 'issue' }))
+    },
+  })
+
+const isUnchangedSince = ({ ensemble }: Source, { isForSystemd }: Layout, specs: readonly ServerSpec[]): boolean =>
+  !ensemble.hasStarted &&
+  ensemble.isForSystemd === isForSystemd &&
+  ensemble.servers.map(({ member }) => lineOf(member)).join() === specs.map(advertisedMemberOf).map(lineOf).join()
+
+const found = async (host: FolderHost, layout: Layout, specs: readonly ServerSpec[]): Promise<Outcome<Written>> => {
+  const { certificate, key } = await host.certificates.makeAuthority()
+  const files = await writeTexts(host.files, layout, [
+    [FILES.authorityKey, key],
+    [FILES.authority, certificate],
+  ])
+  const contents = { out: layout.out, names: [], files }
+  const { password, superDigest } = makeSuperuser(host.randomBytes)
+  const source = {
+    ensemble: withListedMembers({ ...emptyEnsemble(layout), ensembleId: makeEnsembleId(host.randomBytes) }, specs),
+    settings: initialSettings(superDigest, makeSessionSecret(host.randomBytes)),
+    trusted: blocksIn(contents, FILES.authority),
+    applications: [],
+    adminPassword: `${password}\n`,
+    seen: [],
+  }
+  return writePlan(host, contents, { source, purpose: 'found' })
+}
+
+/** Writes the folders of an ensemble without TLS. It has no source, because no other command changes it. */
+export const createPlaintextEnsemble = (
+  host: FolderHost,
+  layout: Layout,
+  specs: readonly ServerSpec[],
+  zooCfgOf: (spec: ServerSpec) => string,
+): Promise<Outcome<void>> => {
+  const clientFile = renderClientFile(connectStringOf(advertisedEnsembleOf(specs)))
+  return create(host, layout, specs, {
+    write: async () => {
+      for (const { id } of layout.isForSystemd ? [] : specs)
+        await host.files.makeDirectory(hostPathsOf(layout, id).dataDir)
+      const zooCfgs = specs.map((spec) => [serverFileOf(spec.id, 'zooCfg'), zooCfgOf(spec)] as const)
+      await writeTexts(host.files, layout, [...zooCfgs, [FILES.programClient, clientFile]])
+      return right(undefined)
+    },
+    repeat: (contents) => {
+      const linesOf = (text = ''): string => text.replaceAll(/^(ensembleId|sessionSecrets)=.*/gm, '')
+      const isWritten = (spec: ServerSpec): boolean =>
+        linesOf(textIn(contents, serverFileOf(spec.id, 'zooCfg'))) === linesOf(zooCfgOf(spec))
+      return specs.every(isWritten) ? async () => right(await host.files.syncDirectory(layout.out)) : undefined
+    },
+  })
+}
+
+interface Creation<A> {
+  /** Writes all files to an empty directory. */
+  readonly write: () => Promise<Outcome<A>>
+  /** Returns how to report the result again, if the same command has written these contents. */
+  readonly repeat: (contents: Contents) => (() => Promise<Outcome<A>>) | undefined
+}
+
+const create = async <A>(host: FolderHost, layout: Layout, specs: readonly ServerSpec[], creation: Creation<A>) => {
+  const [{ files }, { out }] = [host, layout]
+  const shared = checkSharedHosts(specs, layout)
+  if (shared !== undefined) return refuse('bad-request', shared)
+  const choose = async (): Promise<Outcome<() => Promise<Outcome<A>>>> => {
+    const read = await readContents(files, out)
+    if (isLeft(read)) return read
+    const work = isVacant(read.right) ? () => startOver(files, read.right, creation.write) : creation.repeat(read.right)
+    const remedy =
+      'Use --out-dir to choose another directory, --renew to renew certificates, or zab member to change the servers'
+    return work === undefined ? refuse('not-empty', `${out} is not empty. ${remedy}`) : right(work)
+  }
+  const run = async (): Promise<Outcome<A>> => {
+    // The lock would leave a file in a directory that is not ours.
+    const first = await choose()
+    if (isLeft(first)) return first
+    await files.makeDirectory(out)
+    return whileLocked(host, out, async () => {
+      const work = await choose()
+      return isLeft(work) ? work : work.right()
+    })
+  }
+  return run().catch(refuseFailure)
+}
+
+const isVacant = ({ names }: Contents): boolean =>
+  names.some((name) => name.startsWith(FILES.unfinished)) || names.every((name) => name.startsWith(LOCK))
+
+/** No command has reported the files beside the marker, so no server can be using them. */
+const startOver = async <A>(files: Files, contents: Contents, write: Creation<A>['write']): Promise<Outcome<A>> => {
+  const { out } = contents
+  // An interrupted attempt may have created `out` without making its name durable.
+  await files.syncDirectory(path.dirname(out))
+  await writeFile(files, out, [FILES.unfinished, new TextEncoder().encode('Repeat the interrupted zab init.\n')])
+  const folders = folderIdsIn(contents).map((id) => folderOf('', id))
+  for (const name of [CLIENTS, path.dirname(FILES.roster), ...folders])
+    await files.removeDirectory(path.join(out, name))
+  const written = await write()
+  if (isLeft(written)) return written
+  await files.syncDirectory(out)
+  await removeDurably(files, out, FILES.unfinished)
+  return written
+}
+
+/** Writes the files, and returns their contents. */
+const writeTexts = async (
+  files: Files,
+  { out }: Layout,
+  texts: readonly (readonly [name: string, text: string])[],
+): Promise<Contents['files']> => {
+  const writes = texts.map(([name, text]) => [name, new TextEncoder().encode(text)] as const)
+  for (const write of writes) {
+    await files.makeDirectory(path.dirname(path.join(out, write[0])))
+    await writeFile(files, out, write)
+  }
+  return new Map(writes)
+}

@@ -1,0 +1,68 @@
+/** Checks that a new server would get the settings that the running servers have. Pure. */
+import path from 'node:path'
+import { isLeft, right } from 'fp-ts/lib/Either.js'
+import type { Settings } from '../../configuration/settings.js'
+import type { ServerId } from '../../core/configuration.js'
+import { reportedIdOf, sessionKeysOf } from '../../service/session-key.js'
+import { settingsOf } from './derive.js'
+import { FILES } from './layout.js'
+import { type Outcome, refuse } from './refusal.js'
+import { type Roster, serverIn, serversWith } from './roster.js'
+import { differingKeys, type Values } from './settings.js'
+import type { Source } from './source.js'
+
+/**
+ * While a member has its own value for one of the ensemble's timeouts or secrets, the common one may be outdated.
+ * @param before the roster without the new server
+ * @param sessionKeyIds those of the leader, if there is one
+ */
+export const checkNewServer = (
+  source: Source,
+  id: ServerId,
+  before: Roster,
+  sessionKeyIds?: readonly string[],
+): Outcome<void> => {
+  const [file, store] = [FILES.settings, FILES.trustStore].map((name) => path.join(source.ensemble.out, name))
+  const newcomer = serverIn(source.ensemble, id)
+  const own = newcomer ? settingsOf(source, newcomer) : refuse('bad-request', `there is no server ${id}`)
+  if (isLeft(own)) return own
+  for (const member of serversWith(before, 'member')) {
+    const other = settingsOf({ ...source, ensemble: { ...source.ensemble, ...before } }, member)
+    if (isLeft(other)) return other
+    const [key] = differingKeys(sharedValuesOf(own.right), sharedValuesOf(other.right))
+    if (key !== undefined)
+      return refuse(
+        'unsettled',
+        `server ${member.member.id} has its own ${key}. Give all servers the current value, in their folders or in ${file}`,
+      )
+  }
+  const { clientTls, quorumTls, sessionSecrets } = own.right
+  if (sessionKeyIds !== undefined && sessionKeyIds.join() !== sessionKeysOf(sessionSecrets).map(reportedIdOf).join())
+    return refuse(
+      'unsettled',
+      `sessionSecrets is not the leader's. Set the current value in all folders, or in ${file}`,
+    )
+  const needsLists = [clientTls, quorumTls].some((tls) => tls?.usesRevocationLists === true)
+  return needsLists && !source.trusted.some((block) => block.includes('X509 CRL-----'))
+    ? refuse(
+        'unsettled',
+        `the settings enable revocation lists, but ${store} has none. See docs/operate.md#revoke-a-certificate`,
+      )
+    : right(undefined)
+}
+
+/** Returns the values that must be equal on all servers. */
+const sharedValuesOf = (settings: Settings): Values =>
+  new Map(
+    Object.entries({
+      sessionSecrets: settings.sessionSecrets?.reveal(),
+      tickTime: settings.tickTimeMs,
+      initLimit: settings.initLimit,
+      syncLimit: settings.syncLimit,
+      leaderSyncLimit: settings.leaderSyncLimit,
+      minSessionTimeout: settings.minSessionTimeoutMs,
+      maxSessionTimeout: settings.maxSessionTimeoutMs,
+      'ssl.crl': settings.clientTls?.usesRevocationLists === true,
+      'ssl.quorum.crl': settings.quorumTls?.usesRevocationLists === true,
+    }).map(([key, value]) => [key, String(value)]),
+  )

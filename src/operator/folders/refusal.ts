@@ -1,0 +1,31 @@
+/** Why a command has not changed the directory of `zab init`. */
+import { type Either, left } from 'fp-ts/lib/Either.js'
+
+export interface FolderRefusal {
+  /**
+   * - `bad-request`: the command's arguments are invalid.
+   * - `not-empty`: a new ensemble needs another directory.
+   * - `unusable`: a file is missing, damaged or has contradictory edits.
+   * - `no-authority`: the command must issue a certificate, and cannot.
+   * - `unsettled`: a new server could get settings that the running ones lack.
+   * - `still-serves`: a restore must wait until all servers have stopped.
+   * - `busy`: another command is writing to the directory.
+   * - `io`: a file operation has failed. Only then may the command have written something.
+   */
+  readonly code:
+    | 'bad-request'
+    | 'not-empty'
+    | 'unusable'
+    | 'no-authority'
+    | 'unsettled'
+    | 'still-serves'
+    | 'busy'
+    | 'io'
+  /** The place, the reason and the remedy. */
+  readonly message: string
+}
+
+export type Outcome<A> = Either<FolderRefusal, A>
+
+/** Returns a refusal. */
+export const refuse = (code: FolderRefusal['code'], message: string): Outcome<never> => left({ code, message })

@@ -1,0 +1,159 @@
+/**
+ * Makes the directory match a source. Each file is replaced atomically, and the source before the rest, so the next
+ * command completes an interrupted one. When a command returns, every file is durable.
+ */
+import path from 'node:path'
+import { isLeft, isRight, right } from 'fp-ts/lib/Either.js'
+import type { ServerId } from '../../core/configuration.js'
+import type { Files } from '../../host/host.js'
+import type { Lock } from '../../host/lock.js'
+import { sleep } from '../../host/runtime/wait.js'
+import { showDamage, StorageFailure } from '../../storage/error.js'
+import { removeDurably, replaceFile, temporaryOf, withFile } from '../../storage/file-operations.js'
+import { blocksIn, type Contents, folderIdsIn } from './contents.js'
+import { derive, describeChanges, type Write } from './derive.js'
+import type { FolderHost } from './host.js'
+import { authorityIn, checkAuthorityExpiry, requestsFor } from './issuing.js'
+import { CLIENTS, FILES, folderOf, hostPathsOf, SERVER_FILES, serverFileOf } from './layout.js'
+import { type Outcome, refuse } from './refusal.js'
+import { type ExistingEnsemble, filedServersIn } from './roster.js'
+import { checksumOf, renderRoster, type Source } from './source.js'
+
+/** The result of a command. */
+export interface Written {
+  readonly ensemble: ExistingEnsemble
+  /** What the operator must know besides the result, one sentence each. */
+  readonly notes: readonly string[]
+  /** The paths of the new certificates. */
+  readonly issued: readonly string[]
+  /** When the first certificate of a server expires. */
+  readonly expiresAtMs: number
+}
+
+/** What a command wants the directory to hold. */
+export interface Plan {
+  readonly source: Source
+  /**
+   * - `found`: the folders allow a first start.
+   * - `renew`: every certificate is replaced.
+   * - `issue`: the command is pointless without a new certificate.
+   * - `refresh`: the command also works while the operator keeps the authority elsewhere.
+   */
+  readonly purpose: 'found' | 'renew' | 'issue' | 'refresh'
+  /** The ids that this command gives to new servers. */
+  readonly newIds?: readonly ServerId[]
+}
+
+const LOCK_POLL_MS = 100
+/** A command holds the lock only while it writes, or while `--for-restore` looks for running servers. */
+const LOCK_PATIENCE_MS = 30_000
+
+/** Runs `work` while no other command writes to the existing directory `out`. */
+export const whileLocked = async <A>(
+  host: FolderHost,
+  out: string,
+  work: () => Promise<Outcome<A>>,
+): Promise<Outcome<A>> => {
+  for (let waitedMs = 0; waitedMs < LOCK_PATIENCE_MS; waitedMs += LOCK_POLL_MS) {
+    const lock = await tryLock(host, out)
+    if (lock !== undefined) return work().finally(lock.release)
+    await sleep(LOCK_POLL_MS)
+  }
+  return refuse('busy', `another command is using ${out}. Wait until it has finished, and then repeat this command`)
+}
+
+const tryLock = (host: FolderHost, out: string): Promise<Lock | undefined> =>
+  host.lock([out]).catch((error: unknown) => {
+    if (error instanceof StorageFailure && error.error.kind === 'Locked') return undefined
+    throw error
+  })
+
+/** Turns a failed file operation into a refusal. Storage's own remedies are about a server's data directory. */
+export const refuseFailure = (error: unknown): Outcome<never> => {
+  if (!(error instanceof StorageFailure) || error.error.kind !== 'Io') throw error
+  return refuse(
+    'io',
+    `${showDamage(error.error)}. Check the path, its permissions and its disk, and repeat this command`,
+  )
+}
+
+/** Writes the source and everything that follows from it. The caller holds the lock, and has read `contents` under it. */
+export const writePlan = async (host: FolderHost, contents: Contents, plan: Plan): Promise<Outcome<Written>> => {
+  const [{ certificates, files }, { purpose, source }, { out }] = [host, plan, contents]
+  const inspector = { inspect: certificates.inspect, nowMs: Date.now() }
+  const authority = authorityIn(contents, inspector)
+  if (isLeft(authority) && purpose !== 'refresh') return authority
+  const requests = requestsFor(source, contents, inspector, purpose === 'renew')
+  const issued = new Map<string, string>()
+  if (isRight(authority))
+    for (const [name, request] of requests) {
+      const { certificate, key } = await certificates.issue(authority.right, request)
+      issued.set(name, certificate + key)
+    }
+  const writes = derive(source, contents, issued, purpose === 'found')
+  if (isLeft(writes)) return writes
+  for (const id of plan.newIds ?? [])
+    if (!(await claim(files, out, id)))
+      return refuse(
+        'busy',
+        `another command has just taken the id ${id}. Wait until it has finished, and then repeat this command`,
+      )
+  await apply(files, source, contents, writes.right)
+  const stores = filedServersIn(source.ensemble).map(({ member }) => serverFileOf(member.id, 'own'))
+  const facts = stores.flatMap(
+    (name) => certificates.inspect(issued.get(name) ?? blocksIn(contents, name).join('')) ?? [],
+  )
+  const warnings = isLeft(authority)
+    ? [...requests.keys()].map((name) => `cannot issue ${path.join(out, name)}: ${authority.left.message}`)
+    : [checkAuthorityExpiry(authority.right, inspector.nowMs) ?? []].flat()
+  return right({
+    ensemble: source.ensemble,
+    notes: purpose === 'found' ? [] : [...describeChanges(source, contents), ...warnings],
+    issued: [...issued.keys()].map((name) => path.join(out, name)),
+    expiresAtMs: Math.min(...facts.map(({ expiresAtMs }) => expiresAtMs)),
+  })
+}
+
+/** Returns false if another command has taken the id. The lock does not exclude one on every file system. */
+const claim = async (files: Files, out: string, id: ServerId): Promise<boolean> => {
+  await files.makeDirectory(folderOf(out, id))
+  return withFile(files, path.join(out, serverFileOf(id, 'own')), () => Promise.resolve(true), 'create').catch(
+    (error: unknown) => {
+      if (error instanceof StorageFailure && error.error.kind === 'Io' && error.error.code === 'EEXIST') return false
+      throw error
+    },
+  )
+}
+
+const apply = async (files: Files, source: Source, contents: Contents, writes: readonly Write[]): Promise<void> => {
+  const { ensemble, trusted } = source
+  const { out } = ensemble
+  const ids = filedServersIn(ensemble).map(({ member }) => member.id)
+  const directories = [path.dirname(FILES.roster), CLIENTS, ...ids.map((id) => folderOf('', id))]
+  for (const name of directories) await files.makeDirectory(path.join(out, name))
+  // systemd creates a server's dataDir on its host.
+  for (const id of ensemble.isForSystemd ? [] : ids)
+    if (!contents.files.has(serverFileOf(id, 'zooCfg'))) await files.makeDirectory(hostPathsOf(ensemble, id).dataDir)
+  // An interrupted command may have left a name that is visible, so that `derive` omits it, but not durable.
+  for (const name of ['.', ...directories]) await files.syncDirectory(path.join(out, name))
+  for (const write of writes) await writeFile(files, out, write)
+  for (const id of folderIdsIn(contents).filter((each) => !ids.includes(each))) await removeFolder(files, out, id)
+  const seen = trusted.map(checksumOf)
+  if (seen.join() !== source.seen.join())
+    await writeFile(files, out, [FILES.roster, new TextEncoder().encode(renderRoster({ ...source, seen }))])
+}
+
+/** Replaces a file in an existing directory, atomically and durably. Only the owner can read the new file. */
+export const writeFile = async (files: Files, out: string, [name, bytes]: Write): Promise<void> => {
+  const file = path.join(out, name)
+  // A leftover file could have looser permissions or be a symbolic link.
+  await files.remove(temporaryOf(file))
+  await replaceFile(files, path.dirname(file), path.basename(file), bytes)
+}
+
+/** The zoo.cfg goes first, so that an incomplete folder cannot start a server. */
+const removeFolder = async (files: Files, out: string, id: ServerId): Promise<void> => {
+  await removeDurably(files, folderOf(out, id), SERVER_FILES.zooCfg)
+  await files.removeDirectory(folderOf(out, id))
+  await files.syncDirectory(out)
+}

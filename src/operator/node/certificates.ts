@@ -1,0 +1,24 @@
+/** Real certificates. The X.509 library takes a second to load, so only a command that issues one loads it. */
+import { X509Certificate } from 'node:crypto'
+import { isIP } from 'node:net'
+import { canonicalHost } from '../../service/configuration/host.js'
+import type { CertificateFacts, Certificates } from '../folders/certificates.js'
+
+export const nodeCertificates: Certificates = {
+  makeAuthority: async () => (await import('./x509.js')).makeAuthority(),
+  issue: async (authority, request) => (await import('./x509.js')).issue(authority, request),
+  inspect: (pem) => {
+    try {
+      return factsOf(new X509Certificate(pem))
+    } catch {
+      return undefined
+    }
+  },
+}
+
+const factsOf = (certificate: X509Certificate): CertificateFacts => ({
+  subject: certificate.subject,
+  expiresAtMs: Date.parse(certificate.validTo),
+  hasHost: (host) =>
+    (isIP(host) === 0 ? certificate.checkHost(canonicalHost(host)) : certificate.checkIP(host)) !== undefined,
+})
