@@ -20,8 +20,8 @@ const only = (name, from, folders, comment) => ({
 /** The parts of the oracle that start processes or read files. */
 const RUNNERS = '^oracle/runners/'
 
-/** The parts of `zab/testing` that use sockets, detect real I/O or catch uncaught errors. */
-const TESTING_EDGE = '^simulation/testing/(bridge|escapes|simulated-connect|uncaught)\\.ts$'
+/** The parts of `zab/testing` that use sockets, detect real I/O, stop processes or catch uncaught errors. */
+const TESTING_EDGE = '^simulation/testing/(bridge|escapes|process|process-hooks|simulated-connect|uncaught)\\.ts$'
 
 /** The simulated host, which runs src/shell. */
 const SIMULATED_HOST = '^simulation/host/'

@@ -2,40 +2,100 @@
 import type FastCheck from 'fast-check'
 import type { Arbitrary } from 'fast-check'
 import type { Fault } from './fault.js'
-import { DEFAULT_FAULTS, isMessageFault } from './fault.js'
+import { DEFAULT_FAULTS, isMessageFault, isProcessFault, PROCESS_FAULTS } from './fault.js'
 
 /** The random choices of one run. */
 export interface Scenario {
   /** Pass this to `createEnsemble`. */
   readonly seed: number
-  /** Pass these to `Ensemble.inject`. */
+  /** Pass these to `Ensemble.inject`. A run meets only those that its length and its processes allow. */
   readonly faults: readonly Fault[]
 }
 
 /** Generators for `fc.asyncProperty`. They produce only faults that Apache ZooKeeper can have too. */
 export interface Arbitraries {
-  /** Generates one fault that follows a random response and ends by itself. It suits any ensemble and any clients. */
+  /** Generates one fault that follows one of the next 256 responses, and ends by itself. It suits any ensemble. */
   readonly fault: () => Arbitrary<Fault>
-  /** Generates a seed and up to six faults. It shrinks toward fewer and earlier faults. */
+  /**
+   * Generates a seed, and faults for the start of a run, for its later phases, and for its processes. It shrinks toward
+   * fewer and earlier faults.
+   */
   readonly scenario: () => Arbitrary<Scenario>
 }
 
-/** Each scale is equally likely, so that faults hit programs with three requests and with hundreds. */
-const SCALES = [2, 8, 32, 256]
+/** Upper bounds of a random number. Each is equally likely, so that faults hit programs of very different sizes. */
+type Scales = readonly number[]
 
-const MAX_FAULTS = 6
+const PHASE_SCALES = [1, 2, 4, 8, 32]
+const STEP_SCALES = [8, 32, 256]
+const DELAY_SCALES_MS = [200, 2000, 20_000]
+
+/** A run that repeats itself has no phases. Its faults fall between two of these powers of two, in responses. */
+const LONG_RUN_EXPONENTS = { min: 8, max: 19 }
+
+/** How one family of faults is spread over a run. */
+interface Spread {
+  /** The responses between the start of a phase and a fault. */
+  readonly responses: Scales
+  /** The largest numbers of faults for the first phase, for all later ones, and for a long run. Half are typical. */
+  readonly atMost: { readonly atStart: number; readonly inPhases: number; readonly inLongRun: number }
+}
+
+/** Each of the first few phases gets about three faults, and a long run gets one more whenever its length doubles. */
+const ENSEMBLE: Spread = { responses: [2, 8, 32, 256], atMost: { atStart: 6, inPhases: 18, inLongRun: 24 } }
+/** A process may get few responses, so its faults mostly wait for time or steps instead. */
+const PROCESSES: Spread = { responses: [1, 1, 8, 64], atMost: { atStart: 5, inPhases: 10, inLongRun: 12 } }
+
+interface Position {
+  readonly phase?: number
+  readonly after: number
+}
+
+/** A fault without `client` needs a response to choose one, unless it waits for a message or hits a process. */
+const place = (fault: Fault, { after, ...phase }: Position): Fault => ({
+  ...fault,
+  ...phase,
+  after: isMessageFault(fault) || isProcessFault(fault) ? after : after + 1,
+})
 
 /** Returns the arbitraries. `fc` is the default export of the fast-check 4 that runs the test. */
 export const arbitraries = (fc: typeof FastCheck): Arbitraries => {
-  const kind = fc.constantFrom(...DEFAULT_FAULTS)
-  const position = fc.oneof({ withCrossShrink: true }, ...SCALES.map((scale) => fc.nat(scale - 1)))
-  const fault = (): Arbitrary<Fault> =>
-    // A fault without `client` needs a response to choose one, unless it waits for a message.
-    fc
-      .noBias(fc.tuple(kind, position))
-      .map(([each, after]) => ({ ...each, after: isMessageFault(each) ? after : after + 1 }))
-  const faults = fc.array(fault(), { maxLength: MAX_FAULTS, size: 'max' })
+  const below = (scales: Scales): Arbitrary<number> =>
+    fc.oneof({ withCrossShrink: true }, ...scales.map((scale) => fc.nat(scale - 1)))
+  const from1To = (scales: Scales): Arbitrary<number> => below(scales).map((value) => value + 1)
+  const atStart = ({ responses }: Spread): Arbitrary<Position> => below(responses).map((after) => ({ after }))
+  const inPhases = ({ responses }: Spread): Arbitrary<Position> =>
+    fc.tuple(from1To(PHASE_SCALES), below(responses)).map(([phase, after]) => ({ phase, after }))
+  const { max } = LONG_RUN_EXPONENTS
+  const inLongRun: Arbitrary<Position> = fc
+    .tuple(fc.integer(LONG_RUN_EXPONENTS), fc.nat(2 ** max - 1))
+    .map(([exponent, offset]) => ({ after: 2 ** exponent + (offset >> (max - exponent)) }))
+
+  const placed = (kind: Arbitrary<Fault>, position: Arbitrary<Position>): Arbitrary<Fault> =>
+    fc.noBias(fc.tuple(kind, position)).map(([fault, at]) => place(fault, at))
+  const listsOf = (kind: Arbitrary<Fault>, spread: Spread): readonly Arbitrary<Fault[]>[] => {
+    const list = (position: Arbitrary<Position>, maxLength: number): Arbitrary<Fault[]> =>
+      fc.noBias(fc.array(placed(kind, position), { maxLength, size: 'max' }))
+    const { atMost } = spread
+    return [
+      list(atStart(spread), atMost.atStart),
+      list(inPhases(spread), atMost.inPhases),
+      list(inLongRun, atMost.inLongRun),
+    ]
+  }
+
+  const ofEnsemble = fc.constantFrom(...DEFAULT_FAULTS)
+  // A delay falls into a long wait of a process, and a step between two awaits that take no time.
+  const moment = fc.oneof(
+    from1To(DELAY_SCALES_MS).map((afterMs) => ({ afterMs })),
+    from1To(STEP_SCALES).map((steps) => ({ steps })),
+  )
+  const ofProcess = fc.tuple(fc.constantFrom(...PROCESS_FAULTS), moment).map(([fault, at]) => ({ ...fault, ...at }))
+  const lists = [...listsOf(ofEnsemble, ENSEMBLE), ...listsOf(ofProcess, PROCESSES)]
   // The seed does not shrink, because a different seed gives an unrelated run.
   const seed = fc.noShrink(fc.noBias(fc.nat()))
-  return { fault, scenario: () => fc.tuple(seed, fc.noBias(faults)).map(([seed, faults]) => ({ seed, faults })) }
+  return {
+    fault: () => placed(ofEnsemble, atStart(ENSEMBLE)),
+    scenario: () => fc.tuple(seed, ...lists).map(([seed, ...faults]) => ({ seed, faults: faults.flat() })),
+  }
 }

@@ -64,11 +64,30 @@ export type EnsembleFault =
   /** Waits until a client appears to hold a lock, and blocks its traffic, by default until its session has expired. */
   | ({ readonly kind: 'cutHolder' } & Lasting)
 
-/** A fault without `after`. */
-export type ImmediateFault = MessageFault | ClientFault | EnsembleFault | ServerFault
+/** A fault in a function that {@link Ensemble.process} runs. */
+export interface ProcessFault {
+  /** The process crashes and restarts after `ms`, or its timers, input and awaits stop for `ms`. */
+  readonly kind: 'crashProcess' | 'pauseProcess'
+  /** The process's number. Processes are numbered from 0. Defaults to the process that ran last. */
+  readonly process?: number | undefined
+  /** The duration in milliseconds. `session` is just long enough to expire the longest session. */
+  readonly ms?: number | 'session' | undefined
+  /** Postpones the fault by this many milliseconds, from the end of `after`. */
+  readonly afterMs?: number | undefined
+  /** Then postpones it until this process, or by default any, has resumed this often from an await, a timer or input. */
+  readonly steps?: number | undefined
+}
+
+/** A fault without `phase` and `after`. */
+export type ImmediateFault = MessageFault | ClientFault | EnsembleFault | ProcessFault | ServerFault
 
 /** A failure for {@link Ensemble.inject}, as plain data. The default durations are in docs/testing.md. */
 export type Fault = ImmediateFault & {
+  /**
+   * Postpones the fault until this many more phases have begun. `after` counts from there. A phase begins when the
+   * clients send another kind of request after dozens of similar ones.
+   */
+  readonly phase?: number | undefined
   /** Postpones the fault until the clients have together received this many more responses. Pings do not count. */
   readonly after?: number | undefined
 }
@@ -103,6 +122,17 @@ const WEIGHTS: readonly (readonly [weight: number, fault: MessageFault | ClientF
 /** The faults from which `arbitraries` and `--chaos` choose uniformly. Each ends by itself and names no target. */
 export const DEFAULT_FAULTS = WEIGHTS.flatMap(([weight, fault]) => Array.from({ length: weight }, () => fault))
 
+/** The faults of processes from which `scenario` chooses uniformly. A restart comes before or after the session's expiry. */
+export const PROCESS_FAULTS: readonly ProcessFault[] = [
+  { kind: 'crashProcess' },
+  { kind: 'crashProcess' },
+  { kind: 'crashProcess', ms: 'session' },
+  { kind: 'pauseProcess' },
+  { kind: 'pauseProcess' },
+  { kind: 'pauseProcess' },
+  { kind: 'pauseProcess', ms: 1000 },
+]
+
 const MAX_TEXT = 1000
 
 /** An optional count or duration. */
@@ -117,7 +147,7 @@ const isDuration = (value: unknown): value is number | 'session' =>
   value === 'session' || wholeNumber(0, MAX_NUMBER).is(value)
 const ms = optional(fromGuard('a whole number of milliseconds, or "session"', isDuration))
 
-/** Validates the fields of a fault other than `after`. */
+/** Validates the fields of a fault other than `phase` and `after`. */
 export const immediateFault = taggedUnion<ImmediateFault, 'kind'>('a fault', 'kind', {
   loseResponse: { client, path },
   loseRequest: { client, path },
@@ -133,6 +163,8 @@ export const immediateFault = taggedUnion<ImmediateFault, 'kind'>('a fault', 'ki
   isolateLeader: { ms },
   crashLeader: { ms },
   crashEnsemble: { ms },
+  crashProcess: { process: optionalCount, ms, afterMs: optionalCount, steps: optionalCount },
+  pauseProcess: { process: optionalCount, ms, afterMs: optionalCount, steps: optionalCount },
   ...serverFaultFields,
 })
 
@@ -148,6 +180,10 @@ export const isClientFault = (fault: ImmediateFault): fault is ClientFault =>
 export const isEnsembleFault = (fault: ImmediateFault): fault is EnsembleFault =>
   ['crashLeader', 'crashEnsemble', 'isolateLeader'].includes(fault.kind) || awaitsHolder(fault)
 
+/** Returns whether the fault hits a process of the application. */
+export const isProcessFault = (fault: ImmediateFault): fault is ProcessFault =>
+  fault.kind === 'crashProcess' || fault.kind === 'pauseProcess'
+
 /** Returns whether the fault waits until a client appears to hold a lock. */
 export const awaitsHolder = ({ kind }: ImmediateFault): boolean => kind === 'isolateHolder' || kind === 'cutHolder'
 
@@ -161,7 +197,8 @@ export const serversIn = (fault: ImmediateFault): readonly ServerId[] => {
 
 /** Formats a fault as one line, such as `loseResponse (client 0, path /lock)`. */
 export const showFault = (fault: Fault): string => {
-  if (!isMessageFault(fault) && !isClientFault(fault) && !isEnsembleFault(fault)) return showCommand(fault)
+  if (!isMessageFault(fault) && !isClientFault(fault) && !isEnsembleFault(fault) && !isProcessFault(fault))
+    return showCommand(fault)
   const { kind, ...options } = fault
   const shown = Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [`${name} ${value}`]))
   return shown.length === 0 ? kind : `${kind} (${shown.join(', ')})`

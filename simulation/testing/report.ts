@@ -175,7 +175,8 @@ const waitsIn = (simulation: Simulation): readonly string[] => {
 }
 
 const waitsOf = (simulation: Simulation, { database }: Committed, client: ClientRecord): readonly string[] => {
-  const { number, sessionId, connection, watches } = client
+  const { number, sessionId, connection, watches, owner } = client
+  if (owner?.state === 'ended') return []
   if (sessionId !== 0n && !SortedMaps.has(database.sessions, sessionId))
     return client.hasClosed
       ? []

@@ -6,8 +6,11 @@ import type { Socket } from 'node:net'
 import { isRecord } from '../../src/client/validation.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import { serve } from './bridge.js'
+import type { Process } from './process.js'
+import { checkOwner, currentProcess, outsideProcesses, stepOf } from './process.js'
 import type { Scheduler } from './scheduler.js'
 import type { Simulation } from './simulation.js'
+import type { Kernel } from '../host/system/tcp-socket.js'
 import { systemError, TcpSocket } from '../host/system/tcp-socket.js'
 
 const PORT = 2181
@@ -47,20 +50,29 @@ const REAL_ADDRESS =
 /** Performs the handshake. A crashed server refuses it, and a paused server leaves it unanswered. */
 const dial = (simulation: Simulation, socket: Socket, server: ServerId): void => {
   const { world, scheduler, injector } = simulation
-  const kernel = { schedule: scheduler.setTimer, wake: (task: () => void) => scheduler.setTimer(0, task) }
+  const owner = currentProcess()
+  const kernelOf = (process: Process | undefined): Kernel => ({
+    schedule: scheduler.setTimer,
+    wake: (task) => scheduler.setTimer(0, stepOf(process, task)),
+  })
+  const kernel = kernelOf(owner)
   const machine = { isOn: true, sockets: new Set<TcpSocket>() }
   const near = new TcpSocket(kernel, machine, PORT)
-  reroute(socket, near, scheduler)
+  owner?.cleanups.add(() => near.close('FIN'))
+  reroute(socket, near, scheduler, owner)
   // As in Node, no write completes before the connection is established.
   near.cork()
   const answer = (): void => {
     if (near.destroyed) return
     if (!world.isUp(server)) return void socket.destroy(systemError('ECONNREFUSED', `${ipOf(server)}:${PORT}`))
-    // Responses arrive in arbitrary pieces, which the library must reassemble.
-    const far = new TcpSocket({ ...kernel, random: world.driver.random }, machine, PORT)
-    serve(simulation, server, far)
-    far.attach(near, CLIENT_ADDRESS.address, CLIENT_ADDRESS.port)
-    near.attach(far, ipOf(server), PORT)
+    const accept = (): TcpSocket => {
+      // Responses arrive in arbitrary pieces, which the library must reassemble.
+      const far = new TcpSocket({ ...kernelOf(undefined), random: world.driver.random }, machine, PORT)
+      serve(simulation, server, far, { owner })
+      far.attach(near, CLIENT_ADDRESS.address, CLIENT_ADDRESS.port)
+      return far
+    }
+    near.attach(outsideProcesses(accept), ipOf(server), PORT)
     near.uncork()
     kernel.wake(() => {
       if (!near.destroyed) Object.assign(socket, { connecting: false }).emit('connect')
@@ -68,17 +80,18 @@ const dial = (simulation: Simulation, socket: Socket, server: ServerId): void =>
     })
   }
   const canAnswer = (): boolean => near.destroyed || !world.isPaused(server)
-  injector.when(canAnswer, () => scheduler.setTimer(HANDSHAKE_MS, answer))
+  injector.when(canAnswer, () => scheduler.setTimer(HANDSHAKE_MS, stepOf(owner, answer)))
 }
 
 /** Overrides the members of a `net.Socket` that need the operating system. */
-const reroute = (socket: Socket, near: TcpSocket, scheduler: Scheduler): void => {
+const reroute = (socket: Socket, near: TcpSocket, scheduler: Scheduler, owner: Process | undefined): void => {
+  const setTimer: Scheduler['setTimer'] = (afterMs, task) => scheduler.setTimer(afterMs, stepOf(owner, task))
   // Node lets a closed socket connect again.
   const revive: unknown = Reflect.get(socket, '_undestroy')
   if (socket.destroyed && typeof revive === 'function') revive.call(socket)
   // After the peer's FIN, Node shadows `write` with a method that fails.
   Reflect.deleteProperty(socket, 'write')
-  const noteActivity = simulateIdleTimeout(socket, near, scheduler)
+  const noteActivity = simulateIdleTimeout(socket, near, setTimer)
   near.allowHalfOpen = true
   near.on('error', (error) => socket.destroy(error))
   // The empty read emits `end` even without a consumer.
@@ -93,6 +106,7 @@ const reroute = (socket: Socket, near: TcpSocket, scheduler: Scheduler): void =>
   const stream: Pick<Socket, '_read' | '_write' | '_final' | '_destroy' | 'resetAndDestroy'> = {
     _read: () => near.resume(),
     _write: (chunk, encoding, done) => {
+      checkOwner(owner, scheduler)
       noteActivity()
       near.write(chunk, encoding, done)
     },
@@ -101,7 +115,7 @@ const reroute = (socket: Socket, near: TcpSocket, scheduler: Scheduler): void =>
       Object.assign(socket, { connecting: false })
       near.destroy()
       done(error)
-      scheduler.setTimer(0, () => socket.emit('close', error !== null))
+      setTimer(0, () => socket.emit('close', error !== null))
     },
     resetAndDestroy: () => {
       near.close('RST')
@@ -120,11 +134,11 @@ const reroute = (socket: Socket, near: TcpSocket, scheduler: Scheduler): void =>
 }
 
 /** Moves `socket.setTimeout` to simulated time. Returns the function that restarts the timeout. */
-const simulateIdleTimeout = (socket: Socket, near: TcpSocket, scheduler: Scheduler): (() => void) => {
+const simulateIdleTimeout = (socket: Socket, near: TcpSocket, setTimer: Scheduler['setTimer']): (() => void) => {
   let cancel = (): void => undefined
   const restart = (): void => {
     cancel()
-    if (socket.timeout) cancel = scheduler.setTimer(socket.timeout, () => near.destroyed || socket.emit('timeout'))
+    if (socket.timeout) cancel = setTimer(socket.timeout, () => near.destroyed || socket.emit('timeout'))
   }
   // A timeout from before `connect` has started a real timer.
   const { timeout = 0 } = socket

@@ -9,7 +9,7 @@ import { AsyncLocalStorage, AsyncResource, createHook } from 'node:async_hooks'
 import { runInThisContext } from 'node:vm'
 
 /** Receives an error that no code has handled. Returns false to leave it to Node and the test runner. */
-export type Catcher = (error: unknown) => boolean
+export type Catcher = (error: unknown, isRejection: boolean) => boolean
 
 /** Unlike `instanceof Object`, this also holds for values from outside Jest's sandbox. */
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null
@@ -56,7 +56,7 @@ export const bindToCatcher = (task: () => void): (() => void) => {
     try {
       catchers.run(catcher, task)
     } catch (error) {
-      if (!catcher(error)) throw error
+      if (!catcher(error, false)) throw error
     }
   }
 }
@@ -69,7 +69,7 @@ const wrapEmit = (emit: CallableFunction): void => {
     // Node would warn about a late handler, although it has not reported the rejection.
     if (event === 'rejectionHandled') return isObject(subject) && caught.has(subject)
     if (event !== 'unhandledRejection' && event !== 'uncaughtException') return false
-    const isCaught = catchers.getStore()?.(subject) === true
+    const isCaught = catchers.getStore()?.(subject, event === 'unhandledRejection') === true
     if (isCaught && isObject(promise)) caught.add(promise)
     return isCaught
   }

@@ -230,7 +230,7 @@ const constructingDates: Handler = {
 }
 
 /** Wraps a method in a proxy, which keeps its other properties. Returns a function that restores the method. */
-const replace = (owner: object, name: string, handler: Handler): (() => void) => {
+export const replace = (owner: object, name: string, handler: Handler): (() => void) => {
   const original: unknown = Reflect.get(owner, name)
   const traps = { ...handler }
   const proxy = typeof original === 'function' ? new Proxy(original, traps) : original

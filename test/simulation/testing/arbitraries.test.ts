@@ -1,8 +1,9 @@
-// Tests that the default scenarios find the classic bugs of a lock without tuning, and accept a correct lock.
+// Tests that the default scenarios find the classic bugs of a lock without tuning, also late in a long run, and accept
+// a correct lock.
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { DEFAULT_FAULTS } from '../../../simulation/testing/fault.js'
-import type { Client } from '../../../simulation/testing/index.js'
+import type { Client, Scenario } from '../../../simulation/testing/index.js'
 import { arbitraries, createEnsemble, isError } from '../../../simulation/testing/index.js'
 
 /** Finds the node of a create whose response was lost. */
@@ -55,6 +56,56 @@ it('shrinks a failure to the one fault that causes it', { tags: 'gate' }, async 
 })
 
 it('accepts the correct lookup', { tags: 'gate' }, () => fc.assert(leavesNoOrphan(lookups.correct), { seed: 1 }))
+
+/** Sends `count` requests in batches, and repeats a batch that fails. */
+const repeat = async (client: Client, count: number, send: (index: number) => Promise<unknown>): Promise<void> => {
+  const BATCH = 50
+  for (let done = 0; done < count && client.state !== 'expired'; )
+    await Promise.all(Array.from({ length: BATCH }, (_, index) => send(done + index))).then(
+      () => (done += BATCH),
+      () => undefined,
+    )
+}
+
+/** Returns whether a blind retry queues a job twice, in a program that first reads `reads` nodes. */
+const queuesTwice = (reads: number, { seed, faults }: Scenario): Promise<boolean> => {
+  const ensemble = createEnsemble({ seed })
+  const client = ensemble.client()
+  const enqueue = () => client.create('/job-', '', { sequential: true })
+  return ensemble.run(async () => {
+    await ensemble.inject(faults)
+    await repeat(client, reads, (index) => client.exists(`/services/${index}`))
+    // This write uses up a fault that has waited since the start.
+    await repeat(client, Math.min(reads, 1), () => client.set('/', ''))
+    await enqueue().catch(enqueue).catch(String)
+    return Object.keys(ensemble.tree()).length > 1
+  })
+}
+
+it('finds a bug behind a cache, shrinks it to one fault, and replays it', { tags: 'gate' }, async () => {
+  const property = fc.asyncProperty(arbitraries(fc).scenario(), async (each) => !(await queuesTwice(300, each)))
+  const { counterexample, counterexamplePath } = await fc.check(property, { seed: 1 })
+  expect(counterexample?.[0].faults).toMatchObject([{ phase: expect.any(Number) }])
+  const replayed = await fc.check(property, { seed: 1, path: counterexamplePath ?? '', endOnFailure: true })
+  expect([replayed.numRuns, replayed.counterexample]).toEqual([1, counterexample])
+})
+
+it('finds a bug after 3,000 responses at least half as often as at the start', { tags: 'full' }, async () => {
+  const countFinds = async (reads: number): Promise<number> => {
+    let count = 0
+    for (const scenario of fc.sample(arbitraries(fc).scenario(), { seed: 1, numRuns: 300 }))
+      if (await queuesTwice(reads, scenario)) count += 1
+    return count
+  }
+  expect(2 * (await countFinds(3000))).toBeGreaterThan(await countFinds(0))
+})
+
+it.each([300, 5000, 100_000])('has faults for the second half of a uniform run of %i responses', (length) => {
+  const scenarios = fc.sample(arbitraries(fc).scenario(), { seed: 1, numRuns: 100 })
+  const isLate = ({ phase, after = 0 }: Scenario['faults'][number]): boolean =>
+    phase === undefined && after > length / 2 && after < length
+  expect(scenarios.filter(({ faults }) => faults.some(isLate)).length).toBeGreaterThan(40)
+})
 
 it.each([...new Set(DEFAULT_FAULTS)])('never ends a session before its timeout with %j', async (fault) => {
   const sessionTimeoutMs = 30_000

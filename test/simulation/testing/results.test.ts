@@ -5,7 +5,7 @@ import { createEnsemble } from '../../../simulation/testing/index.js'
 import { trapsIn } from '../../support/traps.js'
 
 /** The members that return nothing, a client, the program's own result, or addresses. */
-type Unchecked = 'sleep' | 'inject' | 'heal' | 'client' | 'run' | 'listen'
+type Unchecked = 'sleep' | 'inject' | 'heal' | 'client' | 'run' | 'process' | 'listen'
 
 it('returns no zxid object from any member, and only results that JSON.stringify accepts', async () => {
   const ensemble = createEnsemble({ servers: 1 })

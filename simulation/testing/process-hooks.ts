@@ -1,0 +1,73 @@
+/**
+ * Connects a process's promise callbacks and listeners to its life. Without this, a promise or an abort signal of the test
+ * would wake a crashed process, and no fault could fall between two awaits that take no simulated time.
+ *
+ * Like simulated time, the replacements act only in the asynchronous context of a process.
+ */
+import { EventEmitter } from 'node:events'
+import { replace } from '../host/system/simulated-time.js'
+import type { Process } from './process.js'
+import { currentProcess } from './process.js'
+
+let userCount = 0
+let restorers: readonly (() => void)[] = []
+
+/** Installs the hooks, and returns a function that releases them. The last release restores the original functions. */
+export const installProcessHooks = (): (() => void) => {
+  userCount += 1
+  if (userCount === 1) restorers = replaceAll()
+  return () => {
+    userCount -= 1
+    if (userCount === 0) for (const restore of restorers) restore()
+  }
+}
+
+const replaceAll = (): readonly (() => void)[] => [
+  makeAwaitCallThen(),
+  replace(Promise.prototype, 'then', continuing),
+  replace(EventTarget.prototype, 'addEventListener', removingAtEnd('removeEventListener')),
+  // `once` and `prependOnceListener` call these methods.
+  ...['on', 'addListener', 'prependListener'].map((name) =>
+    replace(EventEmitter.prototype, name, removingAtEnd('removeListener')),
+  ),
+]
+
+/**
+ * `await` bypasses the method `then` only if the promise's `constructor` is `Promise` itself (ECMAScript, PromiseResolve).
+ * So a process sees a stand-in, whose derived promises are ordinary ones. Returns a function that undoes this.
+ */
+const makeAwaitCallThen = (): (() => void) => {
+  const { prototype } = Promise
+  const original = { value: Promise, writable: true, configurable: true }
+  const standIn = new Proxy(Promise, { get: (target, name): unknown => Reflect.get(target, name) })
+  Reflect.defineProperty(prototype, 'constructor', {
+    get: () => (currentProcess() === undefined ? original.value : standIn),
+    // A subclass in the style of ES5 assigns the `constructor` of its own prototype.
+    set(this: object, value: unknown) {
+      Reflect.defineProperty(this, 'constructor', { ...original, value })
+    },
+  })
+  return () => Reflect.defineProperty(prototype, 'constructor', original)
+}
+
+const continuing: ProxyHandler<CallableFunction> = {
+  apply: (then, promise, callbacks: readonly unknown[]): unknown => {
+    const owner = currentProcess()
+    return Reflect.apply(then, promise, owner === undefined ? callbacks : callbacks.map((each) => guard(owner, each)))
+  },
+}
+
+const guard = (owner: Process, callback: unknown): unknown =>
+  typeof callback === 'function'
+    ? (result: unknown) => owner.continueWith(() => Reflect.apply(callback, undefined, [result]))
+    : callback
+
+/** Wraps a method that adds a listener. The method `remover` takes the same arguments. */
+const removingAtEnd = (remover: string): ProxyHandler<CallableFunction> => ({
+  apply: (add, target: Readonly<Record<string, CallableFunction>>, args: readonly unknown[]): unknown => {
+    const result: unknown = Reflect.apply(add, target, args)
+    const remove = target[remover]
+    if (remove !== undefined) currentProcess()?.cleanups.add(() => void Reflect.apply(remove, target, args))
+    return result
+  },
+})
