@@ -2,7 +2,6 @@
  * Runs a schedule against whole production servers, and reports the result. runner.ts checks what their users can see.
  * Replication hides one server's mistakes from its users, so checks/contract also checks every step inside each server.
  */
-import { changeMembers } from '../../src/operator/members/change-members.js'
 import type { RunReport } from '../checks/report.js'
 import { checkWithZxids } from '../../model/consistency/check.js'
 import { checkFreshness } from '../../model/consistency/checkers/freshness.js'
@@ -17,7 +16,8 @@ import { checkContract } from './checks/contract/contract.js'
 import { Ensemble } from './ensemble/ensemble.js'
 import { EventLoop, TooLong } from './system/event-loop.js'
 import type { Excuse } from './ensemble/excuses.js'
-import { MemberOperator, type Procedure } from './operator/member-operator.js'
+import { MemberOperator } from './operator/member-operator.js'
+import { PROCEDURES, type Procedures } from './operator/procedures.js'
 import { SimulatedNetwork } from './system/network.js'
 import { checkOldPasswords } from './checks/passwords.js'
 import { RunLog } from './ensemble/run-log.js'
@@ -42,13 +42,13 @@ export interface HostRun {
  * Runs the commands and the final phase, ends all faults and checks the ensemble. The result depends only on the arguments.
  * Only one run may be active in a process.
  * @param view `outside` omits the checks inside the servers, which would preempt a test of the other checks
- * @param procedure the loop of `zab member`, or one with an injected bug
+ * @param injected the operator's procedures that have an injected bug
  */
 export const runHostSchedule = async (
   schedule: HostSchedule,
   patch?: HostPatch,
   view: 'inside' | 'outside' = 'inside',
-  procedure: Procedure = changeMembers,
+  injected: Partial<Procedures> = {},
 ): Promise<HostRun> => {
   const loop = new EventLoop(schedule.seed)
   const log = new RunLog(loop)
@@ -61,8 +61,9 @@ export const runHostSchedule = async (
   if (view === 'inside') ensemble.hooks.push(checkContract(ensemble))
   ensemble.hooks.push(checkOldPasswords(ensemble))
   ensemble.hooks.push({ beforeEffects: watchSyncs((situation) => log.reach(syncSituations[situation])) })
-  const operator = schedule.isGenerated && new MemberOperator(ensemble, procedure)
-  const runner = new Runner(ensemble, network.viewOf(clients, loop.main), operator)
+  const procedures = { ...PROCEDURES, ...injected }
+  const operator = schedule.isGenerated && new MemberOperator(ensemble, procedures.changeMembers)
+  const runner = new Runner(ensemble, network.viewOf(clients, loop.main), operator, procedures)
   await loop
     .run(() => runner.play())
     .catch((error: unknown) => {

@@ -16,6 +16,8 @@ import { checkNewPasswords } from './checks/passwords.js'
 import { completeMembers, findWrongFiles, recoveryLimitMs, serversThatMustServe } from './ensemble/promises.js'
 import { Roaming } from './clients/roaming.js'
 import { reportUnless } from './ensemble/run-log.js'
+import { DataCommands } from './operator/data-commands.js'
+import type { Procedures } from './operator/procedures.js'
 import { isApplicable, RUNBOOKS } from './operator/runbooks.js'
 import type { HostCommand, MemberCommand, Operation } from './schedule/schedule.js'
 import { showHostCommand } from './schedule/show.js'
@@ -55,6 +57,7 @@ export class Runner {
     private readonly ensemble: Ensemble,
     private readonly network: Network,
     private readonly operator: MemberOperator | undefined,
+    private readonly procedures: Procedures,
   ) {
     this.workload = new Workload(ensemble, network)
     this.roaming = new Roaming(ensemble, network)
@@ -196,7 +199,8 @@ export class Runner {
     if (server === undefined || isDamaged || !isApplicable(ensemble, command)) return
     this.descriptions.pop()
     this.record(command, showHostCommand(command))
-    await RUNBOOKS[command.runbook]({ ...command, ensemble, network, server, workload })
+    const commands = new DataCommands(ensemble, this.procedures, command.commandFaults)
+    await RUNBOOKS[command.runbook]({ ...command, commands, ensemble, network, server, workload })
     await this.read(ensemble.members())
   }
 

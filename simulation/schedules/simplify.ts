@@ -96,7 +96,7 @@ const simplerThan = (command: Command): readonly Command[] => {
   return variants
 }
 
-const AMOUNTS = ['ms', 'ttlMs', 'factor', 'count', 'bytes', 'operations', 'foreignEpoch']
+const AMOUNTS = ['ms', 'ttlMs', 'factor', 'count', 'bytes', 'operations', 'effects', 'foreignEpoch']
 
 /** Returns variants of a JSON value that each omit or simplify one part. They need not be valid commands. */
 export const variantsOf = (value: unknown, name = ''): readonly unknown[] => {

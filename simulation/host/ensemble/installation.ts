@@ -122,4 +122,8 @@ export const install = async ({ disk }: Machine, installation: Installation): Pr
 }
 
 /** Returns whether the file is one of the server's data files, as opposed to its configuration. */
-export const isDataFile = (path: string): boolean => dirname(path).endsWith(`/${VERSION_DIRECTORY}`)
+export const isDataFile = (path: string): boolean =>
+  dirname(path).endsWith(`/${VERSION_DIRECTORY}`) && !isKeptFile(path)
+
+/** Returns whether a restore has set the file aside. */
+export const isKeptFile = (path: string): boolean => path.includes('/before-restore')

@@ -24,7 +24,7 @@ export const serversThatMustServe = (ensemble: Ensemble): readonly Server[] => {
 }
 
 /** Returns the time that recovery may take: the backoff of TCP, and several attempts to synchronize. */
-export const recoveryLimitMs = ({ schedule }: Ensemble): number => {
+export const recoveryLimitMs = ({ schedule }: Pick<Ensemble, 'schedule'>): number => {
   const zooCfg = zooCfgOf(schedule)
   return 120_000 + 3 * Number(zooCfg['tickTime']) * Number(zooCfg['initLimit'])
 }

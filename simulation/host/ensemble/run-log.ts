@@ -41,6 +41,13 @@ const CHECKER_PROBES = [
   'a contender leaves the queue while disconnected',
   'a holder loses its lock',
   ...Object.values(syncSituations),
+  'a fault strikes zab backup',
+  'a fault strikes zab restore',
+  'the power fails after zab backup',
+  'the power fails after zab restore',
+  'a server starts after an interrupted restore',
+  'a repeated restore is refused',
+  'a repeated restore starts another ensemble',
   'a new host takes the name of a dead one',
   'zab member names a member that has missed a change',
 ] as const

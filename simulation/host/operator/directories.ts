@@ -1,24 +1,18 @@
-/** Uses a stopped server's data files as other software would: `zab backup`, Apache ZooKeeper, or a later release. */
-import { basename, dirname } from 'node:path'
+/** Uses a stopped server's data files as other software would: Apache ZooKeeper, or a later release. */
+import { basename } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import * as Zxids from '../../../src/core/zxid.js'
-import { type Database, empty } from '../../../src/service/database.js'
 import { crc32OfText } from '../../../src/service/digest.js'
-import { readStartConfiguration } from '../../../src/shell/read-configuration.js'
 import { compressionOf } from '../../../src/storage/compression.js'
 import { EPOCH_FILES } from '../../../src/storage/epoch-files.js'
 import { removeDurably } from '../../../src/storage/file-operations.js'
 import { SUPERBLOCK, VERSION_DIRECTORY } from '../../../src/storage/names.js'
-import { readFacts } from '../../../src/storage/recovery-facts.js'
-import { restoreDirectory } from '../../../src/storage/restore.js'
 import type { SnapshotDirectory } from '../../../src/storage/snapshots.js'
 import { listSnapshots, readSnapshot, writeSnapshot } from '../../../src/storage/snapshots.js'
 import { recoverSuperblock } from '../../../src/storage/superblock.js'
-import { treeAt } from '../../../src/storage/verified-history.js'
 import { encodeEpoch } from '../../../src/wire/number-file.js'
 import type { SimulatedDisk } from '../system/disk.js'
 import type { EventLoop } from '../system/event-loop.js'
-import { HOME, ZOO_CFG } from '../ensemble/installation.js'
+import { HOME } from '../ensemble/installation.js'
 import type { Machine } from '../system/machine.js'
 
 const DATA = `${HOME}/${VERSION_DIRECTORY}`
@@ -28,41 +22,6 @@ const directoryOf = async (machine: Machine, loop: EventLoop): Promise<SnapshotD
   await machine.disk.makeDirectory(DATA)
   machine.disk.writeBack()
   return { host: machine.hostOf(loop.main), fileSystem: machine.disk, dataDirectory: DATA }
-}
-
-/** Reads each machine's files as `zab backup --allow-incomplete` does, and returns the state with the highest zxid. */
-export const bestBackupOf = async (machines: readonly Machine[], loop: EventLoop): Promise<Database> => {
-  let best = empty
-  for (const machine of machines) {
-    const anyLog = machine.disk.paths().find((path) => basename(path).startsWith('log.'))
-    const directory = anyLog === undefined ? DATA : dirname(anyLog)
-    const directories = { ...(await directoryOf(machine, loop)), directory, log: () => undefined }
-    const options = { listed: undefined, isBackup: true, autocreate: true, decidesAlone: true }
-    const { history } = await readFacts(directories, await recoverSuperblock(directories), options)
-    if (Zxids.isAfter(history.last, best.lastProcessed)) best = treeAt(history, history.last)
-  }
-  return best
-}
-
-/** Writes the first files of a new ensemble, as `zab restore` does with the machine's zoo.cfg. */
-export const restoreBackup = async (
-  machine: Machine,
-  loop: EventLoop,
-  backup: Database,
-  zxid: Zxids.Zxid,
-  ensemble: string,
-): Promise<void> => {
-  const directory = await directoryOf(machine, loop)
-  const loaded = await readStartConfiguration(machine.hostOf(loop.main), ZOO_CFG)
-  if (isLeft(loaded)) throw new Error(`cannot read ${ZOO_CFG} for a restore`)
-  const { configuration } = loaded.right
-  await restoreDirectory(
-    directory,
-    backup,
-    zxid,
-    { ensemble, server: configuration.self },
-    configuration.standalone ? undefined : configuration,
-  )
 }
 
 /** Returns a text that changes with the name or the content of any file. */

@@ -2,18 +2,38 @@
  * The runbooks that replace the history, which the checks inside the servers would report. They therefore come last in a
  * schedule, and only the checks of what users see continue after them.
  */
+import { isLeft, isRight } from 'fp-ts/lib/Either.js'
 import * as Zxids from '../../../src/core/zxid.js'
-import type { Database } from '../../../src/service/database.js'
 import { errorCode } from '../../../src/service/error.js'
 import { Client, create, EPHEMERAL } from '../clients/clients.js'
-import { evidenceOf, replaceData, superblockOf } from '../ensemble/damage.js'
+import { evidenceOf, replaceData } from '../ensemble/damage.js'
 import type { Ensemble } from '../ensemble/ensemble.js'
-import { isDataFile, lockTimeoutsMsOf, minSessionTimeoutMsOf } from '../ensemble/installation.js'
+import { inject } from '../ensemble/inject.js'
+import { lockTimeoutsMsOf, minSessionTimeoutMsOf } from '../ensemble/installation.js'
 import { recoveryLimitMs } from '../ensemble/promises.js'
 import type { Server } from '../ensemble/server.js'
-import { bestBackupOf, emptySuperblock, idleUnderApache, restoreBackup } from './directories.js'
+import type { Repetition } from '../schedule/schedule.js'
+import type { SavedBackup } from './data-commands.js'
+import { emptySuperblock, idleUnderApache } from './directories.js'
 import { intervene, stop } from './operator.js'
-import { expectSilence, idsOf, installAll, majorityOf, performs, start, stopAll, type Task, without } from './task.js'
+import {
+  ELECTION_WAIT_MS,
+  expectSilence,
+  idsOf,
+  installAll,
+  majorityOf,
+  performs,
+  start,
+  stopAll,
+  type Task,
+  wipe,
+  without,
+} from './task.js'
+
+/** The number of writes during a backup. */
+const BUSY_WRITES = 12
+/** The time within which a healthy server has logged what it has applied. */
+const LOG_LAG_MS = 1000
 
 /** Waits until no client relies on a lock from before the servers stopped. */
 const outlastLocks = ({ loop, schedule }: Ensemble): Promise<void> =>
@@ -42,59 +62,161 @@ export const acceptLoss = async (task: Task): Promise<void> => {
   }
   await start(task, ensemble.members())
   await expectSilence(task, server)
-  await stopAll(ensemble)
-  const machines = voters.map(({ machine }) => machine)
-  await restoreAll(task, await bestBackupOf(machines, ensemble.loop))
+  await restoreAll(task, await saveSurvivingData(task, voters))
 }
 
+/** Stops all servers, and returns the longest history that `zab backup --allow-incomplete` finds on the sources. */
+const saveSurvivingData = async (task: Task, sources: readonly Server[]): Promise<SavedBackup | undefined> => {
+  await stopAll(task.ensemble)
+  const saved: SavedBackup[] = []
+  for (const server of sources) {
+    const backup = await task.commands.backUp(server, true)
+    if (isRight(backup)) saved.push(backup.right)
+    else if (!Zxids.equals(evidenceOf(server.machine.disk), Zxids.ZERO)) reportBackup(task, server, backup.left)
+  }
+  return saved.toSorted((one, other) => Zxids.compare(other.zxid, one.zxid))[0]
+}
+
+const reportBackup = ({ ensemble }: Task, { id }: Server, problem: string): void =>
+  ensemble.log.report('ZAB-BACKUP', `zab backup on server ${id} fails: ${problem}`)
+
 /** Replaces the ensemble with a new one that starts from the backup. A server with old data or the old id must not serve. */
-const restoreAll = async (task: Task, backup: Database): Promise<void> => {
-  const { ensemble, omits, server, workload } = task
-  const { loop, servers } = ensemble
+const restoreAll = async (task: Task, backup: SavedBackup | undefined): Promise<void> => {
+  const { commands, ensemble, omits, repetition, server, workload } = task
+  if (backup === undefined) return ensemble.log.report('ZAB-BACKUP', 'no server yields a backup')
   ensemble.endInsideChecks()
-  for (const each of servers) if (performs(task, 'stop', each)) each.stop('kill')
+  for (const each of ensemble.servers) if (performs(task, 'stop', each)) each.stop('kill')
   await outlastLocks(ensemble)
-  // The epoch files may be one ahead of the superblock.
-  const epoch = 2 + Math.max(...servers.map(({ machine }) => superblockOf(machine.disk)?.acceptedEpoch ?? 0))
-  const id = (ensemble.id = `restored-${epoch}-00000000-00000000`)
+  for (const each of ensemble.members()) if (!each.isRunning) await ensemble.install(each)
+  const oldId = ensemble.id
+  const isSkipped = omits === 'stop' || omits === 'moveFiles' || omits === 'restore'
+  const hosts = isSkipped ? without(server, ensemble.members()) : ensemble.members()
+  if (omits === 'stop') await hideRunningServer(task, hosts, backup)
+  const idOptions = await restoreHosts(task, hosts, backup)
+  inject(ensemble, { kind: 'heal' })
+  // A non-member stays empty, because its zoo.cfg lists other voters.
+  for (const each of ensemble.servers.filter((each) => !ensemble.members().includes(each))) {
+    await wipe(each)
+    await ensemble.install(each)
+  }
   server.hasForeignData = omits === 'stop' || omits === 'moveFiles' || omits === 'setId'
   if (omits !== undefined) server.noteDamage()
-  for (const each of servers) {
-    if (performs(task, 'moveFiles', each)) await replaceData(each)
-    // `zab restore` refuses a directory that is in use or has data.
-    const isRefused = each.isRunning || each.machine.disk.paths().some(isDataFile)
-    // A non-member stays empty, because its zoo.cfg lists other voters.
-    if (!ensemble.members().includes(each)) each.noteDamage()
-    else if (performs(task, 'restore', each) && !isRefused)
-      await restoreBackup(each.machine, loop, backup, Zxids.zxid(epoch, 0), id)
-    if (performs(task, 'setId', each)) await ensemble.install(each)
-  }
+  if (omits === 'restore') await replaceData(server)
+  // With `setId`, a tool generates the old zoo.cfg again.
+  if (isSkipped || omits === 'setId') await ensemble.install(server, omits === 'setId' ? { ensembleId: oldId } : {})
   await start(
     task,
     ensemble.members().filter((each) => performs(task, 'start', each) && !each.isRunning),
   )
   await workload.expectService(without(server, ensemble.members()))
   if (server.hasForeignData) await expectSilence(task, server)
-  await ensemble.install(server)
+  await rejoin(task, server)
+  if (repetition !== undefined) await repeatRestore(task, repetition, backup, idOptions)
+  for (const each of ensemble.servers) await commands.cleanUp(each)
+}
+
+/** Checks that a restore refuses while the server runs, and then makes that server unreachable. */
+const hideRunningServer = async (task: Task, [first]: readonly Server[], backup: SavedBackup): Promise<void> => {
+  const { commands, ensemble, server } = task
+  const result = first && (await commands.restore(first, backup, 'new'))
+  if (result !== undefined && (isRight(result) || result.left.code !== 'running'))
+    ensemble.log.report('ZAB-RESTORE', `zab restore overlooks that server ${server.id} runs`)
+  inject(ensemble, { kind: 'isolate', server: server.id })
+}
+
+/** The value of `--ensemble-id` with which the operator has restored each server, if any. */
+type IdOptions = ReadonlyMap<Server, string | undefined>
+
+/** Restores the first host, and runs the command that it prints on the others. Sets the id of the ensemble. */
+const restoreHosts = async (task: Task, hosts: readonly Server[], backup: SavedBackup): Promise<IdOptions> => {
+  const { commands, ensemble } = task
+  const options = new Map<Server, string | undefined>()
+  let option = hosts[0] === ensemble.members()[0] ? undefined : 'new'
+  for (const host of hosts) {
+    options.set(host, option)
+    const result = await commands.restore(host, backup, option)
+    if (isLeft(result))
+      ensemble.log.report('ZAB-RESTORE', `zab restore on server ${host.id} fails: ${result.left.text}`)
+    else ensemble.id = option = result.right.ensembleId
+  }
+  return options
+}
+
+/** Starts a server, and waits until it serves. If it has foreign data, it first gets the id and an empty directory. */
+const rejoin = async ({ ensemble, workload }: Task, server: Server): Promise<void> => {
+  if (server.hasForeignData) await ensemble.install(server)
   await intervene(ensemble, server)
   server.start()
   await workload.expectService([server])
 }
 
+/**
+ * Lets the smallest majority acknowledge writes, and repeats the restore on one of its servers. That server then starts
+ * with the voters that have missed the writes. If it has forgotten them and still votes, a read finds the loss.
+ */
+const repeatRestore = async (
+  task: Task,
+  { isWiped, server: id, stops }: Repetition,
+  backup: SavedBackup,
+  idOptions: IdOptions,
+): Promise<void> => {
+  const { commands, ensemble, workload } = task
+  const server = ensemble.members().find((each) => each.id === id)
+  if (server === undefined) return
+  await workload.expectService(ensemble.members())
+  const stopped = without(server, ensemble.voters()).slice(majorityOf(ensemble) - ensemble.voters().length)
+  await stop(ensemble, { group: idsOf(stopped) })
+  await workload.expectService([server])
+  await workload.write(3, 1, 1)
+  if (stops !== undefined) await stop(ensemble, { group: stops === 'own' ? [id] : idsOf(ensemble.servers) })
+  if (stops !== undefined && isWiped) await wipe(server)
+  const result = await commands.restore(server, backup, idOptions.has(server) ? idOptions.get(server) : ensemble.id)
+  // The first command cannot tell a repetition from a second restore. The other servers must ignore its new id.
+  server.hasForeignData = isRight(result) && result.right.ensembleId !== ensemble.id
+  if (server.hasForeignData) server.noteDamage()
+  if (isLeft(result)) ensemble.log.reach('a repeated restore is refused')
+  else if (server.hasForeignData) ensemble.log.reach('a repeated restore starts another ensemble')
+  await stopAll(ensemble)
+  for (const each of [server, ...stopped]) each.start()
+  await workload.read(server, ELECTION_WAIT_MS)
+  for (const each of ensemble.members()) each.start()
+  await workload.expectService(without(server, ensemble.members()))
+  await rejoin(task, server)
+}
+
+/** Saves the state of the running server, while a client makes it write logs and snapshots. */
+const backUpBusyServer = async (task: Task): Promise<SavedBackup | undefined> => {
+  const { commands, ensemble, server, workload } = task
+  const { loop } = ensemble
+  let writer: Client | undefined
+  const write = async (client: Client): Promise<void> => {
+    for (let count = 0; count < BUSY_WRITES; count += 1) await client.request(create(`/busy${loop.steps}`))
+  }
+  const backup = await commands.backUp(server, false, async () => {
+    writer?.close()
+    server.start()
+    await workload.expectService([server])
+    // A server may apply a commit before its own log has it.
+    await loop.sleep(LOG_LAG_MS)
+    writer = connect(task)
+    await writer.request({ op: 'sync', path: '/' })
+    void write(writer)
+  })
+  writer?.close()
+  server.start()
+  if (isLeft(backup)) reportBackup(task, server, backup.left)
+  await workload.expectService([server])
+  return isRight(backup) ? backup.right : undefined
+}
+
 /** Restores a backup that holds a lock, and lacks a later write. */
 export const restore = async (task: Task): Promise<void> => {
-  const { ensemble, server, workload } = task
-  const { log, loop } = ensemble
+  const { log, loop } = task.ensemble
   const [lock, later] = [`/held${loop.steps}`, `/later${loop.steps}`]
   const holder = connect(task)
   await holder.request(create(lock, undefined, EPHEMERAL))
-  await workload.expectService([server])
-  const backup = server.state?.database
+  const backup = await backUpBusyServer(task)
   await holder.request(create(later))
-  if (backup === undefined) {
-    holder.close()
-    return
-  }
   await restoreAll(task, backup)
   const reader = connect(task)
   for (const path of [lock, later])
@@ -136,8 +258,9 @@ export const skipSync = async (task: Task): Promise<void> => {
     ))
   )
     ensemble.log.report('NO-RECOVERY', 'a server neither serves nor refuses its leader after the power cut')
-  const backup = members.find((each) => !each.isServing)?.state?.database
-  await (backup === undefined ? task.workload.expectService(members) : restoreAll(task, backup))
+  const refusing = members.filter((each) => !each.isServing)
+  if (refusing.length === 0) await task.workload.expectService(members)
+  else await restoreAll(task, await saveSurvivingData(task, refusing))
   await stopAll(ensemble)
   for (const { machine } of members) machine.skipsSync = false
   await installAll(ensemble)

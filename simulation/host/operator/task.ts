@@ -5,14 +5,16 @@ import { replaceData } from '../ensemble/damage.js'
 import type { Ensemble } from '../ensemble/ensemble.js'
 import type { Server } from '../ensemble/server.js'
 import type { Operation, RunbookStep } from '../schedule/schedule.js'
+import type { DataCommands } from './data-commands.js'
 import { stop } from './operator.js'
 
 /** One use of a runbook. */
-export interface Task extends Pick<Operation, 'hasSlip' | 'omits' | 'operations'> {
+export interface Task extends Pick<Operation, 'hasSlip' | 'omits' | 'operations' | 'repetition'> {
   readonly ensemble: Ensemble
   /** The view of the clients' machine. */
   readonly network: Network
   readonly workload: Workload
+  readonly commands: DataCommands
   /** The member that the runbook or its slip singles out. */
   readonly server: Server
 }

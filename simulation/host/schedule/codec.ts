@@ -5,6 +5,7 @@ import { hostFaultGroups } from '../../world/faults.js'
 import { MAX_NUMBER, serverFaultFields, sessionTimeouts } from '../../world/scenario/command-codec.js'
 import { smallLimits } from '../system/small-limits.js'
 import {
+  type CommandFault,
   type Damage,
   type FinalConditions,
   type HostCommand,
@@ -12,6 +13,7 @@ import {
   type Interruption,
   MAX_WRITE_BYTES,
   MOMENTS,
+  type Repetition,
   RUNBOOK_STEPS,
 } from './schedule.js'
 
@@ -26,6 +28,19 @@ export const server = wholeNumber(1, MAX_SERVERS)
 const servers = t.readonlyArray(server, 'a list of servers')
 const listOf = <A>(codec: t.Type<A>, name: string) =>
   t.refinement(t.readonlyArray(codec), ({ length }) => length > 0, `a list of one or more ${name}`)
+
+const commandFault = record<CommandFault>('a fault of a command', {
+  command: oneOf('backup', 'restore'),
+  server: optional(server),
+  how: oneOf('kill', 'powerCut', 'fullDisk'),
+  effects: wholeNumber(1, MAX_NUMBER),
+})
+
+const repetition = record<Repetition>('a repeated restore', {
+  server,
+  stops: optional(oneOf('own', 'all')),
+  isWiped: flag,
+})
 
 export const damage = record<Damage>('a damaged file', {
   how: oneOf('zero', 'shorten', 'empty', 'delete', 'flip', 'spoil'),
@@ -55,6 +70,8 @@ export const hostCommand = taggedUnion<HostCommand, 'kind'>('a command', 'kind',
     hasSlip: flag,
     omits: optional(oneOf(...RUNBOOK_STEPS)),
     operations: positive,
+    commandFaults: optional(listOf(commandFault, 'faults')),
+    repetition: optional(repetition),
   },
   member: {
     action: oneOf('add', 'addObserver', 'remove'),

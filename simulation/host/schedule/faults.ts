@@ -2,6 +2,9 @@
 import { type AnyFault, faultOf } from '../../world/faults.js'
 import { DAMAGE_FAULTS, type HostCommand, type HostSchedule } from './schedule.js'
 
+/** The name under which each fault of a command is enabled. */
+export const COMMAND_FAULTS = { kill: 'kill', powerCut: 'crash', fullDisk: 'full' } as const
+
 const when = (condition: unknown, fault: AnyFault): readonly AnyFault[] => (condition ? [fault] : [])
 
 /** Returns the faults that must all be enabled for a command. */
@@ -39,7 +42,11 @@ export const faultsOf = (command: HostCommand): readonly AnyFault[] => {
         ...when(command.operations, 'crashAtEffect'),
       ]
     case 'operate':
-      return [command.runbook, ...when(command.operations, 'crash')]
+      return [
+        command.runbook,
+        ...when(command.operations, 'crash'),
+        ...(command.commandFaults ?? []).map(({ how }) => COMMAND_FAULTS[how]),
+      ]
     case 'roam':
       return ['drop']
     case 'slowDns':

@@ -188,6 +188,29 @@ export interface Operation {
   readonly omits?: RunbookStep
   /** The servers that the runbook starts lose their power after this many disk operations, and start again. */
   readonly operations?: number
+  /** Each strikes one run of a command, in this order. The operator then repeats that command. */
+  readonly commandFaults?: readonly CommandFault[]
+  readonly repetition?: Repetition
+}
+
+/** A fault of `zab backup` or `zab restore`. */
+export interface CommandFault {
+  readonly command: 'backup' | 'restore'
+  /** By default, the fault strikes on any machine. */
+  readonly server?: ServerId
+  /** A full disk lasts until the command has ended. */
+  readonly how: 'kill' | 'powerCut' | 'fullDisk'
+  /** The number of changes and syncs before the fault. If the command ends first, a power cut directly follows it. */
+  readonly effects: number
+}
+
+/** The operator runs a server's `zab restore` command again, after the restored ensemble has acknowledged writes. */
+export interface Repetition {
+  readonly server: ServerId
+  /** The servers that the operator stops first. By default, only those that are to miss the writes. */
+  readonly stops?: 'own' | 'all'
+  /** The stopped server has lost its data, which tempts the operator to restore it. */
+  readonly isWiped?: true
 }
 
 export const RUNBOOK_STEPS = ['stop', 'moveFiles', 'restore', 'setId', 'start'] as const

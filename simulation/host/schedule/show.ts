@@ -2,7 +2,15 @@
 import type { ServerId } from '../../../src/core/configuration.js'
 import { pluralize } from '../../../src/service/format.js'
 import { showCommand } from '../../world/command.js'
-import { type HostCommand, type HostSchedule, type MemberCommand, STEADY_SLOW_SYNC_MS } from './schedule.js'
+import {
+  type CommandFault,
+  type HostCommand,
+  type HostSchedule,
+  type MemberCommand,
+  type Operation,
+  type Repetition,
+  STEADY_SLOW_SYNC_MS,
+} from './schedule.js'
 
 /** Formats ids, as in `server 1` or `servers 1, 3`. */
 export const showServers = (ids: readonly ServerId[]): string =>
@@ -28,7 +36,7 @@ export const showHostCommand = (command: HostCommand): string => {
       const { hasSlip, omits, operations, runbook } = command
       const omission = omits === undefined ? '' : `, but omit the step "${omits}"`
       const cuts = operations === undefined ? '' : `, with power cuts after ${pluralize(operations, 'disk operation')}`
-      return `follow the runbook ${runbook} for server ${command.server}${hasSlip ? ', with its slip' : ''}${omission}${cuts}`
+      return `follow the runbook ${runbook} for server ${command.server}${hasSlip ? ', with its slip' : ''}${omission}${cuts}${showTrouble(command)}`
     }
     case 'roam':
       return `a client reconnects during ${pluralize(command.count, 'write')}`
@@ -89,6 +97,23 @@ export const showHostCommand = (command: HostCommand): string => {
     default:
       return showCommand(command)
   }
+}
+
+/** Describes a fault of `zab backup` or `zab restore`, without its machine. */
+export const showCommandFault = ({ command, effects, how }: CommandFault): string =>
+  `${how === 'fullDisk' ? 'fill the disk of' : STOPS[how]} zab ${command} after ${pluralize(effects, 'effect')}`
+
+const showTrouble = ({ commandFaults = [], repetition }: Operation): string =>
+  [
+    ...commandFaults.map((fault) => showCommandFault(fault) + (fault.server ? ` on server ${fault.server}` : '')),
+    ...(repetition === undefined ? [] : [showRepetition(repetition)]),
+  ]
+    .map((part) => `, ${part}`)
+    .join('')
+
+const showRepetition = ({ isWiped, server, stops }: Repetition): string => {
+  const state = stops === undefined ? 'running' : isWiped ? 'wiped' : 'stopped'
+  return `repeat the restore on the ${state} server ${server}${stops === 'all' ? ' while all are stopped' : ''}`
 }
 
 const showMemberCommand = (command: MemberCommand): string => {

@@ -25,7 +25,12 @@ const member = (action: MemberCommand['action'], rest: Partial<MemberCommand> = 
 /** The checks inside the servers take most of the time, and the campaigns run them. */
 const run = (commands: readonly HostCommand[], setup: Partial<HostSchedule> = {}, procedure?: Procedure) => {
   const base = { level: 'host', seed: 1, voters: 3, observers: 0, joiners: 4, isGenerated: true, settings: [] } as const
-  return runHostSchedule({ ...base, commands, ...setup }, undefined, 'outside', procedure)
+  return runHostSchedule(
+    { ...base, commands, ...setup },
+    undefined,
+    'outside',
+    procedure && { changeMembers: procedure },
+  )
 }
 
 /** Returns the violation or `held`, followed by the codes of the refusals. */

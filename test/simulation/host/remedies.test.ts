@@ -18,7 +18,7 @@ import type { Standstill } from '../../../src/server/reports/waiting.js'
 import { errorCode } from '../../../src/service/error.js'
 import type { RECOVERY_CASES } from '../../../src/storage/recovery-cases.js'
 import type { Value } from '../../support/messages.js'
-import { namesOf, RESTORED_ID, type Scenario, type Script, simulate } from './scenario.js'
+import { namesOf, type Scenario, type Script, simulate } from './scenario.js'
 
 type Reason = Extract<(typeof RECOVERY_CASES)[number], { readonly outcome: 'Refused' }>['label'] | Standstill['kind']
 
@@ -100,10 +100,10 @@ const INCIDENTS: Readonly<Record<Reason, readonly [Incident, ...Incident[]]>> = 
       cause: 'the old zoo.cfg after a restore',
       endsSessions: true,
       script: async (zab) => {
-        await zab.restore(ALL)
+        const id = await zab.restore(ALL)
         configure(zab, ALL, 'ensembleId=old')
-        await expectRefusal(zab, ALL, 'storage.refused', `ensembleId=${RESTORED_ID}`)
-        configure(zab, ALL, `ensembleId=${RESTORED_ID}`)
+        await expectRefusal(zab, ALL, 'storage.refused', `ensembleId=${id}`)
+        configure(zab, ALL, `ensembleId=${id}`)
       },
     },
     {

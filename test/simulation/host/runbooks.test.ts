@@ -3,15 +3,18 @@
  *
  * @module-tag gate
  */
+import { isLeft } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
+import { PROCEDURES, type Procedures } from '../../../simulation/host/operator/procedures.js'
 import { HOME, INITIALIZE } from '../../../simulation/host/ensemble/installation.js'
 import { runHostSchedule } from '../../../simulation/host/run.js'
-import type { HostSchedule, Operation } from '../../../simulation/host/schedule/schedule.js'
+import type { CommandFault, HostSchedule, Operation, Repetition } from '../../../simulation/host/schedule/schedule.js'
 import { OMISSIONS } from '../../../simulation/host/schedule/schedule.js'
 import { showHostCommand } from '../../../simulation/host/schedule/show.js'
 import type { HostPatch } from '../../../simulation/host/ensemble/server.js'
 import { hostFaultGroups } from '../../../simulation/world/faults.js'
 import { type Database, empty } from '../../../src/service/database.js'
+import { writeSynced } from '../../../src/storage/file-operations.js'
 import { sampled, sized } from '../../support/campaign.js'
 import { below, withFiles } from './tampering.js'
 
@@ -168,4 +171,66 @@ it.each<[string, string, Runbook, HostPatch]>([
   ['RESTORE', 'old sessions remain', 'restore', carryOver('sessions')],
 ])('reports %s if %s', async (clause, _, runbook, patch) => {
   expect(await verdictOf(runbook, {}, patch)).toBe(clause)
+})
+
+const restoreWith = (operation: Partial<Operation>, procedures?: Partial<Procedures>) => {
+  const commands = [{ kind: 'operate', runbook: 'restore', server: 3, ...operation }] as const
+  const setup = { level: 'host', seed: 1, voters: 3, observers: 0, settings: ['dataLogDir=/log'] } as const
+  return runHostSchedule({ ...setup, commands }, undefined, 'outside', procedures)
+}
+
+it.each(sized<readonly CommandFault['how'][]>(['powerCut'], ['powerCut', 'kill', 'fullDisk']))(
+  'accepts a backup and a restore that meet the fault %s again and again, each time later',
+  async (how) => {
+    const step = sized(5, 1)
+    const faultsOf = (command: CommandFault['command'], count: number): readonly CommandFault[] =>
+      Array.from({ length: count / step }, (_, index) => ({ command, how, effects: 1 + step * index }))
+    const { reached, violation } = await restoreWith({
+      commandFaults: [...faultsOf('backup', 10), ...faultsOf('restore', 100)],
+    })
+    expect(violation).toBeUndefined()
+    expect([...reached]).toEqual(
+      expect.arrayContaining(['a fault strikes zab backup', 'a server starts after an interrupted restore']),
+    )
+  },
+)
+
+it.each<[Repetition, string]>([
+  [{ server: 2, stops: 'all' }, 'a repeated restore is refused'],
+  [{ server: 1, stops: 'all' }, 'a repeated restore starts another ensemble'],
+])('loses no write if the operator repeats the restore with %j', async (repetition, probe) => {
+  const { reached, violation } = await restoreWith({ repetition })
+  expect([violation, reached.has(probe)]).toEqual([undefined, true])
+})
+
+const overlooksServers: Procedures['restore'] = (host, request) =>
+  PROCEDURES.restore({ ...host, dial: (address) => host.dial({ ...address, port: 1 }) }, request)
+
+const deletesBeforeRefusal: Procedures['restore'] = async (host, request) => {
+  const result = await PROCEDURES.restore(host, request)
+  const lock = await host.lock([HOME])
+  if (isLeft(result)) await host.files.remove(`${HOME}/version-2/currentEpoch`)
+  return lock.release().then(() => result)
+}
+
+const keepsNoLogs: Procedures['restore'] = (host, request) => {
+  const link: typeof host.files.link = async (from, to) =>
+    from.startsWith('/log/') ? undefined : host.files.link(from, to)
+  return PROCEDURES.restore({ ...host, files: { ...host.files, link } }, request)
+}
+
+const truncatesBackup: Procedures['backUp'] = async (host, source, file) => {
+  const result = await PROCEDURES.backUp(host, source, file)
+  await writeSynced(host.files, file, new Uint8Array(0))
+  return result
+}
+
+it.each<[string, string, Partial<Procedures>]>([
+  ['ZAB-RESTORE', 'server 3', { restore: overlooksServers }],
+  ['ZAB-RESTORE', 'currentEpoch', { restore: deletesBeforeRefusal }],
+  ['ZAB-RESTORE', '/log/version-2/log.', { restore: keepsNoLogs }],
+  ['ZAB-BACKUP', 'last.snapshot', { backUp: truncatesBackup }],
+])('reports %s and names %s for a broken command', async (clause, detail, procedures) => {
+  const { violation } = await restoreWith({ omits: 'stop' }, procedures)
+  expect(violation).toMatchObject({ clause, what: expect.stringContaining(detail) })
 })

@@ -5,9 +5,12 @@
 import { basename, dirname } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { isRight } from 'fp-ts/lib/Either.js'
+import { rights } from 'fp-ts/lib/ReadonlyArray.js'
 import { expect } from 'vitest'
 import { Client, create } from '../../../simulation/host/clients/clients.js'
-import { bestBackupOf, restoreBackup } from '../../../simulation/host/operator/directories.js'
+import { SILENT } from '../../../simulation/host/ensemble/run-log.js'
+import { DataCommands } from '../../../simulation/host/operator/data-commands.js'
+import { PROCEDURES } from '../../../simulation/host/operator/procedures.js'
 import { makeDisk } from '../../../simulation/host/system/disk.js'
 import { Ensemble } from '../../../simulation/host/ensemble/ensemble.js'
 import { EventLoop } from '../../../simulation/host/system/event-loop.js'
@@ -23,7 +26,7 @@ import {
 import { SimulatedNetwork } from '../../../simulation/host/system/network.js'
 import type { HostPatch, Server } from '../../../simulation/host/ensemble/server.js'
 import type { ClientLog } from '../../../simulation/world/clients/client-log.js'
-import { ZERO, zxid } from '../../../src/core/zxid.js'
+import { compare, ZERO } from '../../../src/core/zxid.js'
 import { LOG_EVENTS, type LogEvent } from '../../../src/server/log-event.js'
 import { renderProperties } from '../../../src/service/configuration/properties.js'
 import type { ConnectResponse, WatchNotification } from '../../../src/service/response.js'
@@ -34,7 +37,6 @@ import { eventLine, integersIn, tagged, type Value } from '../../support/message
 
 export const DATA = `${HOME}/version-2`
 export { INITIALIZE }
-export const RESTORED_ID = 'restored-1000-00000000-00000000'
 
 /** The content of a server's data files, by name. */
 export type DataFiles = Map<string, Buffer>
@@ -204,16 +206,22 @@ export class Scenario {
     for (const id of ids) this.server(id).machine.disk.put(INITIALIZE, new Uint8Array(0))
   }
 
-  /** Kills all servers, and restores the longest history of the sources on these voters. */
-  async restore(voters: readonly number[], sources = voters): Promise<void> {
-    this.kill(...this.ensemble.servers.map(({ id }) => id))
-    const machines = sources.map((id) => this.server(id).machine)
-    const backup = await bestBackupOf(machines, this.loop)
+  /** Kills all servers, and restores the longest history of the sources on these voters. Returns the new id. */
+  async restore(voters: readonly number[], sources = voters): Promise<string> {
+    const { ensemble, loop } = this
+    this.kill(...ensemble.servers.map(({ id }) => id))
+    const log = { ...SILENT, report: ensemble.log.report }
+    const commands = new DataCommands({ log, loop, schedule: ensemble.schedule }, PROCEDURES)
+    const saved = rights(await Promise.all(sources.map((id) => commands.backUp(this.server(id), true))))
+    const backup = saved.toSorted((one, other) => compare(other.zxid, one.zxid))[0] ?? expect.fail('no backup')
+    let ensembleId = 'new'
     for (const id of voters) {
-      await this.wipe(id)
-      this.configure(id, voters, `ensembleId=${RESTORED_ID}`)
-      await restoreBackup(this.server(id).machine, this.loop, backup, zxid(1000, 1), RESTORED_ID)
+      this.configure(id, voters)
+      const restored = await commands.restore(this.server(id), backup, ensembleId)
+      ensembleId = isRight(restored) ? restored.right.ensembleId : expect.fail(restored.left.text)
     }
+    for (const server of ensemble.servers) await commands.cleanUp(server)
+    return ensembleId
   }
 
   /** Rewrites the zoo.cfg of a server with these voters and additional settings. */
