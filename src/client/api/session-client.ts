@@ -107,7 +107,7 @@ export class SessionClient implements Client {
 
   async cache(...values: Parameters<Client['cache']>): ReturnType<Client['cache']> {
     const [path, options] = validate('cache', values)
-    return openCache(new SessionClient(this.session, this.session.lockRequests), this.session, path, options)
+    return openCache(new SessionClient(this.session, this.session.unlimitedRequests), this.session, path, options)
   }
 
   async multi(...values: Parameters<Client['multi']>): ReturnType<Client['multi']> {
@@ -205,7 +205,7 @@ export class SessionClient implements Client {
   async lock(...values: Parameters<Client['lock']>): ReturnType<Client['lock']> {
     const [path, options = {}] = validate('lock', values)
     this.contenderCount += 1
-    const client = new SessionClient(this.session, this.session.lockRequests)
+    const client = new SessionClient(this.session, this.session.unlimitedRequests)
     return new Contender(client, this.session, this.contenderCount, path, options).acquire()
   }
 

@@ -72,7 +72,7 @@ export class BatchReader {
   }
 
   private send(request: ClientOperation): Promise<Reply> {
-    return this.session.lockRequests.send(request, { signal: this.signal })
+    return this.session.unlimitedRequests.send(request, { signal: this.signal })
   }
 
   private readonly pause = (): Promise<void> => pause(this.session, this.signal)

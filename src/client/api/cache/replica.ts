@@ -135,7 +135,7 @@ export class Replica {
     this.hasOverlap = false
     const path = toServer(session.chroot, view.root)
     const request = { op: 'checkWatches', path, watcherType: watcherType.recursive } as const
-    const { error } = await session.lockRequests.send(request, { signal })
+    const { error } = await session.unlimitedRequests.send(request, { signal })
     if (error === errorCode.MARSHALLINGERROR)
       throw new ZooKeeperError('UNIMPLEMENTED', 'refused', { path: view.root, reason: REPLACED })
     if (error !== errorCode.OK) this.interrupt('missing')
