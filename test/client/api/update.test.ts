@@ -33,9 +33,11 @@ it('creates a missing node and its parents, and returns what it has written', ()
     expect(await client.update('/fixed', increment).catch(failureOf)).toBe('NOAUTH refused')
   }))
 
-it('fails instead of retrying if the parent of its chroot is missing', () =>
+it("creates a missing chroot with its parents, unless the chroot is the call's own node", () =>
   scenario(async (ensemble) => {
-    expect(await ensemble.client({ chroot: '/a/b' }).update('/', increment).catch(failureOf)).toBe('NONODE refused')
+    const client = ensemble.client({ chroot: '/a/b' })
+    expect(await client.update('/', increment).catch(failureOf)).toBe('NONODE refused')
+    expect([await client.update(PATH, increment), ensemble.tree()[`/a/b${PATH}`]?.data]).toEqual(['1', '1'])
   }))
 
 it('runs the updates of one client in call order, without a conflict, and also after a failed one', () =>

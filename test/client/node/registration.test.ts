@@ -121,6 +121,13 @@ it('rejects a persistent node, a closed parent and invalid arguments, and closes
     expect(clients.map(({ state }) => state)).toEqual(['closed', 'closed'])
   }))
 
+it('creates a missing chroot with its parents', () =>
+  scenario(async ({ ensemble }) => {
+    await using _ = await register(() => ensemble.client({ chroot: '/a/b' }), PATH, 'address')
+    expect(ensemble.tree()[`/a/b${PATH}`]?.data).toBe('address')
+    expect(await register(() => ensemble.client({ chroot: '/c/d' }), '/', '').catch(codeOf)).toBe('NODEEXISTS')
+  }))
+
 it('reports a later error through its signal and its release', () =>
   scenario(async ({ ensemble, open }) => {
     const registration = await register(open, PATH, '')
