@@ -7,7 +7,7 @@
 import { EventEmitter } from 'node:events'
 import { replace } from '../host/system/simulated-time.js'
 import type { Process } from './process.js'
-import { currentProcess } from './process.js'
+import { currentProcess, outsideProcesses } from './process.js'
 
 let userCount = 0
 let restorers: readonly (() => void)[] = []
@@ -30,7 +30,14 @@ const replaceAll = (): readonly (() => void)[] => [
   ...['on', 'addListener', 'prependListener'].map((name) =>
     replace(EventEmitter.prototype, name, removingAtEnd('removeListener')),
   ),
+  // Vitest forwards each output through promises, and waits for them all before it exits.
+  ...Object.keys(console).map((name) => replace(console, name, leavingProcess)),
 ]
+
+const leavingProcess: ProxyHandler<CallableFunction> = {
+  apply: (original, self, args: readonly unknown[]): unknown =>
+    outsideProcesses((): unknown => Reflect.apply(original, self, args)),
+}
 
 /**
  * `await` bypasses the method `then` only if the promise's `constructor` is `Promise` itself (ECMAScript, PromiseResolve).
