@@ -103,12 +103,15 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
     const client = ['--client', 'ensemble/clients/admin.properties']
     const adding = start('member', 'add', second, '--observer', ...client)
     await adding.waitForOutput(/^ +zab server \S+\/server\.2\/zoo\.cfg$/m)
-    serve('ensemble/server.2/zoo.cfg')
+    const added = serve('ensemble/server.2/zoo.cfg')
     expect(await adding.waitForExit()).toMatchObject({ code: 0 })
     await run(0, 'member', 'remove', '2', ...client)
     await run(0, 'member', 'refresh', ...client)
     // An old copy of the folders does not know server 2, whose id must stay unused.
-    const again = start('member', 'add', second, '--observer', '--client', 'copy/clients/admin.properties')
+    const fromCopy = ['member', 'add', second, '--observer', '--client', 'copy/clients/admin.properties']
+    expect(await run(1, ...fromCopy, '--json')).toMatch(/"code":"address-in-use"/)
+    await added.interrupt()
+    const again = start(...fromCopy)
     await again.waitForOutput(/copy\/server\.3/)
     expect(await again.interrupt()).toMatchObject({ code: 4 })
   },

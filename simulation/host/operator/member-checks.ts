@@ -1,5 +1,5 @@
 /** Checks the promises of `zab member`. The checks use none of the command's own decisions. */
-import type { Changed, MemberRequest } from '../../../src/operator/members/change-members.js'
+import type { Changed, MemberRequest } from './member-loop.js'
 import type { LiveEnsemble } from '../../../src/operator/members/live-ensemble.js'
 import type { Change } from '../../../src/operator/members/next-step.js'
 import { membersIn } from '../../../src/configuration/server-lines.js'

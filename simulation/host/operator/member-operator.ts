@@ -4,7 +4,7 @@
  * remedy restarts a running server or edits a line.
  */
 import { type Either, isLeft } from 'fp-ts/lib/Either.js'
-import type { Changed, changeMembers, Workstation } from '../../../src/operator/members/change-members.js'
+import type { Changed, changeMembers, Workstation } from './member-loop.js'
 import type { Addition, Change } from '../../../src/operator/members/next-step.js'
 import { isTransient, type Refusal, showRefusal } from '../../../src/operator/members/refusal.js'
 import type { Member, ServerId } from '../../../src/core/configuration.js'
@@ -162,7 +162,10 @@ export class MemberOperator {
         return change.kind === 'Add' ? { ...change, role: refusal.old.role } : undefined
       case 'not-member':
         return change.kind === 'Add' ? { ...change, replaces: undefined } : undefined
+      case 'address-in-use':
+      case 'alias':
       case 'already-member':
+      case 'not-successor':
       case 'name-in-use':
         return change.kind === 'Add' ? this.addition(change.role, change.replaces) : undefined
       // Only the end of a fault helps.
@@ -171,7 +174,9 @@ export class MemberOperator {
       case 'broken-path':
       case 'request-failed':
         return change
+      case 'no-directory':
       case 'no-folder':
+      case 'unknown-server':
       case 'not-reconfigurable':
       case 'sole-voter':
       case 'withdrawn':

@@ -1,7 +1,7 @@
 /** The operator's machine in an ensemble from `zab init`. Its folders are values, and it uses the simulated network. */
 import { type Either, left, right } from 'fp-ts/lib/Either.js'
 import { rights } from 'fp-ts/lib/ReadonlyArray.js'
-import type { MemberRequest } from '../../../src/operator/members/change-members.js'
+import type { MemberRequest } from './member-loop.js'
 import type { LiveEnsemble } from '../../../src/operator/members/live-ensemble.js'
 import { REPORT_WORD, type Report, reportCodec } from '../../../src/admin/report.js'
 import { lineOf } from '../../../src/configuration/server-lines.js'

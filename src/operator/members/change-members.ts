@@ -1,151 +1,195 @@
-/** Performs the steps of `zab member`. The command and the fuzzer each supply a `Workstation`, which does all I/O. */
-import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
+/** All of `zab member`, except for its output. It repeats a survey, a decision and one step until the change is complete. */
+import { type Either, isLeft, left, mapLeft, right } from 'fp-ts/lib/Either.js'
+import type { ClientCredential } from '../../client/api/options.js'
 import type { Member, ServerId } from '../../core/configuration.js'
-import * as Zxids from '../../core/zxid.js'
-import type { Report } from '../../admin/report.js'
-import { type LiveEnsemble, liveEnsembleOf } from './live-ensemble.js'
-import { type Change, newcomerOf, nextStep, type Step } from './next-step.js'
-import { isTransient, type Refusal } from './refusal.js'
+import { globalClock } from '../../host/runtime/clock.js'
+import { sleep } from '../../host/runtime/wait.js'
+import type { Address } from '../../service/configuration/host.js'
+import { issueServer, refreshFolders } from '../folders/commands.js'
+import type { FolderHost } from '../folders/host.js'
+import { readEnsemble } from '../folders/read.js'
+import type { FolderRefusal } from '../folders/refusal.js'
+import { addressesIn, type ExistingEnsemble, type LiveMembers, serverIn } from '../folders/roster.js'
+import { refuseFailure, type Written } from '../folders/write.js'
+import { askForReports, type SurveyHost } from '../survey/access.js'
+import { lastIdIn, type LiveEnsemble, liveEnsembleOf } from './live-ensemble.js'
+import { type Addition, type Change, isOver, newcomerOf, removedBy, type Site, type Step } from './next-step.js'
+import { afterFailure, afterRefresh, decide, type Observation, type Run, unprovenIn } from './pacing.js'
+import type { Refusal } from './refusal.js'
+import { forgetReplacement, readReplacements, recordReplacement } from './replacements.js'
+import { type MemberRequest, sendRequest } from './request.js'
+import { inspectSite } from './site.js'
 
-/** The operator's machine, which has the folders of `zab init`. */
-export interface Workstation {
-  /** Returns the reports of all servers that respond. */
-  readonly survey: () => Promise<readonly Report[]>
-  /** Writes the folder of a new observer, with an id that no folder has had. If it returns Left, it has written nothing. */
-  readonly issue: (live: LiveEnsemble, leaving: Member | undefined) => Promise<Either<string, Member>>
-  /** Gives the members' folders the live lines and ensemble id, and deletes those of removed servers. */
-  readonly refresh: (live: LiveEnsemble) => Promise<void>
-  /** Sends a request that is conditional on the version of `live.configuration`. Left means failed or unknown. */
-  readonly request: (live: LiveEnsemble, request: MemberRequest) => Promise<Either<string, void>>
-  /** Shows the step before it is performed, or while it is delayed. */
-  readonly show: (step: Step, isDue: boolean) => void
-  readonly sleep: (ms: number) => Promise<void>
-  /** Reads a monotonic clock. */
-  readonly nowMs: () => number
+/** The operator's machine. For an ensemble with TLS, `dial` performs the handshake. */
+export type MemberHost = SurveyHost & FolderHost
+
+export interface MemberCommand {
+  readonly change: Change
+  /** The directory that `zab init` wrote. */
+  readonly out: string
+  /** Client addresses to ask besides those in the directory. */
+  readonly addresses?: readonly Address[]
+  /** The admin's credentials. */
+  readonly credentials: readonly ClientCredential[]
 }
 
-/** The member to add or update, and the one to remove. */
-export interface MemberRequest {
-  readonly joining?: Member | undefined
-  readonly leaving?: ServerId | undefined
-}
+/** What the command is about to do, or has written. */
+export type Progress =
+  /** A step that is not due waits for its reason to persist. */
+  | { readonly kind: 'Step'; readonly step: Step; readonly isDue: boolean; readonly directory: ExistingEnsemble }
+  | { readonly kind: 'Inspected'; readonly address: Address; readonly site: Site }
+  | { readonly kind: 'Refreshed'; readonly notes: readonly string[] }
+  | { readonly kind: 'Issued'; readonly member: Member; readonly notes: readonly string[] }
+  | { readonly kind: 'Request'; readonly live: LiveEnsemble; readonly request: MemberRequest }
 
 export interface Changed {
   readonly live: LiveEnsemble
   /** The members that may lack the last change. */
   readonly missed: readonly Member[]
+  readonly directory: ExistingEnsemble
+}
+
+interface Task extends MemberCommand {
+  readonly host: MemberHost
+  readonly observe: (progress: Progress) => void
+}
+
+interface State {
+  readonly run: Run
+  /** The directory as this command has last read or written it. */
+  readonly directory: ExistingEnsemble
 }
 
 const POLL_MS = 500
-/** A member must be down this long before a step relies on that, because an election also disconnects it. */
-const SETTLE_MS = 6000
-/** Once the members have changed, a command waits this long for an obstacle to end, such as an election that it has caused. */
-const PATIENCE_MS = 60_000
-
-/** A request can fail because the leader or a voter has just failed. The next step then differs. */
-const MAX_FAILURES = 10
-
-/** What one run of a command remembers. None of it decides about the members. */
-interface Run {
-  /** The server whose folder this run has written. */
-  readonly issued?: Member
-  /** Whether the new server has been a member. */
-  readonly hasJoined?: true
-  /** The version that this run has last written to the folders. */
-  readonly refreshed?: Zxids.Zxid
-  /** The step that has been the next one since `sinceMs`, and the errors of its requests. */
-  readonly current?: { readonly key: string; readonly sinceMs: number; readonly failures: readonly string[] }
-}
 
 /** Makes the change. It waits without a limit only for the new server. A refusal that comes first changes nothing. */
-export const changeMembers = async (change: Change, workstation: Workstation): Promise<Either<Refusal, Changed>> => {
-  let run: Run = {}
-  for (let pauseMs = 0; ; pauseMs = POLL_MS) {
-    await workstation.sleep(pauseMs)
-    const live = liveEnsembleOf(await workstation.survey())
-    const step = stepFor(change, live, run)
-    run = observe(run, step, live && newcomerOf(change, live), workstation.nowMs())
-    const isDue = isDueAt(workstation.nowMs(), step, run)
-    if (live !== undefined && mayRefresh(step, isDue, run)) run = await refresh(run, live, workstation)
-    workstation.show(step, isDue)
-    if (!isDue || step.kind === 'Await') continue
-    if (step.kind === 'Refuse') return left(step.refusal)
-    if (live === undefined) continue
-    if (step.kind === 'Done') return right({ live, missed: step.missed })
-    const next = await perform(step, live, run, workstation)
+export const changeMembers = async (
+  host: MemberHost,
+  command: MemberCommand,
+  observe: (progress: Progress) => void,
+): Promise<Either<Refusal, Changed>> => {
+  const read = await readEnsemble(host, command.out)
+  if (isLeft(read)) return left({ code: 'no-directory', problem: read.left.message })
+  const id = removedBy(command.change) ?? 0
+  if (id > read.right.lastId) return left({ code: 'unknown-server', id })
+  const change = withoutRemoved(command.change, read.right)
+  return repeatSteps({ ...command, change, host, observe }, { run: {}, directory: read.right }).catch(
+    (error: unknown) => mapLeft(noFolder)(refuseFailure(error)),
+  )
+}
+
+/** Turns the replacement of a server that an earlier command has removed into a plain addition. */
+const withoutRemoved = (change: Change, directory: ExistingEnsemble): Change =>
+  change.kind === 'Add' && serverIn(directory, change.replaces)?.standing === 'removed'
+    ? { ...change, replaces: undefined }
+    : change
+
+const repeatSteps = async (task: Task, first: State): Promise<Either<Refusal, Changed>> => {
+  for (let state = first; ; await sleep(POLL_MS)) {
+    const seen = await look(task, state)
+    const { isDue, mustRefresh, run, step } = decide(task.change, state.run, seen, globalClock.nowMs())
+    state = { ...state, run }
+    if (seen !== undefined && mustRefresh) {
+      const refreshed = await refresh(task, state, seen.live)
+      if (isLeft(refreshed)) return refreshed
+      state = refreshed.right
+    }
+    task.observe({ kind: 'Step', step, isDue, directory: state.directory })
+    if (isDue && step.kind === 'Refuse') return left(step.refusal)
+    if (!isDue || seen === undefined || step.kind === 'Await' || step.kind === 'Refuse') continue
+    if (step.kind === 'Done') {
+      await forgetFinished(task, seen)
+      return right({ live: seen.live, missed: step.missed, directory: state.directory })
+    }
+    const next = await perform(task, state, seen.live, step)
     if (isLeft(next)) return next
-    run = next.right
+    state = next.right
   }
 }
 
-const isDueAt = (nowMs: number, step: Step, { current, refreshed }: Run): boolean =>
-  nowMs - (current?.sinceMs ?? nowMs) >= delayOf(step, refreshed === undefined ? SETTLE_MS : PATIENCE_MS)
-
-/**
- * The last change may come from an interrupted run, so the folders follow as soon as the command proceeds. An addition can
- * still be refused until it has issued its folder.
- */
-const mayRefresh = (step: Step, isDue: boolean, { refreshed }: Run): boolean =>
-  refreshed !== undefined || (isDue && step.kind !== 'Refuse' && step.kind !== 'Enlist')
-
-const stepFor = (change: Change, live: LiveEnsemble | undefined, { hasJoined, refreshed }: Run): Step => {
-  if (live === undefined || Zxids.isAfter(refreshed ?? Zxids.ZERO, live.configuration.version))
-    return { kind: 'Refuse', refusal: { code: 'no-leader' } }
-  const step = nextStep(change, live)
-  return step.kind === 'Enlist' && hasJoined ? { kind: 'Refuse', refusal: { code: 'withdrawn' } } : step
+/** Reads the records after the survey, because a command writes its record before its request. */
+const look = async (task: Task, state: State): Promise<Observation | undefined> => {
+  const { addresses = [], change, host, out } = task
+  const live = liveEnsembleOf(await askForReports(host, [...addresses, ...addressesIn(state.directory)]))
+  if (live === undefined) return undefined
+  const isNew = change.kind === 'Add' && newcomerOf(change, live) === undefined
+  const site = isNew ? await inspectSite(host, change.address, live.configuration.members) : undefined
+  if (isNew && site !== undefined) task.observe({ kind: 'Inspected', address: change.address, site })
+  return { live, site, replacements: await readReplacements(host.files, out) }
 }
 
-const observe = (run: Run, step: Step, newcomer: Member | undefined, nowMs: number): Run => {
-  // The text of a problem may contain a time that keeps changing.
-  const key = JSON.stringify(step, (name, value: unknown) => (name === 'problem' ? undefined : value))
-  const current = run.current?.key === key ? run.current : { key, sinceMs: nowMs, failures: [] }
-  return { ...run, current, ...(newcomer !== undefined && { hasJoined: true }) }
+// --- The folders
+
+const membersOf = (live: LiveEnsemble): LiveMembers => ({
+  configuration: live.configuration,
+  ensembleId: live.leader.ensembleId,
+  // The servers know later ids if the directory is an old copy.
+  lastId: lastIdIn(live),
+  sessionKeyIds: live.leader.keys.map(({ id }) => id),
+  unproven: unprovenIn(live),
+})
+
+const noFolder = ({ message }: FolderRefusal): Refusal => ({ code: 'no-folder', problem: message })
+
+const afterWriting = (run: Run, live: LiveEnsemble, { ensemble }: Written): State => ({
+  run: afterRefresh(run, live),
+  directory: ensemble,
+})
+
+const refresh = async (task: Task, { run }: State, live: LiveEnsemble): Promise<Either<Refusal, State>> => {
+  const written = await refreshFolders(task.host, task.out, membersOf(live))
+  if (isLeft(written)) return left(noFolder(written.left))
+  task.observe({ kind: 'Refreshed', notes: written.right.notes })
+  return right(afterWriting(run, live, written.right))
 }
 
-/** Returns how long a step must stay the next one before it is performed. */
-const delayOf = (step: Step, patienceMs: number): number => {
-  switch (step.kind) {
-    case 'Refuse':
-      return isTransient(step.refusal) ? patienceMs : 0
-    case 'Enlist':
-      return step.leaving === undefined ? 0 : SETTLE_MS
-    case 'Remove':
-      return step.isDown && step.member.role === 'participant' ? SETTLE_MS : 0
-    case 'Done':
-      return step.missed.length > 0 ? SETTLE_MS : 0
-    case 'Await':
-    case 'Promote':
-      return 0
-  }
-}
-
-const refresh = async (run: Run, live: LiveEnsemble, workstation: Workstation): Promise<Run> => {
-  const { version } = live.configuration
-  if (run.refreshed !== undefined && !Zxids.isAfter(version, run.refreshed)) return run
-  await workstation.refresh(live)
-  return { ...run, refreshed: version }
-}
-
-/** Sends the step's request. The next survey shows whether it has succeeded. */
-const perform = async (
-  step: Extract<Step, { readonly kind: 'Enlist' | 'Promote' | 'Remove' }>,
+/** Writes the folder of the new server, unless this run has done so. A folder only ever gets an unused id. */
+const issue = async (
+  task: Task,
+  state: State,
   live: LiveEnsemble,
-  run: Run,
-  workstation: Workstation,
-): Promise<Either<Refusal, Run>> => {
-  const send = async (request: MemberRequest, before: Run): Promise<Either<Refusal, Run>> => {
-    const sent = await workstation.request(live, request)
-    if (!isLeft(sent) || before.current === undefined) return right(before)
-    const failures = [...before.current.failures, sent.left]
-    return failures.length < MAX_FAILURES
-      ? right({ ...before, current: { ...before.current, failures } })
-      : left({ code: 'request-failed', problem: sent.left })
-  }
-  if (step.kind === 'Remove') return send({ leaving: step.member.id }, run)
-  if (step.kind === 'Promote') return send({ joining: { ...step.newcomer, role: 'participant' } }, run)
-  // The folder comes first, and only ever gets an unused id. So no id can have two folders.
-  const issued = run.issued === undefined ? await workstation.issue(live, step.leaving) : right(run.issued)
-  if (isLeft(issued)) return left({ code: 'no-folder', problem: issued.left })
-  const enlisting = await refresh({ ...run, issued: issued.right }, live, workstation)
-  return send({ joining: issued.right, leaving: step.leaving?.id }, enlisting)
+  { address, electionPort, quorumPort }: Addition,
+  leaving: ServerId | undefined,
+): Promise<Either<Refusal, readonly [State, Member]>> => {
+  if (state.run.issued !== undefined) return right([state, state.run.issued])
+  const entry = { host: address.host, client: address.port, quorum: quorumPort, election: electionPort }
+  const written = await issueServer(task.host, task.out, entry, membersOf(live), leaving)
+  if (isLeft(written)) return left(noFolder(written.left))
+  const { member, notes } = written.right
+  task.observe({ kind: 'Issued', member, notes })
+  return right([afterWriting({ ...state.run, issued: member }, live, written.right), member])
+}
+
+const forgetFinished = async ({ change, host, out }: Task, { live, replacements }: Observation): Promise<void> => {
+  for (const each of replacements) if (isOver(each, change, live)) await forgetReplacement(host.files, out, each)
+}
+
+// --- The requests
+
+const perform = async (
+  task: Task,
+  state: State,
+  live: LiveEnsemble,
+  step: Extract<Step, { readonly kind: 'Enlist' | 'Promote' | 'Remove' }>,
+): Promise<Either<Refusal, State>> => {
+  if (step.kind === 'Remove') return send(task, state, live, { leaving: step.member.id })
+  if (step.kind === 'Promote') return send(task, state, live, { joining: { ...step.newcomer, role: 'participant' } })
+  const leaving = step.leaving?.id
+  const issued = await issue(task, state, live, step.addition, leaving)
+  return isLeft(issued) ? issued : send(task, issued.right[0], live, { joining: issued.right[1], leaving })
+}
+
+/** The next survey shows whether the request has succeeded. */
+const send = async (
+  { change, credentials, host, observe, out }: Task,
+  state: State,
+  live: LiveEnsemble,
+  request: MemberRequest,
+): Promise<Either<Refusal, State>> => {
+  const [old, successor] = [removedBy(change), request.joining?.id]
+  if (old !== undefined && successor !== undefined) await recordReplacement(host.files, out, { old, successor })
+  observe({ kind: 'Request', live, request })
+  const sent = await sendRequest(host, credentials, live, request)
+  const next = isLeft(sent) ? afterFailure(state.run, sent.left) : right(state.run)
+  return isLeft(next) ? next : right({ ...state, run: next.right })
 }

@@ -4,6 +4,7 @@ import type { Configuration, Member, ServerId } from '../../core/configuration.j
 import { isAfter } from '../../core/zxid.js'
 import { configurationFrom } from '../../service/configuration/text.js'
 import type { Report } from '../../admin/report.js'
+import { highestOf } from '../folders/roster.js'
 
 /** An ensemble with one ready leader and no pending change. */
 export interface LiveEnsemble {
@@ -62,6 +63,10 @@ export const isCurrent = (live: LiveEnsemble, { id }: Member): boolean => {
 /** Returns the voters, except for the given server. */
 export const votersBesides = ({ configuration }: LiveEnsemble, omitted?: ServerId): readonly Member[] =>
   configuration.members.filter(({ id, role }) => role === 'participant' && id !== omitted)
+
+/** Returns the highest id that any server knows, including those of removed servers. */
+export const lastIdIn = ({ configuration, reports }: LiveEnsemble): ServerId =>
+  highestOf([...configuration.members.map(({ id }) => id), ...reports.flatMap(({ lastId }) => lastId ?? [])])
 
 /** Returns the member with this id, if there is one. */
 export const memberIn = ({ configuration }: LiveEnsemble, id: ServerId | undefined): Member | undefined =>

@@ -1,6 +1,6 @@
 /**
- * Decides the next step of `zab member`. It depends only on the command and the live members, so a command can be
- * repeated after an interruption at any point.
+ * Decides the next step of `zab member`. It depends on nothing that the process remembers, so a command can be repeated
+ * after an interruption at any point.
  *
  * A new server joins as an observer, and is promoted once it is in sync. A dead voter that it replaces is removed just
  * before the promotion, because a promotion needs all voters (RECFG-2). A live one is removed afterwards.
@@ -14,6 +14,9 @@ export interface Addition {
   readonly kind: 'Add'
   /** The host and client port of the new server, by which a repeated command finds it. */
   readonly address: Address
+  /** Default: the first free ports on that host. */
+  readonly quorumPort?: number | undefined
+  readonly electionPort?: number | undefined
   readonly role: Member['role']
   readonly replaces: ServerId | undefined
 }
@@ -21,9 +24,33 @@ export interface Addition {
 /** What the operator has asked for. `Refresh` changes no member. */
 export type Change = Addition | { readonly kind: 'Remove'; readonly id: ServerId } | { readonly kind: 'Refresh' }
 
+/** The decision that the server `successor` takes the place of `old`. The members alone do not show it. */
+export interface Replacement {
+  readonly old: ServerId
+  readonly successor: ServerId
+}
+
+/** What the operator's machine finds at the address of a server that is no member yet. */
+export interface Site {
+  /** The members whose names resolve to an IP address of that host. */
+  readonly neighbours: readonly Member[]
+  /** Whether the host has an IP address. */
+  readonly isResolved: boolean
+  /** Whether any server responds at the client port. */
+  readonly isOccupied: boolean
+}
+
+/** What an addition needs to know besides the members. */
+export interface Evidence {
+  /** The replacements that commands in this directory have begun. */
+  readonly replacements: readonly Replacement[]
+  /** Undefined once the new server is a member. */
+  readonly site: Site | undefined
+}
+
 export type Step =
   /** Add the new server as an observer. The same request removes the dead member whose address it takes. */
-  | { readonly kind: 'Enlist'; readonly leaving: Member | undefined }
+  | { readonly kind: 'Enlist'; readonly addition: Addition; readonly leaving: Member | undefined }
   /** Wait for the operator to install or repair the new server. `problem` is undefined if it does not seem to run. */
   | { readonly kind: 'Await'; readonly newcomer: Member; readonly problem: string | undefined }
   | { readonly kind: 'Promote'; readonly newcomer: Member }
@@ -36,12 +63,12 @@ export type Step =
 const MIN_VOTERS = 3
 
 /** Returns what to do next. A request must be conditional on the version of `live.configuration`. */
-export const nextStep = (change: Change, live: LiveEnsemble): Step => {
+export const nextStep = (change: Change, live: LiveEnsemble, evidence: Evidence): Step => {
   if (!isReplicated(live.configuration) || live.configuration.quorums.kind !== 'Majority')
     return refuse({ code: 'not-reconfigurable' })
   switch (change.kind) {
     case 'Add':
-      return addStep(change, live)
+      return addStep(change, live, evidence)
     case 'Remove': {
       const member = memberIn(live, change.id)
       return member === undefined ? finalStep(live) : removeStep(member, live)
@@ -57,6 +84,18 @@ export const newcomerOf = (change: Change, { configuration }: LiveEnsemble): Mem
     ? configuration.members.find((member) => member.id !== change.replaces && isAt(member, change.address))
     : undefined
 
+/** Returns the id that the command names for removal, if any. */
+export const removedBy = (change: Change): ServerId | undefined =>
+  change.kind === 'Remove' ? change.id : change.kind === 'Add' ? change.replaces : undefined
+
+/**
+ * Returns whether a recorded replacement is over once this change is complete. An addition of the successor without
+ * `--replace` keeps both servers.
+ */
+export const isOver = ({ old, successor }: Replacement, change: Change, live: LiveEnsemble): boolean =>
+  memberIn(live, old) === undefined ||
+  successor === (change.kind === 'Remove' ? change.id : newcomerOf(change, live)?.id)
+
 const isAt = ({ host, clientAddress }: Member, address: Address): boolean =>
   isSameHost(host, address.host) && clientAddress?.port === address.port
 
@@ -64,9 +103,11 @@ const refuse = (refusal: Refusal): Step => ({ kind: 'Refuse', refusal })
 
 // --- Adding
 
-const addStep = (addition: Addition, live: LiveEnsemble): Step => {
+const addStep = (addition: Addition, live: LiveEnsemble, { replacements, site }: Evidence): Step => {
   const [newcomer, old] = [newcomerOf(addition, live), memberIn(live, addition.replaces)]
-  const mistake = checkAddition(addition, newcomer, old, live)
+  const mistake =
+    checkAddition(addition, newcomer, old, live) ??
+    (newcomer === undefined ? checkSite(addition, site, old, live) : checkSuccessor(newcomer, old, replacements))
   if (mistake !== undefined) return refuse(mistake)
   const staying = votersBesides(live, old?.id)
   const awaited = newcomer?.role === 'observer' ? awaitStep(newcomer, staying, live) : undefined
@@ -100,9 +141,41 @@ const checkAddition = (
   return old !== undefined && voters < MIN_VOTERS ? { code: 'too-few-voters', member: old } : undefined
 }
 
-const enlistStep = ({ address }: Addition, old: Member | undefined, live: LiveEnsemble): Step => {
-  if (old === undefined || !isAt(old, address)) return { kind: 'Enlist', leaving: undefined }
-  return standingOf(live, old) === 'Down' ? { kind: 'Enlist', leaving: old } : refuse({ code: 'name-in-use', old })
+/**
+ * A member that already has the role of the old one may be its successor, or a host that the operator has named by
+ * mistake. In that case, the removal would shrink the ensemble.
+ */
+const checkSuccessor = (
+  member: Member,
+  old: Member | undefined,
+  replacements: readonly Replacement[],
+): Refusal | undefined =>
+  old?.role === member.role && !replacements.some((each) => each.old === old.id && each.successor === member.id)
+    ? { code: 'not-successor', member, old }
+    : undefined
+
+/** The operator would install the new folder over the files of the server that is there. */
+const checkSite = (
+  { address }: Addition,
+  site: Site | undefined,
+  old: Member | undefined,
+  live: LiveEnsemble,
+): Refusal | undefined => {
+  // `enlistStep` decides whether the old member may give up its address.
+  if (site === undefined || (old !== undefined && isAt(old, address))) return undefined
+  // Under a member's own name, the new server gets other ports, and the layout decides whether it may share the host.
+  const isNamed = site.neighbours.some(({ host }) => isSameHost(host, address.host))
+  // A new machine may have the IP address of the dead one that it replaces.
+  const member = site.neighbours.find((each) => each.id !== old?.id || standingOf(live, each) !== 'Down')
+  if (member !== undefined && !isNamed) return { code: 'alias', member }
+  return site.isOccupied ? { code: 'address-in-use', address } : undefined
+}
+
+const enlistStep = (addition: Addition, old: Member | undefined, live: LiveEnsemble): Step => {
+  if (old === undefined || !isAt(old, addition.address)) return { kind: 'Enlist', addition, leaving: undefined }
+  return standingOf(live, old) === 'Down'
+    ? { kind: 'Enlist', addition, leaving: old }
+    : refuse({ code: 'name-in-use', old })
 }
 
 /** Waits until the observer is in sync, and until it and the ready voters have reached each other's election ports. */

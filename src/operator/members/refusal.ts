@@ -1,21 +1,36 @@
 /** The reasons for which `zab member` stops, each with its remedy. */
 import type { Member, ServerId } from '../../core/configuration.js'
+import { type Address, showAddress } from '../../service/configuration/host.js'
 
 export type Refusal =
   | { readonly code: 'no-leader' | 'not-reconfigurable' | 'sole-voter' | 'withdrawn' }
-  | { readonly code: 'already-member' | 'too-few-voters' | 'voter-down' | 'voter-silent'; readonly member: Member }
+  | {
+      readonly code: 'alias' | 'already-member' | 'too-few-voters' | 'voter-down' | 'voter-silent'
+      readonly member: Member
+    }
   | { readonly code: 'other-role' | 'name-in-use'; readonly old: Member }
-  | { readonly code: 'not-member'; readonly id: ServerId }
+  | { readonly code: 'not-successor'; readonly member: Member; readonly old: Member }
+  | { readonly code: 'address-in-use'; readonly address: Address }
+  | { readonly code: 'not-member' | 'unknown-server'; readonly id: ServerId }
   | { readonly code: 'unrecorded'; readonly member: Member; readonly problem: string }
-  | { readonly code: 'broken-path' | 'request-failed' | 'no-folder'; readonly problem: string }
+  | { readonly code: 'broken-path' | 'request-failed' | 'no-directory' | 'no-folder'; readonly problem: string }
 
 /** Returns whether the reason may end without the operator, for example with an election or a restart. */
-export const isTransient = ({ code }: Refusal): boolean =>
-  !['already-member', 'no-folder', 'not-member', 'other-role', 'sole-voter', 'too-few-voters', 'withdrawn'].includes(
-    code,
-  )
+export const isTransient = ({ code }: Refusal): boolean => TRANSIENT.includes(code)
 
-const nameOf = ({ id, host }: Member): string => `server ${id} (${host})`
+const TRANSIENT: readonly Refusal['code'][] = [
+  'broken-path',
+  'name-in-use',
+  'no-leader',
+  'not-reconfigurable',
+  'request-failed',
+  'unrecorded',
+  'voter-down',
+  'voter-silent',
+]
+
+/** Returns the id and the host of a member, for a message. */
+export const nameOf = ({ id, host }: Member): string => `server ${id} (${host})`
 
 const THEN_REPEAT = 'and then repeat this command'
 
@@ -35,6 +50,18 @@ export const showRefusal = (refusal: Refusal, zab = 'zab'): string => {
       return 'another command has removed the new server. Stop that server if it runs, and erase its data'
     case 'already-member':
       return `${nameOf(refusal.member)} is a member already. Name a new host`
+    case 'not-successor':
+      return (
+        `${nameOf(refusal.member)} is a member already, and no command in this directory has added it in place of ` +
+        `${nameOf(refusal.old)}. Name a new host. If another copy of the directory has begun this replacement, repeat the command there. ` +
+        `Without that copy, wait until ${zab} status shows server ${refusal.member.id} as ready, and run ${zab} member remove ${refusal.old.id}`
+      )
+    case 'alias':
+      return `that name leads to the host of ${nameOf(refusal.member)}. Name a new host. For a second server on that host, use the name ${refusal.member.host} with other ports`
+    case 'address-in-use':
+      return `a server already responds at ${showAddress(refusal.address)}. Name a new host. If that server is one that you have removed, stop it, erase its files, ${THEN_REPEAT}`
+    case 'unknown-server':
+      return `this directory knows no server ${refusal.id}. Take the id from ${zab} status. If it shows that id, first run ${zab} member refresh`
     case 'not-member':
       return `server ${refusal.id} is not a member. Take the id from ${zab} status, or omit --replace`
     case 'too-few-voters':
@@ -60,6 +87,7 @@ export const showRefusal = (refusal: Refusal, zab = 'zab'): string => {
       return `the remaining voters might elect no leader, because ${refusal.problem}. Repair that path, ${THEN_REPEAT}`
     case 'request-failed':
       return `the request has failed: ${refusal.problem}. Look for reconfig.refused in the leader's log, ${THEN_REPEAT}`
+    case 'no-directory':
     case 'no-folder':
       return refusal.problem
   }

@@ -132,10 +132,10 @@ const startServers = ifSilent('Down', (subject, { leader, sightings }, ids) => {
   if (leader === undefined) return `${start}. ${readLog}. See ${NO_LEADER}`
   // `zab member add` first adds every server as an observer.
   const [current] = leader.configurations ?? []
-  const mayBeNew = current?.members.some(({ id, role }) => ids.includes(id) && role === 'observer') === true
-  return mayBeNew
+  const newcomer = current?.members.findLast(({ id, role }) => ids.includes(id) && role === 'observer')
+  return newcomer !== undefined
     ? `${start}. If "zab member add" has just added a server, repeat that command, which shows how to install it. ` +
-        'See docs/runbook.md#add-or-remove-a-server'
+        `To cancel that addition, run "zab member remove ${newcomer.id}". See docs/runbook.md#add-or-remove-a-server`
     : `${start}. ${readLog}. If a host is lost, follow docs/runbook.md#replace-a-host. ` +
         'If its disk is an old copy, start nothing, and follow docs/runbook.md#replace-a-disk'
 })

@@ -1,7 +1,14 @@
 /** Tests the step that `zab member` derives from the live members. */
 import { expect, it } from 'vitest'
 import { liveEnsembleOf } from '../../../src/operator/members/live-ensemble.js'
-import { type Change, nextStep, type Step } from '../../../src/operator/members/next-step.js'
+import {
+  type Change,
+  type Evidence,
+  isOver,
+  nextStep,
+  removedBy,
+  type Step,
+} from '../../../src/operator/members/next-step.js'
 import { reportsIn, type Situation, textOf } from './reports.js'
 
 const add = (host: string, replaces?: number, role: 'participant' | 'observer' = 'participant'): Change => ({
@@ -27,6 +34,14 @@ const summaryOf = (step: Step): string => {
       return ['Done', ...step.missed.map(({ id }) => id)].join(' ')
   }
 }
+
+const liveIn = (situation: Situation) => liveEnsembleOf(reportsIn(situation)) ?? expect.fail()
+
+/** This directory has begun the replacement of `old` by any of the servers 4 and 5. */
+const begun = (change: Change): Evidence => ({
+  replacements: [4, 5].map((successor) => ({ old: removedBy(change) ?? 0, successor })),
+  site: undefined,
+})
 
 const FIVE = [1, 2, 3, 4, 5]
 const FOUR = [1, 2, 3, 4]
@@ -97,13 +112,55 @@ it.each<[string, Change, Situation, string]>([
   ['names the members that have missed a change', remove(4), { observers: [5], down: [3, 5] }, 'Done 3 5'],
   ['waits for an observer that has not applied the change', remove(4), { observers: [5], 5: OUTDATED }, 'unrecorded 5'],
 ])('%s', (_, change, situation, expected) => {
-  expect(summaryOf(nextStep(change, liveEnsembleOf(reportsIn(situation)) ?? expect.fail()))).toBe(expected)
+  expect(summaryOf(nextStep(change, liveIn(situation), begun(change)))).toBe(expected)
+})
+
+it.each<[string, Change, Situation, string]>([
+  ['removes no voter in favor of another voter', add('h4', 2), { voters: FIVE }, 'not-successor 4'],
+  ['removes no dead voter in favor of another voter', add('h4', 2), { voters: FOUR, down: [2] }, 'not-successor 4'],
+  ['removes no observer in favor of another', add('h5', 4, 'observer'), { observers: [4, 5] }, 'not-successor 5'],
+  ['continues a replacement whose successor does not vote yet', add('h4', 2), { observers: [4] }, 'Promote 4'],
+  ['finds a replacement complete', add('h4', 2), { voters: [1, 3, 4] }, 'Done'],
+])('without a record of the replacement, %s', (_, change, situation, expected) => {
+  const replacements = [
+    { old: 3, successor: 4 },
+    { old: 2, successor: 5 },
+  ]
+  expect(summaryOf(nextStep(change, liveIn(situation), { replacements, site: undefined }))).toBe(expected)
+})
+
+const SECOND_PORT: Change = { kind: 'Add', address: { host: 'H1.', port: 2282 }, role: 'observer', replaces: undefined }
+
+it.each<[string, Change, Situation, neighbours: readonly number[], isOccupied: boolean, string]>([
+  ['accepts an unused host', add('h4'), {}, [], false, 'Enlist'],
+  ['refuses another name of a member', add('h4'), {}, [1], true, 'alias 1'],
+  ['refuses another name of a member that is down', add('h5'), { observers: [4], down: [4] }, [4], false, 'alias 4'],
+  ['refuses another name of the live server that it replaces', add('h4', 3), {}, [3], true, 'alias 3'],
+  ['refuses an address at which a server responds', add('h4'), {}, [], true, 'address-in-use'],
+  ['accepts the IP address of the dead server that it replaces', add('h4', 3), { down: [3] }, [3], false, 'Enlist'],
+  ['refuses that IP address while the server runs', add('h4', 3), { 3: { problem: 'x' } }, [3], true, 'address-in-use'],
+  ['accepts the name of a sick server', add('h3', 3), { 3: { problem: 'x' } }, [3], true, 'Enlist without 3'],
+  ["accepts another port under a member's name", SECOND_PORT, {}, [1, 2], false, 'Enlist'],
+])('%s', (_, change, situation, ids, isOccupied, expected) => {
+  const live = liveIn(situation)
+  const neighbours = live.configuration.members.filter(({ id }) => ids.includes(id))
+  const site = { neighbours, isOccupied, isResolved: true }
+  expect(summaryOf(nextStep(change, live, { replacements: [], site }))).toBe(expected)
+})
+
+it.each<[string, Change, Situation, boolean]>([
+  ['the old server has left', { kind: 'Refresh' }, { voters: [1, 2, 4] }, true],
+  ['the operator cancels the successor', remove(4), {}, true],
+  ['the operator keeps both servers', add('h4'), { voters: FOUR }, true],
+  ['the operator changes another server', add('h5'), { voters: FIVE }, false],
+])('decides whether a replacement is over if %s', (_, change, situation, expected) => {
+  expect(isOver({ old: 3, successor: 4 }, change, liveIn(situation))).toBe(expected)
 })
 
 it('refuses an ensemble that takes its members from zoo.cfg', () => {
   const configurations = [textOf({}).replace(/version=.*/, 'version=0')]
   const live = liveEnsembleOf(reportsIn({ voters: [1], 1: { configurations } })) ?? expect.fail()
-  expect(summaryOf(nextStep(remove(3), live))).toBe('not-reconfigurable')
+  expect(summaryOf(nextStep(remove(3), live, begun(remove(3))))).toBe('not-reconfigurable')
 })
 
 it.each<[string, Situation]>([

@@ -35,7 +35,7 @@ export const reportsIn = (situation: Situation): readonly Report[] => {
     .filter((id) => ![...down, ...silent].includes(id))
     .map((id) => ({
       ...BASE,
-      ...{ id, startedAtMs: id, role: id === leader ? 'leader' : 'follower', problem: undefined },
+      ...{ id, startedAtMs: id, role: id === leader ? 'leader' : 'follower', problem: undefined, lastId: 0 },
       configurations: [textOf(situation)],
       members: ids.map((member) => ({ id: member, status: statusOf(member) })),
       paths: ids.map((to) => ({ to, problem: undefined })),

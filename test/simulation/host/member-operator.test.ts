@@ -9,7 +9,7 @@ import type { Procedure } from '../../../simulation/host/operator/member-operato
 import { runHostSchedule } from '../../../simulation/host/run.js'
 import type { HostCommand, HostSchedule, MemberCommand } from '../../../simulation/host/schedule/schedule.js'
 import { MOMENTS } from '../../../simulation/host/schedule/schedule.js'
-import { changeMembers, type Workstation } from '../../../src/operator/members/change-members.js'
+import { changeMembers, type Workstation } from '../../../simulation/host/operator/member-loop.js'
 import { liveEnsembleOf } from '../../../src/operator/members/live-ensemble.js'
 import { newcomerOf } from '../../../src/operator/members/next-step.js'
 import { check, start, stop, wait, write } from './commands.js'

@@ -1,5 +1,5 @@
 /**
- * `zab member` changes the servers of a running ensemble from `zab init`. src/operator/members decides the steps.
+ * `zab member` changes the servers of a running ensemble from `zab init`. src/operator/members does the work.
  *
  * Exit codes: 0 success, 1 refused, 2 usage error, 4 interrupted or no leader.
  */
@@ -8,7 +8,7 @@ import { isLeft } from 'fp-ts/lib/Either.js'
 import type { Change } from '../../../src/operator/members/next-step.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import { parseId } from '../../../src/service/configuration/server-line.js'
-import { type NewHost, parseHostEntry, TLS_CLIENT_PORT } from '../../../src/operator/folders/server-specs.js'
+import { type HostEntry, parseHostEntry, TLS_CLIENT_PORT } from '../../../src/operator/folders/server-specs.js'
 import { withClientFile } from '../client/credentials.js'
 import { type AddCommand, withExample } from '../command.js'
 import type { MemberFlags } from '../member/run.js'
@@ -25,20 +25,18 @@ export const addMember: AddCommand = (program, finish) => {
     .summary('Add, replace or remove a server of a running ensemble')
     .description('Add, replace or remove a server of an ensemble from zab init. Repeat an interrupted command.')
   const withFlags = (command: Command): Command => withClientFile(command).option('--json', 'print the result as JSON')
-  const run = async (change: Change, flags: MemberFlags, host?: NewHost): Promise<void> =>
-    finish(await (await import('../member/run.js')).runChange(change, flags, host))
+  const run = async (change: Change, flags: MemberFlags): Promise<void> =>
+    finish(await (await import('../member/run.js')).runChange(change, flags))
   const add = member
     .command('add')
     .description('Add a server, or replace one')
     .argument('<host>', 'name of the new host, or with ports, host:2281:2888:3888', readHost)
     .option('--observer', 'add a server that does not vote')
     .option('--replace <id>', 'remove this server, whether it is dead or alive', readId)
-    .action((host: NewHost, flags: AddFlags) => {
-      const [address, role] = [
-        { host: host.host, port: host.client },
-        flags.observer ? 'observer' : 'participant',
-      ] as const
-      return run({ kind: 'Add', address, role, replaces: flags.replace }, flags, host)
+    .action(({ client = TLS_CLIENT_PORT, election, host, quorum }: HostEntry, flags: AddFlags) => {
+      const place = { address: { host, port: client }, quorumPort: quorum, electionPort: election }
+      const role = flags.observer ? 'observer' : 'participant'
+      return run({ kind: 'Add', ...place, role, replaces: flags.replace }, flags)
     })
   const remove = member
     .command('remove')
@@ -54,10 +52,10 @@ export const addMember: AddCommand = (program, finish) => {
   withExample(withFlags(refresh), 'zab member refresh')
 }
 
-const readHost = (text: string): NewHost => {
+const readHost = (text: string): HostEntry => {
   const entry = parseHostEntry(text)
   if (isLeft(entry)) throw new InvalidArgumentError(`${entry.left}.`)
-  return { ...entry.right, client: entry.right.client ?? TLS_CLIENT_PORT }
+  return entry.right
 }
 
 const readId = (text: string): ServerId => {
