@@ -1,6 +1,7 @@
 /** Retires the data that a restore replaces. The caller must hold the lock on the directories. */
 import * as path from 'node:path'
 import type { Files } from '../../host/host.js'
+import { epochInId, isRestored } from '../../server/peers/identity.js'
 import { removeDurably, replaceFile } from '../../storage/file-operations.js'
 import { INITIALIZE, SUPERBLOCK } from '../../storage/names.js'
 import { BLANK, encodeSuperblock } from '../../storage/superblock.js'
@@ -18,7 +19,7 @@ const PARTIAL = 'before-restore.part'
  * After an interruption, either the old files are unchanged, or the server refuses to start. The first folder of all
  * attempts has every old file.
  */
-export const keepAside = async (files: Files, old: OldData): Promise<readonly string[]> => {
+export const keepAside = async (files: Files, old: OldData, newId: string): Promise<readonly string[]> => {
   const parents = new Set([await files.realPath(old.server.dataDir), await files.realPath(old.server.dataLogDir)])
   const folder = KEPT_PREFIX + new Date().toISOString().replaceAll(/[-:]/g, '')
   for (const parent of parents) {
@@ -26,7 +27,7 @@ export const keepAside = async (files: Files, old: OldData): Promise<readonly st
     await removeDurably(files, parent, INITIALIZE)
     await linkFiles(files, versionIn(parent), folder)
   }
-  await markUnfinished(files, old)
+  await markUnfinished(files, old, newId)
   const kept: string[] = []
   for (const directory of [...parents].map(versionIn)) {
     for (const name of await filesIn(files, directory))
@@ -60,12 +61,15 @@ const filesIn = async (files: Files, directory: string): Promise<readonly string
 }
 
 /** Writes a superblock that no server accepts. It preserves the summary for a repeated restore. */
-const markUnfinished = (files: Files, { epoch, identity, last, members, server }: OldData): Promise<void> => {
+const markUnfinished = (files: Files, old: OldData, newId: string): Promise<void> => {
+  const { epoch, identity, last, members, server } = old
+  // Even a wiped server may have served under the id in its zoo.cfg. A restore with that id must not pass for a repetition.
+  const served = isRestored(server.ensembleId) && server.ensembleId !== newId ? epochInId(server.ensembleId) + 1 : 0
   const bytes = encodeSuperblock({
     ...BLANK,
     identity: { ...identity, ensemble: UNFINISHED_RESTORE },
     standing: 'Damaged',
-    acceptedEpoch: epoch,
+    acceptedEpoch: Math.max(epoch, served),
     committed: last,
     configuration: members,
   })

@@ -124,7 +124,7 @@ const restoreLocked = async (
   for (const id of outcome.otherHistories) await request.warn(explainOtherHistory(id, backup))
 
   const kept: string[] = []
-  for (const old of local) kept.push(...(await keepAside(host.files, old)))
+  for (const old of local) kept.push(...(await keepAside(host.files, old, outcome.ensembleId)))
   for (const { server } of local) await restoreInto(host, server, backup, outcome)
   const unedited: string[] = []
   for (const { zooCfg } of targets)

@@ -227,6 +227,21 @@ it.each(['remove', 'rename'] as const)('completes a restore that was interrupted
   }
 })
 
+it('refuses its old id on a wiped server, even after an interrupted restore with another id', async () => {
+  const [backup, host] = [await makeBackup(), await makeHost(1)]
+  const { ensembleId } = await restore(backup, host)
+  fs.rmSync(dataOf(host), { recursive: true })
+  const { rename } = nodeHost.files
+  const spy = vi
+    .spyOn(nodeHost.files, 'rename')
+    .mockImplementation((from, to) =>
+      to.endsWith('superblock') ? rename(from, to) : Promise.reject(ioFailure('rename', from, { message: 'injected' })),
+    )
+  await run(backup, host).finally(() => spy.mockRestore())
+  expect(superblockOf(host).identity.ensemble).toBe(UNFINISHED_RESTORE)
+  await expectRefusal(backup, host, '--ensemble-id', ensembleId)
+})
+
 it('restores containers from their variables, and prints a command for the next one', async () => {
   // As root, the command would change the user of this process.
   const getuid = vi.spyOn(process, 'getuid').mockReturnValue(1000)
