@@ -28,7 +28,7 @@ export const openCache = async (
 const syncOptions = optionsOf<CacheOptions>({ signal: abortSignal, timeoutMs: limit })
 const eventOptions = optionsOf({ signal: abortSignal })
 
-class SubtreeCache implements Cache {
+export class SubtreeCache implements Cache {
   // These fields are private at run time too, so that logging a cache shows neither its nodes nor the credentials.
   readonly #replica: Replica
   readonly #session: ApplicationSession
