@@ -110,13 +110,20 @@ export class WatchTable<A> {
 
   /** Returns the watchers that the event triggers, without duplicates. Removes those that cannot fire again. */
   take({ type, path }: WatchedEvent): readonly A[] {
-    const once = this.remove(ended[type], path)
-    if (type === 'SessionEnded') return [...new Set(once)]
-    if (type === 'Reconnected') return [...new Set(PERSISTENT.flatMap((kind) => this.at(kind, path)))]
+    // A cache receives an event per change, so this method allocates little.
+    const triggered = new Set<A>()
+    const collect = (kind: WatcherKind, watched: string): void =>
+      this.watchers[kind].get(watched)?.forEach((watcher) => triggered.add(watcher))
+    for (const kind of ended[type]) {
+      collect(kind, path)
+      this.watchers[kind].delete(path)
+    }
+    collect('persistent', path)
+    if (type === 'Reconnected') collect('recursive', path)
     // Recursive watchers receive events for each child instead of NodeChildrenChanged.
-    const above = type === 'NodeChildrenChanged' || this.watchers.recursive.size === 0 ? [] : withAncestors(path)
-    const persistent = [...this.at('persistent', path), ...above.flatMap((each) => this.at('recursive', each))]
-    return [...new Set([...once, ...persistent])]
+    else if (type !== 'NodeChildrenChanged' && type !== 'SessionEnded' && this.watchers.recursive.size > 0)
+      for (const each of withAncestors(path)) collect('recursive', each)
+    return [...triggered]
   }
 
   paths(kinds: readonly WatcherKind[] = ALL): readonly string[] {
