@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Command, InvalidArgumentError, Option } from 'commander'
+import { buildCuratorHolder } from './cache/curator.js'
 import { parseCommand } from './parse-command.js'
 import type { Contender, Phase } from './options.js'
 import { PHASES } from './options.js'
@@ -41,6 +42,7 @@ interface Flags {
   readonly rounds?: number
   readonly against?: Contender['command']
   readonly name: string
+  readonly curator: boolean
   readonly port: number
   readonly data: string
   readonly json: boolean
@@ -74,7 +76,7 @@ const defineCommand = (): Command =>
     .option('--starts <n>', 'number of cold starts per round', integerBetween(1, 100), 3)
     .option(
       '--nodes <n>',
-      'number of nodes for restart, catch-up, steady and watch-failover (the last: at most 2,000)',
+      'number of nodes for restart, catch-up, steady, cache and watch-failover (the last: at most 2,000)',
       integerBetween(1, 100_000_000),
       100_000,
     )
@@ -82,6 +84,7 @@ const defineCommand = (): Command =>
     .option('--rounds <n>', 'number of rounds (default: 3 with --against, otherwise 1)', integerBetween(1, 1000))
     .option('--against <command>', 'command that starts a comparison server ({cfg} becomes its zoo.cfg)', parseAgainst)
     .option('--name <text>', 'label for the --against server in the table', 'theirs')
+    .option('--curator', "compare the client's cache with Apache Curator's", false)
     .option('--port <port>', 'use free ports starting from this one', integerBetween(1, 65_000), 24_000)
     .option('--data <directory>', 'store temporary server data in this directory', tmpdir())
     .option('--json', 'print the results as JSON', false)
@@ -136,6 +139,10 @@ const settingsOf = (flags: Flags) => ({
   firstPort: flags.port,
   dataDir: path.resolve(flags.data),
   load: [fileURLToPath(new URL('load/main.js', import.meta.url))],
+  holders: {
+    ours: [process.execPath, fileURLToPath(new URL('cache/holder.js', import.meta.url))],
+    curator: flags.curator ? buildCuratorHolder(path.join(checkout(), 'dist/curator')) : undefined,
+  },
 })
 
 /** Runs the benchmark, prints the report and returns the exit code. */

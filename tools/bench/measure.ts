@@ -3,6 +3,7 @@
  *
  * A *contender* is a server implementation. A *phase* is one kind of measurement, such as `writes` or `failover`.
  */
+import { measureCache } from './cache/measure-cache.js'
 import type { Ensemble } from './ensemble.js'
 import { awaitLeader, pidsOf, withEnsemble } from './ensemble.js'
 import { measureFailover } from './failover.js'
@@ -52,6 +53,7 @@ export const measureRound = async (contenders: readonly Contender[], round: Roun
   if (LARGE.some(({ phase }) => phases.has(phase)))
     await withServing(contenders, round, (ensembles) => measureLarge(ensembles, round), recoverySettings(round))
   if (phases.has('watch-failover')) await measureAlone(contenders, round, measureWatchFailover)
+  if (phases.has('cache')) await measureAlone(contenders, round, measureCache)
 }
 
 /** Measures one contender after another, each in a new ensemble that has the machine to itself. */

@@ -86,6 +86,19 @@ export const METRICS = {
     better: 'neither',
     digits: 0,
   },
+  cacheLoadMs: { title: 'loading a tree, zab/client', unit: 'ms', better: 'lower', digits: 0 },
+  curatorLoadMs: { title: 'loading a tree, CuratorCache', unit: 'ms', better: 'lower', digits: 0 },
+  cacheFollowMs: { title: 'following writes to a tree, zab/client', unit: 'ms', better: 'lower', digits: 0 },
+  curatorFollowMs: { title: 'following writes to a tree, CuratorCache', unit: 'ms', better: 'lower', digits: 0 },
+  cacheBacklogMs: { title: 'following a backlog of those writes, zab/client', unit: 'ms', better: 'lower', digits: 0 },
+  curatorBacklogMs: {
+    title: 'following a backlog of those writes, CuratorCache',
+    unit: 'ms',
+    better: 'lower',
+    digits: 0,
+  },
+  cacheCpuMs: { title: 'loading and following, CPU of zab/client', unit: 'ms', better: 'neither', digits: 0 },
+  curatorCpuMs: { title: 'loading and following, CPU of CuratorCache', unit: 'ms', better: 'neither', digits: 0 },
 } as const satisfies Readonly<Record<string, Metric>>
 
 export type MetricName = keyof typeof METRICS

@@ -18,6 +18,7 @@ export const PHASES = [
   'multi-read',
   'large-write',
   'watch-failover',
+  'cache',
 ] as const
 
 export type Phase = (typeof PHASES)[number]
@@ -49,7 +50,7 @@ export interface BenchSize {
   /** The number of leader failures in each of the `failover` and `pause` phases. */
   readonly kills: number
   readonly starts: number
-  /** The number of nodes to create in the `restart`, `catch-up` and `steady` phases. */
+  /** The number of nodes to create in the `restart`, `catch-up`, `steady` and `cache` phases. */
   readonly nodes: number
   /** The writes per second in the `steady` phase. */
   readonly rate: number
@@ -87,6 +88,8 @@ export interface BenchOptions extends BenchSize {
   readonly dataDir: string
   /** The Node.js arguments that start the load client. The job is appended. */
   readonly load: readonly string[]
+  /** The commands that start the programs of the `cache` phase. The server's address and the root are appended. */
+  readonly holders: { readonly ours: readonly string[]; readonly curator: readonly string[] | undefined }
   readonly progress: Progress
   readonly stop: AbortSignal
 }

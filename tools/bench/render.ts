@@ -55,7 +55,7 @@ const describe = (setting: BenchSetting): string => {
       ['memory', 'writes', 'reads', 'sync'],
       `${pluralize(sessions, 'session')} with ${pluralize(outstanding, 'outstanding request')} each`,
     ],
-    [['memory', 'writes', 'reads', 'latency', 'restart', 'catch-up', 'steady'], `nodes of ${size} bytes`],
+    [['memory', 'writes', 'reads', 'latency', 'restart', 'catch-up', 'steady', 'cache'], `nodes of ${size} bytes`],
     [['memory', 'writes', 'latency'], `a write is a ${write === 'create' ? 'create' : 'setData'}`],
     [['restart'], `${creates} before all servers are killed`],
     [['catch-up'], `${creates} while a follower is down`],
@@ -65,6 +65,7 @@ const describe = (setting: BenchSetting): string => {
     ],
     [['discovery', 'large-value', 'watch-failover'], `${showCount(watchersOf(setting))} clients with watches`],
     [['watch-failover'], `${showCount(watchesPerClientOf(setting))} watches per client in the failover`],
+    [['cache'], `${showCount(nodes)} leaves in the cached tree`],
   ]
   const ensemble = `${pluralize(servers, 'server')}${observers === 0 ? '' : ` and ${pluralize(observers, 'observer')}`}, fsync on`
   const ran = details.flatMap(([about, text]) => (about.some((phase) => phases.has(phase)) ? [text] : []))

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { compileJava, CURATOR_CLASS_PATH } from '../../../tools/bench/java.js'
 import { apacheClassPath, JAVA_OPTIONS, zkCliArguments } from '../../support/apache.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 import { JAAS_FILE } from './ensemble.js'
@@ -11,20 +12,10 @@ import type { Program } from './program.js'
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url))
 
-/** A Java compiler that needs no JDK. */
-const COMPILER_JAR = '/usr/share/java/eclipse-jdt-core.jar'
-
-/** Compiles Java source files into a directory. */
-const compileJava = (files: readonly string[], classPath: string, directory: string): void => {
-  const compiler = ['-cp', COMPILER_JAR, 'org.eclipse.jdt.internal.compiler.batch.Main', '-11', '-nowarn', '-proc:none']
-  execFileSync('java', [...JAVA_OPTIONS, ...compiler, '-cp', classPath, '-d', directory, ...files])
-}
-
 /** Compiles a Java source file that uses Curator, and returns the command that runs it. Call it inside a test. */
 export const curatorProgram = (file: string): readonly string[] => {
   const directory = temporaryDirectory()
-  const jars = ['curator-client', 'curator-framework', 'curator-recipes', 'guava']
-  const classPath = [directory, apacheClassPath(), ...jars.map((name) => `/usr/share/java/${name}.jar`)].join(':')
+  const classPath = [directory, apacheClassPath(), CURATOR_CLASS_PATH].join(':')
   compileJava([file], classPath, directory)
   const options = [...JAVA_OPTIONS, '-Dorg.slf4j.simpleLogger.defaultLogLevel=error']
   return ['java', ...options, '-cp', classPath, basename(file, '.java')]

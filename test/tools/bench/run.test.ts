@@ -2,6 +2,7 @@
 import { appendFileSync, existsSync, readdirSync, readFileSync } from 'node:fs'
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { BenchOptions, Contender } from '../../../tools/bench/options.js'
+import { PHASES } from '../../../tools/bench/options.js'
 import { runBench } from '../../../tools/bench/run.js'
 import { zabContender, shortBench } from './support.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
@@ -20,12 +21,15 @@ beforeEach(() => {
 const run = (change: Partial<BenchOptions>) => runBench(shortBench({ ours: contender('zab'), dataDir, ...change }))
 
 describe('runBench', () => {
-  it('measures every metric, and the number of acknowledged writes matches the growth of the zxid', {
+  it('measures every metric of the servers, and the number of acknowledged writes matches the growth of the zxid', {
     tags: 'full',
   }, async () => {
     // A longer syncLimit tolerates a busy machine.
     const zab = zabContender('zab', (zooCfg) => appendFileSync(zooCfg, 'syncLimit=4\n'))
-    const { ours, theirs, written } = await run({ ours: zab })
+    const { ours, theirs, written } = await run({
+      ours: zab,
+      phases: new Set(PHASES.filter((phase) => phase !== 'cache')),
+    })
     expect(theirs).toBeUndefined()
     expect(written).toHaveLength(1)
     expect(written[0]?.acknowledged).toBeGreaterThan(0)
@@ -83,6 +87,17 @@ describe('runBench', () => {
     const { ours } = await run({ phases: new Set(['sync']), servers: 1, seconds: 0.2 })
     expect(Object.keys(ours)).toEqual(['syncsPerSecond', 'syncLatencyP50Ms', 'syncLatencyP99Ms', 'cpuUsPerLoneSync'])
     expect(ours.syncsPerSecond?.[0]).toBeGreaterThan(0)
+  })
+
+  it('measures the cache three times, and fails if a cache lacks a node', async () => {
+    const change = { phases: new Set(['cache'] as const), servers: 1 }
+    const { ours } = await run(change)
+    expect(Object.keys(ours)).toEqual(['cacheLoadMs', 'cacheFollowMs', 'cacheBacklogMs', 'cacheCpuMs'])
+    expect(ours.cacheLoadMs).toHaveLength(3)
+    // The tree has a root, one folder and 300 leaves.
+    const lossy = [process.execPath, '-e', 'process.stdin.on("data", () => console.log(301))']
+    await expect(run({ ...change, holders: { ours: lossy, curator: undefined } })).rejects.toThrow(/301\D+302/)
+    expect(readdirSync(dataDir)).toEqual([])
   })
 
   it('fails with the last log lines of a server that exits', async () => {

@@ -40,6 +40,7 @@ export const shortBench = (change: Pick<BenchOptions, 'ours' | 'dataDir'> & Part
   rate: 100,
   firstPort,
   load: [path.join(ROOT, 'dist/tools/bench/load/main.js')],
+  holders: { ours: [process.execPath, path.join(ROOT, 'dist/tools/bench/cache/holder.js')], curator: undefined },
   progress: { step: () => undefined, tick: () => undefined, note: () => undefined, end: () => undefined },
   stop: new AbortController().signal,
   ...change,
