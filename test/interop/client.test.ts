@@ -37,7 +37,7 @@ const run = async (block: string, hosts: string): Promise<void> => {
 
 it.each(['zab', 'apache'] as const)('runs the documented examples unchanged against %s', async (kind) => {
   const server = await startStandalone(kind, temporaryDirectory())
-  expect(blocks).toHaveLength(11)
+  expect(blocks).toHaveLength(12)
   expect(page.match(/^```ts$/gm)).toHaveLength(blocks.length)
   for (const block of blocks) await run(block, server.address)
   await expect(run('expect(1).toBe(2)\n', '')).rejects.toMatchObject({ actual: 1, expected: 2 })

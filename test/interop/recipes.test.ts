@@ -6,6 +6,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { makeRandom } from '../../simulation/world/random.js'
 import type { Client } from '../../src/client/node/index.js'
 import { connect } from '../../src/client/node/index.js'
+import { cacheWorkload } from '../client/workloads/cache.js'
 import type { Stage, Workload } from '../client/workloads/harness.js'
 import { registrationWorkload } from '../client/workloads/registration.js'
 import { updateWorkload } from '../client/workloads/update.js'
@@ -24,6 +25,7 @@ const trialOf =
     check(await run(stage, recipe))
 
 const TRIALS: Readonly<Record<string, Trial>> = {
+  cache: trialOf(cacheWorkload),
   update: trialOf(updateWorkload),
   registration: trialOf(registrationWorkload),
 }

@@ -27,6 +27,23 @@ it.each(['ls /a true', 'get /a watch', 'stat /a true'])('sets a watch for the ol
   })
 })
 
+it.each([
+  [false, 'type:None path:null'],
+  [true, '{"event":"Reconnected","path":"/a"}'],
+])('reports a reconnect after addWatch (JSON: %s)', async (isJson, event) => {
+  const printed: string[] = []
+  const print = (text: string): void => void printed.push(text)
+  const shell = new Shell({ hosts: '', isJson, connection: {}, print, note: print })
+  const ensemble = createEnsemble({ servers: 1 })
+  await ensemble.run(async () => {
+    shell.client = ensemble.client()
+    await shell.runLine('addWatch /a')
+    await ensemble.inject({ kind: 'dropClient' })
+    await ensemble.sleep(2000)
+  })
+  expect(printed.at(-1)).toContain(event)
+})
+
 it.each(['set /a x 5', 'delete /a 5'])('refuses the old form %s, and names -v', async (line) => {
   expect(await run('create /a', line, 'get /a')).toEqual({ codes: [0, 2, 0], output: expect.stringContaining('-v 5') })
 })
