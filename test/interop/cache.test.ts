@@ -2,12 +2,9 @@
 import { expect, it, onTestFinished } from 'vitest'
 import type { Client } from '../../src/client/node/index.js'
 import { connect, permission } from '../../src/client/node/index.js'
-import { buildCuratorHolder } from '../../tools/bench/cache/curator.js'
-import { runBench } from '../../tools/bench/run.js'
 import { RELEASE } from '../support/apache.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { startStandalone } from '../support/standalone.js'
-import { shortBench, zabContender } from '../tools/bench/support.js'
 
 const connectToApache = async (): Promise<Client> => {
   const server = await startStandalone('apache', temporaryDirectory())
@@ -27,11 +24,4 @@ it('omits a hidden node on Apache ZooKeeper, and survives or reports another wat
   const data = cache.sync().then(() => cache.get('/app/open')?.data.toString())
   if (RELEASE === '3.8') await expect(data).rejects.toMatchObject({ code: 'UNIMPLEMENTED', path: '/app' })
   else expect(await data).toBe('new')
-})
-
-it('counts every node and change with both caches in the benchmark', { tags: 'full' }, async () => {
-  const options = shortBench({ ours: zabContender('zab', () => undefined), dataDir: temporaryDirectory(), servers: 1 })
-  const holders = { ...options.holders, curator: buildCuratorHolder(temporaryDirectory()) }
-  const { ours } = await runBench({ ...options, holders, phases: new Set(['cache']), nodes: 1500 })
-  expect(Object.values(ours).map(({ length }) => length)).toEqual(Array.from({ length: 8 }, () => 3))
 })

@@ -106,7 +106,8 @@ export class SubtreeCache implements Cache {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    return Promise.resolve(this.close())
+    this.close()
+    return Promise.resolve()
   }
 
   /** Throws if the view cannot tell whether the path exists. */

@@ -6,6 +6,7 @@ import { createEnsemble } from '../../../../simulation/testing/index.js'
 import { AUDIT_MS } from '../../../../src/client/api/cache/replica.js'
 import type { Cache, CacheEvent, Client } from '../../../../src/client/api/index.js'
 import { OPEN, operation, permission } from '../../../../src/client/api/index.js'
+import { untyped } from '../../../support/untyped.js'
 import { track } from '../scripted-session.js'
 
 interface Fixture {
@@ -66,7 +67,7 @@ const disconnected = async ({ ensemble }: Fixture, during: () => Promise<unknown
   ensemble.heal()
 }
 
-const failsWith = (code: string): Error => expect.objectContaining({ code })
+const failsWith = (code: string): Error => untyped(expect.objectContaining({ code }))
 
 describe('the view', () => {
   it('is complete when the call returns, and has only the subtree', () =>
