@@ -189,7 +189,7 @@ const patched =
   (patch: (parts: Parts) => unknown, wrap = (watcher: Watcher): Watcher => watcher): Recipe =>
   async (own, root) => {
     const session: ApplicationSession = untyped(Reflect.get(own, 'session'))
-    const client = new SessionClient(session, session.lockRequests)
+    const client = new SessionClient(session, session.unlimitedRequests)
     const addWatch = client.addWatch.bind(client)
     client.addWatch = (path, watcher, options) => addWatch(path, wrap(watcher), options)
     const replica = new Replica(client, session, root)
