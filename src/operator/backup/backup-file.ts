@@ -64,8 +64,8 @@ const MAGIC = 'ZKSN'
 /** Returns as much of a file as `MAGIC` would occupy. */
 const readStart = (host: ReadingHost, file: string): Promise<string> =>
   withFile(readOnlyFiles(diskOf(host)), file, async ({ read }) => {
-    const bytes = new Uint8Array(MAGIC.length)
-    return String.fromCharCode(...bytes.subarray(0, await read(bytes, bytes.length, 0)))
+    const bytes = Buffer.alloc(MAGIC.length)
+    return bytes.toString('latin1', 0, await read(bytes, bytes.length, 0))
   })
 
 /** Calls a file damaged only if it is a plain snapshot, because the operator may then discard the newest backup. */

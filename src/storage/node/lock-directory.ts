@@ -23,7 +23,7 @@ import { descriptorPath } from '../../host/node/procfs.js'
 export interface SocketDirectory extends LockDirectory {
   /** Returns the file's device and inode numbers, or undefined if it does not exist. */
   readonly identity: (name: string) => Promise<string | undefined>
-  /** Returns the greeting of a live socket. Rejects with Node's error, which is ABORT_ERR after a timeout. */
+  /** Returns the greeting of a live socket. Rejects after a timeout. */
   readonly readGreeting: (name: string) => Promise<string>
   /** Releases the short alias for the directory's path (see `openShortPath`). The socket keeps listening. */
   readonly close: () => Promise<void>

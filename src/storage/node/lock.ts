@@ -13,7 +13,7 @@ import * as fs from 'node:fs/promises'
 import * as path from 'node:path'
 import { StorageFailure } from '../error.js'
 import type { Lock, LockOwner } from '../../host/lock.js'
-import { codeOf, problemOf } from '../../host/runtime/problem.js'
+import { problemOf } from '../../host/runtime/problem.js'
 import { plainLine } from '../../wire/plain-text.js'
 import { attempt } from './file-system.js'
 import { probeSameDirectory, openSocketDirectory, type SocketDirectory } from './lock-directory.js'
@@ -108,7 +108,7 @@ const askOwner = async (sockets: SocketDirectory): Promise<LockOwner> => {
   const generation = highestGeneration(LOCK, await sockets.list())
   const name = generationName(LOCK, generation)
   if (generation === 0 || (await sockets.probe(name)) !== 'live') return { kind: 'None' }
-  const greeting = await sockets.readGreeting(name).catch((error: unknown) => `it does not respond: ${codeOf(error)}`)
+  const greeting = await sockets.readGreeting(name).catch(() => 'it does not respond')
   if (greeting === '') return { kind: 'Unknown', reason: 'it does not answer, as in release 0.1.0' }
   return greeting === READY ? { kind: 'Ready' } : { kind: 'NotReady', reason: plainLine(greeting, MAX_REASON_LENGTH) }
 }
