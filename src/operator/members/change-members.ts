@@ -85,7 +85,9 @@ const withoutRemoved = (change: Change, directory: ExistingEnsemble): Change =>
     : change
 
 const repeatSteps = async (task: Task, first: State): Promise<Either<Refusal, Changed>> => {
-  for (let state = first; ; await sleep(POLL_MS)) {
+  let state = first
+  for (let pauseMs = 0; ; pauseMs = POLL_MS) {
+    await sleep(pauseMs)
     const seen = await look(task, state)
     const { isDue, mustRefresh, run, step } = decide(task.change, state.run, seen, globalClock.nowMs())
     state = { ...state, run }
