@@ -7,7 +7,7 @@ import type { FolderHost } from './host.js'
 import { clientFilesOf, FILES } from './layout.js'
 import { checkNewServer } from './new-server.js'
 import { sourceIn } from './read.js'
-import { type Outcome, refuse } from './refusal.js'
+import { type Outcome, refuse, refuseFailure } from './refusal.js'
 import {
   type ExistingEnsemble,
   filedServersIn,
@@ -30,7 +30,7 @@ import {
   withFreePorts,
 } from './server-specs.js'
 import { APPLICATION_NAME, type Source } from './source.js'
-import { type Plan, refuseFailure, whileLocked, writePlan, type Written } from './write.js'
+import { type Plan, whileLocked, writePlan, type Written } from './write.js'
 
 /** Reads the source under the lock, and writes what `decide` makes of it. Also returns the plan. */
 const update = <P extends Plan>(

@@ -10,13 +10,13 @@ import { blocksIn, type Contents, folderIdsIn, readContents, textIn } from './co
 import type { FolderHost } from './host.js'
 import { CLIENTS, FILES, folderOf, hostPathsOf, type Layout, serverFileOf } from './layout.js'
 import { sourceIn } from './read.js'
-import { type Outcome, refuse } from './refusal.js'
+import { type Outcome, refuse, refuseFailure } from './refusal.js'
 import { emptyEnsemble, withListedMembers } from './roster.js'
 import { makeEnsembleId, makeSessionSecret, makeSuperuser } from './secrets.js'
 import { advertisedEnsembleOf, advertisedMemberOf, checkSharedHosts, type ServerSpec } from './server-specs.js'
 import { initialSettings } from './settings.js'
 import type { Source } from './source.js'
-import { refuseFailure, whileLocked, writeFile, writePlan, type Written } from './write.js'
+import { whileLocked, writeFile, writePlan, type Written } from './write.js'
 
 /** Writes the authority, the source and the folders. A repetition succeeds until the ensemble is known to have started. */
 export const createEnsemble = (
@@ -126,7 +126,7 @@ const startOver = async <A>(files: Files, contents: Contents, write: Creation<A>
   await files.syncDirectory(path.dirname(out))
   await writeFile(files, out, [FILES.unfinished, new TextEncoder().encode('Repeat the interrupted zab init.\n')])
   const folders = folderIdsIn(contents).map((id) => folderOf('', id))
-  for (const name of [CLIENTS, path.dirname(FILES.roster), ...folders])
+  for (const name of [CLIENTS, path.dirname(FILES.authority), path.dirname(FILES.roster), ...folders])
     await files.removeDirectory(path.join(out, name))
   const written = await write()
   if (isLeft(written)) return written

@@ -2,7 +2,7 @@
 import path from 'node:path'
 import { isLeft, map, right, traverseArray } from 'fp-ts/lib/Either.js'
 import { editableOf } from '../../configuration/editable-file.js'
-import { lineOf, membersIn } from '../../configuration/server-lines.js'
+import { membersIn } from '../../configuration/server-lines.js'
 import type { Settings } from '../../configuration/settings.js'
 import { parse } from '../../configuration/zoo-cfg.js'
 import { showError } from '../../service/configuration/error.js'
@@ -11,10 +11,10 @@ import { clientFilesFor } from './client-files.js'
 import { blocksIn, type Contents, textIn } from './contents.js'
 import { FILES, serverFileOf } from './layout.js'
 import { type Outcome, refuse } from './refusal.js'
-import { filedServersIn, type KnownServer, serverIn, serversWith } from './roster.js'
-import { differingKeys, SETTINGS_HEADER, serverValuesOf, valuesIn, withValues } from './settings.js'
+import { filedServersIn, type KnownServer, serversWith } from './roster.js'
+import { differingKeys, isRosterKey, SETTINGS_HEADER, valuesIn, withValues } from './settings.js'
 import { renderRoster, type Source } from './source.js'
-import { settingsIn, zooCfgOf } from './zoo-cfg.js'
+import { stampIn, stampOf, zooCfgOf } from './zoo-cfg.js'
 
 /** A relative path, and the content that the file must have. */
 export type Write = readonly [name: string, bytes: Uint8Array]
@@ -100,21 +100,23 @@ export const describeChanges = (source: Source, contents: Contents): readonly st
   ]
 }
 
-const describeFolder = ({ ensemble, settings, trusted }: Source, server: KnownServer, contents: Contents) => {
+const describeFolder = (source: Source, server: KnownServer, contents: Contents): readonly string[] => {
   const { host, id } = server.member
   const [zooCfg, store] = [serverFileOf(id, 'zooCfg'), serverFileOf(id, 'authority')]
-  const [file, text] = [path.join(contents.out, zooCfg), textIn(contents, zooCfg)]
-  if (text === undefined)
+  const [file, text = ''] = [path.join(contents.out, zooCfg), textIn(contents, zooCfg)]
+  const own = membersIn(text)?.members.find((member) => member.id === id)
+  if (own === undefined || (server.isAdopted && !hasSameAddresses(own, server.member)))
     return server.isAdopted ? [`wrote a folder for server ${id}, which may already run. Use it only on ${host}`] : []
-  const keys = differingKeys(settingsIn(text), serverValuesOf(settings, server, ensemble))
-  const moved = (membersIn(text)?.members ?? []).filter(
-    (listed) => !hasSameAddresses(listed, serverIn(ensemble, listed.id)?.member ?? listed),
-  )
+  const [before, after] = [valuesIn(text), valuesIn(zooCfgOf(source, server, text))]
+  const keys = differingKeys(before, after)
+  const changed = keys.filter((key) => !isRosterKey(key))
+  const hasEditedLines = stampIn(text)?.roster !== stampOf(text).roster
+  const replaced = keys.filter((key) => hasEditedLines && isRosterKey(key) && before.has(key))
   const blocks = blocksIn(contents, store)
-  const isTrustEqual = blocks.length === 0 || blocks.toSorted().join() === trusted.toSorted().join()
+  const isTrustEqual = blocks.length === 0 || blocks.toSorted().join() === source.trusted.toSorted().join()
   return [
-    ...(keys.length === 0 ? [] : [`changed ${keys.join(', ')} in ${file}. Make the same change on ${host}`]),
-    ...moved.map((listed) => `replaced the line ${lineOf(listed)} in ${file}, because that member has another address`),
+    ...(changed.length === 0 ? [] : [`changed ${changed.join(', ')} in ${file}. Make the same change on ${host}`]),
+    ...replaced.map((key) => `replaced ${key}=${before.get(key)} in ${file}, because that line follows the ensemble`),
     ...(isTrustEqual
       ? []
       : [`changed ${path.join(contents.out, store)} to match ${FILES.trustStore}. Install it on ${host}`]),

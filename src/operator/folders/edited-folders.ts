@@ -20,6 +20,7 @@ import {
   groupsOf,
   type KnownServer,
   serverIn,
+  serversWith,
   type Standing,
   withServers,
 } from './roster.js'
@@ -64,8 +65,8 @@ export const usesSystemdPaths = (folder: Folder): boolean =>
   configurationDirectoryOf(folder) === SYSTEMD_PATHS.configuration
 
 /**
- * Takes the ids, the roles and the ensemble id of these folders into the roster. Any of them may be outdated, so a removed
- * server stays removed, and a member leaves only if a folder records its removal.
+ * Takes the members and the ensemble id of these folders into the roster, if all of its members' folders have changed.
+ * Otherwise, one of them may be an old copy, and only a folder with an unknown id counts, as a candidate.
  */
 export const withLinesOf = (
   ensemble: ExistingEnsemble,
@@ -73,32 +74,46 @@ export const withLinesOf = (
   contents: Contents,
 ): ExistingEnsemble => {
   const gone = folders.flatMap(({ text }) => removedMembersIn(text))
+  const hasFolder = (id: ServerId): boolean => contents.files.has(serverFileOf(id, 'zooCfg'))
   const isGone = (id: ServerId): boolean => gone.some((member) => member.id === id)
   const remaining = folders.filter(({ own }) => !isGone(own.id))
   // After two contradictory restores, each folder may record the other as removed.
-  if (remaining.length === 0) return folders.length > 1 ? withLinesOf(ensemble, folders.slice(-1), contents) : ensemble
-  const listed = remaining.flatMap(({ settings }) => settings.ensemble.members)
+  if (remaining.length === 0 && folders.length > 1) return withLinesOf(ensemble, folders.slice(-1), contents)
   const standingOf = (id: ServerId): Standing => {
     const known = serverIn(ensemble, id)?.standing
     if (known === 'removed') return known
-    if (isGone(id)) return contents.files.has(serverFileOf(id, 'zooCfg')) ? 'dropped' : 'removed'
+    if (isGone(id)) return hasFolder(id) ? 'dropped' : 'removed'
     return isListedByItselfAlone(id, contents) ? (known ?? 'candidate') : 'member'
   }
-  const lines = [...listed, ...gone].filter(({ id }, index, all) => all.findIndex((each) => each.id === id) === index)
-  const merged = lines.reduce((result, { id, role, ...line }) => {
-    const folder = folders.find(({ own }) => own.id === id)
-    const server =
-      serverIn(result, id) ?? (folder ? filedServerOf(folder, result) : adoptedServerOf({ id, role, ...line }, result))
-    const standing = standingOf(id)
-    const isProven = server.isProven && (standing !== 'candidate' || server.standing === 'candidate')
-    return withServers(result, [{ ...server, member: { ...server.member, role }, standing, isProven }])
-  }, ensemble)
-  return remaining.slice(0, 1).reduce((result, { settings, text }) => {
-    const { ensembleId } = settings
-    const version = ensembleId === result.ensembleId ? result.version : ZERO
-    const hasStarted = result.hasStarted || valueIn(text, 'db.autocreate') === 'false'
-    return { ...result, groups: groupsOf(settings.ensemble), ensembleId, version, hasStarted }
-  }, merged)
+  const witness = remaining.find(({ own }) => standingOf(own.id) === 'member')
+  const isUnchanged = ({ member: { id } }: KnownServer): boolean =>
+    hasFolder(id) && !isGone(id) && folders.every(({ own }) => own.id !== id)
+  if (witness === undefined || serversWith(ensemble, 'member').some(isUnchanged))
+    return withServers(
+      ensemble,
+      folders.flatMap((folder) => (serverIn(ensemble, folder.own.id) ? [] : filedServerOf(folder, ensemble))),
+    )
+  const lines = [...[witness, ...remaining].flatMap(({ settings }) => settings.ensemble.members), ...gone]
+  const merged = lines
+    .filter(({ id }, index) => lines.findIndex((line) => line.id === id) === index)
+    .reduce((result, line) => withLine(result, line, standingOf(line.id), folders), ensemble)
+  const { ensembleId } = witness.settings
+  return {
+    ...merged,
+    groups: groupsOf(witness.settings.ensemble),
+    ensembleId,
+    version: ensembleId === ensemble.ensembleId ? ensemble.version : ZERO,
+    hasStarted: ensemble.hasStarted || valueIn(witness.text, 'db.autocreate') === 'false',
+  }
+}
+
+/** A known server keeps its addresses, and an unknown one gets those in its own folder. */
+const withLine = (ensemble: ExistingEnsemble, line: Member, standing: Standing, folders: readonly Folder[]) => {
+  const folder = folders.find(({ own }) => own.id === line.id)
+  const known = serverIn(ensemble, line.id)
+  const server = known ?? (folder ? filedServerOf(folder, ensemble) : adoptedServerOf(line, ensemble))
+  const isProven = known?.isProven ?? standing !== 'candidate'
+  return withServers(ensemble, [{ ...server, member: { ...server.member, role: line.role }, standing, isProven }])
 }
 
 /** Such a server has received its folder, but may never have joined the other voters that it lists. */
@@ -116,5 +131,5 @@ const filedServerOf = (folder: Folder, ensemble: ExistingEnsemble): KnownServer 
   const port = settings.secureClientAddress?.port
   const member = own.clientAddress || port === undefined ? own : { ...own, clientAddress: { host: own.host, port } }
   const [admin, metrics] = [settings.adminServer?.address.port, settings.metricsAddress?.port]
-  return { member, standing: 'member', admin, metrics, home, isAdopted: false, isProven: true }
+  return { member, standing: 'candidate', admin, metrics, home, isAdopted: false, isProven: false }
 }

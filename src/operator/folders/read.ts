@@ -13,7 +13,7 @@ import { blocksIn, type Contents, folderIdsIn, readContents, textIn } from './co
 import { type Folder, readFolders, usesSystemdPaths, withLinesOf } from './edited-folders.js'
 import type { FolderHost } from './host.js'
 import { FILES, serverFileOf } from './layout.js'
-import { type Outcome, refuse } from './refusal.js'
+import { type Outcome, refuse, refuseFailure } from './refusal.js'
 import { emptyEnsemble, type ExistingEnsemble, filedServersIn, highestOf, serverIn, serversWith } from './roster.js'
 import {
   differingKeys,
@@ -30,7 +30,7 @@ import { checksumOfValues, settingsIn, STAMP, stampIn, stampOf } from './zoo-cfg
 
 /** Returns the servers that the directory knows. It needs no lock, because commands replace each file atomically. */
 export const readEnsemble = async (host: Pick<FolderHost, 'files'>, out: string): Promise<Outcome<ExistingEnsemble>> =>
-  map(({ ensemble }: Source) => ensemble)(chain(sourceIn)(await readContents(host.files, out)))
+  map(({ ensemble }: Source) => ensemble)(chain(sourceIn)(await readContents(host.files, out).catch(refuseFailure)))
 
 /** Returns the source with all edits. Pure. */
 export const sourceIn = (contents: Contents): Outcome<Source> => {

@@ -1,5 +1,6 @@
 /** Why a command has not changed the directory of `zab init`. */
 import { type Either, left } from 'fp-ts/lib/Either.js'
+import { showDamage, StorageFailure } from '../../storage/error.js'
 
 export interface FolderRefusal {
   /**
@@ -29,3 +30,12 @@ export type Outcome<A> = Either<FolderRefusal, A>
 
 /** Returns a refusal. */
 export const refuse = (code: FolderRefusal['code'], message: string): Outcome<never> => left({ code, message })
+
+/** Turns a failed file operation into a refusal. Storage's own remedies are about a server's data directory. */
+export const refuseFailure = (error: unknown): Outcome<never> => {
+  if (!(error instanceof StorageFailure) || error.error.kind !== 'Io') throw error
+  return refuse(
+    'io',
+    `${showDamage(error.error)}. Check the path, its permissions and its disk, and repeat this command`,
+  )
+}

@@ -8,7 +8,7 @@ import type { ServerId } from '../../core/configuration.js'
 import type { Files } from '../../host/host.js'
 import type { Lock } from '../../host/lock.js'
 import { sleep } from '../../host/runtime/wait.js'
-import { showDamage, StorageFailure } from '../../storage/error.js'
+import { StorageFailure } from '../../storage/error.js'
 import { removeDurably, replaceFile, temporaryOf, withFile } from '../../storage/file-operations.js'
 import { blocksIn, type Contents, folderIdsIn } from './contents.js'
 import { derive, describeChanges, type Write } from './derive.js'
@@ -67,15 +67,6 @@ const tryLock = (host: FolderHost, out: string): Promise<Lock | undefined> =>
     if (error instanceof StorageFailure && error.error.kind === 'Locked') return undefined
     throw error
   })
-
-/** Turns a failed file operation into a refusal. Storage's own remedies are about a server's data directory. */
-export const refuseFailure = (error: unknown): Outcome<never> => {
-  if (!(error instanceof StorageFailure) || error.error.kind !== 'Io') throw error
-  return refuse(
-    'io',
-    `${showDamage(error.error)}. Check the path, its permissions and its disk, and repeat this command`,
-  )
-}
 
 /** Writes the source and everything that follows from it. The caller holds the lock, and has read `contents` under it. */
 export const writePlan = async (host: FolderHost, contents: Contents, plan: Plan): Promise<Outcome<Written>> => {
