@@ -42,7 +42,7 @@ export class Machine {
     return join(this.root, file)
   }
 
-  /** Runs each line as root, and returns the output of the last. `systemctl` starts the server under the unit's restrictions. */
+  /** Runs each line as root with a strict umask, and returns the last output. `systemctl` applies the unit's restrictions. */
   async run(script: string): Promise<string> {
     let output = ''
     for (const line of script.trim().split(/\n\s*/))
@@ -60,7 +60,7 @@ export class Machine {
       ...this.host.wrapper,
       'sh',
       '-ec',
-      `${mounts}\n${line}`,
+      `${mounts}\numask 027\n${line}`,
       this.root,
     ]
     const { status, stderr, stdout } = spawnSync(program, args, {

@@ -75,7 +75,7 @@ export const showInstallation = (location: ServerLocation, layout: Layout, maySt
     return [`Server ${id}: copy ${folder} to the same path on ${host}, and create ${dataDir} there.`, ...starting]
   // These commands also work on a host that has an older folder.
   const commands = [
-    INSTALL_PACKAGE,
+    `command -v zab || ${INSTALL_PACKAGE}`,
     `id zab || useradd --system --home-dir ${dataDir} --shell /usr/sbin/nologin zab`,
     `install -d -o zab -g zab -m 0700 ${place} ${dataDir}`,
     `install -o zab -g zab -m 0600 server.${id}/* ${place} && rm -r server.${id}`,
