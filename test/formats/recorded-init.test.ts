@@ -1,9 +1,11 @@
 /** The directories that earlier builds of `zab init` wrote still open, and a change of their format needs a new recording. */
 import { createPrivateKey, X509Certificate } from 'node:crypto'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { parse } from '../../src/configuration/zoo-cfg.js'
+import { valuesIn } from '../../src/operator/folders/settings.js'
+import { STAMP, stampIn, stampOf } from '../../src/operator/folders/zoo-cfg.js'
 import { parseProperties } from '../../src/service/configuration/properties.js'
 import { readClientFile } from '../../tools/cli/client/client-file.js'
 import { addInit } from '../../tools/cli/commands/init.js'
@@ -20,17 +22,22 @@ const textOf = (...names: readonly string[]): string => readFileSync(join(...nam
 
 const settingsOf = (out: string, id: number) => value(parse(textOf(out, `server.${id}/zoo.cfg`), 'zoo.cfg')).settings
 
+/** The test's own changes of paths and ports must not count as the operator's edits. */
+const restamped = (text: string): string => {
+  const { roster, settings } = stampOf(text)
+  return text.replace(new RegExp(`${STAMP}.*`), `${STAMP} ${settings} ${roster}`)
+}
+
 /** Moves a recorded directory to a temporary path and to free client ports, and the clock to the day after its creation. */
 const install = async (commit: string): Promise<{ readonly out: string; readonly hosts: readonly string[] }> => {
   const out = copyOf(commit, 'init')
   const ports = await freePorts(IDS.length)
-  for (const file of filesBelow(out).filter((name) => /\.(cfg|properties)$/.test(name))) {
-    const text = textOf(out, file).replaceAll(join(WORK, 'ensemble'), out)
-    writeFileSync(
-      join(out, file),
-      text.replaceAll(/\b2281([123])\b/g, (_, id: string) => String(ports[Number(id) - 1])),
-    )
-  }
+  const moved = (text: string): string =>
+    text
+      .replaceAll(join(WORK, 'ensemble'), out)
+      .replaceAll(/\b2281([123])\b/g, (_, id: string) => String(ports[Number(id) - 1]))
+  for (const file of filesBelow(out).filter((name) => /\.(cfg|properties|json)$/.test(name)))
+    writeFileSync(join(out, file), restamped(moved(textOf(out, file))))
   const { validFrom } = new X509Certificate(textOf(out, 'authority/certificate.pem'))
   vi.useFakeTimers({ toFake: ['Date'], now: Date.parse(validFrom) + 86_400_000 })
   onTestFinished(() => void vi.useRealTimers())
@@ -51,6 +58,7 @@ describe.each(commitsWith('init'))('the directory of %s', (commit) => {
     const text = textOf(recorded(commit, 'init'), `server.${id}/zoo.cfg`)
     const { settings, warnings } = value(parse(text, 'zoo.cfg'))
     expect(warnings).toEqual([])
+    expect([undefined, stampOf(text)]).toContainEqual(stampIn(text))
     expect(settings.ensemble.members.map(({ quorumPort }) => quorumPort)).toEqual([28881, 28882, 28883])
     expect(text).toContain(`\nensembleId=${settings.ensembleId}\n`)
     expect(text).toContain(`\nsessionSecrets=${settings.sessionSecrets?.reveal()}\n`)
@@ -70,6 +78,23 @@ describe.each(commitsWith('init'))('the directory of %s', (commit) => {
       expect(renewed.verify(authority.publicKey)).toBe(true)
       expect(renewed.checkPrivateKey(createPrivateKey(textOf(out, store)))).toBe(true)
     }
+  })
+
+  it('keeps every setting through a migration, after which the source alone gives the folders', async () => {
+    const { out } = await install(commit)
+    const valuesOf = (id: number) => Object.fromEntries(valuesIn(textOf(out, `server.${id}/zoo.cfg`)))
+    for (const id of IDS) appendFileSync(join(out, `server.${id}/zoo.cfg`), `snapCount=500\nmaxClientCnxns=${id}\n`)
+    const [before, password] = [IDS.map(valuesOf), textOf(out, 'clients/admin.password')]
+    await init('--upgrade', '--out-dir', out)
+    expect(IDS.map(valuesOf)).toEqual(before.map((values) => ({ ...values, reconfigEnabled: 'true' })))
+    expect(textOf(out, 'server.2/server.pem')).toBe(textOf(recorded(commit, 'init'), 'server.2/server.pem'))
+    for (const name of ['clients', ...IDS.map((id) => `server.${id}`)]) rmSync(join(out, name), { recursive: true })
+    await init('--renew', '--out-dir', out)
+    expect(IDS.map(valuesOf)).toEqual(
+      before.map((values) => ({ ...values, reconfigEnabled: 'true', 'db.autocreate': 'false' })),
+    )
+    expect(textOf(out, 'clients/admin.password')).toBe(password)
+    expect(value(readClientFile(join(out, 'clients/admin.properties'))).servers?.split(',')).toHaveLength(IDS.length)
   })
 
   it('passes its secrets on to a new server with --for-restore', async () => {

@@ -12,6 +12,7 @@ import { createEnsemble } from '../../../src/operator/folders/create.js'
 import type { FolderHost } from '../../../src/operator/folders/host.js'
 import type { LiveMembers } from '../../../src/operator/folders/roster.js'
 import { parseServerSpecs } from '../../../src/operator/folders/server-specs.js'
+import { STAMP } from '../../../src/operator/folders/zoo-cfg.js'
 import { secret } from '../../../src/service/secret.js'
 import { reportedIdOf, sessionKeysOf } from '../../../src/service/session-key.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
@@ -113,6 +114,18 @@ export class Workstation {
 
   async remove(...directories: readonly string[]): Promise<void> {
     for (const name of directories) await this.disk.removeDirectory(join(OUT, name))
+  }
+
+  /** Makes the folders look like those that release 0.1.0 writes. */
+  dropStamps(): void {
+    for (const name of this.folderIds().map((id) => `server.${id}/zoo.cfg`))
+      this.write(name, this.read(name).replace(new RegExp(`${STAMP}.*\n`), ''))
+  }
+
+  /** Makes the whole directory look like one of release 0.1.0. */
+  async dropSource(): Promise<void> {
+    await this.remove('source')
+    this.dropStamps()
   }
 
   /** Returns the ids of the folders that have a file. */

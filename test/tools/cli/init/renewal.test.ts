@@ -3,6 +3,7 @@ import { X509Certificate } from 'node:crypto'
 import { cpSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
+import { pemBlocksIn } from '../../../../src/configuration/pem-blocks.js'
 import { addInit } from '../../../../tools/cli/commands/init.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
 import { runCommand } from '../../../support/run-command.js'
@@ -15,6 +16,11 @@ it('renews all certificates after the certificate authority is replaced', { tags
   const { publicKey } = new X509Certificate(readFileSync(join(next, 'authority/certificate.pem')))
   for (const file of ['server.1/server.pem', 'clients/admin.pem', 'clients/program.pem'])
     expect(new X509Certificate(readFileSync(join(ensemble, file))).verify(publicKey), file).toBe(true)
+  const trusted = () => pemBlocksIn('', readFileSync(join(ensemble, 'server.1/authority.pem'), 'utf8'))
+  expect(trusted()).toHaveLength(2)
+  cpSync(join(next, 'authority/certificate.pem'), join(ensemble, 'source/trusted.pem'))
+  await runCommand(addInit, ['init', '--renew', '--out-dir', ensemble])
+  expect(trusted()).toEqual([readFileSync(join(next, 'authority/certificate.pem'), 'utf8')])
 })
 
 it('staggers expiry dates so that server certificates expire first, and reports the earliest date', async () => {
