@@ -13,6 +13,8 @@ export interface Settings {
   readonly enforcesQuotas: boolean
   /** The maximum total size of one session's ephemeral paths, including a 4-byte length prefix per path. */
   readonly ephemeralLimitBytes: number
+  /** The maximum size of a multiRead's result: its data, and 20 bytes per child name. Apache ZooKeeper has none. */
+  readonly multiReadBytes: number
 }
 
 /** The session, identities and zxid with which an operation executes. */

@@ -1,5 +1,5 @@
 /** The operations of the sequential model that few applications use. The common ones are in operations.ts. */
-import type { SetAclRequest } from '../../src/service/request.js'
+import type { MultiReadOperation, SetAclRequest } from '../../src/service/request.js'
 import { hasPermission, normalizeAcl, withoutDigests } from './access.js'
 import type { Context } from './context.js'
 import { ANY_VERSION, deleteError, hasVersion, orRoot, read, remove } from './operations.js'
@@ -7,7 +7,7 @@ import { isHiddenUsage, withUsage } from './quotas.js'
 import type { Result } from './result.js'
 import { failed } from './result.js'
 import type { Tree } from './tree.js'
-import { isDeletable, isValid, statOf } from './tree.js'
+import { isDeletable, isValid, lengthOf, statOf } from './tree.js'
 
 /** Replaces a node's ACL. Requires the admin permission and a matching ACL version, which wraps as a 32-bit integer. */
 export const setAcl = (tree: Tree, context: Context, { path, acl, version }: SetAclRequest): Result => {
@@ -61,4 +61,17 @@ export const countDescendants = (tree: Tree, context: Context, path: string): Re
 export const getEphemerals = (tree: Tree, { session }: Context, prefix: string): Result => {
   const isWanted = (path: string): boolean => prefix.trim() === '' || path.startsWith(prefix)
   return { error: 'OK', children: tree.ownedBy(session).filter(isWanted).sort() }
+}
+
+/** A server estimates the size of a child's name instead of measuring it. */
+const BYTES_PER_NAME = 20
+
+/** Executes several reads, which succeed or fail independently. All fail if their results are too large together. */
+export const multiRead = (tree: Tree, context: Context, operations: readonly MultiReadOperation[]): Result => {
+  const results = operations.map((each) => read(tree, context, each))
+  const bytes = results.reduce(
+    (sum, { data, children = [] }) => sum + lengthOf(data) + BYTES_PER_NAME * children.length,
+    0,
+  )
+  return bytes > context.multiReadBytes ? failed('MARSHALLINGERROR') : { error: 'OK', results }
 }

@@ -11,11 +11,11 @@ import type { SessionId } from '../../src/service/session.js'
 import type { Identities } from './access.js'
 import type { Context, Settings } from './context.js'
 import { multi, read, remove, write } from './operations.js'
-import { countDescendants, deleteContainer, getAcl, getEphemerals, setAcl } from './rare-operations.js'
+import { countDescendants, deleteContainer, getAcl, getEphemerals, multiRead, setAcl } from './rare-operations.js'
 import type { Result } from './result.js'
 import { failed } from './result.js'
 import type { Tree } from './tree.js'
-import { makeTree, undo } from './tree.js'
+import { makeTree, NO_OWNER, undo } from './tree.js'
 
 /** A request that the model executes. `op` is the name of ZooKeeper's opcode. */
 export type Operation = WriteRequest | ReadRequest
@@ -44,7 +44,7 @@ export interface Service {
 
 /**
  * The server settings that affect results. By default, TTL nodes and hard quotas are enabled, the scheme `sasl` is
- * disabled, and ephemeral paths have no limit.
+ * disabled, and neither ephemeral paths nor a multiRead have a limit.
  *
  * @interface
  */
@@ -53,10 +53,12 @@ export type ServiceOptions = Partial<Settings>
 /** Creates a sequential model that contains only the root and the `/zookeeper` subtree, and has no sessions. */
 export const createService = ({
   ephemeralLimitBytes = Infinity,
+  multiReadBytes = Infinity,
   hasExtendedTypes = true,
   hasSasl = false,
   enforcesQuotas = true,
 }: ServiceOptions = {}): Service => {
+  const settings: Settings = { ephemeralLimitBytes, multiReadBytes, hasExtendedTypes, hasSasl, enforcesQuotas }
   const tree = makeTree()
   const sessions = new Set<SessionId>()
   const state: State = { tree, sessions }
@@ -70,7 +72,7 @@ export const createService = ({
   let changeCount = 0
   return {
     execute: (session, operation, zxid = { epoch: 1, counter: changeCount + 1 }, ids = 'everything') => {
-      const context = { session, ids, zxid, ephemeralLimitBytes, hasExtendedTypes, hasSasl, enforcesQuotas }
+      const context = { session, ids, zxid, ...settings }
       const mark = tree.log.length
       const result = execute(state, context, operation)
       if (tree.log.length > mark) changeCount += 1
@@ -100,7 +102,7 @@ const execute = (state: State, context: Context, operation: Operation): Result =
     case 'getChildren2':
       return read(tree, context, operation)
     case 'multiRead':
-      return { error: 'OK', results: operation.operations.map((each) => read(tree, context, each)) }
+      return multiRead(tree, context, operation.operations)
     case 'getACL':
       return getAcl(tree, context, operation.path)
     case 'getAllChildrenNumber':
@@ -112,14 +114,24 @@ const execute = (state: State, context: Context, operation: Operation): Result =
       sessions.add(session)
       return { error: 'OK' }
     default: {
-      // The leader deletes expired containers and TTL nodes with the session id 0.
-      const isLeadersOwn = session === 0n && operation.op === 'deleteContainer'
+      const isLeadersOwn = session === 0n && isCleanup(tree, operation)
       return isLeadersOwn || sessions.has(session) ? executeWrite(state, context, operation) : failed('SESSIONEXPIRED')
     }
   }
 }
 
 type SessionWrite = Exclude<WriteRequest, { readonly op: 'createSession' }>
+
+/**
+ * Returns whether the leader may make this write by itself, with the session id 0. It deletes expired containers and TTL
+ * nodes, and the ephemeral nodes of a closing session that has too many for one transaction (SESS-1).
+ */
+const isCleanup = (tree: Tree, operation: SessionWrite): boolean =>
+  operation.op === 'multi'
+    ? operation.operations.every(
+        ({ op, path }) => op === 'delete' && (tree.get(path)?.ephemeralOwner ?? NO_OWNER) !== NO_OWNER,
+      )
+    : operation.op === 'deleteContainer'
 
 /** Executes a write of an open session. Closing the session also deletes its ephemeral nodes. */
 const executeWrite = ({ tree, sessions }: State, context: Context, operation: SessionWrite): Result => {

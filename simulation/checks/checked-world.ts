@@ -9,6 +9,7 @@ import { checkFuzzyReplay } from './fuzzy-replay.js'
 import { checkHolders } from './holders.js'
 import type { Checks } from './invariants/checks.js'
 import { makeChecks } from './invariants/checks.js'
+import { modelSettingsOf } from './model-settings.js'
 import { checkRestoration } from './restoration.js'
 import { historyOf } from '../world/clients/client-log.js'
 import { commitsOf } from './commits.js'
@@ -16,7 +17,7 @@ import { makeDisk } from '../world/disks/disk.js'
 import { initialWrites } from '../world/ensemble-age.js'
 import type { Program } from '../world/machines/node.js'
 import type { WorldOptions } from '../world/options.js'
-import { isReconfigurable, votersOf } from '../world/options.js'
+import { configOf, isReconfigurable, votersOf } from '../world/options.js'
 import { quorumPredicateOf } from '../world/quorums.js'
 import { makeRandom } from '../world/random.js'
 import { checkService } from './service/service-checks.js'
@@ -24,13 +25,16 @@ import type { WorldHooks } from '../world/world-hooks.js'
 import type { World, WorldView } from '../world/world.js'
 import { makeWorld } from '../world/world.js'
 
+type Clients = Parameters<typeof historyOf>[0]
+
 /** A world, and the facts that only its checkers can derive. */
 export interface CheckedWorld extends World {
   /** Returns the committed sequence so far. */
   readonly committed: Checks['committed']
   /** Returns the committed transactions in the form that the client history uses. */
   readonly commits: () => readonly Commit[]
-  readonly history: () => History
+  /** Returns what the clients have observed, with the commits and the servers' settings. Defaults to the world's clients. */
+  readonly history: (clients?: Clients) => History
   /**
    * Returns whether a fault still has effects or a member has yet to rejoin. Always false if progress budgets are
    * disabled.
@@ -61,15 +65,17 @@ export const makeCheckedWorld = (options: WorldOptions, program: Program = serve
     budgets,
   ]
   const world = unstarted.start(hooks.filter((each) => each !== undefined))
-  const commits = (): readonly Commit[] => {
-    const reconfigurationRequests = world.clients.flatMap(({ log }) => log.reconfigurations())
+  const commits = (clients: Clients = world.clients): readonly Commit[] => {
+    const reconfigurationRequests = clients.flatMap(({ log }) => log.reconfigurations())
     return commitsOf(checks.committed(), reconfigurationRequests)
   }
+  const [first = 1] = world.servers
+  const settings = modelSettingsOf(configOf(options, first, 0))
   return {
     ...world,
     committed: checks.committed,
     commits,
-    history: () => historyOf(world.clients, commits()),
+    history: (clients = world.clients) => ({ ...historyOf(clients, commits(clients)), settings }),
     isRecovering: () => budgets?.isRecovering() === true,
     checkReplay: (replay = apply) =>
       checkFuzzyReplay({ replay, random: makeRandom(options.seed), report: view.report }, checks.committed()),

@@ -19,7 +19,7 @@ export const commitsOf = (entries: readonly Entry<Transaction>[], excluded: read
 
 /**
  * Converts one entry to at most one commit. A transaction with xid 0 answers no client request, so it is omitted unless
- * it creates or closes a session, or deletes an expired container or TTL node.
+ * it creates or closes a session, or deletes an expired container, a TTL node or a closing session's ephemeral nodes.
  */
 export const commitOf = ({ zxid, transaction }: Entry<Transaction>): readonly Commit[] => {
   const { sessionId: session, cxid: xid, record } = transaction
@@ -30,6 +30,12 @@ export const commitOf = ({ zxid, transaction }: Entry<Transaction>): readonly Co
   // The sequential model skips a refused commit, because it does not track which server owns a session.
   if (isClientRequest) return [isMoved(record) ? { ...commit, isRefused: true } : commit]
   if (record.type === 'deleteContainer') return [{ ...commit, internal: { op: 'deleteContainer', path: record.path } }]
+  if (record.type === 'multi') {
+    const operations = record.records.flatMap((each) =>
+      each.type === 'delete' ? [{ op: 'delete', path: each.path, version: -1 } as const] : [],
+    )
+    return operations.length === 0 ? [] : [{ ...commit, internal: { op: 'multi', operations } }]
+  }
   // A close without a client request is a session expiry. `internal` supplies the operation that no client recorded.
   return record.type === 'closeSession' ? [{ ...commit, internal: { op: 'closeSession' } }] : []
 }

@@ -1,19 +1,14 @@
-/**
- * Builds and checks the client history of a simulated ensemble. Clients may use features that the checker does not
- * model.
- */
+/** Checks the client history of a simulated ensemble. Clients may use features that the checker does not model. */
 import { showAcl } from '../../src/client/acl-text.js'
 import { OPEN } from '../../src/service/acl.js'
 import { isLocal } from '../../src/service/path.js'
 import type { MultiOperation } from '../../src/service/request.js'
 import { checkWithZxids } from '../../model/consistency/check.js'
-import type { Commit, History } from '../../model/consistency/history/history.js'
-import { requestKey, showCall, showEvent } from '../../model/consistency/history/history.js'
+import type { History } from '../../model/consistency/history/history.js'
+import { showCall, showEvent } from '../../model/consistency/history/history.js'
 import type { Verdict } from '../../model/consistency/verdict.js'
 import { inconclusive } from '../../model/consistency/verdict.js'
 import type { Operation } from '../../model/sequential/service.js'
-import { historyOf } from '../world/clients/client-log.js'
-import type { SimulatedTransport } from './simulated-transport.js'
 
 /** A clause or property that the servers violated. It is a bug in this package. */
 export interface RunViolation {
@@ -44,18 +39,6 @@ export const runVerdictOf = (verdict: Verdict): RunVerdict => {
       return { kind, clause, what, evidence: [...calls.map(showCall), ...events.map(showEvent)] }
     }
   }
-}
-
-/**
- * Returns the client history with its commit log. Omits reconfiguration requests and the error transactions that they
- * produce.
- */
-export const recordedHistory = (clients: readonly SimulatedTransport[], commits: readonly Commit[]): History => {
-  const omitted = new Set(clients.flatMap(({ log }) => log.reconfigurations()))
-  return historyOf(
-    clients,
-    commits.filter(({ session, xid }) => !omitted.has(requestKey(session, xid))),
-  )
 }
 
 /** Returns the features that this operation uses but the history checker does not model. */

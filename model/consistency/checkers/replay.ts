@@ -31,7 +31,7 @@ export interface AppliedWrite extends CommittedWrite {
  * zxids. A final pass without a write runs the remaining reads.
  */
 export const checkReplay = (history: History): Verdict => {
-  const service = createService()
+  const service = createService(history.settings)
   const reads = checkable(history.calls)
     .filter((call) => !isWrite(call))
     .sort(byZxid)
@@ -62,7 +62,7 @@ export const appliedWrites = (history: History): readonly AppliedWrite[] => {
       .filter(isWrite)
       .sort(byZxid)
       .map((call) => ({ ...call, zxid: call.outcome.zxid, call, result: call.outcome.result }))
-  const service = createService()
+  const service = createService(history.settings)
   return committedWrites(history).map((write) => ({
     ...write,
     result: service.execute(write.session, write.operation, write.zxid),

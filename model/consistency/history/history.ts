@@ -21,6 +21,7 @@ import type { WatchEventType } from '../../../src/service/response.js'
 import type { SessionId } from '../../../src/service/session.js'
 import { showSessionId } from '../../../src/service/session.js'
 import type { PartialResult } from '../../sequential/result.js'
+import type { Settings } from '../../sequential/context.js'
 import type { Operation } from '../../sequential/service.js'
 import { showResult } from '../../sequential/result.js'
 
@@ -148,6 +149,8 @@ export interface History {
   readonly ends?: readonly SessionEnd[]
   /** The full commit log in zxid order, if available. It shows whether each indeterminate write took effect. */
   readonly commits?: readonly Commit[]
+  /** The servers' settings and limits, under which `commits` are replayed. Defaults to those of `createService`. */
+  readonly settings?: Settings
 }
 
 export type CompletedCall = Call & { readonly outcome: Extract<CallOutcome, { readonly kind: 'ok' }> }

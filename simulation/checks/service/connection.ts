@@ -15,7 +15,7 @@ import { digestIdOf, SUPER_CREDENTIAL } from '../../world/service-profile.js'
 import type { ModelReplica, ReceivedRequest } from './replica.js'
 import { changesOf, errorOf } from './replica.js'
 import type { ObservedStep } from './step.js'
-import { expectEqual, sumOf } from './step.js'
+import { expectEqual } from './step.js'
 import { WatchModel } from './watches.js'
 import { SASL_USER, saslTokens } from '../../world/sasl-logins.js'
 
@@ -114,7 +114,7 @@ export class ConnectionCheck {
       case 'multiRead':
         if (this.hasPendingWriteUpTo(reply.zxid))
           step.report('SESS-5', `${request.op} sees a write that was sent later on the same connection`)
-        return this.read(step, replica, request)
+        return this.read(replica, request)
       case 'addWatch':
       case 'checkWatches':
       case 'removeWatches':
@@ -151,20 +151,8 @@ export class ConnectionCheck {
     return this.pending.some(({ outcome }) => outcome?.zxid !== undefined && !Zxids.isAfter(outcome.zxid, zxid))
   }
 
-  /** Returns the expected result of a read, and registers its watch. An oversized multiRead must fail. */
-  private read({ config }: ObservedStep, replica: ModelReplica, request: ReadRequest): Result {
-    // Estimate the size of a multiRead's response from the data and child names that it returns.
-    const bytes = sumOf(request.op === 'multiRead' ? request.operations : [], ({ op, path }) => {
-      const { stat } = replica.service.execute(
-        this.session,
-        { op: 'getData', path, watch: false },
-        Zxids.ZERO,
-        this.ids,
-      )
-      const { dataLength = 0, childCount = 0 } = stat ?? {}
-      return op === 'getData' ? dataLength : BYTES_PER_NAME * childCount
-    })
-    if (bytes > config.limits.multiReadBytes) return { error: 'MARSHALLINGERROR' }
+  /** Returns the expected result of a read, and registers its watch. */
+  private read(replica: ModelReplica, request: ReadRequest): Result {
     const result = replica.service.execute(this.session, request, Zxids.ZERO, this.ids)
     // A failed read sets no watch, except that `exists` can watch for the creation of a missing node.
     const canWatch = result.error === 'OK' || (request.op === 'exists' && result.error === 'NONODE')
@@ -209,9 +197,6 @@ const checkTimestamps = (step: ObservedStep, replica: ModelReplica, { body }: Re
     if ('stat' in part)
       expectEqual(step, 'SM-1', `times in the ${subject}`, part.stat, { ...part.stat, ...replica.timesOf(part.stat) })
 }
-
-/** The size in bytes that is charged against `multiReadBytes` for each child name. */
-const BYTES_PER_NAME = 20
 
 /**
  * Checks the audit entries in `effect`, which follows the response to a write. Each change needs one entry. A failed

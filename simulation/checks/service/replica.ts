@@ -16,6 +16,7 @@ import type { Identities } from '../../../model/sequential/access.js'
 import type { NodeStat, Result } from '../../../model/sequential/result.js'
 import type { Service } from '../../../model/sequential/service.js'
 import { createService } from '../../../model/sequential/service.js'
+import { modelSettingsOf } from '../model-settings.js'
 
 /** A watch event that a write causes. `acl` decides which connections may receive it. */
 export interface ModelEvent {
@@ -59,10 +60,10 @@ export class ModelReplica {
   private position = 0
 
   constructor(
-    { service: { hasExtendedTypes, enforcesQuotas }, ephemeralLimitBytes }: ServerConfig,
+    config: ServerConfig,
     private readonly history: OrderedWrite[],
   ) {
-    this.service = createService({ hasSasl: true, hasExtendedTypes, enforcesQuotas, ephemeralLimitBytes })
+    this.service = createService(modelSettingsOf(config))
   }
 
   /** Applies the history up to `zxid`, and returns the newly applied writes. */

@@ -26,7 +26,7 @@ import type {
 import { requestKey } from '../../../model/consistency/history/history.js'
 import { operationOf, resultOf } from './result.js'
 
-type Recorded = Required<Omit<History, 'ends' | 'commits'>>
+type Recorded = Required<Omit<History, 'ends' | 'commits' | 'settings'>>
 
 /** A sent request. Its outcome is unknown until the response arrives. */
 export type SentRequest = Omit<Call, 'operation' | 'outcome'> & { readonly request: Request; outcome: CallOutcome }

@@ -189,6 +189,16 @@ describe('the sequential service model', () => {
     expect(new TextDecoder().decode(execute(stats, 99).data ?? undefined)).toBe('count=3,bytes=6')
   })
 
+  it.each([
+    ['/ephemeral', 'OK'],
+    ['/persistent', 'SESSIONEXPIRED'],
+  ])("answers the leader's own deletion of %s with %s", (path, error) => {
+    const service = createService()
+    service.execute(7n, { op: 'createSession', timeoutMs: 1000 })
+    for (const operation of [create('/ephemeral', 1), create('/persistent')]) service.execute(7n, operation)
+    expect(service.execute(0n, { op: 'multi', operations: [{ op: 'delete', path, version: -1 }] }).error).toBe(error)
+  })
+
   it('compares results by value and ignores the order of children', () => {
     expect(matchesResult({ error: 'OK', data: bytes }, { error: 'OK', data: Uint8Array.of(1, 2) })).toBe(true)
     expect(matchesResult({ error: 'OK', data: bytes }, { error: 'OK', data: null })).toBe(false)

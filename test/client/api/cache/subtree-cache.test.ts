@@ -18,7 +18,8 @@ interface Fixture {
 
 type Program = (fixture: Fixture) => Promise<void>
 
-const simulate = async (program: Program): Promise<Ensemble> => {
+/** Also checks that the model accepts the cache's requests. */
+const scenario = async (program: Program): Promise<void> => {
   const ensemble = createEnsemble({ sessionTimeoutMs: 20_000 })
   await ensemble.run(async () => {
     const writer = ensemble.client({ server: 3 })
@@ -26,12 +27,8 @@ const simulate = async (program: Program): Promise<Ensemble> => {
     await writer.create('/apple')
     await program({ ensemble, writer, client: ensemble.client({ server: 1 }) })
   })
-  return ensemble
+  expect(ensemble.verdict()).not.toMatchObject({ kind: 'Violation' })
 }
-
-/** Also checks that the model accepts the cache's requests. */
-const scenario = async (program: Program): Promise<void> =>
-  expect((await simulate(program)).verdict()).not.toMatchObject({ kind: 'Violation' })
 
 const INITIAL = { '/app': '', '/app/a': '', '/app/a/x': 'x' }
 const HIDDEN = [{ permissions: permission.ALL - permission.READ, id: { scheme: 'world', id: 'anyone' } }]
@@ -130,7 +127,7 @@ describe('the view', () => {
     }))
 
   it('holds nodes that together exceed the limit of a multiRead', () =>
-    simulate(async ({ writer, client }) => {
+    scenario(async ({ writer, client }) => {
       const data = new Uint8Array(1_000_000)
       for (let index = 0; index < 9; index++) await writer.create(`/app/a/x/${index}`, data)
       await using cache = await client.cache('/app/a/x')
