@@ -92,6 +92,14 @@ export type Fault = ImmediateFault & {
   readonly after?: number | undefined
 }
 
+/** One entry of {@link Ensemble.faults}. */
+export interface FaultEffect {
+  /** The fault as it was injected, without `phase` and `after`. */
+  readonly fault: ImmediateFault
+  /** The simulated time at which it took effect. */
+  readonly atMs: number
+}
+
 /**
  * The random faults with their relative frequencies. Writes with an unknown outcome cause most bugs in applications.
  * Apache ZooKeeper must be able to produce each fault, or a correct application would fail. The comments say how.

@@ -14,7 +14,15 @@ export type { Arbitraries, Scenario } from './arbitraries.js'
 export { arbitraries } from './arbitraries.js'
 export type { ClientOptions, Ensemble, EnsembleOptions, Listening } from './ensemble.js'
 export { createEnsemble } from './ensemble.js'
-export type { ClientFault, EnsembleFault, Fault, ImmediateFault, MessageFault, ProcessFault } from './fault.js'
+export type {
+  ClientFault,
+  EnsembleFault,
+  Fault,
+  FaultEffect,
+  ImmediateFault,
+  MessageFault,
+  ProcessFault,
+} from './fault.js'
 export type { Tree, TreeNode } from './report.js'
 export { withRerun } from './rerun.js'
 export type { RunVerdict, RunViolation } from './verdict.js'

@@ -7,7 +7,10 @@ import type { SessionId } from '../../src/service/session.js'
 import * as SortedMaps from '../../src/service/sorted-map.js'
 import type { Node } from '../../src/service/tree.js'
 import { find, statOf, subtree } from '../../src/service/tree.js'
+import { groupBy } from '../../model/consistency/lists.js'
 import { diagnose } from './diagnosis.js'
+import { excerptOf } from './excerpt.js'
+import type { ImmediateFault } from './fault.js'
 import { showFault } from './fault.js'
 import type { ClientRecord } from './gateway.js'
 import type { Committed } from './servers.js'
@@ -51,10 +54,19 @@ export const treeOf = ({ committed }: Simulation): Tree => {
 /** The first line of every report. */
 export const HEADING = 'Diagnosis:'
 
-/** Returns the report. Unless `isComplete`, it shortens the timeline and long lists. `hints` open its diagnosis. */
-export const reportOf = (simulation: Simulation, isComplete = false, hints: readonly string[] = []): string => {
-  const { world, injector, timeline } = simulation
+interface Failure {
+  readonly message: string
+  /** These lines open the diagnosis. */
+  readonly hints: readonly string[]
+}
+
+/** Returns the report. Unless `isComplete`, it shortens the timeline and long lists. */
+export const reportOf = (simulation: Simulation, isComplete = false, failure?: Failure): string => {
+  const { world, timeline } = simulation
+  const { message = '', hints = [] } = failure ?? {}
   const committed = simulation.committed()
+  const shown = isComplete ? timeline.steps : excerptOf(timeline.steps, committed, message)
+  const omissions = shown.length === timeline.steps.length ? [] : [ALL_STEPS]
   const list = (lines: readonly string[]): readonly string[] =>
     isComplete || lines.length <= MAX_LIST
       ? lines
@@ -63,20 +75,20 @@ export const reportOf = (simulation: Simulation, isComplete = false, hints: read
     lines.length === 0 ? [`${heading} none`] : [heading, ...lines.map((line) => `  ${line}`)]
   const unacknowledged = timeline.steps.filter((step) => hasSucceeded(resultOf(step, committed.results)))
   const showUnacknowledged = ({ atMs, client, text }: Step): string => `client ${client} at ${atMs} ms: ${text}`
-  // The random faults of `--chaos`, which have `onDue`, always include some that have not started.
-  const unused = [...injector.waiting].flatMap(({ fault, onDue }) => (onDue === undefined ? showFault(fault) : []))
   return [
     ...section(HEADING, [...hints, ...diagnose(simulation)]),
-    ...section('Requests and faults:', timelineLines(simulation, committed, isComplete)),
+    ...section('Requests and faults:', [...linesOf(shown, committed), ...omissions]),
     ...section('Writes that took effect without a response:', list(unacknowledged.map(showUnacknowledged))),
     ...section('Still waiting:', list(waitsIn(simulation))),
     ...section('Final tree:', list(nodesOf(committed).map(([path, node]) => `${path} ${showNode(simulation, node)}`))),
-    ...(unused.length === 0 ? [] : [`Faults that never started: ${list(unused).join(', ')}`]),
+    ...faultLines(simulation),
     `Servers: ${world.servers.map((id) => `${id} ${roleOf(world, id)}`).join(', ')}`,
   ].join('\n')
 }
 
 const MAX_LIST = 30
+
+const ALL_STEPS = "For the omitted steps, call ensemble.steps(), or the sandbox's GET /summary."
 
 /** Changes an error's message. The error keeps its identity, so that a test runner can still show its diff. */
 export const editMessage = (error: unknown, edit: (text: string) => string): Error => {
@@ -100,10 +112,10 @@ export const editMessage = (error: unknown, edit: (text: string) => string): Err
 
 // --- the timeline
 
-const timelineLines = ({ timeline }: Simulation, committed: Committed, isComplete: boolean): readonly string[] => {
-  const { steps } = timeline
-  const selected = isComplete || steps.length <= MAX_STEPS ? undefined : select(steps, committed)
-  const shown = steps.filter((step) => selected?.has(step) ?? true)
+/** Returns one line per step of the timeline. */
+export const stepsOf = ({ timeline, committed }: Simulation): readonly string[] => linesOf(timeline.steps, committed())
+
+const linesOf = (shown: readonly Step[], committed: Committed): readonly string[] => {
   const rows = shown.flatMap((step, position) => {
     const omitted = step.index - (shown[position - 1]?.index ?? -1) - 1
     const row = [`${step.atMs} ms`, step.client === undefined ? '' : `client ${step.client}`, showStep(step, committed)]
@@ -112,31 +124,23 @@ const timelineLines = ({ timeline }: Simulation, committed: Committed, isComplet
   return alignColumns('rll', rows)
 }
 
-/** A timeline of at most this many steps is shown in full. */
-const MAX_STEPS = 60
-const MAX_PER_KIND = 8
-/** A lost write is followed by a reconnection, perhaps a setWatches, and the program's reaction. */
-const STEPS_AFTER_LOSS = 4
-
-/** Selects the latest faults, losses and steps of each client, and the lost writes that took effect. */
-const select = (steps: readonly Step[], committed: Committed): ReadonlySet<Step> => {
-  const ofClient = (client: number | undefined): readonly Step[] => steps.filter((step) => step.client === client)
-  const lost = steps.filter(({ state }) => state.kind === 'lost' || state.kind === 'dropped')
-  const applied = steps.filter((step) => hasSucceeded(resultOf(step, committed.results)))
-  const withContext = (step: Step): readonly Step[] => {
-    const own = ofClient(step.client)
-    const index = own.indexOf(step)
-    return own.slice(Math.max(0, index - 1), index + 1 + STEPS_AFTER_LOSS)
+/** Says which faults took effect, and which still wait. */
+const faultLines = ({ injector }: Simulation): readonly string[] => {
+  const line = (heading: string, faults: readonly ImmediateFault[]): string => {
+    const counts = [...groupBy(faults, ({ kind }) => kind)].map(([kind, { length }]) => `${length} ${kind}`)
+    return `${heading} ${(faults.length <= MAX_FAULTS ? faults.map(showFault) : counts).join(', ') || 'none'}`
   }
-  const recentClients = [...new Set(steps.map(({ client }) => client).reverse())].slice(0, MAX_PER_KIND)
-  return new Set([
-    ...steps.filter(({ state }) => state.kind === 'fault').slice(-MAX_PER_KIND),
-    ...lost.slice(-MAX_PER_KIND),
-    // The first of these writes is often the cause, and the last ones are closest to the failure.
-    ...[...applied.slice(0, MAX_PER_KIND / 2), ...applied.slice(-MAX_PER_KIND / 2)].flatMap(withContext),
-    ...recentClients.flatMap((client) => ofClient(client).slice(-MAX_PER_KIND)),
-  ])
+  // The random faults of `--chaos`, which have `onDue`, always include some that have not started.
+  const unused = [...injector.waiting].flatMap(({ fault, onDue }) => (onDue === undefined ? fault : []))
+  const used = injector.effects.map(({ fault }) => fault)
+  return [
+    line('Faults that took effect:', used),
+    ...(unused.length === 0 ? [] : [line('Faults that never started:', unused)]),
+  ]
 }
+
+/** More faults are only counted by their kind. */
+const MAX_FAULTS = 6
 
 /** The report shows the latency of a response from this value on. */
 const SLOW_MS = 100

@@ -1,5 +1,6 @@
 /** The timeline of a run: the requests, events and faults at the clients' connections, in order. */
 import type { RequestResult } from '../../src/service/apply.js'
+import type { ErrorName } from '../../src/service/error.js'
 import { errorCode, errorNameOf } from '../../src/service/error.js'
 import type { Request } from '../../src/service/request.js'
 import type { MultiResult, Reply, ResponseBody } from '../../src/service/response.js'
@@ -20,13 +21,13 @@ export interface Step {
 
 export type StepState =
   | { readonly kind: 'fault' | 'event' | 'pending' }
-  | { readonly kind: 'answered'; readonly result: string; readonly afterMs: number }
+  | { readonly kind: 'answered'; readonly error: ErrorName; readonly result: string; readonly afterMs: number }
   /** The request never reached a server. */
   | { readonly kind: 'dropped' }
   /** The connection ended before the response. */
   | { readonly kind: 'lost' }
 
-/** The timeline keeps at least this many of the latest steps. */
+/** A bounded timeline keeps at least this many of the latest steps. */
 const LATEST_STEPS = 10_000
 /** It also keeps this many of the first steps and of the older lost writes, which often explain a failure. */
 const OLD_STEPS = 1000
@@ -35,11 +36,15 @@ export class Timeline {
   steps: Step[] = []
   private count = 0
 
-  constructor(private readonly nowMs: () => number) {}
+  /** @param isBounded whether to discard old steps, because the run may never end */
+  constructor(
+    private readonly nowMs: () => number,
+    private readonly isBounded: boolean,
+  ) {}
 
   /** Appends a step and returns it, so that the caller can complete a pending request. */
   add(kind: 'fault' | 'event' | 'pending' | 'dropped', client: number | undefined, text: string, key?: string): Step {
-    if (this.steps.length >= 2 * LATEST_STEPS) this.discardOldSteps()
+    if (this.isBounded && this.steps.length >= 2 * LATEST_STEPS) this.discardOldSteps()
     const step = { index: this.count, atMs: this.nowMs(), client, text: shorten(text, MAX_LINE), key, state: { kind } }
     this.count += 1
     this.steps.push(step)
@@ -61,10 +66,14 @@ export const resultOf = (
   results: ReadonlyMap<string, RequestResult>,
 ): RequestResult | undefined => (state.kind === 'answered' || key === undefined ? undefined : results.get(key))
 
-/** A failed multi reports its error in the body. */
+/** Returns the error of a response, or `OK`. A failed multi reports its error in the body. */
+export const errorOf = ({ error, body }: Pick<Reply, 'error' | 'body'>): ErrorName => {
+  const parts = body?.op === 'multi' ? body.results.flatMap((part) => (part.op === 'error' ? [part.error] : [])) : []
+  return errorNameOf(parts.find((each) => each !== errorCode.OK) ?? error)
+}
+
 export const hasSucceeded = (result: RequestResult | undefined): boolean =>
-  result?.error === errorCode.OK &&
-  (result.body?.op !== 'multi' || result.body.results.every(({ op }) => op !== 'error'))
+  result !== undefined && errorOf(result) === 'OK'
 
 const MAX_LINE = 200
 const MAX_DATA = 40

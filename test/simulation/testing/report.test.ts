@@ -2,6 +2,8 @@
 import { describe, expect, it } from 'vitest'
 import type { Client, Ensemble } from '../../../simulation/testing/index.js'
 import { createEnsemble } from '../../../simulation/testing/index.js'
+import { operation } from '../../../src/client/api/index.js'
+import { sized } from '../../support/campaign.js'
 
 const ignore = (): undefined => undefined
 
@@ -178,6 +180,67 @@ it('keeps an early lost write and its retry when it shortens a long timeline', a
   expect(linesWith(report, '/7 ')).toHaveLength(2)
   expect(linesWith(report, '/199 ')).toHaveLength(1)
   expect(report.split('\n').length).toBeLessThan(70)
+})
+
+describe('a long timeline', () => {
+  /** Returns a distinct name without digits. */
+  const nameOf = (index: number): string => `${index}`.replaceAll(/\d/g, (digit) => 'abcdefghij'.charAt(Number(digit)))
+  const times = (count: number, send: (name: string) => Promise<unknown>) =>
+    Promise.allSettled(Array.from({ length: count }, (_, index) => send(nameOf(index))))
+
+  it.each<readonly [string, (client: Client) => Promise<unknown>, string]>([
+    ['a refused write', (client) => client.create('/users'), 'create /users → NODEEXISTS'],
+    ['a failed multi', (client) => client.multi([operation.check('/users', 7)]), 'BADVERSION'],
+    ['a write to another folder', (client) => client.create('/other'), '/other'],
+    ['another kind of node', (client) => client.create('/users/me', '', { ephemeral: true }), '/users/me'],
+    ['a read with another result', (client) => client.exists('/users/nobody'), '/users/nobody'],
+  ])('keeps %s among hundreds of similar steps', async (_name, send, text) => {
+    const report = await failureOf(async (_ensemble, client) => {
+      const work = async (round: string): Promise<void> => {
+        await times(50, (name) => client.create(`/users/${round}${name}`))
+        await times(50, (name) => client.exists(`/users/${round}${name}`))
+        await times(5, () => client.multi([operation.check('/users', 0)]))
+      }
+      await client.create('/users')
+      await work('x')
+      await send(client).catch(ignore)
+      await work('y')
+    })
+    expect(linesWith(report, text)).toHaveLength(1)
+    expect(section(report, 'Requests').length).toBeLessThan(30)
+  })
+
+  it('keeps the steps at a path that the error names', async () => {
+    const report = await failureOf(async (_ensemble, client) => {
+      await times(100, (name) => client.create(`/${name}`))
+      throw new Error('a second owner has taken /fa.')
+    })
+    expect(linesWith(report, 'create /fa ')).toHaveLength(1)
+  })
+
+  // The full run exceeds the number of steps that the sandbox keeps.
+  it('is complete in steps()', async () => {
+    const [ensemble, batches, size] = [createEnsemble({ servers: 1 }), sized(1, 210), 100]
+    const client = ensemble.client()
+    await ensemble.run(async () => {
+      for (let count = 0; count < batches; count += 1) await times(size, (name) => client.exists(`/${name}`))
+    })
+    expect(ensemble.steps().filter((line) => line.includes('NONODE'))).toHaveLength(batches * size)
+  })
+})
+
+it('lists only the faults that took effect', async () => {
+  const ensemble = createEnsemble({ servers: 1 })
+  const client = ensemble.client()
+  const atMs = await ensemble.run(async () => {
+    await client.create('/a')
+    // No watch fires, the ensemble has no follower, the server runs, and the second drop finds no connection.
+    await ensemble.inject([{ kind: 'delayWatchEvent' }, { kind: 'isolateFollower' }, { kind: 'restart', server: 1 }])
+    await ensemble.inject([{ kind: 'dropClient' }, { kind: 'dropClient' }, { kind: 'loseRequest', after: 300 }])
+    return ensemble.nowMs()
+  })
+  expect(ensemble.faults()).toEqual([{ fault: { kind: 'dropClient' }, atMs }])
+  expect(ensemble.summary()).toMatch(/^[^:\n]*: dropClient\n[^:\n]*: delayWatchEvent, loseRequest$/m)
 })
 
 it('names a pending request and a fault that never started, but no password', async () => {

@@ -10,7 +10,10 @@ type Unchecked = 'sleep' | 'inject' | 'heal' | 'client' | 'run' | 'process' | 'l
 it('returns no zxid object from any member, and only results that JSON.stringify accepts', async () => {
   const ensemble = createEnsemble({ servers: 1 })
   const client = ensemble.client()
-  await ensemble.run(() => client.create('/lock', '', { ephemeral: true }))
+  await ensemble.run(async () => {
+    await client.create('/lock', '', { ephemeral: true })
+    await ensemble.inject({ kind: 'dropClient', client: client.sessionId })
+  })
   const results: Record<Exclude<keyof Ensemble, Unchecked>, unknown> = {
     servers: ensemble.servers,
     connectString: ensemble.connectString,
@@ -19,6 +22,8 @@ it('returns no zxid object from any member, and only results that JSON.stringify
     nowMs: ensemble.nowMs(),
     tree: ensemble.tree(),
     summary: ensemble.summary(),
+    steps: ensemble.steps(),
+    faults: ensemble.faults(),
     verdict: ensemble.verdict(),
     fingerprint: ensemble.fingerprint(),
   }
