@@ -2,7 +2,7 @@
 import { backupDirectoryOf } from '../../../src/admin/daily-backups.js'
 import type { Member } from '../../../src/core/configuration.js'
 import { hostPathsOf, locationOf } from '../../../src/operator/folders/layout.js'
-import { type ExistingEnsemble, serverIn, specOf } from '../../../src/operator/folders/roster.js'
+import { type ExistingEnsemble, type KnownServer, serverIn, specOf } from '../../../src/operator/folders/roster.js'
 import type { Changed } from '../../../src/operator/members/change-members.js'
 import { type Change, newcomerOf, removedBy } from '../../../src/operator/members/next-step.js'
 import { nameOf } from '../../../src/operator/members/refusal.js'
@@ -16,12 +16,12 @@ export const reportChanged = (change: Change, { directory, live, missed }: Chang
   const idsOf = (role: Member['role']) => members.filter((member) => member.role === role).map(({ id }) => id)
   const [voters, observers] = [idsOf('participant'), idsOf('observer')]
   const added = serverIn(directory, newcomerOf(change, live)?.id)
-  const removed = serverIn(directory, removedBy(change))?.member
+  const removed = serverIn(directory, removedBy(change))
   const text = [
     `Voters: ${voters.join(', ')}.${observers.length === 0 ? '' : ` Observers: ${observers.join(', ')}.`}`,
     `The folders in ${directory.out} list these members, and the client files list those that have served.`,
     ...(change.kind === 'Refresh' ? [] : ['Give your applications the addresses from zab.servers in those files.']),
-    ...(removed === undefined || members.some((member) => isSameAddress(member, removed))
+    ...(removed === undefined || members.some((member) => isSameAddress(member, removed.member))
       ? []
       : [describeRetirement(removed, directory)]),
     ...missed.map(describeMissed),
@@ -38,13 +38,15 @@ export const reportChanged = (change: Change, { directory, live, missed }: Chang
   return { text, facts, warning: change.kind === 'Refresh' ? undefined : checkTolerance(members) }
 }
 
-/** The host's name may be mistyped, or may lead to another server by now, so the operator checks the id first. */
-const describeRetirement = (removed: Member, directory: ExistingEnsemble): string => {
-  const { configuration, dataDir } = hostPathsOf(directory, removed.id)
-  const stop = directory.isForSystemd ? 'run systemctl disable --now zab' : 'stop it for good'
+/** Under systemd, all servers have the same paths, and a mistyped or reused name may lead to another server. */
+const describeRetirement = ({ home, member }: KnownServer, { isForSystemd }: ExistingEnsemble): string => {
+  const { configuration, dataDir } = hostPathsOf({ isForSystemd, out: home }, member.id)
+  const stop = isForSystemd
+    ? `check that ${configuration}/zoo.cfg there has serverId=${member.id}. Then run systemctl disable --now zab`
+    : 'stop it for good'
   return (
-    `If you have installed ${nameOf(removed)} and can reach it, check that ${configuration}/zoo.cfg there has serverId=${removed.id}. ` +
-    `Then ${stop}, and erase ${configuration}, ${dataDir}, ${backupDirectoryOf(dataDir)} and any other backup on that host.`
+    `If you have installed ${nameOf(member)} and can reach it, ${stop}, and erase ${configuration}, ${dataDir}, ` +
+    `${backupDirectoryOf(dataDir)} and any other backup on that host.`
   )
 }
 
