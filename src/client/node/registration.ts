@@ -116,7 +116,8 @@ const create = async (client: Client, { path, data, acl }: RegisteredNode, signa
   const options = { acl, signal, timeoutMs: Infinity }
   for (;;) {
     try {
-      return void (await client.create(path, data, { ...options, ephemeral: true }))
+      await client.create(path, data, { ...options, ephemeral: true })
+      return
     } catch (error) {
       if (isError(error, 'NODEEXISTS')) return
       if (!isError(error, 'NONODE')) throw error

@@ -43,10 +43,7 @@ export const runInSessions = async (
     await runOnce(open, work, shutdown).catch((error: unknown) => {
       if (!isInterruption(error, shutdown)) throw error
     })
-    await waitUnless(shutdown, (done) => {
-      const timer = nodeClock.setTimeout(done, Math.max(0, nextStartMs - nodeClock.nowMs()))
-      return () => nodeClock.clearTimeout(timer)
-    })
+    await waitForTime(nextStartMs, shutdown)
   }
 }
 
@@ -73,17 +70,30 @@ const runOnce = async (
   } finally {
     shutdown.removeEventListener('abort', stop)
     // Without a connection, `close` would leave the session's nodes and locks in the next run's way until the timeout.
-    if (client.state === 'connecting') await waitUnless(shutdown, (done) => void client.onStateChange(done))
+    if (client.state === 'connecting') await waitForNextState(client, shutdown)
     await client.close()
   }
 }
 
-/** Waits until `start` calls back, or the signal aborts. `start` may return a function that releases its resources. */
-const waitUnless = (signal: AbortSignal, start: (done: () => void) => (() => void) | undefined): Promise<void> =>
+const waitForTime = (atMs: number, signal: AbortSignal): Promise<void> =>
+  waitUnless(signal, (done) => {
+    const timer = nodeClock.setTimeout(done, Math.max(0, atMs - nodeClock.nowMs()))
+    return () => nodeClock.clearTimeout(timer)
+  })
+
+const waitForNextState = (client: Client, signal: AbortSignal): Promise<void> =>
+  waitUnless(signal, (done) => {
+    const subscription = new AbortController()
+    client.onStateChange(done, { signal: subscription.signal })
+    return () => subscription.abort()
+  })
+
+/** Waits until `start` calls back, or the signal aborts. `start` returns a function that releases its resources. */
+const waitUnless = (signal: AbortSignal, start: (done: () => void) => () => void): Promise<void> =>
   new Promise((resolve) => {
     if (signal.aborted) return resolve()
     const done = (): void => {
-      release?.()
+      release()
       signal.removeEventListener('abort', done)
       resolve()
     }

@@ -129,7 +129,7 @@ describe('after a connection loss', () => {
     scenario(async (ensemble, client) => {
       await client.update(PATH, increment)
       await ensemble.inject({ kind: 'loseResponse', client: 0 })
-      client.onStateChange((state) => state === 'connecting' && ensemble.inject({ kind: 'cutClient', client: 0 }))
+      client.onStateChange((state) => state === 'connecting' && void ensemble.inject({ kind: 'cutClient', client: 0 }))
       expect(await client.update(PATH, increment).catch(failureOf)).toBe('SESSIONEXPIRED unknown')
     }))
 

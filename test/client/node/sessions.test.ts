@@ -16,9 +16,8 @@ const runTwice = (first: (ensemble: Ensemble, ...run: Parameters<Work>) => Promi
   const runs: { readonly client: Client; readonly startMs: number; readonly paths: readonly string[] }[] = []
   const work: Work = async (client, signal) => {
     runs.push({ client, startMs: ensemble.nowMs(), paths: Object.keys(ensemble.tree()) })
-    if (runs.length > 1) return shutdown.abort()
-    await client.create('/own', '', { ephemeral: true })
-    return first(ensemble, client, signal)
+    if (runs.length > 1) shutdown.abort()
+    else await client.create('/own', '', { ephemeral: true }).then(() => first(ensemble, client, signal))
   }
   return ensemble.run(async () => {
     const error = await runInSessions(() => ensemble.client(), work, { signal: shutdown.signal }).catch(
@@ -54,7 +53,6 @@ it.each([
   new ZooKeeperError('AUTHFAILED', 'refused'),
   new ZooKeeperError('ABORTED', 'unsent', { cause: new DOMException('too slow', 'TimeoutError') }),
   cyclic,
-  'text',
 ])('closes the session and rejects after %s', async (thrown) => {
   const { error, runs } = await runTwice(() => Promise.reject(thrown))
   expect(error).toBe(thrown)

@@ -69,7 +69,9 @@ export const fuzzWorkload = <Recipe, History>(workload: Workload<Recipe, History
   const fuzz = (recipe: Recipe, numRuns: number, inspect: (history: History) => void): Promise<void> =>
     fc.assert(
       fc.asyncProperty(arbitraries(fc).scenario(), (scenario) =>
-        simulate(scenario, async (stage) => void inspect(await run(stage, recipe))),
+        simulate(scenario, async (stage) => {
+          inspect(await run(stage, recipe))
+        }),
       ),
       { numRuns, seed: SEED },
     )

@@ -4,7 +4,7 @@
  */
 import { ignoring } from '../../../src/client/api/retry.js'
 import type { Client, OpenSession, SessionId } from '../../../src/client/node/index.js'
-import { operation, register, runInSessions } from '../../../src/client/node/index.js'
+import { isError, operation, register, runInSessions } from '../../../src/client/node/index.js'
 import type { Stage, Workload } from './harness.js'
 
 interface Handle {
@@ -36,7 +36,10 @@ const INTERRUPTIONS = ['CONNECTIONLOSS', 'SESSIONEXPIRED', 'SESSIONMOVED', 'REQU
 const succeeds = (request: Promise<unknown>): Promise<boolean> =>
   request.then(
     () => true,
-    (error: unknown) => ignoring(...INTERRUPTIONS, 'NONODE', 'NODEEXISTS')(error) ?? false,
+    (error: unknown) => {
+      if (!isError(error, ...INTERRUPTIONS, 'NONODE', 'NODEEXISTS')) throw error
+      return false
+    },
   )
 
 /** Registers a path that an earlier process owns with the same data, and then deletes the node or its parent. */

@@ -135,7 +135,7 @@ const loop =
         const now = await client
           .sync()
           .then(read)
-          .catch(() => Promise.reject(error))
+          .catch(() => giveUp(error))
         if (wasApplied(error, data, node, now)) return data
       }
     }
