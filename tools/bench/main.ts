@@ -76,7 +76,7 @@ const defineCommand = (): Command =>
     .option('--starts <n>', 'number of cold starts per round', integerBetween(1, 100), 3)
     .option(
       '--nodes <n>',
-      'number of nodes for restart, catch-up, steady, cache and watch-failover (the last: at most 2,000)',
+      'number of nodes for restart, catch-up, steady, cache (at most 60,000) and watch-failover (at most 2,000)',
       integerBetween(1, 100_000_000),
       100_000,
     )

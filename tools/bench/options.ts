@@ -73,6 +73,12 @@ export const watchersOf = ({ sessions }: Pick<BenchSize, 'sessions'>): number =>
 export const watchesPerClientOf = ({ nodes }: Pick<BenchSize, 'nodes'>): number =>
   Math.min(nodes, MAX_WATCHES_PER_CLIENT)
 
+/** CuratorCache 5.4 omits the nodes that it finds while 65,535 of its requests are in flight. */
+const MAX_CACHED_LEAVES = 60_000
+
+/** Returns the number of leaves of the tree in the `cache` phase. */
+export const cachedLeavesOf = ({ nodes }: Pick<BenchSize, 'nodes'>): number => Math.min(nodes, MAX_CACHED_LEAVES)
+
 /** Receives progress reports: the start of a step, an update within the step, a permanent message, and the end. */
 type Progress = Readonly<Record<'step' | 'tick' | 'note', (text: string) => void> & { end: () => void }>
 

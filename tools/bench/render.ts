@@ -4,7 +4,7 @@ import type { Machine } from './machine.js'
 import { showMachine } from './machine.js'
 import { type Samples, summarize } from './metric.js'
 import type { Phase } from './options.js'
-import { steadySecondsOf, watchersOf, watchesPerClientOf } from './options.js'
+import { cachedLeavesOf, steadySecondsOf, watchersOf, watchesPerClientOf } from './options.js'
 import type { BenchReport } from './run.js'
 import { renderMarkdown, renderText } from './table.js'
 import { pluralize, showCount } from '../../src/service/format.js'
@@ -65,7 +65,7 @@ const describe = (setting: BenchSetting): string => {
     ],
     [['discovery', 'large-value', 'watch-failover'], `${showCount(watchersOf(setting))} clients with watches`],
     [['watch-failover'], `${showCount(watchesPerClientOf(setting))} watches per client in the failover`],
-    [['cache'], `${showCount(nodes)} leaves in the cached tree`],
+    [['cache'], `${showCount(cachedLeavesOf(setting))} leaves in the cached tree`],
   ]
   const ensemble = `${pluralize(servers, 'server')}${observers === 0 ? '' : ` and ${pluralize(observers, 'observer')}`}, fsync on`
   const ran = details.flatMap(([about, text]) => (about.some((phase) => phases.has(phase)) ? [text] : []))

@@ -7,6 +7,7 @@ import { awaitLeader } from '../ensemble.js'
 import type { Samples } from '../metric.js'
 import { joinSamples } from '../metric.js'
 import type { BenchOptions } from '../options.js'
+import { cachedLeavesOf } from '../options.js'
 import { cpuUsOf } from '../usage.js'
 import type { Holder } from './holder-process.js'
 import { startHolder } from './holder-process.js'
@@ -66,10 +67,8 @@ export const measureCache = async (ensemble: Ensemble, options: BenchOptions): P
 }
 
 /** Creates the tree. Returns a function that lets a holder load it, and then follow two changes of every leaf. */
-const prepareTree = async (
-  writer: Client,
-  { nodes, sizeBytes }: BenchOptions,
-): Promise<(holder: Holder) => Promise<Trial>> => {
+const prepareTree = async (writer: Client, options: BenchOptions): Promise<(holder: Holder) => Promise<Trial>> => {
+  const [nodes, { sizeBytes }] = [cachedLeavesOf(options), options]
   const folderOf = (leaf: number): string => `${ROOT}/folder-${Math.floor(leaf / LEAVES_PER_FOLDER)}`
   const leaves = Array.from({ length: nodes }, (_, leaf) => `${folderOf(leaf)}/node-${leaf}`)
   const parents = [ROOT, ...new Set(leaves.map((_, leaf) => folderOf(leaf)))]
