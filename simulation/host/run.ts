@@ -62,7 +62,7 @@ export const runHostSchedule = async (
   ensemble.hooks.push(checkOldPasswords(ensemble))
   ensemble.hooks.push({ beforeEffects: watchSyncs((situation) => log.reach(syncSituations[situation])) })
   const procedures = { ...PROCEDURES, ...injected }
-  const operator = schedule.isGenerated && new MemberOperator(ensemble, procedures.changeMembers)
+  const operator = schedule.isGenerated && new MemberOperator(ensemble, procedures)
   const runner = new Runner(ensemble, network.viewOf(clients, loop.main), operator, procedures)
   await loop
     .run(() => runner.play())

@@ -90,9 +90,11 @@ export class Runner {
   /** Installs and starts the members. A declaration lets a majority start, but only without reconfiguration. */
   private async bootstrap(): Promise<void> {
     const { ensemble } = this
-    for (const server of ensemble.servers) await ensemble.install(server)
+    if (this.operator === undefined) for (const server of ensemble.servers) await ensemble.install(server)
+    else await this.operator.provision()
     const { firstCut: operations, hasEarlyJoiners, isDeclared, voters } = ensemble.schedule
-    if (isDeclared) for (const { machine } of ensemble.deployed()) machine.disk.put(INITIALIZE, new Uint8Array(0))
+    const present = ensemble.deployed().filter(({ isMissing }) => !isMissing)
+    if (isDeclared) for (const { machine } of present) machine.disk.put(INITIALIZE, new Uint8Array(0))
     const installed = hasEarlyJoiners ? ensemble.deployed() : ensemble.members()
     const first = isDeclared && ensemble.isStatic ? ensemble.voters().slice((voters - 1) >> 1) : installed
     for (const server of first) server.start()
@@ -158,6 +160,8 @@ export class Runner {
         return awaitJoin(ensemble, command)
       case 'awaitMoment':
         return this.operator?.awaitMoment(command.moment)
+      case 'installElsewhere':
+        return this.operator?.installElsewhere()
       case 'settle':
         return this.settle()
       case 'killLeader':

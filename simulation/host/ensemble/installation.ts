@@ -1,7 +1,7 @@
-/** The files that an operator puts on a simulated machine: those of `zab init`, without TLS and HTTP. */
+/** The files that an operator puts on a simulated machine. They have the settings of `zab init`, without TLS and HTTP. */
 import { dirname } from 'node:path'
-import { ensembleSettings, GENERATED_HEADER } from '../../../src/configuration/generated.js'
-import { lineOf, removalOf } from '../../../src/configuration/server-lines.js'
+import { ensembleSettings } from '../../../src/configuration/generated.js'
+import { lineOf } from '../../../src/configuration/server-lines.js'
 import type { Configuration, Member, ServerId } from '../../../src/core/configuration.js'
 import { renderProperties } from '../../../src/service/configuration/properties.js'
 import { secret } from '../../../src/service/secret.js'
@@ -64,23 +64,32 @@ export const serverLinesOf = (
       return lineOf(memberAt(id, role, hosts[id - 1] ?? hostNameOf(id, domain)))
     })
 
-/** Returns the values of zoo.cfg by key, without the server lines. A setting with an empty value removes its key. */
-export const zooCfgOf = ({ settings }: Pick<HostSchedule, 'settings'>): Readonly<Record<string, string>> => {
-  const base = {
-    ...ensembleSettings(HOME, ADMIN_DIGEST, SESSION_SECRET),
-    // Schedules that need no reconfiguration mostly turn it off.
-    reconfigEnabled: true,
-    // The simulated host has no TLS.
-    plaintextBeyondLoopback: 'yes',
-    // Four-letter words replace the admin server.
-    'admin.enableServer': false,
-    '4lw.commands.whitelist': 'srvr,conf',
-    // The simulated disk copies a file on every write.
-    preAllocSize: 8,
-  }
+/** The settings that the simulated host needs. */
+const SIMULATED = {
+  dataDir: HOME,
+  // The simulated host has no TLS.
+  plaintextBeyondLoopback: 'yes',
+  // Four-letter words replace the admin server.
+  'admin.enableServer': false,
+  '4lw.commands.whitelist': 'srvr,conf',
+  // The simulated disk copies a file on every write.
+  preAllocSize: 8,
+} as const
+
+/** Returns the values that replace those of `base`. An empty value removes its key. */
+const valuesOf = ({ settings }: Pick<HostSchedule, 'settings'>, base: object = {}): ReadonlyMap<string, string> => {
   const overrides = settings.flatMap((pairs) => pairs.split(' ')).map((pair) => pair.split('=', 2))
-  const values = new Map([...Object.entries(base), ...overrides].map(([key, value]) => [key, String(value)]))
-  return Object.fromEntries([...values].filter(([, value]) => value !== ''))
+  const all = [...Object.entries({ ...base, ...SIMULATED }), ...overrides]
+  return new Map(all.map(([key = '', value]) => [key, String(value)]))
+}
+
+const withoutEmpty = (values: ReadonlyMap<string, string>) => [...values].filter(([, value]) => value !== '')
+
+/** Returns the values of a hand-written zoo.cfg by key, without the server lines. */
+export const zooCfgOf = (schedule: Pick<HostSchedule, 'settings'>): Readonly<Record<string, string>> => {
+  // Schedules that need no reconfiguration mostly turn it off.
+  const base = { ...ensembleSettings(HOME, ADMIN_DIGEST, SESSION_SECRET), reconfigEnabled: true }
+  return Object.fromEntries(withoutEmpty(valuesOf(schedule, base)))
 }
 
 /** Returns the shortest session timeout that the servers grant. */
@@ -93,30 +102,40 @@ export const minSessionTimeoutMsOf = (schedule: Pick<HostSchedule, 'settings'>):
 export const lockTimeoutsMsOf = (schedule: HostSchedule): readonly number[] =>
   schedule.sessionTimeoutsMs ?? [minSessionTimeoutMsOf(schedule)]
 
-/** The content of a server's configuration files. */
-export interface Installation extends Pick<HostSchedule, 'settings' | 'hasDynamicFile' | 'isGenerated'> {
+/** The content of a server's hand-written configuration files. */
+export interface Installation extends Pick<HostSchedule, 'settings' | 'hasDynamicFile'> {
   readonly id: ServerId
   readonly ensembleId: string | undefined
   readonly domain: string
   readonly hosts: readonly string[]
   readonly membership: Membership
-  /** The servers that get a `# removed:` comment. */
-  readonly removed?: readonly Member[]
 }
 
 /** Creates a server's configuration and its empty dataDir. A joining server lists the members and itself. */
-export const install = async ({ disk }: Machine, installation: Installation): Promise<void> => {
-  const { domain, ensembleId, hasDynamicFile, hosts, id, isGenerated, membership, removed = [] } = installation
+export const install = (machine: Machine, installation: Installation): Promise<void> => {
+  const { domain, ensembleId, hasDynamicFile, hosts, id, membership } = installation
   const listed = membersOf(membership).includes(id) ? membership : { ...membership, voters: [...membership.voters, id] }
-  const lines = `${[...removed.map(removalOf), ...serverLinesOf(listed, domain, hosts)].join('\n')}\n`
+  const lines = `${serverLinesOf(listed, domain, hosts).join('\n')}\n`
   const ids = { serverId: id, ...(ensembleId !== undefined && { ensembleId }) }
   const values = renderProperties(Object.entries({ ...ids, ...zooCfgOf(installation) }))
-  const header = isGenerated ? GENERATED_HEADER : ''
   const dynamicFile = `${ZOO_CFG}.dynamic`
-  const files = {
+  return put(machine, {
     ...(hasDynamicFile && { [dynamicFile]: lines }),
-    [ZOO_CFG]: header + values + (hasDynamicFile ? `dynamicConfigFile=${dynamicFile}\n` : lines),
-  }
+    [ZOO_CFG]: values + (hasDynamicFile ? `dynamicConfigFile=${dynamicFile}\n` : lines),
+  })
+}
+
+/** The keys of TLS and HTTP in a zoo.cfg from `zab init`. */
+const UNSIMULATED = /^(?:ssl|secureClientPort|client\.certReload|X509|admin\.|metricsProvider\.)/
+
+/** Installs a zoo.cfg from `zab init`, with the schedule's settings, and without the keys of TLS and HTTP. */
+export const installGenerated = (machine: Machine, zooCfg: string, schedule: HostSchedule): Promise<void> => {
+  const values = valuesOf(schedule)
+  const kept = zooCfg.split('\n').filter((line) => !UNSIMULATED.test(line) && !values.has(line.split('=')[0] ?? ''))
+  return put(machine, { [ZOO_CFG]: kept.join('\n') + renderProperties(withoutEmpty(values)) })
+}
+
+const put = async ({ disk }: Machine, files: Readonly<Record<string, string>>): Promise<void> => {
   for (const directory of [HOME, dirname(ZOO_CFG)]) await disk.makeDirectory(directory)
   for (const [path, text] of Object.entries(files)) disk.put(path, new TextEncoder().encode(text))
 }

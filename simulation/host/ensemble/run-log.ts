@@ -50,22 +50,26 @@ const CHECKER_PROBES = [
   'a repeated restore starts another ensemble',
   'a new host takes the name of a dead one',
   'zab member names a member that has missed a change',
+  'zab member removes a ready voter',
+  'zab member removes a silent voter',
+  'an operator cancels a mistyped host',
+  'a colleague works in the same directory',
+  'a colleague works in a copy of the directory',
 ] as const
 
 type MemberProbe =
-  | `zab member ${'reaches' | 'is interrupted after'} ${Moment}`
+  | `a command ${'reaches' | 'is interrupted after'} ${Moment}`
   | `zab member refuses with ${Refusal['code']}`
 
-/** The other refusals need a sole voter, a hand-written ensemble, a second operator or a real folder. */
+/** The other refusals need a sole voter, a hand-written ensemble or an edited directory. */
 const REFUSALS: readonly Refusal['code'][] = [
   ...(['no-leader', 'already-member', 'too-few-voters', 'voter-down', 'voter-silent', 'other-role'] as const),
   ...(['name-in-use', 'not-member', 'unrecorded', 'broken-path', 'request-failed'] as const),
+  ...(['alias', 'address-in-use', 'not-successor', 'unknown-server', 'withdrawn'] as const),
 ]
 
 const MEMBER_PROBES: readonly MemberProbe[] = [
-  ...MOMENTS.flatMap(
-    (moment) => [`zab member reaches ${moment}`, `zab member is interrupted after ${moment}`] as const,
-  ),
+  ...MOMENTS.flatMap((moment) => [`a command reaches ${moment}`, `a command is interrupted after ${moment}`] as const),
   ...REFUSALS.map((code) => `zab member refuses with ${code}` as const),
 ]
 

@@ -197,7 +197,7 @@ export const isApplicable = (ensemble: Ensemble, { runbook, server }: Operation)
   const { isStatic, membership, schedule } = ensemble
   const hasSpare = spareOf(ensemble) !== undefined
   const targets = runbook in OMISSIONS ? membersOf(membership) : membership.voters
-  if (membership.voters.length < 3 || !targets.includes(server)) return false
+  if (schedule.isGenerated || membership.voters.length < 3 || !targets.includes(server)) return false
   if (runbook === 'unsafeEdit') return isStatic
   if (runbook === 'editVoters') return isStatic && (hasSpare || membership.voters.length > 3)
   if (runbook === 'replaceVoter') return isStatic && hasSpare

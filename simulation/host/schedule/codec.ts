@@ -5,6 +5,7 @@ import { hostFaultGroups } from '../../world/faults.js'
 import { MAX_NUMBER, serverFaultFields, sessionTimeouts } from '../../world/scenario/command-codec.js'
 import { smallLimits } from '../system/small-limits.js'
 import {
+  type Colleague,
   type CommandFault,
   type Damage,
   type FinalConditions,
@@ -12,6 +13,8 @@ import {
   type HostSchedule,
   type Interruption,
   MAX_WRITE_BYTES,
+  MEMBER_ACTIONS,
+  type MemberTask,
   MOMENTS,
   type Repetition,
   RUNBOOK_STEPS,
@@ -50,7 +53,30 @@ export const damage = record<Damage>('a damaged file', {
   isConfiguration: flag,
 })
 
-const interruption = record<Interruption>('an interruption', { after: oneOf(...MOMENTS), ms: positive })
+const moment = oneOf(...MOMENTS)
+const interruption = record<Interruption>('an interruption', {
+  after: moment,
+  effects: positive,
+  ms: positive,
+  isPowerCut: flag,
+})
+const interruptions = optional(listOf(interruption, 'interruptions'))
+
+const taskFields = {
+  action: oneOf(...MEMBER_ACTIONS),
+  old: optional(server),
+  host: optional(server),
+  slip: optional(oneOf('alias', 'typo')),
+  // The time limit of the check that the command finishes allows for this delay.
+  installMs: optional(wholeNumber(1, 30_000)),
+  interruptions,
+}
+
+const colleague = record<Colleague>('a colleague', {
+  task: optional(record<MemberTask>('a task', taskFields)),
+  after: optional(moment),
+  hasCopy: flag,
+})
 
 export const hostCommand = taggedUnion<HostCommand, 'kind'>('a command', 'kind', {
   ...sharedFields,
@@ -74,16 +100,14 @@ export const hostCommand = taggedUnion<HostCommand, 'kind'>('a command', 'kind',
     repetition: optional(repetition),
   },
   member: {
-    action: oneOf('add', 'addObserver', 'remove'),
-    old: optional(server),
-    host: optional(server),
+    ...taskFields,
     lost: optional(listOf(server, 'servers')),
-    // The time limit of the check that the command finishes allows for this delay.
-    installMs: optional(wholeNumber(1, 30_000)),
-    interruptions: optional(listOf(interruption, 'interruptions')),
+    hidden: optional(server),
     keepsOld: flag,
+    colleague: optional(colleague),
   },
-  awaitMoment: { moment: oneOf(...MOMENTS) },
+  awaitMoment: { moment },
+  installElsewhere: {},
   settle: {},
   killLeader: {},
   diverge: { server },
@@ -118,10 +142,11 @@ export const hostSchedule = record<HostSchedule>('a schedule', {
   seed: number,
   voters: wholeNumber(1, 9),
   observers: wholeNumber(0, 9),
-  joiners: optional(wholeNumber(1, 9)),
+  joiners: optional(wholeNumber(1, 13)),
   settings: t.readonlyArray(textUpTo(1000), 'a list of settings'),
   hasEarlyJoiners: flag,
   isGenerated: flag,
+  initInterruptions: interruptions,
   lacksId: flag,
   hasDynamicFile: flag,
   hasLocks: flag,

@@ -20,6 +20,7 @@ export const faultsOf = (command: HostCommand): readonly AnyFault[] => {
     case 'settle':
       return []
     case 'member':
+    case 'installElsewhere':
       return ['memberCommand']
     case 'killLeader':
       return ['kill']

@@ -18,8 +18,10 @@ export interface HostSchedule {
   readonly hasEarlyJoiners?: true
   /** Overrides of the generated zoo.cfg. Each has one or more `key=value` pairs, separated by spaces. `key=` removes a key. */
   readonly settings: readonly string[]
-  /** The files are those of `zab init`, which only `zab member` changes. A joiner stays off until it gets a folder. */
+  /** `zab init` writes the files, and only `zab member` changes them. A joiner stays off until it gets a folder. */
   readonly isGenerated?: true
+  /** The operator repeats `zab init` after each of these. */
+  readonly initInterruptions?: readonly Interruption[]
   /** Omits the `ensembleId`, as a zoo.cfg from Apache ZooKeeper does. */
   readonly lacksId?: true
   /** Moves the server lines to a `dynamicConfigFile`. */
@@ -81,6 +83,8 @@ export type HostCommand =
   | MemberCommand
   /** Aims the next fault at a moment of the running `zab member`. */
   | { readonly kind: 'awaitMoment'; readonly moment: Moment }
+  /** Installs the members' folders on empty machines in another network. Only the folders of a new ensemble may serve. */
+  | { readonly kind: 'installElsewhere' }
   /** Ends all faults, starts all servers, and waits until every change has ended and every member serves. */
   | { readonly kind: 'settle' }
   /** Kills the leader. */
@@ -150,32 +154,64 @@ export type HostCommand =
       readonly isReinstalled?: true
     }
 
-/** An operator runs `zab member` in a generated ensemble, unless it is running already. The next command starts. */
-export interface MemberCommand {
-  readonly kind: 'member'
-  readonly action: 'add' | 'addObserver' | 'remove'
+/** One task of an operator, who repeats its command until it succeeds or has no remedy. */
+export interface MemberTask {
+  /** `renew` is `zab init --renew`. The others are commands of `zab member`. */
+  readonly action: (typeof MEMBER_ACTIONS)[number]
   /** The member to replace or remove. */
   readonly old?: ServerId
-  /** The member whose host name the operator gives, instead of a new name. */
+  /** The member whose host the operator gives, instead of a new one. */
   readonly host?: ServerId
-  /** These voters lose their power first. No command starts them until the operator has finished. */
-  readonly lost?: readonly ServerId[]
+  /** With `alias`, the operator gives the IP address of `host`. With `typo`, the operator must first cancel a wrong name. */
+  readonly slip?: 'alias' | 'typo'
   /** The time that the operator takes to install a new host. */
   readonly installMs?: number
   readonly interruptions?: readonly Interruption[]
-  /** Leaves a removed host running, or lets it boot again. */
-  readonly keepsOld?: true
 }
 
-/** `issue` has written a folder. The others after `start` are steps, and a step with a request is about to send it. */
-export const MOMENTS = ['start', 'issue', 'Enlist', 'Await', 'Promote', 'Remove', 'Done'] as const
+export const MEMBER_ACTIONS = ['add', 'addObserver', 'remove', 'refresh', 'renew'] as const
+
+/** An operator starts a task in a generated ensemble, unless one is running already. The next command starts. */
+export interface MemberCommand extends MemberTask {
+  readonly kind: 'member'
+  /** These voters lose their power first. No command starts them until the operator has finished. */
+  readonly lost?: readonly ServerId[]
+  /** The workstations cannot reach this member for `HIDDEN_MS`, although its peers can. */
+  readonly hidden?: ServerId
+  /** Leaves a removed host running, or lets it boot again. */
+  readonly keepsOld?: true
+  readonly colleague?: Colleague
+}
+
+/** This time exceeds the wait of `zab member` before it treats a voter as dead. */
+export const HIDDEN_MS = 15_000
+
+/** A second operator, who works at the same time as the first. */
+export interface Colleague {
+  /** By default, the colleague makes the same change as the first operator. */
+  readonly task?: MemberTask
+  /** The colleague starts when the first operator reaches this moment, and by default at once. */
+  readonly after?: Moment
+  /** The colleague uses another machine, whose copy of the directory dates from `zab init` or the colleague's last task. */
+  readonly hasCopy?: true
+}
+
+/**
+ * `issue` has written a folder, and `exit` has printed the result. The others after `start` are steps of `zab member`, and
+ * a step with a request is sending it.
+ */
+export const MOMENTS = ['start', 'issue', 'Enlist', 'Await', 'Promote', 'Remove', 'Done', 'exit'] as const
 
 export type Moment = (typeof MOMENTS)[number]
 
-/** The operator kills the command `ms` after it next reaches the moment, and then repeats it. */
+/** A command is killed when it has reached the moment, then had `effects` more, and then run for `ms`. */
 export interface Interruption {
   readonly after: Moment
+  /** An effect changes or syncs a file, or writes to a socket. */
+  readonly effects?: number
   readonly ms?: number
+  /** The workstation loses its power instead, which also ends a colleague's command there. */
+  readonly isPowerCut?: true
 }
 
 /** An operator ends all faults, and follows a runbook. runbooks.ts describes each one, and its slip. */

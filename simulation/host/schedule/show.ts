@@ -3,10 +3,13 @@ import type { ServerId } from '../../../src/core/configuration.js'
 import { pluralize } from '../../../src/service/format.js'
 import { showCommand } from '../../world/command.js'
 import {
+  type Colleague,
   type CommandFault,
   type HostCommand,
   type HostSchedule,
+  type Interruption,
   type MemberCommand,
+  type MemberTask,
   type Operation,
   type Repetition,
   STEADY_SLOW_SYNC_MS,
@@ -81,6 +84,8 @@ export const showHostCommand = (command: HostCommand): string => {
       return showMemberCommand(command)
     case 'awaitMoment':
       return `let zab member reach ${command.moment}`
+    case 'installElsewhere':
+      return 'install the folders on empty machines in another network'
     case 'settle':
       return 'end all faults, and wait until every member serves'
     case 'killLeader':
@@ -117,19 +122,41 @@ const showRepetition = ({ isWiped, server, stops }: Repetition): string => {
 }
 
 const showMemberCommand = (command: MemberCommand): string => {
-  const { action, host, installMs, interruptions = [], keepsOld, lost, old } = command
-  const addition = `add ${action === 'add' ? 'a voter' : 'an observer'}${old ? ` in place of server ${old}` : ''}`
-  return [
+  const { colleague, hidden, keepsOld, lost } = command
+  return listed([
     lost && `lose ${showServers(lost)}`,
-    `${action === 'remove' ? `remove server ${old ?? 'none'}` : addition} with zab member`,
-    host && `use the name of server ${host}`,
-    installMs && `install a new host after ${installMs} ms`,
-    ...interruptions.map(({ after, ms = 0 }) => `interrupt ${ms} ms after ${after}`),
+    hidden && `hide server ${hidden} from the workstations`,
+    showTask(command),
     keepsOld && 'keep a removed host',
-  ]
-    .filter((part) => typeof part === 'string')
-    .join(', ')
+    colleague && showColleague(colleague),
+  ])
 }
+
+const listed = (parts: readonly unknown[]): string => parts.filter((part) => typeof part === 'string').join(', ')
+
+const showTask = (task: MemberTask): string => {
+  const { host, installMs, interruptions = [], slip } = task
+  return listed([
+    showAction(task),
+    host && `use the ${slip === 'alias' ? 'IP address' : 'name'} of server ${host}`,
+    slip === 'typo' && 'first mistype the name',
+    installMs && `install a new host after ${installMs} ms`,
+    ...interruptions.map(showInterruption),
+  ])
+}
+
+const showAction = ({ action, old }: MemberTask): string => {
+  if (action === 'renew') return 'renew the certificates'
+  if (action === 'add' || action === 'addObserver')
+    return `add ${action === 'add' ? 'a voter' : 'an observer'}${old ? ` in place of server ${old}` : ''} with zab member`
+  return `${action === 'remove' && old ? `remove server ${old}` : 'refresh the folders'} with zab member`
+}
+
+const showInterruption = ({ after, effects, isPowerCut, ms = 0 }: Interruption): string =>
+  `${isPowerCut ? 'cut the power' : 'interrupt'} ${effects ? `${pluralize(effects, 'effect')} and ` : ''}${ms} ms after ${after}`
+
+const showColleague = ({ after = 'start', hasCopy, task }: Colleague): string =>
+  `after ${after}, let a colleague in ${hasCopy ? 'a copy of the' : 'the same'} directory ${task ? showTask(task) : 'do the same'}`
 
 /** Returns one line per setting that differs from the default. */
 export const describeHostSettings = (schedule: HostSchedule): readonly string[] => {
@@ -138,7 +165,8 @@ export const describeHostSettings = (schedule: HostSchedule): readonly string[] 
     ...settings.map((pairs) => `zoo.cfg has ${pairs.replaceAll(/\b(\w+)=(?= |$)/g, '(no $1)')}`),
     joiners && `${pluralize(joiners, 'server')} outside the initial configuration`,
     schedule.hasEarlyJoiners && 'the joiners start together with the founders',
-    schedule.isGenerated && 'the files are those of zab init',
+    schedule.isGenerated && 'zab init writes the files',
+    schedule.initInterruptions && `during zab init, ${listed(schedule.initInterruptions.map(showInterruption))}`,
     schedule.lacksId && 'zoo.cfg has no ensembleId',
     hasDynamicFile && 'the server lines are in a dynamicConfigFile',
     hasLocks && 'clients hold and compete for locks',

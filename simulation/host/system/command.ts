@@ -11,7 +11,10 @@ export interface RunningCommand<A> {
   readonly ended: Promise<A | undefined>
   /** Ends the process at once. The kernel closes its connections, and keeps its unsynced writes in memory. */
   readonly kill: () => void
-  /** Calls `act` directly after the command has changed or synced files `count` times, before it learns the result. */
+  /**
+   * Calls `act` directly after `count` more effects of the command, before it learns the result. An effect changes or
+   * syncs a file, or writes to a socket.
+   */
   readonly afterEffects: (count: number, act: () => void) => void
 }
 
@@ -20,14 +23,18 @@ export const startCommand = <A>(machine: Machine, main: (host: Host) => Promise<
   const { loop, node, onOperation } = machine
   const caller = loop.current
   const sockets: Socket[] = []
-  const listeners: (() => void)[] = []
+  const countdowns = new Set<() => void>()
+  let sent = 0
   let settle: (outcome: () => A | undefined) => void = () => undefined
   const ended = new Promise<() => A | undefined>((resolve) => (settle = resolve)).then((outcome) => outcome())
 
+  const countDown = (): void => {
+    for (const each of countdowns) each()
+  }
   const end = (outcome: () => A | undefined): void => {
     if (!machine.commands.delete(kill)) return
     process.isDead = true
-    for (const listener of listeners) onOperation.delete(listener)
+    onOperation.delete(countDown)
     for (const socket of sockets) if (socket instanceof TcpSocket) socket.close(node.isOn ? 'FIN' : undefined)
     loop.schedule(caller, 0, () => settle(outcome))
   }
@@ -42,18 +49,27 @@ export const startCommand = <A>(machine: Machine, main: (host: Host) => Promise<
   const dial: Host['dial'] = (...request) => {
     const socket = host.dial(...request)
     sockets.push(socket)
+    const write = socket.write.bind(socket)
+    socket.write = (bytes: Uint8Array) => {
+      const hasRoom = write(bytes)
+      sent += 1
+      countDown()
+      return hasRoom
+    }
     return socket
   }
   const afterEffects = (count: number, act: () => void): void => {
-    const listener = (): void => {
-      if (files.effects >= count && onOperation.delete(listener)) act()
+    const due = files.effects + sent + count
+    const countdown = (): void => {
+      if (files.effects + sent >= due && countdowns.delete(countdown)) act()
     }
-    listeners.push(listener)
-    onOperation.add(listener)
+    countdowns.add(countdown)
+    countdown()
   }
 
   node.isOn = true
   machine.commands.add(kill)
+  onOperation.add(countDown)
   loop.schedule(process, 0, () => void main({ ...host, dial }).then((result) => end(() => result), onUncaught))
   return { ended, kill, afterEffects }
 }

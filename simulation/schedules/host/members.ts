@@ -1,11 +1,20 @@
-/** Draws runs of `zab member`, and the faults that accompany them. */
+/** Draws runs of `zab init` and `zab member`, and the faults that accompany them. */
 import fc from 'fast-check'
 import type { ServerId } from '../../../src/core/configuration.js'
-import { type HostCommand, type MemberCommand, type Moment, MOMENTS } from '../../host/schedule/schedule.js'
+import type {
+  Colleague,
+  HostCommand,
+  Interruption,
+  MemberCommand,
+  MemberTask,
+  Moment,
+} from '../../host/schedule/schedule.js'
+import { MOMENTS } from '../../host/schedule/schedule.js'
 import { between, merged, objects, weighted } from '../combinators.js'
 import { type Cast, countTo, minorityOf } from './cast.js'
 import { all, either, type HostSteps, load, sometimes, stop, syncs, wait, write } from './steps.js'
 import { lastFaults, liveFaults } from './live-faults.js'
+import type { Setup } from './setups.js'
 
 /** The members that a schedule expects. A remedy or a lost request can make the actual ones differ. */
 interface Plan {
@@ -28,8 +37,9 @@ export const memberChanges = (cast: Cast): HostSteps => {
   const from = (plan: Plan, [next, ...later]: readonly ((plan: Plan) => fc.Arbitrary<MemberCommand>)[]): HostSteps =>
     next === undefined
       ? lastFaults(castOf(plan))
-      : merged(next(plan), memberHabits).chain((command) => {
-          const after = planAfter(plan, command)
+      : merged(next(plan), circumstances(plan)).chain((command) => {
+          const { colleague } = command
+          const after = [command, ...(colleague?.task ? [colleague.task] : [])].reduce(planAfter, plan)
           const members = [...after.voters, ...after.observers]
           const trouble = memberTrouble(castOf(after), command, [...new Set([...plan.voters, ...members])])
           return all([trouble, aftermath(castOf(after), members), from(after, later)])
@@ -60,46 +70,98 @@ const replacement = (old: ServerId): fc.Arbitrary<MemberCommand> =>
     ),
   )
 
-/** Generates any change. Some are mistakes, or meet lost voters, so that the operator must follow a remedy. */
-const memberChange = ({ observers, voters }: Plan): fc.Arbitrary<MemberCommand> => {
+/** Generates any task. Some are mistakes, so that the operator must follow a remedy. */
+const anyTask = ({ observers, voters }: Plan): fc.Arbitrary<MemberTask> => {
   const voter = fc.constantFrom(...voters)
   const member = fc.constantFrom(...voters, ...observers, ...observers)
   const addition = fc.constantFrom('add', 'addObserver')
-  const plain = weighted<MemberCommand>(
-    [2, objects({ kind: 'member', action: 'add' }, { old: voter })],
-    [3, objects({ kind: 'member' }, { action: addition })],
-    [3, objects({ kind: 'member', action: 'remove' }, { old: member })],
-    [1, objects({ kind: 'member' }, { action: addition, old: member })],
-    [1, objects({ kind: 'member' }, { action: addition, host: member })],
+  const named = merged(objects({}, { action: addition, host: member }), fc.constantFrom({}, { slip: 'alias' } as const))
+  return weighted<MemberTask>(
+    [2, objects({ action: 'add' }, { old: voter })],
+    [3, objects({}, { action: addition })],
+    [3, objects({ action: 'remove' }, { old: member })],
+    [1, objects({}, { action: addition, old: member })],
+    [1, named],
+    [1, objects({ action: 'add' }, { old: voter, host: voter })],
+    [
+      1,
+      merged(objects({ slip: 'typo' }, { action: addition }), fc.oneof(fc.constant({}), objects({}, { old: voter }))),
+    ],
   )
-  const most = Math.max(1, minorityOf(voters.length))
-  const lost = objects({}, { lost: fc.shuffledSubarray([...voters], { minLength: 1, maxLength: most }) })
-  return weighted([3, voter.chain(replacement)], [4, plain], [2, merged(plain, lost)])
 }
 
-/** A short delay leaves a request in flight. */
-const interruption = merged(
-  objects({}, { after: fc.constantFrom(...MOMENTS) }),
-  fc.oneof(fc.constant({}), objects({}, { ms: fc.oneof(between(1, 10), between(1, 1500)) })),
-)
+/** Generates any change. Some meet lost voters. */
+const memberChange = (plan: Plan): fc.Arbitrary<MemberCommand> => {
+  const { voters } = plan
+  const plain = merged(fc.constant({ kind: 'member' } as const), anyTask(plan))
+  const most = Math.max(1, minorityOf(voters.length))
+  const lost = objects({}, { lost: fc.shuffledSubarray([...voters], { minLength: 1, maxLength: most }) })
+  return weighted([3, fc.constantFrom(...voters).chain(replacement)], [5, plain], [2, merged(plain, lost)])
+}
 
-const memberHabits: fc.Arbitrary<Pick<MemberCommand, 'installMs' | 'interruptions' | 'keepsOld'>> = merged(
-  fc.constantFrom({}, { installMs: 700 }, { installMs: 4000 }),
-  merged(
-    fc.constantFrom({}, { keepsOld: true } as const),
-    weighted(
+/** A command has about five effects per file. A short delay leaves a request in flight. */
+const interruptionAfter = (...moments: readonly Moment[]): fc.Arbitrary<Interruption> =>
+  fc.constantFrom(...moments).chain((after): fc.Arbitrary<Interruption> => {
+    if (after === 'exit') return fc.constant({ after, isPowerCut: true })
+    const delay = weighted<Partial<Interruption>>(
       [1, fc.constant({})],
-      [3, objects({}, { interruptions: fc.array(interruption, { minLength: 1, maxLength: 3 }) })],
-    ),
-  ),
+      [1, objects({}, { ms: fc.oneof(between(1, 10), between(1, 1500)) })],
+      [3, objects({}, { effects: fc.oneof(between(1, 15), between(1, 60), between(1, 150)) })],
+    )
+    return merged(merged(fc.constant({ after }), delay), fc.constantFrom({}, { isPowerCut: true } as const))
+  })
+
+const interruptionsAfter = (...moments: readonly Moment[]) =>
+  fc.array(interruptionAfter(...moments), { minLength: 1, maxLength: 3 })
+
+/** The moments of a command that has no steps. */
+const STEPLESS: readonly Moment[] = ['start', 'start', 'start', 'exit']
+
+/** Interrupts the `zab init` of most generated ensembles. */
+export const withInitInterruptions = (setup: Setup): fc.Arbitrary<Setup> =>
+  setup.isGenerated
+    ? weighted([1, fc.constant(setup)], [3, objects(setup, { initInterruptions: interruptionsAfter(...STEPLESS) })])
+    : fc.constant(setup)
+
+const habits = merged(
+  fc.constantFrom({}, { installMs: 700 }, { installMs: 4000 }),
+  weighted([1, fc.constant({})], [3, objects({}, { interruptions: interruptionsAfter('start', ...MOMENTS) })]),
 )
 
-const planAfter = (plan: Plan, { action, host, interruptions = [], old }: MemberCommand): Plan => {
+/** Renews the certificates or refreshes the folders. */
+const upkeep: fc.Arbitrary<MemberTask> = objects(
+  {},
+  { action: fc.constantFrom('renew', 'renew', 'refresh'), interruptions: interruptionsAfter(...STEPLESS) },
+)
+
+/** Most colleagues start at once, because two commands then draw their ids and send their requests together. */
+const colleagues = (plan: Plan): fc.Arbitrary<Colleague> =>
+  merged(
+    weighted<Colleague>(
+      [1, fc.constant({})],
+      [1, objects({}, { task: upkeep })],
+      [4, objects({}, { task: merged(anyTask(plan), habits) })],
+    ),
+    merged(
+      fc.constantFrom({}, { hasCopy: true } as const),
+      weighted([3, fc.constant({})], [2, objects({}, { after: fc.constantFrom(...MOMENTS) })]),
+    ),
+  )
+
+const circumstances = (plan: Plan): fc.Arbitrary<Omit<MemberCommand, 'action' | 'kind'>> =>
+  merged(
+    merged(habits, fc.constantFrom({}, { keepsOld: true } as const)),
+    weighted([3, fc.constant({})], [2, objects({}, { colleague: colleagues(plan) })]),
+  )
+
+const planAfter = (plan: Plan, { action, host, interruptions = [], old, slip }: MemberTask): Plan => {
+  if (action === 'renew' || action === 'refresh') return plan
   const [voters, observers] = [plan.voters.filter((id) => id !== old), plan.observers.filter((id) => id !== old)]
   const isVoter = old === undefined ? action === 'add' : plan.voters.includes(old)
-  const isAdded = action === 'remove' ? isVoter && voters.length < 3 : host === undefined || host === old
+  const isAdded = action === 'remove' ? isVoter && voters.length < 3 : host === undefined || old !== undefined
   if (!isAdded) return { ...plan, voters, observers }
-  const lastId = plan.lastId + 1 + interruptions.filter(({ after, ms }) => after === 'issue' && ms === undefined).length
+  const unused = interruptions.filter(({ after, effects, ms }) => after === 'issue' && (effects ?? ms) === undefined)
+  const lastId = plan.lastId + 1 + unused.length + Number(slip === 'typo')
   return isVoter
     ? { voters: [...voters, lastId], observers, lastId }
     : { voters, observers: [...observers, lastId], lastId }
@@ -134,8 +196,23 @@ const memberTrouble = (cast: Cast, command: MemberCommand, involved: readonly Se
     ],
     sometimes(60, { kind: 'heal' }, startAll),
   ]
+  /** The leader still counts a server that has just frozen, or that only the workstations cannot reach. */
+  const silent = fc.oneof(old, old, anyOne)
+  const start = weighted(
+    [3, all([sometimes(35, either(stopOne(old), stopOne(old), stopOne(anyOne), fault)), load, command])],
+    [
+      1,
+      all([
+        load,
+        either(objects(command, { hidden: silent }), [
+          objects({ kind: 'pause', ms: 12_000 }, { server: silent }),
+          command,
+        ]),
+      ]),
+    ],
+  )
   return [
-    [sometimes(35, either(stopOne(old), stopOne(old), stopOne(anyOne), fault)), load, command],
+    start,
     command.action === 'remove' ? [] : sometimes(60, strike('start', 'issue', 'Enlist', 'Await')),
     sometimes(80, strike('Promote', 'Remove', 'Remove')),
     // Otherwise the faults end at once.
@@ -143,15 +220,22 @@ const memberTrouble = (cast: Cast, command: MemberCommand, involved: readonly Se
   ]
 }
 
-/** Wipes or reinstalls a member, sometimes while all servers restart. A removed host that was kept boots with them. */
+/**
+ * Uses the folders, and wipes or reinstalls a member, sometimes while all servers restart. A removed host that was kept
+ * boots with them.
+ */
 const aftermath = (cast: Cast, members: readonly ServerId[]): HostSteps => {
   const wipe = objects({ kind: 'replaceData' }, { server: fc.constantFrom(...members) })
-  return sometimes(
-    60,
-    [
-      sometimes(50, stop(cast, cast.servers)),
-      either(wipe, merged(wipe, fc.constant({ isReinstalled: true } as const))),
-    ],
-    [{ kind: 'start', group: cast.servers }, { kind: 'check' }, write],
-  )
+  return [
+    sometimes(25, merged(fc.constant({ kind: 'member' } as const), upkeep), { kind: 'settle' }),
+    sometimes(40, { kind: 'installElsewhere' }),
+    sometimes(
+      60,
+      [
+        sometimes(50, stop(cast, cast.servers)),
+        either(wipe, merged(wipe, fc.constant({ isReinstalled: true } as const))),
+      ],
+      [{ kind: 'start', group: cast.servers }, { kind: 'check' }, write],
+    ),
+  ]
 }

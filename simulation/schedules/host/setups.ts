@@ -98,7 +98,7 @@ const finalConditions = (enabled: Enabled): fc.Arbitrary<FinalConditions> => {
 }
 
 /** An interrupted command or a remedy can use up further ids, and each id has its own machine. */
-const GENERATED = { isGenerated: true, joiners: 9 } as const
+const GENERATED = { isGenerated: true, joiners: 13 } as const
 /** A zoo.cfg from Apache ZooKeeper has no `ensembleId`. `setups` removes its `sessionSecrets` too. */
 const PLAIN = { lacksId: true } as const
 

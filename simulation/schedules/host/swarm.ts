@@ -35,6 +35,9 @@ const COMPANIONS: Partial<Readonly<Record<AnyFault, readonly AnyFault[]>>> = {
 }
 const DAMAGE: readonly AnyFault[] = [...hostFaultGroups.damage, 'emptyDisk']
 
+/** These operators need a hand-written zoo.cfg. Without any of them, `memberCommand` gets every schedule. */
+const EDITORS: readonly AnyFault[] = ['reconfigure', ...hostFaultGroups.runbooks]
+
 /** The percentage of the schedules that concentrate on damage. */
 const DAMAGE_THEME_PERCENT = 50
 /** The chance that a schedule has a fault, in percent. */
@@ -56,6 +59,7 @@ export const swarm = (faults: readonly AnyFault[]): fc.Arbitrary<Enabled> =>
     const chosen = faults.filter((name, index) => (rolls[index] ?? 0) < Math.max(percentOf(name), least))
     return new Set([
       ...chosen,
+      ...faults.filter((name) => name === 'memberCommand' && !EDITORS.some((editor) => faults.includes(editor))),
       ...chosen.flatMap((name) => COMPANIONS[name] ?? []).filter((name) => faults.includes(name)),
     ])
   })

@@ -1,17 +1,22 @@
 /**
- * Runs `zab member` on whole servers, and shows each check of its promises a bug.
+ * Runs `zab init` and `zab member` on whole servers, and shows each check of their promises a bug.
  *
  * @module-tag gate
  */
-import { isLeft, right } from 'fp-ts/lib/Either.js'
+import { isLeft } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
-import type { Procedure } from '../../../simulation/host/operator/member-operator.js'
+import { editingRequests } from '../../../simulation/host/clients/requests.js'
+import { hostNameOf, memberAt, PORTS } from '../../../simulation/host/ensemble/installation.js'
+import type { Procedures } from '../../../simulation/host/operator/procedures.js'
 import { runHostSchedule } from '../../../simulation/host/run.js'
 import type { HostCommand, HostSchedule, MemberCommand } from '../../../simulation/host/schedule/schedule.js'
 import { MOMENTS } from '../../../simulation/host/schedule/schedule.js'
-import { changeMembers, type Workstation } from '../../../simulation/host/operator/member-loop.js'
+import { issueServer, refreshFolders, upgradeDirectory } from '../../../src/operator/folders/commands.js'
+import { changeMembers, type MemberHost } from '../../../src/operator/members/change-members.js'
 import { liveEnsembleOf } from '../../../src/operator/members/live-ensemble.js'
-import { newcomerOf } from '../../../src/operator/members/next-step.js'
+import { type Addition, type Change, newcomerOf, removedBy } from '../../../src/operator/members/next-step.js'
+import { type MemberRequest, sendRequest } from '../../../src/operator/members/request.js'
+import { askForReports } from '../../../src/operator/survey/access.js'
 import { check, start, stop, wait, write } from './commands.js'
 
 const settle = { kind: 'settle' } as const
@@ -23,14 +28,9 @@ const member = (action: MemberCommand['action'], rest: Partial<MemberCommand> = 
 })
 
 /** The checks inside the servers take most of the time, and the campaigns run them. */
-const run = (commands: readonly HostCommand[], setup: Partial<HostSchedule> = {}, procedure?: Procedure) => {
+const run = (commands: readonly HostCommand[], setup: Partial<HostSchedule> = {}, procedures?: Partial<Procedures>) => {
   const base = { level: 'host', seed: 1, voters: 3, observers: 0, joiners: 4, isGenerated: true, settings: [] } as const
-  return runHostSchedule(
-    { ...base, commands, ...setup },
-    undefined,
-    'outside',
-    procedure && { changeMembers: procedure },
-  )
+  return runHostSchedule({ ...base, commands, ...setup }, undefined, 'outside', procedures)
 }
 
 /** Returns the violation or `held`, followed by the codes of the refusals. */
@@ -56,7 +56,7 @@ describe('the operator of zab member', () => {
     const interruptions = MOMENTS.map((after) => ({ after }))
     const { reached, violation } = await run([member('add', { old: 3, interruptions })])
     expect(violation).toBeUndefined()
-    expect(MOMENTS.filter((moment) => !reached.has(`zab member is interrupted after ${moment}`))).toEqual([])
+    expect(MOMENTS.filter((moment) => !reached.has(`a command is interrupted after ${moment}`))).toEqual([])
   })
 
   it('finishes an addition whose interrupted request commits while the repeated command runs', async () => {
@@ -67,6 +67,16 @@ describe('the operator of zab member', () => {
     ]
     // The seed decides which server delays the request, and when the operator repeats the command.
     for (const seed of [1, 4, 5]) expect(await outcomeOf(commands, { seed })).toEqual(['held'])
+  })
+
+  it.each([{}, { hasCopy: true } as const])('adds two observers at once, with the colleague %o', async (place) => {
+    const colleague = { ...place, task: { action: 'addObserver' } } as const
+    const { reached, violation } = await run([
+      member('addObserver', { colleague }),
+      settle,
+      { kind: 'installElsewhere' },
+    ])
+    expect([violation, [...reached].filter((name) => name.startsWith('a colleague')).length]).toEqual([undefined, 1])
   })
 
   it('succeeds only when a voter with a slow disk has written its zoo.cfg', async () => {
@@ -90,9 +100,11 @@ describe('the operator of zab member', () => {
     ['voter-down', [stop(1), member('addObserver'), wait(10_000)], {}],
     ['voter-down', [member('add', { old: 1, lost: [1, 2] })], { voters: 5 }],
     ['other-role', [member('addObserver', { old: 1 })], {}],
-    ['not-member', [member('add', { old: 4 })], {}],
+    ['unknown-server', [member('add', { old: 4 })], {}],
     ['name-in-use', [member('add', { old: 1, host: 1 })], {}],
     ['already-member', [member('addObserver', { host: 1 })], {}],
+    ['not-successor', [member('add', { old: 1, host: 5 })], { voters: 5 }],
+    ['alias', [member('addObserver', { host: 1, slip: 'alias' })], {}],
     ['no-leader', [stop(1, 2), member('addObserver'), wait(10_000)], {}],
     ['unrecorded', [unwritable, member('add'), wait(65_000)], {}],
     ['sole-voter', [member('add')], { voters: 1 }],
@@ -101,68 +113,150 @@ describe('the operator of zab member', () => {
   })
 })
 
-/** Runs the production loop on a changed workstation. */
-const using =
-  (change: (workstation: Workstation) => Partial<Workstation>): Procedure =>
-  (wanted, workstation) =>
-    changeMembers(wanted, { ...workstation, ...change(workstation) })
+type Arguments = Parameters<Procedures['changeMembers']>
 
-const liveAt = async ({ survey }: Workstation) => liveEnsembleOf(await survey()) ?? expect.fail('no leader')
-
-const removesDespiteRefusal: Procedure = async (change, workstation) => {
-  const result = await changeMembers(change, workstation)
-  if (isLeft(result) && change.kind === 'Remove')
-    await workstation.request(await liveAt(workstation), { leaving: change.id })
-  return result
+/** Gives a procedure with a bug the means of the real one. */
+const meansOf = async (...[host, { credentials, out }, observe]: Arguments) => {
+  const addresses = [1, 2, 3].map((id) => ({ host: hostNameOf(id, 'example'), port: PORTS.client }))
+  const live = liveEnsembleOf(await askForReports(host, addresses)) ?? expect.fail('no leader')
+  const { configuration, leader } = live
+  const sessionKeyIds = leader.keys.map(({ id }) => id)
+  const members = { configuration, ensembleId: leader.ensembleId, lastId: 0, sessionKeyIds, unproven: [] }
+  return {
+    live,
+    refresh: () => refreshFolders(host, out, members),
+    issue: (addition: Addition) => {
+      const entry = { host: addition.address.host, client: PORTS.client, quorum: undefined, election: undefined }
+      return issueServer(host, out, entry, members, newcomerOf(addition, live)?.id)
+    },
+    send: (request: MemberRequest) => {
+      observe({ kind: 'Request', live, request })
+      return sendRequest(host, credentials, live, request)
+    },
+  }
 }
 
-const enlistsAgain: Procedure = async (change, workstation) => {
-  const live = await liveAt(workstation)
+type Misstep = (means: Awaited<ReturnType<typeof meansOf>>, change: Change) => unknown
+
+const first = (misstep: Misstep): Partial<Procedures> => ({
+  changeMembers: async (...given) => {
+    await misstep(await meansOf(...given), given[1].change)
+    return changeMembers(...given)
+  },
+})
+
+const despiteRefusal = (misstep: Misstep): Partial<Procedures> => ({
+  changeMembers: async (...given) => {
+    const result = await changeMembers(...given)
+    if (isLeft(result)) await misstep(await meansOf(...given), given[1].change)
+    return result
+  },
+})
+
+/** Runs the real procedure on a changed host. */
+const using = (change: (host: MemberHost) => Partial<MemberHost>): Partial<Procedures> => ({
+  changeMembers: (host, ...rest) => changeMembers({ ...host, ...change(host) }, ...rest),
+})
+
+const removes = despiteRefusal(({ send }, change) => send({ leaving: removedBy(change) }))
+const enlists = despiteRefusal(
+  ({ send }, change) => change.kind === 'Add' && send({ joining: memberAt(4, 'observer', change.address.host) }),
+)
+const enlistsAgain = first(({ live, send }, change) => {
   const newcomer = newcomerOf(change, live)
-  if (newcomer !== undefined) await workstation.request(live, { joining: { ...newcomer, role: 'observer' } })
-  return changeMembers(change, workstation)
+  return newcomer && send({ joining: { ...newcomer, role: 'observer' } })
+})
+const movesObserver = first(({ send }) => send({ joining: memberAt(4, 'observer', 'other.example') }))
+const issuesFirst = first(({ issue }, change) => change.kind === 'Add' && issue(change))
+const trustsNewcomer = first(({ refresh }) => refresh())
+
+const omitsPromotion: Partial<Procedures> = {
+  changeMembers: (host, { change, ...rest }, observe) =>
+    changeMembers(host, { ...rest, change: change.kind === 'Add' ? { ...change, role: 'observer' } : change }, observe),
 }
 
-const issuesFirst: Procedure = async (change, workstation) => {
-  await workstation.issue(await liveAt(workstation), undefined)
-  return changeMembers(change, workstation)
-}
-
-const omitsPromotion: Procedure = (change, workstation) =>
-  changeMembers(change.kind === 'Add' ? { ...change, role: 'observer' } : change, workstation)
-
-const skipsRefresh = using(() => ({ refresh: async () => {} }))
-const sendsNothing = using(() => ({ request: async () => right(undefined) }))
-const ignoresLines = using(({ survey }) => ({
-  survey: async () => (await survey()).map((report) => ({ ...report, linesProblem: undefined })),
+const sendsNothing = using(({ dial }) => ({
+  dial: editingRequests(dial, (request) => (request.op === 'reconfig' ? { op: 'sync', path: '/' } : request)),
 }))
 
-describe('the checks of zab member', () => {
-  const repeated = [member('add', { interruptions: [{ after: 'Done' }] })]
+/** Lets the command read its reports without `linesProblem`. */
+const ignoresLines = using(({ dial }) => ({
+  dial: (...target) =>
+    dial(...target).on(
+      'data',
+      (chunk: Buffer) => chunk.includes('linesProblem') && chunk.write('_', chunk.indexOf('linesProblem')),
+    ),
+}))
 
-  it.each<[string, string, Procedure, readonly HostCommand[], Partial<HostSchedule>?]>([
-    ['ZAB-MEMBER', 'leaves two voters', removesDespiteRefusal, [member('remove', { old: 1 })]],
+/** Omits the replacement or the removal of each file with this name. */
+const keeps = (name: string) =>
+  using(({ files }) => ({
+    files: {
+      ...files,
+      rename: (from, to) => (to.endsWith(name) ? files.remove(from) : files.rename(from, to)),
+      remove: async (path) => (path.endsWith(name) ? undefined : files.remove(path)),
+      removeDirectory: async () => undefined,
+    },
+  }))
+
+const onlyRefreshes: Partial<Procedures> = { renewCertificates: upgradeDirectory }
+
+describe('the checks of zab init and zab member', () => {
+  const repeated = [member('add', { interruptions: [{ after: 'Done' }] })]
+  const [five, observer] = [{ voters: 5 }, { observers: 1 }]
+
+  type Row = [string, string, Partial<Procedures>, readonly HostCommand[], Partial<HostSchedule>?]
+
+  it.each<Row>([
+    ['ZAB-MEMBER', 'leaves two voters', removes, [member('remove', { old: 1 })]],
+    ['ZAB-MEMBER', 'takes a silent voter for a dead one', removes, [member('remove', { old: 1, hidden: 1 })]],
     [
       'ZAB-MEMBER',
       'removes a ready voter while another is down',
-      removesDespiteRefusal,
+      removes,
       [member('remove', { old: 1, lost: [2] })],
-      { voters: 5 },
+      five,
     ],
+    ['ZAB-MEMBER', 'replaces a voter with an old one', removes, [member('add', { old: 1, host: 5 })], five],
+    ['ZAB-MEMBER', 'adds the alias of a member', enlists, [member('addObserver', { host: 1, slip: 'alias' })]],
     ['ZAB-MEMBER', 'demotes the new voter when it is repeated', enlistsAgain, repeated],
+    ['ZAB-MEMBER', 'gives an id to another host', movesObserver, [member('refresh')], observer],
     ['ZAB-MEMBER', 'issues a second folder when it is repeated', issuesFirst, repeated],
     ['ZAB-MEMBER', 'issues a folder before it refuses', issuesFirst, [member('addObserver', { old: 1 })]],
     ['ZAB-MEMBER', 'omits the promotion', omitsPromotion, [member('add')]],
-    ['ZAB-MEMBER', 'refreshes no folder', skipsRefresh, [member('add')]],
     [
       'ZAB-MEMBER',
       'succeeds although a voter cannot write its zoo.cfg',
       ignoresLines,
       [unwritable, member('add'), wait(15_000)],
     ],
-    ['NO-RECOVERY', 'never finishes', sendsNothing, [member('add')]],
-  ])('report %s only if the command %s', async (clause, _, procedure, commands, setup) => {
-    const verdictOf = async (used?: Procedure) => (await run(commands, setup, used)).violation
-    expect([(await verdictOf(procedure))?.clause, await verdictOf()]).toEqual([clause, undefined])
+    ['NO-RECOVERY', 'never finishes', sendsNothing, [member('remove', { old: 4 })], observer],
+    [
+      'ZAB-FOLDERS',
+      'leaves a folder with the old members',
+      keeps('server.1/zoo.cfg'),
+      [member('remove', { old: 4 })],
+      observer,
+    ],
+    [
+      'ZAB-FOLDERS',
+      'leaves the folder of a removed server',
+      keeps('server.4/zoo.cfg'),
+      [member('remove', { old: 4 })],
+      observer,
+    ],
+    [
+      'ZAB-FOLDERS',
+      'leaves a client with the old members',
+      keeps('program.properties'),
+      [member('remove', { old: 4 })],
+      observer,
+    ],
+    ['ZAB-FOLDERS', 'writes no certificate', keeps('server.4/server.pem'), [member('addObserver')]],
+    ['ZAB-FOLDERS', 'gives clients a mistyped host', trustsNewcomer, [member('addObserver', { slip: 'typo' })]],
+    ['ZAB-FOLDERS', 'renews no certificate', onlyRefreshes, [member('renew')]],
+  ])('report %s only if the command %s', async (clause, _, procedures, commands, setup) => {
+    const verdictOf = async (used?: Partial<Procedures>) => (await run(commands, setup, used)).violation
+    expect([(await verdictOf(procedures))?.clause, await verdictOf()]).toEqual([clause, undefined])
   })
 })
