@@ -200,12 +200,21 @@ describe('the tutorial of docs/testing.md', () => {
     )
   })
 
-  it.each(['lock.test.ts', ...inFullRun('election.test.ts', 'holder.test.ts'), 'library.test.ts', 'listen.test.ts'])(
-    'passes %s with the correct files',
-    (test) => {
-      expect(run(test)).toMatchObject([{ status: 'passed', failureMessages: [] }])
-    },
-  )
+  it('fails with a pause if the store ignores the fencing token', { tags: 'full' }, () => {
+    const [test = ''] = versionsOf('fencing.test.ts')
+    expect(run('fencing.test.ts', { 'fencing.test.ts': test.replace(/if \(stored.*token\)\) /, '') })).toMatchObject(
+      failure(/FAULT pauseProcess/),
+    )
+  })
+
+  it.each([
+    'lock.test.ts',
+    ...inFullRun('election.test.ts', 'holder.test.ts', 'fencing.test.ts'),
+    'library.test.ts',
+    'listen.test.ts',
+  ])('passes %s with the correct files', (test) => {
+    expect(run(test)).toMatchObject([{ status: 'passed', failureMessages: [] }])
+  })
 })
 
 describe('the samples of docs/testing.md under other test runners', () => {
