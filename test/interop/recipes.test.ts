@@ -7,6 +7,7 @@ import { makeRandom } from '../../simulation/world/random.js'
 import type { Client } from '../../src/client/node/index.js'
 import { connect } from '../../src/client/node/index.js'
 import { cacheWorkload } from '../client/workloads/cache.js'
+import { intAt } from '../../src/wire/jute.js'
 import type { Stage, Workload } from '../client/workloads/harness.js'
 import { registrationWorkload } from '../client/workloads/registration.js'
 import { updateWorkload } from '../client/workloads/update.js'
@@ -34,9 +35,13 @@ const SESSION_TIMEOUT_MS = 4000
 /** Long enough for the server to expire each session, and for each client to give it up. */
 const OUTAGE_MS = 1.5 * SESSION_TIMEOUT_MS
 const LATE_MS = 50
-/** A fault hits one in this many requests, until the run has had its share. */
-const FAULT_ODDS = 8
-const FAULTS_PER_RUN = 6
+/** A fault hits one in this many requests, until the run has had its share. Lost writes cause most bugs. */
+const FAULT_ODDS = { write: 3, other: 30 }
+const FAULTS_PER_RUN = 10
+/** The opcodes of create, delete, setData and multi. */
+const WRITES = [1, 2, 5, 14]
+/** A request's length and xid precede its opcode. */
+const OPCODE_OFFSET = 8
 const FAULTS = ['loseRequest', 'loseResponse', 'loseResponse', 'delayRequest', 'outage'] as const
 type Fault = (typeof FAULTS)[number]
 
@@ -47,8 +52,10 @@ const startFaultyRelay = async (serverPort: number, seed: number) => {
   const sockets = new Set<Socket>()
   let isHealed = false
   let outage: Promise<void> | undefined
-  const draw = (): Fault | undefined => {
-    if (isHealed || faults.length === FAULTS_PER_RUN || random.below(FAULT_ODDS) > 0) return undefined
+  const draw = (chunk: Buffer): Fault | undefined => {
+    const isWrite = WRITES.includes(intAt(chunk, OPCODE_OFFSET))
+    const odds = isWrite ? FAULT_ODDS.write : FAULT_ODDS.other
+    if (isHealed || faults.length === FAULTS_PER_RUN || random.below(odds) > 0) return undefined
     const fault = FAULTS[random.below(FAULTS.length)]
     // One outage per run keeps the test short.
     return fault === 'outage' && faults.includes(fault) ? undefined : fault
@@ -62,7 +69,7 @@ const startFaultyRelay = async (serverPort: number, seed: number) => {
     // The server must still receive a delayed request.
     socket.on('close', () => void sleep(2 * LATE_MS).then(() => upstream.destroy()))
     socket.on('data', (chunk: Buffer) => {
-      const fault = draw()
+      const fault = draw(chunk)
       if (fault === undefined) return void upstream.write(chunk)
       faults.push(fault)
       if (fault === 'loseResponse') {

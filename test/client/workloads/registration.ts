@@ -2,7 +2,7 @@
  * The workload of `register`. Three registrations run at once. One starts while an earlier process still owns its path,
  * and then suffers deletions. One is released. The third is released while a rival replaces its node.
  */
-import { ignoring } from '../../../src/client/api/retry.js'
+import { ignoring, retry } from '../../../src/client/api/retry.js'
 import type { Client, OpenSession, SessionId } from '../../../src/client/node/index.js'
 import { isError, operation, register, runInSessions } from '../../../src/client/node/index.js'
 import type { Stage, Workload } from './harness.js'
@@ -51,10 +51,13 @@ const keep = async ({ connect, sleep, random }: Stage, recipe: Recipe) => {
     return client
   }
   const earlier = await connect()
-  const isTaken = await succeeds(earlier.create('/kept/a', DATA, { ephemeral: true, recursive: true }))
+  // No other client uses the path yet, so an existing node is the result of an earlier attempt.
+  const take = (): Promise<unknown> =>
+    earlier.create('/kept/a', DATA, { ephemeral: true, recursive: true }).catch(ignoring('NODEEXISTS'))
+  const isTaken = await succeeds(retry(take, () => sleep(100)))
   let isResolved = false
   const pending = recipe(open, '/kept/a', DATA).finally(() => (isResolved = true))
-  await sleep(random.between(0, 300))
+  await Promise.race([pending, sleep(random.between(0, 3000))])
   // A write of the earlier session proves that it still lives, and so does its node.
   const isAcceptedEarly = isTaken && isResolved && (await succeeds(earlier.set('/kept', '')))
   await earlier.close()
