@@ -194,7 +194,7 @@ export class Runner {
 
   /** Ends the faults, and follows a runbook if it applies. Every member must serve afterwards. */
   private async operate(command: Operation): Promise<void> {
-    const { ensemble, network, workload } = this
+    const { ensemble, network, operator, workload } = this
     // A replay needs this command even if a violation precedes the runbook.
     this.record(command, undefined)
     await this.settle()
@@ -204,7 +204,7 @@ export class Runner {
     this.descriptions.pop()
     this.record(command, showHostCommand(command))
     const commands = new DataCommands(ensemble, this.procedures, command.commandFaults)
-    await RUNBOOKS[command.runbook]({ ...command, commands, ensemble, network, server, workload })
+    await RUNBOOKS[command.runbook]({ ...command, commands, ensemble, network, operator, server, workload })
     await this.read(ensemble.members())
   }
 

@@ -2,7 +2,7 @@
 import type { Configuration, Member, ServerId } from '../../../src/core/configuration.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Ensemble } from '../ensemble/ensemble.js'
-import { isListed, memberAt } from '../ensemble/installation.js'
+import { isListed, memberAt, membershipOf } from '../ensemble/installation.js'
 import type { HostHooks, HostStep } from '../ensemble/observe.js'
 
 /** Reports a broken promise. `what` continues a sentence whose subject is the command. */
@@ -31,6 +31,12 @@ export class Commits implements HostHooks {
   /** Returns the host of a present or former member. */
   hostOf(server: ServerId): string | undefined {
     return this.everMembers.find(({ id }) => id === server)?.host
+  }
+
+  /** Records the members of a restored ensemble, which no leader has committed. */
+  restart(members: readonly Member[]): void {
+    this.all.push((this.latest = { members, version: Zxids.ZERO }))
+    this.ensemble.adopt(membershipOf(members))
   }
 
   beforeEffects({ after, before, id }: HostStep): void {

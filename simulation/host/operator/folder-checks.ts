@@ -44,6 +44,7 @@ const clientHostsIn = (directory: Directory, client: string): readonly string[] 
 export class FolderChecks {
   /** The directory after `zab init`. */
   private original: Directory = new Map()
+  private readonly laterFounders = new Set<string>()
 
   constructor(
     private readonly ensemble: Ensemble,
@@ -99,6 +100,37 @@ export class FolderChecks {
       ),
       ...CLIENTS.flatMap((client) => this.servesClient(directory, client)),
     ])
+  }
+
+  /** The hosts of a restore found an ensemble, so the client files may list them before they have served. */
+  addFounders(hosts: readonly string[]): void {
+    for (const host of hosts) this.laterFounders.add(host)
+  }
+
+  /** Checks that the hosts have folders that list just them. Returns those members. */
+  checkForRestore(
+    workstation: Workstation,
+    hosts: Readonly<Record<Member['role'], readonly string[]>>,
+  ): readonly Member[] {
+    // A removed server may have had the same host, under a lower id.
+    const owners = foldersIn(workstation.directory).filter(({ host }) => host === hosts.participant[0])
+    const members = owners.toSorted((one, other) => other.id - one.id)[0]?.members ?? []
+    const hasHosts = (role: Member['role']): boolean =>
+      members
+        .flatMap((each) => (each.role === role ? each.host : []))
+        .toSorted()
+        .join() === hosts[role].toSorted().join()
+    this.check(workstation, (directory) => [
+      ...unless(hasHosts('participant') && hasHosts('observer'), `the folders list ${showMembers(members)}`),
+      ...members.flatMap((member) => [
+        ...this.isComplete(directory, member),
+        ...unless(
+          showMembers(folderIn(directory, member.id).members) === showMembers(members),
+          `folder ${member.id} lists other members`,
+        ),
+      ]),
+    ])
+    return members
   }
 
   /** Checks that each key store is new and valid, unless a colleague's command has removed it. */
@@ -174,7 +206,8 @@ export class FolderChecks {
       folderIn(this.original, id).host !== undefined || ensemble.select([id]).some(({ hasServed }) => hasServed)
     return CLIENTS.flatMap((client) => clientHostsIn(directory, client)).flatMap((host) =>
       unless(
-        commits.everMembers.some((member) => member.host === host && isProven(member.id)),
+        this.laterFounders.has(host) ||
+          commits.everMembers.some((member) => member.host === host && isProven(member.id)),
         `a client file lists ${host}, which has never served`,
       ),
     )

@@ -59,6 +59,17 @@ export class Hosts {
     boot(server)
   }
 
+  /** Discards every machine but those of these members. A member with a new id gets an empty machine. Starts none. */
+  keepOnly(members: readonly Member[]): void {
+    for (const server of this.ensemble.servers) {
+      const { node } = server.machine
+      const host = members.find(({ id }) => id === server.id)?.host
+      if (host === undefined) discard(server)
+      else server.isMissing = false
+      node.name = host ?? (members.some((each) => each.host === node.name) ? '' : node.name)
+    }
+  }
+
   /** Reinstalls each member that has missed a change, if it knows none of the voters. */
   async repairMissed(missed: readonly Member[], workstation: Workstation): Promise<void> {
     const { log, membership } = this.ensemble

@@ -5,8 +5,9 @@ import { valueIn } from '../../../src/configuration/server-lines.js'
 import { parseServerSpecs } from '../../../src/operator/folders/server-specs.js'
 import { isMinority } from '../ensemble/damage.js'
 import type { Ensemble } from '../ensemble/ensemble.js'
-import { type Membership, PORTS } from '../ensemble/installation.js'
-import { type Colleague, HIDDEN_MS, type MemberCommand, type Moment } from '../schedule/schedule.js'
+import type { Server } from '../ensemble/server.js'
+import { installGenerated, type Membership, PORTS } from '../ensemble/installation.js'
+import { type Colleague, HIDDEN_MS, type Interruption, type MemberCommand, type Moment } from '../schedule/schedule.js'
 import type { Change } from '../../../src/operator/members/next-step.js'
 import { Commits } from './commits.js'
 import { FolderChecks } from './folder-checks.js'
@@ -92,11 +93,50 @@ export class MemberOperator {
     const performed = first.perform(change)
     await Promise.all([performed, colleague && this.join(colleague, command, setting, change, performed)])
     // The folders must now include the colleague's changes.
-    if (colleague?.hasCopy) await new Task(this.settingOf(false), { action: 'refresh' }).perform({ kind: 'Refresh' })
+    if (colleague?.hasCopy) await this.refresh()
     this.isRefreshed ||= first.hasSucceeded || colleague?.hasCopy === true
     hosts.retire(keepsOld === true)
     ensemble.adopt(ensemble.membership)
     this.announce()
+  }
+
+  /**
+   * Repeats `zab init --for-restore` until it has finished, and installs its folders beside the old data.
+   * @param moved a member whose host the operator replaces with a new one
+   */
+  async prepareRestore(pending: Set<Interruption>, moved?: Server): Promise<void> {
+    const { commits, ensemble, folders, hosts, workstation } = this
+    const namesOf = (ids: readonly ServerId[]): readonly string[] =>
+      ensemble.select(ids).map((each) => (each === moved ? hosts.newName() : each.machine.node.name))
+    const wanted = {
+      participant: namesOf(ensemble.membership.voters),
+      observer: namesOf(ensemble.membership.observers),
+    }
+    const optionOf = (names: readonly string[]): string => names.map((name) => `${name}:${PORTS.client}`).join()
+    const listed = { hosts: optionOf(wanted.participant), observerHosts: optionOf(wanted.observer) || undefined }
+    folders.addFounders(Object.values(wanted).flat())
+    const init = async () => {
+      // All servers have stopped, so the command would find none that serves.
+      const outcome = await workstation.run('zab init --for-restore', pending, (host) =>
+        this.procedures.prepareRestore(host, OUT, listed, () => Promise.resolve(undefined)),
+      )
+      folders.checkSurvival(workstation)
+      return outcome
+    }
+    let result = await init()
+    while (result === undefined) result = await init()
+    if (isLeft(result))
+      return ensemble.log.report('ZAB-FOLDERS', `zab init --for-restore refuses: ${result.left.message}`)
+    const members = folders.checkForRestore(workstation, wanted)
+    hosts.keepOnly(members)
+    commits.restart(members)
+    for (const { id, machine } of ensemble.members())
+      await installGenerated(machine, folderIn(workstation.directory, id).zooCfg, ensemble.schedule)
+  }
+
+  /** Repeats `zab member refresh` until it has finished. */
+  refresh(interruptions: readonly Interruption[] = []): Promise<void> {
+    return new Task(this.settingOf(false), { action: 'refresh', interruptions }).perform({ kind: 'Refresh' })
   }
 
   /** Resolves when the first operator's command next reaches the moment, or all tasks end. */

@@ -15,6 +15,7 @@ import type { Server } from '../ensemble/server.js'
 import type { Repetition } from '../schedule/schedule.js'
 import type { SavedBackup } from './data-commands.js'
 import { emptySuperblock, idleUnderApache } from './directories.js'
+import type { MemberOperator } from './member-operator.js'
 import { intervene, stop } from './operator.js'
 import {
   ELECTION_WAIT_MS,
@@ -80,13 +81,33 @@ const saveSurvivingData = async (task: Task, sources: readonly Server[]): Promis
 const reportBackup = ({ ensemble }: Task, { id }: Server, problem: string): void =>
   ensemble.log.report('ZAB-BACKUP', `zab backup on server ${id} fails: ${problem}`)
 
-/** Replaces the ensemble with a new one that starts from the backup. A server with old data or the old id must not serve. */
+/** Replaces the ensemble with a new one that starts from the backup. */
 const restoreAll = async (task: Task, backup: SavedBackup | undefined): Promise<void> => {
-  const { commands, ensemble, omits, repetition, server, workload } = task
+  const { commands, ensemble, operator, repetition } = task
   if (backup === undefined) return ensemble.log.report('ZAB-BACKUP', 'no server yields a backup')
   ensemble.endInsideChecks()
   for (const each of ensemble.servers) if (performs(task, 'stop', each)) each.stop('kill')
   await outlastLocks(ensemble)
+  const idOptions = await (operator ? restoreGenerated(task, operator, backup) : restoreHandWritten(task, backup))
+  if (repetition !== undefined) await repeatRestore(task, repetition, backup, idOptions)
+  for (const each of ensemble.servers) await commands.cleanUp(each)
+}
+
+/** Follows docs/runbook.md, until all members serve and the folders have the new id. */
+const restoreGenerated = async (task: Task, operator: MemberOperator, backup: SavedBackup): Promise<IdOptions> => {
+  const { ensemble, interruptions, isMoved, server, workload } = task
+  const pending = new Set(interruptions)
+  await operator.prepareRestore(pending, isMoved && server)
+  const idOptions = await restoreHosts(task, ensemble.members(), backup)
+  await start(task, ensemble.members())
+  await workload.expectService(ensemble.members())
+  await operator.refresh([...pending])
+  return idOptions
+}
+
+/** Follows docs/hand-written.md, until all members serve. A server with old data or the old id must wait for its repair. */
+const restoreHandWritten = async (task: Task, backup: SavedBackup): Promise<IdOptions> => {
+  const { ensemble, omits, server, workload } = task
   for (const each of ensemble.members()) if (!each.isRunning) await ensemble.install(each)
   const oldId = ensemble.id
   const isSkipped = omits === 'stop' || omits === 'moveFiles' || omits === 'restore'
@@ -111,8 +132,7 @@ const restoreAll = async (task: Task, backup: SavedBackup | undefined): Promise<
   await workload.expectService(without(server, ensemble.members()))
   if (server.hasForeignData) await expectSilence(task, server)
   await rejoin(task, server)
-  if (repetition !== undefined) await repeatRestore(task, repetition, backup, idOptions)
-  for (const each of ensemble.servers) await commands.cleanUp(each)
+  return idOptions
 }
 
 /** Checks that a restore refuses while the server runs, and then makes that server unreachable. */
@@ -143,8 +163,11 @@ const restoreHosts = async (task: Task, hosts: readonly Server[], backup: SavedB
 }
 
 /** Starts a server, and waits until it serves. If it has foreign data, it first gets the id and an empty directory. */
-const rejoin = async ({ ensemble, workload }: Task, server: Server): Promise<void> => {
-  if (server.hasForeignData) await ensemble.install(server)
+const rejoin = async ({ ensemble, operator, workload }: Task, server: Server): Promise<void> => {
+  if (server.hasForeignData) {
+    server.stop('kill')
+    await (operator ? operator.workstation.install(server) : ensemble.install(server))
+  }
   await intervene(ensemble, server)
   server.start()
   await workload.expectService([server])

@@ -10,7 +10,7 @@ import { type Membership, membersOf } from '../ensemble/installation.js'
 import { recoveryLimitMs } from '../ensemble/promises.js'
 import { SILENT } from '../ensemble/run-log.js'
 import type { Server } from '../ensemble/server.js'
-import { OMISSIONS, type Operation } from '../schedule/schedule.js'
+import { GENERATED_RUNBOOKS, OMISSIONS, type Operation } from '../schedule/schedule.js'
 import { contentOf, convertToApache, raiseFormat } from './directories.js'
 import { intervene, stop } from './operator.js'
 import { acceptLoss, restore, skipSync } from './restore-runbooks.js'
@@ -193,11 +193,12 @@ export const RUNBOOKS = {
 } as const satisfies Record<Operation['runbook'], (task: Task) => Promise<void>>
 
 /** Returns whether the runbook is meant for such an ensemble. */
-export const isApplicable = (ensemble: Ensemble, { runbook, server }: Operation): boolean => {
+export const isApplicable = (ensemble: Ensemble, { omits, runbook, server }: Operation): boolean => {
   const { isStatic, membership, schedule } = ensemble
   const hasSpare = spareOf(ensemble) !== undefined
   const targets = runbook in OMISSIONS ? membersOf(membership) : membership.voters
-  if (schedule.isGenerated || membership.voters.length < 3 || !targets.includes(server)) return false
+  if (schedule.isGenerated && (omits !== undefined || !GENERATED_RUNBOOKS.includes(runbook))) return false
+  if (membership.voters.length < 3 || !targets.includes(server)) return false
   if (runbook === 'unsafeEdit') return isStatic
   if (runbook === 'editVoters') return isStatic && (hasSpare || membership.voters.length > 3)
   if (runbook === 'replaceVoter') return isStatic && hasSpare

@@ -6,15 +6,18 @@ import type { Ensemble } from '../ensemble/ensemble.js'
 import type { Server } from '../ensemble/server.js'
 import type { Operation, RunbookStep } from '../schedule/schedule.js'
 import type { DataCommands } from './data-commands.js'
+import type { MemberOperator } from './member-operator.js'
 import { stop } from './operator.js'
 
 /** One use of a runbook. */
-export interface Task extends Pick<Operation, 'hasSlip' | 'omits' | 'operations' | 'repetition'> {
+export interface Task extends Omit<Operation, 'kind' | 'runbook' | 'server'> {
   readonly ensemble: Ensemble
   /** The view of the clients' machine. */
   readonly network: Network
   readonly workload: Workload
   readonly commands: DataCommands
+  /** Defined only for a generated ensemble. */
+  readonly operator: MemberOperator | undefined
   /** The member that the runbook or its slip singles out. */
   readonly server: Server
 }

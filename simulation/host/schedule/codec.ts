@@ -98,6 +98,8 @@ export const hostCommand = taggedUnion<HostCommand, 'kind'>('a command', 'kind',
     operations: positive,
     commandFaults: optional(listOf(commandFault, 'faults')),
     repetition: optional(repetition),
+    isMoved: flag,
+    interruptions,
   },
   member: {
     ...taskFields,

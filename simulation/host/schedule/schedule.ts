@@ -227,6 +227,10 @@ export interface Operation {
   /** Each strikes one run of a command, in this order. The operator then repeats that command. */
   readonly commandFaults?: readonly CommandFault[]
   readonly repetition?: Repetition
+  /** In a generated ensemble, a restore replaces the host of `server` with a new one. */
+  readonly isMoved?: true
+  /** These strike `zab init --for-restore`, and any that remain the final `zab member refresh`. */
+  readonly interruptions?: readonly Interruption[]
 }
 
 /** A fault of `zab backup` or `zab restore`. */
@@ -252,6 +256,9 @@ export interface Repetition {
 export const RUNBOOK_STEPS = ['stop', 'moveFiles', 'restore', 'setId', 'start'] as const
 
 export type RunbookStep = (typeof RUNBOOK_STEPS)[number]
+
+/** The runbooks that also apply to an ensemble from `zab init`. */
+export const GENERATED_RUNBOOKS: readonly Operation['runbook'][] = ['acceptLoss', 'restore']
 
 /** The runbooks that change the ensemble's id, and the steps that they take on each server. */
 export const OMISSIONS: Partial<Readonly<Record<Operation['runbook'], readonly RunbookStep[]>>> = {

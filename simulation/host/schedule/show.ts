@@ -108,8 +108,10 @@ export const showHostCommand = (command: HostCommand): string => {
 export const showCommandFault = ({ command, effects, how }: CommandFault): string =>
   `${how === 'fullDisk' ? 'fill the disk of' : STOPS[how]} zab ${command} after ${pluralize(effects, 'effect')}`
 
-const showTrouble = ({ commandFaults = [], repetition }: Operation): string =>
+const showTrouble = ({ commandFaults = [], interruptions = [], isMoved, repetition }: Operation): string =>
   [
+    ...(isMoved ? ['replace its host'] : []),
+    ...interruptions.map(showInterruption),
     ...commandFaults.map((fault) => showCommandFault(fault) + (fault.server ? ` on server ${fault.server}` : '')),
     ...(repetition === undefined ? [] : [showRepetition(repetition)]),
   ]

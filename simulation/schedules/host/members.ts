@@ -9,10 +9,11 @@ import type {
   MemberTask,
   Moment,
 } from '../../host/schedule/schedule.js'
-import { MOMENTS } from '../../host/schedule/schedule.js'
+import { GENERATED_RUNBOOKS, MOMENTS } from '../../host/schedule/schedule.js'
 import { between, merged, objects, weighted } from '../combinators.js'
 import { type Cast, countTo, minorityOf } from './cast.js'
 import { all, either, type HostSteps, load, sometimes, stop, syncs, wait, write } from './steps.js'
+import { restoreTrouble } from './runbook.js'
 import { lastFaults, liveFaults } from './live-faults.js'
 import type { Setup } from './setups.js'
 
@@ -36,7 +37,7 @@ export const memberChanges = (cast: Cast): HostSteps => {
   })
   const from = (plan: Plan, [next, ...later]: readonly ((plan: Plan) => fc.Arbitrary<MemberCommand>)[]): HostSteps =>
     next === undefined
-      ? lastFaults(castOf(plan))
+      ? [restore(cast, plan), lastFaults(castOf(plan))]
       : merged(next(plan), circumstances(plan)).chain((command) => {
           const { colleague } = command
           const after = [command, ...(colleague?.task ? [colleague.task] : [])].reduce(planAfter, plan)
@@ -57,6 +58,22 @@ export const memberChanges = (cast: Cast): HostSteps => {
       ),
     )
   return weighted([1, founders], [3, all(from(first, [memberChange, memberChange]))])
+}
+
+/** Restores the ensemble by the runbook, on the same hosts or with one new host, and sometimes again. */
+const restore = ({ enabled }: Cast, { observers, voters }: Plan): HostSteps => {
+  const names = GENERATED_RUNBOOKS.filter((name) => enabled.has(name))
+  if (names.length === 0) return []
+  const plain = objects({ kind: 'operate' }, { runbook: fc.constantFrom(...names), server: fc.constantFrom(...voters) })
+  const workstation = merged(
+    fc.constantFrom({}, { isMoved: true } as const),
+    weighted([1, fc.constant({})], [3, objects({}, { interruptions: interruptionsAfter(...STEPLESS) })]),
+  )
+  const operation = merged(
+    merged(plain, workstation),
+    restoreTrouble(enabled, fc.constantFrom(...voters, ...observers)),
+  )
+  return [operation, sometimes(30, write, operation)]
 }
 
 /** Replaces a voter that is live or lost, sometimes under its own name. */

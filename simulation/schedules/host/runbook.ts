@@ -1,5 +1,6 @@
 /** Draws a runbook for the operator, with its slips and power cuts. */
 import fc from 'fast-check'
+import type { ServerId } from '../../../src/core/configuration.js'
 import { COMMAND_FAULTS } from '../../host/schedule/faults.js'
 import { type CommandFault, OMISSIONS, type Operation, type Repetition } from '../../host/schedule/schedule.js'
 import { hostFaultGroups } from '../../world/faults.js'
@@ -14,8 +15,7 @@ export const LAST_RUNBOOKS: Runbooks = ['acceptLoss', 'restore', 'skipSync']
 export const EARLY_RUNBOOKS: Runbooks = hostFaultGroups.runbooks.filter((name) => !LAST_RUNBOOKS.includes(name))
 
 /** Follows one of the runbooks, and sometimes again: a second restore, or the removal of a voter after an addition. */
-export const runbook = (cast: Cast, candidates: Runbooks): HostSteps => {
-  const { enabled, observers, voters } = cast
+export const runbook = ({ enabled, observers, voters }: Cast, candidates: Runbooks): HostSteps => {
   const names = candidates.filter((name) => enabled.has(name))
   if (names.length === 0) return []
   const powerCut = objects({}, { operations: fc.oneof(between(1, 60), between(1, 100 * voters)) })
@@ -29,14 +29,18 @@ export const runbook = (cast: Cast, candidates: Runbooks): HostSteps => {
     )
     const server = between(1, name in OMISSIONS ? voters + observers : voters)
     const plain = merged(objects({ kind: 'operate', runbook: name }, { server }), merged(slip, cuts))
-    const operation = LAST_RUNBOOKS.includes(name) ? merged(plain, restoreTrouble(cast)) : plain
+    const operation = LAST_RUNBOOKS.includes(name)
+      ? merged(plain, restoreTrouble(enabled, between(1, voters + observers)))
+      : plain
     return all([operation, sometimes(30, write, operation)])
   })
 }
 
 /** Draws faults for the commands of a restore, and a repetition of one command. */
-const restoreTrouble = ({ enabled, observers, voters }: Cast): fc.Arbitrary<Partial<Operation>> => {
-  const server = between(1, voters + observers)
+export const restoreTrouble = (
+  enabled: Cast['enabled'],
+  server: fc.Arbitrary<ServerId>,
+): fc.Arbitrary<Partial<Operation>> => {
   const ways = (['kill', 'powerCut', 'powerCut', 'fullDisk'] as const).filter((how) => enabled.has(COMMAND_FAULTS[how]))
   const commandFaults = (): fc.Arbitrary<readonly CommandFault[]> => {
     const how = fc.constantFrom(...ways)

@@ -1,6 +1,6 @@
 /** Selects the faults that one schedule may contain. */
 import fc from 'fast-check'
-import type { HostCommand } from '../../host/schedule/schedule.js'
+import { GENERATED_RUNBOOKS, type HostCommand } from '../../host/schedule/schedule.js'
 import { faultsOf } from '../../host/schedule/faults.js'
 import { type AnyFault, hostFaultGroups } from '../../world/faults.js'
 
@@ -36,7 +36,10 @@ const COMPANIONS: Partial<Readonly<Record<AnyFault, readonly AnyFault[]>>> = {
 const DAMAGE: readonly AnyFault[] = [...hostFaultGroups.damage, 'emptyDisk']
 
 /** These operators need a hand-written zoo.cfg. Without any of them, `memberCommand` gets every schedule. */
-const EDITORS: readonly AnyFault[] = ['reconfigure', ...hostFaultGroups.runbooks]
+const EDITORS: readonly AnyFault[] = [
+  'reconfigure',
+  ...hostFaultGroups.runbooks.filter((name) => !GENERATED_RUNBOOKS.includes(name)),
+]
 
 /** The percentage of the schedules that concentrate on damage. */
 const DAMAGE_THEME_PERCENT = 50

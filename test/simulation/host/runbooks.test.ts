@@ -234,3 +234,32 @@ it.each<[string, string, Partial<Procedures>]>([
   const { violation } = await restoreWith({ omits: 'stop' }, procedures)
   expect(violation).toMatchObject({ clause, what: expect.stringContaining(detail) })
 })
+
+const restoreGenerated = (procedures?: Partial<Procedures>) => {
+  const operation: Operation = {
+    ...{ kind: 'operate', runbook: 'restore', server: 1, isMoved: true },
+    interruptions: [{ after: 'start', effects: 20, isPowerCut: true }],
+    repetition: { server: 3, stops: 'all', isWiped: true },
+  }
+  const setup = {
+    level: 'host',
+    seed: 1,
+    voters: 3,
+    observers: 0,
+    joiners: 2,
+    settings: [],
+    isGenerated: true,
+  } as const
+  return runHostSchedule({ ...setup, commands: [operation] }, undefined, 'outside', procedures)
+}
+
+it('accepts the restore of an ensemble from zab init, with one new host', async () => {
+  const { reached, violation } = await restoreGenerated()
+  expect([violation, reached.has('a repeated restore is refused')]).toEqual([undefined, true])
+})
+
+it('reports ZAB-FOLDERS if zab init --for-restore omits a host', async () => {
+  const prepareRestore: Procedures['prepareRestore'] = (host, out, { hosts }, findServing) =>
+    PROCEDURES.prepareRestore(host, out, { hosts: hosts.slice(0, hosts.lastIndexOf(',')) }, findServing)
+  expect((await restoreGenerated({ prepareRestore })).violation?.clause).toBe('ZAB-FOLDERS')
+})
