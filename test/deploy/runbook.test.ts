@@ -71,7 +71,7 @@ const install = async () => {
   }
   await untilHealthy()
   await machine(1).run(commandsIn('monitoring.md', 'Check one server')[0] ?? expect.fail())
-  for (const line of commandsIn('install.md', 'Connect clients').join().split('\n').slice(1)) await run(line)
+  for (const line of commandsIn('install.md', 'Connect clients').join('\n').split('\n').slice(1)) await run(line)
   return { copy, desk, machine, machines, run, start, untilHealthy }
 }
 
