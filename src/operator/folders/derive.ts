@@ -83,6 +83,8 @@ const encode = ({ files, out }: Contents, name: string, text: string): Outcome<W
   const bytes = files.get(name)
   if (bytes === undefined || !/\.(cfg|properties)$/.test(name)) return right([name, new TextEncoder().encode(text)])
   const file = editableOf(bytes, path.join(out, name))
+  // A client file in UTF-16 becomes UTF-8, because a refusal would come in the middle of a change of the members.
+  if (isLeft(file) && name.endsWith('.properties')) return right([name, new TextEncoder().encode(text)])
   return isLeft(file)
     ? refuse('unusable', showError(file.left))
     : map((): Write => [name, file.right.encode(text)])(file)

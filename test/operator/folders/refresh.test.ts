@@ -69,11 +69,11 @@ it('updates every client file that has addresses, and no other file', async () =
   expect(mine.read('clients/other.properties')).toBe('a=b\n')
 })
 
-it('changes nothing if it cannot edit a client file', async () => {
+it('updates a client file in UTF-16, and saves it as UTF-8', async () => {
   const mine = await created()
-  mine.write('clients/own.properties', Buffer.from('\ufeffzab.servers=h1:2281\n', 'utf16le'))
-  expect(await refreshFolders(mine.host, OUT, mine.live([1, 2]))).toMatchObject({ left: { code: 'unusable' } })
-  expect(mine.linesOf(1).members).toBe('1@h1,2@h2,3@h3')
+  mine.write('clients/own.properties', Buffer.from('\ufeff# José\nzab.servers=h1:2281\n', 'utf16le'))
+  await mine.refresh([1, 2])
+  expect(mine.read('clients/own.properties')).toBe('# José\nzab.servers=h1:2281,h2:2281\n')
 })
 
 it('gives clients the address of a server only once it has served', async () => {
