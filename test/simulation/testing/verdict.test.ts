@@ -71,7 +71,7 @@ describe('with the default limits', { tags: 'gate' }, () => {
     const acl = [{ permissions: 31, id: { scheme: 'auth', id: '' } }]
     const creates = Array.from({ length: 50 }, () => operation.create('/n-', '', { sequential: true, acl }))
     const isRefused = await ensemble.run(() =>
-      client.multi(creates).catch((error) => isError(error, 'MARSHALLINGERROR')),
+      client.multi(creates).catch((error: unknown) => isError(error, 'MARSHALLINGERROR')),
     )
     expect(isRefused).toBe(true)
     expect(ensemble.verdict().kind).not.toBe('Violation')
