@@ -41,8 +41,8 @@ interface Spread {
   readonly atMost: { readonly atStart: number; readonly inPhases: number; readonly inLongRun: number }
 }
 
-/** Each of the first few phases gets about three faults, and a long run gets one more whenever its length doubles. */
-const ENSEMBLE: Spread = { responses: [2, 8, 32, 256], atMost: { atStart: 6, inPhases: 18, inLongRun: 24 } }
+/** The start and each of the next few phases get about three faults, and a long run gets one more whenever its length doubles. */
+const ENSEMBLE: Spread = { responses: [2, 8, 32, 256], atMost: { atStart: 6, inPhases: 24, inLongRun: 24 } }
 /** A process may get few responses, so its faults mostly wait for time or steps instead. */
 const PROCESSES: Spread = { responses: [1, 1, 8, 64], atMost: { atStart: 5, inPhases: 10, inLongRun: 12 } }
 
@@ -73,16 +73,14 @@ export const arbitraries = (fc: typeof FastCheck): Arbitraries => {
 
   const placed = (kind: Arbitrary<Fault>, position: Arbitrary<Position>): Arbitrary<Fault> =>
     fc.noBias(fc.tuple(kind, position)).map(([fault, at]) => place(fault, at))
-  const listsOf = (kind: Arbitrary<Fault>, spread: Spread): readonly Arbitrary<Fault[]>[] => {
-    const list = (position: Arbitrary<Position>, maxLength: number): Arbitrary<Fault[]> =>
-      fc.noBias(fc.array(placed(kind, position), { maxLength, size: 'max' }))
-    const { atMost } = spread
-    return [
-      list(atStart(spread), atMost.atStart),
-      list(inPhases(spread), atMost.inPhases),
-      list(inLongRun, atMost.inLongRun),
-    ]
-  }
+  const list = (kind: Arbitrary<Fault>, position: Arbitrary<Position>, maxLength: number): Arbitrary<Fault[]> =>
+    fc.noBias(fc.array(placed(kind, position), { maxLength, size: 'max' }))
+  const early = (kind: Arbitrary<Fault>, spread: Spread): Arbitrary<Fault[]> =>
+    list(kind, atStart(spread), spread.atMost.atStart)
+  const late = (kind: Arbitrary<Fault>, spread: Spread): Arbitrary<Fault[]> =>
+    fc
+      .tuple(list(kind, inPhases(spread), spread.atMost.inPhases), list(kind, inLongRun, spread.atMost.inLongRun))
+      .map((lists) => lists.flat())
 
   const ofEnsemble = fc.constantFrom(...DEFAULT_FAULTS)
   // A delay falls into a long wait of a process, and a step between two awaits that take no time.
@@ -91,7 +89,14 @@ export const arbitraries = (fc: typeof FastCheck): Arbitraries => {
     from1To(STEP_SCALES).map((steps) => ({ steps })),
   )
   const ofProcess = fc.tuple(fc.constantFrom(...PROCESS_FAULTS), moment).map(([fault, at]) => ({ ...fault, ...at }))
-  const lists = [...listsOf(ofEnsemble, ENSEMBLE), ...listsOf(ofProcess, PROCESSES)]
+  // Many programs stop when their session expires. So that they reach their end, half of the scenarios spare it later on.
+  const ofMessages = fc.constantFrom(...DEFAULT_FAULTS.filter(isMessageFault))
+  const lists = [
+    early(ofEnsemble, ENSEMBLE),
+    fc.noBias(fc.oneof(late(ofMessages, ENSEMBLE), late(ofEnsemble, ENSEMBLE))),
+    early(ofProcess, PROCESSES),
+    late(ofProcess, PROCESSES),
+  ]
   // The seed does not shrink, because a different seed gives an unrelated run.
   const seed = fc.noShrink(fc.noBias(fc.nat()))
   return {
