@@ -41,7 +41,7 @@ interface Spread {
   readonly atMost: { readonly atStart: number; readonly inPhases: number; readonly inLongRun: number }
 }
 
-/** The start and each of the next few phases get about three faults, and a long run gets one more whenever its length doubles. */
+/** The start gets about three faults, and the next phase four. A long run gets one more whenever its length doubles. */
 const ENSEMBLE: Spread = { responses: [2, 8, 32, 256], atMost: { atStart: 6, inPhases: 24, inLongRun: 24 } }
 /** A process may get few responses, so its faults mostly wait for time or steps instead. */
 const PROCESSES: Spread = { responses: [1, 1, 8, 64], atMost: { atStart: 5, inPhases: 10, inLongRun: 12 } }
