@@ -9,7 +9,6 @@ import { compileFunction } from 'node:vm'
 import fc from 'fast-check'
 import ts from 'typescript'
 import { expect, it } from 'vitest'
-import type * as Example from '../../docs/examples/service.js'
 import type { Scenario } from '../../simulation/testing/index.js'
 import { arbitraries, createEnsemble } from '../../simulation/testing/index.js'
 import { ignoring } from '../../src/client/api/retry.js'
@@ -20,6 +19,17 @@ import { cover } from '../support/cover.js'
 
 const SOURCE = readFileSync(new URL('../../docs/examples/service.ts', import.meta.url), 'utf8')
 const SCRIPT = ts.transpile(SOURCE, { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 })
+
+interface Application {
+  readonly configure: (members: readonly string[], limit: number) => void
+  readonly lead: (token: bigint, signal: AbortSignal) => Promise<void>
+}
+
+/** The example's exports. It is a user's program, so the project's modules do not import it. */
+interface Example {
+  readonly serve: (hosts: string, name: string, app: Application, shutdown: AbortSignal) => Promise<void>
+  readonly raiseLimit: (client: Client) => Promise<string>
+}
 
 /** Replacements for exports of `zab/client`, and for methods of its clients. */
 interface Replacements {
@@ -36,7 +46,7 @@ const load = ({ exports, methods = () => ({}) }: Replacements) => {
     () => ({ ...library, connect, ...exports }),
   ])
   // The script is the example, and has just assigned its exports.
-  return { ...(loaded as typeof Example), patch }
+  return { ...(loaded as Example), patch }
 }
 
 const INSTANCES = ['a', 'b', 'c']
@@ -52,7 +62,7 @@ const simulate = ({ serve, raiseLimit, patch }: ReturnType<typeof load>, { seed,
   const views = new Map<string, string>()
   const steps: { readonly token: bigint; readonly term: symbol; readonly atMs: number }[] = []
   const raises: string[] = []
-  const applicationOf = (name: string): Example.Application => ({
+  const applicationOf = (name: string): Application => ({
     configure: (members, limit) => views.set(name, `${members.join()} ${limit}`),
     lead: async (token, signal) => {
       const term = Symbol(name)

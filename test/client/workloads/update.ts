@@ -86,7 +86,9 @@ const run = async ({ connect, sleep, random, settle }: Stage, update: Recipe): P
     const client = await connect()
     for (let index = 0; index < RESETS; index += 1) {
       await sleep(random.between(100, 300))
-      await archive(client, random.below(2) === 0).catch(ignoring(...INTERRUPTIONS, 'NONODE', 'BADVERSION'))
+      await archive(client, random.below(2) === 0).catch(
+        ignoring(...INTERRUPTIONS, 'NONODE', 'NODEEXISTS', 'BADVERSION'),
+      )
     }
   }
   await Promise.all([reset(), ...Array.from({ length: CLIENTS }, (_, id) => write(id))])
