@@ -5,6 +5,7 @@
  */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
+import { hidingField } from '../../../simulation/bugs/workstation-catalogue.js'
 import { editingRequests } from '../../../simulation/host/clients/requests.js'
 import { hostNameOf, memberAt, PORTS } from '../../../simulation/host/ensemble/installation.js'
 import type { Procedures } from '../../../simulation/host/operator/procedures.js'
@@ -69,14 +70,14 @@ describe('the operator of zab member', () => {
     for (const seed of [1, 4, 5]) expect(await outcomeOf(commands, { seed })).toEqual(['held'])
   })
 
-  it.each([{}, { hasCopy: true } as const])('adds two observers at once, with the colleague %o', async (place) => {
-    const colleague = { ...place, task: { action: 'addObserver' } } as const
+  it('adds two observers at once from two copies of the directory', async () => {
+    const colleague = { hasCopy: true, task: { action: 'addObserver' } } as const
     const { reached, violation } = await run([
       member('addObserver', { colleague }),
       settle,
       { kind: 'installElsewhere' },
     ])
-    expect([violation, [...reached].filter((name) => name.startsWith('a colleague')).length]).toEqual([undefined, 1])
+    expect([violation, reached.has('a colleague works in a copy of the directory')]).toEqual([undefined, true])
   })
 
   it('succeeds only when a voter with a slow disk has written its zoo.cfg', async () => {
@@ -179,14 +180,7 @@ const sendsNothing = using(({ dial }) => ({
   dial: editingRequests(dial, (request) => (request.op === 'reconfig' ? { op: 'sync', path: '/' } : request)),
 }))
 
-/** Lets the command read its reports without `linesProblem`. */
-const ignoresLines = using(({ dial }) => ({
-  dial: (...target) =>
-    dial(...target).on(
-      'data',
-      (chunk: Buffer) => chunk.includes('linesProblem') && chunk.write('_', chunk.indexOf('linesProblem')),
-    ),
-}))
+const ignoresLines = using(({ dial }) => ({ dial: hidingField(dial, 'linesProblem') }))
 
 /** Omits the replacement or the removal of each file with this name. */
 const keeps = (name: string) =>
@@ -198,6 +192,8 @@ const keeps = (name: string) =>
       removeDirectory: async () => undefined,
     },
   }))
+
+const takesNoLock = using(({ lock }) => ({ lock: () => lock([]) }))
 
 const onlyRefreshes: Partial<Procedures> = { renewCertificates: upgradeDirectory }
 
@@ -254,6 +250,12 @@ describe('the checks of zab init and zab member', () => {
     ],
     ['ZAB-FOLDERS', 'writes no certificate', keeps('server.4/server.pem'), [member('addObserver')]],
     ['ZAB-FOLDERS', 'gives clients a mistyped host', trustsNewcomer, [member('addObserver', { slip: 'typo' })]],
+    [
+      'ZAB-FOLDERS',
+      'writes beside a colleague without the lock',
+      takesNoLock,
+      [member('addObserver', { colleague: { task: { action: 'addObserver' } } })],
+    ],
     ['ZAB-FOLDERS', 'renews no certificate', onlyRefreshes, [member('renew')]],
   ])('report %s only if the command %s', async (clause, _, procedures, commands, setup) => {
     const verdictOf = async (used?: Partial<Procedures>) => (await run(commands, setup, used)).violation
