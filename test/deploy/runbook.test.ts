@@ -8,6 +8,8 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { expect, it, onTestFinished } from 'vitest'
 import { connect, isError } from '../../src/client/node/index.js'
 import { membersIn } from '../../src/configuration/server-lines.js'
+import { buildOlder } from '../interop/rolling/older.js'
+import { value } from '../support/decoded.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { makeHosts } from '../support/hosts.js'
 import { installedEnvironment, Machine } from '../support/machine.js'
@@ -37,8 +39,8 @@ const task = (heading: string, count: number): ((index: number) => string) => {
 const printedAfter = (output: string, beginning: string): string =>
   new RegExp(`^${beginning}.*((?:\n  .*)+)`, 'm').exec(output)?.[1] ?? expect.fail(output)
 
-/** Installs three servers, and returns the operator's tools. Machine N is the host that the pages call by the word for N. */
-const install = async () => {
+/** Returns the operator's tools. Machine N is the host that the pages call by the word for N. */
+const makeOperator = () => {
   const [desk, environment] = [temporaryDirectory(), installedEnvironment()]
   const machines = makeHosts(NAMES.length).map((host) => new Machine(host, environment))
   const machine = (number: number): Machine => machines[number - 1] ?? expect.fail()
@@ -61,8 +63,18 @@ const install = async () => {
     cpSync(join(desk, 'ensemble', name), join(to.home, name.split('/').at(-1) ?? ''), { recursive: true })
   const untilHealthy = () =>
     untilTrue('zab status passes', async () => (await start('zab status').waitForExit()).code === 0)
+  return { copy, desk, machine, machines, run, start, untilHealthy }
+}
 
-  const printed = await run(commandsIn('install.md', 'Generate the configuration and certificates').join())
+type Operator = ReturnType<typeof makeOperator>
+
+const INIT = commandsIn('install.md', 'Generate the configuration and certificates').join()
+
+/** Installs three servers. */
+const install = async (): Promise<Operator> => {
+  const operator = makeOperator()
+  const { copy, machine, run, untilHealthy } = operator
+  const printed = await run(INIT)
   const setUp = commandsIn('install.md', 'Start the servers with systemd').join()
   expect(printedAfter(printed, 'Server 1:').trim().replaceAll('\n  ', '\n')).toBe(setUp)
   for (const id of [1, 2, 3]) {
@@ -72,10 +84,8 @@ const install = async () => {
   await untilHealthy()
   await machine(1).run(commandsIn('monitoring.md', 'Check one server')[0] ?? expect.fail())
   for (const line of commandsIn('install.md', 'Connect clients').join('\n').split('\n').slice(1)) await run(line)
-  return { copy, desk, machine, machines, run, start, untilHealthy }
+  return operator
 }
-
-type Operator = Awaited<ReturnType<typeof install>>
 
 /** The writer's limit then outlasts the test's. */
 const WRITE_INTERVAL_MS = 10
@@ -276,4 +286,47 @@ it('restarts a server, changes the members, waits for its volumes and survives a
     ]),
   )
   await expectNodes(operator, machine(5), ['7', '8'])
+})
+
+it('upgrades an ensemble from before release 0.1.0 as printed, and then replaces a host', {
+  ...TIMEOUT,
+  tags: 'full',
+}, async () => {
+  const older = value(buildOlder('40052a0f'))
+  const program = join(older, 'dist/bundle/main.js')
+  const operator = makeOperator()
+  const { copy, machine, run, start, untilHealthy } = operator
+  await run(INIT.replace('zab', `node ${program}`))
+  for (const id of [1, 2, 3]) {
+    copy(`server.${id}`, machine(id))
+    machine(id).olderProgram = program
+    await machine(id).run(`useradd --system zab
+      mv -T server.${id} /etc/zab
+      chown -R zab:zab /etc/zab
+      install -d -o zab -g zab /var/lib/zab
+      install -m 0644 ${older}/deploy/systemd/zab.service /etc/systemd/system
+      systemctl enable --now zab`)
+  }
+  const printed = await run('zab init --upgrade')
+  const untilReady = () =>
+    untilTrue('all servers are ready', async () => {
+      const { output } = await start('zab status').waitForExit()
+      return output.match(/ (?:leader|follower) +yes /g)?.length === 3
+    })
+  await untilReady()
+  await run('zab cli create /hello')
+  const stopWriter = await startWriter(operator)
+  for (const id of [1, 2, 3]) {
+    await machine(id).run(printedAfter(printed, 'Copy this'))
+    await untilReady()
+    const [installed, current] = [machine(id).pathOf('/etc/systemd/system'), join(ROOT, 'deploy/systemd')]
+    expect(readFileSync(join(installed, 'zab.service'))).toEqual(readFileSync(join(current, 'zab.service')))
+  }
+  for (const line of printedAfter(printed, 'Change no member').trim().split('\n')) await run(line)
+  await untilHealthy()
+  await replaceHost(operator, 3, 4, 4)
+  await expectNodes(operator, machine(4), await stopWriter())
+  expect(membersIn(readFileSync(machine(1).pathOf('/etc/zab/zoo.cfg'), 'utf8'))?.quorums).toMatchObject({
+    voters: [1, 2, 4],
+  })
 })

@@ -7,7 +7,7 @@ import { temporaryDirectory } from './ensemble.js'
 import type { Host } from './hosts.js'
 import { ROOT } from './server-process.js'
 import { UNIT_USER, underUnit } from './unit.js'
-import { startZab, type ZabProcess, zabProgram } from './zab-process.js'
+import { startInstallation, startZab, type ZabProcess, zabProgram } from './zab-process.js'
 
 /** Returns an environment in which this checkout is the globally installed package. */
 export const installedEnvironment = (): Readonly<Record<string, string>> => {
@@ -26,6 +26,8 @@ export class Machine {
   private readonly root = temporaryDirectory()
   /** The server, between `systemctl start` and `systemctl stop`. */
   server: ZabProcess | undefined
+  /** The main.js of an older build, which the server runs until `npm install` replaces it with this checkout. */
+  olderProgram: string | undefined
 
   constructor(
     readonly host: Host,
@@ -48,6 +50,7 @@ export class Machine {
     for (const line of script.trim().split(/\n\s*/))
       if (/^systemctl (?:start|enable --now) zab$/.test(line)) this.start()
       else if (/^systemctl (?:stop|disable --now) zab$/.test(line)) await this.stop()
+      else if (line.startsWith('(umask 022 && npm install ')) this.olderProgram = undefined
       else if (line !== 'systemctl daemon-reload') output = this.runInShell(line)
     return output
   }
@@ -82,7 +85,13 @@ export class Machine {
       data: this.pathOf('/var/lib/zab'),
       isStrict: true,
     })
-    this.server = startZab(['server', '/etc/zab/zoo.cfg'], [...this.host.wrapper, ...unit])
+    const [args, wrapper] = [
+      ['server', '/etc/zab/zoo.cfg'],
+      [...this.host.wrapper, ...unit],
+    ]
+    this.server = this.olderProgram
+      ? startInstallation([...wrapper, process.execPath, this.olderProgram], args)
+      : startZab(args, wrapper)
   }
 
   private async stop(): Promise<void> {

@@ -172,7 +172,6 @@ export const reportUpgraded = ({ ensemble }: Written): InitReport => {
     'systemctl stop zab',
     INSTALL_PACKAGE,
     `sed -i 's/^reconfigEnabled=false/reconfigEnabled=true/' ${SYSTEMD_PATHS.configuration}/zoo.cfg`,
-    `chown -R zab:zab ${SYSTEMD_PATHS.configuration}`,
     INSTALL_UNITS,
     'systemctl daemon-reload',
     'systemctl start zab',
