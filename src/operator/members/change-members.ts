@@ -8,10 +8,9 @@ import type { Address } from '../../service/configuration/host.js'
 import { issueServer, refreshFolders } from '../folders/commands.js'
 import type { FolderHost } from '../folders/host.js'
 import { readEnsemble } from '../folders/read.js'
-import type { FolderRefusal } from '../folders/refusal.js'
+import { type FolderRefusal, refuseFailure } from '../folders/refusal.js'
 import { addressesIn, type ExistingEnsemble, type LiveMembers, serverIn } from '../folders/roster.js'
 import type { Written } from '../folders/write.js'
-import { refuseFailure } from '../folders/refusal.js'
 import { askForReports, type SurveyHost } from '../survey/access.js'
 import { lastIdIn, type LiveEnsemble, liveEnsembleOf } from './live-ensemble.js'
 import { type Addition, type Change, isOver, newcomerOf, removedBy, type Site, type Step } from './next-step.js'
@@ -123,7 +122,8 @@ const look = async (task: Task, state: State): Promise<Observation | undefined> 
 
 // --- The folders
 
-const membersOf = (live: LiveEnsemble): LiveMembers => ({
+/** Returns what the folders take over from the running servers. */
+export const membersOf = (live: LiveEnsemble): LiveMembers => ({
   configuration: live.configuration,
   ensembleId: live.leader.ensembleId,
   // The servers know later ids if the directory is an old copy.
