@@ -84,6 +84,10 @@ const install = async (): Promise<Operator> => {
   await untilHealthy()
   await machine(1).run(commandsIn('monitoring.md', 'Check one server')[0] ?? expect.fail())
   for (const line of commandsIn('install.md', 'Connect clients').join('\n').split('\n').slice(1)) await run(line)
+  const billing = 'zab cli --client ensemble/clients/billing.properties'
+  await run(`${billing} create /invoice secret x509:CN=billing:r`)
+  await run(`${billing} get /invoice`)
+  await run(`${billing.replace('billing', 'program')} get /invoice`, 1)
   return operator
 }
 

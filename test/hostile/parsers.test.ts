@@ -28,6 +28,7 @@ import { isWhitelisted } from '../../src/admin/commands.js'
 import { parsePropertiesFile } from '../../src/configuration/properties-file.js'
 import { isForeignLearner } from '../../src/server/peers/identity.js'
 import { initial } from '../../src/server/server.js'
+import { parseServerSpecs } from '../../src/operator/folders/server-specs.js'
 import { parseTypedAddress } from '../../src/service/configuration/typed-address.js'
 import { QUOTA_PATH } from '../../src/service/path.js'
 import { isHiddenUsage, isLimitOfHiddenUsage, LIMITS, STATS } from '../../src/service/quota.js'
@@ -152,6 +153,7 @@ const others: readonly (readonly [string, (text: string) => unknown])[] = [
   ['parse, Java options', (text) => parse('', 'zoo.cfg', undefined, { JVMFLAGS: text, JAVA_TOOL_OPTIONS: text })],
   ['parseForInspection', (text) => parseForInspection(text, 'zoo.cfg')],
   ['parsePropertiesFile', (text) => parsePropertiesFile(text, 'file')],
+  ['parseServerSpecs', (text) => parseServerSpecs(text)],
   ['parseTypedAddress', (text) => parseTypedAddress(text, 3, 'host:port')],
   ['isWhitelisted', (text) => isWhitelisted([text], text)],
   ['isHiddenUsage', (text) => isHiddenUsage(empty.tree, `${QUOTA_PATH}/${text}/${STATS}`, [])],
