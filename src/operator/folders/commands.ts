@@ -59,14 +59,13 @@ const update = <P extends Plan>(
 }
 
 /** Gives every live member a folder with the live lines and ensemble id, and deletes the folders of removed servers. */
-export const refreshFolders = async (host: FolderHost, out: string, live: LiveMembers): Promise<Outcome<Written>> => {
-  const written = await update(host, out, (source) =>
-    right({ source: { ...source, ensemble: withLiveMembers(source.ensemble, live) }, purpose: 'refresh' } as const),
-  )
-  if (isLeft(written) || !isOutdated(live, written.right.ensemble)) return written
-  const note = `${out} keeps its members, because another command has recorded later ones than the leader has reported`
-  return right({ ...written.right, notes: [...written.right.notes, note] })
-}
+export const refreshFolders = (host: FolderHost, out: string, live: LiveMembers): Promise<Outcome<Written>> =>
+  update(host, out, (source): Outcome<Plan> => {
+    const note = `${out} keeps its members, because another command has recorded later ones than the leader has reported`
+    return isOutdated(live, source.ensemble)
+      ? right({ source, purpose: 'refresh', note })
+      : right({ source: { ...source, ensemble: withLiveMembers(source.ensemble, live) }, purpose: 'refresh' })
+  })
 
 /**
  * Refreshes the folders, and writes that of a new observer. Its id is always new, so no id can get two folders.
@@ -94,9 +93,25 @@ export const issueServer = async (
   return isLeft(written) ? written : right({ ...written.right, member: written.right.plan.member })
 }
 
-/** Replaces the certificates of the last known servers and of all clients. */
-export const renewCertificates = (host: FolderHost, out: string): Promise<Outcome<Written>> =>
-  update(host, out, (source) => right({ source, purpose: 'renew' } as const))
+/**
+ * Replaces the certificates of all servers and clients.
+ * @param findLive returns the live members, which may include a colleague's. Without a leader, the last known ones count.
+ */
+export const renewCertificates = (
+  host: FolderHost,
+  out: string,
+  findLive: (ensemble: ExistingEnsemble) => Promise<LiveMembers | undefined> = () => Promise.resolve(undefined),
+): Promise<Outcome<Written>> =>
+  update(host, out, async (source): Promise<Outcome<Plan>> => {
+    const live = await findLive(source.ensemble)
+    return live === undefined
+      ? right({
+          source,
+          purpose: 'renew',
+          note: 'no leader has responded, so the last known members have got certificates',
+        })
+      : right({ source: { ...source, ensemble: withLiveMembers(source.ensemble, live) }, purpose: 'renew' })
+  })
 
 /**
  * Makes the given hosts the members, before a restore. A host that has a folder keeps its id and its certificate.

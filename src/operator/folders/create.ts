@@ -1,6 +1,6 @@
 /** Creates the directory of a new ensemble. The next attempt replaces whatever an interrupted one has left. */
 import path from 'node:path'
-import { isLeft, map, right } from 'fp-ts/lib/Either.js'
+import { isLeft, right } from 'fp-ts/lib/Either.js'
 import { lineOf } from '../../configuration/server-lines.js'
 import type { Files } from '../../host/host.js'
 import { removeDurably } from '../../storage/file-operations.js'
@@ -30,8 +30,7 @@ export const createEnsemble = (
       const source = contents.files.has(FILES.roster) ? sourceIn(contents) : undefined
       if (source === undefined || isLeft(source) || !isUnchangedSince(source.right, layout, specs)) return undefined
       const note = `${layout.out} already had these servers, which keep their keys and their ensemble id`
-      const withNote = map((written: Written) => ({ ...written, notes: [note, ...written.notes] }))
-      return async () => withNote(await writePlan(host, contents, { source: source.right, purpose: 'issue' }))
+      return () => writePlan(host, contents, { source: source.right, purpose: 'issue', note })
     },
   })
 
@@ -79,7 +78,7 @@ export const createPlaintextEnsemble = (
       const linesOf = (text = ''): string => text.replaceAll(/^(ensembleId|sessionSecrets)=.*/gm, '')
       const isWritten = (spec: ServerSpec): boolean =>
         linesOf(textIn(contents, serverFileOf(spec.id, 'zooCfg'))) === linesOf(zooCfgOf(spec))
-      return specs.every(isWritten) ? async () => right(await host.files.syncDirectory(layout.out)) : undefined
+      return specs.every(isWritten) ? () => host.files.syncDirectory(layout.out).then(right) : undefined
     },
   })
 }

@@ -42,10 +42,12 @@ export interface Plan {
   readonly purpose: 'found' | 'renew' | 'issue' | 'refresh'
   /** The ids that this command gives to new servers. */
   readonly newIds?: readonly ServerId[]
+  /** The first of the result's notes. */
+  readonly note?: string
 }
 
 const LOCK_POLL_MS = 100
-/** A command holds the lock only while it writes, or while `--for-restore` looks for running servers. */
+/** A command holds the lock only while it writes, or while it looks for running servers. */
 const LOCK_PATIENCE_MS = 30_000
 
 /** Runs `work` while no other command writes to the existing directory `out`. */
@@ -99,9 +101,9 @@ export const writePlan = async (host: FolderHost, contents: Contents, plan: Plan
     : [checkAuthorityExpiry(authority.right, inspector.nowMs) ?? []].flat()
   return right({
     ensemble: source.ensemble,
-    notes: purpose === 'found' ? [] : [...describeChanges(source, contents), ...warnings],
+    notes: purpose === 'found' ? [] : [plan.note ?? [], describeChanges(source, contents), warnings].flat(),
     issued: [...issued.keys()].map((name) => path.join(out, name)),
-    expiresAtMs: Math.min(...facts.map(({ expiresAtMs }) => expiresAtMs)),
+    expiresAtMs: facts.reduce((earliest, { expiresAtMs }) => Math.min(earliest, expiresAtMs), Infinity),
   })
 }
 

@@ -40,7 +40,7 @@ it("warns during the authority's last two years, and issues nothing after its en
   onTestFinished(() => void vi.useRealTimers())
   const renewAfter = (years: number) => {
     vi.useFakeTimers({ toFake: ['Date'], now: startMs + years * 365 * DAY_MS })
-    return renewCertificates(mine.host, OUT)
+    return renewCertificates(mine.host, OUT, async () => mine.live([1, 2, 3]))
   }
   expect(value(await renewAfter(7.9)).notes).toEqual([])
   expect(value(await renewAfter(8.1)).notes).toEqual([messageWith('replace-the-certificate-authority')])

@@ -30,6 +30,14 @@ it("gives a colleague's server a folder that cannot found an ensemble, and renew
   expect(value(await renewCertificates(mine.host, OUT)).issued).toContain(`${OUT}/server.4/server.pem`)
 })
 
+it("renews for the live members if a leader responds, and so for a colleague's server", async () => {
+  const mine = await created()
+  const { issued } = value(await renewCertificates(mine.host, OUT, async () => mine.live([1, 2, 4])))
+  expect(issued.filter((file) => file.endsWith('server.pem'))).toEqual(
+    [1, 2, 4].map((id) => `${OUT}/server.${id}/server.pem`),
+  )
+})
+
 it('replaces the folder of an id that a colleague has given to another host', async () => {
   const mine = await created()
   value(await mine.issue('mine'))

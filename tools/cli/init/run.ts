@@ -1,8 +1,10 @@
 /** Chooses the task of `zab init` from its options. src/operator/folders performs it. */
 import path from 'node:path'
-import { isLeft, map } from 'fp-ts/lib/Either.js'
+import { type Either, isLeft, map, right, tryCatch } from 'fp-ts/lib/Either.js'
+import type { Report } from '../../../src/admin/report.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import { readTextSync } from '../../../src/host/node/small-file.js'
+import { InputError } from '../../../src/host/small-file.js'
 import {
   issueApplication,
   prepareRestore,
@@ -12,13 +14,14 @@ import {
 import { createEnsemble, createPlaintextEnsemble } from '../../../src/operator/folders/create.js'
 import { FILES, type Layout, locationOf } from '../../../src/operator/folders/layout.js'
 import { type Outcome, refuse } from '../../../src/operator/folders/refusal.js'
-import { addressesIn, type ExistingEnsemble } from '../../../src/operator/folders/roster.js'
+import { addressesIn, type ExistingEnsemble, type LiveMembers } from '../../../src/operator/folders/roster.js'
 import { makeEnsembleId, makeSessionSecret } from '../../../src/operator/folders/secrets.js'
 import { parseServerSpecs, type ServerSpec, TLS_CLIENT_PORT } from '../../../src/operator/folders/server-specs.js'
 import type { Written } from '../../../src/operator/folders/write.js'
+import { membersOf } from '../../../src/operator/members/change-members.js'
+import { liveEnsembleOf } from '../../../src/operator/members/live-ensemble.js'
 import { askForReports } from '../../../src/operator/survey/access.js'
 import { isLoopbackHost } from '../../../src/service/configuration/host.js'
-import { plainPem } from '../../../src/transport/node/tls/pem.js'
 import { DEFAULT_CLIENT_PORT, planLocalServer } from '../../local/layout.js'
 import { networkOf } from '../client/network.js'
 import { zabCommand } from '../invocation.js'
@@ -57,7 +60,7 @@ export const init = async (options: InitOptions): Promise<Outcome<InitReport>> =
       'bad-request',
       `${task} takes no hosts and no other task. To add a server, run ${zabCommand('member', 'add', 'HOST')}`,
     )
-  if (renew) return reported(renewCertificates(folderHost, out), reportRenewed)
+  if (renew) return reported(renewCertificates(folderHost, out, findLive), reportRenewed)
   if (upgrade) return reported(upgradeDirectory(folderHost, out), reportUpgraded)
   if (application !== undefined)
     return reported(issueApplication(folderHost, out, application), () => reportApplication(out, application))
@@ -93,12 +96,27 @@ const createPlaintext = async (specs: readonly ServerSpec[], layout: Layout): Pr
   return map(() => reportCreated(specs, layout))(await createPlaintextEnsemble(folderHost, layout, specs, zooCfgOf))
 }
 
-/** Returns a server of this ensemble that serves clients, if one responds to the admin's certificate. */
+/** Returns the reports of the servers that respond to the admin's certificate, or Left if its files are damaged. */
+const askServers = async (ensemble: ExistingEnsemble): Promise<Either<string, readonly Report[]>> => {
+  const [trusted, own] = [path.join(ensemble.out, FILES.trusted), path.join(ensemble.out, FILES.admin)]
+  const [tlsCa, tlsKey] = [readTextSync(trusted), readTextSync(own)]
+  if (isLeft(tlsCa) || isLeft(tlsKey)) return right([])
+  const network = tryCatch(
+    () => networkOf({ tlsCa: tlsCa.right, tlsKey: tlsKey.right }),
+    () => `cannot load ${own} and ${trusted}. Run ${zabCommand('init', '--renew')}, and repeat this command`,
+  )
+  return isLeft(network) ? network : right(await askForReports(network.right, addressesIn(ensemble)))
+}
+
 const findServing = async (ensemble: ExistingEnsemble): Promise<ServerId | undefined> => {
-  const read = (name: string) => readTextSync(path.join(ensemble.out, name))
-  const [tlsCa, tlsKey] = [read(FILES.trusted), read(FILES.admin)]
-  if (isLeft(tlsCa) || isLeft(tlsKey)) return undefined
-  const network = networkOf({ tlsCa: plainPem(tlsCa.right), tlsKey: plainPem(tlsKey.right) })
-  const reports = await askForReports(network, addressesIn(ensemble))
-  return reports.find(({ problem }) => problem === undefined)?.id
+  const reports = await askServers(ensemble)
+  if (isLeft(reports)) throw new InputError(reports.left)
+  return reports.right.find(({ problem }) => problem === undefined)?.id
+}
+
+/** A renewal repairs the admin's files, so it continues without them. */
+const findLive = async (ensemble: ExistingEnsemble): Promise<LiveMembers | undefined> => {
+  const reports = await askServers(ensemble)
+  const live = isLeft(reports) ? undefined : liveEnsembleOf(reports.right)
+  return live && membersOf(live)
 }

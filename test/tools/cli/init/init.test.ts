@@ -12,6 +12,7 @@ import { readStartConfiguration } from '../../../../src/shell/read-configuration
 import { Authority } from '../../../support/certificates.js'
 import { sharedDirectory } from '../../../support/ensemble.js'
 import { optionsIn } from '../../../support/messages.js'
+import { freePort } from '../../../support/ports.js'
 
 const directory = sharedDirectory()
 
@@ -147,14 +148,16 @@ describe('zab init', () => {
 
   it('refuses a non-empty directory, but replaces certificates with --renew', async () => {
     expect(await run({ hosts: 'other.example.org' })).toEqual(left(expect.stringContaining(out)))
-    const before = certificate('server.1/server.pem')
-    const authority = readFileSync(join(out, 'authority/certificate.pem'))
-    expect(isRight(await run({ hosts: undefined, renew: true }))).toBe(true)
-    const after = certificate('server.1/server.pem')
+    const [renewed, port] = [join(directory, 'renewed'), await freePort()]
+    const read = (name: string): Buffer => readFileSync(join(renewed, name))
+    await run({ out: renewed, hosts: `localhost:${port},[::1]:${port}` })
+    const [before, authority] = [new X509Certificate(read('server.1/server.pem')), read('authority/certificate.pem')]
+    expect(isRight(await run({ out: renewed, hosts: undefined, renew: true }))).toBe(true)
+    const after = new X509Certificate(read('server.1/server.pem'))
     expect(after.serialNumber).not.toBe(before.serialNumber)
     expect(after).toMatchObject({ subject: before.subject, subjectAltName: before.subjectAltName })
-    expect(certificate('server.2/server.pem').checkIP('::1')).toBe('::1')
-    expect(readFileSync(join(out, 'authority/certificate.pem'))).toEqual(authority)
+    expect(new X509Certificate(read('server.2/server.pem')).checkIP('::1')).toBe('::1')
+    expect(read('authority/certificate.pem')).toEqual(authority)
   })
 
   it('rewrites the folders for a restore: kept hosts keep their ids, and no folder allows a first start', async () => {

@@ -1,16 +1,18 @@
 /** Tests certificate expiry and renewal as described in docs/troubleshooting.md. */
 import { X509Certificate } from 'node:crypto'
-import { cpSync, readFileSync, rmSync } from 'node:fs'
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { pemBlocksIn } from '../../../../src/configuration/pem-blocks.js'
 import { addInit } from '../../../../tools/cli/commands/init.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
+import { freePort } from '../../../support/ports.js'
 import { runCommand } from '../../../support/run-command.js'
 
 it('renews all certificates after the certificate authority is replaced', { tags: 'gate' }, async () => {
   const [ensemble, next] = [temporaryDirectory(), temporaryDirectory()]
-  for (const out of [ensemble, next]) await runCommand(addInit, ['init', '--hosts', 'localhost', '--out-dir', out])
+  const host = `127.0.0.1:${await freePort()}`
+  for (const out of [ensemble, next]) await runCommand(addInit, ['init', '--hosts', host, '--out-dir', out])
   cpSync(join(next, 'authority'), join(ensemble, 'authority'), { recursive: true })
   await runCommand(addInit, ['init', '--renew', '--out-dir', ensemble])
   const { publicKey } = new X509Certificate(readFileSync(join(next, 'authority/certificate.pem')))
@@ -21,6 +23,19 @@ it('renews all certificates after the certificate authority is replaced', { tags
   cpSync(join(next, 'authority/certificate.pem'), join(ensemble, 'source/trusted.pem'))
   await runCommand(addInit, ['init', '--renew', '--out-dir', ensemble])
   expect(trusted()).toEqual([readFileSync(join(next, 'authority/certificate.pem'), 'utf8')])
+})
+
+it.each([
+  ['is empty', () => ''],
+  ['has lost its key', (text: string) => pemBlocksIn('CERTIFICATE', text).join('')],
+  ['has a truncated key', (text: string) => text.slice(0, -60)],
+])("renews although the admin's file %s", async (_, damage) => {
+  const out = temporaryDirectory()
+  const file = join(out, 'clients/admin.pem')
+  await runCommand(addInit, ['init', '--hosts', `127.0.0.1:${await freePort()}`, '--out-dir', out])
+  writeFileSync(file, damage(readFileSync(file, 'utf8')))
+  expect(await runCommand(addInit, ['init', '--renew', '--out-dir', out])).toMatchObject({ status: 0 })
+  expect(pemBlocksIn('', readFileSync(file, 'utf8'))).toHaveLength(2)
 })
 
 it('staggers expiry dates so that server certificates expire first, and reports the earliest date', async () => {

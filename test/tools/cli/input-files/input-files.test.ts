@@ -83,7 +83,8 @@ const ensembleIn = async (out: string) => {
   return read.right
 }
 
-const init = (out: string): Promise<string> => zab(addInit, 'init', '--hosts', '127.0.0.1', '--out-dir', out)
+const init = async (out: string): Promise<string> =>
+  zab(addInit, 'init', '--hosts', `127.0.0.1:${await freePort()}`, '--out-dir', out)
 
 /** Starts a server with the TLS files of `zab init`. Returns its secure address. */
 const startWithTls = async (out: string): Promise<string> => {
