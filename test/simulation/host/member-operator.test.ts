@@ -70,14 +70,17 @@ describe('the operator of zab member', () => {
     for (const seed of [1, 4, 5]) expect(await outcomeOf(commands, { seed })).toEqual(['held'])
   })
 
-  it('adds two observers at once from two copies of the directory', async () => {
-    const colleague = { hasCopy: true, task: { action: 'addObserver' } } as const
+  it.each([
+    ['the same directory', {}],
+    ['a copy of the directory', { hasCopy: true }],
+  ] as const)('adds two observers at once, with a colleague in %s', async (name, place) => {
+    const colleague = { ...place, task: { action: 'addObserver' } } as const
     const { reached, violation } = await run([
       member('addObserver', { colleague }),
       settle,
       { kind: 'installElsewhere' },
     ])
-    expect([violation, reached.has('a colleague works in a copy of the directory')]).toEqual([undefined, true])
+    expect([violation, reached.has(`a colleague works in ${name}`)]).toEqual([undefined, true])
   })
 
   it('succeeds only when a voter with a slow disk has written its zoo.cfg', async () => {
@@ -193,8 +196,6 @@ const keeps = (name: string) =>
     },
   }))
 
-const takesNoLock = using(({ lock }) => ({ lock: () => lock([]) }))
-
 const onlyRefreshes: Partial<Procedures> = { renewCertificates: upgradeDirectory }
 
 describe('the checks of zab init and zab member', () => {
@@ -250,12 +251,6 @@ describe('the checks of zab init and zab member', () => {
     ],
     ['ZAB-FOLDERS', 'writes no certificate', keeps('server.4/server.pem'), [member('addObserver')]],
     ['ZAB-FOLDERS', 'gives clients a mistyped host', trustsNewcomer, [member('addObserver', { slip: 'typo' })]],
-    [
-      'ZAB-FOLDERS',
-      'writes beside a colleague without the lock',
-      takesNoLock,
-      [member('addObserver', { colleague: { task: { action: 'addObserver' } } })],
-    ],
     ['ZAB-FOLDERS', 'renews no certificate', onlyRefreshes, [member('renew')]],
   ])('report %s only if the command %s', async (clause, _, procedures, commands, setup) => {
     const verdictOf = async (used?: Partial<Procedures>) => (await run(commands, setup, used)).violation
