@@ -1,6 +1,6 @@
 /** The injected faults of `zab backup` and `zab restore`. Each wraps the real procedure, and changes what it is given. */
 import { isLeft, right } from 'fp-ts/lib/Either.js'
-import { ZOO_CFG } from '../host/ensemble/installation.js'
+import { HOME, ZOO_CFG } from '../host/ensemble/installation.js'
 import { PROCEDURES, type Procedures } from '../host/operator/procedures.js'
 
 type Files = Parameters<Procedures['restore']>[0]['files']
@@ -43,17 +43,23 @@ const omitsMark = restoreWith(({ remove, rename }) => {
 })
 
 /** The folder for the old files has its final name from the start, so an interruption leaves a partial one. */
-const namesFolderEarly = restoreWith(({ link, list, makeDirectory, rename, syncDirectory }) => {
-  const folder = `before-restore-${new Date().toISOString()}`
-  const final = (path: string): string => path.replace('before-restore.part', folder)
-  return {
-    makeDirectory: (path) => makeDirectory(final(path)),
-    list: (path) => list(final(path)),
-    link: (from, to) => link(from, final(to)),
-    syncDirectory: (path) => syncDirectory(final(path)),
-    rename: (from, to) => (final(from) === from ? rename(from, to) : Promise.resolve()),
-  }
-})
+const namesFolderEarly: Partial<Procedures> = {
+  restore: async (host, request) => {
+    const { link, list, makeDirectory, rename, syncDirectory } = host.files
+    const names = await list(`${HOME}/version-2`).catch(() => [])
+    const folder = `before-restore-${names.filter((name) => name.startsWith('before-restore-')).length}`
+    const final = (path: string): string => path.replace('before-restore.part', folder)
+    const files: Files = {
+      ...host.files,
+      makeDirectory: (path) => makeDirectory(final(path)),
+      list: (path) => list(final(path)),
+      link: (from, to) => link(from, final(to)),
+      syncDirectory: (path) => syncDirectory(final(path)),
+      rename: (from, to) => (final(from) === from ? rename(from, to) : Promise.resolve()),
+    }
+    return PROCEDURES.restore({ ...host, files }, request)
+  },
+}
 
 const skipsSyncOfBackupName: Partial<Procedures> = {
   backUp: (host, ...request) =>

@@ -125,8 +125,7 @@ export class MemberOperator {
     }
     let result = await init()
     while (result === undefined) result = await init()
-    if (isLeft(result))
-      return ensemble.log.report('ZAB-FOLDERS', `zab init --for-restore refuses: ${result.left.message}`)
+    if (isLeft(result)) ensemble.log.report('ZAB-FOLDERS', `zab init --for-restore refuses: ${result.left.message}`)
     const members = folders.checkForRestore(workstation, wanted)
     hosts.keepOnly(members)
     commits.restart(members)

@@ -84,7 +84,10 @@ const reportBackup = ({ ensemble }: Task, { id }: Server, problem: string): void
 /** Replaces the ensemble with a new one that starts from the backup. */
 const restoreAll = async (task: Task, backup: SavedBackup | undefined): Promise<void> => {
   const { commands, ensemble, operator, repetition } = task
-  if (backup === undefined) return ensemble.log.report('ZAB-BACKUP', 'no server yields a backup')
+  if (backup === undefined) {
+    ensemble.log.report('ZAB-BACKUP', 'no server yields a backup')
+    return
+  }
   ensemble.endInsideChecks()
   for (const each of ensemble.servers) if (performs(task, 'stop', each)) each.stop('kill')
   await outlastLocks(ensemble)

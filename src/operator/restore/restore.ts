@@ -123,8 +123,8 @@ const restoreLocked = async (
   // This comes first, because a repeated command would no longer find the old data.
   for (const id of outcome.otherHistories) await request.warn(explainOtherHistory(id, backup))
 
-  const kept: string[] = []
-  for (const old of local) kept.push(...(await keepAside(host.files, old, outcome.ensembleId)))
+  const kept: (readonly string[])[] = []
+  for (const old of local) kept.push(await keepAside(host.files, old, outcome.ensembleId))
   for (const { server } of local) await restoreInto(host, server, backup, outcome)
   const unedited: string[] = []
   for (const { zooCfg } of targets)
@@ -133,7 +133,7 @@ const restoreLocked = async (
       const remedy = `The server refuses to start until you set ensembleId=${outcome.ensembleId}`
       return request.warn(`cannot edit ${zooCfg}: ${problemOf(thrown)}. ${remedy}`)
     })
-  return right({ ...outcome, kept, unedited })
+  return right({ ...outcome, kept: kept.flat(), unedited })
 }
 
 /** Returns the part of the result that is known before the first write. */
