@@ -32,7 +32,9 @@ const strain = (ensemble: Ensemble): Promise<unknown> =>
     await inTime([reader.cache('/app').then((cache) => cache.close())])
     await inTime([owner.multi(paths.slice(0, 2).map((path) => operation.set(path, 'other data')))])
     await inTime(paths.map((path) => reader.get(path, String)))
-    await inTime([owner.close()])
+    // A server may delete the session's nodes in several transactions, and these reads fall between them.
+    const reads = Array.from({ length: 40 }, (_, ms) => ensemble.sleep(ms).then(() => reader.children('/app')))
+    await inTime([owner.close(), ...reads])
     await inTime([ensemble.client().exists('/app')])
   })
 
