@@ -29,6 +29,7 @@ import { parsePropertiesFile } from '../../src/configuration/properties-file.js'
 import { isForeignLearner } from '../../src/server/peers/identity.js'
 import { initial } from '../../src/server/server.js'
 import { parseServerSpecs } from '../../src/operator/folders/server-specs.js'
+import { isIdOf } from '../../src/operator/restore/ensemble-id.js'
 import { parseTypedAddress } from '../../src/service/configuration/typed-address.js'
 import { QUOTA_PATH } from '../../src/service/path.js'
 import { isHiddenUsage, isLimitOfHiddenUsage, LIMITS, STATS } from '../../src/service/quota.js'
@@ -154,6 +155,7 @@ const others: readonly (readonly [string, (text: string) => unknown])[] = [
   ['parseForInspection', (text) => parseForInspection(text, 'zoo.cfg')],
   ['parsePropertiesFile', (text) => parsePropertiesFile(text, 'file')],
   ['parseServerSpecs', (text) => parseServerSpecs(text)],
+  ['isIdOf', (text) => isIdOf(text, { database: empty, zxid: ZERO }, EMPTY_CONFIGURATION)],
   ['parseTypedAddress', (text) => parseTypedAddress(text, 3, 'host:port')],
   ['isWhitelisted', (text) => isWhitelisted([text], text)],
   ['isHiddenUsage', (text) => isHiddenUsage(empty.tree, `${QUOTA_PATH}/${text}/${STATS}`, [])],

@@ -34,7 +34,7 @@ export const directorySource =
   }
 
 /** Returns true if `file` is absent or an empty regular file. A backup never replaces a device, pipe or link. */
-export const isReplaceable = async ({ files }: Pick<Host, 'files'>, file: string): Promise<boolean> => {
+export const canReplace = async ({ files }: Pick<Host, 'files'>, file: string): Promise<boolean> => {
   const type = await files.typeOf(file)
   return type === undefined || (type === 'file' && (await files.status(file))?.size === 0)
 }
@@ -52,7 +52,7 @@ export const backUp = async (
   const { files } = host
   const publish = async (part: string, backup: Backup): Promise<Backup> => {
     if ((await files.typeOf(file)) === undefined) await files.renameToNew(part, file)
-    else if (await isReplaceable(host, file)) await files.rename(part, file)
+    else if (await canReplace(host, file)) await files.rename(part, file)
     else throw new BackupError(taken(file))
     await files.syncDirectory(path.dirname(file))
     // No other backup can get this name any more. A leftover that cannot be deleted does not spoil this backup.
@@ -64,7 +64,7 @@ export const backUp = async (
   } catch (thrown) {
     const failure = failureOf('target', thrown)
     // The backup that has won has also deleted the temporary file of this one.
-    const hasLost = ['EEXIST', 'ENOENT'].includes(failure.code) && !(await isReplaceable(host, file).catch(() => true))
+    const hasLost = ['EEXIST', 'ENOENT'].includes(failure.code) && !(await canReplace(host, file).catch(() => true))
     return left(hasLost ? taken(file) : failure)
   }
 }

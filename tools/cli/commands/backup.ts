@@ -12,7 +12,7 @@ import { locateArgument, type Location } from '../../../oracle/runners/directori
 import { LOCAL_SERVER } from '../../../src/client/connect-string.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Host } from '../../../src/host/host.js'
-import { backUp, directorySource, isReplaceable, type OnPart } from '../../../src/operator/backup/back-up.js'
+import { backUp, directorySource, canReplace, type OnPart } from '../../../src/operator/backup/back-up.js'
 import { backUpDaily, type DailyResult } from '../../../src/operator/backup/back-up-daily.js'
 import type { Backup } from '../../../src/operator/backup/backup-file.js'
 import type { BackupFailure } from '../../../src/operator/backup/failure.js'
@@ -161,7 +161,7 @@ const describeDaily = ({ deleted, earlier, file, saved }: DailyResult): Summary 
 const checkOutput = async (out: string): Promise<string | undefined> => {
   const problem = checkWritable('--out', out) ?? checkNoOverwrite('--out', out)
   if (problem !== undefined) return problem
-  if (out === STANDARD_OUTPUT || !(await isReplaceable(nodeHost, out)))
+  if (out === STANDARD_OUTPUT || !(await canReplace(nodeHost, out)))
     return `--out ${out}: not a regular file. Specify a new file`
   if (compressionOf(out) === 'none') return undefined
   return `--out ${out}: compressed output is not supported. Remove the extension, and compress the file afterwards`
