@@ -26,6 +26,9 @@ const filesWith = (part: string, change: (file: File) => Partial<File>): Partial
     return { files: { ...files, open } }
   })
 
+const edited = (bytes: Uint8Array, edit: (text: string) => string): Uint8Array =>
+  new TextEncoder().encode(edit(new TextDecoder().decode(bytes)))
+
 /** A request that has waited, or that a colleague's has overtaken, applies to members that the command has never seen. */
 const omitsVersion: Partial<Procedures> = {
   changeMembers: (host, ...rest) => {
@@ -41,7 +44,11 @@ const skipsSyncOfAuthority = filesWith('authority/key', () => ({ sync: () => Pro
 /** The line becomes a comment. */
 const omitsAutocreate = filesWith('zoo.cfg', ({ write }) => ({
   write: (bytes, length, position) =>
-    write(Buffer.from(Buffer.from(bytes).toString().replace('db.autocreate', '#b.autocreate')), length, position),
+    write(
+      edited(bytes, (text) => text.replace('db.autocreate', '#b.autocreate')),
+      length,
+      position,
+    ),
 }))
 
 /** Returns a `dial` on which the servers' reports lack a field, because its name is changed on arrival. */
@@ -55,8 +62,8 @@ const forgetsRemovedIds: Partial<Procedures> = {
   changeMembers: (host, ...rest) => {
     const readFile: Files['readFile'] = async (path) => {
       const bytes = await host.files.readFile(path)
-      if (path.endsWith('last-server-id')) return Buffer.from('0')
-      return path.endsWith('roster.json') ? Buffer.from(withoutRemoved(Buffer.from(bytes).toString())) : bytes
+      if (path.endsWith('last-server-id')) return edited(bytes, () => '0')
+      return path.endsWith('roster.json') ? edited(bytes, withoutRemoved) : bytes
     }
     const files = { ...host.files, readFile }
     return PROCEDURES.changeMembers({ ...host, files, dial: hidingField(host.dial, 'lastId') }, ...rest)

@@ -72,7 +72,8 @@ export class Task {
       folders.checkSurvival(workstation)
       if (result === undefined) continue
       if (isLeft(result)) ensemble.log.report('ZAB-FOLDERS', `zab init --renew refuses: ${result.left.message}`)
-      return folders.checkRenewed(workstation, before)
+      folders.checkRenewed(workstation, before)
+      return
     }
   }
 

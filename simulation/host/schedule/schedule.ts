@@ -1,7 +1,7 @@
 /** The settings and commands of a run of whole servers. They are plain JSON, so a replay token can store them. */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Command } from '../../world/command.js'
-import { hostFaultGroups } from '../../world/faults.js'
+import type { hostFaultGroups } from '../../world/faults.js'
 import type { SmallLimits } from '../system/small-limits.js'
 
 /** The largest value that a schedule writes. */
