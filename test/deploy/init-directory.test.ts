@@ -4,7 +4,7 @@ import { appendFileSync, lstatSync, readdirSync, readFileSync, writeFileSync } f
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { membersIn, valueIn } from '../../src/configuration/server-lines.js'
-import { previousRelease } from '../interop/rolling/older.js'
+import { previousRelease } from '../support/older-builds.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { freePorts } from '../support/ports.js'
 import { ROOT } from '../support/server-process.js'

@@ -10,7 +10,7 @@ import type { Ensemble } from '../../support/ensemble.js'
 import { makeEnsemble, SAMPLE_TIMING } from '../../support/ensemble.js'
 import { ROOT } from '../../support/server-process.js'
 import { untilTrue } from '../../support/wait.js'
-import { previousRelease } from '../rolling/older.js'
+import { previousRelease } from '../../support/older-builds.js'
 
 const TIMEOUTS_MS = [4000, 10_000]
 const SAMPLES = 5

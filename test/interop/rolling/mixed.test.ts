@@ -11,7 +11,7 @@ import { makeEnsemble, SAMPLE_TIMING } from '../../support/ensemble.js'
 import type { ServerProcess } from '../../support/server-process.js'
 import { ROOT } from '../../support/server-process.js'
 import { untilTrue } from '../../support/wait.js'
-import { previousRelease } from './older.js'
+import { previousRelease } from '../../support/older-builds.js'
 
 /** The shortest session that the sample's timeouts allow. */
 const TIMEOUT_MS = 2 * SAMPLE_TIMING.tickTime

@@ -13,7 +13,7 @@ import { makeEnsemble, SAMPLE_TIMING } from '../../support/ensemble.js'
 import { ROOT, ServerProcess } from '../../support/server-process.js'
 import { until } from '../../support/wait.js'
 import { startZab } from '../../support/zab-process.js'
-import { previousRelease } from './older.js'
+import { previousRelease } from '../../support/older-builds.js'
 import type { Successor } from './roll.js'
 import { roll } from './roll.js'
 

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { getOrElseW, left, right } from 'fp-ts/lib/Either.js'
 import { withLock } from '../../../tools/build/bootstrap.mjs'
-import { ROOT } from '../../support/server-process.js'
+import { ROOT } from './server-process.js'
 
 /** The previous release, 0.1.0. */
 export const OLDER = 'a9353fb0'
