@@ -54,6 +54,11 @@ it('the timer starts and stops with the server, and triggers the backup', () => 
   expect(dump(TIMER)).toContain('Triggers: zab-backup.service ')
 })
 
+// Each restart of the server also restarts the timer.
+it('neither the server nor its timer has a limit on starts', () => {
+  for (const unit of [UNIT, TIMER]) expect(readFileSync(unit, 'utf8')).toContain('\nStartLimitIntervalSec=0\n')
+})
+
 it('the override in the migration guide makes the Apache ZooKeeper data directory writable', () => {
   const page = readFileSync(join(ROOT, 'docs/migrate.md'), 'utf8')
   const [, override = ''] = /```ini\n(\[Unit\][^`]+)/.exec(page) ?? []
