@@ -52,7 +52,7 @@ export interface Files extends FileSystem {
   readonly realPath: (path: string) => Promise<string>
   /** Like `realPath`, but also rejects if the file is read-only. */
   readonly resolveWritable: (path: string) => Promise<string>
-  /** Durably gives the file `to` the owner and mode of the file `from`. */
+  /** Durably gives a file or directory `to` the owner and mode of `from`. */
   readonly copyAccess: (from: string, to: string) => Promise<void>
   /**
    * Gives the file `from` the further name `to`, which must be new. Without hard links, it writes and syncs a copy.

@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process'
 import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { dailyBackupsIn, nameOf } from '../../src/admin/daily-backups.js'
+import { backupDirectoryOf, dailyBackupsIn, nameOf } from '../../src/admin/daily-backups.js'
 import { connect } from '../../src/client/node/index.js'
 import { limits } from '../../src/configuration/limits.js'
 import { Authority } from '../support/certificates.js'
@@ -244,6 +244,18 @@ it("answers the timer's service, which saves a private backup under its own rest
   expect(code, output).toBe(0)
   const saved = dailyBackupsIn(fs.readdirSync(backups)).map((each) => fs.statSync(join(backups, nameOf(each))))
   expect(saved).toMatchObject([{ uid: UNIT_USER, mode: 0o100600 }])
+})
+
+it('owns the daily backups even if root saves the first one', async () => {
+  const { server } = await install(ALONE)
+  await start(server)
+  await (await clientOf(server)).create('/kept')
+  // Like /var/lib, the parent of dataDir belongs to root.
+  fs.chownSync(server.directory, 0, 0)
+  const { code, output } = await startZab(['backup', server.dataDirectory, '--keep', '1']).waitForExit()
+  expect(code, output).toBe(0)
+  const backups = backupDirectoryOf(server.dataDirectory)
+  for (const name of ['.', ...fs.readdirSync(backups)]) expect(fs.statSync(join(backups, name)).uid).toBe(UNIT_USER)
 })
 
 it('notifies systemd that it is ready', async () => {

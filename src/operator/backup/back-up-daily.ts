@@ -1,12 +1,12 @@
 /** Saves a server's backup of the day, and deletes the surplus. The timer calls it each hour. retention.ts has the rules. */
 import * as path from 'node:path'
-import { type Either, left, right } from 'fp-ts/lib/Either.js'
+import { type Either, isRight, left, right } from 'fp-ts/lib/Either.js'
 import { backupDirectoryOf, type DailyBackup, dailyBackupsIn, idInName, nameOf } from '../../admin/daily-backups.js'
-import type { Host } from '../../host/host.js'
+import type { Files, Host } from '../../host/host.js'
 import { historyIdIn } from '../../server/peers/history-id.js'
 import { StorageFailure } from '../../storage/error.js'
 import { type BackupHost, directorySource, type OnPart, removeParts, withVerifiedPart } from './back-up.js'
-import type { Backup } from './backup-file.js'
+import { type Backup, readBackup } from './backup-file.js'
 import { BackupError, type BackupFailure, failureOf } from './failure.js'
 import type { DirectorySource } from './read-directory.js'
 import { type AskOwner, requireReady } from './readiness.js'
@@ -41,7 +41,7 @@ export const backUpDaily = async (
   const directory = backupDirectoryOf(dataDirOf(task))
   try {
     // The directory tells the server that backups are expected, so it must exist even if none ever succeeds.
-    await host.files.makeDirectory(directory)
+    await makeBackupDirectory(host.files, directory, dataDirOf(task))
     await expectReady(task)
     const lock = await host.lock([directory])
     const guarded = { ...host, files: withReserve(host.files, directory) }
@@ -53,6 +53,16 @@ export const backUpDaily = async (
 }
 
 const dataDirOf = ({ location }: DailyTask): string => path.dirname(location.dataDirectory)
+
+/**
+ * A new directory gets the owner of dataDir, because the server must list it for its metric even if root has created it.
+ * Only root may change an owner, and the backups work without that.
+ */
+const makeBackupDirectory = async (files: Files, directory: string, dataDir: string): Promise<void> => {
+  const isNew = (await files.typeOf(directory)) === undefined
+  await files.makeDirectory(directory)
+  if (isNew) await files.copyAccess(dataDir, directory).catch(() => undefined)
+}
 
 const expectReady = async (task: DailyTask): Promise<void> => {
   const failure = requireReady(dataDirOf(task), await task.askOwner())
@@ -66,7 +76,11 @@ const update = async (host: BackupHost, task: DailyTask, directory: string): Pro
   await removeParts(files, path.join(directory, UNFINISHED))
   const before = dailyBackupsIn(await files.list(directory))
   const today = todaysBackup(before, Date.now())
-  const { entry, saved } = today ? { entry: today, saved: undefined } : await add(host, task, directory, before)
+  // Only a verified backup may push out another, and this one may be a partial copy from another host.
+  const isDone =
+    today !== undefined &&
+    (surplusOf(before, task.count).length === 0 || (await readBackup(host, locate(today)).then(isRight, () => false)))
+  const { entry, saved } = isDone ? { entry: today, saved: undefined } : await add(host, task, directory, before)
   // The newest name must be durable before an old one goes, even if a killed run has given it.
   await files.syncDirectory(directory)
   const backups = dailyBackupsIn(await files.list(directory))

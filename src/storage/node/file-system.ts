@@ -90,12 +90,12 @@ export const resolveWritable = async (location: string): Promise<string> => {
 }
 
 /**
- * Durably gives the file `to` the owner, group and mode of the file `from`. The systemd unit forbids chown, so this
+ * Durably gives a file or directory `to` the owner, group and mode of `from`. The systemd unit forbids chown, so this
  * calls it only for a difference. If it fails, `to` may keep its group, provided that no user's rights change.
  */
 export const copyAccess = async (from: string, to: string): Promise<void> => {
   const { gid, mode, uid } = await fsp.stat(from)
-  const handle = await fsp.open(to, O_RDWR | fs.constants.O_NOFOLLOW)
+  const handle = await fsp.open(to, O_RDONLY | fs.constants.O_NOFOLLOW)
   try {
     const created = await handle.stat()
     if (created.uid !== uid || created.gid !== gid)

@@ -98,6 +98,14 @@ it('deletes nothing if the new backup fails its check', async () => {
   expect(await daysOn(disk)).toEqual([1, 2, 3])
 })
 
+it('deletes nothing in exchange for a partial copy with the date of this day', async () => {
+  const disk = await filledDisk()
+  const name = nameOf({ number: 4, atMs: 4 * DAY_MS, zxid: zxid(2, 5), id: 'a', isEarlier: false })
+  disk.put(`${BACKUPS}/${name}`, snapshotAt(zxid(2, 5)).subarray(0, 40))
+  await run(disk, 4.5)
+  expect(await daysOn(disk)).toEqual([2, 3, 4])
+})
+
 it('changes nothing while another run holds the lock', async () => {
   const disk = await filledDisk()
   disk.put(`${BACKUPS}/unfinished.01234567.part`, Buffer.of(1))

@@ -60,6 +60,7 @@ export const hostOf = (
   files: {
     ...nodeHost.files,
     ...disk,
+    copyAccess: () => Promise.resolve(),
     openForReading: (path) => disk.open(path, 'update'),
     renameToNew: (from, to) => disk.link(from, to).then(() => disk.remove(from)),
     typeOf: (path) => Promise.resolve(disk.paths().includes(path) ? 'file' : undefined),
