@@ -26,7 +26,7 @@ import {
   withWishes,
 } from './settings.js'
 import { checksumOf, type Recorded, readRoster, type Source } from './source.js'
-import { checksumOfValues, settingsIn, STAMP, stampIn, stampOf } from './zoo-cfg.js'
+import { checksumOfValues, settingsIn, STAMP, stampIn, stampOf, wasDerivedWith } from './zoo-cfg.js'
 
 /** Returns the servers that the directory knows. It needs no lock, because commands replace each file atomically. */
 export const readEnsemble = async (host: Pick<FolderHost, 'files'>, out: string): Promise<Outcome<ExistingEnsemble>> =>
@@ -155,15 +155,19 @@ const refuseClash = ({ out }: Contents, { server, values }: Wish, derived: Value
 /**
  * All servers have one trust store. It gains each block that was added to any folder, and loses one only if it was
  * deleted from all folders, so that an old copy of a folder cannot undo a revocation. It always has the present CA.
+ * A folder without an edit changes nothing, because the source may be a colleague's later one.
  */
 const editedTrust = ({ ensemble, seen }: Recorded, contents: Contents): readonly string[] => {
   const trustIn = (name: string): readonly string[] =>
     blocksIn(contents, name).filter((block) => !block.includes('PRIVATE KEY-----'))
-  const stores = filedServersIn(ensemble).map(({ member }) => trustIn(serverFileOf(member.id, 'authority')))
   const stored = trustIn(FILES.trustStore)
+  const edits = filedServersIn(ensemble).map(({ member: { id } }) => {
+    const [store, zooCfg = ''] = [trustIn(serverFileOf(id, 'authority')), textIn(contents, serverFileOf(id, 'zooCfg'))]
+    return stored.length > 0 && wasDerivedWith(store, zooCfg) ? [] : store
+  })
   const isOld = (block: string): boolean => stored.length > 0 && seen.includes(checksumOf(block))
   const isDeleted = (block: string): boolean =>
-    isOld(block) && stores.every((store) => store.length > 0 && !store.includes(block))
-  const added = stores.flat().filter((block) => !isOld(block))
+    isOld(block) && edits.every((store) => store.length > 0 && !store.includes(block))
+  const added = edits.flat().filter((block) => !isOld(block))
   return [...new Set([...stored.filter((block) => !isDeleted(block)), ...added, ...trustIn(FILES.authority)])]
 }

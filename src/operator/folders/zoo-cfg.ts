@@ -18,12 +18,22 @@ export interface Stamp {
   readonly roster: string
 }
 
+const checksumsIn = (text: string): readonly string[] => {
+  const line = text.split(/[\r\n]/).findLast((each) => each.startsWith(STAMP))
+  return line?.slice(STAMP.length).trim().split(' ') ?? []
+}
+
 /** Returns the stamp that the text carries, if any. */
 export const stampIn = (text: string): Stamp | undefined => {
-  const line = text.split(/[\r\n]/).findLast((each) => each.startsWith(STAMP))
-  const [settings, roster] = line?.slice(STAMP.length).trim().split(' ') ?? []
+  const [settings, roster] = checksumsIn(text)
   return settings === undefined || roster === undefined ? undefined : { settings, roster }
 }
+
+/** Returns whether a zoo.cfg was derived together with this trust store. The third checksum of its stamp records that. */
+export const wasDerivedWith = (blocks: readonly string[], text: string): boolean =>
+  checksumsIn(text)[2] === checksumOfBlocks(blocks)
+
+const checksumOfBlocks = (blocks: readonly string[]): string => checksumOf(blocks.toSorted().join(''))
 
 /** Returns the stamp that matches the text. */
 export const stampOf = (text: string): Stamp => {
@@ -66,7 +76,7 @@ export const zooCfgOf = (source: Source, server: KnownServer, present?: string, 
   const lines = [...membersFor(server, ensemble).map(lineOf), ...ensemble.groups]
   const text = withLines(body, [...lines, ...removed.map(({ member }) => removalOf(member))])
   const stamp = stampOf(text)
-  return withLines(text, [`${STAMP} ${stamp.settings} ${stamp.roster}`])
+  return withLines(text, [`${STAMP} ${stamp.settings} ${stamp.roster} ${checksumOfBlocks(source.trusted)}`])
 }
 
 /** A server that is no member lists itself as an observer, as it does when it joins. */

@@ -6,7 +6,7 @@ import { refreshFolders, renewCertificates } from '../../../src/operator/folders
 import { STAMP } from '../../../src/operator/folders/zoo-cfg.js'
 import { value } from '../../support/decoded.js'
 import { messageWith } from '../../support/messages.js'
-import { created, OUT, pem, type Workstation } from './workstation.js'
+import { created, OUT, pem, Workstation } from './workstation.js'
 
 const FOLDERS = ['server.1', 'server.2', 'server.3']
 
@@ -158,6 +158,28 @@ describe('a revocation list', () => {
     const { notes } = await mine.refresh([1, 2, 3])
     expect(listsIn(mine)).toEqual(lists)
     if (lists.length > 0) expect(notes).toEqual([messageWith('server.2/authority.pem')])
+  })
+
+  it("in a colleague's source replaces the older one in every folder", async () => {
+    const mine = await created()
+    const older = pem('X509 CRL', 'older')
+    mine.append('source/trusted.pem', older)
+    await mine.refresh([1, 2, 3])
+    const theirs = new Workstation(mine.disk.copy())
+    theirs.write('source/trusted.pem', theirs.read('source/trusted.pem').replace(older, LIST))
+    await theirs.refresh([1, 2, 3])
+    for (const name of ['source/trusted.pem', 'source/roster.json']) mine.write(name, theirs.read(name))
+    await mine.refresh([1, 2, 3])
+    expect(listsIn(mine)).toEqual([LIST, LIST, LIST])
+  })
+
+  it('comes back from the folders if trusted.pem is empty', async () => {
+    const mine = await created()
+    mine.append('source/trusted.pem', LIST)
+    await mine.refresh([1, 2, 3])
+    mine.write('source/trusted.pem', '')
+    await rederive(mine)
+    expect(listsIn(mine)).toEqual([LIST, LIST, LIST])
   })
 })
 
