@@ -64,10 +64,18 @@ export const derive = (
 
 /** Returns what a server reads from its derived zoo.cfg. Folders are checked when they are read, so an error is the source's. */
 export const settingsOf = (source: Source, server: KnownServer): Outcome<Settings> => {
-  const parsed = parse(zooCfgOf(source, server), path.join(source.ensemble.out, FILES.settings))
-  return isLeft(parsed)
-    ? refuse('unusable', parsed.left.map((error) => showError({ ...error, line: 0 })).join('\n'))
-    : right(parsed.right.settings)
+  const [{ out }, { id }] = [source.ensemble, server.member]
+  const file = path.join(out, FILES.settings)
+  const parsed = parse(zooCfgOf(source, server), file)
+  if (isLeft(parsed)) return refuse('unusable', parsed.left.map((error) => showError({ ...error, line: 0 })).join('\n'))
+  const { serverId = id } = parsed.right.settings
+  return serverId === id
+    ? right(parsed.right.settings)
+    : refuse(
+        'unusable',
+        `server ${id} would get serverId=${serverId}, and two hosts with one id can lose writes. ` +
+          `Correct that line in ${path.join(out, serverFileOf(id, 'zooCfg'))}, or delete it from ${file}`,
+      )
 }
 
 /** Returns a PEM file with exactly these blocks. The text between blocks remains unless one must go. */

@@ -79,7 +79,7 @@ describe('a setting', () => {
     ])
   })
 
-  it.each(['tickTime=soon', 'server.9=h9:2888:3888', 'db.autocreate=true', 'server.1.ensembleId=other'])(
+  it.each(['tickTime=soon', 'server.9=h9:2888:3888', 'db.autocreate=true', 'server.1.ensembleId=other', 'serverId=2'])(
     'such as %s in the source reaches no folder',
     async (line) => {
       const mine = await created()
