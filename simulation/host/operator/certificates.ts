@@ -59,7 +59,8 @@ export const seededCertificates = ({ randomBytes }: Pick<Host, 'randomBytes'>): 
     issue: (authority, request) => make(request, authority),
     inspect: (pem) => {
       const found = claimsIn(pem)
-      return found && { ...found, hasHost: (host) => host === found.host }
+      const hasKey = (key: string): boolean => decode('PRIVATE KEY', key) === found?.key
+      return found && { ...found, hasHost: (host) => host === found.host, hasKey }
     },
   }
 }

@@ -18,6 +18,8 @@ export interface CertificateFacts {
   readonly subject: string
   readonly expiresAtMs: number
   readonly hasHost: (host: string) => boolean
+  /** Whether this PEM text is the certificate's private key. */
+  readonly hasKey: (key: string) => boolean
 }
 
 export interface Certificates {

@@ -45,6 +45,11 @@ export const authorityIn = (contents: Contents, { inspect, nowMs }: Inspector): 
         ? `${file}: the file has no key or certificate in PEM format; restore it from your copy`
         : `${file} is missing. Use the directory that zab init wrote, including its authority folder`,
     )
+  if (!facts.hasKey(key))
+    return refuse(
+      'no-authority',
+      `${file} is not the key of ${path.join(contents.out, FILES.authority)}. Copy both files from the same authority folder`,
+    )
   return facts.expiresAtMs > nowMs
     ? right({ certificate, key, expiresAtMs: facts.expiresAtMs })
     : refuse(

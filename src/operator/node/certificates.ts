@@ -1,6 +1,7 @@
 /** Real certificates. The X.509 library takes a second to load, so only a command that issues one loads it. */
-import { X509Certificate } from 'node:crypto'
+import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
+import { getOrElse, tryCatch } from 'fp-ts/lib/Option.js'
 import { canonicalHost } from '../../service/configuration/host.js'
 import type { CertificateFacts, Certificates } from '../folders/certificates.js'
 
@@ -21,4 +22,5 @@ const factsOf = (certificate: X509Certificate): CertificateFacts => ({
   expiresAtMs: Date.parse(certificate.validTo),
   hasHost: (host) =>
     (isIP(host) === 0 ? certificate.checkHost(canonicalHost(host)) : certificate.checkIP(host)) !== undefined,
+  hasKey: (key) => getOrElse(() => false)(tryCatch(() => certificate.checkPrivateKey(createPrivateKey(key)))),
 })

@@ -34,6 +34,16 @@ it.each(['admin', 'authority', 'server-1', 'Admin', 'a,CN=admin', '../authority/
   },
 )
 
+it('renews nothing with the key of another authority', async () => {
+  const [mine, next] = [await created(), await created()]
+  mine.write('authority/certificate.pem', next.read('authority/certificate.pem'))
+  const before = mine.disk.listing()
+  expect(await renewCertificates(mine.host, OUT)).toMatchObject({
+    left: { code: 'no-authority', message: messageWith('authority/key.pem') },
+  })
+  expect(mine.disk.listing()).toEqual(before)
+})
+
 it("warns during the authority's last two years, and issues nothing after its end", async () => {
   const mine = await created()
   const startMs = Date.now()

@@ -35,10 +35,15 @@ const certificates: Certificates = {
   makeAuthority: async () => identityOf('CN=authority', AUTHORITY_DAYS),
   issue: async (_, { days, host, subject }) => identityOf(subject, days, host),
   inspect: (text) => {
-    const [subject, host, expiry] = pemBlocksIn('CERTIFICATE', text)[0]?.split('\n')[1]?.split(',') ?? []
+    const [subject, host, expiry, key = ''] = pemBlocksIn('CERTIFICATE', text)[0]?.split('\n')[1]?.split(',') ?? []
     return subject === undefined
       ? undefined
-      : { subject, expiresAtMs: Number(expiry), hasHost: (each) => each === host }
+      : {
+          subject,
+          expiresAtMs: Number(expiry),
+          hasHost: (each) => each === host,
+          hasKey: (each) => each === pem('PRIVATE KEY', key),
+        }
   },
 }
 

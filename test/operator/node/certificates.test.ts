@@ -34,6 +34,12 @@ it('renews under a CA of release 0.1.0, which has no key identifier to refer to'
   expect(new NodeCertificate(certificate).checkIssued(new NodeCertificate(authority.certificate))).toBe(true)
 })
 
+it("tells a certificate's key from another key, and from a damaged one", async () => {
+  const [own, other] = [await makeAuthority(), await makeAuthority()]
+  const facts = nodeCertificates.inspect(own.certificate)
+  expect([own.key, other.key, own.key.slice(0, 80)].map((key) => facts?.hasKey(key))).toEqual([true, false, false])
+})
+
 it('omits the trailing dot of a host', async () => {
   const { certificate } = await issue(await makeAuthority(), { ...REQUEST, host: 'One.example.org.' })
   expect(new NodeCertificate(certificate).subjectAltName).toBe('DNS:one.example.org')
