@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { getOrElseW, left, right } from 'fp-ts/lib/Either.js'
-import { withLock } from '../../../tools/build/bootstrap.mjs'
+import { withLock } from '../../tools/build/bootstrap.mjs'
 import { ROOT } from './server-process.js'
 
 /** The previous release, 0.1.0. */
