@@ -15,9 +15,13 @@ export const serve = async (hosts: string, name: string, app: Application, shutd
 
   const observe = async (client: Client, signal: AbortSignal): Promise<void> => {
     await using cache = await client.cache('/service', { signal })
-    for await (const _ of cache.events({ signal }))
-      if (cache.state === 'current')
+    // The events begin with one per existing node. Skip those, and the changes of an incomplete view.
+    let isComplete = false
+    for await (const { type } of cache.events({ signal })) {
+      if (type === 'current' || type === 'stale') isComplete = type === 'current'
+      if (isComplete)
         app.configure(cache.children('/service/members'), Number(cache.get('/service/limit')?.data.toString() ?? 0))
+    }
   }
 
   const compete = async (client: Client, signal: AbortSignal): Promise<void> => {

@@ -134,6 +134,16 @@ it('keeps its members, its setting and one leader under random faults', { tags: 
   await fc.assert(property, { numRuns: sized(30, 1000), seed: SEED })
 })
 
+it('configures the application once at the start, and not once per node', () => {
+  const ensemble = createEnsemble()
+  const views: (readonly string[])[] = []
+  const application: Application = { configure: (members) => views.push(members), lead: () => Promise.resolve() }
+  return ensemble.run(async () => {
+    await load({}).serve(ensemble.connectString, 'a', application, AbortSignal.timeout(3000))
+    expect(views).toEqual([['a']])
+  })
+})
+
 /** Creates the node in each session, and takes NODEEXISTS for the result of its own earlier attempt. */
 const naiveRegister: typeof library.register = (open, path, data) =>
   new Promise((resolve, reject) => {
@@ -168,13 +178,12 @@ const naiveCache = async (client: Client, root: string) => {
   await client.addWatch(root, ({ type, path }) => type.startsWith('Node') && void read(path), { recursive: true })
   await readAll(root)
   return {
-    state: 'current',
     get: (path: string) => nodes.get(path),
     children: (parent: string) =>
       [...nodes.keys()].flatMap((path) => (path.startsWith(`${parent}/`) ? path.slice(parent.length + 1) : [])).sort(),
     async *events(options: { readonly signal: AbortSignal }) {
       const changes = on(emitter, 'change', options)
-      yield []
+      yield { type: 'current' }
       yield* changes
     },
     [Symbol.asyncDispose]: () => Promise.resolve(),
