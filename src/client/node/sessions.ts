@@ -17,6 +17,8 @@ export interface RunInSessionsOptions {
 /** Each session costs the servers two writes, so work that ends at once must not repeat at once. */
 const MIN_INTERVAL_MS = 1000
 
+const SAME_CLIENT = 'open has returned the client of the former session. Call connect inside open'
+
 const SIGNATURE = { open: callback, work: callback, options: optionsOf<RunInSessionsOptions>({ signal: abortSignal }) }
 
 /**
@@ -38,9 +40,17 @@ export const runInSessions = async (
 ): Promise<void> => {
   checkArguments('runInSessions', SIGNATURE, [open, work, options])
   const { signal: shutdown = new AbortController().signal } = options
+  let previous: Client | undefined
+  const openNew: OpenSession = async (signal) => {
+    const client = await open(signal)
+    // Each run with a closed client would fail with SESSIONEXPIRED, and so start the next one.
+    if (client === previous) throw new ZooKeeperError('BADARGUMENTS', 'unsent', { reason: SAME_CLIENT })
+    previous = client
+    return client
+  }
   while (!shutdown.aborted) {
     const nextStartMs = nodeClock.nowMs() + MIN_INTERVAL_MS
-    await runOnce(open, work, shutdown).catch((error: unknown) => {
+    await runOnce(openNew, work, shutdown).catch((error: unknown) => {
       if (!isInterruption(error, shutdown)) throw error
     })
     await waitForTime(nextStartMs, shutdown)

@@ -105,6 +105,16 @@ it('does not wait for a reconnect after a bug or at the shutdown, and hides no b
   })
 })
 
+it('rejects an `open` that returns the same client again', () => {
+  const ensemble = createEnsemble()
+  return ensemble.run(async () => {
+    const client = ensemble.client()
+    const work: Work = (each) => each.sync()
+    const call = runInSessions(() => client, work, { signal: AbortSignal.timeout(5000) })
+    await expect(call).rejects.toMatchObject({ code: 'BADARGUMENTS' })
+  })
+})
+
 it('keeps connecting through an outage, and cancels a connect at the shutdown', () => {
   const ensemble = createEnsemble()
   return ensemble.run(async () => {
