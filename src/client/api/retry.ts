@@ -1,6 +1,5 @@
 /** The steps that recipes share to continue after a failed request. */
-import { isError } from '../error.js'
-import type { ZooKeeperError } from '../error.js'
+import { isError, ZooKeeperError } from '../error.js'
 import type { ApplicationSession } from './application-session.js'
 import type { Client } from './client.js'
 import { isTransient, RETRY_MS } from './follow.js'
@@ -39,6 +38,23 @@ export const pause = ({ abortListeners, transport }: ApplicationSession, signal?
 export const flushWrites = async (client: Client, path: string, options: RequestOptions): Promise<void> => {
   await client.multi([operation.check(path)], options).catch(ignoring('NONODE', 'NOAUTH'))
 }
+
+/** Returns whether the size of a request may have cost its connection. Only then does its error have a reason. */
+export const mayBeOversized = (error: unknown): error is ZooKeeperError =>
+  isError(error, 'CONNECTIONLOSS') && error.reason !== undefined
+
+/** A server drops the connection after each request above its size limit, so such a write must not repeat forever. */
+export const MAX_LOST_WRITES = 10
+
+/**
+ * Returns the error for a large write that was lost `MAX_LOST_WRITES` times, although `flushWrites` succeeded after each
+ * loss. Its code is not CONNECTIONLOSS, because the caller's own loop would then repeat the write.
+ */
+export const oversizedError = ({ path, reason }: ZooKeeperError): ZooKeeperError =>
+  new ZooKeeperError('BADARGUMENTS', 'refused', {
+    path,
+    reason: `the connection broke at each of ${MAX_LOST_WRITES} attempts to write the node; ${reason}`,
+  })
 
 /** Returns a rejection handler that swallows errors with these codes. */
 export const ignoring =

@@ -13,12 +13,9 @@ import type { ApplicationSession } from './application-session.js'
 import type { Client, NodeContent, UpdateOptions } from './client.js'
 import { isTransient } from './follow.js'
 import type { RequestOptions } from './options.js'
-import { flushWrites, ignoring, pause, retry } from './retry.js'
+import { flushWrites, ignoring, MAX_LOST_WRITES, mayBeOversized, oversizedError, pause, retry } from './retry.js'
 import { validateChanged } from './signatures.js'
 import type { Stat } from './stat.js'
-
-/** A server drops the connection after each request above its size limit, so such a write must not repeat forever. */
-export const MAX_LOST_WRITES = 10
 
 /** One call of `Client.update`. */
 export class Update<D extends Data> {
@@ -123,8 +120,10 @@ export class Update<D extends Data> {
   private async resolveDoubt(error: unknown, isDisproved: () => Promise<boolean>): Promise<void> {
     await this.persist(() => flushWrites(this.client, this.path, this.waiting))
     this.isInDoubt = !(await this.persist(isDisproved))
+    if (this.isInDoubt) throw this.failure(error)
+    if (!mayBeOversized(error)) return
     this.lostCount += 1
-    if (this.isInDoubt || this.lostCount === MAX_LOST_WRITES) throw this.failure(error)
+    if (this.lostCount === MAX_LOST_WRITES) throw oversizedError(error)
   }
 
   private read(): Promise<NodeContent | undefined> {

@@ -6,8 +6,8 @@
  */
 import { parentOf } from '../../service/path.js'
 import type { Client } from '../api/client.js'
-import { RETRY_MS } from '../api/follow.js'
-import { ignoring, retry } from '../api/retry.js'
+import { isTransient, RETRY_MS } from '../api/follow.js'
+import { flushWrites, ignoring, MAX_LOST_WRITES, mayBeOversized, oversizedError, retry } from '../api/retry.js'
 import { data as dataRule, path as pathRule } from '../api/signatures.js'
 import { isError, ZooKeeperError } from '../error.js'
 import type { CreateOptions, Data } from '../requests.js'
@@ -56,8 +56,8 @@ const SIGNATURE = {
  * the registration waits. It also waits through outages of any length.
  *
  * @param open must return a new client, because the registration closes it
- * @throws ZooKeeperError ABORTED, AUTHFAILED, NODEEXISTS if the path holds a node that is not ephemeral, or another
- * code of {@link Client.create}
+ * @throws ZooKeeperError ABORTED, AUTHFAILED, NODEEXISTS if the path holds a node that is not ephemeral, BADARGUMENTS if
+ * the data is too large for the servers, or another code of {@link Client.create}
  */
 export const register = async (
   open: OpenSession,
@@ -94,15 +94,16 @@ interface RegisteredNode extends Pick<CreateOptions, 'acl'> {
   readonly data: Data
 }
 
+const pause = (): Promise<void> => new Promise((resolve) => nodeClock.setTimeout(resolve, RETRY_MS))
+
 /** Creates the node whenever it is missing, until the session ends or the signal aborts. */
 const keep = async (client: Client, node: RegisteredNode, signal: AbortSignal, onOwned: () => void): Promise<void> => {
   const { path } = node
-  const pause = (): Promise<void> => new Promise((resolve) => nodeClock.setTimeout(resolve, RETRY_MS))
   // A lagging server could still show a persistent node that was deleted before the call.
   await retry(() => client.sync(path, { signal }), pause)
   for await (const found of client.follow(path, { signal })) {
     // Only the owner that a read shows counts, so a create is safe to repeat, and its response does not matter.
-    if (found === undefined) await retry(() => create(client, node, signal), pause)
+    if (found === undefined) await create(client, node, signal)
     else if (found.stat.ephemeralOwner === client.sessionId) onOwned()
     else if (found.stat.ephemeralOwner === 0n)
       throw new ZooKeeperError('NODEEXISTS', 'refused', { path, reason: NOT_EPHEMERAL })
@@ -114,14 +115,22 @@ const NOT_EPHEMERAL = 'the node is not ephemeral, so no expiry will remove it. D
 /** Resolves once the node has existed, with any owner. The watch of `follow` has then fired. */
 const create = async (client: Client, { path, data, acl }: RegisteredNode, signal: AbortSignal): Promise<void> => {
   const options = { acl, signal, timeoutMs: Infinity }
+  let lostCount = 0
   for (;;) {
     try {
       await client.create(path, data, { ...options, ephemeral: true })
       return
     } catch (error) {
       if (isError(error, 'NODEEXISTS')) return
-      if (!isError(error, 'NONODE')) throw error
+      if (mayBeOversized(error)) {
+        // Servers that complete no write at all must not count against the size.
+        await retry(() => flushWrites(client, path, { signal }), pause)
+        lostCount += 1
+        if (lostCount === MAX_LOST_WRITES) throw oversizedError(error)
+      } else if (isError(error, 'NONODE'))
+        await retry(() => client.mkdirp(parentOf(path) || '/', options), pause).catch(ignoring('NONODE'))
+      else if (isTransient(error)) await pause()
+      else throw error
     }
-    await client.mkdirp(parentOf(path) || '/', options).catch(ignoring('NONODE'))
   }
 }

@@ -5,7 +5,7 @@ import type { Ensemble } from '../../../simulation/testing/index.js'
 import { createEnsemble } from '../../../simulation/testing/index.js'
 import type { Client, NodeContent } from '../../../src/client/api/index.js'
 import { isError, operation, READ_ONLY } from '../../../src/client/api/index.js'
-import { MAX_LOST_WRITES } from '../../../src/client/api/update.js'
+import { MAX_LOST_WRITES } from '../../../src/client/api/retry.js'
 import { untyped } from '../../support/untyped.js'
 import { fuzzWorkload } from '../workloads/harness.js'
 import { updateWorkload } from '../workloads/update.js'
@@ -136,10 +136,22 @@ describe('after a connection loss', () => {
   it('gives up on data that a server never accepts', { tags: 'gate' }, () =>
     scenario(async (_, client) => {
       const change = vi.fn(() => new Uint8Array(2 ** 20 + 2 ** 16))
-      expect(await client.update(PATH, change).catch(failureOf)).toBe('CONNECTIONLOSS unsent')
+      expect(await client.update(PATH, change).catch(failureOf)).toBe('BADARGUMENTS refused')
       expect(change).toHaveBeenCalledTimes(MAX_LOST_WRITES)
     }),
   )
+
+  it('repeats a small write after any number of lost requests', () =>
+    scenario(async (ensemble, client) => {
+      await client.update(PATH, increment)
+      let attempts = 0
+      const losing = (node: NodeContent | undefined): string => {
+        attempts += 1
+        if (attempts <= MAX_LOST_WRITES) void ensemble.inject({ kind: 'loseRequest', client: 0, path: PATH })
+        return increment(node)
+      }
+      expect([await client.update(PATH, losing), attempts]).toEqual(['2', MAX_LOST_WRITES + 1])
+    }))
 })
 
 it('does not report success if its write hits a new node with the old version', () =>

@@ -121,6 +121,13 @@ it('rejects a persistent node, a closed parent and invalid arguments, and closes
     expect(clients.map(({ state }) => state)).toEqual(['closed', 'closed'])
   }))
 
+it('rejects data that a server never accepts', { tags: 'gate' }, () =>
+  scenario(async ({ open, clients }) => {
+    const call = register(open, PATH, new Uint8Array(2 ** 20 + 2 ** 16), { signal: AbortSignal.timeout(20_000) })
+    expect([await call.catch(codeOf), clients.map(({ state }) => state)]).toEqual(['BADARGUMENTS', ['closed']])
+  }),
+)
+
 it('creates a missing chroot with its parents', () =>
   scenario(async ({ ensemble }) => {
     await using _ = await register(() => ensemble.client({ chroot: '/a/b' }), PATH, 'address')
