@@ -21,7 +21,8 @@ const only = (name, from, folders, comment) => ({
 const RUNNERS = '^oracle/runners/'
 
 /** The parts of `zab/testing` that use sockets, detect real I/O, stop processes or catch uncaught errors. */
-const TESTING_EDGE = '^simulation/testing/(bridge|escapes|process|process-hooks|simulated-connect|uncaught)\\.ts$'
+const TESTING_EDGE =
+  '^simulation/testing/(bridge|escapes|process|process-hooks|process-listeners|simulated-connect|uncaught)\\.ts$'
 
 /** The simulated host, which runs src/shell. */
 const SIMULATED_HOST = '^simulation/host/'

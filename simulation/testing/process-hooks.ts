@@ -4,10 +4,10 @@
  *
  * Like simulated time, the replacements act only in the asynchronous context of a process.
  */
-import { EventEmitter } from 'node:events'
 import { replace } from '../host/system/simulated-time.js'
 import type { Process } from './process.js'
 import { currentProcess, outsideProcesses } from './process.js'
+import { replaceListenerMethods } from './process-listeners.js'
 
 let userCount = 0
 let restorers: readonly (() => void)[] = []
@@ -25,11 +25,7 @@ export const installProcessHooks = (): (() => void) => {
 const replaceAll = (): readonly (() => void)[] => [
   makeAwaitCallThen(),
   replace(Promise.prototype, 'then', continuing),
-  replace(EventTarget.prototype, 'addEventListener', removingAtEnd('removeEventListener')),
-  // `once` and `prependOnceListener` call these methods.
-  ...['on', 'addListener', 'prependListener'].map((name) =>
-    replace(EventEmitter.prototype, name, removingAtEnd('removeListener')),
-  ),
+  ...replaceListenerMethods(),
   // Vitest forwards each output through promises, and waits for them all before it exits.
   ...Object.keys(console).map((name) => replace(console, name, leavingProcess)),
 ]
@@ -68,13 +64,3 @@ const guard = (owner: Process, callback: unknown): unknown =>
   typeof callback === 'function'
     ? (result: unknown) => owner.continueWith(() => Reflect.apply(callback, undefined, [result]))
     : callback
-
-/** Wraps a method that adds a listener. The method `remover` takes the same arguments. */
-const removingAtEnd = (remover: string): ProxyHandler<CallableFunction> => ({
-  apply: (add, target: Readonly<Record<string, CallableFunction>>, args: readonly unknown[]): unknown => {
-    const result: unknown = Reflect.apply(add, target, args)
-    const remove = target[remover]
-    if (remove !== undefined) currentProcess()?.cleanups.add(() => void Reflect.apply(remove, target, args))
-    return result
-  },
-})

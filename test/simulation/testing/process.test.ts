@@ -1,5 +1,5 @@
 // Tests that faults crash, restart and pause the application's processes, with each kind of client.
-import { EventEmitter, once } from 'node:events'
+import { EventEmitter, getEventListeners, once } from 'node:events'
 import { setTimeout as wait } from 'node:timers/promises'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
@@ -181,6 +181,77 @@ describe('a pause', () => {
         return failing.catch(() => true)
       })
       expect(caught).toBe(true)
+    }))
+})
+
+describe('a listener that other code calls', () => {
+  /** Returns the functions that add a listener to an object of the test, and that make the object call it. */
+  type Source = () => readonly [listen: (listener: () => void) => unknown, fire: () => unknown]
+  const SOURCES: Readonly<Record<string, Source>> = {
+    on: (bus = new EventEmitter()) => [(listener) => bus.on('job', listener), () => bus.emit('job')],
+    once: (bus = new EventEmitter()) => [(listener) => bus.once('job', listener), () => bus.emit('job')],
+    addEventListener: (stop = new AbortController()) => [
+      (listener) => stop.signal.addEventListener('abort', listener),
+      () => stop.abort(),
+    ],
+    handleEvent: (stop = new AbortController()) => [
+      (handleEvent) => stop.signal.addEventListener('abort', { handleEvent }),
+      () => stop.abort(),
+    ],
+  }
+
+  it.each(Object.entries(SOURCES))('waits for the end of a pause, and its work ends at a crash: %s', (_name, source) =>
+    inRun(async ({ inject, process, sleep, nowMs }) => {
+      const [listen, fire] = source()
+      const ranAtMs: number[] = []
+      void process(async () => {
+        listen(() => setInterval(() => ranAtMs.push(nowMs()), 100))
+        await forever()
+      })
+      await inject({ kind: 'pauseProcess', ms: 1000 })
+      fire()
+      await sleep(1150)
+      await inject({ kind: 'crashProcess', ms: LONG_MS })
+      await sleep(1000)
+      expect(ranAtMs).toEqual([1100])
+    }),
+  )
+
+  it('may use the client of its own process when another process emits the event', () =>
+    inRun(async ({ client, process, tree }) => {
+      const bus = new EventEmitter()
+      const serving = process((own = client()) => new Promise((done) => bus.on('job', () => done(own.create('/job')))))
+      await Promise.all([serving, process(async () => bus.emit('job'))])
+      expect(Object.keys(tree())).toEqual(['/job'])
+    }))
+
+  it('is added, listed and removed as outside a process', () =>
+    inRun(async ({ process }) => {
+      const use = async (): Promise<unknown> => {
+        const [bus, target] = [new EventEmitter(), new EventTarget()]
+        let calls = 0
+        const count = (): void => void (calls += 1)
+        bus.on('a', count).on('a', count).once('a', count).once('b', count).off('b', count)
+        for (const type of ['a', 'a', 'b']) target.addEventListener(type, count)
+        target.removeEventListener('b', count)
+        for (const type of ['a', 'a', 'b']) {
+          bus.emit(type)
+          target.dispatchEvent(new Event(type))
+        }
+        const left = bus.off('a', count).listeners('a')
+        return [calls, left.map((each) => each === count), getEventListeners(target, 'a').length]
+      }
+      expect(await process(use)).toEqual(await use())
+    }))
+
+  it('is removed when its process exits', () =>
+    inRun(async ({ process }) => {
+      const [bus, target] = [new EventEmitter(), new EventTarget()]
+      await process(async () => {
+        bus.on('a', String).once('a', String)
+        target.addEventListener('a', String)
+      })
+      expect([bus, target].map((each) => getEventListeners(each, 'a'))).toEqual([[], []])
     }))
 })
 
