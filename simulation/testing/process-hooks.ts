@@ -25,6 +25,7 @@ export const installProcessHooks = (): (() => void) => {
 const replaceAll = (): readonly (() => void)[] => [
   makeAwaitCallThen(),
   replace(Promise.prototype, 'then', continuing),
+  replace(Promise, 'resolve', keepingPromises),
   ...replaceListenerMethods(),
   // Vitest forwards each output through promises, and waits for them all before it exits.
   ...Object.keys(console).map((name) => replace(console, name, leavingProcess)),
@@ -51,6 +52,14 @@ const makeAwaitCallThen = (): (() => void) => {
     },
   })
   return () => Reflect.defineProperty(prototype, 'constructor', original)
+}
+
+/** Because of the stand-in, `Promise.resolve` would wrap a promise, which would then lose a race against a later value. */
+const keepingPromises: ProxyHandler<CallableFunction> = {
+  apply: (resolve, self, [value]: readonly unknown[]): unknown =>
+    self === Promise && value instanceof Promise && Object.getPrototypeOf(value) === Promise.prototype
+      ? value
+      : Reflect.apply(resolve, self, [value]),
 }
 
 const continuing: ProxyHandler<CallableFunction> = {

@@ -255,6 +255,11 @@ describe('a listener that other code calls', () => {
     }))
 })
 
+it('lets a settled promise win a race against a value, as outside a process', async () => {
+  const rivals: readonly unknown[] = [Promise.resolve('settled'), 'pending']
+  expect(await inRun(({ process }) => process(() => Promise.race(rivals)))).toBe('settled')
+})
+
 it.each(['crashProcess', 'pauseProcess'] as const)('ends %s early at a heal, even in a later run', async (kind) => {
   const ensemble = createEnsemble({ servers: 1 })
   const [done] = await ensemble.run(async () => {
