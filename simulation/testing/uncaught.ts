@@ -48,8 +48,13 @@ export const withCatcher = <A>(catcher: Catcher, work: () => A): A => {
   return catchers.run(catcher, work)
 }
 
-/** Binds a task to the caller's catcher, for a queue that does not keep the asynchronous context. */
-export const bindToCatcher = (task: () => void): (() => void) => {
+/** Binds a task to the caller's asynchronous context and catcher, for a queue that keeps neither. */
+export const bindToCaller = (task: () => void): (() => void) => {
+  const resource = new AsyncResource('SimulatedTimer')
+  return bindToCatcher(() => resource.runInAsyncScope(task))
+}
+
+const bindToCatcher = (task: () => void): (() => void) => {
   const catcher = catchers.getStore()
   if (catcher === undefined) return task
   return () => {

@@ -1,4 +1,5 @@
 // Tests that faults crash, restart and pause the application's processes, with each kind of client.
+import { AsyncLocalStorage } from 'node:async_hooks'
 import { EventEmitter, getEventListeners, once } from 'node:events'
 import { setTimeout as wait } from 'node:timers/promises'
 import fc from 'fast-check'
@@ -258,6 +259,12 @@ describe('a listener that other code calls', () => {
 it('lets a settled promise win a race against a value, as outside a process', async () => {
   const rivals: readonly unknown[] = [Promise.resolve('settled'), 'pending']
   expect(await inRun(({ process }) => process(() => Promise.race(rivals)))).toBe('settled')
+})
+
+it("keeps the application's asynchronous context in a timer", async () => {
+  const requests = new AsyncLocalStorage<number>()
+  const inTimer = (): Promise<unknown> => new Promise((resolve) => setTimeout(() => resolve(requests.getStore()), 1))
+  expect(await inRun(({ process }) => process(() => requests.run(7, inTimer)))).toBe(7)
 })
 
 it.each(['crashProcess', 'pauseProcess'] as const)('ends %s early at a heal, even in a later run', async (kind) => {
