@@ -61,13 +61,26 @@ export const folderOf = (out: string, id: ServerId): string => path.join(out, `s
 export const hostPathsOf = ({ isForSystemd, out }: Layout, id: ServerId): HostPaths =>
   isForSystemd ? SYSTEMD_PATHS : { configuration: folderOf(out, id), dataDir: path.join(out, `data.${id}`) }
 
-/** Returns a server's folder in the output directory, its dataDir on its host, and its client address. */
+/** Where a server's files are. */
+export interface ServerPlace {
+  readonly id: ServerId
+  /** Its folder in the output directory. */
+  readonly directory: string
+  /** The directories on its host. */
+  readonly configurationDirectory: string
+  readonly dataDirectory: string
+  readonly client: Address
+}
+
+/**
+ * Returns a server's directories and its client address.
+ * @param home where the output directory was when the server got its folder
+ */
 export const locationOf = (
   { client, host, id }: { readonly id: ServerId; readonly host: string; readonly client: number },
-  layout: Layout,
-): { readonly id: ServerId; readonly directory: string; readonly dataDirectory: string; readonly client: Address } => ({
-  id,
-  directory: folderOf(layout.out, id),
-  dataDirectory: hostPathsOf(layout, id).dataDir,
-  client: { host, port: client },
-})
+  { isForSystemd, out }: Layout,
+  home = out,
+): ServerPlace => {
+  const { configuration: configurationDirectory, dataDir: dataDirectory } = hostPathsOf({ isForSystemd, out: home }, id)
+  return { id, directory: folderOf(out, id), configurationDirectory, dataDirectory, client: { host, port: client } }
+}

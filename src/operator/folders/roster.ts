@@ -4,7 +4,7 @@ import { isBefore, ZERO, type Zxid } from '../../core/zxid.js'
 import { ensembleProperties } from '../../service/configuration/ensemble.js'
 import type { Address } from '../../service/configuration/host.js'
 import { hasSameAddresses, hasWildcardHost } from '../../service/configuration/server-line.js'
-import type { Layout } from './layout.js'
+import { type Layout, locationOf, type ServerPlace } from './layout.js'
 import { advertisedMemberOf, checkAddresses, type ServerSpec, TLS_CLIENT_PORT, withFreePorts } from './server-specs.js'
 
 /**
@@ -80,6 +80,10 @@ export const specOf = ({ admin, member, metrics }: Pick<KnownServer, 'admin' | '
   const { clientAddress, electionPort: election, host, id, quorumPort: quorum, role } = member
   return { id, role, host, client: clientAddress?.port ?? TLS_CLIENT_PORT, quorum, election, admin, metrics }
 }
+
+/** Returns where a server's files are, even if the directory has moved. */
+export const placeOf = (server: KnownServer, layout: Layout): ServerPlace =>
+  locationOf(specOf(server), layout, server.home)
 
 /** Returns the client address of each server that has a folder. */
 export const addressesIn = (roster: Roster): readonly Address[] =>

@@ -2,7 +2,6 @@
 import path from 'node:path'
 import { isLoopbackHost, isSameHost, showAddress } from '../../../src/service/configuration/host.js'
 import { pluralize } from '../../../src/service/format.js'
-import type { ServerLocation } from '../../../oracle/runners/launcher/plan.js'
 import type { ServerSpec } from '../../../src/operator/folders/server-specs.js'
 import { shellQuote } from '../../../src/configuration/shell-quote.js'
 import { zabCommand } from '../invocation.js'
@@ -10,12 +9,12 @@ import { showDate } from '../../../src/operator/folders/certificates.js'
 import {
   clientFilesOf,
   FILES,
-  hostPathsOf,
   type Layout,
   locationOf,
+  type ServerPlace,
   SYSTEMD_PATHS,
 } from '../../../src/operator/folders/layout.js'
-import { serversWith, specOf } from '../../../src/operator/folders/roster.js'
+import { placeOf, serversWith, specOf } from '../../../src/operator/folders/roster.js'
 import type { Written } from '../../../src/operator/folders/write.js'
 
 export interface InitReport {
@@ -57,8 +56,8 @@ export const reportCreated = (specs: readonly ServerSpec[], layout: Layout, expi
 }
 
 /** Returns a server's address, its `folder`, the `place` to copy that folder to, its `dataDir` and its start command. */
-export const describeServer = ({ client, directory, id }: ServerLocation, layout: Layout) => {
-  const { configuration: place, dataDir } = hostPathsOf(layout, id)
+export const describeServer = (location: ServerPlace, layout: Layout) => {
+  const { client, configurationDirectory: place, dataDirectory: dataDir, directory, id } = location
   const start = layout.isForSystemd ? 'systemctl enable --now zab' : zabCommand('server', `${place}/zoo.cfg`)
   return { id, address: showAddress(client), host: client.host, folder: directory, place, dataDir, start }
 }
@@ -68,11 +67,12 @@ const INSTALL_PACKAGE = '(umask 022 && npm install --global --offline --ignore-s
 const INSTALL_UNITS = 'install -D -m 0644 -t /etc/systemd/system "$(npm root --global)"/zab/deploy/systemd/*'
 
 /** Returns the lines that explain how to install a server's folder, and how to start the server unless it must wait. */
-export const showInstallation = (location: ServerLocation, layout: Layout, mayStart = true): readonly string[] => {
+export const showInstallation = (location: ServerPlace, layout: Layout, mayStart = true): readonly string[] => {
   const { dataDir, folder, host, id, place, start } = describeServer(location, layout)
   const starting = mayStart ? [indent(start)] : []
+  const target = place === folder ? 'the same path' : place
   if (!layout.isForSystemd)
-    return [`Server ${id}: copy ${folder} to the same path on ${host}, and create ${dataDir} there.`, ...starting]
+    return [`Server ${id}: copy ${folder} to ${target} on ${host}, and create ${dataDir} there.`, ...starting]
   // These commands also work on a host that has an older folder.
   const commands = [
     `command -v zab || ${INSTALL_PACKAGE}`,
@@ -92,7 +92,7 @@ export const showInstallation = (location: ServerLocation, layout: Layout, maySt
 export const reportForRestore = ({ ensemble: layout }: Written): InitReport => {
   const specs = serversWith(layout, 'member').map(specOf)
   const dropped = serversWith(layout, 'dropped', 'candidate').map(specOf)
-  const locations = specs.map((spec) => locationOf(spec, layout))
+  const locations = serversWith(layout, 'member').map((server) => placeOf(server, layout))
   const servers = locations.map((location) => describeServer(location, layout))
   const text = [
     `Wrote the folders of ${pluralize(specs.length, 'server')}. Install each one, also on a host that has an older one.`,
@@ -164,9 +164,7 @@ export const reportApplication = (out: string, name: string): InitReport => {
  * may lack a change that was made there.
  */
 export const reportUpgraded = ({ ensemble }: Written): InitReport => {
-  const servers = serversWith(ensemble, 'member').map((server) =>
-    describeServer(locationOf(specOf(server), ensemble), ensemble),
-  )
+  const servers = serversWith(ensemble, 'member').map((server) => describeServer(placeOf(server, ensemble), ensemble))
   const clientFile = path.join(ensemble.out, FILES.adminClient)
   const commands = [
     'systemctl stop zab',

@@ -1,7 +1,6 @@
 /** Shows what `zab member` is doing, and what the operator must do meanwhile. */
 import type { Member } from '../../../src/core/configuration.js'
-import { locationOf } from '../../../src/operator/folders/layout.js'
-import { type ExistingEnsemble, serverIn, specOf } from '../../../src/operator/folders/roster.js'
+import { type ExistingEnsemble, placeOf, serverIn } from '../../../src/operator/folders/roster.js'
 import type { Progress } from '../../../src/operator/members/change-members.js'
 import type { Step } from '../../../src/operator/members/next-step.js'
 import { nameOf } from '../../../src/operator/members/refusal.js'
@@ -112,7 +111,7 @@ const showInstructions = (newcomer: Member, directory: ExistingEnsemble): string
   return [
     '',
     `Now install server ${id}, on exactly one machine with an empty data directory. If you have already installed it, start it.`,
-    ...showInstallation(locationOf(specOf(server), directory), directory),
+    ...showInstallation(placeOf(server, directory), directory),
     '',
     'This command continues by itself. You may also press Ctrl-C, and repeat it later.',
     `If the host is wrong, press Ctrl-C, and cancel with: ${removalOf(newcomer)}`,

@@ -1,8 +1,8 @@
 /** Describes the result of `zab member`. */
 import { backupDirectoryOf } from '../../../src/admin/daily-backups.js'
 import type { Member } from '../../../src/core/configuration.js'
-import { hostPathsOf, locationOf } from '../../../src/operator/folders/layout.js'
-import { type ExistingEnsemble, type KnownServer, serverIn, specOf } from '../../../src/operator/folders/roster.js'
+import { hostPathsOf } from '../../../src/operator/folders/layout.js'
+import { type ExistingEnsemble, type KnownServer, placeOf, serverIn } from '../../../src/operator/folders/roster.js'
 import type { Changed } from '../../../src/operator/members/change-members.js'
 import { type Change, newcomerOf, removedBy } from '../../../src/operator/members/next-step.js'
 import { nameOf } from '../../../src/operator/members/refusal.js'
@@ -31,7 +31,7 @@ export const reportChanged = (change: Change, { directory, live, missed }: Chang
     voters,
     observers,
     ensembleId: live.leader.ensembleId,
-    added: added && describeServer(locationOf(specOf(added), directory), directory),
+    added: added && describeServer(placeOf(added, directory), directory),
     removed: removedBy(change),
     missed: missed.map(({ id }) => id),
   }

@@ -1,6 +1,6 @@
 /** Tests the files that `zab init` generates. */
 import { X509Certificate } from 'node:crypto'
-import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isRight, left, mapLeft } from 'fp-ts/lib/Either.js'
 import { beforeAll, describe, expect, it } from 'vitest'
@@ -180,6 +180,23 @@ describe('zab init', () => {
       expect(valueIn(read(`server.${id}/zoo.cfg`), 'db.autocreate')).toBe('false')
       expect(new Set(removedMembersIn(read(`server.${id}/zoo.cfg`)).map((each) => each.id))).toEqual(new Set([1, 3]))
     }
+  })
+
+  it('reports the paths that each zoo.cfg has, after the directory has moved', async () => {
+    const [before, after] = [join(directory, 'before'), join(directory, 'after')]
+    await runFor(before, [1, 2, 3])
+    renameSync(before, after)
+    const servers = [before, before, after].map((home, at) => {
+      const id = [1, 2, 4][at]
+      return {
+        folder: join(after, `server.${id}`),
+        place: join(home, `server.${id}`),
+        dataDir: join(home, `data.${id}`),
+      }
+    })
+    expect(await runFor(after, [1, 2, 7], RESTORE)).toMatchObject({ right: { facts: { servers } } })
+    for (const { dataDir, folder } of servers)
+      expect(valueIn(readFileSync(join(folder, 'zoo.cfg'), 'utf8'), 'dataDir')).toBe(dataDir)
   })
 
   it('allows plaintext only on loopback addresses', async () => {
