@@ -4,7 +4,7 @@ import type { Member, ServerId } from '../../../src/core/configuration.js'
 import type { SimulatedDisk } from '../system/disk.js'
 
 /** The directory on a workstation. */
-export const OUT = '/work/ensemble'
+export const OUT = '/desk/ensemble'
 
 /** The texts of the files, by their paths within the directory. */
 export type Directory = ReadonlyMap<string, string>

@@ -193,7 +193,7 @@ describe('a long timeline', () => {
     ['a failed multi', (client) => client.multi([operation.check('/users', 7)]), 'BADVERSION'],
     ['a write to another folder', (client) => client.create('/other'), '/other'],
     ['another kind of node', (client) => client.create('/users/me', '', { ephemeral: true }), '/users/me'],
-    ['a read with another result', (client) => client.exists('/users/nobody'), '/users/nobody'],
+    ['a read with another result', (client) => client.exists('/users/absent'), '/users/absent'],
   ])('keeps %s among hundreds of similar steps', async (_name, send, text) => {
     const report = await failureOf(async (_ensemble, client) => {
       const work = async (round: string): Promise<void> => {
