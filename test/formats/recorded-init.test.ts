@@ -50,7 +50,7 @@ const init = async (...args: readonly string[]): Promise<void> => {
 }
 
 it('has a recording of every released format', () => {
-  expect(commitsWith('init')).toEqual(expect.arrayContaining(['40052a0f', 'a9353fb0', '459d0286']))
+  expect(commitsWith('init')).toEqual(expect.arrayContaining(['40052a0f', 'a9353fb0', '459d0286', 'deef0115']))
 })
 
 describe.each(commitsWith('init'))('the directory of %s', (commit) => {
