@@ -25,7 +25,7 @@ const settingsOf = (out: string, id: number) => value(parse(textOf(out, `server.
 /** The test's own changes of paths and ports must not count as the operator's edits. */
 const restamped = (text: string): string => {
   const { roster, settings } = stampOf(text)
-  return text.replace(new RegExp(`${STAMP}.*`), `${STAMP} ${settings} ${roster}`)
+  return text.replace(new RegExp(`${STAMP} \\w+ \\w+`), `${STAMP} ${settings} ${roster}`)
 }
 
 /** Moves a recorded directory to a temporary path and to free client ports, and the clock to the day after its creation. */

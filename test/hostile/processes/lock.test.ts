@@ -144,7 +144,7 @@ describe('a live lock owner', () => {
     const before = readdirSync(`/proc/${first.pid}/fd`).length
     for (let index = 0; index < 500; index += 1) {
       const socket = net.connect(path.join(directory, 'zab.lock.1'))
-      await once(socket, 'close')
+      await once(socket.resume(), 'close')
     }
     expect(await first.request('check')).toBe('held')
     expect(readdirSync(`/proc/${first.pid}/fd`)).toHaveLength(before)
