@@ -60,6 +60,12 @@ describe('the operator of zab member', () => {
     expect(MOMENTS.filter((moment) => !reached.has(`a command is interrupted after ${moment}`))).toEqual([])
   })
 
+  it("leaves a connection after a power cut, which counts against no other address's limit", async () => {
+    const commands = [member('add', { interruptions: [{ after: 'Promote', isPowerCut: true }] })]
+    const setup = { level: 'host', seed: 1_801_562_332, voters: 3, observers: 0, joiners: 13, settings: [] } as const
+    expect((await runHostSchedule({ ...setup, isGenerated: true, commands })).violation).toBeUndefined()
+  })
+
   it('finishes an addition whose interrupted request commits while the repeated command runs', async () => {
     const commands: readonly HostCommand[] = [
       member('add', { interruptions: [{ after: 'Enlist', ms: 1 }] }),

@@ -27,35 +27,37 @@ export class ClientCheck implements HostHooks {
   /** The port numbers its connections in the order in which it accepts them. */
   private readonly clients = new Map<ConnectionId, Client>()
   private accepted = 0
-  private open = 0
+  /** The address of each open socket. */
+  private readonly open = new Map<TcpSocket, string | undefined>()
   private readonly writer = new Writer()
 
   constructor(private readonly context: Context) {}
 
   opened(_: number, socket: TcpSocket): void {
     if (socket.port !== PORTS.client) return
-    this.checkLimit(socket.destroyed)
+    this.checkLimit(socket)
     if (socket.destroyed) return
     const id = (this.accepted += 1)
     const client: Client = { socket, state: 'unknown', receivedBytes: 0, sentBytes: 0 }
     this.clients.set(id, client)
-    this.open += 1
+    this.open.set(socket, socket.remoteAddress)
     socket.once('close', () => {
-      this.open -= 1
+      this.open.delete(socket)
       this.checkOutput(id, client)
     })
   }
 
-  /** A server must refuse a client exactly when its open sockets have reached a limit. All clients share an address. */
-  private checkLimit(isRefused: boolean): void {
+  /** A server must refuse a client exactly when its open sockets have reached a limit, in total or from that address. */
+  private checkLimit({ destroyed: isRefused, remoteAddress }: TcpSocket): void {
     const { ensemble, report } = this.context
     const { maxClientCnxns = DEFAULT_MAX_CLIENTS, maxCnxns } = zooCfgOf(ensemble.schedule)
-    const limit = Math.min(Number(maxClientCnxns) || Infinity, Number(maxCnxns) || Infinity)
-    const isFull = this.open >= limit
+    const [perAddress, total] = [Number(maxClientCnxns) || Infinity, Number(maxCnxns) || Infinity]
+    const fromAddress = [...this.open.values()].filter((address) => address === remoteAddress).length
+    const isFull = fromAddress >= perAddress || this.open.size >= total
     if (isRefused !== isFull)
       report(
         'COUNTERS',
-        `${isRefused ? 'refuses' : 'accepts'} a client while ${this.open} of ${limit} sockets are open`,
+        `${isRefused ? 'refuses' : 'accepts'} a client while ${this.open.size} of ${total} sockets are open, and ${fromAddress} of ${perAddress} from its address`,
       )
   }
 
