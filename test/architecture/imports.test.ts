@@ -107,7 +107,7 @@ describe('import rules', () => {
       ['search-is-generic', 'simulation/exploration/search.ts', "import '../../src/core/zxid.js'"],
       ['schedules-without-bytes', 'simulation/schedules/p41.ts', "import '../../src/wire/jute.js'"],
       ['testing-on-simulation', 'simulation/host/p37.ts', "import '../testing/index.js'"],
-      ['testing-without-the-shell', 'simulation/testing/p38.ts', "import '../host/disk.js'"],
+      ['testing-without-the-shell', 'simulation/testing/p38.ts', "import '../host/system/disk.js'"],
       ['shell-is-the-edge', 'simulation/world/p39.ts', "import '../../src/shell/run.js'"],
       ['pure-code-without-node', 'simulation/exploration/p40.ts', "import 'node:os'"],
       ['world-without-checkers', 'simulation/world/disks/p27.ts', "import '../p27.js'"],
