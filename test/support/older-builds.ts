@@ -1,6 +1,6 @@
 /** Builds an older version from this repository's Git history. */
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
+import { chmodSync, existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { getOrElseW, left, right } from 'fp-ts/lib/Either.js'
@@ -42,6 +42,8 @@ export const previousRelease = (): string =>
 /** The checkout gets its name only when it is complete, so an interrupted run leaves no partial one. */
 const extract = (commit: string, checkout: string): void => {
   const partial = mkdtempSync(`${checkout}.`)
+  // A test may run the build as the server's user.
+  chmodSync(partial, 0o755)
   const archive = `${partial}.tar`
   for (const [program, ...args] of [
     ['git', 'archive', '--output', archive, commit],
