@@ -11,7 +11,7 @@
 import * as Zxids from '../src/core/zxid.js'
 import type { CompletedCall, History } from './consistency/history/history.js'
 import { isCompleted } from './consistency/history/history.js'
-import type { Knowledge, Step } from './executions.js'
+import type { Knowledge, ExecutedOperation } from './executions.js'
 import { initialModel, possibleExecutions } from './executions.js'
 import { failureOf, matchesResult } from './sequential/result.js'
 import type { Service } from './sequential/service.js'
@@ -25,7 +25,7 @@ export const isConsistent = (history: History, knowledge: Knowledge): boolean =>
   possibleExecutions(history, knowledge).some((steps) => hasLegalOrder(initialModel(history, knowledge), steps))
 
 /** The steps have a legal order if one of them can go first, gets its recorded response, and the rest have one too. */
-const hasLegalOrder = (model: Service, steps: readonly Step[]): boolean =>
+const hasLegalOrder = (model: Service, steps: readonly ExecutedOperation[]): boolean =>
   steps.length === 0 ||
   steps.some((first) => {
     const rest = steps.filter((step) => step !== first)
@@ -41,20 +41,21 @@ const hasLegalOrder = (model: Service, steps: readonly Step[]): boolean =>
 
 // --- The order of the operations
 
-const mustPrecede = (first: Step, second: Step): boolean =>
+const mustPrecede = (first: ExecutedOperation, second: ExecutedOperation): boolean =>
   isEarlierInRealTime(first, second) || isEarlierInSession(first, second) || isEarlierByZxid(first, second)
 
 /**
  * A write follows every operation that had returned before the write was invoked. Linearizability would demand the same
  * of a read, but a ZooKeeper server answers reads from its own replica, which may lag.
  */
-const isEarlierInRealTime = (first: Step, second: Step): boolean => second.isWrite && first.returned < second.invoked
+const isEarlierInRealTime = (first: ExecutedOperation, second: ExecutedOperation): boolean =>
+  second.isWrite && first.returned < second.invoked
 
 /**
  * A session's operations execute in the order of their request numbers. There is one exception: if the connection breaks
  * during a write, a read on the next connection may overtake that write.
  */
-const isEarlierInSession = (first: Step, second: Step): boolean => {
+const isEarlierInSession = (first: ExecutedOperation, second: ExecutedOperation): boolean => {
   if (first.session !== second.session || first.xid === undefined || second.xid === undefined) return false
   const canOvertake = first.response === undefined && !second.isWrite
   return first.xid < second.xid && !canOvertake
@@ -65,7 +66,7 @@ const isEarlierInSession = (first: Step, second: Step): boolean => {
  * server had applied, so it follows that write, unless the write failed and changed nothing. Two writes with the same
  * zxid must each precede the other, so they have no legal order.
  */
-const isEarlierByZxid = (first: Step, second: Step): boolean => {
+const isEarlierByZxid = (first: ExecutedOperation, second: ExecutedOperation): boolean => {
   if (first.zxid === undefined || second.zxid === undefined) return false
   if (!Zxids.equals(first.zxid, second.zxid)) return Zxids.isBefore(first.zxid, second.zxid)
   const hasFailed = first.response !== undefined && failureOf(first.response) !== 'OK'

@@ -15,7 +15,7 @@ import { createService } from './sequential/service.js'
 export type Knowledge = 'commits' | 'zxids' | 'nothing'
 
 /** An operation that the servers have executed. */
-export interface Step {
+export interface ExecutedOperation {
   readonly session: SessionId
   /** The request number. Absent if no client requested the operation, as with the expiry of a session. */
   readonly xid?: number
@@ -29,7 +29,7 @@ export interface Step {
 }
 
 /** The steps that took effect, in no particular order. */
-type Execution = readonly Step[]
+type Execution = readonly ExecutedOperation[]
 
 /** Returns every set of operations that the servers may have executed, with every possible assignment of zxids. */
 export const possibleExecutions = (history: History, knowledge: Knowledge): readonly Execution[] => {
@@ -60,7 +60,7 @@ const sessionsOf = (records: readonly { readonly session: SessionId }[]): readon
   ...new Set(records.map(({ session }) => session)),
 ]
 
-const stepOf = (call: Call): Step => {
+const stepOf = (call: Call): ExecutedOperation => {
   const { outcome, ...request } = call
   const step = { ...request, isWrite: isWrite(call), returned: Infinity }
   if (outcome.kind !== 'ok') return step
@@ -68,7 +68,7 @@ const stepOf = (call: Call): Step => {
 }
 
 /** Returns a write that the servers began by themselves, at an unknown time. */
-const internalStep = (session: SessionId, operation: Operation, returned = Infinity): Step => ({
+const internalStep = (session: SessionId, operation: Operation, returned = Infinity): ExecutedOperation => ({
   session,
   operation,
   isWrite: true,
@@ -134,7 +134,7 @@ const freeZxids = (completed: Execution, count: number): readonly Zxid[] => {
 const zxidsIn = ({ stat = {}, results = [] }: PartialResult): readonly Zxid[] =>
   [stat.czxid, stat.mzxid, stat.pzxid, ...results.flatMap(zxidsIn)].filter((zxid) => zxid !== undefined)
 
-const forgetZxids = ({ zxid: _zxid, ...step }: Step): Step =>
+const forgetZxids = ({ zxid: _zxid, ...step }: ExecutedOperation): ExecutedOperation =>
   step.response === undefined ? step : { ...step, response: withoutZxids(step.response) }
 
 /** Removes all zxids from the stats of a result. */

@@ -8,7 +8,7 @@ import { watchedParentOf } from '../../src/service/path.js'
 import type { Request } from '../../src/service/request.js'
 import { addWatchMode } from '../../src/service/watcher-type.js'
 import type { Finding, Findings } from './finding.js'
-import type { Step } from './scenario.js'
+import type { ScenarioStep } from './scenario.js'
 import { operationsOf, pairsOf } from './scenario.js'
 import type { Transcript } from './transcript.js'
 import { replyTo } from './transcript.js'
@@ -62,7 +62,7 @@ export const compareEvents = (transcript: Transcript): Findings => {
 
 const SHOWS_NO_STATE: readonly string[] = ['auth', 'whoAmI', 'ping']
 
-const countBefore = (steps: readonly Step[], end: number, kind: Step['kind'], on: number): number =>
+const countBefore = (steps: readonly ScenarioStep[], end: number, kind: ScenarioStep['kind'], on: number): number =>
   steps.slice(0, end).filter((step) => step.kind === kind && step.on === on).length
 
 const canFire = (kind: string, type: string): boolean =>
@@ -70,12 +70,12 @@ const canFire = (kind: string, type: string): boolean =>
   kind.includes('persistent') ||
   (/data|exists|recursive/.test(kind) && type !== 'NodeChildrenChanged')
 
-const opAt = (steps: readonly Step[], index: number): string => {
+const opAt = (steps: readonly ScenarioStep[], index: number): string => {
   const step = steps[index]
   return step?.kind === 'send' ? step.request.op : ''
 }
 
-const expectedEvents = (steps: readonly Step[]): readonly ExpectedEvent[] =>
+const expectedEvents = (steps: readonly ScenarioStep[]): readonly ExpectedEvent[] =>
   steps.flatMap((each, step) => {
     if (each.kind !== 'event') return []
     const event = { ...each, interval: countBefore(steps, step, 'reply', each.on), step }
@@ -190,7 +190,7 @@ const describeLate = (transcript: Transcript, expected: ExpectedEvent, received:
   }
 }
 
-const describeExtra = (steps: readonly Step[], event: Event, received: readonly Event[]): Finding => {
+const describeExtra = (steps: readonly ScenarioStep[], event: Event, received: readonly Event[]): Finding => {
   const watches = watchesFor(steps, event)
   const { family, kind, since } = watches.at(-1) ?? NO_WATCH
   const earlier = received
@@ -227,7 +227,7 @@ const describeExtra = (steps: readonly Step[], event: Event, received: readonly 
   return { topic: 'event.extra', symptom: family, tags: [kind, event.type], step, what, isFinal: true }
 }
 
-const isUnreadable = (steps: readonly Step[], path: string): boolean =>
+const isUnreadable = (steps: readonly ScenarioStep[], path: string): boolean =>
   steps.some((each) => {
     if (each.kind !== 'send' || !('flags' in each.request) || each.request.path !== path) return false
     return (
@@ -237,7 +237,7 @@ const isUnreadable = (steps: readonly Step[], path: string): boolean =>
 
 /** ZooKeeper orders the events of different changes. Within a multi, only the events of one path have an order. */
 const compareOrder = (
-  steps: readonly Step[],
+  steps: readonly ScenarioStep[],
   expected: readonly ExpectedEvent[],
   positionOf: (event: ExpectedEvent) => number,
 ): Findings =>
@@ -254,7 +254,7 @@ const compareOrder = (
   })
 
 /** Returns the index of the last request before an event that can have caused it. */
-const triggerOf = (steps: readonly Step[], { step, path }: Event): number =>
+const triggerOf = (steps: readonly ScenarioStep[], { step, path }: Event): number =>
   steps.slice(0, step).findLastIndex((each) => {
     if (each.kind !== 'send') return each.kind === 'expiry'
     if (each.request.op === 'closeSession' || 'relativeZxid' in each.request) return true
@@ -273,7 +273,7 @@ const NO_WATCH = { family: 'watches', kind: 'unwatched', since: Infinity } as co
 
 /** Returns the watches that the connection has set or removed for the path of an event, with the index of each step. */
 const watchesFor = (
-  steps: readonly Step[],
+  steps: readonly ScenarioStep[],
   { on, step, path }: Event,
 ): readonly (Watch & { readonly since: number; readonly interval: number })[] =>
   steps.slice(0, step + 1).flatMap((each, since) => {

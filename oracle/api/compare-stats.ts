@@ -2,7 +2,7 @@
 import { watchedParentOf } from '../../src/service/path.js'
 import type { Finding, Findings } from './finding.js'
 import { showField, showMismatch, STAT } from './finding.js'
-import type { Fields, Step } from './scenario.js'
+import type { Fields, ScenarioStep } from './scenario.js'
 import { operationsOf, pairsOf, resultsIn } from './scenario.js'
 
 /** A stat in the reply at `step`, and the recorded stat in the same place. */
@@ -35,7 +35,7 @@ const MAX_TIME_MS = 1e14
 
 type Mismatch = Pick<Finding, 'what' | 'symptom'> | undefined
 
-export const compareStats = (steps: readonly Step[], pairs: readonly StatPair[]): Findings => {
+export const compareStats = (steps: readonly ScenarioStep[], pairs: readonly StatPair[]): Findings => {
   const symbols = new Map<string, bigint>()
   return Object.entries(RULES).flatMap(([field, rule]) =>
     pairs.flatMap(({ step, path, expected, actual }): Findings => {
@@ -86,7 +86,7 @@ const bind = (symbols: Map<string, bigint>, field: string, symbol: string, actua
 const CHANGES: Readonly<Record<string, string>> = { setData: 'write', setACL: 'acl-change', delete: 'delete' }
 
 /** Names the kinds of changes to a node and its children up to a step, such as `child-delete`. */
-const changesOf = (steps: readonly Step[], last: number, path: string): readonly string[] =>
+const changesOf = (steps: readonly ScenarioStep[], last: number, path: string): readonly string[] =>
   [...pairsOf(steps)].flatMap(([replyStep, sendStep]) => {
     const [send, response] = [steps[sendStep], steps[replyStep]]
     if (replyStep > last || send?.kind !== 'send' || response?.kind !== 'reply') return []

@@ -8,7 +8,7 @@ import { compareStats } from './compare-stats.js'
 import { showRequest } from './evidence.js'
 import type { Finding, Findings } from './finding.js'
 import { showField, showMismatch } from './finding.js'
-import type { Fields, Operation, Step } from './scenario.js'
+import type { Fields, Operation, ScenarioStep } from './scenario.js'
 import {
   accessOf,
   fieldsIn,
@@ -67,7 +67,7 @@ const withoutEffects = (findings: Findings, { scenario: { steps }, entries, outa
 }
 
 /** Names a request in an id. */
-const nameOf = (sent: Step | undefined): string => {
+const nameOf = (sent: ScenarioStep | undefined): string => {
   if (sent?.kind === 'send') return sent.request.op === 'unimplemented' ? 'unknown-opcode' : sent.request.op
   return isResumption(sent) ? 'resumption' : 'connect'
 }
@@ -76,7 +76,7 @@ const nameOf = (sent: Step | undefined): string => {
 
 const compareSession = (
   step: number,
-  expected: Step | undefined,
+  expected: ScenarioStep | undefined,
   actual: Extract<Entry, { kind: 'Session' }>,
 ): Findings => {
   const wanted = expected?.kind === 'session' ? expected.session : 'closed'
@@ -101,7 +101,7 @@ const compareSession = (
 }
 
 const describeNoResponse = (
-  sent: Step | undefined,
+  sent: ScenarioStep | undefined,
   step: number,
   { reason }: Extract<Entry, { kind: 'NoResponse' }>,
 ): Finding => {
@@ -147,7 +147,7 @@ const WRONG_EXPIRIES = {
 } as const
 
 const describeDeletion = (
-  awaited: Step | undefined,
+  awaited: ScenarioStep | undefined,
   { step, deletion }: Extract<Entry, { kind: 'Waited' }>,
 ): Findings => {
   if (deletion === 'in-time') return []
@@ -191,7 +191,7 @@ const describeOutage = ({ scenario: { steps }, entries, outage }: Transcript): F
 const UNORDERED: readonly string[] = ['ping', 'auth']
 
 const compareOrder = (
-  steps: readonly Step[],
+  steps: readonly ScenarioStep[],
   step: number,
   reply: Extract<Entry, { kind: 'Reply' }>,
   earlier: readonly Entry[],
@@ -208,11 +208,11 @@ const compareOrder = (
 
 // --- replies
 
-interface Context extends Extract<Step, { readonly kind: 'reply' }> {
+interface Context extends Extract<ScenarioStep, { readonly kind: 'reply' }> {
   readonly step: number
   readonly request: Request
   /** The steps before the request. */
-  readonly earlier: readonly Step[]
+  readonly earlier: readonly ScenarioStep[]
   /** Collects the stats, which are compared together. */
   readonly stats: StatPair[]
 }
@@ -347,7 +347,7 @@ const compareError = (
 
 /** If a setACL for the node that governs a write precedes it, returns whether that request had its reply. */
 const aclChangeBefore = (
-  earlier: readonly Step[],
+  earlier: readonly ScenarioStep[],
   operation: Request | Operation,
 ): 'pipelined' | 'acknowledged' | undefined => {
   const path = accessOf(operation)?.path

@@ -3,7 +3,7 @@ import type { Request } from '../../src/service/request.js'
 import type { Evidence } from '../verdict.js'
 import type { Finding } from './finding.js'
 import { showField, showValue, STAT } from './finding.js'
-import type { Fields, Step } from './scenario.js'
+import type { Fields, ScenarioStep } from './scenario.js'
 import { fieldsIn, isList, plain } from './scenario.js'
 import type { Entry, Transcript } from './transcript.js'
 import { pluralize } from '../../src/service/format.js'
@@ -26,7 +26,7 @@ export const evidenceOf = ({ scenario, entries }: Transcript, { step, topic }: F
     .slice(-MAX_EVIDENCE)
 }
 
-const showEntry = (entry: Entry, steps: readonly Step[], isShown: (statField: string) => boolean): string => {
+const showEntry = (entry: Entry, steps: readonly ScenarioStep[], isShown: (statField: string) => boolean): string => {
   switch (entry.kind) {
     case 'Sent':
       return showSent(steps[entry.step])
@@ -50,7 +50,7 @@ const showEntry = (entry: Entry, steps: readonly Step[], isShown: (statField: st
 /** Formats a request, without the fields that have their usual values. */
 export const showRequest = (request: Request): string => showFields(fieldsIn(plain(request)), () => false)
 
-const showSent = (step: Step | undefined): string => {
+const showSent = (step: ScenarioStep | undefined): string => {
   if (step?.kind === 'send')
     return `sends ${showRequest(step.request)}${step.times ? ` ${pluralize(step.times, 'time')}` : ''}`
   if (step?.kind === 'cut') return 'closes the connection, but not the session'

@@ -5,7 +5,7 @@ import type { Request } from '../../src/service/request.js'
 import { addWatchMode, watcherType } from '../../src/service/watcher-type.js'
 import { differencesIn } from './causes.js'
 import type { Difference, Feature } from './result.js'
-import type { Operation, Scenario, Step } from './scenario.js'
+import type { Operation, Scenario, ScenarioStep } from './scenario.js'
 import { isResumption, operationsOf, ROOT } from './scenario.js'
 import type { Transcript } from './transcript.js'
 import { replyTo } from './transcript.js'
@@ -96,7 +96,7 @@ export const PROBE_SCENARIOS: readonly Scenario[] = [
   RESUMPTION,
   ...Object.entries(PROBES).map(([feature, requests]) => ({
     name: probeNameFor(feature),
-    steps: requests.flatMap((request): readonly Step[] => [
+    steps: requests.flatMap((request): readonly ScenarioStep[] => [
       { on: 1, kind: 'send', request },
       { on: 1, kind: 'reply', reply: { err: 'OK' } },
     ]),

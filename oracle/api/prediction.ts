@@ -11,7 +11,7 @@ import * as Watches from '../../src/service/watch.js'
 import type { Caller, Reference } from './reference.js'
 import { deservedErrors, errorsIn, execute, identitiesOf, withIdentities } from './reference.js'
 import { GENERATED } from './result.js'
-import type { Fields, Operation, Scenario, Step } from './scenario.js'
+import type { Fields, Operation, Scenario, ScenarioStep } from './scenario.js'
 import {
   accessOf,
   isSequential,
@@ -51,9 +51,9 @@ interface State {
   /** `cutAt` is the state in which the client cut its connection. */
   readonly clients: Readonly<Record<number, (Caller & { readonly cutAt?: Reference }) | undefined>>
   readonly connections: number
-  readonly steps: readonly Step[]
+  readonly steps: readonly ScenarioStep[]
   /** The responses and events of the requests in flight. They follow the last request of the pipeline. */
-  readonly due: readonly Step[]
+  readonly due: readonly ScenarioStep[]
   /** The state before each setACL. */
   readonly former: readonly Reference[]
   /** All nodes that were created, with the step that did so. */
@@ -165,7 +165,7 @@ const send = (state: State, caller: Caller, request: Request): State => {
   const otherErrors = failed < 0 ? [] : deservedErrors(state.reference, caller, request, failed).map(errorNameOf)
   const hasAccessChanged = operationsOf(request).map((each) => dependsOnSetAcl(state, caller, each))
   const events = notifications.map(
-    ({ connection, ...event }): Step => ({ ...event, on: connection, kind: 'event', cause: step }),
+    ({ connection, ...event }): ScenarioStep => ({ ...event, on: connection, kind: 'event', cause: step }),
   )
   const created = operationsOf(request).flatMap((each, at) =>
     'flags' in each && failed < 0

@@ -33,7 +33,7 @@ export interface Fields {
 export type Claim = 'new' | 'unknown' | 'forged' | 'blank' | 'ahead' | number
 
 /** An action or an expectation on the connection with the number `on`. */
-export type Step = { readonly on: number } & StepKind
+export type ScenarioStep = { readonly on: number } & StepKind
 
 type StepKind =
   /** A brief session requests a short timeout. `isElsewhere` selects another server, if the run has one. */
@@ -73,7 +73,7 @@ type StepKind =
 export interface Scenario {
   readonly name: string
   /** Connection 1 is open before the first step, and ROOT exists. */
-  readonly steps: readonly Step[]
+  readonly steps: readonly ScenarioStep[]
 }
 
 /** True if the scenario waits for the server's timers. */
@@ -81,7 +81,7 @@ export const isTimed = ({ steps }: Scenario): boolean =>
   steps.some(({ kind }) => kind === 'wait' || kind === 'expiry' || kind === 'reaping')
 
 /** True if the step connects with the id of a session. */
-export const isResumption = (step: Step | undefined): boolean =>
+export const isResumption = (step: ScenarioStep | undefined): boolean =>
   step?.kind === 'connect' && step.claim !== 'new' && step.claim !== 'ahead'
 
 export const isList = (value: Value | undefined): value is readonly Value[] => Array.isArray(value)
@@ -98,7 +98,7 @@ export const textIn = (value: Value | undefined, fallback = ''): string =>
 export const resultsIn = ({ results }: Fields): readonly Fields[] => (isList(results) ? results.map(fieldsIn) : [])
 
 /** Returns the index of the connect or send step that each session or reply step responds to. */
-export const pairsOf = (steps: readonly Step[]): ReadonlyMap<number, number> => {
+export const pairsOf = (steps: readonly ScenarioStep[]): ReadonlyMap<number, number> => {
   const pairs = new Map<number, number>()
   const outstanding = new Map<number, number[]>()
   for (const [index, { kind, on }] of steps.entries()) {

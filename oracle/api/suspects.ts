@@ -1,5 +1,5 @@
 /** Finds the likeliest cause of an outage that disrupted several scenarios, if they cannot be repeated one by one. */
-import type { Scenario, Step } from './scenario.js'
+import type { Scenario, ScenarioStep } from './scenario.js'
 import type { Transcript } from './transcript.js'
 
 export interface Suspect {
@@ -11,7 +11,7 @@ export interface Suspect {
 /** A request that precedes the cause by less than this time may still be in flight, if the server is under load. */
 const SIMULTANEOUS_MS = 500
 
-const operationOf = (step: Step | undefined): string | undefined =>
+const operationOf = (step: ScenarioStep | undefined): string | undefined =>
   step?.kind === 'send' ? step.request.op : step?.kind
 
 /**

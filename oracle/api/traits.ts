@@ -5,7 +5,7 @@
 import type { Request } from '../../src/service/request.js'
 import { addWatchMode } from '../../src/service/watcher-type.js'
 import { featuresOfOperation, LOOPBACK_ACLS } from './features.js'
-import type { Operation, Step } from './scenario.js'
+import type { Operation, ScenarioStep } from './scenario.js'
 import { hasRestrictedAcl, isResumption, isWrite, operationsOf, resultsIn, ROOT, textIn } from './scenario.js'
 
 /** A feature, an expected error, or a property of a request. It has no white space. */
@@ -17,7 +17,7 @@ export const WRITE_BEHIND_SET_ACL: Trait = 'write-behind-setACL'
 const BASIC = ['create', 'getData', 'OK', 'NONODE', 'RUNTIMEINCONSISTENCY']
 
 /** Returns the sorted traits of the steps from the index `first` on. */
-export const traitsOf = (steps: readonly Step[], first = 0): readonly Trait[] => {
+export const traitsOf = (steps: readonly ScenarioStep[], first = 0): readonly Trait[] => {
   const traits = steps.slice(first).flatMap((step, at) => {
     if (isResumption(step)) return ['reconnect']
     if (step.kind === 'reply') return [step.reply, ...resultsIn(step.reply)].map(({ err }) => textIn(err, 'OK'))
@@ -31,7 +31,7 @@ export const traitsOf = (steps: readonly Step[], first = 0): readonly Trait[] =>
   return [...new Set(traits)].filter((trait) => !BASIC.includes(trait)).toSorted()
 }
 
-const pipelineBefore = (steps: readonly Step[], index: number): readonly Request[] => {
+const pipelineBefore = (steps: readonly ScenarioStep[], index: number): readonly Request[] => {
   const previous = steps[index - 1]
   return previous?.kind === 'send' ? [...pipelineBefore(steps, index - 1), previous.request] : []
 }

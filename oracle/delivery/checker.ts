@@ -57,12 +57,12 @@ const CLAUSES = {
 } as const
 
 /** An event that names a zxid. */
-type Step = Exclude<DeliveryEvent, { readonly kind: 'Unknown' }>
+type ZxidEvent = Exclude<DeliveryEvent, { readonly kind: 'Unknown' }>
 type Transfer = Extract<DeliveryEvent, TransactionEvent>
 
 /** An event, and the event that set the server's state before it. */
 interface Move {
-  readonly from: Step
+  readonly from: ZxidEvent
   readonly to: Transfer
 }
 
@@ -85,7 +85,7 @@ const VERBS = { Broadcast: 'broadcasts', Applied: 'applies', Installed: 'loads t
 
 class Deliveries implements DeliveryChecker {
   /** The event that set each server's state, if that state is known. */
-  private readonly states = new Map<ServerId, Step>()
+  private readonly states = new Map<ServerId, ZxidEvent>()
   /** The newest state that each server has been seen in. */
   private readonly newestStates = new Map<ServerId, Zxid>()
   /** These three maps are keyed by zxid. */
@@ -265,13 +265,13 @@ class Deliveries implements DeliveryChecker {
     return parts.flatMap(([count, text]) => (count === 0 ? [] : [`${text}: ${count})`]))
   }
 
-  private without({ server, kind, zxid }: Step): string {
+  private without({ server, kind, zxid }: ZxidEvent): string {
     const source = kind === 'Installed' ? `is in the snapshot of server ${server}` : `server ${server} ${VERBS[kind]}`
     return ` without ${this.show(zxid)}, which ${source}`
   }
 
   /** Describes a violation. `remark` continues the description of the last step. */
-  private report(property: keyof typeof CLAUSES, steps: readonly Step[], remark: string): Violation {
+  private report(property: keyof typeof CLAUSES, steps: readonly ZxidEvent[], remark: string): Violation {
     const evidence = [...new Set(steps)].map(
       ({ place, server, kind, zxid }): Evidence => ({
         place,

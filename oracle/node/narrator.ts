@@ -7,7 +7,7 @@ import { showList, valuesIn } from './properties.js'
 import type { NodeAction } from './protocol.js'
 import { deliveredBy } from './protocol.js'
 
-type Step = Extract<Entry, { readonly kind: 'step' }>
+type StepEntry = Extract<Entry, { readonly kind: 'step' }>
 
 /** A message that takes longer than this was held up by a fault. */
 const LATE_MS = 20
@@ -66,7 +66,7 @@ export class Narrator {
     }
   }
 
-  private tellEvent({ server, event, atMs }: Step): string {
+  private tellEvent({ server, event, atMs }: StepEntry): string {
     switch (event.type) {
       case 'start':
         this.disks.set(server, { records: [...event.records], durable: event.records.length })
@@ -92,7 +92,7 @@ export class Narrator {
     }
   }
 
-  private tellAction({ server, actions, atMs }: Step, action: NodeAction): readonly string[] {
+  private tellAction({ server, actions, atMs }: StepEntry, action: NodeAction): readonly string[] {
     for (const value of this.namedIn(deliveredBy(action)))
       this.note(server, `DELIVERS ${value}${this.showCopies(value)}`)
     switch (action.type) {

@@ -9,7 +9,7 @@ import type { Vote } from '../../src/core/vote.js'
 import * as Votes from '../../src/core/vote.js'
 import * as Zxids from '../../src/core/zxid.js'
 import type { VotingOptions } from '../world/options.js'
-import type { Report, Step, WorldHooks } from '../world/world-hooks.js'
+import type { Report, WorldStep, WorldHooks } from '../world/world-hooks.js'
 
 /**
  * Checks that a server is elected with votes from its current round (ELEC-7). With three or more voters, a server that
@@ -66,7 +66,7 @@ const checkSupport = <T>(peer: Peer<T>, blank: readonly ServerId[], isDeclared: 
 }
 
 /** Checks that a server records votes only from its voters, and from those that they have named in this election. */
-const makeSenderCheck = (report: Report): ((step: Step) => void) => {
+const makeSenderCheck = (report: Report): ((step: WorldStep) => void) => {
   const vouched = new Map<ServerId, readonly ServerId[]>()
   return ({ id, event, after: { peer } }) => {
     const { role, configuration } = peer

@@ -1,7 +1,7 @@
 /** Recognizes the situations in which a sync depends on its confirmation (READ-2). Both levels report them as coverage. */
 import { committedZxid } from '../../src/core/history.js'
 import { isReconfiguring } from '../../src/core/membership.js'
-import type { Step } from '../world/world-hooks.js'
+import type { WorldStep } from '../world/world-hooks.js'
 
 export const syncSituations = {
   syncAtDeposed: 'a deposed leader receives a sync after its successor has committed a write',
@@ -10,7 +10,7 @@ export const syncSituations = {
 } as const
 
 /** Returns a listener for the steps of one run. */
-export const watchSyncs = (reach: (situation: keyof typeof syncSituations) => void): ((step: Step) => void) => {
+export const watchSyncs = (reach: (situation: keyof typeof syncSituations) => void): ((step: WorldStep) => void) => {
   /** The latest epoch with an established leader, and the latest one with a write. */
   let [establishedEpoch, writtenEpoch] = [0, 0]
   return (step) => {
@@ -25,11 +25,11 @@ export const watchSyncs = (reach: (situation: keyof typeof syncSituations) => vo
   }
 }
 
-const receivesSync = ({ event }: Step): boolean =>
+const receivesSync = ({ event }: WorldStep): boolean =>
   (event.kind === 'ClientRequested' && event.request.request.op === 'sync') ||
   (event.kind === 'Received' && event.packet.type === 'REQUEST' && event.packet.request.request.op === 'sync')
 
-const resumesSession = ({ event, effects }: Step): boolean =>
+const resumesSession = ({ event, effects }: WorldStep): boolean =>
   effects.some((effect) =>
     effect.kind === 'Send'
       ? effect.packet.type === 'REVALIDATED' && effect.packet.valid && effect.packet.mayBeStale !== true

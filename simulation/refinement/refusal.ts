@@ -1,6 +1,6 @@
 /** Puts a forbidden step into words: what the server did, the guard that is false, and the facts that it has read. */
 import { historyOf } from '../../spec/history.js'
-import type { Guards, State, Step, Voters } from '../../spec/state.js'
+import type { Guards, State, Transition, Voters } from '../../spec/state.js'
 import { epochOf, promisesTo, serverOf } from '../../spec/state.js'
 import { canDecide, isQuorum, votersOf } from '../../spec/voters.js'
 import type { ServerId } from '../../src/core/configuration.js'
@@ -11,7 +11,7 @@ import type { Observation } from './observation.js'
 import type { Violation } from './violation.js'
 
 /** A step of the specification, and what the real server did. `attempt` completes the sentence "server 1 …". */
-export interface Explained extends Step {
+export interface Explained extends Transition {
   readonly attempt: string
 }
 

@@ -7,7 +7,7 @@ import { parentOf } from '../../src/service/path.js'
 import { find } from '../../src/service/tree.js'
 import type { Committed } from './servers.js'
 import type { Simulation } from './simulation.js'
-import type { Step } from './timeline.js'
+import type { TimelineEntry } from './timeline.js'
 import { hasSucceeded, resultOf, showResult } from './timeline.js'
 
 /** The patterns, from the one that most often explains a failure to the one that is most often harmless. */
@@ -62,27 +62,28 @@ export const isBlockedByDuplicate = (simulation: Simulation): boolean => {
 }
 
 /** Returns the writes that took effect, and whose responses were lost. */
-const lostWritesOf = ({ timeline, committed }: Simulation): readonly Step[] =>
+const lostWritesOf = ({ timeline, committed }: Simulation): readonly TimelineEntry[] =>
   timeline.steps.filter((step) => step.state.kind === 'lost' && hasSucceeded(resultOf(step, committed().results)))
 
-const createdBy = (step: Step, { results }: Committed): string | undefined => {
+const createdBy = (step: TimelineEntry, { results }: Committed): string | undefined => {
   const body = results.get(step.key ?? '')?.body
   return body?.op === 'create' || body?.op === 'create2' ? body.path : undefined
 }
 
-const isLockNode = ({ text }: Step): boolean => text.includes(' ephemeral sequential')
+const isLockNode = ({ text }: TimelineEntry): boolean => text.includes(' ephemeral sequential')
 
 /** Finds the repetition of a write that took effect without a response, if that created a second node or failed. */
-const findRetry = (steps: readonly Step[], lost: Step, committed: Committed): readonly Finding[] => {
+const findRetry = (steps: readonly TimelineEntry[], lost: TimelineEntry, committed: Committed): readonly Finding[] => {
   const { client, text } = lost
   const first = createdBy(lost, committed)
   // Locks such as Curator's give each attempt a new name.
-  const queueOf = (step: Step): string | undefined => {
+  const queueOf = (step: TimelineEntry): string | undefined => {
     const path = isLockNode(step) ? createdBy(step, committed) : undefined
     return path === undefined ? undefined : parentOf(path)
   }
   const queue = queueOf(lost)
-  const isRetry = (step: Step): boolean => step.text === text || (queue !== undefined && queueOf(step) === queue)
+  const isRetry = (step: TimelineEntry): boolean =>
+    step.text === text || (queue !== undefined && queueOf(step) === queue)
   // A client that writes to the new node has found it.
   const retry = steps.find(
     (step) =>
@@ -106,8 +107,8 @@ const findRetry = (steps: readonly Step[], lost: Step, committed: Committed): re
 
 /** Finds a setData that follows one without a response on the same node, as when a counter is incremented twice. */
 const findRewrite = (
-  steps: readonly Step[],
-  { client, index, text }: Step,
+  steps: readonly TimelineEntry[],
+  { client, index, text }: TimelineEntry,
   { results }: Committed,
 ): readonly Finding[] => {
   const target = /^setData \S+ /.exec(text)?.[0]
@@ -119,7 +120,7 @@ const findRewrite = (
 }
 
 /** Finds the clients that watch an ephemeral node whose create got no response. */
-const findWaiters = ({ injector }: Simulation, lost: Step, committed: Committed): readonly Finding[] => {
+const findWaiters = ({ injector }: Simulation, lost: TimelineEntry, committed: Committed): readonly Finding[] => {
   const path = createdBy(lost, committed)
   const owner = path === undefined ? undefined : find(committed.database.tree, path)?.stat.ephemeralOwner
   if (path === undefined || owner !== injector.gateway.clients[lost.client ?? -1]?.sessionId) return []

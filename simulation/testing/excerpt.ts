@@ -5,7 +5,7 @@
 import { groupBy } from '../../model/consistency/lists.js'
 import { withoutNumbers } from './phases.js'
 import type { Committed } from './servers.js'
-import type { Step } from './timeline.js'
+import type { TimelineEntry } from './timeline.js'
 import { hasSucceeded, resultOf } from './timeline.js'
 
 /** A timeline of at most this many steps is shown in full. */
@@ -15,12 +15,16 @@ const MAX_PER_KIND = 8
 const STEPS_AFTER_LOSS = 4
 
 /** Returns the steps to show, in order. `failure` is the message of the program's error. */
-export const excerptOf = (steps: readonly Step[], committed: Committed, failure: string): readonly Step[] => {
+export const excerptOf = (
+  steps: readonly TimelineEntry[],
+  committed: Committed,
+  failure: string,
+): readonly TimelineEntry[] => {
   if (steps.length <= MAX_STEPS) return steps
   const byClient = groupBy(steps, ({ client }) => client)
   const lost = steps.filter(({ state }) => state.kind === 'lost' || state.kind === 'dropped')
   const applied = steps.filter((step) => hasSucceeded(resultOf(step, committed.results)))
-  const withContext = (step: Step): readonly Step[] => {
+  const withContext = (step: TimelineEntry): readonly TimelineEntry[] => {
     const own = byClient.get(step.client) ?? []
     const index = own.indexOf(step)
     return own.slice(Math.max(0, index - 1), index + 1 + STEPS_AFTER_LOSS)
@@ -41,7 +45,7 @@ export const excerptOf = (steps: readonly Step[], committed: Committed, failure:
 const pathsIn = (text: string): readonly string[] => text.match(/\/[^\s"'`,:;()[\]]*[^\s"'`,:;()[\].]/g) ?? []
 
 /** Returns the latest writes, and the latest other steps, at the paths that the failure names. */
-const namedIn = (failure: string, steps: readonly Step[]): readonly Step[] => {
+const namedIn = (failure: string, steps: readonly TimelineEntry[]): readonly TimelineEntry[] => {
   const named = new Set(pathsIn(failure))
   const related = steps.filter(({ text, state }) =>
     pathsIn(`${text} ${state.kind === 'answered' ? state.result : ''}`).some((path) => named.has(path)),
@@ -49,16 +53,16 @@ const namedIn = (failure: string, steps: readonly Step[]): readonly Step[] => {
   return [...groupBy(related, isWrite).values()].flatMap((group) => group.slice(-MAX_PER_KIND))
 }
 
-const isWrite = ({ key }: Step): boolean => key !== undefined
+const isWrite = ({ key }: TimelineEntry): boolean => key !== undefined
 
 /** A step, and its properties from the most general to the most specific. */
 interface Described {
-  readonly step: Step
+  readonly step: TimelineEntry
   readonly traits: readonly string[]
 }
 
 /** Returns the first and the last step of each kind. If they are too many, it prefers refused writes, and then writes. */
-const distinctIn = (steps: readonly Step[]): readonly Step[] => {
+const distinctIn = (steps: readonly TimelineEntry[]): readonly TimelineEntry[] => {
   const described = steps.map((step): Described => {
     const { client, text, state } = step
     // The data of a request is in quotes.
@@ -66,7 +70,7 @@ const distinctIn = (steps: readonly Step[]): readonly Step[] => {
     const outcome = state.kind === 'answered' ? state.error : state.kind
     return { step, traits: [`${operation} ${outcome}`, options.join(), ...path.split('/'), `${client}`] }
   })
-  const rankOf = (step: Step): number =>
+  const rankOf = (step: TimelineEntry): number =>
     isWrite(step) ? Number(step.state.kind === 'answered' && step.state.error === 'OK') : 2
   return [...groupBy(described, ({ traits }) => traits[0]).values()]
     .flatMap((group) => endsOf(group, 1))
@@ -75,7 +79,7 @@ const distinctIn = (steps: readonly Step[]): readonly Step[] => {
 }
 
 /** Splits a group by one trait after the other, until that would tell apart the items of a list, such as users' names. */
-const endsOf = (group: readonly Described[], level: number): readonly Step[] => {
+const endsOf = (group: readonly Described[], level: number): readonly TimelineEntry[] => {
   const parts = [...groupBy(group, ({ traits }) => traits[level]).values()]
   if (parts.length <= MAX_PER_KIND && group.some(({ traits }) => level < traits.length))
     return parts.flatMap((part) => endsOf(part, level + 1))

@@ -16,7 +16,7 @@ import type { ClientRecord } from './gateway.js'
 import type { Committed } from './servers.js'
 import { roleOf } from './servers.js'
 import type { Simulation } from './simulation.js'
-import type { Step } from './timeline.js'
+import type { TimelineEntry } from './timeline.js'
 import { hasSucceeded, resultOf, showData, showResult } from './timeline.js'
 
 /** One committed node in {@link Ensemble.tree}. */
@@ -74,7 +74,8 @@ export const reportOf = (simulation: Simulation, isComplete = false, failure?: F
   const section = (heading: string, lines: readonly string[]): readonly string[] =>
     lines.length === 0 ? [`${heading} none`] : [heading, ...lines.map((line) => `  ${line}`)]
   const unacknowledged = timeline.steps.filter((step) => hasSucceeded(resultOf(step, committed.results)))
-  const showUnacknowledged = ({ atMs, client, text }: Step): string => `client ${client} at ${atMs} ms: ${text}`
+  const showUnacknowledged = ({ atMs, client, text }: TimelineEntry): string =>
+    `client ${client} at ${atMs} ms: ${text}`
   return [
     ...section(HEADING, [...hints, ...diagnose(simulation)]),
     ...section('Requests and faults:', [...linesOf(shown, committed), ...omissions]),
@@ -115,7 +116,7 @@ export const editMessage = (error: unknown, edit: (text: string) => string): Err
 /** Returns one line per step of the timeline. */
 export const stepsOf = ({ timeline, committed }: Simulation): readonly string[] => linesOf(timeline.steps, committed())
 
-const linesOf = (shown: readonly Step[], committed: Committed): readonly string[] => {
+const linesOf = (shown: readonly TimelineEntry[], committed: Committed): readonly string[] => {
   const rows = shown.flatMap((step, position) => {
     const omitted = step.index - (shown[position - 1]?.index ?? -1) - 1
     const row = [`${step.atMs} ms`, step.client === undefined ? '' : `client ${step.client}`, showStep(step, committed)]
@@ -145,7 +146,7 @@ const MAX_FAULTS = 6
 /** The report shows the latency of a response from this value on. */
 const SLOW_MS = 100
 
-const showStep = (step: Step, committed: Committed): string => {
+const showStep = (step: TimelineEntry, committed: Committed): string => {
   const { text, state } = step
   switch (state.kind) {
     case 'event':
@@ -163,7 +164,7 @@ const showStep = (step: Step, committed: Committed): string => {
   }
 }
 
-const showEffect = (step: Step, committed: Committed): string => {
+const showEffect = (step: TimelineEntry, committed: Committed): string => {
   if (step.key === undefined) return ''
   const result = resultOf(step, committed.results)
   if (result === undefined) return ', and it has not taken effect'

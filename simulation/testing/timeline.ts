@@ -7,7 +7,7 @@ import type { MultiResult, Reply, ResponseBody } from '../../src/service/respons
 import { showRequest } from '../world/reports/show-request.js'
 
 /** One line of the timeline. It holds text instead of messages, which can be large. */
-export interface Step {
+export interface TimelineEntry {
   /** The position among all steps, including the discarded ones. */
   readonly index: number
   readonly atMs: number
@@ -33,7 +33,7 @@ const LATEST_STEPS = 10_000
 const OLD_STEPS = 1000
 
 export class Timeline {
-  steps: Step[] = []
+  steps: TimelineEntry[] = []
   private count = 0
 
   /** @param isBounded whether to discard old steps, because the run may never end */
@@ -43,7 +43,12 @@ export class Timeline {
   ) {}
 
   /** Appends a step and returns it, so that the caller can complete a pending request. */
-  add(kind: 'fault' | 'event' | 'pending' | 'dropped', client: number | undefined, text: string, key?: string): Step {
+  add(
+    kind: 'fault' | 'event' | 'pending' | 'dropped',
+    client: number | undefined,
+    text: string,
+    key?: string,
+  ): TimelineEntry {
     if (this.isBounded && this.steps.length >= 2 * LATEST_STEPS) this.discardOldSteps()
     const step = { index: this.count, atMs: this.nowMs(), client, text: shorten(text, MAX_LINE), key, state: { kind } }
     this.count += 1
@@ -62,7 +67,7 @@ export class Timeline {
 
 /** Returns the committed result of a write that has no response. `results` holds them by `requestKey`. */
 export const resultOf = (
-  { state, key }: Step,
+  { state, key }: TimelineEntry,
   results: ReadonlyMap<string, RequestResult>,
 ): RequestResult | undefined => (state.kind === 'answered' || key === undefined ? undefined : results.get(key))
 

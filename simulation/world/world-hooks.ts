@@ -21,7 +21,7 @@ export const reportException = (report: Report, id: ServerId, error: unknown): v
   report('TOTAL', `server ${id} threw: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`)
 
 /** One step of one server. */
-export interface Step extends Pick<ServerStep, 'effects' | 'clauses'> {
+export interface WorldStep extends Pick<ServerStep, 'effects' | 'clauses'> {
   readonly id: ServerId
   readonly config: ServerConfig
   readonly event: ServerEvent
@@ -38,11 +38,11 @@ export interface WorldHooks {
   /** Called before the first step of a process, with the state that it has recovered from its disk. */
   readonly started?: (id: ServerId, recovered: Recovered) => void
   /** Called when a server has computed a step, before any of its effects. */
-  readonly beforeEffects?: (step: Step) => void
+  readonly beforeEffects?: (step: WorldStep) => void
   /** Called before each effect that takes place. A crash can prevent the remaining effects of a step. */
   readonly beforeEffect?: (id: ServerId, effect: ServerEffect) => void
   /** Called after the last effect of a step, unless the process has stopped. */
-  readonly stepped?: (step: Step) => void
+  readonly stepped?: (step: WorldStep) => void
   /** Called when a write becomes durable. If a crash interrupts an append, `durable` has the surviving entries. */
   readonly stored?: (id: ServerId, durable: Durable<Transaction>) => void
   /** Called when an fsync completes, even if the process is paused. */

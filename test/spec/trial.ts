@@ -1,6 +1,6 @@
 /** Runs actions of the specification, possibly without one of their guards, and watches for a violation of safety. */
 import { contains, historyAt, historyOf } from '../../spec/history.js'
-import type { History, State, Step } from '../../spec/state.js'
+import type { History, State, Transition } from '../../spec/state.js'
 import { epochOf, initialState, serverOf } from '../../spec/state.js'
 import * as Zab from '../../spec/zab.js'
 import type { ServerId } from '../../src/core/configuration.js'
@@ -14,7 +14,7 @@ type ActionName = keyof typeof Zab
 type Arguments = {
   readonly [Name in ActionName]: Parameters<(typeof Zab)[Name]> extends [State, ...infer Rest] ? Rest : never
 }
-const actions: { readonly [Name in ActionName]: (state: State, ...rest: Arguments[Name]) => Step } = Zab
+const actions: { readonly [Name in ActionName]: (state: State, ...rest: Arguments[Name]) => Transition } = Zab
 
 /**
  * - `agreement`: two commits or deliveries conflict.

@@ -16,7 +16,7 @@ import { isMoved } from '../history/indeterminate.js'
 import { nodesIn } from '../history/stats.js'
 import { firstIndex } from '../lists.js'
 import type { AppliedWrite } from './replay.js'
-import type { Step } from '../search/constraint.js'
+import type { ModelStep } from '../search/constraint.js'
 import type { Verdict } from '../verdict.js'
 import { all, consistent, inconclusive, violated } from '../verdict.js'
 
@@ -69,7 +69,7 @@ const watchKey = (kind: (typeof KINDS)[number], path: string): string => `${kind
 
 /** Returns the keys of the watches that a write triggers, each with the type of its event. */
 export const firstChangesBy = (
-  step: Omit<Step, 'result'> & Pick<AppliedWrite, 'result'>,
+  step: Omit<ModelStep, 'result'> & Pick<AppliedWrite, 'result'>,
 ): readonly { readonly key: string; readonly type: WatchEventType | undefined }[] => {
   // Closing a session deletes its ephemeral nodes. Version -1 matches any version.
   const deletions = step.released.map((path) => ({ ...step, operation: { op: 'delete', path, version: -1 } as const }))

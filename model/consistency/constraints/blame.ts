@@ -12,7 +12,7 @@ import type { StatZxid } from '../history/stats.js'
 import { hasEffect } from '../history/positions.js'
 import { dataKey, namedPathsOf, parentOf, touchedKeys, writtenDataKeys } from '../history/touches.js'
 import { compareChildren, mismatch } from '../mismatch.js'
-import type { Constraint, Step } from '../search/constraint.js'
+import type { Constraint, ModelStep } from '../search/constraint.js'
 import type { HistoryOrder, Mismatch, Trail } from '../search/history-order.js'
 import { initialServiceOf, orderHistory } from '../search/history-order.js'
 import type { Violation } from '../verdict.js'
@@ -106,9 +106,9 @@ const describeMismatch = (history: History, call: CompletedCall, { expected, tra
   // Without its zxid, a read may also be wrong because it is too old.
   const violation = { ...mismatch(call, expected), ...(!isWrite(call) && { clause: 'OSC' }) }
   const steps = stepsOf(trail)
-  const changesTo = (keys: readonly string[]): readonly Step[] =>
+  const changesTo = (keys: readonly string[]): readonly ModelStep[] =>
     steps.filter((step) => firstChangesBy(step).some(({ key }) => keys.includes(key)))
-  const callsOf = (some: readonly Step[]): readonly Call[] => some.flatMap((step) => step.call ?? [])
+  const callsOf = (some: readonly ModelStep[]): readonly Call[] => some.flatMap((step) => step.call ?? [])
   const { operation } = call
   // Only reads have a `watch` field.
   const changes = 'watch' in operation ? changesTo([`data ${operation.path}`, `child ${operation.path}`]) : []
@@ -172,8 +172,8 @@ const keysBehind = ({ operation, outcome }: CompletedCall, expected: Mismatch['e
   return [`data ${isAboutParent ? parentOf(path) : path}`, ...(isAboutChildren ? [`child ${path}`] : [])]
 }
 
-const stepsOf = (trail: Trail): readonly Step[] => {
-  const steps: Step[] = []
+const stepsOf = (trail: Trail): readonly ModelStep[] => {
+  const steps: ModelStep[] = []
   for (let at = trail; at !== undefined; at = at.previous) steps.push(at.step)
   return steps.reverse()
 }
@@ -182,11 +182,11 @@ const stepsOf = (trail: Trail): readonly Step[] => {
 const firstMissedBy = (
   history: History,
   { session, operation, outcome }: CompletedCall,
-  steps: readonly Step[],
-  changes: ReadonlySet<Step>,
-): Step | undefined => {
+  steps: readonly ModelStep[],
+  changes: ReadonlySet<ModelStep>,
+): ModelStep | undefined => {
   const service = initialServiceOf(history)
-  let missed: Step | undefined
+  let missed: ModelStep | undefined
   for (const step of steps) {
     if (changes.has(step) && matchesResult(service.execute(session, operation, Zxids.ZERO), outcome.result))
       missed = step

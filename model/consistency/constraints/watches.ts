@@ -13,7 +13,7 @@ import { hashOf } from '../../sequential/tree.js'
 import type { Call } from '../history/history.js'
 import { isWrite } from '../history/history.js'
 import { groupBy } from '../lists.js'
-import type { Constraint, Prefix, Step, UndoLog } from '../search/constraint.js'
+import type { Constraint, Prefix, ModelStep, UndoLog } from '../search/constraint.js'
 import type { Minimum } from '../search/minimum.js'
 import { makeMinimum } from '../search/minimum.js'
 import type { WatchSpan, WatchSpans } from '../checkers/watches.js'
@@ -89,7 +89,7 @@ const canRecur = (span: WatchSpan | undefined): boolean =>
   span !== undefined && span.read.outcome.result.stat?.[span.key.startsWith('data') ? 'mzxid' : 'pzxid'] === undefined
 
 /** Triggers the armed watches on the nodes that a step changes, and returns them with the type of their change. */
-const fireWatches = (watches: WatchStates, step: Step, undo: UndoLog) =>
+const fireWatches = (watches: WatchStates, step: ModelStep, undo: UndoLog) =>
   firstChangesBy(step).flatMap(({ key, type }) => watches.trigger(key, undo).map((span) => ({ span, type })))
 
 /** Checks that an event follows the responses that preceded it, has the change's type and follows the previous event. */

@@ -13,7 +13,7 @@ export interface Prefix {
 }
 
 /** An operation that the sequential model has executed. */
-export interface Step {
+export interface ModelStep {
   readonly session: SessionId
   readonly operation: Operation
   /** Undefined for a session expiry. */
@@ -34,7 +34,7 @@ export interface Constraint {
   /** True if the position of this read affects later operations, so that the search must try every position. */
   readonly isSensitiveTo?: (call: Call) => boolean
   /** Records a step that is about to be appended to the order. Returns false if the step violates the constraint. */
-  readonly apply?: (step: Step, prefix: Prefix, undo: UndoLog) => boolean
+  readonly apply?: (step: ModelStep, prefix: Prefix, undo: UndoLog) => boolean
   /** Returns whether the order may end here. */
   readonly isComplete?: () => boolean
   /** Returns a memoization key for the constraint's state. The key need not encode which calls are in the prefix. */

@@ -19,7 +19,7 @@ import { hasZxid, isCompleted, isWrite } from '../history/history.js'
 import { checkable, preexistingSessions } from '../history/indeterminate.js'
 import type { StatZxid } from '../history/stats.js'
 import { append } from '../lists.js'
-import type { Constraint, Step, UndoLog } from './constraint.js'
+import type { Constraint, ModelStep, UndoLog } from './constraint.js'
 import type { SearchResult } from './depth-first.js'
 import type { ExactZxids } from './exact-zxids.js'
 import { canClaim, followZxids, windowOf } from './exact-zxids.js'
@@ -46,7 +46,7 @@ export interface HistoryOrder extends SearchResult {
 }
 
 /** The steps of an order that changed the state, as a list from the last to the first. */
-export type Trail = { readonly step: Step; readonly previous: Trail } | undefined
+export type Trail = { readonly step: ModelStep; readonly previous: Trail } | undefined
 
 export interface Mismatch {
   readonly expected: Result
@@ -156,7 +156,7 @@ const isPinned = (exact: ExactZxids | undefined, call: Call | undefined): boolea
   call !== undefined && (exact === undefined ? hasZxid(call) : isCompleted(call))
 
 /** Runs the operation on the service. Returns undefined if the result differs from the recorded response. */
-const execute = (state: State, next: OrderedOperation, zxid: Zxids.Zxid): Step | undefined => {
+const execute = (state: State, next: OrderedOperation, zxid: Zxids.Zxid): ModelStep | undefined => {
   const { service, mismatches, trail } = state
   const { session, operation, call, response } = next
   // List the session's ephemeral nodes before the close deletes them, because their deletion triggers watches.

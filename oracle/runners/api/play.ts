@@ -7,7 +7,7 @@ import { watchedParentOf } from '../../../src/service/path.js'
 import type { ConnectRequest, Request } from '../../../src/service/request.js'
 import type { Socket } from '../../../src/host/socket.js'
 import { differencesIn } from '../../api/causes.js'
-import type { Claim, Fields, Scenario, Step } from '../../api/scenario.js'
+import type { Claim, Fields, Scenario, ScenarioStep } from '../../api/scenario.js'
 import { fieldsIn, isList, isTimed, LOGINS, mapPaths, mapStats, mapTexts, pairsOf } from '../../api/scenario.js'
 import { resultsIn, ROOT_NAME, textIn } from '../../api/scenario.js'
 import { traitsOf } from '../../api/traits.js'
@@ -37,12 +37,12 @@ const MAX_COPIES = 50
 const PASSWORD_BYTES = 16
 const UNKNOWN_SESSION = 0x0123456789n
 /** The steps that the client performs. The others are expectations. */
-const ACTIONS: readonly Step['kind'][] = ['connect', 'send', 'cut', 'heartbeat', 'wait']
+const ACTIONS: readonly ScenarioStep['kind'][] = ['connect', 'send', 'cut', 'heartbeat', 'wait']
 
 /** No delay explains these differences. The wait for an overdue deletion does not count the stalls. */
 const TIMELESS = /^(?:reply|frame)\.|\/(?:overdue|session-survives)$/
 
-type SendStep = Extract<Step, { readonly kind: 'send' }>
+type SendStep = Extract<ScenarioStep, { readonly kind: 'send' }>
 
 export type Played =
   /** `doubt` says why the transcript supports no verdict, as a clause that follows "because". */
@@ -208,7 +208,7 @@ export class Play {
   }
 
   /** Returns whether the scenario can continue. */
-  private async take(step: Step, index: number, timekeeper: Timekeeper): Promise<boolean> {
+  private async take(step: ScenarioStep, index: number, timekeeper: Timekeeper): Promise<boolean> {
     if (this.stop?.aborted === true) return false
     const { on } = step
     if (step.kind === 'connect' || step.kind === 'send') this.sentAtMs = performance.now()
@@ -405,7 +405,7 @@ export class Play {
 
   private async awaitDeletion(
     connection: Connection,
-    { on, kind, path }: Extract<Step, { readonly kind: 'expiry' | 'reaping' }>,
+    { on, kind, path }: Extract<ScenarioStep, { readonly kind: 'expiry' | 'reaping' }>,
     step: number,
     timekeeper: Timekeeper,
   ): Promise<boolean> {

@@ -1,10 +1,10 @@
 /** The input type and assertions of the service checks. */
 import type { ServerTimer } from '../../../src/server/event.js'
 import { describeDifferences } from '../../world/differences.js'
-import type { Report, Step } from '../../world/world-hooks.js'
+import type { Report, WorldStep } from '../../world/world-hooks.js'
 
 /** A step, and a function that reports violations of its server. */
-export interface ObservedStep extends Step {
+export interface ObservedStep extends WorldStep {
   readonly report: Report
 }
 

@@ -13,11 +13,11 @@ import { errorCode } from '../../../src/service/error.js'
 import type { SessionId } from '../../../src/service/session.js'
 import type { Transaction, TransactionRecord } from '../../../src/service/transaction.js'
 import type { Peer } from '../../../src/core/peer.js'
-import type { Step } from '../../world/world-hooks.js'
+import type { WorldStep } from '../../world/world-hooks.js'
 import type { Hit } from './probes.js'
 
 /** Returns a listener that records the client probes of one run. */
-export const monitorClients = (hit: Hit): ((step: Step) => void) => {
+export const monitorClients = (hit: Hit): ((step: WorldStep) => void) => {
   const sessionServers = new Map<SessionId, ServerId>()
   return ({ id, config, event, before, after, effects }) => {
     if (event.kind === 'ClientConnect' && Zxids.isAfter(event.request.lastZxidSeen, before.lastProcessed)) {

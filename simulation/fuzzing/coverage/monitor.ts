@@ -19,7 +19,7 @@ import type { Transaction } from '../../../src/service/transaction.js'
 import { isReplicated } from '../../../src/core/configuration.js'
 import { isReconfiguring } from '../../../src/core/membership.js'
 import { watchSyncs } from '../../checks/sync-situations.js'
-import type { Step, WorldHooks } from '../../world/world-hooks.js'
+import type { WorldStep, WorldHooks } from '../../world/world-hooks.js'
 import { monitorClients } from './client-monitor.js'
 import { monitorReconfigurations } from './reconfiguration-monitor.js'
 import type { Hit } from './probes.js'
@@ -41,7 +41,7 @@ export const makeCoverageMonitor = (hit: Hit): WorldHooks => {
 }
 
 /** Records the protocol probes for one step of a server. */
-const onStep = (hit: Hit, run: RunState, step: Step): void => {
+const onStep = (hit: Hit, run: RunState, step: WorldStep): void => {
   const { id, event } = step
   const [before, after] = [step.before.peer, step.after.peer]
   run.peers.set(id, after)

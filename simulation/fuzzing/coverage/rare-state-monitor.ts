@@ -9,11 +9,11 @@ import type { Epoch } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { ServerEvent } from '../../../src/server/event.js'
 import type { Transaction } from '../../../src/service/transaction.js'
-import type { Step } from '../../world/world-hooks.js'
+import type { WorldStep } from '../../world/world-hooks.js'
 import type { Hit } from './probes.js'
 
 /** Returns a listener that records the rare states of one run. */
-export const monitorRareStates = (hit: Hit): ((step: Step) => void) => {
+export const monitorRareStates = (hit: Hit): ((step: WorldStep) => void) => {
   /** The highest zxid that any leader has committed. */
   let committed = Zxids.ZERO
   let highestStartedEpoch: Epoch = 0

@@ -12,13 +12,13 @@ import type { Peer } from '../../../src/core/peer.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Notified } from '../../../src/server/event.js'
 import type { Transaction } from '../../../src/service/transaction.js'
-import type { Step } from '../../world/world-hooks.js'
+import type { WorldStep } from '../../world/world-hooks.js'
 import type { Hit } from './probes.js'
 
 type State = Peer<Transaction>
 
 /** Returns a listener that records the reconfiguration probes of one run. */
-export const monitorReconfigurations = (hit: Hit): ((step: Step) => void) => {
+export const monitorReconfigurations = (hit: Hit): ((step: WorldStep) => void) => {
   /** The servers that a reconfiguration has removed, and that have not been added again. */
   const removed = new Set<ServerId>()
   return ({ event, before, after }) => {

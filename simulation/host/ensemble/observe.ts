@@ -11,7 +11,7 @@ import { isWithheld } from '../../../src/server/peers/hand-over.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import type { Driver, Host } from '../../../src/host/host.js'
 import type { Socket } from '../../../src/host/socket.js'
-import type { Step, WorldHooks } from '../../world/world-hooks.js'
+import type { WorldStep, WorldHooks } from '../../world/world-hooks.js'
 import { TcpSocket } from '../system/tcp-socket.js'
 
 /** One step of the core. A step of the server contains any number of them. */
@@ -20,7 +20,7 @@ export interface CoreStep {
   readonly effects: readonly Effect<Transaction>[]
 }
 
-export interface HostStep extends Step {
+export interface HostStep extends WorldStep {
   readonly core: readonly CoreStep[]
 }
 
@@ -60,7 +60,7 @@ export const observed = (host: Host, id: ServerId, hooks: () => readonly HostHoo
 const observedDriver = (driver: Driver, id: ServerId, hooks: () => readonly HostHooks[]): Driver => {
   let core: CoreStep[] = []
   /** The states before and after the latest run of ignored events, until another event follows. */
-  let ignored: Pick<Step, 'before' | 'after'> | undefined
+  let ignored: Pick<WorldStep, 'before' | 'after'> | undefined
   /** The server's configuration, and its copy that records the steps of the core. */
   let configs: { readonly given: ServerConfig; readonly recording: ServerConfig } | undefined
   const recordingStep: typeof Core.step<Transaction> = (config, peer, event) => {

@@ -13,7 +13,7 @@ import { addressesIn, type ExistingEnsemble, type LiveMembers, serverIn } from '
 import type { Written } from '../folders/write.js'
 import { askForReports, type SurveyHost } from '../survey/access.js'
 import { lastIdIn, type LiveEnsemble, liveEnsembleOf } from './live-ensemble.js'
-import { type Addition, type Change, isOver, newcomerOf, removedBy, type Site, type Step } from './next-step.js'
+import { type Addition, type Change, isOver, newcomerOf, removedBy, type Site, type ChangeStep } from './next-step.js'
 import { afterFailure, afterRefresh, decide, type Observation, type Run, unprovenIn } from './pacing.js'
 import type { Refusal } from './refusal.js'
 import { forgetReplacement, readReplacements, recordReplacement } from './replacements.js'
@@ -36,7 +36,7 @@ export interface MemberCommand {
 /** What the command is about to do, or has written. */
 export type Progress =
   /** A step that is not due waits for its reason to persist. */
-  | { readonly kind: 'Step'; readonly step: Step; readonly isDue: boolean; readonly directory: ExistingEnsemble }
+  | { readonly kind: 'Step'; readonly step: ChangeStep; readonly isDue: boolean; readonly directory: ExistingEnsemble }
   | { readonly kind: 'Inspected'; readonly address: Address; readonly site: Site }
   | { readonly kind: 'Refreshed'; readonly notes: readonly string[] }
   | { readonly kind: 'Issued'; readonly member: Member; readonly notes: readonly string[] }
@@ -173,7 +173,7 @@ const perform = async (
   task: Task,
   state: State,
   live: LiveEnsemble,
-  step: Extract<Step, { readonly kind: 'Enlist' | 'Promote' | 'Remove' }>,
+  step: Extract<ChangeStep, { readonly kind: 'Enlist' | 'Promote' | 'Remove' }>,
 ): Promise<Either<Refusal, State>> => {
   if (step.kind === 'Remove') return send(task, state, live, { leaving: step.member.id })
   if (step.kind === 'Promote') return send(task, state, live, { joining: { ...step.newcomer, role: 'participant' } })

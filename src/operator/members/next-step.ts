@@ -48,7 +48,7 @@ export interface Evidence {
   readonly site: Site | undefined
 }
 
-export type Step =
+export type ChangeStep =
   /** Add the new server as an observer. The same request removes the dead member whose address it takes. */
   | { readonly kind: 'Enlist'; readonly addition: Addition; readonly leaving: Member | undefined }
   /** Wait for the operator to install or repair the new server. `problem` is undefined if it does not seem to run. */
@@ -63,7 +63,7 @@ export type Step =
 const MIN_VOTERS = 3
 
 /** Returns what to do next. A request must be conditional on the version of `live.configuration`. */
-export const nextStep = (change: Change, live: LiveEnsemble, evidence: Evidence): Step => {
+export const nextStep = (change: Change, live: LiveEnsemble, evidence: Evidence): ChangeStep => {
   if (!isReplicated(live.configuration) || live.configuration.quorums.kind !== 'Majority')
     return refuse({ code: 'not-reconfigurable' })
   switch (change.kind) {
@@ -99,11 +99,11 @@ export const isOver = ({ old, successor }: Replacement, change: Change, live: Li
 const isAt = ({ host, clientAddress }: Member, address: Address): boolean =>
   isSameHost(host, address.host) && clientAddress?.port === address.port
 
-const refuse = (refusal: Refusal): Step => ({ kind: 'Refuse', refusal })
+const refuse = (refusal: Refusal): ChangeStep => ({ kind: 'Refuse', refusal })
 
 // --- Adding
 
-const addStep = (addition: Addition, live: LiveEnsemble, { replacements, site }: Evidence): Step => {
+const addStep = (addition: Addition, live: LiveEnsemble, { replacements, site }: Evidence): ChangeStep => {
   const [newcomer, old] = [newcomerOf(addition, live), memberIn(live, addition.replaces)]
   const mistake =
     checkAddition(addition, newcomer, old, live) ??
@@ -171,7 +171,7 @@ const checkSite = (
   return site.isOccupied ? { code: 'address-in-use', address } : undefined
 }
 
-const enlistStep = (addition: Addition, old: Member | undefined, live: LiveEnsemble): Step => {
+const enlistStep = (addition: Addition, old: Member | undefined, live: LiveEnsemble): ChangeStep => {
   if (old === undefined || !isAt(old, addition.address)) return { kind: 'Enlist', addition, leaving: undefined }
   return standingOf(live, old) === 'Down'
     ? { kind: 'Enlist', addition, leaving: old }
@@ -179,8 +179,8 @@ const enlistStep = (addition: Addition, old: Member | undefined, live: LiveEnsem
 }
 
 /** Waits until the observer is in sync, and until it and the ready voters have reached each other's election ports. */
-const awaitStep = (newcomer: Member, voters: readonly Member[], live: LiveEnsemble): Step | undefined => {
-  const wait = (problem: string | undefined): Step => ({ kind: 'Await', newcomer, problem })
+const awaitStep = (newcomer: Member, voters: readonly Member[], live: LiveEnsemble): ChangeStep | undefined => {
+  const wait = (problem: string | undefined): ChangeStep => ({ kind: 'Await', newcomer, problem })
   const own = reportOf(live, newcomer.id)
   const standing = standingOf(live, newcomer)
   if (standing === 'Silent') return wait('it runs, but its client port does not respond to this machine')
@@ -203,7 +203,7 @@ const pathOf = (live: LiveEnsemble, from: Member, to: Member) => {
 
 // --- Removing
 
-const removeStep = (member: Member, live: LiveEnsemble): Step => {
+const removeStep = (member: Member, live: LiveEnsemble): ChangeStep => {
   const isDown = standingOf(live, member) === 'Down'
   const check = isDown ? checkMajority : checkReadyRemoval
   const refusal = member.role === 'observer' ? undefined : check(member, live)
@@ -246,7 +246,7 @@ const checkRecorded = (members: readonly Member[], live: LiveEnsemble): Refusal 
     })
     .at(0)
 
-const finalStep = (live: LiveEnsemble): Step => {
+const finalStep = (live: LiveEnsemble): ChangeStep => {
   const { members } = live.configuration
   const ready = members.filter((member) => standingOf(live, member) === 'Ready')
   const refusal = checkRecorded(ready, live)

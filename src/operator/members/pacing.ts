@@ -3,7 +3,7 @@ import { type Either, left, right } from 'fp-ts/lib/Either.js'
 import type { Member, ServerId } from '../../core/configuration.js'
 import * as Zxids from '../../core/zxid.js'
 import { lastIdIn, type LiveEnsemble, standingOf } from './live-ensemble.js'
-import { type Change, type Evidence, newcomerOf, nextStep, type Step } from './next-step.js'
+import { type Change, type Evidence, newcomerOf, nextStep, type ChangeStep } from './next-step.js'
 import { isTransient, type Refusal } from './refusal.js'
 
 /** A member must be down this long before a step relies on that, because an election also disconnects it. */
@@ -31,7 +31,7 @@ export interface Observation extends Evidence {
 }
 
 export interface Decision {
-  readonly step: Step
+  readonly step: ChangeStep
   /** False while the step waits for its reason to persist. */
   readonly isDue: boolean
   /** Whether to update the folders before the step. */
@@ -53,7 +53,7 @@ export const decide = (change: Change, before: Run, seen: Observation | undefine
   return { step, isDue, mustRefresh: seen !== undefined && mustRefresh(step, isDue, seen.live, run), run }
 }
 
-const stepFor = (change: Change, seen: Observation | undefined, run: Run): Step => {
+const stepFor = (change: Change, seen: Observation | undefined, run: Run): ChangeStep => {
   if (seen === undefined || isOutdated(seen.live, run)) return { kind: 'Refuse', refusal: { code: 'no-leader' } }
   return run.hasJoined && newcomerOf(change, seen.live) === undefined
     ? { kind: 'Refuse', refusal: { code: 'withdrawn' } }
@@ -64,7 +64,7 @@ const isOutdated = ({ configuration }: LiveEnsemble, { refreshed }: Run): boolea
   Zxids.isAfter(refreshed?.version ?? Zxids.ZERO, configuration.version)
 
 /** Returns how long a step must stay the next one before it is performed. */
-const delayOf = (step: Step, patienceMs: number): number => {
+const delayOf = (step: ChangeStep, patienceMs: number): number => {
   switch (step.kind) {
     case 'Refuse':
       return isTransient(step.refusal) ? patienceMs : 0
@@ -84,7 +84,7 @@ const delayOf = (step: Step, patienceMs: number): number => {
  * The last change may come from an interrupted run, so the folders follow as soon as the command proceeds. An addition can
  * still be refused until it has issued its folder, which refreshes the others.
  */
-const mustRefresh = (step: Step, isDue: boolean, live: LiveEnsemble, run: Run): boolean => {
+const mustRefresh = (step: ChangeStep, isDue: boolean, live: LiveEnsemble, run: Run): boolean => {
   const { refreshed } = run
   if (refreshed === undefined) return isDue && step.kind !== 'Refuse' && step.kind !== 'Enlist'
   if (isOutdated(live, run)) return false

@@ -28,17 +28,17 @@ export interface NextStep extends Advice {
   readonly action: (typeof STEPS)[number][0]
 }
 
-type Step = (situation: Situation) => Advice | undefined
+type AdviceRule = (situation: Situation) => Advice | undefined
 
 // --- Servers that respond
 
 /** Starting a server could let a wrong leader overwrite the only correct copy. */
-const compareData: Step = ({ servers }) => {
+const compareData: AdviceRule = ({ servers }) => {
   const ids = idsOf(servers.filter(({ problem }) => problem?.includes(COMPARE_FIRST)))
   return ids.length === 0 ? undefined : { servers: ids, text: COMPARE_FIRST }
 }
 
-const stopRemoved: Step = ({ leader, servers }) => {
+const stopRemoved: AdviceRule = ({ leader, servers }) => {
   const ids = idsOf(servers.filter((server) => leader !== undefined && isRemoved(server, leader)))
   const text = `the ensemble does not list ${serversOf(ids)}. Unless you are adding that server, stop it for good`
   return ids.length === 0 ? undefined : { servers: ids, text }
@@ -55,7 +55,7 @@ const isRemoved = ({ id, problem, report, configurations: [own] = [] }: Identifi
 
 /** Advises the remedy of the first violation of one of these checks. */
 const remedyOf =
-  (...checks: readonly Finding['check'][]): Step =>
+  (...checks: readonly Finding['check'][]): AdviceRule =>
   ({ findings }) =>
     adviceIn(findings.filter(({ check, result }) => result === 'violated' && checks.includes(check)))
 
@@ -70,7 +70,7 @@ const adviceIn = (findings: readonly Finding[]): Advice | undefined => {
   return { servers, text: isLocal ? `on ${serversOf(servers)}, ${remedy}` : remedy }
 }
 
-const connectPeers: Step = ({ leader, servers }) => {
+const connectPeers: AdviceRule = ({ leader, servers }) => {
   const [found] = servers.flatMap(({ configurations = [], id, report }) => {
     // A server without a vote waits for votes until a leader exists.
     if (leader === undefined && !configurations.some(({ quorums }) => isVoter(quorums, id))) return []
@@ -91,7 +91,7 @@ const connectPeers: Step = ({ leader, servers }) => {
 
 /** Advises on the members that are silent for this reason, or on the given addresses if no server has responded. */
 const ifSilent =
-  (silence: Silence, advise: (subject: string, situation: Situation, ids: readonly ServerId[]) => string): Step =>
+  (silence: Silence, advise: (subject: string, situation: Situation, ids: readonly ServerId[]) => string): AdviceRule =>
   (situation) => {
     const silent = situation.sightings.filter((sighting) => sighting.silence === silence)
     const ids = [...new Set(silent.flatMap(({ expected }) => expected))].toSorted((one, other) => one - other)
@@ -104,7 +104,7 @@ const ifSilent =
 
 const NAME_CLIENT_FILE = 'set ZAB_CLIENT to ensemble/clients/admin.properties, as in docs/install.md#connect-clients'
 
-const nameEnsemble: Step = ({ sightings }) =>
+const nameEnsemble: AdviceRule = ({ sightings }) =>
   sightings.every(({ address, silence }) => silence === 'Down' && showAddress(address) === showAddress(LOCAL_SERVER))
     ? { servers: [], text: `unless a server should run on this machine, pass an address, or ${NAME_CLIENT_FILE}` }
     : undefined
@@ -142,7 +142,7 @@ const startServers = ifSilent('Down', (subject, { leader, sightings }, ids) => {
 
 // --- The table
 
-const askAgain: Step = () => ({
+const askAgain: AdviceRule = () => ({
   servers: [],
   text: 'repeat this command in a few seconds. If the findings remain, see docs/monitoring.md#check-the-ensemble',
 })
@@ -161,7 +161,7 @@ const STEPS = [
   ['connect-peers', connectPeers],
   ['follow-remedy', ({ findings }) => adviceIn(findings)],
   ['ask-again', askAgain],
-] as const satisfies readonly (readonly [string, Step])[]
+] as const satisfies readonly (readonly [string, AdviceRule])[]
 
 /** Returns the next step, or null if there are no findings. */
 export const nextStepOf = (situation: Situation): NextStep | null => {

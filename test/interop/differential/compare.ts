@@ -3,7 +3,7 @@ import type { Release } from '../../support/apache.js'
 import { asRelease, knownDifferences, onlyClosedByApache } from './known.js'
 import type { Observation, Side } from './side.js'
 import { showStep, withRoot } from './step.js'
-import type { Step } from './step.js'
+import type { DifferentialStep } from './step.js'
 import type { Witness } from './witness.js'
 
 export interface Pair {
@@ -16,7 +16,7 @@ export interface Pair {
 }
 
 interface Difference {
-  readonly steps: readonly Step[]
+  readonly steps: readonly DifferentialStep[]
   readonly ours: readonly Observation[]
   readonly theirs: readonly Observation[]
   /** Mismatches between the sequential model and this implementation. */
@@ -28,7 +28,7 @@ let roots = 0
 /** Runs the program and returns the first unexpected difference, if any. */
 export const compare = async (
   { ours, theirs, witness, release = '3.9' }: Pair,
-  program: readonly Step[],
+  program: readonly DifferentialStep[],
 ): Promise<Difference | undefined> => {
   roots += 1
   const root = `/r${String(roots).padStart(4, '0')}`

@@ -3,7 +3,7 @@ import * as Zxids from '../../../src/core/zxid.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import type { ReconfigRequest } from '../../../src/service/request.js'
 import { OWN } from './step.js'
-import type { Step } from './step.js'
+import type { DifferentialStep } from './step.js'
 
 const VERSION = /(?<=^version=)[0-9a-f]+/m
 /** A configuration version that never exists. */
@@ -16,7 +16,12 @@ export class ConfigurationNames {
   /** @param own The value of `server.1` in zoo.cfg. */
   constructor(private readonly own: string) {}
 
-  request({ joining, leaving, newMembers, from }: Extract<Step, { readonly kind: 'reconfigure' }>): ReconfigRequest {
+  request({
+    joining,
+    leaving,
+    newMembers,
+    from,
+  }: Extract<DifferentialStep, { readonly kind: 'reconfigure' }>): ReconfigRequest {
     const named = (text: string | null): string | null => text?.replaceAll(OWN, this.own) ?? null
     const fromConfig = { any: Zxids.UNTRUSTED, last: this.version, unknown: UNKNOWN }[from]
     return { op: 'reconfig', joining: named(joining), leaving, newMembers: named(newMembers), fromConfig }

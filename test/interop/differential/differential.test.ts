@@ -24,7 +24,7 @@ import { knownDifferences } from './known.js'
 import type { Tamper } from './link.js'
 import { configurations, startBoth } from './servers.js'
 import { Side } from './side.js'
-import { ROOT, type Step } from './step.js'
+import { ROOT, type DifferentialStep } from './step.js'
 import { acls, logins, permissions } from './tables/access.js'
 import { malformed } from './tables/frames.js'
 import { reconfigurations } from './tables/members.js'
@@ -45,7 +45,7 @@ afterAll(async () => {
   await Promise.all(running.map((server) => server.stop()))
 })
 
-type Tables = Readonly<Record<string, readonly Step[]>>
+type Tables = Readonly<Record<string, readonly DifferentialStep[]>>
 
 const expectSame = async (pair: Pair, tables: Tables): Promise<void> => {
   for (const [name, steps] of Object.entries(tables)) {
@@ -82,7 +82,7 @@ const faults: readonly (readonly [name: string, tamper: Tamper])[] = [
 ]
 
 /** Triggers every fault above. */
-const scenario: readonly Step[] = [
+const scenario: readonly DifferentialStep[] = [
   ...send([create(NODE), setData(NODE, '', 7)]),
   { kind: 'requests', on: 0, requests: [getData(NODE), getData(`${NODE}/b`)] },
   ...send([setData(NODE)]),

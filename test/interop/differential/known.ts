@@ -5,14 +5,14 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Release } from '../../support/apache.js'
 import type { Observation } from './side.js'
-import type { Step } from './step.js'
+import type { DifferentialStep } from './step.js'
 
 export interface KnownDifference {
   readonly name: string
   readonly reason: string
   /** The only release that differs. By default, both do. */
   readonly release?: Release
-  readonly applies: (step: Step, ours: readonly Observation[], theirs: readonly Observation[]) => boolean
+  readonly applies: (step: DifferentialStep, ours: readonly Observation[], theirs: readonly Observation[]) => boolean
   /** Whether only Apache ZooKeeper consumes a zxid. Later comparisons skip it. */
   readonly usesZxid?: true
   /**

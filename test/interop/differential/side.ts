@@ -14,7 +14,7 @@ import { logIn, showToken } from './login.js'
 import { showConnectResponse, showData, showReply } from './reply.js'
 import type { Normalizer } from './reply.js'
 import { CONNECT, hexOf, OWN, ROOT } from './step.js'
-import type { Claim, Connect, Step } from './step.js'
+import type { Claim, Connect, DifferentialStep } from './step.js'
 import type { Witness } from './witness.js'
 
 /** A received frame or a disconnect, as normalized text and raw bytes. */
@@ -75,13 +75,13 @@ export class Side {
   }
 
   /** Executes a step and returns its observations, ordered by connection and then by arrival. */
-  async perform(step: Step): Promise<readonly Observation[]> {
+  async perform(step: DifferentialStep): Promise<readonly Observation[]> {
     await this.act(step)
     await this.settle()
     return this.collect()
   }
 
-  private async act(step: Step): Promise<void> {
+  private async act(step: DifferentialStep): Promise<void> {
     if (step.kind === 'connect') return this.connect(step)
     if (step.kind === 'drop') {
       this.links.get(step.on)?.close()
@@ -93,7 +93,10 @@ export class Side {
   }
 
   /** Sends the requests of a step and waits for their responses. */
-  private async send(link: Link, step: Exclude<Step, { readonly kind: 'connect' | 'drop' }>): Promise<void> {
+  private async send(
+    link: Link,
+    step: Exclude<DifferentialStep, { readonly kind: 'connect' | 'drop' }>,
+  ): Promise<void> {
     switch (step.kind) {
       case 'requests':
         return link.call(step.requests)

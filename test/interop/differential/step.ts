@@ -17,7 +17,7 @@ export interface Connect {
   readonly ahead?: number
 }
 
-export type Step =
+export type DifferentialStep =
   | Connect
   /** Sends the requests in one socket write, reconnecting first if necessary. */
   | { readonly kind: 'requests'; readonly on: ConnectionNumber; readonly requests: readonly Request[] }
@@ -60,7 +60,7 @@ export const ROOT = '/r0000'
 export const OWN = 'OWN'
 
 /** Returns the step with ROOT replaced by `root`. */
-export const withRoot = (root: string, step: Step): Step => {
+export const withRoot = (root: string, step: DifferentialStep): DifferentialStep => {
   const at = (path: string): string => path.replace(ROOT, root)
   const moved = <R extends MultiOperation | MultiReadOperation | Request>(request: R): R => {
     if ('path' in request && request.path !== null) return { ...request, path: at(request.path) }
@@ -89,7 +89,7 @@ export const withRoot = (root: string, step: Step): Step => {
 export const hexOf = (value: string | Uint8Array): string => Buffer.from(value).toString('hex')
 
 /** Formats a step as one line of JSON. */
-export const showStep = (step: Step): string =>
+export const showStep = (step: DifferentialStep): string =>
   JSON.stringify(step, (_, value: unknown) =>
     typeof value === 'bigint' ? `${value}n` : value instanceof Uint8Array ? `0x${hexOf(value)}` : value,
   )

@@ -7,7 +7,7 @@ import {
   isOver,
   nextStep,
   removedBy,
-  type Step,
+  type ChangeStep,
 } from '../../../src/operator/members/next-step.js'
 import { reportsIn, type Situation, textOf } from './reports.js'
 
@@ -19,7 +19,7 @@ const add = (host: string, replaces?: number, role: 'participant' | 'observer' =
 })
 const remove = (id: number): Change => ({ kind: 'Remove', id })
 
-const summaryOf = (step: Step): string => {
+const summaryOf = (step: ChangeStep): string => {
   switch (step.kind) {
     case 'Enlist':
       return step.leaving === undefined ? 'Enlist' : `Enlist without ${step.leaving.id}`

@@ -5,7 +5,7 @@ import { interpretProbes, missingFor, PROBE_SCENARIOS } from '../../../oracle/ap
 import type { KnownDifferences } from '../../../oracle/api/known-differences.js'
 import { isKnown, parseKnownDifferences, renderKnownDifferences } from '../../../oracle/api/known-differences.js'
 import { predict } from '../../../oracle/api/prediction.js'
-import type { Fields, Scenario, Step, Value } from '../../../oracle/api/scenario.js'
+import type { Fields, Scenario, ScenarioStep, Value } from '../../../oracle/api/scenario.js'
 import { decodeScenarios, mapStats, pairsOf, ROOT } from '../../../oracle/api/scenario.js'
 import type { Entry, Transcript } from '../../../oracle/api/transcript.js'
 import { decodeFrame } from '../../../oracle/api/transcript.js'
@@ -43,7 +43,7 @@ const correctTranscript = (scenario: Scenario): Transcript => {
 
 const correct = scenarios.map(correctTranscript)
 
-type Fault = (entries: readonly Entry[], steps: readonly Step[]) => readonly Entry[]
+type Fault = (entries: readonly Entry[], steps: readonly ScenarioStep[]) => readonly Entry[]
 
 const altered =
   (fault: Fault) =>

@@ -2,7 +2,7 @@
 import type { Command } from '../../../simulation/world/command.js'
 import type { Random } from '../../../simulation/world/random.js'
 import { makeRandom, pick } from '../../../simulation/world/random.js'
-import type { Step } from '../../../simulation/world/world-hooks.js'
+import type { WorldStep } from '../../../simulation/world/world-hooks.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import { initial, step } from '../../../src/server/server.js'
 import { longSessionTimeoutMs } from '../../../src/server/sessions/lease.js'
@@ -19,7 +19,7 @@ const ROUNDS = 70
 export interface Run {
   readonly seed: number
   readonly timeoutMs: number
-  readonly steps: readonly Step[]
+  readonly steps: readonly WorldStep[]
   /** Returns a server's clock minus the true time. */
   readonly offsetOf: (id: ServerId) => number
 }
@@ -34,7 +34,7 @@ export const recordRun = (seed: number): Run => {
   // The ensemble's clock starts at one million, so the stamps wrap around in many runs.
   const offsets = SERVERS.map(() => 2 ** 32 - 1_000_000 - random.below(60 * TICK_MS))
   const offsetOf = (id: ServerId): number => offsets[id - 1] ?? 0
-  const steps: Step[] = []
+  const steps: WorldStep[] = []
   const ensemble = Ensemble.started({
     participants: 3,
     ...pick(random, [{ observers: 1 }, { joiners: 1 }]),

@@ -2,7 +2,7 @@
 import type { Member } from '../../../src/core/configuration.js'
 import { type ExistingEnsemble, placeOf, serverIn } from '../../../src/operator/folders/roster.js'
 import type { Progress } from '../../../src/operator/members/change-members.js'
-import type { Step } from '../../../src/operator/members/next-step.js'
+import type { ChangeStep } from '../../../src/operator/members/next-step.js'
 import { nameOf } from '../../../src/operator/members/refusal.js'
 import { showDuration } from '../../../src/service/format.js'
 import { showInstallation } from '../init/report.js'
@@ -67,7 +67,7 @@ const notesOf = (progress: Progress): readonly string[] => {
   }
 }
 
-const notesOnStep = (step: Step, isDue: boolean, directory: ExistingEnsemble): readonly string[] => {
+const notesOnStep = (step: ChangeStep, isDue: boolean, directory: ExistingEnsemble): readonly string[] => {
   const isRequest = isDue && ['Enlist', 'Promote', 'Remove'].includes(step.kind)
   return [
     ...(step.kind === 'Await' && step.problem === undefined ? [showInstructions(step.newcomer, directory)] : []),
@@ -77,7 +77,7 @@ const notesOnStep = (step: Step, isDue: boolean, directory: ExistingEnsemble): r
 }
 
 /** Returns one line about a step. */
-const showStep = (step: Step, isDue: boolean): string => {
+const showStep = (step: ChangeStep, isDue: boolean): string => {
   switch (step.kind) {
     case 'Enlist':
       if (step.leaving === undefined) return 'Adding the new server as an observer'

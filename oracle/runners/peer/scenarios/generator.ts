@@ -3,7 +3,7 @@ import type { Simplification } from '../../../../simulation/schedules/shrink.js'
 import { withoutChunks } from '../../../../simulation/schedules/shrink.js'
 import type { Random } from '../../../../simulation/world/random.js'
 import { pick } from '../../../../simulation/world/random.js'
-import type { Sequence, Step } from './steps.js'
+import type { Sequence, RecoveryStep } from './steps.js'
 import { initialSituation, showSequence, situationAfter, STEPS, withoutImpossibleSteps } from './steps.js'
 
 /** Long enough for several recoveries, so that each one starts from the files that earlier ones left. */
@@ -13,7 +13,7 @@ const WRITE_WEIGHT = 4
 /** Determines how strongly earlier uses of a triple, and earlier violations at a step, reduce the step's weight. */
 const PENALTY = 4
 /** A sequence omits each kind of fault half of the time, because one fault can repair the damage from another. */
-const FAULTS: readonly (readonly Step[])[] = [
+const FAULTS: readonly (readonly RecoveryStep[])[] = [
   ['crash', 'sync-kill', 'snap-kill'],
   ['sync-abort', 'snap-abort'],
   ['tail', 'peer-tail'],
@@ -23,7 +23,7 @@ const RESOLUTION = 2 ** 30
 /** Prefers triples of consecutive steps that have not run yet, and avoids steps that have exposed violations. */
 export class SequenceGenerator {
   private readonly triples = new Map<string, number>()
-  private readonly violations = new Map<Step, number>()
+  private readonly violations = new Map<RecoveryStep, number>()
 
   constructor(private readonly random: Random) {}
 
@@ -38,7 +38,7 @@ export class SequenceGenerator {
     // Omit each group of faults with probability 1/2.
     const omitted = FAULTS.filter(() => this.random.below(2) === 0).flat()
     const allowed = STEPS.filter((step) => !omitted.includes(step))
-    const steps: Step[] = []
+    const steps: RecoveryStep[] = []
     let situation = initialSituation(voters)
     while (steps.length < SEQUENCE_LENGTH) {
       const possible = allowed.filter((step) => situationAfter(situation, step) !== undefined)
@@ -57,7 +57,7 @@ export class SequenceGenerator {
   }
 
   /** Draws a step with a probability that is proportional to its weight. */
-  private draw(possible: readonly Step[], before: readonly Step[]): Step {
+  private draw(possible: readonly RecoveryStep[], before: readonly RecoveryStep[]): RecoveryStep {
     // The minimum of independent exponential variables falls on each variable in proportion to its rate.
     const samples = possible.map((step) => ({
       step,
@@ -67,17 +67,17 @@ export class SequenceGenerator {
   }
 
   // Returns the relative probability of `step`. It falls with each earlier use of the triple, and with each violation.
-  private weightOf(step: Step, before: readonly Step[]): number {
+  private weightOf(step: RecoveryStep, before: readonly RecoveryStep[]): number {
     const uses = this.triples.get(lastTriple([...before, step])) ?? 0
     return (step === 'write' ? WRITE_WEIGHT : 1) / (1 + PENALTY * uses) / PENALTY ** (this.violations.get(step) ?? 0)
   }
 }
 
-const lastTriple = (steps: readonly Step[]): string => steps.slice(-3).join()
+const lastTriple = (steps: readonly RecoveryStep[]): string => steps.slice(-3).join()
 
 const increment = <Key>(counts: Map<Key, number>, key: Key): void => void counts.set(key, (counts.get(key) ?? 0) + 1)
 
-type Steps = readonly Step[]
+type Steps = readonly RecoveryStep[]
 
 const withSmallWrites = (steps: Steps): readonly Steps[] => [
   steps.map((step) => (step === 'write-many' ? 'write' : step)),

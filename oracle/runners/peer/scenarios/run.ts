@@ -10,7 +10,7 @@ import { ScenarioAborted } from './peer-connection.js'
 import { canFillDisk } from './full-disk.js'
 import { SequenceGenerator } from './generator.js'
 import { Recovery } from './recovery.js'
-import type { Sequence, Step } from './steps.js'
+import type { Sequence, RecoveryStep } from './steps.js'
 import { ACTIONS, showSequence } from './steps.js'
 import type { Scenario, ScenarioName } from './scenarios.js'
 import { SCENARIOS } from './scenarios.js'
@@ -180,7 +180,7 @@ export const runScenario = async (
   const scenario: Scenario = typeof selection === 'string' ? SCENARIOS[selection] : selection
   const { directory } = options
   const harness = new ScenarioHarness(options, 'steps' in scenario ? { voters: scenario.voters } : scenario.membership)
-  const steps: Step[] = []
+  const steps: RecoveryStep[] = []
   const abortedBecause = await abortReasonOf(async () => {
     await harness.start()
     if ('steps' in scenario) await performSteps(harness, scenario.steps, steps, shouldEnd)
@@ -220,8 +220,8 @@ const abortReasonOf = async (run: () => Promise<void>): Promise<string | undefin
 /** Performs recovery steps until `shouldEnd` returns true. Appends each step to `started` before it runs. */
 const performSteps = async (
   harness: ScenarioHarness,
-  steps: readonly Step[],
-  started: Step[],
+  steps: readonly RecoveryStep[],
+  started: RecoveryStep[],
   shouldEnd: RunOptions['shouldEnd'],
 ): Promise<void> => {
   const recovery = new Recovery(harness)

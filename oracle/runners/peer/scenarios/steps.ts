@@ -51,15 +51,15 @@ export const ACTIONS = {
   'peer-return': { kind: 'AdmitPeer' },
 } as const satisfies Readonly<Record<string, Action>>
 
-export type Step = keyof typeof ACTIONS
+export type RecoveryStep = keyof typeof ACTIONS
 
-const isStep = (name: string): name is Step => Object.hasOwn(ACTIONS, name)
+const isStep = (name: string): name is RecoveryStep => Object.hasOwn(ACTIONS, name)
 
-export const STEPS: readonly Step[] = Object.keys(ACTIONS).filter(isStep)
+export const STEPS: readonly RecoveryStep[] = Object.keys(ACTIONS).filter(isStep)
 
 export interface Sequence {
   readonly voters: 3 | 5
-  readonly steps: readonly Step[]
+  readonly steps: readonly RecoveryStep[]
 }
 
 /** The facts that decide which steps are possible. */
@@ -91,7 +91,7 @@ export const initialSituation = (voters: Sequence['voters']): Situation => ({
  * change. `peersAlone` is the change when the peers advance without the subject, and `interrupted` is the change after
  * an unfinished synchronization.
  */
-export const situationAfter = (before: Situation, step: Step): Situation | undefined => {
+export const situationAfter = (before: Situation, step: RecoveryStep): Situation | undefined => {
   // A disconnected subject is `absent` if the peers have a leader, and `leaderless` otherwise. `isCurrent` means that
   // it is up to date and may be elected. `aborts` counts its recent aborted synchronizations.
   const { voters, role, isCurrent, hasStraggler, aborts } = before

@@ -4,7 +4,7 @@ import type { Acl } from '../../../../src/service/acl.js'
 import { OPEN } from '../../../../src/service/acl.js'
 import type { Request } from '../../../../src/service/request.js'
 import { RELEASE } from '../../../support/apache.js'
-import type { Step } from '../step.js'
+import type { DifferentialStep } from '../step.js'
 import { ROOT } from '../step.js'
 import { create, creationsOf, getData, multi, NODE, remove, requestsFor, send, setData, text } from './requests.js'
 
@@ -102,7 +102,7 @@ export const acls = send([
 ])
 
 /** Tries all requests with each permission. Only ZooKeeper 3.9 checks the ACL for exists. */
-export const permissions = [0, 1, 2, 4, 8, 16, 30, 32, -1].flatMap((bits): readonly Step[] => {
+export const permissions = [0, 1, 2, 4, 8, 16, 30, 32, -1].flatMap((bits): readonly DifferentialStep[] => {
   const path = `${NODE}${bits}`
   const child = `${path}/child`
   const acl = [...aclOf('world', 'anyone', bits), ...aclOf('digest', digestOf(BOB))]
@@ -127,18 +127,18 @@ const SASL_USERS = [
   ['', 'unknown password'],
 ] as const
 
-const LOGINS: readonly Step[] = [
+const LOGINS: readonly DifferentialStep[] = [
   ...send(SECRETS.map((secret) => auth('digest', secret))),
   ...send(SCHEMES.map((scheme) => auth(scheme, '10.0.0.1'))),
   ...send([{ op: 'auth', scheme: 'digest', auth: Uint8Array.of(0xff, 0x3a, 0x80) }]),
   ...send(['', 'username="bob",realm="zk-sasl-md5"'].map((token) => ({ op: 'sasl', token: text(token) }))),
-  ...SASL_USERS.map(([user, password]): Step => ({ kind: 'login', on: 0, user, password })),
+  ...SASL_USERS.map(([user, password]): DifferentialStep => ({ kind: 'login', on: 0, user, password })),
 ]
 
 /** Logs in twice on a new connection, and shows the resulting identities and what they may read. */
-export const logins: readonly Step[] = [
+export const logins: readonly DifferentialStep[] = [
   ...send([create(NODE, { acl: [...aclOf('digest', digestOf(BOB)), ...aclOf('sasl', 'bob')] })]),
-  ...LOGINS.flatMap((login, index): readonly Step[] => {
+  ...LOGINS.flatMap((login, index): readonly DifferentialStep[] => {
     const path = `${NODE}${index}`
     return [
       login,

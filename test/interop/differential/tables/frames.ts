@@ -4,7 +4,7 @@ import type { Request } from '../../../../src/service/request.js'
 import { opcode } from '../../../../src/wire/client.js'
 import { int } from '../../../../src/wire/jute.js'
 import { RELEASE } from '../../../support/apache.js'
-import type { Step } from '../step.js'
+import type { DifferentialStep } from '../step.js'
 import { hexOf, ROOT } from '../step.js'
 import { aclOf, superuserAuth } from './access.js'
 import type { Frame } from './requests.js'
@@ -92,7 +92,7 @@ const INVALID_CONNECT_REQUESTS = [
   `0000002b${'00'.repeat(43)}`,
 ]
 
-export const malformed: readonly Step[] = [
+export const malformed: readonly DifferentialStep[] = [
   ...resized,
   ...invalidLengths,
   { kind: 'drop', on: 0 },
@@ -101,6 +101,6 @@ export const malformed: readonly Step[] = [
   ...oddMultis,
   ...(RELEASE === '3.9' ? REJECTED_SINCE_3_9.map(frameOf) : []),
   ...UNKNOWN_OPCODES.map((code) => frame(code, '')),
-  ...INVALID_FRAMES.map((hex): Step => ({ kind: 'bytes', on: 0, first: false, hex })),
-  ...INVALID_CONNECT_REQUESTS.map((hex): Step => ({ kind: 'bytes', on: 0, first: true, hex })),
+  ...INVALID_FRAMES.map((hex): DifferentialStep => ({ kind: 'bytes', on: 0, first: false, hex })),
+  ...INVALID_CONNECT_REQUESTS.map((hex): DifferentialStep => ({ kind: 'bytes', on: 0, first: true, hex })),
 ]

@@ -1,5 +1,5 @@
 /** Reconfigurations of a one-member ensemble. Each one is a no-op, is invalid, or adds a server that is not running. */
-import type { Step } from '../step.js'
+import type { DifferentialStep } from '../step.js'
 import { OWN } from '../step.js'
 import { superuserAuth } from './access.js'
 import { getData, send } from './requests.js'
@@ -44,7 +44,7 @@ const CHANGES = [
 ]
 
 /** The first attempt lacks the permission. */
-export const reconfigurations: readonly Step[] = [
+export const reconfigurations: readonly DifferentialStep[] = [
   NO_CHANGE,
   ...send([{ op: 'getACL', path: CONFIGURATION }, superuserAuth]),
   ...CHANGES.flatMap((change) =>

@@ -2,12 +2,12 @@
 import { OPEN } from '../../../../src/service/acl.js'
 import type { CreateOperation, Request } from '../../../../src/service/request.js'
 import { RELEASE } from '../../../support/apache.js'
-import type { Step } from '../step.js'
+import type { DifferentialStep } from '../step.js'
 import { ROOT } from '../step.js'
 import { create, creationsOf, multi, NODE, remove, requestsFor, send, setData } from './requests.js'
 
 /** Each kind of request: with a valid path, with a missing parent, and pipelined. */
-export const basics: readonly Step[] = [
+export const basics: readonly DifferentialStep[] = [
   ...send([...creationsOf(NODE, { acl: [] }), ...requestsFor(NODE), ...requestsFor(`${NODE}/b`)]),
   { kind: 'requests', on: 0, requests: requestsFor(NODE).filter(({ op }) => op !== 'sync') },
 ]
@@ -27,9 +27,9 @@ const ODD_PATHS = [
 ]
 
 /** A sequence number makes some invalid paths valid. */
-export const paths: readonly Step[] = [
+export const paths: readonly DifferentialStep[] = [
   ...send([create(NODE)]),
-  ...ODD_PATHS.flatMap((path): readonly Step[] => [
+  ...ODD_PATHS.flatMap((path): readonly DifferentialStep[] => [
     ...send([create(path, { flags: 3 }), multi(create(path))]),
     { kind: 'setWatches', on: 0, back: 1, paths: [[path], [path], [path]] },
     ...send(requestsFor(path)),

@@ -3,7 +3,7 @@
  * therefore not pipelined, and each multi has only one write.
  */
 import type { CreateOperation, Request } from '../../../../src/service/request.js'
-import { ROOT, type Step } from '../step.js'
+import { ROOT, type DifferentialStep } from '../step.js'
 import { create, getData, multi, NODE, remove, send, setData, text } from './requests.js'
 
 const quotaOf = (top: string): string => `/zookeeper/quota${top}`
@@ -50,7 +50,7 @@ const writesUnder = (top: string): readonly Request[] => [
 ]
 
 /** Changes a quota, and reads the usage of `counted` after each write. */
-const exercise = (top: string, change: readonly Request[], counted: readonly string[]): readonly Step[] => [
+const exercise = (top: string, change: readonly Request[], counted: readonly string[]): readonly DifferentialStep[] => [
   ...send([create(top, { data: text('1') }), ...setQuota(top, STRICT), ...change]),
   ...writesUnder(top).flatMap((write) => [
     ...send([write]),

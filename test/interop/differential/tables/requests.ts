@@ -3,7 +3,7 @@ import { OPEN } from '../../../../src/service/acl.js'
 import type { CreateOperation, MultiOperation, Request } from '../../../../src/service/request.js'
 import { encodeRequestBody, opcodeOf } from '../../../../src/wire/client.js'
 import { Writer } from '../../../../src/wire/jute.js'
-import type { Step } from '../step.js'
+import type { DifferentialStep } from '../step.js'
 import { hexOf, ROOT } from '../step.js'
 
 export const NODE = `${ROOT}/a`
@@ -63,10 +63,10 @@ export const requestsFor = (path: string): readonly Request[] => [
 ]
 
 /** Sends each request in a step of its own. */
-export const send = (requests: readonly Request[], on = 0): readonly Step[] =>
+export const send = (requests: readonly Request[], on = 0): readonly DifferentialStep[] =>
   requests.map((request) => ({ kind: 'requests', on, requests: [request] }))
 
-export type Frame = Extract<Step, { readonly kind: 'frame' }>
+export type Frame = Extract<DifferentialStep, { readonly kind: 'frame' }>
 
 export const frame = (opcode: number, body: string): Frame => ({ kind: 'frame', on: 0, opcode, body })
 

@@ -2,7 +2,7 @@
 import { ZERO } from '../../../../src/core/zxid.js'
 import type { Request } from '../../../../src/service/request.js'
 import { RELEASE } from '../../../support/apache.js'
-import type { Claim, Step } from '../step.js'
+import type { Claim, DifferentialStep } from '../step.js'
 import { CONNECT, MAXIMUM_TIMEOUT_MS, MINIMUM_TIMEOUT_MS, ROOT } from '../step.js'
 import { create, frameOf, NODE, remove, send, setData } from './requests.js'
 
@@ -21,7 +21,7 @@ const VARIATIONS = [
  * Tries each handshake beside a connected session. That session is always new, because Apache ZooKeeper can lose track
  * of a connection that replaces a dropped one. Then resumes a session after a wrong password, and after its end.
  */
-export const handshakes: readonly Step[] = [
+export const handshakes: readonly DifferentialStep[] = [
   ...CLAIMS.flatMap((claim) => VARIATIONS.flatMap((fields) => [CONNECT, { ...CONNECT, on: 1, claim, ...fields }])),
   RECONNECT,
   ...send([{ op: 'closeSession' }]),
@@ -30,7 +30,11 @@ export const handshakes: readonly Step[] = [
 
 /** A child of `/`. */
 const TOP = `${ROOT}-top`
-const WRITES: Step = { kind: 'requests', on: 0, requests: [create(TOP), setData('/'), setData(ROOT), remove(TOP)] }
+const WRITES: DifferentialStep = {
+  kind: 'requests',
+  on: 0,
+  requests: [create(TOP), setData('/'), setData(ROOT), remove(TOP)],
+}
 const NO_WATCHES = { relativeZxid: ZERO, dataWatches: [], existWatches: [], childWatches: [] }
 
 const WATCHES: readonly Request[] = [
@@ -44,7 +48,7 @@ const WATCHER_TYPES = RELEASE === '3.9' ? [-1, 0, 1, 2, 3, 4, 5, 6] : [-1, 0, 3,
 
 /** Sets each watch on `/`, tries to remove it with each watcher type, and triggers it. */
 export const watches = WATCHES.flatMap((watch) =>
-  WATCHER_TYPES.flatMap((watcherType): readonly Step[] => [
+  WATCHER_TYPES.flatMap((watcherType): readonly DifferentialStep[] => [
     frameOf(watch),
     ...send([{ op: 'checkWatches', path: '/', watcherType }], 1),
     ...send((['checkWatches', 'removeWatches'] as const).map((op) => ({ op, path: '/', watcherType }))),
@@ -56,7 +60,7 @@ export const watches = WATCHES.flatMap((watch) =>
 const WATCHED = ['/', ROOT, NODE, TOP]
 
 /** Re-registers watches as of each zxid around a few writes. */
-export const missedEvents = [0, 1, 2, 3, 4].flatMap((back): readonly Step[] => [
+export const missedEvents = [0, 1, 2, 3, 4].flatMap((back): readonly DifferentialStep[] => [
   WRITES,
   { kind: 'setWatches', on: 0, back, paths: [WATCHED, WATCHED, WATCHED] },
 ])

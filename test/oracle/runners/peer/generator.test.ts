@@ -6,7 +6,7 @@ import { makeRandom } from '../../../../simulation/world/random.js'
 import { SequenceGenerator, simplerSequences } from '../../../../oracle/runners/peer/scenarios/generator.js'
 import type { Scenario } from '../../../../oracle/runners/peer/scenarios/scenarios.js'
 import { SCENARIOS } from '../../../../oracle/runners/peer/scenarios/scenarios.js'
-import type { Sequence, Step } from '../../../../oracle/runners/peer/scenarios/steps.js'
+import type { Sequence, RecoveryStep } from '../../../../oracle/runners/peer/scenarios/steps.js'
 import { parseSequence, showSequence, STEPS } from '../../../../oracle/runners/peer/scenarios/steps.js'
 
 type Feedback = (generator: SequenceGenerator, sequence: Sequence) => void
@@ -88,7 +88,7 @@ describe('the generator', () => {
 })
 
 describe('shrinking', () => {
-  const pattern: readonly Step[] = ['tail', 'snap', 'lead']
+  const pattern: readonly RecoveryStep[] = ['tail', 'snap', 'lead']
   const fails = ({ steps }: Sequence): boolean =>
     steps.reduce((matched, step) => matched + (step === pattern[matched] ? 1 : 0), 0) === pattern.length
 

@@ -1,6 +1,6 @@
 /** Records a server's responses to all scenarios, with the runner of `zab conform`. */
 import { differencesIn } from '../../../../oracle/api/causes.js'
-import type { Scenario, Step } from '../../../../oracle/api/scenario.js'
+import type { Scenario, ScenarioStep } from '../../../../oracle/api/scenario.js'
 import { encodeScenarios, mapStats, pairsOf, resultsIn, withSymbols } from '../../../../oracle/api/scenario.js'
 import type { Transcript } from '../../../../oracle/api/transcript.js'
 import { replyTo, statsIn } from '../../../../oracle/api/transcript.js'
@@ -30,7 +30,7 @@ const complete = (transcript: Transcript): Scenario => {
     .flatMap((entry) => (entry.kind === 'Reply' ? statsIn(entry.fields) : []))
     .flatMap(({ czxid, mzxid, pzxid }) => [czxid, mzxid, pzxid].map(String))
   const sorted = [...new Set(zxids)].toSorted((a, b) => Number(BigInt(a) - BigInt(b)))
-  const completeStep = (step: Step, index: number): Step => {
+  const completeStep = (step: ScenarioStep, index: number): ScenarioStep => {
     if (step.kind !== 'reply') return step
     const request = pairs.get(index) ?? -1
     const [sent, reply] = [steps[request], replyTo(transcript, request)?.fields ?? {}]

@@ -1,5 +1,5 @@
 /** Types and builders for scenarios. A scenario lists the requests and expected responses of each connection. */
-import type { Claim, Scenario, Step } from '../../../../oracle/api/scenario.js'
+import type { Claim, Scenario, ScenarioStep } from '../../../../oracle/api/scenario.js'
 import { ROOT } from '../../../../oracle/api/scenario.js'
 import { ZERO } from '../../../../src/core/zxid.js'
 import type { Acl } from '../../../../src/service/acl.js'
@@ -9,23 +9,23 @@ import type { WatchEventType } from '../../../../src/service/response.js'
 import { addWatchMode } from '../../../../src/service/watcher-type.js'
 import { anyone } from './acl.js'
 
-export type { Scenario, Step }
+export type { Scenario, ScenarioStep }
 export { ROOT }
 
 /** Ends the name of each scenario that ZooKeeper 3.8.0 fails. */
 export const NOT_IN_3_8 = ' (not in 3.8.0)'
 
-export const scenario = (name: string, ...steps: readonly (readonly Step[])[]): Scenario => ({
+export const scenario = (name: string, ...steps: readonly (readonly ScenarioStep[])[]): Scenario => ({
   name,
   steps: steps.flat(),
 })
 
 /** Moves steps to connection 2. `third` and `fourth` do the same for connections 3 and 4. */
-export const second = (...steps: readonly (readonly Step[])[]): readonly Step[] => on(2, steps)
-export const third = (...steps: readonly (readonly Step[])[]): readonly Step[] => on(3, steps)
-export const fourth = (...steps: readonly (readonly Step[])[]): readonly Step[] => on(4, steps)
+export const second = (...steps: readonly (readonly ScenarioStep[])[]): readonly ScenarioStep[] => on(2, steps)
+export const third = (...steps: readonly (readonly ScenarioStep[])[]): readonly ScenarioStep[] => on(3, steps)
+export const fourth = (...steps: readonly (readonly ScenarioStep[])[]): readonly ScenarioStep[] => on(4, steps)
 
-const on = (connection: number, steps: readonly (readonly Step[])[]): readonly Step[] =>
+const on = (connection: number, steps: readonly (readonly ScenarioStep[])[]): readonly ScenarioStep[] =>
   steps.flat().map((step) => ({ ...step, on: connection }))
 
 // --- steps (on connection 1 by default)
@@ -34,57 +34,60 @@ export const connects = (
   connection: number,
   claim: Claim = 'new',
   options: { readonly isBrief?: boolean; readonly isElsewhere?: boolean } = {},
-): readonly Step[] => [
+): readonly ScenarioStep[] => [
   { on: connection, kind: 'connect', claim, ...options },
   { on: connection, kind: 'session', session: claim === 'new' ? 'new' : 'resumed' },
 ]
 
-export const expectRejection = (connection: number, claim: Claim): readonly Step[] => [
+export const expectRejection = (connection: number, claim: Claim): readonly ScenarioStep[] => [
   { on: connection, kind: 'connect', claim },
   { on: connection, kind: 'session', session: 'refused' },
   { on: connection, kind: 'end' },
 ]
 
 /** Closes the session and expects the server to close the connection. */
-export const closeSession = (connection: number): readonly Step[] =>
+export const closeSession = (connection: number): readonly ScenarioStep[] =>
   on(connection, [sends({ op: 'closeSession' }), expectReply(), expectClose()])
 
-export const sends = (request: Request): readonly Step[] => [{ on: 1, kind: 'send', request }]
+export const sends = (request: Request): readonly ScenarioStep[] => [{ on: 1, kind: 'send', request }]
 /** The recording adds the other fields of the reply. */
-export const expectReply = (err: ErrorName = 'OK', otherErrors?: readonly ErrorName[]): readonly Step[] => [
+export const expectReply = (err: ErrorName = 'OK', otherErrors?: readonly ErrorName[]): readonly ScenarioStep[] => [
   { on: 1, kind: 'reply', reply: { err }, ...(otherErrors && { otherErrors }) },
 ]
-export const expectClose = (): readonly Step[] => [{ on: 1, kind: 'end' }]
+export const expectClose = (): readonly ScenarioStep[] => [{ on: 1, kind: 'end' }]
 
-export const cut = (): readonly Step[] => [{ kind: 'cut', on: 1 }]
-export const heartbeat = (request: Request | null): readonly Step[] => [{ kind: 'heartbeat', on: 1, request }]
-export const waits = (timeouts: number): readonly Step[] => [{ kind: 'wait', on: 1, timeouts }]
-export const expectExpiry = (path: string): readonly Step[] => [{ kind: 'expiry', on: 1, path: ROOT + path }]
-export const expectReaping = (path: string): readonly Step[] => [{ kind: 'reaping', on: 1, path: ROOT + path }]
+export const cut = (): readonly ScenarioStep[] => [{ kind: 'cut', on: 1 }]
+export const heartbeat = (request: Request | null): readonly ScenarioStep[] => [{ kind: 'heartbeat', on: 1, request }]
+export const waits = (timeouts: number): readonly ScenarioStep[] => [{ kind: 'wait', on: 1, timeouts }]
+export const expectExpiry = (path: string): readonly ScenarioStep[] => [{ kind: 'expiry', on: 1, path: ROOT + path }]
+export const expectReaping = (path: string): readonly ScenarioStep[] => [{ kind: 'reaping', on: 1, path: ROOT + path }]
 
 /** Sends a request many times, and expects the last one to succeed. */
-export const repeats = (times: number, request: Request): readonly Step[] => [
+export const repeats = (times: number, request: Request): readonly ScenarioStep[] => [
   { on: 1, kind: 'send', request, times },
   ...expectReply(),
 ]
 
-export const event = (type: WatchEventType, path: string): readonly Step[] => [
+export const event = (type: WatchEventType, path: string): readonly ScenarioStep[] => [
   { on: 1, kind: 'event', type, path: ROOT + path },
 ]
 
 /** Sends a request and expects success. `events` must arrive on the same connection before the reply. */
-export const ok = (request: Request, ...events: readonly (readonly Step[])[]): readonly Step[] =>
+export const ok = (request: Request, ...events: readonly (readonly ScenarioStep[])[]): readonly ScenarioStep[] =>
   [sends(request), ...events, expectReply()].flat()
 
-export const fails = (error: ErrorName, request: Request, otherErrors?: readonly ErrorName[]): readonly Step[] =>
-  [sends(request), expectReply(error, otherErrors)].flat()
+export const fails = (
+  error: ErrorName,
+  request: Request,
+  otherErrors?: readonly ErrorName[],
+): readonly ScenarioStep[] => [sends(request), expectReply(error, otherErrors)].flat()
 
 /** Like `ok`, for setWatches. `since` is an index into the sorted zxids of all stats so far, and −1 is the newest. */
 export const restores = (
   since: number,
   lists: Partial<Record<'data' | 'exist' | 'child', readonly string[]>>,
-  ...events: readonly (readonly Step[])[]
-): readonly Step[] => {
+  ...events: readonly (readonly ScenarioStep[])[]
+): readonly ScenarioStep[] => {
   const below = (paths: readonly string[] = []): readonly string[] => paths.map((path) => ROOT + path)
   const watches = { dataWatches: below(lists.data), existWatches: below(lists.exist), childWatches: below(lists.child) }
   const request: Request = { op: 'setWatches', relativeZxid: ZERO, ...watches }
@@ -94,7 +97,7 @@ export const restores = (
 /** Sends a multi that fails, and expects the given result for each operation. */
 export const failsAt = (
   ...operations: readonly (readonly [error: ErrorName, operation: MultiOperation])[]
-): readonly Step[] => [
+): readonly ScenarioStep[] => [
   ...sends(multi(...operations.map(([, operation]) => operation))),
   { on: 1, kind: 'reply', reply: { err: 'OK', results: operations.map(([err]) => ({ op: 'error', err })) } },
 ]

@@ -1,6 +1,6 @@
 /** The histories that an ephemeral node can have. The end of a session deletes exactly the nodes that it still owns. */
 import { anyone } from '../acl.js'
-import type { Scenario, Step } from '../scenario.js'
+import type { Scenario, ScenarioStep } from '../scenario.js'
 import { closeSession, connects, create, create2, exists, fails, failsAt, getChildren, mode } from '../scenario.js'
 import { multi, ok, remove, scenario, second, setAcl, setData, text } from '../scenario.js'
 
@@ -8,9 +8,9 @@ const ephemeral = { flags: mode.ephemeral }
 const sequential = { flags: mode.ephemeralSequential }
 
 /** The steps of each history, for a path that it has to itself. Connection 2 has the session that ends. */
-type History = (path: string) => readonly (readonly Step[])[]
+type History = (path: string) => readonly (readonly ScenarioStep[])[]
 
-const owned = (path: string): readonly Step[] => second(ok(create(path, ephemeral)))
+const owned = (path: string): readonly ScenarioStep[] => second(ok(create(path, ephemeral)))
 
 export const HISTORIES: Readonly<Record<string, History>> = {
   'deletes a sequential ephemeral node': (path) => [second(ok(create(path, sequential)))],
