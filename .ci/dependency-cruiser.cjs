@@ -37,7 +37,7 @@ const EFFECTFUL = '^src/(host|storage|transport|shell|operator|client/(shell|nod
 const NODE = '^src/(host|storage|transport|shell|operator|client)/node/'
 
 /** The pure layers of the server. */
-const PURE_SERVER = '^src/(core|service|server|wire|configuration|admin)/'
+const PURE_SERVER = '^src/(core|text|service|server|wire|configuration|admin)/'
 
 /** The folders that are pure, except for EFFECTFUL, RUNNERS, TESTING_EDGE and SIMULATED_HOST. */
 const PURE = '^(src|spec|model|simulation|oracle)/'
@@ -77,12 +77,13 @@ const SHELL_PACKAGES = [
 module.exports = {
   forbidden: [
     only('core-is-self-contained', '^src/core/', [], 'src/core defines ZAB and may import only itself and fp-ts.'),
+    only('text-is-self-contained', '^src/text/', [], 'src/text may import only itself.'),
     only('service-on-core', '^src/service/', ['^src/core/'], 'src/service may import src/core only.'),
     only(
       'server-on-core-and-service',
       '^src/server/',
-      ['^src/(core|service)/'],
-      'src/server may import src/core and src/service only.',
+      ['^src/(core|text|service)/'],
+      'src/server may import src/core, src/text and src/service only.',
     ),
     only(
       'wire-on-values',
@@ -105,8 +106,8 @@ module.exports = {
     only(
       'admin-on-configuration',
       '^src/admin/',
-      ['^src/(core|service|server|wire|configuration)/'],
-      'src/admin may import src/core, src/service, src/server, src/wire and src/configuration only.',
+      ['^src/(core|text|service|server|wire|configuration)/'],
+      'src/admin may import src/core, src/text, src/service, src/server, src/wire and src/configuration only.',
     ),
     only('host-on-pure-code', '^src/host/', [PURE_SERVER], 'src/host may import only the pure layers of the server.'),
     ...['storage', 'transport'].map((library) =>
@@ -142,8 +143,8 @@ module.exports = {
     only(
       'model-on-pure-code',
       '^model/',
-      ['^src/(core|service)/'],
-      'model may import src/core and src/service only. Code that runs servers belongs in simulation.',
+      ['^src/(core|text|service)/'],
+      'model may import src/core, src/text and src/service only. Code that runs servers belongs in simulation.',
     ),
     only(
       'proofs-on-pure-code',
@@ -188,8 +189,8 @@ module.exports = {
     only(
       'schedules-without-bytes',
       '^simulation/(schedules|fuzzing|reports)/',
-      ['^(spec|model|proofs|simulation)/', '^src/(core|service|server|configuration)/'],
-      'Schedules and reports describe runs, so from src they may import only core, service, server and configuration.',
+      ['^(spec|model|proofs|simulation)/', '^src/(core|text|service|server|configuration)/'],
+      'Schedules and reports describe runs, so from src they may import only core, text, service, server and configuration.',
     ),
     {
       name: 'testing-on-simulation',

@@ -4,7 +4,7 @@
  */
 import type { Call, WatchEvent } from './history/history.js'
 import { showCall } from './history/history.js'
-import { pluralize } from '../../src/service/format.js'
+import { pluralize } from '../../src/text/quantities.js'
 
 /** A violated clause or property, with a description and the calls that demonstrate the violation. */
 export interface Violation {

@@ -4,7 +4,7 @@ import type { Acl } from '../../src/service/acl.js'
 import type { ErrorName } from '../../src/service/error.js'
 import type { SessionId } from '../../src/service/session.js'
 import { showSessionId } from '../../src/service/session.js'
-import { pluralize } from '../../src/service/format.js'
+import { pluralize } from '../../src/text/quantities.js'
 
 /** The stat of a node, without timestamps. */
 export interface NodeStat {

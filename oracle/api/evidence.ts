@@ -6,7 +6,7 @@ import { showField, showValue, STAT } from './finding.js'
 import type { Fields, ScenarioStep } from './scenario.js'
 import { fieldsIn, isList, plain } from './scenario.js'
 import type { Entry, Transcript } from './transcript.js'
-import { pluralize } from '../../src/service/format.js'
+import { pluralize } from '../../src/text/quantities.js'
 
 const MAX_EVIDENCE = 16
 

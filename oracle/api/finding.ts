@@ -2,7 +2,7 @@
 import { fromBigInt, show } from '../../src/core/zxid.js'
 import type { Value } from './scenario.js'
 import { isList } from './scenario.js'
-import { pluralize } from '../../src/service/format.js'
+import { pluralize } from '../../src/text/quantities.js'
 
 /** The start of the topics for the fields of a stat. */
 export const STAT = 'stat.'

@@ -1,6 +1,6 @@
 /** Summarizes an API test, and converts it to the results that the other renderers take. */
 import type { Remark } from '../../simulation/reports/columns.js'
-import { pluralize } from '../../src/service/format.js'
+import { pluralize } from '../../src/text/quantities.js'
 import { plainLine } from '../../src/wire/plain-text.js'
 import type { Assessment } from '../api/assessment.js'
 import type { Difference, NotChecked, Outcome, ScenarioResult } from '../api/result.js'

@@ -8,7 +8,7 @@ import { findingsOf, headline, outcomeOf } from './results.js'
 import { sanitizeResult } from './sanitize.js'
 import type { ClauseDescriptions } from './descriptions.js'
 import { NO_DESCRIPTIONS, describeId } from './descriptions.js'
-import { pluralize } from '../../src/service/format.js'
+import { pluralize } from '../../src/text/quantities.js'
 
 export interface TextOptions {
   /** Whether to include the coverage of inconclusive verdicts. Consistent verdicts always include it. */

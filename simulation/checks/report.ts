@@ -11,7 +11,7 @@ import type { Run } from './schedule.js'
 import { runSchedule } from './schedule.js'
 import { renderNarrative } from '../world/reports/narrative.js'
 import type { Violation } from '../world/state.js'
-import { pluralize } from '../../src/service/format.js'
+import { pluralize } from '../../src/text/quantities.js'
 
 /** Returns a JSON replay token with the run's options and commands. */
 export const tokenOf = (options: WorldOptions, commands: readonly Command[]): string =>

@@ -1,6 +1,6 @@
 /** The bounds that make the state space finite. */
 import type { ServerId } from '../../src/core/configuration.js'
-import { pluralize } from '../../src/service/format.js'
+import { pluralize } from '../../src/text/quantities.js'
 
 /** The specification's tables have room for every epoch that the bounds allow, so more elections make each step slow. */
 export const MAX_ELECTIONS = 15

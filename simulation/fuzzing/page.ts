@@ -7,7 +7,7 @@ import type { RunReport } from '../checks/report.js'
 import { showVerdict } from '../checks/report.js'
 import { shownItems } from '../world/reports/diagram.js'
 import type { JournalItem } from '../world/reports/journal.js'
-import { pluralize } from '../../src/service/format.js'
+import { pluralize } from '../../src/text/quantities.js'
 
 /** Returns the HTML report of a run. `notes` are extra lines below the verdict. `settings` follow the summary. */
 export const renderPage = (

@@ -1,7 +1,8 @@
 /** Explains a run to the author of an application: what each client did, what still waits, and the final tree. */
 import type { JsonWritable } from '../../src/client/api/json.js'
 import { withJson } from '../../src/client/api/json.js'
-import { alignColumns, pluralize } from '../../src/service/format.js'
+import { alignColumns } from '../../src/text/tables.js'
+import { pluralize } from '../../src/text/quantities.js'
 import { isLocal } from '../../src/service/path.js'
 import type { SessionId } from '../../src/service/session.js'
 import * as SortedMaps from '../../src/service/sorted-map.js'

@@ -9,7 +9,7 @@ import { addWatchMode, watcherType } from '../../src/service/watcher-type.js'
 import type { RawRequest } from './raw-request.js'
 import { requestOfRaw } from './raw-request.js'
 import { showRequest } from './reports/show-request.js'
-import { pluralize } from '../../src/service/format.js'
+import { pluralize } from '../../src/text/quantities.js'
 
 export type ClientAction =
   | {

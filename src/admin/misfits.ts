@@ -9,7 +9,7 @@ import type { Database } from '../service/database.js'
 import { capacityFor } from '../service/footprint.js'
 import * as SortedMaps from '../service/sorted-map.js'
 import { REAPER } from '../service/stat.js'
-import { pluralize } from '../service/format.js'
+import { pluralize } from '../text/quantities.js'
 
 export interface Misfit {
   /** A key of `RESOURCES`. A newer release may report others. */

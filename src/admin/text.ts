@@ -1,7 +1,7 @@
 /** Formats numbers as Apache ZooKeeper does, and splits long responses into chunks. */
 import { plainLines } from '../wire/plain-text.js'
 import { limits } from '../configuration/limits.js'
-import { pluralize } from '../service/format.js'
+import { pluralize } from '../text/quantities.js'
 
 /** Formats a number with one to four decimal places, such as `0.0` or `3.6667`. */
 export const showDecimal = (value: number): string => {

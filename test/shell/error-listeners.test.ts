@@ -18,7 +18,7 @@ const SOURCE_PATHS = [
   'tools/cli/start',
   'tools/cli/commands/start.ts',
   'tools/cli/main.ts',
-  'tools/cli/output.ts',
+  'tools/cli/standard-streams.ts',
   'tools/cli/serve.ts',
   'tools/cli/environment-scripts.ts',
 ]
@@ -93,7 +93,7 @@ const TABLE: Readonly<Record<string, Entry>> = {
   'tools/cli/serve.ts': { makers: 1, listens: [] },
   'tools/cli/commands/start.ts': { makers: 1, listens: [] },
   'tools/cli/main.ts': { makers: 0, listens: [/^guardStandardStreams\(\)/m] },
-  'tools/cli/output.ts': { makers: 1, listens: [/stdout\.on\('error'/, /stderr\.on\('error'/] },
+  'tools/cli/standard-streams.ts': { makers: 1, listens: [/stdout\.on\('error'/, /stderr\.on\('error'/] },
   'src/client/shell/four-letter.ts': { makers: 1, listens: [/\.on\('error'/] },
 }
 

@@ -6,7 +6,7 @@ import { readLine } from './line.js'
 import type { Job, LoadOutcome, LoadReport, Turn } from './load/job.js'
 import { loadReport } from './load/job.js'
 import type { BenchOptions } from './options.js'
-import { showCount } from '../../src/service/format.js'
+import { showCount } from '../../src/text/quantities.js'
 
 /** The time for opening or closing sessions, and the extra time of a turn for draining outstanding requests. */
 const GRACE_MS = 60_000

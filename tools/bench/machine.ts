@@ -1,6 +1,6 @@
 /** Describes the machine that runs the benchmark. */
 import { cpus, platform, release, totalmem } from 'node:os'
-import { pluralize } from '../../src/service/format.js'
+import { pluralize } from '../../src/text/quantities.js'
 
 export interface Machine {
   readonly date: string

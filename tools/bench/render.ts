@@ -7,7 +7,7 @@ import type { Phase } from './options.js'
 import { cachedLeavesOf, steadySecondsOf, watchersOf, watchesPerClientOf } from './options.js'
 import type { BenchReport } from './run.js'
 import { renderMarkdown, renderText } from './table.js'
-import { pluralize, showCount } from '../../src/service/format.js'
+import { pluralize, showCount } from '../../src/text/quantities.js'
 
 /** The command-line options that are printed with the results. */
 export interface BenchSetting {

@@ -2,7 +2,7 @@
 import type { MetricName, Samples } from './metric.js'
 import { classifyRatio, METRIC_NAMES, METRICS } from './metric.js'
 import { median, pairedRatios, percentile } from './statistics.js'
-import { alignColumns, markdownTable } from '../../src/service/format.js'
+import { alignColumns, markdownTable } from '../../src/text/tables.js'
 
 export interface Comparison {
   readonly ours: Samples

@@ -8,7 +8,7 @@ import { isError, OPEN, ZooKeeperError } from '../../src/client/node/index.js'
 import { InputError } from '../../src/host/small-file.js'
 import type { StoredNode } from './node-line.js'
 import { readNodeLine } from './node-line.js'
-import { pluralize } from '../../src/service/format.js'
+import { pluralize } from '../../src/text/quantities.js'
 
 /** The input is malformed or incomplete. */
 export class InvalidDump extends InputError {}

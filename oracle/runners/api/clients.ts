@@ -14,7 +14,7 @@ import { meaningOf } from '../../history/errors.js'
 import type { HistoryEvent } from '../../history/event.js'
 import type { Round, Target } from './round.js'
 import { recordRound } from './round.js'
-import { pluralize } from '../../../src/service/format.js'
+import { pluralize } from '../../../src/text/quantities.js'
 
 export interface ClientsOptions extends Limitations {
   readonly seed: number

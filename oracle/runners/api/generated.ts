@@ -18,7 +18,7 @@ import type { Transcript } from '../../api/transcript.js'
 import type { PlayOptions } from './play-all.js'
 import { playAll } from './play-all.js'
 import type { Target } from './round.js'
-import { pluralize } from '../../../src/service/format.js'
+import { pluralize } from '../../../src/text/quantities.js'
 
 export interface GeneratedOptions extends Pick<PlayOptions, 'stop' | 'limits'> {
   readonly seed: number

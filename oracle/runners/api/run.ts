@@ -15,7 +15,7 @@ import { findObstacle } from './play-all.js'
 import type { Target } from './round.js'
 import type { ScenariosResult } from './scenarios.js'
 import { probe, ScenarioRun } from './scenarios.js'
-import { pluralize } from '../../../src/service/format.js'
+import { pluralize } from '../../../src/text/quantities.js'
 
 export interface ApiTestOptions extends Pick<ClientsOptions, 'seed' | 'rounds' | 'timeoutMs' | 'onHistory' | 'stop'> {
   /** The scenarios to run. The name CLIENTS selects the concurrent clients. */

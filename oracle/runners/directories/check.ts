@@ -17,7 +17,7 @@ import type { DirectoryScan } from './scan.js'
 import { readEntries, scanDirectory } from './scan.js'
 import type { RebuiltState, States } from './states.js'
 import { byPoint, rebuildStates } from './states.js'
-import { pluralize } from '../../../src/service/format.js'
+import { pluralize } from '../../../src/text/quantities.js'
 
 export interface DirectoryOptions {
   /** The voters, all with equal weight. Defaults to the configuration found in the directories. */

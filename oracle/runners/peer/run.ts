@@ -7,7 +7,7 @@ import { scenarioNames } from './scenarios/scenarios.js'
 import { SUBJECT } from './scenarios/harness.js'
 import { runWithFaults } from './fault-run.js'
 import type { PeerTestOutcome, PeerTestOptions } from './options.js'
-import { pluralize } from '../../../src/service/format.js'
+import { pluralize } from '../../../src/text/quantities.js'
 
 /**
  * Runs the plan. Resolves after stopping all server processes. A phase that finds a violation is the last one. An

@@ -9,7 +9,7 @@ import type { CheckResult } from '../../report/results.js'
 import { simplerSequences } from './scenarios/generator.js'
 import type { ScenarioResult } from './scenarios/run.js'
 import { findingOf, runScenario } from './scenarios/run.js'
-import { pluralize } from '../../../src/service/format.js'
+import { pluralize } from '../../../src/text/quantities.js'
 
 interface Shrinking {
   readonly settings: PeerTestOptions

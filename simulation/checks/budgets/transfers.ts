@@ -14,7 +14,7 @@ import type { Server } from '../../../src/server/state.js'
 import { firstIndex } from '../../../model/consistency/lists.js'
 import type { ObservedStep } from './activity.js'
 import type { Context } from './context.js'
-import { pluralize } from '../../../src/service/format.js'
+import { pluralize } from '../../../src/text/quantities.js'
 
 /** Checks one step against the limits on synchronization traffic, committed window size and snapshot frequency. */
 export const checkTransfers = (context: Context, step: ObservedStep, config: ServerConfig): void => {

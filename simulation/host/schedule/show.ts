@@ -1,6 +1,6 @@
 /** Describes commands and settings in reports. */
 import type { ServerId } from '../../../src/core/configuration.js'
-import { pluralize } from '../../../src/service/format.js'
+import { pluralize } from '../../../src/text/quantities.js'
 import { showCommand } from '../../world/command.js'
 import {
   type Colleague,

@@ -1,7 +1,7 @@
 /** Summarizes a run as a numbered narrative of at most twenty lines. */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { JournalItem, Weight } from './journal.js'
-import { pluralize } from '../../../src/service/format.js'
+import { pluralize } from '../../../src/text/quantities.js'
 
 const MAX_LINES = 20
 /** The number of initial lines to keep when the middle of a long narrative is omitted. */

@@ -4,7 +4,7 @@ import type { Limits } from '../../configuration/limits.js'
 import type { LogLine } from '../../server/log-event.js'
 import { type Ending, lineOf, REASONS } from '../../server/reason.js'
 import { DROPPED_EVENTS, type Log, logAtLevel } from './log.js'
-import { pluralize } from '../../service/format.js'
+import { pluralize } from '../../text/quantities.js'
 
 /** The log of a running server. */
 export interface EndingLog extends Log {

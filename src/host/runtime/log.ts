@@ -1,5 +1,5 @@
 import type { EventAt, LogLevel } from '../../server/log-event.js'
-import { pluralize } from '../../service/format.js'
+import { pluralize } from '../../text/quantities.js'
 
 /** A server's logger. Each line has a message and a stable event name. */
 export type Log = { readonly [L in LogLevel]: (text: string, event: EventAt<L>) => void }

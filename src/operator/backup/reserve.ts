@@ -1,7 +1,7 @@
 /** Keeps a backup from using the space that a server on the same disk needs. */
 import type { File } from '../../host/file-system.js'
 import type { Files, Space } from '../../host/host.js'
-import { showBytes } from '../../service/format.js'
+import { showBytes } from '../../text/quantities.js'
 import { BackupError } from './failure.js'
 
 /** The room for a server's logs is this share of the file system, up to a limit. */

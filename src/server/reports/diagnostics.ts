@@ -25,7 +25,7 @@ import type { Reason } from '../reason.js'
 import type { TrackedSession } from '../sessions/tracker.js'
 import type { FullView } from '../state.js'
 import { waitingFor } from './waiting.js'
-import { pluralize } from '../../service/format.js'
+import { pluralize } from '../../text/quantities.js'
 
 /** One step of the core. The core states no reasons, so they are derived from its input and its clauses. */
 interface Transition {

@@ -19,7 +19,7 @@ import type { Log } from '../../host/runtime/log.js'
 import { rateLimitLog } from '../../host/runtime/log-limit.js'
 import { plainLine } from '../../wire/plain-text.js'
 import { lineWriter, type WriteLine } from './standard-streams.js'
-import { pluralize } from '../../service/format.js'
+import { pluralize } from '../../text/quantities.js'
 
 const logRecord = t.type({ level: t.string, time: t.string, event: t.string, msg: t.string })
 

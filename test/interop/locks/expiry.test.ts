@@ -4,7 +4,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, it } from 'vitest'
-import { alignColumns } from '../../../src/service/format.js'
+import { alignColumns } from '../../../src/text/tables.js'
 import { connect, nameOf } from '../../support/client.js'
 import type { Ensemble } from '../../support/ensemble.js'
 import { makeEnsemble, SAMPLE_TIMING } from '../../support/ensemble.js'

@@ -15,15 +15,8 @@ import { renderText } from '../../../oracle/report/text.js'
 import type { Verdict } from '../../../oracle/verdict.js'
 import { inconclusive } from '../../../oracle/verdict.js'
 import { EXIT } from '../exit-code.js'
-import {
-  STANDARD_OUTPUT,
-  appendOutput,
-  reportUsageError,
-  printReport,
-  printText,
-  checkWritable,
-  writeOut,
-} from '../output.js'
+import { appendOutput, checkWritable, STANDARD_OUTPUT, writeOut } from '../file-options.js'
+import { printReport, printText, reportUsageError } from '../output.js'
 import { readClauseDescriptions } from '../clauses/clause-descriptions.js'
 
 export interface ReportFlags {

@@ -11,7 +11,7 @@ import { printText } from '../output.js'
 import { dump, writeLines } from '../../transfer/dump.js'
 import type { AddTransfer, Target } from './transfer.js'
 import { transfer } from './transfer.js'
-import { pluralize } from '../../../src/service/format.js'
+import { pluralize } from '../../../src/text/quantities.js'
 
 interface DumpFlags {
   readonly omitAcls?: true

@@ -8,14 +8,15 @@ import { statSync } from 'node:fs'
 import { showName } from './show.js'
 import { withExample } from '../command.js'
 import { EXIT } from '../exit-code.js'
-import { reportUsageError, printText, STANDARD_OUTPUT, checkReadable } from '../output.js'
+import { printText, reportUsageError } from '../output.js'
+import { checkReadable, STANDARD_OUTPUT } from '../file-options.js'
 import type { LoadCounts } from '../../transfer/load.js'
 import { load, readNodes } from '../../transfer/load.js'
 import { MAX_NODE_LINE_BYTES } from '../../transfer/node-line.js'
 import type { AddTransfer, Target } from './transfer.js'
 import { transfer } from './transfer.js'
 import { linesUntil } from './input.js'
-import { pluralize } from '../../../src/service/format.js'
+import { pluralize } from '../../../src/text/quantities.js'
 
 interface LoadFlags {
   readonly overwrite?: true

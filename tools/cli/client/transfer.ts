@@ -9,7 +9,7 @@ import { stopOnSignal } from '../command.js'
 import { reportError } from '../output.js'
 import { DumpFailure } from '../../transfer/dump.js'
 import { InputError } from '../../../src/host/small-file.js'
-import { pluralize } from '../../../src/service/format.js'
+import { pluralize } from '../../../src/text/quantities.js'
 
 /** The ensemble to connect to, and the settings of the session. */
 export interface Target {

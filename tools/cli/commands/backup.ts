@@ -22,7 +22,7 @@ import { historyIdIn } from '../../../src/server/peers/history-id.js'
 import { parsePort } from '../../../src/service/configuration/host.js'
 import { isUrl, parseTypedAddress } from '../../../src/service/configuration/typed-address.js'
 import { nodeCount } from '../../../src/service/database.js'
-import { pluralize } from '../../../src/service/format.js'
+import { pluralize } from '../../../src/text/quantities.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
 import { compressionOf } from '../../../src/storage/compression.js'
 import { privateFileSystem } from '../../../src/storage/node/file-system.js'
@@ -33,14 +33,8 @@ import { credentialsOf, dialOf, withAuth, withTls } from '../client/credentials.
 import type { AddCommand } from '../command.js'
 import { integerBetween, withExample } from '../command.js'
 import { EXIT } from '../exit-code.js'
-import {
-  reportError,
-  reportUsageError,
-  checkNoOverwrite,
-  printResult,
-  STANDARD_OUTPUT,
-  checkWritable,
-} from '../output.js'
+import { printResult, reportError, reportUsageError } from '../output.js'
+import { checkNoOverwrite, checkWritable, STANDARD_OUTPUT } from '../file-options.js'
 import { reportInterruption, runTask } from '../task.js'
 
 interface Flags extends AccessFlags {

@@ -21,7 +21,8 @@ import { EXIT } from '../exit-code.js'
 import { zabCommand } from '../invocation.js'
 import { shellQuote } from '../../../src/configuration/shell-quote.js'
 import type { JsonFlag } from '../output.js'
-import { reportError, reportUsageError, printResult, printText, checkReadable } from '../output.js'
+import { printResult, printText, reportError, reportUsageError } from '../output.js'
+import { checkReadable } from '../file-options.js'
 import { reportInterruption, runTask } from '../task.js'
 
 interface Flags extends JsonFlag, RestoreOptions {

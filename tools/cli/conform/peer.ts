@@ -31,7 +31,7 @@ import { zabCommand } from '../invocation.js'
 import { makeProgressLine, type ProgressLine } from '../progress-line.js'
 import { showError } from '../../../src/service/configuration/error.js'
 import { reservePorts } from '../../../oracle/runners/launcher/ports.js'
-import { pluralize } from '../../../src/service/format.js'
+import { pluralize } from '../../../src/text/quantities.js'
 
 export interface PeerTestFlags extends ReportFlags {
   readonly server: string

@@ -21,7 +21,7 @@ import { linesWithoutClauses } from '../../../simulation/refinement/violation.js
 import { DEFINITIONS } from '../../../oracle/node/properties.js'
 import type { ClauseId } from '../../../src/core/clause.js'
 import { zabCommand } from '../invocation.js'
-import { pluralize } from '../../../src/service/format.js'
+import { pluralize } from '../../../src/text/quantities.js'
 
 export interface Failure extends Shrinking {
   readonly account: RunReport

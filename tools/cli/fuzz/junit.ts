@@ -4,7 +4,7 @@ import { renderJunit as render } from '../../../simulation/reports/junit.js'
 import type { CampaignSummary } from '../../../simulation/fuzzing/fuzz.js'
 import type { Failure } from './failure.js'
 import { violatedIdOf, renderFailure, replayCommandOf, describeViolation } from './failure.js'
-import { pluralize } from '../../../src/service/format.js'
+import { pluralize } from '../../../src/text/quantities.js'
 
 /** Returns XML with one test for the campaign and one per coverage probe. Unreached probes count as skipped. */
 export const renderJunit = (summary: CampaignSummary, failure: Failure | undefined): string => {

@@ -6,7 +6,8 @@ import { notesOf, renderFailure, replayCommandOf, settingsOf } from './failure.j
 import type { FuzzFlags } from './flags.js'
 import { stepSummary } from './github.js'
 import { renderJunit } from './junit.js'
-import { STANDARD_OUTPUT, appendOutput, printReport, printText, checkWritable, writeOut } from '../output.js'
+import { appendOutput, checkWritable, STANDARD_OUTPUT, writeOut } from '../file-options.js'
+import { printReport, printText } from '../output.js'
 import type { FuzzSummary } from './stage.js'
 import { renderSummary, summaryToJson } from './summary.js'
 

@@ -4,7 +4,7 @@ import { type ExistingEnsemble, placeOf, serverIn } from '../../../src/operator/
 import type { Progress } from '../../../src/operator/members/change-members.js'
 import type { ChangeStep } from '../../../src/operator/members/next-step.js'
 import { nameOf } from '../../../src/operator/members/refusal.js'
-import { showDuration } from '../../../src/service/format.js'
+import { showDuration } from '../../../src/text/quantities.js'
 import { showInstallation } from '../init/report.js'
 import { zabCommand } from '../invocation.js'
 import { makeProgressLine, type Output } from '../progress-line.js'

@@ -25,7 +25,7 @@ import { DEFAULT_CLIENT_PORT, planEnsemble } from '../../local/layout.js'
 import { makeEnsembleId, makeSessionSecret, makeSuperuser } from '../../../src/operator/folders/secrets.js'
 import type { SuperviseOptions } from './supervise.js'
 import { Supervisor } from './supervise.js'
-import { pluralize } from '../../../src/service/format.js'
+import { pluralize } from '../../../src/text/quantities.js'
 import { EXIT } from '../exit-code.js'
 
 interface EnsembleOptions extends SuperviseOptions {

@@ -1,5 +1,5 @@
 /** Displays an ensemble's status as a live table, as log lines or as JSON lines. */
-import { alignColumns } from '../../../src/service/format.js'
+import { alignColumns } from '../../../src/text/tables.js'
 import { plainLine, plainLines } from '../../../src/wire/plain-text.js'
 import type { Output } from '../progress-line.js'
 import type { Status } from './status.js'

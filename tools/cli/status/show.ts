@@ -3,7 +3,7 @@ import { serversOf } from '../../../src/server/reason.js'
 import { plainLine } from '../../../src/wire/plain-text.js'
 import { type Finding, splitRemedy } from '../../../src/operator/survey/findings.js'
 import type { Row, Verdict } from '../../../src/operator/survey/verdict.js'
-import { alignColumns } from '../../../src/service/format.js'
+import { alignColumns } from '../../../src/text/tables.js'
 
 const COLUMNS = ['id', 'address', 'role', 'ready', 'zxid', 'version'] as const
 

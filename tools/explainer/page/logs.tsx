@@ -5,7 +5,7 @@ import { showStanding } from '../stage/draw-stage.js'
 import { showTimeout } from '../stage/draw-timeouts.js'
 import { LOOKS, entryOf, shownZxids } from '../stage/entries.js'
 import type { Moment } from '../stage/narration.js'
-import { pluralize } from '../../../src/service/format.js'
+import { pluralize } from '../../../src/text/quantities.js'
 
 interface Properties {
   readonly moment: Moment

@@ -1,6 +1,6 @@
 /** The panel that shows the shortest counterexample for a museum bug. */
 import { Collapsible } from './collapsible.js'
-import { pluralize } from '../../../src/service/format.js'
+import { pluralize } from '../../../src/text/quantities.js'
 
 const files = import.meta.glob<string>('../../../simulation/museum/shortest/*.txt', {
   query: '?raw',

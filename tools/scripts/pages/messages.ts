@@ -1,7 +1,7 @@
 /** Builds the message table in docs/zab-in-one-page.md from the core's message types. */
 import type { ClauseId } from '../../../src/core/clause.js'
 import type { LeaderMessage, LearnerMessage } from '../../../src/core/message.js'
-import { markdownTable } from '../../../src/service/format.js'
+import { markdownTable } from '../../../src/text/tables.js'
 
 interface MessageRow {
   /** The name in the paper, if it differs. */

@@ -16,7 +16,7 @@ import type { Scenario, ScenarioName } from './scenarios.js'
 import { SCENARIOS } from './scenarios.js'
 import type { HarnessOptions } from './harness.js'
 import { ScenarioHarness } from './harness.js'
-import { pluralize } from '../../../../src/service/format.js'
+import { pluralize } from '../../../../src/text/quantities.js'
 
 export interface ScenarioOptions extends HarnessOptions {
   readonly seed: number

@@ -10,7 +10,7 @@ import { isCrossSite } from './guard.js'
 import type { HttpResponse, HttpRequest } from './http-port.js'
 import { text } from './http-port.js'
 import { type Authenticate, checkSuperuser } from './superuser.js'
-import { pluralize } from '../../../service/format.js'
+import { pluralize } from '../../../text/quantities.js'
 
 export interface AdminServerHost {
   readonly server: AdminTarget

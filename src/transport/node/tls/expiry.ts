@@ -6,7 +6,7 @@ import type { Log } from '../../../host/runtime/log.js'
 import { nextUpdateOf, showSubject } from './names.js'
 import { readPem } from './pem.js'
 import type { TlsSettings } from '../../../configuration/tls-settings.js'
-import { pluralize } from '../../../service/format.js'
+import { pluralize } from '../../../text/quantities.js'
 
 const DAY_MS = 86_400_000
 /** The alert ZabCertificateExpiring has the same threshold. */

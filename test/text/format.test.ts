@@ -1,6 +1,7 @@
 /** Tests the formatting of counts, sizes, durations and tables. */
 import { expect, it } from 'vitest'
-import { alignColumns, markdownTable, pluralize, showBytes, showCount, showDuration } from '../../src/service/format.js'
+import { alignColumns, markdownTable } from '../../src/text/tables.js'
+import { pluralize, showBytes, showCount, showDuration } from '../../src/text/quantities.js'
 
 it('separates thousands and picks the singular only for 1', () => {
   expect([0, 999.6, 1_234_567].map(showCount)).toEqual(['0', '1,000', '1,234,567'])

@@ -1,4 +1,4 @@
-/** Formats counts, sizes, durations and tables for people. The output does not depend on the locale. */
+/** Formats counts, sizes and durations for people. The output does not depend on the locale. */
 
 /** Rounds to an integer and separates thousands, as in `1,234,567`. */
 export const showCount = (count: number): string => Math.round(count).toLocaleString('en-US')
@@ -25,27 +25,4 @@ export const showDuration = (ms: number): string => {
   if (minutes < 60) return `${minutes} min`
   const hours = Math.floor(minutes / 60)
   return hours < 48 ? `${hours} h ${minutes % 60} min` : `${Math.floor(hours / 24)} days`
-}
-
-type Row = readonly string[]
-
-/**
- * Aligns cells in columns that are two spaces apart, and returns one line per row.
- *
- * @param alignment one letter per column: `l` aligns to the left, and `r` to the right
- */
-export const alignColumns = (alignment: string, rows: readonly Row[]): readonly string[] => {
-  const widths = [...alignment].map((_, column) =>
-    rows.reduce((widest, row) => Math.max(widest, row[column]?.length ?? 0), 0),
-  )
-  const pad = (cell: string, column: number): string =>
-    alignment[column] === 'r' ? cell.padStart(widths[column] ?? 0) : cell.padEnd(widths[column] ?? 0)
-  return rows.map((row) => row.map(pad).join('  ').trimEnd())
-}
-
-/** Formats a Markdown table. `alignment` is as in {@link alignColumns}, and defaults to the left. */
-export const markdownTable = (head: Row, rows: readonly Row[], alignment = ''): string => {
-  const line = (cells: Row): string => `| ${cells.join(' | ')} |`
-  const rule = head.map((_, column) => (alignment[column] === 'r' ? '---:|' : '---|')).join('')
-  return [line(head), `|${rule}`, ...rows.map(line)].join('\n')
 }
