@@ -69,6 +69,7 @@ const SHELL_PACKAGES = [
   'commander',
   'fast-check',
   'hysnappy',
+  'marked',
   'pino',
   'pkijs',
   'reflect-metadata',
