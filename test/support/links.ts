@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { INLINE } from '../../tools/explainer/documentation.js'
-import { declarationsIn } from '../../tools/scripts/pages/declarations.js'
+import { declarationsIn } from '../../tools/build/declarations.js'
 import { anchorOf } from '../../tools/scripts/pages/references.js'
 import { ROOT } from './server-process.js'
 

@@ -3,7 +3,7 @@ import { range } from 'fp-ts/lib/ReadonlyNonEmptyArray.js'
 import { groupBy } from '../../../model/consistency/lists.js'
 import type { SourceText } from '../../../spec/clauses/parse.js'
 import { CODE_HEADING } from '../../../spec/clauses/parse.js'
-import { declarationsIn } from './declarations.js'
+import { declarationsIn } from '../../build/declarations.js'
 
 /** One mention of a clause in the code. `name` is undefined in the comment at the top of a file. */
 interface Citation {

@@ -6,7 +6,7 @@ import type { DecorationItem } from 'shiki'
 import { bundledLanguages, codeToHtml } from 'shiki'
 import { escapeText } from '../../../simulation/reports/markup.js'
 import { makeDirectorySync } from '../../../oracle/runners/make-directory.js'
-import { declarationsIn } from '../pages/declarations.js'
+import { declarationsIn } from '../../build/declarations.js'
 import { citationsIn } from './citations.js'
 
 export const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
