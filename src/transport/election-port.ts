@@ -135,10 +135,6 @@ export class ElectionPort {
     if (peer?.isIdle === true) this.dial(peer)
   }
 
-  hasLink(member: ServerId): boolean {
-    return (this.peers.get(member)?.links.size ?? 0) > 0
-  }
-
   /** Stops repeating the messages sent so far. */
   forgetMessages(): void {
     for (const peer of this.peers.values()) peer.latestMessage = peer.awaitedSinceMs = undefined

@@ -22,7 +22,7 @@ export interface PathTesterOptions
   extends Pick<ConnectionOptions, 'limits' | 'turn'>,
     Pick<PeerAdmissionOptions, 'lookup' | 'self' | 'transport'> {
   readonly addresses: (port: 'quorumPort' | 'electionPort') => AddressesOf
-  readonly links: Pick<ElectionPort, 'ensureLink' | 'hasLink'>
+  readonly links: Pick<ElectionPort, 'ensureLink'>
   readonly server: () => Server
   readonly log: EndingLog
 }
@@ -36,7 +36,6 @@ class Path {
   equalVerdicts = 0
   /** The time of the next test. It is Infinity while a test runs. */
   dueAtMs = 0
-  hasResponded = false
   /** While the path is broken, the time of the next warning. */
   warnAtMs: number | undefined
   hasWarned = false
@@ -84,8 +83,7 @@ export class PathTester {
     if (election === undefined || quorum === undefined) return
     path.dueAtMs = Infinity
     const first = await this.tryPort(election, encodePathTest(self))
-    if (first.kind === 'Responded') path.hasResponded = true
-    const isApache = first.kind === 'Closed' && this.mayIgnoreTests(member, path)
+    const isApache = first.kind === 'Closed' && mayBeApache(server(), member)
     let verdict = verdictOf(member, `election port ${showAddress(election)}`, first, isApache ? 'Closed' : undefined)
     if (!this.isActive()) return void (path.dueAtMs = 0)
     if (verdict.state === 'Works' && shouldTestQuorumPort(server(), member, isApache)) {
@@ -99,15 +97,6 @@ export class PathTester {
     const confirmedMs = isApache ? limits.pathLogMs : usualMs
     path.dueAtMs = performance.now() + (isConfirmed ? confirmedMs : limits.intervalMs)
     if (!this.isStopped) this.record(member, path, verdict)
-  }
-
-  /**
-   * A member that rejects this server's certificate also closes without a response. But if it has kept a link and has never
-   * responded, it admits this server. It runs Apache ZooKeeper, or an older build that is tested in the same way.
-   */
-  private mayIgnoreTests(member: ServerId, { hasResponded }: Path): boolean {
-    const { links, server } = this.options
-    return mayBeApache(server(), member) || (!hasResponded && links.hasLink(member))
   }
 
   /** The first warning needs a second failure some seconds later, so that a quick restart causes none. */

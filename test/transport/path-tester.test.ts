@@ -49,7 +49,7 @@ const PORTS = { electionPort: 3888, quorumPort: 2888 }
 const voter: Server = { ...initial(configOf({ participants: 2 }, 1)), service: { kind: 'Leader', epoch: 1 } }
 const besideApache: Server = { ...voter, knownPeers: { ...voter.knownPeers, otherImplementations: [2] } }
 
-const HEALTHY = { server: voter, hosts: ['two'], hasLink: false, election: responds('Admitted'), quorum: accepts }
+const HEALTHY = { server: voter, hosts: ['two'], election: responds('Admitted'), quorum: accepts }
 
 /** Starts the tester of server 1, whose only peer is server 2. A test may change `world` at any time. */
 const setup = (changes: Partial<typeof HEALTHY> = {}) => {
@@ -75,7 +75,7 @@ const setup = (changes: Partial<typeof HEALTHY> = {}) => {
       )
       return socket
     }),
-    links: { ensureLink, hasLink: () => world.hasLink },
+    links: { ensureLink },
     log,
   })
   /** Polls once per second, and returns the state of the path afterwards. */
@@ -105,12 +105,12 @@ it.for<readonly [string, string, Partial<typeof HEALTHY>, ...Value[]]>([
   ['has an unknown name', 'Unresolved', { hosts: ['unknown'] }, 'unknown:3888', 'ENOTFOUND'],
   ['is behind a firewall', 'Unreachable', { election: drops }, 'two:3888', 'handshake_timeout'],
   ['has no route', 'Unreachable', { election: (socket) => socket.disconnect('EHOSTUNREACH') }, 'EHOSTUNREACH'],
-  ['is down', 'Unreachable', { election: refuses, hasLink: true }, 'two:3888', 'ECONNREFUSED'],
+  ['is down', 'Unreachable', { election: refuses }, 'two:3888', 'ECONNREFUSED'],
   ['hangs', 'Unreachable', { election: accepts }, 'handshake_timeout', limits.timeoutMs],
   ['speaks another protocol', 'Unreachable', { election: sends(Buffer.from('HTTP/1.1 400')) }, 'protocol_error'],
   ['was replaced by another server', 'Unreachable', { election: responds('Admitted', 7) }, 7],
   ['has no quorum port', 'Unreachable', { quorum: refuses }, 'two:2888', 'ECONNREFUSED'],
-  ['fails the TLS handshake', 'Refused', { election: failsTls, hasLink: true }, 'bad certificate'],
+  ['fails the TLS handshake', 'Refused', { election: failsTls }, 'bad certificate'],
   ['closes the connection', 'Refused', { election: closes }, 'closed_by_peer'],
   ['rejects the certificate', 'Refused', { election: responds('Refused') }, 'two:3888'],
   ['does not list this server', 'NotMember', { election: responds('NotMember') }, 'two:3888'],
@@ -121,18 +121,8 @@ it.for<readonly [string, string, Partial<typeof HEALTHY>, ...Value[]]>([
   expect([ensureLink.mock.calls, log.events]).toEqual([[], []])
 })
 
-it.each([
-  ['is known to run Apache ZooKeeper', { server: besideApache }],
-  ['has kept a link', { hasLink: true }],
-])('expects neither a response nor a quorum port from a member that %s', async (_, changes) => {
-  expect(await setup({ ...changes, election: closes, quorum: refuses }).run(1)).toBe('Works')
-})
-
-it('expects a response from a member that has responded before', async () => {
-  const { run, world } = setup({ hasLink: true })
-  await run(1)
-  world.election = closes
-  expect(await run(10)).toBe('Refused')
+it('expects neither a response nor a quorum port from Apache ZooKeeper', async () => {
+  expect(await setup({ server: besideApache, election: closes, quorum: refuses }).run(1)).toBe('Works')
 })
 
 it('leaves the quorum port of an Apache ZooKeeper leader alone', async () => {

@@ -26,7 +26,7 @@ export interface Statement {
   /** The committed configuration, and then any pending one. */
   readonly configurations?: readonly Configuration[]
   readonly load?: Load | undefined
-  /** Apache ZooKeeper and older builds send no report. */
+  /** Apache ZooKeeper sends no report. */
   readonly report?: Report
 }
 
