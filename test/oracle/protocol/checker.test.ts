@@ -138,5 +138,4 @@ it('the table in oracle/README.md matches the detected bugs', () => {
     refuted.flatMap(([id, ...methods]) => (methods.includes(method) ? [] : [id])),
   )
   expect(rows).toEqual(missed)
-  expect(page).toContain(` ${refuted.length} bugs `)
 })

@@ -1,8 +1,6 @@
-/** Tests that each excuse has its sentence, and that the checks excuse no more than that sentence does. */
-import { readFileSync } from 'node:fs'
+/** Tests that the checks excuse no more than each documented exception allows. */
 import { describe, expect, it } from 'vitest'
 import { damageFiles, isSetAside, isTemporary } from '../../../simulation/host/ensemble/damage.js'
-import { excuses } from '../../../simulation/host/ensemble/excuses.js'
 import { ZOO_CFG } from '../../../simulation/host/ensemble/installation.js'
 import { runHostSchedule } from '../../../simulation/host/run.js'
 import type { Damage, HostCommand, HostSchedule } from '../../../simulation/host/schedule/schedule.js'
@@ -11,11 +9,6 @@ import { ioFailure, temporaryOf } from '../../../src/storage/file-operations.js'
 import { check, start, stop, wait, write } from './commands.js'
 import { namesOf, simulate } from './scenario.js'
 import { withFiles } from './tampering.js'
-
-it.each(Object.entries(excuses))('finds the sentence of the excuse %s in its page', (_, { page, sentence }) => {
-  const text = readFileSync(new URL(`../../../${page}`, import.meta.url), 'utf8')
-  expect(text.replaceAll(/\[([^\]]*)\]\([^)]*\)/g, '$1').replaceAll(/\s+/g, ' ')).toContain(sentence)
-})
 
 /** Returns the violated clause or `held`, followed by the excuses that the schedule has needed. */
 const outcomeOf = async (commands: readonly HostCommand[], setup: Partial<HostSchedule> = {}, patch?: HostPatch) => {

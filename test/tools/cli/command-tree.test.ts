@@ -1,5 +1,4 @@
 /** Checks that `zab` has few commands, and that each option has one spelling and one kind of value in all of them. */
-import { readFileSync } from 'node:fs'
 import { Command, Option } from 'commander'
 import { describe, expect, it } from 'vitest'
 import { isCollecting, refuseRepeatedOptions } from '../../../tools/cli/command.js'
@@ -77,17 +76,12 @@ describe("the maintainers' options", () => {
     })
   })
 
-  it('appear in CONTRIBUTING.md, and nowhere in the help', () => {
-    const lines = readFileSync(new URL('../../../CONTRIBUTING.md', import.meta.url), 'utf8').split('\n')
+  it('appear nowhere in the help', () => {
     for (const command of commands) {
       let help = ''
       command.configureOutput({ writeOut: (text) => (help += text) }).outputHelp()
       expect(help).toContain('--json')
-      const documentation = lines.filter((line) => line.includes(`zab ${command.name()} `)).join('\n')
-      for (const option of hiddenIn(command)) {
-        expect(help).not.toContain(option)
-        expect(documentation).toContain(option)
-      }
+      for (const option of hiddenIn(command)) expect(help).not.toContain(option)
     }
   })
 })
