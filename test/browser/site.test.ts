@@ -63,15 +63,41 @@ const expectClean = async (name: string): Promise<void> => {
   expect(page.requests.filter((url) => !url.startsWith(address) && !url.startsWith('blob:'))).toEqual([])
 }
 
-it('finds a clause by search', async () => {
+it.each([
+  ['DISC-4', 'spec/clauses/discovery.html#disc-4-'],
+  ['replace a host', 'docs/runbook.html#replace-a-host'],
+  ['restore a backup', 'docs/runbook.html#restore'],
+  ['renew a certificate', 'docs/runbook.html#renew'],
+])('leads a search for "%s" first to %s', async (query, target) => {
+  await page.evaluate('sessionStorage.clear()')
   await visit('')
   await page.click('#local-search button')
   await page.click('#localsearch-input')
-  for (const key of 'DISC-4') await page.press(key)
-  await expectAll('a.result', 'node.hash').toContainEqual(expect.stringMatching(/^#disc-4-/))
+  for (const key of query) await page.press(key)
+  await expectAll('li:first-child > a.result', 'node.href').toEqual([expect.stringContaining(address + target)])
   await expectClean('search')
-  await page.click('a.result[href*="#disc-4-"]')
-  await expectAll('main [id^="disc-4-"]').toHaveLength(1)
+  await page.click('a.result')
+  await expectAll(`main [id^="${target.replace(/.*#/, '')}"]`).not.toHaveLength(0)
+})
+
+/** Lists the built pages that contain a piece of HTML. */
+const pagesWith = (html: string): readonly string[] =>
+  readdirSync(outDir, { recursive: true, encoding: 'utf8' }).filter(
+    (file) => file.endsWith('.html') && readFileSync(join(outDir, file), 'utf8').includes(html),
+  )
+
+it('cuts off no table on a desktop', async () => {
+  const pages = pagesWith('<table tabindex')
+  expect(pages).toContain('docs/configuration.html')
+  await page.show('light', 1280)
+  const hiddenPixels = 'node.scrollWidth - node.clientWidth'
+  for (const path of pages) {
+    await visit(path)
+    await expectAll('main table', `${hiddenPixels} > 0 && location.pathname`).not.toContain(BASE + path)
+  }
+  // Confirm that the check can fail.
+  await page.evaluate(`document.querySelector('main td').style.minWidth = '900px'`)
+  await expectAll('main table', `${hiddenPixels} > 0`).toContain(true)
 })
 
 it('renders diagrams in the light and the dark theme', async () => {
@@ -87,9 +113,7 @@ it('renders diagrams in the light and the dark theme', async () => {
 })
 
 it.each([360, 390])('shows every label of every diagram, legibly, on a phone of %i px', async (width) => {
-  const pages = readdirSync(outDir, { recursive: true, encoding: 'utf8' }).filter(
-    (file) => file.endsWith('.html') && readFileSync(join(outDir, file), 'utf8').includes('<div class="diagram"'),
-  )
+  const pages = pagesWith('<div class="diagram"')
   expect(pages).toContain('docs/one-change-of-leader.html')
   await page.show('light', width)
   onTestFinished(() => page.show('light', 1280))

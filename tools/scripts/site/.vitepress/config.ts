@@ -65,7 +65,23 @@ export default defineConfig({
   markdown: { anchor: { slugify: slug }, attrs: { disable: true }, config: renderLikeGitHub },
   themeConfig: {
     sidebar,
-    search: { provider: 'local' },
+    search: {
+      provider: 'local',
+      options: {
+        // VitePress copies these functions to the browser as text, so they cannot use other declarations.
+        miniSearch: {
+          // The id of a clause is one word.
+          options: { tokenize: (text) => text.match(/[\p{L}\p{N}]+(?:-\d+)?/gu) ?? [] },
+          searchOptions: {
+            // As a prefix, a word such as "a" would match most of every long section.
+            prefix: (word) => word.length > 2,
+            // First come a clause with this id, the runbook's usual way to do a task, and the other manuals.
+            boostDocument: (id: string, word) =>
+              id.includes(`#${word}--`) ? 8 : id.includes('/docs/runbook.') ? 4 : id.includes('/docs/') ? 2 : 1,
+          },
+        },
+      },
+    },
     nav: [
       { text: 'Explainer', link: '/explain/', target: '_self' },
       { text: 'API', link: '/api/', target: '_self' },
