@@ -11,6 +11,7 @@ import { FIXED_LEADER } from '../../simulation/schedules/nodes.js'
 import type { Stage } from '../../simulation/schedules/stages.js'
 import { STAGE } from '../../simulation/schedules/stages.js'
 import type { ServerId } from '../../src/core/configuration.js'
+import { plainLines } from '../../src/wire/plain-text.js'
 import { Network } from './network.js'
 import type { Finding } from './properties.js'
 import { isEarlySign, showList } from './properties.js'
@@ -339,6 +340,8 @@ export class Ensemble {
           if (machine.process === process) this.due.push([id, { type: 'timer', timer }])
         })
       }
+      case 'inconclusive':
+        return this.report({ clause: 'UNKNOWN', what: `server ${id}: ${plainLines(action.reason)}` })
       case 'broadcast':
       case 'deliver':
       case 'restore':

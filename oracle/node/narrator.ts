@@ -119,6 +119,8 @@ export class Narrator {
       }
       case 'deliver':
         return [`${this.values.includes(action.value) ? 'DELIVERS' : 'delivers'} ${action.value}`]
+      case 'inconclusive':
+        return ['gives up']
       case 'restore':
         return [`restores ${showJson(action.values)}`]
       case 'close':

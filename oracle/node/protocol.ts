@@ -30,6 +30,7 @@ export type NodeAction =
   | { readonly type: 'broadcast'; readonly value: string; readonly epoch: number }
   | { readonly type: 'deliver'; readonly value: string }
   | { readonly type: 'restore'; readonly values: readonly string[] }
+  | { readonly type: 'inconclusive'; readonly reason: string }
 
 /** Returns the values that an action adds to the application's state. */
 export const deliveredBy = (action: NodeAction): readonly string[] => {
@@ -52,7 +53,7 @@ export const NODE_FAILED = 'NODE-FAILED'
 export const STOPPED = 'was stopped'
 
 export const MAX_EPOCH = 2 ** 52
-const MAX_TIMER_MS = 86_400_000
+export const MAX_TIMER_MS = 86_400_000
 /** The maximum number of characters that a report quotes from a line. */
 const MAX_QUOTED = 200
 
@@ -72,6 +73,7 @@ export const makeResponseReader = (size: number): ((line: string) => Either<stri
     broadcast: { value: t.string, epoch: wholeNumber(0, MAX_EPOCH) },
     deliver: { value: t.string },
     restore: { values: t.readonlyArray(t.string, 'a list of values') },
+    inconclusive: { reason: t.string },
   })
   const actions = t.readonlyArray(action, 'a list of actions')
   return (line) =>
