@@ -7,6 +7,7 @@ import type { FaultName } from '../../simulation/world/faults.js'
 import type { Search } from '../../simulation/fuzzing/fuzz.js'
 import type { NodeRun } from './run.js'
 import { runNodes } from './run.js'
+import { DEFINITIONS } from './properties.js'
 import type { Nodes } from './protocol.js'
 import { deliveredBy, quote } from './protocol.js'
 import { nodeSchedules } from '../../simulation/schedules/nodes.js'
@@ -30,6 +31,7 @@ export const makeNodeCampaign = (
 ): Search<NodeRun> => {
   const progress = { cases: 0, steps: 0, commits: 0, simulatedMs: 0 }
   const probes = new Map<string, number>()
+  const notChecked = new Set<string>()
   const schedules = nodeSchedules(servers, faults, stage)
   const count = (run: NodeRun): void => {
     const { steps, delivered, situations } = measure(run)
@@ -37,6 +39,7 @@ export const makeNodeCampaign = (
     progress.steps += steps
     progress.commits += delivered
     progress.simulatedMs += run.durationMs
+    for (const id of run.notChecked) notChecked.add(id)
     for (const [name, isReached] of situations) probes.set(name, (probes.get(name) ?? 0) + Number(isReached))
   }
   return {
@@ -51,7 +54,11 @@ export const makeNodeCampaign = (
         : run
     },
     progress: () => ({ ...progress }),
-    coverage: () => ({ reached: { probes, clauses: new Map(), premises: new Map() } }),
+    coverage: () => ({
+      checked: Object.keys(DEFINITIONS).filter((id) => !notChecked.has(id)),
+      notChecked: [...notChecked],
+      reached: { probes, clauses: new Map(), premises: new Map() },
+    }),
   }
 }
 
@@ -64,7 +71,7 @@ const measure = ({ entries }: NodeRun) => {
   const epochs = new Set(broadcasts.filter(({ value }) => delivered.has(value)).map(({ epoch }) => epoch))
   const situations = [
     ['a crash that lost records', entries.some((entry) => entry.kind === 'crash' && entry.lost.length > 0)],
-    ['deliveries from several epochs', epochs.size > 1],
+    ...(broadcasts.length === 0 ? [] : [['deliveries from several epochs', epochs.size > 1] as const]),
   ] as const
   return { steps: steps.length, delivered: delivered.size, situations }
 }

@@ -14,9 +14,10 @@ import type { ServerId } from '../../src/core/configuration.js'
 import { plainLines } from '../../src/wire/plain-text.js'
 import { Network } from './network.js'
 import type { Finding } from './properties.js'
-import { isEarlySign, showList } from './properties.js'
+import { checksDurability, isEarlySign, showList } from './properties.js'
+import { Proposals } from './proposals.js'
 import type { NodeAction, NodeEvent, Nodes } from './protocol.js'
-import { deliveredBy, makeResponseReader, NODE_FAILED, quote, STOPPED } from './protocol.js'
+import { deliveredBy, makeResponseReader, NODE_FAILED, quote, recordsIn, STOPPED } from './protocol.js'
 import { Values } from './values.js'
 
 /** An entry in the record of a run. */
@@ -46,13 +47,12 @@ interface Machine {
 const MAX_STEPS = 200_000
 const MAX_CHARACTERS = 50_000_000
 const MAX_SYNC_MS = 5
-const DURABILITY_STAGES: readonly Stage[] = [STAGE.broadcast, STAGE.catchUp, STAGE.everything]
 
 export class Ensemble {
   readonly clock = makeClock()
   readonly servers: readonly ServerId[]
   readonly entries: Entry[] = []
-  readonly values = new Values()
+  readonly values: Values
   violation: Violation | undefined
   /** Whether the program may stall for a server that has never joined, and whether it has done so. */
   firstStart: 'MustProgress' | 'MayStall' | 'HasStalled' = 'MustProgress'
@@ -65,6 +65,7 @@ export class Ensemble {
 
   private readonly random: Random
   private readonly network: Network
+  private readonly proposals = new Proposals()
   private readonly machines: ReadonlyMap<ServerId, Machine>
   private readonly readResponse: ReturnType<typeof makeResponseReader>
   /** The event that the clock has just produced. Handling it is asynchronous, so the clock cannot do that. */
@@ -88,6 +89,8 @@ export class Ensemble {
     private readonly isOver: () => boolean,
   ) {
     this.servers = Array.from({ length: voters }, (_, index) => index + 1)
+    // The course teaches ZAB, so its earlier stages always check primary order.
+    this.values = new Values(stage !== STAGE.everything)
     this.random = makeRandom(seed)
     this.network = new Network(
       this.clock,
@@ -286,7 +289,16 @@ export class Ensemble {
     const crashIndex = crash?.effect ?? Infinity
     const actions = all.filter(({ type }, index) => index < crashIndex || (type !== 'send' && type !== 'write'))
     this.entries.push({ kind: 'step', atMs: this.clock.nowMs(), server, event, actions })
-    const writes = actions.filter(({ type }) => type === 'write').length
+    this.observe(server, event, actions)
+    if (this.hasEnded()) return
+    for (const action of actions) this.perform(machine, action)
+    if (crash !== undefined && actions.length < all.length) this.crash(machine, crash)
+    this.sync(machine)
+  }
+
+  /** Checks a step, and counts the milestones that it reaches. */
+  private observe(server: ServerId, event: NodeEvent, actions: Actions): void {
+    const writes = recordsIn(actions).length
     if (writes > 1) this.reached.writes.push(server)
     if (writes > 0 || event.type === 'durable') {
       this.reached.diskStep.push(server)
@@ -295,13 +307,10 @@ export class Ensemble {
     const before = this.values.counts()
     const finding = this.values.check(server, actions) ?? this.checkDurability(server, actions)
     const after = this.values.counts()
-    for (const name of ['broadcast', 'epoch', 'delivery'] as const)
-      if (after[name] > before[name]) this.reached[name].push(server)
+    const reported = (['broadcast', 'epoch', 'delivery'] as const).filter((name) => after[name] > before[name])
+    const guessed = this.values.hasBroadcasts() ? [] : this.proposals.observe(server, event, actions)
+    for (const name of [...reported, ...guessed]) this.reached[name].push(server)
     if (finding !== undefined) this.report(finding)
-    if (this.hasEnded()) return
-    for (const action of actions) this.perform(machine, action)
-    if (crash !== undefined && actions.length < all.length) this.crash(machine, crash)
-    this.sync(machine)
   }
 
   /** Returns the node's actions, or ends the run and returns undefined. */
@@ -356,7 +365,7 @@ export class Ensemble {
 
   /** Reports a value that a power cut could lose, so that no schedule has to cut the power at that moment. */
   private checkDurability(server: ServerId, actions: Actions): Finding | undefined {
-    if (!DURABILITY_STAGES.includes(this.stage)) return undefined
+    if (!checksDurability(this.stage)) return undefined
     const lacking = (value: string) =>
       [...this.machines.values()].filter(
         ({ records, durable }) => (records[durable - 1]?.submitted ?? 0) < this.values.numberOf(value),

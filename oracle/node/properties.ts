@@ -1,4 +1,6 @@
 /** What `zab fuzz --node` checks, in plain words. */
+import type { Stage } from '../../simulation/schedules/stages.js'
+import { STAGE } from '../../simulation/schedules/stages.js'
 import type { Violation } from '../../simulation/world/state.js'
 
 export type Finding = Omit<Violation, 'atMs'>
@@ -6,7 +8,7 @@ export type Finding = Omit<Violation, 'atMs'>
 /** The definition of each id that a report can have. */
 export const DEFINITIONS: Readonly<Record<string, string>> = {
   AGREEMENT: 'all servers deliver the same values in the same order, also after a crash',
-  INTEGRITY: 'a server delivers only values that a primary has broadcast',
+  INTEGRITY: 'a server delivers only submitted values, which a primary has broadcast if the program reports broadcasts',
   'TOTAL-ORDER': 'a server delivers each value once, and in the same place as the others',
   'LOCAL-PRIMARY-ORDER': 'a server delivers the values of one epoch in the order of their broadcast, and skips none',
   'GLOBAL-PRIMARY-ORDER': 'a server delivers the values of an earlier epoch before those of a later one',
@@ -17,6 +19,26 @@ export const DEFINITIONS: Readonly<Record<string, string>> = {
   LIVENESS: 'a connected majority delivers new values, even if the other servers stay down or isolated',
 }
 
+/** The properties that only `broadcast` actions can show. */
+const PRIMARY_ORDER = ['LOCAL-PRIMARY-ORDER', 'GLOBAL-PRIMARY-ORDER', 'PRIMARY-INTEGRITY', 'UNIQUE-PRIMARY']
+const DURABILITY_STAGES: readonly Stage[] = [STAGE.broadcast, STAGE.catchUp, STAGE.everything]
+
+export const checksDurability = (stage: Stage): boolean => DURABILITY_STAGES.includes(stage)
+
+/** Returns the ids of the properties that a run cannot violate. */
+export const uncheckedProperties = (stage: Stage, hasPrimaryOrder: boolean): readonly string[] => [
+  ...(hasPrimaryOrder ? [] : PRIMARY_ORDER),
+  ...(checksDurability(stage) ? [] : ['DURABILITY']),
+]
+
+/** Returns one sentence per reason why these properties were not checked. */
+export const explainUnchecked = (ids: readonly string[]): readonly string[] => [
+  ...(PRIMARY_ORDER.some((id) => ids.includes(id))
+    ? [`${showList(PRIMARY_ORDER)}, because the program has delivered values without reporting any broadcast`]
+    : []),
+  ...(ids.includes('DURABILITY') ? ['DURABILITY, because this stage does not require it'] : []),
+]
+
 /** These violations usually lead to a disagreement, which is easier to understand. A run then waits for progress, to see it. */
 export const isEarlySign = ({ clause }: Finding): boolean =>
   clause === 'PRIMARY-INTEGRITY' || clause === 'UNIQUE-PRIMARY'
@@ -24,7 +46,7 @@ export const isEarlySign = ({ clause }: Finding): boolean =>
 const LIST = new Intl.ListFormat('en-GB')
 
 /** Returns a text such as `1, 2 and 3`. */
-export const showList = (ids: readonly number[]): string => LIST.format(ids.map(String))
+export const showList = (ids: readonly (number | string)[]): string => LIST.format(ids.map(String))
 
-/** Returns the submitted values that occur in a text. Only reports look into messages and records. */
+/** Returns the submitted values that occur in a text. No check looks into messages or records. */
 export const valuesIn = (text: string): readonly string[] => text.match(/(?<![a-z])v\d+/gi) ?? []

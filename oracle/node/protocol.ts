@@ -38,6 +38,10 @@ export const deliveredBy = (action: NodeAction): readonly string[] => {
   return action.type === 'deliver' ? [action.value] : []
 }
 
+/** Returns the records that the actions write. */
+export const recordsIn = (actions: readonly NodeAction[]): readonly unknown[] =>
+  actions.filter((action) => action.type === 'write').map(({ record }) => record)
+
 /** The programs of the servers. */
 export interface Nodes {
   /** Sends a line to a server's program. Resolves to its response, or to the reason why it has none. */

@@ -7,6 +7,7 @@ import type { Violation } from '../../simulation/world/state.js'
 import type { Entry } from './ensemble.js'
 import { Ensemble } from './ensemble.js'
 import { awaitMilestone } from './progress.js'
+import { uncheckedProperties } from './properties.js'
 import type { Nodes } from './protocol.js'
 import { NODE_FAILED } from './protocol.js'
 
@@ -15,6 +16,8 @@ export interface NodeRun extends Schedule {
   readonly violation: Violation | undefined
   readonly entries: readonly Entry[]
   readonly durationMs: number
+  /** The ids of the properties that this run could not check. */
+  readonly notChecked: readonly string[]
 }
 
 /**
@@ -76,7 +79,8 @@ const runCommands = async (ensemble: Ensemble, stage: Stage, schedule: Schedule)
   if (stage !== STAGE.election && stage !== STAGE.newEpoch) await ensemble.repair()
   await awaitMilestone(ensemble, 'commit')
   const { violation, entries, earlySign, isAbandoned, clock } = ensemble
-  const run = { options, commands, violation, entries, durationMs: clock.nowMs() }
+  const notChecked = uncheckedProperties(stage, ensemble.values.hasPrimaryOrder())
+  const run = { options, commands, violation, entries, durationMs: clock.nowMs(), notChecked }
   if (earlySign !== undefined && violation?.clause !== 'AGREEMENT') return { ...run, ...earlySign }
   return isAbandoned ? undefined : run
 }

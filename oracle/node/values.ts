@@ -1,6 +1,6 @@
 /**
- * Passes the values that nodes broadcast and deliver to the checker of the six delivery properties. Nodes need no
- * zxids: a value gets its zxid here, from the epoch and the order of its broadcast.
+ * Checks the values that nodes deliver. If the nodes also report broadcasts, the checker of the six delivery properties
+ * gets both. Nodes need no zxids: a value gets its zxid here, from the epoch and the order of its broadcast.
  */
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Zxid } from '../../src/core/zxid.js'
@@ -30,6 +30,19 @@ export class Values {
   private readonly primaries = new Map<number, Witness>()
   private readonly checker = createDeliveryChecker((zxid) => this.names.get(Zxids.show(zxid)) ?? '')
   private events = 0
+
+  /** @param needsBroadcasts whether every delivery needs a broadcast, even in a run that has reported none */
+  constructor(private readonly needsBroadcasts: boolean) {}
+
+  /** Returns false if the run has deliveries, and only those are checked. */
+  hasPrimaryOrder(): boolean {
+    return this.hasBroadcasts() || this.agreed.length === 0
+  }
+
+  /** Returns whether the program is known to report its broadcasts. */
+  hasBroadcasts(): boolean {
+    return this.needsBroadcasts || this.zxids.size > 0
+  }
 
   /** Returns a new value. */
   submit(): string {
@@ -72,7 +85,7 @@ export class Values {
       if (action.type === 'restore') this.clear(server)
       return deliveredBy(action).flatMap((value) => this.deliver(server, value) ?? [])
     })
-    if (findings.length > 0 || this.events === eventsBefore) return findings[0]
+    if (findings.length > 0 || this.events === eventsBefore || !this.hasBroadcasts()) return findings[0]
     const verdict = this.checker.end(Zxids.ZERO)
     if (verdict.kind !== 'Violation') return undefined
     const what = verdict.what.replaceAll('applies', 'delivers')
@@ -85,7 +98,13 @@ export class Values {
   private broadcast(server: ServerId, value: string, epoch: number): Finding | undefined {
     const what = `Server ${server} broadcasts ${quote(value)}`
     if (!this.submitted.has(value)) return { clause: NODE_FAILED, what: `${what}. Report only submitted values` }
-    if (this.zxids.has(value)) return { clause: NODE_FAILED, what: `${what} again. Broadcast a value at most once` }
+    if (this.zxids.has(value)) return { clause: NODE_FAILED, what: `${what} again. ${RETRY_ADVICE}` }
+    const [early] = this.hasBroadcasts() ? [] : this.agreed
+    if (early !== undefined)
+      return {
+        clause: 'INTEGRITY',
+        what: `${what}, but server ${early.server} has delivered ${early.value} without a broadcast. Report all broadcasts, or none.`,
+      }
     const zxid = Zxids.zxid(epoch, this.zxids.size + 1)
     this.zxids.set(value, zxid)
     this.names.set(Zxids.show(zxid), `${value} (epoch ${epoch})`)
@@ -98,18 +117,32 @@ export class Values {
   }
 
   private deliver(server: ServerId, value: string): Finding | undefined {
-    const zxid = this.zxids.get(value) ?? UNKNOWN_ZXID
-    if (zxid === UNKNOWN_ZXID) this.names.set(Zxids.show(zxid), quote(value))
-    this.add('Applied', server, zxid)
     const state = this.states.get(server) ?? []
     const position = state.push(value)
     const first = this.agreed[position - 1] ?? { server, value }
     this.agreed[position - 1] = first
+    if (!this.hasBroadcasts())
+      return this.checkAlone({ server, value }, position) ?? disagreement({ server, value }, position, first)
+    const zxid = this.zxids.get(value) ?? UNKNOWN_ZXID
+    if (zxid === UNKNOWN_ZXID) this.names.set(Zxids.show(zxid), quote(value))
+    this.add('Applied', server, zxid)
     // The checker has plainer words for an invented or a repeated value.
-    if (first.value === value || zxid === UNKNOWN_ZXID || state.indexOf(value) < position - 1) return undefined
-    const other = first.server === server ? 'it has earlier' : `server ${first.server} has`
-    const what = `Server ${server} delivers ${value} at position ${position}, where ${other} delivered ${first.value}.`
-    return { clause: 'AGREEMENT', what }
+    if (zxid === UNKNOWN_ZXID || state.indexOf(value) < position - 1) return undefined
+    return disagreement({ server, value }, position, first)
+  }
+
+  /** Checks without a zxid that the value was submitted, and that it has no other position. */
+  private checkAlone({ server, value }: Witness, position: number): Finding | undefined {
+    const what = `Server ${server} delivers ${quote(value)}`
+    if (!this.submitted.has(value)) return { clause: 'INTEGRITY', what: `${what}, but no client has submitted it.` }
+    const index = this.agreed.findIndex((each) => each.value === value)
+    const other = this.agreed[index]
+    if (other === undefined || index === position - 1) return undefined
+    if (index < position)
+      return { clause: 'TOTAL-ORDER', what: `${what} twice, at positions ${index + 1} and ${position}.` }
+    const skipped = this.agreed[position - 1]?.value ?? ''
+    const earlier = `which ${subjectOf(other, server)} delivered before it`
+    return { clause: 'TOTAL-ORDER', what: `${what} at position ${position}, without ${skipped}, ${earlier}.` }
   }
 
   private add(kind: 'Broadcast' | 'Applied' | 'Installed', server: ServerId, zxid: Zxid): void {
@@ -117,3 +150,15 @@ export class Values {
     this.checker.add({ kind, server, zxid, place: { source: 'run', unit: 'event', position: this.events } })
   }
 }
+
+const RETRY_ADVICE = 'Broadcast a value at most once. If your library retries proposals, report only deliveries'
+
+/** Compares a delivery with the first one at its position. */
+const disagreement = ({ server, value }: Witness, position: number, first: Witness): Finding | undefined => {
+  if (first.value === value) return undefined
+  const what = `Server ${server} delivers ${value} at position ${position}, where ${subjectOf(first, server)} delivered ${first.value}.`
+  return { clause: 'AGREEMENT', what }
+}
+
+const subjectOf = (witness: Witness, server: ServerId): string =>
+  witness.server === server ? 'it has earlier' : `server ${witness.server} has`

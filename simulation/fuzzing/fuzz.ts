@@ -57,6 +57,10 @@ export interface CampaignSummary {
   readonly checkedRuns?: CheckedRuns
   /** The number of times that the checks of whole servers have used each excuse. Absent without that level. */
   readonly excuses?: Readonly<Record<string, number>>
+  /** The ids of the properties that every run of nodes has checked. Present only for nodes. */
+  readonly checked?: readonly string[]
+  /** The ids of the other properties. Present only for nodes. */
+  readonly notChecked?: readonly string[]
   readonly reached: CampaignCoverage
 }
 
@@ -68,7 +72,10 @@ export interface Search<R extends Checked> {
   /** Runs the next schedule. May abandon it once `isOver` returns true, and then resolves to undefined. */
   readonly next: (isOver: () => boolean) => Promise<R | undefined>
   readonly progress: () => Progress
-  readonly coverage: () => Pick<CampaignSummary, 'levels' | 'checkedRuns' | 'excuses' | 'reached'>
+  readonly coverage: () => Pick<
+    CampaignSummary,
+    'levels' | 'checkedRuns' | 'excuses' | 'checked' | 'notChecked' | 'reached'
+  >
 }
 
 /**

@@ -13,7 +13,14 @@ const fault: Entry = { kind: 'note', atMs: 0, text: 'heal' }
 const options = { seed: 1, voters: 3, observers: 0, clients: 1 }
 
 const summaryOf = (what: string, entries: readonly Entry[]): string =>
-  nodeReportOf({ options, commands: [], durationMs: 0, entries, violation: { clause: 'X', atMs: 0, what } }).summary
+  nodeReportOf({
+    options,
+    commands: [],
+    durationMs: 0,
+    notChecked: [],
+    entries,
+    violation: { clause: 'X', atMs: 0, what },
+  }).summary
 
 it.each<readonly [string, string, readonly Entry[], readonly number[]]>([
   ['a heartbeat once per fault', 'v1', [gets('a'), gets('a'), fault, gets('a')], [1, 3, 4]],
