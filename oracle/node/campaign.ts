@@ -13,7 +13,7 @@ import { deliveredBy, quote } from './protocol.js'
 import { nodeSchedules } from '../../simulation/schedules/nodes.js'
 import type { Stage } from '../../simulation/schedules/stages.js'
 
-/** One schedule in this many runs twice, starting with the first. */
+/** One schedule in this many runs twice, starting with the first. So does each failing one. */
 const REPEAT_INTERVAL = 32
 
 interface NodeCampaignOptions {
@@ -49,9 +49,9 @@ export const makeNodeCampaign = (
       const run = await runNodes(nodes, stage, schedule, isOver)
       if (run === undefined) return undefined
       count(run)
-      return run.violation === undefined && cases % REPEAT_INTERVAL === 0
-        ? checkDeterminism(nodes, stage, run, isOver)
-        : run
+      const isRepeated =
+        run.violation === undefined ? cases % REPEAT_INTERVAL === 0 : run.violation.clause !== 'UNKNOWN'
+      return isRepeated ? checkDeterminism(nodes, stage, run, isOver) : run
     },
     progress: () => ({ ...progress }),
     coverage: () => ({
@@ -78,14 +78,14 @@ const measure = ({ entries }: NodeRun) => {
 
 /**
  * Runs the schedule again. If a response differs, the verdict is unknown: a node that remembers its state across a
- * `start` event never really crashes.
+ * `start` event never really crashes, and may fail because of an earlier run.
  */
 const checkDeterminism = async (nodes: Nodes, stage: Stage, run: NodeRun, isOver: () => boolean): Promise<NodeRun> => {
   const again = await runNodes(nodes, stage, run, isOver)
   if (again === undefined) return run
   const index = again.entries.findIndex((entry, nth) => JSON.stringify(entry) !== JSON.stringify(run.entries[nth]))
   const [first, second] = [run.entries[index], again.entries[index]]
-  if (first?.kind !== 'step' || second?.kind !== 'step') return again
+  if (first?.kind !== 'step' || second?.kind !== 'step') return run.violation === undefined ? again : run
   const what = [
     `server ${first.server} responds differently to the same events. Discard all state at "start", use only "now" ` +
       'and "seed" for time and randomness, and iterate over maps in a fixed order',

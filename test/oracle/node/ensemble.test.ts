@@ -139,6 +139,12 @@ describe('an ensemble of nodes', () => {
     expect(result?.violation?.clause).toBe('UNKNOWN')
   })
 
+  it('has no verdict once a node says so', async () => {
+    const reason = `${'x'.repeat(600)}\nlast`
+    const result = await run(() => [{ type: 'inconclusive', reason }])
+    expect(result?.violation).toMatchObject({ clause: 'UNKNOWN', what: expect.stringContaining(reason) })
+  })
+
   it.each([
     ['to an unknown server', 4, 0],
     ['with an integer that JSON would round', 1, { zxid: 2 ** 60 }],
@@ -237,6 +243,12 @@ describe('a campaign of nodes', () => {
 
   it('accepts a deterministic node', async () => {
     expect(await firstRun(fixedPrimary())).toMatchObject({ violation: undefined })
+  })
+
+  it('has no verdict for a failure that does not repeat', async () => {
+    let starts = 0
+    const result = await firstRun(() => [{ type: 'deliver', value: `forged ${++starts}` }])
+    expect(result?.violation?.clause).toBe('UNKNOWN')
   })
 
   it('has no verdict for a node that remembers its state across a start', async () => {
