@@ -71,7 +71,7 @@ console.log(await client.create('/hello', 'world'))
 await client.close()
 `
 
-it.each(Object.entries(WAYS))('serves a write to zab/client after an installation %s', async (_way, installation) => {
+const expectToServe = async (installation: () => Installation): Promise<void> => {
   const { zab, directory } = installation()
   const port = await freeRange()
   const ensemble = startInstallation([zab], ['start', '--port', String(port)], temporaryDirectory())
@@ -81,4 +81,10 @@ it.each(Object.entries(WAYS))('serves a write to zab/client after an installatio
   expect(run(`node write.js 127.0.0.1:${port}`, directory)).toBe('/hello\n')
   expect(run('"$ZAB" cli "$SERVER" get /hello', directory, { ZAB: zab, SERVER: `127.0.0.1:${port}` })).toBe('world\n')
   expect(await ensemble.interrupt()).toMatchObject({ code: 0 })
-})
+}
+
+// Each installation from Git builds the package, so the gate has only one.
+for (const [way, installation] of Object.entries(WAYS)) {
+  const tags = way === 'from Git, in a project' ? ['full'] : []
+  it(`serves a write to zab/client after an installation ${way}`, { tags }, () => expectToServe(installation))
+}

@@ -100,15 +100,15 @@ const BUGS: readonly MuseumEdit[] = [
 
 const SEEDS = Array.from({ length: 500 }, (_, index) => index + 1)
 
-it.each(BUGS)('finds a conflict that only $id causes', async ({ edits, variation }) => {
+/** The gate injects only the bug that needs the shortest build. */
+const GATE_BUGS = BUGS.filter(({ id }) => id === 'ZK-2959')
+
+it.each(sized(GATE_BUGS, BUGS))('finds a conflict that only $id causes', async ({ edits, variation }) => {
   const edited = await loadEdited<typeof Conflict>('test/proofs/source/conflict.ts', applied(edits))
   const seed = SEEDS.find((each) => edited.hasConflict(variation, each))
   expect(seed).toBeDefined()
   expect(Conflict.hasConflict(variation, seed ?? 0), `the unedited core, with seed ${seed}`).toBe(false)
 })
-
-/** The gate injects only the bug that needs the shortest build. */
-const GATE_BUGS = BUGS.filter(({ id }) => id === 'ZK-2959')
 
 it.each(sized(GATE_BUGS, BUGS))('rejects $id in Lean', async ({ edits, module, culprit }) => {
   const { problems } = await checkSource(ROOT, { jobs: 2, targets: [module] }, applied(edits))
