@@ -8,7 +8,7 @@ import type { Time } from '../host/system/simulated-time.js'
 import { currentTime } from '../host/system/simulated-time.js'
 
 /** Node's types of asynchronous resources for files, DNS, child processes and threads. */
-const IO = /^(?:FSREQ|GETADDRINFO|GETNAMEINFO|QUERYWRAP|PROCESSWRAP|WORKER)/
+export const IO = /^(?:FSREQ|GETADDRINFO|GETNAMEINFO|QUERYWRAP|PROCESSWRAP|WORKER)/
 /** Test runners use real timers on purpose, for example to forward `console.log`. */
 const TEST_RUNNER = /node_modules[/\\]@?(?:vitest|jest)/
 
@@ -64,7 +64,7 @@ const isClearedTimeout = (resource: object): boolean =>
 const STACK_FRAMES = 30
 
 /** Returns the innermost stack frame outside Node, and whether it has called `node:timers/promises`. */
-const callerOf = (callee: CallableFunction): { place: string | undefined; isPromiseTimer: boolean } => {
+export const callerOf = (callee: CallableFunction): { place: string | undefined; isPromiseTimer: boolean } => {
   const { stackTraceLimit } = Error
   const trace = { stack: '' }
   Error.stackTraceLimit = STACK_FRAMES
@@ -78,7 +78,7 @@ const callerOf = (callee: CallableFunction): { place: string | undefined; isProm
  * Moves a new timer of `node:timers/promises` to simulated time. Jest gives ES modules a copy of that module, which no
  * replacement reaches. Returns false if Node's timer lacks the expected private fields.
  */
-const adopt = (time: Time, timer: object): boolean => {
+export const adopt = (time: Time, timer: object): boolean => {
   const field = (name: string): unknown => Reflect.get(timer, name)
   const [taskName, argsName] = '_onTimeout' in timer ? ['_onTimeout', '_timerArgs'] : ['_onImmediate', '_argv']
   const [task, args, repeat, unref] = [taskName, argsName, '_repeat', 'unref'].map(field)

@@ -1,16 +1,20 @@
 /** Alternates between the program under test and the simulation. Time advances only when the promise queue is empty. */
+import type { Clock } from '../world/clock.js'
 import type { World } from '../world/world.js'
 import { exceptionCount } from './uncaught.js'
 
 /** Waits for a moment of real time. Resolves to the number of milliseconds by which the simulation may then advance. */
 export type Pace = () => Promise<number>
 
+/** The part of a world that the scheduler drives. */
+type Simulated = Pick<World, 'nowMs' | 'violation'> & { readonly driver: Pick<Clock, 'schedule' | 'runNext'> }
+
 export class Scheduler {
   private state: 'idle' | 'program' | 'simulation' = 'idle'
   private lastDeferredMs = 0
   private failure: { readonly error: unknown } | undefined
 
-  constructor(private readonly world: World) {}
+  constructor(private readonly world: Simulated) {}
 
   isRunning(): boolean {
     return this.state !== 'idle'
