@@ -1,5 +1,6 @@
 /**
- * `zab/oracle`: checks client histories and protocol events of any ZAB implementation. Performs no I/O.
+ * `zab/oracle`: checks client histories and protocol events of any ZAB implementation, without any I/O.
+ * {@link runLibrary} connects a JavaScript library to `zab fuzz --node`.
  *
  * {@includeCode ../docs/examples/oracle.ts}
  *
@@ -18,6 +19,8 @@ export type { Content, EventDetail, ProtocolEvent } from './protocol/event.js'
 export type { ProtocolChecker, ProtocolOptions } from './protocol/checker.js'
 export { checkProtocol, createProtocolChecker } from './protocol/checker.js'
 export type { CheckResult } from './report/results.js'
+export type { Adapter, BlockingDisk, Disk, SimulatedServer } from './runners/library/adapter.js'
+export { runLibrary } from './runners/library/run-library.js'
 
 /** Returns a text report that ends with a newline. Violations come first. Control characters in the input are escaped. */
 export const renderText = (results: readonly CheckResult[]): string => renderWithOptions(results)

@@ -1,0 +1,76 @@
+/**
+ * Detects a library that uses real timers, files, sockets or threads. Simulated time does not wait for them, and a crash
+ * does not undo them, so a verdict on such a library would mean nothing.
+ */
+import { AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks'
+import fs from 'node:fs'
+import { Socket } from 'node:net'
+import { currentTime, replace } from '../../../simulation/host/system/simulated-time.js'
+import { adopt, callerOf, IO } from '../../../simulation/testing/escapes.js'
+import type { Process } from '../../../simulation/testing/process.js'
+import { currentProcess } from '../../../simulation/testing/process.js'
+
+type Report = (reason: string) => void
+
+const REMEDIES = {
+  'a real timer': 'Load the library with require inside the adapter, so that it finds the simulated timers.',
+  'real I/O': "Give the library a storage and a transport that call the server's disk, send and request.",
+  'a real thread': 'Replace that call with its synchronous form, or turn off the feature that needs it.',
+} as const
+
+const LISTENERS = /^(?:TCPSERVERWRAP|PIPESERVERWRAP|UDPWRAP)$/
+/** These resources run within the current task. */
+const MICROTASKS = new Set(['PROMISE', 'TickObject', 'Microtask'])
+/** Synchronous calls create no resource. Reading is harmless, and `require` needs it. */
+const WRITERS = ['writeFileSync', 'appendFileSync', 'mkdirSync', 'mkdtempSync', 'renameSync', 'copyFileSync']
+
+const reports = new WeakMap<Process, Report>()
+/** Resources that escape only if they call back. For example, zlib creates one for a synchronous call too. */
+const suspects = new WeakMap<object, () => void>()
+let isInstalled = false
+
+/** Calls `report` with the place and the remedy whenever the process escapes. Other code is not affected. */
+export const watchEscapes = (process: Process, report: Report): void => {
+  reports.set(process, report)
+  if (isInstalled) return
+  isInstalled = true
+  createHook({ init, before: () => suspects.get(executionAsyncResource())?.() }).enable()
+  replace(Socket.prototype, 'connect', refusing())
+  for (const name of WRITERS) replace(fs, name, refusing())
+  replace(
+    fs,
+    'openSync',
+    refusing(([, flags = 'r']) => flags !== 'r' && flags !== fs.constants.O_RDONLY),
+  )
+}
+
+const currentReport = (): Report | undefined => {
+  const process = currentProcess()
+  return process && reports.get(process)
+}
+
+const explain = (what: keyof typeof REMEDIES, place = 'inside Node'): string =>
+  `the library uses ${what} ${place}, which the simulator cannot control. ${REMEDIES[what]}`
+
+const init = (_id: number, type: string, _trigger: number, resource: object): void => {
+  const report = MICROTASKS.has(type) || resource instanceof AsyncResource ? undefined : currentReport()
+  const time = currentTime()
+  if (report === undefined || time === undefined) return
+  if (type === 'Timeout' || type === 'Immediate') {
+    const { place, isPromiseTimer } = callerOf(init)
+    if (!(isPromiseTimer && adopt(time, resource))) report(explain('a real timer', place))
+  } else if (IO.test(type) || LISTENERS.test(type)) report(explain('real I/O', callerOf(init).place))
+  else suspects.set(resource, () => report(explain('a real thread', `for ${type}`)))
+}
+
+/** Reports a call of a watched process, and throws instead of performing it. */
+const refusing = (isEscape = (_args: readonly unknown[]): boolean => true): ProxyHandler<CallableFunction> => {
+  const apply = (original: CallableFunction, self: unknown, args: readonly unknown[]): unknown => {
+    const report = currentReport()
+    if (report === undefined || !isEscape(args)) return Reflect.apply(original, self, args)
+    const reason = explain('real I/O', callerOf(apply).place)
+    report(reason)
+    throw new Error(reason)
+  }
+  return { apply }
+}

@@ -1,0 +1,61 @@
+/** Runs an adapter on the standard input and output of this process. */
+import { createRequire } from 'node:module'
+import { createInterface } from 'node:readline'
+import { replace } from '../../../simulation/host/system/simulated-time.js'
+import { outsideProcesses } from '../../../simulation/testing/process.js'
+import type { Adapter } from './adapter.js'
+import type { Channel, TimedEvent } from './program.js'
+import { runProgram } from './program.js'
+
+/**
+ * Makes this process a program for `zab fuzz --node`, which runs a library that is built on promises and timers.
+ *
+ * Inside `adapter`, and in everything that it starts, Node's timers, clocks and random numbers are simulated. Modules
+ * that it loads with `require` are loaded again at each start. Standard output goes to standard error. A library that
+ * uses real timers, files or sockets gets no verdict, but an error with the place of the call.
+ *
+ * Resolves at the end of standard input. As usual in Node, an error that no code handles ends the process.
+ *
+ * {@includeCode ../../../docs/examples/library/adapter.mjs}
+ */
+export const runLibrary = (adapter: Adapter): Promise<void> => {
+  const { cache } = createRequire(process.execPath)
+  const shared = new Set(Object.keys(cache))
+  return runProgram((server) => {
+    unloadModules(cache, shared)
+    return adapter(server)
+  }, takeStandardStreams())
+}
+
+/** A crash must also discard the state in modules, such as the pool of random bytes in `uuid` or `nanoid`. */
+const unloadModules = (cache: NodeJS.Dict<NodeJS.Module>, shared: ReadonlySet<string>): void => {
+  for (const [path, module] of Object.entries(cache)) {
+    // A native addon cannot be loaded twice.
+    if (shared.has(path) || path.endsWith('.node')) continue
+    Reflect.deleteProperty(cache, path)
+    // The module's parent would keep every copy in memory.
+    const parent: unknown = module && Reflect.get(module, 'parent')
+    if (parent instanceof Object) Reflect.set(parent, 'children', [])
+  }
+}
+
+const takeStandardStreams = (): Channel => {
+  const { stdin, stdout, stderr } = process
+  const [writeOutput, writeError] = [stdout.write.bind(stdout), stderr.write.bind(stderr)]
+  // Logging is real I/O, but no escape.
+  const logging: ProxyHandler<CallableFunction> = {
+    apply: (_write, _stream, args: readonly unknown[]): unknown =>
+      outsideProcesses((): unknown => Reflect.apply(writeError, stderr, args)),
+  }
+  for (const stream of [stdout, stderr]) replace(stream, 'write', logging)
+  const lines = createInterface({ input: stdin })[Symbol.asyncIterator]()
+  return {
+    read: async () => {
+      const line = await lines.next()
+      // The simulator writes only valid events.
+      return line.done === true ? undefined : (JSON.parse(line.value) as TimedEvent)
+    },
+    respond: (actions) => writeOutput(`${JSON.stringify(actions)}\n`),
+    log: (what, error) => stderr.write(`${what}: ${String(error)}\n`),
+  }
+}
