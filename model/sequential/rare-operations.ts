@@ -53,8 +53,8 @@ export const deleteContainer = (tree: Tree, context: Context, path: string): Res
 export const countDescendants = (tree: Tree, context: Context, path: string): Result => {
   const { error } = read(tree, context, { op: 'getData', path })
   if (error !== 'OK') return failed(error)
-  const isBelow = (other: string): boolean => other !== path && other.startsWith(path === '/' ? '/' : `${path}/`)
-  return { error: 'OK', count: [...tree.all.keys()].filter(isBelow).length }
+  const { count } = tree.usageOf(orRoot(path))
+  return { error: 'OK', count: path === '' ? count : count - 1 }
 }
 
 /** Lists the session's ephemeral nodes whose paths start with the prefix. A blank prefix matches all of them. */

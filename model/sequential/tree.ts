@@ -14,7 +14,13 @@ export interface Node extends Omit<NodeStat, 'cversion' | 'dataLength' | 'childC
   readonly isReapable: boolean
 }
 
-/** The nodes by path, with indexes by parent and by owning session. */
+/** A number of nodes, and the total size of their data. */
+export interface Usage {
+  readonly count: number
+  readonly bytes: number
+}
+
+/** The nodes by path, with indexes and totals by parent and by owning session. */
 export interface Tree {
   readonly all: ReadonlyMap<string, Node>
   readonly get: (path: string) => Node | undefined
@@ -22,7 +28,11 @@ export interface Tree {
   readonly set: (path: string, node: Node | undefined) => void
   /** Returns the names of the node's children. */
   readonly childrenOf: (path: string) => ReadonlySet<string>
+  /** Returns the usage of the node and all its descendants. */
+  readonly usageOf: (path: string) => Usage
   readonly ownedBy: (session: SessionId) => readonly string[]
+  /** Returns the sum of `pathBytes` over the session's ephemeral nodes. */
+  readonly ownedBytes: (session: SessionId) => number
   /** Returns a 64-bit hash of all nodes. Its cost depends only on the nodes that changed since the previous call. */
   readonly digest: () => string
   readonly log: UndoLog
@@ -68,11 +78,13 @@ export const makeTree = (): Tree => {
   const all = new Map<string, Node>()
   const children = new Map<string, Set<string>>()
   const owned = new Map<SessionId, Set<string>>()
+  const totals: Totals = { counts: new Map(), dataBytes: new Map(), ownedBytes: new Map() }
   const changed = new Set<string>()
-  /** Stores or deletes a node and updates both indexes, without logging an undo function. */
+  /** Stores or deletes a node and updates the indexes and totals, without logging an undo function. */
   const change = (path: string, node: Node | undefined): void => {
     changed.add(path)
     const before = all.get(path)
+    updateTotals(totals, path, before, node)
     if (before !== undefined && before.ephemeralOwner !== NO_OWNER) owned.get(before.ephemeralOwner)?.delete(path)
     if (node !== undefined && node.ephemeralOwner !== NO_OWNER) setAt(owned, node.ephemeralOwner).add(path)
     if (node === undefined) {
@@ -95,10 +107,36 @@ export const makeTree = (): Tree => {
       change(path, node)
     },
     childrenOf: (path) => children.get(path) ?? NONE,
+    usageOf: (path) => ({ count: totals.counts.get(path) ?? 0, bytes: totals.dataBytes.get(path) ?? 0 }),
     ownedBy: (session) => [...(owned.get(session) ?? [])],
+    ownedBytes: (session) => totals.ownedBytes.get(session) ?? 0,
     digest: makeDigest(all, changed),
     log,
   }
+}
+
+/** Running sums, so that no operation has to visit a whole subtree or all nodes of a session. */
+interface Totals {
+  readonly counts: Map<string, number>
+  readonly dataBytes: Map<string, number>
+  readonly ownedBytes: Map<SessionId, number>
+}
+
+/** Subtracts the node `before` from the totals of its owner, its path and its ancestors, and adds the node `after`. */
+const updateTotals = (totals: Totals, path: string, before: Node | undefined, after: Node | undefined): void => {
+  if (before !== undefined && before.ephemeralOwner !== NO_OWNER)
+    addTo(totals.ownedBytes, before.ephemeralOwner, -pathBytes(path))
+  if (after !== undefined && after.ephemeralOwner !== NO_OWNER)
+    addTo(totals.ownedBytes, after.ephemeralOwner, pathBytes(path))
+  for (let at = path; ; at = parentOf(at)) {
+    addTo(totals.counts, at, Number(after !== undefined) - Number(before !== undefined))
+    addTo(totals.dataBytes, at, lengthOf(after?.data) - lengthOf(before?.data))
+    if (at === '/') return
+  }
+}
+
+const addTo = <K>(sums: Map<K, number>, key: K, amount: number): void => {
+  if (amount !== 0) sums.set(key, (sums.get(key) ?? 0) + amount)
 }
 
 /** Returns a function that gives the exclusive or of the hashes of all nodes. It empties `changed`. */
@@ -163,6 +201,11 @@ const showNode = (path: string, node: Node): string => {
 export const parentOf = (path: string): string => path.slice(0, Math.max(1, path.lastIndexOf('/')))
 
 const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
+
+const UTF8 = new TextEncoder()
+
+/** Returns the size of a path in UTF-8, with its 4-byte length prefix. */
+export const pathBytes = (path: string): number => 4 + UTF8.encode(path).length
 
 /** Returns whether the path is absolute, and has no empty or relative segment and no forbidden character. */
 export const isValid = (path: string): boolean =>
