@@ -9,6 +9,7 @@ import { dependencyKeys } from '../history/touches.js'
 import type { Window, Windows } from '../history/windows.js'
 import { isWithin } from '../history/windows.js'
 import type { SequentialModel } from './linearization.js'
+import { makeMinimum } from './minimum.js'
 import type { OrderedOperation } from './program-order.js'
 import type { TakenZxids, ZxidOrder } from './zxid-order.js'
 import { afterUnseen, nextCall, unclaimed } from './zxid-order.js'
@@ -63,6 +64,8 @@ export const followZxids = (
   }
   return {
     ...model,
+    ...withUrgentExpiries(model, threads, () => time),
+    isFixed: ({ response }) => response !== undefined,
     next: () => {
       const call = nextCall(position.zxids)
       const reached = call ?? unclaimed(position.zxids)?.shownBy
@@ -83,6 +86,35 @@ export const followZxids = (
     allows: (operation) =>
       (model.allows?.(operation) ?? true) &&
       (operation.response !== undefined || canInsert(exact, position, operation, isDue(operation))),
+  }
+}
+
+/**
+ * Tracks the observed expiries that have not run, and makes those urgent that a client had seen by `now`. Every session
+ * with an ephemeral node may expire at any time, so the list of all alternatives can be long.
+ */
+const withUrgentExpiries = (
+  model: SequentialModel<OrderedOperation>,
+  threads: readonly (readonly OrderedOperation[])[],
+  now: () => number,
+): Pick<SequentialModel<OrderedOperation>, 'apply' | 'urgentThreads'> => {
+  // An expiry has no call, and is alone in its thread.
+  const expiries = threads.map(([first]) => (first?.call === undefined ? first : undefined))
+  const threadOf = new Map(expiries.flatMap((expiry, thread) => (expiry ? [[expiry.session, thread] as const] : [])))
+  const deadlines = makeMinimum(expiries.map((expiry) => expiry?.returned ?? Infinity))
+  return {
+    urgentThreads: () => deadlines.upTo(now()),
+    apply: (operation) => {
+      const applied = model.apply(operation)
+      const thread = operation.call === undefined ? threadOf.get(operation.session) : undefined
+      if (applied === undefined || thread === undefined) return applied
+      deadlines.set(thread, Infinity)
+      const undo = (): void => {
+        deadlines.set(thread, operation.returned)
+        applied.undo()
+      }
+      return { ...applied, undo }
+    },
   }
 }
 

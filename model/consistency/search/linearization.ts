@@ -10,15 +10,17 @@
  * A *thread* is a sequence of operations in a fixed order. An *optional* operation may never have happened.
  *
  * A move is *safe* if it is such an immediate operation. A *variant* is a second way to run an operation, which the
- * model may offer. To avoid scanning all threads for a safe move, the search examines only the threads that are *awake*
- * in `waiting`. A thread sleeps until its data changes or, if it is *blocked*, until the ordering rules may allow it.
+ * model may offer.
+ *
+ * A long history has many threads, so no step scans them all. The search looks for a safe move only in the threads that
+ * are *awake* in `waiting`, and for other moves only in the threads that are *open* in `openings`.
  */
 import { append } from '../lists.js'
 import type { SearchResult } from './depth-first.js'
 import { explore } from './depth-first.js'
 import type { Minimum } from './minimum.js'
 import { makeMinimum } from './minimum.js'
-import type { WaitSet } from './wait-set.js'
+import type { Wait, WaitSet } from './wait-set.js'
 import { makeWaitSet } from './wait-set.js'
 
 /** Identifies an operation by its thread and its index in that thread. */
@@ -33,7 +35,7 @@ export interface TimedOperation {
   readonly returned: number
   /** True if the operation may never have happened. The search may then skip it. */
   readonly isOptional: boolean
-  /** The index that another thread must reach before this operation can run. */
+  /** The index that another thread must reach before this operation, or a later one of its thread, can run. */
   readonly after?: OperationRef
   /** The keys of the state that the operation reads or changes. */
   readonly touched: readonly string[]
@@ -47,6 +49,10 @@ export interface SequentialModel<Op> {
   readonly isSafe: (operation: Op) => boolean
   /** If the model fixes the order of the responses, returns the next operation. It replaces the safe moves. */
   readonly next?: () => Move<Op> | undefined
+  /** Returns whether only `next` can propose this required operation. */
+  readonly isFixed?: (operation: Op) => boolean
+  /** Returns the threads whose moves to try before the search lists all other alternatives. */
+  readonly urgentThreads?: () => readonly number[]
   /** Sorts the alternatives, the most promising first. */
   readonly rank?: (moves: readonly Move<Op>[]) => readonly Move<Op>[]
   /** Returns false if only the operation from `next` can run now. */
@@ -98,7 +104,7 @@ export const linearize = <Op extends TimedOperation>(
     },
     maximumMoves,
   )
-  return { ...explored, stuckAt: position.stuckAt, farthest: position.farthest }
+  return { ...explored, stuckAt: stuckAt(position), farthest: position.farthest }
 }
 
 /** The progress of each thread. Moves and backtracking mutate it in place. */
@@ -107,25 +113,34 @@ interface Position<Op> {
   readonly model: SequentialModel<Op>
   /** For each thread and index, the earliest return time of the operations from that index onward. */
   readonly firstReturns: readonly (readonly number[])[]
+  /** The same for the invocation time. */
+  readonly firstInvocations: readonly (readonly number[])[]
   /** For each thread, the threads that wait for its progress. */
   readonly dependents: ReadonlyMap<number, readonly number[]>
   /** The index of each thread's next operation. */
   readonly at: number[]
   /** The earliest return time among each thread's remaining operations. */
   readonly earliest: Minimum
+  /** For each thread, the value that `earliest` must reach before the thread can offer a choice, or else Infinity. */
+  readonly openings: Minimum
   readonly waiting: WaitSet
   readonly undoStack: (() => void)[]
   /** The number of required operations ordered so far. */
   done: number
+  path: Path
+  /** The largest value of `done`, and the path that first reached it. */
   farthest: number
-  stuckAt: readonly Op[]
+  farthestPath: Path
 }
+
+/** The moves of an order, as a list from the last to the first. */
+type Path = { readonly move: OperationRef; readonly previous: Path } | undefined
 
 export interface Move<Op> extends OperationRef {
   readonly operation: Op
 }
 
-/** Returns the initial search state, in which every thread is at its first operation and ready to be examined. */
+/** Returns the initial search state, in which every thread is at its first operation and awake. */
 const startOf = <Op extends TimedOperation>(
   threads: readonly (readonly Op[])[],
   model: SequentialModel<Op>,
@@ -136,73 +151,87 @@ const startOf = <Op extends TimedOperation>(
     for (const awaited of new Set(operations.map(({ after }) => after?.thread)))
       if (awaited !== undefined) append(dependents, awaited, thread)
   const position: Position<Op> = {
-    // `at` is each thread's next index. `earliest` tracks the earliest return time among all remaining operations.
-    ...{ threads, model, dependents, firstReturns: threads.map(firstReturnsOf), at: threads.map(() => 0) },
-    ...{ earliest: makeMinimum(threads.map(() => Infinity)), waiting: makeWaitSet(threads.length) },
-    ...{ undoStack: [], done: 0, farthest: 0, stuckAt: [] },
+    ...{ threads, model, dependents, at: threads.map(() => 0), waiting: makeWaitSet(threads.length) },
+    firstReturns: threads.map((operations) => suffixMinima(operations.map(({ returned }) => returned))),
+    firstInvocations: threads.map((operations) => suffixMinima(operations.map(({ invoked }) => invoked))),
+    earliest: makeMinimum(threads.map(() => Infinity)),
+    openings: makeMinimum(threads.map(() => Infinity)),
+    ...{ undoStack: [], done: 0, path: undefined, farthest: 0, farthestPath: undefined },
   }
-  for (const thread of threads.keys()) {
-    seek(position, thread, 0)
-    position.waiting.wakeThread(thread)
-  }
+  for (const thread of threads.keys()) seek(position, thread, 0)
   return position
 }
 
-/** Returns, for each index, the earliest return time among the operations from that index onward. */
-const firstReturnsOf = (operations: readonly TimedOperation[]): readonly number[] => {
-  let first = Infinity
-  return operations
+/** Returns, for each index, the least of the times from that index onward. */
+const suffixMinima = (times: readonly number[]): readonly number[] => {
+  let least = Infinity
+  return times
     .toReversed()
-    .map(({ returned }) => (first = Math.min(first, returned)))
+    .map((time) => (least = Math.min(least, time)))
     .toReversed()
 }
 
-/** Moves a thread to `index`, and updates its earliest return time and the keys that it waits on. */
+/** Moves a thread to `index`. That can open or close the thread and those that wait for it, and wakes them. */
 const seek = <Op extends TimedOperation>(position: Position<Op>, thread: number, index: number): void => {
   position.at[thread] = index
   position.earliest.set(thread, position.firstReturns[thread]?.[index] ?? Infinity)
-  position.waiting.waitOn(thread, position.threads[thread]?.[index]?.touched ?? [])
+  for (const affected of [thread, ...(position.dependents.get(thread) ?? [])]) {
+    position.openings.set(affected, openingOf(position, affected))
+    position.waiting.wakeThread(affected)
+  }
 }
 
-/** Returns whether real-time order, the other threads and the model allow the operation to come next. */
-const canRun = <Op extends TimedOperation>({ earliest, at, model }: Position<Op>, operation: Op): boolean => {
-  const { invoked, after } = operation
-  return (
-    // No remaining operation returned before this one was invoked.
-    earliest.least() >= invoked &&
-    (after === undefined || (at[after.thread] ?? 0) >= after.index) &&
-    (model.allows?.(operation) ?? true)
-  )
+/** Returns the thread's value in `openings`. */
+const openingOf = <Op extends TimedOperation>(position: Position<Op>, thread: number): number => {
+  const index = position.at[thread] ?? 0
+  const operation = position.threads[thread]?.[index]
+  if (operation === undefined || isWaitingForThread(position, operation)) return Infinity
+  return position.model.isFixed?.(operation) === true
+    ? Infinity
+    : (position.firstInvocations[thread]?.[index] ?? Infinity)
 }
+
+const isWaitingForThread = <Op>({ at }: Position<Op>, { after }: TimedOperation): boolean =>
+  after !== undefined && (at[after.thread] ?? 0) < after.index
+
+/** Returns what the operation must wait for. Undefined if real-time order, other threads and the model all allow it. */
+const obstacleOf = <Op extends TimedOperation>(position: Position<Op>, operation: Op): Wait | undefined => {
+  // A remaining operation returned before this one was invoked.
+  if (position.earliest.least() < operation.invoked) return { kind: 'time', time: operation.invoked }
+  // `seek` wakes the thread when the other one moves.
+  if (isWaitingForThread(position, operation)) return { kind: 'nothing' }
+  return position.model.allows?.(operation) === false ? { kind: 'unblock' } : undefined
+}
+
+const canRun = <Op extends TimedOperation>(position: Position<Op>, operation: Op): boolean =>
+  obstacleOf(position, operation) === undefined
 
 /**
  * Runs an operation, advances its thread, and wakes the threads that may now be able to run. Returns false if the model
  * rejects the operation.
  */
 const applyMove = <Op extends TimedOperation>(position: Position<Op>, move: Move<Op>): boolean => {
-  const { earliest, waiting } = position
+  const { earliest, waiting, done, path } = position
   const { thread, index, operation } = move
   const applied = position.model.apply(operation)
   if (applied === undefined) return false
   const formerIndex = position.at[thread] ?? 0
-  const formerDone = position.done
   const formerEarliestReturn = earliest.least()
   position.undoStack.push(() => {
-    position.done = formerDone
+    position.done = done
+    position.path = path
     seek(position, thread, formerIndex)
     applied.undo()
   })
+  if (applied.hasChanged) waiting.wakeOnChange(operation.touched)
   seek(position, thread, index + 1)
-  // Wake the threads that use the changed data, those that an ordering rule blocked, and those that wait for this one.
-  if (applied.hasChanged) waiting.wake(operation.touched)
+  waiting.wakeAt(earliest.least())
   if (applied.mayUnblock || earliest.least() !== formerEarliestReturn) waiting.wakeBlocked()
-  for (const woken of [thread, ...(position.dependents.get(thread) ?? [])]) waiting.wakeThread(woken)
-  // `done` counts the required operations in the order. Its maximum, `farthest`, is kept for the report.
+  position.path = { move, previous: path }
   if (!operation.isOptional) position.done += 1
   if (position.done > position.farthest) {
     position.farthest = position.done
-    // `choices` fills this in if the search has to branch here.
-    position.stuckAt = []
+    position.farthestPath = position.path
   }
   return true
 }
@@ -220,57 +249,84 @@ const findBestMove = <Op extends TimedOperation>(position: Position<Op>): Move<O
  */
 const findSafeMove = <Op extends TimedOperation>(position: Position<Op>): Move<Op> | undefined => {
   const { threads, at, waiting, model } = position
-  return waiting.find((thread) => {
+  for (const thread of waiting.awake) {
     const index = at[thread] ?? 0
     const operation = threads[thread]?.[index]
-    if (operation === undefined || operation.isOptional) return undefined
-    if (canRun(position, operation)) return model.isSafe(operation) ? { thread, index, operation } : undefined
-    // An ordering rule forbids the operation for now. A later move may lift that and wake the thread.
-    waiting.block(thread)
-    return undefined
-  })
+    if (operation === undefined || operation.isOptional) {
+      waiting.sleep(thread, { kind: 'nothing' })
+      continue
+    }
+    const obstacle = obstacleOf(position, operation)
+    if (obstacle === undefined && model.isSafe(operation)) return { thread, index, operation }
+    waiting.sleep(thread, obstacle ?? { kind: 'change', keys: operation.touched })
+  }
+  return undefined
 }
 
-/**
- * Yields the possible moves: variants, then required operations by return time, then optional operations. It lists
- * them again for each group, to save memory in deep searches.
- */
+/** Yields the possible moves of the urgent threads, and then those of the other open threads. */
 const choices = function* <Op extends TimedOperation>(
   position: Position<Op>,
   tried: Move<Op> | undefined,
 ): Iterable<Move<Op>> {
+  const { model, openings, earliest } = position
+  const urgent = new Set(model.urgentThreads?.())
+  if (urgent.size > 0) yield* choicesAmong(position, () => [...urgent], tried)
+  yield* choicesAmong(position, () => openings.upTo(earliest.least()).filter((thread) => !urgent.has(thread)), tried)
+}
+
+/**
+ * Yields the possible moves of some threads: variants, then required operations by return time, then optional
+ * operations. It lists the threads and their moves again for each group, to save memory in deep searches.
+ */
+const choicesAmong = function* <Op extends TimedOperation>(
+  position: Position<Op>,
+  listThreads: () => readonly number[],
+  tried: Move<Op> | undefined,
+): Iterable<Move<Op>> {
+  const { threads, at, model } = position
   const [REQUIRED, OPTIONAL] = [false, true]
-  const upcoming = (isOptional: boolean): readonly Move<Op>[] =>
-    upcomingMoves(position)
-      .filter(({ operation }) => operation.isOptional === isOptional)
-      .sort((one, other) => (isOptional ? 0 : one.operation.returned - other.operation.returned))
   const possible = (isOptional: boolean): readonly Move<Op>[] =>
-    upcoming(isOptional).filter(({ operation }) => operation !== tried?.operation && canRun(position, operation))
-  const variantOf = position.model.variants?.()
-  // For the report, remember the required operations that were next at the furthest point.
-  if (position.done === position.farthest && position.stuckAt.length === 0)
-    position.stuckAt = upcoming(REQUIRED).map(({ operation }) => operation)
+    upcomingMoves(threads, at, listThreads())
+      .filter(({ operation }) => operation.isOptional === isOptional)
+      .filter(({ operation }) => operation !== tried?.operation && canRun(position, operation))
+      .sort((one, other) => (isOptional ? 0 : one.operation.returned - other.operation.returned))
+  const variantOf = model.variants?.()
   if (variantOf !== undefined)
     yield* [...possible(REQUIRED), ...possible(OPTIONAL)].flatMap((move) => {
       const operation = variantOf(move.operation)
       return operation === undefined ? [] : [{ ...move, operation }]
     })
-  if (position.model.rank !== undefined) {
-    yield* position.model.rank([...possible(REQUIRED), ...possible(OPTIONAL)])
+  if (model.rank !== undefined) {
+    yield* model.rank([...possible(REQUIRED), ...possible(OPTIONAL)])
     return
   }
   yield* possible(REQUIRED)
   yield* possible(OPTIONAL)
 }
 
-/** Returns each thread's operations up to its next required one, which the search may not skip. */
-const upcomingMoves = <Op extends TimedOperation>({ threads, at }: Position<Op>): Move<Op>[] => {
+/** Returns the operations of each listed thread up to its next required one, which the search may not skip. */
+const upcomingMoves = <Op extends TimedOperation>(
+  threads: Position<Op>['threads'],
+  at: readonly number[],
+  listed: Iterable<number>,
+): Move<Op>[] => {
   const moves: Move<Op>[] = []
-  for (const [thread, operations] of threads.entries())
-    for (let index = at[thread] ?? 0; index < operations.length; index += 1) {
-      const operation = operations[index]
+  for (const thread of listed)
+    for (let index = at[thread] ?? 0; ; index += 1) {
+      const operation = threads[thread]?.[index]
       if (operation !== undefined) moves.push({ thread, index, operation })
       if (operation?.isOptional !== true) break
     }
   return moves
+}
+
+/** Returns the next required operation of each thread at the furthest point of the search, sorted by return time. */
+const stuckAt = <Op extends TimedOperation>({ threads, farthestPath }: Position<Op>): readonly Op[] => {
+  const at = threads.map(() => 0)
+  for (let path = farthestPath; path !== undefined; path = path.previous)
+    at[path.move.thread] = Math.max(at[path.move.thread] ?? 0, path.move.index + 1)
+  return upcomingMoves(threads, at, threads.keys())
+    .map(({ operation }) => operation)
+    .filter(({ isOptional }) => !isOptional)
+    .sort((one, other) => one.returned - other.returned)
 }

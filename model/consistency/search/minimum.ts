@@ -1,6 +1,8 @@
 /** Tracks the minimum of an array whose elements change. */
 export interface Minimum {
   readonly least: () => number
+  /** Returns the indexes of the finite values up to `limit`, in ascending order. Takes O(log n) time per index. */
+  readonly upTo: (limit: number) => readonly number[]
   readonly set: (index: number, value: number) => void
 }
 
@@ -14,6 +16,18 @@ export const makeMinimum = (values: readonly number[]): Minimum => {
   for (let at = width - 1; at >= 1; at -= 1) tree[at] = winner(at)
   return {
     least: () => tree[1] ?? Infinity,
+    upTo: (limit) => {
+      const indexes: number[] = []
+      const visit = (at: number): void => {
+        const least = tree[at] ?? Infinity
+        if (least > limit || least === Infinity) return
+        if (at >= width) return void indexes.push(at - width)
+        visit(2 * at)
+        visit(2 * at + 1)
+      }
+      visit(1)
+      return indexes
+    },
     set: (index, value) => {
       let at = width + index
       tree[at] = value

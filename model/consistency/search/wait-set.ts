@@ -1,58 +1,58 @@
 /** Tracks which threads may have become runnable, so that the search does not scan all threads after each move. */
+import { makeMinimum } from './minimum.js'
+
+/** The event that wakes a sleeping thread. `wakeThread` wakes it in any case. */
+export type Wait =
+  /** A change of the state under one of the keys. A key names a piece of state, such as a path. */
+  | { readonly kind: 'change'; readonly keys: readonly string[] }
+  | { readonly kind: 'time'; readonly time: number }
+  | { readonly kind: 'unblock' }
+  | { readonly kind: 'nothing' }
+
 export interface WaitSet {
-  /** Replaces the keys that the thread waits on. */
-  readonly waitOn: (thread: number, keys: readonly string[]) => void
-  /** Wakes the threads that wait on any of these keys. */
-  readonly wake: (keys: readonly string[]) => void
+  /** The threads that are awake, in the order in which they woke. */
+  readonly awake: ReadonlySet<number>
+  readonly sleep: (thread: number, wait: Wait) => void
   readonly wakeThread: (thread: number) => void
-  /** Marks the thread as blocked by an ordering constraint. */
-  readonly block: (thread: number) => void
-  /** Wakes all blocked threads. */
+  /** Wakes the threads that wait for a change under any of these keys. */
+  readonly wakeOnChange: (keys: readonly string[]) => void
+  /** Wakes the threads that wait for this time or an earlier one. */
+  readonly wakeAt: (time: number) => void
+  /** Wakes the threads that wait for `unblock`. */
   readonly wakeBlocked: () => void
-  /** Returns the move of the first woken thread that has one. Threads without a move go back to sleep. */
-  readonly find: <Move>(moveOf: (thread: number) => Move | undefined) => Move | undefined
 }
 
-/**
- * Creates a wait set in which all threads sleep. A thread is woken by its index, or by a change to a key that it waits
- * on. A key names a piece of state, such as a path. Threads that an ordering rule has blocked are woken together.
- * `find` returns the move of the first woken thread that has one, and puts the threads before it back to sleep.
- */
+/** Creates a wait set for `count` threads, which all sleep. */
 export const makeWaitSet = (count: number): WaitSet => {
-  // The threads that wait on each key, and the keys that each thread waits on.
-  const waiters = new Map<string, Set<number>>()
-  const keys: (readonly string[])[] = Array.from({ length: count }, () => [])
-  const woken = new Set<number>()
+  const awake = new Set<number>()
+  const waits = new Map<number, Wait>()
+  // Three indexes of `waits`.
+  const byKey = new Map<string, Set<number>>()
+  const times = makeMinimum(Array.from({ length: count }, () => Infinity))
   const blocked = new Set<number>()
+
+  const wakeThread = (thread: number): void => {
+    const wait = waits.get(thread)
+    waits.delete(thread)
+    awake.add(thread)
+    if (wait?.kind === 'change') for (const key of wait.keys) byKey.get(key)?.delete(thread)
+    if (wait?.kind === 'time') times.set(thread, Infinity)
+    if (wait?.kind === 'unblock') blocked.delete(thread)
+  }
   return {
-    waitOn: (thread, next) => {
-      for (const key of keys[thread] ?? []) waiters.get(key)?.delete(thread)
-      keys[thread] = next
-      for (const key of next) {
-        const threads = waiters.get(key) ?? new Set()
-        waiters.set(key, threads.add(thread))
-      }
+    awake,
+    sleep: (thread, wait) => {
+      awake.delete(thread)
+      waits.set(thread, wait)
+      if (wait.kind === 'change') for (const key of wait.keys) byKey.set(key, (byKey.get(key) ?? new Set()).add(thread))
+      if (wait.kind === 'time') times.set(thread, wait.time)
+      if (wait.kind === 'unblock') blocked.add(thread)
     },
-    wake: (changed) => {
-      for (const key of changed) for (const thread of waiters.get(key) ?? []) woken.add(thread)
+    wakeThread,
+    wakeOnChange: (keys) => {
+      for (const key of keys) byKey.get(key)?.forEach(wakeThread)
     },
-    wakeThread: (thread) => {
-      woken.add(thread)
-    },
-    block: (thread) => {
-      blocked.add(thread)
-    },
-    wakeBlocked: () => {
-      for (const thread of blocked) woken.add(thread)
-      blocked.clear()
-    },
-    find: (moveOf) => {
-      for (const thread of woken) {
-        const move = moveOf(thread)
-        if (move !== undefined) return move
-        woken.delete(thread)
-      }
-      return undefined
-    },
+    wakeAt: (time) => times.upTo(time).forEach(wakeThread),
+    wakeBlocked: () => blocked.forEach(wakeThread),
   }
 }

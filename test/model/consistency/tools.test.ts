@@ -23,7 +23,7 @@ describe('firstIndex', () => {
 })
 
 describe('makeMinimum', () => {
-  it('tracks the minimum across updates', () => {
+  it('tracks the minimum and the small values across updates', () => {
     const change = fc.tuple(fc.nat(), counter)
     fc.assert(
       fc.property(fc.array(counter, { minLength: 1 }), fc.array(change), (values, changes) => {
@@ -33,6 +33,8 @@ describe('makeMinimum', () => {
           now[at % now.length] = value
           minimum.set(at % now.length, value)
           expect(minimum.least()).toBe(Math.min(...now))
+          expect(minimum.upTo(value)).toEqual([...now.keys()].filter((index) => Number(now[index]) <= value))
+          expect(minimum.upTo(Infinity)).toEqual([...now.keys()])
         }
       }),
     )
