@@ -101,3 +101,18 @@ describe('a sorted map', () => {
     expect(SortedMaps.remove(map, 'a')).toBe(SortedMaps.empty())
   })
 })
+
+it('lists the keys that were added, removed or replaced, whether or not the maps share nodes', () => {
+  const before = SortedMaps.fromEntries(Array.from({ length: KEYS }, (_, key) => [key, 0]))
+  fc.assert(
+    fc.property(fc.array(fc.tuple(fc.nat(2 * KEYS), fc.option(fc.nat(1))), { maxLength: 30 }), (updates) => {
+      const after = updates.reduce(
+        (map, [key, value]) => (value === null ? SortedMaps.remove(map, key) : SortedMaps.set(map, key, value)),
+        before,
+      )
+      const changed = [...new Set(updates.map(([key]) => key))].filter((key) => before.get(key) !== after.get(key))
+      for (const map of [after, SortedMaps.fromEntries(after.entries())])
+        expect(SortedMaps.changedKeys(before, map).toSorted()).toEqual(changed.toSorted())
+    }),
+  )
+})
