@@ -18,7 +18,7 @@ export const describeDatabaseDifferences = (first: Database, second: Database, s
   describePartDifferences(digestPartsOf(first), digestPartsOf(second), sides)
 
 /** Returns each session with its timeout and its ephemeral znodes. The digest of the tree covers neither. */
-export const sessionPartsOf = (database: Database): readonly (readonly [name: string, session: unknown])[] =>
+const sessionPartsOf = (database: Database): readonly (readonly [name: string, session: unknown])[] =>
   Array.from(sessionsOf(database), ([id, timeoutMs]) => [
     `session ${showSessionId(id)}`,
     { timeoutMs, ephemerals: ephemeralsOf(database, id).toSorted() },

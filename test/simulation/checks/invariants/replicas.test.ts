@@ -1,5 +1,6 @@
 /** A report of two different states names the znode or session, the field, and the value on each server. */
 import { describe, expect, it } from 'vitest'
+import { makeReplicaComparison } from '../../../../simulation/checks/invariants/replicas.js'
 import { runSchedule } from '../../../../simulation/checks/schedule.js'
 import type { Program } from '../../../../simulation/world/machines/node.js'
 import * as Sequences from '../../../../src/core/sequence.js'
@@ -9,6 +10,7 @@ import { OPEN } from '../../../../src/service/acl.js'
 import { applyRecord } from '../../../../src/service/apply.js'
 import type { Database } from '../../../../src/service/database.js'
 import { withConfigurationText, withEphemeral } from '../../../../src/service/database.js'
+import * as SortedMaps from '../../../../src/service/sorted-map.js'
 import type { TransactionRecord } from '../../../../src/service/transaction.js'
 import { database, entry } from '../../world/fixtures.js'
 import { append, bench } from './bench.js'
@@ -63,6 +65,25 @@ describe('two servers that have applied the same transactions', () => {
     const creates = Array.from({ length: 100 }, (_, index) => ({ ...create, path: `/${index}${'a'.repeat(5000)}` }))
     expect(compare(after(), after(...creates)).messages[0]?.length).toBeLessThan(2000)
   })
+})
+
+it('reads only the sessions that a transaction has changed', () => {
+  let state = after()
+  const compareReplicas = makeReplicaComparison(expect.fail)
+  for (let id = 1; id <= 200; id++) {
+    let reads = 0
+    const sessions = SortedMaps.set(state.sessions, BigInt(id), 4000)
+    const ephemerals = withEphemeral(state.ephemerals, BigInt(id), `/${id}`)
+    state = { ...state, sessions, ephemerals }
+    compareReplicas(1, id, {
+      ...state,
+      get ephemerals() {
+        reads += 1
+        return ephemerals
+      },
+    })
+    expect(reads).toBeLessThan(5)
+  }
 })
 
 it('reports both digests if a tree contradicts the digest in its transaction', () => {
