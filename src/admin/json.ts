@@ -2,6 +2,9 @@
  * An incremental JSON writer that matches the format of ZooKeeper's admin server. It yields chunks, so that listing a
  * million watches does not block the event loop. Long collections are truncated at the size limit. The output remains
  * valid JSON, and the omitted entries are counted.
+ *
+ * A generator that runs once per entry must be a top-level function. V8 gives each closure of a generator function its
+ * own prototype, which costs several times more than writing the entry.
  */
 import { limits } from '../configuration/limits.js'
 import { inChunks } from './text.js'
@@ -34,15 +37,15 @@ export type Field = readonly [key: string, value: Json]
 export const longObject = (fields: Iterable<Field | undefined>): Json => new LongCollection('object', fields)
 
 /** Returns a JSON array that may be truncated. An element is skipped if `toJson` returns undefined for it. */
-export const longArray = <A>(elements: Iterable<A>, toJson: (element: A) => Json | undefined): Json => {
-  /** Yields each element as an entry without a key. */
-  function* entries(): Generator<Entry> {
-    for (const element of elements) {
-      const json = toJson(element)
-      yield json === undefined ? undefined : [undefined, json]
-    }
+export const longArray = <A>(elements: Iterable<A>, toJson: (element: A) => Json | undefined): Json =>
+  new LongCollection('array', withoutKeys(elements, toJson))
+
+/** Yields each element as an entry without a key. */
+function* withoutKeys<A>(elements: Iterable<A>, toJson: (element: A) => Json | undefined): Generator<Entry> {
+  for (const element of elements) {
+    const json = toJson(element)
+    yield json === undefined ? undefined : [undefined, json]
   }
-  return new LongCollection('array', entries())
 }
 
 /** The number of characters still available in a response, and the number of entries omitted so far. */
