@@ -2,6 +2,7 @@
 import type { Client, RequestOptions } from '../../src/client/api/index.js'
 import { isError, operation } from '../../src/client/api/index.js'
 import { limits } from '../../src/configuration/limits.js'
+import { utf8Length } from '../../src/service/utf8.js'
 
 /** Reads one node. Resolves to undefined if the node has been deleted. */
 export type ReadNode<A> = (path: string) => Promise<A | undefined>
@@ -80,24 +81,51 @@ export const childrenOf = (client: Client, options: RequestOptions, root: string
     throw error
   })
 
+/** The limits of one request of `deleteSubtree`. */
+export interface Batching {
+  readonly maxNodes: number
+  /** The client's chroot, which lengthens every path in a request. */
+  readonly chroot: string
+}
+
 /**
- * Deletes a subtree, children first, with `batch` nodes per request. Returns the number of deleted nodes. Fails with
- * NOTEMPTY if another client creates a node in the subtree concurrently.
+ * Deletes a subtree, children first. Returns the number of deleted nodes. Fails with NOTEMPTY if another client creates
+ * a node in the subtree concurrently.
  */
 export const deleteSubtree = async (
   client: Client,
   root: string,
-  batch: number,
+  batching: Batching,
   options: RequestOptions,
 ): Promise<number> => {
   const paths: string[] = []
   for await (const { path } of walk(root, childrenOf(client, options, root), (names) => names)) paths.push(path)
-  for (let end = paths.length; end > 0; end -= batch) {
-    const some = paths.slice(Math.max(0, end - batch), end).reverse()
+  for (const batch of batchesOf(paths.toReversed(), batching))
     await client.multi(
-      some.map((path) => operation.delete(path)),
+      batch.map((path) => operation.delete(path)),
       options,
     )
-  }
   return paths.length
+}
+
+/** Slightly below the default of `jute.maxbuffer`. A server closes the connection after a larger request. */
+const MAX_BATCH_BYTES = 1_000_000
+/** The size of a delete in a multi without its path: a header of 9 bytes, the path's length and the version. */
+const DELETE_BYTES = 17
+
+/** Splits the paths into batches that respect both limits. A path that exceeds the size limit is a batch of its own. */
+function* batchesOf(paths: readonly string[], { maxNodes, chroot }: Batching): Generator<readonly string[], void> {
+  let batch: string[] = []
+  let total = 0
+  for (const path of paths) {
+    const bytes = DELETE_BYTES + utf8Length(chroot + path)
+    if (batch.length >= maxNodes || (batch.length > 0 && total + bytes > MAX_BATCH_BYTES)) {
+      yield batch
+      batch = []
+      total = 0
+    }
+    batch.push(path)
+    total += bytes
+  }
+  if (batch.length > 0) yield batch
 }

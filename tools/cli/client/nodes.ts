@@ -172,17 +172,17 @@ const remove: ShellCommand = {
   },
 }
 
-/** The default number of nodes to delete per multi request. */
+/** The default limit on the nodes per multi request. Long paths make a request end sooner. */
 const BATCH = 1000
 
 const deleteall: ShellCommand = {
   usage: 'path [-b batch size]',
   flags: { b: 'value' },
   arity: [1, 1],
-  run: async ({ client, options }, args) => {
+  run: async ({ client, options, chroot }, args) => {
     const root = pathOf(args)
-    const batch = Math.max(1, numberOf(args, 'b', 'a whole number of nodes') ?? BATCH)
-    return { json: { path: root, deleted: await deleteSubtree(client, root, batch, options) } }
+    const maxNodes = Math.max(1, numberOf(args, 'b', 'a whole number of nodes') ?? BATCH)
+    return { json: { path: root, deleted: await deleteSubtree(client, root, { maxNodes, chroot }, options) } }
   },
 }
 

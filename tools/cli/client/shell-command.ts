@@ -14,6 +14,8 @@ export interface ShellCommand {
 /** The session in which a command runs. */
 export interface CommandContext {
   readonly client: Client
+  /** The chroot of the connect string, or ''. */
+  readonly chroot: string
   /** Carries the signal that cancels the command on Ctrl-C. */
   readonly options: RequestOptions
   /** The watcher that `-w` registers. */

@@ -1,6 +1,6 @@
 /** The command interpreter of `zab cli`. It runs one command at a time and does not depend on a terminal. */
 import { isLeft } from 'fp-ts/lib/Either.js'
-import { showConnectString } from '../../../src/client/connect-string.js'
+import { parseConnectString, showConnectString } from '../../../src/client/connect-string.js'
 import type { Client, ConnectOptions, WatchedEvent } from '../../../src/client/node/index.js'
 import { EXIT } from '../exit-code.js'
 import { zabCommand } from '../invocation.js'
@@ -133,7 +133,9 @@ export class Shell {
       )
     checkPath(command, args.words[0])
     if (this.client === undefined) throw new UsageError('Not connected; use connect host:port')
-    return command.run({ client: this.client, options: { signal }, watch: this.onWatchEvent }, args)
+    const target = parseConnectString(this.hosts)
+    const chroot = isLeft(target) ? '' : target.right.chroot
+    return command.run({ client: this.client, chroot, options: { signal }, watch: this.onWatchEvent }, args)
   }
 
   /** Runs a command from `BUILTINS`. Returns its result, or only an exit code if there is nothing left to print. */

@@ -12,7 +12,10 @@ it('lists the limits without the usage if the client may not read the node', asy
   onTestFinished(server.dispose)
   const client = await connect(`127.0.0.1:${server.ports.client}`)
   const list = () =>
-    quotaCommands.listquota.run({ client, options: {}, watch: () => undefined }, { words: ['/a'], flags: new Map() })
+    quotaCommands.listquota.run(
+      { client, chroot: '', options: {}, watch: () => undefined },
+      { words: ['/a'], flags: new Map() },
+    )
   const quota = { ...NO_QUOTA, count: 5 }
   await client.create('/a', 'secret')
   await createQuota(client, '/a', quota, {})
