@@ -5,6 +5,7 @@ import { isBase64 } from '../../src/service/base64.js'
 import { errorCode } from '../../src/service/error.js'
 import type { ErrorName } from '../../src/service/error.js'
 import {
+  arrayOf,
   fromGuard,
   oneOf,
   optional,
@@ -94,7 +95,7 @@ const element = taggedUnion<HistoryMultiOperation, 'op'>('an operation of a mult
 
 const operation = taggedUnion<HistoryOperation, 'op'>('an operation', 'op', {
   ...writes,
-  multi: { operations: t.readonlyArray(element, 'a list of operations') },
+  multi: { operations: arrayOf(element, 'a list of operations') },
   exists: read,
   getData: read,
   getChildren: read,
@@ -121,14 +122,14 @@ const simpleResult = {
   error: optional(oneOf(...errorNames)),
   path: optional(path),
   data,
-  children: optional(t.readonlyArray(t.string, 'a list of names')),
+  children: optional(arrayOf(t.string, 'a list of names')),
   stat: optional(stat),
 }
 /** Multis cannot be nested. */
 const innerResult = record<HistorySingleResult>('a result in a multi', simpleResult)
 const result = record<HistoryResult>('a result', {
   ...simpleResult,
-  results: optional(t.readonlyArray(innerResult, 'a list of results')),
+  results: optional(arrayOf(innerResult, 'a list of results')),
 })
 
 // --- events
@@ -139,7 +140,7 @@ export const historyEvent = taggedUnion<HistoryEvent, 'event'>('a history event'
   history: {
     version: t.literal(1, '1, the only supported format version'),
     records: optional(
-      t.readonlyArray(oneOf<readonly RecordedKind[]>('connections', 'watches'), 'a list of recorded event kinds'),
+      arrayOf(oneOf<readonly RecordedKind[]>('connections', 'watches'), 'a list of recorded event kinds'),
     ),
     zxids: optional(oneOf('hint', 'exact')),
     note: optional(t.string),

@@ -4,7 +4,7 @@ import { filterOrElse, mapLeft } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as t from 'io-ts'
 import type { ServerId } from '../../src/core/configuration.js'
-import { readJson, taggedUnion, wholeNumber } from '../../src/wire/json.js'
+import { arrayOf, readJson, taggedUnion, wholeNumber } from '../../src/wire/json.js'
 import { plainLines } from '../../src/wire/plain-text.js'
 
 /** The input of a node. Its line also has the simulated time in `now`. */
@@ -76,10 +76,10 @@ export const makeResponseReader = (size: number): ((line: string) => Either<stri
     timer: { after: wholeNumber(0, MAX_TIMER_MS), timer: opaque },
     broadcast: { value: t.string, epoch: wholeNumber(0, MAX_EPOCH) },
     deliver: { value: t.string },
-    restore: { values: t.readonlyArray(t.string, 'a list of values') },
+    restore: { values: arrayOf(t.string, 'a list of values') },
     inconclusive: { reason: t.string },
   })
-  const actions = t.readonlyArray(action, 'a list of actions')
+  const actions = arrayOf(action, 'a list of actions')
   return (line) =>
     pipe(
       readJson(actions, line),

@@ -7,7 +7,7 @@ import * as t from 'io-ts'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
-import { optional, readJson, taggedUnion, textUpTo, wholeNumber } from '../../src/wire/json.js'
+import { arrayOf, optional, readJson, taggedUnion, textUpTo, wholeNumber } from '../../src/wire/json.js'
 
 export type TraceLine = TraceHeader | TraceEvent
 
@@ -71,7 +71,7 @@ export const readZxid = (text: ZxidText): Zxid => {
 const MAX_CONTENT_LENGTH = 2 ** 21
 
 const server = wholeNumber(0, Number.MAX_SAFE_INTEGER)
-const servers = t.readonlyArray(server, 'a list of servers')
+const servers = arrayOf(server, 'a list of servers')
 const epoch = optional(wholeNumber(0, 0x7fff_ffff))
 const content = optional(textUpTo(MAX_CONTENT_LENGTH))
 const zxid: t.Type<ZxidText> = t.refinement(

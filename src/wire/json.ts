@@ -42,14 +42,15 @@ const excessIn = (text: string): string | undefined => {
   return undefined
 }
 
-/** The maximum number of errors listed in one message. Further errors are only counted. */
+/**
+ * The maximum number of errors listed in one message. An error takes hundreds of bytes, and a text can have a million
+ * invalid values, so the codecs below stop at one error more than this.
+ */
 const MAX_SHOWN = 3
 
 /** Formats the first few validation errors on one line, each with its path. */
-export const showErrors = (errors: t.Errors): string => {
-  const more = errors.length - MAX_SHOWN
-  return [...errors.slice(0, MAX_SHOWN).map(showError), ...(more > 0 ? [`and ${more} more`] : [])].join('; ')
-}
+export const showErrors = (errors: t.Errors): string =>
+  [...errors.slice(0, MAX_SHOWN).map(showError), ...(errors.length > MAX_SHOWN ? ['and more'] : [])].join('; ')
 
 const showError = ({ value, context, message }: t.ValidationError): string => {
   const path = pathOf(context)
@@ -110,6 +111,18 @@ export const optional = <A>(codec: t.Type<A>): t.Type<A | undefined> =>
     t.identity,
   )
 
+/** Returns a codec for arrays. Unlike `t.readonlyArray`, it stops after the first few errors, and converts nothing. */
+export const arrayOf = <A>(element: t.Type<A>, name = `a list of ${element.name}`): t.Type<readonly A[]> =>
+  fromValidator(name, (value, context) => {
+    if (!t.UnknownArray.is(value)) return [{ value, context }]
+    const errors: t.Errors = []
+    for (let index = 0; index < value.length && errors.length <= MAX_SHOWN; index++) {
+      const result = element.validate(value[index], t.appendContext(context, String(index), element))
+      if (isLeft(result)) errors.push(...result.left)
+    }
+    return errors
+  })
+
 /** A codec for each field. */
 export type Fields<A> = { readonly [K in keyof A]-?: t.Type<A[K]> }
 
@@ -151,7 +164,7 @@ export const taggedUnion = <A, Tag extends string>(name: string, tag: Tag, kinds
   })
 }
 
-/** Returns the errors of an object: those of its expected fields, then one for each unknown field. */
+/** Returns the errors of an object: those of its expected fields, then those of the first unknown fields. */
 const errorsIn = (
   fields: ReadonlyMap<string, t.Mixed>,
   value: Readonly<Record<string, unknown>>,
@@ -161,11 +174,10 @@ const errorsIn = (
     const result = codec.validate(value[key], t.appendContext(context, key, codec))
     return isLeft(result) ? result.left : []
   }),
-  ...Object.keys(value).flatMap((key) =>
-    fields.has(key)
-      ? []
-      : [{ value: value[key], context: t.appendContext(context, key, t.never), message: 'unknown field' }],
-  ),
+  ...Object.keys(value)
+    .filter((key) => !fields.has(key))
+    .slice(0, MAX_SHOWN + 1)
+    .map((key) => ({ value: value[key], context: t.appendContext(context, key, t.never), message: 'unknown field' })),
 ]
 
 /** Returns a codec that accepts a value if `errorsOf` finds no errors. */

@@ -4,6 +4,7 @@ import { isLeft } from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { describe, expect, it } from 'vitest'
 import {
+  arrayOf,
   MAX_JSON_LEVELS,
   oneOf,
   optional,
@@ -24,7 +25,7 @@ const shape = taggedUnion<Shape, 'kind'>('a shape', 'kind', {
   line: { name: optional(textUpTo(3)) },
   arrow: { name: optional(textUpTo(3)) },
 })
-const shapes = t.readonlyArray(shape, 'a list of shapes')
+const shapes = arrayOf(shape, 'a list of shapes')
 const drawing = record<{ readonly shapes: readonly Shape[]; readonly ink?: 'red' | 'blue' }>('a drawing', {
   shapes,
   ink: optional(oneOf('red', 'blue')),
@@ -63,6 +64,13 @@ describe('readJson', () => {
     const result = readJson(codec, '{"size":"x"}')
     expect(result).toMatchObject({ left: messageWith('number', 'null', '"x"') })
     expect(isLeft(result) && result.left.match(/\.?size(?:\[\d+\])?/g)).toEqual(['size', 'size'])
+  })
+
+  it.each([
+    ['elements', { shapes: Array.from({ length: 1000 }, () => 0) }],
+    ['fields', { shapes: [], ...Array.from({ length: 1000 }, () => 0) }],
+  ])('keeps only the first errors of many invalid %s', (_, value) => {
+    expect(drawing.decode(value)).toHaveProperty('left.length', 4)
   })
 
   it('never throws', () => {

@@ -15,7 +15,7 @@ import { isAnyone, permission } from '../../src/service/acl.js'
 import { fromBase64, isBase64, toBase64 } from '../../src/service/base64.js'
 import { MAX_TTL_MS, ttlMsOf } from '../../src/service/stat.js'
 import type { Stat } from '../../src/service/stat.js'
-import { oneOf, optional, readJson, record, wholeNumber } from '../../src/wire/json.js'
+import { arrayOf, oneOf, optional, readJson, record, wholeNumber } from '../../src/wire/json.js'
 import { textIn } from '../../src/service/utf8.js'
 import { plainLines } from '../../src/wire/plain-text.js'
 
@@ -51,7 +51,7 @@ const nodeLine: t.Type<NodeLine> = record<NodeLine>('a node', {
   path: t.string,
   data: optional(t.union([t.string, t.null], 'a string or null')),
   base64: optional(t.string),
-  acl: optional(t.readonlyArray(t.string, 'an array of strings')),
+  acl: optional(arrayOf(t.string, 'an array of strings')),
   kind: optional(oneOf('container')),
   ttlMs: optional(wholeNumber(1, Number(MAX_TTL_MS))),
   begin: optional(t.boolean),

@@ -3,8 +3,7 @@ import type { Random } from '../../../simulation/world/random.js'
 import { pick } from '../../../simulation/world/random.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Either } from 'fp-ts/lib/Either.js'
-import { oneOf, readJson, record, taggedUnion, wholeNumber } from '../../../src/wire/json.js'
-import * as t from 'io-ts'
+import { arrayOf, oneOf, readJson, record, taggedUnion, wholeNumber } from '../../../src/wire/json.js'
 import type { Direction, LinkFault } from './gate.js'
 
 /** Network faults affect the connections that `server` accepts. `cut` closes them, and `release` ends a `LinkFault`. */
@@ -131,7 +130,7 @@ const move = taggedUnion<Move, 'kind'>('a fault', 'kind', {
 
 const script = record<Script>('a schedule', {
   seed: wholeNumber(0, 0xffff_ffff),
-  moves: t.readonlyArray(record<TimedMove>('a step with a delay', { afterMs: durationMs, move }), 'moves'),
+  moves: arrayOf(record<TimedMove>('a step with a delay', { afterMs: durationMs, move }), 'moves'),
 })
 
 /** Parses a saved schedule, or returns a validation error. */

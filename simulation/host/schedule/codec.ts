@@ -1,6 +1,6 @@
 /** Validates the schedules in replay tokens, and the variants that shrinking tries. */
 import * as t from 'io-ts'
-import { oneOf, optional, record, taggedUnion, textUpTo, wholeNumber } from '../../../src/wire/json.js'
+import { arrayOf, oneOf, optional, record, taggedUnion, textUpTo, wholeNumber } from '../../../src/wire/json.js'
 import { hostFaultGroups } from '../../world/faults.js'
 import { MAX_NUMBER, serverFaultFields, sessionTimeouts } from '../../world/scenario/command-codec.js'
 import { smallLimits } from '../system/small-limits.js'
@@ -28,9 +28,9 @@ export const number = wholeNumber(0, MAX_NUMBER)
 const positive = optional(wholeNumber(1, MAX_NUMBER))
 const flag = optional(oneOf(true))
 export const server = wholeNumber(1, MAX_SERVERS)
-const servers = t.readonlyArray(server, 'a list of servers')
+const servers = arrayOf(server, 'a list of servers')
 const listOf = <A>(codec: t.Type<A>, name: string) =>
-  t.refinement(t.readonlyArray(codec), ({ length }) => length > 0, `a list of one or more ${name}`)
+  t.refinement(arrayOf(codec), ({ length }) => length > 0, `a list of one or more ${name}`)
 
 const commandFault = record<CommandFault>('a fault of a command', {
   command: oneOf('backup', 'restore'),
@@ -145,7 +145,7 @@ export const hostSchedule = record<HostSchedule>('a schedule', {
   voters: wholeNumber(1, 9),
   observers: wholeNumber(0, 9),
   joiners: optional(wholeNumber(1, 13)),
-  settings: t.readonlyArray(textUpTo(1000), 'a list of settings'),
+  settings: arrayOf(textUpTo(1000), 'a list of settings'),
   hasEarlyJoiners: flag,
   isGenerated: flag,
   initInterruptions: interruptions,
@@ -161,7 +161,7 @@ export const hostSchedule = record<HostSchedule>('a schedule', {
   tearsSectors: flag,
   memoryKiB: optional(wholeNumber(1024, MAX_NUMBER)),
   limits: optional(smallLimits),
-  commands: t.readonlyArray(hostCommand, 'a list of commands'),
+  commands: arrayOf(hostCommand, 'a list of commands'),
   final: optional(finalConditions),
   fingerprint: optional(number),
 })

@@ -3,7 +3,7 @@ import * as t from 'io-ts'
 import { serverTimers } from '../../../src/server/event.js'
 import type { Acl, Id } from '../../../src/service/acl.js'
 import type { MultiReadOperation } from '../../../src/service/request.js'
-import { oneOf, optional, record, taggedUnion, textUpTo, wholeNumber } from '../../../src/wire/json.js'
+import { arrayOf, oneOf, optional, record, taggedUnion, textUpTo, wholeNumber } from '../../../src/wire/json.js'
 import type { ClientAction, Command } from '../command.js'
 import { libraries, milestones, rawConnectModes } from '../command.js'
 import type { RawData, RawOperation, RawRequest } from '../raw-request.js'
@@ -16,7 +16,7 @@ const MAX_CHILDREN = 10_000
 
 const number = wholeNumber(0, MAX_NUMBER)
 const server = wholeNumber(1, MAX_NUMBER)
-const servers = t.readonlyArray(server, 'a list of servers')
+const servers = arrayOf(server, 'a list of servers')
 /** UTF-8 cannot encode half of a surrogate pair, so no client could send one. */
 const text = t.refinement(
   textUpTo(MAX_PATH),
@@ -62,12 +62,12 @@ const action = taggedUnion<ClientAction, 'op'>('a request', 'op', {
 
 const int32 = wholeNumber(-(2 ** 31), 2 ** 31 - 1)
 const version = optional(int32)
-const paths = t.readonlyArray(path, 'a list of paths')
+const paths = arrayOf(path, 'a list of paths')
 const bytes = t.refinement(textUpTo(MAX_DATA_BYTES), (each) => !/[\u0100-\uffff]/.test(each), 'one character per byte')
 const data = optional<RawData>(t.union([bytes, t.null], 'a string or null'))
 
 const id = record<Id>('an identity', { scheme: text, id: text })
-const acl = optional(t.readonlyArray(record<Acl>('an ACL entry', { permissions: int32, id }), 'an ACL'))
+const acl = optional(arrayOf(record<Acl>('an ACL entry', { permissions: int32, id }), 'an ACL'))
 
 const newNode = { path, data, acl, flags: optional(int32) }
 const writes = {
@@ -86,7 +86,7 @@ const oneShotWatches = { dataWatches: paths, existWatches: paths, childWatches: 
 
 const rawRequest = taggedUnion<RawRequest, 'op'>('a request', 'op', {
   ...writes,
-  multi: { operations: t.readonlyArray(rawOperation, 'a list of operations') },
+  multi: { operations: arrayOf(rawOperation, 'a list of operations') },
   createChildren: children,
   deleteChildren: children,
   setACL: { path, acl, version },
@@ -99,7 +99,7 @@ const rawRequest = taggedUnion<RawRequest, 'op'>('a request', 'op', {
   deleteContainer: { path },
   sync: { path },
   getEphemerals: { prefix: path },
-  multiRead: { operations: t.readonlyArray(readOperation, 'a list of reads') },
+  multiRead: { operations: arrayOf(readOperation, 'a list of reads') },
   setWatches: oneShotWatches,
   setWatches2: { ...oneShotWatches, persistentWatches: paths, recursiveWatches: paths },
   addWatch: { path, mode: int32 },
@@ -168,7 +168,7 @@ export const command = taggedUnion<Command, 'kind'>('a command', 'kind', {
 
 /** The session timeouts that the clients of a schedule ask for, in milliseconds. */
 export const sessionTimeouts = t.refinement(
-  t.readonlyArray(wholeNumber(1, 600_000)),
+  arrayOf(wholeNumber(1, 600_000)),
   ({ length }) => length > 0,
   'a list of one or more session timeouts',
 )
