@@ -327,7 +327,7 @@ describe('with a scripted server', () => {
   })
   const CREATED: ResponseBody = { op: 'multi', results: [{ op: 'create', path: `/app/a/${OWN}` }] }
   const EXISTS: ResponseBody = { op: 'exists', stat: STAT }
-  const GRANT = [children(), CREATED, children(OWN), EXISTS]
+  const GRANT = [DATA, CREATED, children(OWN), EXISTS]
 
   type Responses = readonly (ErrorName | ResponseBody)[]
 
@@ -348,17 +348,13 @@ describe('with a scripted server', () => {
       ['getChildren'],
     ],
     [
-      'reads the queue again if another client has created the path',
+      'reads the path again if another client has created it',
       ['NONODE', failed('NODEEXISTS', 'OK')],
       'pending',
-      ['getChildren'],
+      ['getData'],
     ],
-    [
-      'creates both again if the path has vanished with its node',
-      [children(), CREATED, 'NONODE'],
-      'pending',
-      ['multi'],
-    ],
+    ['creates both again if the path has vanished with its node', [DATA, CREATED, 'NONODE'], 'pending', ['multi']],
+    ['does not list the queue before it has joined it', [], 'pending', ['getData']],
     ['fails if a read is refused', ['NOAUTH'], 'NOAUTH refused', []],
     ['looks for the path if its creation is refused', ['NONODE', failed('NOAUTH', 'OK')], 'pending', ['exists']],
     [
@@ -369,7 +365,7 @@ describe('with a scripted server', () => {
     ],
     [
       'fails if its node is refused in an existing path',
-      [children(), failed('NOAUTH'), failed('NOAUTH'), children()],
+      [DATA, failed('NOAUTH'), failed('NOAUTH'), children()],
       'NOAUTH refused',
       [],
     ],
@@ -392,11 +388,11 @@ describe('with a scripted server', () => {
     await script.respond(failed('NONODE', 'OK'))
     expect(script.requests).toMatchObject([{ op: 'create', path: '/app', acl }])
     await script.respond('NONODE')
-    expect(script.ops).toEqual(['getChildren'])
+    expect(script.ops).toEqual(['getData'])
   })
 
   it('sends a write before it looks for the node of a create without a response', async () => {
-    const { script } = await start([children()])
+    const { script } = await start([DATA])
     await script.disconnect()
     await script.accept()
     await script.elapse(100)
@@ -425,7 +421,7 @@ describe('with a scripted server', () => {
 
   it('deletes its node if it is cancelled right after the create', async () => {
     const stop = new AbortController()
-    const { script } = await start([children(), CREATED], { signal: stop.signal })
+    const { script } = await start([DATA, CREATED], { signal: stop.signal })
     stop.abort()
     await script.respond(children(OWN))
     expect(script.requests).toMatchObject([{ op: 'delete', path: `/app/a/${OWN}` }])
