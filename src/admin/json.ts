@@ -101,16 +101,16 @@ function* collectionParts(
 ): Generator<string> {
   const [open, close, inner] = kind === 'object' ? ['{', '}', `${indent}  `] : ['[', ']', indent]
   let isEmpty = true
-  yield open
   for (const entry of entries) {
     if (entry === undefined) {
       yield ''
       continue
     }
     const [key, value] = entry
-    yield (isEmpty ? '' : ',') + (key === undefined ? ' ' : `\n${inner}${JSON.stringify(key)} : `)
+    yield (isEmpty ? open : ',') + (key === undefined ? ' ' : `\n${inner}${JSON.stringify(key)} : `)
     yield* partsOf(value, inner, budget)
     isEmpty = false
   }
-  yield isEmpty || kind === 'array' ? ` ${close}` : `\n${indent}${close}`
+  if (isEmpty) yield `${open} ${close}`
+  else yield kind === 'array' ? ` ${close}` : `\n${indent}${close}`
 }

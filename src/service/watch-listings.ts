@@ -41,8 +41,11 @@ export function* dataWatchesByConnection(
 export function* dataWatchesByPath(
   table: WatchTable,
 ): Generator<readonly [path: string, connections: Iterable<WatcherId>], void> {
-  for (const path of pathsOf(table))
-    yield [path, new Set(DATA_WATCH_KINDS.flatMap((kind) => connectionsOf(table, kind, path)))]
+  for (const path of pathsOf(table)) {
+    const connections = new Set<WatcherId>()
+    for (const kind of DATA_WATCH_KINDS) for (const id of connectionsOf(table, kind, path)) connections.add(id)
+    yield [path, connections]
+  }
 }
 
 type ByKind = Readonly<Record<Kind, SortedMap<string, unknown>>>
