@@ -1,4 +1,4 @@
-/** The interface between the kit and the adapter of a JavaScript library (docs/node.md#javascript-libraries). */
+/** The interface between the kit and the adapter of a JavaScript library (docs/node.md#a-javascript-library). */
 
 /**
  * Starts the library on one server. It is called again after each crash, so it must create all of the library's state.

@@ -41,15 +41,14 @@ export class Timers {
 
   /** Runs the task as a step of the process. A delay of 0 means within this event. Returns a function that cancels it. */
   readonly set = (afterMs: number, task: () => void): (() => void) => {
-    const bound = bindToCaller(task)
+    const bound = bindToCaller(() => this.process.step(task))
     const isImmediate = afterMs === 0
-    if (isImmediate && ++this.immediateCount <= MAX_IMMEDIATES)
-      return this.scheduler.setTimer(0, () => this.process.step(bound))
+    if (isImmediate && ++this.immediateCount <= MAX_IMMEDIATES) return this.scheduler.setTimer(0, bound)
     const deadline = { ...this.timesAfter(Math.max(1, Math.ceil(afterMs))), isImmediate }
     this.deadlines.add(deadline)
     const cancel = this.scheduler.setTimer(deadline.atMs - this.clock.nowMs(), () => {
       this.deadlines.delete(deadline)
-      this.process.step(bound)
+      bound()
     })
     return () => {
       this.deadlines.delete(deadline)
