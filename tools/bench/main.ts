@@ -9,8 +9,10 @@ import path from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { buildCuratorHolder } from './cache/curator.js'
+import { problemsOf, renderGrowth } from './growth/render.js'
+import { runGrowth } from './growth/run.js'
 import { parseCommand } from './parse-command.js'
-import type { Contender, Phase } from './options.js'
+import type { BenchOptions, Contender, Phase } from './options.js'
 import { PHASES } from './options.js'
 import { integerBetween, refuseRepeatedOptions, stopOnSignal } from '../cli/command.js'
 import { durationOption } from '../cli/duration.js'
@@ -43,6 +45,9 @@ interface Flags {
   readonly against?: Contender['command']
   readonly name: string
   readonly curator: boolean
+  /** `true` selects all rows. */
+  readonly growth?: true | readonly string[]
+  readonly alsoNode?: string
   readonly port: number
   readonly data: string
   readonly json: boolean
@@ -85,6 +90,13 @@ const defineCommand = (): Command =>
     .option('--against <command>', 'command that starts a comparison server ({cfg} becomes its zoo.cfg)', parseAgainst)
     .option('--name <text>', 'label for the --against server in the table', 'theirs')
     .option('--curator', "compare the client's cache with Apache Curator's", false)
+    .addOption(
+      new Option('--growth [rows...]', 'measure growth instead, in all rows or in those with these texts').conflicts([
+        'only',
+        'against',
+      ]),
+    )
+    .addOption(new Option('--also-node <file>', 'measure growth on this Node executable too').implies({ growth: true }))
     .option('--port <port>', 'use free ports starting from this one', integerBetween(1, 65_000), 24_000)
     .option('--data <directory>', 'store temporary server data in this directory', tmpdir())
     .option('--json', 'print the results as JSON', false)
@@ -145,16 +157,35 @@ const settingsOf = (flags: Flags) => ({
   },
 })
 
-/** Runs the benchmark, prints the report and returns the exit code. */
-const bench = async (flags: Flags): Promise<number> => {
+type Control = Pick<BenchOptions, 'progress' | 'stop'>
+
+/** Runs the phases, prints the report and returns the exit code. */
+const benchPhases = async (flags: Flags, control: Control): Promise<number> => {
   const phases = new Set(flags.only ?? PHASES)
+  const report = await runBench({ ...settingsOf(flags), phases, ...control })
+  const { json, text } = render(report, describeMachine(), { ...flags, seconds: flags.budget / 1000, phases })
+  process.stdout.write(flags.json ? json : text)
+  return EXIT.held
+}
+
+/** Prints the table of growth. The exit code is 1 if a row fails or grows too much. */
+const benchGrowth = async ({ alsoNode, data, growth, json, markdown }: Flags, control: Control): Promise<number> => {
+  const filters = typeof growth === 'object' ? growth : ['']
+  const executables = [process.execPath].concat(alsoNode ?? [])
+  const report = await runGrowth({ filters, executables, dataDir: path.resolve(data), ...control })
+  const rendered = renderGrowth(report, describeMachine())
+  process.stdout.write(json ? rendered.json : rendered[markdown ? 'markdown' : 'text'])
+  const problems = problemsOf(report)
+  for (const problem of problems) process.stderr.write(`error: ${problem}\n`)
+  return problems.length === 0 ? EXIT.held : EXIT.violated
+}
+
+/** Runs the benchmark, and returns the exit code. */
+const bench = async (flags: Flags): Promise<number> => {
   const stop = stopOnSignal()
   const progress = makeSteps(process.stderr)
   try {
-    const report = await runBench({ ...settingsOf(flags), phases, progress, stop: stop.signal })
-    const { json, text } = render(report, describeMachine(), { ...flags, seconds: flags.budget / 1000, phases })
-    process.stdout.write(flags.json ? json : text)
-    return EXIT.held
+    return await (flags.growth === undefined ? benchPhases : benchGrowth)(flags, { progress, stop: stop.signal })
   } catch (error) {
     const isInterrupted = stop.signal.aborted
     process.stderr.write(
