@@ -49,6 +49,12 @@ describe('two servers that have applied the same transactions', () => {
       { ...owner, ephemerals: withEphemeral(owner.ephemerals, 7n, '/e') },
       /ephemerals\[0\] .*0x7: none .*server 1, \/e .*server 3$/,
     ],
+    [
+      'an ephemeral znode without a session',
+      owner,
+      { ...owner, ephemerals: withEphemeral(owner.ephemerals, 8n, '/e') },
+      /\b1\b.*\b3\b/,
+    ],
     ['only the digest', withDigest(owner, 1n), withDigest(owner, 2n), /digest .*: 0x1 .*server 1, 0x2 .*server 3$/],
   ])('violate SAME-STATE if they differ in %s', (_, first, second, values) => {
     expect(compare(first, second)).toMatchObject({ found: ['SAME-STATE'], messages: [expect.stringMatching(values)] })
