@@ -29,7 +29,7 @@ describe('the check of links', () => {
     '../dist',
     '/target.md',
   ])('reports a link, a bold link and a picture that lead to %s', (link) => {
-    for (const text of [`[two\nlines](${link})`, `**[\`code\`](${link})**`, `![picture](${link})`])
+    for (const text of [`[two\n[lines]](${link})`, `**[\`code\`](${link})**`, `![picture](${link})`])
       expect(check(text)).toEqual([`docs/new.md: ${link}`])
   })
 
@@ -40,7 +40,7 @@ describe('the check of links', () => {
     },
   )
 
-  it.each(['[a [b]](gone.md)', '[a]: gone.md', '<img src="gone.svg">'])('refuses to skip %s', (text) => {
+  it.each(['[a]: gone.md', '<img src="gone.svg">'])('refuses to skip %s', (text) => {
     expect(() => check(text)).toThrow('[text](target)')
   })
 })

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { INLINE } from '../../tools/explainer/documentation.js'
+import { marked } from 'marked'
 import { declarationsIn } from '../../tools/build/declarations.js'
 import { anchorOf } from '../../tools/scripts/pages/references.js'
 import { ROOT } from './server-process.js'
@@ -36,9 +36,7 @@ export const withFile = ({ names, read }: Files, added: string, text: string): F
 /** Returns `page: link` for every relative link, picture or anchor that leads nowhere. Throws if there are no links. */
 export const deadLinks = (files: Files, pages = files.names.filter((name) => name.endsWith('.md'))): string[] => {
   const links = pages.flatMap((page) =>
-    withoutCodeBlocks(files.read(page))
-      .split('\n\n')
-      .flatMap(linksOf)
+    linksOf(files.read(page))
       .filter((link) => !URL.canParse(link))
       .map((link) => ({ page, link })),
   )
@@ -70,19 +68,16 @@ const withoutCodeBlocks = (page: string): string =>
     .filter((_, index) => index % 2 === 0)
     .join('')
 
-/** Matches the forms of links that `INLINE` does not know: nested brackets, link definitions and HTML. */
-const OTHER_LINK = /\]\(|^\[[^\]\n]+\]: |\b(?:href|src|srcset)=/m
-
-/** Returns the targets of a paragraph's links and pictures. Throws instead of skipping a link that it cannot parse. */
-const linksOf = (paragraph: string): readonly string[] =>
-  paragraph.split(INLINE).flatMap((part, index) => {
-    if (index % 2 === 0) {
-      if (OTHER_LINK.test(part)) throw new Error(`write this link as [text](target): ${paragraph}`)
-      return []
-    }
-    if (part.startsWith('*')) return linksOf(part.replaceAll('*', ''))
-    return part.endsWith(')') ? [part.slice(part.indexOf('](') + 2, -1)] : []
+/** Returns the targets of a page's links and pictures. Throws instead of skipping a link in HTML or a definition. */
+const linksOf = (page: string): readonly string[] => {
+  const links: string[] = []
+  void marked.walkTokens(marked.lexer(page), (token) => {
+    if (token.type === 'def' || (token.type === 'html' && /\b(?:href|src|srcset)=/.test(token.raw)))
+      throw new Error(`write this link as [text](target): ${token.raw}`)
+    if (token.type === 'link' || token.type === 'image') links.push(String(token.href))
   })
+  return links
+}
 
 /** Returns whether a file or folder exists. An anchor must name a heading of a page, a line or a declaration. */
 const hasTarget = ({ names, read }: Files, target: string, anchor: string | undefined): boolean => {
