@@ -17,7 +17,8 @@ export interface PageServer {
 export const servePage = (page: string, port: number): Promise<Either<string, PageServer>> =>
   new Promise((resolve) => {
     const server = createServer(({ url, method }, response) => {
-      const isPage = url === '/' && (method === 'GET' || method === 'HEAD')
+      // Chat programs and mail programs append a query to the links that they pass on.
+      const isPage = url?.split('?', 1)[0] === '/' && (method === 'GET' || method === 'HEAD')
       response.writeHead(isPage ? 200 : 404, {
         'content-type': 'text/html; charset=utf-8',
         'cache-control': 'no-store',

@@ -10,3 +10,11 @@ it('refuses a port that is in use', async () => {
   const { port } = new URL(first.right.url)
   expect(await servePage('', Number(port))).toEqual(left(expect.stringContaining(port)))
 })
+
+it('serves the page with any query, and nothing at another path', async () => {
+  const served = await servePage('', 0)
+  if (isLeft(served)) expect.fail(served.left)
+  onTestFinished(() => void served.right.server.close())
+  const statusOf = async (path: string): Promise<number> => (await fetch(served.right.url + path)).status
+  expect(await Promise.all(['', '?from=chat', 'other', 'other?/'].map(statusOf))).toEqual([200, 200, 404, 404])
+})
