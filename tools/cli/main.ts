@@ -6,6 +6,7 @@ import { commandGroups } from './command-groups.js'
 import { EXIT } from './exit-code.js'
 import { zabCommand } from './invocation.js'
 import { checkNpmOptions } from './npm-options.js'
+import { refuseSharedFiles } from './shared-files.js'
 import { guardStandardStreams } from './standard-streams.js'
 import { reportError, reportUsageError } from './output.js'
 import { problemOf } from '../../src/host/runtime/problem.js'
@@ -63,6 +64,7 @@ for (const [heading, loaders] of Object.entries(commandGroups)) {
 }
 
 refuseRepeatedOptions(program)
+refuseSharedFiles(program)
 
 program.hook('preSubcommand', (_program, command) => {
   const options = [command, ...command.commands].flatMap((each) => each.options)
