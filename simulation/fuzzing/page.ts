@@ -19,7 +19,7 @@ export const renderPage = (
   const { violation, trace } = report
   const title = outcomeOf(report)
   return renderHtmlPage({
-    title: titleOf(report),
+    title: `zab fuzz: ${title}`,
     body: [
       `<h1 class="${violation === undefined ? 'held' : 'violated'}">${escapeText(title)}</h1>`,
       `<pre>${escapeText([showVerdict(report), ...notes].join('\n'))}</pre>`,
@@ -36,9 +36,6 @@ export const renderPage = (
 
 const outcomeOf = ({ violation }: RunReport): string =>
   violation === undefined ? 'held' : `violated: ${violation.clause}`
-
-/** Returns the page title for a run. */
-export const titleOf = (report: RunReport): string => `zab fuzz: ${outcomeOf(report)}`
 
 /** Lists with more items than this start collapsed. */
 const MAX_OPEN = 25

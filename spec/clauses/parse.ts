@@ -45,6 +45,8 @@ export interface Clause {
   readonly premises: readonly Premise[]
   /** The files that cite the clause, such as `src/core/discovery.ts`. */
   readonly code: readonly string[]
+  /** The declarations in those files that cite it, such as `src/core/discovery.ts#onLeaderInfo`. */
+  readonly declarations: readonly string[]
   /** The file and one-based line of the heading. */
   readonly file: string
   readonly line: number
@@ -139,6 +141,7 @@ const parseClause = (file: string, start: number, lines: readonly string[]): Par
     ...tags,
     premises,
     code: codeOf(lines),
+    declarations: declarationsOf(lines),
     file,
     line: start + 1,
   }
@@ -154,6 +157,12 @@ const proseOf = (lines: readonly string[]): readonly string[] => {
 const codeOf = (lines: readonly string[]): readonly string[] =>
   dropLeftWhile((line: string) => line !== CODE_HEADING)(lines).flatMap(
     (line) => /^\[[^\]]+\]\(\.\.\/\.\.\/(src\/[\w/-]+\.ts)\)/.exec(line)?.[1] ?? [],
+  )
+
+/** Returns the targets of the links to declarations below the heading of the code. */
+const declarationsOf = (lines: readonly string[]): readonly string[] =>
+  dropLeftWhile((line: string) => line !== CODE_HEADING)(lines).flatMap((line) =>
+    Array.from(line.matchAll(/\]\(\.\.\/\.\.\/(src\/[\w/-]+\.ts#[\w.-]+)\)/g), ([, target = '']) => target),
   )
 
 /** Parses the line below a heading, of the form `sources · force`. Returns undefined if it is malformed. */

@@ -63,9 +63,17 @@ export const middleOf = ({ left, top, right, bottom }: Box): Point => ({ x: (lef
 export const positionOf = async (page: BrowserPage): Promise<number> =>
   Number(await page.evaluate('document.querySelector(".timeline input").dataset.position'))
 
-/** Returns the elements whose content is wider than they are, or is hidden below them. Only the time line may scroll. */
+/** Waits until the address names the step at which the page is paused, and returns the address. */
+export const waitForAddress = async (page: BrowserPage): Promise<string> => {
+  const state = `((address) => [address.get('at'), address.has('play'), address.has('details')])(new URLSearchParams(location.hash.slice(1)))`
+  const showsDetails = await page.evaluate(`document.querySelector('.details') !== null`)
+  await expect.poll(() => page.evaluate(state), POLL).toEqual([String(await positionOf(page)), false, showsDetails])
+  return String(await page.evaluate('location.href'))
+}
+
+/** Returns the elements whose content is wider than they are, or is hidden below them. Only the time line and code may scroll. */
 export const clippedElements = (page: BrowserPage): Promise<unknown> =>
-  page.evaluate(`[...document.querySelectorAll('#page :not(svg, svg *, h1, select, .visually-hidden, .visually-hidden *, .timeline)')]
+  page.evaluate(`[...document.querySelectorAll('#page :not(svg, svg *, h1, select, .visually-hidden, .visually-hidden *, .timeline, .code pre)')]
     .filter((node) => node.checkVisibility() && node.clientWidth > 0)
     .filter((node) => node.scrollWidth > node.clientWidth + 1 ||
       (getComputedStyle(node).overflowY === 'hidden' && node.scrollHeight > node.clientHeight + 1))

@@ -271,8 +271,7 @@ describe('links', () => {
     await waitFor(page, '.node.down')
     await page.click(control('play'))
     await waitFor(page, PAUSED)
-    await page.click(control('link'))
-    await expectAll(page, 'body', 'location.hash').toEqual([expect.stringMatching(/^#run=/)])
+    await Pages.waitForAddress(page)
     const hash = String(await page.evaluate('location.hash'))
     expect(unpackToken(new URLSearchParams(hash.slice(1)).get('run') ?? '')).toMatchObject({
       right: { commands: expect.arrayContaining([{ kind: 'crash', server: 1, loss: 'all' }]) },
@@ -295,16 +294,21 @@ describe('links', () => {
 
   it('can be embedded in a served page, which opens at the violation, also after Back', async () => {
     const [token = ''] = bugPresets.filter(({ id }) => id === 'bug-ZK-1291').map(({ scenario }) => packToken(scenario))
-    const served = await servePage(explainerPage({ token, title: 'a run' }), 0)
+    const served = await servePage(
+      explainerPage({ token, command: 'zab fuzz', seed: 1, verdict: 'violated: RECV-1' }),
+      0,
+    )
     if (served._tag === 'Left') throw new Error(served.left)
     onTestFinished(() => void served.right.server.close())
     const page = await openExplainer(served.right.url)
     await waitFor(page, '.narration.violation')
-    expect(await page.evaluate('document.title')).toBe('a run')
+    expect(await page.evaluate('document.title')).toContain('RECV-1')
     expect(await readAll(page, '.documentation summary')).not.toHaveLength(0)
     await page.click(control('next'))
     await waitFor(page, `[data-preset=${opening.id}]`)
+    expect(await readAll(page, '.report')).toEqual([])
     await page.evaluate('history.back()')
+    await waitFor(page, '.report')
     await waitFor(page, '.narration.violation')
   })
 })

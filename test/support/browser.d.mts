@@ -13,6 +13,8 @@ export interface BrowserPage {
   readonly show: (colorScheme: 'light' | 'dark', width: number) => Promise<void>
   /** Requires `canNavigate`. */
   readonly goto: (url: string) => Promise<unknown>
+  /** Requires `canNavigate`. */
+  readonly reload: () => Promise<unknown>
   /** Waits for the first element that matches, and clicks it. */
   readonly click: (selector: string) => Promise<void>
   readonly doubleClick: (selector: string) => Promise<void>

@@ -204,7 +204,6 @@ const build = (root) => {
   runSetup(process.execPath, [tool(root, '@typescript/native/bin/tsc'), ...compile], root)
   removeOrphans(root, dist)
   runSetup(process.execPath, ['tools/build/bundle.mjs'], root)
-  runSetup(process.execPath, ['tools/build/explainer.mjs'], root)
   writeFileSync(path.join(dist, STAMP), digest)
 }
 

@@ -50,6 +50,13 @@ export const writeOut = async (flag: string, file: string, text: string): Promis
   return undefined
 }
 
+/** Writes the file of `--html`, and prints its full path, because npm may have changed the directory. */
+export const writeHtml = (file: string, html: string): string | undefined =>
+  tryWrite('--html', file, () => {
+    writeFileSync(file, html)
+    process.stderr.write(`Wrote ${path.resolve(file)}. Open it in a browser.\n`)
+  })
+
 /** Appends text to a file. Returns an error message on failure. */
 export const appendOutput = (name: string, file: string, text: string): string | undefined =>
   tryWrite(name, file, () => appendFileSync(file, text))

@@ -5,9 +5,11 @@ import { escapeText } from '../../simulation/reports/markup.js'
 import { makeDirectorySync } from '../../oracle/runners/make-directory.js'
 import { readProjectFile } from '../../oracle/runners/project.js'
 import { renderDocumentation } from './documentation.js'
+import type { Report } from './embedded.js'
+import { embed } from './embedded.js'
 
-/** The placeholder for an embedded run, which page/main.tsx reads. */
-const RUN_PLACEHOLDER = '<!-- embedded run -->'
+/** The placeholder for a report, which page/main.tsx reads. */
+const REPORT_PLACEHOLDER = '<!-- report -->'
 
 /** The placeholder for the documentation, or for a link to it, which page/header.tsx reads. */
 const DOCUMENTATION_PLACEHOLDER = '<!-- documentation -->'
@@ -22,16 +24,15 @@ const readExplainer = (home?: string): string => {
 }
 
 /**
- * Returns the explainer's HTML. If `run` is given, the page replays and checks that run. Throws if the page has not
+ * Returns the explainer's HTML. If `report` is given, the page replays and checks its run. Throws if the page has not
  * been built.
  */
-export const explainerPage = (run?: { readonly token: string; readonly title: string }): string => {
+export const explainerPage = (report?: Report): string => {
   const page = readExplainer()
-  if (run === undefined) return page
-  const query = new URLSearchParams({ run: run.token }).toString()
+  if (report === undefined) return page
   return page
-    .replace(/<title>[^<]*<\/title>/, () => `<title>${escapeText(run.title)}</title>`)
-    .replace(RUN_PLACEHOLDER, () => `<script type="text/plain" id="run">${query}</script>`)
+    .replace(/<title>[^<]*<\/title>/, () => `<title>zab fuzz: ${escapeText(report.verdict)}</title>`)
+    .replace(REPORT_PLACEHOLDER, () => embed('report', report))
 }
 
 /**

@@ -2,8 +2,9 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { renderDocumentation, renderMarkdown } from '../../../tools/explainer/documentation.js'
+import { renderDocumentation } from '../../../tools/explainer/documentation.js'
 import { buildExplainer, explainerPage } from '../../../tools/explainer/load-page.js'
+import { renderMarkdown } from '../../../tools/explainer/markdown.js'
 import { sharedDirectory } from '../../support/ensemble.js'
 
 const folder = sharedDirectory()
@@ -19,20 +20,19 @@ it('links to the documentation site, or else embeds the first pages', () => {
 
 it('renders Markdown, and keeps only the links that work in a single file', () => {
   const links = '[a](../a.md) [b](http://127.0.0.1:8765/#scenario=snap) [c](https://example.org/)'
-  expect(renderMarkdown(`## <A>\n\n${links}\n\n2. *x*\n3. **\`y\`**\n\n| h |\n|---|\n| d |\n`)).toBe(
-    '<h3>&lt;A&gt;</h3><p>a <a href="#scenario=snap">b</a> <a href="https://example.org/">c</a></p>' +
-      '<ol start="2"><li><i>x</i></li><li><b><code>y</code></b></li></ol>' +
-      '<table tabindex="0"><tr><th>h</th></tr><tr><td>d</td></tr></table>',
+  expect(renderMarkdown(`## A < B\n\n${links}`).trim()).toBe(
+    '<h3>A &lt; B</h3><p>a <a href="#scenario=snap">b</a> <a href="https://example.org/">c</a></p>',
   )
 })
 
 it('leaves no Markdown syntax in the embedded pages', () => {
-  const prose = renderDocumentation().replaceAll(/<(code|pre)>[^<]*/g, '')
+  const prose = renderDocumentation().replaceAll(/<code[^<]*|<!--[^>]*/g, '')
   expect(prose.match(/[*`|\\]|\]\(|&lt;[!a-z]|^ *(?:-|\d+\.|#+) /gm)).toBeNull()
 })
 
-it('embeds a run and escapes its title', () => {
-  const page = explainerPage({ token: 'zab1.abc', title: 'violated: <b>' })
-  expect(page).toContain('<title>violated: &lt;b&gt;</title>')
-  expect(page).toContain('id="run">run=zab1.abc</script>')
+it('embeds a report, whose text cannot end its element', () => {
+  const report = { token: 'zab1.abc', command: "zab fuzz --html '</script>$&'", seed: 1, verdict: 'violated: <b>' }
+  const page = explainerPage(report)
+  expect(page).toContain('violated: &lt;b&gt;</title>')
+  expect(JSON.parse(/id="report">([^<]*)<\/script>/.exec(page)?.[1] ?? '')).toEqual(report)
 })

@@ -15,7 +15,7 @@ import { renderText } from '../../../oracle/report/text.js'
 import type { Verdict } from '../../../oracle/verdict.js'
 import { inconclusive } from '../../../oracle/verdict.js'
 import { EXIT } from '../exit-code.js'
-import { appendOutput, checkWritable, STANDARD_OUTPUT, writeOut } from '../file-options.js'
+import { appendOutput, checkWritable, STANDARD_OUTPUT, writeHtml, writeOut } from '../file-options.js'
 import { printReport, printText, reportUsageError } from '../output.js'
 import { readClauseDescriptions } from '../clauses/clause-descriptions.js'
 
@@ -52,9 +52,7 @@ export const unwritableReport = ({ junit, html }: ReportFlags): string | undefin
     const problem = checkWritable(flag, file)
     if (problem !== undefined) return problem
   }
-  return junit !== undefined && junit === html
-    ? `--junit and --html both write to ${junit}. Pass two different files.`
-    : undefined
+  return undefined
 }
 
 interface PublishOptions {
@@ -87,7 +85,7 @@ export const publish = async (
     junit === undefined
       ? undefined
       : await writeOut('--junit', junit, renderJunit(results, clauseTexts, run?.notChecked)),
-    html === undefined ? undefined : await writeOut('--html', html, renderPage(results, clauseTexts)),
+    html === undefined ? undefined : writeHtml(html, renderPage(results, clauseTexts)),
     summary === '' ? undefined : appendOutput('GITHUB_STEP_SUMMARY', summary, renderStepSummary(results, clauseTexts)),
   ].flatMap((problem) => problem ?? [])
   for (const problem of problems) reportUsageError(problem)

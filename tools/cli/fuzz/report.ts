@@ -1,12 +1,13 @@
 /** Writes fuzzing results to the terminal, to report files and to GitHub Actions. */
 import { explainerPage } from '../../explainer/load-page.js'
-import { renderPage, titleOf } from '../../../simulation/fuzzing/page.js'
+import { renderPage } from '../../../simulation/fuzzing/page.js'
+import { shellQuote } from '../../../src/configuration/shell-quote.js'
 import type { Failure } from './failure.js'
-import { notesOf, renderFailure, replayCommandOf, settingsOf } from './failure.js'
+import { notesOf, renderFailure, replayCommandOf, settingsOf, violatedIdOf } from './failure.js'
 import type { FuzzFlags } from './flags.js'
 import { stepSummary } from './github.js'
 import { renderJunit } from './junit.js'
-import { appendOutput, checkWritable, STANDARD_OUTPUT, writeOut } from '../file-options.js'
+import { appendOutput, checkWritable, STANDARD_OUTPUT, writeHtml, writeOut } from '../file-options.js'
 import { printReport, printText } from '../output.js'
 import type { FuzzSummary } from './stage.js'
 import { renderSummary, summaryToJson } from './summary.js'
@@ -41,18 +42,35 @@ export const publish = async (
       ? undefined
       : appendOutput('GITHUB_STEP_SUMMARY', GITHUB_STEP_SUMMARY, stepSummary(summary, failure)),
     junit === undefined ? undefined : await writeOut('--junit', junit, renderJunit(summary, failure)),
-    html === undefined || failure === undefined ? undefined : await writeOut('--html', html, runPage(failure)),
+    html === undefined ? undefined : writePage(html, failure, summary.seed),
   ]
   return problems.flatMap((problem) => problem ?? [])
 }
 
 /**
- * Returns the explainer with the run embedded. Whole servers and external implementations cannot run in a browser, so
- * they get a static report instead.
+ * Writes the explainer with the run embedded. Whole servers and external implementations cannot run in a browser, so
+ * they get a static report instead. `seed` is that of the search, or of a replayed schedule. Returns an error message
+ * on failure.
  */
-export const runPage = (failure: Failure): string => {
+export const writePage = (file: string, failure: Failure | undefined, seed: number): string | undefined => {
+  if (failure === undefined) {
+    process.stderr.write(`Did not write ${file}, because no schedule failed.\n`)
+    return undefined
+  }
   const { account, token, node, options } = failure
-  return node === undefined && !('level' in options)
-    ? explainerPage({ token, title: titleOf(account) })
-    : renderPage(account, replayCommandOf(failure), notesOf(failure), settingsOf(failure))
+  const command = ['zab', ...process.argv.slice(2)].map(shellQuote).join(' ')
+  const notes = [...notesOf(failure), `command: ${command}`, `seed: ${seed}`]
+  return writeHtml(
+    file,
+    node === undefined && !('level' in options)
+      ? explainerPage({ token, command, seed, verdict: verdictOf(failure) })
+      : renderPage(account, replayCommandOf(failure), notes, settingsOf(failure)),
+  )
+}
+
+/** Returns the verdict in the words of the terminal. */
+const verdictOf = (failure: Failure): string => {
+  const { violation } = failure.account
+  if (violation === undefined) return 'held'
+  return violation.clause === 'UNKNOWN' ? 'unknown' : `violated: ${violatedIdOf(failure)}`
 }

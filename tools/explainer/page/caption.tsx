@@ -5,6 +5,7 @@ import * as Zxids from '../../../src/core/zxid.js'
 import type { Caption } from '../stage/captions.js'
 import type { Overlap } from '../stage/quorums.js'
 import { compareWithCandidate } from '../stage/quorums.js'
+import { ClauseText } from './clause.js'
 import { prefersReducedMotion } from './use-playback.js'
 
 interface Properties {
@@ -15,12 +16,13 @@ interface Properties {
 
 const FADE = { duration: 300, easing: 'ease-out' }
 
-/** Prevents a line break between a noun and its number. */
-const keepNumbers = (sentence: string): string => sentence.replace(/(server|epoch|client) (?=\d)/gi, '$1\u00a0')
+/** Prevents a line break between a noun and its number, or between a request and its path. */
+const keepNumbers = (sentence: string): string =>
+  sentence.replace(/(?<=server|epoch|client|write) (?=\d)|(?<=\(\w{1,9}) (?=\/)/gi, '\u00a0')
 
 /** Renders a caption, which fades in whenever its headline changes. */
 export const CaptionPanel = ({ caption, children }: Properties) => {
-  const { headline, prompt, detail, overlap, isViolation, chapter } = caption
+  const { headline, prompt, detail, overlap, isViolation, chapter, rule, event } = caption
   const text = useRef<HTMLDivElement>(null)
   useLayoutEffect(() => {
     text.current?.parentElement?.scrollTo(0, 0)
@@ -33,6 +35,7 @@ export const CaptionPanel = ({ caption, children }: Properties) => {
       aria-label="Narration"
       tabIndex={0}
       data-chapter={chapter}
+      data-event={event?.kind}
     >
       <div ref={text} aria-live="polite" aria-atomic="true">
         <h2>
@@ -40,6 +43,7 @@ export const CaptionPanel = ({ caption, children }: Properties) => {
         </h2>
         {detail === undefined ? null : <p>{keepNumbers(detail)}</p>}
       </div>
+      {rule === undefined ? null : <ClauseText key={rule} id={rule} />}
       {overlap === undefined ? null : <Comparison overlap={overlap} />}
       {children}
     </section>

@@ -1,4 +1,4 @@
-/** The controls that send requests and inject faults. */
+/** The controls that inject faults. */
 import type { Command } from '../../../simulation/world/command.js'
 import type { UserAction } from '../run/message-actions.js'
 import { messageActionsOf } from '../run/message-actions.js'
@@ -55,15 +55,10 @@ interface ServerControlsProperties {
   readonly act: Act
 }
 
-const WRITE: Command = { kind: 'request', client: 0, action: { op: 'createSequential', path: '/yours', value: 0 } }
-
-/** Renders the server selector and the buttons for writes and faults. The faults include those of the stage. */
+/** Renders the server selector and the buttons for faults, which include those of the stage. */
 export const ServerControls = ({ view, view: { servers }, chosen, choose, act }: ServerControlsProperties) => (
   <section class="controls" aria-labelledby="controls-title">
-    <h2 id="controls-title">Requests and faults</h2>
-    <p>
-      <CommandButton act={act} label="Send a write" command={WRITE} />
-    </p>
+    <h2 id="controls-title">Faults</h2>
     <fieldset>
       <legend class="visually-hidden">Target server</legend>
       {servers.map(({ id, name }) => (

@@ -18,10 +18,11 @@ export const EventLog = ({ run, position, go }: Properties) => {
   return (
     <section class="event-log" aria-labelledby="event-log-title">
       <h2 id="event-log-title">Event log</h2>
-      <ol start={from}>
+      <ol>
         {run.frames.slice(from, position + STEPS_AFTER + 1).map((frame, index) => (
           <li key={from + index} aria-current={from + index === position ? 'step' : undefined}>
             <button type="button" onClick={() => go(from + index)}>
+              <small>Step {from + index}</small>
               <small>{frame.atMs} ms</small>
               <span>{titleOf(frame, run.frames[from + index - 1])}</span>
             </button>

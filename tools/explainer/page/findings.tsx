@@ -1,7 +1,8 @@
 /** The panel that lists violations. */
 import type { Bug } from '../../../simulation/museum/bug.js'
 import type { Finding } from '../run/finding.js'
-import { ClauseText } from './step.js'
+import { capitalize } from '../run/vocabulary.js'
+import { ClauseText } from './clause.js'
 
 const HEADINGS: Readonly<Record<Finding['kind'], string>> = {
   step: 'The specification does not allow this step',
@@ -24,9 +25,8 @@ export const Findings = ({ findings, bug, nextPosition, go }: Properties) => (
         {findings.map(({ kind, clause, what }) => (
           <div key={`${kind} ${clause}`} data-finding={kind}>
             <h2>{HEADINGS[kind]}</h2>
-            <p>
-              <b>{clause}</b>: {summaryOf(clause, what)}
-            </p>
+            <p>{capitalize(summaryOf(clause, what))}.</p>
+            {kind === 'property' ? <ClauseText id={clause} /> : null}
           </div>
         ))}
         {bug === undefined ? null : (
@@ -41,7 +41,7 @@ export const Findings = ({ findings, bug, nextPosition, go }: Properties) => (
     )}
     {nextPosition === undefined ? null : (
       <p class="ahead">
-        {findings.length === 0 ? 'A' : 'Another'} violation occurs at step {nextPosition + 1}.{' '}
+        {findings.length === 0 ? 'A' : 'Another'} violation occurs at step {nextPosition}.{' '}
         <button type="button" onClick={() => go(nextPosition)}>
           Go to that step
         </button>

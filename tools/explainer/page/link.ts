@@ -1,43 +1,93 @@
-/** Converts between players and URL fragments. A fragment contains a preset id or a replay token, and a step. */
+/**
+ * Converts between the state of the page and a URL fragment, such as `#scenario=trunc&at=12&details`.
+ *
+ * - `scenario`: the id of a preset.
+ * - `run`: a replay token. It is replayed to its end and checked, unless `live` marks a run that continues.
+ * - `changed`: with both of them, the step up to which the preset's narration still applies.
+ * - `at`: the number of the step. The page opens paused there, unless the fragment has `play`.
+ * - `details`, `why` and `speed`: the detailed view, the answer to the caption's question, and the playback speed.
+ */
 import type { Either } from 'fp-ts/lib/Either.js'
-import { chain, isRight, left, map } from 'fp-ts/lib/Either.js'
+import { chain, isLeft, isRight, left, map } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import { opening } from '../run/failover.js'
 import { play, scenarioUpTo } from '../run/play.js'
 import { allPresets } from '../run/scenarios.js'
 import { nextViolation } from '../run/timeline.js'
+import { scriptUpTo } from '../stage/narration.js'
+import { SPEEDS } from '../stage/pacing.js'
 import type { Player } from '../stage/player.js'
-import { openPreset, playerOf, seek } from '../stage/player.js'
+import { momentsOf, openPreset, playerOf, seek } from '../stage/player.js'
 import { packInBrowser, unpackInBrowser } from '../token.js'
 
-/** A player, and the reason why it shows the first scenario instead of the requested run. */
-export interface Opened {
+/** Everything that an address restores. */
+export interface Screen {
   readonly player: Player
-  readonly problem?: string
+  readonly showsDetails: boolean
+  readonly speed: number
 }
+
+/** A screen, and the reason why the user's last request has failed. */
+export interface Opened extends Screen {
+  readonly problem?: string | undefined
+}
+
+const DEFAULT_VIEW = { showsDetails: false, speed: 1 }
 
 /** Returns the requested player, or else the first scenario with the error. */
 export const openOrFirst = (requested: Either<string, Player>): Opened => {
-  if (isRight(requested)) return { player: requested.right }
+  if (isRight(requested)) return { ...DEFAULT_VIEW, player: requested.right }
   const first = openPreset(opening)
-  if (isRight(first)) return { player: first.right, problem: requested.left }
-  throw new Error(first.left)
+  if (isLeft(first)) throw new Error(first.left)
+  return { ...DEFAULT_VIEW, player: first.right, problem: `${requested.left} Here is the first scenario instead.` }
 }
 
-/**
- * Opens a URL fragment such as `#scenario=trunc&at=12` or `#run=zab1.…`. A token is replayed to the end and checked,
- * unless `&live` marks a run that continues. An empty fragment opens the first scenario.
- */
+/** Opens a URL fragment. An empty one opens the first scenario. */
 export const openLink = async (hash: string): Promise<Opened> => {
   const parameters = new URLSearchParams(hash.replace(/^#/, ''))
-  const [id, token, at] = ['scenario', 'run', 'at'].map((name) => parameters.get(name))
   if (parameters.size === 0) return openOrFirst(openPreset(opening))
-  if (typeof at === 'string' && !/^\d+$/.test(at)) return openOrFirst(left('The step in this link is not a number.'))
-  const opened = typeof token === 'string' ? await openToken(token, parameters.has('live')) : openNamed(id ?? '')
-  return openOrFirst(at === null ? opened : map((player: Player) => seek(player, Number(at)))(opened))
+  if (['at', 'changed'].some((name) => !/^\d+$/.test(parameters.get(name) ?? '0')))
+    return openOrFirst(left('The step in this link is not a number.'))
+  const opened = await openRun(parameters)
+  if (isLeft(opened)) return openOrFirst(opened)
+  const at = parameters.get('at')
+  const [isPlaying, showsAnswer] = [parameters.has('play'), parameters.has('why')]
+  return {
+    player:
+      at === null
+        ? opened.right
+        : { ...seek(opened.right, Number(at)), isPlaying, showsAnswer: showsAnswer && !isPlaying },
+    showsDetails: parameters.has('details'),
+    speed: SPEEDS.find((speed) => String(speed) === parameters.get('speed')) ?? DEFAULT_VIEW.speed,
+  }
 }
 
-const openNamed = (id: string): Either<string, Player> => {
+/** Opens a preset, a token, or a preset that the user has changed. */
+const openRun = async (parameters: URLSearchParams): Promise<Either<string, Player>> => {
+  const [id, token] = [parameters.get('scenario'), parameters.get('run')]
+  if (token === null) return openNamed(id)
+  const replayed = await openToken(token, parameters.has('live'))
+  if (isLeft(replayed)) return replayed
+  if (id === null) return map(seekFinding)(replayed)
+  return pipe(
+    openNamed(id),
+    map(({ preset, start, script }) =>
+      seek({ ...replayed.right, preset, start, script: scriptUpTo(script, Number(parameters.get('changed'))) }, start),
+    ),
+  )
+}
+
+/** Pauses at the first violation, or else at the first stale read or dropped write, or else at the start. */
+const seekFinding = (player: Player): Player =>
+  seek(
+    player,
+    nextViolation(player.run, 0) ??
+      momentsOf(player).findIndex(
+        ({ caption }) => caption?.event?.kind === 'Read' || caption?.event?.kind === 'Dropped',
+      ),
+  )
+
+const openNamed = (id: string | null): Either<string, Player> => {
   const preset = allPresets.find((each) => each.id === id)
   return preset === undefined ? left('This link names no known scenario.') : openPreset(preset)
 }
@@ -45,7 +95,7 @@ const openNamed = (id: string): Either<string, Player> => {
 /** A short token can describe years of simulated time. A replay blocks the page, so it has a time limit. */
 const MAX_REPLAY_MS = 20_000
 
-/** Replays a token and opens it at its first violation, if any. A run that is not live ends with the final checks. */
+/** Replays a token. A run that is not live ends with the final checks. */
 const openToken = async (token: string, isLive: boolean): Promise<Either<string, Player>> => {
   const unpacked = await unpackInBrowser(token)
   let deadlineMs = performance.now() + MAX_REPLAY_MS
@@ -58,8 +108,7 @@ const openToken = async (token: string, isLive: boolean): Promise<Either<string,
       chain((scenario) => play(scenario, checkDeadline)),
       map((run) => {
         if (!isLive) run.finish()
-        const player = { ...playerOf(run), isLive }
-        return seek(player, nextViolation(run, 0) ?? 0)
+        return { ...playerOf(run), isLive }
       }),
     )
   } catch (error) {
@@ -70,11 +119,19 @@ const openToken = async (token: string, isLive: boolean): Promise<Either<string,
   }
 }
 
-/** Returns the URL fragment that restores the current run and step. */
-export const linkTo = async ({ run, preset, position, isLive }: Player): Promise<string> => {
-  const at = `&at=${position}`
+/** Returns the URL fragment that restores the screen. */
+export const linkTo = async ({ player, showsDetails, speed }: Screen): Promise<string> => {
+  const { run, preset, script, position, isLive, isPlaying, showsAnswer } = player
   const last = run.frames.at(-1)
-  // An unmodified recording is linked by its id or by its original token.
-  if (last === undefined || (preset !== undefined && !isLive)) return `#scenario=${preset?.id ?? ''}${at}`
-  return `#run=${await packInBrowser(isLive ? scenarioUpTo(run, last) : run.scenario)}${at}${isLive ? '&live' : ''}`
+  // An unchanged recording is linked by its id or by its original scenario.
+  const scenario = isLive && last !== undefined ? scenarioUpTo(run, last) : run.scenario
+  const flags = { live: isLive, play: isPlaying, details: showsDetails, why: showsAnswer }
+  return `#${[
+    ...(preset === undefined ? [] : [`scenario=${preset.id}`]),
+    `at=${position}`,
+    ...Object.entries(flags).flatMap(([name, isSet]) => (isSet ? [name] : [])),
+    ...(speed === DEFAULT_VIEW.speed ? [] : [`speed=${speed}`]),
+    ...(preset === undefined || script.changedAt === undefined ? [] : [`changed=${script.changedAt}`]),
+    ...(preset !== undefined && !isLive ? [] : [`run=${await packInBrowser(scenario)}`]),
+  ].join('&')}`
 }

@@ -4,7 +4,9 @@ import { useLayoutEffect, useRef } from 'preact/hooks'
 import { lastOf } from '../run/timeline.js'
 import type { Chapter, Player } from '../stage/player.js'
 import { chaptersOf, hasEnded, seek, togglePlayback, undo } from '../stage/player.js'
+import { SPEEDS } from '../stage/pacing.js'
 import { scaleOf, widthOfChapter, widthOfChapters } from '../stage/scale.js'
+import { WriteButtons } from './writes.js'
 
 /** Applies a transition to the player. */
 export type Update = (transition: (player: Player) => Player) => void
@@ -51,14 +53,15 @@ const Button = ({ label, control, shortcut, onClick, isUnavailable = false }: Bu
   </button>
 )
 
-/** Renders the time line and the buttons. `children` follow the buttons. */
+/** Renders the time line and the buttons. `children` follow the buttons of playback. */
 export const PlaybackControls = ({
   player,
   update,
   back,
   forward,
+  write,
   children,
-}: Properties & { readonly children: ComponentChildren }) => {
+}: Properties & { readonly write: (server: number) => void; readonly children: ComponentChildren }) => {
   const { position, start, isPlaying, undoable } = player
   const whenPaused = hasEnded(player) ? 'Replay' : 'Play'
   return (
@@ -76,12 +79,10 @@ export const PlaybackControls = ({
         <Button label="Undo" control="undo" onClick={() => update(undo)} isUnavailable={undoable.length === 0} />
         {children}
       </div>
+      <WriteButtons servers={player.run.frames[0]?.servers ?? []} write={write} />
     </nav>
   )
 }
-
-/** The factors by which the user can speed up playback. */
-const SPEEDS = [0.5, 1, 2, 4, 8]
 
 /** Renders the choice of the playback speed. */
 export const Speed = ({ speed, setSpeed }: { readonly speed: number; readonly setSpeed: (speed: number) => void }) => (
@@ -125,7 +126,7 @@ const TimeLine = ({ player, update, back, forward }: Properties) => {
         value={placeOf(position)}
         data-position={position}
         aria-label="Position in the run"
-        aria-valuetext={isPlaying ? 'playing' : `step ${position - start + 1} of ${last - start + 1}`}
+        aria-valuetext={isPlaying ? 'playing' : `step ${position} of ${last}`}
         onInput={(event) => go(positionAt(event.currentTarget.valueAsNumber))}
         onKeyDown={step}
       />

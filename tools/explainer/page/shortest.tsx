@@ -12,15 +12,15 @@ const files = import.meta.glob<string>('../../../simulation/museum/shortest/*.tx
 export const ShortestCounterexample = ({ bug }: { readonly bug: string }) => {
   const [within, steps] = partsOf(files[`../../../simulation/museum/shortest/${bug}.txt`] ?? '')
   return steps.length === 0 ? null : (
-    <Collapsible class="shortest" summary={`Shortest counterexample: ${pluralize(steps.length, 'step')}`}>
+    <Collapsible class="shortest" summary={`Shortest counterexample: ${pluralize(steps.length, 'event')}`}>
       {() => (
         <>
           <p>A breadth-first search found this trace {within}. No shorter trace exists within these bounds.</p>
-          <ol>
+          <ul>
             {steps.map((step, index) => (
               <li key={index}>{step}</li>
             ))}
-          </ol>
+          </ul>
         </>
       )}
     </Collapsible>

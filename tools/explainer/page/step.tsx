@@ -1,13 +1,13 @@
 /** The panel that explains the current step. */
 import type { StepView, View } from '../run/view.js'
-import { clauses, ruleOf, textOfPremise } from './clauses.js'
+import { showStep } from '../run/view.js'
+import { ClauseText, PremiseText } from './clause.js'
 import { Collapsible } from './collapsible.js'
-import { InlineMarkdown } from './inline-markdown.js'
 
 /** Renders the step's outcome, the clauses and premises that applied, and the actions of the specification. */
 export const Step = ({ view }: { readonly view: View }) => (
   <section class="step" aria-labelledby="step-title">
-    <h2 id="step-title">{view.title}</h2>
+    <h2 id="step-title">{showStep(view)}</h2>
     {view.steps.map((step, index) => (
       <StepDetails key={index} step={step} isNamed={view.steps.length > 1} />
     ))}
@@ -61,7 +61,7 @@ const Reasons = ({ step }: { readonly step: StepView }) => (
       <ul class="premises" aria-label="Evaluated premises">
         {step.premises.map(([name, verdict]) => (
           <li key={name} class={verdict ? 'yes' : 'no'}>
-            <b>{verdict ? 'yes' : 'no'}</b> <InlineMarkdown text={textOfPremise(name)} /> <small>{name}</small>
+            <b>{verdict ? 'yes' : 'no'}</b> <PremiseText name={name} /> <small>{name}</small>
           </li>
         ))}
       </ul>
@@ -71,24 +71,3 @@ const Reasons = ({ step }: { readonly step: StepView }) => (
     ))}
   </>
 )
-
-/** Renders the title of a clause, which expands to its text. */
-export const ClauseText = ({ id }: { readonly id: string }) => {
-  const clause = clauses.get(id)
-  return clause === undefined ? null : (
-    <Collapsible
-      class="clause"
-      summary={
-        <>
-          <b>{id}</b> {clause.title}
-        </>
-      }
-    >
-      {() => (
-        <p>
-          <InlineMarkdown text={ruleOf(clause)} />
-        </p>
-      )}
-    </Collapsible>
-  )
-}

@@ -4,19 +4,20 @@ import { isSameValue } from '../../../simulation/world/equality.js'
 import * as Histories from '../../../src/core/history.js'
 import type { Entry } from '../../../src/core/message.js'
 import * as Sequences from '../../../src/core/sequence.js'
-import type { Epoch, Zxid } from '../../../src/core/zxid.js'
+import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Server } from '../../../src/server/state.js'
 import type { Transaction, TransactionRecord } from '../../../src/service/transaction.js'
 import * as Trees from '../../../src/service/tree.js'
-import type { Frame, HandledEvent } from './frame.js'
+import type { EstablishedLeader, Frame, HandledEvent, Proposal } from './frame.js'
 
 export interface Ledger {
   readonly record: (handled: HandledEvent) => void
   /** Returns the entry that a leader proposed for the request with this `requestKey`. */
-  readonly proposalOf: (request: string) => Entry<Transaction> | undefined
+  readonly proposalOf: (request: string) => Proposal | undefined
   /** Returns a predicate for the entries that are committed now. Later commits do not change it. */
   readonly committedSoFar: () => Frame['isCommitted']
+  readonly leader: () => Frame['leader']
   /** Returns how often a leader has been established. */
   readonly leaderCount: () => number
   /** Returns whether the established leader of the latest epoch lacks the entry. */
@@ -25,15 +26,15 @@ export interface Ledger {
 
 /** Creates the ledger of one run. */
 export const makeLedger = (): Ledger => {
-  const proposals = new Map<string, Entry<Transaction>>()
+  const proposals = new Map<string, Proposal>()
   /** The highest zxid of a proposal that deletes the path. */
   const deletions = new Map<string, Zxid>()
   const commits = makeCommits()
-  let leader: { readonly epoch: Epoch; readonly state: Server } | undefined
+  let leader: (EstablishedLeader & { readonly state: Server }) | undefined
   let leaderCount = 0
 
   /** Records an entry that an established leader has appended. */
-  const addProposal = (entry: Entry<Transaction>): void => {
+  const addProposal = (entry: Proposal): void => {
     const { sessionId, cxid, record } = entry.transaction
     proposals.set(requestKey(sessionId, cxid), entry)
     for (const path of deletedPathsOf(record))
@@ -41,21 +42,22 @@ export const makeLedger = (): Ledger => {
   }
 
   return {
-    record: ({ before: { peer: before }, result: { server: state } }) => {
+    record: ({ server: id, before: { peer: before }, result: { server: state } }) => {
       const { history, service } = state.peer
       if (before.service.kind !== 'Leader' && service.kind !== 'Leader') return
       const appended = Histories.between(history, Histories.lastZxid(before.history), Histories.lastZxid(history))
-      appended.forEach(addProposal)
+      for (const entry of appended) addProposal({ ...entry, leader: id })
       // Only an established leader commits. The step may have evicted the entries, so they come from the old history.
       const end = Histories.committedZxid(history)
       for (const entry of [...Histories.undeliveredUpTo(before.history, end), ...appended])
         if (!Zxids.isAfter(entry.zxid, end)) commits.add(entry)
       if (service.kind !== 'Leader' || service.epoch < (leader?.epoch ?? 0)) return
       if (before.service.kind !== 'Leader') leaderCount += 1
-      leader = { epoch: service.epoch, state }
+      leader = { id, epoch: service.epoch, state }
     },
     proposalOf: (request) => proposals.get(request),
     committedSoFar: commits.soFar,
+    leader: () => leader && { id: leader.id, epoch: leader.epoch },
     leaderCount: () => leaderCount,
     isMissing: (entry) => leader !== undefined && !hasEntry(leader.state, entry, deletions),
   }

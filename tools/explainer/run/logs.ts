@@ -20,6 +20,8 @@ import type { Frame, ServerFrame } from './frame.js'
 type EntryStage = 'received' | 'written' | 'durable' | 'delivered' | 'snapshot'
 
 export interface Cell {
+  readonly at: Zxid
+  /** The text of `at`. */
   readonly zxid: string
   readonly stage: EntryStage
   /** Whether a leader has committed the transaction. Only an injected bug can remove it afterwards. */
@@ -42,28 +44,25 @@ export const logsOf = (
   maxColumns: number,
 ): Logs => {
   const rows = new Map(servers.map((server) => [server.id, cellsOf(server, isCommitted)]))
-  // Each cell has its zxid twice: `zxid` is the text for display, and `at` is the value for sorting.
   const all = new Map([...rows.values()].flatMap((row) => row.map(({ zxid, at }) => [zxid, at] as const)))
   const columns = [...all].sort(([, one], [, other]) => Zxids.Ord.compare(one, other)).map(([zxid]) => zxid)
   const hidden = Math.max(0, columns.length - maxColumns)
   return {
     columns: columns.slice(hidden),
     hidden,
-    rows: new Map([...rows].map(([id, row]) => [id, new Map(row.map(({ at: _at, ...cell }) => [cell.zxid, cell]))])),
+    rows: new Map([...rows].map(([id, row]) => [id, new Map(row.map((cell) => [cell.zxid, cell]))])),
   }
 }
-
-type SortableCell = Cell & { readonly at: Zxid }
 
 /**
  * Returns one server's row: its snapshot, its log entries, and the entries that it has received during synchronization
  * but not yet logged.
  */
-const cellsOf = ({ state, isUp, disk }: ServerFrame, isCommitted: Frame['isCommitted']): readonly SortableCell[] => {
+const cellsOf = ({ state, isUp, disk }: ServerFrame, isCommitted: Frame['isCommitted']): readonly Cell[] => {
   if (state === undefined) return []
   const { history, role } = state.peer
   const isOnDisk = (at: Zxid): boolean => !Zxids.isAfter(at, disk.durableZxid)
-  const cellOf = ({ zxid: at, transaction }: Entry<Transaction>, stage: EntryStage): SortableCell => ({
+  const cellOf = ({ zxid: at, transaction }: Entry<Transaction>, stage: EntryStage): Cell => ({
     at,
     zxid: Zxids.show(at),
     stage,
@@ -87,7 +86,7 @@ const cellsOf = ({ state, isUp, disk }: ServerFrame, isCommitted: Frame['isCommi
 }
 
 /** Returns the cell that stands for all transactions up to the snapshot's zxid. */
-const snapshotAt = (at: Zxid): SortableCell => ({
+const snapshotAt = (at: Zxid): Cell => ({
   at,
   zxid: Zxids.show(at),
   stage: 'snapshot',

@@ -67,7 +67,11 @@ export const describeCommand = (command: Command, before: Frame | undefined): st
   if (command.kind === 'pause')
     return `${FAULTS.pause.label} server ${command.server}${command.ms === FREEZE_MS ? '' : ` for ${command.ms} ms`}`
   // The simulator also repairs disks and clocks with this command.
-  if (command.kind === 'repair' && before?.servers.some(({ id, isPaused }) => id === command.server && isPaused))
-    return `${FAULTS.repair.label} server ${command.server}`
+  if (command.kind === 'repair')
+    return before?.servers.some(({ id, isPaused }) => id === command.server && isPaused) === true
+      ? `${FAULTS.repair.label} server ${command.server}`
+      : `The disk and the clock of server ${command.server} work normally`
+  // A crash with `at` or `effect` happens later, if at all.
+  if (command.kind === 'crash' && (command.at ?? command.effect) !== undefined) return `Plan to ${showCommand(command)}`
   return capitalize(showCommand(command).replace(/(\d{1,9}) → (\d{1,9})/, 'from $1 to $2'))
 }

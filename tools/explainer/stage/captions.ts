@@ -2,11 +2,14 @@
  * The sentences that describe protocol events. A headline states a fact of the current run. Its detail usually explains
  * a rule of the protocol.
  */
-import type { Command } from '../../../simulation/world/command.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import * as Zxids from '../../../src/core/zxid.js'
-import type { View } from '../run/view.js'
+import type { ClientRead, Cut } from '../run/frame.js'
+import type { ServerView, View } from '../run/view.js'
+import { titleOfChange } from '../run/view.js'
 import { capitalize, conjunction, showServers } from '../run/vocabulary.js'
+import { explainDrop, listWrites, nameWrite } from './describe-writes.js'
+import { discardedBy } from './discarded.js'
 import type { ProtocolEvent, SyncStarted } from './events.js'
 import { isIsolated, isRunning } from './faults.js'
 import type { Overlap } from './quorums.js'
@@ -25,6 +28,10 @@ export interface Caption {
   /** The answer, if the headline is a question. */
   readonly answer?: Caption
   readonly isViolation?: true
+  /** The id of the clause or invariant that a violation breaks. */
+  readonly rule?: string
+  /** The event that a generated caption describes. */
+  readonly event?: ProtocolEvent
 }
 
 /** The chapters of every change of leader, in order. */
@@ -65,16 +72,23 @@ export const STALLED: Caption = {
 /** Describes a live run that has reached the maximum number of frames. */
 export const RUN_LIMIT: Caption = { headline: 'This run has reached its maximum length.', prompt: 'Open a scenario.' }
 
-/** Describes an event. `before` and `view` surround it. Returns undefined if the event needs no caption. */
-export const captionOf = (
-  event: ProtocolEvent,
-  before: View,
-  view: View,
-  overlap: Overlap | undefined,
-): Caption | undefined => {
+/** Describes an event that has led to `view`. Returns undefined if the event needs no caption. */
+export const captionOf = (event: ProtocolEvent, view: View, overlap: Overlap | undefined): Caption | undefined => {
   switch (event.kind) {
-    case 'Command':
-      return commandCaption(event.command, before)
+    case 'Crashed':
+    case 'Restarted':
+    case 'Frozen':
+    case 'Resumed':
+    case 'Isolated':
+      return changeCaption(event.kind, event.server)
+    case 'LinksCut':
+      return cutCaption(event.cuts)
+    case 'LinksHealed':
+      return { headline: 'All links work again.' }
+    case 'Read':
+      return readCaption(event.read)
+    case 'Dropped':
+      return droppedCaption(event)
     case 'ElectionStarted':
       return {
         headline: `Server ${event.server.id} ${event.server.timeout?.kind === 'expired' ? 'times out and ' : ''}starts an election.`,
@@ -110,43 +124,68 @@ export const captionOf = (
  * Like `captionOf`, for a run with an injected bug. Such a run may break any rule, so the caption states only facts. It
  * also reports what clients see, and omits the routine parts of a change of leader.
  */
-export const factOf: typeof captionOf = (event, before, view, overlap) => {
+export const factOf: typeof captionOf = (event, view, overlap) => {
   if (event.kind === 'ClientServed') return { headline: `${view.title}.` }
   if (event.kind === 'ElectionStarted' || event.kind === 'Synchronized') return undefined
   // Without the quorums, the start of an epoch asks no question.
-  const caption = captionOf(event, before, view, event.kind === 'Established' ? undefined : overlap)
+  const caption = captionOf(event, view, event.kind === 'Established' ? undefined : overlap)
   if (caption === undefined) return undefined
   const { detail: _rule, ...fact } = caption
   return fact.overlap === undefined ? fact : { ...fact, detail: describeOverlap(fact.overlap) }
 }
 
-/** Describes a fault or a repair. */
-const commandCaption = (command: Command, before: View): Caption | undefined => {
-  const target = before.servers.find(({ id }) => 'server' in command && id === command.server)
-  const subject = `${target?.standing === 'leader' ? 'The leader, server' : 'Server'} ${target?.name ?? ''}`
-  const comma = target?.standing === 'leader' ? ',' : ''
-  const about = (predicate: string, detail: string): Caption => ({
-    headline: `${subject}${comma} ${predicate}`,
+/** The predicate and the explanation of each event that concerns one server. */
+const CHANGES = {
+  Crashed: ['crashes.', 'Its memory is gone, including its record of which writes are committed. Its disk remains.'],
+  Restarted: ['restarts.', 'It reads its log and its epochs from disk, and then looks for a leader.'],
+  Frozen: ['freezes.', 'Its connections stay open, so the other servers notice only after a timeout.'],
+  Resumed: ['resumes.', 'It continues exactly where it stopped.'],
+  Isolated: ['is isolated.', 'Its links to the other servers no longer carry messages. Clients can still reach it.'],
+} as const
+
+const changeCaption = (kind: keyof typeof CHANGES, { standing, name }: ServerView): Caption => {
+  const [predicate, detail] = CHANGES[kind]
+  return {
+    headline: `${standing === 'leader' ? `The leader, server ${name},` : `Server ${name}`} ${predicate}`,
     detail,
-  })
-  switch (command.kind) {
-    case 'crash':
-      // A crash with `at` or `effect` happens later, in the middle of a step.
-      return command.at === undefined && command.effect === undefined
-        ? about('crashes.', 'Its memory is gone, including its record of which writes are committed. Its disk remains.')
-        : undefined
-    case 'pause':
-      return about('freezes.', 'Its connections stay open, so the other servers notice only after a timeout.')
-    case 'isolate':
-      return about('is isolated.', 'It keeps running, but its links to the other servers no longer carry messages.')
-    case 'restart':
-      return about('restarts.', 'It reads its log and its epochs from disk, and then looks for a leader.')
-    case 'repair':
-      return target?.isFrozen === true ? about('resumes.', 'It continues exactly where it stopped.') : undefined
-    case 'heal':
-      return { headline: 'All links work again.' }
-    default:
-      return undefined
+  }
+}
+
+/** The number of directions that fit in a headline. */
+const MAX_DIRECTIONS = 2
+
+const cutCaption = (cuts: readonly Cut[]): Caption => {
+  const directions = [...new Set(cuts.map(({ from, to }) => `from server ${from} to server ${to}`))]
+  const what = cuts.every(({ port }) => port === 'election') ? 'votes' : 'messages'
+  return {
+    headline:
+      directions.length > MAX_DIRECTIONS
+        ? 'The network starts to block several links.'
+        : `The network starts to block ${what} ${conjunction.format(directions)}.`,
+  }
+}
+
+const readCaption = (read: ClientRead): Caption => {
+  const result = titleOfChange({ kind: 'read', read })
+  if (read.missed === undefined) return { headline: `${result}.`, detail: 'This result is up to date.' }
+  return {
+    chapter: 'stale read',
+    headline: `${result}. That result is stale.`,
+    detail:
+      `Client ${read.missed.client} already had a ✓ for write ${nameWrite(read.missed)}, but server ${read.server} ` +
+      'had not applied it. A server answers reads from its own copy, which may lag. A client that must see the ' +
+      'confirmed writes of other clients sends sync first.',
+  }
+}
+
+const droppedCaption = ({ writes, fate }: Extract<ProtocolEvent, { readonly kind: 'Dropped' }>): Caption => {
+  const isOne = writes.length === 1
+  const reason = explainDrop(fate)
+  return {
+    headline: `${capitalize(listWrites(writes.map(nameWrite)))} ${isOne ? 'is' : 'are'} dropped.`,
+    detail: writes.every(({ outcome }) => outcome === 'pending' || outcome === 'unknown')
+      ? `${reason} The client never got a ✓ for ${isOne ? 'it' : 'any of them'}.`
+      : reason,
   }
 }
 
@@ -185,29 +224,30 @@ const describeOverlap = (overlap: Overlap): string => {
     : `Server ${ahead.id} is ahead of the candidate, so server ${candidate} should step down.`
 }
 
-const syncCaption = ({ leader, learner, mode, zxid }: SyncStarted, view: View): Caption | undefined => {
-  switch (mode) {
-    case 'DIFF': {
-      const { columns } = view.logs
-      const after = columns.slice(columns.indexOf(logOf(view, learner).at(-1) ?? '') + 1)
-      const missing = after.filter((entry) => logOf(view, leader).includes(entry))
-      if (missing.length === 0) return undefined
-      const what = missing.length > 3 ? 'the writes that it lacks' : `what it lacks: ${conjunction.format(missing)}`
-      return { headline: `Server ${leader} sends server ${learner} ${what}.`, detail: 'This is called a DIFF.' }
-    }
-    case 'TRUNC':
-      return {
-        chapter: 'truncated',
-        headline: `Server ${learner} must discard everything after ${Zxids.show(zxid)}.`,
-        detail: `The new leader’s log is final, and these entries are not in it. Server ${leader} sends TRUNC.`,
-      }
-    case 'SNAP':
-      return {
-        chapter: 'snapshot',
-        headline: `Server ${leader} sends server ${learner} a snapshot.`,
-        detail: `The snapshot contains all writes up to ${Zxids.show(zxid)} and replaces the old log. This is called SNAP.`,
-      }
+const syncCaption = (sync: SyncStarted, view: View): Caption | undefined => {
+  const { leader, learner, mode, zxid } = sync
+  if (mode === 'DIFF') return diffCaption(sync, view)
+  const chapter = mode === 'TRUNC' ? 'truncated' : 'snapshot'
+  const means =
+    mode === 'TRUNC'
+      ? `Server ${leader} sends TRUNC, which removes everything after ${Zxids.show(zxid)}.`
+      : `Server ${leader} sends a snapshot of its data at ${Zxids.show(zxid)} (SNAP), which replaces the log of server ${learner}.`
+  const names = discardedBy(sync, view).map(({ name }) => name)
+  if (names.length === 0) return { chapter, headline: means }
+  return {
+    chapter,
+    headline: `Server ${learner} must discard ${listWrites(names)}.`,
+    detail: `The new leader’s log is final, and lacks ${names.length === 1 ? 'this uncommitted write' : 'these uncommitted writes'}. ${means}`,
   }
+}
+
+const diffCaption = ({ leader, learner }: SyncStarted, view: View): Caption | undefined => {
+  const { columns } = view.logs
+  const after = columns.slice(columns.indexOf(logOf(view, learner).at(-1) ?? '') + 1)
+  const missing = after.filter((entry) => logOf(view, leader).includes(entry))
+  if (missing.length === 0) return undefined
+  const what = missing.length > 3 ? 'the writes that it lacks' : `what it lacks: ${conjunction.format(missing)}`
+  return { headline: `Server ${leader} sends server ${learner} ${what}.`, detail: 'This is called a DIFF.' }
 }
 
 /** Describes the start of an epoch. If the last committed write survived, the caption asks why. */

@@ -1,5 +1,5 @@
 /** Draws everything that stands still: servers, links, clients, quorums and logs. Styles are in page/stage.css. */
-import type { ClientWrite } from '../run/frame.js'
+import type { ClientRead, ClientWrite } from '../run/frame.js'
 import type { ServerView, View } from '../run/view.js'
 import { PROGRESS, STANDINGS } from '../run/vocabulary.js'
 import * as Zxids from '../../../src/core/zxid.js'
@@ -21,7 +21,7 @@ export const drawStage = (
   return [
     ...(overlap === undefined ? [] : drawQuorums(layout, overlap)),
     ...drawLinks(layout, view),
-    ...drawClients(layout, view),
+    ...drawClients(layout, moment),
     ...view.servers.map((server) => drawServer(layout, server, overlap?.shared.includes(server.id) === true)),
     ...view.servers.flatMap((server, row) => drawLog(moment, server, row)),
     ...drawLegend(view.servers.length),
@@ -78,10 +78,10 @@ const drawLinks = ({ serverAt, isCrowded }: Layout, { servers, cuts }: View): re
 /** The number of clients that fit on the stage. */
 const MAX_CLIENTS = 3
 
-/** Returns the ids of the clients to draw: the first that have written, or else the first client. */
-export const shownClients = ({ clients, writes }: View): readonly number[] => {
-  const writers = [...new Set(writes.map(({ client }) => client))]
-  return (writers.length === 0 ? clients.slice(0, 1).map(({ id }) => id) : writers).slice(0, MAX_CLIENTS)
+/** Returns the ids of the clients to draw: the first that have written or read, or else the first client. */
+export const shownClients = ({ clients, writes, lastReads }: View): readonly number[] => {
+  const active = [...new Set([...writes.map(({ client }) => client), ...lastReads.keys()])]
+  return (active.length === 0 ? clients.slice(0, 1).map(({ id }) => id) : active).slice(0, MAX_CLIENTS)
 }
 
 const MARKS: Readonly<Record<ClientWrite['outcome'], string>> = {
@@ -93,34 +93,52 @@ const MARKS: Readonly<Record<ClientWrite['outcome'], string>> = {
 }
 
 /** Describes a write by its zxid and its outcome, such as "1:2 ✓". */
-const showWrite = ({ outcome, zxid }: ClientWrite): string =>
-  `${zxid === undefined ? 'write' : Zxids.show(zxid)} ${MARKS[outcome]}`
+const showWrite = ({ outcome, proposal }: ClientWrite, isDropped: boolean): string =>
+  `${proposal === undefined ? 'write' : Zxids.show(proposal.zxid)} ${isDropped ? 'dropped' : MARKS[outcome]}`
 
-/** Draws each client, its connection, and the outcomes of its newest writes. */
-const drawClients = ({ clientAt, serverAt }: Layout, view: View): readonly Shape[] => {
+const drawRead = ({ x, y }: Point, { client, isFound, missed }: ClientRead): Shape =>
+  missed === undefined
+    ? pill(`read ${client}`, 'write read', { x, y: y + 28 }, isFound ? 'found' : 'not found')
+    : pill(`read ${client}`, 'write read stale', { x, y: y + 28 }, 'stale read')
+
+/** Draws each client, its connection, and the outcomes of its newest writes, or else of its last read. */
+const drawClients = ({ clientAt, serverAt }: Layout, { view, fates }: Moment): readonly Shape[] => {
   const shown = shownClients(view)
   return shown.flatMap((id, index) => {
     const at = clientAt(index)
     const server = view.clients.find((client) => client.id === id)?.server
     const writes = view.writes.filter(({ client }) => client === id)
+    const read = writes.length === 0 ? view.lastReads.get(id) : undefined
     return [
       ...(server === undefined ? [] : [line(`connection ${id}`, 'link connection', [at, serverAt(server)])]),
       group(`client ${id}`, 'client', at, [
         box(60, 30, 7),
         text('label', 4, view.clients.length > 1 ? `client ${id}` : 'client'),
       ]),
-      ...drawOutcomes(at, writes, shown.length > 1 ? 2 : 4),
+      ...drawOutcomes(at, writes, fates, shown.length > 1 ? 2 : 4),
+      ...(read === undefined ? [] : [drawRead(at, read)]),
     ]
   })
 }
 
 /** Lists a client's newest writes below it. Lost writes come first, and several of them share one row. */
-const drawOutcomes = ({ x, y }: Point, writes: readonly ClientWrite[], rows: number): readonly Shape[] => {
+const drawOutcomes = (
+  { x, y }: Point,
+  writes: readonly ClientWrite[],
+  fates: Moment['fates'],
+  rows: number,
+): readonly Shape[] => {
   const lost = writes.filter(({ outcome }) => outcome === 'lost')
   const others = writes.filter(({ outcome }) => outcome !== 'lost').toReversed()
   return [...lost.slice(0, 1), ...others].slice(0, rows).map((write, row) => {
-    const label = row === 0 && lost.length > 1 ? `${lost.length} lost` : showWrite(write)
-    return pill(`write ${write.id}`, `write ${write.outcome}`, { x, y: y + 28 + 19 * row }, label)
+    const isDropped = fates[write.id]?.kind === 'dropped'
+    const label = row === 0 && lost.length > 1 ? `${lost.length} lost` : showWrite(write, isDropped)
+    return pill(
+      `write ${write.id}`,
+      `write ${isDropped ? 'dropped' : write.outcome}`,
+      { x, y: y + 28 + 19 * row },
+      label,
+    )
   })
 }
 

@@ -1,9 +1,13 @@
-/** Detects the protocol events that the narration reports, by comparing a frame with the previous one. */
-import type { Command } from '../../../simulation/world/command.js'
+/**
+ * Detects the events that the narration reports, by comparing a frame with the previous one. It never reads the frame's
+ * command, because a command may have no effect.
+ */
+import { isSameValue } from '../../../simulation/world/equality.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Epoch, Zxid } from '../../../src/core/zxid.js'
-import type { Frame, HandledEvent } from '../run/frame.js'
+import type { ClientRead, ClientWrite, Cut, Frame, HandledEvent } from '../run/frame.js'
 import type { ServerView, View } from '../run/view.js'
+import type { Fate, Superseded } from './fates.js'
 import type { Promiser } from './quorums.js'
 import { promisersOf } from './quorums.js'
 
@@ -16,8 +20,18 @@ export interface SyncStarted {
   readonly zxid: Zxid
 }
 
+/** `server` is the state before the change. */
+export interface ProcessChanged {
+  readonly kind: 'Crashed' | 'Restarted' | 'Frozen' | 'Resumed'
+  readonly server: ServerView
+}
+
 export type ProtocolEvent =
-  | { readonly kind: 'Command'; readonly command: Command }
+  | ProcessChanged
+  /** All links from and to the server are now blocked. */
+  | { readonly kind: 'Isolated'; readonly server: ServerView }
+  | { readonly kind: 'LinksCut'; readonly cuts: readonly Cut[] }
+  | { readonly kind: 'LinksHealed' }
   /** A server that was serving clients starts an election. */
   | { readonly kind: 'ElectionStarted'; readonly server: ServerView }
   /** A running, established leader can no longer reach a quorum, but has not noticed yet. */
@@ -35,14 +49,53 @@ export type ProtocolEvent =
   | { readonly kind: 'Established'; readonly leader: ServerId; readonly epoch: Epoch }
   /** A client receives the result of a read or the acknowledgement of a write. The view's title describes it. */
   | { readonly kind: 'ClientServed' }
+  /** A read is stale, or is its client's first read after a stale one. */
+  | { readonly kind: 'Read'; readonly read: ClientRead }
+  /** These writes have left the last log that had them. `fate` is that of the first one. */
+  | { readonly kind: 'Dropped'; readonly writes: readonly ClientWrite[]; readonly fate: Superseded }
 
 /** Returns the events that lead from the view `before` to `frame`, whose view is `after`, most important last. */
 export const eventsOf = (before: View, frame: Frame, after: View): readonly ProtocolEvent[] => [
   ...(isClientServed(frame) ? [{ kind: 'ClientServed' as const }] : []),
   ...after.servers.flatMap((server, index) => changesOfServer(before.servers[index] ?? server, server, after)),
   ...frame.handled.flatMap((handled) => [...promiseIn(frame, handled), ...syncsIn(handled)]),
-  ...(frame.command === undefined ? [] : [{ kind: 'Command' as const, command: frame.command }]),
+  ...notableReadsIn(before, frame),
+  ...changesOfLinks(before, after),
+  ...after.servers.flatMap((server, index) => changesOfProcess(before.servers[index] ?? server, server, frame)),
 ]
+
+/** Returns one event if any write has been dropped between two lists of fates. */
+export const dropsIn = (before: readonly Fate[], after: readonly Fate[], view: View): readonly ProtocolEvent[] => {
+  const writes = view.writes.filter(({ id }) => after[id]?.kind === 'dropped' && before[id]?.kind !== 'dropped')
+  const fate = after[writes[0]?.id ?? -1]
+  return fate?.kind === 'dropped' ? [{ kind: 'Dropped', writes, fate }] : []
+}
+
+const notableReadsIn = ({ lastReads }: View, { clientChanges }: Frame): readonly ProtocolEvent[] =>
+  clientChanges.flatMap((change) =>
+    change.kind === 'read' && (change.read.missed ?? lastReads.get(change.read.client)?.missed) !== undefined
+      ? [{ kind: 'Read', read: change.read }]
+      : [],
+  )
+
+const changesOfProcess = (server: ServerView, after: ServerView, { handled }: Frame): readonly ProcessChanged[] => {
+  if (after.standing === 'down') return server.standing === 'down' ? [] : [{ kind: 'Crashed', server }]
+  if (handled.some((step) => step.server === server.id && step.event.kind === 'Started'))
+    return [{ kind: 'Restarted', server }]
+  return server.isFrozen === after.isFrozen ? [] : [{ kind: after.isFrozen ? 'Frozen' : 'Resumed', server }]
+}
+
+const changesOfLinks = (before: View, after: View): readonly ProtocolEvent[] => {
+  if (after.cuts.length === 0) return before.cuts.length === 0 ? [] : [{ kind: 'LinksHealed' }]
+  const cuts = after.cuts.filter((cut) => !before.cuts.some((old) => isSameValue(old, cut)))
+  if (cuts.length === 0) return []
+  // Each other server has two links to this one, and each link has two ports.
+  const isCutOff = ({ id }: ServerView, view: View): boolean =>
+    view.cuts.filter(({ from, to }) => from !== to && (from === id || to === id)).length ===
+    4 * (view.servers.length - 1)
+  const server = before.servers.find((each) => isCutOff(each, after) && !isCutOff(each, before))
+  return [server === undefined ? { kind: 'LinksCut', cuts } : { kind: 'Isolated', server }]
+}
 
 const isClientServed = ({ handled, clientChanges }: Frame): boolean =>
   handled.length === 0 &&

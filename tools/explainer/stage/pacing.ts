@@ -4,6 +4,9 @@ import type { View } from '../run/view.js'
 import type { Caption } from './captions.js'
 import type { Moment } from './narration.js'
 
+/** The factors by which the user can speed up playback. */
+export const SPEEDS: readonly number[] = [0.5, 1, 2, 4, 8]
+
 /** The playback time for one simulated millisecond. A message takes a few simulated milliseconds. */
 const SLOW_MOTION = 230
 /** The limit for the time between two moments, so that an idle time of seconds passes quickly. */

@@ -36,7 +36,8 @@ export interface Overlap {
   readonly wasCommitKnown: boolean
 }
 
-const isOnDisk = (cell: Cell | undefined): boolean =>
+/** Returns whether the server that holds this log entry has synced it. */
+export const isOnDisk = (cell: Cell | undefined): boolean =>
   cell !== undefined && cell.stage !== 'received' && cell.stage !== 'written'
 
 /** Returns whether the server that holds this log entry knows that it is committed. */

@@ -2,7 +2,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { packToken } from '../../../../tools/cli/fuzz/token.js'
 import { linkTo, openLink } from '../../../../tools/explainer/page/link.js'
-import { opening } from '../../../../tools/explainer/run/failover.js'
+import { changeOfLeader, opening } from '../../../../tools/explainer/run/failover.js'
 import { bugPresets } from '../../../../tools/explainer/run/scenarios.js'
 import type { Player } from '../../../../tools/explainer/stage/player.js'
 import * as Players from '../../../../tools/explainer/stage/player.js'
@@ -10,12 +10,22 @@ import { unwrap } from '../run/runs.js'
 
 const summaryOf = (player: Player) => ({
   position: player.position,
+  start: player.start,
+  preset: player.preset?.id,
   isLive: player.isLive,
+  isPlaying: player.isPlaying,
+  showsAnswer: player.showsAnswer,
   caption: Players.captionAt(player),
-  steps: Players.momentsOf(player).map(({ view }) => [view.atMs, view.title, view.findings.length]),
+  steps: Players.momentsOf(player).map(({ view, caption }) => [
+    view.atMs,
+    view.title,
+    view.findings.length,
+    caption?.headline,
+  ]),
 })
 
-const reopen = async (player: Player): Promise<Player> => (await openLink(await linkTo(player))).player
+const reopen = async (player: Player): Promise<Player> =>
+  (await openLink(await linkTo({ player, showsDetails: false, speed: 1 }))).player
 
 describe('a link', () => {
   it('restores a live run with a frozen server, which then continues', { tags: 'gate' }, async () => {
@@ -27,6 +37,27 @@ describe('a link', () => {
     const reopened = await reopen(player)
     expect(summaryOf(reopened)).toEqual(summaryOf(player))
     expect(Players.tick(Players.togglePlayback(reopened), 10_000).isPlaying).toBe(true)
+  })
+
+  it('restores the narration of a recording that the user has changed', () => {
+    const recording = unwrap(Players.openPreset(changeOfLeader))
+    const crash = Players.chaptersOf(recording).find(({ title }) => title === 'crash')?.position ?? 0
+    const player = Players.act(Players.seek(recording, crash), [{ kind: 'crash', server: 1 }])
+    expect(Players.momentsOf(player)[crash]?.caption?.chapter).toBe('crash')
+    return expect(reopen(player).then(summaryOf)).resolves.toEqual(summaryOf(player))
+  })
+
+  it('restores the view, the speed and an answer', async () => {
+    const player = { ...Players.seek(unwrap(Players.openPreset(changeOfLeader)), 99), showsAnswer: true }
+    const opened = await openLink(await linkTo({ player, showsDetails: true, speed: 0.5 }))
+    expect([summaryOf(opened.player), opened.showsDetails, opened.speed]).toEqual([summaryOf(player), true, 0.5])
+  })
+
+  it.each([
+    { hash: '#scenario=change-of-leader&at=70', expected: { position: 70, preset: changeOfLeader, isLive: false } },
+    { hash: `#run=${packToken(opening.scenario)}&at=12&live`, expected: { position: 12, isLive: true } },
+  ])('of release 0.1.0 opens paused at step $expected.position', async ({ hash, expected }) => {
+    expect(await openLink(hash)).toMatchObject({ player: { ...expected, isPlaying: false }, showsDetails: false })
   })
 
   it('restores a replayed token, including the steps of its final checks', async () => {

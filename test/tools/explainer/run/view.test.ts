@@ -19,16 +19,16 @@ describe('writes', () => {
     const read: Command = { kind: 'request', client: 0, action: { op: 'getData', path: '/a' } }
     const { frames } = playHealthy(create, read, wait(100), create, wait(100))
     const write = { client: 0, server: 1, what: 'create /a' }
-    expect(frames.at(-1)?.writes).toEqual([
-      { ...write, id: 0, zxid: { epoch: 1, counter: 2 }, outcome: 'acknowledged' },
-      { ...write, id: 1, zxid: { epoch: 1, counter: 3 }, outcome: 'failed' },
+    expect(frames.at(-1)?.writes).toMatchObject([
+      { ...write, id: 0, proposal: { leader: 3, zxid: { epoch: 1, counter: 2 } }, outcome: 'acknowledged' },
+      { ...write, id: 1, proposal: { leader: 3, zxid: { epoch: 1, counter: 3 } }, outcome: 'failed' },
     ])
     expect(changesOf(frames.map(({ writes }) => writes[0]?.outcome))).toEqual(['pending', 'acknowledged'])
   })
 
   it('have an unknown outcome if the connection is lost, and the client moves to another server', () => {
     const { frames } = playHealthy(create, { kind: 'crash', server: 1 }, wait(500))
-    expect(frames.at(-1)?.writes).toMatchObject([{ zxid: undefined, outcome: 'unknown' }])
+    expect(frames.at(-1)?.writes).toMatchObject([{ proposal: undefined, outcome: 'unknown' }])
     expect(changesOf(frames.map(({ clients }) => clients[0]?.server)).slice(-3)).toEqual([1, undefined, 2])
   })
 })

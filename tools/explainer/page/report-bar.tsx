@@ -1,0 +1,9 @@
+/** The line that says where the run of a report comes from. */
+import type { Report } from '../embedded.js'
+
+/** Renders the verdict, the seed and the command. */
+export const ReportBar = ({ report: { verdict, seed, command } }: { readonly report: Report }) => (
+  <section class="report" aria-label="Report" tabIndex={0} data-verdict={verdict}>
+    <b>Verdict: {verdict}</b> <span data-seed={seed}>seed {seed}</span> <code>{command}</code>
+  </section>
+)
