@@ -20,7 +20,7 @@ export const listWrites = (names: readonly string[]): string => {
 
 /** Tells what has happened to a write, and at which steps. */
 export const describeFate = (fate: Fate): string => {
-  if (fate.kind === 'sent') return 'not proposed'
+  if (fate.kind === 'sent') return 'no leader has proposed it'
   const proposed = `proposed at step ${fate.proposedAt}`
   switch (fate.kind) {
     case 'proposed':

@@ -6,7 +6,7 @@ import type { InteractiveRun } from '../run/play.js'
 import { lastOf } from '../run/timeline.js'
 import type { ServerView } from '../run/view.js'
 import type { Player } from './player.js'
-import { act, momentsOf, undo } from './player.js'
+import { act, momentsOf, seek, undo } from './player.js'
 
 export interface Refusal {
   readonly player: Player
@@ -23,7 +23,8 @@ const serverOfClient = ({ frames }: InteractiveRun): ServerId | undefined => fra
  * the player as it was, and the reason. The write never goes to another server.
  */
 export const sendWrite = (player: Player, server: ServerId): Either<Refusal, Player> => {
-  const changed = act(player, [])
+  // The write belongs to the step on the screen. The next step may be the timeout that ends an isolated leader's term.
+  const changed = act(seek(player, player.position), [])
   const { run } = changed
   const writes = run.frames.at(-1)?.writes ?? []
   const target = momentsOf(changed)

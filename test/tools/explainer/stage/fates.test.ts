@@ -8,7 +8,7 @@ import { play } from '../../../../tools/explainer/run/play.js'
 import { boot, connect, heal, isolate, wait, write } from '../../../../tools/explainer/run/presets/script.js'
 import { NO_SCRIPT, narrate } from '../../../../tools/explainer/stage/narration.js'
 import type { Player } from '../../../../tools/explainer/stage/player.js'
-import { act, momentsOf, openPreset } from '../../../../tools/explainer/stage/player.js'
+import { act, momentsOf, openPreset, tick } from '../../../../tools/explainer/stage/player.js'
 import { sendWrite } from '../../../../tools/explainer/stage/send-write.js'
 import { unwrap } from '../run/runs.js'
 
@@ -40,6 +40,15 @@ describe("the user's write", () => {
     const sent = sendWrite(start(), server)
     if (isLeft(sent)) expect.fail(sent.left.reason)
     expect(momentsOf(sent.right)[sent.right.position]?.view.writes).toMatchObject([{ server, outcome: 'pending' }])
+  })
+
+  it('reaches an isolated leader while playback moves towards the timeouts', () => {
+    const isolated = tick(act(start(), [{ kind: 'move', client: 0, server: 1 }, wait(200), isolate(3)]), 1000)
+    const sent = sendWrite(isolated, 3)
+    if (isLeft(sent)) expect.fail(sent.left.reason)
+    const [before, after] = [isolated, sent.right].map((player) => momentsOf(player)[player.position]?.view)
+    expect(after?.writes).toMatchObject([{ server: 3 }])
+    expect(after?.atMs).toBeLessThan((before?.atMs ?? 0) + 300)
   })
 
   it.each([
