@@ -89,15 +89,16 @@ export const logEventTables = (): Tables => ({
   information: showNames(eventsAt('info').map(([id]) => id)),
 })
 
-/** Returns one table of `mntr` values per scope. */
+/** Lists the `mntr` values by scope. Only those that differ from Apache ZooKeeper's need a description. */
 const renderScalars = (): string => {
   const scalars = METRICS.filter(({ kind }) => kind !== 'summary')
-  return Array.from(new Set(scalars.map(({ scope }) => scope)), (scope) =>
-    markdownTable(
-      [`Reported ${scope}`, 'Description'],
-      scalars.filter((one) => one.scope === scope).map(({ name, description }) => [`\`zk_${name}\``, description]),
-    ),
-  ).join('\n\n')
+  const scopes = Array.from(new Set(scalars.map(({ scope }) => scope)), (scope) => {
+    const names = scalars.filter((one) => one.scope === scope).map(({ name }) => `zk_${name}`)
+    return `- **Reported ${scope}:** ${showNames(names)}`
+  })
+  const different = scalars.filter(({ description }) => /Apache|sampled|Always/.test(description))
+  const rows = different.map(({ name, description }) => [`\`zk_${name}\``, description])
+  return `${scopes.join('\n')}\n\n${markdownTable(['Metric', 'Note'], rows)}`
 }
 
 interface LogEventRow {
