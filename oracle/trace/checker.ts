@@ -10,6 +10,7 @@ import type { Place, Verdict } from '../verdict.js'
 import { all, inconclusive } from '../verdict.js'
 import type { TraceEvent, TraceHeader, TraceLine } from './line.js'
 import { readZxid } from './line.js'
+import { FuzzySnapshots } from './fuzzy-snapshots.js'
 
 /** The lines of one trace file. The iteration throws at a line that cannot be read. */
 export type Trace = AsyncIterable<{ readonly place: Place; readonly line: TraceLine }>
@@ -29,7 +30,7 @@ export const checkTraces = async (traces: readonly Trace[]): Promise<Verdict> =>
 
 /** Passes trace events to the delivery checker, and tracks the evidence that is missing. */
 class TraceCheck {
-  private readonly deliveries = createDeliveryChecker()
+  private readonly deliveries = new FuzzySnapshots(createDeliveryChecker())
   private readonly counts = new Map<string, number>()
   /** The voters that the headers list. Keyed by content, so that lists of the same voters count once. */
   private readonly voterLists = new Map<string, readonly ServerId[]>()
@@ -97,7 +98,7 @@ class TraceCheck {
         if (event.lastZxid === '0:0') return deliveries.add({ kind: 'Installed', place, server, zxid: Zxids.ZERO })
         return deliveries.add({ kind: 'Unknown', place, server })
       case 'install':
-        return deliveries.add({ kind: 'Installed', place, server, zxid: readZxid(event.zxid) })
+        return deliveries.add({ kind: 'Installed', place, server, zxid: readZxid(event.zxid) }, event.fuzzy)
       case 'apply':
         return deliveries.add({ kind: 'Applied', place, server, zxid: readZxid(event.zxid), content: event.content })
       case 'broadcast': {

@@ -51,7 +51,12 @@ export type TraceEventBody =
   /** The primary has assigned a zxid to a new transaction. This event is optional. */
   | { readonly event: 'broadcast'; readonly zxid: ZxidText; readonly content?: string | undefined }
   /** The state machine has loaded the state at `zxid`, from disk or from a leader's snapshot. */
-  | { readonly event: 'install'; readonly zxid: ZxidText }
+  | {
+      readonly event: 'install'
+      readonly zxid: ZxidText
+      /** The snapshot was written while transactions were applied, so the server may replay some up to `zxid`. */
+      readonly fuzzy?: boolean | undefined
+    }
   /** Some events were not recorded. */
   | { readonly event: 'gap' }
 
@@ -92,6 +97,6 @@ const traceLine = taggedUnion<TraceLine, 'event'>('a trace line', 'event', {
   stop: stamp,
   apply: { ...stamp, zxid, content },
   broadcast: { ...stamp, zxid, content },
-  install: { ...stamp, zxid },
+  install: { ...stamp, zxid, fuzzy: optional(t.boolean) },
   gap: stamp,
 })

@@ -21,6 +21,7 @@ const lines: readonly unknown[] = [
   { ...stamp, event: 'apply', ...entry },
   { ...stamp, event: 'broadcast', ...entry },
   { ...stamp, event: 'install', zxid: '0:0' },
+  { ...stamp, event: 'install', zxid: '1:3', fuzzy: true },
 ]
 
 const isValid = new Ajv2020().compile(schema)
