@@ -22,7 +22,13 @@ export interface KnownCommit {
 }
 
 /** Returns all known lower bounds on the commit point, each with its evidence. */
-export const knownCommits = ({ servers, acknowledged }: EnsembleFiles): readonly KnownCommit[] => [
+export const knownCommits = (ensemble: EnsembleFiles): readonly KnownCommit[] => [
+  ...statedCommits(ensemble),
+  ...initialHistory(ensemble.servers),
+]
+
+/** Returns the commits that the user or a superblock states. They precede the reading of the logs. */
+const statedCommits = ({ servers, acknowledged }: EnsembleFiles): readonly KnownCommit[] => [
   ...acknowledged.map((zxid) => ({
     zxid,
     why: 'it was acknowledged to a client',
@@ -35,7 +41,6 @@ export const knownCommits = ({ servers, acknowledged }: EnsembleFiles): readonly
     const text = `${nameOf(files)} recorded ${Zxids.show(zxid)} as its commit point`
     return [{ zxid, why, evidence: [{ place: { source: file, unit: 'byte', position: 0 }, text }] }]
   }),
-  ...initialHistory(servers),
 ]
 
 /**
@@ -73,12 +78,14 @@ const newestProposal = (
     .toSorted((one, other) => other.record.zxid.epoch - one.record.zxid.epoch)[0]
 
 /** Returns the first violation of Q1, C1 or COMMITTED-DURABLE, if any. */
-export const checkCommits = (ensemble: EnsembleFiles): Violation | undefined =>
-  checkAdoption(ensemble) ??
-  knownCommits(ensemble).reduce<Violation | undefined>(
+export const checkCommits = (ensemble: EnsembleFiles): Violation | undefined => {
+  // Running servers may establish an epoch after the directories of its quorum were read.
+  const isLive = ensemble.timing === 'Live'
+  return (isLive ? statedCommits(ensemble) : knownCommits(ensemble)).reduce(
     (found, committed) => found ?? checkLaterEpochs(ensemble, committed) ?? checkDurability(ensemble, committed),
-    undefined,
+    isLive ? undefined : checkAdoption(ensemble),
   )
+}
 
 /** Q1: a leader proposes only after a quorum has adopted its epoch. */
 const checkAdoption = (ensemble: EnsembleFiles): Violation | undefined => {

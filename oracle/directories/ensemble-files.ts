@@ -9,9 +9,10 @@ import type { ServerFiles } from './server-files.js'
 /**
  * When the directories were read or copied.
  * - `Stopped`: after all servers had stopped.
- * - `Running`: the directories, and even the files of one directory, may show different moments.
+ * - `Live`: while servers ran. Each directory shows one moment, and the recorded commits precede all of these moments.
+ * - `Copied`: the directories, and even the files of one directory, may show different moments.
  */
-export type Timing = 'Stopped' | 'Running'
+export type Timing = 'Stopped' | 'Live' | 'Copied'
 
 export interface EnsembleFiles {
   readonly servers: readonly ServerFiles[]
@@ -36,13 +37,13 @@ export const missingVoters = ({ quorums, servers }: EnsembleFiles): readonly Ser
 /**
  * Returns whether the servers that satisfy `holds` form a quorum.
  * Returns `Maybe` if that depends on missing or damaged directories, or on a pending change of the voters. Returns
- * undefined if the voters are unknown or the servers were running.
+ * undefined if the voters are unknown or the files were copied at different times.
  */
 export const quorumHolds = (
   { timing, quorums, servers }: EnsembleFiles,
   holds: (files: ServerFiles) => boolean,
 ): 'Yes' | 'Maybe' | 'No' | undefined => {
-  if (quorums === undefined || timing === 'Running') return undefined
+  if (quorums === undefined || timing === 'Copied') return undefined
   const filesOf = (id: ServerId): ServerFiles | undefined => servers.find(({ server }) => server === id)
   const surely = (id: ServerId): boolean => {
     const files = filesOf(id)
@@ -57,5 +58,7 @@ export const quorumHolds = (
   // A change takes effect before any disk has it (RECFG-3). Two of four voters then suffice, if another is removed.
   const isReconfigurable = (newestConfiguration(servers)?.version.counter ?? 0) > 0
   const meetsEveryQuorum = !isQuorum(quorums, (id) => !perhaps(id))
-  return isQuorum(quorums, perhaps) || (isReconfigurable && meetsEveryQuorum) ? 'Maybe' : 'No'
+  // Running servers may also have changed the voters after a new member's directory was read.
+  const mayHaveOtherVoters = isReconfigurable && (meetsEveryQuorum || timing === 'Live')
+  return isQuorum(quorums, perhaps) || mayHaveOtherVoters ? 'Maybe' : 'No'
 }

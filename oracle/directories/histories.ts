@@ -17,20 +17,24 @@ const CHECKED_PROPERTIES = [
   'a quorum stores all known commits (COMMITTED-DURABLE) and has adopted the newest epoch with transactions (Q1)',
 ]
 
+const IN_USE =
+  'the servers are running, and may have changed their leader or voters during the check. Repeat it, or stop them first.'
+
 const ASSUMPTION =
   'This assumes complete copies, made after all servers had stopped; if they were made at different times, pass --running.'
 
 /**
  * Returns the verdict on the servers' histories.
- * Copying files at different times can cause false violations. Such a violation carries a warning, or becomes
- * inconclusive if the servers were running.
+ * Reading files at different times can cause false violations. Such a violation carries a warning if the servers seem to
+ * have stopped, and is otherwise inconclusive.
  */
 export const checkServerHistories = (ensemble: EnsembleFiles): Verdict => {
   const { servers, timing } = ensemble
+  if (timing === 'Live') return checkLive(ensemble)
   const onAllEvidence = compare(ensemble)
   if (onAllEvidence.kind !== 'Violation') return onAllEvidence
   // Check again as if the servers had been running, to see whether copying could have caused the violation.
-  const onReliableEvidence = compare({ ...ensemble, timing: 'Running', servers: servers.map(reliablePart) })
+  const onReliableEvidence = compare({ ...ensemble, timing: 'Copied', servers: servers.map(reliablePart) })
   if (timing === 'Stopped') {
     const isCertain = onReliableEvidence.kind === 'Violation' && onReliableEvidence.property === onAllEvidence.property
     return isCertain ? onAllEvidence : { ...onAllEvidence, what: `${onAllEvidence.what} ${ASSUMPTION}` }
@@ -42,6 +46,14 @@ export const checkServerHistories = (ensemble: EnsembleFiles): Verdict => {
       .map(({ name }) => `${name} has no log records. If its log is elsewhere, name it as dataDir:dataLogDir.`),
     'the files may have been copied at different times. Stop all servers, copy all their files, and omit --running.',
   ])
+}
+
+/** A check that holds across different moments is valid. One that fails may have overlapped with an election. */
+const checkLive = (ensemble: EnsembleFiles): Verdict => {
+  const asIfStopped = compare({ ...ensemble, timing: 'Stopped' })
+  if (asIfStopped.kind !== 'Violation') return asIfStopped
+  const onReliableEvidence = compare(ensemble)
+  return onReliableEvidence.kind === 'Violation' ? onReliableEvidence : unconfirmed(asIfStopped, [IN_USE])
 }
 
 const hasNoLog = ({ contents }: ServerFiles): boolean => contents.length === 0
@@ -93,7 +105,7 @@ const gaps = (ensemble: EnsembleFiles): readonly string[] => {
   const reasons: string[] = []
   if (servers.length < 2)
     reasons.push('one directory is not enough to check agreement. Add the directories of the other servers.')
-  if (timing === 'Running')
+  if (timing === 'Copied')
     reasons.push(
       'quorums were not checked, because the servers were running and their files may show different points in time',
     )

@@ -10,8 +10,10 @@ import type { EnsembleFiles, Timing } from '../../directories/ensemble-files.js'
 import { newestConfiguration } from '../../directories/ensemble-files.js'
 import { checkServerHistories } from '../../directories/histories.js'
 import { endOf } from '../../directories/lineage.js'
+import type { ServerFiles } from '../../directories/server-files.js'
 import type { Coverage, Verdict, Violation } from '../../verdict.js'
 import { all, unchecked } from '../../verdict.js'
+import { checkEnsembleIds, checkHistoryIds } from './ids.js'
 import type { Location } from './location.js'
 import type { DirectoryScan } from './scan.js'
 import { readEntries, scanDirectory } from './scan.js'
@@ -26,6 +28,8 @@ export interface DirectoryOptions {
   readonly acknowledged?: readonly Zxid[]
   /** Defaults to `Stopped`. */
   readonly timing?: Timing
+  /** The commit point of each directory, if it was read before all other files. */
+  readonly commits?: readonly ServerFiles['committed'][]
   /** Whether to run the quorum checks. False for synthetic directories, which may lack acknowledged transactions. */
   readonly countsQuorums?: boolean
   /** Receives the number of log bytes read since the previous call, and the name of the directory. */
@@ -42,6 +46,19 @@ export const checkDirectories = async (
   const progress = options.progress ?? (() => undefined)
   for (const location of locations)
     scanned.push(await scanDirectory(fileSystem, location, (bytes) => progress(bytes, location.name)))
+  const foreign = checkEnsembleIds(scanned)
+  if (foreign !== undefined) return foreign
+  const verdict = await checkScans(fileSystem, scanned, options)
+  // Consistent histories have one id, so they need not be read again.
+  return verdict.kind === 'Consistent' ? verdict : ((await checkHistoryIds(fileSystem, scanned)) ?? verdict)
+}
+
+/** Compares the transactions, histories and states of directories that belong to one ensemble. */
+const checkScans = async (
+  fileSystem: FileSystem,
+  scanned: readonly DirectoryScan[],
+  options: DirectoryOptions,
+): Promise<Verdict> => {
   const difference = await firstDifference(fileSystem, scanned)
   if (difference !== undefined) return difference
   // Check the histories first, because an invalid history cannot be replayed.
@@ -61,9 +78,9 @@ export const checkDirectories = async (
 const ensembleOf = (
   scanned: readonly DirectoryScan[],
   states: States | undefined,
-  { acknowledged = [], timing = 'Stopped', countsQuorums = true, voters }: DirectoryOptions,
+  { acknowledged = [], commits, timing = 'Stopped', countsQuorums = true, voters }: DirectoryOptions,
 ): EnsembleFiles => {
-  const servers = scanned.map(({ files }) => files)
+  const servers = scanned.map(({ files }, index) => (commits ? { ...files, committed: commits[index] } : files))
   const inTrees = states?.outcomes.map(({ configuration, scanned: { files } }) => ({ ...files, configuration })) ?? []
   const known = newestConfiguration([...servers, ...inTrees])?.quorums
   const quorums: QuorumSystem | undefined = voters === undefined ? known : { kind: 'Majority', voters }

@@ -43,6 +43,8 @@ export interface LogFile {
 export interface DirectoryScan {
   readonly location: Location
   readonly files: ServerFiles
+  /** The `ensembleId` that the superblock records. */
+  readonly ensembleId: string | undefined
   readonly logs: readonly LogFile[]
   /** All snapshots, including compressed ones, in ascending zxid order. */
   readonly snapshots: readonly { readonly name: string; readonly zxid: Zxid }[]
@@ -94,12 +96,20 @@ export const scanDirectory = async (
     isPartial: missingFiles.length > 0 || logs.isPartial,
   }
   const { records, repeated } = logs
-  return { location, files, logs: logs.files, snapshots, records, repeated, problems: [...problems, ...logs.problems] }
+  problems.push(...logs.problems)
+  return { location, files, ensembleId: metadata.ensembleId, logs: logs.files, snapshots, records, repeated, problems }
 }
+
+/** Returns the commit point that a server has recorded, if any. */
+export const readCommit = async (
+  fileSystem: FileSystem,
+  { dataDirectory }: Location,
+): Promise<ServerFiles['committed']> => (await readMetadata({ fileSystem, dataDirectory }, undefined, [])).committed
 
 /** The contents of the superblock, which Apache ZooKeeper does not write. */
 interface Metadata extends Pick<ServerFiles, 'configuration' | 'committed'> {
   readonly epochs: Epochs
+  readonly ensembleId: string | undefined
   readonly hasSuperblock: boolean
 }
 
@@ -120,6 +130,7 @@ const readMetadata = async (
     committed: Zxids.equals(content.committed, Zxids.ZERO) ? undefined : { zxid: content.committed, file },
     configuration: newer(configured, content.configuration),
     epochs: content,
+    ensembleId: content.identity.ensemble,
     hasSuperblock: state === 'valid',
   }
 }

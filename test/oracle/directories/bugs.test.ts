@@ -42,7 +42,7 @@ it('does not find a violation in partial copies taken at different times', async
           return [server, new Map([...filesAt(at).filter(([name]) => hasLog || !name.startsWith('log')), ...epochs])]
         }),
       )
-      expect(await checkFiles({ voters: [1, 2, 3], servers, acknowledged: [] }, 'Running')).not.toMatchObject({
+      expect(await checkFiles({ voters: [1, 2, 3], servers, acknowledged: [] }, 'Copied')).not.toMatchObject({
         kind: 'Violation',
       })
     }),

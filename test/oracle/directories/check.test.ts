@@ -179,12 +179,12 @@ describe('the directory checker', () => {
     [
       'the servers were running during the copy',
       [at(1, 1, ...FIRST), at(1, 1, ...FIRST), at(1, 1, ...FIRST)],
-      { timing: 'Running' },
+      { timing: 'Copied' },
     ],
     [
       'the copies were taken before and after an election',
       [at(2, 2, ...FIRST, '2:1'), at(1, 1, ...FIRST), at(1, 1, ...FIRST)],
-      { timing: 'Running' },
+      { timing: 'Copied' },
     ],
     ['there are no transactions', [at(0, 0), at(0, 0), at(0, 0)], {}],
   ])('gives an inconclusive verdict if %s', async (_, servers, options) => {

@@ -4,7 +4,7 @@ import { separate } from 'fp-ts/lib/ReadonlyArray.js'
 import type { Diagnosis } from '../../../oracle/runners/directories/diagnosis.js'
 import { diagnose } from '../../../oracle/runners/directories/diagnosis.js'
 import type { DirectoryOptions } from '../../../oracle/runners/directories/check.js'
-import { checkDirectories } from '../../../oracle/runners/directories/check.js'
+import { checkInPlace } from '../../../oracle/runners/directories/in-place.js'
 import { withFrozenFiles } from '../../../src/storage/inspection/frozen-disk.js'
 import type { Location } from '../../../oracle/runners/directories/location.js'
 import { expandParent, locateArgument, locateForStart } from '../../../oracle/runners/directories/location.js'
@@ -12,7 +12,6 @@ import type { Verdict } from '../../../oracle/verdict.js'
 import { all, unchecked } from '../../../oracle/verdict.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
 import { diskOf, NAME_BOTH_DIRECTORIES } from '../../../src/storage/inspection/disk.js'
-import { readOnlyFiles } from '../../../src/storage/inspection/read-only.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import { showStorageError, StorageFailure } from '../../../src/storage/error.js'
@@ -49,9 +48,7 @@ export const checkData = async (args: readonly string[], flags: DataFlags): Prom
     if (flags.explain === true) return await explainEach(locations, flags)
     const { confirmed, guesses } = await confirmLayout(locations)
     const task = await runTask(NOTHING_READ, (setStatus) =>
-      withFrozenFiles(diskOf(nodeHost), confirmed, (disk) =>
-        checkDirectories(readOnlyFiles(disk), confirmed, optionsOf(flags, setStatus)),
-      ),
+      checkInPlace(diskOf(nodeHost), confirmed, optionsOf(flags, setStatus)),
     )
     return await publish([{ subject: names.join(', '), verdict: withGuesses(verdictOfTask(task), guesses) }], flags)
   } catch (thrown) {
@@ -78,7 +75,7 @@ const explainEach = async (locations: readonly Location[], flags: DataFlags): Pr
 const optionsOf = ({ committed = [], running, voters }: DataFlags, setStatus: SetStatus): DirectoryOptions => ({
   ...(voters === undefined ? {} : { voters }),
   acknowledged: committed,
-  timing: running === true ? 'Running' : 'Stopped',
+  ...(running === true ? { timing: 'Copied' } : {}),
   progress: showBytesRead(setStatus),
 })
 

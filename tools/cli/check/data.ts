@@ -20,7 +20,7 @@ export const addCheckData: AddCommand = (check, finish) => {
     .argument('[directory...]', "each server's dataDir, dataDir:dataLogDir or zoo.cfg, or their parent", ['data'])
     .option('--voters <ids>', 'set the voters, such as 1,2,3 (default: detect them)', serversOf)
     .option('--committed <zxid>', 'assert that a zxid like 1:7 was committed (repeatable)', listOf(readZxid))
-    .option('--running', 'accept directories in use or copied at different times')
+    .option('--running', 'accept copies that were made while servers ran')
     .addOption(
       new Option('--explain', 'describe each directory and what a restart would do').conflicts([
         'voters',
