@@ -4,12 +4,12 @@
  * initial history is committed (SYNC-3). This implementation also records a commit point on disk, and the user may
  * supply zxids that were acknowledged to clients.
  */
-import type { Zxid } from '../../src/core/zxid.js'
+import type { Epoch, Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import type { Evidence, Violation } from '../verdict.js'
 import type { EnsembleFiles } from './ensemble-files.js'
 import { quorumHolds } from './ensemble-files.js'
-import { endOf, includes } from './lineage.js'
+import { endOf, includes, runOf } from './lineage.js'
 import type { RecordLocation } from './lineage.js'
 import type { ServerFiles } from './server-files.js'
 import { nameOf, ofEnd, ofEpoch, ofRecord } from './server-files.js'
@@ -118,8 +118,7 @@ const checkLaterEpochs = ({ servers }: EnsembleFiles, committed: KnownCommit): V
   const { zxid, why } = committed
   // Skip a partly unreadable history, because the transaction may be in the unreadable part.
   const files = servers.find(
-    ({ currentEpoch, isPartial, lineage }) =>
-      !isPartial && Math.max(currentEpoch?.epoch ?? 0, endOf(lineage).epoch) > zxid.epoch && !includes(lineage, zxid),
+    (each) => !each.isPartial && bindingEpochOf(each, servers) > zxid.epoch && !includes(each.lineage, zxid),
   )
   if (files === undefined) return undefined
   const epoch = Math.max(files.currentEpoch?.epoch ?? 0, endOf(files.lineage).epoch)
@@ -135,6 +134,18 @@ const checkLaterEpochs = ({ servers }: EnsembleFiles, committed: KnownCommit): V
       ...(files.currentEpoch === undefined ? [] : [ofEpoch(files, files.currentEpoch, 'currentEpoch')]),
     ],
   }
+}
+
+/**
+ * Returns the latest epoch whose initial history a server must share with all later ones. An epoch that only a minority
+ * has adopted binds no later leader, which may commit transactions that the minority lacks.
+ */
+const bindingEpochOf = ({ currentEpoch, lineage }: ServerFiles, servers: readonly ServerFiles[]): Epoch => {
+  const adopted = currentEpoch?.epoch ?? 0
+  const mayBeAbandoned =
+    servers.some((other) => (other.currentEpoch?.epoch ?? 0) > adopted) &&
+    servers.every((other) => runOf(other.lineage, adopted) === undefined)
+  return Math.max(mayBeAbandoned ? 0 : adopted, endOf(lineage).epoch)
 }
 
 /** COMMITTED-DURABLE: a quorum stores every committed transaction. */

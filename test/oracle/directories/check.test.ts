@@ -127,6 +127,14 @@ it.each([
   expect(verdict.kind === 'Violation' && verdict.what.match(/server \d/g)?.slice(4)).toEqual(named)
 })
 
+it.each([
+  ['Consistent', 'an abandoned epoch', at(2, 2, '1:1')],
+  ['Violation', 'the newest epoch', at(3, 3, '1:1')],
+])('gives the verdict %s if a server has adopted %s without a committed transaction', async (kind, _, last) => {
+  const same = at(3, 3, ...FIRST, '3:1')
+  expect(await check([same, same, same, at(2, 1, '1:1'), last], { voters: [1, 2, 3, 4, 5] })).toMatchObject({ kind })
+})
+
 it('reports a gap if a log file is missing', async () => {
   const disk = makeDisk()
   for (const text of FIRST) await write(disk, 1, at(1, 1, text))
