@@ -106,6 +106,7 @@ export class MeteredServer {
       statistics,
       protocol,
       lines: () => ({ isWriting: false, problem: undefined }),
+      statusAddressOf: () => undefined,
       obstacle: () => describeStandstill(state.peer),
       historyId: () => undefined,
       failoverPaths: testedMembers(state).map((member) => testPath(world, config.core.self, member)),

@@ -1,4 +1,4 @@
-/** Measures elections, downtime and proposals for the `mntr` command. */
+/** Measures elections, downtime and proposals for the `mntr` command and the status page. */
 import type { Durable } from '../core/effect.js'
 import type { Zxid } from '../core/zxid.js'
 import * as Zxids from '../core/zxid.js'
@@ -9,7 +9,7 @@ import type { Transaction } from '../service/transaction.js'
 import type { ProtocolMetrics, ServicePeriod } from './view.js'
 import { Meter, MILLISECONDS } from './meter.js'
 
-/** The number of recent elections that the status page shows. */
+/** The number of service periods that the status page shows. */
 const RECENT_PERIODS = 8
 
 interface Moment {
@@ -32,6 +32,9 @@ export class ProtocolMeters implements ProtocolMetrics {
   recentPeriods: readonly ServicePeriod[] = []
   private lookingSinceMs: number | undefined
   private idleSinceMs: number | undefined
+  private isInPeriod = false
+  /** The last time at which this server served, and is known to have had a quorum. */
+  private confirmedAtMs: number | undefined
   private lastProcessed: Zxid = Zxids.ZERO
   /** The proposal whose commit latency is being measured. Only one is sampled at a time. */
   private timed: Moment | undefined
@@ -41,11 +44,12 @@ export class ProtocolMeters implements ProtocolMetrics {
   }
 
   /** Called after each server step, before its effects are performed. */
-  stepped(event: ServerEvent, { lastProcessed, peer, service }: Server): void {
+  stepped(event: ServerEvent, { lastProcessed, lease, peer, service }: Server): void {
     if (event.kind === 'Received') this.countReceived(event.packet)
     if (lastProcessed !== this.lastProcessed) this.countCommits(lastProcessed)
     if ((peer.role.kind === 'Looking') !== (this.lookingSinceMs !== undefined)) this.recordElectionChange()
     if ((service.kind === 'NotServing') !== (this.idleSinceMs !== undefined)) this.recordServiceChange(service)
+    this.trackPeriod(service, lease)
   }
 
   /** Records proposal sizes. On a leader, every appended entry is a proposal. */
@@ -103,9 +107,22 @@ export class ProtocolMeters implements ProtocolMetrics {
       const withoutServiceMs = nowMs - this.idleSinceMs
       this.unavailableTimes.add(withoutServiceMs)
       if (leads) this.leaderUnavailableTimes.add(withoutServiceMs)
-      const period = { service, sinceMs: nowMs, downtimeMs: withoutServiceMs }
-      this.recentPeriods = [period, ...this.recentPeriods].slice(0, RECENT_PERIODS)
     }
     this.idleSinceMs = service.kind === 'NotServing' ? nowMs : undefined
+  }
+
+  /** An outage counts from the last renewal of the lease (SESS-7), because a paused or isolated server notices it late. */
+  private trackPeriod(service: Server['service'], { endedAtMs, renewedAtMs }: Server['lease']): void {
+    const wasInPeriod = this.isInPeriod
+    this.isInPeriod = service.kind !== 'NotServing' && endedAtMs === undefined
+    if (!this.isInPeriod) return
+    if (wasInPeriod) {
+      this.confirmedAtMs = Math.max(this.confirmedAtMs ?? renewedAtMs, renewedAtMs)
+      return
+    }
+    const sinceMs = this.nowMs()
+    const downtimeMs = this.confirmedAtMs === undefined ? undefined : sinceMs - this.confirmedAtMs
+    this.recentPeriods = [{ service, sinceMs, downtimeMs }, ...this.recentPeriods].slice(0, RECENT_PERIODS)
+    this.confirmedAtMs = sinceMs
   }
 }

@@ -7,9 +7,10 @@ import { SAMPLE_COUNT, SAMPLE_INTERVAL_MS } from './recent-rates.js'
 import type { Rates } from './recent-rates.js'
 import type { MemberView } from './ensemble.js'
 import { membersOf, readinessOf } from './ensemble.js'
+import { leaderPageOf } from './leader-page.js'
 import { modeOf, nodeCountOf } from './metrics.js'
 import { maximumOf, sparklineOf } from './sparkline.js'
-import { STYLE } from './status-style.js'
+import { STALE_AFTER_MS, STYLE } from './status-style.js'
 import type { AdminView, ServicePeriod } from './view.js'
 
 /** Returns the HTML of the status page. `commandUrl` is the base path of the admin commands. */
@@ -23,6 +24,7 @@ export const statusPage = (view: AdminView, rates: readonly Rates[], commandUrl:
 <title>${name}: ${modeOf(view)}</title>
 <style>${STYLE}</style>
 <header><h1>${name}</h1><p class="role">${modeOf(view)}</p>${showReadiness(view)}</header>
+${showUpdate(view)}
 ${showFacts(view)}
 ${showRates(rates)}
 ${view.standalone ? '' : showMembers(view)}
@@ -38,6 +40,17 @@ const escape = (text: string): string =>
 
 /** The maximum number of characters shown for a host name or a reason. */
 const MAX_TEXT_LENGTH = 300
+
+/** Formats a wall-clock time to the second. The page has no script, so it cannot use the reader's time zone. */
+const showTime = (wallMs: number): string => {
+  const iso = new Date(wallMs).toISOString()
+  return `<time datetime="${iso}">${iso.slice(0, 10)} ${iso.slice(11, 19)} UTC</time>`
+}
+
+/** A browser keeps the page while a hung server ignores the refresh. The stylesheet then reveals the warning. */
+const showUpdate = ({ now }: AdminView): string =>
+  `<p class="quiet" id="updated">Updated ${showTime(now.wallMs)}</p>` +
+  `<p id="stale" role="alert">Out of date: the server has sent no update for over ${showDuration(STALE_AFTER_MS)}. It may be hung or unreachable.</p>`
 
 const showReadiness = (view: AdminView): string => {
   const failed = readinessOf(view).filter(({ holds }) => !holds)
@@ -87,13 +100,23 @@ const showRates = (rates: readonly Rates[]): string => {
 /** Renders the table of members. A learner knows little about the others, so it refers to the leader's page. */
 const showMembers = (view: AdminView): string => {
   const rows = membersOf(view).map((each) => showMember(each, view))
-  const isLearner = 'leader' in view.state.service
-  return table(
-    'Members',
-    ['Server', 'Address', 'Role', 'Status', 'Lag'],
-    rows,
-    isLearner ? 'See the status page of the leader for the status and lag of other members.' : '',
-  )
+  return table('Members', ['Server', 'Address', 'Role', 'Status', 'Lag'], rows, referToLeader(view))
+}
+
+/** Returns a learner's link to the page of its leader, or the reason why it has none. */
+const referToLeader = ({ own, state: { service }, statusAddressOf }: AdminView): string => {
+  const leader = own.configuration.members.find(({ id }) => 'leader' in service && id === service.leader)
+  if (leader === undefined) return ''
+  const page = leaderPageOf(leader, statusAddressOf(leader.id))
+  const intro = 'Only the leader knows the status and lag of other members.'
+  switch (page.kind) {
+    case 'Reachable':
+      return `${intro} See <a id="leader" href="${escape(page.url)}">the status page of server ${leader.id}</a>.`
+    case 'Local':
+      return `${intro} Its page is at ${escape(page.url)}, but only on the machine ${escape(leader.host)}. To admit other hosts, set admin.serverAddress there.`
+    case 'Unannounced':
+      return `${intro} It has announced no status page to this server. Its admin server may be off, or it may run Apache ZooKeeper or release 0.1.0.`
+  }
 }
 
 /** Returns the HTML cells of a member's row: id, address, role, status and lag. This server's id is bold. */
@@ -115,19 +138,31 @@ const CLASSES: Readonly<Record<MemberView['status'], string>> = {
   unknown: 'quiet',
 }
 
-/** Renders the table of recent elections. Each row is one period during which this server served clients. */
-const showPeriods = ({ now, own, protocol }: AdminView): string =>
-  table(
-    'Recent elections',
-    ['When', 'Epoch', 'Leader', 'Downtime'],
+/** Renders one row per period during which this server served clients. Its leader may have been elected long before. */
+const showPeriods = ({ now, own, protocol, statistics }: AdminView): string => {
+  const timeOf = (monotonicMs: number): string => showTime(now.wallMs - (now.monotonicMs - monotonicMs))
+  return table(
+    'Recent elections and outages',
+    ['Serving since', 'Epoch', 'Leader', 'Downtime before'],
     protocol.recentPeriods.map(({ service, sinceMs, downtimeMs }) => [
-      `${showDuration(now.monotonicMs - sinceMs)} ago`,
+      timeOf(sinceMs),
       'epoch' in service ? String(service.epoch) : '–',
       leaderOf(service, own.id),
-      showDuration(downtimeMs),
+      downtimeMs === undefined ? 'unknown' : `up to ${showDowntime(downtimeMs)}`,
     ]),
-    protocol.recentPeriods.length === 0 ? 'No election has completed since this server started.' : '',
+    `This process started at ${timeOf(statistics.startedAtMs)}, and knows nothing earlier. ` +
+      (protocol.recentPeriods.length === 0
+        ? 'It has not served yet.'
+        : 'The times are those of this server alone. Its downtime counts from its last confirmed contact with a quorum.'),
   )
+}
+
+/** Keeps the seconds of a long outage, which `showDuration` drops. */
+const showDowntime = (ms: number): string => {
+  const seconds = Math.ceil(ms / 1000)
+  const text = seconds < 60 ? showDuration(ms) : `${showCount(Math.floor(seconds / 60))} min ${seconds % 60} s`
+  return text.replaceAll(' ', '&nbsp;')
+}
 
 const leaderOf = (service: ServicePeriod['service'], self: number): string => {
   if (service.kind === 'NotServing') return '–'

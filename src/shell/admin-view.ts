@@ -18,7 +18,7 @@ import type { StorageStatistics } from '../storage/statistics.js'
 import type { Storage } from '../storage/storage.js'
 import { descriptorShares } from './descriptors.js'
 
-export interface AdminSources extends Pick<AdminView, 'lines' | 'misfits' | 'obstacle'> {
+export interface AdminSources extends Pick<AdminView, 'lines' | 'misfits' | 'obstacle' | 'statusAddressOf'> {
   readonly config: ServerConfig
   readonly host: Host
   readonly configuration: StartConfiguration
@@ -45,6 +45,7 @@ export const adminViewOf = (sources: AdminSources): AdminView => {
     lines: sources.lines,
     misfits: sources.misfits,
     obstacle: sources.obstacle,
+    statusAddressOf: sources.statusAddressOf,
     maxConnections: () => descriptorShares(machine.descriptors, configuration.maxCnxns, sources.host.limits).clients,
     metrics: metricsOf(sources.config, server),
     statistics: sources.statistics,

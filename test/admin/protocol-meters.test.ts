@@ -13,12 +13,14 @@ const TICK: ServerEvent = { kind: 'Continued' }
 const setup = () => {
   let nowMs = 1000
   const meters = new ProtocolMeters(() => nowMs)
+  const lease: { renewedAtMs: number; endedAtMs?: number | undefined } = { renewedAtMs: 0 }
   return {
     meters,
+    lease,
     /** Simulates a step, with only the server fields that the meters read. */
     at: (ms: number, role: string, service: Server['service'], lastProcessed: Zxid, event: ServerEvent = TICK) => {
       nowMs = ms
-      meters.stepped(event, { lastProcessed, service, peer: { role: { kind: role } } } as unknown as Server)
+      meters.stepped(event, { lastProcessed, lease, service, peer: { role: { kind: role } } } as unknown as Server)
     },
     appends: (ms: number, ...entries: readonly (readonly [counter: number, bytes: number])[]) => {
       nowMs = ms
@@ -49,6 +51,28 @@ it('measures election time and downtime, both at startup and after leadership is
   expect(meters.electionTimes).toMatchObject({ count: 2, min: 190, max: 500 })
   expect(meters.unavailableTimes).toMatchObject({ count: 2, min: 300, max: 600 })
   expect(meters.leaderUnavailableTimes).toMatchObject({ count: 1, max: 300 })
+})
+
+it('counts an outage from the last renewal of the lease, with or without an election', () => {
+  const { meters, at, lease } = setup()
+  const step = (ms: number, service: Server['service'], renewedAtMs: number, endedAtMs?: number): void => {
+    Object.assign(lease, { renewedAtMs, endedAtMs })
+    at(ms, 'Following', service, zxid(1, 0))
+  }
+  step(1300, LEADER, 1200)
+  step(5000, LEADER, 4900)
+  // The leader loses its lease, and regains it.
+  step(15_000, LEADER, 4900, 15_000)
+  step(16_000, LEADER, 15_900)
+  step(20_000, LEADER, 19_900)
+  // It is paused for a minute, and then needs only 200 ms to find the new leader.
+  step(80_000, IDLE, 0, 80_000)
+  step(80_200, FOLLOWER, 80_100)
+  expect(meters.recentPeriods).toEqual([
+    { service: FOLLOWER, sinceMs: 80_200, downtimeMs: 60_300 },
+    { service: LEADER, sinceMs: 16_000, downtimeMs: 11_100 },
+    { service: LEADER, sinceMs: 1300, downtimeMs: undefined },
+  ])
 })
 
 it('counts and times proposals while the server leads', () => {

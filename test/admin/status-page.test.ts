@@ -13,7 +13,15 @@ const show = (seen: AdminView): string =>
 describe('the status page', () => {
   it('shows the server state, rates, members and recent elections', () => {
     const page = show(view)
-    for (const part of ['>leader<', '<p class="good">', '5:29', '<b>12.3 ', 'zoo2:2888', '30 s', '300 ms'])
+    for (const part of [
+      '>leader<',
+      '<p class="good">',
+      '5:29',
+      '<b>12.3 ',
+      'zoo2:2888',
+      new Date(view.now.wallMs - 30_000).toISOString(),
+      '300&nbsp;ms',
+    ])
       expect(page).toContain(part)
     expect(page).toMatch(/<h1>[^<]*\b1\b/)
     expect(page).toMatch(
@@ -44,6 +52,29 @@ describe('the status page', () => {
     const page = show({ ...view, own: { ...view.own, configuration: { ...view.own.configuration, members } } })
     expect(page).toContain('&#60;img src=x&#62;&#34;&#38;\\u202e:2888')
     expect(page).not.toContain('<img')
+  })
+
+  it.each([
+    ['zoo2', '0.0.0.0', 'http', 'http://zoo2:8081/'],
+    ['zoo2', 'fd00::2', 'https', 'https://[fd00::2]:8081/'],
+    ['localhost', '127.0.0.1', 'http', 'http://127.0.0.1:8081/'],
+    ['zoo2', '127.0.0.1', 'http', undefined],
+    ['zoo2', undefined, 'http', undefined],
+    ['"><img>', '::', 'http', 'http://&#34;&#62;&#60;img&#62;:8081/'],
+  ] as const)('links to the leader %s, whose page listens on %s with %s, as %s', (leader, host, scheme, url) => {
+    const members = view.own.configuration.members.map((each) => (each.id === 2 ? { ...each, host: leader } : each))
+    const page = show({
+      ...view,
+      own: { ...view.own, configuration: { ...view.own.configuration, members } },
+      state: { ...view.state, service: { kind: 'Follower', leader: 2, epoch: 5 } },
+      statusAddressOf: (id) => (id === 2 && host !== undefined ? { scheme, host, port: 8081 } : undefined),
+    })
+    expect(/id="leader" href="([^"]*)"/.exec(page)?.[1]).toBe(url)
+  })
+
+  it('does not round a long downtime down to whole minutes', () => {
+    const recentPeriods = view.protocol.recentPeriods.map((period) => ({ ...period, downtimeMs: 118_200 }))
+    expect(show({ ...view, protocol: { ...view.protocol, recentPeriods } })).toContain('1&nbsp;min&nbsp;59&nbsp;s')
   })
 
   it('omits the member table on a standalone server', () => {

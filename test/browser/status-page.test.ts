@@ -1,14 +1,20 @@
 /**
  * Tests the status page in a real browser. The page must load no other resources, fit a narrow window, and be legible
- * in light and dark themes. Set `ZAB_SCREENSHOTS=directory` to save screenshots.
+ * in light and dark themes. It must agree with a known sequence of faults. Set `ZAB_SCREENSHOTS=directory` to save screenshots.
  */
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { statusPage } from '../../src/admin/status-page.js'
+import { view } from '../admin/view.js'
 import { findProgram } from '../groups/prerequisites.js'
-import { openPage } from '../support/browser.mjs'
+import { type BrowserPage, openPage } from '../support/browser.mjs'
 import { makeEnsemble } from '../support/ensemble.js'
-import { withHttp } from '../support/http.js'
+import { get, withHttp } from '../support/http.js'
 import { mentioning } from '../support/messages.js'
+import { untilTrue } from '../support/wait.js'
 
 const CHROMIUM = findProgram('chromium') ?? 'chromium'
 
@@ -37,6 +43,34 @@ const MIN_CONTRAST = `(() => {
   )
 })()`
 
+/** A browser expression that returns the start, epoch, leader and downtime in each row of the last table. */
+const PERIODS = `[...[...document.querySelectorAll('table')].at(-1).rows].slice(1).map(({ cells }) => {
+  const [, amount, unit] = /([\\d.]+)\\s(m?s)/.exec(cells[3].innerText) ?? []
+  return {
+    sinceMs: Date.parse(cells[0].querySelector('time').dateTime),
+    epoch: Number(cells[1].innerText),
+    leader: parseInt(cells[2].innerText),
+    downtimeMs: amount && amount * (unit === 's' ? 1000 : 1),
+  }
+})`
+
+/** Whether the warning is visible, and whether the page still claims to be ready. */
+const FRESHNESS = `({
+  isMarked: document.querySelector('#stale').checkVisibility({ visibilityProperty: true }),
+  isReady: getComputedStyle(document.querySelector('header .good')).textDecorationLine === 'none',
+})`
+
+const between = (low: number, high: number): unknown =>
+  expect.toSatisfy((value: number) => low <= value && value <= high, `between ${low} and ${high}`)
+
+const saveScreenshots = async (page: BrowserPage, name: string): Promise<void> => {
+  if (screenshots === undefined) return
+  for (const width of [1100, 390]) {
+    await page.show('light', width)
+    await page.screenshot(join(screenshots, `status-${name}-${width}.png`))
+  }
+}
+
 describe('the status page', () => {
   it('shows the leader and its followers legibly in both themes and at both widths', async () => {
     const ensemble = await makeEnsemble()
@@ -44,13 +78,15 @@ describe('the status page', () => {
     await ensemble.start()
     const leader = await ensemble.leader()
     const address = `http://127.0.0.1:${ports.get(leader)?.admin ?? 0}/`
+    for (const [server, { admin }] of ports)
+      expect((await get(admin, '/')).text.includes(`href="${address}"`)).toBe(server !== leader)
     const page = await openPage(CHROMIUM, address)
     onTestFinished(page.close)
     expect(await page.evaluate('document.title')).toMatch(mentioning(leader.id, 'leader'))
     expect(await page.evaluate('document.body.innerText.match(/\\bfollowing\\b/g).length')).toBe(2)
     expect(await page.evaluate('document.querySelectorAll("svg").length')).toBe(3)
     for (const colorScheme of ['light', 'dark'] as const)
-      for (const width of [1100, 500]) {
+      for (const width of [1100, 390]) {
         await page.show(colorScheme, width)
         expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width)
         expect(await page.evaluate(MIN_CONTRAST)).toBeGreaterThanOrEqual(4.5)
@@ -60,5 +96,83 @@ describe('the status page', () => {
     // Verify that the contrast check detects invisible text.
     await page.evaluate('document.querySelector("h1").style.color = "var(--paper)"')
     expect(await page.evaluate(MIN_CONTRAST)).toBe(1)
+  })
+
+  it('agrees with a pause and a restart, and links to the new leader', { tags: 'full' }, async () => {
+    const ensemble = await makeEnsemble({ settings: { syncLimit: 6 } })
+    const ports = await withHttp(ensemble.servers)
+    const addressOf = (id: number): string => `http://127.0.0.1:${ports.get(ensemble.server(id))?.admin ?? 0}/`
+    const page = await openPage(CHROMIUM, 'about:blank', { canNavigate: true })
+    onTestFinished(page.close)
+    const periodsOf = (id: number): Promise<unknown> => page.goto(addressOf(id)).then(() => page.evaluate(PERIODS))
+    const startedAtMs = Date.now()
+    await ensemble.startLedByThird()
+    const [first, third] = [ensemble.server(1), ensemble.server(3)]
+    await third.pause()
+    const pausedAtMs = Date.now()
+    await untilTrue(
+      'server 1 is in a later epoch',
+      async () => (await first.fourLetter('srvr'))?.includes('Zxid: 0x2') === true,
+    )
+    const resumedAtMs = Date.now()
+    third.signal('SIGCONT')
+    await third.waitForMode('follower')
+    const rejoinedAtMs = Date.now()
+    const { id: leader } = await ensemble.leader()
+    const initial = { sinceMs: between(startedAtMs, pausedAtMs), epoch: 1, leader: 3, downtimeMs: undefined }
+    // Both outages include the three seconds that the servers need to notice the pause. The page rounds them.
+    const downtimeMs = between(3000 - 100, rejoinedAtMs - startedAtMs)
+    expect(await periodsOf(1)).toEqual([
+      { sinceMs: between(pausedAtMs, resumedAtMs), epoch: 2, leader, downtimeMs },
+      initial,
+    ])
+    expect(await periodsOf(3)).toEqual([
+      {
+        sinceMs: between(resumedAtMs, rejoinedAtMs),
+        epoch: 2,
+        leader,
+        downtimeMs: between(resumedAtMs - pausedAtMs - 100, rejoinedAtMs - startedAtMs),
+      },
+      initial,
+    ])
+    await saveScreenshots(page, 'follower')
+
+    await third.kill()
+    const killedAtMs = Date.now()
+    await ensemble.start()
+    expect(await periodsOf(3)).toEqual([
+      { sinceMs: between(killedAtMs, Date.now()), epoch: 2, leader, downtimeMs: undefined },
+    ])
+    expect(await page.evaluate('document.querySelector("#leader").href')).toBe(addressOf(leader))
+  })
+
+  it('shows when it was updated, marks itself as out of date, and keeps markup in a name as text', async () => {
+    const host = '<img src=x>'
+    const members = view.own.configuration.members.map((each) => ({ ...each, host }))
+    const html = statusPage(
+      { ...view, own: { ...view.own, configuration: { ...view.own.configuration, members } } },
+      [],
+      '/',
+    )
+    // Like a hung server, this one gives the browser no new page.
+    const server = createServer((_, response) => response.setHeader('Content-Type', 'text/html').end(html))
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    onTestFinished(() => void server.close())
+    // A TCP server's address is always an object.
+    const page = await openPage(CHROMIUM, `http://127.0.0.1:${(server.address() as AddressInfo).port}/`)
+    onTestFinished(page.close)
+    const atAge = (ms: number): Promise<unknown> =>
+      page.evaluate(
+        `document.getAnimations().forEach((each) => { each.pause(); each.currentTime = ${ms} }); ${FRESHNESS}`,
+      )
+    expect(await page.evaluate('Date.parse(document.querySelector("#updated time").dateTime)')).toBe(view.now.wallMs)
+    expect(await atAge(14_000)).toEqual({ isMarked: false, isReady: true })
+    expect(await atAge(16_000)).toEqual({ isMarked: true, isReady: false })
+    expect(await page.evaluate(MIN_CONTRAST)).toBeGreaterThanOrEqual(4.5)
+    expect(await page.evaluate('[document.images.length, document.body.innerText]')).toEqual([
+      0,
+      expect.stringContaining(host),
+    ])
+    await saveScreenshots(page, 'stale')
   })
 })

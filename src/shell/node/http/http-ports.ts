@@ -40,12 +40,20 @@ export const openHttpPorts = async (context: HttpPortsContext): Promise<HttpPort
       ...(admin === undefined ? {} : { admin: admin.port }),
       ...(metrics === undefined ? {} : { metrics: metrics.port }),
     },
+    statusAddress: admin && adminServer && statusAddressOf(adminServer, admin),
     stop: () => {
       admin?.close()
       metrics?.close()
     },
   }
 }
+
+/** The port may differ from the configured one, which can be 0. */
+const statusAddressOf = (settings: AdminServerSettings, { port }: HttpPort): HttpPorts['statusAddress'] => ({
+  scheme: settings.maySpeakPlaintext ? 'http' : 'https',
+  host: settings.address.host,
+  port,
+})
 
 /** Opens the admin server with its commands, status page and snapshot download. Returns undefined on failure. */
 const openAdmin = (context: HttpPortsContext, settings: AdminServerSettings): Promise<HttpPort | undefined> => {
