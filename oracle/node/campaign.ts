@@ -5,6 +5,7 @@ import { sample } from '../../simulation/schedules/combinators.js'
 import { describeDifferences } from '../../simulation/world/differences.js'
 import type { FaultName } from '../../simulation/world/faults.js'
 import type { Search } from '../../simulation/fuzzing/fuzz.js'
+import { Boundaries } from './boundaries.js'
 import type { NodeRun } from './run.js'
 import { runNodes } from './run.js'
 import { DEFINITIONS } from './properties.js'
@@ -12,6 +13,7 @@ import type { Nodes } from './protocol.js'
 import { deliveredBy, quote } from './protocol.js'
 import { nodeSchedules } from '../../simulation/schedules/nodes.js'
 import type { Stage } from '../../simulation/schedules/stages.js'
+import { STAGE } from '../../simulation/schedules/stages.js'
 
 /** One schedule in this many runs twice, starting with the first. So does each failing one. */
 const REPEAT_INTERVAL = 32
@@ -24,7 +26,10 @@ interface NodeCampaignOptions {
   readonly faults: readonly FaultName[]
 }
 
-/** Creates a campaign whose schedules depend only on the options. */
+/**
+ * Creates a campaign whose drawn schedules depend only on the options. In the last stage, each of them may be followed
+ * by one more run, which repeats an earlier schedule with a crash between two writes.
+ */
 export const makeNodeCampaign = (
   nodes: Nodes,
   { seed, shard, servers, stage, faults }: NodeCampaignOptions,
@@ -33,6 +38,7 @@ export const makeNodeCampaign = (
   const probes = new Map<string, number>()
   const notChecked = new Set<string>()
   const schedules = nodeSchedules(servers, faults, stage)
+  const boundaries = stage === STAGE.everything && faults.includes('crashAtEffect') ? new Boundaries() : undefined
   const count = (run: NodeRun): void => {
     const { steps, delivered, situations } = measure(run)
     progress.cases += 1
@@ -42,13 +48,22 @@ export const makeNodeCampaign = (
     for (const id of run.notChecked) notChecked.add(id)
     for (const [name, isReached] of situations) probes.set(name, (probes.get(name) ?? 0) + Number(isReached))
   }
+  /** Returns the run with a crash between two writes if it fails, and otherwise the drawn one. */
+  const aimCrash = async (drawn: NodeRun, isOver: () => boolean): Promise<NodeRun | undefined> => {
+    boundaries?.add(drawn)
+    const schedule = boundaries?.take()
+    const run = schedule === undefined ? drawn : await runNodes(nodes, stage, schedule, isOver)
+    return run === undefined || run.violation !== undefined ? run : drawn
+  }
   return {
     next: async (isOver) => {
       const { cases } = progress
       const schedule = sample(schedules, seedOfCase(seed, cases * shard.count + shard.index - 1))
-      const run = await runNodes(nodes, stage, schedule, isOver)
+      const drawn = await runNodes(nodes, stage, schedule, isOver)
+      if (drawn === undefined) return undefined
+      const run = drawn.violation === undefined ? await aimCrash(drawn, isOver) : drawn
       if (run === undefined) return undefined
-      count(run)
+      count(drawn)
       const isRepeated =
         run.violation === undefined ? cases % REPEAT_INTERVAL === 0 : run.violation.clause !== 'UNKNOWN'
       return isRepeated ? checkDeterminism(nodes, stage, run, isOver) : run
@@ -57,6 +72,7 @@ export const makeNodeCampaign = (
     coverage: () => ({
       checked: Object.keys(DEFINITIONS).filter((id) => !notChecked.has(id)),
       notChecked: [...notChecked],
+      ...(boundaries && { boundaries: boundaries.counts() }),
       reached: { probes, clauses: new Map(), premises: new Map() },
     }),
   }

@@ -28,6 +28,8 @@ export type Entry = { readonly atMs: number } & (
   | { readonly kind: 'crash'; readonly server: ServerId; readonly kept: number; readonly lost: readonly unknown[] }
 )
 
+export type Step = Extract<Entry, { readonly kind: 'step' }>
+
 type Actions = readonly NodeAction[]
 type Crash = Extract<Command, { readonly kind: 'crash' }>
 
@@ -41,6 +43,8 @@ interface Machine {
   durable: number
   diskFactor: number
   pendingCrash: Crash | undefined
+  /** The number of records until the one that a `crashAtWrite` loses, inclusive. It is 0 without that command. */
+  writesUntilCrash: number
 }
 
 /** A run that exceeds one of these limits has no verdict. They bound its time and memory. */
@@ -60,6 +64,8 @@ export class Ensemble {
   earlySign: { readonly violation: Violation; readonly entries: readonly Entry[] } | undefined
   isAbandoned = false
   lastDiskStepMs = 0
+  /** The time of the last `crashAtWrite`, which can strike while progress is required. */
+  lastRebootMs = 0
   longestTimerMs = 0
   longestRecoveryMs = 0
 
@@ -102,7 +108,15 @@ export class Ensemble {
     this.machines = new Map(
       this.servers.map((id) => [
         id,
-        { id, process: undefined, records: [], durable: 0, diskFactor: 1, pendingCrash: undefined },
+        {
+          id,
+          process: undefined,
+          records: [],
+          durable: 0,
+          diskFactor: 1,
+          pendingCrash: undefined,
+          writesUntilCrash: 0,
+        },
       ]),
     )
   }
@@ -116,6 +130,10 @@ export class Ensemble {
     if (command.kind === 'request') return this.submit()
     if (command.kind === 'restart') return this.restart(command.server)
     const machine = 'server' in command ? this.machines.get(command.server) : undefined
+    if (command.kind === 'crashAtWrite') {
+      if (machine !== undefined) machine.writesUntilCrash = command.write
+      return
+    }
     if (command.kind === 'slowDisk' && command.factor === machine?.diskFactor) return
     if (command.kind === 'slowDisk' && command.factor === 1)
       this.note(`the disk of server ${command.server} has its normal speed again`)
@@ -235,13 +253,19 @@ export class Ensemble {
 
   /** Stops the process. A prefix of its unsynced records survives. */
   private crash(machine: Machine, { loss }: Crash): void {
-    const { id, records, durable } = machine
+    const { records, durable } = machine
     // By default, the crash falls between two unsynced records if it can.
     const margin = records.length - durable > 1 ? 1 : 0
     const between = this.random.between(durable + margin, records.length - margin)
     const kept = { all: durable, none: records.length, some: between }[
       loss === 'all' || loss === 'none' ? loss : 'some'
     ]
+    this.stop(machine, kept)
+  }
+
+  /** Stops the process, and keeps this number of its records. */
+  private stop(machine: Machine, kept: number): void {
+    const { id, records } = machine
     const lost = records.slice(kept).map(({ record }) => record)
     this.entries.push({ kind: 'crash', atMs: this.clock.nowMs(), server: id, kept, lost })
     machine.records = records.slice(0, kept)
@@ -249,6 +273,12 @@ export class Ensemble {
     machine.process = undefined
     machine.pendingCrash = undefined
     for (const peer of this.servers) this.network.close(id, peer)
+  }
+
+  private async reboot(machine: Machine, kept: number): Promise<void> {
+    this.lastRebootMs = this.clock.nowMs()
+    this.stop(machine, kept)
+    await this.restart(machine.id)
   }
 
   /** Starts an fsync of the records written so far, unless one is in progress. */
@@ -292,6 +322,10 @@ export class Ensemble {
     this.observe(server, event, actions)
     if (this.hasEnded()) return
     for (const action of actions) this.perform(machine, action)
+    const writes = recordsIn(actions).length
+    const lost = machine.writesUntilCrash === 0 ? 0 : writes - machine.writesUntilCrash + 1
+    machine.writesUntilCrash = Math.max(0, machine.writesUntilCrash - writes)
+    if (lost > 0) return this.reboot(machine, machine.records.length - lost)
     if (crash !== undefined && actions.length < all.length) this.crash(machine, crash)
     this.sync(machine)
   }

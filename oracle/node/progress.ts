@@ -48,7 +48,7 @@ export const awaitMilestone = async (
     const limitMs = isRequired
       ? Math.max(PROGRESS_MS, PROGRESS_TIMERS * timerMs)
       : SLOWNESS_MS + Math.max(ensemble.longestRecoveryMs, Math.min(3 * timerMs, 10 * SLOWNESS_MS))
-    const waitedMs = clock.nowMs() - startMs
+    const waitedMs = clock.nowMs() - Math.max(startMs, ensemble.lastRebootMs)
     if (waitedMs >= limitMs) {
       if (!isRequired) return
       if (ensemble.firstStart === 'MayStall' && needsNewServer(ensemble)) ensemble.firstStart = 'HasStalled'

@@ -15,6 +15,8 @@ import { NODE_FAILED } from './protocol.js'
 export interface NodeRun extends Schedule {
   readonly violation: Violation | undefined
   readonly entries: readonly Entry[]
+  /** The index of the first entry of each command, and then of the final recovery. The first includes the start. */
+  readonly commandStarts: readonly number[]
   readonly durationMs: number
   /** The ids of the properties that this run could not check. */
   readonly notChecked: readonly string[]
@@ -47,13 +49,18 @@ export const runNodes = async (
   return second && { ...second, commands: first.commands }
 }
 
+/** A program may write several records at its first start, so a crash must be able to aim at those. */
+const beforeStart = (commands: readonly Command[]): readonly Command[] =>
+  commands.slice(0, commands[0]?.kind === 'crashAtWrite' ? 1 : 0)
+
 const startEnsemble = async (
   nodes: Nodes,
   stage: Stage,
-  { options }: Schedule,
+  { options, commands }: Schedule,
   isOver: () => boolean,
 ): Promise<Ensemble> => {
   const ensemble = new Ensemble(nodes, stage, options, isOver)
+  for (const command of beforeStart(commands)) await ensemble.run(command)
   for (const id of ensemble.servers) await ensemble.start(id)
   return ensemble
 }
@@ -64,13 +71,15 @@ const startEnsemble = async (
  */
 const runCommands = async (ensemble: Ensemble, stage: Stage, schedule: Schedule): Promise<NodeRun | undefined> => {
   const { options } = schedule
-  const commands: Command[] = []
-  for (const command of schedule.commands) {
+  const commands = [...beforeStart(schedule.commands)]
+  const commandStarts = [0, ...commands.map(() => 0)]
+  for (const command of schedule.commands.slice(commands.length)) {
     if (ensemble.hasEnded() || ensemble.earlySign !== undefined) break
     commands.push(command)
     await (command.kind === 'next' && command.of
       ? awaitMilestone(ensemble, command.of, command.count, command.server)
       : ensemble.run(command))
+    commandStarts.push(ensemble.entries.length)
   }
   ensemble.endSlowness()
   const { length } = ensemble.connectedMajority()
@@ -80,7 +89,7 @@ const runCommands = async (ensemble: Ensemble, stage: Stage, schedule: Schedule)
   await awaitMilestone(ensemble, 'commit')
   const { violation, entries, earlySign, isAbandoned, clock } = ensemble
   const notChecked = uncheckedProperties(stage, ensemble.values.hasPrimaryOrder())
-  const run = { options, commands, violation, entries, durationMs: clock.nowMs(), notChecked }
+  const run = { options, commands, violation, entries, commandStarts, durationMs: clock.nowMs(), notChecked }
   if (earlySign !== undefined && violation?.clause !== 'AGREEMENT') return { ...run, ...earlySign }
   return isAbandoned ? undefined : run
 }

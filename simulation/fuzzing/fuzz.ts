@@ -42,6 +42,16 @@ export interface FuzzHost {
   readonly isStopped: () => boolean
 }
 
+/** Counts the kinds of boundary between two writes of a node (oracle/node/boundaries.ts). */
+export interface BoundaryCounts {
+  /** The number of kinds in the drawn schedules. */
+  readonly seen: number
+  /** The number of those kinds at which the search has aimed a crash. */
+  readonly tried: number
+  /** The number of additional runs for these crashes. */
+  readonly runs: number
+}
+
 export interface CampaignSummary {
   /** `incomplete` means that the budget ended before the requested number of schedules, or the first one, had run. */
   readonly outcome: 'held' | 'incomplete' | 'violated' | 'unknown' | 'interrupted'
@@ -61,6 +71,8 @@ export interface CampaignSummary {
   readonly checked?: readonly string[]
   /** The ids of the other properties. Present only for nodes. */
   readonly notChecked?: readonly string[]
+  /** Present if the search aims crashes between the writes of nodes. */
+  readonly boundaries?: BoundaryCounts
   readonly reached: CampaignCoverage
 }
 
@@ -72,10 +84,7 @@ export interface Search<R extends Checked> {
   /** Runs the next schedule. May abandon it once `isOver` returns true, and then resolves to undefined. */
   readonly next: (isOver: () => boolean) => Promise<R | undefined>
   readonly progress: () => Progress
-  readonly coverage: () => Pick<
-    CampaignSummary,
-    'levels' | 'checkedRuns' | 'excuses' | 'checked' | 'notChecked' | 'reached'
-  >
+  readonly coverage: () => Omit<CampaignSummary, 'outcome' | 'endedBy' | 'seed' | 'shard' | 'elapsedMs' | 'progress'>
 }
 
 /**

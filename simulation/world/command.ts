@@ -133,6 +133,11 @@ export type Command =
       readonly leaving?: readonly ServerId[]
       readonly version?: 'last' | 'unknown'
     }
+  /**
+   * Only nodes have this fault. The server crashes after the step that writes its `write`-th record from now on. It loses
+   * that record and all later ones, and restarts at once. As the first command, it also counts the first start's records.
+   */
+  | { readonly kind: 'crashAtWrite'; readonly server: ServerId; readonly write: number }
   | ServerFault
 
 /** A fault in a server's process, links, disk or clock, or its repair. */
@@ -361,6 +366,8 @@ export const showCommand = (command: Command): string => {
       const loss = command.loss === undefined ? '' : LOSSES[command.loss]
       return `crash server ${command.server}${showCrashPoint(command)}${loss}`
     }
+    case 'crashAtWrite':
+      return `crash and restart server ${command.server} when it has written ${pluralize(command.write, 'more record')}, losing the last`
     case 'restart':
       return `restart server ${command.server}`
     case 'replaceDisk': {

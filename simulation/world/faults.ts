@@ -77,6 +77,8 @@ export const faultOf = (command: Command): FaultName | undefined => {
       return command.partial === true ? 'partialReset' : 'reset'
     case 'crash':
       return crashOf(command)
+    case 'crashAtWrite':
+      return 'crashAtEffect'
     case 'replaceDisk':
       return command.lost === undefined ? 'emptyDisk' : 'olderDisk'
     case 'failDisk':

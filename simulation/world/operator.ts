@@ -27,6 +27,9 @@ export const perform = (world: WorldState, command: Command): void => {
       // `runNext` does the work, and returns false once no event can run.
       for (let left = command.count; left > 0 && runNext(world); left -= 1);
       return
+    case 'crashAtWrite':
+      // Only nodes have this fault.
+      return
     case 'arrive':
       Networks.deliverNow(network, command.from, command.to, command.port)
       return

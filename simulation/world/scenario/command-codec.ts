@@ -122,6 +122,7 @@ export const serverFaultFields = {
     at: optional(oneOf('unsynced', 'synced', 'rename')),
     loss: optional(oneOf('all', 'none', 'scattered')),
   },
+  crashAtWrite: { server, write: number },
   restart: { server },
   replaceDisk: { server, lost: optional(number) },
   pause: { server, ms: number },

@@ -1,5 +1,4 @@
 /** The simulator keeps the guarantees of docs/node.md, and gives each kind of node the right verdict. */
-import { right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import type { Schedule } from '../../../simulation/checks/schedule.js'
 import { crash, isolate, request, restart } from '../../../simulation/schedules/episodes.js'
@@ -7,18 +6,12 @@ import { sample } from '../../../simulation/schedules/combinators.js'
 import type { Command } from '../../../simulation/world/command.js'
 import { makeNodeCampaign } from '../../../oracle/node/campaign.js'
 import { runNodes } from '../../../oracle/node/run.js'
-import type { NodeAction, NodeEvent, Nodes } from '../../../oracle/node/protocol.js'
+import type { NodeAction } from '../../../oracle/node/protocol.js'
 import { isNodeCommand, nodeFaults, nodeSchedules } from '../../../simulation/schedules/nodes.js'
 import type { Stage } from '../../../simulation/schedules/stages.js'
 import { STAGE } from '../../../simulation/schedules/stages.js'
-
-type TimedEvent = NodeEvent & { readonly now: number }
-type Handler = (event: TimedEvent, server: number) => readonly NodeAction[]
-
-const nodesOf = (handle: Handler): Nodes => ({
-  call: (server, line) => Promise.resolve(right(JSON.stringify(handle(JSON.parse(line) as TimedEvent, server)))),
-  stderrOf: () => '',
-})
+import type { Handler } from './programs.js'
+import { nodesOf } from './programs.js'
 
 /** Server 1 is the only primary, and each message has the whole history. This is correct without crashes. */
 const fixedPrimary = (): Handler => {

@@ -18,6 +18,7 @@ const summaryOf = (what: string, entries: readonly Entry[]): string =>
     commands: [],
     durationMs: 0,
     notChecked: [],
+    commandStarts: [0],
     entries,
     violation: { clause: 'X', atMs: 0, what },
   }).summary
