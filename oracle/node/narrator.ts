@@ -2,7 +2,7 @@
 import type { Remark } from '../../simulation/reports/columns.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import { plainLines } from '../../src/wire/plain-text.js'
-import type { Entry } from './ensemble.js'
+import type { Entry, Step } from './ensemble.js'
 import { showList, valuesIn } from './properties.js'
 import type { NodeAction } from './protocol.js'
 import { deliveredBy } from './protocol.js'
@@ -14,6 +14,9 @@ const LATE_MS = 20
 
 /** A report shows this many characters from each end of a long message or record. */
 const END_LENGTH = 2000
+/** A brief report shows this many characters of a message or record, and this many actions of a step. */
+const BRIEF_LENGTH = 64
+const BRIEF_ACTIONS = 4
 
 /** Returns a node's JSON as printable text of bounded length. */
 export const showJson = (json: unknown): string => {
@@ -42,7 +45,11 @@ export class Narrator {
   private readonly primaries = new Set<string>()
   private step = 0
 
-  constructor(private readonly values: readonly string[]) {}
+  /** @param detail `brief` shortens messages and records, so that a step fits into a few lines */
+  constructor(
+    private readonly values: readonly string[],
+    private readonly detail: 'full' | 'brief',
+  ) {}
 
   tell(entry: Entry): string {
     this.step += 1
@@ -50,10 +57,10 @@ export class Narrator {
       case 'note':
         return entry.text
       case 'drop':
-        return `a broken connection drops ${showJson(entry.message)} from ${entry.from} to ${entry.to}`
+        return `a broken connection drops ${this.show(entry.message)} from ${entry.from} to ${entry.to}`
       case 'crash': {
         const { server, kept, lost } = entry
-        const loss = `LOSES the pending ${showRecords(kept, kept + lost.length)} ${lost.map(showJson).join(' ')}`
+        const loss = `LOSES the pending ${showRecords(kept, kept + lost.length)} ${this.showAll(lost)}`
         const text = `crashes, and ${lost.length === 0 ? 'loses no record' : loss}`
         this.note(server, text)
         return `server ${server} ${text}`
@@ -61,22 +68,46 @@ export class Narrator {
       case 'step': {
         const cause = this.tellEvent(entry)
         const effects = entry.actions.flatMap((action) => this.tellAction(entry, action))
-        return effects.length === 0 ? cause : `${cause} → ${effects.join(', ')}`
+        return effects.length === 0 ? cause : `${cause} → ${this.selectEffects(effects).join(', ')}`
       }
     }
+  }
+
+  /** Keeps the first actions of a step, and those that concern the values. */
+  private selectEffects(effects: readonly string[]): readonly string[] {
+    if (this.detail === 'full') return effects
+    const named = effects.filter((text) => this.namedIn(text).length > 0)
+    const shown = new Set([...new Set([...named.slice(-BRIEF_ACTIONS), ...effects])].slice(0, BRIEF_ACTIONS))
+    const kept = [...new Set(effects)].filter((text) => shown.has(text))
+    return kept.length === effects.length ? kept : [...kept, `and ${effects.length - kept.length} more`]
+  }
+
+  /** A shortened text still names the values that it has lost. */
+  private show(json: unknown): string {
+    const text = showJson(json)
+    if (this.detail === 'full' || text.length <= BRIEF_LENGTH) return text
+    const start = text.slice(0, BRIEF_LENGTH).replace(/v\d*$/, '')
+    const hidden = this.namedIn(json).filter((value) => !valuesIn(start).includes(value))
+    return `${start}…${hidden.length === 0 ? '' : ` (with ${hidden.join(' and ')})`}`
+  }
+
+  /** A brief report shows only the last of the records. */
+  private showAll(records: readonly unknown[]): string {
+    const omitted = this.detail === 'full' ? 0 : Math.max(0, records.length - 2)
+    return [...(omitted > 0 ? ['…'] : []), ...records.slice(omitted).map((record) => this.show(record))].join(' ')
   }
 
   private tellEvent({ server, event, atMs }: StepEntry): string {
     switch (event.type) {
       case 'start':
         this.disks.set(server, { records: [...event.records], durable: event.records.length })
-        return `starts with the records [${event.records.map(showJson).join(' ')}]`
+        return `starts with the records [${this.showAll(event.records)}]`
       case 'submit':
         return `gets ${event.value} from a client`
       case 'reset':
         return `gets a reset of its connection to ${event.peer}`
       case 'timer':
-        return `timer ${showJson(event.timer)}`
+        return `timer ${this.show(event.timer)}`
       case 'durable': {
         const disk = this.diskOf(server)
         const { records, durable } = disk
@@ -87,7 +118,7 @@ export class Narrator {
       case 'receive': {
         const sentAtMs = this.sentAtMs.get(event.message) ?? atMs
         const delay = atMs - sentAtMs > LATE_MS ? ` (sent at ${sentAtMs} ms)` : ''
-        return `gets ${showJson(event.message)} from ${event.from}${delay}`
+        return `gets ${this.show(event.message)} from ${event.from}${delay}`
       }
     }
   }
@@ -101,14 +132,14 @@ export class Narrator {
         const added = this.namedIn(action.record).filter((value) => !this.namedIn(records).includes(value))
         if (added.length > 0) this.note(server, `writes ${added.join(' and ')}`)
         records.push(action.record)
-        return [`writes #${records.length} ${showJson(action.record)}`]
+        return [`writes #${records.length} ${this.show(action.record)}`]
       }
       case 'send': {
         this.sentAtMs.set(action.message, atMs)
         const text = compact(action.message)
         const copies = actions.filter((each) => each.type === 'send').filter((each) => compact(each.message) === text)
         if (copies[0] !== action) return []
-        return [`sends ${showJson(action.message)} to ${showList(copies.map(({ to }) => to))}`]
+        return [`sends ${this.show(action.message)} to ${showList(copies.map(({ to }) => to))}`]
       }
       case 'broadcast': {
         const text = `broadcasts ${action.value} in epoch ${action.epoch}`
@@ -122,7 +153,7 @@ export class Narrator {
       case 'inconclusive':
         return ['gives up']
       case 'restore':
-        return [`restores ${showJson(action.values)}`]
+        return [`restores ${this.show(action.values)}`]
       case 'close':
         return [`closes its connection to ${action.peer}`]
       case 'timer':

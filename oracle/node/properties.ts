@@ -19,6 +19,11 @@ export const DEFINITIONS: Readonly<Record<string, string>> = {
   LIVENESS: 'a connected majority delivers new values, even if the other servers stay down or isolated',
 }
 
+/** What to do if a correct program can violate the property. */
+export const ADVICE: Readonly<Record<string, string>> = {
+  'PRIMARY-INTEGRITY': 'Raft does not promise this. To check a Raft as it is, report no broadcast (docs/node.md)',
+}
+
 /** The properties that only `broadcast` actions can show. */
 const PRIMARY_ORDER = ['LOCAL-PRIMARY-ORDER', 'GLOBAL-PRIMARY-ORDER', 'PRIMARY-INTEGRITY', 'UNIQUE-PRIMARY']
 const DURABILITY_STAGES: readonly Stage[] = [STAGE.broadcast, STAGE.catchUp, STAGE.everything]

@@ -9,14 +9,15 @@ import { firstLine, showItem } from '../../simulation/world/reports/narrative.js
 import type { Entry } from './ensemble.js'
 import { Narrator, showJson } from './narrator.js'
 import { valuesIn } from './properties.js'
-import { quote } from './protocol.js'
 import type { NodeRun } from './run.js'
+import { storyOf } from './story.js'
 import { traceOf } from './trace.js'
 
 export const nodeReportOf = ({ options, commands, violation, entries, durationMs }: NodeRun): RunReport => {
   const servers = Array.from({ length: options.voters }, (_, index) => index + 1)
-  const values = [...new Set(valuesIn(firstLine(violation?.what ?? '')))]
-  const narrator = new Narrator(values)
+  const headline = firstLine(violation?.what ?? '')
+  const values = [...new Set(valuesIn(headline))]
+  const narrator = new Narrator(values, 'full')
   const selected = traceOf(entries, values)
   const steps = entries.map((entry) => ({ entry, item: itemOf(entry, narrator.tell(entry)) }))
   const shown = steps.filter(({ entry }) => selected.has(entry))
@@ -26,7 +27,6 @@ export const nodeReportOf = ({ options, commands, violation, entries, durationMs
       : [{ kind: 'note', atMs: violation.atMs, weight: 'essential', isViolation: true, text: violation.what }]
   const items = [...steps.map(({ item }) => item), ...ending]
   const trace = [...shown.flatMap(({ entry, item }) => [...arrowOf(entry), item]), ...ending]
-  const summary = numberItems(items, new Set(trace))
   return {
     violation,
     durationMs,
@@ -34,12 +34,23 @@ export const nodeReportOf = ({ options, commands, violation, entries, durationMs
     fingerprint: hashOf(JSON.stringify(entries)) >>> 0,
     servers,
     commands: commands.map(showNodeCommand),
-    // A run that has exceeded its limits can have lines of megabytes.
-    summary: violation?.clause === 'UNKNOWN' ? summary.replace(/.+/g, quote) : summary,
+    summary: tellStory(entries, headline, values),
     diagram: diagram(servers, trace),
     items,
     trace: { facts: narrator.facts, items: trace },
   }
+}
+
+/** Returns one line per step of the story, with its number in the whole run. */
+const tellStory = (entries: readonly Entry[], headline: string, values: readonly string[]): string => {
+  const narrator = new Narrator(values, 'brief')
+  const story = storyOf(entries, headline)
+  const steps = entries.map((entry) => ({ entry, item: itemOf(entry, narrator.tell(entry)) }))
+  const shown = steps.filter(({ entry }) => story.has(entry))
+  return numberItems(
+    steps.map(({ item }) => item),
+    new Set(shown.map(({ item }) => item)),
+  )
 }
 
 const itemOf = (entry: Entry, text: string): JournalItem =>

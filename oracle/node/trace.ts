@@ -1,4 +1,4 @@
-/** Selects the steps of a run that a report shows. Any step may be the mistake, so it omits only repetitions. */
+/** Selects the steps of a run that a full report shows. Any step may be the mistake, so it omits only repetitions. */
 import type { Entry } from './ensemble.js'
 import { valuesIn } from './properties.js'
 
@@ -30,7 +30,7 @@ export const traceOf = (entries: readonly Entry[], values: readonly string[]): R
 }
 
 /** A step without effect matters only if its event comes from a disk or another server, or is a start. */
-const isIdle = (entry: Entry): boolean => {
+export const isIdle = (entry: Entry): boolean => {
   if (entry.kind !== 'step' || entry.actions.some(({ type }) => type !== 'timer')) return false
   const { event, server } = entry
   return event.type === 'receive' ? event.from === server : event.type === 'submit' || event.type === 'timer'
@@ -45,4 +45,5 @@ const isTurningPoint = (entry: Entry, values: readonly string[]): boolean =>
     .some((named) => named.length === 0 || named.some((value) => values.includes(value)))
 
 /** The shape of an entry consists of its servers and its words. */
-const shapeOf = (json: string): string => [...new Set(json.match(/"(?:server|from|to|peer)":\d+|[a-z]+/gi))].join(' ')
+export const shapeOf = (json: string): string =>
+  [...new Set(json.match(/"(?:server|from|to|peer)":\d+|[a-z]+/gi))].join(' ')

@@ -136,20 +136,48 @@ serve(Server)`
   })
 })
 
-it('traces both deliveries, draws them first, and replays every step', { tags: 'full' }, async () => {
+describe('a Raft that reports only deliveries', () => {
+  const RAFT = 'test/interop/node/raft.py'
+  const PRIMARY = ` and self.log[self.committed][0] == self.term:
+            act("broadcast", value=event["value"], epoch=self.term)`
+
+  /** Returns a Raft whose leader appends at once, with one more replacement. */
+  const plainRaft = (correct: string, wrong: string): string => {
+    const copy = join(temporaryDirectory(), 'node.py')
+    writeFileSync(copy, replaceOnce(RAFT, PRIMARY, ':').replace(correct, wrong))
+    return python(copy)
+  }
+
+  it('passes, and the verdict lists primary order as not checked', async () => {
+    const { code, output } = await fuzz(plainRaft('', ''), '--json', ...SAMPLE).waitForExit()
+    expect(code, output).toBe(0)
+    expect(output).toMatch(/^not checked:.*LOCAL-PRIMARY-ORDER/m)
+    expect(output).toMatch(/"notChecked": \[[^\]]*"PRIMARY-INTEGRITY"/)
+    expect(output).toMatch(/"boundaries": \{\s+"seen": [1-9]/)
+  })
+
+  it.each(MISTAKES[RAFT] ?? [])('fails if it %s', { tags: 'full' }, async (_, correct, wrong) => {
+    expect(await verdictOn(plainRaft(correct, wrong))).toMatch(/^1 (?!NODE-FAILED)/)
+  })
+})
+
+it('prints at most twenty steps with both deliveries, saves every step, and replays them', async () => {
   const html = join(temporaryDirectory(), 'trace.html')
   const { output } = await fuzz(solution('2'), '--stage', '3', '--html', html).waitForExit()
+  const numbersIn = (text: string) => Array.from(text.matchAll(/^ *(\d+)\. +\d+ ms/gm), ([, number]) => Number(number))
   const [, rival = '', value = ''] = /delivers (v\d+) .* delivered (v\d+)/.exec(output) ?? []
-  for (const each of [rival, value]) expect(output.split('trace:')[1]).toMatch(new RegExp(`DELIVERS\\s+${each}\\b`))
+  for (const each of [rival, value]) expect(output).toMatch(new RegExp(`DELIVERS\\s+${each}\\b`))
+  expect(numbersIn(output).length).toBeLessThanOrEqual(20)
   expect(readFileSync(html, 'utf8').split('<h2')[1]).toMatch(new RegExp(`<svg[^]*DELIVERS ${value}`))
+  const [file = ''] = /\S+report\.txt$/m.exec(output) ?? []
+  const saved = numbersIn(readFileSync(file, 'utf8').split('\n\n').at(-1) ?? '')
+  expect(saved.length).toBeGreaterThan(20)
+  expect(saved).toEqual(saved.map((_, index) => index + 1))
   const [, replayCommand = '', token = ''] = /^[^:\n]*: (.* --replay (zab\d\S+).*--stage 3)$/m.exec(output) ?? []
-  const replay = spawnSync('sh', ['-c', replayCommand], { cwd: ROOT, encoding: 'utf8' })
-  const numbers = (replay.stdout.split('\n\n')[0] ?? '')
-    .split('\n')
-    .slice(1)
-    .map((line) => parseInt(line, 10))
-  expect(numbers.length).toBeGreaterThan(10)
-  expect([replay.status, numbers]).toEqual([1, numbers.map((_, index) => index + 1)])
+  // A report that cannot be saved changes neither the verdict nor the steps.
+  const env = { ...process.env, TMPDIR: join(temporaryDirectory(), 'missing') }
+  const { status, stdout } = spawnSync('sh', ['-c', replayCommand], { cwd: ROOT, encoding: 'utf8', env })
+  expect([status, numbersIn(stdout)]).toEqual([1, numbersIn(output)])
   expect((await startZab(['fuzz', '--replay', token, '--node', EXAMPLE]).waitForExit()).code).toBe(0)
 })
 

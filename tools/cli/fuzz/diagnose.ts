@@ -94,7 +94,15 @@ export const nodeFailureOf = (
   const { options, commands, violation } = run
   const scenario = { options, commands, ...(fingerprint !== undefined && { fingerprint }) }
   const facts = factsOf(nodeReportOf(run), scenario, shrinking)
-  return { ...facts, ...NO_RULES, node, stage, planted: undefined, check: violation?.clause }
+  return {
+    ...facts,
+    ...NO_RULES,
+    node,
+    stage,
+    notChecked: run.notChecked,
+    planted: undefined,
+    check: violation?.clause,
+  }
 }
 
 /** Returns the report of a run of whole servers. */

@@ -18,7 +18,8 @@ import type { Shrinking } from '../../../simulation/fuzzing/fuzz.js'
 import type { Bug } from '../../../simulation/museum/bug.js'
 import { actionNames } from '../../../simulation/refinement/mapping.js'
 import { linesWithoutClauses } from '../../../simulation/refinement/violation.js'
-import { DEFINITIONS } from '../../../oracle/node/properties.js'
+import { ADVICE, DEFINITIONS, explainUnchecked } from '../../../oracle/node/properties.js'
+import { numberItems } from '../../../oracle/node/report.js'
 import type { ClauseId } from '../../../src/core/clause.js'
 import { zabCommand } from '../invocation.js'
 import { pluralize } from '../../../src/text/quantities.js'
@@ -41,13 +42,15 @@ export interface Failure extends Shrinking {
   /** The values of `--node` and `--stage`, if any. The replay token does not include them. */
   readonly node?: string
   readonly stage?: Stage | undefined
+  /** The ids of the properties that a run of `--node` could not check. */
+  readonly notChecked?: readonly string[]
   /** The settings of the run. For whole servers, they are part of the schedule. */
   readonly options: PlainOptions | HostSchedule
   /** True if this run's fingerprint differs from the one in the replay token. */
   readonly isAnotherRun: boolean
 }
 
-/** Formats a run for the terminal. The settings come last, because they can fill a screen. */
+/** Formats the full report of a run. The settings come last, because they can fill a screen. */
 export const renderFailure = (failure: Failure): string => {
   const { account } = failure
   return [
@@ -56,12 +59,39 @@ export const renderFailure = (failure: Failure): string => {
     '',
     'trace:',
     ...(account.trace === undefined ? [] : wrapIndented(NODE_TRACE_LEGEND, '  ')),
-    ...account.summary.split('\n').flatMap(wrapNumbered),
+    ...traceOf(account).split('\n').flatMap(wrapNumbered),
     ...optionalSection('evidence', evidenceOf(failure)),
     ...codeOf(failure),
     ...optionalSection('settings', settingsOf(failure)),
   ].join('\n')
 }
+
+/** Formats a run of `--node` for the terminal: the verdict, and at most twenty steps. */
+export const renderBrief = (failure: Failure): string => {
+  const { account } = failure
+  const remarks = remarksOn(failure).filter((remark) => account.trace?.facts.includes(remark) !== true)
+  return [
+    ...verdictOf(failure, remarks),
+    '',
+    `main steps, of ${account.items.length}, as "event → actions" (#3 is a disk's third record):`,
+    ...account.summary.split('\n').flatMap(wrapNumbered),
+    ...optionalSection('evidence', shortenEvidence(evidenceOf(failure))),
+  ].join('\n')
+}
+
+/** The number of lines that a brief report keeps from each end of the evidence. */
+const EVIDENCE_END_LINES = 7
+
+/** Omits the frames of stack traces. Some languages print the error before them, and some after. */
+const shortenEvidence = (evidence: readonly string[]): readonly string[] => {
+  const lines = evidence.filter((line) => line.trim() !== '' && !/^(?:\s|\\t)+at /.test(line))
+  const omitted = lines.length - 2 * EVIDENCE_END_LINES
+  return omitted > 1 ? lines.toSpliced(EVIDENCE_END_LINES, omitted, `… ${omitted} lines omitted …`) : lines
+}
+
+/** The trace of nodes has every step that is no repetition. A run that has exceeded its limits is too long for that. */
+const traceOf = ({ violation, summary, items, trace }: RunReport): string =>
+  trace === undefined || violation?.clause === 'UNKNOWN' ? summary : numberItems(items, new Set(trace.items))
 
 /** Returns the section that lists the files of each clause. */
 const codeOf = ({ code }: Failure): readonly string[] => {
@@ -83,7 +113,7 @@ export const replayCommandOf = ({ token, node, stage }: Pick<Failure, 'token' | 
   )
 
 /** Returns the header lines of a report: the verdict and its details. */
-const verdictOf = (failure: Failure): readonly string[] => {
+const verdictOf = (failure: Failure, remarks = remarksOn(failure)): readonly string[] => {
   const { violation, steps, durationMs } = failure.account
   return [
     ...(violation === undefined
@@ -95,7 +125,7 @@ const verdictOf = (failure: Failure): readonly string[] => {
           ...wrapIndented(describeViolation(failure), '  '),
         ]),
     '',
-    ...inColumns(remarksOn(failure)),
+    ...inColumns(remarks),
   ]
 }
 
@@ -131,11 +161,15 @@ const scheduleOf = ({ account: { commands, summary }, commandsBefore }: Failure)
 const remarksOn = (failure: Failure): readonly Remark[] => {
   const { account, check, planted, broken, suspects, node, isShrinkingCutShort, isAnotherRun } = failure
   const { violation, trace } = account
+  const { notChecked = [] } = failure
+  const advice = node === undefined ? undefined : ADVICE[violation?.clause ?? '']
   const definition = node === undefined ? undefined : DEFINITIONS[violation?.clause ?? '']
   return [
     ...(planted === undefined ? [] : [['injected bug', `${planted.id}: ${planted.title}`] as const]),
     ...broken.filter((clause) => clause !== check).map((clause) => ['clause', clause] as const),
     ...(definition === undefined ? [] : [['property', definition] as const]),
+    ...(advice === undefined ? [] : [['note', advice] as const]),
+    ...explainUnchecked(violation === undefined ? notChecked : []).map((text) => ['not checked', text] as const),
     ...(trace?.facts ?? []),
     ...(violation === undefined || definition !== undefined
       ? []

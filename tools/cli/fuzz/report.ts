@@ -3,7 +3,7 @@ import { explainerPage } from '../../explainer/load-page.js'
 import { renderPage } from '../../../simulation/fuzzing/page.js'
 import { shellQuote } from '../../../src/configuration/shell-quote.js'
 import type { Failure } from './failure.js'
-import { notesOf, renderFailure, replayCommandOf, settingsOf, violatedIdOf } from './failure.js'
+import { notesOf, replayCommandOf, settingsOf, violatedIdOf } from './failure.js'
 import type { FuzzFlags } from './flags.js'
 import { stepSummary } from './github.js'
 import { renderJunit } from './junit.js'
@@ -11,6 +11,7 @@ import { appendOutput, checkWritable, STANDARD_OUTPUT, writeHtml, writeOut } fro
 import { printReport, printText } from '../output.js'
 import type { FuzzSummary } from './stage.js'
 import { renderSummary, summaryToJson } from './summary.js'
+import { reportForTerminal } from './terminal.js'
 
 type Files = Pick<FuzzFlags, 'junit' | 'json' | 'html'>
 
@@ -32,7 +33,7 @@ export const publish = async (
   const isStdoutTaken = junit === STANDARD_OUTPUT || json === true
   const textStream = isStdoutTaken ? process.stderr : process.stdout
   const { GITHUB_STEP_SUMMARY } = process.env
-  if (failure !== undefined) await printReport(`${renderFailure(failure)}\n\n`, textStream)
+  if (failure !== undefined) await printReport(`${reportForTerminal(failure)}\n\n`, textStream)
   await printReport(`${renderSummary(summary, coverage === true)}\n`, textStream)
   // Print the replay command last, where it is easy to find in a CI log.
   if (failure !== undefined) await printText(`to reproduce: ${replayCommandOf(failure)}\n`, textStream)
