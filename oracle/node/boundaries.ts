@@ -25,6 +25,8 @@ interface Kind {
   example: (Boundary & { readonly schedule: Schedule }) | undefined
 }
 
+/** The outer levels of a record say what it is. Deeper ones have its content, such as the entries of a log. */
+const MAX_DEPTH = 2
 /** These limits bound the kinds of a program whose records contain arbitrary words. */
 const MAX_WORDS = 8
 const MAX_KINDS = 10_000
@@ -116,10 +118,15 @@ const changesByProcess = ({ entries, commandStarts }: NodeRun): readonly (readon
 
 /** Returns the first distinct words of a record. Numbers, values and most encoded bytes have digits, and do not count. */
 const wordsOf = (record: unknown): string => {
-  const words = new Set<string>()
-  for (const [word] of JSON.stringify(record).matchAll(/[a-z\d+=]+/gi)) {
-    if (/^[a-z]+$/i.test(word)) words.add(word)
-    if (words.size === MAX_WORDS) break
-  }
-  return [...words].join(' ')
+  const tokens = textsIn(record, MAX_DEPTH)
+    .join(' ')
+    .split(/[^a-z\d+=]/i)
+  return [...new Set(tokens.filter((token) => /^[a-z]+$/i.test(token)))].slice(0, MAX_WORDS).join(' ')
+}
+
+/** Returns the keys and strings in the outer levels of a JSON value. */
+const textsIn = (json: unknown, depth: number): readonly string[] => {
+  if (typeof json === 'string') return [json]
+  if (typeof json !== 'object' || json === null || depth === 0) return []
+  return Object.entries(json).flatMap(([key, field]) => [key, ...textsIn(field, depth - 1)])
 }

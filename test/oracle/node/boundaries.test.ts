@@ -54,10 +54,10 @@ it('crashes at the first start, within a command and in the final recovery', asy
   expect(boundaries.counts()).toEqual({ seen: 7, tried: 7, runs: 7 })
 })
 
-it('does not tell records apart by their numbers, and tries a common kind ever less often', async () => {
+it('does not tell records apart by their numbers or their content, and tries a common kind ever less often', async () => {
   const boundaries = new Boundaries()
   for (let count = 1; count <= 16; count += 1) {
-    const program = store([{ [`log/${count}`]: `a${count}b` }])
+    const program = store([{ [`log/${count}`]: `a${count}b`, entries: [{ ['x'.repeat(count)]: 1 }] }])
     boundaries.add(await runAll(program, [], 1))
     await drain(boundaries, program)
   }
