@@ -28,7 +28,7 @@ export type Entry = { readonly atMs: number } & (
   | { readonly kind: 'crash'; readonly server: ServerId; readonly kept: number; readonly lost: readonly unknown[] }
 )
 
-export type Step = Extract<Entry, { readonly kind: 'step' }>
+export type StepEntry = Extract<Entry, { readonly kind: 'step' }>
 
 type Actions = readonly NodeAction[]
 type Crash = Extract<Command, { readonly kind: 'crash' }>

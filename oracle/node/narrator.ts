@@ -2,12 +2,10 @@
 import type { Remark } from '../../simulation/reports/columns.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import { plainLines } from '../../src/wire/plain-text.js'
-import type { Entry, Step } from './ensemble.js'
+import type { Entry, StepEntry } from './ensemble.js'
 import { showList, valuesIn } from './properties.js'
 import type { NodeAction } from './protocol.js'
 import { deliveredBy } from './protocol.js'
-
-type StepEntry = Extract<Entry, { readonly kind: 'step' }>
 
 /** A message that takes longer than this was held up by a fault. */
 const LATE_MS = 20

@@ -1,6 +1,6 @@
 /** Selects the few steps of a run that explain its violation. The simulator cannot read messages, so this is a heuristic. */
 import type { ServerId } from '../../src/core/configuration.js'
-import type { Entry, Step } from './ensemble.js'
+import type { Entry, StepEntry } from './ensemble.js'
 import { valuesIn } from './properties.js'
 import { deliveredBy, recordsIn } from './protocol.js'
 import { isIdle, shapeOf } from './trace.js'
@@ -62,43 +62,43 @@ export const storyOf = (entries: Entries, headline: string): ReadonlySet<Entry> 
 const serversIn = (text: string): readonly ServerId[] =>
   Array.from(text.matchAll(/(?:servers? |\d, |\d and )(?=(\d))/gi), ([, id]) => Number(id))
 
-const isStart = (entry: Entry | undefined): entry is Step => entry?.kind === 'step' && entry.event.type === 'start'
-const writes = ({ actions }: Step): boolean => recordsIn(actions).length > 0
-const delivers = ({ actions }: Step): boolean => actions.flatMap(deliveredBy).length > 0
+const isStart = (entry: Entry | undefined): entry is StepEntry => entry?.kind === 'step' && entry.event.type === 'start'
+const writes = ({ actions }: StepEntry): boolean => recordsIn(actions).length > 0
+const delivers = ({ actions }: StepEntry): boolean => actions.flatMap(deliveredBy).length > 0
 const mentions = (json: unknown, value: string): boolean => valuesIn(JSON.stringify(json)).includes(value)
 
-const lastPerServer = (steps: readonly Step[]): Entries => [
+const lastPerServer = (steps: readonly StepEntry[]): Entries => [
   ...new Map(steps.map((step) => [step.server, step])).values(),
 ]
 
 /** Returns one step of each shape, the latest first. In a stall, these are the steps that repeat. */
-const latestPerShape = (steps: readonly Step[]): Entries => {
+const latestPerShape = (steps: readonly StepEntry[]): Entries => {
   const latest = new Set(new Map(steps.map((step) => [shapeOf(JSON.stringify(step)), step])).values())
   return steps.filter((step) => latest.has(step)).toReversed()
 }
 
 /** Returns the position of the first step that acts on the value, or -1. */
-const originOf = (value: string, steps: readonly Step[]): number =>
+const originOf = (value: string, steps: readonly StepEntry[]): number =>
   steps.findIndex(
     ({ event, actions }) =>
       mentions(actions, value) || (mentions(event, value) && actions.some(({ type }) => type === 'write')),
   )
 
-const beforeLatestOrigin = (values: readonly string[], steps: readonly Step[]): readonly Step[] =>
+const beforeLatestOrigin = (values: readonly string[], steps: readonly StepEntry[]): readonly StepEntry[] =>
   steps.slice(0, Math.max(0, ...values.map((value) => originOf(value, steps))))
 
-const firstDeliveryOf = (value: string, steps: readonly Step[]): Entries =>
+const firstDeliveryOf = (value: string, steps: readonly StepEntry[]): Entries =>
   steps.filter(({ actions }) => actions.flatMap(deliveredBy).includes(value)).slice(0, 1)
 
 /** Returns the value's origin, its broadcasts and its first delivery. */
-const turningPointsOf = (value: string, steps: readonly Step[]): Entries => [
+const turningPointsOf = (value: string, steps: readonly StepEntry[]): Entries => [
   ...steps.slice(originOf(value, steps)).slice(0, 1),
   ...steps.filter(({ actions }) => actions.some((action) => action.type === 'broadcast' && action.value === value)),
   ...firstDeliveryOf(value, steps),
 ]
 
 /** Returns the step in which each server first writes the value. */
-const copiesOf = (value: string, steps: readonly Step[]): Entries =>
+const copiesOf = (value: string, steps: readonly StepEntry[]): Entries =>
   lastPerServer(steps.filter(({ actions }) => mentions(recordsIn(actions), value)).toReversed())
 
 /** Follows an entry back through the messages and writes that have caused it. */
@@ -108,7 +108,7 @@ const causesOf = (entry: Entry, entries: Entries, count = MAX_PER_KIND): Entries
   return cause === undefined ? [] : [cause, ...causesOf(cause, entries, count - 1)]
 }
 
-const causeOf = ({ server, event }: Step, earlier: Entries): Entry | undefined => {
+const causeOf = ({ server, event }: StepEntry, earlier: Entries): Entry | undefined => {
   if (event.type === 'start') return earlier.findLast((entry) => entry.kind === 'crash' && entry.server === server)
   const steps = earlier.filter((entry) => entry.kind === 'step')
   if (event.type === 'durable')
@@ -118,15 +118,15 @@ const causeOf = ({ server, event }: Step, earlier: Entries): Entry | undefined =
     )
   if (event.type !== 'receive') return undefined
   // The network passes on the same object.
-  const sendsIt = ({ actions }: Step): boolean =>
+  const sendsIt = ({ actions }: StepEntry): boolean =>
     actions.some((action) => action.type === 'send' && action.to === server && action.message === event.message)
   return steps.findLast((step) => step.server === event.from && sendsIt(step))
 }
 
 /** Returns the step of one server that has last written the record with this number. */
-const writerOf = (number: number, steps: readonly Step[]): Step | undefined => {
+const writerOf = (number: number, steps: readonly StepEntry[]): StepEntry | undefined => {
   let written = 0
-  let writer: Step | undefined
+  let writer: StepEntry | undefined
   for (const step of steps) {
     const before = step.event.type === 'start' ? step.event.records.length : written
     written = before + recordsIn(step.actions).length
