@@ -57,6 +57,7 @@ export const NODE_FAILED = 'NODE-FAILED'
 export const STOPPED = 'was stopped'
 
 export const MAX_EPOCH = 2 ** 52
+export const MAX_LINE_LENGTH = 1 << 22
 export const MAX_TIMER_MS = 86_400_000
 /** The maximum number of characters that a report quotes from a line. */
 const MAX_QUOTED = 200

@@ -5,7 +5,7 @@ import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import { signalGroup } from './launcher/launched-server.js'
 import type { Nodes } from '../node/protocol.js'
-import { quote, STOPPED } from '../node/protocol.js'
+import { MAX_LINE_LENGTH, quote, STOPPED } from '../node/protocol.js'
 
 export interface NodeProcesses extends Nodes {
   /** Kills all processes, which fails a pending call and all later calls. */
@@ -19,7 +19,6 @@ export interface NodeProcessOptions {
   readonly onStderr?: (text: string) => void
 }
 
-const MAX_LINE_LENGTH = 1 << 22
 /** The number of characters kept from the end of standard error. */
 const MAX_STDERR_LENGTH = 2000
 

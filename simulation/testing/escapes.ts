@@ -63,14 +63,17 @@ const isClearedTimeout = (resource: object): boolean =>
 /** Enough frames to get past Node's own. */
 const STACK_FRAMES = 30
 
-/** Returns the innermost stack frame outside Node, and whether it has called `node:timers/promises`. */
-export const callerOf = (callee: CallableFunction): { place: string | undefined; isPromiseTimer: boolean } => {
+/** Returns the innermost stack frame outside Node, after `skipped` others, and whether `node:timers/promises` runs. */
+export const callerOf = (
+  callee: CallableFunction,
+  skipped = 0,
+): { place: string | undefined; isPromiseTimer: boolean } => {
   const { stackTraceLimit } = Error
   const trace = { stack: '' }
   Error.stackTraceLimit = STACK_FRAMES
   Error.captureStackTrace(trace, callee)
   Error.stackTraceLimit = stackTraceLimit
-  const place = trace.stack.split('\n').find((frame) => /:\d/.test(frame) && !/[ (]node:/.test(frame))
+  const place = trace.stack.split('\n').filter((frame) => /:\d/.test(frame) && !/[ (]node:/.test(frame))[skipped]
   return { place: place?.trim(), isPromiseTimer: trace.stack.includes('node:timers/promises') }
 }
 

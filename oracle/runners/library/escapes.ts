@@ -4,7 +4,6 @@
  */
 import { AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks'
 import fs from 'node:fs'
-import { Socket } from 'node:net'
 import { currentTime, replace } from '../../../simulation/host/system/simulated-time.js'
 import { adopt, callerOf, IO } from '../../../simulation/testing/escapes.js'
 import type { Process } from '../../../simulation/testing/process.js'
@@ -35,7 +34,6 @@ export const watchEscapes = (process: Process, report: Report): void => {
   if (isInstalled) return
   isInstalled = true
   createHook({ init, before: () => suspects.get(executionAsyncResource())?.() }).enable()
-  replace(Socket.prototype, 'connect', refusing())
   for (const name of WRITERS) replace(fs, name, refusing())
   replace(
     fs,
@@ -63,14 +61,20 @@ const init = (_id: number, type: string, _trigger: number, resource: object): vo
   else suspects.set(resource, () => report(explain('a real thread', `for ${type}`)))
 }
 
-/** Reports a call of a watched process, and throws instead of performing it. */
+/** Reports real I/O, and throws instead of performing it. */
+const refuse = (place: string | undefined): never => {
+  const reason = explain('real I/O', place)
+  currentReport()?.(reason)
+  throw new Error(reason)
+}
+
+/** Replaces `socket.connect` on simulated time, whose own frame is no place of the library. */
+export const refuseConnection = (): never => refuse(callerOf(refuseConnection, 1).place)
+
 const refusing = (isEscape = (_args: readonly unknown[]): boolean => true): ProxyHandler<CallableFunction> => {
-  const apply = (original: CallableFunction, self: unknown, args: readonly unknown[]): unknown => {
-    const report = currentReport()
-    if (report === undefined || !isEscape(args)) return Reflect.apply(original, self, args)
-    const reason = explain('real I/O', callerOf(apply).place)
-    report(reason)
-    throw new Error(reason)
-  }
+  const apply = (original: CallableFunction, self: unknown, args: readonly unknown[]): unknown =>
+    currentReport() !== undefined && isEscape(args)
+      ? refuse(callerOf(apply).place)
+      : Reflect.apply(original, self, args)
   return { apply }
 }

@@ -53,7 +53,7 @@ const REVIVERS: Readonly<Record<string, (value: unknown) => unknown>> = {
   Date: (ms) => new Date(Number(ms)),
   Map: (entries) => new Map(entries as [unknown, unknown][]),
   Set: (members) => new Set(members as unknown[]),
-  Error: (fields) => Object.assign(new Error(), fields),
+  Error: (fields) => Object.assign(new Error(''), fields),
   Object: (entries) => Object.fromEntries(entries as [string, unknown][]),
 }
 

@@ -5,7 +5,7 @@ import { withCatcher } from '../../../simulation/testing/uncaught.js'
 import { makeRandom } from '../../../simulation/world/random.js'
 import type { NodeAction, NodeEvent } from '../../node/protocol.js'
 import type { Adapter, SimulatedServer } from './adapter.js'
-import { watchEscapes } from './escapes.js'
+import { refuseConnection, watchEscapes } from './escapes.js'
 import { Outbox } from './outbox.js'
 import { Store } from './store.js'
 import { Timers } from './timers.js'
@@ -71,6 +71,7 @@ class Life {
       setTimer: timers.set,
       random: makeRandom(this.start.seed),
       immediateMs: 0,
+      connect: refuseConnection,
     }
     let finish: (next: Start | undefined) => void
     const launch = (): Promise<Start | undefined> => {

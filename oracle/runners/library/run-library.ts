@@ -3,6 +3,8 @@ import { createRequire } from 'node:module'
 import { createInterface } from 'node:readline'
 import { replace } from '../../../simulation/host/system/simulated-time.js'
 import { outsideProcesses } from '../../../simulation/testing/process.js'
+import type { NodeAction } from '../../node/protocol.js'
+import { MAX_LINE_LENGTH } from '../../node/protocol.js'
 import type { Adapter } from './adapter.js'
 import type { Channel, TimedEvent } from './program.js'
 import { runProgram } from './program.js'
@@ -39,6 +41,14 @@ const unloadModules = (cache: NodeJS.Dict<NodeJS.Module>, shared: ReadonlySet<st
   }
 }
 
+/** The simulator would take a longer line for a failure, although the library may be correct. */
+const lineOf = (actions: readonly NodeAction[]): string => {
+  const line = `${JSON.stringify(actions)}\n`
+  if (line.length <= MAX_LINE_LENGTH) return line
+  const reason = `the library has sent and written more than ${MAX_LINE_LENGTH} characters at once. Lower the size of its batches, or let it retry less often`
+  return lineOf([{ type: 'inconclusive', reason }])
+}
+
 const takeStandardStreams = (): Channel => {
   const { stdin, stdout, stderr } = process
   const [writeOutput, writeError] = [stdout.write.bind(stdout), stderr.write.bind(stderr)]
@@ -55,7 +65,7 @@ const takeStandardStreams = (): Channel => {
       // The simulator writes only valid events.
       return line.done === true ? undefined : (JSON.parse(line.value) as TimedEvent)
     },
-    respond: (actions) => writeOutput(`${JSON.stringify(actions)}\n`),
+    respond: (actions) => writeOutput(lineOf(actions)),
     log: (what, error) => stderr.write(`${what}: ${String(error)}\n`),
   }
 }
