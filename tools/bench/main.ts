@@ -66,12 +66,17 @@ const defineCommand = (): Command =>
     )
     .option('--servers <n>', 'number of voters', integerBetween(1, 31), 3)
     .option('--observers <n>', 'number of observers', integerBetween(0, 31), 0)
-    .option('--sessions <n>', 'number of client sessions (with watches: 25 times as many)', integerBetween(1, 1000), 8)
+    .option(
+      '--sessions <n>',
+      'number of client sessions (with watches: 25 times as many; idle: 500 times)',
+      integerBetween(1, 1000),
+      8,
+    )
     .option('--outstanding <n>', 'maximum requests in flight per session', integerBetween(1, 10_000), 64)
     .option('--size <bytes>', 'data size per node', integerBetween(0, 1_000_000), 100)
     .option(
       '--operations <n>',
-      'maximum number of writes (reads and syncs: 20 times as many; large writes: a thousandth)',
+      'maximum number of writes (reads and syncs: 20 times as many; large multis: a hundredth; large writes: a thousandth)',
       integerBetween(1, 100_000_000),
       200_000,
     )

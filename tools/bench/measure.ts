@@ -8,6 +8,7 @@ import type { Ensemble } from './ensemble.js'
 import { awaitLeader, pidsOf, withEnsemble } from './ensemble.js'
 import { measureFailover } from './failover.js'
 import { awaitFirstWrite } from './first-write.js'
+import { measureIdle } from './idle.js'
 import type { MetricName, Samples } from './metric.js'
 import type { BenchOptions, Contender, Phase } from './options.js'
 import { measureRecovery, recoverySettings } from './recovery.js'
@@ -39,6 +40,7 @@ const LARGE = [
   { phase: 'large-value', kind: 'large-value', operation: 'read', metric: 'cpuUsPerLargeRead' },
   { phase: 'multi-read', kind: 'latency', operation: 'multi-read', metric: 'cpuUsPerMultiRead' },
   { phase: 'large-write', kind: 'latency', operation: 'large-write', metric: 'cpuUsPerLargeWrite' },
+  { phase: 'large-multi', kind: 'latency', operation: 'large-multi', metric: 'cpuUsPerLargeMulti' },
 ] as const
 
 /** Runs the selected phases and records their samples. Rejects if a phase fails or the run is aborted. */
@@ -52,6 +54,7 @@ export const measureRound = async (contenders: readonly Contender[], round: Roun
   if (phases.has('steady')) await measureAlone(contenders, round, measureSteady)
   if (LARGE.some(({ phase }) => phases.has(phase)))
     await withServing(contenders, round, (ensembles) => measureLarge(ensembles, round), recoverySettings(round))
+  if (phases.has('idle')) await measureAlone(contenders, round, measureIdle)
   if (phases.has('watch-failover')) await measureAlone(contenders, round, measureWatchFailover)
   if (phases.has('cache')) await measureAlone(contenders, round, measureCache)
 }

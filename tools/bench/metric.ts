@@ -73,6 +73,9 @@ export const METRICS = {
   },
   cpuUsPerMultiRead: { title: 'multiRead of 400 nodes, CPU of all servers', unit: 'µs', better: 'lower', digits: 0 },
   cpuUsPerLargeWrite: { title: 'write of 1 MB, CPU of all servers', unit: 'µs', better: 'lower', digits: 0 },
+  cpuUsPerLargeMulti: { title: 'multi of 5,000 writes, CPU of all servers', unit: 'µs', better: 'lower', digits: 0 },
+  idleCpuMsPerSecond: { title: 'idle sessions, CPU of all servers per second', unit: 'ms', better: 'lower', digits: 0 },
+  idleMiB: { title: 'idle sessions, highest memory use of any server', unit: 'MiB', better: 'lower', digits: 0 },
   watchFailoverMs: { title: 'failover with many watches, time to restore all', unit: 'ms', better: 'lower', digits: 0 },
   watchFailoverCpuMs: {
     title: 'failover with many watches, CPU of the surviving servers',

@@ -17,6 +17,8 @@ export const PHASES = [
   'large-value',
   'multi-read',
   'large-write',
+  'large-multi',
+  'idle',
   'watch-failover',
   'cache',
 ] as const
@@ -68,6 +70,12 @@ const MAX_WATCHES_PER_CLIENT = 2000
 
 /** Returns the number of clients in the phases with watches. They need far more sessions than a pipeline does. */
 export const watchersOf = ({ sessions }: Pick<BenchSize, 'sessions'>): number => WATCHERS_PER_SESSION * sessions
+
+const IDLE_SESSIONS_PER_SESSION = 500
+
+/** Returns the number of sessions in the `idle` phase. */
+export const idleSessionsOf = ({ sessions }: Pick<BenchSize, 'sessions'>): number =>
+  IDLE_SESSIONS_PER_SESSION * sessions
 
 /** Returns the number of watches of each client in the `watch-failover` phase. */
 export const watchesPerClientOf = ({ nodes }: Pick<BenchSize, 'nodes'>): number =>

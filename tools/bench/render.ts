@@ -4,7 +4,7 @@ import type { Machine } from './machine.js'
 import { showMachine } from './machine.js'
 import { type Samples, summarize } from './metric.js'
 import type { Phase } from './options.js'
-import { cachedLeavesOf, steadySecondsOf, watchersOf, watchesPerClientOf } from './options.js'
+import { cachedLeavesOf, idleSessionsOf, steadySecondsOf, watchersOf, watchesPerClientOf } from './options.js'
 import type { BenchReport } from './run.js'
 import { renderMarkdown, renderText } from './table.js'
 import { pluralize, showCount } from '../../src/text/quantities.js'
@@ -64,6 +64,7 @@ const describe = (setting: BenchSetting): string => {
       `${showCount(rate)} updates and ${showCount(rate * STEADY_READS_PER_WRITE)} reads per second on ${showCount(nodes)} nodes, for ${Number(steadySecondsOf(setting).toFixed(1))} s`,
     ],
     [['discovery', 'large-value', 'watch-failover'], `${showCount(watchersOf(setting))} clients with watches`],
+    [['idle'], `${showCount(idleSessionsOf(setting))} idle sessions`],
     [['watch-failover'], `${showCount(watchesPerClientOf(setting))} watches per client in the failover`],
     [['cache'], `${showCount(cachedLeavesOf(setting))} leaves in the cached tree`],
   ]

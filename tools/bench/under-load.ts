@@ -7,7 +7,7 @@ import { addressesOf, awaitLeader, pidsOf } from './ensemble.js'
 import type { Job, LoadOperation, LoadOutcome } from './load/job.js'
 import { type Load, startLoad } from './load-process.js'
 import type { BenchOptions } from './options.js'
-import { watchersOf } from './options.js'
+import { idleSessionsOf, watchersOf } from './options.js'
 import { cpuUsOf } from './usage.js'
 import { queryStatus } from '../../oracle/runners/launcher/readiness.js'
 
@@ -19,6 +19,7 @@ const RELATIVE_LIMITS: Readonly<Record<LoadOperation, number>> = {
   sync: 20,
   'multi-read': 1,
   'large-write': 1 / 1000,
+  'large-multi': 1 / 100,
 }
 
 interface Style {
@@ -36,6 +37,7 @@ const STYLES: Readonly<Record<Job['kind'], Style>> = {
   // One session per server gives every server an equal share of the single requests.
   latency: { title: 'one at a time', turnSeconds: 0.2, sessionsOf: (_, { servers }) => servers.length },
   steady: { title: 'at a steady rate', turnSeconds: Infinity, sessionsOf: (_, { servers }) => 10 * servers.length },
+  idle: { title: 'of idle sessions', turnSeconds: Infinity, sessionsOf: idleSessionsOf },
   discovery: { title: 'of a watched list', turnSeconds: 1, sessionsOf: herdSessionsOf },
   'large-value': { title: 'of a large watched value', turnSeconds: 1, sessionsOf: herdSessionsOf },
 }

@@ -39,7 +39,7 @@ describe('runBench', () => {
       expect(samples, name).toHaveLength(1)
       expect(samples[0], name).toBeGreaterThan(0)
     }
-    expect(Object.keys(ours)).toHaveLength(41)
+    expect(Object.keys(ours)).toHaveLength(44)
     expect(readdirSync(dataDir)).toEqual([])
   })
 

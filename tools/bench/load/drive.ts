@@ -81,9 +81,9 @@ class Pipeline {
   }
 }
 
-/** The reads of a multiRead fail one by one, without an error in the header. */
+/** The operations of a multi or multiRead fail one by one, without an error in the header. */
 const isSuccess = ({ body, error }: Reply): boolean =>
-  error === 0 && (body?.op !== 'multiRead' || body.results.every(({ op }) => op !== 'error'))
+  error === 0 && (body === undefined || !('results' in body) || body.results.every(({ op }) => op !== 'error'))
 
 /** Sends one request at a time and returns the latencies. Each session sends an equal share of the requests. */
 export const driveOneByOne = async (

@@ -3,7 +3,7 @@ import * as t from 'io-ts'
 import type { Address } from '../../../src/service/configuration/host.js'
 import { oneOf, optional, record, taggedUnion } from '../../../src/wire/json.js'
 
-export type LoadOperation = 'create' | 'set' | 'read' | 'sync' | 'multi-read' | 'large-write'
+export type LoadOperation = 'create' | 'set' | 'read' | 'sync' | 'multi-read' | 'large-write' | 'large-multi'
 
 /** The steps of watches.ts. The `operations` of their turns are the number of watched nodes. */
 type WatchStep = 'watch' | 'restore' | 'fire'
@@ -13,7 +13,7 @@ export type HerdKind = 'discovery' | 'large-value'
 
 export interface Job {
   /** A `latency` job sends one request at a time and records each latency. A `steady` job has a fixed rate. */
-  readonly kind: 'pipeline' | 'latency' | 'steady' | HerdKind
+  readonly kind: 'pipeline' | 'latency' | 'steady' | 'idle' | HerdKind
   /** Sessions are distributed evenly across these servers. */
   readonly addresses: readonly Address[]
   readonly sessions: number
@@ -60,7 +60,7 @@ export type LoadReport =
 const address = record<Address>('an address', { host: t.string, port: t.number })
 
 export const loadJob = record<Job>('a load job', {
-  kind: oneOf('pipeline', 'latency', 'steady', 'discovery', 'large-value'),
+  kind: oneOf('pipeline', 'latency', 'steady', 'idle', 'discovery', 'large-value'),
   addresses: t.readonlyArray(address, 'a list of addresses'),
   sessions: t.number,
   outstanding: t.number,
@@ -68,7 +68,18 @@ export const loadJob = record<Job>('a load job', {
 })
 
 export const loadTurn = record<Turn>('a turn', {
-  operation: oneOf('create', 'set', 'read', 'sync', 'multi-read', 'large-write', 'watch', 'restore', 'fire'),
+  operation: oneOf(
+    'create',
+    'set',
+    'read',
+    'sync',
+    'multi-read',
+    'large-write',
+    'large-multi',
+    'watch',
+    'restore',
+    'fire',
+  ),
   operations: t.number,
   seconds: t.number,
 })

@@ -6,6 +6,7 @@ import { createInterface } from 'node:readline'
 import { readLine } from '../line.js'
 import { driveOneByOne, drivePipeline, timed } from './drive.js'
 import { prepareHerd } from './herd.js'
+import { awaitShareOfPingPeriod, IDLE_TIMEOUT_MS, prepareIdle } from './idle.js'
 import type { Job, LoadOutcome, LoadReport, Turn } from './job.js'
 import { loadJob, loadTurn } from './job.js'
 import { makeRequests, prepareNodes } from './requests.js'
@@ -22,13 +23,15 @@ const report = (line: LoadReport): unknown => process.stdout.write(`${JSON.strin
 const onProgress = (acknowledged: number): unknown => report({ event: 'progress', acknowledged })
 
 /** Opens the job's sessions, assigning them to the servers round-robin. */
-const openSessions = ({ addresses, sessions }: Job): Promise<readonly Session[]> =>
+const openSessions = ({ addresses, kind, sessions }: Job): Promise<readonly Session[]> =>
   Promise.all(
     Array.from({ length: sessions }, async (_, index) => {
       const first = index % addresses.length
       const [address, ...others] = [...addresses.slice(first), ...addresses.slice(0, first)]
       if (address === undefined) throw new Error('the job has no server address')
-      return openSession(address, OPEN_LIMIT_MS, others)
+      if (kind !== 'idle') return openSession(address, OPEN_LIMIT_MS, others)
+      await awaitShareOfPingPeriod(index / sessions)
+      return openSession(address, OPEN_LIMIT_MS, others, IDLE_TIMEOUT_MS)
     }),
   )
 
@@ -36,6 +39,7 @@ const openSessions = ({ addresses, sessions }: Job): Promise<readonly Session[]>
 const prepare = async (job: Job, sessions: readonly Session[]): Promise<(turn: Turn) => Promise<LoadOutcome>> => {
   if (job.kind === 'discovery' || job.kind === 'large-value') return prepareHerd(job.kind, sessions)
   if (job.kind === 'steady') return prepareSteady(job, sessions, onProgress)
+  if (job.kind === 'idle') return prepareIdle(sessions)
   const requests = makeRequests(job.sizeBytes, `node-${process.pid}`)
   await prepareNodes(sessions, job.sizeBytes)
   return (turn) => {
@@ -46,6 +50,7 @@ const prepare = async (job: Job, sessions: readonly Session[]): Promise<(turn: T
       case 'sync':
       case 'multi-read':
       case 'large-write':
+      case 'large-multi':
         return job.kind === 'pipeline'
           ? drivePipeline(sessions, job.outstanding, requests[turn.operation], turn, onProgress)
           : driveOneByOne(sessions, requests[turn.operation], turn)

@@ -1,6 +1,7 @@
 /** Generates benchmark requests and creates the nodes that they need. */
 import { OPEN } from '../../../src/service/acl.js'
 import { errorCode } from '../../../src/service/error.js'
+import type { MultiOperation } from '../../../src/service/request.js'
 import type { ClientOperation } from '../../../src/client/protocol.js'
 import { NO_BYTES } from '../../../src/wire/jute.js'
 import type { LoadOperation } from './job.js'
@@ -20,6 +21,9 @@ const SHARED_NODES = 1000
 /** With nodes of 100 bytes, the response exceeds 64 KiB, so Zab streams it. */
 const NODES_PER_MULTI_READ = 400
 
+/** The requests of a multi of this size have up to 300 kB. */
+const WRITES_PER_MULTI = 5000
+
 /** This is about the largest value that ZooKeeper accepts by default. */
 export const LARGE_DATA = new Uint8Array(1_000_000)
 
@@ -28,7 +32,7 @@ const SYNC: ClientOperation = { op: 'sync', path: '/' }
 const sharedNode = (number: number): string => `${PARENT}/shared-${number % SHARED_NODES}`
 
 /** Returns a request that creates a persistent node. */
-export const creation = (path: string, data: Uint8Array = NO_BYTES): ClientOperation => ({
+export const creation = (path: string, data: Uint8Array = NO_BYTES): MultiOperation & ClientOperation => ({
   op: 'create',
   path,
   data,
@@ -37,12 +41,22 @@ export const creation = (path: string, data: Uint8Array = NO_BYTES): ClientOpera
 })
 
 /** Returns a request that replaces the data of a node. */
-export const update = (path: string, data: Uint8Array = NO_BYTES): ClientOperation => ({
+export const update = (path: string, data: Uint8Array = NO_BYTES): MultiOperation & ClientOperation => ({
   op: 'setData',
   path,
   data,
   version: ANY_VERSION,
 })
+
+const deletion = (path: string): MultiOperation => ({ op: 'delete', path, version: ANY_VERSION })
+
+/** Yields multis that create, update and delete the same empty nodes in turn, so that the tree does not grow. */
+function* largeMultis(name: string): Generator<ClientOperation, never> {
+  const paths = Array.from({ length: WRITES_PER_MULTI }, (_, number) => `${PARENT}/${name}-${number}`)
+  for (;;)
+    for (const write of [creation, update, deletion])
+      yield { op: 'multi', operations: paths.map((path) => write(path)) }
+}
 
 /** Returns a function per operation that generates the next request. `name` is a unique prefix for created nodes. */
 export const makeRequests = (
@@ -50,6 +64,7 @@ export const makeRequests = (
   name: string,
 ): Readonly<Record<LoadOperation, () => ClientOperation>> => {
   const data = new Uint8Array(sizeBytes).fill(FILLER_BYTE)
+  const multis = largeMultis(name)
   let number = 0
   return {
     create: () => creation(`${PARENT}/${name}-${number++}`, data),
@@ -61,6 +76,7 @@ export const makeRequests = (
       operations: Array.from({ length: NODES_PER_MULTI_READ }, () => ({ op: 'getData', path: sharedNode(number++) })),
     }),
     'large-write': () => update(PARENT, LARGE_DATA),
+    'large-multi': () => multis.next().value,
   }
 }
 

@@ -10,7 +10,7 @@ import { clientNetwork } from '../../../src/transport/node/network.js'
  * The session needs no limit on pending requests, because the job already enforces one. The delay keeps hundreds of
  * sessions from flooding the servers with connections during an election.
  */
-const CONFIG = { sessionTimeoutMs: 40_000, reconnectDelayMs: 250, maxPending: Infinity }
+const CONFIG = { reconnectDelayMs: 250, maxPending: Infinity }
 
 /** The callbacks of a session that survives the loss of its connection. */
 interface Reconnection {
@@ -34,12 +34,13 @@ export class Session {
   constructor(
     servers: readonly Address[],
     limitMs: number,
+    sessionTimeoutMs: number,
     private readonly onConnected: () => void,
   ) {
     this.session = new ClientSession({
       network: clientNetwork(),
       servers,
-      config: { ...CONFIG, connectTimeoutMs: limitMs },
+      config: { ...CONFIG, connectTimeoutMs: limitMs, sessionTimeoutMs },
       onNotice: (notice) => this.onNotice(notice),
     })
   }
@@ -118,8 +119,13 @@ export class Session {
  *
  * @param others the servers to try, in this order, if the session reconnects
  */
-export const openSession = (address: Address, limitMs: number, others: readonly Address[] = []): Promise<Session> =>
+export const openSession = (
+  address: Address,
+  limitMs: number,
+  others: readonly Address[] = [],
+  sessionTimeoutMs = 40_000,
+): Promise<Session> =>
   new Promise((resolve, reject) => {
-    const session: Session = new Session([address, ...others], limitMs, () => resolve(session))
+    const session: Session = new Session([address, ...others], limitMs, sessionTimeoutMs, () => resolve(session))
     session.onClose = (reason) => reject(new Error(`${address.host}:${address.port}: ${reason}`))
   })
