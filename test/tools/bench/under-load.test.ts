@@ -18,6 +18,16 @@ it('stops at the limit of large writes, even if the budget has room for more tur
   expect(results.map(({ acknowledged }) => acknowledged)).toEqual([2])
 })
 
+it('sends large multis that all succeed, with one zxid each', async () => {
+  const ours = zabContender('zab', () => undefined)
+  const options = shortBench({ ours, dataDir: temporaryDirectory(), servers: 1, operations: 400, seconds: 10 })
+  const results = await withEnsemble(ours, options, options.dataDir, async (ensemble) => {
+    await awaitLeader(ensemble, options.stop)
+    return measureUnderLoad([ensemble], options, 'latency', 'large-multi')
+  })
+  expect(results).toMatchObject([{ acknowledged: 4, zxidGrowth: 4 }])
+})
+
 it('sends syncs only to followers', async () => {
   const ours = zabContender('zab', () => undefined)
   const options = shortBench({ ours, dataDir: temporaryDirectory(), operations: 5, seconds: 10 })

@@ -1,8 +1,9 @@
-/** Checks that the workloads with watches count their work, and detect a server that does not do it. */
+/** Checks that the workloads with watches or idle sessions count their work, and detect a server that does not do it. */
 import { describe, expect, it } from 'vitest'
 import { watcherType } from '../../../src/service/watcher-type.js'
 import { addressesOf, awaitLeader, withEnsemble } from '../../../tools/bench/ensemble.js'
 import { prepareHerd } from '../../../tools/bench/load/herd.js'
+import { prepareIdle } from '../../../tools/bench/load/idle.js'
 import { creation, firstOf, update } from '../../../tools/bench/load/requests.js'
 import type { Session } from '../../../tools/bench/load/session.js'
 import { openSession } from '../../../tools/bench/load/session.js'
@@ -35,6 +36,15 @@ describe('a herd', () => {
     }),
   )
 })
+
+it('counts idle sessions, and rejects a turn after one has lost its connection', () =>
+  withSessions(async (sessions) => {
+    const runTurn = prepareIdle(sessions)
+    const turn = { operation: 'read', operations: 0, seconds: 0 } as const
+    expect(await runTurn(turn)).toMatchObject({ acknowledged: 3 })
+    firstOf(sessions).destroy()
+    await expect(runTurn({ ...turn, seconds: 300 })).rejects.toThrow()
+  }))
 
 describe('a failover with watches', () => {
   it('fires the watches that the sessions have restored', () =>

@@ -17,7 +17,7 @@ export const prepareIdle = (sessions: readonly Session[]): ((turn: Turn) => Prom
   })
   return ({ seconds }) =>
     timed(async () => {
-      const reason = await Promise.race([loss, sleep(seconds * 1000)])
+      const reason = await Promise.race([loss, sleep(seconds * 1000, undefined, { ref: false })])
       if (reason !== undefined) throw new Error(`an idle session has lost its connection: ${reason}`)
       return sessions.length
     })
