@@ -55,6 +55,33 @@ describe('a sorted map', () => {
     )
   })
 
+  it('leaves its earlier versions unchanged when a fork is modified in place', () => {
+    const classify = cover({ shrinksLargeMap: 30 })
+    const all = Array.from({ length: KEYS }, (_, key) => [key, -1] as const)
+    fc.assert(
+      fc.property(fc.array(runs, { minLength: 1, maxLength: 8 }), (changes) => {
+        const first = { map: SortedMaps.fromEntries<number, number>(all), model: new Map<number, number>(all) }
+        const versions = [first]
+        for (const [value, { age, isRemoval, start, stride, length }] of changes.entries()) {
+          const base = versions.at(-1 - age) ?? first
+          const model = new Map(base.model)
+          let map = SortedMaps.fork(base.map)
+          for (let step = 0; step < length; step++) {
+            const key = (start + step * stride) % KEYS
+            map = isRemoval ? SortedMaps.removeInPlace(map, key) : SortedMaps.setInPlace(map, key, value)
+            if (isRemoval) model.delete(key)
+            else model.set(key, value)
+          }
+          versions.push({ map, model })
+        }
+        classify({ shrinksLargeMap: versions.some(({ model }) => model.size < KEYS / 4) })
+        for (const { map, model } of versions)
+          expect([...SortedMaps.entries(map)].join()).toBe([...model].sort(([one], [other]) => one - other).join())
+      }),
+      { numRuns: 40 },
+    )
+  })
+
   it('yields the same entries in every kind of iteration', () => {
     fc.assert(
       fc.property(fc.nat(300), fc.integer({ min: 1, max: 40 }), (length, limit) => {
