@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { adler32 } from '../../src/wire/log.js'
 import { showWireError } from '../../src/wire/error.js'
 import * as J from '../../src/wire/jute.js'
-import { Reader } from '../../src/wire/jute.js'
+import { Reader, Writer } from '../../src/wire/jute.js'
 import { messageWith } from '../support/messages.js'
 import { anyZxid, data, int, long, serverId, text, timeMs } from './arbitraries.js'
 import { encoded, fromHex, toHex, value } from './support.js'
@@ -45,6 +45,16 @@ describe('primitive codecs', () => {
     for (const each of ['\ufeffa', 'x'.repeat(39), 'x'.repeat(40), 'x'.repeat(41), `${'x'.repeat(39)}é`]) {
       expect(new Reader(encoded((writer) => writer.string(each))).string()).toBe(each)
     }
+  })
+
+  test('writes a long text whole, wherever its characters cross the end of the buffer', () => {
+    for (const character of ['a', 'é', '€', '😀'])
+      for (let length = 125; length < 140; length++) {
+        const text = `${'a'.repeat(length)}${character.repeat(9)}`
+        const writer = new Writer(4)
+        writer.string(text)
+        expect(new Reader(writer.written()).string()).toBe(text)
+      }
   })
 
   test('replaces malformed UTF-8, as ZooKeeper does', () => {
