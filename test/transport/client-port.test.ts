@@ -11,7 +11,7 @@ import { bufferLimitsOf } from '../../src/host/runtime/memory.js'
 import { limits } from '../../src/configuration/limits.js'
 import { StatisticsRecorder } from '../../src/admin/client-statistics.js'
 import { type LoopTurn, makeLoopTurn } from '../../src/host/runtime/loop-turn.js'
-import { encodeClientRequest } from '../../src/wire/client.js'
+import { encodeClientMessage, encodeClientRequest } from '../../src/wire/client.js'
 import { REPLY_CHUNK_BYTES } from '../../src/wire/large-reply.js'
 import { Writer } from '../../src/wire/jute.js'
 import {
@@ -699,6 +699,66 @@ it('logs only the first NOAUTH of a connection', async () => {
   expect([log.events, takeEvents()]).toEqual([[], []])
   for (const _ of [1, 2]) await send({ ...reply, error: errorCode.NOAUTH })
   expect(log.events).toEqual(['client.denied'])
+})
+
+describe('a large reply', () => {
+  const large = replyOf(Uint8Array.from({ length: 1_000_000 }, (_, index) => index % 251))
+  const encoded = new Writer()
+  encodeClientMessage(encoded, large)
+
+  /** Starts a port. `read` sends the reply to a client that reads it at once, and returns the socket's writes. */
+  const startReading = async (options: Partial<ClientPortOptions> = {}) => {
+    const setup = await startWithFakes(options)
+    const read = async (socket: FakeSocket, id = 1): Promise<readonly Buffer[]> => {
+      socket.writes.length = 0
+      await setup.send(large, id)
+      await until(() => setup.port.connections.get(id)?.connection.isCongested === false)
+      return socket.writes
+    }
+    return { ...setup, read }
+  }
+
+  it('takes one write once the kernel has kept up with the client', async () => {
+    const { connectSession, read } = await startReading()
+    const socket = await connectSession()
+    for (const count of [6, 2, 1]) {
+      const writes = await read(socket)
+      expect(writes.length).toBeLessThanOrEqual(count)
+      expect(Buffer.concat(writes).equals(encoded.subarray())).toBe(true)
+    }
+  })
+
+  it('reaches a slow link chunk by chunk, even if the link was fast before', async () => {
+    const { connectSession, port, read, send } = await startReading()
+    const socket = await connectSession()
+    await read(socket)
+    socket.isStuck = true
+    await send(large)
+    await send(large)
+    const waiting: number[] = []
+    while (port.connections.get(1)?.connection.isCongested === true) {
+      waiting.push(socket.writableLength)
+      socket.drainOnce()
+      await endTurns()
+    }
+    expect(waiting[0]).toBeGreaterThan(4 * REPLY_CHUNK_BYTES)
+    expect(Math.max(...waiting.slice(1))).toBeLessThan(2 * REPLY_CHUNK_BYTES)
+  })
+
+  it('does not fill the shared budget if many fast clients stop reading together', async () => {
+    const clientsOutputBytes = 4 * limits.transitBytes
+    const buffers = { ...bufferLimitsOf(hostLimits, 0), clientsOutputBytes }
+    const { connectSession, port, read, send } = await startReading({ buffers })
+    const ids = [1, 2, 3, 4, 5, 6, 7, 8]
+    for (const id of ids) {
+      const socket = await connectSession(id)
+      await read(socket, id)
+      socket.isStuck = true
+    }
+    for (const id of ids) await send(large, id)
+    expect([...port.connections.keys()]).toEqual(ids)
+    expect(port.buffered().outputBytes).toBeLessThan(clientsOutputBytes / 2)
+  })
 })
 
 it('counts the packets and bytes of sessions, words, and short and streamed replies', async () => {

@@ -71,6 +71,11 @@ export class FakeSocket extends Duplex {
     this.complete?.()
   }
 
+  /** Completes one write. The next one is stuck again. */
+  drainOnce(): void {
+    this.complete?.()
+  }
+
   override _write(bytes: Buffer, _: unknown, done: () => void): void {
     this.complete = () => {
       this.complete = undefined
