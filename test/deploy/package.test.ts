@@ -84,7 +84,8 @@ describe('the package', () => {
 
   it('includes the licenses of the packages in its bundle', () => {
     const licenses = contents.read('dist/bundle/LICENSES.txt')
-    for (const name of ['fp-ts', 'asn1js', '@peculiar/x509']) expect(licenses).toContain(`== ${name} `)
+    for (const name of ['fp-ts', 'asn1js', '@peculiar/x509', 'marked', 'preact'])
+      expect(licenses).toContain(`== ${name} `)
   })
 
   it('includes the declarations of fp-ts, but no copy of those of fast-check', () => {

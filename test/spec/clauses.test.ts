@@ -92,6 +92,7 @@ describe('the parser', () => {
           force: 'must',
           premises: [{ name: 'DISC-1.newer', text: 'text.' }],
           code: ['src/core/x.ts', 'src/server/y.ts'],
+          declarations: ['src/core/x.ts#isOld'],
           file: 'x.md',
           line: 1,
         },

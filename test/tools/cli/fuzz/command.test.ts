@@ -100,7 +100,8 @@ describe('zab fuzz', () => {
     expect(again.status).toBe(1)
     const replayed = JSON.parse(again.stdout)
     expect([replayed.fingerprint, replayed.violation]).toEqual([failure.account.fingerprint, failure.account.violation])
-    expect(readFileSync(inside('run.html'), 'utf8')).toContain(`id="run">run=${failure.token}</script>`)
+    expect(readFileSync(inside('run.html'), 'utf8')).toContain(`id="report">{"token":"${failure.token}"`)
+    expect(again.stderr).toContain(inside('run.html'))
   })
 
   it('prints the report that docs/fuzz.md shows', async () => {
@@ -177,7 +178,7 @@ describe('zab fuzz', () => {
     const summary = inside('summary.md')
     const args = ['fuzz', '--bug', 'ZK-1291', '--cases', '9', '--html', inside('failure.html'), '--shrink', '2m']
     expect((await run(args, { GITHUB_STEP_SUMMARY: summary })).status).toBe(1)
-    expect(readFileSync(inside('failure.html'), 'utf8')).toMatch(/<title>[^<]*RECV-1/)
+    expect(readFileSync(inside('failure.html'), 'utf8')).toMatch(/<title>[^<]*DISC-3/)
     expect(readFileSync(summary, 'utf8')).toMatch(/^### zab fuzz: DISC-3\n[^]*\n```mermaid\nsequenceDiagram\n/)
   })
 
