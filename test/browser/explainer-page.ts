@@ -27,7 +27,7 @@ export const openExplainer = async (address: string, device = DESKTOP): Promise<
     await page.close()
     expect(page.problems).toEqual([])
   })
-  await waitFor(page, '.stage .node')
+  await waitFor(page, '.stage .node, .details')
   return page
 }
 
