@@ -3,6 +3,7 @@ import { makeRandom } from '../../../simulation/world/random.js'
 
 const SEED = 1
 const MAX_DATA_BYTES = 200
+const MAX_DEPTH = 6
 
 export interface InputNode {
   readonly path: string
@@ -12,25 +13,29 @@ export interface InputNode {
 export const times = <A>(count: number, make: (index: number) => A): A[] =>
   Array.from({ length: count }, (_, index) => make(index))
 
-/** Returns nodes with names of varied length, in no order. `parentOf` may choose any earlier node. */
-const nodesBelow = (count: number, parentOf: (earlier: readonly InputNode[]) => string): readonly InputNode[] => {
+/** Returns children of one parent, with names of varied length and in no order. */
+export const siblingsIn = (parent: string, count: number): readonly InputNode[] => {
   const random = makeRandom(SEED)
-  const nodes: InputNode[] = []
-  for (let index = 0; index < count; index += 1) {
+  return times(count, (index) => {
     const name = `${random.below(36 ** random.between(1, 6)).toString(36)}-${index}`
-    nodes.push({ path: `${parentOf(nodes)}/${name}`, data: name.padEnd(random.below(MAX_DATA_BYTES), '.') })
-  }
-  return nodes
+    return { path: `${parent}/${name}`, data: name.padEnd(random.below(MAX_DATA_BYTES), '.') }
+  })
 }
 
-/** Returns children of one parent. */
-export const siblingsIn = (parent: string, count: number): readonly InputNode[] => nodesBelow(count, () => parent)
-
-/** Returns descendants of `root`, parents first. Early nodes get more children, so the tree has wide and deep parts. */
+/**
+ * Returns descendants of `root`, parents first. Early nodes get more children, so some parents are wide. The depth is
+ * independent of the size, because longer paths would make the input grow more than the number of its nodes.
+ */
 export const treeIn = (root: string, count: number): readonly InputNode[] => {
   const random = makeRandom(SEED + 1)
-  const earlyIndex = (length: number): number => random.below(random.below(random.below(length)))
-  return nodesBelow(count, (earlier) => earlier[earlyIndex(earlier.length) - 1]?.path ?? root)
+  const levels = times(MAX_DEPTH, (): string[] => [])
+  return siblingsIn('', count).map((node) => {
+    const level = random.below(MAX_DEPTH)
+    const parents = levels[level - 1] ?? []
+    const path = (parents[random.below(random.below(parents.length))] ?? root) + node.path
+    levels[level]?.push(path)
+    return { path, data: node.data }
+  })
 }
 
 /** Returns one line of JSON per value. */

@@ -45,7 +45,7 @@ const rows = [
     { op: 'createSession', timeoutMs: 4000 },
     operation.delete('/app'),
   ]),
-  rowOf('quota', 1000, (size) => [
+  rowOf('quota', 3000, (size) => [
     operation.create('/zookeeper/quota/app'),
     operation.create('/zookeeper/quota/app/zookeeper_limits', `countHardLimit=${size + 1}`),
     operation.create('/zookeeper/quota/app/zookeeper_stats', 'count=0,bytes=0'),
