@@ -72,13 +72,15 @@ export const BLANK: Node = {
 
 const NONE: ReadonlySet<string> = new Set()
 
+const NO_USAGE: Usage = { count: 0, bytes: 0 }
+
 /** Creates a tree that contains only the root and the `/zookeeper` subtree. */
 export const makeTree = (): Tree => {
   const log: UndoLog = []
   const all = new Map<string, Node>()
   const children = new Map<string, Set<string>>()
   const owned = new Map<SessionId, Set<string>>()
-  const totals: Totals = { counts: new Map(), dataBytes: new Map(), ownedBytes: new Map() }
+  const totals: Totals = { usage: new Map(), ownedBytes: new Map() }
   const changed = new Set<string>()
   /** Stores or deletes a node and updates the indexes and totals, without logging an undo function. */
   const change = (path: string, node: Node | undefined): void => {
@@ -107,7 +109,7 @@ export const makeTree = (): Tree => {
       change(path, node)
     },
     childrenOf: (path) => children.get(path) ?? NONE,
-    usageOf: (path) => ({ count: totals.counts.get(path) ?? 0, bytes: totals.dataBytes.get(path) ?? 0 }),
+    usageOf: (path) => totals.usage.get(path) ?? NO_USAGE,
     ownedBy: (session) => [...(owned.get(session) ?? [])],
     ownedBytes: (session) => totals.ownedBytes.get(session) ?? 0,
     digest: makeDigest(all, changed),
@@ -117,8 +119,7 @@ export const makeTree = (): Tree => {
 
 /** Running sums, so that no operation has to visit a whole subtree or all nodes of a session. */
 interface Totals {
-  readonly counts: Map<string, number>
-  readonly dataBytes: Map<string, number>
+  readonly usage: Map<string, Usage>
   readonly ownedBytes: Map<SessionId, number>
 }
 
@@ -128,9 +129,12 @@ const updateTotals = (totals: Totals, path: string, before: Node | undefined, af
     addTo(totals.ownedBytes, before.ephemeralOwner, -pathBytes(path))
   if (after !== undefined && after.ephemeralOwner !== NO_OWNER)
     addTo(totals.ownedBytes, after.ephemeralOwner, pathBytes(path))
+  const addedNodes = Number(after !== undefined) - Number(before !== undefined)
+  const addedBytes = lengthOf(after?.data) - lengthOf(before?.data)
+  if (addedNodes === 0 && addedBytes === 0) return
   for (let at = path; ; at = parentOf(at)) {
-    addTo(totals.counts, at, Number(after !== undefined) - Number(before !== undefined))
-    addTo(totals.dataBytes, at, lengthOf(after?.data) - lengthOf(before?.data))
+    const { count, bytes } = totals.usage.get(at) ?? NO_USAGE
+    totals.usage.set(at, { count: count + addedNodes, bytes: bytes + addedBytes })
     if (at === '/') return
   }
 }
