@@ -31,7 +31,11 @@ export class CoreEnsemble {
       const durable = { acceptedEpoch: 0, currentEpoch: 0, base: Zxids.ZERO, entries: Sequences.fromArray([]) }
       this.queue.push([id, { kind: 'Started', durable }])
     }
-    for (this.drain(); this.serving.size < VOTERS.length; this.drain()) this.fireNextTimer()
+    this.drain()
+    while (this.serving.size < VOTERS.length) {
+      this.fireNextTimer()
+      this.drain()
+    }
   }
 
   /** Submits all transactions before any message arrives, and runs until no message is left. */

@@ -190,7 +190,7 @@ const searching: readonly Row[] = [
   {
     feature: 'fuzz --node',
     unit: 'schedules',
-    usual: 2,
+    usual: 10,
     covers: [],
     run: async (size) => {
       const library = [process.execPath, path.join(checkout(), 'docs/examples/library/adapter.mjs')].map(shellQuote)

@@ -28,7 +28,7 @@ const createTree = (size: number): readonly Operation[] =>
   treeIn('/app', size).map(({ data, path }) => operation.create(path, data))
 
 const rows = [
-  rowOf('requests', 2000, (size) => [
+  rowOf('requests', 10_000, (size) => [
     ...createTree(size),
     ...treeIn('/app', size)
       .toReversed()
@@ -38,14 +38,14 @@ const rows = [
         operation.delete(path, 1),
       ]),
   ]),
-  rowOf('ephemerals', 2000, (size) => [
+  rowOf('ephemerals', 5000, (size) => [
     ...siblingsIn('/app', size).map(({ data, path }) => operation.create(path, data, { ephemeral: true })),
     { op: 'getEphemerals', prefix: '/app' },
     { op: 'closeSession' },
     { op: 'createSession', timeoutMs: 4000 },
     operation.delete('/app'),
   ]),
-  rowOf('quota', 3000, (size) => [
+  rowOf('quota', 10_000, (size) => [
     operation.create('/zookeeper/quota/app'),
     operation.create('/zookeeper/quota/app/zookeeper_limits', `countHardLimit=${size + 1}`),
     operation.create('/zookeeper/quota/app/zookeeper_stats', 'count=0,bytes=0'),

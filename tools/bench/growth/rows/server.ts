@@ -96,7 +96,7 @@ const writes: readonly Row[] = [
   {
     feature: 'quota',
     unit: 'nodes',
-    usual: 1500,
+    usual: 4000,
     covers: [],
     run: async (size, fixture) => {
       const [client, root] = [await fixture.connect(), await fixture.newRoot()]
