@@ -3,7 +3,10 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import * as Zxids from '../../src/core/zxid.js'
 import { remedyFor, showStorageError, type StorageError, StorageFailure } from '../../src/storage/error.js'
 import { limits } from '../../src/configuration/limits.js'
+import type { LogEvent } from '../../src/server/log-event.js'
+import { superblockOf } from '../../simulation/host/ensemble/damage.js'
 import { messageWith } from '../support/messages.js'
+import { Mailbox } from '../transport/support.js'
 import type { LoggedLine, Opened } from './support/harness.js'
 import { databaseAt, entries, errorOf, NO_LOCK, open, openWithLock, receive, saveSnapshot } from './support/harness.js'
 import { loseUnsynced, makeDisk } from '../../simulation/host/system/disk.js'
@@ -170,6 +173,20 @@ describe('RECV-14: storage after an I/O error', () => {
     await each.append(entries(1, 2, 2))
     await each.storage.close()
     expect(lines.slice(1)).toEqual([[expect.any(String), messageWith('EIO'), event]])
+  })
+
+  test('records the same commit again after a failure, so that an idle server protects its log', async () => {
+    const disk = makeDisk()
+    const failure = new Mailbox<LogEvent>()
+    const each = await open(disk, { log: (level, _, event) => void (level === 'warn' && failure.put(event)) })
+    await each.append(entries(1, 1, 1))
+    const endRefusal = disk.refuse('rename', 'superblock', 'EIO')
+    each.storage.noteCommitted(Zxids.zxid(1, 1))
+    expect(await failure.next()).toBe('committed-zxid.unwritten')
+    endRefusal()
+    each.storage.noteCommitted(Zxids.zxid(1, 1))
+    await each.storage.close()
+    expect(superblockOf(disk)?.committed).toEqual(Zxids.zxid(1, 1))
   })
 
   test('does not retry a snapshot of a history that a queued request replaces', async () => {
