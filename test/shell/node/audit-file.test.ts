@@ -1,6 +1,7 @@
 // The audit log must be complete, bounded in size and safe from log injection.
-import { existsSync, readFileSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { setImmediate } from 'node:timers/promises'
 import { beforeEach, expect, it } from 'vitest'
 import type { AuditEntry } from '../../../src/server/effect.js'
 import { limits } from '../../../src/configuration/limits.js'
@@ -87,9 +88,13 @@ it('rotates a full file and keeps a bounded number of files', () => {
   expect(existsSync(`${file}.${AUDIT_FILES}`)).toBe(false)
 })
 
-it('logs an error if the file cannot be written', () => {
+it('logs an error if the file cannot be written, and writes again once it can', async () => {
   errors.splice(0)
-  const audit = openAuditFile(join(directory, 'none', 'audit.log'), LOG)
-  audit.close()
+  const file = join(directory, 'none', 'audit.log')
+  const audit = openAuditFile(file, LOG)
+  await setImmediate()
   expect(errors).toEqual([expect.stringMatching(eventLine('audit.unwritten', 'ENOENT'))])
+  mkdirSync(join(directory, 'none'))
+  audit.close()
+  expect(readFileSync(file, 'utf8')).toContain('operation=serverStop')
 })
