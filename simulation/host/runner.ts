@@ -4,6 +4,7 @@
  */
 import type { Network } from '../../src/host/host.js'
 import { Contenders } from './clients/contenders.js'
+import { checkBackgroundTasks, checkSnapshots } from './checks/background.js'
 import { checkCounters } from './checks/counters.js'
 import type { Ensemble } from './ensemble/ensemble.js'
 import { FinalPhase } from './checks/final-phase.js'
@@ -85,6 +86,7 @@ export class Runner {
     await checkNewPasswords(ensemble, this.network)
     await checkCounters(ensemble, this.network, ensemble.members())
     await this.checkDisks()
+    await checkBackgroundTasks(ensemble)
   }
 
   /** Installs and starts the members. A declaration lets a majority start, but only without reconfiguration. */
@@ -215,7 +217,7 @@ export class Runner {
     if (canRun) void operator.run(command)
   }
 
-  /** Reads from every running server, and reports those of `required` that do not serve. Returns whether any serves. */
+  /** Reads from every running server, and checks `required`, whose faults have ended. Returns whether any serves. */
   private async read(required: readonly Server[]): Promise<boolean> {
     const { ensemble, workload } = this
     const running = ensemble.servers.filter(({ isEnabled }) => isEnabled)
@@ -227,6 +229,7 @@ export class Runner {
       ),
     )
     if (members.every((each) => results[running.indexOf(each)])) ensemble.servedMembership = membership
+    await checkSnapshots(ensemble, workload, required)
     return results.includes(true)
   }
 

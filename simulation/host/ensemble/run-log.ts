@@ -32,6 +32,7 @@ const CHECKER_PROBES = [
   'a copy of a disk is recovered',
   'the final phase leaves a member impaired',
   'a failover is timed',
+  'a failed snapshot is written later',
   'a voter passes the fence',
   'a wiped voter receives a vote of a survivor',
   'a contender waits for a lock',

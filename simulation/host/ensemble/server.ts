@@ -45,6 +45,9 @@ const ALARMS: readonly LogEvent[] = [
 /** After these events, a server takes no further step. */
 const FAILURES: readonly LogEvent[] = ['storage.failed', 'server.fails', 'data.suspect']
 
+/** After these events, a server need not repeat a failed snapshot. */
+const RETRY_ENDS: readonly LogEvent[] = ['snapshot.written', 'history.dropped', 'history.replaced', 'storage.lost']
+
 /** The events that a server logs when it begins to serve. */
 const SERVING_EVENTS: readonly LogEvent[] = ['election.leads', 'election.follows', 'election.observes']
 
@@ -88,6 +91,8 @@ export class Server implements HostHooks {
   confirmDivergence: (() => boolean) | undefined
   /** True from such a change until the server has restarted. */
   hasDiverged = false
+  /** True from a failed snapshot until the process has written one, or has discarded that part of its history. */
+  hasFailedSnapshot = false
   /** True from an import of Apache ZooKeeper's files until the server serves. */
   isImported = false
   /** The result of `snapshotKeysOf` at the last import. */
@@ -177,6 +182,7 @@ export class Server implements HostHooks {
     if (loss?.kind !== 'Unknown')
       this.log.report('SM-5', `server ${this.id} restarts after a divergence, and trusts its history`)
     this.hasDiverged = false
+    this.hasFailedSnapshot = false
     this.isStarting = false
     this.isStopping = !this.isEnabled
     this.startedAtMs = this.loop.nowMs
@@ -211,6 +217,7 @@ export class Server implements HostHooks {
     this.isStopping = false
     this.isStarting = true
     this.hasDiverged = false
+    this.hasFailedSnapshot = false
     this.view = undefined
     this.failure = ''
     this.deletedFiles = []
@@ -282,6 +289,7 @@ export class Server implements HostHooks {
     const { id, log } = this
     log.noteLine(id, text, event)
     if (FAILURES.includes(event)) this.isStopping = true
+    this.hasFailedSnapshot = event === 'snapshot.failed' || (this.hasFailedSnapshot && !RETRY_ENDS.includes(event))
     if (event === 'storage.failed' || event === 'storage.refused') this.failure ||= text
     if (text.includes('internal error')) log.report('TOTAL', `server ${id} logs: ${text}`)
     if (ALARMS.includes(event) || (event === 'storage.recovered' && text.startsWith('empty: ') && this.hasServed)) {

@@ -12,8 +12,9 @@ export class Link {
   narrowBytesPerSecond = Infinity
   /** A firewall silently drops all packets of a connection that has once been idle for this long. */
   idleLimitMs = Infinity
-  /** The number of connections that the receiving machine has accepted. */
+  /** The number of connections that the receiving machine has accepted, and the time of the last one. */
   accepted = 0
+  acceptedAtMs = -Infinity
   private busyUntilMs = 0
 
   /** Queues one turn of a connection's bytes. Returns their number, and the time until they have passed. */

@@ -22,6 +22,8 @@ export class Node {
   readonly sockets = new Set<TcpSocket>()
   /** The time at which a lookup of the machine's own name last failed. */
   missedOwnNameAtMs = -Infinity
+  /** The time at which this machine last resolved the name of each other one. */
+  readonly resolvedAtMs = new Map<Node, number>()
   private readonly links = new Map<Node, Link>()
 
   constructor(
@@ -111,6 +113,7 @@ export class SimulatedNetwork {
         if (name === node.name) node.missedOwnNameAtMs = loop.nowMs
         throw systemError(target ? 'EAI_AGAIN' : 'ENOTFOUND', name)
       }
+      node.resolvedAtMs.set(target, loop.nowMs)
       return [target.ip]
     }
     return {
@@ -168,6 +171,7 @@ export class SimulatedNetwork {
       accepted.kernel.wake(() => {
         if (target.listeners.get(port) !== listener) return reset(accepted)
         node.linkTo(target).accepted += 1
+        node.linkTo(target).acceptedAtMs = loop.nowMs
         listener.accepted(accepted)
       })
       const entry = { usedAtMs: loop.nowMs }
