@@ -60,11 +60,12 @@ const overlooksIds =
     },
     dial: (address, ready) => {
       const socket = host.dial(address, ready)
-      const write = socket.write.bind(socket)
+      // This lies below the check of the sender, so it stands for a leader that overlooks the ids.
+      const write = socket._write.bind(socket)
       if (address.port === PORTS.quorum)
-        socket.write = (first: Uint8Array) => {
-          socket.write = write
-          return write(withoutIds(first))
+        socket._write = (first: Uint8Array, ...rest) => {
+          socket._write = write
+          write(withoutIds(first), ...rest)
         }
       return socket
     },

@@ -16,19 +16,22 @@ export interface FuzzTarget {
   readonly checkers?: readonly Checker[]
   /** Replaces `checkers` in simulations of service features, where the long log makes refinement too slow. */
   readonly checkersWithProfile?: readonly Checker[]
+  /** Follow the other checkers in every run. */
+  readonly lastCheckers?: readonly Checker[]
 }
 
 /** Returns a function that runs a schedule against the target. `monitors` watch every run, after its checkers. */
 export const makeExecutor =
-  ({ program, rules, checkers, checkersWithProfile, hasBudgets }: FuzzTarget, monitors: readonly Checker[] = []) =>
+  (target: FuzzTarget, monitors: readonly Checker[] = []) =>
   (options: WorldOptions, commands: readonly Command[]): Run => {
+    const { program, rules, checkers, checkersWithProfile, lastCheckers = [], hasBudgets } = target
     // A run with a service profile has a long log, so it needs the cheaper checkers.
     const targetCheckers = options.profile === undefined ? checkers : checkersWithProfile
     const targetOptions: WorldOptions = {
       ...options,
       ...(hasBudgets === undefined ? {} : { hasBudgets }),
       ...(rules === undefined ? {} : { rules }),
-      checkers: [...(targetCheckers ?? options.checkers ?? []), ...monitors],
+      checkers: [...(targetCheckers ?? options.checkers ?? []), ...lastCheckers, ...monitors],
     }
     return runSchedule(targetOptions, commands, program)
   }

@@ -7,6 +7,7 @@ import { checkWithZxids } from '../../model/consistency/check.js'
 import { checkFreshness } from '../../model/consistency/checkers/freshness.js'
 import { showCall } from '../../model/consistency/history/history.js'
 import { all } from '../../model/consistency/verdict.js'
+import { checkSenders } from '../checks/senders/senders.js'
 import { syncSituations, watchSyncs } from '../checks/sync-situations.js'
 import { diagram } from '../world/reports/diagram.js'
 import { hashOf } from '../world/reports/fingerprint.js'
@@ -41,13 +42,14 @@ export interface HostRun {
 /**
  * Runs the commands and the final phase, ends all faults and checks the ensemble. The result depends only on the arguments.
  * Only one run may be active in a process.
- * @param view `outside` omits the checks inside the servers, which would preempt a test of the other checks
+ * @param view `outside` omits the checks inside the servers, which would preempt a test of the other checks.
+ *   `contract` omits only the check of senders, for a test that forges packets.
  * @param injected the operator's procedures that have an injected bug
  */
 export const runHostSchedule = async (
   schedule: HostSchedule,
   patch?: HostPatch,
-  view: 'inside' | 'outside' = 'inside',
+  view: 'inside' | 'contract' | 'outside' = 'inside',
   injected: Partial<Procedures> = {},
 ): Promise<HostRun> => {
   const loop = new EventLoop(schedule.seed)
@@ -58,7 +60,8 @@ export const runHostSchedule = async (
   network.onFirewallDrop = (from, to, port) =>
     log.note('helpful', `a firewall drops a packet from ${from.name} to ${to.name} on an old connection (port ${port})`)
   const clients = network.addNode('client')
-  if (view === 'inside') ensemble.hooks.push(checkContract(ensemble))
+  if (view !== 'outside') ensemble.hooks.push(checkContract(ensemble))
+  if (view === 'inside') ensemble.hooks.push(checkSenders(schedule, (clause, what) => log.report(clause, what)))
   ensemble.hooks.push(checkOldPasswords(ensemble))
   ensemble.hooks.push({ beforeEffects: watchSyncs((situation) => log.reach(syncSituations[situation])) })
   const procedures = { ...PROCEDURES, ...injected }

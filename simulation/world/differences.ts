@@ -55,7 +55,8 @@ const showSides = ({ field, expected, got }: FieldDifference, [first, second]: S
 const compare = (field: string, expected: unknown, actual: unknown): readonly FieldDifference[] => {
   if (isSameValue(expected, actual)) return []
   if (Array.isArray(expected) && Array.isArray(actual)) return compareLists(field, expected, actual)
-  if (!hasFields(expected) || !hasFields(actual)) return [{ field, expected: show(expected), got: show(actual) }]
+  if (!hasFields(expected) || !hasFields(actual))
+    return [{ field, expected: showValue(expected), got: showValue(actual) }]
   const keys = new Set([...Object.keys(expected), ...Object.keys(actual)])
   return [...keys].flatMap((key) => compare(pathTo(field, key), expected[key], actual[key]))
 }
@@ -85,7 +86,8 @@ const hasFields = (value: unknown): value is Readonly<Record<string, unknown>> =
 const isZxid = (value: Readonly<Record<string, unknown>>): boolean =>
   Object.keys(value).length === 2 && typeof value['epoch'] === 'number' && typeof value['counter'] === 'number'
 
-const show = (value: unknown): string => shorten(showInFull(value))
+/** Formats plain data for a report, and shortens a long result. */
+export const showValue = (value: unknown): string => shorten(showInFull(value))
 
 const shorten = (text: string): string =>
   text.length > MAX_VALUE_CHARACTERS ? `${text.slice(0, MAX_VALUE_CHARACTERS)}…` : text

@@ -144,7 +144,7 @@ export class ConnectionCheck implements HostHooks {
     const index = packets.findIndex((earlier) => !mayOvertake(packet, earlier) && !isIgnored(earlier))
     const sent = packets[index]
     const given = core[0]?.event
-    const isTranslated = given?.kind !== 'Received' || given.message.type === 'PING' || given.message.type === 'SNAP'
+    const isTranslated = given?.kind !== 'Received' || ['PING', 'SNAP', 'NEWLEADER'].includes(given.message.type)
     const seen = isTranslated ? packet : given.message
     if (sent === undefined || !isSamePacket(sent, seen)) {
       const differences = describePacketDifferences(sent, seen)
@@ -184,8 +184,9 @@ const describePacketDifferences = (sent: Packet | undefined, seen: Seen): string
 /** Replaces the large parts of a packet with values that identify them. */
 const summaryOf = (packet: Seen | undefined): unknown => {
   if (packet === undefined) return undefined
-  // The core does not see the configuration in NEWLEADER.
-  if (packet.type === 'NEWLEADER') return { type: packet.type, epoch: packet.epoch }
+  // Only Apache ZooKeeper reads the configuration in NEWLEADER.
+  if (packet.type === 'NEWLEADER')
+    return { type: packet.type, epoch: packet.epoch, secret: 'secret' in packet ? packet.secret?.reveal() : undefined }
   if ('snapshot' in packet) return { ...packet, snapshot: [digestOf(packet.snapshot), packet.snapshot.sessions.size] }
   return 'entry' in packet
     ? { ...packet, entry: { zxid: packet.entry.zxid, bytes: packet.entry.transaction.bytes } }

@@ -1,7 +1,7 @@
 /**
  * Checks that each whole server is a host of the theorem. proofs/source/Ensemble/Statement.lean assumes eight rules.
  * HOST-1 to HOST-8 check each of them at the moment when a server could break it. Further checks cover elections, leases,
- * the fence, timers and clients. spec/clauses/invariants.md describes all checks of this folder.
+ * the fence, timers, clients and the ids in messages. spec/clauses/invariants.md describes all checks of this folder.
  */
 import type { ServerId } from '../../../../src/core/configuration.js'
 import { checkElections, checkVotes } from '../../../checks/elections.js'
@@ -14,6 +14,7 @@ import { ConnectionCheck } from './connections.js'
 import type { Context } from './context.js'
 import { Copies } from './copies.js'
 import { FenceCheck } from './fence.js'
+import { IntroductionCheck } from './introductions.js'
 import { type Grants, LeaseCheck } from './leases.js'
 import { Logs } from './logs.js'
 import { NotificationCheck } from './notifications.js'
@@ -46,6 +47,7 @@ export const checkContract = (ensemble: Ensemble): HostHooks => {
     new ClientCheck(context),
     new LeaseCheck(context, grants),
     new FenceCheck(context),
+    new IntroductionCheck(context),
     // The history of another ensemble is not among the logs of this run.
     ...(context.server.hasForeignData
       ? []

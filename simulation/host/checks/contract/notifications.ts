@@ -1,15 +1,22 @@
-/** Checks that no server receives a stale vote, which could mislead an incomplete server (ELEC-10). */
+/**
+ * Checks that a notification arrives as it was sent, with the ids that the sender's shell must add (RECV-16). Also checks
+ * that no server receives a stale vote, which could mislead an incomplete server (ELEC-10).
+ */
 import type { ServerId } from '../../../../src/core/configuration.js'
+import { isEnabled } from '../../../../src/core/membership.js'
 import type { Notification } from '../../../../src/core/message.js'
 import type { ServerEffect } from '../../../../src/server/effect.js'
+import type { Notified } from '../../../../src/server/event.js'
+import { historyTagOf } from '../../../../src/server/peers/history-id.js'
+import { describeDifferences } from '../../../world/differences.js'
 import { isSameValue } from '../../../world/equality.js'
 import type { Ensemble } from '../../ensemble/ensemble.js'
 import type { HostHooks, HostStep } from '../../ensemble/observe.js'
 
 interface Sent {
-  readonly from: ServerId
   readonly to: ServerId
-  readonly notification: Notification
+  /** The event that the notification must cause. */
+  readonly event: Notified
   /** The time at which the sender adopted an epoch or stopped. It must not repeat the notification afterwards. */
   staleAtMs: number
 }
@@ -17,8 +24,29 @@ interface Sent {
 const isSame = (one: Notification, other: Notification): boolean =>
   one.state === other.state && one.round === other.round && isSameValue(one.vote, other.vote)
 
+const eventOf = ({ after, config, id }: HostStep, notification: Notification): Notified => ({
+  kind: 'Notified',
+  from: id,
+  notification,
+  ensembleId: config.ensembleId,
+  history: historyTagOf(after),
+  hasFixedVoters: !isEnabled(config.core),
+  isOtherImplementation: false,
+})
+
+/** A sender without reconfiguration attaches the lines of its zoo.cfg, which only Apache ZooKeeper reads. */
+const essenceOf = (event: Notified): Notified => {
+  const { round, state, vote } = event.notification
+  const notification = { round, state, vote, configurationVersion: event.notification.configurationVersion }
+  return event.hasFixedVoters === true ? { ...event, notification } : event
+}
+
 export class NotificationCheck implements HostHooks {
   private readonly sent: Sent[] = []
+  /** The step whose effects a server executes. */
+  private step: HostStep | undefined
+  /** No checker sees the reply to a server of another ensemble. */
+  private mayMissReplies = false
 
   constructor(private readonly ensemble: Ensemble) {}
 
@@ -26,30 +54,39 @@ export class NotificationCheck implements HostHooks {
     this.makeStale(id)
   }
 
-  beforeEffects({ id, event }: HostStep): void {
-    if (event.kind === 'Notified') this.receive(event.from, id, event.notification)
+  beforeEffects(step: HostStep): void {
+    this.step = step
+    this.mayMissReplies ||= this.ensemble.servers.some(({ hasForeignData }) => hasForeignData)
+    if (step.event.kind === 'Notified') this.receive(step.id, step.event)
   }
 
   beforeEffect(id: ServerId, effect: ServerEffect): void {
-    if (effect.kind === 'Notify')
-      this.sent.push({ from: id, to: effect.to, notification: effect.notification, staleAtMs: Infinity })
+    if (effect.kind === 'Notify' && this.step !== undefined)
+      this.sent.push({ to: effect.to, event: eventOf(this.step, effect.notification), staleAtMs: Infinity })
     if (effect.kind === 'Persist' && effect.durable.kind === 'CurrentEpoch') this.makeStale(id)
     if (effect.kind === 'ServiceChanged' && effect.service.kind !== 'NotServing') this.makeStale(id)
   }
 
   private makeStale(id: ServerId): void {
     for (const each of this.sent)
-      if (each.from === id) each.staleAtMs = Math.min(each.staleAtMs, this.ensemble.loop.nowMs)
+      if (each.event.from === id) each.staleAtMs = Math.min(each.staleAtMs, this.ensemble.loop.nowMs)
   }
 
-  private receive(from: ServerId, to: ServerId, notification: Notification): void {
+  private receive(to: ServerId, event: Notified): void {
     const { ensemble } = this
-    const sent = this.sent.findLast(
-      (each) => each.from === from && each.to === to && isSame(each.notification, notification),
-    )
+    const { from, notification } = event
+    const report = (what: string): void => ensemble.log.report('NOTIFICATION', `server ${to} receives ${what}`)
+    const isSource = (each: Sent): boolean =>
+      each.event.from === from && each.to === to && isSame(each.event.notification, notification)
+    const sent = this.sent.findLast(isSource)
     const [receiver] = ensemble.select([to])
-    if (notification.state !== 'LOOKING' || receiver === undefined) return
-    if (sent === undefined || sent.staleAtMs < receiver.startedAtMs)
-      ensemble.log.report('NOTIFICATION', `server ${to} receives a vote that is not a recent one of server ${from}`)
+    const isLooking = notification.state === 'LOOKING'
+    if (receiver === undefined || (!isLooking && this.mayMissReplies)) return
+    if (sent === undefined || (isLooking && sent.staleAtMs < receiver.startedAtMs))
+      return report(`a vote that is not a recent one of server ${from}`)
+    // The sender may have repeated its vote with a newer history or configuration.
+    const received = essenceOf(event)
+    if (this.sent.findLast((each) => isSource(each) && isSameValue(each.event, received)) === undefined)
+      report(`another notification than server ${from} must send: ${describeDifferences(sent.event, received)}`)
   }
 }

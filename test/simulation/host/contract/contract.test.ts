@@ -379,7 +379,8 @@ it('accepts that a stopping leader ignores a request, but revalidates its sessio
     },
   }))
   const commands = [check, { ...write, isBackground: true }, { kind: 'advance', ms: 5 }, stop(3)] as const
-  expect(await verdictOf(patch, { commands, syncMicros: 10_000 })).toBe('held')
+  const { violation } = await runHostSchedule({ ...schedule, commands, syncMicros: 10_000 }, patch, 'contract')
+  expect(violation).toBeUndefined()
 })
 
 it('reports RECFG-3 only if a restart loses the configuration in the snapshot', { tags: 'gate' }, async () => {
