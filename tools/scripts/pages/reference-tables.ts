@@ -12,7 +12,6 @@ import { ALL_COMMANDS } from '../../../src/admin/commands.js'
 import { METRICS } from '../../../src/admin/metrics.js'
 import { ADDITIONAL_METRICS } from '../../../src/admin/prometheus.js'
 import { ROWS } from '../../../src/configuration/keys.js'
-import { WITHOUT_EFFECT } from '../../../src/configuration/unsupported-keys.js'
 import { limits } from '../../../src/configuration/limits.js'
 import { RECOVERY_CASES } from '../../../src/storage/recovery-cases.js'
 import { REASONS } from '../../../src/server/reason.js'
@@ -29,11 +28,6 @@ export const configurationTables = (): Tables => ({
       byDefault === '' ? '' : `\`${byDefault}\``,
       description,
     ]),
-  ),
-
-  'without effect': markdownTable(
-    ['Reason', 'Keys'],
-    WITHOUT_EFFECT.map(({ why, keys }) => [why, showNames(keys)]),
   ),
   limits: renderFixedLimits(),
 })
@@ -137,7 +131,6 @@ const renderFixedLimits = (): string =>
         `${limits.handshakesPerAddress}`,
         '[delays further ones](#many-clients-at-once)',
       ],
-      ['Time for requests between two new connections', `${limits.acceptingTurnMs} ms`, 'defers the other requests'],
       ['First frame of a client', showBytes(limits.sliceBytes), CLOSES],
       [
         'Pending requests per client',
@@ -146,7 +139,6 @@ const renderFixedLimits = (): string =>
       ],
       ['Pending requests of all clients', showBytes(serverLimits.outstandingBytes), PAUSES],
       ['Unread responses per client', showBytes(limits.transitBytes), PAUSES],
-      ['Encoded child names that clients share', showBytes(limits.cachedNamesBytes), 'drops the oldest'],
       [
         'Result of one `multiRead`',
         `${showBytes(serverLimits.multiReadBytes)}, or \`jute.maxbuffer\` if larger`,
@@ -176,9 +168,6 @@ const renderFixedLimits = (): string =>
         'drops lines and logs their count',
       ],
       ['Audit log', `${AUDIT_FILES} files of ${showBytes(limits.auditFileBytes)}`, 'deletes the oldest file'],
-      ['Silence on an election connection', `${limits.intervalMs / 1000} s`, 'resends its vote on a new connection'],
-      ['Wait for a response on such a connection', `${limits.voteResponseMs} ms`, 'does so with its next vote'],
-      ['Age of the test of a failover path', `${limits.pathTestMs / 1000} s`, 'repeats the test'],
       ['One disk operation', `${limits.diskTimeoutMs / 1000} s`, 'exits'],
       ['Graceful shutdown', `${limits.stopTimeoutMs / 1000} s`, 'exits'],
     ],
