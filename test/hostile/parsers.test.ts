@@ -115,7 +115,7 @@ const stringFunctions = functions.filter(
 
 const nameOf = ({ file, name }: ExportedFunction): string => `${file} ${name}`
 
-// Functions with non-string parameters are listed by hand in `others`.
+// Functions with non-string parameters are listed explicitly in `others`.
 
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text)
 

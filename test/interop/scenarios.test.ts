@@ -52,7 +52,7 @@ describe('a server that fails outside the protocol', () => {
     })
   })
 
-  it('gets an inconclusive verdict if it exits during a hand-written scenario', async () => {
+  it('gets an inconclusive verdict if it exits during a fixed scenario', async () => {
     expect(await play('late-learners', 'exit 1')).toMatchObject({
       verdict: { kind: 'Inconclusive', reasons: expect.arrayContaining([expect.stringContaining('exit code 1')]) },
       isReportable: true,

@@ -6,7 +6,7 @@ import type { TimedMove } from './walk.js'
 
 /** The parts of the test to run. */
 export type Plan =
-  /** Hand-written scenarios, then generated scenarios, then random faults. */
+  /** Fixed scenarios, then generated scenarios, then random faults. */
   | { readonly kind: 'All' }
   | { readonly kind: 'Scenarios'; readonly selections: readonly Selection[] }
   | { readonly kind: 'Generated'; readonly limit: number }

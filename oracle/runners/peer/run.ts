@@ -21,7 +21,7 @@ export const testPeer = async (options: PeerTestOptions): Promise<PeerTestOutcom
 const INTERRUPTED: CheckResult = { subject: 'test run', verdict: inconclusive('the run was interrupted') }
 
 /**
- * Runs the selected phases. The full plan gives hand-written scenarios half of the budget, generated scenarios a third
+ * Runs the selected phases. The full plan gives fixed scenarios half of the budget, generated scenarios a third
  * of the remainder, and random faults the remaining time. It stops after the first phase that fails.
  */
 const runPlan = async (options: PeerTestOptions): Promise<PeerTestOutcome> => {
@@ -39,10 +39,10 @@ const runPlan = async (options: PeerTestOptions): Promise<PeerTestOutcome> => {
   const endMs = performance.now() + budgetMs
   /** Returns the options with a budget of this fraction of the remaining time. */
   const withShare = (share: number): PeerTestOptions => ({ ...options, budgetMs: share * (endMs - performance.now()) })
-  const handWritten = await runScenarios(scenarioNames, withShare(1 / 2))
-  if (handWritten.failures.length > 0) return summarize([handWritten])
+  const fixed = await runScenarios(scenarioNames, withShare(1 / 2))
+  if (fixed.failures.length > 0) return summarize([fixed])
   const summaries = [
-    handWritten.isOutOfTime ? requiringAll(handWritten) : handWritten,
+    fixed.isOutOfTime ? requiringAll(fixed) : fixed,
     await runGenerated(Infinity, withShare(1 / 3), onFinding),
   ]
   const scripted = summarize(summaries)
@@ -52,7 +52,7 @@ const runPlan = async (options: PeerTestOptions): Promise<PeerTestOutcome> => {
   const isOutOfTime = !options.stop.aborted && faultRun.results.every(({ verdict }) => verdict.kind === 'Consistent')
   return {
     ...faultRun,
-    ...(isOutOfTime && { budget: handWritten.isOutOfTime ? 'TooShort' : 'Used' }),
+    ...(isOutOfTime && { budget: fixed.isOutOfTime ? 'TooShort' : 'Used' }),
     // The fault run has checked the server, so drop the placeholder for scenarios that checked nothing.
     results: [...scripted.results.filter((result) => result !== NOTHING_CHECKED), ...faultRun.results],
     eventCounts: new Map([...scripted.eventCounts, ...faultRun.eventCounts]),

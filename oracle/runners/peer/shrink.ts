@@ -35,7 +35,7 @@ const shrinkOnProcesses = <A>(
   return shrink(failed, simplification, (input) => run(input, (count += 1)), isOver)
 }
 
-/** Returns the simplest run found that has the same kind of violation. Hand-written scenarios are not shrunk. */
+/** Returns the simplest run found that has the same kind of violation. Fixed scenarios are not shrunk. */
 export const shrinkSequence = async (failure: ScenarioResult, shrinking: Shrinking): Promise<ScenarioResult> => {
   if (typeof failure.selection === 'string') return failure
   const finding = findingOf(failure.verdict) ?? ''

@@ -1,5 +1,5 @@
 /**
- * Hand-written scenarios for cases that random schedules rarely reach, such as faulty peers and invalid disk states.
+ * Fixed scenarios for cases that random schedules rarely reach, such as faulty peers and invalid disk states.
  */
 import type { Rules } from '../../../src/core/rules.js'
 import { UNTRUSTED } from '../../../src/core/zxid.js'

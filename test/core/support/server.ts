@@ -1,5 +1,5 @@
 /**
- * Steps a single core through hand-written events. It has no network, disk or clock, so it can send what no correct
+ * Steps a single core through scripted events. It has no network, disk or clock, so it can send what no correct
  * peer in the simulated world would.
  *
  * `side` names the role of the other end of a connection. Zxids are written as text, such as `1:2`.

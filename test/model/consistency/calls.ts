@@ -1,4 +1,4 @@
-// Builders for the calls, commits and results of handwritten client histories.
+// Builders for the calls, commits and results of fixed client histories.
 import { checkWithZxids } from '../../../model/consistency/check.js'
 import type { Call, Commit } from '../../../model/consistency/history/history.js'
 import type { Verdict } from '../../../model/consistency/verdict.js'

@@ -1,4 +1,4 @@
-// Handwritten histories with persistent watches, both valid and invalid.
+// Fixed histories with persistent watches, both valid and invalid.
 import { describe, expect, it } from 'vitest'
 import { checkWithZxids } from '../../../model/consistency/check.js'
 import type { PersistentWatch, WatchEvent } from '../../../model/consistency/history/history.js'

@@ -1,4 +1,4 @@
-// Handwritten histories with one violation of each kind. Similar valid histories guard against false positives.
+// Fixed histories with one violation of each kind. Similar valid histories guard against false positives.
 import { describe, expect, it } from 'vitest'
 import { checkWithZxids } from '../../../model/consistency/check.js'
 import type { Call, History, WatchEvent } from '../../../model/consistency/history/history.js'

@@ -32,7 +32,7 @@ export interface RunOptions extends HarnessOptions {
   readonly shouldEnd?: () => boolean
 }
 
-/** A hand-written scenario or a sequence of recovery steps. */
+/** A fixed scenario or a sequence of recovery steps. */
 export type Selection = ScenarioName | Sequence
 
 export interface ScenarioResult {
@@ -233,7 +233,7 @@ const performSteps = async (
   }
 }
 
-/** Runs a hand-written scenario, which needs at least two scripted peers. */
+/** Runs a fixed scenario, which needs at least two scripted peers. */
 const performScript = async (
   harness: ScenarioHarness,
   scenario: Exclude<Scenario, Sequence>,

@@ -46,7 +46,7 @@ describe('a sequence', () => {
     expect(isLeft(parseSequence('5:sync,peer-lag,lag,write,sync,lead,peer-return'))).toBe(false)
   })
 
-  it('is possible in every hand-written scenario', () => {
+  it('is possible in every fixed scenario', () => {
     const sequences = Object.values<Scenario>(SCENARIOS).filter((scenario) => 'steps' in scenario)
     expect(sequences).not.toEqual([])
     sequences.forEach(expectPossible)

@@ -1,4 +1,4 @@
-/** Feeds handwritten disk writes to the invariant checks. Servers 1 to 3 vote, and servers 4 and 5 may join. */
+/** Feeds scripted disk writes to the invariant checks. Servers 1 to 3 vote, and servers 4 and 5 may join. */
 import type { Checks } from '../../../../simulation/checks/invariants/checks.js'
 import { makeChecks } from '../../../../simulation/checks/invariants/checks.js'
 import type { Disk } from '../../../../simulation/world/disks/disk.js'
