@@ -1,4 +1,4 @@
-/** The theorem about the specification lists its actions explicitly. These tests check that it omits no change of state. */
+/** The theorem about the specification lists its actions. These tests check that it omits no change of state. */
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import * as Zab from '../../spec/zab.js'
