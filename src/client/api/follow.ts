@@ -25,6 +25,23 @@ export const follow = (client: Client, session: ApplicationSession, values: Para
   return stoppable(nodes, () => loop?.stop())
 }
 
+/**
+ * Resolves at once if the node is missing, and otherwise when it may have changed, or the session or the signal ends the
+ * wait. Unlike `follow`, it does not read the node again.
+ */
+export const untilChanged = async (
+  client: Client,
+  session: ApplicationSession,
+  path: string,
+  options: RequestOptions,
+): Promise<void> => {
+  const loop = new FollowLoop(client, session, path, options)
+  for await (const node of loop.run()) {
+    if (node !== undefined) await loop.untilStale()
+    return
+  }
+}
+
 class FollowLoop {
   /** Cancels the pending read, and removes the watcher. */
   private readonly stopped = new AbortController()
@@ -59,13 +76,18 @@ class FollowLoop {
         if (!this.isActive()) break
         if (node === 'retry') this.cancelRetry = session.transport.setTimer(RETRY_MS, this.invalidate)
         else yield node
-        if (!this.isStale) await new Promise<void>((resolve) => (this.wake = resolve))
+        if (!this.isStale) await this.untilStale()
       }
       if (signal?.aborted === true) throw new ZooKeeperError('ABORTED', 'unsent', { path, cause: signal.reason })
       if (session.hasEnded() && session.state !== 'closed') throw session.endError(path)
     } finally {
       this.stop()
     }
+  }
+
+  /** Resolves when the last read is stale, or the loop has stopped. */
+  untilStale(): Promise<void> {
+    return new Promise((resolve) => (this.isStale ? resolve() : (this.wake = resolve)))
   }
 
   /** Releases everything, even if the consumer never resumes the generator. Idempotent. */

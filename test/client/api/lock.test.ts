@@ -450,6 +450,13 @@ describe('with a scripted server', () => {
     expect((await lock).signal.reason).toMatchObject({ code, path })
   })
 
+  it('reads only the queue after its predecessor has gone', async () => {
+    const predecessor = '99-1-lock-0000000006'
+    const { script } = await start([DATA, CREATED, children(predecessor, OWN), DATA])
+    await script.fire('NodeDeleted', `/app/a/${predecessor}`)
+    expect(script.ops).toEqual(['getChildren'])
+  })
+
   it('deletes its node once, and leaves nothing in the session', async () => {
     const { script, lock } = await start([...GRANT, DATA])
     const held = await lock
