@@ -2,7 +2,8 @@
  * Copies the committed members to zoo.cfg or its dynamic file, as src/configuration/rewrite.ts decides. The history
  * decides who votes, so a failed write only causes a warning. Each file is replaced atomically and durably.
  *
- * A serving member also reads its files periodically. It repairs those from `zab init`, and only reports on others.
+ * A serving member also reads its files periodically. It repairs those from `zab init`. For others, it repeats a failed
+ * write, and only reports an edit.
  */
 import * as path from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
@@ -39,6 +40,7 @@ export class ServerLinesWriter {
   /** The start of the running attempt. */
   private startedAtMs: number | undefined
   private queued = 0
+  private lastWrite: (zooCfg: string) => Promise<void> = () => Promise.resolve()
 
   /**
    * Warns at once about edited lines, because the edit may leave the server without a quorum.
@@ -62,7 +64,8 @@ export class ServerLinesWriter {
     const { previous } = this
     // A joiner changes no file, so it keeps its first members, to record those that leave before it joins.
     if (previous === undefined || this.isMemberOf(committed)) this.previous = committed
-    return this.enqueue(committed, (zooCfg) => this.rewrite(zooCfg, previous, committed))
+    this.lastWrite = (zooCfg) => this.rewrite(zooCfg, previous, committed)
+    return this.enqueue(committed, this.lastWrite)
   }
 
   /** Reads the files again if that is due. Call it only while the server serves. */
@@ -70,9 +73,10 @@ export class ServerLinesWriter {
     const { last, limits, queued } = this
     if (last === undefined || queued > 0 || !isFor(last, committed)) return
     if (performance.now() - last.endedAtMs < limits.linesCheckMs) return
-    void this.enqueue(committed, (zooCfg) =>
-      this.content.isGenerated ? this.rewrite(zooCfg, committed, committed) : this.inspect(zooCfg),
-    )
+    void this.enqueue(committed, (zooCfg) => {
+      if (this.content.isGenerated) return this.rewrite(zooCfg, committed, committed)
+      return last.failure === undefined ? this.inspect(zooCfg) : this.lastWrite(zooCfg)
+    })
   }
 
   /** Returns the state of the lines of a server that serves with `committed`. It performs no I/O. */
@@ -111,8 +115,7 @@ export class ServerLinesWriter {
       this.remember(committed.members)
       // A joining or removed server keeps its files, and the folder of a removed one may be gone.
       const failure = this.isMemberOf(committed) ? await failureOf(() => attempt(zooCfg)) : undefined
-      const isLogged = this.last?.failure !== undefined && isFor(this.last, committed)
-      if (failure !== undefined && !isLogged)
+      if (failure !== undefined && !this.hasFailed(committed))
         this.log.warn(this.describeFailure(zooCfg, committed, failure), 'configuration.unwritten')
       this.last = { version: committed.version, endedAtMs: performance.now(), failure }
       this.startedAtMs = undefined
@@ -120,6 +123,10 @@ export class ServerLinesWriter {
     }
     this.queued += 1
     return (this.idle = this.idle.then(run))
+  }
+
+  private hasFailed(committed: Configuration): boolean {
+    return this.last?.failure !== undefined && isFor(this.last, committed)
   }
 
   /** Reads a hand-written file. An unreadable one may be in the middle of an edit, so its last content still counts. */
@@ -144,8 +151,8 @@ export class ServerLinesWriter {
     const rewrite = rewriteOf(this.settings, { ...main, dynamic }, previous, committed, [...this.known.values()])
     if (isLeft(rewrite)) throw new Error(rewrite.left)
     const { files: edited, warning } = rewrite.right
-    // The server repeats a failed write of a generated file, and must not repeat the warning.
-    if (!isGenerated) this.warn(warning)
+    // The server repeats a failed write, and must not repeat the warning.
+    if (!isGenerated && !this.hasFailed(committed)) this.warn(warning)
     if (edited === undefined) return isGenerated ? this.checkWritable(zooCfg, main) : undefined
     const target = await this.files.resolveWritable(zooCfg)
     try {
@@ -158,7 +165,8 @@ export class ServerLinesWriter {
     }
     const written = edited.dynamic ?? edited
     this.content = { isGenerated, listed: membersIn(written.text) ?? committed }
-    if (isGenerated && this.last?.failure === undefined) this.warn(warning)
+    // The operator may have edited a hand-written file since the failure.
+    if (isGenerated ? this.last?.failure === undefined : this.hasFailed(committed)) this.warn(warning)
     this.log.info(`wrote configuration ${showConfiguration(committed)} to ${written.path}`, 'configuration.written')
   }
 

@@ -276,6 +276,19 @@ describe('the writer of a running server', () => {
     expect([Buffer.from(disk.read(ZOO_CFG)), writer.statusOf(THREE).problem]).toEqual([bytes, messageWith('zoo.cfg')])
   })
 
+  it('repeats a failed write of a hand-written file, and leaves later edits alone', async () => {
+    const { disk, edit, events, pollAfter, read, writer } = await start(HEAD)
+    const endRefusal = disk.refuse('write', '/conf', 'ENOSPC')
+    await writer.write(THREE)
+    await pollAfter(limits.linesCheckMs, THREE)
+    endRefusal()
+    await pollAfter(limits.linesCheckMs, THREE)
+    expect([read(), writer.statusOf(THREE)]).toEqual([HEAD + lines(1, 2, 3), CURRENT])
+    edit(HEAD + lines(1, 2))
+    await pollAfter(limits.linesCheckMs, THREE)
+    expect([read(), events]).toEqual([HEAD + lines(1, 2), ['configuration.unwritten', 'configuration.written']])
+  })
+
   it('warns once for each configuration that it cannot write, and then catches up', async () => {
     const { disk, events, pollAfter, read, writer } = await start(GENERATED)
     const endRefusal = disk.refuse('write', '/conf', 'ENOSPC')

@@ -11,7 +11,6 @@ import { dynamicFileIn } from '../../../src/configuration/dynamic-file.js'
 import { limits } from '../../../src/configuration/limits.js'
 import { membersIn } from '../../../src/configuration/server-lines.js'
 import * as Zxids from '../../../src/core/zxid.js'
-import type { LogEvent } from '../../../src/server/log-event.js'
 import { EPOCH_FILES } from '../../../src/storage/epoch-files.js'
 import { SUPERBLOCK, VERSION_DIRECTORY } from '../../../src/storage/names.js'
 import { decodeSuperblock, type Superblock } from '../../../src/storage/superblock.js'
@@ -46,14 +45,12 @@ const isStored = (server: Server, test: (superblock: Superblock) => boolean): bo
   return superblock !== undefined && test(superblock)
 }
 
-const LINE_WARNINGS: readonly LogEvent[] = ['configuration.unwritten', 'configuration.outdated']
-
-/** A server repeats a failed write only of a file from `zab init`. For any other file, it must warn the operator. */
+/** A server does not undo an edit of a hand-written file, but it must warn the operator. */
 const hasCurrentLines = ({ ensemble, server, view }: Subject): boolean => {
   const { isWriting, problem } = view.lines()
   if (ensemble.isStatic || isWriting) return !isWriting
-  const hasWarned = (event: LogEvent): boolean => ensemble.log.hasLogged(server.id, `[${event}]`, 0)
-  if (problem !== undefined) return ensemble.schedule.isGenerated !== true && LINE_WARNINGS.some(hasWarned)
+  if (problem !== undefined)
+    return ensemble.schedule.isGenerated !== true && ensemble.log.hasLogged(server.id, '[configuration.outdated]', 0)
   const zooCfg = textOf(server, ZOO_CFG)
   return isListed(ensemble.membership, membersIn(textOf(server, dynamicFileIn(zooCfg) ?? ZOO_CFG)))
 }
