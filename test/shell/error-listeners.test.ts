@@ -93,7 +93,7 @@ const TABLE: Readonly<Record<string, Entry>> = {
   'tools/cli/serve.ts': { makers: 1, listens: [] },
   'tools/cli/commands/start.ts': { makers: 1, listens: [] },
   'tools/cli/main.ts': { makers: 0, listens: [/^guardStandardStreams\(\)/m] },
-  'tools/cli/standard-streams.ts': { makers: 1, listens: [/stdout\.on\('error'/, /stderr\.on\('error'/] },
+  'tools/cli/standard-streams.ts': { makers: 0, listens: [/stdout\.on\('error'/, /stderr\.on\('error'/] },
   'src/client/shell/four-letter.ts': { makers: 1, listens: [/\.on\('error'/] },
 }
 

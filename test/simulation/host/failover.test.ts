@@ -121,9 +121,9 @@ describe('the tests of failover paths', () => {
   )
 
   it.each([
-    ['accept a member that has never responded to them', 0, 0],
-    ['report a member that no longer responds to them', 1, 1],
-  ])('%s', (_, responses, warnings) =>
+    ['report a member that keeps its link, but has never responded to them', 0],
+    ['report a member that no longer responds to them', 1],
+  ])('%s', (_, responses) =>
     simulate({}, async (zab) => {
       await zab.serve(1, 2, 3)
       await zab.stop(2)
@@ -137,7 +137,7 @@ describe('the tests of failover paths', () => {
       })
       await zab.serve(2)
       await zab.loop.sleep(3 * limits.pathTestMs)
-      expect(zab.find(2, 'failover-path.broken', 1, 'Refused')).toHaveLength(warnings)
+      expect(zab.find(2, 'failover-path.broken', 1, 'Refused')).toHaveLength(1)
     }),
   )
 
