@@ -72,7 +72,7 @@ const REASONS: readonly (readonly [why: string, keys: string])[] = [
 ]
 
 /** The ZooKeeper keys that have no effect in this implementation, grouped by reason. */
-const WITHOUT_EFFECT = REASONS.map(([why, keys]) => ({ why, keys: keys.split(/\s+/) }))
+export const WITHOUT_EFFECT = REASONS.map(([why, keys]) => ({ why, keys: keys.split(/\s+/) }))
 
 export interface Objection {
   /** A refused key prevents startup. A key only causes a warning if ignoring it grants no extra access. */

@@ -12,6 +12,7 @@ import { ALL_COMMANDS } from '../../../src/admin/commands.js'
 import { METRICS } from '../../../src/admin/metrics.js'
 import { ADDITIONAL_METRICS } from '../../../src/admin/prometheus.js'
 import { ROWS } from '../../../src/configuration/keys.js'
+import { WITHOUT_EFFECT } from '../../../src/configuration/unsupported-keys.js'
 import { limits } from '../../../src/configuration/limits.js'
 import { RECOVERY_CASES } from '../../../src/storage/recovery-cases.js'
 import { REASONS } from '../../../src/server/reason.js'
@@ -28,6 +29,10 @@ export const configurationTables = (): Tables => ({
       byDefault === '' ? '' : `\`${byDefault}\``,
       description,
     ]),
+  ),
+  'without effect': markdownTable(
+    ['Reason', 'Keys'],
+    WITHOUT_EFFECT.map(({ why, keys }) => [why, showNames(keys)]),
   ),
   limits: renderFixedLimits(),
 })
