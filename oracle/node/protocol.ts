@@ -48,6 +48,8 @@ export interface Nodes {
   readonly call: (server: ServerId, line: string) => Promise<Either<string, string>>
   /** Returns the end of the program's standard error. */
   readonly stderrOf: (server: ServerId) => string
+  /** Ends the server's process, so that the next call starts a new one. A program without processes omits this. */
+  readonly discard?: (server: ServerId) => void
 }
 
 /** The id of a violation of the node protocol, such as a crash of the program. */

@@ -35,6 +35,10 @@ export const openNodes = (command: string, options: NodeProcessOptions): NodePro
       return node.call(line)
     },
     stderrOf: (server) => processes.get(server)?.stderr ?? '',
+    discard: (server) => {
+      processes.get(server)?.fail(STOPPED)
+      processes.delete(server)
+    },
     close: () => {
       isClosed = true
       for (const node of processes.values()) node.fail(STOPPED)

@@ -24,6 +24,13 @@ describe('the process of a node', () => {
     expect([await nodes.call(1, 'a'), await nodes.call(1, 'b')]).toEqual([right('a!'), right('b!')])
   })
 
+  it('loses its state when it is discarded', async () => {
+    const nodes = open('while read -r line; do all="$all$line"; echo "$all"; done')
+    expect([await nodes.call(1, 'a'), await nodes.call(2, 'a')]).toEqual([right('a'), right('a')])
+    nodes.discard?.(1)
+    expect([await nodes.call(1, 'b'), await nodes.call(2, 'b')]).toEqual([right('b'), right('ab')])
+  })
+
   it.each([
     ['exits', 'exit 7', /\b7\b/],
     ['prints two lines', script('process.stdin.on("data", () => console.log("debug\\n[]"))'), /debug/],
