@@ -9,7 +9,7 @@ import { Boundaries } from './boundaries.js'
 import type { NodeRun } from './run.js'
 import { runNodes } from './run.js'
 import { DEFINITIONS } from './properties.js'
-import type { Nodes } from './protocol.js'
+import type { NodeEvent, Nodes } from './protocol.js'
 import { deliveredBy, quote } from './protocol.js'
 import { nodeSchedules } from '../../simulation/schedules/nodes.js'
 import type { Stage } from '../../simulation/schedules/stages.js'
@@ -92,21 +92,48 @@ const measure = ({ entries }: NodeRun) => {
   return { steps: steps.length, delivered: delivered.size, situations }
 }
 
+/** Gives each `start` a new process, which is slow. No state then survives a crash, whatever the program does. */
+const withNewProcesses = (nodes: Nodes): Nodes => ({
+  ...nodes,
+  call: (server, line) => {
+    // The ensemble has written the line from an event.
+    if ((JSON.parse(line) as NodeEvent).type === 'start') nodes.discard?.(server)
+    return nodes.call(server, line)
+  },
+})
+
 /**
  * Runs the schedule again. If a response differs, the verdict is unknown: a node that remembers its state across a
- * `start` event never really crashes, and may fail because of an earlier run.
+ * `start` event never really crashes, and may fail because of that state. So a failure counts only if it repeats with
+ * new processes, which the budget does not interrupt.
  */
-const checkDeterminism = async (nodes: Nodes, stage: Stage, run: NodeRun, isOver: () => boolean): Promise<NodeRun> => {
-  const again = await runNodes(nodes, stage, run, isOver)
-  if (again === undefined) return run
+const checkDeterminism = async (
+  nodes: Nodes,
+  stage: Stage,
+  run: NodeRun,
+  isOver: () => boolean,
+): Promise<NodeRun | undefined> => {
+  const again = await (run.violation === undefined
+    ? runNodes(nodes, stage, run, isOver)
+    : runNodes(withNewProcesses(nodes), stage, run))
+  if (again === undefined) return run.violation === undefined ? run : undefined
   const index = again.entries.findIndex((entry, nth) => JSON.stringify(entry) !== JSON.stringify(run.entries[nth]))
   const [first, second] = [run.entries[index], again.entries[index]]
-  if (first?.kind !== 'step' || second?.kind !== 'step') return run.violation === undefined ? again : run
-  const what = [
-    `server ${first.server} responds differently to the same events. Discard all state at "start", use only "now" ` +
-      'and "seed" for time and randomness, and iterate over maps in a fixed order',
-    `input: ${quote(JSON.stringify(first.event))}`,
-    `second response: ${describeDifferences(first.actions, second.actions) ?? 'its keys are in another order'}`,
-  ].join('\n')
-  return { ...run, entries: run.entries.slice(0, index + 1), violation: { clause: 'UNKNOWN', what, atMs: first.atMs } }
+  if (first?.kind === 'step' && second?.kind === 'step') {
+    const what = [
+      `server ${first.server} responds differently to the same events. ${DETERMINISM_ADVICE}`,
+      `input: ${quote(JSON.stringify(first.event))}`,
+      `second response: ${describeDifferences(first.actions, second.actions) ?? 'its keys are in another order'}`,
+    ].join('\n')
+    const violation = { clause: 'UNKNOWN', what, atMs: first.atMs }
+    return { ...run, entries: run.entries.slice(0, index + 1), violation }
+  }
+  const failed = run.violation === undefined ? again : run
+  if (failed.violation === undefined || again.violation?.clause === run.violation?.clause) return again
+  const what = `a failure occurs in only one of two runs of the same events. ${DETERMINISM_ADVICE}\nfailure: ${failed.violation.what}`
+  return { ...failed, violation: { ...failed.violation, clause: 'UNKNOWN', what } }
 }
+
+const DETERMINISM_ADVICE =
+  'Discard all state at "start", use only "now" and "seed" for time and randomness, and iterate over maps in a fixed ' +
+  'order. With runLibrary, load the library with require inside the adapter'

@@ -1,4 +1,5 @@
 /** The simulator keeps the guarantees of docs/node.md, and gives each kind of node the right verdict. */
+import { left, right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import type { Schedule } from '../../../simulation/checks/schedule.js'
 import { crash, isolate, request, restart } from '../../../simulation/schedules/episodes.js'
@@ -6,7 +7,7 @@ import { sample } from '../../../simulation/schedules/combinators.js'
 import type { Command } from '../../../simulation/world/command.js'
 import { makeNodeCampaign } from '../../../oracle/node/campaign.js'
 import { runNodes } from '../../../oracle/node/run.js'
-import type { NodeAction } from '../../../oracle/node/protocol.js'
+import type { NodeAction, Nodes } from '../../../oracle/node/protocol.js'
 import { isNodeCommand, nodeFaults, nodeSchedules } from '../../../simulation/schedules/nodes.js'
 import type { Stage } from '../../../simulation/schedules/stages.js'
 import { STAGE } from '../../../simulation/schedules/stages.js'
@@ -242,6 +243,20 @@ describe('a campaign of nodes', () => {
     let starts = 0
     const result = await firstRun(() => [{ type: 'deliver', value: `forged ${++starts}` }])
     expect(result?.violation?.clause).toBe('UNKNOWN')
+  })
+
+  it.each([
+    ['delivers a forged value', right(JSON.stringify([{ type: 'deliver', value: 'forged' }]))],
+    ['crashes', left('terminated')],
+  ])('has no verdict for a node that %s only in a process that has started before', async (_, failure) => {
+    const correct = nodesOf(fixedPrimary())
+    const used = new Set([1, 2, 3])
+    const nodes: Nodes = {
+      ...correct,
+      call: (server, line) => (used.has(server) ? Promise.resolve(failure) : correct.call(server, line)),
+      discard: (server) => void used.delete(server),
+    }
+    expect((await makeNodeCampaign(nodes, options).next(() => false))?.violation?.clause).toBe('UNKNOWN')
   })
 
   it('has no verdict for a node that remembers its state across a start', async () => {
