@@ -1,13 +1,32 @@
 /** Runs an adapter on the standard input and output of this process. */
+import { spawnSync } from 'node:child_process'
 import { createRequire } from 'node:module'
 import { createInterface } from 'node:readline'
-import { replace } from '../../../simulation/host/system/simulated-time.js'
+import { replace, withSimulatedTime } from '../../../simulation/host/system/simulated-time.js'
 import { outsideProcesses } from '../../../simulation/testing/process.js'
+import { makeRandom } from '../../../simulation/world/random.js'
 import type { NodeAction } from '../../node/protocol.js'
 import { MAX_LINE_LENGTH } from '../../node/protocol.js'
 import type { Adapter } from './adapter.js'
 import type { Channel, TimedEvent } from './program.js'
 import { runProgram } from './program.js'
+
+/**
+ * A module can copy a function such as `Date.now` when it is imported, and that copy must be simulated too. Only a
+ * preloaded module runs before all imports, so `runLibrary` starts the program again with this file preloaded.
+ */
+const isPreloaded = process.execArgv.includes(import.meta.url)
+// A run that never ends keeps Node's functions replaced. No other code belongs to it, so none sees its time.
+if (isPreloaded)
+  void withSimulatedTime(
+    { nowMs: () => 0, setTimer: () => () => undefined, random: makeRandom(0) },
+    () => new Promise(() => undefined),
+  )
+
+const relaunch = (): never => {
+  const args = ['--import', import.meta.url, ...process.execArgv, ...process.argv.slice(1)]
+  return process.exit(spawnSync(process.execPath, args, { stdio: 'inherit' }).status ?? 1)
+}
 
 /**
  * Makes this process a program for `zab fuzz --node`, which runs a library that is built on promises and timers.
@@ -16,11 +35,13 @@ import { runProgram } from './program.js'
  * that it loads with `require` are loaded again at each start. Standard output goes to standard error. A library that
  * uses real timers, files or sockets gets no verdict, but an error with the place of the call.
  *
+ * The program starts again in a child process, so the code before this call runs twice.
  * Resolves at the end of standard input. As usual in Node, an error that no code handles ends the process.
  *
  * {@includeCode ../../../docs/examples/library/adapter.mjs}
  */
 export const runLibrary = (adapter: Adapter): Promise<void> => {
+  if (!isPreloaded) relaunch()
   const { cache } = createRequire(process.execPath)
   const shared = new Set(Object.keys(cache))
   return runProgram((server) => {

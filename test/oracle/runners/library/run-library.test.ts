@@ -12,9 +12,13 @@ const adapter = (): string => `
 import { createRequire } from 'node:module'
 import { runLibrary } from '${new URL('oracle.js', pathToFileURL(zabProgram())).href}'
 import { types } from 'node:util'
-if ([setTimeout, Date, Promise.prototype.then].some(types.isProxy)) throw new Error('the import replaced a global')
+// Only the process that runLibrary starts has options.
+if (process.execArgv.length === 0 && [setTimeout, Date, Promise.prototype.then].some(types.isProxy))
+  throw new Error('the import replaced a global')
 const require = createRequire(import.meta.url)
+const { now } = Date
 await runLibrary((server) => {
+  if (now() !== Date.now()) throw new Error('the copied clock is real')
   console.log('a line of the log')
   process.stdout.write('another line\\n')
   server.deliver(String(++require('./library.cjs').starts))
@@ -22,7 +26,7 @@ await runLibrary((server) => {
   server.onMessage((message) => void Promise.reject(new Error(message)))
 })`
 
-it('reloads modules, logs to standard error, gives up on a huge response, and ends at an unhandled rejection', {
+it('simulates a copied clock, reloads modules, logs to standard error, gives up on a huge response, and ends at an unhandled rejection', {
   tags: 'gate',
 }, () => {
   const cwd = mkdtempSync(join(tmpdir(), 'library-'))
