@@ -5,7 +5,10 @@ import { fromJson, isTagged, toJson } from './json-value.js'
 import type { Outbox } from './outbox.js'
 import type { Timers } from './timers.js'
 
-/** A part of a request's exchange. A one-way message travels without an envelope. */
+/**
+ * A part of a request's exchange. A one-way message travels without an envelope. The value is the first field, because a
+ * brief report shows only the start of a message.
+ */
 interface Envelope extends Tagged {
   readonly $: 'request' | 'response' | 'error'
   readonly id: number
@@ -44,7 +47,7 @@ export class Transport {
   readonly request: SimulatedServer['request'] = (to, message, timeoutMs = REQUEST_TIMEOUT_MS) => {
     const id = ++this.requestCount
     const connection = this.connectionTo(to)
-    this.post(to, { $: 'request', id, value: toJson(message) })
+    this.post(to, { value: toJson(message), $: 'request', id })
     const cancel = this.timers.set(timeoutMs, () =>
       connection.get(id)?.reject(networkError('ETIMEDOUT', `server ${to} did not respond within ${timeoutMs} ms`)),
     )
@@ -73,7 +76,7 @@ export class Transport {
     const respond = ($: Envelope['$'], result: unknown): void => {
       if ($ === 'error') this.log(`a request of server ${from} failed`, result)
       // After a reset, the peer may be a new process, whose requests have the same ids.
-      if (connection === this.connectionTo(from)) this.post(from, { $, id, value: toJson(result) })
+      if (connection === this.connectionTo(from)) this.post(from, { value: toJson(result), $, id })
     }
     this.dispatch((handler) => {
       new Promise((resolve) => resolve(handler(value, from))).then(

@@ -184,6 +184,10 @@ describe('the network', () => {
     expect(delivered(await caller(receive(response)))).toEqual([outcome])
   })
 
+  it('begins a request with its value, which a brief report then shows', async () => {
+    expect(JSON.stringify(sent(await launch(asking)(start())))).toMatch(/^\[\{"value":"question"/)
+  })
+
   it('rejects a request after a reset or a timeout', async () => {
     const program = launch(asking)
     await program(start())
