@@ -26,7 +26,7 @@ it('accepts the real lock, and reaches every situation of a contender', async ()
 })
 
 const client = SessionClient.prototype
-const { children, lock } = Object.getOwnPropertyDescriptors(client)
+const { children, get, lock } = Object.getOwnPropertyDescriptors(client)
 const never = () => new Promise<never>(() => undefined)
 
 /** Wraps every call of `Client.lock`. */
@@ -67,8 +67,9 @@ it.each<readonly [string, string, () => unknown]>([
     'STUCK-LOCK',
     'misses the deletion of its predecessor',
     () =>
-      vi.spyOn(client, 'follow').mockImplementation(async function* () {
-        yield await never()
+      vi.spyOn(client, 'get').mockImplementation(function (this: SessionClient, path) {
+        // The read sets no watch.
+        return get.value?.call(this, path) ?? never()
       }),
   ],
   [
