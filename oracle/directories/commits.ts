@@ -114,11 +114,11 @@ const checkAdoption = (ensemble: EnsembleFiles): Violation | undefined => {
 }
 
 /** C1: every server whose epoch is later than that of a committed transaction must have the transaction. */
-const checkLaterEpochs = ({ servers }: EnsembleFiles, committed: KnownCommit): Violation | undefined => {
+const checkLaterEpochs = (ensemble: EnsembleFiles, committed: KnownCommit): Violation | undefined => {
   const { zxid, why } = committed
   // Skip a partly unreadable history, because the transaction may be in the unreadable part.
-  const files = servers.find(
-    (each) => !each.isPartial && bindingEpochOf(each, servers) > zxid.epoch && !includes(each.lineage, zxid),
+  const files = ensemble.servers.find(
+    (each) => !each.isPartial && bindingEpochOf(each, ensemble) > zxid.epoch && !includes(each.lineage, zxid),
   )
   if (files === undefined) return undefined
   const epoch = Math.max(files.currentEpoch?.epoch ?? 0, endOf(files.lineage).epoch)
@@ -138,12 +138,16 @@ const checkLaterEpochs = ({ servers }: EnsembleFiles, committed: KnownCommit): V
 
 /**
  * Returns the latest epoch whose initial history a server must share with all later ones. An epoch that only a minority
- * has adopted binds no later leader, which may commit transactions that the minority lacks.
+ * has adopted binds no later leader, which may commit transactions that the minority lacks. That leader commits only
+ * after a quorum has adopted its own epoch.
  */
-const bindingEpochOf = ({ currentEpoch, lineage }: ServerFiles, servers: readonly ServerFiles[]): Epoch => {
+const bindingEpochOf = ({ currentEpoch, lineage }: ServerFiles, ensemble: EnsembleFiles): Epoch => {
+  const { servers } = ensemble
   const adopted = currentEpoch?.epoch ?? 0
+  const isLater = (other: ServerFiles): boolean => (other.currentEpoch?.epoch ?? 0) > adopted
   const mayBeAbandoned =
-    servers.some((other) => (other.currentEpoch?.epoch ?? 0) > adopted) &&
+    servers.some(isLater) &&
+    quorumHolds(ensemble, isLater) !== 'No' &&
     servers.every((other) => runOf(other.lineage, adopted) === undefined)
   return Math.max(mayBeAbandoned ? 0 : adopted, endOf(lineage).epoch)
 }

@@ -106,6 +106,12 @@ describe('inconsistent directories', () => {
     ['Q1', 'an epoch that no quorum has adopted', [same, at(1, 1, ...FIRST), at(1, 1, ...FIRST)], {}],
     ['Q1', 'an epoch that a quorum has skipped', [same, at(3, 1, ...FIRST), at(3, 1, ...FIRST)], {}],
     [
+      'C1',
+      'a server that lacks an acknowledged write and can still win an election',
+      [at(3, 1, ...FIRST), at(2, 2, '1:1'), at(3, 3, ...FIRST)],
+      { acknowledged: [Zxids.zxid(1, 3)] },
+    ],
+    [
       'COMMITTED-DURABLE',
       'an acknowledged write that only one server has',
       [at(1, 1, ...FIRST), at(1, 1, '1:1'), at(1, 1, '1:1')],
