@@ -6,7 +6,6 @@ import { limits } from '../../src/configuration/limits.js'
 import type { LogEvent } from '../../src/server/log-event.js'
 import { superblockOf } from '../../simulation/host/ensemble/damage.js'
 import { messageWith } from '../support/messages.js'
-import { Mailbox } from '../transport/support.js'
 import type { LoggedLine, Opened } from './support/harness.js'
 import { databaseAt, entries, errorOf, NO_LOCK, open, openWithLock, receive, saveSnapshot } from './support/harness.js'
 import { loseUnsynced, makeDisk } from '../../simulation/host/system/disk.js'
@@ -177,12 +176,13 @@ describe('RECV-14: storage after an I/O error', () => {
 
   test('records the same commit again after a failure, so that an idle server protects its log', async () => {
     const disk = makeDisk()
-    const failure = new Mailbox<LogEvent>()
-    const each = await open(disk, { log: (level, _, event) => void (level === 'warn' && failure.put(event)) })
+    let warn: (event: LogEvent) => void
+    const warning = new Promise<LogEvent>((resolve) => (warn = resolve))
+    const each = await open(disk, { log: (level, _, event) => (level === 'warn' ? warn(event) : undefined) })
     await each.append(entries(1, 1, 1))
     const endRefusal = disk.refuse('rename', 'superblock', 'EIO')
     each.storage.noteCommitted(Zxids.zxid(1, 1))
-    expect(await failure.next()).toBe('committed-zxid.unwritten')
+    expect(await warning).toBe('committed-zxid.unwritten')
     endRefusal()
     each.storage.noteCommitted(Zxids.zxid(1, 1))
     await each.storage.close()
