@@ -1,4 +1,4 @@
-/** Selects the tests that run against each mutant: those in the folder of `test` that mirrors the mutated folder. */
+/** Selects the tests that run against each mutant: mainly those in the folder of `test` that mirrors the mutated one. */
 import { fileURLToPath } from 'node:url'
 import { defineConfig } from 'vitest/config'
 import type { Reporter, TestSpecification } from 'vitest/node'
@@ -29,16 +29,27 @@ class ByRank extends BaseSequencer {
   }
 }
 
+const folder = process.env['ZAB_MUTATED_FOLDER'] ?? 'core'
+
+/** The tests in other folders that are the only quick ones for a part of a folder, such as a restore through its command. */
+const ELSEWHERE: Readonly<Record<string, readonly string[]>> = {
+  operator: ['test/tools/cli/backup/{incomplete,restore}.test.ts', 'test/tools/cli/init/init.test.ts'],
+  shell: ['test/simulation/host/{lifecycle,server-lines}.test.ts'],
+  transport: ['test/shell/{certificate-expiry,own-certificate}.test.ts'],
+}
+
 export default defineConfig({
   root,
   test: {
     root,
-    include: [`test/${process.env['ZAB_MUTATED_FOLDER'] ?? 'core'}/**/*.test.ts`],
+    include: [`test/${folder}/**/*.test.ts`, ...(ELSEWHERE[folder] ?? [])],
     exclude: [
       // These files are too slow to repeat for each mutant.
       'test/{core/{premises,reconfiguring,safety},storage/crash,server/extremes}.test.ts',
       // These files start processes, which load no mutant.
       'test/{client/node/fake-timers,service/memory,shell/without-proc,storage/node/durable-write}.test.ts',
+      // This file reads the text of the sources, which Stryker has rewritten.
+      'test/shell/error-listeners.test.ts',
     ],
     tags: [{ name: 'gate' }, { name: 'full' }],
     tagsFilter: ['!full'],
