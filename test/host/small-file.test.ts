@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { fold } from 'fp-ts/lib/Either.js'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { MAX_FILE_BYTES } from '../../src/configuration/limits.js'
-import { readBytesSync, smallFiles } from '../../src/host/node/small-file.js'
-import { type FileError, readBytes } from '../../src/host/small-file.js'
+import { readBytesSync, readEditableSync, readStrictTextSync, smallFiles } from '../../src/host/node/small-file.js'
+import { type FileError, InputError, orThrow, readBytes, readText } from '../../src/host/small-file.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 
 const fileOf = (size: number): string => {
@@ -40,4 +40,20 @@ describe.each([
     onTestFinished(() => void writer.kill())
     expect(await outcomeOf(pipe)).toBe(200_000)
   })
+})
+
+it('decodes a text, and refuses a wrong encoding where a command could not continue', async () => {
+  const file = fileOf(0)
+  writeFileSync(file, 'Zürich')
+  const texts = [await readText(smallFiles, file), readStrictTextSync(file)].map(orThrow)
+  expect([...texts, orThrow(readEditableSync(file)).text]).toEqual(['Zürich', 'Zürich', 'Zürich'])
+  writeFileSync(file, '\uFEFFZürich', 'utf16le')
+  expect(() => orThrow(readEditableSync(file))).toThrow(InputError)
+  writeFileSync(file, 'Zürich', 'latin1')
+  expect(() => orThrow(readStrictTextSync(file))).toThrow(InputError)
+})
+
+it('calls a large file invalid, so that a service manager does not retry the start', () => {
+  const results = [fileOf(MAX_FILE_BYTES + 1), temporaryDirectory()].map(readBytesSync)
+  expect(results).toMatchObject([{ left: { kind: 'Invalid' } }, { left: { kind: 'Unreadable' } }])
 })
