@@ -1,6 +1,6 @@
 // Tests the admin commands on a leader. test/interop/admin-server.test.ts checks compatibility with Apache ZooKeeper.
 import { describe, expect, it } from 'vitest'
-import { ALL_COMMANDS, commandOf, COMMANDS } from '../../src/admin/commands.js'
+import { ALL_COMMANDS, commandOf, COMMANDS, needsSuperuser } from '../../src/admin/commands.js'
 import type { AdminTarget } from '../../src/admin/commands.js'
 import { jsonChunks } from '../../src/admin/json.js'
 import { monitorText } from '../../src/admin/metrics.js'
@@ -85,6 +85,24 @@ describe('admin commands', () => {
       last_zxid: '0x50000001d',
     })
     expect(run('observers')).toMatchObject({ synced_observers: 1, observers: [{ sid: 4, queued_packets_size: 64 }] })
+  })
+
+  it('describe the settings and the voters with the names of Apache ZooKeeper', () => {
+    expect(run('conf')).toMatchObject({ client_port: 2181, data_log_dir: null, server_id: null })
+    expect(run('dirs')).toEqual({ datadir_size: 4096, logdir_size: 65_552 })
+    expect(run('icfg')).toEqual({ initial_configuration: 'clientPort=2181\n' })
+    expect(run('isro')).toEqual({ read_only: false })
+    expect(run('isro', { ...view, metrics: { ...view.metrics, mode: 'read-only' } })).toEqual({ read_only: true })
+    const voter = { server_addresses: ['zoo2:2888'], election_addresses: ['zoo2:3888'], learner_type: 'participant' }
+    const other = expect.anything()
+    expect(run('voting_view')).toEqual({ current_config: { 1: other, 2: expect.objectContaining(voter), 3: other } })
+    expect(run('voting_view', { ...view, standalone: true })).toEqual({ current_config: {} })
+    expect(run('zabstate', { ...view, standalone: true })).toEqual({ voting: false, zabstate: '' })
+  })
+
+  it('need the superuser if they reveal data, unless the whitelist has their word', () => {
+    const needs = (name: string, word: string) => needsSuperuser(commandOf(name) ?? expect.unreachable(), [word])
+    expect([needs('hash', 'hash'), needs('hash', 'dirs'), needs('dirs', 'hash')]).toEqual([false, true, false])
   })
 
   it('are marked as state-changing if they reset statistics or set the trace mask', () => {
