@@ -33,6 +33,8 @@ const folder = process.env['ZAB_MUTATED_FOLDER'] ?? 'core'
 
 /** The tests in other folders that are the only quick ones for a part of a folder, such as a restore through its command. */
 const ELSEWHERE: Readonly<Record<string, readonly string[]>> = {
+  configuration: ['test/shell/{listen-addresses,open-peer-ports}.test.ts', 'test/storage/server-lines-writer.test.ts'],
+  host: ['test/shell/host.test.ts'],
   operator: ['test/tools/cli/backup/{incomplete,restore}.test.ts', 'test/tools/cli/init/init.test.ts'],
   shell: ['test/simulation/host/{lifecycle,server-lines}.test.ts'],
   transport: ['test/shell/{certificate-expiry,own-certificate}.test.ts'],
@@ -47,7 +49,7 @@ export default defineConfig({
       // These files are too slow to repeat for each mutant.
       'test/{core/{premises,reconfiguring,safety},storage/crash,server/extremes}.test.ts',
       // These files start processes, which load no mutant.
-      'test/{client/node/fake-timers,service/memory,shell/without-proc,storage/node/durable-write}.test.ts',
+      'test/{client/node/fake-timers,host/runtime/assert,service/memory,shell/without-proc,storage/node/durable-write}.test.ts',
       // This file reads the text of the sources, which Stryker has rewritten.
       'test/shell/error-listeners.test.ts',
     ],
