@@ -40,6 +40,12 @@ it.each(['# données', 'owner=José', 'dataLogDir=/donn\\ufffdes'])('accepts %j 
   expect(errorsIn(parse(inLatin1(ZOO_CFG + line), 'zoo.cfg'))).toEqual([])
 })
 
+it('checks the encoding of every value unless the caller ignores its key', () => {
+  const text = inLatin1('owner=José')
+  expect(errorsIn(parsePropertiesFile(text, 'file'))).toEqual([problem('Malformed file:1 owner', 'UTF-8')])
+  expect(errorsIn(parsePropertiesFile(text, 'file', () => false))).toEqual([])
+})
+
 it('refuses a backslash that swallows the next setting, but not one that continues a value', () => {
   const errorsFor = (next: string) => errorsIn(parsePropertiesFile(`dataDir=C:\\zk\\\n${next}\n`, 'file'))
   expect(errorsFor('server.3=c:1:2')).toEqual([problem('Malformed file:1 dataDir', 'server.3')])

@@ -1,7 +1,9 @@
 /** Tests how a server updates the server lines in zoo.cfg, and which request it names if they differ (RECFG-9). */
 import { right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
+import { GENERATED_HEADER } from '../../src/configuration/generated.js'
 import { describeDifference, isOutdated, rewriteOf } from '../../src/configuration/rewrite.js'
+import { value } from '../support/decoded.js'
 import { committed, HEAD, line, lines, settingsOf } from './server-lines-fixtures.js'
 
 describe('a committed configuration', () => {
@@ -58,6 +60,31 @@ describe('a committed configuration', () => {
     [lines(1, 2), `${lines(1, 2)}server.3=a:1:2|b:1:2`],
   ])('is not written if the server could not start with it: %j, %j', (before, members) => {
     expect(rewrite(before, members)._tag).toBe('Left')
+  })
+})
+
+describe('the lines of a server that has recorded the committed members', () => {
+  const GUARD = 'db.autocreate=false\n'
+  const members = committed(lines(1, 2))
+  const textAfter = (header: string, text: string, known = members) => {
+    const files = { path: 'zoo.cfg', text: header + HEAD + text, dynamic: undefined }
+    return value(rewriteOf(settingsOf(text), files, members, members, known.members)).files?.text.split(HEAD)[1]
+  }
+
+  it.each([
+    ['stay as they are', lines(1, 2) + GUARD, undefined],
+    ['forbid another first start', lines(1, 2), lines(1, 2) + GUARD],
+    ['regain a deleted member', lines(1) + GUARD, lines(1, 2) + GUARD],
+    ['record any other server as removed', lines(1, 2, 3) + GUARD, `${lines(1, 2)}# removed: ${line(3)}${GUARD}`],
+  ])('%s in a file from zab init, and never change in another', (_, before, after) => {
+    expect([textAfter(GENERATED_HEADER, before), textAfter('', before)]).toEqual([after, undefined])
+  })
+
+  it('record each removed server that it remembers once', () => {
+    const known = committed(lines(1, 2, 3, 4))
+    const after = `${lines(1, 2)}# removed: ${line(3)}# removed: ${line(4)}${GUARD}`
+    expect(textAfter(GENERATED_HEADER, lines(1, 2, 3) + GUARD, known)).toBe(after)
+    expect(textAfter(GENERATED_HEADER, after, known)).toBeUndefined()
   })
 })
 
