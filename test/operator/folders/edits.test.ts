@@ -24,6 +24,12 @@ const deleteKey = (mine: Workstation, name: string, deleted: string): void =>
   )
 
 describe('a setting', () => {
+  it('of a new ensemble requires TLS from peers, reloads certificates and allows changes of the members', async () => {
+    const mine = await created()
+    for (const key of ['sslQuorum', 'sslQuorumReloadCertFiles', 'client.certReload', 'reconfigEnabled'])
+      expect(mine.valuesOf(key), key).toEqual(['true', 'true', 'true'])
+  })
+
   it("stays with one server if only that server's folder adds, changes or deletes it", async () => {
     const mine = await created()
     mine.append('server.1/zoo.cfg', 'snapCount=7\ndataDir=/mnt/zab\n')
@@ -171,6 +177,15 @@ describe('a revocation list', () => {
     for (const name of ['source/trusted.pem', 'source/roster.json']) mine.write(name, theirs.read(name))
     await mine.refresh([1, 2, 3])
     expect(listsIn(mine)).toEqual([LIST, LIST, LIST])
+  })
+
+  it("joins the operator's comments, which stay until a block must go", async () => {
+    const mine = await created()
+    mine.append('server.1/authority.pem', '# comment\n')
+    const before = mine.read('server.1/authority.pem')
+    mine.append('source/trusted.pem', LIST)
+    await mine.refresh([1, 2, 3])
+    expect(mine.read('server.1/authority.pem')).toBe(before + LIST)
   })
 
   it('comes back from the folders if trusted.pem is empty', async () => {

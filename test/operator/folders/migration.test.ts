@@ -1,7 +1,7 @@
 /** Tests the states in which release 0.1.0 can leave a directory. test/formats has the files that old builds wrote. */
 import { expect, it } from 'vitest'
 import { valueIn } from '../../../src/configuration/server-lines.js'
-import { renewCertificates } from '../../../src/operator/folders/commands.js'
+import { renewCertificates, upgradeDirectory } from '../../../src/operator/folders/commands.js'
 import { readEnsemble } from '../../../src/operator/folders/read.js'
 import { value } from '../../support/decoded.js'
 import { messageWith } from '../../support/messages.js'
@@ -55,4 +55,12 @@ it.each([
   expect(await readEnsemble(mine.host, OUT)).toMatchObject({
     left: { code: 'unusable', message: messageWith('source/roster.json') },
   })
+})
+
+it('enables reconfiguration on every server in an upgrade, and keeps their other settings', async () => {
+  const mine = await created()
+  mine.append('source/settings.cfg', 'reconfigEnabled=false\nserver.2.reconfigEnabled=false\nserver.2.snapCount=7\n')
+  value(await upgradeDirectory(mine.host, OUT))
+  expect(mine.valuesOf('reconfigEnabled')).toEqual(['true', 'true', 'true'])
+  expect(mine.valuesOf('snapCount')).toEqual([undefined, '7', undefined])
 })

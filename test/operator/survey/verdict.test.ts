@@ -64,6 +64,7 @@ const brokenTo = (...ids: readonly number[]) => ({
 
 const using = (...amounts: Parameters<typeof checkFit>) => ({ misfits: checkFit(...amounts) })
 const FULL = using('tree', 96, 100)
+const SMALL = { capacity: { ...reportOf(view).capacity, treeBytes: 1 } }
 const CROWDED = using('connections', 2, 1)
 
 it.each<[string, Setup, exitCode: number, survives: string, mayStop: readonly number[], checks: string]>([
@@ -76,6 +77,8 @@ it.each<[string, Setup, exitCode: number, survives: string, mayStop: readonly nu
   ['a fuller follower', { 1: FULL, 2: using('tree', 96, 48) }, 1, 'no', [2, 3], 'fit failover'],
   ['fewer schemes on a follower', { 1: using('acls', 1, 0), 2: using('acls', 9, 0) }, 1, 'no', [2, 3], 'fit failover'],
   ['no spare connections', { 1: CROWDED, 2: CROWDED, 3: CROWDED }, 1, 'no', [2, 3], 'fit failover'],
+  ['a heap that cannot take the tree', { 3: { ...SMALL, problem: 'empty' } }, 1, 'no', [3], 'ready fit failover'],
+  ['a serving voter that finds no misfit itself', { 3: SMALL }, 0, 'yes', [1, 2, 3], ''],
   ['a voter that is not ready', { 3: { problem: 'empty' } }, 1, 'no', [3], 'ready failover'],
   [
     'a voter that the leader lacks',
@@ -125,6 +128,18 @@ it.each([
   const access = accessTo({ ids: [1, 2], apache: [1], zxid, 2: { zxid } })
   const { servers } = verdictOf(await survey([{ host: 'h1', port: 2181 }], access))
   expect(servers.map((server) => server.zxid)).toEqual([shown, shown])
+})
+
+it.each([
+  ['standalone', '', 1, [1]],
+  ['follower', `serverId=2\nmembership: \n${linesOf(2, 3)}`, 2, [2, 3]],
+  ['follower', 'serverId=2\n', undefined, undefined],
+])('identifies an Apache %s without a session, from the response %j to conf', async (mode, conf, id, members) => {
+  const [sighting] = await survey([{ host: 'h2', port: 2181 }], {
+    send: async (_, word) => right(word === 'conf' ? conf : `Zookeeper version: 3.9.6\nMode: ${mode}\n`),
+    readMembership: async () => undefined,
+  })
+  expect([sighting?.id, sighting?.configurations?.[0]?.members.map((each) => each.id)]).toEqual([id, members])
 })
 
 it('names the stops that would overload another server beside the permitted ones', async () => {
@@ -185,6 +200,7 @@ it.each<[string, Setup, action: string | undefined, servers: readonly number[] |
   ['votes do not arrive', { 2: { ...WAITING, missingVotes: [1, 3] } }, 'connect-peers', [2]],
   ['a certificate has expired', { errors: { 2: 'certificate has expired' } }, 'renew-certificates', [2]],
   ['a certificate is foreign', { errors: { 2: 'certificate signature failure' } }, 'match-certificates', [2]],
+  ['a port resets the connection', { errors: { 2: 'read ECONNRESET' } }, 'use-credentials', [2]],
   ['an id differs', { 2: { ...WAITING, ensembleId: 'a', missingVotes: [1] } }, 'correct-identity', [1, 3, 2]],
   ['a file is read-only', { 2: { linesProblem: 'read-only. Remedy: REMEDY' } }, 'follow-remedy', [2]],
   ['data differs while a server is down', { 2: { problem: COMPARE_FIRST }, errors: refusedAt(3) }, 'compare-data', [2]],
@@ -205,7 +221,10 @@ it.each([
 
 it('asks for a client file if nothing listens at the default address', async () => {
   const access = { ...accessTo({}), send: async () => left('down') }
-  expect(verdictOf(await survey([LOCAL_SERVER], access)).nextStep?.action).toBe('name-ensemble')
+  expect(verdictOf(await survey([LOCAL_SERVER], access)).nextStep).toMatchObject({
+    action: 'name-ensemble',
+    servers: [],
+  })
 })
 
 it.each<[string, Setup]>([

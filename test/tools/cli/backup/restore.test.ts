@@ -9,7 +9,7 @@ import { type Zxid, zxid } from '../../../../src/core/zxid.js'
 import { RESERVED_EPOCH } from '../../../../src/server/peers/claims.js'
 import { OPEN } from '../../../../src/service/acl.js'
 import { applyRecord } from '../../../../src/service/apply.js'
-import { ID_PATH } from '../../../../src/service/path.js'
+import { CONFIGURATION_PATH, ID_PATH } from '../../../../src/service/path.js'
 import { type Database, empty, withLastProcessed } from '../../../../src/service/database.js'
 import { nodeHost } from '../../../../src/shell/node/host.js'
 import { nodeFileSystem } from '../../../../src/storage/node/file-system.js'
@@ -336,6 +336,28 @@ it.each([errorOf('EPIPE'), new AggregateError(['ECONNREFUSED', 'ECONNRESET'].map
     await expectRefusal(await makeBackup(), await makeHost(1, 'clientPort=2181', []))
   },
 )
+
+it.each<[string, line: string, options: readonly string[], status: number]>([
+  ['a voter of the backup runs', 'old.test:1:2', [], 1],
+  ['only an observer of the backup runs', 'old.test:1:2:observer\nserver.3=stopped.test:1:2', [], 0],
+  ['it clones a running ensemble', 'old.test:1:2', ['--clone'], 0],
+  ['it clones a running ensemble on its own host', 'old.test:1:2\nserver.3=127.0.0.1:1:2', ['--clone'], 0],
+  ['it clones a running ensemble with a wildcard', 'old.test:1:2\nserver.3=0.0.0.0:1:2', ['--clone'], 0],
+  ['a clone takes an address of a running ensemble', 'old.test:1:2\nOWN', ['--clone'], 1],
+])('decides whether to restore if %s', async (_, line, options, status) => {
+  const dial = vi.spyOn(nodeHost, 'dial').mockImplementation(({ host }) => {
+    const socket = new Socket()
+    setImmediate(() => (host === 'old.test' ? socket.emit('data', 'x') : socket.destroy(errorOf('ECONNREFUSED'))))
+    return socket
+  })
+  onTestFinished(() => dial.mockRestore())
+  const host = await makeHost(1)
+  const own = /^server\.3=.*/m.exec(textOf(host))?.[0] ?? expect.unreachable()
+  const data = Buffer.from(`server.2=${line.replace('OWN', own)}\nversion=100000001`)
+  const record = { type: 'setData', path: CONFIGURATION_PATH, data, version: 1 } as const
+  const { database } = applyRecord(empty, { zxid: zxid(1, 1), timeMs: 0, sessionId: 0n }, record)
+  expect(await run(await makeBackup(zxid(3, 7), database), host, ...options)).toMatchObject({ status })
+})
 
 it('refuses to restore into a reserved epoch', async () => {
   await expectRefusal(await makeBackup(zxid(RESERVED_EPOCH - 1, 1)), await makeHost(1))
