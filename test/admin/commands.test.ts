@@ -94,8 +94,10 @@ describe('admin commands', () => {
     expect(run('isro')).toEqual({ read_only: false })
     expect(run('isro', { ...view, metrics: { ...view.metrics, mode: 'read-only' } })).toEqual({ read_only: true })
     const voter = { server_addresses: ['zoo2:2888'], election_addresses: ['zoo2:3888'], learner_type: 'participant' }
-    const other = expect.anything()
-    expect(run('voting_view')).toEqual({ current_config: { 1: other, 2: expect.objectContaining(voter), 3: other } })
+    const [own, other] = ['127.0.0.1:2181', ''].map((address): unknown =>
+      expect.objectContaining({ client_address: address }),
+    )
+    expect(run('voting_view')).toEqual({ current_config: { 1: own, 2: expect.objectContaining(voter), 3: other } })
     expect(run('voting_view', { ...view, standalone: true })).toEqual({ current_config: {} })
     expect(run('zabstate', { ...view, standalone: true })).toEqual({ voting: false, zabstate: '' })
   })

@@ -1,8 +1,8 @@
 /** Tests which delays a server logs, and their figures. A sample is due every 500 ms, and 250 ms count as slow. */
 import { beforeEach, expect, it, vi } from 'vitest'
-import { limits } from '../../src/configuration/limits.js'
 import { silentLog } from '../../src/host/runtime/log.js'
 import { type Counters, type DelaySources, DelayWatch } from '../../src/shell/delay-watch.js'
+import { hostLimits } from '../support/limits.js'
 import { integersIn } from '../support/messages.js'
 import { useFakeClock } from '../transport/fake-socket.js'
 
@@ -35,7 +35,11 @@ const makeWatch = (connections: Partial<Pick<DelaySources, 'peers' | 'takeClient
     takeClients: () => [],
     ...connections,
   }
-  const watch = new DelayWatch(sources, { ...silentLog, info: (text, event) => lines.push({ event, text }) }, limits)
+  const watch = new DelayWatch(
+    sources,
+    { ...silentLog, info: (text, event) => lines.push({ event, text }) },
+    hostLimits,
+  )
   /** Takes a sample after each interval, and returns the new lines. */
   const pass = (...intervals: readonly Interval[]) => {
     for (current of intervals) {

@@ -3,7 +3,7 @@
 import fc from 'fast-check'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { expect, test } from 'vitest'
-import { FrameSplitter, StreamBuffer } from '../../src/wire/frame.js'
+import { FrameSplitter, RecordStream, StreamBuffer } from '../../src/wire/frame.js'
 import { bytes } from './arbitraries.js'
 import { chunksOf, concat, encoded, fromHex, value } from './support.js'
 
@@ -82,6 +82,16 @@ test('reassembles a large frame that arrives byte by byte', () => {
   let frames = 0
   for (let at = 0; at < stream.length; at++) frames += value(splitter.split(stream.subarray(at, at + 1))).length
   expect(frames).toBe(1)
+})
+
+test('reports the same offset of an invalid record for any chunking of a stream', () => {
+  // The third record has two bytes, which exceeds the limit.
+  const stream = fromHex('00000001aa00000001bb00000002cccc')
+  for (let cut = 0; cut < stream.length; cut++) {
+    const records = new RecordStream({ readRecord: (reader) => void reader.buffer('data') })
+    const error = records.feed(stream.subarray(0, cut), 1) ?? records.feed(stream.subarray(cut), 1)
+    expect(error).toMatchObject({ kind: 'TooLong', offset: 14 })
+  }
 })
 
 const LONG = 16 * 1024 * 1024

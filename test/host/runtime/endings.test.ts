@@ -1,8 +1,8 @@
 /** Tests which endings a server logs. It may log two lines per reason and second, and three for expired sessions. */
 import { expect, it, vi } from 'vitest'
-import { limits } from '../../../src/configuration/limits.js'
 import { withEndings } from '../../../src/host/runtime/endings.js'
 import type { Ending, Reason } from '../../../src/server/reason.js'
+import { hostLimits } from '../../support/limits.js'
 import { integersIn } from '../../support/messages.js'
 import { useFakeClock } from '../../transport/fake-socket.js'
 
@@ -16,7 +16,7 @@ const makeLog = () => {
   const { ended } = withEndings(
     { info: writerOf('info'), warn: writerOf('warn'), error: writerOf('error') },
     { recordEnding: (subject, code) => counted.push(`${subject} ${code}`) },
-    { ...limits, linesPerReason: 2, expiryLines: 3, timeoutMs: 1000 },
+    { ...hostLimits, linesPerReason: 2, expiryLines: 3, timeoutMs: 1000 },
     () => String(EVIDENCE),
   )
   const end = (count: number, reason: Reason, subject: Ending['subject'] = 'client'): void => {

@@ -4,16 +4,16 @@ import { throttleMessages } from '../../../src/host/runtime/log.js'
 import { integersIn } from '../../support/messages.js'
 
 it('forwards one message per second and reports how many were suppressed', () => {
-  let nowMs = 0
+  let nowMs = 1000
   const messages: string[] = []
   const emit = throttleMessages(
     (text) => messages.push(text),
     () => nowMs,
   )
   for (const text of ['a', 'b', 'c']) emit(text)
-  nowMs = 1500
+  nowMs = 2500
   for (const text of ['d', 'e']) emit(text)
-  nowMs = 2000
+  nowMs = 3000
   emit('f')
   expect(messages).toEqual(['a', expect.stringMatching(/^d\b/), expect.stringMatching(/^f\b/)])
   expect(messages.map(integersIn)).toEqual([[], [2], [1]])

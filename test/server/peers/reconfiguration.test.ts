@@ -222,6 +222,13 @@ describe('a reconfig request', () => {
     expect(refusalsAt(ensemble, 3).flatMap(integersIn)).toEqual([3, 4, 1, 2])
   })
 
+  it('adds no voter while another is down, and names only that one (RECFG-2)', () => {
+    const ensemble = Ensemble.started({ participants: 3, joiners: 1 })
+    ensemble.crash(1)
+    expect(ensemble.connect(2).request(reconfig({ joining: lineOf(4) }))?.error).toBe(NEWCONFIGNOQUORUM)
+    expect(refusalsAt(ensemble, 3).flatMap(integersIn)).toEqual([1])
+  })
+
   it('never gives the id of a member or of a removed server to another host (RECFG-1)', () => {
     const removedMembers = [{ id: 7, role: 'observer', host: 'old', quorumPort: 2895, electionPort: 3895 }] as const
     const ensemble = Ensemble.started({ participants: 3, joiners: 1, serving: { removedMembers } })
