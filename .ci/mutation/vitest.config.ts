@@ -49,7 +49,7 @@ export default defineConfig({
       // These files are too slow to repeat for each mutant.
       'test/{core/{premises,reconfiguring,safety},storage/crash,server/extremes}.test.ts',
       // These files start processes, which load no mutant.
-      'test/{client/node/fake-timers,host/runtime/assert,service/memory,shell/without-proc,storage/node/durable-write}.test.ts',
+      'test/{client/node/fake-timers,host/runtime/assert-process,service/memory,shell/without-proc,storage/node/durable-write}.test.ts',
       // This file reads the text of the sources, which Stryker has rewritten.
       'test/shell/error-listeners.test.ts',
     ],

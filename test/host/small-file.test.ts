@@ -1,6 +1,6 @@
 /** Tests both readers of small files on everything that a path can name. */
 import { spawn, spawnSync } from 'node:child_process'
-import { truncateSync, writeFileSync } from 'node:fs'
+import { symlinkSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fold } from 'fp-ts/lib/Either.js'
 import { describe, expect, it, onTestFinished } from 'vitest'
@@ -30,6 +30,12 @@ describe.each([
     const files = [fileOf(0), fileOf(MAX_FILE_BYTES), fileOf(MAX_FILE_BYTES + 1), '/dev/zero', temporaryDirectory()]
     const outcomes = await Promise.all([...files, `${fileOf(0)}.not`, `${fileOf(0)}/a`].map(outcomeOf))
     expect(outcomes).toEqual([0, MAX_FILE_BYTES, 'EFBIG', 'EFBIG', 'EISDIR', 'ENOENT', 'ENOTDIR'])
+  })
+
+  it('passes on a rare cause, such as a loop of links', async () => {
+    const link = join(temporaryDirectory(), 'link')
+    symlinkSync(link, link)
+    expect(await outcomeOf(link)).toBe('ELOOP')
   })
 
   // This needs mkfifo, which a machine with only Node lacks.

@@ -50,6 +50,13 @@ describe('the log rate limiter', () => {
     expect(usedBytes() - before).toBeLessThan(5 * length)
   })
 
+  it('schedules one report for the end of the current second', () => {
+    const { at, log, timers } = noisy({ perLevel: 1, perEvent: 1 })
+    at(5_300)
+    for (const text of ['a', 'b', 'c']) logAt(log, 'warn', text)
+    expect(timers.map(({ atMs }) => atMs)).toEqual([6_000])
+  })
+
   it.each(LEVELS)('limits %s lines and reports how many were dropped at the end of each one-second window', (level) => {
     const { events, lines, log, pass } = noisy({ perLevel: 2, perEvent: 9 })
     for (const text of ['a', 'b', 'c', 'd', 'e']) logAt(log, level, text)
