@@ -14,18 +14,23 @@ import { APACHE_BUG, remarksOn, splitCounts } from './text.js'
 import type { ClauseDescriptions } from './descriptions.js'
 import { NO_DESCRIPTIONS } from './descriptions.js'
 
-/** Returns a self-contained HTML page with the verdicts, their evidence and diagrams. */
+/** Returns a self-contained HTML page with the verdicts, their evidence and diagrams, and the command that ran. */
 export const renderPage = (
   results: readonly CheckResult[],
   descriptions: ClauseDescriptions = NO_DESCRIPTIONS,
-): string =>
-  renderHtmlPage({
+  command?: string,
+): string => {
+  // The descriptions are Markdown, whose only marks are those of code and emphasis.
+  const plain = new Map([...descriptions].map(([id, text]) => [id, text.replace(/[`*]/g, '')]))
+  return renderHtmlPage({
     title: `zab check: ${headline(results)}`,
     body: [
       ...(results.length === 1 ? [] : [paragraph(headline(results))]),
-      ...findingsOf(results.map(sanitizeResult)).map((finding, index) => article(finding, index, descriptions)),
+      ...findingsOf(results.map(sanitizeResult)).map((finding, index) => article(finding, index, plain)),
+      ...(command === undefined ? [] : [section('Command', `<pre>${escapeText(command)}</pre>`)]),
     ],
   })
+}
 
 const COLOURS = { violation: 'violated', consistent: 'held', inconclusive: 'unknown' } as const
 

@@ -1,6 +1,7 @@
 /** Checks and writes the files that the command line names. */
 import { accessSync, appendFileSync, constants, statSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
+import { shellQuote } from '../../src/configuration/shell-quote.js'
 import { problemOf } from '../../src/host/runtime/problem.js'
 import { printText } from './output.js'
 
@@ -49,6 +50,9 @@ export const writeOut = async (flag: string, file: string, text: string): Promis
   await printText(text)
   return undefined
 }
+
+/** Returns the command line of this process, which an HTML report names. */
+export const commandLine = (): string => ['zab', ...process.argv.slice(2)].map(shellQuote).join(' ')
 
 /** Writes the file of `--html`, and prints its full path, because npm may have changed the directory. */
 export const writeHtml = (file: string, html: string): string | undefined =>

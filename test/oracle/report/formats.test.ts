@@ -33,6 +33,13 @@ describe('a report', () => {
     else expect(rendered).toBe(readFileSync(folder + file, 'utf8'))
   })
 
+  it('shows its command as text in HTML, and the descriptions of clauses without their Markdown', () => {
+    const marked = new Map([['BCAST-5', 'a *quorum* has `lastZxid`']])
+    const page = renderPage([violated], marked, 'zab check trace <img>`a`')
+    expect(page).toContain('BCAST-5 (a quorum has lastZxid)')
+    expect(page).toContain('zab check trace &lt;img&gt;`a`')
+  })
+
   it('round-trips through JSON', () => {
     for (const results of [several, hostile, bare, []])
       expect(parseReport(renderJson(results)).results).toEqual(results)

@@ -15,7 +15,7 @@ import { renderText } from '../../../oracle/report/text.js'
 import type { Verdict } from '../../../oracle/verdict.js'
 import { inconclusive } from '../../../oracle/verdict.js'
 import { EXIT } from '../exit-code.js'
-import { appendOutput, checkWritable, STANDARD_OUTPUT, writeHtml, writeOut } from '../file-options.js'
+import { appendOutput, checkWritable, commandLine, STANDARD_OUTPUT, writeHtml, writeOut } from '../file-options.js'
 import { printReport, printText, reportUsageError } from '../output.js'
 import { readClauseDescriptions } from '../clauses/clause-descriptions.js'
 
@@ -85,7 +85,7 @@ export const publish = async (
     junit === undefined
       ? undefined
       : await writeOut('--junit', junit, renderJunit(results, clauseTexts, run?.notChecked)),
-    html === undefined ? undefined : writeHtml(html, renderPage(results, clauseTexts)),
+    html === undefined ? undefined : writeHtml(html, renderPage(results, clauseTexts, commandLine())),
     summary === '' ? undefined : appendOutput('GITHUB_STEP_SUMMARY', summary, renderStepSummary(results, clauseTexts)),
   ].flatMap((problem) => problem ?? [])
   for (const problem of problems) reportUsageError(problem)

@@ -1,13 +1,12 @@
 /** Writes fuzzing results to the terminal, to report files and to GitHub Actions. */
 import { explainerPage } from '../../explainer/load-page.js'
 import { renderPage } from '../../../simulation/fuzzing/page.js'
-import { shellQuote } from '../../../src/configuration/shell-quote.js'
 import type { Failure } from './failure.js'
 import { notesOf, replayCommandOf, settingsOf, violatedIdOf } from './failure.js'
 import type { FuzzFlags } from './flags.js'
 import { stepSummary } from './github.js'
 import { renderJunit } from './junit.js'
-import { appendOutput, checkWritable, STANDARD_OUTPUT, writeHtml, writeOut } from '../file-options.js'
+import { appendOutput, checkWritable, commandLine, STANDARD_OUTPUT, writeHtml, writeOut } from '../file-options.js'
 import { printReport, printText } from '../output.js'
 import type { FuzzSummary } from './stage.js'
 import { renderSummary, summaryToJson } from './summary.js'
@@ -59,7 +58,7 @@ export const writePage = (file: string, failure: Failure | undefined, seed: numb
     return undefined
   }
   const { account, token, node, options } = failure
-  const command = ['zab', ...process.argv.slice(2)].map(shellQuote).join(' ')
+  const command = commandLine()
   const notes = [...notesOf(failure), `command: ${command}`, `seed: ${seed}`]
   return writeHtml(
     file,
