@@ -67,13 +67,13 @@ it.each([DESKTOP, ...inFullRun(PHONE)])(
   'names the write that an isolated leader drops, and says why, at a width of $viewport.width',
   async (device) => {
     const page = await open('#scenario=servers-3&at=0&speed=8', device)
-    // One script does both, so that the leader cannot time out between them.
-    await page.evaluate(`['[data-server="3"] + .menu [data-command=isolate]', '[data-write="3"]']
+    // One script does all three, so that no server can time out between them.
+    await page.evaluate(`['[data-server="3"] + .menu [data-command=isolate]', '[data-write="3"]', '[data-write="1"]']
       .forEach((selector) => document.querySelector(selector).click())`)
     await playUntil(page, '[data-fate=doomed]')
     await playUntil(page, '[data-fate=committed]')
-    await page.click('[data-write="1"]')
     await expectAll(page, '.writes li').toContainEqual(expect.stringMatching(/\/yours\d.* server 1\b/))
+    expect(await readAll(page, '.problem')).toEqual([])
     await look(page, 'both-sides', '[data-fate=doomed] b')
     await choose(page, 3, 'heal')
     await playUntil(page, '.narration[data-event=Dropped]')

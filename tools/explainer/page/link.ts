@@ -5,6 +5,7 @@
  * - `run`: a replay token. It is replayed to its end and checked, unless `live` marks a run that continues.
  * - `changed`: with both of them, the step up to which the preset's narration still applies.
  * - `at`: the number of the step. The page opens paused there, unless the fragment has `play`.
+ * - `waiting`: the server of a write that waits for a leader, once for each such write.
  * - `details`, `why` and `speed`: the detailed view, the answer to the caption's question, and the playback speed.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
@@ -52,11 +53,16 @@ export const openLink = async (hash: string): Promise<Opened> => {
   if (isLeft(opened)) return openOrFirst(opened)
   const at = parameters.get('at')
   const [isPlaying, showsAnswer] = [parameters.has('play'), parameters.has('why')]
+  const ids = opened.right.run.frames[0]?.servers.map(({ id }) => id) ?? []
+  const waiting = parameters
+    .getAll('waiting')
+    .map(Number)
+    .filter((id) => ids.includes(id))
   return {
     player:
       at === null
         ? opened.right
-        : { ...seek(opened.right, Number(at)), isPlaying, showsAnswer: showsAnswer && !isPlaying },
+        : { ...seek(opened.right, Number(at)), waiting, isPlaying, showsAnswer: showsAnswer && !isPlaying },
     showsDetails: parameters.has('details'),
     speed: SPEEDS.find((speed) => String(speed) === parameters.get('speed')) ?? DEFAULT_VIEW.speed,
   }
@@ -130,6 +136,7 @@ export const linkTo = async ({ player, showsDetails, speed }: Screen): Promise<s
     ...(preset === undefined ? [] : [`scenario=${preset.id}`]),
     `at=${position}`,
     ...Object.entries(flags).flatMap(([name, isSet]) => (isSet ? [name] : [])),
+    ...player.waiting.map((server) => `waiting=${server}`),
     ...(speed === DEFAULT_VIEW.speed ? [] : [`speed=${speed}`]),
     ...(preset === undefined || script.changedAt === undefined ? [] : [`changed=${script.changedAt}`]),
     ...(preset !== undefined && !isLive ? [] : [`run=${await packInBrowser(scenario)}`]),

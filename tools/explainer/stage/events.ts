@@ -51,7 +51,7 @@ export type ProtocolEvent =
   | { readonly kind: 'ClientServed' }
   /** A read is stale, or is its client's first read after a stale one. */
   | { readonly kind: 'Read'; readonly read: ClientRead }
-  /** These writes have left the last log that had them. `fate` is that of the first one. */
+  /** These writes have left the last log that had them. `fate` is that of the newest one. */
   | { readonly kind: 'Dropped'; readonly writes: readonly ClientWrite[]; readonly fate: Superseded }
 
 /** Returns the events that lead from the view `before` to `frame`, whose view is `after`, most important last. */
@@ -67,7 +67,7 @@ export const eventsOf = (before: View, frame: Frame, after: View): readonly Prot
 /** Returns one event if any write has been dropped between two lists of fates. */
 export const dropsIn = (before: readonly Fate[], after: readonly Fate[], view: View): readonly ProtocolEvent[] => {
   const writes = view.writes.filter(({ id }) => after[id]?.kind === 'dropped' && before[id]?.kind !== 'dropped')
-  const fate = after[writes[0]?.id ?? -1]
+  const fate = after[writes.at(-1)?.id ?? -1]
   return fate?.kind === 'dropped' ? [{ kind: 'Dropped', writes, fate }] : []
 }
 

@@ -4,9 +4,10 @@ import { left, right } from 'fp-ts/lib/Either.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { InteractiveRun } from '../run/play.js'
 import { lastOf } from '../run/timeline.js'
-import type { ServerView } from '../run/view.js'
+import type { View } from '../run/view.js'
+import { isRunning } from './faults.js'
 import type { Player } from './player.js'
-import { act, momentsOf, seek, undo } from './player.js'
+import { act, isAtPresent, momentsOf, seek, undo } from './player.js'
 
 export interface Refusal {
   readonly player: Player
@@ -20,23 +21,34 @@ const serverOfClient = ({ frames }: InteractiveRun): ServerId | undefined => fra
 
 /**
  * Connects client 0 to the server, if necessary, and sends a write. If the server does not accept the client, returns
- * the player as it was, and the reason. The write never goes to another server.
+ * the run as it was, and the reason. If the server only lacks a leader, the write then waits for `sendWaiting`. It never
+ * goes to another server.
  */
 export const sendWrite = (player: Player, server: ServerId): Either<Refusal, Player> => {
   // The write belongs to the step on the screen. The next step may be the timeout that ends an isolated leader's term.
   const changed = act(seek(player, player.position), [])
   const { run } = changed
   const writes = run.frames.at(-1)?.writes ?? []
-  const target = momentsOf(changed)
-    .at(-1)
-    ?.view.servers.find(({ id }) => id === server)
+  const obstacle = obstacleOf(server, momentsOf(changed).at(-1)?.view)
   if (serverOfClient(run) !== server) moveClient(run, server)
   if (serverOfClient(run) === server)
     run.perform({ kind: 'request', client: 0, action: { op: 'create', path: `/yours${writes.length + 1}`, value: 0 } })
   if (run.frames.at(-1)?.writes.slice(writes.length).at(-1)?.server === server)
     return right({ ...changed, position: lastOf(run) })
-  const reason = `Server ${server} accepted no write at step ${changed.position}${explainRefusal(target)}`
-  return left({ player: { ...undo(changed), isPlaying: player.isPlaying }, reason })
+  const before = undo(changed)
+  const after = obstacle === 'leaderless' ? { ...act(before, []), waiting: [...player.waiting, server] } : before
+  const reason = `Server ${server} accepted no write at step ${changed.position}, because ${REASONS[obstacle]}`
+  return left({ player: { ...after, isPlaying: player.isPlaying }, reason })
+}
+
+/** Sends the oldest waiting write whose server has a working leader by now. Returns undefined if there is none. */
+export const sendWaiting = (player: Player): Either<Refusal, Player> | undefined => {
+  const { waiting, position } = player
+  const view = momentsOf(player)[position]?.view
+  const server = isAtPresent(player) ? waiting.find((id) => hasWorkingLeader(id, view)) : undefined
+  return server === undefined
+    ? undefined
+    : sendWrite({ ...player, waiting: waiting.toSpliced(waiting.indexOf(server), 1) }, server)
 }
 
 /** Runs until the client is connected again. If `server` refuses it, that may be to another server, or to none. */
@@ -47,10 +59,25 @@ const moveClient = (run: InteractiveRun, server: ServerId): void => {
   while (serverOfClient(run) === undefined && run.next(untilMs - nowMs()));
 }
 
-const explainRefusal = (server: ServerView | undefined): string => {
-  if (server?.standing === 'down') return ', because it was down. Restart it first.'
-  if (server?.isFrozen === true) return ', because it was frozen. Resume it first.'
-  if (server?.standing === 'leader' || server?.standing === 'stale-leader')
-    return ', because the client could not connect to it. Play on, and try again.'
-  return ', because it had no working leader. Play on until it has one.'
+/** Returns whether a server runs, and is or can reach a leader that has a majority. */
+const hasWorkingLeader = (id: ServerId, view: View | undefined): boolean => {
+  const running = view?.servers.filter(isRunning) ?? []
+  const server = running.find((each) => each.id === id && each.phase === 'Broadcasting')
+  const leader = running.find((each) => String(each.id) === server?.leader && each.standing === 'leader')?.id
+  const isCut = view?.cuts.some(({ from, to }) => (from === id && to === leader) || (from === leader && to === id))
+  return leader !== undefined && isCut === false
+}
+
+const REASONS = {
+  down: 'it was down. Restart it first.',
+  frozen: 'it was frozen. Resume it first.',
+  unreachable: 'the client could not connect to it. Play on, and try again.',
+  leaderless: 'it had no working leader. The write waits for one.',
+} as const
+
+const obstacleOf = (id: ServerId, view: View | undefined): keyof typeof REASONS => {
+  const server = view?.servers.find((each) => each.id === id)
+  if (server?.standing === 'down') return 'down'
+  if (server?.isFrozen === true) return 'frozen'
+  return server?.standing === 'stale-leader' || hasWorkingLeader(id, view) ? 'unreachable' : 'leaderless'
 }

@@ -47,6 +47,10 @@ describe('a link', () => {
     return expect(reopen(player).then(summaryOf)).resolves.toEqual(summaryOf(player))
   })
 
+  it('restores the writes that wait for a leader', async () => {
+    expect((await reopen({ ...unwrap(Players.openPreset(opening)), waiting: [2, 1] })).waiting).toEqual([2, 1])
+  })
+
   it('restores the view, the speed and an answer', async () => {
     const player = { ...Players.seek(unwrap(Players.openPreset(changeOfLeader)), 99), showsAnswer: true }
     const opened = await openLink(await linkTo({ player, showsDetails: true, speed: 0.5 }))

@@ -8,8 +8,8 @@ import { play } from '../../../../tools/explainer/run/play.js'
 import { boot, connect, heal, isolate, wait, write } from '../../../../tools/explainer/run/presets/script.js'
 import { NO_SCRIPT, narrate } from '../../../../tools/explainer/stage/narration.js'
 import type { Player } from '../../../../tools/explainer/stage/player.js'
-import { act, momentsOf, openPreset, tick } from '../../../../tools/explainer/stage/player.js'
-import { sendWrite } from '../../../../tools/explainer/stage/send-write.js'
+import { act, momentsOf, openPreset, tick, undo } from '../../../../tools/explainer/stage/player.js'
+import { sendWaiting, sendWrite } from '../../../../tools/explainer/stage/send-write.js'
 import { unwrap } from '../run/runs.js'
 
 describe('a write of an isolated leader', () => {
@@ -30,6 +30,16 @@ describe('a write of an isolated leader', () => {
     const naming = moments.filter(({ caption }) => caption?.headline.includes('/lost'))
     expect(naming.map(({ caption }) => caption?.event)).toMatchObject([{ mode, learner: 3 }, { kind: 'Dropped' }])
     expect(naming.at(-1)?.view.position).toBe(droppedAt)
+  })
+
+  it('is explained in the caption if it is the newest of those that are dropped together', () => {
+    const commands = [...boot(3), isolate(3), ...write('/a'), ...write('/b'), wait(3200), heal, wait(1500)]
+    const events = narrate(unwrap(play({ ...opening.scenario, commands })), NO_SCRIPT).map(
+      ({ caption }) => caption?.event,
+    )
+    expect(events.filter((event) => event?.kind === 'Dropped')).toMatchObject([
+      { writes: [{ id: 0 }, { id: 1 }], fate: { proposal: { zxid: { epoch: 1, counter: 3 } } } },
+    ])
   })
 })
 
@@ -54,7 +64,6 @@ describe("the user's write", () => {
   it.each([
     { state: 'is down', fault: { kind: 'crash', server: 1 } },
     { state: 'is frozen', fault: { kind: 'pause', server: 1, ms: 10_000 } },
-    { state: 'cannot reach its leader', fault: { kind: 'isolate', server: 3 } },
   ] as const)('goes nowhere, and changes nothing, if its server $state', ({ fault }) => {
     const player = act(start(), [fault])
     const titles = momentsOf(player).map(({ view }) => view.title)
@@ -62,6 +71,24 @@ describe("the user's write", () => {
     if (!isLeft(sent)) expect.fail('the write was sent')
     expect(momentsOf(sent.left.player).map(({ view }) => view.title)).toEqual(titles)
     expect(sent.left.player).toMatchObject({ position: player.position, isPlaying: true, undoable: player.undoable })
+  })
+
+  it.each([1, 2])('waits for the election, and then commits, if server %i cannot reach its leader', (server) => {
+    const isolated = act(start(), [isolate(3)])
+    const refused = sendWrite(isolated, server)
+    if (!isLeft(refused)) expect.fail('the write was sent')
+    let { player } = refused.left
+    expect(player).toMatchObject({ position: isolated.position, waiting: [server] })
+    expect(undo(player)).toMatchObject({ position: isolated.position, waiting: [] })
+    for (let ticks = 0; ticks < 1000 && player.waiting.length > 0; ticks += 1) {
+      player = tick(player, 100)
+      const sent = sendWaiting(player)
+      if (sent !== undefined) player = isLeft(sent) ? expect.fail(sent.left.reason) : sent.right
+    }
+    const last = momentsOf(act(player, [wait(100)])).at(-1)
+    expect(last?.view.writes.filter(({ what }) => what.includes('/yours'))).toMatchObject([
+      { server, outcome: 'acknowledged', proposal: { leader: 2 } },
+    ])
   })
 })
 
