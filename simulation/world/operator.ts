@@ -101,7 +101,7 @@ const performOnClient = (world: WorldState, client: Client, command: ClientComma
 /** The commands that name a server, except for those that affect its links or clients. */
 type MachineCommand = Exclude<
   Extract<Command, { readonly server: ServerId }>,
-  { readonly kind: 'isolate' | 'move' | 'rawConnect' }
+  { readonly kind: 'isolate' | 'move' | 'rawConnect' | 'crashAtWrite' }
 >
 
 /** Executes a command that affects the process, disk or clock of one machine. */

@@ -118,7 +118,7 @@ export const arrayOf = <A>(element: t.Type<A>, name = `a list of ${element.name}
     const errors: t.Errors = []
     for (let index = 0; index < value.length && errors.length <= MAX_SHOWN; index++) {
       const result = element.validate(value[index], t.appendContext(context, String(index), element))
-      if (isLeft(result)) errors.push(...result.left)
+      if (isLeft(result)) for (const error of result.left) errors.push(error)
     }
     return errors
   })

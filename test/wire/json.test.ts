@@ -68,7 +68,7 @@ describe('readJson', () => {
 
   it.each([
     ['elements', { shapes: Array.from({ length: 1000 }, () => 0) }],
-    ['fields', { shapes: [], ...Array.from({ length: 1000 }, () => 0) }],
+    ['fields', { shapes: [], ...Object.fromEntries(Array.from({ length: 1000 }, (_, key) => [key, 0])) }],
   ])('keeps only the first errors of many invalid %s', (_, value) => {
     expect(drawing.decode(value)).toHaveProperty('left.length', 4)
   })

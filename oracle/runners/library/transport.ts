@@ -105,7 +105,9 @@ export class Transport {
   }
 
   private connectionTo(peer: number): Connection {
-    const connection: Connection = this.connections.get(peer) ?? new Map()
+    const known = this.connections.get(peer)
+    if (known !== undefined) return known
+    const connection: Connection = new Map()
     this.connections.set(peer, connection)
     return connection
   }

@@ -44,8 +44,8 @@ const checkMessage = (effect: Message, sender: Sender, report: Report): void => 
     for (const touch of packet.touched ?? []) check('an active session', TOUCH, touch)
     return
   }
-  // The compiler cannot tell that the row has the type of this packet.
-  check(packet.type, PACKETS[packet.type] as Fields<typeof packet>, packet)
+  // The compiler cannot tell that the row has the type of this packet, so this call omits the type.
+  check<object>(packet.type, PACKETS[packet.type], packet)
   if (packet.type === 'REQUEST') check('a request', FORWARDED, packet.request)
   // A SYNC has no fields. The learner takes it for the response to its oldest sync.
   if (packet.type === 'SYNC' && (sender.memory.learners.get(sender.to)?.syncs ?? 0) === 0)

@@ -86,7 +86,10 @@ export const checkBackgroundTasks = async (ensemble: Ensemble): Promise<void> =>
   for (const server of ensemble.members())
     for (const [task, hasSucceeded] of Object.entries(TASKS))
       while (server.view === undefined || !hasSucceeded({ ensemble, server, view: server.view(), sinceMs })) {
-        if (loop.nowMs > sinceMs + LIMIT_MS) return log.report('BACKGROUND', describeFailure(server, task))
+        if (loop.nowMs > sinceMs + LIMIT_MS) {
+          log.report('BACKGROUND', describeFailure(server, task))
+          return
+        }
         await loop.sleep(POLL_MS)
       }
 }

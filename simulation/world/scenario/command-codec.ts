@@ -122,7 +122,6 @@ export const serverFaultFields = {
     at: optional(oneOf('unsynced', 'synced', 'rename')),
     loss: optional(oneOf('all', 'none', 'scattered')),
   },
-  crashAtWrite: { server, write: number },
   restart: { server },
   replaceDisk: { server, lost: optional(number) },
   pause: { server, ms: number },
@@ -164,6 +163,7 @@ export const command = taggedUnion<Command, 'kind'>('a command', 'kind', {
     leaving: optional(servers),
     version: optional(oneOf('last', 'unknown')),
   },
+  crashAtWrite: { server, write: number },
   ...serverFaultFields,
 })
 

@@ -19,8 +19,8 @@ const require = createRequire(import.meta.url)
 const { now } = Date
 await runLibrary((server) => {
   if (now() !== Date.now()) throw new Error('the copied clock is real')
-  console.log('a line of the log')
-  process.stdout.write('another line\\n')
+  console.log('first-line')
+  process.stdout.write('second-line\\n')
   server.deliver(String(++require('./library.cjs').starts))
   server.onSubmit((value) => server.send(2, value.repeat(2 ** 22)))
   server.onMessage((message) => void Promise.reject(new Error(message)))
@@ -47,6 +47,6 @@ it('simulates a copied clock, reloads modules, logs to standard error, gives up 
     .split('\n')
     .map((line): unknown => JSON.parse(line))
   expect(responses).toMatchObject([[{ value: '1' }], [{ value: '1' }], [{ type: 'inconclusive' }]])
-  expect(stderr).toMatch(/a line of the log\nanother line[^]*Error: the-bug/)
+  expect(stderr).toMatch(/first-line\nsecond-line[^]*Error: the-bug/)
   expect(status).toBe(1)
 })

@@ -75,7 +75,7 @@ describe('two servers that have applied the same transactions', () => {
 
 it('reads only the sessions that a transaction has changed', () => {
   let state = after()
-  const compareReplicas = makeReplicaComparison(expect.fail)
+  const compareReplicas = makeReplicaComparison((clause) => expect.fail(clause))
   for (let id = 1; id <= 200; id++) {
     let reads = 0
     const sessions = SortedMaps.set(state.sessions, BigInt(id), 4000)

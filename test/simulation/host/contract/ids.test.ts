@@ -31,8 +31,8 @@ const sendsOtherSecret = below(({ perform }) => ({
 /** Changes the ensemble id before the socket has it. */
 const claimsOtherId: HostPatch = (host) => ({
   ...host,
-  dial: (address, ...rest) => {
-    const socket = host.dial(address, ...rest)
+  dial: (address, ready, lookup) => {
+    const socket = host.dial(address, ready, lookup)
     const write = socket.write.bind(socket)
     if (address.port === PORTS.quorum) socket.write = (bytes: Uint8Array) => write(replace(bytes, /example/, 'sampled'))
     return socket
