@@ -34,10 +34,10 @@ describe('a report', () => {
   })
 
   it('shows its command as text in HTML, and the descriptions of clauses without their Markdown', () => {
-    const marked = new Map([['BCAST-5', 'a *quorum* has `lastZxid`']])
-    const page = renderPage([violated], marked, 'zab check trace <img>`a`')
-    expect(page).toContain('BCAST-5 (a quorum has lastZxid)')
-    expect(page).toContain('zab check trace &lt;img&gt;`a`')
+    const marked = new Map([['BCAST-5', '*quorum*, `lastZxid`']])
+    const page = renderPage([violated], marked, 'zab <img>`a`')
+    expect(page).toContain('BCAST-5 (quorum, lastZxid)')
+    expect(page).toContain('zab &lt;img&gt;`a`')
   })
 
   it('round-trips through JSON', () => {
