@@ -93,7 +93,8 @@ class FollowLoop {
   /** Releases everything, even if the consumer never resumes the generator. Idempotent. */
   readonly stop = (): void => {
     const { session } = this
-    this.stopped.abort()
+    // Without a reason, each call would create an error with a stack trace.
+    this.stopped.abort('stopped')
     this.cancelRetry?.()
     session.abortListeners.remove(this.options.signal, this.stop)
     session.endListeners.delete(this.stop)

@@ -15,7 +15,7 @@ import { SEED, sized } from '../../support/campaign.js'
 import { cover } from '../../support/cover.js'
 import { messageWith } from '../../support/messages.js'
 import type { ScriptedSession } from './scripted-session.js'
-import { connected, DATA, STAT, track } from './scripted-session.js'
+import { connected, DATA, track } from './scripted-session.js'
 
 const PATH = '/locks/job'
 
@@ -326,8 +326,7 @@ describe('with a scripted server', () => {
     results: codes.map((code) => ({ op: 'error', error: errorCode[code] })),
   })
   const CREATED: ResponseBody = { op: 'multi', results: [{ op: 'create', path: `/app/a/${OWN}` }] }
-  const EXISTS: ResponseBody = { op: 'exists', stat: STAT }
-  const GRANT = [DATA, CREATED, children(OWN), EXISTS]
+  const GRANT = [DATA, CREATED, DATA, children(OWN)]
 
   type Responses = readonly (ErrorName | ResponseBody)[]
 
@@ -342,18 +341,24 @@ describe('with a scripted server', () => {
 
   it.each<readonly [string, Responses, string, readonly string[]]>([
     [
-      'reads the queue again if its node has vanished before the grant',
-      [...GRANT.slice(0, -1), 'NONODE'],
+      'reads its node and the queue again if the node has vanished before the grant',
+      [DATA, CREATED, 'NONODE', children(OWN), 'NONODE'],
       'pending',
-      ['getChildren'],
+      ['removeWatches', 'getData', 'getChildren'],
     ],
+    ['needs no further request to watch its node', GRANT, 'done', []],
     [
       'reads the path again if another client has created it',
       ['NONODE', failed('NODEEXISTS', 'OK')],
       'pending',
       ['getData'],
     ],
-    ['creates both again if the path has vanished with its node', [DATA, CREATED, 'NONODE'], 'pending', ['multi']],
+    [
+      'creates both again if the path has vanished with its node',
+      [DATA, CREATED, DATA, 'NONODE', 'OK', 'NONODE'],
+      'pending',
+      ['multi'],
+    ],
     ['does not list the queue before it has joined it', [], 'pending', ['getData']],
     ['fails if a read is refused', ['NOAUTH'], 'NOAUTH refused', []],
     ['looks for the path if its creation is refused', ['NONODE', failed('NOAUTH', 'OK')], 'pending', ['exists']],
@@ -397,8 +402,8 @@ describe('with a scripted server', () => {
     await script.accept()
     await script.elapse(100)
     expect(script.requests).toMatchObject([{ op: 'multi', operations: [{ op: 'check' }] }])
-    for (const response of [failed('NOAUTH'), children(OWN), 'NONODE'] as const) await script.respond(response)
-    expect(script.ops).toEqual(['getChildren'])
+    for (const response of [failed('NOAUTH'), children(OWN)] as const) await script.respond(response)
+    expect(script.requests).toMatchObject([{ op: 'getData', path: `/app/a/${OWN}` }, { op: 'getChildren' }])
   })
 
   it.each(['during', 'just before'])('ends the pause before a retry if it is cancelled %s it', async (moment) => {
@@ -423,14 +428,14 @@ describe('with a scripted server', () => {
     const stop = new AbortController()
     const { script } = await start([DATA, CREATED], { signal: stop.signal })
     stop.abort()
-    await script.respond(children(OWN))
-    expect(script.requests).toMatchObject([{ op: 'delete', path: `/app/a/${OWN}` }])
+    await script.respond(DATA, children(OWN))
+    expect(script.requests).toMatchObject([{ op: 'delete', path: `/app/a/${OWN}` }, { op: 'removeWatches' }])
   })
 
   it('returns no lock if the application closes the client before the last response', async () => {
     const { script, call } = await start(GRANT.slice(0, -1))
     void script.client.close()
-    await script.respond(EXISTS)
+    await script.respond(children(OWN))
     expect(call.status).toBe('SESSIONEXPIRED unsent')
   })
 
@@ -442,7 +447,14 @@ describe('with a scripted server', () => {
 
   it.each<readonly [string, (script: ScriptedSession, lock: Lock) => unknown, string]>([
     ['CONNECTIONLOSS', (script) => script.disconnect(), '/a'],
-    ['NONODE', (script) => script.respond('NONODE').then(() => script.respond('NONODE')), `/a/${OWN}`],
+    [
+      'NONODE',
+      async (script) => {
+        await script.fire('NodeDeleted', `/app/a/${OWN}`)
+        for (const response of ['NONODE', 'NONODE'] as const) await script.respond(response)
+      },
+      `/a/${OWN}`,
+    ],
     ['ABORTED', (_, lock) => void lock.release(), '/a'],
   ])('names a path in the reason %s of its signal', async (code, act, path) => {
     const { script, lock } = await start(GRANT)
@@ -450,15 +462,17 @@ describe('with a scripted server', () => {
     expect((await lock).signal.reason).toMatchObject({ code, path })
   })
 
-  it('reads only the queue after its predecessor has gone', async () => {
+  it('needs only one read of the queue after its predecessor has gone', async () => {
     const predecessor = '99-1-lock-0000000006'
-    const { script } = await start([DATA, CREATED, children(predecessor, OWN), DATA])
+    const { script, call } = await start([DATA, CREATED, DATA, children(predecessor, OWN), DATA])
     await script.fire('NodeDeleted', `/app/a/${predecessor}`)
     expect(script.ops).toEqual(['getChildren'])
+    await script.respond(children(OWN))
+    expect([call.status, script.ops]).toEqual(['done', []])
   })
 
   it('deletes its node once, and leaves nothing in the session', async () => {
-    const { script, lock } = await start([...GRANT, DATA])
+    const { script, lock } = await start(GRANT)
     const held = await lock
     const released = track(Promise.all([held.release(), held.release()]))
     await script.settle()
