@@ -361,6 +361,20 @@ describe('the details', () => {
     }
   })
 
+  it('explain the label of a snapshot once a log has one, clear of the other keys', async () => {
+    const page = await openPaused('snap', PHONE)
+    expect(await readAll(page, '.snapshot-key')).toEqual([])
+    await page.press('End')
+    await waitFor(page, '.snapshot-key')
+    expect(await readAll(page, '.entry')).toContain('≤1:4')
+    const notes = [expect.stringContaining('≤1:4')]
+    expect(await readAll(page, '.snapshot-key')).toEqual(notes)
+    const { left } = await boxOf(page, '.snapshot-key')
+    for (const key of ['.key.committed', '.key.known']) expect(left).toBeGreaterThan((await boxOf(page, key)).right)
+    await page.click(control('details'))
+    await expectAll(page, '.legend .snapshot-key').toEqual(notes)
+  })
+
   it('show the newest entries of long logs, and clip nothing, at any width', { tags: 'full' }, async () => {
     const page = await openExplainer(`${PAGE}#scenario=lost-writes&at=99999`)
     const entries = await readAll(page, '.entry')

@@ -3,7 +3,7 @@ import type { ServerView } from '../run/view.js'
 import { PROGRESS } from '../run/vocabulary.js'
 import { showStanding } from '../stage/draw-stage.js'
 import { showTimeout } from '../stage/draw-timeouts.js'
-import { LOOKS, entryOf, shownZxids } from '../stage/entries.js'
+import { LOOKS, entryOf, shownZxids, snapshotNoteOf } from '../stage/entries.js'
 import type { Moment } from '../stage/narration.js'
 import { pluralize } from '../../../src/text/quantities.js'
 
@@ -16,6 +16,7 @@ interface Properties {
 export const Logs = ({ moment, active }: Properties) => {
   const { servers, logs, atMs } = moment.view
   const hidden = logs.hidden + logs.columns.length - shownZxids(logs).length
+  const snapshotNote = snapshotNoteOf(moment)
   return (
     <section class="logs" aria-label="Servers and their logs">
       <table>
@@ -62,6 +63,7 @@ export const Logs = ({ moment, active }: Properties) => {
             <i class={`key ${look}`} /> {meaning}
           </span>
         ))}
+        {snapshotNote === undefined ? null : <span class="snapshot-key">{snapshotNote}</span>}
       </p>
     </section>
   )

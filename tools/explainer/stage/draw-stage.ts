@@ -3,7 +3,7 @@ import type { ClientRead, ClientWrite } from '../run/frame.js'
 import type { ServerView, View } from '../run/view.js'
 import { PROGRESS, STANDINGS } from '../run/vocabulary.js'
 import * as Zxids from '../../../src/core/zxid.js'
-import { entryOf, shownZxids } from './entries.js'
+import { entryOf, shownZxids, snapshotNoteOf } from './entries.js'
 import type { Layout } from './layout.js'
 import { LOG_ROW_HEIGHT, NETWORK_HEIGHT, layoutOf } from './layout.js'
 import type { Moment } from './narration.js'
@@ -25,7 +25,7 @@ export const drawStage = (
     ...view.servers.map((server) => drawServer(layout, server, overlap?.shared.includes(server.id) === true)),
     ...view.servers.flatMap((server, row) => drawLog(moment, server, row)),
     ...drawLegend(view.servers.length),
-    ...(overlap === undefined ? [] : drawQuorumLegend(view.servers.length, overlap)),
+    ...(overlap === undefined ? drawSnapshotNote(moment) : drawQuorumLegend(view.servers.length, overlap)),
   ]
 }
 
@@ -216,3 +216,10 @@ const drawLegend = (rows: number): readonly Shape[] =>
       text('note', 3.3, PROGRESS[progress], 10),
     ]),
   )
+
+/** Uses the last row of the legend while no quorum needs it. */
+const drawSnapshotNote = (moment: Moment): readonly Shape[] => {
+  const note = snapshotNoteOf(moment)
+  const at = { x: 6, y: rowY(moment.view.servers.length) + 19 }
+  return note === undefined ? [] : [group('legend snapshot', 'key snapshot-key', at, [text('note', 3.3, note)])]
+}

@@ -21,6 +21,13 @@ export const LOOKS = { ...PROGRESS, struck: 'about to be discarded', gap: 'missi
 /** Returns the newest zxids of all logs, in ascending order. */
 export const shownZxids = ({ columns }: Logs): readonly string[] => columns.slice(-MAX_ENTRIES)
 
+/** Explains the label of a snapshot, if a log shows one. */
+export const snapshotNoteOf = ({ view: { logs } }: Moment): string | undefined => {
+  const rows = [...logs.rows.values()]
+  const zxid = shownZxids(logs).find((each) => rows.some((row) => row.get(each)?.stage === 'snapshot'))
+  return zxid && `≤${zxid} is a snapshot`
+}
+
 /** Returns how a server's log shows a zxid, or undefined if the place stays empty. */
 export const entryOf = (
   { view: { logs }, struck }: Moment,
