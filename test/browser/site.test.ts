@@ -189,7 +189,11 @@ it('hosts the sources that the course links to, but only names the tests that a 
   await expectAll('a[data-file]').toEqual([])
   await visit('docs/compatibility.html')
   await expectAll('a[data-file]', 'node.dataset.file').toContain('test/apps/tooz.test.ts')
-  expect(readdirSync(join(outDir, 'source'), { recursive: true }).length).toBeLessThan(300)
+  const hosted = readdirSync(join(outDir, 'source'), { recursive: true })
+  expect(hosted).toContain('src/core/discovery.ts.html')
+  // A link to a tree of folders must not publish it either.
+  for (const file of ['test/apps/tooz.test.ts', 'src', 'test', 'simulation', 'oracle', 'tools'])
+    expect(hosted).not.toContain(`${file}.html`)
 })
 
 it('links to the explainer and back', async () => {

@@ -75,9 +75,12 @@ export default defineConfig({
           searchOptions: {
             // As a prefix, a word such as "a" would match most of every long section.
             prefix: (word) => word.length > 2,
-            // First come a clause with this id, the runbook's usual way to do a task, and the other manuals.
-            boostDocument: (id: string, word) =>
-              id.includes(`#${word}--`) ? 8 : id.includes('/docs/runbook.') ? 4 : id.includes('/docs/') ? 2 : 1,
+            // First come a clause with this id, the runbook's usual way to do a task, and the other manuals. An id
+            // without a number, such as RESTORE, can also be a word of a task.
+            boostDocument: (id: string, word) => {
+              if (id.includes(`#${word}--`)) return /\d/.test(word) ? 8 : 3
+              return id.includes('/docs/runbook.') ? 4 : id.includes('/docs/') ? 2 : 1
+            },
           },
         },
       },
