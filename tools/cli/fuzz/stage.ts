@@ -37,7 +37,10 @@ export const showStage = (
   { outcome, endedBy }: CampaignSummary,
   { name, isPassed, reducedBy }: StageResult,
 ): string => {
-  const verdict = `Stage ${name} (${STAGES[name].title}) ${isPassed ? 'has passed' : 'has not passed yet'}.`
+  // The last stage is also the default, whose users may not know the course.
+  const subject =
+    name === STAGE.everything ? `The whole test (stage ${name} of the course)` : `Stage ${name} (${STAGES[name].title})`
+  const verdict = `${subject} ${isPassed ? 'has passed' : 'has not passed yet'}.`
   if (outcome === 'violated' || outcome === 'unknown') return verdict
   if (isPassed) return `${verdict}\n${showNext(name)}`
   const obstacles = endedBy === undefined ? reducedBy : [...reducedBy, '--budget']
@@ -47,6 +50,6 @@ export const showStage = (
 const showNext = (name: Stage): string => {
   const next = stageNames[stageNames.indexOf(name) + 1]
   return next === undefined
-    ? 'It is the last stage. To search further, try --servers 5 or another --seed.'
+    ? 'To search further, try --servers 5 or another --seed.'
     : `Next: --stage ${next} (${STAGES[next].title}).`
 }
