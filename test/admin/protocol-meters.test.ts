@@ -22,6 +22,7 @@ const setup = () => {
       nowMs = ms
       meters.stepped(event, { lastProcessed, lease, service, peer: { role: { kind: role } } } as unknown as Server)
     },
+    /** Simulates a write to the log, with only the fields of an entry that the meters read. */
     appends: (ms: number, ...entries: readonly (readonly [counter: number, bytes: number])[]) => {
       nowMs = ms
       const made = entries.map(([counter, bytes]) => ({
