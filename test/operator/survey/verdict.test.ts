@@ -4,12 +4,14 @@ import { expect, it } from 'vitest'
 import { checkFit } from '../../../src/admin/misfits.js'
 import { type Report, REPORT_WORD, reportOf } from '../../../src/admin/report.js'
 import { COMPARE_FIRST } from '../../../src/server/log-event.js'
+import { NO_LEADER } from '../../../src/server/reports/waiting.js'
 import { LOCAL_SERVER } from '../../../src/client/connect-string.js'
 import { EXIT } from '../../../tools/cli/exit-code.js'
 import { showVerdict } from '../../../tools/cli/status/show.js'
 import { type Access, survey } from '../../../src/operator/survey/survey.js'
 import { verdictOf } from '../../../src/operator/survey/verdict.js'
 import { view } from '../../admin/view.js'
+import { messageWith, type Value } from '../../support/messages.js'
 
 const linesOf = (...ids: readonly number[]): string => ids.map((id) => `server.${id}=h${id}:2888:3888\n`).join('')
 
@@ -66,6 +68,8 @@ const using = (...amounts: Parameters<typeof checkFit>) => ({ misfits: checkFit(
 const FULL = using('tree', 96, 100)
 const SMALL = { capacity: { ...reportOf(view).capacity, treeBytes: 1 } }
 const CROWDED = using('connections', 2, 1)
+const OBSERVER = 'server.3=h3:2888:3888:observer'
+const WEIGHTLESS = 'group.1=1:2:3:4:5\nweight.5=0'
 
 it.each<[string, Setup, exitCode: number, survives: string, mayStop: readonly number[], checks: string]>([
   ['three healthy voters', {}, 0, 'yes', [1, 2, 3], ''],
@@ -102,6 +106,12 @@ it.each<[string, Setup, exitCode: number, survives: string, mayStop: readonly nu
   ['an untested path', { 2: { paths: [] } }, 4, 'unknown', [2, 3], 'failover'],
   ['a broken path among five', { ids: FIVE, 2: brokenTo(3) }, 1, 'yes', FIVE, 'path'],
   ['a candidate without a quorum', { ids: FIVE, 2: brokenTo(3, 4) }, 1, 'unknown', [2, 3, 4, 5], 'path failover'],
+  ['a leader that is not ready', { 1: { problem: 'full' } }, 1, 'yes', [1], 'ready'],
+  ['a voter that runs as an observer', { 3: { role: 'observer' } }, 1, 'no', [3], 'failover'],
+  ['two voters and an observer', { ids: [1, 2], groups: OBSERVER, 3: { role: 'observer' } }, 0, 'no', [3], ''],
+  ['equally few schemes', { 1: using('acls', 1, 0), 2: using('acls', 1, 0) }, 1, 'yes', [1, 2, 3], 'fit'],
+  ['different misfits', { 1: FULL, 2: using('data', 200, 150) }, 1, 'no', [2, 3], 'fit failover'],
+  ['a weightless voter without a quorum', { ids: FIVE, groups: WEIGHTLESS, 5: brokenTo(2, 3) }, 1, 'yes', FIVE, 'path'],
   ['one Apache follower', { apache: [1, 2], watches: 0 }, 0, 'yes', [1, 2, 3], ''],
   ['two Apache followers', { apache: [2, 3], watches: 0 }, 4, 'unknown', [2, 3], 'failover'],
   ['uncounted watches', { apache: [1] }, 4, 'unknown', [2, 3], 'fit failover'],
@@ -163,12 +173,15 @@ const waitingWith = (version: string, ...ids: readonly number[]) => ({
   configurations: [`${linesOf(...ids)}version=${version}`],
 })
 const [BEFORE, AFTER] = [waitingWith('100000001', 2, 3), waitingWith('100000005', 2, 3, 4)]
+const WITH_OBSERVER = { ...AFTER, configurations: [`${linesOf(2, 3)}server.4=h4:1:2:observer\nversion=100000005`] }
 
 it.each<[string, asked: number, Setup, expected: readonly object[]]>([
   ['names the voter', 4, { 3: BEFORE, 4: AFTER, unreachable: 2 }, [{ result: 'violated', servers: [3] }]],
   ['is unsure if it finds only that voter', 3, { 3: BEFORE, 4: AFTER, unreachable: 2 }, [{ result: 'unknown' }]],
   ['gives no advice if a running voter vouches', 4, { 2: AFTER, 3: BEFORE, 4: AFTER }, []],
   ['gives no advice if a leader serves', 4, { 3: BEFORE, 4: { ...AFTER, role: 'leader' }, unreachable: 2 }, []],
+  ['gives no advice about an added observer', 4, { 3: BEFORE, 4: WITH_OBSERVER }, []],
+  ['gives no advice about an older configuration', 4, { 3: BEFORE, 4: waitingWith('100000001', 2, 3, 4) }, []],
   ['gives no advice without reconfiguration', 3, { 3: waitingWith('0', 2, 3), unreachable: 2 }, []],
 ])('after a missed addition, %s', async (_, asked, setup, expected) => {
   const { findings } = verdictOf(await survey([{ host: `h${asked}`, port: 2181 }], accessTo(setup)))
@@ -234,4 +247,97 @@ it.each<[string, Setup]>([
   ['ECONNREFUSED', { errors: refusedAt(1, 2, 3) }],
 ])('prints %s once although several servers report it', async (text, setup) => {
   expect(showVerdict(await verdictFor(setup, 1, 2, 3)).split(text)).toHaveLength(2)
+})
+
+const listing = (text: string) => ({ configurations: [text] })
+const seeing = (status: string) => ({ members: [{ id: 3, status }] })
+const keyed = (...keys: readonly string[]) => ({ keys: keys.map((key) => ({ id: key.charAt(0), logins: key })) })
+const DEAD = { 1: seeing('disconnected'), unreachable: 3 }
+const load = { treeBytes: 0, watchBytes: 0, connections: 3 }
+const roomFor = (connections: number) => ({ 1: { load }, 2: { load, capacity: { ...load, connections } }, 3: { load } })
+
+// A question mark stands for the result `unknown`. The values are those of the first finding.
+it.each<[string, Setup, findings: string, values: readonly Value[]]>([
+  ['a pending change', { 2: { configurations: [linesOf(1, 2, 3), linesOf(3, 2, 1)] } }, 'members 2', [3]],
+  ['no members', { 3: { configurations: [] } }, 'members? 3', []],
+  ['another role', { 2: listing(linesOf(1, 2) + OBSERVER) }, 'members 1 3 2,failover', ['1, 2, 3 (observer)', '1, 3']],
+  ['reordered groups', { groups: 'group.1=1:2:3', 3: listing(`${linesOf(1, 2, 3)}group.1=3:2:1`) }, '', []],
+  ['other groups', { 3: listing(`${linesOf(1, 2, 3)}group.1=1:2:3`) }, 'members 1 2 3', ['group.1=1:2:3']],
+  ['two histories', { 1: { historyId: 'A' }, 3: { historyId: 'B' } }, 'ensemble-id 1 3', ['A', 'B']],
+  ['an unknown key', { 1: keyed('A', 'B'), 2: keyed('A'), 3: keyed('B', 'A') }, 'secrets 1 2 3', ['A,B', 'B,A']],
+  ['a rotation', { 1: keyed('A', 'B', 'C'), 2: keyed('A', 'B'), 3: keyed('B', 'A') }, '', []],
+  ['other logins', { 1: keyed('A1'), 2: keyed('A2'), 3: keyed('A1') }, 'secrets 1 3 2', ['A1', 'A2', 'Remedy']],
+  ['an older build', { withoutReport: 2 }, 'secrets? 2,fit? 2,failover?', []],
+  ['only Apache servers', { apache: [1, 2, 3] }, 'failover?', ['Apache']],
+  ['room for a share of the clients', roomFor(5), '', []],
+  ['no room for that share', roomFor(4), 'fit 2,failover', [5, 4]],
+  ['a follower that synchronizes', { 1: seeing('synchronizing') }, 'ready 3,failover', ['synchronizing']],
+  ['a path to a dead server', { ...DEAD, 2: brokenTo(3) }, 'ready 3,failover', ['down']],
+  ['a path to a silent server', { 2: brokenTo(3), unreachable: 3 }, 'ready? 3,path 2 3,failover', ['following']],
+  ['a path to a waiting server', { 2: brokenTo(3), 3: WAITING }, 'ready 3,path 2 3,failover', ['REMEDY']],
+  ['a path beside a dead server', { ...DEAD, 2: brokenTo(1) }, 'ready 3,path 2 1,failover', []],
+  ['two leaders', { 3: { role: 'leader' } }, 'leader 1 3', ['1, 3', '#diverged-histories']],
+  ['followers without a leader', { 1: WAITING }, 'ready 1,leader?', []],
+  ['only waiting servers', { 1: WAITING, 2: WAITING, 3: WAITING }, 'ready 1,ready 2,ready 3,leader', []],
+  ['no server', { errors: refusedAt(1, 3), unreachable: 2 }, 'ready?,ready?,leader?', ['h1:2181, h3:2181']],
+])('names the servers and the values in the findings about %s', async (_, setup, expected, values) => {
+  const { findings } = await verdictFor(setup, 1, 2, 3)
+  const shown = findings.map(({ check, result, servers }) => [check + (result === 'unknown' ? '?' : ''), ...servers])
+  expect(shown.map((words) => words.join(' ')).join()).toBe(expected)
+  if (values.length > 0) expect(findings[0]?.text).toEqual(messageWith(...values))
+})
+
+it('lists the members by id, and then the given addresses that have none', async () => {
+  const errors = { 3: 'down', 9: 'down' }
+  const setup = { ids: [4, 3, 2, 1], errors, 2: { version: 'V, built' }, 4: { ...WAITING, id: 2 } }
+  const { servers, findings } = await verdictFor(setup, 9, 2)
+  const silent = { role: null, version: null, zxid: null, ready: 'unknown', problem: messageWith('down') }
+  expect(servers).toMatchObject([
+    { id: 1, address: 'h1:2181', role: 'leader', ready: 'yes', problem: null },
+    { id: 2, address: 'h2:2181', role: 'follower', version: 'V' },
+    { id: 3, address: 'h3:2181', ...silent },
+    { id: 4, address: null, ...silent, problem: messageWith('Remedy') },
+    { id: null, address: 'h9:2181', ...silent },
+  ])
+  expect(findings).toContainEqual(expect.objectContaining({ servers: [2], text: messageWith('h2:2181', 'h4:2181') }))
+})
+
+const FOREIGN = 'certificate signature failure'
+const NO_VOTES = { ...WAITING, missingVotes: [3] }
+const stale = (remedy: string) => ({ linesProblem: `outdated. Remedy: ${remedy}` })
+const unlistedAt = (version: string) => ({ ...SERVING, 4: { ...WAITING, ...withMembers(version, 1, 2, 3, 4) } })
+const observed = (down: number) => ({ ids: [1, 2], groups: OBSERVER, errors: refusedAt(down) })
+const SERVING = { 1: CURRENT, 2: CURRENT, 3: CURRENT }
+
+it.each<[string, Setup, action: string | undefined, servers: readonly number[] | undefined, values: readonly Value[]]>([
+  ['two voters are down', { ids: [3, 2, 1], errors: refusedAt(2, 3) }, 'start-servers', [2, 3], ['#replace-a-host']],
+  ['a host may be unreachable', { errors: refusedAt(2), unreachable: 3 }, 'start-servers', [2, 3], ['reach']],
+  ['an observer is down', observed(3), 'start-servers', [3], ['member remove 3']],
+  ['a voter is down beside an observer', observed(2), 'start-servers', [2], ['#replace-a-host']],
+  ['nothing leads', { 1: NO_VOTES, errors: refusedAt(3) }, 'start-servers', [3], [NO_LEADER]],
+  ['no server responds', { errors: refusedAt(1, 4) }, 'start-servers', [], ['h1:2181, h4:2181']],
+  ['only a given address is down', { errors: refusedAt(4) }, 'ask-again', [], ['#check-the-ensemble']],
+  ['no certificate is trusted', { errors: { 1: FOREIGN, 4: FOREIGN } }, 'match-certificates', [], ['#connect-clients']],
+  ['one certificate is foreign', { errors: { 2: FOREIGN } }, 'match-certificates', [2], [2, '#renew-the-certificates']],
+  ['a certificate has expired', { errors: { 2: 'certificate expired' } }, 'renew-certificates', [2], ['runbook.md']],
+  ['a port closes', { errors: { 2: 'EPIPE' } }, 'use-credentials', [2], [2, 'ZAB_CLIENT']],
+  ['a voter lacks a vote', { 1: NO_VOTES }, 'connect-peers', [1], [1, 3, '#ports-and-firewall']],
+  ['a non-voter lacks a vote', { 1: WAITING, 4: NO_VOTES }, 'follow-remedy', [1, 4], [/^REMEDY$/]],
+  ['a non-voter lacks a vote beside a leader', { 4: NO_VOTES }, 'connect-peers', [4], []],
+  ['remedies differ', { 1: stale('A'), 2: stale('B'), 3: stale('A') }, 'follow-remedy', [1, 3], ['1, 3', 'A']],
+  ['a heap is full', { 2: FULL }, 'follow-remedy', [2], [2]],
+  ['a server has missed only its removal', unlistedAt('100000005'), 'stop-removed', [4], [4]],
+  ['an unlisted server is ahead', unlistedAt('100000006'), 'follow-remedy', [4], []],
+  ['an unlisted server serves', { ...SERVING, 4: CURRENT }, undefined, undefined, []],
+  ['a listed server waits', { ...SERVING, 2: { ...WAITING, ...CURRENT }, 4: CURRENT }, 'follow-remedy', [2], []],
+  ['a voter has missed an addition', { 3: BEFORE, 4: AFTER, errors: refusedAt(1, 2) }, 'confirm-addition', [3], []],
+])('gives the matching advice if %s', async (_, setup, action, servers, values) => {
+  const { nextStep } = await verdictFor(setup, 1, 4)
+  expect([nextStep?.action, nextStep?.servers]).toEqual([action, servers])
+  if (values.length > 0) expect(nextStep?.text).toEqual(messageWith(...values))
+})
+
+it('suspects no missed addition if the operator has named the silent voter', async () => {
+  const { findings } = await verdictFor({ 3: BEFORE, unreachable: 2 }, 2, 3)
+  expect(findings.map(({ check }) => check)).not.toContain('members')
 })
