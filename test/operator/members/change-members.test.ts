@@ -90,3 +90,15 @@ it.each<[string, Change, Situation, seconds: number, readonly Value[]]>([
 it('refuses without a directory', async () => {
   expect((await run(new Workstation(), add('h4'))).result).toMatchObject({ left: { code: 'no-directory' } })
 })
+
+it.each<[string, Change, (workstation: Workstation) => unknown, part: string]>([
+  ['issue a certificate', add('h4'), (mine) => mine.remove('authority'), 'authority'],
+  ['write a folder', { kind: 'Refresh' }, ({ disk }) => disk.refuse('write', 'server.2', 'EIO'), 'server.2'],
+  ['record a replacement', add('h4', 2), ({ disk }) => disk.refuse('open', 'replacing', 'EIO'), 'replacing-2-by-4'],
+])('sends no request if it cannot %s', async (_, change, inject, part) => {
+  const workstation = await created()
+  await inject(workstation)
+  const { result, seen } = await run(workstation, change, {})
+  expect(result).toMatchObject({ left: { code: 'no-folder', problem: messageWith(part) } })
+  expect(seen).not.toContain('+4 observer')
+})

@@ -9,6 +9,7 @@ import {
   removedBy,
   type ChangeStep,
 } from '../../../src/operator/members/next-step.js'
+import { messageWith } from '../../support/messages.js'
 import { reportsIn, type Situation, textOf } from './reports.js'
 
 const add = (host: string, replaces?: number, role: 'participant' | 'observer' = 'participant'): Change => ({
@@ -82,6 +83,9 @@ it.each<[string, Change, Situation, string]>([
   ['promotes only after all voters have the observer', add('h4'), { observers: [4], 2: OUTDATED }, 'unrecorded 2'],
   ['succeeds only if every voter has the change', add('h4'), { voters: FOUR, 2: OUTDATED }, 'unrecorded 2'],
   ['does not succeed while a voter is down', add('h4'), { voters: FOUR, down: [2] }, 'voter-down 2'],
+  ['completes an addition to a sole voter by another command', add('h2'), { voters: [1, 2] }, 'Done'],
+  ['adds a third voter', add('h3'), { voters: [1, 2] }, 'Enlist'],
+  ['does not wait for paths to a dead voter', add('h4'), { observers: [4], down: [3] }, 'voter-down 3'],
   ['refuses to grow a sole voter', add('h2'), { voters: [1] }, 'sole-voter'],
   ['refuses to replace one of two voters', add('h3', 2), { voters: [1, 2] }, 'too-few-voters 2'],
   ['never demotes a voter', add('h3', undefined, 'observer'), {}, 'already-member 3'],
@@ -97,6 +101,7 @@ it.each<[string, Change, Situation, string]>([
   ['replaces no voter by an observer', add('h4', 3, 'observer'), {}, 'other-role'],
   ['replaces no observer by a voter', add('h5', 4), { observers: [4] }, 'other-role'],
 
+  ['needs more than half of the others', remove(2), { voters: FIVE, down: [2, 3], silent: [4] }, 'voter-down 3'],
   ['removes one of four ready voters', remove(4), { voters: FOUR }, 'Remove 4'],
   ['keeps three ready voters', remove(3), {}, 'too-few-voters 3'],
   ['keeps a silent one of three voters', remove(3), { silent: [3] }, 'too-few-voters 3'],
@@ -176,4 +181,15 @@ it.each<[string, Situation]>([
 it('ignores a server of another ensemble', () => {
   const other = { ensembleId: 'other', configurations: [textOf({ version: 9 })] }
   expect(liveEnsembleOf(reportsIn({ 3: other }))?.reports.map(({ id }) => id)).toEqual([1, 2])
+})
+
+it.each<[string, Situation, problem: unknown]>([
+  ['does not run', { down: [4] }, undefined],
+  ['does not respond', { silent: [4] }, messageWith('port')],
+  ['has a problem', { 4: { problem: 'PROBLEM' } }, 'PROBLEM'],
+  ['is unknown to the leader', { 1: { members: [] } }, messageWith('synchronizing')],
+  ['is unreachable', { 2: blockedTo(4) }, messageWith(2, 4, 'blocked')],
+])('says why it waits for a new server that %s', (_, situation, problem) => {
+  const step = nextStep(add('h4'), liveIn({ observers: [4], ...situation }), begun(add('h4')))
+  expect(step).toMatchObject({ kind: 'Await', problem })
 })

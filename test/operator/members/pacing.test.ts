@@ -80,3 +80,20 @@ it('gives up after ten failed requests of one step', () => {
   })
   expect(results).toEqual([...Array<string>(9).fill('again'), 'request-failed'])
 })
+
+it.each<[string, Change, Situation, delayMs: number]>([
+  ['takes the name of a dead voter', { ...ADD, address: { host: 'h3', port: 2281 }, replaces: 3 }, { down: [3] }, 6000],
+  ['ends without a member', { kind: 'Remove', id: 4 }, { down: [3] }, 6000],
+  ['removes a dead observer', { kind: 'Remove', id: 4 }, { observers: [4], down: [4] }, 0],
+  ['removes a ready voter', { kind: 'Remove', id: 4 }, { voters: [1, 2, 3, 4] }, 0],
+  ['refreshes without a member', { kind: 'Refresh' }, { down: [3] }, 0],
+])('knows how long to wait before it %s', (_, change, situation, delayMs) => {
+  const first = decide(change, {}, seenIn(situation), 100)
+  const isDueAfter = (ms: number): boolean => decide(change, first.run, seenIn(situation), 100 + ms).isDue
+  expect([isDueAfter(delayMs - 1), isDueAfter(delayMs)]).toEqual([false, true])
+})
+
+it('does not wait again because only the text of a problem has changed', () => {
+  const situations = ['a', 'b', 'c'].map((linesProblem) => ({ 2: { linesProblem } }))
+  expect(follow(ADD, situations)).toEqual(['unrecorded'])
+})
