@@ -215,3 +215,22 @@ it("keeps the admin's changed password", async () => {
   await mine.refresh([1, 2, 3])
   expect(mine.read('clients/admin.password')).toBe('changed\n')
 })
+
+it.each<[name: string, fault: string, (text: string) => string | Uint8Array, code: string]>([
+  ['last-server-id', 'no number', () => 'x', 'unusable'],
+  ['last-server-id', 'UTF-16', () => Buffer.from('3', 'utf16le'), 'unusable'],
+  ['server.2/zoo.cfg', 'UTF-16', (text) => Buffer.from(`\ufeff${text}`, 'utf16le'), 'unusable'],
+  ['server.2/zoo.cfg', 'an invalid value', (text) => `${text}tickTime=soon\n`, 'unusable'],
+  ['server.2/zoo.cfg', 'no line for itself', (text) => text.replace(/^server\.2=/m, 'server.9='), 'unusable'],
+  ['server.2/zoo.cfg', 'no superDigest', (text) => text.replace(/^.*superDigest=.*/m, ''), 'unusable'],
+  ['source/settings.cfg', 'an invalid escape', (text) => `${text}a=\\uZ\n`, 'unusable'],
+  ['source/roster.json', 'an invalid line', (text) => text.replace('h2:2888', 'h2:x'), 'unusable'],
+  ['authority/key.pem', 'no key', () => 'x', 'no-authority'],
+  ['authority/certificate.pem', 'no certificate', () => 'x', 'no-authority'],
+])('changes nothing, and names %s if it has %s', async (name, _, damage, code) => {
+  const mine = await created()
+  mine.write(name, damage(mine.read(name)))
+  const before = mine.disk.listing()
+  expect(await renewCertificates(mine.host, OUT)).toMatchObject({ left: { code, message: messageWith(name) } })
+  expect(mine.disk.listing()).toEqual(before)
+})

@@ -2,7 +2,7 @@
 import { appendFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isRight } from 'fp-ts/lib/Either.js'
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { keepSome, loseUnsynced, type SimulatedDisk } from '../../../simulation/host/system/disk.js'
 import {
   issueApplication,
@@ -14,9 +14,11 @@ import { createEnsemble, createPlaintextEnsemble } from '../../../src/operator/f
 import type { Outcome } from '../../../src/operator/folders/refusal.js'
 import { parseServerSpecs } from '../../../src/operator/folders/server-specs.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
+import { StorageFailure } from '../../../src/storage/error.js'
 import { sampled } from '../../support/campaign.js'
 import { value } from '../../support/decoded.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
+import { timed } from '../scripted-ensemble.js'
 import { created, OUT, pem, Workstation } from './workstation.js'
 
 const LAYOUT = { out: OUT, isForSystemd: true }
@@ -144,4 +146,29 @@ it('repeats zab init only for the same servers, keeps their keys, and refuses on
   expect(filesOf(mine)).toEqual(before)
   await mine.refresh([1, 2, 3])
   expect(await mine.create()).toMatchObject({ left: { code: 'not-empty' } })
+})
+
+it.each([
+  [2000, { _tag: 'Right' }, 2, 1],
+  [Infinity, { left: { code: 'busy' } }, 30, 0],
+])('waits a limited time for a lock that is held for %d ms', async (heldMs, outcome, seconds, releases) => {
+  const [{ host }, release] = [await created(), vi.fn(() => Promise.resolve())]
+  const lock = async (directories: readonly string[]) => {
+    if (performance.now() < heldMs) throw new StorageFailure({ kind: 'Locked', path: directories.join() })
+    return { ...(await host.lock(directories)), release }
+  }
+  expect(await timed(() => renewCertificates({ ...host, lock }, OUT))).toMatchObject([outcome, seconds])
+  expect(release).toHaveBeenCalledTimes(releases)
+})
+
+it('repeats zab init without TLS only if no more than the random values differ', async () => {
+  const mine = new Workstation()
+  const create = (random: string, last = '') =>
+    createPlaintextEnsemble(mine.host, { ...LAYOUT, isForSystemd: false }, SPECS, ({ id }) =>
+      [`ensembleId=${random}`, `sessionSecrets=${random}`, id === 3 ? last : ''].join('\n'),
+    )
+  const outcomes = [await create('aa'), await create('bb'), await create('aa', 'tickTime=1')]
+  expect(outcomes.map(isRight)).toEqual([true, true, false])
+  expect(mine.valuesOf('ensembleId')).toEqual(['aa', 'aa', 'aa'])
+  expect(await mine.disk.list(OUT)).toContain('data.3')
 })

@@ -1,4 +1,5 @@
 /** Tests the certificates of applications, and the end of the authority. */
+import { createHash } from 'node:crypto'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { valueIn } from '../../../src/configuration/server-lines.js'
 import { DAY_MS } from '../../../src/operator/folders/certificates.js'
@@ -55,4 +56,36 @@ it("warns during the authority's last two years, and issues nothing after its en
   expect(value(await renewAfter(7.9)).notes).toEqual([])
   expect(value(await renewAfter(8.1)).notes).toEqual([messageWith('replace-the-certificate-authority')])
   expect(await renewAfter(10.1)).toMatchObject({ left: { code: 'no-authority' } })
+})
+
+it('lets certificates expire two weeks apart, those of clients last, and fills a gap for a new server', async () => {
+  vi.useFakeTimers({ toFake: ['Date'], now: 1000 * DAY_MS })
+  onTestFinished(() => void vi.useRealTimers())
+  const mine = await created()
+  const dayOf = (name: string) => (mine.host.certificates.inspect(mine.read(`${name}.pem`))?.expiresAtMs ?? 0) / DAY_MS
+  value(await issueApplication(mine.host, OUT, 'billing'))
+  const { expiresAtMs } = await mine.refresh([1, 3, 4, 5])
+  expect([1, 4, 3, 5].map((id) => dayOf(`server.${id}/server`))).toEqual([1365, 1379, 1393, 1407])
+  expect(['admin', 'program', 'billing'].map((name) => dayOf(`clients/${name}`))).toEqual([1407, 1421, 1421])
+  expect(expiresAtMs).toBe(1365 * DAY_MS)
+})
+
+it("replaces a certificate of another server, but keeps the operator's own", async () => {
+  const mine = await created()
+  for (const [id, subject] of ['CN=server-12', 'CN=server-2-own', 'O=own+CN=server-1'].entries())
+    mine.write(`server.${id + 1}/server.pem`, pem('CERTIFICATE', `${subject},h1,1`))
+  expect((await mine.refresh([1, 2, 3])).issued).toEqual([`${OUT}/server.1/server.pem`])
+})
+
+it("gives only the admin's client file a password, whose digest the servers have", async () => {
+  const mine = await created()
+  const keys = ['zookeeper.client.secure', 'zookeeper.ssl.trustStore.location', 'zab.auth', 'zab.passwordFile']
+  const valuesOf = (name: string) => keys.map((key) => valueIn(mine.read(`clients/${name}.properties`), key))
+  const shared = ['true', `${OUT}/clients/authority.pem`]
+  expect(valuesOf('admin')).toEqual([...shared, 'digest:admin', `${OUT}/clients/admin.password`])
+  expect(valuesOf('program')).toEqual([...shared, undefined, undefined])
+  const digest = createHash('sha1')
+    .update(`admin:${mine.read('clients/admin.password').trim()}`)
+    .digest('base64')
+  expect(mine.read('server.1/zoo.cfg')).toContain(`admin:${digest}`)
 })

@@ -2,10 +2,12 @@
 import { expect, it } from 'vitest'
 import { valueIn } from '../../../src/configuration/server-lines.js'
 import { renewCertificates, upgradeDirectory } from '../../../src/operator/folders/commands.js'
+import { createEnsemble } from '../../../src/operator/folders/create.js'
 import { readEnsemble } from '../../../src/operator/folders/read.js'
+import { parseServerSpecs } from '../../../src/operator/folders/server-specs.js'
 import { value } from '../../support/decoded.js'
 import { messageWith } from '../../support/messages.js'
-import { created, OUT, type Workstation } from './workstation.js'
+import { created, OUT, Workstation } from './workstation.js'
 
 const standingsIn = async (mine: Workstation): Promise<string> =>
   value(await renewCertificates(mine.host, OUT))
@@ -63,4 +65,34 @@ it('enables reconfiguration on every server in an upgrade, and keeps their other
   value(await upgradeDirectory(mine.host, OUT))
   expect(mine.valuesOf('reconfigEnabled')).toEqual(['true', 'true', 'true'])
   expect(mine.valuesOf('snapCount')).toEqual([undefined, '7', undefined])
+})
+
+it.each([
+  [true, 'h1,h2', 'h3'],
+  [false, 'h1,h1', 'h1'],
+  [false, 'h1', ''],
+])('recovers the whole source with --systemd %s on %s', async (isForSystemd, voters, observers) => {
+  const mine = new Workstation()
+  const specs = value(parseServerSpecs(voters, observers))
+  const { ensemble } = value(await createEnsemble(mine.host, { out: OUT, isForSystemd }, specs))
+  const texts = () => specs.map(({ id }) => mine.read(`server.${id}/zoo.cfg`))
+  const before = texts()
+  // A line without a client address gets that of secureClientPort.
+  if (specs.length === 1) mine.write('server.1/zoo.cfg', mine.read('server.1/zoo.cfg').replace(';h1:2281', ''))
+  await mine.dropSource()
+  const [upgraded, note] = [value(await upgradeDirectory(mine.host, OUT)), messageWith('source/settings.cfg')]
+  expect([upgraded.ensemble, upgraded.notes, texts()]).toEqual([ensemble, expect.arrayContaining([note]), before])
+  const dataDirectories = (await mine.disk.list(OUT)).filter((name) => name.startsWith('data.'))
+  expect(dataDirectories).toHaveLength(isForSystemd ? 0 : specs.length)
+})
+
+it("takes a colleague's folder for a candidate while the members' folders are unchanged", async () => {
+  const mine = await created()
+  const theirs = new Workstation(mine.disk.copy())
+  value(await theirs.issue('h4'))
+  await mine.disk.makeDirectory(`${OUT}/server.4`)
+  mine.write('server.4/zoo.cfg', theirs.read('server.4/zoo.cfg'))
+  const { servers, lastId } = value(await readEnsemble(mine.host, OUT))
+  const candidate = { standing: 'candidate', isProven: false, isAdopted: false }
+  expect([servers, lastId]).toMatchObject([[1, 2, 3].map(() => ({ standing: 'member' })).concat(candidate), 4])
 })

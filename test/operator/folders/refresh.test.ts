@@ -1,7 +1,7 @@
 /** Tests how the folders of `zab init` follow the members. */
 import { expect, it } from 'vitest'
-import { valueIn } from '../../../src/configuration/server-lines.js'
-import { refreshFolders, renewCertificates } from '../../../src/operator/folders/commands.js'
+import { membersIn, valueIn } from '../../../src/configuration/server-lines.js'
+import { prepareRestore, refreshFolders, renewCertificates } from '../../../src/operator/folders/commands.js'
 import { serverIn } from '../../../src/operator/folders/roster.js'
 import { value } from '../../support/decoded.js'
 import { messageWith } from '../../support/messages.js'
@@ -120,4 +120,43 @@ it('ignores members that are older than those of another command', async () => {
   await mine.refresh([1, 2, 4], {}, 7)
   await mine.refresh([1, 2, 3], {}, 6)
   expect(mine.folderIds()).toEqual([1, 2, 4])
+})
+
+it.each([
+  ['live-id', [1, 2, 4], 'live-id', 1],
+  ['restored', [1, 2], 'restored', 0],
+  [undefined, [1, 2], 'live-id', 0],
+])('takes a lower version from the ensemble %s only if that is another one', async (ensembleId, ids, kept, notes) => {
+  const mine = await created()
+  await mine.refresh([1, 2, 4], {}, 7)
+  const written = value(await refreshFolders(mine.host, OUT, { ...mine.live([1, 2]), ensembleId }))
+  expect([mine.folderIds(), mine.valuesOf('ensembleId')[0], written.notes.length]).toEqual([ids, kept, notes])
+})
+
+it('follows roles and groups, knows no address from a wildcard, and gives a neighbour its own HTTP ports', async () => {
+  const mine = await created()
+  const lines = ['1=h1:2888:3888;h1:2281', '2=0.0.0.0:1:2:observer', '4=h1:3:4;5', '5=0.0.0.0:6:7:observer']
+  const configuration = membersIn(`server.${lines.join('\nserver.')}\ngroup.1=1:4`) ?? expect.fail()
+  const { ensemble, notes } = value(await refreshFolders(mine.host, OUT, { ...mine.live([1]), configuration }))
+  expect([ensemble.lastId, serverIn(ensemble, 2)?.member]).toMatchObject([5, { host: 'h2', role: 'observer' }])
+  expect(notes).toEqual([messageWith(4, 'h1')])
+  expect(['group.1', 'admin.serverPort', 'secureClientPort'].map((key) => mine.valuesOf(key).join())).toEqual([
+    '1:4,1:4,1:4',
+    '8080,8080,8081',
+    '2281,2281,5',
+  ])
+  const restored = value(await mine.prepareRestore('h1:5')).ensemble
+  expect([restored.groups, serverIn(restored, 4)?.isAdopted]).toEqual([[], true])
+})
+
+it('writes no folder for a host that is taken or invalid, or for a restore while a server serves', async () => {
+  const mine = await created()
+  const before = mine.disk.listing()
+  const serving = await prepareRestore(mine.host, OUT, { hosts: 'h1,h4' }, async () => 2)
+  expect([await mine.issue('h2'), await mine.prepareRestore('h1,'), serving]).toMatchObject([
+    { left: { code: 'bad-request', message: messageWith('h2', '--systemd') } },
+    { left: { code: 'bad-request' } },
+    { left: { code: 'still-serves', message: messageWith(2) } },
+  ])
+  expect(mine.disk.listing()).toEqual(before)
 })

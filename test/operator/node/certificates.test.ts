@@ -4,7 +4,7 @@ import { X509Certificate as NodeCertificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { AuthorityKeyIdentifierExtension, SubjectKeyIdentifierExtension, X509Certificate } from '@peculiar/x509'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { nodeCertificates } from '../../../src/operator/node/certificates.js'
 import { issue, makeAuthority } from '../../../src/operator/node/x509.js'
 import { recorded } from '../../formats/recordings.js'
@@ -54,3 +54,22 @@ it.each(['One.example.org.', '192.0.2.1', '2001:DB8:0::1'])(
     expect(nodeCertificates.inspect(key)).toBeUndefined()
   },
 )
+
+it('limits the uses of each key, and ends no certificate after its authority', async () => {
+  vi.useFakeTimers({ toFake: ['Date'], now: 0 })
+  onTestFinished(() => void vi.useRealTimers())
+  const authority = await makeAuthority()
+  const issued = [await issue(authority, { ...REQUEST, host: 'a' }), await issue(authority, { ...REQUEST, days: 9999 })]
+  const facts = [authority, ...issued].map(({ certificate }) => {
+    const { ca, keyUsage, validFrom, validTo } = new NodeCertificate(certificate)
+    const critical = new X509Certificate(certificate).extensions.filter((each) => each.critical).map(({ type }) => type)
+    return [ca, keyUsage, critical, ...[validFrom, validTo].map((time) => Date.parse(time) / 3_600_000)]
+  })
+  const [serverAuth, clientAuth] = ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2']
+  const [constraints, usage] = ['2.5.29.19', '2.5.29.15']
+  expect(facts).toEqual([
+    [true, undefined, [constraints, usage], -1, 3650 * 24],
+    [false, [serverAuth, clientAuth], [usage], -1, 24],
+    [false, [clientAuth], [usage], -1, 3650 * 24],
+  ])
+})
