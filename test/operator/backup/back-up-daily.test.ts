@@ -153,3 +153,12 @@ it.each([
     }
   },
 )
+
+it('reports the files that it has saved, deleted and set aside', async () => {
+  const disk = await filledDisk()
+  const paths = async () => (await namesOn(disk)).map((name) => `${BACKUPS}/${name}`)
+  const [before, rotated, after] = [await paths(), await run(disk, 4), await paths()]
+  expect(rotated).toMatchObject({ right: { file: after[2], saved: {}, deleted: [before[0]], earlier: [] } })
+  await setData(disk, zxid(2, 5), 'b')
+  expect(await run(disk, 5)).toMatchObject({ right: { deleted: [], earlier: (await paths()).slice(1) } })
+})

@@ -6,6 +6,7 @@ import { zxid } from '../../../src/core/zxid.js'
 import type { LockOwner } from '../../../src/host/lock.js'
 import { backUp, directorySource } from '../../../src/operator/backup/back-up.js'
 import { readBackup } from '../../../src/operator/backup/backup-file.js'
+import { messageWith } from '../../support/messages.js'
 import { BACKUPS, diskAt, hostOf, LOCATION, namesOn, snapshotAt } from './support.js'
 
 const FILE = `${BACKUPS}/nightly`
@@ -64,15 +65,17 @@ it('lets exactly one of two concurrent backups have the name, however far the fi
 })
 
 it.each([
-  ['source', 'list', '/data/', 'EIO'],
-  ['source', 'open', '/data/', 'EACCES'],
-  ['target', 'open', BACKUPS, 'EROFS'],
-  ['target', 'write', BACKUPS, 'ENOSPC'],
-  ['target', 'sync', BACKUPS, 'EIO'],
-])('blames the %s if %s fails in %s with %s', async (side, operation, part, code) => {
+  ['source', 'list', '/data/', 'EIO', 'disk'],
+  ['source', 'open', '/data/', 'EACCES', 'user'],
+  ['target', 'open', BACKUPS, 'EROFS', 'Check'],
+  ['target', 'open', BACKUPS, 'EPERM', 'access'],
+  ['target', 'open', BACKUPS, 'ENOENT', 'Check'],
+  ['target', 'write', BACKUPS, 'ENOSPC', 'room'],
+  ['target', 'sync', BACKUPS, 'EIO', 'Check'],
+])('blames the %s if %s fails in %s with %s', async (side, operation, part, code, remedy) => {
   const disk = await diskAt(POINT)
   disk.refuse(operation, part, code)
-  const text: unknown = expect.stringContaining(part)
+  const text = messageWith(part, remedy)
   expect([await save(disk), await namesOn(disk)]).toEqual([left({ side, code, text }), []])
 })
 
@@ -92,4 +95,11 @@ it.each<[LockOwner, boolean, string, boolean]>([
   const warnings: string[] = []
   const saved = await save(await diskAt(POINT), owner, allowsIncomplete, warnings)
   expect([isRight(saved) ? 'saved' : saved.left.code, warnings.join().includes('REASON')]).toEqual([outcome, warns])
+})
+
+it('replaces an empty file, and removes only the temporary files of its own name', async () => {
+  const disk = await diskAt(POINT)
+  const others = ['monthly.01234567.part', 'nightly.01234567.part.kept', 'nightly.2.01234567.part']
+  for (const name of ['nightly', 'nightly.01234567.part', ...others]) disk.put(`${BACKUPS}/${name}`, Buffer.of())
+  expect([isRight(await save(disk)), await namesOn(disk)]).toEqual([true, ['nightly', ...others].toSorted()])
 })
