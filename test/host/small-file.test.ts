@@ -6,8 +6,9 @@ import { fold } from 'fp-ts/lib/Either.js'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { MAX_FILE_BYTES } from '../../src/configuration/limits.js'
 import { readBytesSync, readEditableSync, readStrictTextSync, smallFiles } from '../../src/host/node/small-file.js'
-import { type FileError, InputError, orThrow, readBytes, readText } from '../../src/host/small-file.js'
+import { type FileError, fileErrorOf, InputError, orThrow, readBytes, readText } from '../../src/host/small-file.js'
 import { temporaryDirectory } from '../support/ensemble.js'
+import { messageWith } from '../support/messages.js'
 
 const fileOf = (size: number): string => {
   const file = join(temporaryDirectory(), 'file')
@@ -62,4 +63,13 @@ it('decodes a text, and refuses a wrong encoding where a command could not conti
 it('calls a large file invalid, so that a service manager does not retry the start', () => {
   const results = [fileOf(MAX_FILE_BYTES + 1), temporaryDirectory()].map(readBytesSync)
   expect(results).toMatchObject([{ left: { kind: 'Invalid' } }, { left: { kind: 'Unreadable' } }])
+})
+
+it.each([
+  ['EFBIG', `${MAX_FILE_BYTES / 2 ** 20} MiB`],
+  ['EISDIR', 'directory'],
+  ['EIO', 'EIO'],
+])('gives the cause and a remedy for %s', (code, cause) => {
+  const error = fileErrorOf('file', Object.assign(new Error(), { code }))
+  expect(error).toMatchObject({ reason: messageWith(cause), remedy: messageWith() })
 })

@@ -1,4 +1,5 @@
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { AssertionFailure } from '../../../src/host/runtime/assert.js'
 import { Backlog } from '../../../src/host/runtime/backlog.js'
 
 it('resumes each waiting caller once and in order, until it is full again', () => {
@@ -20,4 +21,12 @@ it('resumes each waiting caller once and in order, until it is full again', () =
     [[3], 2, false],
     [[], 0, false],
   ])
+})
+
+it('stops the process if a caller removes too much, or waits although there is room', () => {
+  const emit = vi.spyOn(process, 'emit').mockReturnValue(process)
+  onTestFinished(() => emit.mockRestore())
+  expect(() => new Backlog(10).remove(1)).toThrow(AssertionFailure)
+  expect(() => new Backlog(10).whenFree(() => undefined)).toThrow(AssertionFailure)
+  expect(emit).toHaveBeenCalledWith('uncaughtException', expect.any(AssertionFailure))
 })

@@ -99,6 +99,15 @@ describe('the log rate limiter', () => {
     expect(lines[3]).toMatch(lineWith(98))
   })
 
+  it('leaves the lines about endings to their own limit, and starts each event anew in the next second', () => {
+    const { at, events, log } = noisy({ perLevel: 1, perEvent: 1 })
+    for (const ms of [5_000, 5_999, 6_000]) {
+      at(ms)
+      for (const event of ['client.closed', 'http.failed'] as const) log.warn('x', event)
+    }
+    expect(events.join()).toBe('client.closed,http.failed,client.closed,client.closed,log.limited,http.failed')
+  })
+
   it('sets one timer per second for any number of dropped lines', () => {
     const { timers, log } = noisy({ perLevel: 1, perEvent: 1 })
     for (let index = 0; index < 1_000; index += 1) for (const level of LEVELS) logAt(log, level, 'x')

@@ -1,7 +1,8 @@
 // Tests the throttling of log messages.
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { throttleMessages } from '../../../src/host/runtime/log.js'
 import { integersIn } from '../../support/messages.js'
+import { useFakeClock } from '../../transport/fake-socket.js'
 
 it('forwards one message per second and reports how many were suppressed', () => {
   let nowMs = 1000
@@ -17,4 +18,15 @@ it('forwards one message per second and reports how many were suppressed', () =>
   emit('f')
   expect(messages).toEqual(['a', expect.stringMatching(/^d\b/), expect.stringMatching(/^f\b/)])
   expect(messages.map(integersIn)).toEqual([[], [2], [1]])
+})
+
+it('follows the monotonic clock from its first second', () => {
+  useFakeClock()
+  const messages: string[] = []
+  const emit = throttleMessages((text) => messages.push(text))
+  for (const ms of [0, 999, 1]) {
+    vi.advanceTimersByTime(ms)
+    emit('a')
+  }
+  expect(messages.map(integersIn)).toEqual([[], [1]])
 })

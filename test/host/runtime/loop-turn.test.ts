@@ -1,5 +1,5 @@
 // Tests flushing, clock caching and time slicing within an event loop turn.
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { limits } from '../../../src/configuration/limits.js'
 import { makeLoopTurn } from '../../../src/host/runtime/loop-turn.js'
 import { hostLimits } from '../../support/limits.js'
@@ -138,4 +138,49 @@ it('admits a waiting task only once, and a withdrawn one never', () => {
   turn.withdraw(withdrawn)
   for (const run of scheduled) run()
   expect(done).toEqual(['kept'])
+})
+
+/** The clock advances only through `spend`. `end` ends a turn, and returns whether another is due. */
+const timed = () => {
+  const scheduled: (() => void)[] = []
+  let monotonicMs = 0
+  const clocks = () => ({ wallMs: 0, monotonicMs })
+  const turn = makeLoopTurn({ ...hostLimits, sliceMs: 4, longTurnMs: 10 }, (run) => scheduled.push(run), clocks)
+  const end = (): boolean => {
+    scheduled.shift()?.()
+    return scheduled.length > 0
+  }
+  return { turn, end, spend: (ms: number) => (monotonicMs += ms) }
+}
+
+it.each(['later', 'admit'] as const)('runs the slices of %s until the budget is spent, and then rests', (queue) => {
+  const { end, spend, turn } = timed()
+  for (let slice = 0; slice < 5; slice += 1) turn[queue](() => spend(2))
+  expect([0, 1, 2].map(() => [end(), spend(0)])).toEqual([
+    [true, 4],
+    [true, 8],
+    [false, 10],
+  ])
+})
+
+it('admits a task that a task has admitted only in the next turn', () => {
+  const { end, spend, turn } = timed()
+  turn.admit(() => turn.admit(() => spend(1)))
+  expect([end(), spend(0), end(), spend(0)]).toEqual([true, 0, false, 1])
+})
+
+it('admits one task per long turn while clients connect', () => {
+  const { end, spend, turn } = timed()
+  const startsMs: number[] = []
+  for (let task = 0; task < 3; task += 1) turn.admit(() => startsMs.push(spend(0)))
+  do turn.noteAccept()
+  while (end() && spend(1) < 100)
+  expect(startsMs).toEqual([0, 10, 20])
+})
+
+it('reads the wall clock and the monotonic clock', () => {
+  vi.useFakeTimers({ toFake: ['Date', 'performance'], now: 1000 })
+  onTestFinished(() => void vi.useRealTimers())
+  vi.advanceTimersByTime(5)
+  expect(makeLoopTurn(hostLimits, () => undefined).now()).toEqual({ wallMs: 1005, monotonicMs: 5 })
 })
