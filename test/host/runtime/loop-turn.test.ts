@@ -163,6 +163,13 @@ it.each(['later', 'admit'] as const)('runs the slices of %s until the budget is 
   ])
 })
 
+it('gives all tasks that wait for admission one place in the queue', () => {
+  const { end, spend, turn } = timed()
+  for (let task = 0; task < 5; task += 1) turn.admit(() => spend(4))
+  turn.later(() => spend(100))
+  expect([end(), end(), spend(0)]).toEqual([true, true, 104])
+})
+
 it('admits a task that a task has admitted only in the next turn', () => {
   const { end, spend, turn } = timed()
   turn.admit(() => turn.admit(() => spend(1)))
