@@ -1,4 +1,8 @@
-/** Tests the operator's sessions with whole servers on the simulated host. */
+/**
+ * Tests the operator's sessions with whole servers on the simulated host.
+ *
+ * @module-tag gate
+ */
 import { isRight } from 'fp-ts/lib/Either.js'
 import { expect, it, vi } from 'vitest'
 import { ADMIN, PORTS } from '../../../simulation/host/ensemble/installation.js'
